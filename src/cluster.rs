@@ -460,6 +460,11 @@ impl Observation {
         self.hosts.get(host).is_some_and(|look| look.member == Some(true))
     }
 
+    /// Whether `host` is known not to be one.
+    pub fn is_absent(&self, host: &HostName) -> bool {
+        self.hosts.get(host).is_some_and(|look| look.member == Some(false))
+    }
+
     /// Members of the cluster in this view; machines are none.
     pub fn members(&self) -> BTreeSet<HostName> {
         let present = |(name, seen): (&HostName, &HostSeen)| {
@@ -473,6 +478,32 @@ impl Observation {
         let stamped = self.answers.get(question)?;
         let fresh = self.turn_began.since(stamped.asked) <= age;
         stamped.answer.as_ref().ok().filter(|_| fresh)
+    }
+
+    /// The latest answer to `question`, however old.
+    pub fn last(&self, question: &Question) -> Option<&Answer> {
+        self.answer(question, Duration::MAX)
+    }
+
+    /// Why the latest request for `question` got no answer.
+    pub fn gap(&self, question: &Question) -> Option<&Gap> {
+        self.answers.get(question)?.answer.as_ref().err()
+    }
+
+    /// How long ago `question` was asked.
+    pub fn age(&self, question: &Question) -> Option<Duration> {
+        Some(self.turn_began.since(self.answers.get(question)?.asked))
+    }
+
+    /// What `host` has said of itself, if it was asked at `since` or later, and when that was.
+    pub fn readiness(
+        &self,
+        host: &HostName,
+        since: Option<Timestamp>,
+    ) -> Option<(Timestamp, &Readiness)> {
+        let Stamped { asked, answer } = self.answers.get(&Question::Readiness(host.clone()))?;
+        let Ok(Answer::Readiness(readiness)) = answer else { return None };
+        (Some(asked.civil) >= since).then_some((asked.civil, readiness))
     }
 
     /// Guests on `host`, running or not, as `/cluster/resources` places them.

@@ -13,10 +13,13 @@
 //! **Does not know:** what entries mean; the ledger interprets them.
 
 mod fault;
+mod history;
+mod lock;
+mod replay;
+mod schema;
 
-use std::fs::{File, OpenOptions, TryLockError};
-use std::io::{Read, Seek, SeekFrom, Write};
-use std::path::{Path, PathBuf};
+use std::fs::File;
+use std::path::Path;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -25,17 +28,15 @@ use nix::unistd::{AccessFlags, access};
 use rusqlite::{Connection, OpenFlags, OptionalExtension, params};
 
 use crate::cluster::{HostName, Moment, Vmid};
-use crate::ledger::{Entry, Ledger, old};
-use crate::undertaking::{Event, UndertakingId};
+use crate::ledger::{Entry, Ledger};
+use crate::reasons::news;
+use crate::undertaking::Event;
 
 pub use fault::Fault;
+pub use history::Filter;
+pub use lock::held;
+use lock::{lock, was_here};
 
-/// "spot" in ASCII: a file with another id is not a journal of `spot`.
-const APPLICATION_ID: i32 = 0x7370_6f74;
-/// The schema of this version. A journal with a higher number is refused.
-const SCHEMA: i32 = 2;
-/// The last entry written in schema 1, if there is one.
-const CONVERTED: &str = "CREATE TABLE converted (seq INTEGER PRIMARY KEY) STRICT;";
 /// When a service was last running: one row, because a power cut that takes `spot` down leaves no
 /// entry.
 const ALIVE: &str = "CREATE TABLE IF NOT EXISTS alive (at INTEGER NOT NULL) STRICT;";
@@ -53,8 +54,6 @@ const KEEP_ENTRIES: u64 = 50_000;
 const MOST_ENTRIES: u64 = 200_000;
 /// A reader may delay a checkpoint briefly, but never a commit.
 const BUSY: Duration = Duration::from_secs(2);
-/// The maximum number of past entries returned at once.
-const HISTORY: u32 = 10_000;
 
 /// The writer, and how often the journal has been opened for writing. Every intent needs it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,21 +86,6 @@ pub struct Kept {
     pub host: Option<HostName>,
     pub guest: Option<Vmid>,
     pub entry: Entry,
-}
-
-/// The criteria for reading past entries.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Filter {
-    pub host: Option<HostName>,
-    pub since: Option<Timestamp>,
-    /// Only entries older than this one.
-    pub before: Option<u64>,
-    /// Only entries of these kinds; all if empty.
-    pub kinds: &'static [&'static str],
-    /// Only entries about this undertaking.
-    pub undertaking: Option<UndertakingId>,
-    /// The maximum number, counted from the newest.
-    pub limit: Option<u32>,
 }
 
 /// An open journal.
@@ -213,19 +197,6 @@ impl Journal {
         Fault::of(&self.place, fault)
     }
 
-    fn prepare(&self) -> Result<(), Fault> {
-        let settle = || -> rusqlite::Result<()> {
-            self.connection.busy_timeout(BUSY)?;
-            self.connection.pragma_update(None, "journal_mode", "WAL")?;
-            // NORMAL would lose the newest commits in a power cut, and these contain the intents.
-            self.connection.pragma_update(None, "synchronous", "FULL")?;
-            Ok(())
-        };
-        settle().map_err(|fault| self.fault(fault))?;
-        self.recognise()?;
-        self.migrate()
-    }
-
     /// If the file was moved or deleted while open, everything written to it would be lost.
     fn still_there(&self) -> Result<(), Fault> {
         let Some(opened) = self.file else { return Ok(()) };
@@ -235,108 +206,9 @@ impl Journal {
         }
     }
 
-    /// Finds a damaged page at the start instead of in the middle of a night.
-    fn sound(&self) -> Result<(), Fault> {
-        let verdict: String = self
-            .connection
-            .query_row("PRAGMA quick_check(1)", [], |row| row.get(0))
-            .map_err(|fault| self.fault(fault))?;
-        match verdict.as_str() {
-            "ok" => Ok(()),
-            why => Err(Fault::Damaged { place: self.place.clone(), why: why.to_owned() }),
-        }
-    }
-
-    /// Refuses a file that is not a journal of `spot`, or that a newer version wrote.
-    fn recognise(&self) -> Result<(), Fault> {
-        let mark = self.number("PRAGMA application_id")?;
-        let schema = self.number("PRAGMA user_version")?;
-        let tables = self.number("SELECT count(*) FROM sqlite_schema")?;
-        let place = || self.place.clone();
-        match (mark, schema) {
-            (0, 0) if tables == 0 => Ok(()),
-            (mark, _) if mark != i64::from(APPLICATION_ID) => {
-                Err(Fault::Foreign { place: place() })
-            }
-            (_, schema) if schema > i64::from(SCHEMA) => {
-                let what = format!("schema {schema}; this one knows {SCHEMA}");
-                Err(Fault::Newer { place: place(), what })
-            }
-            _ => Ok(()),
-        }
-    }
-
     fn number(&self, query: &str) -> Result<i64, Fault> {
         let mut asked = self.connection.prepare_cached(query).map_err(|fault| self.fault(fault))?;
         asked.query_row([], |row| row.get(0)).map_err(|fault| self.fault(fault))
-    }
-
-    /// Upgrades an older schema in one transaction.
-    fn migrate(&self) -> Result<(), Fault> {
-        match self.number("PRAGMA user_version")? {
-            0 => self.create(),
-            1 => self.convert(),
-            _ => Ok(()),
-        }
-    }
-
-    /// Schema 1 described hosts and guests differently. Its entries stay unchanged for the history;
-    /// the ledger that results from them is stored once as a snapshot.
-    fn convert(&self) -> Result<(), Fault> {
-        let ledger = self.replay()?;
-        let text = serde_json::to_string(&ledger).expect("a ledger is always JSON");
-        let at = nanoseconds(ledger.noted_at.unwrap_or(Timestamp::UNIX_EPOCH));
-        let last = self.number("SELECT coalesce(max(seq), 0) FROM entries")?;
-        let write = || -> rusqlite::Result<()> {
-            let transaction = self.connection.unchecked_transaction()?;
-            transaction.execute_batch(CONVERTED)?;
-            transaction.execute("INSERT INTO converted (seq) VALUES (?1)", [last])?;
-            transaction.execute(
-                "INSERT OR REPLACE INTO snapshots (seq, at, ledger) VALUES (?1, ?2, ?3)",
-                params![last, at, text],
-            )?;
-            transaction.pragma_update(None, "user_version", SCHEMA)?;
-            transaction.commit()
-        };
-        write().map_err(|fault| self.fault(fault))?;
-        tracing::info!("{} was written by an earlier spot and is converted", self.place);
-        Ok(())
-    }
-
-    /// The last entry written in schema 1.
-    fn old_until(&self) -> Result<i64, Fault> {
-        if self.number("PRAGMA user_version")? == 1 {
-            return Ok(i64::MAX);
-        }
-        self.number("SELECT coalesce(max(seq), 0) FROM converted")
-    }
-
-    fn create(&self) -> Result<(), Fault> {
-        let first = format!(
-            "BEGIN IMMEDIATE;
-             CREATE TABLE entries (
-                 seq INTEGER PRIMARY KEY,
-                 at INTEGER NOT NULL,        -- nanoseconds since 1970, UTC
-                 monotonic INTEGER NOT NULL, -- milliseconds since the term began
-                 cluster TEXT NOT NULL,
-                 term INTEGER NOT NULL,
-                 kind TEXT NOT NULL,
-                 host TEXT,
-                 guest INTEGER,
-                 entry TEXT NOT NULL         -- JSON
-             ) STRICT;
-             CREATE INDEX entries_by_host ON entries (host, seq);
-             CREATE TABLE snapshots (
-                 seq INTEGER PRIMARY KEY,    -- of the last entry it holds
-                 at INTEGER NOT NULL,
-                 ledger TEXT NOT NULL        -- JSON
-             ) STRICT;
-             {CONVERTED}
-             PRAGMA application_id = {APPLICATION_ID};
-             PRAGMA user_version = {SCHEMA};
-             COMMIT;"
-        );
-        self.connection.execute_batch(&first).map_err(|fault| self.fault(fault))
     }
 
     fn acquire(self, holder: &str) -> Result<JournalStore, Fault> {
@@ -353,79 +225,6 @@ impl Journal {
             alive,
             fresh: Vec::new(),
         })
-    }
-
-    /// The ledger that results from all entries: the newest readable snapshot, and everything after
-    /// it.
-    pub fn replay(&self) -> Result<Ledger, Fault> {
-        let snapshots: Vec<(i64, String)> =
-            self.rows("SELECT seq, ledger FROM snapshots ORDER BY seq DESC", [], |row| {
-                Ok((row.get(0)?, row.get(1)?))
-            })?;
-        let old_until = self.old_until()?;
-        for (seq, text) in snapshots {
-            let read = if seq < old_until { old::snapshot(&text) } else { old::read(&text) };
-            // If a snapshot cannot be read, an older one with more entries gives the same result.
-            if let Ok(ledger) = read {
-                return self.replay_from(ledger, seq, old_until);
-            }
-        }
-        self.replay_from(Ledger::default(), 0, old_until)
-    }
-
-    /// Applies every entry after `seq` to `ledger`; those up to `old_until` are of schema 1.
-    fn replay_from(&self, mut ledger: Ledger, seq: i64, old_until: i64) -> Result<Ledger, Fault> {
-        let rows: Vec<(i64, i64, String)> = self.rows(
-            "SELECT seq, at, entry FROM entries WHERE seq > ?1 ORDER BY seq",
-            [seq],
-            |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)),
-        )?;
-        for (expected, (seq, at, text)) in (seq + 1..).zip(rows) {
-            if seq != expected {
-                return Err(self.damaged(format!("entry {expected} is missing")));
-            }
-            let entry: Entry = serde_json::from_str(&text).map_err(|fault| {
-                let what = format!("entry {seq} cannot be read: {fault}");
-                // An unknown entry kind comes from a newer version.
-                if fault.to_string().starts_with("unknown variant") {
-                    Fault::Newer { place: self.place.clone(), what }
-                } else {
-                    self.damaged(what)
-                }
-            })?;
-            let at = instant(at);
-            let entries =
-                if seq <= old_until { old::translate(&ledger, at, entry) } else { vec![entry] };
-            for entry in entries {
-                ledger
-                    .take(at, &entry)
-                    .map_err(|fault| self.damaged(format!("entry {seq} cannot follow: {fault}")))?;
-            }
-            if seq == old_until {
-                ledger = old::over(ledger);
-            }
-        }
-        Ok(if old_until == i64::MAX { old::over(ledger) } else { ledger })
-    }
-
-    /// Past entries, the oldest first.
-    pub fn history(&self, filter: &Filter) -> Result<Vec<Kept>, Fault> {
-        let limit = filter.limit.unwrap_or(HISTORY).min(HISTORY);
-        let host = filter.host.as_ref().map(|host| host.as_str().to_owned());
-        let since = filter.since.map_or(i64::MIN, nanoseconds);
-        let before = filter.before.and_then(|seq| i64::try_from(seq).ok()).unwrap_or(i64::MAX);
-        let kinds: String = filter.kinds.iter().map(|kind| format!(" {kind} ")).collect();
-        let undertaking = filter.undertaking.and_then(|id| i64::try_from(id).ok());
-        let rows: Vec<Row> = self.rows(
-            "SELECT seq, at, monotonic, cluster, term, kind, host, guest, entry FROM entries
-             WHERE (?1 IS NULL OR host = ?1) AND at >= ?2 AND seq < ?4
-             AND (?5 = '' OR instr(?5, ' ' || kind || ' '))
-             AND (?6 IS NULL OR kind IN ('begun', 'progress') AND entry ->> '$.id' = ?6)
-             ORDER BY seq DESC LIMIT ?3",
-            params![host, since, limit, before, kinds, undertaking],
-            Row::read,
-        )?;
-        rows.into_iter().rev().map(|row| row.kept(self)).collect()
     }
 
     fn rows<T>(
@@ -480,7 +279,7 @@ impl Journal {
                         draft.kind,
                         draft.host.as_ref().map(HostName::as_str),
                         draft.guest.map(|guest| guest.0),
-                        draft.text,
+                        draft.json.to_string(),
                     ])?;
                     kept.push(Kept {
                         seq: u64::try_from(seq).unwrap_or(0),
@@ -533,11 +332,6 @@ impl Journal {
 }
 
 impl JournalStore {
-    /// Opens the same journal once more, as a restarted service would.
-    pub fn reopened(self) -> Result<JournalStore, Fault> {
-        self.journal.acquire(&self.authority.holder)
-    }
-
     pub fn ledger(&self) -> &Ledger {
         &self.ledger
     }
@@ -565,10 +359,11 @@ impl JournalStore {
         let mut ledger = self.ledger.clone();
         let mut drafts = Vec::with_capacity(entries.len());
         for entry in entries {
-            drafts.push(Draft::of(entry, &ledger));
-            ledger
-                .take(now.civil, entry)
-                .map_err(|fault| self.journal.damaged(fault.to_string()))?;
+            let mut draft = Draft::of(entry, &ledger);
+            let effects = news::take(&mut ledger, now.civil, entry);
+            let effects = effects.map_err(|fault| self.journal.damaged(fault.to_string()))?;
+            draft.json["effects"] = serde_json::json!(effects);
+            drafts.push(draft);
         }
         let before = self.last_seq()?;
         match self.journal.append(&self.authority, now, &drafts) {
@@ -635,6 +430,11 @@ impl JournalStore {
     }
 
     /// Closes the journal and opens it again, as after a restart.
+    pub fn reopened(self) -> Result<JournalStore, Fault> {
+        self.journal.acquire(&self.authority.holder)
+    }
+
+    /// The same for another holder.
     pub fn reopen(self, holder: &str) -> Result<JournalStore, Fault> {
         self.journal.acquire(holder)
     }
@@ -645,7 +445,7 @@ struct Draft {
     kind: String,
     host: Option<HostName>,
     guest: Option<Vmid>,
-    text: String,
+    json: serde_json::Value,
     entry: Entry,
 }
 
@@ -677,52 +477,7 @@ impl Draft {
             _ => (own_host, own_guest),
         };
         let kind = word("entry").expect("every entry names its kind").to_owned();
-        Draft { kind, host, guest, text: json.to_string(), entry: entry.clone() }
-    }
-}
-
-struct Row {
-    seq: i64,
-    at: i64,
-    monotonic: i64,
-    cluster: String,
-    term: i64,
-    kind: String,
-    host: Option<String>,
-    guest: Option<u32>,
-    entry: String,
-}
-
-impl Row {
-    fn read(row: &rusqlite::Row<'_>) -> rusqlite::Result<Row> {
-        Ok(Row {
-            seq: row.get(0)?,
-            at: row.get(1)?,
-            monotonic: row.get(2)?,
-            cluster: row.get(3)?,
-            term: row.get(4)?,
-            kind: row.get(5)?,
-            host: row.get(6)?,
-            guest: row.get(7)?,
-            entry: row.get(8)?,
-        })
-    }
-
-    fn kept(self, journal: &Journal) -> Result<Kept, Fault> {
-        let entry = serde_json::from_str(&self.entry).map_err(|fault| {
-            journal.damaged(format!("entry {} cannot be read: {fault}", self.seq))
-        })?;
-        Ok(Kept {
-            seq: u64::try_from(self.seq).unwrap_or(0),
-            at: instant(self.at),
-            monotonic: Duration::from_millis(u64::try_from(self.monotonic).unwrap_or(0)),
-            cluster: self.cluster,
-            term: u64::try_from(self.term).unwrap_or(0),
-            kind: self.kind,
-            host: self.host.map(HostName::new),
-            guest: self.guest.map(Vmid),
-            entry,
-        })
+        Draft { kind, host, guest, json, entry: entry.clone() }
     }
 }
 
@@ -748,62 +503,6 @@ fn instant(nanoseconds: i64) -> Timestamp {
 fn file_of(path: &Path) -> Option<(u64, u64)> {
     use std::os::unix::fs::MetadataExt;
     std::fs::metadata(path).ok().map(|file| (file.dev(), file.ino()))
-}
-
-/// The lock file beside the journal; it remains after the service has ended.
-fn lock_path(path: &Path) -> PathBuf {
-    let mut name = path.as_os_str().to_owned();
-    name.push(".lock");
-    PathBuf::from(name)
-}
-
-/// Whether a service has ever written a journal here.
-fn was_here(path: &Path) -> bool {
-    std::fs::metadata(lock_path(path)).is_ok_and(|file| file.len() > 0)
-}
-
-/// [`Fault::Held`] while another process has the journal at `path` open for writing. This check
-/// releases the lock at once.
-pub fn held(path: &Path) -> Option<Fault> {
-    let mut file = File::open(lock_path(path)).ok()?;
-    match file.try_lock_shared() {
-        Err(TryLockError::WouldBlock) => Some(held_by(path, &mut file)),
-        Ok(()) | Err(TryLockError::Error(_)) => None,
-    }
-}
-
-fn held_by(path: &Path, file: &mut File) -> Fault {
-    let mut by = String::new();
-    // The name is only for the sentence and may be missing.
-    let _unnamed = file.take(64).read_to_string(&mut by);
-    let by = by.trim();
-    let by = (!by.is_empty()).then(|| by.to_owned());
-    Fault::Held { place: path.display().to_string(), by }
-}
-
-/// Takes the lock file; the kernel releases it however the process ends.
-fn lock(path: &Path) -> Result<File, Fault> {
-    let lock_path = lock_path(path);
-    let place = path.display().to_string();
-    let mut file = OpenOptions::new()
-        .read(true)
-        .write(true)
-        .create(true)
-        .truncate(false)
-        .open(&lock_path)
-        .map_err(|fault| Fault::unwritable(&place, &fault))?;
-    match file.try_lock() {
-        Ok(()) => {}
-        Err(TryLockError::WouldBlock) => return Err(held_by(path, &mut file)),
-        Err(TryLockError::Error(fault)) => return Err(Fault::unwritable(&place, &fault)),
-    }
-    let write = |file: &mut File| -> std::io::Result<()> {
-        file.set_len(0)?;
-        file.seek(SeekFrom::Start(0))?;
-        write!(file, "{}", std::process::id())
-    };
-    write(&mut file).map_err(|fault| Fault::unwritable(&place, &fault))?;
-    Ok(file)
 }
 
 impl std::fmt::Debug for Journal {

@@ -13,6 +13,7 @@ mod claims;
 mod conditions;
 mod declined;
 mod doors;
+mod effect;
 mod energy;
 mod entry;
 mod failure;
@@ -36,7 +37,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::cluster::{HostName, Hours, Shared, Vmid};
 use crate::request::{Move, Request};
-use crate::undertaking::{OutOfOrder, RequestId, Undertaking, UndertakingId};
+use crate::undertaking::{RequestId, Undertaking, UndertakingId};
 use crate::words::BlockCode;
 
 pub use backups::{Backups, RunningBackup};
@@ -44,6 +45,7 @@ pub use claims::LeaseTally;
 pub use conditions::{Conditions, Counting};
 pub use declined::Declined;
 pub use doors::InUse;
+pub use effect::Effect;
 pub use energy::{Drawn, Energy, Used};
 pub use entry::{Arrival, Entry, Leaving, StopCause, Wants};
 pub use failure::{Failure, Tried};
@@ -80,6 +82,9 @@ pub struct Standing {
     pub since: Timestamp,
     pub told: Timestamp,
     pub sentence: String,
+    /// It is a refusal of the safety check.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub refused: bool,
 }
 
 /// The origin of the policy in force.
@@ -137,6 +142,8 @@ pub struct Ledger {
     /// Reported blocks that still apply.
     #[serde(with = "pairs")]
     pub blocked: Shared<BTreeMap<BlockKey, Standing>>,
+    /// From when until when the cluster was last reported as not seen.
+    pub was_unseen: Option<(Timestamp, Timestamp)>,
     /// The commit of the policy in force.
     pub policy: Option<String>,
     /// Its other details.
@@ -228,6 +235,36 @@ impl Ledger {
         self.undertakings.values().find(|one| one.open() && one.purpose == *purpose)
     }
 
+    /// The open wake of `host`.
+    pub fn waking(&self, host: &HostName) -> Option<&Undertaking> {
+        self.undertaking(&Move::Wake(host.clone()))
+    }
+
+    /// Whether guests are leaving `host`.
+    pub fn emptying(&self, host: &HostName) -> bool {
+        self.undertaking(&Move::Empty(host.clone())).is_some()
+    }
+
+    /// Every lease with its host, whether or not it still counts.
+    pub fn leases(&self) -> impl Iterator<Item = (&HostName, &Lease)> {
+        self.hosts.iter().flat_map(|(host, it)| it.leases.iter().map(move |lease| (host, lease)))
+    }
+
+    pub fn door_lease(&self, door: &str) -> Option<(&HostName, &Lease)> {
+        self.leases().find(|(_, lease)| lease.origin == LeaseOrigin::Door && lease.by == door)
+    }
+
+    /// When the policy in force came into force.
+    pub fn policy_taken(&self) -> Option<Timestamp> {
+        self.policy_record.as_ref().map(|record| record.taken)
+    }
+
+    /// Since when the cluster has been reported as not seen.
+    pub fn unseen_since(&self) -> Option<Timestamp> {
+        let unseen = self.blocked.iter().find(|(key, _)| key.code == BlockCode::Unseen);
+        unseen.map(|(_, standing)| standing.since)
+    }
+
     /// What last happened to a guest since its host came up. `spot` moves a stopped guest only to
     /// start it, so what was before that does not count either.
     pub fn since_boot(&self, guest: Vmid) -> Option<&Last> {
@@ -250,12 +287,6 @@ impl Ledger {
     /// The same without their undertakings.
     pub fn requested(&self) -> impl Iterator<Item = &Request> {
         self.in_flight().map(|(_, _, asked)| &asked.request)
-    }
-
-    /// The ledger after one more entry.
-    pub fn after(mut self, at: Timestamp, entry: &Entry) -> Result<Ledger, OutOfOrder> {
-        self.take(at, entry)?;
-        Ok(self)
     }
 
     /// Votes as far as known for planning; the gate does not use them. With `hopeful`, the QDevice

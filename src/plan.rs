@@ -53,9 +53,10 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 
-use crate::cluster::{HostName, Moment, Observation, Question, Tier, Vmid};
-use crate::ledger::{Entry, Ledger};
-use crate::policy::Policy;
+use crate::cluster::{HostName, Mac, Moment, Observation, Question, Vmid};
+use crate::ledger::{Entry, HALF_AN_HOUR, Ledger};
+use crate::policy::{Condition, Policy};
+use crate::reasons::knock::{Called, watched_macs};
 use crate::reasons::{AnnouncedEnd, Blocked, Desired, Facts, blocked, schedule, signal};
 use crate::request::Move;
 use crate::undertaking::{Stage, Undertaking};
@@ -67,7 +68,7 @@ pub use grounds::grounds;
 pub use missed::missed;
 pub use outcome::GuestOutcome;
 pub use pool::{Carrier, Pool};
-pub use scene::{Ending, PlannedMove, Scene, StageOutput};
+pub use scene::{PlannedMove, Scene, StageOutput};
 pub use state::{HostState, Sleep, Wake};
 pub use ways::{MEASURED_FOR, unknown_ways};
 
@@ -83,9 +84,6 @@ const SETTLES_WITHIN: Duration = Duration::from_secs(1800);
 /// State that is passed from one plan to the next and not stored.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct PreviousTurn {
-    /// Hosts whose power-off, or the drain for it, the gate refused: other hosts do not stay on
-    /// because these may leave.
-    pub refused: BTreeSet<HostName>,
     /// When the last reason of each host ends, as last announced.
     pub ends: BTreeMap<HostName, AnnouncedEnd>,
     pub pool: Pool,
@@ -98,8 +96,7 @@ pub struct Plan {
     pub desired: BTreeMap<HostName, Desired>,
     pub states: BTreeMap<HostName, HostState>,
     pub moves: Vec<PlannedMove>,
-    /// Open undertakings that end now without having reached their purpose.
-    pub endings: Vec<Ending>,
+
     /// The planned wakes ahead of the next windows.
     pub ahead: BTreeMap<HostName, ahead::Estimate>,
     /// Journal entries that the plan itself produces.
@@ -115,6 +112,10 @@ pub struct Plan {
     /// The earliest time at which the next wake-up packets are due, if this turn's packets are
     /// sent.
     pub next_packets: Option<Timestamp>,
+    /// Conditions that do not count yet. A reading that fulfils one begins a turn at once.
+    pub awaited: BTreeSet<Condition>,
+    /// The addresses that magic packets are listened for.
+    pub watched_macs: BTreeMap<Mac, Called>,
     /// Input for the next plan.
     pub ends: BTreeMap<HostName, AnnouncedEnd>,
     pub pool: Pool,
@@ -140,9 +141,8 @@ pub fn plan(
     before: &PreviousTurn,
 ) -> Plan {
     let mut scene = scene(policy, seen, ledger, now.civil, before);
-    let pool::Pooled { pool, mut entries, blocked } = pool::pool(&mut scene, &before.pool);
-    let mut all = questions::ask(&scene).and(warnings::tell(&scene));
-    all.blocked.extend(blocked);
+    let (pool, pooled) = pool::pool(&mut scene, &before.pool);
+    let mut all = questions::ask(&scene).and(warnings::tell(&scene)).and(pooled);
     let wakes = wake::wake(&mut scene);
     all.add(wakes.part);
     let (mut waits, mut forecasts) = (BTreeMap::new(), Vec::new());
@@ -154,7 +154,7 @@ pub fn plan(
         all.add(stops);
         scene.stopping = stopping;
         let mut promised = Promised::in_flight(&scene);
-        let off = power_off::power_off(&scene, &mut promised, &before.refused);
+        let off = power_off::power_off(&scene, &mut promised);
         all.add(off.part);
         waits = off.waits;
         let sleeping = off.sleeping.into_iter();
@@ -165,23 +165,24 @@ pub fn plan(
         all.blocked.extend(overdue::tell(&scene, &all));
         all.blocked.extend(outage::tell(&scene, &all.blocked));
         forecasts = forecast::look_ahead(&scene);
-        entries.extend(ahead::entries(&scene, &all.moves));
+        all.entries.extend(ahead::entries(&scene, &all.moves));
         let settling = settling(&scene, &all.moves);
         scene.states.extend(settling.map(|host| (host, HostState::Waking(Wake::Settling))));
-        let dropped = unwanted(&scene, &all);
-        all.endings.extend(dropped);
+        all.add(unwanted(&scene, &all));
     }
     edges(&scene);
     all.blocked.iter().filter_map(|one| one.until).for_each(|until| _ = scene.before(until));
     let ahead = ahead::estimates(&scene);
     let (questions, revisit_at) = scene.noted();
     Plan {
+        awaited: signal::awaited(&scene),
+        watched_macs: watched_macs(&scene),
         desired: scene.desired,
         states: scene.states,
         moves: all.moves,
-        endings: all.endings,
+
         ahead,
-        entries,
+        entries: all.entries,
         blocked: all.blocked,
         waits,
         forecasts,
@@ -254,12 +255,13 @@ fn unclear(scene: &Scene<'_>) -> Option<Blocked> {
 
 /// Open undertakings that are no longer wanted end once they have no request in flight: a running
 /// migration is finished, never aborted.
-fn unwanted(scene: &Scene<'_>, all: &StageOutput) -> Vec<Ending> {
+fn unwanted(scene: &Scene<'_>, all: &StageOutput) -> StageOutput {
     let open = scene.ledger.undertakings.values().filter(|one| one.open());
     let over = open.filter(|one| {
         let wanted = all.moves.iter().any(|planned| planned.purpose == one.purpose)
             || arriving(scene, &one.purpose, one.since);
-        let ended = all.endings.iter().any(|ending| ending.id == one.id);
+        let ends = |entry: &Entry| matches!(entry, Entry::Progress { id, .. } if *id == one.id);
+        let ended = all.entries.iter().any(ends);
         !wanted && !ended && one.in_flight.is_empty()
     });
     let because = |purpose: &Move| {
@@ -269,51 +271,29 @@ fn unwanted(scene: &Scene<'_>, all: &StageOutput) -> Vec<Ending> {
         let blocked = all.blocked.iter().find(about).map(|one| one.sentence.clone());
         blocked.unwrap_or_else(|| cause!("not_needed"))
     };
-    let dropped = |one: &Undertaking| {
-        let because = because(&one.purpose);
-        Ending { id: one.id, stage: Stage::Dropped, because, anew: false }
-    };
-    over.map(dropped).collect()
+    let dropped =
+        |one: &Undertaking| StageOutput::ending(one.id, Stage::Dropped, because(&one.purpose));
+    over.map(dropped).fold(StageOutput::default(), StageOutput::and)
 }
 
 /// Whether a guest has reached its target, and only PVE's report that it runs is missing.
 fn arriving(scene: &Scene<'_>, purpose: &Move, since: Timestamp) -> bool {
-    match purpose {
-        Move::Place(guest, host) => {
-            let there = scene.seen.guests.get(guest).is_some_and(|look| look.host == *host);
-            there && scene.now < since + ARRIVES_WITHIN
-        }
-        Move::Wake(_) | Move::Empty(_) | Move::Rest(_) | Move::Stop(..) => false,
-    }
+    let Move::Place(guest, host) = purpose else { return false };
+    scene.guest(*guest).is_some_and(|it| it.host == *host) && scene.now < since + ARRIVES_WITHIN
 }
 
 /// Notes the next times at which the plan may change by itself.
 fn edges(scene: &Scene<'_>) {
-    signal::turning(scene).into_iter().for_each(|(at, _)| _ = scene.before(at));
-    let periods = scene.seen.signals.values().filter_map(|signal| signal.next_edge(scene.now));
-    periods.for_each(|at| _ = scene.before(at));
-    for (host, settings) in scene.policy.hosts() {
-        if settings.tier == Tier::Low {
-            continue;
-        }
+    let mut edges: Vec<Timestamp> = signal::turning(scene).into_iter().map(|(at, _)| at).collect();
+    edges.extend(scene.seen.signals.values().filter_map(|signal| signal.next_edge(scene.now)));
+    for (host, case) in scene.desired.iter().filter(|(host, _)| !scene.is_low(host)) {
+        let lead = if scene.ledger.host(host).member { HALF_AN_HOUR } else { scene.lead(host) };
         for opens in schedule::openings(scene, host) {
-            scene.before(opens);
-            let lead = if scene.ledger.host(host).member {
-                crate::ledger::HALF_AN_HOUR
-            } else {
-                scene.lead(host)
-            };
-            opens.checked_sub(lead).into_iter().for_each(|at| _ = scene.before(at));
+            edges.extend([opens].into_iter().chain(opens.checked_sub(lead)));
         }
-        scene
-            .open(host)
-            .iter()
-            .filter_map(|one| one.opening.closes)
-            .for_each(|at| _ = scene.before(at));
-        if let Some(case) = scene.case(host) {
-            let reasons = case.reasons.iter().filter_map(|reason| reason.until);
-            let paused = case.paused.as_ref().and_then(|paused| paused.until);
-            reasons.chain(paused).for_each(|at| _ = scene.before(at));
-        }
+        edges.extend(scene.open(host).iter().filter_map(|one| one.opening.closes));
+        edges.extend(case.reasons.iter().filter_map(|reason| reason.until));
+        edges.extend(case.paused.as_ref().and_then(|paused| paused.until));
     }
+    edges.into_iter().for_each(|at| _ = scene.before(at));
 }

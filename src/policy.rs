@@ -442,6 +442,21 @@ pub enum Rescue {
     Tell,
 }
 
+impl Otherwise {
+    /// Whether a guest that cannot migrate may be stopped in some way.
+    pub fn interrupts(self) -> bool {
+        self.hibernates() || self.shuts_down()
+    }
+
+    pub fn hibernates(self) -> bool {
+        matches!(self, Otherwise::Hibernate { .. })
+    }
+
+    pub fn shuts_down(self) -> bool {
+        matches!(self, Otherwise::ShutDown | Otherwise::Hibernate { or: OrElse::ShutDown })
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

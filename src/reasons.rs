@@ -7,18 +7,17 @@
 //!
 //! **Does not know:** where guests run, requests, the conditions for a power-off.
 
-pub mod arrival;
 mod blocked;
 mod booking;
 pub mod cheapest;
 mod desired;
 pub mod door;
-mod ending;
+
 mod facts;
 pub mod idle;
 pub mod knock;
 mod lease;
-mod left_behind;
+
 pub mod news;
 pub mod obstacle;
 pub mod outage;
@@ -34,26 +33,23 @@ pub mod ways;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::cluster::{HostName, Tier};
+use crate::cluster::HostName;
+use crate::words::coded;
 
 pub use blocked::{Blocked, May, Not};
 pub(crate) use blocked::{about, blocked};
-pub use desired::{AnnouncedEnd, Desired, ReasonText, Work};
+pub use desired::{AnnouncedEnd, Desired, ReasonText, Work, end_now};
 pub use facts::{Facts, Guest};
-pub use lease::standing;
-pub use reason::{Brings, Carries, Need, Reason, Source};
+pub use lease::{for_guest, standing};
+pub use reason::{Brings, Carries, Reason, Source, Urgency};
 pub use schedule::{Paused, paused};
 pub use votes::QuorumHosts;
 
+type Reasons = fn(&Facts<'_>, &HostName) -> Vec<Reason>;
+
 /// The sources, in the order in which their reasons are shown.
-const SOURCES: [fn(&Facts<'_>, &HostName) -> Vec<Reason>; 6] = [
-    always_on,
-    schedule::reasons,
-    signal::reasons,
-    lease::reasons,
-    booking::reasons,
-    left_behind::reasons,
-];
+const SOURCES: &[Reasons] =
+    &[always_on, schedule::reasons, signal::reasons, lease::reasons, booking::reasons];
 
 /// The state of every host in the policy and in the cluster. `before` holds the last known ends of
 /// their reasons; the updated ends are returned.
@@ -65,15 +61,12 @@ pub fn desires(
     let hosts: BTreeSet<&HostName> =
         facts.policy.hosts().keys().chain(facts.seen.hosts.keys()).collect();
     let (mut desired, mut ends) = (BTreeMap::new(), BTreeMap::new());
-    // Machines come last: the hosts that need their storages are reasons for them.
-    let (machines, hosts): (Vec<_>, Vec<_>) =
-        hosts.into_iter().partition(|host| facts.seen.is_machine(host));
-    for host in hosts.into_iter().chain(machines) {
+    for host in hosts {
         let mut case = Desired::of(facts, host);
         if facts.policy.host(host).is_some() && !case.off_by_command {
             case.reasons = SOURCES.iter().flat_map(|source| source(facts, host)).collect();
             case.reasons.extend(quorum_hosts.reason(facts, host));
-            case.reasons.extend(storage::reasons(facts, host, &desired));
+
             let known = before.get(host).copied();
             let work = idle::work(facts, host, known.and_then(|known| known.work));
             case.reasons.extend(idle::reason(facts, host, work));
@@ -86,8 +79,7 @@ pub fn desires(
 }
 
 fn always_on(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
-    let low = facts.policy.host(host).is_some_and(|settings| settings.tier == Tier::Low);
     let since = facts.ledger.host(host).came.unwrap_or(facts.now);
-    let reason = || Reason { source: Source::AlwaysOn, since, until: None, guests: Brings::All };
-    low.then(reason).into_iter().collect()
+    let reason = Reason::new(Source::AlwaysOn, coded!(REASONS, "always_on"), since);
+    Vec::from_iter(facts.is_low(host).then_some(Reason { guests: Brings::All, ..reason }))
 }

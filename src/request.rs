@@ -9,6 +9,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use crate::cluster::What;
 use crate::cluster::{GuestKind, HostName, PACKET, Vmid, Way};
 
 /// A purpose: a state to be reached.
@@ -155,6 +156,27 @@ impl Request {
     /// Whether it stops a guest.
     pub fn stops_guest(&self) -> bool {
         matches!(self, Request::Hibernate { .. } | Request::ShutDownGuest { .. })
+    }
+
+    /// The guest that it brings to a host, by a migration or a start, and that host.
+    pub fn brings(&self) -> Option<(Vmid, &HostName)> {
+        match self {
+            Request::Migrate { guest, to: host, .. } | Request::StartGuest { guest, host, .. } => {
+                Some((*guest, host))
+            }
+            _ => None,
+        }
+    }
+
+    /// The kind of task that PVE begins for it.
+    pub fn task(&self) -> Option<What> {
+        match self {
+            Request::Migrate { .. } => Some(What::Migrate),
+            Request::Hibernate { .. } => Some(What::Hibernate),
+            Request::ShutDownGuest { .. } => Some(What::Stop),
+            Request::StartGuest { .. } => Some(What::Start),
+            Request::Wake { .. } | Request::PowerOff { .. } => None,
+        }
     }
 
     pub fn migrates(&self) -> bool {

@@ -18,6 +18,8 @@ mod doors;
 mod energy;
 mod history;
 mod inbox;
+mod intake;
+mod pace;
 mod policies;
 mod running;
 mod signals;
@@ -28,25 +30,22 @@ mod turn;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
 
 use jiff::Timestamp;
 use tokio::sync::{broadcast, oneshot, watch};
 
-use crate::cluster::{Door, HostName, Mac, Moment, Observation, Question};
+use crate::cluster::{Door, Mac, Moment, Observation, Question};
 use crate::gate::{Here, Mode};
 use crate::journal::{JournalStore, Kept};
-use crate::plan::Plan;
-use crate::plan::Pool;
+use crate::plan::PreviousTurn;
 use crate::policy::Policy;
 use crate::policy::votes::Votes;
-use crate::reasons::AnnouncedEnd;
+
 pub use crate::reasons::knock::Called;
 use crate::site::Site;
 use crate::sources::Reach;
 use crate::status::{
-    EntryShown, Picture, PlanShown, PolicyShown, Price, ServiceState, Status, Tally, Trouble,
-    mode_word, plain,
+    EntryShown, Picture, PlanShown, PolicyShown, Price, ServiceState, Status, Tally, Trouble, plain,
 };
 use crate::words::cause;
 
@@ -57,17 +56,6 @@ pub use inbox::{Ask, Asked, Asking, GuestRef, Inbox, PolicyNews};
 pub use running::{Channels, hangups, terminated};
 pub use signals::Signals;
 
-/// The interval of turns while requests are in flight, answers are missing, or a host is coming up
-/// or going down.
-const LIVELY: Duration = Duration::from_secs(2);
-/// The interval while an undertaking is open that needs only time, or while the journal cannot be
-/// written.
-const PATIENT: Duration = Duration::from_secs(15);
-/// The interval while nothing is in progress.
-const QUIET: Duration = Duration::from_secs(30);
-/// The shortest interval, however soon the plan changes. (Only a question that was not asked yet
-/// is asked at once.)
-const SOONEST: Duration = Duration::from_millis(500);
 /// Subscribers that fall this far behind miss entries (the history has them).
 const FOLLOWERS_KEEP: usize = 1_024;
 
@@ -121,9 +109,7 @@ pub struct Service<S: Site> {
     source: Option<watch::Receiver<Reach>>,
     /// How often it was reached, and when last.
     reached: (u64, Option<Timestamp>),
-    /// When the last reason of each host ends, as last announced.
-    ends: BTreeMap<HostName, AnnouncedEnd>,
-    pool: Pool,
+    before: PreviousTurn,
     /// Doors of `spot.yaml`, by the holders of their leases.
     doors: BTreeMap<String, Door>,
     signals: Signals,
@@ -169,8 +155,7 @@ impl<S: Site> Service<S> {
             refused: None,
             source: None,
             reached: (0, None),
-            ends: BTreeMap::new(),
-            pool: Pool::default(),
+            before: PreviousTurn::default(),
             doors: BTreeMap::new(),
             signals: Signals::default(),
             questions: BTreeSet::new(),
@@ -340,23 +325,6 @@ impl<S: Site> Service<S> {
         let revisit = now.plus(self.until_next(&plan, pace, now.civil));
         TurnReport { entries, picture, asked, revisit }
     }
-
-    /// The time until the next turn at the latest.
-    fn until_next(&self, plan: &Plan, pace: Duration, now: Timestamp) -> Duration {
-        if pace.is_zero() {
-            return pace;
-        }
-        let edge = plan.revisit_at.into_iter().chain(self.commands.next()).min();
-        let edge = edge.map(|at| at.duration_since(now));
-        let edge =
-            edge.map(|left| if left.is_negative() { Duration::ZERO } else { left.unsigned_abs() });
-        edge.map_or(pace, |edge| edge.min(pace)).max(SOONEST)
-    }
-}
-
-/// The mode as a word, for the journal.
-fn word(mode: Mode) -> String {
-    mode_word(mode).to_owned()
 }
 
 #[cfg(test)]

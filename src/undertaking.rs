@@ -59,6 +59,19 @@ pub struct InFlight {
     pub answered: Option<Answered>,
 }
 
+impl InFlight {
+    /// Its task, if PVE has named one.
+    pub fn upid(&self) -> Option<&String> {
+        let Some(Answered::Accepted { task }) = &self.answered else { return None };
+        task.as_ref()
+    }
+
+    /// Whether it is known not to have been carried out.
+    pub fn was_refused(&self) -> bool {
+        matches!(self.answered, Some(Answered::Undelivered { .. } | Answered::Refused { .. }))
+    }
+}
+
 /// An event of an undertaking.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "event", rename_all = "snake_case")]

@@ -36,7 +36,7 @@ const FLOORS: &[(&str, &[&str])] = &[
         &["checks", "cluster", "connection_error", "process_group", "pve", "request", "site"],
     ),
     ("simulated", &["cluster", "request", "site", "reading"]),
-    ("journal", &["cluster", "undertaking", "ledger", "words"]),
+    ("journal", &["cluster", "undertaking", "ledger", "reasons", "words"]),
     ("sources", &["policy", "process_group", "reading"]),
     ("execute", &["cluster", "request", "undertaking", "ledger", "gate", "journal", "site"]),
     (

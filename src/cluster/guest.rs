@@ -170,6 +170,11 @@ impl GuestSeen {
         }
     }
 
+    /// Whether it is stopped, and neither hibernated nor being worked on.
+    pub fn lies(&self) -> bool {
+        self.status == RunState::Stopped && self.lock.is_none()
+    }
+
     /// When it started, as PVE last reported it.
     pub fn up_since(&self, now: Timestamp) -> Option<Timestamp> {
         now.checked_sub(Duration::from_secs(self.uptime_seconds?)).ok()

@@ -553,6 +553,15 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 }
 
 impl Entry {
+    /// The lease that it grants, if it is written at `since`.
+    pub fn lease(&self, since: Timestamp) -> Option<Lease> {
+        let Entry::LeaseGranted { until, because, by, guest, origin, alone, .. } = self.clone()
+        else {
+            return None;
+        };
+        Some(Lease { by, origin, since, until, because, guest, alone })
+    }
+
     /// Keeps `host` off, whatever its schedule. Without an end of its own, the pause lasts until
     /// the next window `opens`.
     pub fn pause(

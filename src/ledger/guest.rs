@@ -82,6 +82,18 @@ impl GuestRecord {
         }
     }
 
+    /// When it last arrived on its host, whoever moved it.
+    pub fn arrived(&self) -> Option<Timestamp> {
+        let moved = self.placed.as_ref().map(|placed| placed.at);
+        moved.max(self.home.as_ref().and_then(|home| home.since))
+    }
+
+    /// When it was shut down manually, if that was the last thing and not before `since`.
+    pub fn shut_since(&self, since: Timestamp) -> Option<Timestamp> {
+        let last = self.last.as_ref().filter(|last| last.what == GuestState::Off)?;
+        Some(last.at).filter(|at| *at >= since)
+    }
+
     pub fn runs(&self) -> Option<&Last> {
         self.last.as_ref().filter(|last| last.what == GuestState::Runs)
     }

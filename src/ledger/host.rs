@@ -14,10 +14,10 @@ use serde::{Deserialize, Serialize};
 
 use super::declined::Declined;
 use super::energy::Energy;
-use super::entry::{Arrival, Entry, Leaving, Wants};
+use super::entry::{Entry, Leaving, Wants};
 use super::failure::{Failure, Tried};
 use super::learned::{Expected, keep};
-use super::lease::{Lease, LeaseOrigin};
+use super::lease::Lease;
 use super::off_times::OffTimes;
 use super::spells::Spells;
 use crate::cluster::{CpuModel, HostName};
@@ -106,10 +106,6 @@ impl Lease {
         let long = self.until.is_none_or(|until| until > self.since + HALF_AN_HOUR);
         self.origin.asked() && self.guest.is_none() && !self.alone && long
     }
-
-    fn same_holder(&self, other: &Lease) -> bool {
-        (&self.by, self.origin, self.guest) == (&other.by, other.origin, other.guest)
-    }
 }
 
 /// A lease that another person or program ended, so that its holder can be notified.
@@ -130,6 +126,15 @@ pub struct Pause {
 }
 
 impl Pause {
+    /// The pause of a manual shutdown.
+    pub fn manual(since: Timestamp) -> Pause {
+        Pause { by: BY_HAND.to_owned(), since, until: None }
+    }
+
+    pub fn is_manual(&self) -> bool {
+        self.by == BY_HAND
+    }
+
     /// Whether a command began the pause. A manual shutdown and an idle host also pause the
     /// schedule.
     pub fn asked(&self) -> bool {
@@ -234,6 +239,11 @@ impl HostRecord {
         }
     }
 
+    /// Whether it is still to be decided how it came up, once it is up.
+    pub fn undecided(&self) -> bool {
+        self.off.is_some() || self.came.is_none()
+    }
+
     pub fn drained(&self) -> Option<&Mark> {
         self.mark.as_ref().filter(|mark| mark.what == HostHold::Drained)
     }
@@ -265,113 +275,6 @@ impl HostRecord {
         latest.copied().max().map_or(0, |worst| u64::try_from(worst).unwrap_or(0))
     }
 
-    /// It has joined the cluster.
-    pub(super) fn joined(&mut self, at: Timestamp, same_boot: bool) {
-        (self.member, self.since) = (true, Some(at));
-        (self.answering, self.ready) = (None, None);
-        if !same_boot {
-            self.booted = None;
-            self.spells.came(at);
-        }
-    }
-
-    /// It has left the cluster, at `gone` if that is noticed only now.
-    pub(super) fn left(
-        &mut self,
-        at: Timestamp,
-        gone: Option<Timestamp>,
-        began: Option<Timestamp>,
-        by: Leaving,
-    ) {
-        let off = Off {
-            at: match self.off {
-                // The same leave, now judged by the majority.
-                Some(off) if !self.member && self.since.is_some() => off.at,
-                Some(_) | None => began.or(gone).unwrap_or(at),
-            },
-            by,
-            // Set only if the leave was observed as it happened.
-            gone: Some(at).filter(|_| gone.is_none()),
-            in_order: by == Leaving::Vanished && began.is_some(),
-        };
-        // Until it has reported how it came up, it counts as still off.
-        let still_off = self.member && self.off.is_some() && by == Leaving::Vanished;
-        if !still_off {
-            self.off = Some(off);
-            self.pause_if_shut();
-        }
-        (self.member, self.since) = (false, Some(at));
-        (self.answering, self.ready) = (None, None);
-        self.expected = None;
-        self.failures.remove(&Tried::PowerOff);
-        self.declined = None;
-    }
-
-    /// A manual shutdown pauses the schedule, unless it is paused already.
-    pub(super) fn pause_if_shut(&mut self) {
-        let paused = self.pause.as_ref().is_some_and(|pause| pause.by != BY_HAND);
-        if let Some(off) = self.off.filter(|off| off.is_manual() && !paused) {
-            self.pause = Some(Pause { by: BY_HAND.to_owned(), since: off.at, until: None });
-        }
-    }
-
-    /// Applies the decision how it came up.
-    pub(super) fn up(
-        &mut self,
-        at: Timestamp,
-        booted: Timestamp,
-        how: Arrival,
-        until: Option<Timestamp>,
-    ) {
-        // A wake by `spot` does not end the pause that began with a manual shutdown, nor does a
-        // crash after it.
-        let shut = self.off.take().is_some_and(|off| off.is_manual());
-        let is_manual = matches!(how, Arrival::ByHand | Arrival::CameBack);
-        if is_manual || shut && how != Arrival::Called {
-            drop(self.pause.take_if(|pause| pause.by == BY_HAND));
-        }
-        let again = how == Arrival::Break && self.came.is_some();
-        if !again {
-            self.came = Some(booted);
-            self.woken = how == Arrival::Called;
-        }
-        if let Some(until) = until {
-            let held = self.leases.iter_mut().find(|lease| lease.origin.is_manual());
-            let (origin, since) = match how {
-                Arrival::Found => (LeaseOrigin::Found, at),
-                Arrival::CameBack => (LeaseOrigin::CameBack, booted),
-                Arrival::Called | Arrival::Break | Arrival::PowerBack | Arrival::ByHand => {
-                    (LeaseOrigin::Button, booted)
-                }
-            };
-            match held {
-                Some(lease) => lease.until = Some(until),
-                None => {
-                    let (by, until) = (BY_HAND.to_owned(), Some(until));
-                    let lease = Lease { by, origin, since, until, alone: true, ..Lease::default() };
-                    self.leases.push(lease);
-                }
-            }
-        }
-    }
-
-    /// Adds a lease. It shortens no other, not even one of the same holder.
-    pub(super) fn lease(&mut self, lease: Lease) {
-        // Of each holder's earlier leases, only the one that ends last is kept beside the new one.
-        let open = Timestamp::MAX;
-        // A manual shutdown has ended earlier leases.
-        let shut = self.off.filter(Off::is_manual).map(|off| off.at);
-        self.leases.retain(|one| !one.same_holder(&lease) || Some(one.since) > shut);
-        let longest = self.leases.iter().filter(|one| one.same_holder(&lease));
-        let longest = longest.map(|one| one.until.unwrap_or(open)).max();
-        let covers = lease.until.unwrap_or(open);
-        self.leases.retain(|one| {
-            let until = one.until.unwrap_or(open);
-            !one.same_holder(&lease) || Some(until) == longest && until > covers
-        });
-        self.leases.push(lease);
-    }
-
     /// Applies the entries that concern this host alone.
     #[expect(
         clippy::wildcard_enum_match_arm,
@@ -382,19 +285,21 @@ impl HostRecord {
             Entry::LeaseGranted { wants: Wants::Rest, until, by, .. } => {
                 self.pause = Some(Pause { by: by.clone(), since: at, until: *until });
             }
-            Entry::LeaseGranted { until, because, by, guest, origin, alone, .. } => {
-                // The lease of a host that was switched on manually only gets longer.
-                let manual = self.leases.iter().find(|one| one.origin.is_manual());
-                let since = manual.filter(|one| one.origin == *origin).map_or(at, |one| one.since);
-                self.lease(Lease {
-                    by: by.clone(),
-                    origin: *origin,
-                    since,
-                    until: *until,
-                    because: because.clone(),
-                    guest: *guest,
-                    alone: *alone,
-                });
+            Entry::LeaseGranted { .. } => self.leases.extend(entry.lease(at)),
+            Entry::HostCame { same_boot, .. } => {
+                (self.member, self.since) = (true, Some(at));
+                (self.answering, self.ready) = (None, None);
+                if !same_boot {
+                    self.booted = None;
+                    self.spells.came(at);
+                }
+            }
+            Entry::HostUp { .. } => self.off = None,
+            Entry::HostLeft { seconds, .. } => {
+                (self.member, self.since) = (false, Some(at));
+                (self.answering, self.ready, self.expected, self.declined) = Default::default();
+                self.failures.remove(&Tried::PowerOff);
+                seconds.iter().for_each(|seconds| keep(&mut self.shutdowns, *seconds));
             }
             Entry::LeaseEnded { by: None, guest: None, .. } => {
                 self.leases.clear();

@@ -65,11 +65,7 @@ impl Tasks {
             }
             Event::Settled { request_id, .. } => {
                 let Some(asked) = before.in_flight.get(request_id) else { return };
-                let known = match &asked.answered {
-                    Some(Answered::Accepted { task }) => task.is_some(),
-                    Some(Answered::Refused { .. } | Answered::Undelivered { .. }) => true,
-                    Some(Answered::Sent { .. } | Answered::Ambiguous { .. }) | None => false,
-                };
+                let known = asked.upid().is_some() || asked.was_refused();
                 if let Some(guest) = asked.request.guest().filter(|_| !known) {
                     self.unclear.remove(&guest.to_string());
                     self.settled.insert(guest.to_string(), (asked.asked, at));

@@ -16,7 +16,6 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::{HALF_AN_HOUR, Ledger, Presence};
-use crate::words::BlockCode;
 
 /// Single periods are kept for this long; of older ones only the sum.
 pub(super) const RECENT: Duration = Duration::from_secs(7 * 24 * 3600);
@@ -85,7 +84,7 @@ impl OffTimes {
 impl Ledger {
     /// Begins and ends periods according to the entry just applied.
     pub(super) fn count_off_time(&mut self, at: Timestamp) {
-        let seen = self.watched && !self.blocked.keys().any(|key| key.code == BlockCode::Unseen);
+        let seen = self.watched && self.unseen_since().is_none();
         for record in self.hosts.values_mut() {
             let presence = record.presence();
             let off = match presence {
@@ -118,6 +117,7 @@ fn seconds_between(from: Timestamp, to: Timestamp) -> u64 {
 mod tests {
     use super::*;
     use crate::ledger::{Entry, Leaving};
+    use crate::words::BlockCode;
 
     const DAY: Duration = Duration::from_secs(24 * 3600);
 
@@ -158,7 +158,7 @@ mod tests {
     fn after(entries: &[(u64, Entry)]) -> Ledger {
         let mut ledger = Ledger::default();
         for (seconds, entry) in entries {
-            ledger.take(at(*seconds), entry).unwrap();
+            crate::reasons::news::take(&mut ledger, at(*seconds), entry).unwrap();
         }
         ledger
     }
@@ -297,7 +297,7 @@ mod tests {
             let snapshot = serde_json::to_string(&after(before)).unwrap();
             let mut ledger: Ledger = serde_json::from_str(&snapshot).unwrap();
             for (seconds, entry) in tail {
-                ledger.take(at(*seconds), entry).unwrap();
+                crate::reasons::news::take(&mut ledger, at(*seconds), entry).unwrap();
             }
             assert_eq!(ledger, whole, "cut at {cut}");
         }

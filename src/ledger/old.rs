@@ -18,7 +18,7 @@ use serde_json::Value;
 use super::entry::{Entry, Leaving, StopCause, Wants};
 use super::failure::{Failure, Tried};
 use super::guest::{GuestState, Home, Last};
-use super::host::{BY_HAND, HostRecord, Off};
+use super::host::{BY_HAND, HostRecord, Off, Pause};
 use super::lease::{Lease, LeaseOrigin};
 use super::{BlockKey, Ledger, Standing};
 use crate::cluster::{GuestKind, HostName, Vmid};
@@ -116,7 +116,7 @@ struct StandingThen {
 pub fn read(text: &str) -> serde_json::Result<Ledger> {
     let mut ledger: Ledger = serde_json::from_str(text)?;
     if text.contains("\"power_off_asked\"") {
-        ledger.hosts.values_mut().for_each(HostRecord::pause_if_shut);
+        ledger.hosts.values_mut().for_each(pause_if_shut);
     }
     Ok(ledger)
 }
@@ -167,14 +167,14 @@ pub fn snapshot(text: &str) -> serde_json::Result<Ledger> {
         asked.extend(old.convert(&mut ledger, vmid));
     }
     for (at, entry) in asked {
-        let taken = ledger.take(at, &entry);
+        let taken = ledger.write(at, &entry, &[]);
         debug_assert!(taken.is_ok(), "what people asked is never out of order");
     }
     ledger.noted_at = then.noted_at;
     let since: BTreeMap<BlockKey, StandingThen> = then.standing.into_iter().collect();
     for (key, sentence) in then.held {
         let (since, told) = since.get(&key).map_or((noted, noted), |it| (it.since, it.told));
-        ledger.blocked.insert(key, Standing { since, told, sentence });
+        ledger.blocked.insert(key, Standing { since, told, sentence, refused: false });
     }
     Ok(ledger)
 }
@@ -256,7 +256,14 @@ pub fn over(mut ledger: Ledger) -> Ledger {
         if record.member {
             (record.off, record.came) = (None, None);
         }
-        record.pause_if_shut();
+        pause_if_shut(record);
     }
     ledger
+}
+
+fn pause_if_shut(record: &mut HostRecord) {
+    let unpaused = record.pause.as_ref().is_none_or(Pause::is_manual);
+    if let Some(off) = record.off.filter(|off| off.is_manual() && unpaused) {
+        record.pause = Some(Pause::manual(off.at));
+    }
 }

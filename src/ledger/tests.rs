@@ -11,6 +11,7 @@ use crate::cluster::{
     Answer, ClockState, ConfiguredVotes, GuestKind, GuestSeen, HostSeen, LiveGuest, Moment,
     Observation, Question, Readiness, Reported, RunState, Stamped, TaskSeen, What, Who,
 };
+use crate::reasons::news::take;
 use crate::request::{Answered, Migration};
 use crate::undertaking::{Event, Outcome};
 
@@ -31,7 +32,7 @@ fn host3() -> HostName {
 fn after(entries: &[(u64, Entry)]) -> Ledger {
     let mut ledger = Ledger::default();
     for (seconds, entry) in entries {
-        ledger.take(at(*seconds), entry).unwrap();
+        take(&mut ledger, at(*seconds), entry).unwrap();
     }
     ledger
 }
@@ -199,7 +200,8 @@ fn a_host_that_was_shut_down_by_hand_stays_so_in_snapshots_of_earlier_versions()
     (host["pause"], host["power_off_asked"]) = (Default::default(), Default::default());
     assert_eq!(old::read(&then.to_string()).unwrap(), shut);
     let why = String::new();
-    let resumed = shut.after(at(20), &Entry::ScheduleResumed { host: host3(), why }).unwrap();
+    let mut resumed = shut;
+    take(&mut resumed, at(20), &Entry::ScheduleResumed { host: host3(), why }).unwrap();
     let text = serde_json::to_string(&resumed).unwrap();
     assert_eq!(old::read(&text).unwrap(), resumed, "its pause is over");
 }
@@ -284,14 +286,14 @@ fn without_quorum_no_orderly_shutdown_is_recorded() {
     let mut ledger = asked_to_stop(Answered::Accepted { task: None });
     let noticed = notice(&ledger, &absent(20, false)).0;
     assert_eq!(leavings(&noticed), [Leaving::Vanished]);
-    noticed.iter().for_each(|entry| ledger.take(at(20), entry).unwrap());
+    noticed.iter().for_each(|entry| drop(take(&mut ledger, at(20), entry).unwrap()));
     // It may be up on the other side of a partition: the power-off stays in flight.
     assert_eq!(ledger.in_flight().count(), 1, "{noticed:?}");
     assert_eq!(ledger.host(&host3()).presence(), Presence::Lost);
     // The majority sees it gone: it went off as requested.
     let noticed = notice(&ledger, &absent(30, true)).0;
     assert_eq!(leavings(&noticed), [Leaving::Ours]);
-    noticed.iter().for_each(|entry| ledger.take(at(30), entry).unwrap());
+    noticed.iter().for_each(|entry| drop(take(&mut ledger, at(30), entry).unwrap()));
     assert_eq!(ledger.in_flight().count(), 0);
     assert_eq!(ledger.host(&host3()).presence(), Presence::Off);
     assert_eq!(notice(&ledger, &absent(40, true)).0, []);
@@ -351,7 +353,7 @@ fn a_guest_that_was_stopped_manually_stays_off() {
         *seen.tasks = tasks;
         seen.guests.insert(GUEST, vm(RunState::Stopped));
         let noticed = notice(&ledger, &seen).0;
-        noticed.iter().for_each(|entry| ledger.take(at(600), entry).unwrap());
+        noticed.iter().for_each(|entry| drop(take(&mut ledger, at(600), entry).unwrap()));
         assert!(ledger.guests[&GUEST].runs().is_none(), "{who}: {noticed:?}");
         assert_eq!(ledger.guests[&GUEST].should_run(), runs_again, "{who}: {noticed:?}");
     }
@@ -368,7 +370,7 @@ fn a_guest_that_was_restarted_before_its_host_was_lost_runs_again() {
             seen.tasks.push(task(Who::Person, What::Start, Some(GUEST), 906, Some(908)));
         }
         let noticed = notice(&ledger, &seen).0;
-        noticed.iter().for_each(|entry| ledger.take(at(1_020), entry).unwrap());
+        noticed.iter().for_each(|entry| drop(take(&mut ledger, at(1_020), entry).unwrap()));
         assert_eq!(ledger.guests[&GUEST].should_run(), runs_again, "{restarted}: {noticed:?}");
     }
 }
@@ -399,7 +401,10 @@ fn a_guest_that_is_started_again_right_after_its_shutdown_was_started_manually()
     seen.guests.insert(GUEST, look);
     // The first look concludes that it stopped, the second that it was started.
     let mut ledger = after(&entries);
-    notice(&ledger, &seen).0.iter().for_each(|entry| ledger.take(at(520), entry).unwrap());
+    notice(&ledger, &seen)
+        .0
+        .iter()
+        .for_each(|entry| drop(take(&mut ledger, at(520), entry).unwrap()));
     let noticed = notice(&ledger, &seen).0;
     let back = |entry: &Entry| matches!(entry, Entry::GuestBack { by_others: true, .. });
     assert!(noticed.iter().any(back), "{noticed:?}");
@@ -486,7 +491,7 @@ fn a_death_on_arrival_counts_against_a_host_that_stayed_up() {
     for (more, barred_until) in [(vec![], Some(at(300 + 3600))), (cut, None)] {
         let (mut ledger, seen) = failed_migration(300, "host3", None, more);
         let noticed = notice(&ledger, &seen).0;
-        noticed.iter().for_each(|entry| ledger.take(at(300), entry).unwrap());
+        noticed.iter().for_each(|entry| drop(take(&mut ledger, at(300), entry).unwrap()));
         assert!(ledger.guest(GUEST).should_run(), "{noticed:?}");
         let died = ledger.host(&host3()).failure(Tried::Arrival);
         assert_eq!(died.map(|died| died.until(Tried::Arrival)), barred_until, "{noticed:?}");
@@ -499,7 +504,7 @@ fn a_migration_that_leaves_its_lock_behind_is_settled_with_its_task() {
     for (now, settled) in [(152, false), (160, true)] {
         let (mut ledger, seen) = failed_migration(now, "host1", Some("migrate"), vec![]);
         let noticed = notice(&ledger, &seen).0;
-        noticed.iter().for_each(|entry| ledger.take(at(now), entry).unwrap());
+        noticed.iter().for_each(|entry| drop(take(&mut ledger, at(now), entry).unwrap()));
         assert_eq!(ledger.in_flight().count() == 0, settled, "{now}: {noticed:?}");
     }
 }

@@ -21,6 +21,7 @@ use super::transfers::{Link, Network, Transfer};
 use crate::cluster::{GuestKind, HostName, RunState, Tier};
 use crate::ledger::{Entry, Expected, HALF_AN_HOUR, HostRecord};
 use crate::policy::{Ahead, Host, Scheduled};
+use crate::reasons::obstacle::bound_to_run;
 use crate::reasons::storage::servers;
 use crate::reasons::{Facts, Guest, Source};
 use crate::request::{Move, Request};
@@ -143,8 +144,8 @@ fn estimate(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Option<Estim
             quiet_until: None,
         });
     }
-    let sleeps = scene.seen.hosts.get(host).is_some_and(|look| look.member == Some(false));
-    if settings.ahead != Ahead::Auto || settings.tier == Tier::Low || !sleeps {
+
+    if settings.ahead != Ahead::Auto || settings.tier == Tier::Low || !scene.seen.is_absent(host) {
         return None;
     }
     let boot = boots_in(record, settings);
@@ -203,20 +204,17 @@ pub fn entries(scene: &Scene<'_>, moves: &[PlannedMove]) -> Vec<Entry> {
 pub fn filling(scene: &Scene<'_>, moves: &[PlannedMove], host: &HostName) -> bool {
     let placed = |purpose: &Move| matches!(purpose, Move::Place(_, to) if to == host);
     let planned = moves.iter().any(|planned| placed(&planned.purpose));
-    let on_its_way = |request: &Request| {
-        matches!(request, Request::Migrate { to, .. } | Request::StartGuest { host: to, .. }
-            if to == host)
-    };
-    planned || scene.ledger.requested().any(on_its_way)
+
+    planned || scene.ledger.requested().filter_map(Request::brings).any(|(_, to)| to == host)
 }
 
 fn beginning(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Option<Entry> {
     let record = scene.ledger.host(host);
-    let called = scene.ledger.undertaking(&Move::Wake(host.clone()));
+    let called = scene.ledger.waking(host);
     let called = called.is_some_and(|wake| wake.print.is_some());
     let reasons = scene.reasons(host);
-    let ahead = |one: &crate::reasons::Reason| matches!(one.source, Source::Ahead { .. });
-    let early = !reasons.is_empty() && reasons.iter().all(ahead);
+
+    let early = !reasons.is_empty() && reasons.iter().all(|one| one.source == Source::Ahead);
     if record.member || !called || !early {
         return None;
     }
@@ -268,11 +266,10 @@ pub fn fillings(scene: &Facts<'_>) -> BTreeMap<HostName, Filling> {
 }
 
 fn opens_soon(scene: &Facts<'_>, host: &HostName) -> bool {
-    let sleeps = scene.seen.hosts.get(host).is_some_and(|look| look.member == Some(false));
     let next = || scene.next_opening(host);
     // A window for backups brings no guests.
     let soon = |one: &Scheduled<'_>| one.opening.opens <= scene.now + LOOKS_AHEAD;
-    sleeps && next().is_some_and(|one| !one.for_backups && soon(&one))
+    scene.seen.is_absent(host) && next().is_some_and(|one| !one.for_backups && soon(&one))
 }
 
 /// The sleeping host to which a running guest will move, unless a better one is on.
@@ -281,16 +278,13 @@ fn goes_to<'a>(
     soon: &BTreeSet<&'a HostName>,
     guest: Guest<'a>,
 ) -> Option<&'a HostName> {
-    if guest.template || guest.status != RunState::Running || guest.pinned() {
+    if guest.status != RunState::Running || guest.pinned() {
         return None;
     }
-    if guest.kind == GuestKind::Ct && !guest.rule.is_some_and(|rule| rule.restart) {
+    if bound_to_run(guest, true).is_some() {
         return None;
     }
-    let wanted = |host: &HostName| {
-        let low = scene.policy.host(host).is_some_and(|settings| settings.tier == Tier::Low);
-        low || !scene.open(host).is_empty()
-    };
+    let wanted = |host: &HostName| scene.is_low(host) || !scene.open(host).is_empty();
     for host in guest.preferred_hosts() {
         if let Some(host) = soon.get(host) {
             return Some(*host);

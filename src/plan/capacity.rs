@@ -50,22 +50,15 @@ impl Promised {
     pub fn in_flight(scene: &Scene<'_>) -> Promised {
         let mut promised = Promised::default();
         for request in scene.ledger.requested() {
-            let (vmid, target, disks) = match request {
-                Request::Migrate { guest, to, local_disks, .. } => (guest, to, *local_disks),
-                Request::StartGuest { guest, host, .. } => (guest, host, false),
-                Request::Wake { .. }
-                | Request::Hibernate { .. }
-                | Request::ShutDownGuest { .. }
-                | Request::PowerOff { .. } => continue,
-            };
-            let Some(guest) = scene.guest(*vmid) else { continue };
+            let Some((vmid, target)) = request.brings() else { continue };
+            let Some(guest) = scene.guest(vmid) else { continue };
             promised.take(target, scene.memory(guest).unwrap_or(0));
-            promised.guests.entry(target.clone()).or_default().insert(*vmid);
+            promised.guests.entry(target.clone()).or_default().insert(vmid);
             for partner in along(scene, guest, target) {
                 promised.take(target, scene.memory(partner).unwrap_or(0));
             }
-            if disks {
-                promised.take_disks(target, &local_bytes(scene, *vmid, [target]));
+            if matches!(request, Request::Migrate { local_disks: true, .. }) {
+                promised.take_disks(target, &local_bytes(scene, vmid, [target]));
             }
         }
         for (vmid, record) in &scene.ledger.guests {
@@ -87,7 +80,6 @@ impl Promised {
     pub fn keep_for_waiting(&mut self, scene: &Scene<'_>) {
         for guest in scene.guests() {
             let waits = guest.status == RunState::Stopped
-                && !guest.template
                 && scene.should_run(guest)
                 && !guest.preemptible();
             if waits && !self.guests.values().any(|placed| placed.contains(&guest.vmid)) {
@@ -435,7 +427,7 @@ fn companions(
     };
     let bound: BTreeMap<Vmid, HostName> = scene.ledger.requested().filter_map(bound).collect();
     for guest in scene.guests() {
-        if candidate_ids.contains(&guest.vmid) || guest.template || !guest.status.may_run() {
+        if candidate_ids.contains(&guest.vmid) || !guest.status.may_run() {
             continue;
         }
         if let Some(name) = guest.apart().cloned() {

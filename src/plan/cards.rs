@@ -5,7 +5,6 @@
 use super::scene::Scene;
 use crate::cluster::{GuestFacts, HostName, Question, Vmid};
 use crate::reasons::Guest;
-use crate::request::Request;
 
 /// The guests on `host`, running or among those `coming`, that have a card which `vmid` needs.
 /// Where a configuration is unknown, PVE decides.
@@ -36,10 +35,5 @@ fn needs<'a>(scene: &Scene<'a>, vmid: Vmid) -> Option<&'a GuestFacts> {
 
 /// The guests that run on `host` or are being started there.
 fn occupants(scene: &Scene<'_>, host: &HostName) -> impl Iterator<Item = Vmid> {
-    let run = scene.guests_on(host).filter(|guest| !guest.template && guest.status.may_run());
-    let starts = scene.ledger.requested().filter_map(move |request| {
-        let Request::StartGuest { guest, host: on, .. } = request else { return None };
-        (on == host).then_some(*guest)
-    });
-    run.map(|guest| guest.vmid).chain(starts)
+    scene.running_on(host).map(|guest| guest.vmid).chain(scene.starting(host))
 }

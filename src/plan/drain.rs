@@ -8,85 +8,66 @@
 
 use super::affinity::kept_together;
 use super::capacity::Promised;
-use super::fate::{Departure, departures};
+use super::fate::{Departure, Fate, departures};
 use super::pacing::migration;
 use super::scene::{Scene, StageOutput};
 use super::stopping::{shutdown, startup_order, stopping_turn, unresponsive};
 use crate::cluster::{HostName, Vmid};
-use crate::reasons::Guest;
-use crate::request::Request;
+use crate::reasons::{Guest, Not};
+use crate::request::{Move, Request};
 
 /// Guests shut down or hibernated at once on one host.
 const STOPS_AT_ONCE: usize = 2;
 
-/// The state of a drain in this turn.
-pub enum DrainState {
-    /// No guest runs there.
-    Empty,
-    /// The next requests; none while others are in flight.
-    Going(Vec<Request>),
-    /// The host cannot be drained now; the cause is reported.
-    Blocked {
-        /// A guest keeps it on.
-        stays: bool,
-    },
+/// A drain in this turn. With neither requests nor objections, the host is empty.
+#[derive(Default)]
+pub struct Drain {
+    /// If it goes on, the next requests; none while others are in flight.
+    pub requests: Option<Vec<Request>>,
+    /// Why guests do not leave.
+    pub objections: Vec<Not>,
 }
 
-/// The next step of the drain of `host`, and what is reported of it.
-pub fn empty(
-    scene: &Scene<'_>,
-    promised: &mut Promised,
-    host: &HostName,
-) -> (StageOutput, DrainState) {
-    let mut requested = scene.ledger.requested();
-    let moving =
-        requested.any(|request| request.guest().is_some() && request.hosts().contains(&host));
+impl Drain {
+    /// As one undertaking.
+    pub fn planned(self, host: &HostName, because: &str) -> StageOutput {
+        let moving = |requests| StageOutput::moving(Move::Empty(host.clone()), because, requests);
+        StageOutput::objections(&self.objections).and(self.requests.map(moving).unwrap_or_default())
+    }
+}
+
+/// The next step of the drain of `host`.
+pub fn drain(scene: &Scene<'_>, promised: &mut Promised, host: &HostName) -> Drain {
     // Capacity is promised only if the drain goes ahead: a blocked one must not take room from
     // others.
     let mut booked = promised.clone();
-    let departures = departures(scene, &mut booked, host);
-    if departures.is_empty() {
-        let next = if moving { DrainState::Going(vec![]) } else { DrainState::Empty };
-        return (StageOutput::default(), next);
+    let fates = departures(scene, &mut booked, host);
+    let objections = fates.iter().filter_map(|(_, fate)| fate.as_ref().err());
+    let objections: Vec<Not> = objections.filter(|not| **not != Not::Asked).cloned().collect();
+    let requests = if fates.is_empty() {
+        let here = |request: &Request| request.guest().is_some() && request.hosts().contains(&host);
+        scene.ledger.requested().any(here).then(Vec::new)
+    } else if objections.is_empty() {
+        // The missing answer might be that one of them stays.
+        let undecided =
+            |(guest, fate): &Fate<'_>| fate.is_err() && !scene.ledger.at_work_on(guest.vmid);
+        Some(if fates.iter().any(undecided) { vec![] } else { next(scene, host, &fates) })
+    } else {
+        scene.drained(host).then(|| migrations(scene, host, &fates)).flatten()
+    };
+    if requests.is_some() {
+        *promised = booked;
     }
-    let each = scene.ledger.host(host).drained().is_some();
-    let blocked = departures.iter().filter_map(|(_, departure)| {
-        let (Departure::Stay(blocked) | Departure::Blocked(blocked)) = departure else {
-            return None;
-        };
-        Some(blocked.clone())
-    });
-    let part = StageOutput { blocked: blocked.collect(), ..StageOutput::default() };
-    if !part.blocked.is_empty() {
-        let stays = departures.iter().any(|(_, one)| matches!(one, Departure::Stay(_)));
-        let next = if each {
-            drain_migratable(scene, promised, host, booked, &departures)
-        } else {
-            DrainState::Blocked { stays }
-        };
-        return (part, next);
-    }
-    *promised = booked;
-    // The missing answer might be that one of them stays.
-    let undecided = departures.iter().any(|(guest, departure)| {
-        matches!(departure, Departure::Wait) && !scene.ledger.at_work_on(guest.vmid)
-    });
-    let requests = if undecided { vec![] } else { next(scene, host, &departures) };
-    (part, DrainState::Going(requests))
+    Drain { requests, objections }
 }
 
 /// For a power-off, all guests leave or none does. A host drained by command will be switched off
 /// by its owner, so every guest that can migrate leaves it, and no guest is stopped.
-fn drain_migratable(
-    scene: &Scene<'_>,
-    promised: &mut Promised,
-    host: &HostName,
-    booked: Promised,
-    departures: &[(Guest<'_>, Departure)],
-) -> DrainState {
+fn migrations(scene: &Scene<'_>, host: &HostName, fates: &[Fate<'_>]) -> Option<Vec<Request>> {
     let stays = |partner: &Guest<'_>| {
-        let its = |guest: &Guest<'_>| guest.vmid == partner.vmid;
-        departures.iter().any(|(one, how)| its(one) && matches!(how, Departure::Stay(_)))
+        fates
+            .iter()
+            .any(|(one, fate)| one.vmid == partner.vmid && matches!(fate, Err(Not::Never(_))))
     };
     // The HA manager would move its partners along, so all of them must be able to leave.
     let moves = |request: &Request| {
@@ -94,16 +75,12 @@ fn drain_migratable(
         let guest = guest.and_then(|guest| scene.guest(guest));
         guest.is_some_and(|guest| !kept_together(scene, guest).iter().any(stays))
     };
-    let requests: Vec<Request> = next(scene, host, departures).into_iter().filter(moves).collect();
-    if requests.is_empty() && !moves_away(scene, host) {
-        return DrainState::Blocked { stays: true };
-    }
-    *promised = booked;
-    DrainState::Going(requests)
+    let requests: Vec<Request> = next(scene, host, fates).into_iter().filter(moves).collect();
+    (!requests.is_empty() || moves_away(scene, host)).then_some(requests)
 }
 
 /// All requests that are decided. Pacing selects the migrations that begin now.
-fn next(scene: &Scene<'_>, host: &HostName, departures: &[(Guest<'_>, Departure)]) -> Vec<Request> {
+fn next(scene: &Scene<'_>, host: &HostName, fates: &[Fate<'_>]) -> Vec<Request> {
     let mut requests: Vec<Request> = Vec::new();
     let here = |request: &&Request| request.stops_guest() && request.hosts() == [host];
     let stopping = scene.ledger.requested().filter(here);
@@ -111,12 +88,12 @@ fn next(scene: &Scene<'_>, host: &HostName, departures: &[(Guest<'_>, Departure)
     // on, and then no guest was stopped for nothing. (PVE shows a guest on its target seconds
     // before it has arrived.)
     let leaving = moves_away(scene, host)
-        || departures.iter().any(|(_, departure)| {
-            matches!(departure, Departure::Migrate { .. } | Departure::WithPartner)
+        || fates.iter().any(|(_, departure)| {
+            matches!(departure, Ok(Departure::Migrate { .. } | Departure::WithPartner))
         });
     // Guests stop in PVE's reverse start order, so that none loses a guest it depends on.
-    let turn = stopping_turn(scene, departures);
-    let unresponsive = unresponsive(scene, departures);
+    let turn = stopping_turn(scene, fates);
+    let unresponsive = unresponsive(scene, fates);
     let its_turn = |vmid: Vmid| match unresponsive {
         Some(first) => vmid == first,
         None => turn.is_none_or(|turn| startup_order(scene, vmid) >= turn),
@@ -124,30 +101,25 @@ fn next(scene: &Scene<'_>, host: &HostName, departures: &[(Guest<'_>, Departure)
     let mut stops = if leaving { STOPS_AT_ONCE } else { stopping.count() };
     // A guest between its windows goes first: while the others arrive, their memory counts twice,
     // and it would be left behind for lack of room.
-    let lies = |guest: &Guest<'_>| guest.clocked() && !guest.status.may_run();
-    let first =
-        departures.iter().any(|(one, how)| lies(one) && matches!(how, Departure::Migrate { .. }));
-    for (guest, departure) in departures {
-        match departure {
-            Departure::Migrate { .. } if first && !lies(guest) => {}
-            Departure::Migrate { to, how, local_disks } => {
+
+    let first = fates
+        .iter()
+        .any(|(one, how)| one.awaits_window() && matches!(how, Ok(Departure::Migrate { .. })));
+    for (guest, departure) in fates {
+        let stop = match departure {
+            Ok(Departure::Migrate { to, how, local_disks }) if !first || guest.awaits_window() => {
                 requests.push(migration(scene, *guest, to, (*how, *local_disks)));
+                continue;
             }
-            Departure::Hibernate if stops < STOPS_AT_ONCE && its_turn(guest.vmid) => {
-                stops += 1;
-                requests.push(Request::Hibernate { guest: guest.vmid, host: host.clone() });
+            Ok(Departure::Hibernate) => {
+                Request::Hibernate { guest: guest.vmid, host: host.clone() }
             }
-            Departure::ShutDown if stops < STOPS_AT_ONCE && its_turn(guest.vmid) => {
-                stops += 1;
-                requests.push(shutdown(scene, *guest));
-            }
-            Departure::Unassigned { .. }
-            | Departure::WithPartner
-            | Departure::Hibernate
-            | Departure::ShutDown
-            | Departure::Stay(_)
-            | Departure::Wait
-            | Departure::Blocked(_) => {}
+            Ok(Departure::ShutDown) => shutdown(scene, *guest),
+            Ok(_) | Err(_) => continue,
+        };
+        if stops < STOPS_AT_ONCE && its_turn(guest.vmid) {
+            stops += 1;
+            requests.push(stop);
         }
     }
     requests

@@ -17,9 +17,9 @@ use super::rules::{backoff, could_not_stop, left_where_it_is, locked, refuges, w
 use super::scene::Scene;
 use crate::cluster::{GuestKind, HostName, Question, RunState, Vmid};
 use crate::ledger::{Failure, StopCause, Tried};
-use crate::policy::{GuestRule, OrElse, Otherwise};
+use crate::policy::Otherwise;
 use crate::reasons::schedule::kept_off;
-use crate::reasons::{Blocked, Guest, Not, blocked, outage};
+use crate::reasons::{Blocked, Guest, May, Not, blocked, outage};
 use crate::request::Migration;
 use crate::words::cause;
 
@@ -28,7 +28,7 @@ const REPORTS_WITHIN: Duration = Duration::from_secs(300);
 /// The number of hosts named, each with the reason why it cannot take a guest.
 const REASONS_TOLD: usize = 3;
 
-/// What happens to one guest of a host that is being drained.
+/// How one guest leaves a host that is being drained.
 pub enum Departure {
     Migrate {
         to: HostName,
@@ -47,12 +47,11 @@ pub enum Departure {
     WithPartner,
     Hibernate,
     ShutDown,
-    /// It keeps its host on.
-    Stay(Blocked),
-    /// Undecided: an answer is missing, or another request for it is in flight.
-    Wait,
-    Blocked(Blocked),
 }
+
+/// What becomes of a guest. It is undecided while an answer is missing or a request for it is in
+/// flight; one that never leaves keeps its host on.
+pub type Fate<'a> = (Guest<'a>, May<Departure>);
 
 /// What can become of a guest, before room is judged.
 pub enum Prospect<'a> {
@@ -102,11 +101,9 @@ pub fn stuck(scene: &Scene<'_>, host: &HostName) -> Option<Vmid> {
 
 /// Whether its rule lets it stop, as far as known.
 pub fn may_stop(scene: &Scene<'_>, guest: Guest<'_>) -> bool {
-    let ruled =
-        |rule: &GuestRule| !matches!(rule.otherwise, Otherwise::Migrate | Otherwise::KeepAwake);
-    guest.rule.is_some_and(ruled) && {
+    guest.rule.is_some_and(|rule| rule.otherwise.interrupts()) && {
         let otherwise = apply_otherwise(scene, guest, stays(guest, "", String::new()), true);
-        matches!(otherwise, Departure::Hibernate | Departure::ShutDown | Departure::Wait)
+        matches!(otherwise, Ok(_) | Err(Not::Asked))
     }
 }
 
@@ -115,16 +112,16 @@ pub fn departures<'a>(
     scene: &Scene<'a>,
     promised: &mut Promised,
     host: &HostName,
-) -> Vec<(Guest<'a>, Departure)> {
+) -> Vec<Fate<'a>> {
     let uses = |guest: &Guest<'_>| {
         let stopped = stuck_after_move(*guest) || follows_the_clock(scene, *guest);
-        !guest.template && (guest.status.may_run() || stopped)
+        guest.status.may_run() || stopped
     };
     let guests = scene.guests_on(host).filter(uses);
     let mut departures: Vec<_> = guests.map(|guest| (guest, departure(scene, guest))).collect();
-    settle(scene, promised, &mut departures, scene.ledger.host(host).drained().is_some());
+    settle(scene, promised, &mut departures, scene.drained(host));
     departures.retain(|(guest, departure)| {
-        let moves = matches!(departure, Departure::Migrate { .. } | Departure::Wait);
+        let moves = matches!(departure, Ok(Departure::Migrate { .. }) | Err(Not::Asked));
         moves || guest.status.may_run() || stuck_after_move(*guest)
     });
     departures
@@ -133,24 +130,16 @@ pub fn departures<'a>(
 /// Whether a guest is stopped between its windows. It wakes no host, so it leaves with the others
 /// if it can.
 fn follows_the_clock(scene: &Scene<'_>, guest: Guest<'_>) -> bool {
-    let lies = guest.status == RunState::Stopped && guest.lock.is_none();
-    guest.clocked() && lies && outage::of(scene, &guest.host, None).is_none()
+    guest.awaits_window() && outage::of(scene, &guest.host, None).is_none()
 }
 
 /// Whether a guest is stopped after a failed move although its rule does not allow stopping it.
 /// Until it has left, its host does not count as empty.
 fn stuck_after_move(guest: Guest<'_>) -> bool {
     let how = guest.record.stopped().map(|(_, how)| how);
-    let lies = guest.status == RunState::Stopped && guest.lock.is_none();
     let died = how == Some(StopCause::Died);
     let stopped = died || how == Some(StopCause::ShutDown);
-    lies && stopped
-        && guest.rule.map_or(died, |rule| match rule.otherwise {
-            Otherwise::ShutDown | Otherwise::Hibernate { or: OrElse::ShutDown } => false,
-            Otherwise::Migrate
-            | Otherwise::KeepAwake
-            | Otherwise::Hibernate { or: OrElse::Migrate | OrElse::KeepAwake } => true,
-        })
+    guest.lies() && stopped && guest.rule.map_or(died, |rule| !rule.otherwise.shuts_down())
 }
 
 /// Places all candidates together, or none of them; with `each`, as many as possible. Returns the
@@ -199,17 +188,12 @@ fn places(
 }
 
 /// Gives every guest that needs a host its outcome: a host, a stop, or staying.
-fn settle(
-    scene: &Scene<'_>,
-    promised: &mut Promised,
-    departures: &mut [(Guest<'_>, Departure)],
-    each: bool,
-) {
+fn settle(scene: &Scene<'_>, promised: &mut Promised, departures: &mut [Fate<'_>], each: bool) {
     bundle(scene, departures);
     let mut unassigned = Vec::new();
     let mut candidates = Vec::new();
     for (index, (guest, departure)) in departures.iter().enumerate() {
-        let Departure::Unassigned { local_disks, hosts, .. } = departure else { continue };
+        let Ok(Departure::Unassigned { local_disks, hosts, .. }) = departure else { continue };
         unassigned.push(index);
         candidates.push(Candidate {
             away: may_stop(scene, *guest) || follows_the_clock(scene, *guest),
@@ -221,14 +205,14 @@ fn settle(
     let places = places(scene, promised, candidates, each);
     for (index, place) in unassigned.into_iter().zip(places) {
         let (guest, departure) = &mut departures[index];
-        let Departure::Unassigned { how, local_disks, if_unplaced, .. } =
-            std::mem::replace(departure, Departure::Wait)
+        let Ok(Departure::Unassigned { how, local_disks, if_unplaced, .. }) =
+            std::mem::replace(departure, Err(Not::Asked))
         else {
             continue;
         };
         let unplaced = match place {
             Ok(Placement::At(to)) => {
-                *departure = Departure::Migrate { to, how, local_disks };
+                *departure = Ok(Departure::Migrate { to, how, local_disks });
                 continue;
             }
             Ok(Placement::Stays | Placement::Away) => None,
@@ -244,27 +228,27 @@ fn settle(
 
 /// Of guests that the HA manager keeps together, the first looks for a host for all: one that each
 /// of them may use, and if possible one where a partner runs already.
-fn bundle(scene: &Scene<'_>, departures: &mut [(Guest<'_>, Departure)]) {
+fn bundle(scene: &Scene<'_>, departures: &mut [Fate<'_>]) {
     for first in 0..departures.len() {
-        let (guest, Departure::Unassigned { hosts, .. }) = &departures[first] else { continue };
+        let (guest, Ok(Departure::Unassigned { hosts, .. })) = &departures[first] else { continue };
         let kept_together = kept_together(scene, *guest);
         if kept_together.is_empty() {
             continue;
         }
         let mut hosts = hosts.clone();
         for (partner, departure) in &mut departures[first + 1..] {
-            if let Departure::Unassigned { hosts: theirs, .. } = departure
+            if let Ok(Departure::Unassigned { hosts: theirs, .. }) = departure
                 && kept_together.iter().any(|one| one.vmid == partner.vmid)
             {
                 hosts.retain(|(host, _)| theirs.iter().any(|(other, _)| other == host));
-                *departure = Departure::WithPartner;
+                *departure = Ok(Departure::WithPartner);
             }
         }
         let there = |host: &HostName| kept_together.iter().any(|one| one.host == *host);
         if hosts.iter().any(|(host, _)| there(host)) {
             hosts.retain(|(host, _)| there(host));
         }
-        if let Departure::Unassigned { hosts: open, .. } = &mut departures[first].1 {
+        if let Ok(Departure::Unassigned { hosts: open, .. }) = &mut departures[first].1 {
             *open = hosts;
         }
     }
@@ -276,14 +260,14 @@ fn left_over(
     guest: Guest<'_>,
     if_unplaced: Not,
     unplaced: Option<Not>,
-) -> Departure {
+) -> May<Departure> {
     match (if_unplaced, unplaced) {
-        (Not::Asked, _) => Departure::Wait,
+        (Not::Asked, _) => Err(Not::Asked),
         (Not::Never(obstacle), _) if obstacle.guest.is_some() => {
             apply_otherwise(scene, guest, held_by(guest, &obstacle), false)
         }
         (Not::Yet(why), _) | (Not::Never(_), Some(Not::Yet(why))) => {
-            Departure::Blocked(waits(guest.vmid, &guest.host, why.sentence))
+            Err(Not::Yet(waits(guest.vmid, &guest.host, why.sentence)))
         }
         (Not::Never(barred), unplaced) => {
             let all = unplaced.map(quoted).into_iter().chain([barred.sentence]);
@@ -324,64 +308,55 @@ fn in_state(guest: Guest<'_>) -> Blocked {
     stays(guest, &why, cause!("remedy/in_state", vmid = guest.vmid))
 }
 
-fn departure(scene: &Scene<'_>, guest: Guest<'_>) -> Departure {
+fn departure(scene: &Scene<'_>, guest: Guest<'_>) -> May<Departure> {
     let vmid = guest.vmid;
     if scene.ledger.at_work_on(vmid) || scene.stopping.contains(&vmid) {
-        return Departure::Wait;
+        return Err(Not::Asked);
     }
     if follows(scene, guest) {
-        return Departure::WithPartner;
+        return Ok(Departure::WithPartner);
     }
-    if let Some(blocked) = backoff(scene, vmid, &guest.host) {
-        return Departure::Blocked(blocked);
-    }
-    if let Some(lock) = &guest.lock {
-        return Departure::Blocked(locked(guest, lock));
-    }
+    let lock = || guest.lock.as_ref().map(|lock| locked(guest, lock));
+    backoff(scene, vmid, &guest.host).or_else(lock).map_or(Ok(()), |it| Err(Not::Yet(it)))?;
     match &guest.status {
         RunState::Running => {}
         RunState::Other(_) if guest.kind == GuestKind::Vm && guest.status.moves_live() => {}
-        RunState::Stopped if stuck_after_move(guest) || guest.clocked() => {}
-        RunState::Unknown => return unreported(scene, guest),
-        RunState::Other(_) | RunState::Stopped => return Departure::Stay(in_state(guest)),
+        RunState::Stopped if stuck_after_move(guest) || guest.awaits_window() => {}
+        RunState::Unknown => return Err(unreported(scene, guest)),
+        RunState::Other(_) | RunState::Stopped => return Err(Not::Never(in_state(guest))),
     }
     if guest.pinned() || guest.preemptible() {
-        let remedy = cause!("remedy/stop", vmid);
-        let pinned = stays(guest, cause!("pinned"), remedy);
+        let pinned = stays(guest, cause!("pinned"), cause!("remedy/stop", vmid));
         return apply_otherwise(scene, guest, pinned, false);
     }
     // Its configuration need not be read: it would not leave in any case.
-    let only_here = |rule: &&GuestRule| {
-        let elsewhere = rule.prefer.iter().any(|host| *host != guest.host);
-        rule.otherwise == Otherwise::KeepAwake && !elsewhere
-    };
-    if guest.rule.filter(only_here).is_some() {
-        return keeps_awake(guest);
+    let keeps = guest.rule.is_some_and(|rule| rule.otherwise == Otherwise::KeepAwake);
+    if keeps && refuges(scene.policy, guest).next().is_none() {
+        return Err(Not::Never(keeps_awake(guest)));
     }
-    match migratable(scene, guest) {
-        Err(Not::Asked) => unread(scene, guest).map_or(Departure::Wait, Departure::Blocked),
-        Ok((how, local_disks)) => {
-            let (hosts, if_unplaced) = destinations(scene, guest, how);
-            if hosts.is_empty() {
-                return left_over(scene, guest, if_unplaced, None);
-            }
-            Departure::Unassigned { how, local_disks, hosts, if_unplaced }
-        }
+    let (how, local_disks) = match migratable(scene, guest) {
+        Ok(way) => way,
+        Err(Not::Asked) => return Err(unread(scene, guest)),
         Err(Not::Yet(obstacle) | Not::Never(obstacle)) => {
-            apply_otherwise(scene, guest, held_by(guest, &obstacle), false)
+            return apply_otherwise(scene, guest, held_by(guest, &obstacle), false);
         }
+    };
+    let (hosts, if_unplaced) = destinations(scene, guest, how);
+    if hosts.is_empty() {
+        return left_over(scene, guest, if_unplaced, None);
     }
+    Ok(Departure::Unassigned { how, local_disks, hosts, if_unplaced })
 }
 
 /// PVE has had no report of the guest for 5 minutes. The host itself is asked; the gate gets the
 /// same answer.
-fn unreported(scene: &Scene<'_>, guest: Guest<'_>) -> Departure {
+fn unreported(scene: &Scene<'_>, guest: Guest<'_>) -> Not {
     let host = &guest.host;
     scene.ask(Question::LiveGuests(host.clone()));
     let late =
         scene.ledger.host(host).ready.is_some_and(|ready| scene.now >= ready + REPORTS_WITHIN);
     let why = if late { cause!("unreported", host) } else { cause!("unreported/yet", host) };
-    Departure::Blocked(waits(guest.vmid, host, why))
+    Not::Yet(waits(guest.vmid, host, why))
 }
 
 /// Where a guest can go now, and what to report if none of these hosts has room for it.
@@ -436,9 +411,8 @@ fn destinations(
     (open, nowhere)
 }
 
-fn keeps_awake(guest: Guest<'_>) -> Departure {
-    let remedy = cause!("remedy/stop", vmid = guest.vmid);
-    Departure::Stay(stays(guest, cause!("keep_awake"), remedy))
+fn keeps_awake(guest: Guest<'_>) -> Blocked {
+    stays(guest, cause!("keep_awake"), cause!("remedy/stop", vmid = guest.vmid))
 }
 
 /// Applies `otherwise` to a guest that cannot migrate. `nowhere`: no other host takes it.
@@ -447,38 +421,25 @@ fn apply_otherwise(
     guest: Guest<'_>,
     closed: Blocked,
     nowhere: bool,
-) -> Departure {
-    let (vmid, Some(rule)) = (guest.vmid, guest.rule) else { return Departure::Stay(closed) };
-    let interrupts = !matches!(rule.otherwise, Otherwise::Migrate | Otherwise::KeepAwake);
-    if interrupts && matches!(guest.status, RunState::Other(_)) {
+) -> May<Departure> {
+    let (vmid, Some(rule)) = (guest.vmid, guest.rule) else { return Err(Not::Never(closed)) };
+    if rule.otherwise.interrupts() {
         // PVE cannot shut down a paused guest, and a hibernated one would run after its resume.
-        return Departure::Stay(in_state(guest));
+        let paused = matches!(guest.status, RunState::Other(_)).then(|| in_state(guest));
+        let serves = || serves_device(scene, vmid, Some(&guest.host)).map(|it| held_by(guest, &it));
+        paused.or_else(serves).map_or(Ok(()), |it| Err(Not::Never(it)))?;
     }
-    if interrupts && let Some(obstacle) = serves_device(scene, vmid, Some(&guest.host)) {
-        return Departure::Stay(held_by(guest, &obstacle));
-    }
-    let known = match rule.otherwise {
-        Otherwise::Hibernate { .. } => facts(scene, guest),
-        Otherwise::Migrate | Otherwise::KeepAwake | Otherwise::ShutDown => None,
-    };
+    let known = rule.otherwise.hibernates().then(|| facts(scene, guest)).flatten();
     let fails = could_not_stop(scene, guest, Tried::Hibernate);
-    match instead(guest, known, fails.is_some()) {
-        None => unread(scene, guest).map_or(Departure::Wait, Departure::Blocked),
-        Some(Instead::Hibernate) => Departure::Hibernate,
-        Some(Instead::ShutDown) => match could_not_stop(scene, guest, Tried::Stop) {
-            Some(fails) => Departure::Stay(does_not_stop(guest, false, fails)),
-            None => Departure::ShutDown,
+    let instead = instead(guest, known, fails.is_some()).ok_or_else(|| unread(scene, guest))?;
+    Err(Not::Never(match instead {
+        Instead::Hibernate => return Ok(Departure::Hibernate),
+        Instead::ShutDown => match could_not_stop(scene, guest, Tried::Stop) {
+            Some(fails) => does_not_stop(guest, false, fails),
+            None => return Ok(Departure::ShutDown),
         },
-        Some(Instead::Ha) if nowhere => {
-            let remedy = cause!("remedy/ha", vmid);
-            Departure::Stay(stays(guest, cause!("ha"), remedy))
-        }
-        Some(Instead::Stay) if nowhere && rule.otherwise == Otherwise::KeepAwake => {
-            keeps_awake(guest)
-        }
-        Some(Instead::Ha | Instead::Stay) => Departure::Stay(match fails {
-            Some(fails) => does_not_stop(guest, true, fails),
-            None => closed,
-        }),
-    }
+        Instead::Ha if nowhere => stays(guest, cause!("ha"), cause!("remedy/ha", vmid)),
+        Instead::Stay if nowhere && rule.otherwise == Otherwise::KeepAwake => keeps_awake(guest),
+        Instead::Ha | Instead::Stay => fails.map_or(closed, |it| does_not_stop(guest, true, it)),
+    }))
 }

@@ -151,9 +151,9 @@ pub(super) fn look_ahead(scene: &Scene<'_>) -> Vec<Forecast> {
     let quorum = scene.seen.quorate != Some(false);
     let young = |one: &Stamped| scene.seen.turn_began.since(one.asked) < YOUNG;
     let manager = scene.seen.answers.get(&Question::HaStatus);
-    let managed = match manager.map(|stamped| &stamped.answer) {
-        Some(Ok(Answer::HaStatus(status))) => Some(&**status),
-        Some(Ok(_) | Err(_)) | None => None,
+    let managed = match scene.seen.last(&Question::HaStatus) {
+        Some(Answer::HaStatus(status)) => Some(&**status),
+        Some(_) | None => None,
     };
     let hosts = scene.policy.hosts().keys();
     let near: BTreeSet<&HostName> = hosts.filter(|host| edge_is_near(scene, host)).collect();

@@ -18,14 +18,13 @@ use super::rights::shows_pool;
 use super::rules::locked as lock_of;
 use super::scene::Scene;
 use crate::cluster::{
-    Answer, BackupJob, GuestSeen, HostName, Question, ReplicationSeen, RunState, Stamped, TaskSeen,
-    Vmid, What, Whose,
+    Answer, BackupJob, GuestSeen, HostName, Question, ReplicationSeen, TaskSeen, Vmid, What, Whose,
 };
 use crate::policy::{BusyWhen, Host, Inhibitor, Serves};
 use crate::reasons::storage::MOUNTED;
 use crate::reasons::{Blocked, May, Not, blocked};
-use crate::request::{Move, Request};
-use crate::words::{cause, row};
+
+use crate::words::{BlockCode, cause, row};
 
 /// How long an answer that found nothing is valid …
 const CLEAR_FOR: Duration = Duration::from_secs(100);
@@ -51,82 +50,35 @@ const CLOCK_SKEW: Duration = Duration::from_secs(60);
 /// How often the tasks of a machine are read while one runs: it goes off soon after the last.
 const TASKS_AGAIN: Duration = Duration::from_secs(60);
 
-/// The result of all inhibitors of a host.
-pub enum Verdict {
-    Clear,
-    /// Answers are missing.
-    Asking,
-    Blocked {
-        blocked: Vec<Blocked>,
-        /// The block ends by itself soon, without any action.
-        passes: bool,
-    },
-}
-
-/// The result of one inhibitor.
-enum Said {
-    Nothing,
-    Asking,
-    Holds(Blocked),
-    /// The same, but it ends by itself.
-    Passes(Blocked),
-}
-
-/// Checks all inhibitors of `host`. `empty` adds those that concern only a host without guests: the
-/// HA manager's services and its watchdog.
-pub fn verdict(scene: &Scene<'_>, host: &HostName, settings: &Host, empty: bool) -> Verdict {
+/// What stands against a power-off of `host`. `empty` adds what concerns only a host without
+/// guests: the HA manager's services and its watchdog.
+pub fn inhibitors(scene: &Scene<'_>, host: &HostName, settings: &Host, empty: bool) -> Vec<Not> {
     let machine = scene.seen.machines.get(host);
+    let mut all: Vec<May> = Vec::new();
+    let mut check = |inhibitor, applies: bool, check: &dyn Fn() -> May| {
+        all.extend((applies && !settings.uninhibited.contains(&inhibitor)).then(check));
+    };
     // The inhibitors are PVE's matters; a machine has only its own tasks.
-    let on = |inhibitor| machine.is_none() && !settings.uninhibited.contains(&inhibitor);
-    let mut said = Vec::new();
-    if machine.is_some_and(|it| it.lists_tasks) && !settings.uninhibited.contains(&Inhibitor::Tasks)
-    {
-        said.push(machine_tasks(scene, host));
-    }
+    let (pve, lists_tasks) = (machine.is_none(), machine.is_some_and(|it| it.lists_tasks));
     let tagged = tagged_to_stay(scene, host, settings);
-    said.extend(tagged.map(|guest| Said::Holds(blocked!("spot_stay", host, guest))));
-    if on(Inhibitor::Backups) {
-        said.extend(backup_runs(scene, host));
-        said.push(backup_soon(scene, host));
-    }
-    if on(Inhibitor::Tasks) {
-        said.extend(foreign_task(scene, host));
-    }
-    for check in &settings.busy_while {
-        said.push(busy(scene, host, check));
-    }
-    said.extend(serves(scene, host, settings));
-    if on(Inhibitor::Replication) {
-        said.push(replication(scene, host));
-    }
-    if on(Inhibitor::Ceph) {
-        said.push(ceph(scene, host));
-    }
-    if on(Inhibitor::Ha) {
-        said.push(ha(scene, host, empty));
-    }
-    let asking = said.iter().any(|one| matches!(one, Said::Asking));
-    let mut blocked = Vec::new();
-    let mut passes = true;
-    for one in said {
-        match one {
-            Said::Holds(one) => {
-                passes = false;
-                blocked.push(one);
-            }
-            Said::Passes(one) => blocked.push(one),
-            Said::Nothing | Said::Asking => {}
-        }
-    }
-    if let Some(lock) = on(Inhibitor::Locks).then(|| locked(scene, host)).flatten() {
-        passes = false;
-        blocked.push(lock);
-    }
-    match (blocked.is_empty(), asking) {
-        (false, _) => Verdict::Blocked { blocked, passes },
-        (true, true) => Verdict::Asking,
-        (true, false) => Verdict::Clear,
-    }
+    check(Inhibitor::Tasks, lists_tasks, &|| machine_tasks(scene, host));
+    check(Inhibitor::StayTag, pve, &|| {
+        holds(tagged.map(|guest| blocked!("spot_stay", host, guest)))
+    });
+    check(Inhibitor::Backups, pve, &|| holds(backup_runs(scene, host)));
+    check(Inhibitor::Backups, pve, &|| backup_soon(scene, host));
+    check(Inhibitor::Tasks, pve, &|| holds(foreign_task(scene, host)));
+    check(Inhibitor::Replication, pve, &|| replication(scene, host));
+    check(Inhibitor::Ceph, pve, &|| ceph(scene, host));
+    check(Inhibitor::Ha, pve, &|| ha(scene, host, empty));
+    check(Inhibitor::Locks, pve, &|| holds(locked(scene, host)));
+    all.extend(settings.busy_while.iter().map(|check| busy(scene, host, check)));
+    all.extend(serves(scene, host, settings));
+    all.into_iter().filter_map(Result::err).collect()
+}
+
+fn holds(found: Option<Blocked>) -> May {
+    found.map_or(Ok(()), |found| Err(Not::Never(found)))
 }
 
 /// Judges the answer to a question while it is fresh enough for its result, and asks again before
@@ -134,12 +86,12 @@ pub fn verdict(scene: &Scene<'_>, host: &HostName, settings: &Host, empty: bool)
 fn asked(
     scene: &Scene<'_>,
     question: Question,
-    (host, what, code): (&HostName, &'static str, &'static str),
+    (host, what, code): (&HostName, &str, BlockCode),
     judge: impl FnOnce(&Answer) -> Option<Blocked>,
-) -> Said {
+) -> May {
     let Some(stamped) = scene.seen.answers.get(&question) else {
         scene.ask(question);
-        return Said::Asking;
+        return Err(Not::Asked);
     };
     let age = scene.seen.turn_began.since(stamped.asked);
     let found = match &stamped.answer {
@@ -159,26 +111,23 @@ fn asked(
     let reported = |found: &Blocked| scene.ledger.blocked.contains_key(&found.key());
     match found {
         // An outdated finding is not reported: the question is asked again first.
-        Some(found) if age <= good_for + CLEAR_FOR || reported(&found) => Said::Holds(found),
-        None if age <= CLEAR_FOR => Said::Nothing,
-        Some(_) | None => Said::Asking,
+        Some(found) if age <= good_for + CLEAR_FOR || reported(&found) => Err(Not::Never(found)),
+        None if age <= CLEAR_FOR => Ok(()),
+        Some(_) | None => Err(Not::Asked),
     }
 }
 
 /// What cannot be read counts as active.
-fn unread(host: &HostName, what: &str, code: &'static str, why: &str) -> Blocked {
-    let blocked = blocked!("unread", host, what, why);
-    Blocked { code: code.into(), ..blocked }
+fn unread(host: &HostName, what: &str, code: BlockCode, why: &str) -> Blocked {
+    Blocked { code, ..blocked!("unread", host, what, why) }
 }
 
 /// The tag with which an owner keeps a guest, and so its host, where it is.
 pub const STAY_TAG: &str = "spot-stay";
 
 pub fn tagged_to_stay(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Option<Vmid> {
-    let tagged = scene.seen.guests_on(host).find(|(_, guest)| {
-        !guest.template && guest.status.may_run() && guest.tags.contains(STAY_TAG)
-    });
-    tagged.map(|(guest, _)| *guest).filter(|_| !settings.uninhibited.contains(&Inhibitor::StayTag))
+    let tagged = scene.running_on(host).find(|guest| guest.tags.contains(STAY_TAG));
+    tagged.map(|guest| guest.vmid).filter(|_| !settings.uninhibited.contains(&Inhibitor::StayTag))
 }
 
 /// A guest locked by another program or person. (Hibernated guests are always locked, and
@@ -202,91 +151,88 @@ fn running<'a>(scene: &Scene<'a>) -> impl Iterator<Item = &'a TaskSeen> {
     scene.seen.tasks.iter().filter(|task| task.running()).filter(up)
 }
 
-fn backup_runs(scene: &Scene<'_>, host: &HostName) -> Option<Said> {
+fn backup_runs(scene: &Scene<'_>, host: &HostName) -> Option<Blocked> {
     let mut backups = running(scene).filter(|task| task.what == What::Backup);
     let here = backups.any(|task| task.host == *host);
-    here.then(|| Said::Holds(blocked!("backup_running", host)))
+    here.then(|| blocked!("backup_running", host))
 }
 
 /// Whether a guest that prefers another host may leave before its backup: PVE lists a host's guests
 /// when the backup begins, and a guest that has left before its turn is not backed up at all.
 pub fn backed_up(scene: &Scene<'_>, vmid: Vmid, guest: &GuestSeen) -> May {
-    let (host, now) = (&guest.host, scene.now);
-    let read = scene.seen.answers.get(&Question::BackupJobs);
-    let young = |one: &Stamped| scene.seen.turn_began.since(one.asked) <= SELDOM;
-    if !read.is_some_and(young) {
-        scene.ask(Question::BackupJobs);
-    }
-    if read.is_none() {
-        return Err(Not::Asked);
-    }
+    let host = &guest.host;
+    scene.ask_every(Question::BackupJobs, SELDOM);
+    scene.seen.age(&Question::BackupJobs).ok_or(Not::Asked)?;
     let jobs = &scene.ledger.backups.jobs;
-    let its = |job: &&BackupJob| {
+    let its = |job: &BackupJob| {
         let here = job.node.as_ref().is_none_or(|node| node == host);
         job.enabled && here && job.whose.includes(vmid, guest.pool.as_deref())
     };
     // The backup task of a single guest bears its number.
     let several =
         |task: &TaskSeen| task.host == *host && task.what == What::Backup && task.guest.is_none();
-    if running(scene).any(several) && (jobs.is_empty() || jobs.iter().any(|job| its(&job))) {
+    if running(scene).any(several) && (jobs.is_empty() || jobs.iter().any(its)) {
         return Err(Not::yet(cause!("backup/may_come", host)));
     }
-    let due = |job: &BackupJob| job.next_run.is_some_and(|at| at > now && at <= now + AT_ONCE);
-    let soon = jobs.iter().filter(its).any(due);
-    let mut awaited = scene.ledger.backups.awaited(now);
-    let awaited = awaited.any(|(job, at)| its(&job) && !backup_begun(scene, host, at));
-    if soon || awaited {
+    if next_run(scene, jobs, AT_ONCE, &its).or_else(|| awaited(scene, Some(host), &its)).is_some() {
         return Err(Not::yet(cause!("backup/soon", host)));
     }
     Ok(())
 }
 
-/// Whether the backup due on `host` has begun there.
-fn backup_begun(scene: &Scene<'_>, host: &HostName, due: Timestamp) -> bool {
-    let mut backups = scene.seen.tasks.iter().filter(|task| task.what == What::Backup);
-    backups.any(|task| task.host == *host && task.started + CLOCK_SKEW >= due)
-}
-
 /// A backup that begins within half an hour and includes guests that are still there.
-fn backup_soon(scene: &Scene<'_>, host: &HostName) -> Said {
-    let mut guests = scene.seen.guests_on(host).filter(|(_, guest)| !guest.template).peekable();
-    if guests.peek().is_none() {
-        return Said::Nothing;
+fn backup_soon(scene: &Scene<'_>, host: &HostName) -> May {
+    if scene.guests_on(host).next().is_none() {
+        return Ok(());
     }
-    let there: Vec<(Vmid, Option<&str>)> =
-        guests.map(|(vmid, guest)| (*vmid, guest.pool.as_deref())).collect();
-    // A drain that has begun continues, unless the backup is only minutes away.
-    let leaving = scene.ledger.undertaking(&Move::Empty(host.clone())).is_some();
-    let near = if leaving { AT_ONCE } else { IMMINENT };
-    let now = scene.now;
-    let unread = (host, "the backup jobs", "backup_soon");
-    let soon = |job: &BackupJob, at: Timestamp| {
-        blocked!("backup_soon", host, job = job.id, at = format!("{at:.0}"))
-    };
     let theirs = |job: &BackupJob| {
         let here = job.node.as_ref().is_none_or(|node| node == host);
         // If PVE does not list the guests of a pool, any guest may belong to it.
         let untold = matches!(&job.whose, Whose::Pool(pool) if !shows_pool(scene, pool));
-        here && (untold || there.iter().any(|(vmid, pool)| job.whose.includes(*vmid, *pool)))
+        let mut guests = scene.guests_on(host);
+        here && (untold || guests.any(|it| job.whose.includes(it.vmid, it.pool.as_deref())))
     };
-    let mut awaited = scene.ledger.backups.awaited(now);
-    let awaited = awaited.find(|(job, at)| theirs(job) && !backup_begun(scene, host, *at));
-    if let Some((job, at)) = awaited {
-        return Said::Holds(soon(job, at));
-    }
-    asked(scene, Question::BackupJobs, unread, |answer| {
+    // A drain that has begun continues, unless the backup is only minutes away.
+    let within = if scene.ledger.emptying(host) { AT_ONCE } else { IMMINENT };
+    let soon = |(job, at): (&BackupJob, Timestamp)| {
+        blocked!("backup_soon", host, job = job.id, at = format!("{at:.0}"))
+    };
+    holds(awaited(scene, Some(host), &theirs).map(soon))?;
+    asked(scene, Question::BackupJobs, (host, "the backup jobs", BlockCode::BackupSoon), |answer| {
         let Answer::BackupJobs(jobs) = answer else { return None };
-        let due = |job: &&BackupJob| {
-            let near = job.next_run.is_some_and(|at| at > now && at <= now + near);
-            job.enabled && near && theirs(job)
-        };
-        let job = jobs.iter().filter(due).min_by_key(|job| job.next_run)?;
-        Some(soon(job, job.next_run?))
+        next_run(scene, jobs, within, &theirs).map(soon)
     })
 }
 
+type Jobs<'a> = &'a dyn Fn(&BackupJob) -> bool;
+
+/// One of `these` jobs that is due, unless its backup has begun `on` that host.
+fn awaited<'a>(
+    scene: &Scene<'a>,
+    on: Option<&HostName>,
+    these: Jobs<'_>,
+) -> Option<(&'a BackupJob, Timestamp)> {
+    let begun = |due: Timestamp| {
+        let mut backups = scene.seen.tasks.iter().filter(|task| task.what == What::Backup);
+        backups.any(|task| Some(&task.host) == on && task.started + CLOCK_SKEW >= due)
+    };
+    scene.ledger.backups.awaited(scene.now).find(|(job, at)| these(job) && !begun(*at))
+}
+
+/// The first of `these` jobs to begin `within` this time.
+fn next_run<'a>(
+    scene: &Scene<'_>,
+    jobs: &'a [BackupJob],
+    within: Duration,
+    these: Jobs<'_>,
+) -> Option<(&'a BackupJob, Timestamp)> {
+    let runs = jobs.iter().filter_map(|job| Some((job, job.next_run.filter(|_| job.enabled)?)));
+    let soon = runs.filter(|(job, at)| scene.now < *at && *at <= scene.now + within && these(job));
+    soon.min_by_key(|(_, at)| *at)
+}
+
 /// Any task on the host that `spot` did not start. (Backups have their own sentence.)
-fn foreign_task(scene: &Scene<'_>, host: &HostName) -> Option<Said> {
+fn foreign_task(scene: &Scene<'_>, host: &HostName) -> Option<Blocked> {
     // Guests that the HA manager moves along with one of ours are ours too.
     let along = |task: &TaskSeen| {
         let guest = task.guest.and_then(|guest| scene.guest(guest));
@@ -294,114 +240,89 @@ fn foreign_task(scene: &Scene<'_>, host: &HostName) -> Option<Said> {
     };
     let ours = |task: &TaskSeen| {
         scene.ledger.in_flight().any(|(_, _, asked)| {
-            let upid = match &asked.answered {
-                Some(crate::request::Answered::Accepted { task: Some(upid) }) => *upid == task.upid,
-                Some(_) | None => false,
-            };
             // Tasks that the HA manager starts for us belong to root, and an answer may have been
             // lost.
-            let same_kind = match &asked.request {
-                Request::Migrate { .. } => task.moves(),
-                Request::Hibernate { .. } => task.what == What::Hibernate,
-                Request::ShutDownGuest { .. } => task.what == What::Stop,
-                Request::StartGuest { .. } => task.what == What::Start,
-                Request::Wake { .. } | Request::PowerOff { .. } => false,
+            let same_kind = match asked.request.migrates() {
+                true => task.moves(),
+                false => asked.request.task() == Some(task.what),
             };
-            upid || same_kind && asked.request.guest() == task.guest
+            asked.upid() == Some(&task.upid) || same_kind && asked.request.guest() == task.guest
         })
     };
     let task = running(scene).find(|task| {
         task.host == *host && task.what != What::Backup && !ours(task) && !along(task)
     })?;
-    Some(Said::Holds(blocked!("task_running", host, task = task.label)))
+    Some(blocked!("task_running", host, task = task.label))
 }
 
-fn machine_tasks(scene: &Scene<'_>, host: &HostName) -> Said {
+fn machine_tasks(scene: &Scene<'_>, host: &HostName) -> May {
     let question = Question::MachineTasks(host.clone());
-    if scene.age(&question).is_some_and(|age| age >= TASKS_AGAIN) {
-        scene.ask(question.clone());
-    }
-    asked(scene, question, (host, "the task list", "task_running"), |answer| {
+    scene.ask_every(question.clone(), TASKS_AGAIN);
+    asked(scene, question, (host, "the task list", BlockCode::TaskRunning), |answer| {
         let Answer::MachineTasks(tasks) = answer else { return None };
         Some(Blocked::from(row!(MACHINES, "task_running", host, task = tasks.first()?)).host(host))
     })
 }
 
-fn busy(scene: &Scene<'_>, host: &HostName, check: &str) -> Said {
+fn busy(scene: &Scene<'_>, host: &HostName, check: &str) -> May {
     let question = Question::Check { host: host.clone(), check: check.to_owned() };
-    asked(scene, question, (host, "a check", "busy_while"), |answer| {
+    asked(scene, question, (host, "a check", BlockCode::BusyWhile), |answer| {
         let busy = matches!(answer, Answer::Check(true));
         busy.then(|| blocked!("busy_while", host, check))
     })
 }
 
-fn replication(scene: &Scene<'_>, host: &HostName) -> Said {
-    let unread = (host, "the replication", "replication_running");
-    let said = asked(scene, Question::Replications, unread, |answer| {
+fn replication(scene: &Scene<'_>, host: &HostName) -> May {
+    let (what, code) = ("the replication", BlockCode::ReplicationRunning);
+    asked(scene, Question::Replications, (host, what, code.clone()), |answer| {
         let Answer::Replications(all) = answer else { return None };
         let its = |job: &&ReplicationSeen| job.from == *host || job.to == *host;
         let job = all.jobs.iter().filter(its).find(|job| job.running)?;
         let ReplicationSeen { guest, from, to, .. } = job;
         let blocked = blocked!("replication_running", host, guest = *guest, from, to);
         Some(Blocked { guest: None, ..blocked })
-    });
+    })?;
     // A host that is starting or shutting down replicates nothing.
     let stays = |other: &HostName| scene.seen.is_member(other) && !scene.state(other).passes();
-    match (&said, scene.answer_of(&Question::Replications)) {
-        (Said::Nothing, Some(Answer::Replications(all))) => {
-            let silent = all.unread.iter().find(|(other, _)| stays(other));
-            silent.map_or(said, |(_, why)| Said::Holds(self::unread(host, unread.1, unread.2, why)))
-        }
-        (_, _) => said,
-    }
+    let Some(Answer::Replications(all)) = scene.seen.last(&Question::Replications) else {
+        return Ok(());
+    };
+    let silent = all.unread.iter().find(|(other, _)| stays(other));
+    holds(silent.map(|(_, why)| unread(host, what, code, why)))
 }
 
-fn ceph(scene: &Scene<'_>, host: &HostName) -> Said {
-    let (question, unread) = (Question::Ceph(host.clone()), (host, "Ceph", "ceph"));
-    let without = |known: &&Stamped| {
-        let age = scene.seen.turn_began.since(known.asked);
-        known.answer.is_ok() && !serves_ceph(known) && age <= WITHOUT_CEPH_FOR
-    };
-    if scene.seen.answers.get(&question).filter(without).is_some() {
-        return Said::Nothing;
+fn ceph(scene: &Scene<'_>, host: &HostName) -> May {
+    let (question, unread) = (Question::Ceph(host.clone()), (host, "Ceph", BlockCode::Ceph));
+    let serves = |known: &Answer| matches!(known, Answer::Ceph(seen) if !seen.daemons.is_empty());
+    if scene.seen.answer(&question, WITHOUT_CEPH_FOR).is_some_and(|known| !serves(known)) {
+        return Ok(());
     }
-    let said = asked(scene, question.clone(), unread, |answer| {
+    asked(scene, question.clone(), unread, |answer| {
         let Answer::Ceph(seen) = answer else { return None };
         match (&seen.needed, seen.daemons.is_empty() || seen.noout) {
             (Some((daemon, words)), _) => Some(blocked!("ceph", host, daemon, words)),
             (None, false) => Some(blocked!("ceph/flag", host, daemons = seen.daemons.join(", "))),
             (None, true) => None,
         }
-    });
-    match (said, scene.seen.answers.get(&question)) {
-        (Said::Nothing, Some(known)) if serves_ceph(known) => {
-            // Hosts that left after the answer still counted in it.
-            let left = scene.ledger.hosts.values().filter(|record| !record.member);
-            let left = left.filter_map(|record| record.since);
-            let counts = left.map(|at| at + CEPH_MISSES_AFTER).max();
-            let Some(counts) = counts.filter(|counts| known.asked.civil < *counts) else {
-                return Said::Nothing;
-            };
-            if !scene.before(counts) {
-                scene.ask(question);
-            }
-            Said::Asking
-        }
-        (said, _) => said,
+    })?;
+    // Hosts that left after the answer still counted in it.
+    let left = scene.ledger.hosts.values().filter(|record| !record.member);
+    let counts = left.filter_map(|record| record.since).max().map(|at| at + CEPH_MISSES_AFTER);
+    let asked = scene.seen.answers.get(&question).map(|known| known.asked.civil);
+    let Some(counts) = counts.filter(|_| asked < counts) else { return Ok(()) };
+    if !scene.before(counts) {
+        scene.ask(question);
     }
-}
-
-fn serves_ceph(known: &Stamped) -> bool {
-    matches!(&known.answer, Ok(Answer::Ceph(seen)) if !seen.daemons.is_empty())
+    Err(Not::Asked)
 }
 
 /// HA services that are guests migrate like any other guest. Services that remain on an empty host,
 /// and the watchdog, block the power-off.
-fn ha(scene: &Scene<'_>, host: &HostName, empty: bool) -> Said {
+fn ha(scene: &Scene<'_>, host: &HostName, empty: bool) -> May {
     if scene.seen.in_maintenance.contains(host) {
-        return Said::Holds(blocked!("maintenance", host));
+        return Err(Not::Never(blocked!("maintenance", host)));
     }
-    let unread = (host, "the HA manager's view", "ha");
+    let unread = (host, "the HA manager's view", BlockCode::Ha);
     let mut armed = false;
     let said = asked(scene, Question::HaStatus, unread, |answer| {
         let Answer::HaStatus(status) = answer else { return None };
@@ -431,14 +352,11 @@ fn ha(scene: &Scene<'_>, host: &HostName, empty: bool) -> Said {
         armed.then(|| blocked!("ha/armed", host).until(disarmed_at(scene, host)))
     });
     match said {
-        Said::Holds(blocked) if armed => {
-            // It ends within minutes.
-            if scene.age(&Question::HaStatus).is_none_or(|age| age >= UNREAD_FOR) {
-                scene.ask(Question::HaStatus);
-            }
-            Said::Passes(blocked)
+        Err(Not::Never(blocked)) if armed => {
+            scene.ask_every(Question::HaStatus, UNREAD_FOR);
+            Err(Not::Yet(blocked))
         }
-        Said::Holds(_) | Said::Passes(_) | Said::Nothing | Said::Asking => said,
+        Ok(()) | Err(_) => said,
     }
 }
 
@@ -459,14 +377,14 @@ fn ha_services(host: &HostName, sids: &[String], policy: Option<&str>) -> Blocke
 }
 
 /// Services that the host provides to others, according to the policy.
-fn serves(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Vec<Said> {
+fn serves(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Vec<May> {
     let mut said = Vec::new();
     for served in &settings.serves {
         match served {
             Serves::Qnetd => {
                 // 0: the cluster has no QDevice.
                 if !matches!(scene.ledger.device, Some((_, 0, _))) {
-                    said.push(Said::Holds(blocked!("serves_qnetd", host)));
+                    said.push(Err(Not::Never(blocked!("serves_qnetd", host))));
                 }
             }
             Serves::Storage { name, busy_when } => {
@@ -483,15 +401,11 @@ fn serves(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Vec<Said> {
 
 /// The first guest that runs on another host and uses `storage`. One is enough, so no other is
 /// asked about while it is known.
-fn guests_use(scene: &Scene<'_>, host: &HostName, storage: &str) -> Said {
+fn guests_use(scene: &Scene<'_>, host: &HostName, storage: &str) -> May {
     let mut unknown = Vec::new();
-    for (vmid, guest) in &scene.seen.guests {
-        let runs = match &guest.status {
-            RunState::Stopped => false,
-            RunState::Running | RunState::Unknown | RunState::Other(_) => true,
-        };
-        let up = scene.seen.is_member(&guest.host);
-        if guest.template || !runs || !up || guest.host == *host {
+    for guest in scene.guests().filter(|it| it.status.may_run() && scene.seen.is_member(&it.host)) {
+        let vmid = &guest.vmid;
+        if guest.host == *host {
             continue;
         }
         let stamped = scene.seen.answers.get(&Question::Guest(*vmid));
@@ -503,7 +417,7 @@ fn guests_use(scene: &Scene<'_>, host: &HostName, storage: &str) -> Said {
                 }
                 let (guest, on) = (*vmid, &guest.host);
                 let blocked = blocked!("serves_guests", host, storage, guest, on);
-                return Said::Holds(Blocked { guest: None, ..blocked });
+                return Err(Not::Never(Blocked { guest: None, ..blocked }));
             }
             Some(Ok(Answer::Guest(_))) if age <= Some(SELDOM) => {}
             Some(Err(gap)) => {
@@ -511,49 +425,45 @@ fn guests_use(scene: &Scene<'_>, host: &HostName, storage: &str) -> Said {
                     scene.ask_facts(*vmid);
                 }
                 let what = "what other guests have on its storage";
-                return Said::Holds(unread(host, what, "serves_guests", &gap.to_string()));
+                return Err(Not::Never(unread(
+                    host,
+                    what,
+                    BlockCode::ServesGuests,
+                    &gap.to_string(),
+                )));
             }
             Some(Ok(_)) | None => unknown.push(*vmid),
         }
     }
     if unknown.is_empty() {
-        return Said::Nothing;
+        return Ok(());
     }
     for vmid in unknown {
         scene.ask_facts(vmid);
     }
-    Said::Asking
+    Err(Not::Asked)
 }
 
 /// PVE does not list the target storage of a running backup, so any backup on another host may use
 /// this one. A backup that is due is known from its job.
-fn backups_use(scene: &Scene<'_>, host: &HostName, storage: &str) -> Said {
+fn backups_use(scene: &Scene<'_>, host: &HostName, storage: &str) -> May {
     let elsewhere = running(scene).find(|task| task.what == What::Backup && task.host != *host);
-    if let Some(task) = elsewhere {
-        return Said::Holds(blocked!("serves_backups", host, storage, on = task.host));
-    }
-    let (now, unread) = (scene.now, (host, "the backup jobs", "serves_backups"));
-    let due = |job: &BackupJob, at: Timestamp| {
+    holds(elsewhere.map(|task| blocked!("serves_backups", host, storage, on = task.host)))?;
+    let due = |(job, at): (&BackupJob, Timestamp)| {
         blocked!("serves_backups/due", host, storage, job = job.id, at = format!("{at:.0}"))
     };
-    let mut awaited = scene.ledger.backups.awaited(now);
-    if let Some((job, at)) = awaited.find(|(job, _)| job.storage.as_deref() == Some(storage)) {
-        return Said::Holds(due(job, at));
-    }
+    let to_it = |job: &BackupJob| job.storage.as_deref() == Some(storage);
+    holds(awaited(scene, None, &to_it).map(due))?;
+    let unread = (host, "the backup jobs", BlockCode::ServesBackups);
     asked(scene, Question::BackupJobs, unread, |answer| {
         let Answer::BackupJobs(jobs) = answer else { return None };
-        let soon = |job: &&BackupJob| {
-            let soon = job.next_run.is_some_and(|at| at > now && at <= now + IMMINENT);
-            job.enabled && soon && job.storage.as_deref() == Some(storage)
-        };
-        let job = jobs.iter().filter(soon).min_by_key(|job| job.next_run)?;
-        Some(due(job, job.next_run?))
+        next_run(scene, jobs, IMMINENT, &to_it).map(due)
     })
 }
 
 /// A network file system that remains enabled on a host that stays on: its mount would hang there.
-fn mounted(scene: &Scene<'_>, host: &HostName, storage: &str) -> Said {
-    let unread = (host, "who mounts the storage", "storage_mounted");
+fn mounted(scene: &Scene<'_>, host: &HostName, storage: &str) -> May {
+    let unread = (host, "who mounts the storage", BlockCode::StorageMounted);
     let members = scene.seen.members();
     asked(scene, Question::Storages, unread, |answer| {
         let Answer::Storages(storages) = answer else { return None };

@@ -33,33 +33,39 @@ pub struct Excess {
 
 impl Excess {
     pub fn of(facts: &Facts<'_>, host: &HostName, when: &WhenFull, margin: Margin) -> Excess {
-        let look = facts.seen.hosts.get(host);
-        // Preemptible guests are asked to finish before another host is woken.
-        let batch = facts.preemptible_use(host);
-        let waiting = timed::waiting_bytes(facts, host);
-        let over = |used: u64, total: u64, percent: Option<u32>, margin: u32| {
-            let limit = total / 100 * u64::from(percent?.saturating_sub(margin));
-            Some(used.cast_signed() - limit.cast_signed())
-        };
-        Excess {
-            bytes: look.and_then(|look| look.memory).and_then(|memory| {
-                let used = memory.used_bytes.saturating_sub(batch.0) + waiting;
-                over(used, memory.total_bytes, when.memory_percent, margin.memory)
-            }),
-            millicores: look.and_then(|look| look.cpu).and_then(|cpu| {
-                let used = cpu.used_millicores.saturating_sub(batch.1);
-                over(used, u64::from(cpu.cores) * 1000, when.cpu_percent, margin.cpu)
-            }),
-        }
+        Excess::over(facts, host, (when.memory_percent, when.cpu_percent), margin)
     }
 
     /// Against the lowest of all limits that name `host`.
     pub fn of_all(facts: &Facts<'_>, host: &HostName, margin: Margin) -> Excess {
-        let none = Excess { bytes: None, millicores: None };
-        facts.policy.limits(host).fold(none, |most, when| {
-            let Excess { bytes, millicores } = Excess::of(facts, host, when, margin);
-            Excess { bytes: bytes.max(most.bytes), millicores: millicores.max(most.millicores) }
-        })
+        let memory = facts.policy.limits(host).filter_map(|when| when.memory_percent).min();
+        let cpu = facts.policy.limits(host).filter_map(|when| when.cpu_percent).min();
+        Excess::over(facts, host, (memory, cpu), margin)
+    }
+
+    fn over(
+        facts: &Facts<'_>,
+        host: &HostName,
+        (memory, cpu): (Option<u32>, Option<u32>),
+        margin: Margin,
+    ) -> Excess {
+        let look = facts.seen.hosts.get(host);
+        // Preemptible guests are asked to finish before another host is woken.
+        let batch = facts.preemptible_use(host);
+        let over = |used: u64, total: u64, percent: u32| {
+            used.cast_signed() - (total / 100 * u64::from(percent)).cast_signed()
+        };
+        Excess {
+            bytes: memory.zip(look.and_then(|look| look.memory)).map(|(percent, it)| {
+                let used =
+                    it.used_bytes.saturating_sub(batch.0) + timed::waiting_bytes(facts, host);
+                over(used, it.total_bytes, percent.saturating_sub(margin.memory))
+            }),
+            millicores: cpu.zip(look.and_then(|look| look.cpu)).map(|(percent, it)| {
+                let used = it.used_millicores.saturating_sub(batch.1);
+                over(used, u64::from(it.cores) * 1000, percent.saturating_sub(margin.cpu))
+            }),
+        }
     }
 
     pub fn full(&self) -> bool {

@@ -11,9 +11,9 @@ use crate::cluster::{HostName, Question, Vmid};
 use crate::ledger::Tried;
 use crate::policy::Host;
 use crate::reasons::storage::{is_mounted, served, servers};
-use crate::reasons::timed;
-use crate::reasons::{Blocked, Brings, Desired, Source};
-use crate::request::Move;
+
+use crate::reasons::{Blocked, Desired, Urgency};
+
 use crate::words::row;
 
 /// How old the configuration of a guest may be that could need a sleeping storage.
@@ -45,14 +45,14 @@ pub fn against(
 /// A host is woken after the machines that serve its storages, because PVE starts its guests as it
 /// boots. It does not wait for one that fails to wake, nor when the cluster needs its votes.
 pub fn storage_first(scene: &Scene<'_>, host: &HostName, case: &Desired) -> Option<Blocked> {
-    if case.reasons.iter().any(|one| matches!(one.source, Source::Rescue | Source::AlwaysOn)) {
+    if case.reasons.iter().any(|one| one.source.urgency() == Urgency::Vital) {
         return None;
     }
     let awaited = |machine: &&HostName| {
         scene.called.contains(*machine) && scene.ledger.host(machine).failure(Tried::Wake).is_none()
     };
     let machine = servers(scene, host).find(awaited)?;
-    let wake = scene.ledger.undertaking(&Move::Wake(machine.clone()));
+    let wake = scene.ledger.waking(machine);
     let began = wake.map(|wake| wake.ways.last().map_or(wake.since, |tried| tried.since));
     let until = began.zip(scene.policy.host(machine)).map(|(at, it)| at + it.boot_within);
     Some(Blocked::from(row!(MACHINES, "busy/storage", host, machine)).host(host).until(until))
@@ -72,13 +72,9 @@ pub fn storage_asleep<'a>(scene: &'a Scene<'_>, guest: Vmid) -> Option<&'a str> 
 pub fn ask(scene: &Scene<'_>) {
     let storages = scene.seen.machines.keys().flat_map(|machine| served(scene, machine));
     for storage in storages.filter(|one| !is_mounted(one) && scene.seen.is_member(&one.host)) {
-        let reasons = scene.reasons(&storage.host);
         for guest in scene.guests_on(&storage.host) {
-            let asked = reasons.iter().any(|one| one.guests == Brings::Only(guest.vmid));
-            let old =
-                scene.age(&Question::Guest(guest.vmid)).is_none_or(|age| age > CONFIGURATION_FOR);
-            if old && (asked || guest.status.may_run() || timed::should_run(scene, guest)) {
-                scene.ask_facts(guest.vmid);
+            if guest.status.may_run() || scene.asked_for(guest.vmid) || scene.should_run(guest) {
+                scene.ask_every(Question::Guest(guest.vmid), CONFIGURATION_FOR);
             }
         }
     }

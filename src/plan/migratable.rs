@@ -303,11 +303,10 @@ pub fn unlike_all(
     first
 }
 
-/// A guest whose configuration could not be read waits until it can.
-pub fn unread(scene: &Scene<'_>, guest: Guest<'_>) -> Option<Blocked> {
-    let known = scene.seen.answers.get(&Question::Guest(guest.vmid))?;
-    let why = known.answer.as_ref().err()?;
-    Some(waits(guest.vmid, &guest.host, why))
+/// Why the configuration of a guest is not known: it is being read, or could not be.
+pub fn unread(scene: &Scene<'_>, guest: Guest<'_>) -> Not {
+    let gap = scene.seen.gap(&Question::Guest(guest.vmid));
+    gap.map_or(Not::Asked, |why| Not::Yet(waits(guest.vmid, &guest.host, why)))
 }
 
 /// A guest's configuration, if known; if it is missing or old, it is asked for.
@@ -318,7 +317,7 @@ pub fn facts<'a>(scene: &Scene<'a>, guest: Guest<'_>) -> Option<&'a GuestFacts> 
     }
     // Changes of the configuration apply from the next start on.
     let uptime = guest.uptime_seconds.filter(|_| guest.status == RunState::Running);
-    let started_since = scene.age(&question).zip(uptime).is_some_and(|(age, uptime)| {
+    let started_since = scene.seen.age(&question).zip(uptime).is_some_and(|(age, uptime)| {
         age > scene.oldest(Duration::from_secs(uptime) + REPORTED_WITHIN)
     });
     let seen: &'a Observation = scene.seen;

@@ -12,6 +12,7 @@ use super::capacity::Promised;
 use super::fate::{Departure, departures};
 use super::scene::Scene;
 use crate::cluster::{HostName, Vmid};
+use crate::reasons::Not;
 use crate::request::{Migration, Request};
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -32,7 +33,7 @@ pub fn outcomes(scene: &Scene<'_>, host: &HostName) -> Vec<(Vmid, GuestOutcome)>
     let departures = departures(scene, &mut Promised::in_flight(scene), host);
     let moves = |guest: Vmid| {
         let (_, departure) = departures.iter().find(|(one, _)| one.vmid == guest)?;
-        let Departure::Migrate { to, how, .. } = departure else { return None };
+        let Ok(Departure::Migrate { to, how, .. }) = departure else { return None };
         Some(match how {
             Migration::Restart => GuestOutcome::Restarts(to.clone()),
             Migration::Live | Migration::Offline => GuestOutcome::Moves(to.clone()),
@@ -46,19 +47,19 @@ pub fn outcomes(scene: &Scene<'_>, host: &HostName) -> Vec<(Vmid, GuestOutcome)>
     let mut outcomes: BTreeMap<Vmid, GuestOutcome> = arriving.collect();
     outcomes.extend(departures.iter().map(|(guest, departure)| {
         let outcome = match departure {
-            Departure::Migrate { .. } => moves(guest.vmid),
-            Departure::WithPartner => {
+            Ok(Departure::Migrate { .. }) => moves(guest.vmid),
+            Ok(Departure::WithPartner) => {
                 kept_together(scene, *guest).into_iter().find_map(|partner| moves(partner.vmid))
             }
-            Departure::Hibernate => Some(GuestOutcome::Hibernates),
-            Departure::ShutDown => Some(GuestOutcome::ShutsDown),
-            Departure::Stay(_) | Departure::Blocked(_) => Some(GuestOutcome::Stays),
-            Departure::Unassigned { .. } | Departure::Wait => None,
+            Ok(Departure::Hibernate) => Some(GuestOutcome::Hibernates),
+            Ok(Departure::ShutDown) => Some(GuestOutcome::ShutsDown),
+            Err(Not::Yet(_) | Not::Never(_)) => Some(GuestOutcome::Stays),
+            Ok(Departure::Unassigned { .. }) | Err(Not::Asked) => None,
         };
         (guest.vmid, outcome.unwrap_or(GuestOutcome::Unknown))
     }));
     // If one guest stays, no other is stopped, and unless the host is drained none migrates either.
-    let drained = scene.ledger.host(host).drained().is_some();
+    let drained = scene.drained(host);
     if outcomes.values().any(|outcome| *outcome == GuestOutcome::Stays) {
         for outcome in outcomes.values_mut() {
             if !(drained && matches!(outcome, GuestOutcome::Moves(_) | GuestOutcome::Restarts(_))) {

@@ -34,10 +34,7 @@ pub fn tell(scene: &Scene<'_>, known: &StageOutput) -> Vec<Blocked> {
 
 fn one(scene: &Scene<'_>, guest: Guest<'_>) -> Option<Blocked> {
     let vmid = guest.vmid;
-    if guest.template
-        || guest.preemptible()
-        || guest.status.may_run() && scene.seen.is_member(&guest.host)
-    {
+    if guest.preemptible() || guest.status.may_run() && scene.seen.is_member(&guest.host) {
         return None;
     }
     let opened = guest.rule.and_then(|rule| rule.window_at(scene.now).0).map(|open| open.opens);

@@ -20,7 +20,7 @@ use super::relief;
 use super::rules::{asked_since, backoff, left_where_it_is, waits};
 use super::scene::{Scene, StageOutput};
 use super::start::{self, Waiting};
-use crate::cluster::{GuestKind, HostName, RunState, Tier, Vmid};
+use crate::cluster::{GuestKind, HostName, RunState, Vmid};
 use crate::reasons::{Blocked, Guest, May, Not, Source, blocked};
 use crate::request::{Migration, Move, Request};
 use crate::words::{cause, reason};
@@ -39,7 +39,7 @@ pub fn place(scene: &Scene<'_>, promised: &mut Promised) -> StageOutput {
     let mut spare: Vec<Waiting<'_>> = Vec::new();
     for guest in scene.guests() {
         let vmid = guest.vmid;
-        if guest.template || moving.contains(&vmid) {
+        if moving.contains(&vmid) {
             continue;
         }
         if !scene.seen.is_member(&guest.host) {
@@ -141,7 +141,7 @@ fn unsettles(scene: &Scene<'_>, promised: &Promised, guest: Guest<'_>, to: &Host
     let helps = brings.all(|reason| matches!(reason.source, Source::Pressure { .. }));
     // The return of a guest must not wake a helper.
     let fills = || {
-        let limited = scene.tier(to) == Some(Tier::Low) && scene.policy.limits(to).next().is_some();
+        let limited = scene.is_low(to) && scene.policy.limits(to).next().is_some();
         let within = || promised.clone().within_limits(Some(Margin::NONE));
         let candidate = || Candidate::new(guest, vec![(to.clone(), 0)]);
         limited && guest.record.placed.is_some() && fit(scene, &within(), &[candidate()]).is_err()

@@ -18,16 +18,17 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 
-use self::calm::Watch;
+use self::calm::{Need, Watch};
 use self::choice::Choice;
 pub use self::night::Carrier;
 use super::capacity::arriving;
-use super::scene::{Scene, Sight};
+use super::scene::{Scene, Sight, StageOutput};
 use super::state::HostState;
 use crate::cluster::{HostName, Tier};
-use crate::ledger::Entry;
+
 use crate::reasons::schedule::kept_off;
-use crate::reasons::{Blocked, Brings, Need, Reason, Source, storage};
+use crate::reasons::{Brings, Carries, Reason, Source, storage};
+use crate::words::coded;
 
 /// A host whose reasons end sooner is no place to gather guests on, nor worth an exchange.
 const LASTS: Duration = Duration::from_hours(2);
@@ -49,27 +50,19 @@ pub struct Pool {
     foreseen: Option<Timestamp>,
 }
 
-/// The answer of one turn.
-#[derive(Default)]
-pub struct Pooled {
-    pub pool: Pool,
-    pub entries: Vec<Entry>,
-    pub blocked: Vec<Blocked>,
-}
-
 /// Gives the hosts that the pool needs their reasons, and notes which others stay on anyway.
-pub fn pool(scene: &mut Scene<'_>, before: &Pool) -> Pooled {
+pub fn pool(scene: &mut Scene<'_>, before: &Pool) -> (Pool, StageOutput) {
     let measured = measured(scene) && !begins_in_motion(scene, before);
     let pool = Pool { watches: BTreeMap::new(), ..before.clone() };
-    let pool = if measured { chosen(scene, pool) } else { pool };
-    let mut pooled = Pooled { pool, ..Pooled::default() };
+    let mut pool = if measured { chosen(scene, pool) } else { pool };
+    let mut pooled = StageOutput::default();
     let mut reasons = fetch::reasons(scene);
     for (host, settings) in scene.policy.hosts() {
         if settings.tier == Tier::Low || scene.left_alone(host) {
             continue;
         }
         let last = before.watches.get(host);
-        let choice = &pooled.pool.choice;
+        let choice = &pool.choice;
         let need = match last {
             // Missing data changes nothing.
             Some(last) if !measured => last.need,
@@ -84,32 +77,23 @@ pub fn pool(scene: &mut Scene<'_>, before: &Pool) -> Pooled {
         reasons.extend(verdict.on.map(|on| (host.clone(), reason(scene, choice, host, on))));
         pooled.entries.extend(verdict.entry);
         pooled.blocked.extend(verdict.blocked);
-        pooled.pool.watches.insert(host.clone(), watch);
+        pool.watches.insert(host.clone(), watch);
     }
-    let Choice { held, carriers, .. } = &pooled.pool.choice;
+    let Choice { held, carriers, .. } = &pool.choice;
     let stays = held.iter().chain(carriers.keys()).filter(|host| !kept_off(scene, host));
     scene.stays = stays.cloned().collect();
     for (host, reason) in reasons {
         scene.add_reason(&host, reason);
     }
-    for (machine, reason) in storages(scene) {
-        scene.add_reason(&machine, reason);
-    }
-    pooled
-}
-
-/// The reasons that the hosts of the pool add for the machines with their storages.
-fn storages(scene: &Scene<'_>) -> Vec<(HostName, Reason)> {
-    let mut added = Vec::new();
+    // Machines come last: the hosts that need their storages are reasons for them.
     for machine in scene.seen.machines.keys() {
-        let Some(case) = scene.desired.get(machine).filter(|it| !it.off_by_command) else {
-            continue;
-        };
-        let new = |one: &Reason| case.reasons.iter().all(|known| known.source != one.source);
-        let reasons = storage::reasons(scene, machine, &scene.desired).into_iter().filter(new);
-        added.extend(reasons.map(|reason| (machine.clone(), reason)));
+        if scene.case(machine).is_some_and(|case| !case.off_by_command) {
+            for reason in storage::reasons(scene, machine, &scene.desired) {
+                scene.add_reason(machine, reason);
+            }
+        }
     }
-    added
+    (pool, pooled)
 }
 
 /// The choice of hosts, made anew unless the figures are in motion.
@@ -117,7 +101,7 @@ fn chosen(scene: &Scene<'_>, mut pool: Pool) -> Pool {
     // A guest on its way counts on two hosts, and a host that comes up has no figures yet.
     let waking = |state: &HostState| matches!(state, HostState::Waking(_));
     let moving = arriving(scene) || scene.states.values().any(waking);
-    let taken = scene.ledger.policy_record.as_ref().map(|record| record.taken);
+    let taken = scene.ledger.policy_taken();
     let lately = |at: Option<Timestamp>, every: Duration| {
         at >= taken && at.is_some_and(|at| (at..at + every).contains(&scene.now))
     };
@@ -173,9 +157,20 @@ fn reason(scene: &Scene<'_>, choice: &Choice, host: &HostName, on: calm::On) -> 
     let calm::On { need, since, until } = on;
     let helps = overflow::helps(scene, host);
     let full: Vec<HostName> = helps.flat_map(|when| when.hosts.iter().cloned()).collect();
-    let (source, guests) = match full.is_empty() {
-        false => (Source::Pressure { hosts: full, need }, Brings::All),
-        true => (Source::Pool(choice.carriers.get(host).cloned()), Brings::None),
+    if full.is_empty() {
+        let said =
+            choice.carriers.get(host).map_or_else(|| coded!(REASONS, "pool/room"), Carries::coded);
+        return Reason { until, ..Reason::new(Source::Pool, said, since) };
+    }
+    let hosts = Vec::from_iter(full.iter().map(HostName::as_str)).join(" and ");
+    let said = match need {
+        Need::Full | Need::Room => coded!(REASONS, "pressure", hosts),
+        Need::Lost => coded!(REASONS, "pressure/lost", hosts),
+        Need::Past => coded!(REASONS, "pressure/room", hosts),
     };
-    Reason { source, since, until, guests }
+    Reason {
+        until,
+        guests: Brings::All,
+        ..Reason::new(Source::Pressure { hosts: full }, said, since)
+    }
 }

@@ -14,18 +14,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use super::capacity::Promised;
-use super::drain::{DrainState, empty};
+use super::capacity::{Promised, has_room};
+use super::drain::{Drain, drain};
 use super::grounds::grounds;
-use super::inhibit::{Verdict, verdict};
+use super::inhibit::inhibitors;
 use super::questions::backups_unseen;
 use super::rules::sent_off_since;
 use super::scene::{Scene, StageOutput};
 use super::state::{HostState, Sleep};
-use crate::cluster::{Answer, BackupJob, HostName, Question, RunState, Tier, Vmid};
-use crate::ledger::{HALF_AN_HOUR, Tried, Wants};
+use crate::cluster::{Answer, BackupJob, HostName, Question, RunState, Vmid};
+use crate::ledger::{HALF_AN_HOUR, StopCause, Tried, Wants};
 use crate::policy::{ForBackups, Host};
-use crate::reasons::{Blocked, Desired, blocked, outage};
+use crate::reasons::schedule::kept_off;
+use crate::reasons::{Blocked, Desired, Guest, Not, blocked, outage};
 use crate::request::{Move, Request};
 use crate::words::{ReasonCode, cause, reason};
 
@@ -44,8 +45,8 @@ pub struct Off {
 }
 
 /// Plans the drain and power-off of every host without a reason to be on, and the drain of those
-/// that a person drained. The gate has `refused` some of them before.
-pub fn power_off(scene: &Scene<'_>, promised: &mut Promised, refused: &BTreeSet<HostName>) -> Off {
+/// that a person drained.
+pub fn power_off(scene: &Scene<'_>, promised: &mut Promised) -> Off {
     let mut off = Off::default();
     for (host, case) in &scene.desired {
         let Some(drained) = case.drained.as_ref().filter(|_| scene.seen.is_member(host)) else {
@@ -54,11 +55,8 @@ pub fn power_off(scene: &Scene<'_>, promised: &mut Promised, refused: &BTreeSet<
         if case.left_alone.is_some() || to_rest(scene, host, case) {
             continue;
         }
-        let decided = empty(scene, promised, host);
-        off.part.add(drain(decided, host, &drained.sentence).0);
-        if let Some(short) = votes_short(scene, host, &BTreeSet::new()) {
-            off.part.add(StageOutput::blocked(short));
-        }
+        off.part.add(drain(scene, promised, host).planned(host, &drained.sentence));
+        off.part.add(votes_short(scene, host, &BTreeSet::new()).into_iter().collect());
     }
     let mut going: BTreeSet<HostName> = BTreeSet::new();
     for host in candidates(scene) {
@@ -81,7 +79,7 @@ pub fn power_off(scene: &Scene<'_>, promised: &mut Promised, refused: &BTreeSet<
             off.waits.extend(waits.map(|blocked| (host.clone(), blocked.clone())));
         }
         // While one host goes off, no other is drained for a power-off that the votes forbid.
-        let refused = refused.contains(&host) && !under_way;
+        let refused = !under_way && was_refused(scene, &host);
         if sleeps && !refused || matches!(step, Step::Passes) && scene.empty(&host) {
             going.insert(host);
         }
@@ -111,7 +109,7 @@ fn one(
     case: &Desired,
     going: &BTreeSet<HostName>,
 ) -> (StageOutput, Step) {
-    let (rest, empty) = (Move::Rest(host.clone()), scene.empty(host));
+    let rest = Move::Rest(host.clone());
     let against = against(scene, host, settings, case)
         .or_else(|| votes_short(scene, host, going))
         .or_else(|| declined(scene, host));
@@ -120,25 +118,27 @@ fn one(
     }
     // A guest that stays keeps its host on. Nothing else needs to be read as long as it does.
     let mut with_guests = promised.clone();
-    let decided = (!empty).then(|| self::empty(scene, &mut with_guests, host));
-    if let Some((part, DrainState::Blocked { stays })) = decided {
-        return (part, if stays { Step::Stays } else { Step::Waits });
+    let Drain { requests, objections } = drain(scene, &mut with_guests, host);
+    if requests.is_none() && !objections.is_empty() {
+        let stays =
+            scene.drained(host) || objections.iter().any(|not| matches!(not, Not::Never(_)));
+        return (
+            StageOutput::objections(&objections),
+            if stays { Step::Stays } else { Step::Waits },
+        );
     }
-    match verdict(scene, host, settings, empty) {
-        Verdict::Clear => {}
-        // What is under way for the host continues while answers are missing.
-        Verdict::Asking => {
-            let because = cause!("step/checks");
-            let mut part = StageOutput::moving(rest, because.clone(), vec![]);
-            if scene.ledger.undertaking(&Move::Empty(host.clone())).is_some() {
-                part.add(StageOutput::moving(Move::Empty(host.clone()), because, vec![]));
-            }
-            return (part, Step::Goes);
-        }
-        Verdict::Blocked { blocked, passes } => {
-            let part = StageOutput { blocked, ..StageOutput::default() };
-            return (part, if passes { Step::Passes } else { Step::Waits });
-        }
+    let inhibitors = inhibitors(scene, host, settings, scene.empty(host));
+    let part = StageOutput::objections(&inhibitors);
+    if !part.blocked.is_empty() {
+        let passes = !inhibitors.iter().any(|not| matches!(not, Not::Never(_)));
+        return (part, if passes { Step::Passes } else { Step::Waits });
+    }
+    // What is under way for the host continues while answers are missing.
+    if !inhibitors.is_empty() {
+        let requests = scene.ledger.emptying(host).then(Vec::new);
+        let (drain, because) = (Drain { requests, ..Drain::default() }, cause!("step/checks"));
+        let drain = drain.planned(host, &because);
+        return (StageOutput::moving(rest, because, vec![]).and(drain), Step::Goes);
     }
     // A pause explains a power-off only at its beginning.
     let paused = scene.ledger.host(host).pause.as_ref();
@@ -147,22 +147,12 @@ fn one(
     let mut told = case.texts().into_iter().filter(|one| one.code != ReasonCode::Emptying);
     let told = told.next().filter(|_| explains);
     let because = told.map_or_else(|| reason!("nothing"), |told| told.sentence);
-    let decided = match decided {
-        Some(decided) => {
-            *promised = with_guests;
-            decided
-        }
-        None => self::empty(scene, promised, host),
+    *promised = with_guests;
+    let part = match requests {
+        None => StageOutput::moving(rest, because, vec![Request::PowerOff { host: host.clone() }]),
+        Some(_) => Drain { requests, objections }.planned(host, &because),
     };
-    let (part, next) = drain(decided, host, &because);
-    match next {
-        DrainState::Empty => {
-            let requests = vec![Request::PowerOff { host: host.clone() }];
-            (part.and(StageOutput::moving(rest, because, requests)), Step::Goes)
-        }
-        DrainState::Going(_) => (part, Step::Goes),
-        DrainState::Blocked { stays } => (part, if stays { Step::Stays } else { Step::Waits }),
-    }
+    (part, Step::Goes)
 }
 
 /// How far a host is on its way off.
@@ -180,8 +170,15 @@ fn stage(scene: &Scene<'_>, host: &HostName) -> Sleep {
 
 /// Whether guests leave a host for its power-off, or were stopped for it and are still down.
 fn under_way(scene: &Scene<'_>, host: &HostName) -> bool {
-    scene.ledger.undertaking(&Move::Empty(host.clone())).is_some()
-        || scene.ledger.stopped_for_power_off(host).is_some()
+    scene.ledger.emptying(host) || scene.ledger.stopped_for_power_off(host).is_some()
+}
+
+/// Whether the safety check has refused the power-off of a host, and may well do so again.
+fn was_refused(scene: &Scene<'_>, host: &HostName) -> bool {
+    let mut refusals = scene.ledger.blocked.iter().filter(|(_, standing)| standing.refused);
+    let refused = refusals.any(|(key, _)| key.host.as_ref() == Some(host) && key.guest.is_none());
+    (refused || scene.ledger.host(host).declined.is_some())
+        && !scene.ledger.stopping().contains(host)
 }
 
 /// The last refusal, until the next try.
@@ -204,15 +201,13 @@ fn candidates(scene: &Scene<'_>) -> Vec<HostName> {
     let mut hosts: Vec<&HostName> = scene
         .desired
         .iter()
-        .filter(|(host, case)| to_rest(scene, host, case) && scene.tier(host) != Some(Tier::Low))
+        .filter(|(host, case)| to_rest(scene, host, case) && !scene.is_low(host))
         .map(|(host, _)| host)
         .filter(|host| scene.seen.is_member(host))
         .collect();
-    let begun = |purpose: Move| scene.ledger.undertaking(&purpose).is_some();
-    let on_its_way =
-        |host: &HostName| begun(Move::Rest(host.clone())) || begun(Move::Empty(host.clone()));
+
     hosts.sort_by_key(|host| {
-        (!on_its_way(host), std::cmp::Reverse((scene.tier(host), (*host).clone())))
+        (!scene.leaves(host), std::cmp::Reverse((scene.tier(host), (*host).clone())))
     });
     hosts.into_iter().cloned().collect()
 }
@@ -239,7 +234,7 @@ fn against(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) 
         Some(HostState::Waking(_)) => return busy(cause!("starting/it")),
         Some(_) | None => {}
     }
-    if record.off.is_some() || record.came.is_none() {
+    if record.undecided() {
         return busy(cause!("boot_unread"));
     }
     if let Some(blocked) = super::machines::against(scene, host, settings, case) {
@@ -249,6 +244,9 @@ fn against(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) 
         return busy(cause!("arriving", guest, on));
     }
     let commanded = case.commanded();
+    if let Some(guest) = to_be_restarted(scene, host).filter(|_| !commanded) {
+        return busy(cause!("arriving", guest, on = host));
+    }
     let up_since = record.booted.max(record.came);
     // A `down` from before it came up does not shorten its stay.
     let told = record.pause.as_ref().is_none_or(|pause| Some(pause.since) >= up_since);
@@ -279,7 +277,7 @@ fn against(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) 
     {
         return Some(unseen);
     }
-    if !commanded && !record.proven(&settings.wake_print(), settings.wake.proven) {
+    if !commanded && !scene.proven(host) {
         let changed = record.proof.is_some().then(|| cause!("wake_changed"));
         return Some(match record.unproven_because.clone().or(changed) {
             Some(why) => blocked!("unproven/lost", host, why),
@@ -288,6 +286,21 @@ fn against(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) 
     }
     let until = record.failure(Tried::PowerOff)?.until(Tried::PowerOff);
     scene.before(until).then(|| blocked!("stop_failing", host).until(until))
+}
+
+/// A guest that stopped with `host` and may not stay down. It is started first, and then leaves
+/// like any other.
+fn to_be_restarted(scene: &Scene<'_>, host: &HostName) -> Option<Vmid> {
+    let restarts = |guest: &Guest<'_>| {
+        let with_host = matches!(guest.record.stopped(), Some((_, StopCause::WithHost)));
+        let stays_down = guest.rule.is_some_and(|rule| rule.otherwise.interrupts());
+        let able = || {
+            guest.record.failures.is_empty() && has_room(scene, &Promised::default(), *guest, host)
+        };
+        with_host && guest.lies() && !stays_down && scene.should_run(*guest) && able()
+    };
+    let guest = scene.guests_on(host).find(restarts).filter(|_| scene.open_to_guests(host))?;
+    Some(guest.vmid).filter(|_| !kept_off(scene, host) && !under_way(scene, host))
 }
 
 /// A guest that was stopped to leave `host` and does not run on its target yet. It may have to come
@@ -312,8 +325,7 @@ fn votes_short(scene: &Scene<'_>, host: &HostName, going: &BTreeSet<HostName>) -
     }
     let mut stay = &scene.seen.members() - going;
     stay.retain(|one| {
-        let aside = scene.case(one).is_some_and(|case| case.drained.is_some());
-        one != host && !aside && !scene.seen.in_maintenance.contains(one)
+        one != host && !scene.drained(one) && !scene.seen.in_maintenance.contains(one)
     });
     let count = scene.ledger.vote_count(&stay, true)?;
     let needed = count.needed.saturating_add(scene.policy.quorum().spare);
@@ -325,16 +337,4 @@ fn votes_short(scene: &Scene<'_>, host: &HostName, going: &BTreeSet<HostName>) -
         blocked!("votes_short", hosts = format!("{host}{}", gone.concat()), remaining, needed)
             .host(host)
     })
-}
-
-/// Drains a host under one undertaking.
-fn drain(
-    (mut part, next): (StageOutput, DrainState),
-    host: &HostName,
-    because: &str,
-) -> (StageOutput, DrainState) {
-    if let DrainState::Going(requests) = &next {
-        part.add(StageOutput::moving(Move::Empty(host.clone()), because, requests.clone()));
-    }
-    (part, next)
 }

@@ -17,8 +17,8 @@ use super::start::{self, Waiting};
 use super::stopping::shutdown;
 use crate::cluster::{HostName, RunState, Vmid};
 use crate::ledger::GuestState;
-use crate::reasons::{Brings, Guest, outage, timed};
-use crate::request::Request;
+use crate::reasons::{Guest, outage, timed};
+
 use crate::words::{BlockCode, reason};
 
 /// A guest that was asked to finish starts again after this time at the earliest.
@@ -93,14 +93,7 @@ pub fn make_room(scene: &Scene<'_>, moves: &mut [PlannedMove]) {
     for planned in moves {
         let mut stops = Vec::new();
         planned.requests.retain(|request| {
-            let (vmid, host) = match request {
-                Request::Migrate { guest, to, .. } => (*guest, to),
-                Request::StartGuest { guest, host, .. } => (*guest, host),
-                Request::Wake { .. }
-                | Request::Hibernate { .. }
-                | Request::ShutDownGuest { .. }
-                | Request::PowerOff { .. } => return true,
-            };
+            let Some((vmid, host)) = request.brings() else { return true };
             let Some(guest) = scene.guest(vmid) else { return true };
             let batch = running(scene, host);
             if batch.is_empty() || guest.preemptible() {
@@ -130,11 +123,7 @@ pub fn make_room(scene: &Scene<'_>, moves: &mut [PlannedMove]) {
 
 /// The preemptible guests that run on `host`, except those started on request.
 fn running<'a>(scene: &Scene<'a>, host: &HostName) -> Vec<Guest<'a>> {
-    let reasons = || scene.desired.values().flat_map(|case| &case.reasons);
-    let asked = |vmid: Vmid| reasons().any(|reason| reason.guests == Brings::Only(vmid));
-    let runs = |guest: &Guest<'_>| !guest.template && guest.status.may_run();
-    let batch = |guest: &Guest<'_>| guest.preemptible() && !asked(guest.vmid);
-    scene.guests_on(host).filter(|one| runs(one) && batch(one)).collect()
+    scene.running_on(host).filter(|one| one.preemptible() && !scene.asked_for(one.vmid)).collect()
 }
 
 /// The smallest guest that frees enough; if none does, the largest first until it is enough.

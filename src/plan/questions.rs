@@ -14,7 +14,6 @@ use crate::ledger::Presence;
 use crate::policy::Host;
 use crate::reasons::news::READY_TWICE_APART;
 use crate::reasons::{Blocked, Brings, blocked, knock};
-use crate::request::Move;
 
 /// How often a quorum report is read again if it shows no active QDevice, or nothing: each runs
 /// dozens of commands on the host that writes it.
@@ -71,9 +70,7 @@ fn votes(scene: &Scene<'_>) {
     let link = Question::Device(host.clone());
     if let Some((_, 1.., cast)) = scene.ledger.device {
         let again = if cast { DEVICE_AFTER } else { DEVICE_AWAITED };
-        if scene.age(&link).is_none_or(|age| age > again) {
-            scene.ask(link.clone());
-        }
+        scene.ask_every(link.clone(), again);
     }
     let report = Question::Evidence(host.clone());
     // This includes a failed or empty report: an immediate retry would not help.
@@ -81,9 +78,9 @@ fn votes(scene: &Scene<'_>) {
         let of_this_version = scene.ledger.config_changed.is_none_or(|at| known.asked.civil >= at);
         of_this_version && scene.seen.turn_began.since(known.asked) <= RECOUNTED_AFTER
     });
-    let connected = scene.answer_of(&link) == Some(&Answer::Device(DeviceLink::Connected));
-    let again = scene.age(&report).is_some_and(|age| age > REPORT_AWAITED);
-    let back = connected && again && scene.age(&link) < scene.age(&report);
+    let connected = scene.seen.last(&link) == Some(&Answer::Device(DeviceLink::Connected));
+    let again = scene.seen.age(&report).is_some_and(|age| age > REPORT_AWAITED);
+    let back = connected && again && scene.seen.age(&link) < scene.seen.age(&report);
     if !device_known && (!lately || back) {
         scene.ask(report);
     }
@@ -94,8 +91,8 @@ fn readiness(scene: &Scene<'_>) {
     for host in scene.seen.hosts.keys() {
         let record = scene.ledger.host(host);
         let settings = scene.policy.host(host);
-        let undecided = record.off.is_some() || record.came.is_none();
-        let coming = record.member && (record.ready.is_none() || undecided);
+
+        let coming = record.member && (record.ready.is_none() || record.undecided());
         if coming && due(scene, host, settings) {
             scene.ask(Question::Readiness(host.clone()));
             // PVE lists the guests of a host without their state until its first report.
@@ -107,7 +104,7 @@ fn readiness(scene: &Scene<'_>) {
         // is read beforehand.
         for reason in scene.reasons(host).iter().filter(|_| coming && record.answering.is_some()) {
             if let Brings::Only(guest) = reason.guests
-                && scene.answer_of(&Question::Guest(guest)).is_none()
+                && scene.seen.last(&Question::Guest(guest)).is_none()
             {
                 scene.ask_facts(guest);
             }
@@ -123,17 +120,14 @@ fn outside(scene: &Scene<'_>) {
             continue;
         }
         let record = scene.ledger.host(host);
-        let called = scene.ledger.undertaking(&Move::Wake(host.clone()));
+        let called = scene.ledger.waking(host);
         let again = match called {
             Some(wake) if !scene.before(wake.since + CALLED_FOR) => UP_AGAIN,
             None if is_outside(scene, host) => UP_AGAIN,
             None if record.presence() == Presence::Lost => STUCK_AGAIN,
             Some(_) | None => continue,
         };
-        let question = Question::Up(host.clone());
-        if scene.age(&question).is_none_or(|age| age >= again) {
-            scene.ask(question);
-        }
+        scene.ask_every(Question::Up(host.clone()), again);
     }
 }
 
@@ -149,7 +143,7 @@ fn due(scene: &Scene<'_>, host: &HostName, settings: Option<&Host>) -> bool {
         return true;
     }
     // No host gets ready in a cluster without quorum.
-    let asked = scene.age(&Question::Readiness(host.clone()));
+    let asked = scene.seen.age(&Question::Readiness(host.clone()));
     scene.seen.quorate != Some(false) && asked.is_none_or(|age| age >= STUCK_AGAIN)
 }
 
@@ -164,31 +158,28 @@ pub fn overdue(scene: &Scene<'_>, host: &HostName, settings: &Host) -> bool {
 /// been read before; otherwise a host is drained just as its backup begins.
 fn backups(scene: &Scene<'_>) -> StageOutput {
     let by_policy = scene.policy.rules().iter().any(|rule| rule.for_backups.is_some());
-    let read = scene.seen.answers.get(&Question::BackupJobs);
-    let due = read.is_none_or(|read| {
-        let passed = |job: &BackupJob| {
-            job.enabled && job.next_run.is_some_and(|at| at + SCHEDULED_WITHIN < scene.now)
-        };
-        let again = match &read.answer {
-            Ok(_) if by_policy => BACKUPS_AGAIN,
-            Ok(Answer::BackupJobs(jobs)) if jobs.iter().any(passed) => BACKUPS_AGAIN,
-            Ok(_) => BACKUPS_SELDOM,
-            Err(_) if by_policy => BACKUPS_AFTER_A_GAP,
-            Err(_) => BACKUPS_AGAIN,
-        };
-        scene.seen.turn_began.since(read.asked) >= again
-    });
-    if due {
+
+    let passed = |job: &BackupJob| {
+        job.enabled && job.next_run.is_some_and(|at| at + SCHEDULED_WITHIN < scene.now)
+    };
+    let again = match scene.seen.last(&Question::BackupJobs) {
+        Some(_) if by_policy => BACKUPS_AGAIN,
+        Some(Answer::BackupJobs(jobs)) if jobs.iter().any(passed) => BACKUPS_AGAIN,
+        Some(_) => BACKUPS_SELDOM,
+        None if by_policy => BACKUPS_AFTER_A_GAP,
+        None => BACKUPS_AGAIN,
+    };
+    if scene.seen.age(&Question::BackupJobs).is_none_or(|age| age >= again) {
         scene.ask(Question::BackupJobs);
         scene.ask(Question::Storages);
     }
-    let gap = read.and_then(|read| read.answer.as_ref().err());
+    let gap = scene.seen.gap(&Question::BackupJobs);
     let told = gap.into_iter().flat_map(|gap| {
         scene.policy.hosts().keys().filter_map(move |host| backups_unseen(scene, host, &gap.why))
     });
     let mut told: Vec<Blocked> = told.collect();
     if let (Some(Answer::BackupJobs(jobs)), Some(Answer::Storages(storages))) =
-        (scene.answer_of(&Question::BackupJobs), scene.answer_of(&Question::Storages))
+        (scene.seen.last(&Question::BackupJobs), scene.seen.last(&Question::Storages))
     {
         let missed = missed(scene.policy, scene.seen, jobs, storages);
         // Hosts that are on for their votes are on at that time too.

@@ -11,7 +11,7 @@ use std::time::Duration;
 use super::scene::Scene;
 use crate::cluster::rights::{Home, Missing, only_looks};
 use crate::cluster::{Question, Tier};
-use crate::policy::Otherwise;
+
 use crate::reasons::{Blocked, blocked};
 
 /// Rights rarely change, and one request a day costs nothing.
@@ -21,16 +21,12 @@ const AGAIN_WHEN_AMISS: Duration = Duration::from_secs(300);
 
 /// Each missing right. The rights are read when due.
 pub fn missing(scene: &Scene<'_>) -> Vec<Blocked> {
-    let question = Question::Permissions;
-    let stamped = scene.seen.answers.get(&question);
     let permissions = scene.seen.permissions();
     let missing = permissions.map(|permissions| home(scene).missing(permissions));
     let amiss = missing.as_ref().is_none_or(|missing| !missing.is_empty()) || !scene.seen.whole();
     let again = if amiss { AGAIN_WHEN_AMISS } else { AGAIN };
-    let due = stamped.is_none_or(|one| scene.seen.turn_began.since(one.asked) >= again);
-    let answers = scene.seen.quorate.is_some();
-    if due && answers {
-        scene.ask(question);
+    if scene.seen.quorate.is_some() {
+        scene.ask_every(Question::Permissions, again);
     }
     let blind = missing.iter().flatten().any(|one: &Missing| only_looks(one.privilege));
     if permissions.is_some_and(|ours| ours.read_only()) && !blind {
@@ -77,11 +73,7 @@ fn home(scene: &Scene<'_>) -> Home {
             Some(Tier::Low) | None => home.always_on.push(look.node.clone()),
         }
     }
-    let hibernates = scene.policy.guest_rules().iter().any(|rule| match rule.otherwise {
-        Otherwise::Hibernate { .. } => true,
-        Otherwise::Migrate | Otherwise::ShutDown | Otherwise::KeepAwake => false,
-    });
-    if hibernates {
+    if scene.policy.guest_rules().iter().any(|rule| rule.otherwise.hibernates()) {
         let names = scene.seen.storages.iter().map(|storage| storage.name.clone());
         let mut names: Vec<String> = names.collect();
         names.sort();

@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use crate::cluster::{HostName, Tier, Vmid};
 use crate::ledger::{Failure, Tried};
 use crate::policy::{Otherwise, Policy};
-use crate::reasons::{Blocked, Facts, Guest, blocked};
+use crate::reasons::{Blocked, Facts, Guest, blocked, for_guest};
 use crate::words::{about, cause};
 
 use super::scene::Scene;
@@ -58,8 +58,7 @@ pub fn backoff(scene: &Scene<'_>, guest: Vmid, host: &HostName) -> Option<Blocke
 
 /// Whether a person has asked for this guest since then.
 pub fn asked_since(facts: &Facts<'_>, guest: Vmid, since: Timestamp) -> bool {
-    let mut leases = facts.ledger.hosts.values().flat_map(|record| &record.leases);
-    leases.any(|lease| lease.guest == Some(guest) && lease.since >= since)
+    for_guest(facts, guest).any(|lease| lease.since >= since)
 }
 
 /// Whether a command has sent a host off, or to a test of its wake-up, since then: what failed or

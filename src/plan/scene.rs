@@ -13,12 +13,14 @@ use std::time::Duration;
 use jiff::Timestamp;
 
 use super::state::{HostState, is_outside, state};
-use crate::cluster::{Answer, HostName, Question, RunState, Vmid};
+use crate::cluster::{HostName, Question, Vmid};
+use crate::ledger::Entry;
 use crate::reasons::{
-    AnnouncedEnd, Blocked, Desired, Facts, Guest, QuorumHosts, Reason, desires, timed,
+    AnnouncedEnd, Blocked, Brings, Desired, Facts, Guest, Not, QuorumHosts, Reason, Source,
+    desires, timed,
 };
 use crate::request::{Move, Request};
-use crate::undertaking::{Stage, UndertakingId};
+use crate::undertaking::{Event, Stage, UndertakingId};
 
 /// Which answers of the cluster a judgement rests on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,21 +41,11 @@ pub struct PlannedMove {
     pub requests: Vec<Request>,
 }
 
-/// An undertaking that ends without having reached its purpose.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Ending {
-    pub id: UndertakingId,
-    pub stage: Stage,
-    pub because: String,
-    /// A reason newer than the last failure began it, so failures are counted from one again.
-    pub anew: bool,
-}
-
 /// The result of one stage.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct StageOutput {
     pub moves: Vec<PlannedMove>,
-    pub endings: Vec<Ending>,
+    pub entries: Vec<Entry>,
     pub blocked: Vec<Blocked>,
 }
 
@@ -74,6 +66,17 @@ impl StageOutput {
         }
     }
 
+    /// Ends an undertaking that has not reached its purpose.
+    pub fn ending(id: UndertakingId, stage: Stage, because: String) -> StageOutput {
+        let entries = vec![Entry::Progress { id, event: Event::Ended { stage, because } }];
+        StageOutput { entries, ..StageOutput::default() }
+    }
+
+    /// Reports what stands against something.
+    pub fn objections(objections: &[Not]) -> StageOutput {
+        objections.iter().filter_map(Not::blocked).cloned().collect()
+    }
+
     pub fn and(mut self, more: StageOutput) -> StageOutput {
         self.add(more);
         self
@@ -81,12 +84,18 @@ impl StageOutput {
 
     pub fn add(&mut self, more: StageOutput) {
         self.moves.extend(more.moves);
-        self.endings.extend(more.endings);
+        self.entries.extend(more.entries);
         for blocked in more.blocked {
             if !self.blocked.contains(&blocked) {
                 self.blocked.push(blocked);
             }
         }
+    }
+}
+
+impl FromIterator<Blocked> for StageOutput {
+    fn from_iter<I: IntoIterator<Item = Blocked>>(blocked: I) -> StageOutput {
+        StageOutput { blocked: blocked.into_iter().collect(), ..StageOutput::default() }
     }
 }
 
@@ -160,10 +169,25 @@ impl<'a> Scene<'a> {
         self.fillings.get(host).copied().unwrap_or_default()
     }
 
-    /// Notes that an answer is missing or about to expire.
+    /// Notes that an answer is missing or about to expire, unless it is the configuration of a
+    /// guest and enough are being read already.
     pub fn ask(&self, question: Question) {
-        if self.wants(&question) {
-            self.questions.borrow_mut().insert(question);
+        let of_guest = |one: &&Question| matches!(one, Question::Guest(_));
+        let mut questions = self.questions.borrow_mut();
+        let many = || questions.iter().filter(of_guest).count() >= FACTS_A_TURN;
+        if self.wants(&question) && !(of_guest(&&question) && many()) {
+            questions.insert(question);
+        }
+    }
+
+    pub fn ask_facts(&self, guest: Vmid) {
+        self.ask(Question::Guest(guest));
+    }
+
+    /// Asks again when the last request is this old.
+    pub fn ask_every(&self, question: Question, every: Duration) {
+        if self.seen.age(&question).is_none_or(|age| age >= every) {
+            self.ask(question);
         }
     }
 
@@ -175,7 +199,7 @@ impl<'a> Scene<'a> {
         };
         match self.sight.get() {
             Sight::Fresh => true,
-            Sight::Last => self.age(question).is_none_or(|age| age > RARELY) || moved(),
+            Sight::Last => self.seen.age(question).is_none_or(|age| age > RARELY) || moved(),
             Sight::Unasked => false,
         }
     }
@@ -191,18 +215,6 @@ impl<'a> Scene<'a> {
     /// How old an answer may be that has to be at most `fresh` for a request.
     pub fn oldest(&self, fresh: Duration) -> Duration {
         if self.sight.get() == Sight::Fresh { fresh } else { Duration::MAX }
-    }
-
-    /// The same for the configuration of a guest, unless enough are being read already.
-    pub fn ask_facts(&self, guest: Vmid) {
-        if !self.wants(&Question::Guest(guest)) {
-            return;
-        }
-        let mut questions = self.questions.borrow_mut();
-        let asked = questions.iter().filter(|one| matches!(one, Question::Guest(_))).count();
-        if asked < FACTS_A_TURN {
-            questions.insert(Question::Guest(guest));
-        }
     }
 
     /// Whether `at` is in the future; if so, the plan is made again then.
@@ -241,11 +253,10 @@ impl<'a> Scene<'a> {
     /// Whether guests may move to `host` at all: it is ready, neither frozen nor drained.
     pub fn open_to_guests(&self, host: &HostName) -> bool {
         let ready = self.ledger.host(host).ready.is_some();
-        let drained = self.case(host).is_none_or(|case| case.drained.is_some());
         ready
             && self.state(host).serves()
             && !self.left_alone(host)
-            && !drained
+            && !self.drained(host)
             && !self.seen.is_machine(host)
     }
 
@@ -255,17 +266,20 @@ impl<'a> Scene<'a> {
 
     /// Whether all guests of `host` leave, for its power-off or because it is drained.
     pub fn leaving(&self, host: &HostName) -> bool {
-        let drained = self.case(host).is_some_and(|case| case.drained.is_some());
-        matches!(self.state(host), HostState::Sleeping(_)) || drained && !self.left_alone(host)
+        matches!(self.state(host), HostState::Sleeping(_))
+            || self.drained(host) && !self.left_alone(host)
     }
 
     /// Adds a reason whose end needs no announcement.
     pub fn add_reason(&mut self, host: &HostName, reason: Reason) {
-        if !self.wanted(host) && !self.seen.is_member(host) {
-            let ended = AnnouncedEnd { at: Some(self.now), ..AnnouncedEnd::default() };
+        let reasons = &mut self.desired.entry(host.clone()).or_default().reasons;
+        let (seen, machine) = (self.facts.seen, self.facts.seen.is_machine(host));
+        reasons.retain(|one| !machine || one.source != Source::Notice);
+        if reasons.is_empty() && (machine || !seen.is_member(host)) {
+            let ended = AnnouncedEnd { at: Some(self.facts.now), ..AnnouncedEnd::default() };
             self.ends.insert(host.clone(), ended);
         }
-        self.desired.entry(host.clone()).or_default().reasons.push(reason);
+        reasons.push(reason);
     }
 
     /// Whether a reason keeps `host` on for longer than this, and at least long enough for guests.
@@ -298,9 +312,7 @@ impl<'a> Scene<'a> {
 
     /// Whether a host has a reason to be on and is being woken or not quite ready.
     pub fn coming(&self, host: &HostName) -> bool {
-        let open = !self.left_alone(host)
-            && self.ledger.host(host).drained().is_none()
-            && !is_outside(self, host);
+        let open = !self.left_alone(host) && !self.drained(host) && !is_outside(self, host);
         let waking = matches!(self.state(host), HostState::Waking(_)) || self.called.contains(host);
         open && self.wanted(host) && waking
     }
@@ -315,22 +327,29 @@ impl<'a> Scene<'a> {
         timed::should_run(self, guest)
     }
 
-    /// The latest answer to a question, however old.
-    pub fn answer_of(&self, question: &Question) -> Option<&Answer> {
-        self.seen.answers.get(question).and_then(|stamped| stamped.answer.as_ref().ok())
-    }
-
     /// Whether no guest runs on `host`.
     pub fn empty(&self, host: &HostName) -> bool {
-        let uses = |guest: &crate::cluster::GuestSeen| {
-            !guest.template && guest.status != RunState::Stopped
-        };
-        !self.seen.guests_on(host).any(|(_, guest)| uses(guest))
+        self.running_on(host).next().is_none()
     }
 
-    /// How long ago a question was asked.
-    pub fn age(&self, question: &Question) -> Option<Duration> {
-        let stamped = self.seen.answers.get(question)?;
-        Some(self.seen.turn_began.since(stamped.asked))
+    /// Whether a reason is for this guest alone.
+    pub fn asked_for(&self, guest: Vmid) -> bool {
+        self.desired
+            .values()
+            .flat_map(|case| &case.reasons)
+            .any(|it| it.guests == Brings::Only(guest))
+    }
+
+    /// The guests that are being started on `host`.
+    pub fn starting(&self, host: &HostName) -> impl Iterator<Item = Vmid> {
+        let starts = self.ledger.requested().filter(|request| !request.migrates());
+        starts
+            .filter_map(Request::brings)
+            .filter(move |(_, on)| *on == host)
+            .map(|(guest, _)| guest)
+    }
+
+    pub fn drained(&self, host: &HostName) -> bool {
+        self.ledger.host(host).drained().is_some()
     }
 }

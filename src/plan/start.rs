@@ -20,7 +20,7 @@ use super::pacing::migration;
 use super::rules::{backoff, locked, waits};
 use super::scene::{Scene, StageOutput};
 use super::stopping::startup_order;
-use crate::cluster::{Answer, HostName, Question, RunState, Vmid};
+use crate::cluster::{HostName, Question, RunState, Vmid};
 use crate::ledger::{GuestState, StopCause, Tried};
 use crate::reasons::{Blocked, Brings, Guest, Not, timed};
 use crate::request::{Migration, Move, Request};
@@ -216,7 +216,7 @@ pub fn start(
     }
     able.sort_by_key(|(order, one)| (*order, one.guest.vmid));
     // The host's figures are missing, or count a starting guest in addition to its promised memory.
-    let unclear = scene.unmeasured(host) || starts(scene, host).next().is_some();
+    let unclear = scene.unmeasured(host) || scene.starting(host).next().is_some();
     // A guest without room does not delay the others.
     able.retain(|(_, one)| match room(scene, &mut promised.clone(), one.guest, host) {
         Err(why) if !unclear => {
@@ -260,14 +260,6 @@ fn read(scene: &Scene<'_>, vmid: Vmid, host: &HostName) -> bool {
     read
 }
 
-/// Guests that are being started on `host`.
-fn starts<'a>(scene: &'a Scene<'_>, host: &'a HostName) -> impl Iterator<Item = Vmid> + 'a {
-    scene.ledger.requested().filter_map(move |request| {
-        let Request::StartGuest { guest, host: on, .. } = request else { return None };
-        (on == host).then_some(*guest)
-    })
-}
-
 /// `startup: up=`: the delay before the next guest starts.
 fn delay(scene: &Scene<'_>, vmid: Vmid) -> Duration {
     let told = scene.seen.guest_facts(vmid).and_then(|facts| facts.startup_seconds);
@@ -282,7 +274,7 @@ fn turn(scene: &Scene<'_>, host: &HostName, able: &[(u32, Waiting<'_>)]) -> usiz
         return able.iter().take_while(|(_, one)| one.asked).count();
     }
     let mut starting = 0;
-    for guest in starts(scene, host) {
+    for guest in scene.starting(host) {
         starting += 1;
         if !read(scene, guest, host)
             || startup_order(scene, guest) < *first
@@ -389,16 +381,10 @@ fn startall_over(scene: &Scene<'_>, host: &HostName) -> Option<bool> {
     if runs {
         return Some(false);
     }
-    let stamped = scene.seen.answers.get(&Question::Readiness(host.clone()))?;
     let since = scene.ledger.host(host).since;
-    if since.is_some_and(|since| stamped.asked.civil < since) {
-        return None;
-    }
-    match &stamped.answer {
-        Ok(Answer::Readiness(readiness)) => Some(match readiness.startall_done {
-            Some(done) => done,
-            None => readiness.uptime_seconds > STARTALL_BEGINS_WITHIN.as_secs(),
-        }),
-        Ok(_) | Err(_) => Some(false),
-    }
+    let asked = scene.seen.answers.get(&Question::Readiness(host.clone()))?.asked.civil;
+    let over = scene.seen.readiness(host, since).is_some_and(|(_, said)| {
+        said.startall_done.unwrap_or(said.uptime_seconds > STARTALL_BEGINS_WITHIN.as_secs())
+    });
+    (Some(asked) >= since).then_some(over)
 }

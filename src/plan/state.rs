@@ -10,7 +10,6 @@ use std::time::Duration;
 use crate::cluster::{Answer, HostName, Question, shutting_down};
 use crate::ledger::Presence;
 use crate::reasons::Facts;
-use crate::request::Move;
 
 /// A host that joined this recently and is not ready yet is still coming up.
 const BOOTS_WITHIN: Duration = Duration::from_secs(900);
@@ -101,7 +100,7 @@ impl HostState {
 pub fn state(facts: &Facts<'_>, host: &HostName) -> HostState {
     let record = facts.ledger.host(host);
     let look = facts.seen.hosts.get(host);
-    let wake = facts.ledger.undertaking(&Move::Wake(host.clone()));
+    let wake = facts.ledger.waking(host);
     let called = wake.is_some_and(|wake| wake.wake_rounds > 0);
     match look.and_then(|look| look.member) {
         None => HostState::Unknown,
@@ -132,9 +131,8 @@ const UP_FOR: Duration = Duration::from_secs(90);
 
 /// Whether a host is on but not a member: its own API answers, and the others do not see it.
 pub fn is_outside(facts: &Facts<'_>, host: &HostName) -> bool {
-    let absent = facts.seen.hosts.get(host).is_some_and(|look| look.member == Some(false));
     let up = facts.seen.answer(&Question::Up(host.clone()), UP_FOR);
-    absent && up == Some(&Answer::Up(true))
+    facts.seen.is_absent(host) && up == Some(&Answer::Up(true))
 }
 
 fn shut_by_others(facts: &Facts<'_>, host: &HostName) -> bool {

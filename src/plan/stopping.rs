@@ -6,11 +6,11 @@
 //!
 //! **Does not know:** which guests are stopped, and why.
 
-use super::fate::Departure;
+use super::fate::{Departure, Fate};
 use super::scene::Scene;
 use crate::cluster::Vmid;
 use crate::ledger::Tried;
-use crate::reasons::Guest;
+use crate::reasons::{Guest, Not};
 use crate::request::{Migration, Request};
 
 /// PVE's default for a guest without `startup: down=`.
@@ -21,7 +21,7 @@ const LONGEST_STOP_SECONDS: u32 = 1500;
 
 /// A guest that did not stop the last time, so that others were stopped in vain. It is asked first
 /// and alone, whatever its place in the order.
-pub fn unresponsive(scene: &Scene<'_>, departures: &[(Guest<'_>, Departure)]) -> Option<Vmid> {
+pub fn unresponsive(scene: &Scene<'_>, departures: &[Fate<'_>]) -> Option<Vmid> {
     let failed = |vmid: &Vmid| {
         let failures = &scene.ledger.guest(*vmid).failures;
         [Tried::Stop, Tried::Hibernate].iter().any(|tried| failures.contains_key(tried))
@@ -30,24 +30,19 @@ pub fn unresponsive(scene: &Scene<'_>, departures: &[(Guest<'_>, Departure)]) ->
 }
 
 /// The highest start order among the guests that are being stopped or will be.
-pub fn stopping_turn(scene: &Scene<'_>, departures: &[(Guest<'_>, Departure)]) -> Option<u32> {
+pub fn stopping_turn(scene: &Scene<'_>, departures: &[Fate<'_>]) -> Option<u32> {
     stops(scene, departures).map(|vmid| startup_order(scene, vmid)).max()
 }
 
 /// The guests that are being stopped or will be.
-fn stops(scene: &Scene<'_>, departures: &[(Guest<'_>, Departure)]) -> impl Iterator<Item = Vmid> {
+fn stops(scene: &Scene<'_>, departures: &[Fate<'_>]) -> impl Iterator<Item = Vmid> {
     let being_stopped = |guest: Vmid| {
         let its = |request: &&Request| request.guest() == Some(guest) && !request.migrates();
         scene.ledger.requested().find(its).is_some()
     };
     let stops = departures.iter().filter(move |(guest, departure)| match departure {
-        Departure::Hibernate | Departure::ShutDown => true,
-        Departure::Wait => being_stopped(guest.vmid),
-        Departure::Migrate { .. }
-        | Departure::Unassigned { .. }
-        | Departure::WithPartner
-        | Departure::Stay(_)
-        | Departure::Blocked(_) => false,
+        Ok(departure) => matches!(departure, Departure::Hibernate | Departure::ShutDown),
+        Err(not) => *not == Not::Asked && being_stopped(guest.vmid),
     });
     stops.map(|(guest, _)| guest.vmid)
 }

@@ -190,7 +190,8 @@ fn ledger(rng: &mut Rng, seen: &Observation) -> Ledger {
     let mut ledger = Ledger::default();
     let early = now().civil - Duration::from_secs(7200);
     let take = |ledger: &mut Ledger, minutes: u64, entry: Entry| {
-        ledger.take(early + Duration::from_secs(60 * minutes), &entry).unwrap();
+        crate::reasons::news::take(ledger, early + Duration::from_secs(60 * minutes), &entry)
+            .unwrap();
     };
     for index in 1..4 {
         let host = host(index);
@@ -222,7 +223,7 @@ fn ledger(rng: &mut Rng, seen: &Observation) -> Ledger {
         };
         past.answers.values_mut().for_each(|stamped| stamped.asked = past.at);
         for entry in notice(None, &ledger, &past).0 {
-            ledger.take(past.at.civil, &entry).unwrap();
+            crate::reasons::news::take(&mut ledger, past.at.civil, &entry).unwrap();
         }
     }
     ledger

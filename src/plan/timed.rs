@@ -4,13 +4,13 @@
 
 use std::collections::BTreeSet;
 
-use super::migratable::{facts, serves_device};
+use super::migratable::{facts, serves_device, unread};
 use super::rules::{backoff, could_not_stop, locked};
 use super::scene::{Scene, StageOutput};
 use super::stopping::{shutdown, startup_order};
 use crate::cluster::{RunState, Vmid};
 use crate::ledger::Tried;
-use crate::reasons::{Blocked, Guest, blocked, timed};
+use crate::reasons::{Blocked, Guest, Not, blocked, timed};
 use crate::request::Move;
 use crate::words::cause;
 
@@ -30,10 +30,10 @@ pub fn stop(scene: &Scene<'_>) -> (StageOutput, BTreeSet<Vmid>) {
         }
     }
     // Their configurations say when their turn is, and how long they may take.
-    let unread = |(guest, _): &&(Guest<'_>, String)| {
-        facts(scene, *guest).is_none() && super::migratable::unread(scene, *guest).is_none()
+    let asked = |(guest, _): &&(Guest<'_>, String)| {
+        facts(scene, *guest).is_none() && unread(scene, *guest) == Not::Asked
     };
-    let read = going.iter().filter(unread).count() == 0;
+    let read = going.iter().filter(asked).count() == 0;
     // One that the safety check has refused holds up no other.
     let refused: BTreeSet<Vmid> = scene.ledger.blocked.keys().filter_map(|key| key.guest).collect();
     let next = going.iter().filter(|(guest, _)| !refused.contains(&guest.vmid));

@@ -9,15 +9,14 @@ use jiff::Timestamp;
 
 use super::machines::storage_first;
 use super::questions::overdue;
-use super::scene::{Ending, Scene, StageOutput};
+use super::scene::{Scene, StageOutput};
 use super::state::{HostState, is_outside};
 use super::ways::{self, EVERY, FIRST_PACKETS, Next, pause_after};
-use crate::cluster::{Answer, HostName, PACKET, Question, Tier};
+use crate::cluster::{Answer, HostName, PACKET, Question};
 use crate::ledger::{Leaving, Tried};
 use crate::policy::Host;
-use crate::reasons::arrival::SILENT_FOR;
-use crate::reasons::{Blocked, blocked};
-use crate::reasons::{Desired, Source, unwoken};
+use crate::reasons::news::{SILENT_FOR, wake_failed};
+use crate::reasons::{Blocked, Desired, Reason, Source, Urgency, blocked, unwoken};
 use crate::request::{Move, Request};
 use crate::undertaking::Stage;
 use crate::words::{BlockCode, about, cause, list, phrase, row};
@@ -42,7 +41,7 @@ pub fn wake(scene: &mut Scene<'_>) -> Wakes {
         if case.left_alone.is_some() || left_to_owner(scene, host) {
             continue;
         }
-        let absent = scene.seen.hosts.get(host).and_then(|look| look.member) == Some(false);
+        let absent = scene.seen.is_absent(host);
         let part = match scene.state(host) {
             HostState::Off | HostState::Lost => call(scene, host, settings, case),
             HostState::Waking(_) if absent => call(scene, host, settings, case),
@@ -81,14 +80,14 @@ fn leaving(host: &HostName, with: String) -> StageOutput {
 pub fn left_to_owner(scene: &Scene<'_>, host: &HostName) -> bool {
     let addressed = scene.policy.host(host).is_some_and(Host::can_wake);
     let case = scene.case(host);
-    let asked = case.is_some_and(|case| case.reasons.iter().any(crate::reasons::Reason::commanded));
+    let asked = case.is_some_and(|case| case.reasons.iter().any(Reason::commanded));
     let shut = case.is_some_and(|case| case.paused.is_some()) && !asked;
-    scene.tier(host) == Some(Tier::Low) && (!addressed || shut)
+    scene.is_low(host) && (!addressed || shut)
 }
 
 fn last_seen_off(scene: &Scene<'_>, host: &HostName) -> bool {
     let record = scene.ledger.host(host);
-    let begun = scene.ledger.undertaking(&Move::Wake(host.clone())).is_some();
+    let begun = scene.ledger.waking(host).is_some();
     begun || record.since.is_some() && !record.member
 }
 
@@ -97,7 +96,7 @@ fn settle(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) -
     if scene.ledger.host(host).ready.is_some() {
         return StageOutput::default();
     }
-    let open = scene.ledger.undertaking(&Move::Wake(host.clone()));
+    let open = scene.ledger.waking(host);
     if !overdue(scene, host, settings) {
         let going =
             open.map(|_| StageOutput::moving(Move::Wake(host.clone()), because(case), vec![]));
@@ -115,16 +114,13 @@ fn settle(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) -
             Ok(_) => cause!("checked_again"),
         },
     };
-    let mut part = StageOutput::blocked(blocked!("not_ready", host, why));
-    if let Some(open) = open {
-        let because = cause!("step/not_ready", host);
-        part.endings.push(Ending { id: open.id, stage: Stage::Dropped, because, anew: false });
-    }
-    part
+    let ending =
+        open.map(|it| StageOutput::ending(it.id, Stage::Dropped, cause!("step/not_ready", host)));
+    StageOutput::blocked(blocked!("not_ready", host, why)).and(ending.unwrap_or_default())
 }
 
 fn because(case: &Desired) -> String {
-    case.reasons.first().map(crate::reasons::Reason::sentence).unwrap_or_default()
+    case.reasons.first().map(|reason| reason.sentence.clone()).unwrap_or_default()
 }
 
 /// The host is on but outside the cluster, so packets do not help. Its undertaking ends without a
@@ -135,9 +131,7 @@ fn up_already(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desire
     if scene.before(open.since + settings.boot_within) {
         return StageOutput::moving(purpose, because(case), vec![]);
     }
-    let because = cause!("step/outside", host);
-    let ending = Ending { id: open.id, stage: Stage::Dropped, because, anew: false };
-    StageOutput { endings: vec![ending], ..StageOutput::default() }
+    StageOutput::ending(open.id, Stage::Dropped, cause!("step/outside", host))
 }
 
 /// The host is off: sends packets unless something prevents it.
@@ -172,8 +166,9 @@ fn call(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) -> 
             };
             let failed = scene.ledger.host(host).failure(Tried::Wake);
             let anew = failed.is_some_and(|failed| news(scene, host, case, failed.at));
-            let ending = Ending { id: open.id, stage: Stage::Failed, because, anew };
-            return StageOutput { endings: vec![ending], ..StageOutput::default() };
+            let entries = wake_failed(scene, host, &because, anew);
+            let follows = StageOutput { entries, ..StageOutput::default() };
+            return StageOutput::ending(open.id, Stage::Failed, because).and(follows);
         }
     };
     let unsent = open.and_then(|open| {
@@ -194,7 +189,7 @@ fn call(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) -> 
 /// The next step of a wake by packets alone.
 fn packets(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Next {
     let send = || Next::Send(Request::Wake { host: host.clone(), ways: settings.ways(), by: None });
-    let Some(open) = scene.ledger.undertaking(&Move::Wake(host.clone())) else { return send() };
+    let Some(open) = scene.ledger.waking(host) else { return send() };
     // Both time and packets count: after a forward step of the clock the host has not had time to
     // boot yet.
     let packets = settings.boot_within.as_secs() / EVERY.as_secs() / 2;
@@ -215,17 +210,16 @@ fn against(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) 
     if let Some(blocked) = unwoken::why(scene, host, &case.reasons) {
         return Some(blocked);
     }
-    let calling = scene.ledger.undertaking(&Move::Wake(host.clone())).is_some();
-    if calling {
-        return None;
-    }
-    if let Some(blocked) = storage_first(scene, host, case) {
-        return Some(blocked);
+    // A lost host is called at once, and may have lost its power together with its storage.
+    let calling = scene.ledger.waking(host).is_some();
+    let lost = record.off.is_some_and(|off| off.is_unwanted());
+    let storage = storage_first(scene, host, case).filter(|_| lost || !calling);
+    if calling || storage.is_some() {
+        return storage;
     }
     // An open window, a command and a rescue do not wait for `min_off`; an early start for a window
     // and a signal do.
-    let early =
-        sources().all(|source| matches!(source, Source::Ahead { .. } | Source::Signal { .. }));
+    let early = sources().all(|source| source.urgency() == Urgency::Early);
     let off = record.off.map(|off| off.at);
     // For a host that was off at the first look, the time of its shutdown is unknown.
     let seen = record.off.is_some_and(|off| off.by != Leaving::BeforeFirstLook);
@@ -253,33 +247,13 @@ fn against(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) 
 
 /// Whether a new reason has appeared since then, or another policy, which may correct an address.
 fn news(scene: &Scene<'_>, host: &HostName, case: &Desired, since: Timestamp) -> bool {
-    let newer = |reason: &crate::reasons::Reason| match reason.source {
-        Source::Lease { .. }
-        | Source::Booked { .. }
-        | Source::Door { .. }
-        | Source::Knock { .. }
-        | Source::Window { .. }
-        | Source::Signal { .. }
-        | Source::Pressure { .. }
-        | Source::Storage { .. }
-        | Source::Pool(_)
-        | Source::Proving => reason.since > since && reason.since <= scene.now,
-        Source::AlwaysOn
-        | Source::Ahead { .. }
-        | Source::LeftBehind { .. }
-        | Source::AtWork
-        | Source::ByHand
-        | Source::FoundOn
-        | Source::CameBack
-        | Source::GuestByHand
-        | Source::Rescue
-        | Source::Votes
-        | Source::Notice => false,
+    let newer = |one: &Reason| {
+        one.source.urgency() != Urgency::Vital && one.since > since && one.since <= scene.now
     };
     // Quorum was lost with a host that has left since then.
     let mut others = scene.ledger.hosts.iter().filter(|(other, _)| *other != host);
     let lost = scene.seen.quorate == Some(false)
         && others.any(|(_, one)| one.off.is_some_and(|off| off.at > since));
-    let policy = scene.ledger.policy_record.as_ref().is_some_and(|policy| policy.taken > since);
+    let policy = scene.ledger.policy_taken() > Some(since);
     case.reasons.iter().any(newer) || lost || policy
 }

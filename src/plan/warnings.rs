@@ -11,7 +11,7 @@ use super::state::{HostState, is_outside};
 use super::wake::left_to_owner;
 use crate::cluster::{HostName, RunState};
 use crate::ledger::{GuestState, Presence, Tried};
-use crate::reasons::{Blocked, Brings, blocked, cheapest, signal};
+use crate::reasons::{Blocked, blocked, cheapest, signal};
 use crate::words::{about, cause, row};
 
 /// A request that takes longer is reported.
@@ -96,7 +96,7 @@ fn of_host(scene: &Scene<'_>, host: &HostName) -> Vec<Blocked> {
     if let Some(paused) = paused.filter(|paused| paused.by.is_none() && !scene.wanted(host))
         && !scene.open(host).is_empty()
     {
-        let drained = scene.ledger.host(host).drained().is_some();
+        let drained = scene.drained(host);
         blocked.push(if drained {
             blocked!("off_while_emptied", host)
         } else {
@@ -122,8 +122,7 @@ fn guests(scene: &Scene<'_>) -> Vec<Blocked> {
         if left_locked && scene.seen.is_member(&look.host) && !scene.ledger.at_work_on(*guest) {
             blocked.push(locked(look, "migrate"));
         }
-        let asked = scene.desired.values().flat_map(|case| &case.reasons);
-        let asked = asked.into_iter().any(|reason| reason.guests == Brings::Only(*guest));
+        let asked = scene.asked_for(*guest);
         // Batch work that is done starts again by itself.
         let batch = look.preemptible();
         if off && !asked && !batch && matches!(look.status, RunState::Stopped | RunState::Unknown) {

@@ -16,7 +16,7 @@ use crate::cluster::{HostName, Observation, PACKET, Question, WayKind};
 use crate::policy::{Host, Policy};
 use crate::reasons::ways::{untested, usable};
 use crate::reasons::{Blocked, Facts};
-use crate::request::{Move, Request, WakeStep};
+use crate::request::{Request, WakeStep};
 use crate::undertaking::WayTry;
 use crate::words::row;
 
@@ -59,7 +59,7 @@ pub fn pause_after(rounds: u32) -> Duration {
 }
 
 pub fn next(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Next {
-    let open = scene.ledger.undertaking(&Move::Wake(host.clone()));
+    let open = scene.ledger.waking(host);
     let tried = open.map_or(&[][..], |open| &open.ways);
     let mut ways = usable(scene, host);
     ways.sort_by_key(|way| !untested(scene, host, way));
@@ -114,28 +114,23 @@ fn request(host: &HostName, settings: &Host, way: &str, cut: bool) -> Request {
 
 /// Whether `way` has shown its host off for a minute; it is read again in time.
 fn shows_off(scene: &Scene<'_>, way: &str) -> bool {
-    read(scene, way, READ_EVERY);
+    scene.ask_every(Question::Power(way.to_owned()), READ_EVERY);
     scene.seen.power(way, READING_COUNTS).is_some_and(|power| power.proves_off())
-}
-
-fn read(scene: &Scene<'_>, way: &str, every: Duration) {
-    let question = Question::Power(way.to_owned());
-    if scene.age(&question).is_none_or(|age| age >= every) {
-        scene.ask(question);
-    }
 }
 
 /// Whether a wake has switched the socket of `host` off. It is switched on again even if the reason
 /// has ended meanwhile: without it, not even the power button works.
 pub fn is_cut(facts: &Facts<'_>, host: &HostName) -> bool {
-    let open = facts.ledger.undertaking(&Move::Wake(host.clone()));
+    let open = facts.ledger.waking(host);
     open.and_then(|open| open.ways.last()).is_some_and(WayTry::is_cut)
 }
 
 /// Reads the meters that the policy names.
 pub fn measure(scene: &Scene<'_>) {
     let named = scene.policy.hosts().values().filter_map(|settings| settings.watts.from.as_ref());
-    named.filter(|way| measures(scene.seen, way)).for_each(|way| read(scene, way, MEASURED_EVERY));
+    named
+        .filter(|way| measures(scene.seen, way))
+        .for_each(|way| scene.ask_every(Question::Power(way.clone()), MEASURED_EVERY));
 }
 
 fn measures(seen: &Observation, way: &str) -> bool {

@@ -53,13 +53,21 @@ pub type May<T = ()> = Result<T, Not>;
 pub enum Not {
     /// An answer is on its way.
     Asked,
-    /// Not now; it is tried again.
+    /// Not now; it is expected to end by itself.
     Yet(Blocked),
-    /// Not until somebody changes what the block names.
+    /// Not as long as the cause in the block is there.
     Never(Blocked),
 }
 
 impl Not {
+    /// What is reported of it.
+    pub fn blocked(&self) -> Option<&Blocked> {
+        match self {
+            Not::Asked => None,
+            Not::Yet(blocked) | Not::Never(blocked) => Some(blocked),
+        }
+    }
+
     /// [`Not::Yet`], with a cause that others quote.
     pub fn yet(cause: String) -> Not {
         Not::Yet(Blocked::by(cause))

@@ -8,7 +8,7 @@ use super::reason::{Brings, Reason, Source};
 use super::{outage, schedule};
 use crate::cluster::HostName;
 use crate::ledger::{Entry, Lease};
-use crate::words::{cause, reason};
+use crate::words::{cause, coded, reason};
 
 pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let bookings = &facts.ledger.host(host).bookings;
@@ -22,10 +22,10 @@ pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     };
     let coming = bookings.iter().filter(|one| one.since <= facts.now + soon);
     let reason = |booked: &Lease| {
-        let source = Source::Booked { by: booked.by.clone() };
+        let said = coded!(REASONS, "ahead/lease", by = booked.by);
         // A guest that is asked for starts with the lease itself.
         let guests = if booked.brings_guests() { Brings::All } else { Brings::None };
-        Reason { source, since: booked.since, until: booked.until, guests }
+        Reason { until: booked.until, guests, ..Reason::new(Source::Use, said, booked.since) }
     };
     coming.filter(|_| !outage::suspends(facts, host)).map(reason).collect()
 }

@@ -2,6 +2,8 @@
 //!
 //! **Does not know:** where the reasons come from.
 
+use std::collections::BTreeMap;
+
 use jiff::Timestamp;
 
 use super::facts::Facts;
@@ -9,7 +11,7 @@ use super::reason::{Brings, Reason, Source};
 use super::schedule::{Paused, paused};
 use super::signal;
 use crate::cluster::{HostName, Vmid};
-use crate::ledger::{HALF_AN_HOUR, HostRecord, IDLE, Wants};
+use crate::ledger::{Entry, HALF_AN_HOUR, HostRecord, IDLE, Wants};
 use crate::words::{ReasonCode, coded};
 
 /// Everything that decides whether one host is on.
@@ -59,6 +61,26 @@ pub enum Work {
     Now,
     /// The first look at which it was idle again: the time between two looks counts as use.
     Until(Timestamp),
+}
+
+/// Reasons that a command has just ended get no half-hour notice.
+pub fn end_now(ends: &mut BTreeMap<HostName, AnnouncedEnd>, entries: &[Entry], now: Timestamp) {
+    for entry in entries {
+        let (Entry::ScheduleResumed { host, .. }
+        | Entry::LeaseEnded { host, .. }
+        | Entry::EmptyingAsked { host, .. }
+        | Entry::EmptyingReleased { host, .. }
+        | Entry::LeaseGranted { host, wants: Wants::Rest, .. }) = entry
+        else {
+            continue;
+        };
+        let end = ends.entry(host.clone()).or_default();
+        (end.at, end.notice) = (Some(now), None);
+        // The host counts as in use until now, so its idle time begins anew.
+        if let Entry::ScheduleResumed { .. } = entry {
+            end.work = Some(Work::Until(now));
+        }
+    }
 }
 
 impl Desired {
@@ -141,20 +163,17 @@ impl Desired {
     ) -> AnnouncedEnd {
         let known = before.unwrap_or_default();
         if self.wanted() {
-            // The end of a backup is never announced, nor the end of a signal's condition, nor the
-            // return of a guest.
+            // The end of a backup is never announced, nor the end of a signal's condition.
             let said = self.reasons.iter().map(|reason| {
-                let signal = matches!(reason.source, Source::Signal { holds: false, .. });
-                let guest =
-                    matches!(reason.source, Source::LeftBehind { .. } | Source::Storage { .. });
-                let ended = signal || guest || reason.for_backups();
+                let ended =
+                    reason.source == Source::Signal { holds: false } || reason.for_backups();
                 if ended { Some(facts.now) } else { reason.until }
             });
             let ends: Option<Vec<Timestamp>> = said.collect();
             let at = ends.and_then(|ends| ends.into_iter().max());
             // A window that another policy cuts to end in a moment needs the same notice.
             let last = self.reasons.iter().filter(|reason| reason.until == at);
-            let window = last.into_iter().any(|one| matches!(one.source, Source::Window { .. }));
+            let window = last.into_iter().any(|one| one.source == Source::Window);
             let cut = at.filter(|at| window && facts.now < *at && *at < facts.now + HALF_AN_HOUR);
             if cut.is_none() || cut >= known.at {
                 return AnnouncedEnd { at, ..AnnouncedEnd::default() };
@@ -173,19 +192,18 @@ impl Desired {
         let since = known.notice.unwrap_or(facts.now);
         let until = since + HALF_AN_HOUR;
         if facts.now < until {
-            let (source, until) = (Source::Notice, Some(until));
-            self.reasons.push(Reason { source, since, until, guests: Brings::None });
+            let notice = Reason::new(Source::Notice, coded!(REASONS, "notice"), since);
+            self.reasons.push(Reason { until: Some(until), ..notice });
         }
         AnnouncedEnd { notice: Some(since), ..known }
     }
 
     /// All reasons for its present state, the decisive one first.
     pub fn texts(&self) -> Vec<ReasonText> {
-        let reasons = self.reasons.iter().map(|reason| {
-            let (code, sentence) = reason.coded();
-            let (code, since) = (code.into(), Some(reason.since));
-            ReasonText { code, sentence, since, until: reason.until }
-        });
+        let reasons =
+            self.reasons.iter().cloned().map(|Reason { code, sentence, since, until, .. }| {
+                ReasonText { code, sentence, since: Some(since), until }
+            });
         let paused = self.paused.iter().map(|paused| {
             let told = match &paused.by {
                 Some(by) if by == IDLE => coded!(REASONS, "idle"),

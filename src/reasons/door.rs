@@ -10,33 +10,30 @@ use jiff::Timestamp;
 
 use super::facts::Facts;
 use super::outage;
-use super::reason::Source;
+
 use crate::cluster::{Behind, Door};
-use crate::ledger::{Entry, GuestState, Lease, LeaseOrigin};
+use crate::ledger::{Entry, Lease};
+use crate::words::{about, coded};
 
 /// When a door's lease ends if there are no further requests.
 pub(super) fn end(facts: &Facts<'_>, lease: &Lease) -> Timestamp {
     let Some(door) = facts.seen.doors.get(&lease.by) else { return lease.since };
     let quiet = door.in_use_until().unwrap_or(lease.since);
-    let last = lease.guest.and_then(|guest| facts.ledger.guest(guest).last.as_ref());
-    let shut = last.filter(|last| last.what == GuestState::Off && last.at >= lease.since);
-    shut.map_or(quiet, |shut| quiet.min(shut.at + door.idle))
+    let shut = lease.guest.and_then(|guest| facts.ledger.guest(guest).shut_since(lease.since));
+    shut.map_or(quiet, |shut| quiet.min(shut + door.idle))
 }
 
-pub(super) fn source(facts: &Facts<'_>, lease: &Lease) -> Source {
+pub(super) fn coded(facts: &Facts<'_>, lease: &Lease) -> (&'static str, String) {
     let idle = facts.seen.doors.get(&lease.by).map(|door| door.idle).unwrap_or_default();
-    let door = lease.by.strip_prefix("door ").unwrap_or(&lease.by).to_owned();
-    Source::Door { door, idle }
+    let door = lease.by.strip_prefix("door ").unwrap_or(&lease.by);
+    coded!(REASONS, "door", door, since = format!("{:.0}", lease.since), idle = about(idle))
 }
 
 /// Doors that were in use and have had no request for long enough, or lead elsewhere by now, or
 /// whose host would empty the battery of the UPS.
 pub fn quiet(facts: &Facts<'_>) -> Vec<Entry> {
     let over = |name: &String| {
-        let all = facts.ledger.hosts.iter();
-        let mut leases =
-            all.flat_map(|(host, record)| record.leases.iter().map(move |l| (host, l)));
-        let held = leases.find(|(_, lease)| lease.origin == LeaseOrigin::Door && lease.by == *name);
+        let held = facts.ledger.door_lease(name);
         let leads = |door: &&Door| {
             held.is_none_or(|(host, lease)| match &door.behind {
                 Behind::Guest(guest) => lease.guest == Some(*guest),
@@ -67,6 +64,7 @@ mod tests {
 
     use super::*;
     use crate::cluster::{Moment, Observation, Vmid};
+    use crate::ledger::LeaseOrigin;
     use crate::ledger::Ledger;
     use crate::policy::text::{PolicyFile, read};
 
@@ -78,7 +76,8 @@ mod tests {
         let (by, origin) = (Door::holder("games"), LeaseOrigin::Door);
         let lease = Lease { by: by.clone(), origin, guest: Some(Vmid(200)), ..Lease::default() };
         let mut ledger = Ledger::default();
-        ledger.take(now.civil, &lease.granted(&"host1".into())).unwrap();
+        crate::reasons::news::take(&mut ledger, now.civil, &lease.granted(&"host1".into()))
+            .unwrap();
         for (guest, ends) in [(200, false), (201, true)] {
             let mut door = Door::new(Behind::Guest(Vmid(guest)), Duration::from_secs(1_200));
             door.asked = Some(now.civil);

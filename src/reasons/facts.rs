@@ -10,7 +10,7 @@ use jiff::Timestamp;
 
 use crate::cluster::{BackupRun, GuestFacts, GuestSeen, HostName, Observation, Tier, Vmid};
 use crate::ledger::{Counting, GuestRecord, Ledger};
-use crate::policy::{Condition, GuestRule, GuestTraits, Policy, Rule, Scheduled};
+use crate::policy::{Condition, GuestRule, GuestTraits, Host, Policy, Rule, Scheduled};
 use crate::request::Move;
 
 /// A guest that has just started takes up its memory within this time.
@@ -28,7 +28,7 @@ pub struct Facts<'a> {
     /// The open and the next windows of each host in the policy, kept because they are read many
     /// times.
     windows: BTreeMap<&'a HostName, Windows<'a>>,
-    /// Every guest by its number, with its rule; found once, because every stage goes through them.
+    /// Every guest but templates, with its rule; found once, because every stage goes through them.
     guests: Vec<Guest<'a>>,
 }
 
@@ -67,6 +67,11 @@ impl<'a> Guest<'a> {
         self.rule.is_some_and(|rule| !rule.run.is_empty())
     }
 
+    /// Whether it is stopped, and a window of its own will start it.
+    pub fn awaits_window(self) -> bool {
+        self.clocked() && self.lies()
+    }
+
     pub fn pinned(self) -> bool {
         self.rule.is_some_and(|rule| rule.pinned)
     }
@@ -78,7 +83,7 @@ impl<'a> Guest<'a> {
 
     /// Whether it runs and needs room for that. A preemptible guest is asked to finish instead.
     pub fn needs_room(self) -> bool {
-        !self.template && self.status.may_run() && !self.preemptible()
+        self.status.may_run() && !self.preemptible()
     }
 
     pub fn preemptible(self) -> bool {
@@ -119,7 +124,7 @@ impl<'a> Facts<'a> {
             let traits = GuestTraits::of(*vmid, seen, || record.name.as_deref());
             Guest { vmid: *vmid, seen, record, rule: matcher.rule(&traits) }
         };
-        let guests = seen.guests.iter().map(ruled).collect();
+        let guests = seen.guests.iter().filter(|(_, look)| !look.template).map(ruled).collect();
         let leads = BTreeMap::new();
         Facts { policy, seen, ledger, now, backups, leads, windows, guests }
     }
@@ -148,8 +153,7 @@ impl<'a> Facts<'a> {
 
     /// Whether `host` is being emptied or powered off.
     pub fn leaves(&self, host: &HostName) -> bool {
-        let begun = |purpose: Move| self.ledger.undertaking(&purpose).is_some();
-        begun(Move::Empty(host.clone())) || begun(Move::Rest(host.clone()))
+        self.ledger.emptying(host) || self.ledger.undertaking(&Move::Rest(host.clone())).is_some()
     }
 
     pub fn lead(&self, host: &HostName) -> Duration {
@@ -158,6 +162,16 @@ impl<'a> Facts<'a> {
 
     pub fn tier(&self, host: &HostName) -> Option<Tier> {
         self.policy.host(host).map(|settings| settings.tier)
+    }
+
+    pub fn is_low(&self, host: &HostName) -> bool {
+        self.tier(host) == Some(Tier::Low)
+    }
+
+    /// Whether `host` is known to wake with its present settings.
+    pub fn proven(&self, host: &HostName) -> bool {
+        let proven = |it: &Host| self.ledger.host(host).proven(&it.wake_print(), it.wake.proven);
+        self.policy.host(host).is_some_and(proven)
     }
 
     /// What a host draws while it is on, if known.
@@ -171,6 +185,11 @@ impl<'a> Facts<'a> {
 
     pub fn guests_on(&self, host: &HostName) -> impl Iterator<Item = Guest<'a>> {
         self.seen.guests_on(host).filter_map(|(vmid, _)| self.guest(*vmid))
+    }
+
+    /// The guests on `host` that run, or may.
+    pub fn running_on(&self, host: &HostName) -> impl Iterator<Item = Guest<'a>> {
+        self.guests_on(host).filter(|guest| guest.status.may_run())
     }
 
     pub fn guest(&self, vmid: Vmid) -> Option<Guest<'a>> {

@@ -6,20 +6,20 @@
 //!
 //! **Does not know:** tasks, consoles, users in front of a screen.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
 
 use super::desired::{AnnouncedEnd, Work};
 use super::facts::{Facts, Guest};
-use super::lease::standing;
+use super::lease::{ended, standing};
 use super::reason::{Brings, Reason, Source};
 use super::schedule::{self, paused};
 use crate::cluster::{Cpu, HostName, Tier};
 use crate::ledger::{Entry, IDLE, Lease};
 use crate::policy::Idle;
-use crate::words::{about, reason};
+use crate::words::{about, coded, reason};
 
 /// A host that has just come up is busy with its own start.
 const COMES_UP: Duration = Duration::from_secs(300);
@@ -54,12 +54,9 @@ pub(super) fn reason(facts: &Facts<'_>, host: &HostName, work: Option<Work>) -> 
         Work::Now => None,
         Work::Until(idle_since) => Some(idle_since + idle.lasts),
     };
-    (!down && until.is_none_or(|until| facts.now < until)).then(|| Reason {
-        source: Source::AtWork,
-        since: facts.ledger.host(host).came.unwrap_or(facts.now),
-        until,
-        guests: Brings::None,
-    })
+    let since = facts.ledger.host(host).came.unwrap_or(facts.now);
+    let reason = Reason { until, ..Reason::new(Source::Use, coded!(REASONS, "at_work"), since) };
+    (!down && until.is_none_or(|until| facts.now < until)).then_some(reason)
 }
 
 /// The leases and windows that end because their host is idle.
@@ -84,22 +81,11 @@ fn over_on(facts: &Facts<'_>, host: &HostName, before: Option<&AnnouncedEnd>) ->
     let long = |from: Timestamp| from.max(since) + idle.lasts <= facts.now;
     let ends = |lease: &Lease| lease.origin.open() && long(lease.since);
     let leases: Vec<&Lease> = standing(facts, host).collect();
-    let holders: BTreeSet<_> = leases.iter().map(|lease| (&lease.by, lease.guest)).collect();
-    let all = |holder: &(&String, _)| {
-        let mut theirs = leases.iter().filter(|lease| (&lease.by, lease.guest) == *holder);
-        theirs.all(|lease| ends(lease))
-    };
     let why = reason!("over/idle", host, idle = about(idle.lasts));
-    let leases = holders.iter().filter(|holder| all(holder)).map(|(by, guest)| Entry::LeaseEnded {
-        host: host.clone(),
-        why: why.clone(),
-        by: Some((*by).clone()),
-        guest: *guest,
-        ended_by: None,
-    });
+    let leases = ended(&leases, &ends).map(|lease| lease.ended(host, why.clone(), None));
     let windows = schedule::reasons(facts, host);
-    let open = |one: &Reason| matches!(one.source, Source::Window { .. });
-    let idle_in = |one: &Reason| open(one) && one.guests == Brings::All && long(one.since);
+    let idle_in =
+        |one: &Reason| one.source == Source::Window && one.guests == Brings::All && long(one.since);
     let pause = (!windows.is_empty() && windows.iter().all(idle_in))
         .then(|| Entry::pause(host, IDLE, None, None));
     leases.chain(pause).collect()

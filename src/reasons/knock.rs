@@ -39,10 +39,8 @@ pub fn watched_macs(facts: &Facts<'_>) -> BTreeMap<Mac, Called> {
 
 /// Guests whose configuration must be read to learn their network cards.
 pub fn unread(facts: &Facts<'_>) -> Vec<Vmid> {
-    let old = |guest: &Vmid| {
-        let known = facts.seen.answers.get(&Question::Guest(*guest));
-        known.is_none_or(|known| facts.seen.turn_began.since(known.asked) >= READ_AGAIN)
-    };
+    let old =
+        |guest: &Vmid| facts.seen.age(&Question::Guest(*guest)).is_none_or(|it| it >= READ_AGAIN);
     let there = guests(facts).filter(|guest| facts.seen.is_member(&guest.host));
     there.map(|guest| guest.vmid).filter(old).collect()
 }
@@ -70,5 +68,5 @@ pub fn learned(facts: &Facts<'_>) -> Vec<Entry> {
 fn guests<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Guest<'a>> {
     let any = facts.policy.guest_rules().iter().any(|rule| rule.knock);
     let all = any.then(|| facts.guests()).into_iter().flatten();
-    all.filter(|guest| !guest.template && guest.rule.is_some_and(|rule| rule.knock))
+    all.filter(|guest| guest.rule.is_some_and(|rule| rule.knock))
 }

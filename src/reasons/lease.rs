@@ -3,6 +3,7 @@
 //!
 //! **Does not know:** who may ask.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -12,16 +13,14 @@ use super::facts::{Facts, Guest};
 use super::outage;
 use super::reason::{Brings, Reason, Source};
 use crate::cluster::{HostName, Vmid};
-use crate::ledger::{GuestState, Last, Lease, LeaseOrigin, StopCause};
+use crate::ledger::{Lease, LeaseOrigin, StopCause};
 use crate::policy::STAYS_AFTER_GUEST;
+use crate::words::{about, coded};
 
 pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
-    let proving = facts.ledger.proving.get(host).map(|asked| Reason {
-        source: Source::Proving,
-        since: *asked,
-        until: None,
-        guests: Brings::None,
-    });
+    let proving =
+        |asked: &Timestamp| Reason::new(Source::Proving, coded!(REASONS, "proving"), *asked);
+    let proving = facts.ledger.proving.get(host).map(proving);
     // A suspended lease goes on after the outage, until its own end.
     let counts = |_: &&Lease| !outage::suspends(facts, host);
     standing(facts, host).filter(counts).map(|lease| reason(facts, lease)).chain(proving).collect()
@@ -31,6 +30,24 @@ pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
 pub fn standing<'a>(facts: &'a Facts<'_>, host: &HostName) -> impl Iterator<Item = &'a Lease> {
     let stands = move |lease: &&Lease| !is_over(facts, lease) && !is_shut(facts, host, lease);
     facts.ledger.host(host).leases.iter().filter(stands)
+}
+
+/// The leases in force for `guest`, on any host.
+pub fn for_guest<'a>(facts: &'a Facts<'_>, guest: Vmid) -> impl Iterator<Item = &'a Lease> {
+    let all = facts.ledger.hosts.keys().flat_map(|host| standing(facts, host));
+    all.filter(move |lease| lease.guest == Some(guest))
+}
+
+/// One entry ends all leases of a holder for the same guest: the last of them, if all are `over`.
+pub(super) fn ended<'a>(
+    leases: &[&'a Lease],
+    over: &dyn Fn(&Lease) -> bool,
+) -> impl Iterator<Item = &'a Lease> + use<'a> {
+    let mut ended: BTreeMap<_, _> = leases.iter().map(|it| ((&it.by, it.guest), *it)).collect();
+    for goes_on in leases.iter().filter(|lease| !over(lease)) {
+        ended.remove(&(&goes_on.by, goes_on.guest));
+    }
+    ended.into_values()
 }
 
 /// Whether its time is over, or that of its guest.
@@ -43,31 +60,34 @@ pub(super) fn is_shut(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> bool
     facts.shut_down_manually(host).is_some_and(|shut| lease.since <= shut)
 }
 
-pub(super) fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
-    Reason {
-        source: match lease.origin {
-            LeaseOrigin::Asked | LeaseOrigin::AskedOpen => {
-                Source::Lease { by: lease.by.clone(), because: lease.because.clone() }
-            }
-            LeaseOrigin::Knock => Source::Knock {
-                by: lease.by.clone(),
-                name: lease.because.clone(),
-                idle: lease.guest.map_or(STAYS_AFTER_GUEST, |guest| stays_after(facts, guest)),
-            },
-            LeaseOrigin::Button => Source::ByHand,
-            LeaseOrigin::Found => Source::FoundOn,
-            LeaseOrigin::CameBack => Source::CameBack,
-            LeaseOrigin::Start => Source::GuestByHand,
-            LeaseOrigin::Door => door::source(facts, lease),
-        },
-        since: lease.since,
-        until: end(facts, lease),
-        guests: match lease.guest {
-            Some(guest) => Brings::Only(guest),
-            None if lease.brings_guests() => Brings::All,
-            None => Brings::None,
-        },
-    }
+fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
+    let by = &lease.by;
+    let because = lease.because.as_ref().map_or(String::new(), |it| format!(" ({it})"));
+    let said = match (lease.origin, lease.guest) {
+        (LeaseOrigin::Asked | LeaseOrigin::AskedOpen, Some(guest)) => {
+            coded!(REASONS, "lease_awake/guest", by, guest, because)
+        }
+        (LeaseOrigin::Asked | LeaseOrigin::AskedOpen, None) => {
+            coded!(REASONS, "lease_awake", by, because)
+        }
+        (LeaseOrigin::Knock, Some(guest)) => {
+            let idle = about(stays_after(facts, guest));
+            coded!(REASONS, "knock/guest", by, guest, called = because, idle)
+        }
+        (LeaseOrigin::Knock, None) => coded!(REASONS, "knock", by),
+        (LeaseOrigin::Start, Some(guest)) => coded!(REASONS, "guest_by_hand", guest),
+        (LeaseOrigin::Start, None) | (LeaseOrigin::Button, _) => coded!(REASONS, "by_hand"),
+        (LeaseOrigin::Found, _) => coded!(REASONS, "found_on"),
+        (LeaseOrigin::CameBack, _) => coded!(REASONS, "came_back"),
+        (LeaseOrigin::Door, _) => door::coded(facts, lease),
+    };
+    let source = if lease.origin.asked() { Source::Lease { by: by.clone() } } else { Source::Use };
+    let guests = match lease.guest {
+        Some(guest) => Brings::Only(guest),
+        None if lease.brings_guests() => Brings::All,
+        None => Brings::None,
+    };
+    Reason { until: end(facts, lease), guests, ..Reason::new(source, said, lease.since) }
 }
 
 /// How long the host of `guest` stays on for it after it was shut down.
@@ -82,20 +102,12 @@ pub fn end(facts: &Facts<'_>, lease: &Lease) -> Option<Timestamp> {
     if lease.origin == LeaseOrigin::Door {
         return Some(door::end(facts, lease));
     }
-    let last = lease.guest.and_then(|guest| facts.ledger.guest(guest).last.as_ref());
-    let clocked = || lease.guest.and_then(|guest| facts.guest(guest)).is_some_and(Guest::clocked);
-    let off = |last: &Last| match last.what {
-        GuestState::Off => true,
-        GuestState::Stopped { how, .. } => how == StopCause::ByPolicy && clocked(),
-        GuestState::Runs => false,
-    };
-    let shut = last.filter(|last| off(last) && last.at >= lease.since);
-    match (shut, lease.until) {
-        (None, until) => until,
-        (Some(last), until) => {
-            let stays = lease.guest.map(|guest| stays_after(facts, guest)).unwrap_or_default();
-            let then = last.at + stays;
-            Some(until.map_or(then, |until| until.min(then)))
-        }
-    }
+    let Some(guest) = lease.guest else { return lease.until };
+    let record = facts.ledger.guest(guest);
+    let by_clock = record.stopped().filter(|(last, how)| {
+        let clocked = facts.guest(guest).is_some_and(Guest::clocked);
+        *how == StopCause::ByPolicy && last.at >= lease.since && clocked
+    });
+    let shut = record.shut_since(lease.since).or(by_clock.map(|(last, _)| last.at));
+    shut.map(|shut| shut + stays_after(facts, guest)).into_iter().chain(lease.until).min()
 }

@@ -8,9 +8,15 @@
 //!
 //! **Does not know:** whether a change was wanted.
 
+mod arrival;
+mod backups;
+mod effects;
+mod ending;
 mod guests;
 mod hosts;
 mod outcome;
+mod proofs;
+mod votes;
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,15 +24,15 @@ use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
 
+pub use self::arrival::own_outage;
+pub use self::effects::take;
 pub use self::hosts::READY_TWICE_APART;
 use self::outcome::{Sight, outcome};
-use super::desired::AnnouncedEnd;
+pub use self::proofs::{SILENT_FOR, wake_failed};
+use super::desired::{AnnouncedEnd, end_now};
 use super::facts::Facts;
-use super::{arrival, booking, cheapest, ending, idle, knock, signal};
-use crate::cluster::quorum::disorder::written_device_votes;
-use crate::cluster::{
-    Answer, DeviceLink, GuestSeen, HostName, Observation, Question, RunState, TaskSeen, What,
-};
+use super::{booking, cheapest, idle, knock, signal};
+use crate::cluster::{GuestSeen, HostName, Observation, Question, RunState};
 use crate::ledger::{Entry, Ledger, known};
 use crate::policy::Policy;
 use crate::request::{Answered, Move, Request};
@@ -39,8 +45,39 @@ const STOP_BEGINS_WITHIN: Duration = Duration::from_secs(600);
 const FIRST_REPORT: Duration = Duration::from_secs(60);
 /// How often the progress of a running migration is read.
 const PROGRESS_EVERY: Duration = Duration::from_secs(5);
+/// Uptimes are in whole seconds, and slightly older than the time they are compared with.
+const BOOT_MARGIN: Duration = Duration::from_secs(5);
+
 /// Clocks of the hosts and of `spot` may differ by this much when the start of a task is compared.
 const CLOCK_SKEW: Duration = Duration::from_secs(90);
+
+/// Everything that has happened since the last look, with what follows from it. The `ends` of hosts
+/// that have become idle need no notice.
+pub fn news(
+    policy: Option<&Policy>,
+    ledger: &Ledger,
+    seen: &Observation,
+    now: Timestamp,
+    ends: &mut BTreeMap<HostName, AnnouncedEnd>,
+) -> Vec<Entry> {
+    let (noticed, ledger) = notice(policy, ledger, seen);
+    let Some(policy) = policy else { return noticed };
+    let facts = &Facts::new(policy, seen, &ledger, now);
+    let idle = idle::over(facts, ends);
+    end_now(ends, &idle, now);
+    let follows = [
+        proofs::settings_changed(facts),
+        signal::turned(facts),
+        arrival::follows(facts, &noticed),
+        ending::goes_on(facts),
+        ending::over(facts),
+        booking::begun(facts),
+        cheapest::chosen(facts),
+        knock::learned(facts),
+        idle,
+    ];
+    noticed.into_iter().chain(follows.into_iter().flatten()).collect()
+}
 
 /// All differences between the ledger and the observation, and the ledger that contains them.
 pub fn notice<'a>(
@@ -67,23 +104,6 @@ pub fn notice<'a>(
     changes.requests();
     changes.undertakings();
     (changes.entries, changes.ledger)
-}
-
-/// What follows from `noticed`, which the ledger of `facts` already contains; and separately the
-/// leases and windows that end because their host is idle.
-pub fn follow(
-    facts: &Facts<'_>,
-    noticed: &[Entry],
-    ends: &BTreeMap<HostName, AnnouncedEnd>,
-) -> (Vec<Entry>, Vec<Entry>) {
-    let mut follows = signal::turned(facts);
-    follows.extend(arrival::follows(facts, noticed));
-    follows.extend(ending::goes_on(facts));
-    follows.extend(ending::over(facts));
-    follows.extend(booking::begun(facts));
-    follows.extend(cheapest::chosen(facts));
-    follows.extend(knock::learned(facts));
-    (follows, idle::over(facts, ends))
 }
 
 /// The questions whose answers show the outcome of the requests in flight.
@@ -161,126 +181,13 @@ struct Changes<'a> {
 
 impl Changes<'_> {
     fn note(&mut self, entry: Entry) {
-        let ledger = self.ledger.to_mut();
-        ledger.take(self.at, &entry).expect("an entry made from this very ledger follows it");
+        take(self.ledger.to_mut(), self.at, &entry)
+            .expect("an entry made from this very ledger follows it");
         self.entries.push(entry);
     }
 
     fn sight<'s>(&'s self, asked: &'s InFlight) -> Sight<'s> {
         Sight { asked, ledger: &self.ledger, seen: self.seen }
-    }
-
-    fn config_version(&mut self) {
-        if let Some(version) = self.seen.config_version
-            && self.ledger.config_version != Some(version)
-        {
-            self.note(Entry::ConfigVersion { version });
-        }
-    }
-
-    /// Votes for planning, read again after every change of corosync.conf.
-    fn votes(&mut self) {
-        let Some(version) = self.seen.config_version else { return };
-        // An answer from before the change does not describe the new file.
-        let changed = self.ledger.config_changed;
-        let configured = self.seen.answers.get(&Question::ConfiguredVotes);
-        let configured =
-            configured.filter(|one| changed.is_none_or(|changed| one.asked.civil >= changed));
-        if let Some(Ok(Answer::ConfiguredVotes(file))) = configured.map(|one| &one.answer) {
-            let known = self.ledger.votes.as_ref();
-            // Votes of a file that is not in effect yet do not count.
-            let runs = file.config_version == version;
-            if runs && known.is_none_or(|(at, known)| (*at, known) != (version, &file.hosts)) {
-                self.note(Entry::VotesSeen { version, votes: file.hosts.clone() });
-            }
-        }
-        let evidence = self.seen.answers.iter().filter_map(|(question, stamped)| {
-            match (question, &stamped.answer) {
-                (Question::Evidence(_), Ok(Answer::Evidence(evidence))) => {
-                    Some((stamped.asked, evidence))
-                }
-                (_, Ok(_) | Err(_)) => None,
-            }
-        });
-        let evidence = evidence.max_by_key(|(asked, _)| *asked);
-        // The loss of the QDevice's server changes neither members nor quorum, but each host's own
-        // daemon notices it.
-        let links = self.seen.answers.iter().filter_map(|(question, stamped)| {
-            match (question, &stamped.answer) {
-                (Question::Device(_), Ok(Answer::Device(link))) => Some((stamped.asked, link)),
-                (_, Ok(_) | Err(_)) => None,
-            }
-        });
-        let silent = links.max_by_key(|(asked, _)| *asked).filter(|(asked, link)| {
-            let newer = evidence.as_ref().is_none_or(|(at, _)| at < asked);
-            newer && **link != DeviceLink::Connected
-        });
-        if silent.is_some() {
-            if let Some((at, votes, true)) = self.ledger.device
-                && at == version
-            {
-                self.note(Entry::DeviceSeen { version, votes, cast: false });
-            }
-        } else if let Some((_, newest)) = evidence
-            && newest.conf.config_version == Some(version)
-        {
-            let cast = newest.device_votes.is_some_and(|votes| votes > 0);
-            let votes = written_device_votes(&newest.conf);
-            if self.ledger.device != Some((version, votes, cast)) {
-                self.note(Entry::DeviceSeen { version, votes, cast });
-            }
-        }
-    }
-
-    /// Changes of PVE's backup jobs, and backups that began or ended.
-    fn backups(&mut self) {
-        let listed = self.seen.answers.get(&Question::BackupJobs);
-        if let Some(Ok(Answer::BackupJobs(jobs))) = listed.map(|one| &one.answer) {
-            let known = &self.ledger.backups;
-            if known.watched.is_none() || known.jobs != *jobs {
-                self.note(Entry::BackupJobs { jobs: jobs.clone() });
-            }
-        }
-        if self.ledger.backups.watched.is_none() || !self.seen.saw("tasks") {
-            return;
-        }
-        // PVE's task list of a host that is gone no longer changes.
-        let there = |host: &HostName| self.seen.is_member(host);
-        let backups: Vec<&TaskSeen> =
-            self.seen.tasks.iter().filter(|task| task.what == What::Backup).collect();
-        let mut entries = Vec::new();
-        for (upid, backup) in &self.ledger.backups.running {
-            let task = backups.iter().find(|task| task.upid == *upid);
-            let how = match task.map(|task| &task.ended) {
-                _ if !there(&backup.host) => cause!("backup/host_gone"),
-                None => cause!("backup/unlisted"),
-                Some(Some(how)) => how.clone(),
-                Some(None) => continue,
-            };
-            let host = backup.host.clone();
-            entries.push(Entry::BackupOver { host, upid: upid.clone(), how });
-        }
-        for task in backups {
-            let backups = &self.ledger.backups;
-            let news = !backups.running.contains_key(&task.upid)
-                && match &task.ended {
-                    None => there(&task.host),
-                    Some(_) => backups.unseen(task),
-                };
-            let storages = backups.storages_of(task);
-            if !news || storages.is_empty() {
-                continue;
-            }
-            let (host, upid) = (task.host.clone(), task.upid.clone());
-            let (started, over) = (task.started, (host.clone(), upid.clone()));
-            entries.push(Entry::BackupBegan { host, upid, started, storages });
-            if let (Some(how), (host, upid)) = (task.ended.clone(), over) {
-                entries.push(Entry::BackupOver { host, upid, how });
-            }
-        }
-        for entry in entries {
-            self.note(entry);
-        }
     }
 
     /// Tasks that another `spot` started with the same API token, each once.

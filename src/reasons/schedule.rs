@@ -9,9 +9,10 @@ use jiff::Timestamp;
 use super::facts::{Facts, Guest};
 use super::reason::{Brings, Reason, Source};
 use crate::cluster::{HostName, Tier};
-use crate::ledger::{BY_HAND, HALF_AN_HOUR, IDLE};
+use crate::ledger::{HALF_AN_HOUR, IDLE};
 use crate::policy::calendar::Opening;
-use crate::policy::{Host, Rule};
+use crate::policy::{Host, Rule, Scheduled};
+use crate::words::coded;
 
 /// A host that was shut down manually stays off for at most this long.
 const LEFT_OFF: Duration = Duration::from_secs(12 * 3600);
@@ -41,27 +42,29 @@ pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let soon = facts.now + soon(facts, host, settings);
     let coming = facts.next(host).iter().filter(|one| one.opening.opens <= soon);
     let all = facts.open(host).iter().chain(coming);
-    let reasons = |one: &crate::policy::Scheduled<'_>| {
-        let policy = one.policy.to_owned();
-        let open = one.opening.opens <= facts.now;
-        let source = if open { Source::Window { policy } } else { Source::Ahead { policy } };
-        let (since, until) = (one.opening.opens, one.opening.closes);
+    let reasons = |one: &Scheduled<'_>| {
         let guests =
             if one.for_backups { serving(facts, host, one.policy) } else { vec![Brings::All] };
-        guests.into_iter().map(move |guests| Reason {
-            source: source.clone(),
-            since,
-            until,
-            guests,
-        })
+        let window = window(facts, one.policy, one.opening);
+        guests.into_iter().map(move |guests| Reason { guests, ..window.clone() })
     };
     // A window whose `when:` holds already is prepared like any other.
     let prepared = signalled(facts, host).filter_map(|(rule, _, (_, next))| {
-        let next = next.filter(|next| next.opens <= soon)?;
-        let (source, until) = (Source::Ahead { policy: rule.name.clone() }, next.closes);
-        Some(Reason { source, since: next.opens, until, guests: Brings::All })
+        Some(window(facts, &rule.name, next.filter(|next| next.opens <= soon)?))
     });
     all.flat_map(reasons).chain(prepared).collect()
+}
+
+fn window(facts: &Facts<'_>, policy: &str, opening: Opening) -> Reason {
+    let (source, said) = match opening.opens <= facts.now {
+        true => (Source::Window, coded!(REASONS, "window", policy)),
+        false => (Source::Ahead, coded!(REASONS, "ahead", policy)),
+    };
+    Reason {
+        until: opening.closes,
+        guests: Brings::All,
+        ..Reason::new(source, said, opening.opens)
+    }
 }
 
 /// The rules of `host` whose `when:` counts, since when, and their open and their next window.
@@ -130,10 +133,10 @@ pub fn kept_off(facts: &Facts<'_>, host: &HostName) -> bool {
 /// counts as open already.
 pub fn paused(facts: &Facts<'_>, host: &HostName) -> Option<Paused> {
     let pause = facts.ledger.host(host).pause.as_ref()?;
-    let manually = pause.by == BY_HAND;
+    let manually = pause.is_manual();
     // A shutdown by hand during another pause counts, too.
     let shut = manually || facts.shut_down_manually(host).is_some_and(|at| at > pause.since);
-    let taken = facts.ledger.policy_record.as_ref().map(|record| record.taken);
+    let taken = facts.ledger.policy_taken();
     // Windows of a newer policy that lie before it came into force never opened.
     let after = (pause.since + HALF_AN_HOUR).max(taken.unwrap_or(pause.since));
     let next = facts.policy.next_opening(host, after, &facts.backups);

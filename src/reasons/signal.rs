@@ -35,13 +35,13 @@ pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let wanted = facts.policy.signalled(host, facts.now).filter_map(|one| {
         let verdict = facts.ledger.conditions.counting(one.condition)?;
         let (reading, ago, holds) = describe(facts, one.condition, verdict);
-        let (policy, signal) = (one.rule.name.clone(), one.condition.signal.clone());
-        Some(Reason {
-            source: Source::Signal { policy, signal, reading, ago, holds },
-            since: verdict.since,
-            until: one.closes,
-            guests: Brings::All,
-        })
+        let (policy, signal, ago) = (&one.rule.name, &one.condition.signal, about(ago));
+        let said = match holds {
+            true => coded!(REASONS, "signal", signal, reading, ago, policy),
+            false => coded!(REASONS, "signal/was", signal, reading, ago, policy),
+        };
+        let reason = Reason::new(Source::Signal { holds }, said, verdict.since);
+        Some(Reason { until: one.closes, guests: Brings::All, ..reason })
     });
     wanted.collect()
 }

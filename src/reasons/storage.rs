@@ -18,8 +18,9 @@ use super::reason::{Brings, Reason, Source};
 use super::schedule::paused;
 use super::{outage, timed, unwoken};
 use crate::cluster::{HostName, StorageSeen};
-use crate::ledger::Presence;
+
 use crate::policy::{BusyWhen, Serves};
+use crate::words::coded;
 
 /// Network file systems: a host that has them mounted hangs when their server is off.
 pub const MOUNTED: [&str; 2] = ["nfs", "cifs"];
@@ -83,30 +84,25 @@ fn need(facts: &Facts<'_>, storage: &StorageSeen, case: Option<&Desired>) -> Opt
     let on = facts.seen.is_member(host) || record.member;
     let wanted = reasons.iter().map(|reason| reason.since).min();
     let wanted = wanted.filter(|_| on || unwoken::why(facts, host, reasons).is_none());
-    let left = record.since.filter(|_| record.presence() == Presence::Off);
-    let left = left.filter(|_| record.came.is_some());
+    let left = record.since.filter(|_| !record.member && record.came.is_some());
     let unmounts = left.is_some_and(|left| facts.now < left + UNMOUNTS_WITHIN);
     let came = record.came.filter(|_| record.off.is_none()).or(record.since);
     let since: Timestamp =
         if on { came.or(wanted)? } else { wanted.or(record.came.filter(|_| unmounts))? };
-    let reason = |guest| Reason {
-        source: Source::Storage { storage: storage.name.clone(), host: host.clone(), guest },
-        since,
-        until: None,
-        guests: Brings::None,
-    };
+    let reason = |said| Reason::new(Source::Use, said, since);
     let booted = facts.seen.hosts.get(host).and_then(|look| look.up_since(facts.now));
     let booted = booted.or(record.booted).or(record.since);
     let boots = !on || booted.is_none_or(|booted| facts.now < booted + STARTS_WITHIN);
     if is_mounted(storage) || boots {
-        return Some(reason(None));
+        return Some(reason(coded!(REASONS, "storage", user = host, storage = storage.name)));
     }
     let asked =
         |guest: &Guest<'_>| reasons.iter().any(|one| one.guests == Brings::Only(guest.vmid));
     let needs = |guest: &Guest<'_>| {
         let starts = wanted.is_some() && timed::should_run(facts, *guest) || asked(guest);
         let uses = guest.facts(facts.seen).is_some_and(|it| it.needed.contains(&storage.name));
-        !guest.template && uses && (guest.status.may_run() || starts)
+        uses && (guest.status.may_run() || starts)
     };
-    facts.guests_on(host).find(needs).map(|guest| reason(Some(guest.vmid)))
+    let guest = facts.guests_on(host).find(needs)?.vmid;
+    Some(reason(coded!(REASONS, "storage/guest", guest, user = host, storage = storage.name)))
 }

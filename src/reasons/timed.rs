@@ -10,8 +10,8 @@ use std::time::Duration;
 use jiff::Timestamp;
 
 use super::facts::{Facts, Guest};
-use super::lease::standing;
-use crate::cluster::{HostName, RunState};
+use super::lease::for_guest;
+use crate::cluster::HostName;
 use crate::ledger::LeaseOrigin;
 use crate::words::reason;
 
@@ -31,8 +31,9 @@ pub fn should_run(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
         let last = guest.record.last.as_ref();
         last.is_none_or(|last| last.at < open.opens).then_some(())
     };
-    let stopped = || guest.record.runs().is_none() && !guest.template;
-    (guest.record.should_run() || opened().is_some() && stopped()) && down(facts, guest).is_none()
+
+    (guest.record.should_run() || opened().is_some() && guest.record.runs().is_none())
+        && down(facts, guest).is_none()
 }
 
 /// The memory of the guests on `host` that wait to be started in their windows.
@@ -40,8 +41,7 @@ pub fn waiting_bytes(facts: &Facts<'_>, host: &HostName) -> u64 {
     if facts.policy.guest_rules().iter().all(|rule| rule.run.is_empty()) {
         return 0;
     }
-    let lies = |guest: &Guest<'_>| guest.status == RunState::Stopped && guest.lock.is_none();
-    let guests = facts.guests_on(host).filter(|guest| guest.clocked() && lies(guest));
+    let guests = facts.guests_on(host).filter(|guest| guest.awaits_window());
     guests.filter(|guest| should_run(facts, *guest)).filter_map(|guest| facts.memory(guest)).sum()
 }
 
@@ -67,7 +67,7 @@ fn rested(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
 fn closed(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     let rule =
         guest.rule.filter(|rule| guest.clocked() && rule.window_at(facts.now).0.is_none())?;
-    let taken = facts.ledger.policy_record.as_ref().map(|record| record.taken + RAN_BEFORE);
+    let taken = facts.ledger.policy_taken().map(|taken| taken + RAN_BEFORE);
     let theirs = |at: &Timestamp| guest.record.started_manually || Some(*at) < taken;
     let started = guest.record.runs().map(|last| last.at).filter(theirs);
     let goes_on = started.is_some_and(|started| {
@@ -82,6 +82,5 @@ fn closed(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
 
 /// Whether a lease for the guest stands: of a person, a magic packet or a door.
 fn asked(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
-    let mut leases = facts.ledger.hosts.keys().flat_map(|host| standing(facts, host));
-    leases.any(|one| one.guest == Some(guest.vmid) && one.origin != LeaseOrigin::Start)
+    for_guest(facts, guest.vmid).any(|lease| lease.origin != LeaseOrigin::Start)
 }

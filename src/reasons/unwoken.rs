@@ -3,7 +3,7 @@
 //! **Does not know:** whether a wake would succeed, or what it has to wait for.
 
 use super::facts::Facts;
-use super::reason::{Reason, Source};
+use super::reason::{Reason, Urgency};
 use super::{Blocked, blocked, outage};
 use crate::cluster::HostName;
 
@@ -16,17 +16,7 @@ pub fn why(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> Option<Blo
     if outage::shut_down(facts, host).is_some_and(|at| !asked_after(at)) {
         return Some(blocked!("off_on_battery", host));
     }
-    let by_schedule = |reason: &Reason| {
-        matches!(
-            reason.source,
-            Source::Window { .. }
-                | Source::Ahead { .. }
-                | Source::Signal { .. }
-                | Source::Pressure { .. }
-                | Source::Pool(_)
-                | Source::LeftBehind { .. }
-        )
-    };
+    let by_schedule = |reason: &Reason| reason.source.urgency() <= Urgency::Scheduled;
     let quiet = facts.policy.quiet_now(host, facts.now);
     let quiet = quiet.filter(|_| reasons.iter().all(by_schedule))?;
     Some(blocked!("quiet", host).until(quiet.closes))

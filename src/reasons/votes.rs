@@ -10,9 +10,10 @@ use std::time::Duration;
 use super::facts::Facts;
 use super::reason::{Brings, Reason, Source};
 use super::schedule::paused;
-use crate::cluster::{HostName, Tier};
+use crate::cluster::HostName;
 use crate::ledger::{HALF_AN_HOUR, Leaving, Tried};
 use crate::policy::Rescue;
+use crate::words::coded;
 
 /// Hosts that come up together reach quorum within this time.
 const SETTLES: Duration = Duration::from_secs(120);
@@ -35,8 +36,8 @@ impl QuorumHosts {
 
     pub(super) fn reason(&self, facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
         let record = facts.ledger.host(host);
-        let low = facts.tier(host) == Some(Tier::Low);
-        (self.hosts.contains(host) && !low).then(|| {
+
+        (self.hosts.contains(host) && !facts.is_low(host)).then(|| {
             // It stands in for the last of those before it that went off or was drained.
             let place = |host: &HostName| (facts.tier(host), host.clone());
             let others = facts.policy.hosts().keys().filter(|other| place(other) < place(host));
@@ -48,12 +49,12 @@ impl QuorumHosts {
             // Until it is known whether a QDevice votes, no guest moves for a vote.
             let known = facts.ledger.device.is_some();
             let long = record.member && known && facts.now > since + HALF_AN_HOUR;
-            Reason {
-                source: if record.member { Source::Votes } else { Source::Rescue },
-                since,
-                until: None,
-                guests: if long { Brings::All } else { Brings::None },
-            }
+            let (source, said) = match record.member {
+                true => (Source::Votes, coded!(REASONS, "votes")),
+                false => (Source::Rescue, coded!(REASONS, "rescue")),
+            };
+            let guests = if long { Brings::All } else { Brings::None };
+            Reason { guests, ..Reason::new(source, said, since) }
         })
     }
 }

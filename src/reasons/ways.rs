@@ -1,11 +1,9 @@
-//! What a wake has shown about each of a host's ways, and which of them a test wake has yet to try.
+//! The ways that can switch a host on, and which of them a test wake has yet to try.
 //!
 //! **Does not know:** when the next way gets its turn.
 
 use super::facts::Facts;
 use crate::cluster::{HostName, PACKET, WayKind};
-use crate::ledger::Entry;
-use crate::request::Move;
 
 /// The ways of its policy that can switch `host` on, in their order.
 pub fn usable<'a>(facts: &Facts<'a>, host: &HostName) -> Vec<&'a String> {
@@ -28,16 +26,4 @@ pub(super) fn test_goes_on(facts: &Facts<'_>, host: &HostName) -> bool {
     let record = facts.ledger.host(host);
     let tried = record.ways.values().any(|tried| Some(tried.at) >= record.came);
     tried && usable(facts, host).into_iter().any(|way| untested(facts, host, way))
-}
-
-/// The last way of the open wake has woken the host, and those before it have not.
-pub(super) fn tried(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
-    let wake = facts.ledger.undertaking(&Move::Wake(host.clone()));
-    let ways = wake.map_or(&[][..], |wake| &wake.ways);
-    let tried = ways.iter().zip(1..).map(|(tried, nth)| Entry::WayTried {
-        host: host.clone(),
-        way: tried.way.clone(),
-        woke: nth == ways.len(),
-    });
-    tried.collect()
 }

@@ -110,7 +110,7 @@ mod tests {
             let at = Timestamp::UNIX_EPOCH + Duration::from_secs(1_000_000 + 3600 * hour);
             let plan = Plan { blocked: vec![blocked.clone()], ..Plan::default() };
             for entry in changes(&plan, &[], &ledger, true, at) {
-                ledger.take(at, &entry).unwrap();
+                crate::reasons::news::take(&mut ledger, at, &entry).unwrap();
                 let Entry::Held { for_seconds, .. } = entry else { panic!("{entry:?}") };
                 told.push(for_seconds.map(|seconds| seconds / 3600));
             }

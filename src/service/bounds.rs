@@ -189,7 +189,7 @@ fn may_power_off(
 
 /// Whether the host was seen to wake with its present wake settings, or the policy says that it
 /// wakes and no wake has failed since.
-pub(super) fn proven(host: &Host, record: &HostRecord) -> bool {
+fn proven(host: &Host, record: &HostRecord) -> bool {
     match &record.proof {
         Some(print) => *print == host.wake_print(),
         None => host.wake.proven && record.unproven_because.is_none(),

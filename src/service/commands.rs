@@ -14,35 +14,32 @@ macro_rules! refused {
     }};
 }
 
+mod aside;
 mod door;
 mod guest;
 mod knock;
+mod lease;
 mod progress;
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
 use jiff::Timestamp;
 
-use super::bounds::proven;
 use super::{Ask, Asked, GuestRef};
-use crate::cluster::quorum::votes;
-use crate::cluster::{HostName, HostSeen, Moment, Observation, Question, Tier, Vmid};
+
+use crate::cluster::{HostName, Moment, Observation, Question, Tier, Vmid};
 use crate::gate::{Here, Mode};
-use crate::ledger::{Entry, HALF_AN_HOUR, Lease, LeaseOrigin, Ledger, Presence};
-use crate::policy::{Host, LONGEST_LEASE, Policy};
-use crate::reasons::outage::{self, Outage};
-use crate::reasons::{Facts, Paused, paused, standing};
+use crate::ledger::{Entry, HALF_AN_HOUR, Lease, LeaseOrigin, Ledger};
+use crate::policy::{Host, Policy};
+
+use crate::reasons::{Facts, standing};
 use crate::status::CommandWant;
-use crate::words::{cause, exactly, reason, reply};
+use crate::words::{reason, reply};
+use progress::host_id;
 pub(super) use progress::{Progress, Turn};
-use progress::{host_id, up_id};
 
 /// The maximum number of hosts in one command: corosync supports no more than 32 anyway.
 const HOSTS: usize = 32;
-/// How far ahead a lease may begin, and how many such leases a host may have.
-const BOOKED_WITHIN: Duration = Duration::from_hours(366 * 24);
-const BOOKINGS: usize = 50;
 /// The maximum length of a `because`, which is shown on one line.
 const BECAUSE_CHARACTERS: usize = 200;
 
@@ -238,167 +235,6 @@ impl CommandContext<'_> {
         Ok(())
     }
 
-    /// The end of a lease, if the command gives one.
-    fn end(
-        &self,
-        from: Option<Timestamp>,
-        until: Option<Timestamp>,
-        seconds: Option<u64>,
-    ) -> Result<Option<Timestamp>, Asked> {
-        let now = from.unwrap_or(self.now.civil);
-        if now > self.now.civil + BOOKED_WITHIN {
-            return Err(refused!("up/far"));
-        }
-        let end = match (until, seconds) {
-            (None, None) => return Ok(None),
-            (Some(_), Some(_)) => return Err(refused!("two_ends")),
-            (Some(until), None) => Some(until),
-            (None, Some(seconds)) => now.checked_add(Duration::from_secs(seconds)).ok(),
-        };
-        match end {
-            Some(end) if end <= now && from.is_some() => {
-                Err(refused!("up/before", from = format!("{now:.0}")))
-            }
-            Some(end) if end <= now => Err(refused!("past", until = end)),
-            Some(end) if end.duration_since(now).unsigned_abs() <= LONGEST_LEASE => Ok(Some(end)),
-            Some(_) | None => Err(refused!("too_long")),
-        }
-    }
-
-    fn up(
-        &self,
-        name: &HostName,
-        host: &Host,
-        lease_request: &LeaseRequest<'_>,
-    ) -> Result<Accepted, Asked> {
-        if self.seen.is_member(name) && host.tier == Tier::Low {
-            return Err(refused!("is_low/on", host = name));
-        }
-        self.lease(name, host, lease_request, None)
-    }
-
-    /// Adds a lease for `name`; if `guest` is given, for that guest only.
-    fn lease(
-        &self,
-        name: &HostName,
-        host: &Host,
-        lease_request: &LeaseRequest<'_>,
-        guest: Option<crate::cluster::Vmid>,
-    ) -> Result<Accepted, Asked> {
-        self.unfrozen(name)?;
-        let record = self.ledger.host(name);
-        let on = self.seen.is_member(name) || record.presence() == Presence::On;
-        if !host.can_wake() && !on {
-            return Err(refused!("no_address", host = name));
-        }
-        let now = self.now.civil;
-        let until = match lease_request.end {
-            Some(end) => end,
-            None => self.end(lease_request.from, None, Some(host.lease.as_secs()))?.unwrap_or(now),
-        };
-        let lease = Lease {
-            by: lease_request.by.to_owned(),
-            origin: lease_request.origin,
-            since: lease_request.from.unwrap_or(now),
-            until: Some(until),
-            because: lease_request.because.clone(),
-            guest,
-            alone: lease_request.alone,
-        };
-        if let Some(from) = lease_request.from {
-            if from <= now + HALF_AN_HOUR {
-                self.despite_outage(name, guest, lease_request.confirmed)?;
-            }
-            return self.book(name, lease);
-        }
-        let mut granted = Accepted::default();
-        granted.sentences.extend(self.despite_outage(name, guest, lease_request.confirmed)?);
-        if self.ledger.proving.contains_key(name) {
-            let why = reason!("over/by", by = lease_request.by);
-            granted.entries.push(Entry::ProofEnded { host: name.clone(), why });
-        }
-        let short = until <= now + HALF_AN_HOUR;
-        let guests = if record.drained().is_some() {
-            reply!("up/drained", host = name)
-        } else if guest.is_some() || self.seen.is_machine(name) {
-            String::new()
-        } else if lease_request.alone || short {
-            reply!("up/alone")
-        } else {
-            reply!("up/guests")
-        };
-        let length = exactly(until.duration_since(now).unsigned_abs());
-        let until_shown = format!("{until:.0}");
-        granted.sentences.push(match host.tier {
-            Tier::Low => reply!("up/low", host = name),
-            Tier::Medium | Tier::High => {
-                reply!("up", host = name, length, until = until_shown, guests)
-            }
-        });
-        // A new lease does not shorten an earlier one of the same holder.
-        let own = |lease: &&Lease| lease.by == lease_request.by && lease.origin.asked();
-        let longer = self.standing(name).into_iter().filter(|lease| own(&lease));
-        let longer = longer.filter_map(|lease| lease.until).max().filter(|longer| *longer > until);
-        if let Some(longer) = longer {
-            let longer = format!("{longer:.0}");
-            granted.sentences.push(reply!("up/longer", host = name, until = longer));
-        }
-        if let Some(until) = self.paused_until(name, until) {
-            granted.sentences.push(reply!("up/paused", host = name, until));
-        }
-        granted.entries.push(lease.granted(name));
-        Ok(granted.followed(up_id(name, guest, lease_request.by)))
-    }
-
-    /// Notes a lease that begins later. It replaces one of the same user for the same time.
-    fn book(&self, name: &HostName, lease: Lease) -> Result<Accepted, Asked> {
-        if self.ledger.host(name).bookings.len() >= BOOKINGS {
-            return Err(refused!("up/many", host = name, most = BOOKINGS));
-        }
-        let until = lease.until.map_or(String::new(), |until| format!("{until:.0}"));
-        let (record, from) = (self.ledger.host(name), format!("{:.0}", lease.since));
-        // A release would end these first.
-        let first = record.pause.is_some() || record.leases.iter().any(|one| one.by == lease.by);
-        let said = match first {
-            true => reply!("up/later/too", host = name, from, until),
-            false => reply!("up/later", host = name, from, until),
-        };
-        let same =
-            |one: &&Lease| (&one.by, one.since, one.guest) == (&lease.by, lease.since, lease.guest);
-        let replaced = self.ledger.host(name).bookings.iter().filter(same);
-        let mut entries: Vec<Entry> =
-            replaced.map(|one| one.unbooked(name, cause!("lease/replaced"))).collect();
-        entries.push(Entry::LeaseBooked { host: name.clone(), lease });
-        Ok(Accepted { entries, ..Accepted::said(said) })
-    }
-
-    /// In an outage a lease needs a confirmation, and is refused if the policy overrides leases.
-    fn despite_outage(
-        &self,
-        host: &HostName,
-        guest: Option<Vmid>,
-        confirmed: bool,
-    ) -> Result<Option<String>, Asked> {
-        let facts = self.facts();
-        let of = |facts| outage::of(facts, host, guest.and_then(|guest| facts.guest(guest)));
-        let Some(Outage { policy, condition, over_leases }) = facts.as_ref().and_then(of) else {
-            return Ok(None);
-        };
-        if over_leases {
-            return Err(refused!("outage/refused", host, condition, policy));
-        }
-        let sentence = reply!("outage", host, condition, policy);
-        if confirmed { Ok(Some(sentence)) } else { Err(Asked::Confirm { sentence }) }
-    }
-
-    /// The end of a `spot down` that continues after a lease until `end`.
-    fn paused_until(&self, name: &HostName, end: Timestamp) -> Option<String> {
-        let facts = self.facts()?;
-        let paused = paused(&facts, name).filter(Paused::asked)?;
-        let paused = Some(paused).filter(|paused| paused.until.is_none_or(|until| until > end))?;
-        Some(paused.until.map_or(String::new(), |until| format!(" until {until:.0}")))
-    }
-
     fn facts(&self) -> Option<Facts<'_>> {
         Some(Facts::new(self.policy?, self.seen, self.ledger, self.now.civil))
     }
@@ -480,90 +316,10 @@ impl CommandContext<'_> {
         if ends_others && !others.is_empty() {
             granted.names(reply!("others/end", leases = told));
         }
-        if !proven(host, self.ledger.host(name)) {
+        if !self.facts().is_some_and(|facts| facts.proven(name)) {
             granted.sentences.push(reply!("down/unproven", host = name));
         }
         Ok(granted.followed(host_id(CommandWant::Down, name)))
-    }
-
-    fn drain(
-        &self,
-        name: &HostName,
-        asker: Asker<'_>,
-        leave_others: bool,
-    ) -> Result<Accepted, Asked> {
-        self.known(name)?;
-        self.unfrozen(name)?;
-        let record = self.ledger.host(name);
-        let id = host_id(CommandWant::Drain, name);
-        if record.drained().is_some() {
-            return Ok(Accepted::said(reply!("drain/already", host = name)).followed(id));
-        }
-        // Guests that were started manually are not named: their user is probably the one who
-        // drains.
-        let (others, told) = self.others(name, asker.by, false);
-        let told = reply!("others/drain", leases = told);
-        if !others.is_empty() && !asker.confirmed && !leave_others {
-            return Err(Asked::Confirm { sentence: told });
-        }
-        let leaves = self.ledger.stopping().contains(name);
-        let off = leaves || record.presence() != Presence::On;
-        let said =
-            if off { reply!("drain/off", host = name) } else { reply!("drain", host = name) };
-        let asked = Entry::EmptyingAsked { host: name.clone(), by: asker.by.to_owned() };
-        let mut granted = Accepted::one(asked, said);
-        if !others.is_empty() {
-            granted.names(told);
-        }
-        granted.sentences.extend(self.needed_by_quorum(name));
-        if let Here::Guest(own) = self.here
-            && let Some(guest) = self.seen.guests.get(own).filter(|guest| guest.host == *name)
-        {
-            granted.sentences.push(reply!("drain/own", kind = guest.kind, guest = own));
-        }
-        Ok(granted.followed(id))
-    }
-
-    /// A warning if the cluster would lose quorum without the host: after a drain its owner
-    /// switches it off, without a check by the gate.
-    fn needed_by_quorum(&self, name: &HostName) -> Option<String> {
-        let seen = self.seen;
-        if seen.quorate != Some(true) || !seen.members().contains(name) {
-            return None;
-        }
-        let goes = |host: &HostName| host == name || self.ledger.host(host).drained().is_some();
-        let stay: BTreeSet<HostName> =
-            seen.members().into_iter().filter(|host| !goes(host)).collect();
-        let count = self.ledger.vote_count(&stay, true).filter(|it| it.present < it.needed)?;
-        let off = |(host, look): &(&HostName, &HostSeen)| {
-            let known = self.policy.is_some_and(|policy| policy.host(host).is_some());
-            look.listed && look.member == Some(false) && known
-        };
-        let suffices = |(host, _): &(&HostName, &HostSeen)| {
-            let with = stay.iter().chain([*host]).cloned().collect();
-            self.ledger.vote_count(&with, true).is_some_and(|it| it.present >= it.needed)
-        };
-        let wake = match seen.hosts.iter().filter(off).find(suffices) {
-            Some((host, _)) => format!("spot up {host} first"),
-            None => cause!("remedy/leave_on"),
-        };
-        Some(reply!(
-            "drain/quorum",
-            host = name,
-            votes = votes(count.present),
-            needed = count.needed,
-            wake
-        ))
-    }
-
-    /// Possible for a host that no policy names any more.
-    fn undrain(&self, name: &HostName, by: &str) -> Result<Accepted, Asked> {
-        if self.ledger.host(name).drained().is_some() {
-            let ended = Entry::EmptyingReleased { host: name.clone(), by: by.to_owned() };
-            return Ok(Accepted::one(ended, reply!("undrain", host = name)));
-        }
-        self.known(name)?;
-        Ok(Accepted::said(reply!("undrain/not", host = name)))
     }
 
     /// Ends a drain; if there is none, a `down` of any user and the user's own leases. Leases of
@@ -633,30 +389,6 @@ impl CommandContext<'_> {
             granted.add(Accepted::one(ended, reply!("release/booking", by, host, from)));
         }
         Ok(granted)
-    }
-
-    fn freeze(&self, name: &HostName, by: &str) -> Result<Accepted, Asked> {
-        self.known(name)?;
-        let record = self.ledger.host(name);
-        if let Some(mark) = record.frozen() {
-            let already = reply!("freeze/already", host = name, by = mark.by);
-            return Ok(Accepted::said(already));
-        }
-        let frozen = Entry::Frozen { host: name.clone(), by: by.to_owned() };
-        let mut granted = Accepted::one(frozen, reply!("freeze", host = name));
-        granted.sentences.extend(record.drained().map(|_| reply!("freeze/drained")));
-        Ok(granted)
-    }
-
-    /// Also possible for a host that is no longer in any policy; otherwise it would stay frozen
-    /// forever.
-    fn unfreeze(&self, name: &HostName, by: &str) -> Result<Accepted, Asked> {
-        if self.ledger.host(name).frozen().is_some() {
-            let unfrozen = Entry::Thawed { host: name.clone(), by: by.to_owned() };
-            return Ok(Accepted::one(unfrozen, reply!("thaw", host = name)));
-        }
-        self.known(name)?;
-        Ok(Accepted::said(reply!("thaw/not", host = name)))
     }
 
     fn prove(&self, name: &HostName, by: &str) -> Result<Accepted, Asked> {

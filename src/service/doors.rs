@@ -15,7 +15,7 @@ use super::Service;
 use super::commands::CommandContext;
 use crate::cluster::{Door, Moment, Observation};
 use crate::journal::Fault;
-use crate::policy::Policy;
+
 use crate::reasons::Blocked;
 use crate::site::Site;
 
@@ -108,18 +108,11 @@ impl<S: Site> Service<S> {
     /// Opens the doors with waiting clients, and reports why others stay closed.
     pub(super) fn open_doors(
         &mut self,
-        policy: &Policy,
+
         seen: &Observation,
         now: Moment,
     ) -> Result<Vec<Blocked>, Fault> {
-        let context = CommandContext {
-            policy: Some(policy),
-            ledger: self.store.ledger(),
-            seen,
-            mode: self.settings.mode,
-            here: &self.settings.here,
-            now,
-        };
+        let context = CommandContext { seen, ..self.context(seen, now) };
         let (mut entries, mut closed) = (Vec::new(), Vec::new());
         for (holder, door) in &seen.doors {
             let Some(asked) = door.asked.filter(|asked| now.civil < *asked + door.idle) else {

@@ -8,7 +8,7 @@
 //!
 //! **Does not know:** how the safety check decides.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -32,8 +32,7 @@ const RESOLVED_WITHIN: Duration = Duration::from_secs(900);
 pub(super) struct Sleeps {
     /// Since when each host has only been waiting.
     waits: BTreeMap<HostName, Timestamp>,
-    /// Hosts whose power-off, or the drain for it, was refused and not cleared since.
-    pub refused: BTreeSet<HostName>,
+
     /// The refusals that stand, with what they were requested for.
     standing: Vec<(Move, Blocked)>,
 }
@@ -49,16 +48,11 @@ impl Sleeps {
     ) -> Vec<Entry> {
         let mut waits = std::mem::take(&mut plan.waits);
         let mut ended: BTreeMap<HostName, Blocked> = BTreeMap::new();
-        let before = std::mem::take(&mut self.refused);
+
         let last = std::mem::take(&mut self.standing);
         for refusal in &ruling.refusals {
             let blocked = block_log::blocked(refusal);
             if let Request::PowerOff { host } = &refusal.request {
-                // While it is judged again, it may well be refused again.
-                let again = before.contains(host) || ledger.host(host).declined.is_some();
-                if !refusal.waiting || again {
-                    self.refused.insert(host.clone());
-                }
                 let ends = !refusal.waiting && refusal.costly;
                 let why = if refusal.waiting { contradicted(&blocked) } else { blocked.clone() };
                 if ends { &mut ended } else { &mut waits }.insert(host.clone(), why);

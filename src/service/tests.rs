@@ -9,7 +9,11 @@ use std::collections::BTreeMap;
 
 use tokio::sync::{mpsc, oneshot, watch};
 
+use std::time::Duration;
+
+use super::pace::LIVELY;
 use super::*;
+use crate::cluster::HostName;
 use crate::cluster::{ClockState, HostSeen, Reported};
 use crate::journal::{Filter, Journal};
 use crate::ledger::{Arrival, Entry, HostRecord, Lease, Leaving, Presence, Tried, Wants};
@@ -764,7 +768,9 @@ fn a_host_powers_off_only_without_a_reason_to_be_on() {
     ];
     for (name, at, entries, may) in cases {
         let mut ledger = crate::ledger::Ledger::default();
-        entries.into_iter().for_each(|entry| ledger.take(at, entry).unwrap());
+        entries
+            .into_iter()
+            .for_each(|entry| drop(crate::reasons::news::take(&mut ledger, at, entry).unwrap()));
         let seen = Observation::blank(Moment { civil: at, monotonic: Duration::ZERO });
         let mut bounds = bounds::bounds(&policy, &seen, &ledger, &settings(Mode::Act), at);
         assert_eq!(bounds.may_power_off.contains(&host), may, "{name}");

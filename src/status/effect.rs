@@ -80,7 +80,7 @@ impl Effect {
         // The reply itself names the leases that remain.
         let reasons = case.into_iter().flat_map(|case| &case.reasons);
         let reasons = reasons.filter(|one| !one.commanded());
-        let reasons = reasons.map(|one| reply!("needed", host, why = one.sentence()));
+        let reasons = reasons.map(|one| reply!("needed", host, why = one.sentence.clone()));
         let blocked = plan.blocked.iter().filter(|one| one.host.as_ref() == Some(host));
         let needed = reasons.chain(blocked.map(|one| one.sentence.clone()));
         let needed = if on && record.drained().is_none() { needed.collect() } else { Vec::new() };

@@ -165,10 +165,13 @@ mod tests {
             gone: None,
         };
         let mut ledger = Ledger::default();
-        ledger
-            .take(at(70), &Entry::Started { version, mode, holder, term: 1, alive: None })
-            .unwrap();
-        ledger.take(at(100), &left).unwrap();
+        crate::reasons::news::take(
+            &mut ledger,
+            at(70),
+            &Entry::Started { version, mode, holder, term: 1, alive: None },
+        )
+        .unwrap();
+        crate::reasons::news::take(&mut ledger, at(100), &left).unwrap();
         ledger.host(&"host3".into()).off_times.clone()
     }
 

@@ -225,7 +225,7 @@ pub const ROWS: &[Row] = &[
     ("guest_cannot_come", "guest {guest} cannot move to {host}: it {why}", ""),
     (
         "guest_cannot_come/short",
-        "guest {guest} does not move to {host}, which is on for less than half an hour",
+        "guest {guest} does not move to {host}, which stays on for less than half an hour",
         "run `spot up {host} --for 2h`, or write a longer window",
     ),
     (

@@ -108,7 +108,7 @@ pub const ROWS: &[Row] = &[
     ("booking_ended", "the booking of {by} for {host} from {from} is over: {why}", ""),
     (
         "guest_parked/by_policy",
-        "guest {guest} is shut down on {host} for as long as its policy says",
+        "guest {guest} shut down on {host}; it runs again when its policy allows",
         "",
     ),
     ("hours_chosen", "policy {policy} takes the cheapest hours: {from} to {until}, at {price}", ""),

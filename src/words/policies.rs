@@ -61,6 +61,7 @@ pub const ROWS: &[Row] = &[
     ("guests/rule", "{guests}: {changes}", ""),
     ("guests/order", "the guest rules have another order; the first that matches counts", ""),
     ("guest", "{key} {to}, not {from}", ""),
+    ("guest/run", "other hours", ""),
     ("guest/pinned/true", "pinned to their host", ""),
     ("guest/pinned/false", "no longer pinned", ""),
     ("guest/restart/true", "may move by a restart", ""),

@@ -201,7 +201,7 @@ pub const ROWS: &[Row] = &[
     ("cannot_move", "guest {guest} is on {host} and cannot move to {to}: it {why}", "{remedy}"),
     (
         "drained",
-        "{host} is drained by {by}, so guest {guest} cannot go there",
+        "{host} is drained by {by}, so guest {guest} cannot run there",
         "spot undrain {host}",
     ),
     // Why a door stays closed.

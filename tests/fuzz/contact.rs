@@ -205,7 +205,7 @@ pub fn rows(text: &str) {
         let Ok(entry) = serde_json::from_str::<Entry>(line) else { continue };
         assert!(!entry.to_string().is_empty());
         let at = Timestamp::from_second(second).expect("an instant");
-        if let Err(fault) = ledger.take(at, &entry) {
+        if let Err(fault) = spot::reasons::news::take(&mut ledger, at, &entry) {
             assert!(!fault.to_string().is_empty());
         }
     }

@@ -166,7 +166,7 @@ fn bundle_with(names: Names) -> (Bundle, String) {
     let mut ledger = Ledger::default();
     let mut entries = Vec::new();
     for (seq, entry) in (1..).zip(told) {
-        ledger.take(at, &entry).unwrap();
+        crate::reasons::news::take(&mut ledger, at, &entry).unwrap();
         entries.push(Kept {
             seq,
             at,
@@ -256,7 +256,7 @@ fn a_bundle_can_be_replayed() {
     assert_eq!(bundle.here(), Here::Host("host-1".into()));
     let mut ledger = Ledger::default();
     for entry in bundle.entries(&policy) {
-        ledger.take(bundle.at, &entry).unwrap();
+        crate::reasons::news::take(&mut ledger, bundle.at, &entry).unwrap();
     }
     assert!(!ledger.host(&host).leases.is_empty());
     assert_eq!(ledger.host(&host).proof, Some(told.wake_print()), "proven by its made-up MAC");

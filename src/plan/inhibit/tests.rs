@@ -9,7 +9,7 @@ use std::time::Duration;
 use super::*;
 use crate::cluster::{
     CephSeen, GuestFacts, GuestKind, GuestSeen, HaStatus, HostSeen, Moment, Observation,
-    ReplicationSeen, Replications, Stamped, StorageConfig, What, Who, Whose,
+    ReplicationSeen, Replications, RunState, Stamped, StorageConfig, What, Who, Whose,
 };
 use crate::ledger::{Entry, Ledger};
 use crate::plan::PreviousTurn;
@@ -95,14 +95,11 @@ fn said(more: &str, seen: &Observation, empty: bool) -> Option<Vec<String>> {
     let scene = crate::plan::scene(&policy, seen, &ledger, now().civil, &before);
     let host = "host2".into();
     let settings = policy.host(&host).unwrap();
-    match verdict(&scene, &host, settings, empty) {
-        Verdict::Clear => Some(vec![]),
-        Verdict::Asking => None,
-        Verdict::Blocked { blocked, .. } => {
-            assert!(blocked.iter().all(|one| !one.remedy.is_empty()), "{blocked:?}");
-            Some(blocked.iter().map(|one| one.code.to_string()).collect())
-        }
-    }
+    let objections = inhibitors(&scene, &host, settings, empty);
+    let blocked: Vec<&Blocked> = objections.iter().filter_map(Not::blocked).collect();
+    assert!(blocked.iter().all(|one| !one.remedy.is_empty()), "{blocked:?}");
+    let codes = blocked.iter().map(|one| one.code.to_string()).collect();
+    (objections.is_empty() || !blocked.is_empty()).then_some(codes)
 }
 
 const SERVES: &str = ", serves: [{ storage: media, busy_when: guests }]";
@@ -296,10 +293,10 @@ fn a_reported_block_stands_until_the_new_answer() {
         {
             let scene = crate::plan::scene(&policy, &seen, &ledger, now().civil, &before);
             let said = mounted(&scene, &"host2".into(), "media");
-            assert_eq!(matches!(said, Said::Holds(one) if one.code.as_str() == code), expected);
+            assert_eq!(matches!(said, Err(Not::Never(one)) if one.code.as_str() == code), expected);
             assert!(scene.noted().0.contains(&Question::Storages));
         }
-        ledger.take(now().civil, &reported).unwrap();
+        crate::reasons::news::take(&mut ledger, now().civil, &reported).unwrap();
     }
 }
 

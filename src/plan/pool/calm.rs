@@ -16,7 +16,7 @@ use crate::ledger::Entry;
 use crate::plan::scene::Scene;
 use crate::plan::state::HostState;
 use crate::reasons::schedule::kept_off;
-use crate::reasons::{Blocked, Need, blocked};
+use crate::reasons::{Blocked, blocked};
 
 /// A host is woken to replace a dearer one when that has been possible for this long.
 const EXCHANGE_AFTER: Duration = Duration::from_mins(5);
@@ -27,6 +27,19 @@ const WORTH_IT: Duration = Duration::from_hours(2);
 /// Otherwise it must outlast a lunch break, and the usual break by a few minutes.
 const A_BREAK: Duration = Duration::from_mins(65);
 const LONGER_BY: Duration = Duration::from_mins(5);
+
+/// Why the pool needs a host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Need {
+    /// The other hosts are full.
+    Full,
+    /// Guests would have no room without it.
+    Room,
+    /// The helper was lost, and its guests wait for it.
+    Lost,
+    /// The other hosts have had room again for a short time.
+    Past,
+}
 
 /// Whether a host is needed, and since when without a change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

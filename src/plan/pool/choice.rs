@@ -16,11 +16,11 @@ use crate::ledger::HALF_AN_HOUR;
 use crate::plan::capacity::{Candidate, Promised, demand};
 use crate::plan::demand::Demand;
 use crate::plan::fate::{Prospect, prospect, stuck};
-use crate::plan::inhibit::{Verdict, tagged_to_stay, verdict};
+use crate::plan::inhibit::{inhibitors, tagged_to_stay};
 use crate::plan::scene::{Scene, Sight};
 use crate::reasons::schedule::{kept_off, openings};
-use crate::reasons::{Carries, Guest};
-use crate::request::Move;
+use crate::reasons::{Carries, Guest, Not};
+
 use crate::words::BlockCode;
 
 /// Without `watts:`, any number of hosts of tier `medium` costs less than one of tier `high`.
@@ -177,14 +177,12 @@ impl<'s, 'a> Question<'s, 'a> {
         let may = |(host, (on, all)): (&&HostName, (&bool, &bool))| match (on, all) {
             (true, false) => {
                 let soon = openings(scene, host).any(|opens| opens < scene.now + EXCHANGE_LASTS);
-                let by = |sight| {
-                    let settings = scene.policy.host(host)?;
-                    Some(scene.by(sight, || verdict(scene, host, settings, false)))
-                };
+                let Some(settings) = scene.policy.host(host) else { return false };
+                let by = |sight| scene.by(sight, || inhibitors(scene, host, settings, false));
                 // What is known to keep it on is not read again so soon.
                 let clear = || {
-                    !matches!(by(Sight::Last), Some(Verdict::Blocked { .. }))
-                        && matches!(by(Sight::Fresh), Some(Verdict::Clear))
+                    by(Sight::Last).iter().all(|not| *not == Not::Asked)
+                        && by(Sight::Fresh).is_empty()
                 };
                 !scene.wanted(host) && !soon && clear()
             }
@@ -236,28 +234,24 @@ fn has_lasted(scene: &Scene<'_>, host: &HostName, kind: impl Fn(&BlockCode) -> b
 
 /// Whether something other than room keeps a host on.
 fn is_held(scene: &Scene<'_>, host: &HostName) -> bool {
-    let (record, Some(settings)) = (scene.ledger.host(host), scene.policy.host(host)) else {
-        return false;
-    };
+    let Some(settings) = scene.policy.host(host) else { return false };
     let holds =
         |code: &BlockCode| *code != BlockCode::GuestStays && (code.keeps_on() || code.lasts());
     has_lasted(scene, host, holds)
-        || !record.proven(&settings.wake_print(), settings.wake.proven) && takes(scene, host)
+        || !scene.proven(host) && takes(scene, host)
         || tagged_to_stay(scene, host, settings).is_some()
         || stuck(scene, host).is_some()
 }
 
 /// Whether a host that is off may be woken to carry guests.
 fn may_wake(scene: &Scene<'_>, host: &HostName) -> bool {
-    let (record, Some(settings)) = (scene.ledger.host(host), scene.policy.host(host)) else {
-        return false;
-    };
+    let record = scene.ledger.host(host);
     let asleep = record.off.is_some_and(|off| !off.is_unwanted()) && !scene.seen.is_member(host);
     asleep
-        && settings.tier != Tier::Low
+        && !scene.is_low(host)
         && record.memory_bytes.is_some()
         && record.failures.is_empty()
-        && record.proven(&settings.wake_print(), settings.wake.proven)
+        && scene.proven(host)
         && scene.policy.quiet_now(host, scene.now).is_none()
         && takes(scene, host)
         && may_start(scene, host)
@@ -268,7 +262,7 @@ fn may_wake(scene: &Scene<'_>, host: &HostName) -> bool {
 fn by_cost<'a>(scene: &Scene<'_>, mut hosts: Vec<&'a HostName>) -> (Vec<&'a HostName>, Vec<u64>) {
     let metered = hosts.iter().all(|host| scene.watts(host).is_some());
     let cost = |host: &HostName| {
-        let draining = scene.ledger.undertaking(&Move::Empty(host.clone())).is_some();
+        let draining = scene.ledger.emptying(host);
         let going = if draining || !takes(scene, host) { GOING } else { 0 };
         going
             + match scene.watts(host).filter(|_| metered) {

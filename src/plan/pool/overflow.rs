@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use super::calm::{may_start, stayed};
+use super::calm::{Need, may_start, stayed};
 use crate::cluster::HostName;
 use crate::ledger::Tried;
 use crate::plan::capacity::{Candidate, Promised, demand, fit};
@@ -14,7 +14,7 @@ use crate::plan::relief::may_help;
 use crate::plan::scene::Scene;
 use crate::policy::WhenFull;
 use crate::reasons::schedule::kept_off;
-use crate::reasons::{Guest, Need, Not};
+use crate::reasons::{Guest, Not};
 
 /// The limits for which `host` is woken, unless a person or a signal keeps it off.
 pub fn helps<'a>(scene: &Scene<'a>, host: &HostName) -> impl Iterator<Item = &'a WhenFull> {

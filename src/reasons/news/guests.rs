@@ -18,7 +18,7 @@ use crate::cluster::{
     Who, shutting_down,
 };
 use crate::ledger::{Entry, GuestRecord, GuestState, Last, Ledger, StopCause, Tried};
-use crate::request::{Answered, Migration, Move, Request};
+use crate::request::{Migration, Move, Request};
 use crate::undertaking::InFlight;
 use crate::words::cause;
 
@@ -117,7 +117,7 @@ impl Changes<'_> {
     fn decided(&self, host: &HostName) -> bool {
         let record = self.ledger.host(host);
         let addressed = self.seen.hosts.get(host).is_some_and(|look| look.addressed);
-        record.came.is_some() && record.off.is_none() || !addressed
+        !record.undecided() || !addressed
     }
 
     /// Whether a person or another program did this. What a host does to its guests while it boots
@@ -165,7 +165,8 @@ impl Changes<'_> {
             self.of_guest(guest, |what| what == What::Migrate).map(|task| task.started).max();
         let up_since = self.ledger.host(&host).booted;
         let with_host = || {
-            let stopall = self.bulk_stop(&host, last.at..=self.at);
+            let since = self.ledger.guest(guest).arrived().map_or(last.at, |at| at.max(last.at));
+            let stopall = self.bulk_stop(&host, since..=self.at);
             shutting_down(&self.seen.tasks, &host, up_since, self.at)
                 || stopall.is_some_and(|stopall| self.rebooted_after(stopall))
         };
@@ -410,7 +411,12 @@ impl Changes<'_> {
             }
             Request::ShutDownGuest { guest, kind, host, .. } => {
                 let timed = self.ledger.undertaking(&Move::Stop(*guest, host.clone())).is_some();
-                let how = if timed { StopCause::ByPolicy } else { StopCause::ShutDown };
+                // Batch work that makes room is not stopped for a power-off either.
+                let how = if timed || !self.ledger.emptying(host) {
+                    StopCause::ByPolicy
+                } else {
+                    StopCause::ShutDown
+                };
                 self.note_stopped(*guest, *kind, host.clone(), how);
             }
             Request::StartGuest { guest, host, .. } => {
@@ -452,12 +458,11 @@ fn carried(
 
 /// The duration of a request's task, by its own host's clock.
 fn task_seconds(asked: &InFlight, seen: &Observation) -> Option<u64> {
-    let Some(Answered::Accepted { task: Some(upid) }) = &asked.answered else { return None };
+    let upid = asked.upid()?;
     let listed = seen.tasks.iter().find(|task| task.upid == *upid);
-    let answer = seen.answers.get(&Question::Task(upid.clone())).map(|stamped| &stamped.answer);
-    let told = match answer {
-        Some(Ok(Answer::Task(Some(task)))) => Some(task),
-        Some(Ok(_) | Err(_)) | None => None,
+    let told = match seen.last(&Question::Task(upid.clone())) {
+        Some(Answer::Task(task)) => task.as_ref(),
+        Some(_) | None => None,
     };
     let over = [listed, told].into_iter().flatten().find(|task| task.ended_at.is_some())?;
     // An HA task only passes the request on.

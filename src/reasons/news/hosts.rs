@@ -10,16 +10,12 @@ use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
 
-use super::{Changes, whole_seconds};
-use crate::cluster::{
-    Answer, HostName, HostSeen, Question, Readiness, SHUTDOWN_AT_MOST, TaskSeen, Tier,
-    shutdown_began,
-};
+use super::{BOOT_MARGIN, Changes, whole_seconds};
+use crate::cluster::{HostName, HostSeen, SHUTDOWN_AT_MOST, TaskSeen, shutdown_began};
 use crate::ledger::{Entry, HostRecord, Leaving, Presence};
 use crate::reasons::{Facts, outage, storage};
-use crate::request::{Answered, Move, Request};
+use crate::request::Request;
 use crate::undertaking::InFlight;
-use crate::words::BlockCode;
 
 /// Two answers this far apart must both find a host ready.
 pub const READY_TWICE_APART: Duration = Duration::from_millis(2_500);
@@ -27,8 +23,6 @@ pub const READY_TWICE_APART: Duration = Duration::from_millis(2_500);
 const LONG_UP: Duration = Duration::from_secs(600);
 /// How long a host that came up waits for its storages.
 const STORAGES_WITHIN: Duration = Duration::from_secs(180);
-/// A host's uptime is in whole seconds and slightly older than the time it is compared with.
-const BOOT_MARGIN: Duration = Duration::from_secs(5);
 /// A host whose reported uptime is this much shorter than expected has rebooted. (Reports may be 5
 /// minutes old.)
 const REBOOT_MARGIN: Duration = Duration::from_secs(600);
@@ -88,7 +82,7 @@ impl Changes<'_> {
 
     /// Whether a power-off by `spot` is in flight and may have reached the host.
     fn stopping(&self, host: &HostName) -> bool {
-        self.power_offs(host).any(|asked| !was_refused(asked))
+        self.power_offs(host).any(|asked| !asked.was_refused())
     }
 
     fn power_offs(&self, host: &HostName) -> impl Iterator<Item = &InFlight> {
@@ -114,7 +108,7 @@ impl Changes<'_> {
             false => self.stopped_in_order(host, record, back),
         };
         // A request that was refused or never sent has switched nothing off.
-        let asked = self.power_offs(host).find(|asked| !was_refused(asked));
+        let asked = self.power_offs(host).find(|asked| !asked.was_refused());
         let asked = asked.map(|asked| asked.asked);
         let leaving = match (record.presence(), asked) {
             (Presence::Unseen, _) => Leaving::BeforeFirstLook,
@@ -139,9 +133,12 @@ impl Changes<'_> {
         let last = self.ledger.noted_before.filter(|_| self.first_look());
         let gone = back.map(|back| last.map_or(back, |last| last.min(back)));
         // While the cluster could not be seen, the host may have left at any time.
-        let unseen = self.ledger.blocked.iter().find(|(key, _)| key.code == BlockCode::Unseen);
-        let unseen = unseen.map(|(_, standing)| standing.since);
-        let unseen = unseen.filter(|_| leaving == Leaving::Vanished);
+        // A reboot in that time may show only with a later report.
+        let within = |(from, until): &(Timestamp, Timestamp)| {
+            back.is_some_and(|it| *from <= it && it <= *until)
+        };
+        let before = self.ledger.was_unseen.filter(within).map(|(from, _)| from);
+        let unseen = self.ledger.unseen_since().or(before).filter(|_| leaving == Leaving::Vanished);
         // It may have left at any time since the previous service.
         let missed = last.filter(|_| leaving == Leaving::Vanished);
         let gone = gone.into_iter().chain(unseen).chain(missed).min();
@@ -155,7 +152,7 @@ impl Changes<'_> {
     fn machine_shut_down(&self, host: &HostName) -> Option<Timestamp> {
         let needed = self.policy.is_some_and(|policy| {
             let facts = Facts::new(policy, self.seen, &self.ledger, self.at);
-            facts.tier(host) == Some(Tier::Low) || storage::in_use(&facts, host)
+            facts.is_low(host) || storage::in_use(&facts, host)
         });
         (!needed || self.on_battery(host)).then_some(self.at)
     }
@@ -185,9 +182,9 @@ impl Changes<'_> {
 
     fn readiness(&mut self, host: &HostName) {
         let record = self.ledger.host(host);
-        let Some((asked, readiness)) = self.readiness_since(host, record.since) else { return };
+        let Some((asked, readiness)) = self.seen.readiness(host, record.since) else { return };
         if record.ready.is_some() {
-            let processor = readiness.processor.filter(|_| readiness.api);
+            let processor = readiness.processor.clone().filter(|_| readiness.api);
             if let Some(processor) = processor.filter(|one| Some(one) != record.processor.as_ref())
             {
                 self.note(Entry::HostProcessor { host: host.clone(), processor });
@@ -201,7 +198,8 @@ impl Changes<'_> {
             return;
         }
         let Some(answering) = record.answering else {
-            let (uptime_seconds, processor) = (readiness.uptime_seconds, readiness.processor);
+            let (uptime_seconds, processor) =
+                (readiness.uptime_seconds, readiness.processor.clone());
             let found = self.first_look() && record.came.is_none() && record.off.is_none();
             let memory_bytes = readiness.memory.map(|it| it.total_bytes);
             self.note(Entry::HostAnswered {
@@ -218,31 +216,11 @@ impl Changes<'_> {
         if asked < answering + READY_TWICE_APART {
             return;
         }
-        let wake = self.ledger.undertaking(&Move::Wake(host.clone()));
+        let wake = self.ledger.waking(host);
         let called = wake.filter(|wake| wake.print.is_some());
         let boot_seconds = called.map(|wake| whole_seconds(self.at, wake.since));
         self.note(Entry::HostReady { host: host.clone(), boot_seconds });
     }
-
-    fn readiness_since(
-        &self,
-        host: &HostName,
-        since: Option<Timestamp>,
-    ) -> Option<(Timestamp, Readiness)> {
-        let stamped = self.seen.answers.get(&Question::Readiness(host.clone()))?;
-        let asked = stamped.asked.civil;
-        match &stamped.answer {
-            Ok(Answer::Readiness(readiness)) if since.is_none_or(|since| asked >= since) => {
-                Some((asked, readiness.clone()))
-            }
-            Ok(_) | Err(_) => None,
-        }
-    }
-}
-
-/// Whether a request is known not to have been carried out.
-fn was_refused(asked: &InFlight) -> bool {
-    matches!(asked.answered, Some(Answered::Undelivered { .. } | Answered::Refused { .. }))
 }
 
 /// Whether a host that is a member again may never have been off: a lost host may have been running

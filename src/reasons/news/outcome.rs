@@ -97,16 +97,14 @@ fn power_off_outcome(sight: Sight<'_>, host: &HostName) -> Option<Outcome> {
     }
     // After ten minutes its API still answers and no stop is visible: the request was not carried
     // out.
-    let stamped = seen.answers.get(&Question::Readiness(host.clone()))?;
-    let late_enough = stamped.asked.civil >= asked.asked + STOP_BEGINS_WITHIN;
-    let answers = matches!(&stamped.answer, Ok(Answer::Readiness(ready)) if ready.api);
+    let answers = seen.readiness(host, Some(asked.asked + STOP_BEGINS_WITHIN))?.1.api;
     // A program that ends with an error may have shut its machine down, but this one has not.
     if let Some(Answered::Ambiguous { sentence }) = &asked.answered
         && seen.is_machine(host)
     {
-        return failed(sentence.clone()).filter(|_| late_enough && answers);
+        return failed(sentence.clone()).filter(|_| answers);
     }
-    (late_enough && answers).then(|| without_effect(asked, cause!("outcome/host_ignores", host)))
+    answers.then(|| without_effect(asked, cause!("outcome/host_ignores", host)))
 }
 
 /// PVE accepted the request, so it has failed; any other never began.
@@ -120,9 +118,8 @@ fn without_effect(asked: &InFlight, sentence: String) -> Outcome {
 
 /// Whether a host has been gone long enough that nothing runs on it any more.
 pub(super) fn gone(host: &HostName, ledger: &Ledger, seen: &Observation) -> bool {
-    let absent = seen.hosts.get(host).is_some_and(|look| look.member == Some(false));
     let since = ledger.host(host).since;
-    absent && since.is_none_or(|left| seen.at.civil >= left + GONE_FOR)
+    seen.is_absent(host) && since.is_none_or(|left| seen.at.civil >= left + GONE_FOR)
 }
 
 /// The state of the task behind a request.
@@ -141,7 +138,7 @@ enum TaskState {
 }
 
 fn task_of(Sight { asked, seen, .. }: Sight<'_>, host: &HostName) -> TaskState {
-    let Some(Answered::Accepted { task: Some(upid) }) = &asked.answered else {
+    let Some(upid) = asked.upid() else {
         return lost_task(asked, host, seen);
     };
     let listed = seen.tasks.iter().find(|task| task.upid == *upid);
@@ -158,6 +155,12 @@ fn task_of(Sight { asked, seen, .. }: Sight<'_>, host: &HostName) -> TaskState {
     }
 }
 
+/// The task of a request, if that is a migration.
+fn migration(sight: Sight<'_>) -> Option<TaskState> {
+    let Request::Migrate { from, .. } = &sight.asked.request else { return None };
+    Some(task_of(sight, from))
+}
+
 fn ended(task: &TaskSeen) -> TaskState {
     match (&task.ended, task.succeeded()) {
         (Some(text), Some(ok)) => {
@@ -169,14 +172,7 @@ fn ended(task: &TaskSeen) -> TaskState {
 
 /// The task of a request whose answer was lost: the newest of its kind for its guest since then.
 fn lost_task(asked: &InFlight, host: &HostName, seen: &Observation) -> TaskState {
-    let what = match &asked.request {
-        Request::Migrate { .. } => Some(What::Migrate),
-        Request::Hibernate { .. } => Some(What::Hibernate),
-        Request::ShutDownGuest { .. } => Some(What::Stop),
-        Request::StartGuest { .. } => Some(What::Start),
-        Request::Wake { .. } | Request::PowerOff { .. } => None,
-    };
-    let guest = asked.request.guest();
+    let (what, guest) = (asked.request.task(), asked.request.guest());
     let looked_up = seen.answers.get(&lookup(asked, host));
     let answered = looked_up.and_then(|stamped| match &stamped.answer {
         Ok(Answer::Tasks(tasks)) => Some((stamped.asked.civil, tasks)),
@@ -273,16 +269,8 @@ fn moved_on(Sight { asked, seen, .. }: Sight<'_>, guest: Vmid, from: &HostName) 
 
 /// The task of a migration that failed without naming a cause; its log has it.
 pub(super) fn silent(sight: Sight<'_>) -> Option<String> {
-    let Some(Answered::Accepted { task: Some(upid) }) = &sight.asked.answered else { return None };
-    let Request::Migrate { from, .. } = &sight.asked.request else { return None };
-    match task_of(sight, from) {
-        TaskState::Ended { ok: false, text, .. } if SILENT.contains(&text.as_str()) => {
-            Some(upid.clone())
-        }
-        TaskState::Ended { .. } | TaskState::Running | TaskState::Absent | TaskState::Unknown => {
-            None
-        }
-    }
+    let TaskState::Ended { ok: false, text, .. } = migration(sight)? else { return None };
+    sight.asked.upid().filter(|_| SILENT.contains(&text.as_str())).cloned()
 }
 
 /// Task results that name no cause.
@@ -326,8 +314,7 @@ fn left_locked(
 
 /// Whether the task of a migration has ended.
 pub(super) fn over(sight: Sight<'_>) -> bool {
-    let Request::Migrate { from, .. } = &sight.asked.request else { return false };
-    matches!(task_of(sight, from), TaskState::Ended { .. })
+    matches!(migration(sight), Some(TaskState::Ended { .. }))
 }
 
 /// Whether only the target itself can tell if a guest runs: a container was stopped for its
@@ -340,13 +327,8 @@ pub(super) fn target_knows(sight: Sight<'_>) -> bool {
 
 /// When a migration's task failed, wherever its guest is now.
 pub(super) fn broke(sight: Sight<'_>) -> Option<Timestamp> {
-    let Request::Migrate { from, .. } = &sight.asked.request else { return None };
-    match task_of(sight, from) {
-        TaskState::Ended { ok: false, ended_at, .. } => Some(ended_at.unwrap_or(sight.asked.asked)),
-        TaskState::Ended { .. } | TaskState::Running | TaskState::Absent | TaskState::Unknown => {
-            None
-        }
-    }
+    let TaskState::Ended { ok: false, ended_at, .. } = migration(sight)? else { return None };
+    Some(ended_at.unwrap_or(sight.asked.asked))
 }
 
 /// The HA manager starts a migrated container in one of its next rounds.
@@ -359,14 +341,9 @@ fn to_be_started(Sight { asked, seen, .. }: Sight<'_>, guest: Vmid, look: &Guest
 /// The outcome for a guest whose target has left since. Only its task can tell, because a migration
 /// ends OK after the guest was started there.
 fn arrived_and_left(guest: Vmid, to: &HostName, task: &TaskState) -> Outcome {
-    match task {
-        TaskState::Ended { ok: true, .. } => Outcome::Effective,
-        TaskState::Ended { ok: false, .. }
-        | TaskState::Running
-        | TaskState::Absent
-        | TaskState::Unknown => {
-            Outcome::HostLeft { sentence: cause!("outcome/target_left", to, guest) }
-        }
+    match matches!(task, TaskState::Ended { ok: true, .. }) {
+        true => Outcome::Effective,
+        false => Outcome::HostLeft { sentence: cause!("outcome/target_left", to, guest) },
     }
 }
 

@@ -11,7 +11,7 @@ use jiff::Timestamp;
 
 use super::{Asked, CommandContext, LeaseRequest};
 use crate::cluster::{Behind, Door, HostName, RunState, Vmid};
-use crate::ledger::{Entry, GuestState, Lease, LeaseOrigin};
+use crate::ledger::{Entry, Lease, LeaseOrigin};
 use crate::reasons::{Blocked, blocked, paused};
 use crate::words::{about, reason};
 
@@ -37,10 +37,7 @@ impl CommandContext<'_> {
     }
 
     fn opened(&self, holder: &str, door: &Door) -> Result<Vec<Entry>, Asked> {
-        let all = self.ledger.hosts.iter();
-        let mut leases =
-            all.flat_map(|(host, record)| record.leases.iter().map(move |one| (host, one)));
-        let held = leases.find(|(_, one)| one.origin == LeaseOrigin::Door && one.by == holder);
+        let held = self.ledger.door_lease(holder);
         let runs_on = door.guest().and_then(|guest| self.runs_on(guest));
         let granted = match (held, runs_on) {
             // The lease is for the host where the guest runs now, even if the guest has moved.
@@ -56,9 +53,7 @@ impl CommandContext<'_> {
         if let (Some((from, lease)), Some(to)) = (held, runs_on) {
             let guest = lease.guest.map_or(String::new(), |guest| guest.to_string());
             let why = reason!("over/moved", guest, host = to);
-            let (host, by) = (from.clone(), Some(holder.to_owned()));
-            let guest = lease.guest;
-            entries.push(Entry::LeaseEnded { host, why, by, guest, ended_by: None });
+            entries.push(lease.ended(from, why, None));
         }
         for mut entry in granted {
             // This skips the end of a test wake, which continues beside the door.
@@ -94,9 +89,7 @@ impl CommandContext<'_> {
     /// When a user ended the lease or shut down the guest while the door was in use.
     fn ended(&self, holder: &str, door: &Door, held: Option<&Lease>) -> Option<Timestamp> {
         let Some(lease) = held else { return self.ledger.in_use.ended(holder) };
-        let last = door.guest().and_then(|guest| self.ledger.guest(guest).last.as_ref());
-        let shut = last.filter(|last| last.what == GuestState::Off && last.at >= lease.since);
-        shut.map(|last| last.at)
+        self.ledger.guest(door.guest()?).shut_since(lease.since)
     }
 
     /// Refuses to undo a user's command, unless the host or guest was started again since.

@@ -287,7 +287,11 @@ guests:
     #[test]
     fn guests_neither_leave_frozen_hosts_nor_enter_excluded_ones() {
         let (by, now) = ("eva".to_owned(), seen().at.civil);
-        let aside = |entry: Entry| Ledger::default().after(now, &entry).unwrap();
+        let aside = |entry: Entry| {
+            let mut ledger = Ledger::default();
+            ledger.write(now, &entry, &[]).unwrap();
+            ledger
+        };
         let frozen = |host: &str| Entry::Frozen { host: host.into(), by: by.clone() };
         let drained = Entry::EmptyingAsked { host: "host3".into(), by: by.clone() };
         assert_eq!(leased(&aside(frozen("host3")), 201), None);

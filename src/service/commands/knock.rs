@@ -61,7 +61,6 @@ impl CommandContext<'_> {
             let same = lease.origin == LeaseOrigin::Knock && lease.guest == guest;
             same && self.now.civil < lease.since + ONE_LEASE_A
         };
-        let hosts = self.ledger.hosts.iter().filter(|(name, _)| host.is_none_or(|it| it == *name));
-        hosts.flat_map(|(_, record)| &record.leases).any(lately)
+        self.ledger.leases().any(|(on, lease)| host.is_none_or(|it| it == on) && lately(lease))
     }
 }

@@ -281,10 +281,10 @@ impl Turn<'_> {
         }
         let (reason, until) = (case.reasons.first()?, case.until());
         let why = match until {
-            Some(_) => reason.sentence(),
-            None => phrase!(COMMANDS, "missed/stays", host, why = reason.sentence()),
+            Some(_) => reason.sentence.clone(),
+            None => phrase!(COMMANDS, "missed/stays", host, why = reason.sentence),
         };
-        Some(self.held(one, &why, ends_by(&reason.code(), host), until, true))
+        Some(self.held(one, &why, ends_by(&reason.code, host), until, true))
     }
 
     fn its_blocks(&self, one: &CommandShown) -> impl Iterator<Item = &Blocked> {
@@ -311,7 +311,7 @@ impl Turn<'_> {
         }
         // A block of the whole cluster applies to this host too, unless packets are being sent to
         // it anyway.
-        let wakes = self.ledger.undertaking(&Move::Wake(one.host.clone())).is_some();
+        let wakes = self.ledger.waking(&one.host).is_some();
         let everywhere = |blocked: &&Blocked| !wakes && blocked.code.blocks_all();
         let all = || self.plan.blocked.iter().find(everywhere);
         let blocked = self.its_blocks(one).next().or_else(all).filter(|_| calm)?;
@@ -430,7 +430,7 @@ impl Turn<'_> {
 /// Who asked for the host, if this reason is the lease of a person or program.
 fn holder(reason: &Reason) -> Option<&str> {
     match &reason.source {
-        Source::Lease { by, .. } | Source::Knock { by, .. } => Some(by),
+        Source::Lease { by } => Some(by),
         _ => None,
     }
 }
@@ -461,8 +461,9 @@ mod tests {
     }
 
     fn lease(by: &str, since: i64) -> Reason {
-        let source = Source::Lease { by: by.into(), because: None };
-        Reason { source, since: at(since), until: None, guests: Brings::All }
+        let source = Source::Lease { by: by.into() };
+        let reason = Reason::new(source, ("lease_awake", format!("lease of {by}")), at(since));
+        Reason { guests: Brings::All, ..reason }
     }
 
     fn down() -> Entry {
@@ -494,7 +495,7 @@ mod tests {
 
         fn happened(&mut self, seconds: i64, entries: &[Entry]) {
             for entry in entries {
-                self.ledger.take(at(seconds), entry).unwrap();
+                crate::reasons::news::take(&mut self.ledger, at(seconds), entry).unwrap();
                 self.entries.push(Kept {
                     seq: 1,
                     at: at(seconds),
@@ -546,7 +547,7 @@ mod tests {
     fn down_ends_at_once_or_says_when_or_why_not() {
         let short = blocked!("votes_short", hosts = "host3", remaining = 1, needed = 2);
         let short = short.host(&host3());
-        let votes = Reason { source: Source::Votes, ..lease("", -60) };
+        let votes = Reason::new(Source::Votes, crate::words::coded!(REASONS, "votes"), at(-60));
         for (state, reason, blocked, seconds, expected, said) in [
             (HostState::Off, None, None, 1, CommandState::Done, "is off"),
             (HostState::ShutByOthers, None, None, 1, CommandState::UnderWay, "is shutting down"),

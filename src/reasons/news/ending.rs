@@ -4,17 +4,14 @@
 //!
 //! **Does not know:** what a lease leads to.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::arrival::TEN_MINUTES;
-use super::door;
-use super::facts::{Facts, Guest};
-use super::lease::{is_over, is_shut, stays_after};
-use super::schedule::paused;
+use super::effects::TEN_MINUTES;
 use crate::cluster::{Cpu, HostName, Tier};
 use crate::ledger::{BY_HAND, Entry, Lease, LeaseOrigin};
-use crate::words::{BlockCode, about, reason};
+use crate::reasons::lease::{ended, is_over, is_shut, stays_after};
+use crate::reasons::{Facts, Guest, door, paused, ways};
+use crate::words::{about, reason};
 
 /// The longest duration of a test wake, which takes a drain, a shutdown and a boot; after this it
 /// has failed.
@@ -65,7 +62,7 @@ pub(super) fn over(facts: &Facts<'_>) -> Vec<Entry> {
     let low = facts.policy.hosts().iter().filter(|(_, settings)| settings.tier == Tier::Low);
     let mut lost = low.map(|(name, _)| facts.ledger.host(name).off.is_some());
     // The first complete look after a gap does not show yet which hosts were off in the meantime.
-    let blind = facts.ledger.blocked.keys().any(|key| key.code == BlockCode::Unseen);
+    let blind = facts.ledger.unseen_since().is_some();
     let lost = lost.any(|off| off) || blind || !facts.seen.whole();
     for (host, record) in &facts.ledger.hosts {
         // An always-on host that went off at the same time may still report an outage, and then the
@@ -76,15 +73,8 @@ pub(super) fn over(facts: &Facts<'_>) -> Vec<Entry> {
         let shut = |lease: &Lease| {
             off && lease.origin != LeaseOrigin::Start && is_shut(facts, host, lease)
         };
-        let over = |lease: &&Lease| (expired(lease) || shut(lease)) && !quiet.contains(&lease.by);
-        // If a user has several leases for the same host or guest, the last one to end reports it.
-        let last = |lease: &&Lease| {
-            let same = |one: &&Lease| (&one.by, one.guest) == (&lease.by, lease.guest);
-            record.leases.iter().filter(same).all(|one| over(&one))
-        };
-        let ended: BTreeMap<_, &Lease> =
-            record.leases.iter().filter(last).map(|one| ((&one.by, one.guest), one)).collect();
-        entries.extend(ended.into_values().map(|lease| {
+        let over = |lease: &Lease| (expired(lease) || shut(lease)) && !quiet.contains(&lease.by);
+        entries.extend(ended(&Vec::from_iter(&record.leases), &over).map(|lease| {
             let early = lease.until.is_none_or(|until| facts.now < until);
             let why = match (expired(lease), lease.guest.filter(|_| early)) {
                 (false, _) => reason!("over/shut", host),
@@ -100,7 +90,7 @@ pub(super) fn over(facts: &Facts<'_>) -> Vec<Entry> {
         }));
         // The power button of other hosts counts for nothing.
         let heeded = facts.policy.host(host).is_some_and(|settings| !settings.enforce);
-        let pause = record.pause.as_ref().filter(|pause| heeded || pause.by != BY_HAND);
+        let pause = record.pause.as_ref().filter(|pause| heeded || !pause.is_manual());
         if pause.is_some() && paused(facts, host).is_none() {
             entries.push(Entry::ScheduleResumed { host: host.clone(), why: reason!("over/time") });
         }
@@ -108,7 +98,7 @@ pub(super) fn over(facts: &Facts<'_>) -> Vec<Entry> {
     for (host, since) in &facts.ledger.proving {
         let record = facts.ledger.host(host);
         let proven = record.proven_at.is_some_and(|proven| proven >= *since)
-            && !super::ways::test_goes_on(facts, host);
+            && !ways::test_goes_on(facts, host);
         let late = *since + PROOF_WITHIN <= facts.now;
         if proven || late {
             let why = if proven { reason!("over/proven") } else { reason!("over/late") };

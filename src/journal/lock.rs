@@ -1,0 +1,66 @@
+//! The lock file beside the journal: one writer at a time. The kernel releases it however a process
+//! ends.
+//!
+//! **Does not know:** what is in the journal.
+
+use std::fs::{File, OpenOptions, TryLockError};
+use std::io::{Read, Seek, SeekFrom, Write};
+use std::path::{Path, PathBuf};
+
+use super::Fault;
+
+/// The lock file beside the journal; it remains after the service has ended.
+fn lock_path(path: &Path) -> PathBuf {
+    let mut name = path.as_os_str().to_owned();
+    name.push(".lock");
+    PathBuf::from(name)
+}
+
+/// Whether a service has ever written a journal here.
+pub(super) fn was_here(path: &Path) -> bool {
+    std::fs::metadata(lock_path(path)).is_ok_and(|file| file.len() > 0)
+}
+
+/// [`Fault::Held`] while another process has the journal at `path` open for writing. This check
+/// releases the lock at once.
+pub fn held(path: &Path) -> Option<Fault> {
+    let mut file = File::open(lock_path(path)).ok()?;
+    match file.try_lock_shared() {
+        Err(TryLockError::WouldBlock) => Some(held_by(path, &mut file)),
+        Ok(()) | Err(TryLockError::Error(_)) => None,
+    }
+}
+
+fn held_by(path: &Path, file: &mut File) -> Fault {
+    let mut by = String::new();
+    // The name is only for the sentence and may be missing.
+    let _unnamed = file.take(64).read_to_string(&mut by);
+    let by = by.trim();
+    let by = (!by.is_empty()).then(|| by.to_owned());
+    Fault::Held { place: path.display().to_string(), by }
+}
+
+/// Takes the lock file; the kernel releases it however the process ends.
+pub(super) fn lock(path: &Path) -> Result<File, Fault> {
+    let lock_path = lock_path(path);
+    let place = path.display().to_string();
+    let mut file = OpenOptions::new()
+        .read(true)
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .open(&lock_path)
+        .map_err(|fault| Fault::unwritable(&place, &fault))?;
+    match file.try_lock() {
+        Ok(()) => {}
+        Err(TryLockError::WouldBlock) => return Err(held_by(path, &mut file)),
+        Err(TryLockError::Error(fault)) => return Err(Fault::unwritable(&place, &fault)),
+    }
+    let write = |file: &mut File| -> std::io::Result<()> {
+        file.set_len(0)?;
+        file.seek(SeekFrom::Start(0))?;
+        write!(file, "{}", std::process::id())
+    };
+    write(&mut file).map_err(|fault| Fault::unwritable(&place, &fault))?;
+    Ok(file)
+}

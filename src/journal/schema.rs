@@ -1,0 +1,131 @@
+//! The tables of the journal: created, recognised, checked, and converted from schema 1.
+//!
+//! **Does not know:** what entries mean.
+
+use jiff::Timestamp;
+use rusqlite::params;
+
+use super::{BUSY, Fault, Journal, nanoseconds};
+
+/// "spot" in ASCII: a file with another id is not a journal of `spot`.
+const APPLICATION_ID: i32 = 0x7370_6f74;
+
+/// The schema of this version. A journal with a higher number is refused.
+const SCHEMA: i32 = 2;
+
+/// The last entry written in schema 1, if there is one.
+const CONVERTED: &str = "CREATE TABLE converted (seq INTEGER PRIMARY KEY) STRICT;";
+
+impl Journal {
+    pub(super) fn prepare(&self) -> Result<(), Fault> {
+        let settle = || -> rusqlite::Result<()> {
+            self.connection.busy_timeout(BUSY)?;
+            self.connection.pragma_update(None, "journal_mode", "WAL")?;
+            // NORMAL would lose the newest commits in a power cut, and these contain the intents.
+            self.connection.pragma_update(None, "synchronous", "FULL")?;
+            Ok(())
+        };
+        settle().map_err(|fault| self.fault(fault))?;
+        self.recognise()?;
+        self.migrate()
+    }
+
+    /// Finds a damaged page at the start instead of in the middle of a night.
+    pub(super) fn sound(&self) -> Result<(), Fault> {
+        let verdict: String = self
+            .connection
+            .query_row("PRAGMA quick_check(1)", [], |row| row.get(0))
+            .map_err(|fault| self.fault(fault))?;
+        match verdict.as_str() {
+            "ok" => Ok(()),
+            why => Err(Fault::Damaged { place: self.place.clone(), why: why.to_owned() }),
+        }
+    }
+
+    /// Refuses a file that is not a journal of `spot`, or that a newer version wrote.
+    pub(super) fn recognise(&self) -> Result<(), Fault> {
+        let mark = self.number("PRAGMA application_id")?;
+        let schema = self.number("PRAGMA user_version")?;
+        let tables = self.number("SELECT count(*) FROM sqlite_schema")?;
+        let place = || self.place.clone();
+        match (mark, schema) {
+            (0, 0) if tables == 0 => Ok(()),
+            (mark, _) if mark != i64::from(APPLICATION_ID) => {
+                Err(Fault::Foreign { place: place() })
+            }
+            (_, schema) if schema > i64::from(SCHEMA) => {
+                let what = format!("schema {schema}; this one knows {SCHEMA}");
+                Err(Fault::Newer { place: place(), what })
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Upgrades an older schema in one transaction.
+    fn migrate(&self) -> Result<(), Fault> {
+        match self.number("PRAGMA user_version")? {
+            0 => self.create(),
+            1 => self.convert(),
+            _ => Ok(()),
+        }
+    }
+
+    /// Schema 1 described hosts and guests differently. Its entries stay unchanged for the history;
+    /// the ledger that results from them is stored once as a snapshot.
+    fn convert(&self) -> Result<(), Fault> {
+        let ledger = self.replay()?;
+        let text = serde_json::to_string(&ledger).expect("a ledger is always JSON");
+        let at = nanoseconds(ledger.noted_at.unwrap_or(Timestamp::UNIX_EPOCH));
+        let last = self.number("SELECT coalesce(max(seq), 0) FROM entries")?;
+        let write = || -> rusqlite::Result<()> {
+            let transaction = self.connection.unchecked_transaction()?;
+            transaction.execute_batch(CONVERTED)?;
+            transaction.execute("INSERT INTO converted (seq) VALUES (?1)", [last])?;
+            transaction.execute(
+                "INSERT OR REPLACE INTO snapshots (seq, at, ledger) VALUES (?1, ?2, ?3)",
+                params![last, at, text],
+            )?;
+            transaction.pragma_update(None, "user_version", SCHEMA)?;
+            transaction.commit()
+        };
+        write().map_err(|fault| self.fault(fault))?;
+        tracing::info!("{} was written by an earlier spot and is converted", self.place);
+        Ok(())
+    }
+
+    /// The last entry written in schema 1.
+    pub(super) fn old_until(&self) -> Result<i64, Fault> {
+        if self.number("PRAGMA user_version")? == 1 {
+            return Ok(i64::MAX);
+        }
+        self.number("SELECT coalesce(max(seq), 0) FROM converted")
+    }
+
+    fn create(&self) -> Result<(), Fault> {
+        let first = format!(
+            "BEGIN IMMEDIATE;
+             CREATE TABLE entries (
+                 seq INTEGER PRIMARY KEY,
+                 at INTEGER NOT NULL,        -- nanoseconds since 1970, UTC
+                 monotonic INTEGER NOT NULL, -- milliseconds since the term began
+                 cluster TEXT NOT NULL,
+                 term INTEGER NOT NULL,
+                 kind TEXT NOT NULL,
+                 host TEXT,
+                 guest INTEGER,
+                 entry TEXT NOT NULL         -- JSON
+             ) STRICT;
+             CREATE INDEX entries_by_host ON entries (host, seq);
+             CREATE TABLE snapshots (
+                 seq INTEGER PRIMARY KEY,    -- of the last entry it holds
+                 at INTEGER NOT NULL,
+                 ledger TEXT NOT NULL        -- JSON
+             ) STRICT;
+             {CONVERTED}
+             PRAGMA application_id = {APPLICATION_ID};
+             PRAGMA user_version = {SCHEMA};
+             COMMIT;"
+        );
+        self.connection.execute_batch(&first).map_err(|fault| self.fault(fault))
+    }
+}
