@@ -254,7 +254,7 @@ impl Publisher {
         }
         let Some(status) = status else { return };
         let named = |host: &&crate::status::HostShown| {
-            self.names.command(&host.name) == message.topic && discovery::may_switch(host)
+            self.names.command(&host.name) == message.topic && host.may_sleep()
         };
         let Some(host) = status.hosts.iter().find(named) else { return };
         let hosts = vec![host.name.clone()];

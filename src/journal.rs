@@ -97,7 +97,7 @@ pub struct Filter {
     /// Only entries older than this one.
     pub before: Option<u64>,
     /// Only entries of these kinds; all if empty.
-    pub kinds: &'static [&'static str],
+    pub kinds: &'static [crate::words::EntryKind],
     /// Only entries about this undertaking.
     pub undertaking: Option<UndertakingId>,
     /// The maximum number, counted from the newest.

@@ -356,7 +356,7 @@ impl<S: Site> Service<S> {
 
 /// The mode as a word, for the journal.
 fn word(mode: Mode) -> String {
-    mode_word(mode).to_owned()
+    mode_word(mode).into()
 }
 
 #[cfg(test)]

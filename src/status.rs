@@ -35,21 +35,25 @@ use crate::plan::Plan;
 use crate::policy::Policy;
 pub use crate::policy::preview::NOTHING;
 use crate::reasons::{Blocked, ReasonText};
+use crate::request::Move;
 use crate::undertaking::UndertakingId;
-use crate::words::{BlockCode, ReasonCode, ends_by};
-pub use crate::words::{about, purpose as purpose_word, state as state_word};
+use crate::words::{BlockCode, ReasonCode, codes, ends_by};
+pub use crate::words::{EntryKind, Purpose, PurposeCode, StageCode, StateCode, about};
 
 pub use agenda::{Agenda, QuietShown, WindowShown};
 pub use commands::{CommandShown, CommandState, CommandWant};
 use doors::doors;
 pub use doors::{DoorShown, DoorState};
-pub use effect::{Effect, GuestEffect};
+pub use effect::{Effect, GuestEffect, OutcomeCode};
 pub use energy::{EnergyShown, MonthShown};
 use guests::guests;
-pub use guests::{ForecastShown, GuestAskedShown, GuestRuleShown, GuestShown, PutAwayShown};
+pub use guests::{
+    ForecastShown, GuestAskedShown, GuestRuleShown, GuestShown, OtherwiseCode, PutAwayShown,
+    RunCode,
+};
 use hosts::View;
 pub use hosts::{AheadShown, HostShown, LeaseShown, WakeShown};
-pub use local::{GuestNames, Local, guest_names, told_of, with_names};
+pub use local::{GuestNames, Local, guest_names, with_names};
 pub use night::CarrierShown;
 pub use past::Past;
 pub use plain::{needs_escape, plain};
@@ -58,11 +62,26 @@ pub use tally::{Powered, Spread, Tally};
 use under_way::undertakings;
 pub use under_way::{CarriedShown, UndertakingShown};
 pub use usage::{Drawing, Usage, drawing};
-pub use votes::Votes;
+pub use votes::{EvidenceCode, Votes};
 use votes::{evidence_word, votes, weaker};
 
 /// The version of every document in this module.
 pub const VERSION: u32 = 1;
+
+codes! {
+    /// Whether automatic requests are carried out.
+    ModeCode { DryRun "rehearse" Act "act" }
+}
+
+codes! {
+    /// Where `spot` runs; `Other` is a host's name or `guest 105`.
+    HereCode { Outside "outside" }
+}
+
+codes! {
+    /// The subject of a journal entry; `Other` is a host's name or `guest 201`.
+    Who { Spot "spot" }
+}
 
 /// The state after a turn.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -70,18 +89,17 @@ pub struct Status {
     pub version: u32,
     pub cluster: Option<String>,
     pub at: Timestamp,
-    /// `rehearse` or `act`.
-    pub mode: String,
+    pub mode: ModeCode,
     pub policy: PolicyShown,
     pub quorate: Option<bool>,
     pub votes: Votes,
-    /// How the safety check counts votes: `runtime`, or the weaker `configured`.
-    pub evidence: Option<String>,
+    /// How the safety check counts votes.
+    pub evidence: Option<EvidenceCode>,
     /// The weakness of this evidence; null with `runtime`.
     #[serde(default)]
     pub evidence_weaker: Option<String>,
-    /// Where `spot` runs: a host's name, `guest 105`, `outside`, or null if unknown.
-    pub here: Option<String>,
+    /// Null if unknown.
+    pub here: Option<HereCode>,
     pub hosts: Vec<HostShown>,
     /// Guests that run, and those that `spot` stopped or was asked to start; all others are left
     /// out.
@@ -199,7 +217,7 @@ pub struct PlanShown {
     pub version: u32,
     pub cluster: Option<String>,
     pub at: Timestamp,
-    pub mode: String,
+    pub mode: ModeCode,
     pub moves: Vec<MoveShown>,
     /// Wakes planned for the next windows.
     pub ahead: Vec<AheadShown>,
@@ -214,7 +232,7 @@ pub struct PlanShown {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MoveShown {
-    pub purpose: String,
+    pub purpose: Purpose,
     pub host: HostName,
     pub because: String,
     /// The next requests, one sentence each; empty while requests are in progress.
@@ -227,7 +245,7 @@ pub struct Why {
     pub version: u32,
     pub cluster: Option<String>,
     pub at: Timestamp,
-    pub mode: String,
+    pub mode: ModeCode,
     pub host: HostShown,
     /// What is in progress for it.
     pub undertakings: Vec<UndertakingShown>,
@@ -280,11 +298,11 @@ impl Status {
             version: VERSION,
             cluster: seen.cluster.clone().or_else(|| Some(service_state.cluster.clone())),
             at: seen.at.civil,
-            mode: mode_word(service_state.mode).into(),
+            mode: mode_word(service_state.mode),
             policy: service_state.policy.clone(),
             quorate: seen.quorate,
             votes: votes(seen, ledger),
-            evidence: policy.map(|policy| evidence_word(policy.quorum().evidence).into()),
+            evidence: policy.map(|policy| evidence_word(policy.quorum().evidence)),
             evidence_weaker: policy.and_then(|policy| weaker(policy.quorum().evidence)),
             here: here_word(&service_state.here),
             hosts,
@@ -333,7 +351,7 @@ impl Status {
 impl PlanShown {
     pub fn of(plan: &Plan, status: &Status) -> PlanShown {
         let moves = plan.moves.iter().map(|planned| MoveShown {
-            purpose: planned.purpose.to_string(),
+            purpose: Purpose(planned.purpose.to_string()),
             host: planned.purpose.host().clone(),
             because: planned.because.clone(),
             requests: planned.requests.iter().map(ToString::to_string).collect(),
@@ -397,18 +415,18 @@ pub fn booked(ledger: &Ledger) -> Vec<WindowShown> {
     all
 }
 
-pub fn mode_word(mode: Mode) -> &'static str {
+pub fn mode_word(mode: Mode) -> ModeCode {
     match mode {
-        Mode::DryRun => "rehearse",
-        Mode::Act => "act",
+        Mode::DryRun => ModeCode::DryRun,
+        Mode::Act => ModeCode::Act,
     }
 }
 
-pub fn here_word(here: &Here) -> Option<String> {
+pub fn here_word(here: &Here) -> Option<HereCode> {
     match here {
-        Here::Host(host) => Some(host.to_string()),
-        Here::Guest(guest) => Some(format!("guest {guest}")),
-        Here::Outside => Some("outside".into()),
+        Here::Host(host) => Some(host.as_str().into()),
+        Here::Guest(guest) => Some(format!("guest {guest}").into()),
+        Here::Outside => Some(HereCode::Outside),
         Here::Unknown => None,
     }
 }
@@ -461,22 +479,28 @@ impl Picture {
 pub struct EntryShown {
     pub seq: u64,
     pub at: Timestamp,
-    /// A host, `guest 201`, or `spot`.
-    pub who: String,
-    /// The entry's name: `lease_granted`, `progress`, …
-    pub kind: String,
+    pub who: Who,
+    pub kind: EntryKind,
     pub sentence: String,
     pub host: Option<HostName>,
     pub guest: Option<Vmid>,
     /// The undertaking that it belongs to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub undertaking: Option<UndertakingId>,
+    /// The move that begins with it. Like `packets`, it is known only in the service's process.
+    #[serde(skip)]
+    pub begins: Option<Move>,
+    /// It is a round of wake-up packets, or the answer to one.
+    #[serde(skip)]
+    pub packets: bool,
 }
 
 impl EntryShown {
     /// One line: the sentence, preceded by its subject if the sentence does not name it.
     pub fn describe(&self) -> String {
-        told_of(&self.who, &self.sentence)
+        let EntryShown { who, sentence, .. } = self;
+        let named = *who == Who::Spot || sentence.contains(who.as_str());
+        if named { sentence.clone() } else { format!("{who}: {sentence}") }
     }
 }
 

@@ -13,6 +13,7 @@ mod check;
 mod codes;
 mod commands;
 mod doctor;
+mod entries;
 mod init;
 mod journal;
 mod machines;
@@ -34,15 +35,18 @@ use std::time::Duration;
 pub use blocked::ROWS as BLOCKED;
 pub use causes::ROWS as CAUSES;
 pub use check::ROWS as CHECK;
+pub(crate) use codes::codes;
 pub use codes::{BlockCode, ReasonCode};
 pub use commands::ROWS as COMMANDS;
 pub use doctor::ROWS as DOCTOR;
+pub use entries::EntryKind;
 pub use init::ROWS as INIT;
 pub use journal::ROWS as JOURNAL;
 pub use machines::ROWS as MACHINES;
 pub use notices::ROWS as NOTICES;
 pub use page::ROWS as PAGE;
 pub use policies::{NOTHING, ROWS as POLICIES};
+pub use purposes::{Purpose, PurposeCode, purpose};
 pub use quorum::ROWS as QUORUM;
 pub use reasons::ROWS as REASONS;
 pub use refusals::ROWS as REFUSALS;
@@ -50,6 +54,7 @@ pub use replies::ROWS as REPLIES;
 pub use sentence::fill;
 pub(crate) use sentence::{advice, cause, coded, entry, filled, phrase, reason, reply, row, value};
 pub use service::ROWS as SERVICE;
+pub use states::{StageCode, StateCode};
 
 /// A code (with a suffix after `/` if it has several sentences), a sentence, and its remedy.
 pub type Row = (&'static str, &'static str, &'static str);
@@ -80,20 +85,6 @@ pub const TABLES: [(&str, &[Row]); 18] = [
 pub fn ends_by(code: &ReasonCode, host: &dyn Display) -> String {
     let known = REASONS.iter().find(|(known, ..)| *known == code.as_str());
     known.map_or_else(String::new, |row| fill(*row, &[("host", host)]).2)
-}
-
-/// The displayed name of a host's state, by its code.
-pub fn state(code: &str) -> &str {
-    let known = states::ROWS.iter().find(|(known, ..)| *known == code);
-    known.map_or(code, |(_, word, _)| word)
-}
-
-/// The displayed purpose of an undertaking, by its code in JSON: `rest host2` is to power off
-/// host2.
-pub fn purpose(code: &str) -> String {
-    let (verb, what) = code.split_once(' ').unwrap_or((code, ""));
-    let found = purposes::ROWS.iter().find(|(name, ..)| *name == verb);
-    found.map_or_else(|| code.to_owned(), |row| fill(*row, &[("what", &what)]).1)
 }
 
 /// `host1`, `host1 and host2`, `host1, host2 and host3`.

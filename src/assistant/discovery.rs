@@ -10,8 +10,8 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use crate::cluster::{HostName, Tier};
-use crate::status::{HoldShown, HostShown, Status, plain};
+use crate::cluster::HostName;
+use crate::status::{HoldShown, HostShown, StateCode, Status, plain};
 
 /// The most hosts; a PVE cluster has 32 at most.
 pub const HOSTS: usize = 64;
@@ -86,7 +86,7 @@ impl Names {
         let mut messages = BTreeMap::new();
         for host in status.hosts.iter().take(HOSTS) {
             let state = format!("{}/state", self.host(&host.name));
-            let switch = switches && may_switch(host);
+            let switch = switches && host.may_sleep();
             let component = if switch { "switch" } else { "binary_sensor" };
             let slug = slug(host.name.as_str());
             let mut announced = self.entity(&slug, &plain(host.name.as_str()), &state);
@@ -170,24 +170,19 @@ impl Names {
     }
 }
 
-/// Whether the policy allows the host to be off.
-pub fn may_switch(host: &HostShown) -> bool {
-    matches!(host.tier, Some(Tier::Medium | Tier::High))
-}
-
 fn host_state(status: &Status, host: &HostShown) -> Value {
     let its = status.commands.iter().flatten().filter(|one| one.host == host.name);
     let command = its.max_by_key(|one| one.since);
-    let is_on = match host.state.as_str() {
-        "awake" | "waking" | "leaving" => Some(true),
-        "resting" | "missing" => Some(false),
-        _ => None,
+    let state = &host.state;
+    let is_on = match state {
+        StateCode::Unknown | StateCode::Other(_) => None,
+        known => Some(!known.is_down()),
     };
     json!({
         "on": on(is_on),
-        "state": host.state,
+        "state": state,
         // Home Assistant drops an attribute that is called `state`.
-        "host_state": host.state,
+        "host_state": state,
         "desired": host.desired.map(|desired| desired.to_string()),
         "reason": host.reasons.first().map(|reason| plain(&reason.sentence)),
         "until": host.reasons.first().and_then(|reason| reason.until),

@@ -20,9 +20,8 @@ use super::progress::Progress;
 use super::{Cli, DownArgs, Exit, LeaseArgs, UpArgs, alone, called, check, look, output, typed};
 use crate::config::Config;
 use crate::control::{ControlError, Following, News};
-use crate::gate::Mode;
 use crate::service::{Ask, Asked};
-use crate::status::{Effect, EntryShown, GuestEffect, GuestNames, Status, mode_word};
+use crate::status::{Effect, EntryShown, GuestEffect, GuestNames, ModeCode, Status};
 use crate::words::{advice, phrase, reply};
 
 /// How long a command waits for a service that was stopped, and how often it looks.
@@ -203,7 +202,7 @@ async fn preview(
             // The command itself will be refused with the same sentence.
             return Ok(None);
         };
-        if plan.mode == mode_word(Mode::DryRun) {
+        if plan.mode == ModeCode::DryRun {
             sentences.push(reply!("dry/acts"));
         }
         let known = !effects.iter().any(Effect::unknown);

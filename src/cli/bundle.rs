@@ -42,7 +42,7 @@ use crate::policy::text::{self, PolicyFile};
 use crate::pve::{Survey, TlsTransport};
 use crate::site::{RealClock, Site};
 use crate::sources::Files;
-use crate::status::{Status, mode_word};
+use crate::status::{HereCode, ModeCode, Status, here_word, mode_word};
 use crate::story::Bundled;
 use scene::{standing, world};
 use shapes::{Kind, Names};
@@ -63,8 +63,8 @@ pub struct Bundle {
     version: u32,
     spot: String,
     pub at: Timestamp,
-    mode: String,
-    here: Option<String>,
+    mode: ModeCode,
+    here: Option<HereCode>,
     policies: Vec<Value>,
     world: Value,
     standing: Standing,
@@ -241,12 +241,10 @@ impl Bundle {
             version: VERSION,
             spot: env!("CARGO_PKG_VERSION").to_owned(),
             at: found.at(),
-            mode: mode_word(found.mode).to_owned(),
+            mode: mode_word(found.mode),
             here: match found.here {
-                Here::Host(host) => Some(names.of(Kind::Host, host.as_str())),
-                Here::Guest(vmid) => Some(format!("guest {vmid}")),
-                Here::Outside => Some("outside".into()),
-                Here::Unknown => None,
+                Here::Host(host) => Some(names.of(Kind::Host, host.as_str()).into()),
+                nameless => here_word(nameless),
             },
             policies,
             world,
@@ -341,13 +339,15 @@ impl Bundle {
     }
 
     pub fn here(&self) -> Here {
-        match self.here.as_deref() {
+        match &self.here {
             None => Here::Unknown,
-            Some("outside") => Here::Outside,
-            Some(other) => match other.strip_prefix("guest ").and_then(|vmid| vmid.parse().ok()) {
-                Some(vmid) => Here::Guest(Vmid(vmid)),
-                None => Here::Host(HostName::from(other)),
-            },
+            Some(HereCode::Outside) => Here::Outside,
+            Some(HereCode::Other(other)) => {
+                match other.strip_prefix("guest ").and_then(|vmid| vmid.parse().ok()) {
+                    Some(vmid) => Here::Guest(Vmid(vmid)),
+                    None => Here::Host(HostName::from(&***other)),
+                }
+            }
         }
     }
 

@@ -16,12 +16,12 @@ use crate::config::Config;
 use crate::control::{Client, ControlError, Look};
 use crate::journal::{self, Fault, Filter, Journal};
 use crate::ledger::{GuestRecord, Ledger, Presence};
-use crate::plan::HostState;
+use crate::plan::{HostState, Plan};
 use crate::service::shown_entry;
 use crate::status::{
-    EntryShown, GuestAskedShown, GuestNames, GuestShown, History, HoldShown, HostShown, LeaseShown,
-    PlanShown, PolicyShown, PutAwayShown, Savings, Status, UndertakingShown, Usage, Votes, Why,
-    about, guest_names,
+    EntryShown, GuestAskedShown, GuestNames, GuestShown, HereCode, History, HoldShown, HostShown,
+    LeaseShown, ModeCode, PlanShown, PolicyShown, PutAwayShown, Savings, Status, UndertakingShown,
+    Usage, Votes, Why, about, guest_names,
 };
 
 /// Connects to the service; `None` if there is no socket, which is no error for commands that work
@@ -164,8 +164,8 @@ pub async fn history(config: &Config, args: &HistoryArgs) -> anyhow::Result<Exit
 }
 
 fn row(one: EntryShown) -> Row {
-    let EntryShown { seq, at, who, kind, sentence, host, guest, undertaking: _ } = one;
-    Row { seq, at, who, what: sentence, kind, host, guest }
+    let EntryShown { seq, at, who, kind, sentence, host, guest, .. } = one;
+    Row { seq, at, who: who.into(), what: sentence, kind: kind.into(), host, guest }
 }
 
 /// The names of guests, from the service or its journal; without them, numbers are shown.
@@ -195,8 +195,8 @@ pub async fn ask<D: DeserializeOwned>(config: &Config, look: Look) -> anyhow::Re
 struct Remembered {
     journal: Journal,
     ledger: Ledger,
-    mode: String,
-    here: Option<String>,
+    mode: ModeCode,
+    here: Option<HereCode>,
     /// Why the service could not be asked.
     unasked: String,
 }
@@ -217,7 +217,7 @@ fn remembered(config: &Config) -> anyhow::Result<Remembered> {
     };
     let said = unasked.replacen("no service", "No service", 1);
     output::remark(&format!("{said}; this is from its journal, and {age}."));
-    let mode = crate::status::mode_word(config.mode).into();
+    let mode = crate::status::mode_word(config.mode);
     Ok(Remembered { journal, ledger, mode, here: crate::status::here_word(&config.here), unasked })
 }
 
@@ -243,7 +243,7 @@ impl Remembered {
             hosts: self.ledger.hosts.keys().map(|name| self.host(name)).collect(),
             guests: self.put_away(),
             doors: Vec::new(),
-            undertakings: self.undertakings(),
+            undertakings: self.ledger.undertakings.values().map(UndertakingShown::from).collect(),
             commands: None,
             holds: self.holds(None),
             forecasts: Vec::new(),
@@ -271,7 +271,7 @@ impl Remembered {
                 kind: record.kind.unwrap_or(GuestKind::Vm),
                 name: record.name.clone(),
                 host: lies.clone(),
-                status: RunState::Unknown.word().to_owned(),
+                status: RunState::Unknown.word().into(),
                 put_away,
                 left_off: None,
                 asked,
@@ -294,8 +294,8 @@ impl Remembered {
             name: name.clone(),
             node: None,
             tier: None,
-            state: state.word().into(),
-            stage: state.stage().into(),
+            state: state.code(),
+            stage: state.stage(),
             desired: None,
             since: record.since,
             reasons: Vec::new(),
@@ -332,34 +332,9 @@ impl Remembered {
         .collect()
     }
 
-    fn undertakings(&self) -> Vec<UndertakingShown> {
-        let open = self.ledger.undertakings.values();
-        open.map(|one| UndertakingShown {
-            id: one.id,
-            purpose: one.purpose.to_string(),
-            host: one.purpose.host().clone(),
-            requests: one.in_flight.values().map(|asked| asked.request.to_string()).collect(),
-            since: one.since,
-            carried: Vec::new(),
-        })
-        .collect()
-    }
-
     /// Without an observation there is no plan, but the last known blocks are still useful.
     fn plan(&self) -> PlanShown {
-        let status = self.status();
-        PlanShown {
-            version: status.version,
-            cluster: status.cluster,
-            at: status.at,
-            mode: status.mode,
-            moves: Vec::new(),
-            ahead: Vec::new(),
-            holds: status.holds,
-            forecasts: Vec::new(),
-            night: Vec::new(),
-            revisit_at: None,
-        }
+        PlanShown::of(&Plan::default(), &self.status())
     }
 
     fn history(&self, args: &HistoryArgs) -> anyhow::Result<History> {

@@ -10,18 +10,7 @@ use jiff::Timestamp;
 
 use crate::cluster::HostName;
 use crate::status::{CommandShown, CommandState, EntryShown, HostShown, Status};
-use crate::words::{about, phrase};
-
-/// The entries that tell a user how far a command is. The service's own sentences say the rest.
-const TOLD: [&str; 7] = [
-    "host_ready",
-    "guest_moved",
-    "guest_moved_away",
-    "guest_parked",
-    "guest_back",
-    "guest_left_alone",
-    "stop_failed",
-];
+use crate::words::{EntryKind, StageCode, about, phrase};
 
 /// Follows commands until each has ended or been refused.
 #[derive(Debug)]
@@ -66,7 +55,7 @@ impl Progress {
             let guest = one.guest.is_none() || entry.guest.is_none() || one.guest == entry.guest;
             guest && named(&one.host)
         };
-        let told = TOLD.contains(&entry.kind.as_str()) && self.known.values().any(its);
+        let told = EntryKind::OF_COMMANDS.contains(&entry.kind) && self.known.values().any(its);
         told.then(|| entry.describe())
     }
 
@@ -95,8 +84,9 @@ impl Progress {
 
 /// A command that waits for a wake, with the time at which that is expected to end.
 fn timed(one: &CommandShown, status: &Status) -> CommandShown {
-    let calls =
-        |host: &&HostShown| host.name == one.host && ["off", "calling"].contains(&&*host.stage);
+    let calls = |host: &&HostShown| {
+        host.name == one.host && matches!(host.stage, StageCode::Off | StageCode::Calling)
+    };
     let wake = status.hosts.iter().find(calls).and_then(|host| host.wake.as_ref());
     let Some(wake) = wake.filter(|_| one.until.is_none() && one.remedy.is_empty()) else {
         return one.clone();
@@ -201,6 +191,8 @@ mod tests {
             host: None,
             guest,
             undertaking: None,
+            begins: None,
+            packets: false,
         };
         for (kind, sentence, guest, told) in [
             ("host_ready", "host3 is ready", None, true),

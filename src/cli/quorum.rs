@@ -35,6 +35,7 @@ use crate::ledger::Ledger;
 use crate::policy::Policy;
 use crate::service::{Settings, bounds};
 use crate::site::RealClock;
+use crate::status::EvidenceCode;
 use crate::undertaking::Undertaking;
 use crate::words::{list, phrase};
 
@@ -48,7 +49,7 @@ struct Document {
     version: u32,
     cluster: Option<String>,
     at: jiff::Timestamp,
-    source: &'static str,
+    source: EvidenceCode,
     quorate: Option<bool>,
     expected: Option<u32>,
     present: Option<u32>,
@@ -221,11 +222,8 @@ impl<'a> View<'a> {
 
     fn document(self, off: &[HostName]) -> anyhow::Result<Document> {
         let counted = self.evidence.values().next().filter(|_| self.runtime());
-        let source = match (self.bounds.evidence, counted) {
-            (EvidenceKind::Runtime, Some(_)) => "runtime",
-            (EvidenceKind::Runtime, None) | (EvidenceKind::Configured, _) => "configured",
-        };
-        let any = counted.filter(|_| source == "runtime");
+        let any = counted.filter(|_| self.bounds.evidence == EvidenceKind::Runtime);
+        let source = if any.is_some() { EvidenceCode::Runtime } else { EvidenceCode::Configured };
         let members = self.seen.members();
         let sum = |only: &dyn Fn(&HostName) -> bool| {
             let votes = self.configured?;

@@ -8,9 +8,9 @@ use super::called::typed;
 use super::output::{Sheet, Style, plain, table};
 use crate::ledger::{StopCause, Wants};
 use crate::status::{
-    CarrierShown, CommandShown, CommandState, ForecastShown, GuestShown, HoldShown, HostShown,
-    MoveShown, PlanShown, ReasonShown, Savings, Spared, Status, UndertakingShown, Votes, Why,
-    WindowShown,
+    CarrierShown, CommandShown, CommandState, EvidenceCode, ForecastShown, GuestShown, HoldShown,
+    HostShown, ModeCode, MoveShown, PlanShown, Purpose, ReasonShown, RunCode, Savings, Spared,
+    StateCode, Status, UndertakingShown, Votes, Why, WindowShown,
 };
 use crate::words::{self, ReasonCode, advice, phrase};
 
@@ -38,9 +38,11 @@ pub fn status(sheet: &Sheet, status: &Status) -> String {
 
 fn head(sheet: &Sheet, status: &Status) -> String {
     let mut parts = vec![sheet.style(Style::Bold, status.cluster.as_deref().unwrap_or("cluster"))];
-    parts.push(match status.mode.as_str() {
-        "rehearse" => sheet.style(Style::Yellow, "dry run (only manual commands are carried out)"),
-        mode => plain(mode),
+    parts.push(match &status.mode {
+        ModeCode::DryRun => {
+            sheet.style(Style::Yellow, "dry run (only manual commands are carried out)")
+        }
+        mode => plain(mode.as_str()),
     });
     parts.push(quorum(sheet, status.quorate, &status.votes));
     parts.push(match &status.policy.commit {
@@ -115,8 +117,8 @@ fn quorum(sheet: &Sheet, quorate: Option<bool>, votes: &Votes) -> String {
         Some(spare) if spare >= 0 => format!(", {spare} to spare"),
         Some(_) | None => String::new(),
     };
-    let source = match votes.source.as_deref() {
-        Some("configured") => " as configured",
+    let source = match votes.source {
+        Some(EvidenceCode::Configured) => " as configured",
         Some(_) | None => "",
     };
     format!("{word}, {present} of {expected} votes{source} ({needed} needed{spare})")
@@ -142,21 +144,21 @@ fn hosts(sheet: &Sheet, hosts: &[HostShown]) -> String {
 }
 
 fn state(sheet: &Sheet, host: &HostShown) -> String {
-    let style = match host.state.as_str() {
-        "awake" => Style::Green,
-        "resting" => Style::Dim,
-        "waking" | "leaving" => Style::Yellow,
+    let style = match &host.state {
+        StateCode::On => Style::Green,
+        StateCode::Off => Style::Dim,
+        state if state.passes() => Style::Yellow,
         _ => Style::Red,
     };
-    sheet.style(style, words::state(&host.state))
+    sheet.style(style, host.state.word())
 }
 
 /// The desired state of a host, if it differs from the present one.
 fn should(host: &HostShown) -> &'static str {
-    match (host.state.as_str(), host.desired) {
-        ("awake", Some(Wants::Rest)) => ", should be off",
-        ("resting" | "missing", Some(Wants::Awake)) => ", should be on",
-        (_, _) => "",
+    match host.desired {
+        _ if host.should_be_off() => ", should be off",
+        Some(Wants::Awake) if host.state.is_down() => ", should be on",
+        _ => "",
     }
 }
 
@@ -208,9 +210,9 @@ fn guests(sheet: &Sheet, status: &Status) -> String {
 fn guest(one: &GuestShown) -> String {
     let name = one.name.as_deref().filter(|name| !name.is_empty());
     let name = name.map_or(String::new(), |name| format!(" {}", plain(name)));
-    match one.status.as_str() {
-        "running" => format!("{}{name}", one.vmid),
-        other => format!("{}{name} ({})", one.vmid, plain(other)),
+    match &one.status {
+        RunCode::Running => format!("{}{name}", one.vmid),
+        other => format!("{}{name} ({})", one.vmid, plain(other.as_str())),
     }
 }
 
@@ -389,7 +391,7 @@ fn hold_lines(sheet: &Sheet, holds: &[HoldShown]) -> String {
 /// The next planned steps.
 pub fn plan(sheet: &Sheet, plan: &PlanShown) -> String {
     let mut out = String::new();
-    if plan.mode == "rehearse" {
+    if plan.mode == ModeCode::DryRun {
         let text = phrase!(COMMANDS, "dry");
         out += &format!("{}\n\n", styled(sheet, Style::Yellow, &sheet.wrapped("", "", &text)));
     }
@@ -433,8 +435,8 @@ fn planned(sheet: &Sheet, one: &MoveShown) -> String {
 }
 
 /// The purpose of an undertaking, with the guest's name.
-fn purpose(sheet: &Sheet, code: &str) -> String {
-    sheet.localised(&plain(&words::purpose(code)))
+fn purpose(sheet: &Sheet, purpose: &Purpose) -> String {
+    sheet.localised(&plain(&words::purpose(&purpose.0)))
 }
 
 /// All details of one host.
@@ -444,7 +446,7 @@ pub fn why(sheet: &Sheet, why: &Why) -> String {
     let name = sheet.style(Style::Bold, host.name.as_str());
     let mut out = format!("{name} is {}{since}{}.\n", state(sheet, host), should(host));
     // A reason to be off does not explain why a host is on.
-    let off = (host.state.as_str(), host.desired) == ("awake", Some(Wants::Rest));
+    let off = host.should_be_off();
     let on = host.desired == Some(Wants::Awake);
     for one in &host.reasons {
         let because = match one.keeps_off() {
@@ -463,7 +465,7 @@ pub fn why(sheet: &Sheet, why: &Why) -> String {
     } else {
         phrase!(COMMANDS, "unproven", test = typed(&format!("spot test-wake {}", host.name)))
     };
-    if host.tier.is_some_and(|tier| tier != crate::cluster::Tier::Low) {
+    if host.may_sleep() {
         out += &format!("{}\n", sheet.wrapped("  ", "    ", &next_window(sheet, why)));
         out += &format!("{}\n", sheet.wrapped("  ", "    ", &proof));
     }
@@ -567,7 +569,7 @@ mod tests {
         let sheet = Sheet::stdout("2026-11-23T18:00:00Z".parse().unwrap());
         assert_eq!(styled(&sheet, Style::Yellow, "! one\n  two").lines().count(), 2);
         assert_eq!(sheet.style(Style::Yellow, "one\ntwo").lines().count(), 1);
-        let rehearsed = PlanShown { mode: "rehearse".into(), ..PlanShown::default() };
+        let rehearsed = PlanShown { mode: ModeCode::DryRun, ..PlanShown::default() };
         let drawn = plan(&sheet, &rehearsed);
         assert!(drawn.starts_with("Dry run: ") && !drawn.contains("\\u{"), "{drawn}");
     }

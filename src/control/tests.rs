@@ -43,6 +43,8 @@ fn entry(seq: u64) -> EntryShown {
         host: Some("host3".into()),
         guest: None,
         undertaking: None,
+        begins: None,
+        packets: false,
     }
 }
 

@@ -281,7 +281,8 @@ fn the_history_names_the_subject_of_an_answer() {
     let all = store.journal.history(&Filter::default()).unwrap();
     let some = Filter { before: Some(all[3].seq), limit: Some(2), ..Filter::default() };
     assert_eq!(store.journal.history(&some).unwrap(), all[1..3]);
-    let kinds = Filter { kinds: &["begun", "host_came"], ..Filter::default() };
+    use crate::words::EntryKind::{Begun, HostCame};
+    let kinds = Filter { kinds: &[Begun, HostCame], ..Filter::default() };
     let kinds = store.journal.history(&kinds).unwrap();
     assert_eq!(kinds.iter().map(|kept| &*kept.kind).collect::<Vec<_>>(), ["begun", "host_came"]);
     let begun = all.iter().find_map(|kept| match kept.entry {

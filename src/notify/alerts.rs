@@ -14,7 +14,7 @@ use jiff::Timestamp;
 
 use crate::ledger::BY_HAND;
 use crate::status::{HoldShown, HostShown, NOTHING, PolicyShown, ReasonShown, Status};
-use crate::words::{BlockCode, ReasonCode, advice, row};
+use crate::words::{BlockCode, ReasonCode, StateCode, advice, row};
 
 /// The kind of an alert, as named in `only:`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -131,7 +131,7 @@ pub fn alerts(status: &Status) -> Vec<Alert> {
     }
     for host in &status.hosts {
         let name = &host.name;
-        if host.state == "missing" {
+        if host.state == StateCode::Lost {
             let said = if host.always_on() {
                 advice!(NOTICES, "missing/always_on", host = name)
             } else {
@@ -168,13 +168,12 @@ fn happened(key: String, kind: Kind, severity: Severity, said: (String, String))
 /// another person or program ended.
 fn news(host: &HostShown, now: Timestamp, lately: &dyn Fn(Timestamp) -> bool) -> Vec<Alert> {
     let name = &host.name;
-    let ends: Option<Vec<Timestamp>> = host.reasons.iter().map(|reason| reason.until).collect();
-    let last = ends.and_then(|ends| ends.into_iter().max());
+    let last = host.reasons_end();
     let one = |reason: &ReasonShown| {
         let (since, until) = (reason.since?, reason.until?);
         let long = until.duration_since(since).unsigned_abs() >= AN_HOUR;
         let soon = until.duration_since(now).unsigned_abs() <= HALF_AN_HOUR;
-        let ends = last == Some(until) && long && soon && host.state == "awake";
+        let ends = last == Some(until) && long && soon && host.state == StateCode::On;
         let (until, why) = (format!("{until:.0}"), &reason.sentence);
         let (row, sentence, remedy) = match &reason.code {
             ReasonCode::FoundOn if lately(since) => {
@@ -279,8 +278,8 @@ pub fn undecided(status: &Status) -> Option<BTreeSet<String>> {
     }
     let keys = |host: &HostShown| {
         let name = &host.name;
-        match host.state.as_str() {
-            "waking" => {
+        match host.state {
+            StateCode::Starting => {
                 vec![
                     format!("missing/{name}"),
                     format!("wake_failing/{name}/"),
@@ -288,7 +287,7 @@ pub fn undecided(status: &Status) -> Option<BTreeSet<String>> {
                 ]
             }
             // The host may ignore the repeated shutdown request too.
-            "leaving" => vec![format!("stop_failing/{name}/")],
+            StateCode::ShuttingDown => vec![format!("stop_failing/{name}/")],
             _ => vec![],
         }
     };

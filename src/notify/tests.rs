@@ -1,8 +1,6 @@
 //! Incidents are sent once and followed to their end; every channel is tested with a suitable
 //! server.
 
-use std::time::Duration;
-
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;

@@ -11,6 +11,7 @@ use crate::cluster::{Answer, HostName, Question, shutting_down};
 use crate::ledger::Presence;
 use crate::reasons::Facts;
 use crate::request::Move;
+use crate::words::{StageCode, StateCode};
 
 /// A host that joined this recently and is not ready yet is still coming up.
 const BOOTS_WITHIN: Duration = Duration::from_secs(900);
@@ -58,43 +59,47 @@ pub enum Wake {
 
 impl HostState {
     /// Its name in JSON.
-    pub fn word(self) -> &'static str {
+    pub fn code(self) -> StateCode {
         match self {
-            HostState::Sleeping(Sleep::PoweringOff) | HostState::ShutByOthers => "leaving",
-            HostState::Waking(Wake::Calling | Wake::Booting) => "waking",
-            HostState::On | HostState::Waking(Wake::Settling) | HostState::Sleeping(_) => "awake",
-            HostState::Off => "resting",
-            HostState::Lost => "missing",
-            HostState::Unknown => "unknown",
+            HostState::Sleeping(Sleep::PoweringOff) | HostState::ShutByOthers => {
+                StateCode::ShuttingDown
+            }
+            HostState::Waking(Wake::Calling | Wake::Booting) => StateCode::Starting,
+            HostState::On | HostState::Waking(Wake::Settling) | HostState::Sleeping(_) => {
+                StateCode::On
+            }
+            HostState::Off => StateCode::Off,
+            HostState::Lost => StateCode::Lost,
+            HostState::Unknown => StateCode::Unknown,
         }
     }
 
     /// Its stage in JSON, more exactly than its name.
-    pub fn stage(self) -> &'static str {
+    pub fn stage(self) -> StageCode {
         match self {
-            HostState::On => "on",
-            HostState::Sleeping(Sleep::Checking) => "checking",
-            HostState::Sleeping(Sleep::Draining) => "draining",
-            HostState::Sleeping(Sleep::Confirming) => "confirming",
-            HostState::Sleeping(Sleep::PoweringOff) => "powering_off",
-            HostState::ShutByOthers => "shut_by_others",
-            HostState::Off => "off",
-            HostState::Waking(Wake::Calling) => "calling",
-            HostState::Waking(Wake::Booting) => "booting",
-            HostState::Waking(Wake::Settling) => "settling",
-            HostState::Lost => "lost",
-            HostState::Unknown => "unknown",
+            HostState::On => StageCode::On,
+            HostState::Sleeping(Sleep::Checking) => StageCode::Checking,
+            HostState::Sleeping(Sleep::Draining) => StageCode::Draining,
+            HostState::Sleeping(Sleep::Confirming) => StageCode::Confirming,
+            HostState::Sleeping(Sleep::PoweringOff) => StageCode::PoweringOff,
+            HostState::ShutByOthers => StageCode::ShutByOthers,
+            HostState::Off => StageCode::Off,
+            HostState::Waking(Wake::Calling) => StageCode::Calling,
+            HostState::Waking(Wake::Booting) => StageCode::Booting,
+            HostState::Waking(Wake::Settling) => StageCode::Settling,
+            HostState::Lost => StageCode::Lost,
+            HostState::Unknown => StageCode::Unknown,
         }
     }
 
     /// Whether guests can run, start and arrive there.
     pub fn serves(self) -> bool {
-        self.word() == "awake"
+        self.code() == StateCode::On
     }
 
     /// Whether it is coming up or going down at this moment.
     pub fn passes(self) -> bool {
-        matches!(self.word(), "waking" | "leaving")
+        self.code().passes()
     }
 }
 

@@ -11,24 +11,24 @@ use jiff::Timestamp;
 use crate::cluster::HostName;
 use crate::journal::{Fault, Filter, Journal, Kept};
 use crate::ledger::Entry;
-use crate::status::past::{BACKUP_KINDS, KINDS};
-use crate::status::{EntryShown, Past, Trouble};
-use crate::undertaking::UndertakingId;
+use crate::request::{Answered, Request};
+use crate::status::{EntryKind, EntryShown, Past, Trouble, Who};
+use crate::undertaking::{Event, UndertakingId};
 
 /// An entry as shown in the history, to subscribers and in the log.
 pub fn shown_entry(kept: &Kept) -> EntryShown {
-    let own = kept.entry.who();
-    let who = match (own.as_str(), &kept.entry, &kept.guest, &kept.host) {
+    let own = Who::from(kept.entry.who());
+    let who = match (&own, &kept.entry, &kept.guest, &kept.host) {
         // The answer to a request names no host itself; the journal knows which one it concerns.
-        ("spot", Entry::Progress { .. }, Some(guest), _) => format!("guest {guest}"),
-        ("spot", Entry::Progress { .. }, None, Some(host)) => host.to_string(),
+        (Who::Spot, Entry::Progress { .. }, Some(guest), _) => format!("guest {guest}").into(),
+        (Who::Spot, Entry::Progress { .. }, None, Some(host)) => host.as_str().into(),
         _ => own,
     };
     EntryShown {
         seq: kept.seq,
         at: kept.at,
         who,
-        kind: kept.kind.clone(),
+        kind: kept.kind.as_str().into(),
         sentence: kept.entry.to_string(),
         host: kept.host.clone(),
         guest: kept.guest,
@@ -36,6 +36,21 @@ pub fn shown_entry(kept: &Kept) -> EntryShown {
             Entry::Begun { id, .. } | Entry::Progress { id, .. } => Some(id),
             _ => None,
         },
+        begins: match &kept.entry {
+            Entry::Begun { purpose, .. } => Some(purpose.clone()),
+            _ => None,
+        },
+        packets: matches!(&kept.entry, Entry::Progress { event, .. } if is_packets(event)),
+    }
+}
+
+fn is_packets(event: &Event) -> bool {
+    match event {
+        Event::Intended { request: Request::Wake { by, .. }, .. } => {
+            by.as_ref().is_none_or(|step| !step.switches())
+        }
+        Event::Answered { answer: Answered::Sent { packets, .. }, .. } => *packets > 0,
+        _ => false,
     }
 }
 
@@ -125,19 +140,15 @@ pub fn search(journal: &Path, wanted: &Search) -> Result<Found, Trouble> {
 
 /// What happened to every host since `from`, for the timeline.
 pub fn past(journal: &Path, from: Timestamp) -> Result<Past, Trouble> {
-    past_of(&KINDS, journal, from)
+    past_of(EntryKind::OF_TIMELINE, journal, from)
 }
 
 /// How long the longest backup since `from` took, if there was one.
 pub fn backup_took(journal: &Path, from: Timestamp) -> Option<Duration> {
-    past_of(&BACKUP_KINDS, journal, from).ok()?.backup
+    past_of(EntryKind::OF_BACKUPS, journal, from).ok()?.backup
 }
 
-fn past_of(
-    kinds: &'static [&'static str],
-    journal: &Path,
-    from: Timestamp,
-) -> Result<Past, Trouble> {
+fn past_of(kinds: &'static [EntryKind], journal: &Path, from: Timestamp) -> Result<Past, Trouble> {
     let filter = Filter { since: Some(from), kinds, ..Filter::default() };
     let kept = read(&open(journal)?, &filter)?;
     Ok(Past::of(from, kept.iter().map(|kept| (kept.at, &kept.entry))))

@@ -217,7 +217,7 @@ fn said(asked: Asked) -> String {
         Asked::Refused { sentence, remedy } => format!("refused: {sentence}\n    {remedy}"),
         Asked::Confirm { sentence } => format!("confirm: {sentence}"),
         Asked::Shown { sentences, plan, .. } => {
-            let moves: Vec<&str> = plan.moves.iter().map(|one| one.purpose.as_str()).collect();
+            let moves: Vec<&str> = plan.moves.iter().map(|one| one.purpose.0.as_str()).collect();
             format!("shown: {} → {}", sentences.join("; "), moves.join("; "))
         }
     }
@@ -271,7 +271,7 @@ async fn in_a_dry_run_a_needed_host_does_not_speed_up_turns() {
     let mut home = Try::begun(Mode::DryRun).await;
     home.service.site.pass(2 * 3600 + 60);
     let report = home.service.turn(Inbox::default()).await;
-    assert!(report.picture.plan.moves.iter().any(|one| one.purpose == "wake host2"));
+    assert!(report.picture.plan.moves.iter().any(|one| one.purpose.0 == "wake host2"));
     assert_eq!(report.asked, 0);
     assert!(report.revisit.since(home.service.site.now()) >= LIVELY);
 }

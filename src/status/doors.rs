@@ -20,8 +20,8 @@ const START_TAKES: u64 = 10;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DoorShown {
     pub name: String,
-    /// `open`: its host or guest is on; `opening`, `closed`, or `refused` with a `hold` that gives
-    /// the reason.
+    /// `open`: its host or guest is on, whether or not the service in `answers:` responds yet;
+    /// `opening`, `closed`, or `refused` with a `hold` that gives the reason.
     pub state: DoorState,
     /// The guest that it starts.
     pub guest: Option<Vmid>,

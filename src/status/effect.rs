@@ -16,7 +16,7 @@ use crate::cluster::{HostName, Moment, Observation, Vmid};
 use crate::ledger::{Ledger, Wants};
 use crate::plan::{GuestOutcome, Plan, PreviousTurn, outcomes};
 use crate::policy::Policy;
-use crate::words::reply;
+use crate::words::{codes, reply};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Effect {
@@ -30,27 +30,39 @@ pub struct Effect {
 pub struct GuestEffect {
     pub guest: Vmid,
     pub name: Option<String>,
-    /// `moves`, `restarts`, `hibernates`, `shuts_down`, `stays` or `unknown`.
-    pub outcome: String,
+    pub outcome: OutcomeCode,
     /// Where it runs afterwards.
     pub to: Option<HostName>,
+}
+
+codes! {
+    /// What becomes of a guest when its host is emptied.
+    OutcomeCode {
+        Moves "moves"
+        Restarts "restarts"
+        Hibernates "hibernates"
+        ShutsDown "shuts_down"
+        Stays "stays"
+        Unknown "unknown"
+    }
 }
 
 impl GuestEffect {
     fn of(guest: Vmid, name: Option<String>, outcome: GuestOutcome) -> GuestEffect {
         let (outcome, to) = match outcome {
-            GuestOutcome::Moves(to) => ("moves", Some(to)),
-            GuestOutcome::Restarts(to) => ("restarts", Some(to)),
-            GuestOutcome::Hibernates => ("hibernates", None),
-            GuestOutcome::ShutsDown => ("shuts_down", None),
-            GuestOutcome::Stays => ("stays", None),
-            GuestOutcome::Unknown => ("unknown", None),
+            GuestOutcome::Moves(to) => (OutcomeCode::Moves, Some(to)),
+            GuestOutcome::Restarts(to) => (OutcomeCode::Restarts, Some(to)),
+            GuestOutcome::Hibernates => (OutcomeCode::Hibernates, None),
+            GuestOutcome::ShutsDown => (OutcomeCode::ShutsDown, None),
+            GuestOutcome::Stays => (OutcomeCode::Stays, None),
+            GuestOutcome::Unknown => (OutcomeCode::Unknown, None),
         };
-        GuestEffect { guest, name, outcome: outcome.into(), to }
+        GuestEffect { guest, name, outcome, to }
     }
 
     fn interrupted(&self) -> bool {
-        matches!(self.outcome.as_str(), "restarts" | "hibernates" | "shuts_down")
+        use OutcomeCode::*;
+        matches!(self.outcome, Restarts | Hibernates | ShutsDown)
     }
 }
 
@@ -94,25 +106,25 @@ impl Effect {
 
     /// Whether the configuration of a guest has not been read yet.
     pub fn unknown(&self) -> bool {
-        self.guests.iter().any(|guest| guest.outcome == "unknown")
+        self.guests.iter().any(|guest| guest.outcome == OutcomeCode::Unknown)
     }
 
     /// `guests on host2: spot hibernates desktop, moves web to host1`, and what keeps the host on.
     pub fn sentences(&self) -> Vec<String> {
         let host = &self.host;
-        let mut alike: BTreeMap<(&str, Option<&HostName>), Vec<String>> = BTreeMap::new();
+        let mut alike: BTreeMap<_, Vec<String>> = BTreeMap::new();
         for one in &self.guests {
             let name = one.name.clone().unwrap_or_else(|| format!("guest {}", one.guest));
             alike.entry((&one.outcome, one.to.as_ref())).or_default().push(name);
         }
-        let told = |((outcome, to), guests): (&(&str, Option<&HostName>), &Vec<String>)| {
+        let told = |((outcome, to), guests): (&(&OutcomeCode, Option<&HostName>), &Vec<String>)| {
             let (guests, to) = (guests.join(" and "), to.map(HostName::as_str).unwrap_or_default());
-            match *outcome {
-                "moves" => reply!("leave/moves", guests, to),
-                "restarts" => reply!("leave/restarts", guests, to),
-                "hibernates" => reply!("leave/hibernates", guests),
-                "shuts_down" => reply!("leave/shuts_down", guests),
-                "stays" => reply!("leave/stays", guests),
+            match outcome {
+                OutcomeCode::Moves => reply!("leave/moves", guests, to),
+                OutcomeCode::Restarts => reply!("leave/restarts", guests, to),
+                OutcomeCode::Hibernates => reply!("leave/hibernates", guests),
+                OutcomeCode::ShutsDown => reply!("leave/shuts_down", guests),
+                OutcomeCode::Stays => reply!("leave/stays", guests),
                 _ => reply!("leave/unknown", guests),
             }
         };

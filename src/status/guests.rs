@@ -12,6 +12,22 @@ use crate::cluster::{GuestKind, GuestSeen, HostName, Observation, Vmid};
 use crate::ledger::{GuestRecord, GuestState, Ledger, StopCause};
 use crate::plan::Forecast;
 use crate::policy::{GuestRule, GuestTraits, Otherwise, Policy};
+use crate::words::codes;
+
+codes! {
+    /// PVE's status of a guest; `Other` is `stopped`, `paused`, …
+    RunCode { Running "running" }
+}
+
+codes! {
+    /// What becomes of a guest while none of its preferred hosts is on.
+    OtherwiseCode {
+        Migrate "migrate"
+        Hibernate "hibernate"
+        ShutDown "shutdown"
+        KeepAwake "keep-awake"
+    }
+}
 
 /// A guest that runs, or that `spot` stopped.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,8 +37,7 @@ pub struct GuestShown {
     /// The name in PVE, or the last known one.
     pub name: Option<String>,
     pub host: HostName,
-    /// PVE's status: `running`, `stopped`, `paused`, …
-    pub status: String,
+    pub status: RunCode,
     pub put_away: Option<PutAwayShown>,
     /// When a person, a program or the guest itself stopped it: it stays off.
     #[serde(default)]
@@ -48,21 +63,19 @@ pub struct GuestAskedShown {
 pub struct GuestRuleShown {
     /// The guest runs on the first of these that is on, has a reason to be on, and is ready.
     pub prefer: Vec<HostName>,
-    /// If there is none: `migrate`, `hibernate`, `shutdown` or `keep-awake`.
-    pub otherwise: String,
+    pub otherwise: OtherwiseCode,
     pub pinned: bool,
 }
 
 impl From<&GuestRule> for GuestRuleShown {
     fn from(rule: &GuestRule) -> GuestRuleShown {
         let otherwise = match rule.otherwise {
-            Otherwise::Migrate => "migrate",
-            Otherwise::Hibernate { .. } => "hibernate",
-            Otherwise::ShutDown => "shutdown",
-            Otherwise::KeepAwake => "keep-awake",
+            Otherwise::Migrate => OtherwiseCode::Migrate,
+            Otherwise::Hibernate { .. } => OtherwiseCode::Hibernate,
+            Otherwise::ShutDown => OtherwiseCode::ShutDown,
+            Otherwise::KeepAwake => OtherwiseCode::KeepAwake,
         };
-        let (prefer, pinned) = (rule.prefer.clone(), rule.pinned);
-        GuestRuleShown { prefer, otherwise: otherwise.into(), pinned }
+        GuestRuleShown { prefer: rule.prefer.clone(), otherwise, pinned: rule.pinned }
     }
 }
 
@@ -144,7 +157,7 @@ pub(super) fn guests(
                 vmid: *vmid,
                 kind: guest.kind,
                 host: guest.host.clone(),
-                status: guest.status.word().to_owned(),
+                status: guest.status.word().into(),
                 put_away,
                 left_off,
                 asked,

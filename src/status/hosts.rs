@@ -14,7 +14,7 @@ use crate::ledger::{BY_HAND, Ended, HostRecord, Lease, Ledger, Wants};
 use crate::plan::{HostState, Plan};
 use crate::policy::Policy;
 use crate::reasons::{Blocked, watts};
-use crate::words::{ReasonCode, phrase, takes};
+use crate::words::{ReasonCode, StageCode, StateCode, phrase, takes};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HostShown {
@@ -23,12 +23,9 @@ pub struct HostShown {
     pub node: Option<String>,
     /// `null` if no policy names it.
     pub tier: Option<Tier>,
-    /// `awake`, `resting`, `missing`, `waking`, `leaving` or `unknown`.
-    pub state: String,
-    /// The same more exactly: `on`; `checking`, `draining`, `confirming`, `powering_off`; `off`;
-    /// `calling`, `booting`, `settling`; `shut_by_others`, `lost` or `unknown`.
+    pub state: StateCode,
     #[serde(default)]
-    pub stage: String,
+    pub stage: StageCode,
     /// `null` if the host is left alone.
     pub desired: Option<Wants>,
     pub since: Option<Timestamp>,
@@ -88,6 +85,27 @@ impl HostShown {
     /// Whether `spot` never switches it on or off.
     pub fn always_on(&self) -> bool {
         self.tier == Some(Tier::Low)
+    }
+
+    /// Whether the policy allows it to be off.
+    pub fn may_sleep(&self) -> bool {
+        matches!(self.tier, Some(Tier::Medium | Tier::High))
+    }
+
+    /// Whether it may be switched on or off now.
+    pub fn switchable(&self) -> bool {
+        self.may_sleep() && !self.frozen
+    }
+
+    /// Whether it is still on although it should be off: its reasons then say why it goes off.
+    pub fn should_be_off(&self) -> bool {
+        self.state == StateCode::On && self.desired == Some(Wants::Rest)
+    }
+
+    /// When the last of its reasons ends; `None` if one has no end.
+    pub fn reasons_end(&self) -> Option<Timestamp> {
+        let ends: Option<Vec<Timestamp>> = self.reasons.iter().map(|one| one.until).collect();
+        ends?.into_iter().max()
     }
 
     /// How each reason ends. For a frozen host, only the end of its freeze has an effect.
@@ -209,8 +227,8 @@ impl View<'_> {
                 .or_else(|| described.map(|host| host.node.clone()))
                 .filter(|_| !self.seen.is_machine(name)),
             tier: described.map(|host| host.tier),
-            state: state.word().into(),
-            stage: state.stage().into(),
+            state: state.code(),
+            stage: state.stage(),
             desired: case.and_then(|case| case.wants(record)),
             since: record.since,
             reasons: case

@@ -34,12 +34,6 @@ pub fn guest_names<'a>(guests: impl Iterator<Item = (Vmid, Option<&'a str>)>) ->
     by_name.into_iter().filter_map(alone).collect()
 }
 
-/// A journal sentence, preceded by its subject unless the sentence contains it.
-pub fn told_of(who: &str, sentence: &str) -> String {
-    let known = who == "spot" || sentence.contains(who);
-    if known { sentence.to_owned() } else { format!("{who}: {sentence}") }
-}
-
 /// Turns `guest 201 moved` into `guest desktop moved`; command options keep the number.
 pub fn with_names(text: &str, names: &GuestNames) -> String {
     let mut out = String::with_capacity(text.len());

@@ -14,29 +14,8 @@ use crate::cluster::{HostName, Vmid};
 use crate::ledger::{Entry, Leaving, Wants};
 use crate::request::Move;
 use crate::undertaking::{Event, Stage, UndertakingId};
+use crate::words::StateCode;
 
-/// The journal entries that it is computed from.
-pub const KINDS: [&str; 17] = [
-    "backup_began",
-    "backup_over",
-    "begun",
-    "door_quiet",
-    "guest_back",
-    "guest_moved",
-    "guest_moved_away",
-    "guest_parked",
-    "host_came",
-    "host_left",
-    "host_ready",
-    "lease_ended",
-    "lease_granted",
-    "progress",
-    "refused",
-    "stop_failed",
-    "wake_failed",
-];
-/// Those that its `backup` is computed from.
-pub const BACKUP_KINDS: [&str; 2] = ["backup_began", "backup_over"];
 /// The most events for one host; more would fill the timeline completely.
 const MARKS: usize = 400;
 
@@ -64,8 +43,7 @@ pub struct Track {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stretch {
-    /// `awake`, `resting`, `missing`, `waking` or `leaving`, as in the status.
-    pub state: &'static str,
+    pub state: StateCode,
     /// `None`: it began before the requested period.
     pub from: Option<Timestamp>,
     /// `None`: it continues.
@@ -152,6 +130,7 @@ impl Past {
     }
 
     fn take(&mut self, at: Timestamp, entry: &Entry, open: &mut BTreeMap<UndertakingId, Move>) {
+        use StateCode::{Lost, Off, On, ShuttingDown, Starting};
         match entry {
             Entry::BackupBegan { upid, started, .. } => {
                 self.backups.insert(upid.clone(), *started);
@@ -162,30 +141,30 @@ impl Past {
                 self.backup = self.backup.max(took);
             }
             Entry::HostCame { host, first_look, .. } => {
-                let before = (!first_look).then_some("resting");
+                let before = (!first_look).then_some(Off);
                 let track = self.track(host);
                 // A wake ends when the host is ready, not when it joins the cluster.
-                if track.state() != Some("waking") {
-                    track.becomes("awake", at, before);
+                if track.state() != Some(Starting) {
+                    track.becomes(On, at, before);
                 }
             }
             Entry::HostReady { host, boot_seconds } => {
-                self.track(host).becomes("awake", at, None);
+                self.track(host).becomes(On, at, None);
                 if boot_seconds.is_some() {
                     self.mark(host, at, MarkKind::Booted, entry);
                 }
             }
             Entry::HostLeft { host, leaving, .. } => {
-                let before = (*leaving != Leaving::BeforeFirstLook).then_some("awake");
+                let before = (*leaving != Leaving::BeforeFirstLook).then_some(On);
                 match leaving {
                     Leaving::Ours
                     | Leaving::Others
                     | Leaving::OnBattery
                     | Leaving::BeforeFirstLook => {
-                        self.track(host).becomes("resting", at, before);
+                        self.track(host).becomes(Off, at, before);
                     }
                     Leaving::Vanished => {
-                        self.track(host).becomes("missing", at, before);
+                        self.track(host).becomes(Lost, at, before);
                         self.mark(host, at, MarkKind::Failed, entry);
                     }
                 }
@@ -195,18 +174,18 @@ impl Past {
                 self.mark(host, at, MarkKind::Failed, entry);
             }
             Entry::StopFailed { host, .. } => {
-                self.track(host).becomes("awake", at, None);
+                self.track(host).becomes(On, at, None);
                 self.mark(host, at, MarkKind::Failed, entry);
             }
             Entry::Begun { id, purpose, .. } => {
                 match purpose {
                     Move::Wake(host) => {
                         let track = self.track(host);
-                        if !matches!(track.state(), Some("awake" | "leaving")) {
-                            track.becomes("waking", at, Some("resting"));
+                        if !matches!(track.state(), Some(On | ShuttingDown)) {
+                            track.becomes(Starting, at, Some(Off));
                         }
                     }
-                    Move::Rest(host) => self.track(host).becomes("leaving", at, Some("awake")),
+                    Move::Rest(host) => self.track(host).becomes(ShuttingDown, at, Some(On)),
                     Move::Empty(_) | Move::Place(..) | Move::Stop(..) => {}
                 }
                 open.insert(*id, purpose.clone());
@@ -219,8 +198,8 @@ impl Past {
                     }
                     (Some(Move::Rest(host)), Stage::Failed | Stage::Dropped) => {
                         let track = self.track(&host);
-                        if track.state() == Some("leaving") {
-                            track.becomes("awake", at, None);
+                        if track.state() == Some(ShuttingDown) {
+                            track.becomes(On, at, None);
                         }
                     }
                     (_, _) => {}
@@ -257,12 +236,12 @@ impl Past {
 }
 
 impl Track {
-    fn state(&self) -> Option<&'static str> {
-        self.stretches.last().map(|last| last.state)
+    fn state(&self) -> Option<StateCode> {
+        self.stretches.last().map(|last| last.state.clone())
     }
 
     /// `before`: the state until now, if it is not yet known.
-    fn becomes(&mut self, state: &'static str, at: Timestamp, before: Option<&'static str>) {
+    fn becomes(&mut self, state: StateCode, at: Timestamp, before: Option<StateCode>) {
         match self.stretches.last_mut() {
             Some(last) if last.state == state => return,
             Some(last) => last.until = Some(at),
@@ -277,8 +256,8 @@ impl Track {
 
     /// Ends an unsuccessful wake.
     fn unless_awake(&mut self, at: Timestamp) {
-        if self.state() == Some("waking") {
-            self.becomes("resting", at, None);
+        if self.state() == Some(StateCode::Starting) {
+            self.becomes(StateCode::Off, at, None);
         }
     }
 
@@ -373,11 +352,12 @@ mod tests {
     }
 
     #[test]
-    fn every_parsed_entry_type_exists() {
-        for kind in KINDS {
+    fn every_known_kind_is_an_entry() {
+        for kind in crate::words::EntryKind::KNOWN {
             let json = serde_json::json!({ "entry": kind });
-            let fault = serde_json::from_value::<Entry>(json).unwrap_err().to_string();
-            assert!(fault.contains("missing field"), "{kind}: {fault}");
+            if let Err(fault) = serde_json::from_value::<Entry>(json) {
+                assert!(fault.to_string().contains("missing field"), "{kind}: {fault}");
+            }
         }
     }
 }

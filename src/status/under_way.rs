@@ -9,6 +9,7 @@ use crate::cluster::{Answer, Carried, HostName, Observation, Question, Vmid};
 use crate::ledger::Ledger;
 use crate::request::Answered;
 use crate::undertaking::{InFlight, Undertaking, UndertakingId};
+use crate::words::Purpose;
 
 const MB: u64 = 1_000_000;
 const GB: u64 = 1_000_000_000;
@@ -16,8 +17,7 @@ const GB: u64 = 1_000_000_000;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UndertakingShown {
     pub id: UndertakingId,
-    /// `wake host3`
-    pub purpose: String,
+    pub purpose: Purpose,
     pub host: HostName,
     /// The requests in progress, one sentence each.
     pub requests: Vec<String>,
@@ -49,14 +49,23 @@ impl CarriedShown {
     }
 }
 
+impl From<&Undertaking> for UndertakingShown {
+    fn from(one: &Undertaking) -> UndertakingShown {
+        UndertakingShown {
+            id: one.id,
+            purpose: Purpose(one.purpose.to_string()),
+            host: one.purpose.host().clone(),
+            requests: one.in_flight.values().map(|asked| asked.request.to_string()).collect(),
+            since: one.since,
+            carried: Vec::new(),
+        }
+    }
+}
+
 pub(super) fn undertakings(ledger: &Ledger, seen: &Observation) -> Vec<UndertakingShown> {
     let show = |one: &Undertaking| UndertakingShown {
-        id: one.id,
-        purpose: one.purpose.to_string(),
-        host: one.purpose.host().clone(),
-        requests: one.in_flight.values().map(|asked| asked.request.to_string()).collect(),
-        since: one.since,
         carried: one.in_flight.values().filter_map(|asked| carried(asked, seen)).collect(),
+        ..one.into()
     };
     ledger.undertakings.values().map(show).collect()
 }

@@ -11,10 +11,15 @@ use crate::cluster::{Answer, Observation, Question};
 use crate::gate::EvidenceKind;
 use crate::ledger::{Ledger, VoteCount};
 use crate::policy::EvidencePolicy;
-use crate::words::phrase;
+use crate::words::{codes, phrase};
 
 /// Older runtime votes are ignored; the configured ones are then shown and marked as such.
 const RUNTIME_VOTES_WITHIN: Duration = Duration::from_secs(60);
+
+codes! {
+    /// Where votes come from: the members' own count, or the weaker corosync.conf.
+    EvidenceCode { Runtime "runtime" Configured "configured" }
+}
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Votes {
@@ -23,8 +28,7 @@ pub struct Votes {
     pub needed: Option<u32>,
     /// How many votes exceed the majority; negative without quorum.
     pub spare: Option<i64>,
-    /// `runtime` or `configured`.
-    pub source: Option<String>,
+    pub source: Option<EvidenceCode>,
 }
 
 /// The votes as the members count them, otherwise the configured ones, otherwise unknown.
@@ -56,7 +60,7 @@ fn runtime_votes(seen: &Observation) -> Option<Votes> {
         present: Some(newest.total),
         needed: Some(newest.quorum),
         spare: Some(i64::from(newest.total) - i64::from(newest.quorum)),
-        source: Some("runtime".into()),
+        source: Some(EvidenceCode::Runtime),
     })
 }
 
@@ -69,14 +73,14 @@ fn configured_votes(seen: &Observation, ledger: &Ledger) -> Option<Votes> {
         present: Some(present),
         needed: Some(needed),
         spare: Some(i64::from(present) - i64::from(needed)),
-        source: Some("configured".into()),
+        source: Some(EvidenceCode::Configured),
     })
 }
 
-pub(super) fn evidence_word(evidence: EvidencePolicy) -> &'static str {
+pub(super) fn evidence_word(evidence: EvidencePolicy) -> EvidenceCode {
     match EvidenceKind::from(evidence) {
-        EvidenceKind::Runtime => "runtime",
-        EvidenceKind::Configured => "configured",
+        EvidenceKind::Runtime => EvidenceCode::Runtime,
+        EvidenceKind::Configured => EvidenceCode::Configured,
     }
 }
 

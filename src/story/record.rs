@@ -30,8 +30,8 @@ pub const STRIDE: Duration = Duration::from_secs(300);
 #[derive(Clone, Debug)]
 pub struct Line {
     pub at: Duration,
-    /// The name of the journal entry; `None` for an event in the home.
-    pub kind: Option<String>,
+    /// `None` for an event in the home.
+    pub entry: Option<EntryShown>,
     pub who: String,
     pub what: String,
 }
@@ -71,7 +71,7 @@ pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Record, S
     let stage = play::play(home, &notes).await;
     let events = |one: &LoggedEvent| Line {
         at: Duration::try_from(one.at.duration_since(stage.start)).unwrap_or_default(),
-        kind: None,
+        entry: None,
         who: one.who.clone(),
         what: one.what.clone(),
     };
@@ -152,13 +152,14 @@ impl<K: Hooks> Hooks for Notes<K> {
         let wanted = wanted["want"].as_str().unwrap_or_default();
         let what = format!("`{wanted}` {said}");
         let at = self.now.get();
-        self.lines.borrow_mut().push(Line { at, kind: None, who: by.to_owned(), what });
+        self.lines.borrow_mut().push(Line { at, entry: None, who: by.to_owned(), what });
     }
 
     fn turned(&self, stage: &Stage, turn: &Turn<'_>, lasts: Duration) -> Duration {
         let line = |kept: &Kept| {
-            let EntryShown { who, kind, sentence, .. } = shown_entry(kept);
-            Line { at: kept.monotonic, kind: Some(kind), who, what: sentence }
+            let entry = shown_entry(kept);
+            let (who, what) = (entry.who.to_string(), entry.sentence.clone());
+            Line { at: kept.monotonic, entry: Some(entry), who, what }
         };
         self.lines.borrow_mut().extend(turn.report.entries.iter().map(line));
         let status = turn.report.status();

@@ -26,8 +26,8 @@ use crate::cluster::{HostName, Tier};
 use crate::ledger::Wants;
 use crate::service::{Ask, Asked, Asking};
 use crate::status::{
-    CommandShown, CommandState, DoorShown, Effect, HoldShown, HostShown, Trouble, WindowShown,
-    plain,
+    CommandShown, CommandState, DoorShown, Effect, HoldShown, HostShown, ModeCode, Trouble,
+    WindowShown, plain,
 };
 use crate::words::{advice, phrase};
 
@@ -361,7 +361,7 @@ fn confirmation(
                 p.note.warn { (sheet.words(why)) }
             }
             (what_happens(sheet, host, shown))
-            @if possible && sheet.status().mode == "rehearse" {
+            @if possible && sheet.status().mode == ModeCode::DryRun {
                 p.note.warn { (phrase!(PAGE, "dry/ask")) }
             }
             form.fields method="post" {

@@ -4,9 +4,8 @@
 //!
 //! **Does not know:** what a button leads to, how a page is drawn.
 
-use crate::cluster::Tier;
 use crate::ledger::Wants;
-use crate::status::{CommandWant, DoorShown, DoorState, HostShown, Status};
+use crate::status::{CommandWant, DoorShown, DoorState, HostShown, StateCode, Status};
 use crate::words::advice;
 
 /// The actions on a host.
@@ -69,12 +68,11 @@ impl Want {
 
     /// Whether the action makes sense for the host's current state.
     pub(super) fn fits(self, host: &HostShown) -> bool {
-        let switchable = host.tier.is_some_and(|tier| tier != Tier::Low) && !host.frozen;
-        let on = is_on(host);
+        let (switchable, on) = (host.switchable(), is_on(host));
         match self {
             Want::Up => switchable,
             // A wake can be cancelled before the host is up.
-            Want::Down => switchable && (on || host.state == "waking"),
+            Want::Down => switchable && (on || host.state == StateCode::Starting),
             Want::Empty => host.tier.is_some() && on && !host.frozen && !host.emptying,
             Want::Undrain => host.emptying,
             Want::Release => {
@@ -88,10 +86,10 @@ impl Want {
 
     /// The action of the host's main button.
     pub(super) fn first(host: &HostShown) -> Option<Want> {
-        let first = match host.state.as_str() {
+        let first = match host.state {
             _ if host.frozen => Want::Thaw,
-            "awake" | "waking" => Want::Down,
-            "resting" | "missing" | "leaving" => Want::Up,
+            StateCode::On | StateCode::Starting => Want::Down,
+            StateCode::Off | StateCode::Lost | StateCode::ShuttingDown => Want::Up,
             _ => return None,
         };
         first.fits(host).then_some(first)
@@ -100,7 +98,7 @@ impl Want {
 
 /// Whether the host appears to be on.
 fn is_on(host: &HostShown) -> bool {
-    !matches!(host.state.as_str(), "resting" | "missing" | "waking")
+    !host.state.is_down() && host.state != StateCode::Starting
 }
 
 pub(super) fn address(want: Want, host: &HostShown) -> String {
@@ -116,8 +114,7 @@ pub(super) fn start_anyway(door: &DoorShown) -> Option<String> {
 /// Whether a person has turned the host off, and it is still on.
 pub(super) fn turning_off(status: &Status, host: &HostShown) -> bool {
     let mut commands = status.commands.iter().flatten();
-    host.state == "awake"
-        && host.desired == Some(Wants::Rest)
+    host.should_be_off()
         && commands.any(|one| one.host == host.name && one.want == CommandWant::Down && !one.over())
 }
 

@@ -8,16 +8,15 @@ use jiff::Timestamp;
 use maud::{Markup, html};
 
 use super::page::Sheet;
-use crate::cluster::Tier;
 use crate::ledger::Wants;
-use crate::status::{HostShown, Status, WindowShown, plain};
+use crate::status::{HostShown, ModeCode, StateCode, Status, WindowShown, plain};
 use crate::words::{list, phrase};
 
 /// More hosts than this are counted in place of being named.
 const NAMED: usize = 3;
 
 /// States that take precedence over all others.
-const PRESSING: [&str; 3] = ["missing", "waking", "leaving"];
+const PRESSING: [StateCode; 3] = [StateCode::Lost, StateCode::Starting, StateCode::ShuttingDown];
 
 pub(super) fn headline(sheet: &Sheet<'_>, windows: &[WindowShown]) -> Markup {
     let status = sheet.status();
@@ -25,7 +24,7 @@ pub(super) fn headline(sheet: &Sheet<'_>, windows: &[WindowShown]) -> Markup {
         header.headline id="headline" data-live {
             h1 { (whole(status)) }
             p {
-                @if status.mode != "act" { (phrase!(PAGE, "dry")) " " }
+                @if status.mode != ModeCode::Act { (phrase!(PAGE, "dry")) " " }
                 @match status.holds.len() {
                     0 => {},
                     1 => "1 action is blocked. ",
@@ -49,23 +48,23 @@ pub(super) fn whole(status: &Status) -> String {
         Some(false) => return phrase!(PAGE, "quorum/lost"),
         None => return phrase!(PAGE, "quorum/unseen"),
     }
-    let of = |state: &str| -> Vec<&HostShown> {
-        status.hosts.iter().filter(|host| host.state == state).collect()
+    let of = |state: &StateCode| -> Vec<&HostShown> {
+        status.hosts.iter().filter(|host| host.state == *state).collect()
     };
-    let are = |hosts: &[&HostShown], state: &str| {
+    let are = |hosts: &[&HostShown], state: &StateCode| {
         let verb = if hosts.len() == 1 { "is" } else { "are" };
-        format!("{} {verb} {}", named(hosts), crate::status::state_word(state))
+        format!("{} {verb} {}", named(hosts), state.word())
     };
-    let pressing = PRESSING.iter().map(|state| (*state, of(state)));
-    if let Some((state, hosts)) = pressing.into_iter().find(|(_, hosts)| !hosts.is_empty()) {
-        return are(&hosts, state);
+    let pressing = PRESSING.map(|state| (of(&state), state));
+    if let Some((hosts, state)) = pressing.into_iter().find(|(hosts, _)| !hosts.is_empty()) {
+        return are(&hosts, &state);
     }
-    let (on, off, all) = (of("awake"), of("resting"), status.hosts.len());
+    let (on, off, all) = (of(&StateCode::On), of(&StateCode::Off), status.hosts.len());
     match (on.len(), off.len()) {
         (2, 0) if all == 2 => phrase!(PAGE, "on/both"),
         (many, 0) if many == all && many > 1 => phrase!(PAGE, "on/all", all),
         (1.., 1..) if on.len() + off.len() == all && on.len() <= NAMED && off.len() <= NAMED => {
-            format!("{}, {}", are(&on, "awake"), are(&off, "resting"))
+            format!("{}, {}", are(&on, &StateCode::On), are(&off, &StateCode::Off))
         }
         (1, _) => phrase!(PAGE, "on/one", all),
         (many, _) => phrase!(PAGE, "on/some", on = many, all),
@@ -81,15 +80,10 @@ fn named(hosts: &[&HostShown]) -> String {
 /// The next change that depends only on the time.
 pub(super) fn next(status: &Status, windows: &[WindowShown]) -> Option<(Timestamp, String)> {
     let mut ahead: BTreeMap<(Timestamp, bool), Vec<&HostShown>> = BTreeMap::new();
-    for host in status
-        .hosts
-        .iter()
-        .filter(|host| host.tier.is_some_and(|tier| tier != Tier::Low) && !host.frozen)
-    {
+    for host in status.hosts.iter().filter(|host| host.switchable()) {
         if host.desired == Some(Wants::Awake) {
             // The host may power off when its last reason ends …
-            let ends: Option<Vec<Timestamp>> = host.reasons.iter().map(|one| one.until).collect();
-            let end = ends.and_then(|ends| ends.into_iter().max());
+            let end = host.reasons_end();
             // … unless the next window opens by then, including one for which the host is already
             // on.
             let its = || windows.iter().filter(|one| one.host == host.name);
@@ -97,7 +91,7 @@ pub(super) fn next(status: &Status, windows: &[WindowShown]) -> Option<(Timestam
                 (Some(end), closes) if one.opens <= end => closes.map(|closes| closes.max(end)),
                 (end, _) => end,
             });
-            if let Some(end) = end.filter(|_| host.state != "missing") {
+            if let Some(end) = end.filter(|_| host.state != StateCode::Lost) {
                 ahead.entry((end, false)).or_default().push(host);
             }
         } else {

@@ -12,7 +12,7 @@ use super::page::{Sheet, counted, encoded, host_path};
 use super::{Web, login, under_way};
 use crate::cluster::HostName;
 use crate::service::{Found, Search};
-use crate::status::{EntryShown, Trouble, plain};
+use crate::status::{EntryKind, EntryShown, Trouble, plain};
 
 /// Entries on one page.
 const A_PAGE: usize = 100;
@@ -20,24 +20,6 @@ const A_PAGE: usize = 100;
 const WORDS: usize = 8;
 /// The most entries of one undertaking; a failed wake has about a hundred.
 const OF_ONE: usize = 500;
-/// The kinds of entries that say how something was done, not what happened.
-const STEPS: &[&str] = &[
-    "progress",
-    "host_up",
-    "host_came",
-    "host_answered",
-    "host_processor",
-    "host_wanted",
-    "wake_estimated",
-    "wake_served",
-    "guest_known",
-    "guest_cards",
-    "config_version",
-    "votes_seen",
-    "device_seen",
-    "backup_jobs",
-    "hold_lifted",
-];
 
 #[derive(Debug, Default, Deserialize)]
 pub(super) struct Wanted {
@@ -184,7 +166,7 @@ pub(super) fn list(sheet: &Sheet<'_>, found: &Result<Found, Trouble>, folded: bo
     };
     let date = |one: &EntryShown| sheet.local.at(one.at).strftime("%A %-d %B %Y").to_string();
     let rows = told_once(&found.entries);
-    let step = |one: &EntryShown| folded && STEPS.contains(&one.kind.as_str());
+    let step = |one: &EntryShown| folded && EntryKind::STEPS.contains(&one.kind);
     html! {
         @if found.entries.is_empty() { p.empty { "No entries found." } }
         ol.entries {
@@ -213,10 +195,10 @@ fn row(sheet: &Sheet<'_>, one: &EntryShown, times: usize) -> Markup {
             }
             span.who {
                 @match &one.host {
-                    Some(host) if host.as_str() == one.who => {
-                        a href=(host_path(host)) { (plain(&one.who)) }
+                    Some(host) if host.as_str() == one.who.as_str() => {
+                        a href=(host_path(host)) { (plain(one.who.as_str())) }
                     },
-                    Some(_) | None => (plain(&one.who))
+                    Some(_) | None => (plain(one.who.as_str()))
                 }
             }
             span.what {

@@ -53,9 +53,9 @@ pub(super) async fn page(
             section.card id="why" data-live aria-labelledby="why-title" {
                 h2 id="why-title" {
                     // Reasons to be off do not explain why the host is on.
-                    @if (shown.state.as_str(), shown.desired) == ("awake", Some(Wants::Rest)) {
+                    @if shown.should_be_off() {
                         "Why it powers off"
-                    } @else { "Why it is " (crate::status::state_word(&shown.state)) }
+                    } @else { "Why it is " (shown.state.word()) }
                 }
                 ul.plain {
                     @for one in &shown.reasons { li.move { (reason(&sheet, one)) } }

@@ -29,12 +29,15 @@ use prometheus_client::registry::Registry;
 use super::{Peer, Web, guard};
 use crate::cluster::HostName;
 use crate::ledger::Wants;
-use crate::status::{HostShown, Picture, Savings, Spread, Status, Tally, plain};
+use crate::status::{
+    HostShown, Picture, PurposeCode, Savings, Spread, StateCode, Status, Tally, plain,
+};
 
 /// A PVE cluster has 32 hosts at most; hosts beyond this limit have no metrics of their own.
 const HOSTS: usize = 128;
-const STATES: [&str; 6] = ["awake", "resting", "missing", "waking", "leaving", "unknown"];
-const PURPOSES: [&str; 4] = ["wake", "empty", "rest", "place"];
+/// In the order of their names.
+const PURPOSES: [PurposeCode; 4] =
+    [PurposeCode::Empty, PurposeCode::Place, PurposeCode::Rest, PurposeCode::Wake];
 const OPEN_METRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 const JOULES_A_WATT_HOUR: u64 = 3_600;
 
@@ -146,7 +149,7 @@ fn service(sheet: &mut Sheet<'_>, status: &Status) -> fmt::Result {
         "The service, its mode and its cluster",
         [
             ("version", env!("CARGO_PKG_VERSION").to_owned()),
-            ("mode", plain(&status.mode)),
+            ("mode", plain(status.mode.as_str())),
             ("cluster", status.cluster.as_deref().map(plain).unwrap_or_default()),
         ],
     )?;
@@ -197,14 +200,10 @@ fn cluster(sheet: &mut Sheet<'_>, status: &Status) -> fmt::Result {
     if let Some(spare) = votes.spare {
         sheet.gauge("votes_spare", "Votes above the majority; below zero without quorum", spare)?;
     }
-    let mut purposes: BTreeMap<&str, u64> = PURPOSES.map(|purpose| (purpose, 0)).into();
-    for one in &status.undertakings {
-        let word = one.purpose.split(' ').next().unwrap_or_default();
-        if let Some(count) = purposes.get_mut(word) {
-            *count += 1;
-        }
-    }
-    let purposes = purposes.iter().map(|(word, count)| ([("purpose", *word)], *count));
+    let purposes = PURPOSES.into_iter().map(|code| {
+        let count = status.undertakings.iter().filter(|one| one.purpose.code() == code).count();
+        ([("purpose", code.to_string())], count)
+    });
     sheet.gauges("undertakings", "Moves under way, by purpose", purposes)?;
     let mut holds: BTreeMap<&str, u64> = BTreeMap::new();
     for hold in &status.holds {
@@ -221,14 +220,14 @@ fn cluster(sheet: &mut Sheet<'_>, status: &Status) -> fmt::Result {
 
 /// Metrics of each host.
 fn hosts(sheet: &mut Sheet<'_>, hosts: &[HostShown]) -> fmt::Result {
-    let count = |state| hosts.iter().filter(|host| host.state == state).count();
-    let counts = STATES.map(|state| ([("state", state)], count(state)));
-    sheet.gauges("hosts", "Hosts, by state", counts.into_iter())?;
+    let count = |state: &StateCode| hosts.iter().filter(|host| host.state == *state).count();
+    let counts = StateCode::KNOWN.iter().map(|state| ([("state", state.as_str())], count(state)));
+    sheet.gauges("hosts", "Hosts, by state", counts)?;
     let shown = || hosts.iter().take(HOSTS);
     let states = shown().flat_map(|host| {
-        STATES.map(|state| {
-            let is = u64::from(host.state == state);
-            ([("host", name(host)), ("state", state.to_owned())], is)
+        StateCode::KNOWN.iter().map(|state| {
+            let is = u64::from(host.state == *state);
+            ([("host", name(host)), ("state", state.to_string())], is)
         })
     });
     sheet.gauges("host_state", "1 for the state a host is in, 0 for the others", states)?;

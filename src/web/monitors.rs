@@ -20,7 +20,7 @@ use tokio::time::Instant;
 use super::page::Sheet;
 use super::{Peer, Web, guard, headline, overview};
 use crate::cluster::HostName;
-use crate::status::{HoldShown, HostShown, Status, VERSION, about, state_word};
+use crate::status::{HoldShown, HostShown, ModeCode, StateCode, Status, VERSION, about};
 use crate::words::{BlockCode, phrase};
 
 /// Ten quiet turns. An older status says nothing about the present.
@@ -97,11 +97,11 @@ impl Watched {
     fn fault(&self, status: &Status, host: &HostShown) -> Option<String> {
         let name = &host.name;
         let held = host.holds.iter().find(|hold| is_fault(status, hold));
-        held.map(|hold| hold.sentence.clone()).or_else(|| match host.state.as_str() {
-            "missing" => Some(phrase!(COMMANDS, "missing", host = name)),
-            "unknown" => Some(phrase!(COMMANDS, "step/unseen", host = name)),
+        held.map(|hold| hold.sentence.clone()).or_else(|| match &host.state {
+            StateCode::Lost => Some(phrase!(COMMANDS, "missing", host = name)),
+            StateCode::Unknown => Some(phrase!(COMMANDS, "step/unseen", host = name)),
             // Another attempt is no recovery yet: the monitor would report each one.
-            "waking" | "leaving" => self.faults.get(name).cloned(),
+            state if state.passes() => self.faults.get(name).cloned(),
             _ => None,
         })
     }
@@ -112,7 +112,7 @@ fn is_fault(status: &Status, hold: &HoldShown) -> bool {
     use BlockCode::*;
     match hold.code {
         // A dry run may have a read-only token.
-        RightMissing => status.mode == "act",
+        RightMissing => status.mode == ModeCode::Act,
         WakeFailing | StopFailing | SlowStop | NotSent | NotReady | LowAbsent | Outside => true,
         ConfigRose | RescueImpossible | RescueTold | DeviceSilent | GuestLeftPaused => true,
         AnotherSpot | ClockUnsure => true,
@@ -165,7 +165,7 @@ async fn one(
         return (StatusCode::NOT_FOUND, sentence + "\n").into_response();
     };
     let why = host.reasons.first().map(|reason| format!(": {}", reason.sentence));
-    let state = state_word(&host.state);
+    let state = host.state.word();
     let fine = phrase!(PAGE, "ok/host", host = name, state, why = why.unwrap_or_default());
     verdict(&sheet, web.0.watch.of_host(status, host).as_slice(), &fine)
 }
@@ -183,7 +183,7 @@ async fn summary(
     let status = sheet.status();
     let faults = web.0.watch.of_all(status);
     let sentence = faults.first().cloned().unwrap_or_else(|| headline::whole(status));
-    let count = |state: &str| status.hosts.iter().filter(|host| host.state == state).count();
+    let count = |state| status.hosts.iter().filter(|host| host.state == state).count();
     let next = headline::next(status, &overview::windows(&sheet));
     let watts = status.hosts.iter().filter_map(|host| host.usage.watts).reduce(|a, b| a + b);
     let saved = &status.savings;
@@ -193,13 +193,13 @@ async fn summary(
         ("status", json!(sheet.say(&sentence))),
         ("cluster", json!(status.cluster)),
         ("at", json!(status.at)),
-        ("dry_run", json!(status.mode != "act")),
+        ("dry_run", json!(status.mode != ModeCode::Act)),
         ("quorate", json!(status.quorate)),
         ("spare_votes", json!(status.votes.spare)),
         ("hosts", json!(status.hosts.len())),
-        ("hosts_on", json!(count("awake"))),
-        ("hosts_off", json!(count("resting"))),
-        ("hosts_lost", json!(count("missing"))),
+        ("hosts_on", json!(count(StateCode::On))),
+        ("hosts_off", json!(count(StateCode::Off))),
+        ("hosts_lost", json!(count(StateCode::Lost))),
         ("blocked", json!(status.holds.len())),
         ("next", json!(next.as_ref().map(|(at, what)| sheet.say(&format!("{what} at {at:.0}"))))),
         ("next_at", json!(next.as_ref().map(|(at, _)| at))),
@@ -210,8 +210,7 @@ async fn summary(
         ("saved_money", json!(saved.total.money)),
         ("currency", json!(saved.currency)),
     ];
-    let of_host =
-        |host: &HostShown| (format!("host_{}", host.name), json!(state_word(&host.state)));
+    let of_host = |host: &HostShown| (format!("host_{}", host.name), json!(host.state.word()));
     let fields = fields.into_iter().map(|(key, value)| (key.to_owned(), value));
     let all: Map<String, Value> = fields.chain(status.hosts.iter().map(of_host)).collect();
     let kind = [(header::CONTENT_TYPE, "application/json")];

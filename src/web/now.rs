@@ -12,7 +12,7 @@ use maud::{Markup, html};
 
 use super::page::{CARDS, Sheet};
 use super::under_way;
-use crate::status::{HoldShown, MoveShown, Past, UndertakingShown, plain};
+use crate::status::{HoldShown, ModeCode, MoveShown, Past, UndertakingShown, plain};
 
 /// How many items of a kind are visible before the group is opened.
 const OF_A_KIND: usize = 1;
@@ -47,7 +47,8 @@ pub(super) fn now(sheet: &Sheet<'_>, past: &Past) -> Markup {
             @if !planned.is_empty() {
                 section.card aria-labelledby="next-title" {
                     h2 id="next-title" {
-                        @if status.mode == "act" { "Next" } @else { "Next, if this were no dry run" }
+                        @if status.mode == ModeCode::Act { "Next" }
+                        @else { "Next, if this were no dry run" }
                     }
                     ul.plain {
                         @for one in planned.iter().take(SHOWN) {

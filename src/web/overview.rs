@@ -14,7 +14,8 @@ use super::headline::headline;
 use super::page::{CARDS, DAYS, Sheet, percent};
 use super::{Web, card, login, now, tables, timeline};
 use crate::status::{
-    Agenda, HostShown, Savings, Spared, Status, Trouble, Votes, WindowShown, about, plain,
+    Agenda, HereCode, HostShown, Savings, Spared, StateCode, Status, Trouble, Votes, WindowShown,
+    about, plain,
 };
 use crate::words::phrase;
 
@@ -228,7 +229,7 @@ fn quorum(status: &Status) -> Markup {
 /// How many votes the quorum can lose. Zero is normal while all other hosts are off, because `spot`
 /// keeps the needed ones on; it becomes a danger once one of them is lost.
 fn spare(status: &Status) -> Option<String> {
-    let lost = status.hosts.iter().any(|host| host.state == "missing");
+    let lost = status.hosts.iter().any(|host| host.state == StateCode::Lost);
     Some(match status.votes.spare? {
         0 if lost => phrase!(PAGE, "votes/edge"),
         0 => phrase!(PAGE, "votes/kept"),
@@ -254,10 +255,10 @@ fn foot(sheet: &Sheet<'_>) -> Markup {
             }
             span { "Updated " time datetime=(status.at.to_string()) { (sheet.local.stamp(status.at)) }
                 " " (sheet.local.at(status.at).strftime("%Z").to_string()) }
-            @match status.here.as_deref() {
+            @match &status.here {
                 None => {},
-                Some("outside") => span { "spot runs outside the cluster" },
-                Some(here) => span { "spot runs on " (plain(here)) }
+                Some(HereCode::Outside) => span { "spot runs outside the cluster" },
+                Some(here) => span { "spot runs on " (plain(here.as_str())) }
             }
             span { "spot " (env!("CARGO_PKG_VERSION")) }
         }

@@ -14,9 +14,7 @@ pub(super) use super::buttons::encoded;
 use super::buttons::{self, Part};
 use super::guard::Session;
 use crate::cluster::HostName;
-use crate::status::{
-    GuestNames, HoldShown, Local, Picture, Status, plain, purpose_word, with_names,
-};
+use crate::status::{GuestNames, HoldShown, Local, Picture, Purpose, Status, plain, with_names};
 
 /// Up to this many hosts have a card each; in larger clusters each has a short entry.
 pub(super) const CARDS: usize = 8;
@@ -70,9 +68,9 @@ impl<'a> Sheet<'a> {
         plain(&with_names(&self.local.localised(sentence), &self.names))
     }
 
-    /// The description of an undertaking, by its code.
-    pub(super) fn purpose(&self, code: &str) -> String {
-        self.say(&purpose_word(code))
+    /// The description of an undertaking.
+    pub(super) fn purpose(&self, purpose: &Purpose) -> String {
+        self.say(&crate::words::purpose(&purpose.0))
     }
 
     /// The same, with links to the buttons that stand for the commands in it.

@@ -11,7 +11,7 @@ use super::buttons::start_anyway;
 use super::page::{Sheet, encoded, host_path};
 use crate::cluster::HostName;
 use crate::ledger::StopCause;
-use crate::status::{GuestShown, WindowShown, plain};
+use crate::status::{GuestShown, OtherwiseCode, WindowShown, plain};
 use crate::words::phrase;
 
 /// How many windows the list beside the timeline shows.
@@ -141,7 +141,7 @@ fn row(sheet: &Sheet<'_>, guest: &GuestShown) -> Markup {
             html! { (how) " " (sheet.when(away.since)) ", will be started again" @if frozen { " after spot unfreeze" } }
         }
         None => html! {
-            (plain(&guest.status))
+            (plain(guest.status.as_str()))
             @if let Some(since) = guest.left_off { " manually " (sheet.when(since)) }
         },
     };
@@ -162,10 +162,10 @@ fn row(sheet: &Sheet<'_>, guest: &GuestShown) -> Markup {
 /// Where the guest's rule places it: on the first of these hosts that is on.
 fn goes_to(guest: &GuestShown) -> String {
     let Some(rule) = &guest.rule else { return "any host".into() };
-    let otherwise = match rule.otherwise.as_str() {
-        "migrate" => "any other host",
-        "hibernate" => "hibernates",
-        "shutdown" => "shuts down",
+    let otherwise = match rule.otherwise {
+        OtherwiseCode::Migrate => "any other host",
+        OtherwiseCode::Hibernate => "hibernates",
+        OtherwiseCode::ShutDown => "shuts down",
         _ => "keeps its host on",
     };
     if rule.pinned {

@@ -712,7 +712,7 @@ fn monitors_are_content_with_a_host_that_is_off_on_purpose() {
             let summary = fixture.get("/summary", "").await;
             let fields: serde_json::Map<_, _> = serde_json::from_str(&summary.body).unwrap();
             assert_eq!((summary.status, &fields["ok"]), (200, &json!(expected == 200)));
-            assert_eq!(fields["host_host3"], crate::status::state_word(state));
+            assert_eq!(fields["host_host3"], crate::status::StateCode::from(state).word());
             assert!(fields.values().all(|value| !value.is_object() && !value.is_array()));
         }
         assert_eq!(fixture.get("/ok/host9", "").await.status, 404);

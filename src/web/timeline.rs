@@ -16,7 +16,7 @@ use super::page::{CARDS, DAYS, Sheet, host_path, percent};
 use crate::ledger::Wants;
 use crate::status::past::{Mark, MarkKind, Track};
 use crate::status::{HostShown, Past, QuietShown, WindowShown, plain};
-use crate::words::ReasonCode;
+use crate::words::{ReasonCode, StateCode};
 
 /// The height of the time axis at the top.
 const AXIS: u32 = 34;
@@ -99,11 +99,9 @@ fn card(sheet: &Sheet<'_>, past: &Past, windows: &[WindowShown], hosts: &[&HostS
                 @for (class, word) in [
                     ("awake", "on"), ("waking", "starting or shutting down"), ("resting", "off"),
                     ("missing", "lost"), ("w", "window"), ("l", "lease"), ("guest", "guest moved"),
-                    ("refused", "blocked"), ("failed", "failed"), ("quiet", "quiet hours"),
-                ] {
-                    @if class != "quiet" || !quiet.is_empty() {
-                        li { span class={ "key " (class) } aria-hidden="true" {} (word) }
-                    }
+                    ("refused", "blocked"), ("failed", "failed"),
+                ].into_iter().chain((!quiet.is_empty()).then_some(("quiet", "quiet hours"))) {
+                    li { span class={ "key " (class) } aria-hidden="true" {} (word) }
                 }
             }
         }
@@ -180,9 +178,9 @@ impl<'a> Drawing<'a> {
         html! {
             line.rule x1="0" x2="100%" y1=(top) y2=(top) {}
             @for (state, from, until) in self.stretches(host, &track) {
-                @let place = if state == "resting" { rest } else { awake };
+                @let place = if state == StateCode::Off { rest } else { awake };
                 (self.bar(&format!("s {state}"), from, until, below(place),
-                    &format!("{} {}", host.name, crate::status::state_word(&state))))
+                    &format!("{} {}", host.name, state.word())))
             }
             @for one in own {
                 @let until = one.drawn_until(past.backup, self.now);
@@ -208,10 +206,10 @@ impl<'a> Drawing<'a> {
     }
 
     /// The known states; before the first journal entry, `since` of the status.
-    fn stretches(&self, host: &HostShown, track: &Track) -> Vec<(String, Timestamp, Timestamp)> {
+    fn stretches(&self, host: &HostShown, track: &Track) -> Vec<(StateCode, Timestamp, Timestamp)> {
         let known = track.stretches.iter().map(|one| {
             let (from, until) = (one.from.unwrap_or(self.from), one.until.unwrap_or(self.now));
-            (one.state.to_owned(), from, until)
+            (one.state.clone(), from, until)
         });
         let known: Vec<_> = known.collect();
         match (known.is_empty(), host.since) {

@@ -9,7 +9,9 @@ use maud::{Markup, html};
 
 use super::page::{Sheet, counted};
 use crate::status::past::Departure;
-use crate::status::{CarriedShown, HostShown, Past, UndertakingShown, WakeShown, about, plain};
+use crate::status::{
+    CarriedShown, HostShown, Past, PurposeCode, UndertakingShown, WakeShown, about, plain,
+};
 
 pub(super) fn row(sheet: &Sheet<'_>, one: &UndertakingShown, past: &Past) -> Markup {
     let host = sheet.status().hosts.iter().find(|host| host.name == one.host);
@@ -20,10 +22,10 @@ pub(super) fn row(sheet: &Sheet<'_>, one: &UndertakingShown, past: &Past) -> Mar
                 span.dim { " since " (sheet.when(one.since)) }
             }
             @if let Some(host) = host {
-                @if one.purpose.starts_with("wake ") && let Some(wake) = &host.wake {
+                @if one.purpose.code() == PurposeCode::Wake && let Some(wake) = &host.wake {
                     (starting(sheet, host, wake))
                 }
-                @if one.purpose.starts_with("empty ") { (draining(one, host, past)) }
+                @if one.purpose.code() == PurposeCode::Empty { (draining(one, host, past)) }
             }
             @for request in &one.requests { p.small { (sheet.say(request)) } }
             @for far in &one.carried { (moving(far)) }

@@ -1,19 +1,14 @@
-//! Codes on which decisions depend: of blocks and of reasons.
+//! Codes on which decisions depend: the macro that defines them, and those of blocks and reasons.
 //!
 //! The JSON, the journal and the metrics have them as text. A code that no decision needs, or that
 //! comes from another version of `spot`, is `Other` and keeps its text.
 //!
 //! **Does not know:** the sentences.
 
-use std::cmp::Ordering;
-use std::fmt;
-
-use serde::{Deserialize, Serialize};
-
 macro_rules! codes {
     ($(#[$about:meta])* $name:ident { $($code:ident $text:literal)* }) => {
         $(#[$about])*
-        #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+        #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
         #[serde(from = "String", into = "String")]
         pub enum $name {
             $($code,)*
@@ -22,6 +17,9 @@ macro_rules! codes {
         }
 
         impl $name {
+            /// All but `Other`.
+            pub const KNOWN: &[$name] = &[$($name::$code),*];
+
             pub fn as_str(&self) -> &str {
                 match self {
                     $($name::$code => $text,)*
@@ -57,25 +55,26 @@ macro_rules! codes {
             }
         }
 
-        impl fmt::Display for $name {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        impl std::fmt::Display for $name {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
                 f.write_str(self.as_str())
             }
         }
 
         impl Ord for $name {
-            fn cmp(&self, other: &$name) -> Ordering {
+            fn cmp(&self, other: &$name) -> std::cmp::Ordering {
                 self.as_str().cmp(other.as_str())
             }
         }
 
         impl PartialOrd for $name {
-            fn partial_cmp(&self, other: &$name) -> Option<Ordering> {
+            fn partial_cmp(&self, other: &$name) -> Option<std::cmp::Ordering> {
                 Some(self.cmp(other))
             }
         }
     };
 }
+pub(crate) use codes;
 
 codes! {
     /// Why something is blocked: the rows of the tables `blocked` and `refusals`.

@@ -118,8 +118,9 @@ fn main() {
     }
 
     let happened = |who: &str, what: &str, since: f64| {
-        let is =
-            |line: &&Line| line.kind.is_none() && line.at.as_secs_f64() >= since && line.who == who;
+        let is = |line: &&Line| {
+            line.entry.is_none() && line.at.as_secs_f64() >= since && line.who == who
+        };
         let found = record.lines.iter().filter(is).find(|line| line.what.contains(what));
         found.map_or(f64::NAN, |line| line.at.as_secs_f64())
     };
@@ -135,7 +136,7 @@ fn main() {
     let host2_off = off("host2", closes);
     let gone = |line: &&Line| {
         let at = line.at.as_secs_f64();
-        line.kind.is_none() && (closes..host2_off).contains(&at) && line.what.starts_with("moved ")
+        line.entry.is_none() && (closes..host2_off).contains(&at) && line.what.starts_with("moved ")
     };
     // `moved host2 → host1 (live, 39.2 s)`
     let copied = |line: &Line| {

@@ -526,7 +526,7 @@ impl Recorder {
         let kept = journal.history(&Filter::default()).expect("the journal can be read");
         let journaled = kept.iter().map(|kept| {
             let shown = shown_entry(kept);
-            Line::journaled(kept.monotonic, kept.at, &shown.who, &shown.sentence)
+            Line::journaled(kept.monotonic, kept.at, shown.who.as_str(), &shown.sentence)
         });
         let world = stage.world();
         let events: Vec<Line> = match &self.faults {

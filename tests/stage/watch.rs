@@ -17,7 +17,7 @@ use spot::cluster::{HostName, Vmid};
 use spot::ledger::Wants;
 use spot::request::{Migration, Request};
 use spot::service::{Ask, GuestRef};
-use spot::status::{HostShown, Picture, Status};
+use spot::status::{HostShown, Picture, StateCode, Status};
 
 /// A turn has far fewer intents than this.
 const INTENTS_OF_A_TURN: u32 = 64;
@@ -244,7 +244,7 @@ pub fn is_idle(picture: &Picture) -> bool {
     let Picture { status, plan, .. } = picture;
     let settled = |host: &HostShown| {
         let ends = host.reasons.iter().any(|reason| reason.until.is_some());
-        host.lease.is_none() && !ends && !undone(host) && !on_its_way(host)
+        host.lease.is_none() && !ends && !undone(host) && !host.state.passes()
     };
     status.undertakings.is_empty()
         && plan.moves.is_empty()
@@ -252,19 +252,14 @@ pub fn is_idle(picture: &Picture) -> bool {
         && status.hosts.iter().all(settled)
 }
 
-fn on_its_way(host: &HostShown) -> bool {
-    matches!(host.state.as_str(), "waking" | "leaving")
-}
-
 /// Whether the host is not in the wanted state, not on its way there, and has no reason for it.
 pub fn undone(host: &HostShown) -> bool {
-    let state = host.state.as_str();
     let done = match host.desired {
         None => true,
-        Some(Wants::Awake) => state == "awake",
-        Some(Wants::Rest) => matches!(state, "resting" | "missing"),
+        Some(Wants::Awake) => host.state == StateCode::On,
+        Some(Wants::Rest) => host.state.is_down(),
     };
-    !done && host.holds.is_empty() && !on_its_way(host)
+    !done && host.holds.is_empty() && !host.state.passes()
 }
 
 /// A block of all actions is reported once for all hosts.
@@ -279,7 +274,7 @@ pub fn left_undone(status: &Status) -> Vec<String> {
     }
     // At the end, hosts must have reached the wanted state.
     let late =
-        |host: &HostShown| host.desired.is_some() && host.holds.is_empty() && on_its_way(host);
+        |host: &HostShown| host.desired.is_some() && host.holds.is_empty() && host.state.passes();
     let undone = status.hosts.iter().filter(|host| undone(host) || late(host));
     undone.map(|host| format!("{} is {} without a word why", host.name, host.state)).collect()
 }
@@ -291,5 +286,5 @@ pub fn never_ended(status: &Status) -> Vec<String> {
             || status.hosts.iter().any(|shown| shown.name == *host && !shown.holds.is_empty())
     };
     let open = status.undertakings.iter().filter(|one| !told(&one.host));
-    open.map(|one| format!("`{}` has not ended since {}", one.purpose, one.since)).collect()
+    open.map(|one| format!("`{}` has not ended since {}", one.purpose.0, one.since)).collect()
 }

@@ -13,6 +13,7 @@ use crate::cli::bundle::Bundle;
 use crate::cli::output::{self, Sheet, Style, plain};
 use crate::cli::{Exit, simulate};
 use crate::policy::text::{self, PolicyFile};
+use crate::status::EntryKind;
 use crate::story::{self, Record, Story, Verdict};
 
 pub const HELP: &str = "\
@@ -152,9 +153,10 @@ fn print(story: &Story, record: &Record, verdicts: &[Verdict], whole: bool) -> a
         }
         let mut lines = Lines::new(sheet.clone(), false, true);
         for line in &record.lines {
-            lines.line(begins + line.at, &line.who, &line.what, line.kind.as_deref())?;
+            lines.line(begins + line.at, &line.who, &line.what, line.entry.as_ref())?;
         }
-        let refused = record.lines.iter().filter(|line| line.kind.as_deref() == Some("refused"));
+        let entries = record.lines.iter().flat_map(|line| &line.entry);
+        let refused = entries.filter(|entry| entry.kind == EntryKind::Refused);
         let summary = Summary::of(&record.tally, u32::try_from(refused.count())?);
         summary.print(&sheet, false, story.lasts.try_into()?)?;
         output::line("")?;
@@ -186,7 +188,7 @@ fn document(
     });
     let events = record.lines.iter().filter(|_| whole).map(|line| {
         let at = story.times.begins + line.at;
-        Event::new(at, &line.who, &line.what, line.kind.as_deref())
+        Event::new(at, &line.who, &line.what, line.entry.as_ref())
     });
     output::json_line(&Document {
         story: &story.name,

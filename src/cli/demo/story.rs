@@ -18,30 +18,11 @@ use tokio::sync::broadcast::{self, error::RecvError};
 use crate::cli::bundle::Bundle;
 use crate::cli::output::{self, Sheet, Style, plain};
 use crate::policy::Policy;
+use crate::request::Move;
 use crate::simulated::{LoggedEvent, Shared};
-use crate::status::{EntryShown, guest_names, told_of};
+use crate::status::{EntryKind, EntryShown, Who, guest_names};
 use crate::words::phrase;
 
-/// The entries that matter to users: commands, hosts that go on and off, where guests run.
-const OUTCOMES: [&str; 17] = [
-    "lease_granted",
-    "lease_ended",
-    "emptying_asked",
-    "emptying_released",
-    "frozen",
-    "thawed",
-    "power_was_out",
-    "host_ready",
-    "host_left",
-    "wake_failed",
-    "guest_moved",
-    "guest_moved_away",
-    "guest_parked",
-    "guest_left_alone",
-    "stop_failed",
-    "held",
-    "refused",
-];
 /// After this time without news, by the clock of the person who watches, a line says how far it is;
 /// the next one comes after twice that time.
 const SILENT_FOR: Duration = Duration::from_secs(5);
@@ -57,14 +38,19 @@ pub struct Event<'a> {
     who: &'a str,
     what: &'a str,
     /// The name of the journal entry; null for events in the cluster.
-    kind: Option<&'a str>,
+    kind: Option<&'a EntryKind>,
 }
 
 impl<'a> Event<'a> {
-    /// Journal entries have a `kind`; all other events happened in the cluster.
-    pub fn new(at: Timestamp, who: &'a str, what: &'a str, kind: Option<&'a str>) -> Event<'a> {
-        let from = if kind.is_some() { "spot" } else { "world" };
-        Event { at, from, who, what, kind }
+    /// Events without a journal `entry` happened in the cluster.
+    pub fn new(
+        at: Timestamp,
+        who: &'a str,
+        what: &'a str,
+        entry: Option<&'a EntryShown>,
+    ) -> Event<'a> {
+        let from = if entry.is_some() { "spot" } else { "world" };
+        Event { at, from, who, what, kind: entry.map(|entry| &entry.kind) }
     }
 }
 
@@ -85,7 +71,7 @@ pub struct Lines {
     whole: bool,
     date: Option<Date>,
     /// Hosts whose packets have been reported since the last reason to wake them.
-    called: BTreeSet<String>,
+    called: BTreeSet<(Who, String)>,
 }
 
 impl Story {
@@ -194,9 +180,8 @@ impl Story {
     }
 
     fn entry(&mut self, entry: &EntryShown) -> anyhow::Result<()> {
-        let EntryShown { at, who, kind, sentence, .. } = entry;
-        self.refusals += u32::from(kind == "refused");
-        self.lines.line(*at, who, sentence, Some(kind))
+        self.refusals += u32::from(entry.kind == EntryKind::Refused);
+        self.lines.line(entry.at, entry.who.as_str(), &entry.sentence, Some(entry))
     }
 }
 
@@ -206,28 +191,21 @@ impl Lines {
         Lines { sheet, json, whole, date: None, called: BTreeSet::new() }
     }
 
-    fn matters(&self, who: &str, what: &str, kind: Option<&str>) -> bool {
+    fn matters(&self, who: &str, entry: Option<&EntryShown>) -> bool {
         // Why a host is woken or drained. The other undertakings show in their results.
-        let begins = |what: &str| what.starts_with("wake ") || what.starts_with("move guests ");
-        self.whole
-            || match kind {
-                Some("begun") => begins(what),
-                Some(kind) => OUTCOMES.contains(&kind),
-                None => who == OWNER,
-            }
+        let matters = |entry: &EntryShown| {
+            matches!(entry.begins, Some(Move::Wake(_) | Move::Empty(_)))
+                || EntryKind::OUTCOMES.contains(&entry.kind)
+        };
+        self.whole || entry.map_or(who == OWNER, matters)
     }
 
     /// Whether these are further packets to a host that is already being woken.
-    fn repeats(&mut self, who: &str, kind: &str, sentence: &str) -> bool {
-        let packets = sentence.contains("wake-up packet") || sentence.contains("sent by");
-        match (kind, packets) {
-            ("progress", true) => !self.called.insert(format!("{who} {sentence}")),
-            ("host_ready" | "wake_failed" | "begun", _) => {
-                self.called.retain(|one| !one.starts_with(&format!("{who} ")));
-                false
-            }
-            (_, _) => false,
+    fn repeats(&mut self, entry: &EntryShown) -> bool {
+        if matches!(entry.kind, EntryKind::HostReady | EntryKind::WakeFailed | EntryKind::Begun) {
+            self.called.retain(|(who, _)| *who != entry.who);
         }
+        entry.packets && !self.called.insert((entry.who.clone(), entry.sentence.clone()))
     }
 
     pub fn line(
@@ -235,13 +213,12 @@ impl Lines {
         at: Timestamp,
         who: &str,
         what: &str,
-        kind: Option<&str>,
+        entry: Option<&EntryShown>,
     ) -> anyhow::Result<()> {
         if self.json {
-            return output::json_line(&Event::new(at, who, what, kind));
+            return output::json_line(&Event::new(at, who, what, entry));
         }
-        if !self.matters(who, what, kind) || kind.is_some_and(|kind| self.repeats(who, kind, what))
-        {
+        if !self.matters(who, entry) || entry.is_some_and(|entry| self.repeats(entry)) {
             return Ok(());
         }
         self.sheet.now = at;
@@ -252,20 +229,17 @@ impl Lines {
             output::line(&format!("\n{}", self.sheet.style(Style::Bold, &date)))?;
         }
         let time = self.sheet.style(Style::Dim, &local.strftime("%H:%M:%S").to_string());
-        let mark = if kind.is_none() { "·" } else { " " };
+        let mark = if entry.is_none() { "·" } else { " " };
         let start = format!("{time} {mark} ");
         let indent = " ".repeat(output::shown(&start) + 2);
-        let what = match kind {
-            Some(_) => told_of(who, what),
-            None => format!("{who} {what}"),
-        };
+        let what = entry.map_or_else(|| format!("{who} {what}"), EntryShown::describe);
         let what = &self.sheet.localised(&plain(&what));
-        let text = match kind {
+        let text = match entry.map(|entry| &entry.kind) {
             None => self.sheet.style(Style::Dim, what),
-            Some("refused") => self.sheet.style(Style::Red, what),
-            Some("lease_granted") => self.sheet.style(Style::Bold, what),
-            Some("held") => self.sheet.style(Style::Yellow, what),
-            Some("host_ready") => self.sheet.style(Style::Green, what),
+            Some(EntryKind::Refused) => self.sheet.style(Style::Red, what),
+            Some(EntryKind::LeaseGranted) => self.sheet.style(Style::Bold, what),
+            Some(EntryKind::Held) => self.sheet.style(Style::Yellow, what),
+            Some(EntryKind::HostReady) => self.sheet.style(Style::Green, what),
             Some(_) => what.clone(),
         };
         Ok(output::line(&self.sheet.wrapped(&start, &indent, &text))?)

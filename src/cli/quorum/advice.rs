@@ -50,9 +50,17 @@ struct Votes {
 }
 
 #[derive(Serialize)]
+#[serde(rename_all = "lowercase")]
+enum Kind {
+    Nothing,
+    Votes,
+    Qdevice,
+    Impossible,
+}
+
+#[derive(Serialize)]
 struct Told {
-    /// `nothing`, `votes`, `qdevice` or `impossible`.
-    kind: &'static str,
+    kind: Kind,
     sentence: String,
     hosts: Vec<Votes>,
     device: Option<Device>,
@@ -203,8 +211,8 @@ fn describe(conf: &Conf, remedy: &Remedy, text: &str) -> Told {
         steps: Vec::new(),
     };
     match remedy {
-        Remedy::Nothing => plain("nothing", &phrase!(QUORUM, "advice/nothing")),
-        Remedy::Impossible(why) => plain("impossible", why),
+        Remedy::Nothing => plain(Kind::Nothing, &phrase!(QUORUM, "advice/nothing")),
+        Remedy::Impossible(why) => plain(Kind::Impossible, why),
         Remedy::Change(change) => changed(conf, change, text),
     }
 }
@@ -219,7 +227,7 @@ fn changed(from: &Conf, change: &Change, text: &str) -> Told {
         Algorithm::Lms => "lms",
     };
     Told {
-        kind: if change.device.is_some() { "qdevice" } else { "votes" },
+        kind: if change.device.is_some() { Kind::Qdevice } else { Kind::Votes },
         sentence,
         hosts: hosts(&change.conf),
         device: change
@@ -341,7 +349,7 @@ fn section(sheet: &Sheet, title: &str, told: &Told) -> String {
     if let Some(cost) = &told.cost {
         out += &format!("{}\n", sheet.wrapped("", "", &plain(cost)));
     }
-    if told.kind == "votes" || told.kind == "qdevice" {
+    if matches!(told.kind, Kind::Votes | Kind::Qdevice) {
         let titles = ["HOST", "VOTES"].map(|title| sheet.style(Style::Bold, title)).to_vec();
         let row = |one: &Votes| vec![plain(one.name.as_str()), one.votes.to_string()];
         let rows: Vec<Vec<String>> =

@@ -5,11 +5,12 @@
 use super::super::output::{Sheet, Style, plain, table};
 use super::{Document, Off};
 use crate::cluster::HostName;
+use crate::status::EvidenceCode;
 use crate::words::phrase;
 
 pub(super) fn draw(sheet: &Sheet, document: &Document) -> String {
     let source = match document.source {
-        "runtime" => "as counted by the hosts now",
+        EvidenceCode::Runtime => "as counted by the hosts now",
         _ => "configured votes only: the weaker evidence",
     };
     let mut out = format!(

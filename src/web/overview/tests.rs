@@ -283,9 +283,9 @@ fn the_timeline_shows_windows_leases_quiet_hours_and_past_states() {
     };
     let track = Track {
         stretches: vec![
-            stretch("resting", "2026-11-20T08:00:00Z", Some(at("2026-11-23T08:00:00Z"))),
-            stretch("waking", "2026-11-23T08:00:00Z", Some(at("2026-11-23T08:02:00Z"))),
-            stretch("awake", "2026-11-23T08:02:00Z", None),
+            stretch("resting".into(), "2026-11-20T08:00:00Z", Some(at("2026-11-23T08:00:00Z"))),
+            stretch("waking".into(), "2026-11-23T08:00:00Z", Some(at("2026-11-23T08:02:00Z"))),
+            stretch("awake".into(), "2026-11-23T08:02:00Z", None),
         ],
         leases: vec![LeasePast {
             wants: Wants::Awake,

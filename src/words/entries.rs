@@ -1,0 +1,121 @@
+//! The kinds of journal entries, as far as an interface selects entries by them.
+//!
+//! **Does not know:** the fields of an entry, or its sentence.
+
+use super::codes;
+use EntryKind::*;
+
+codes! {
+    /// The name of a journal entry.
+    EntryKind {
+        BackupBegan "backup_began"
+        BackupJobs "backup_jobs"
+        BackupOver "backup_over"
+        Begun "begun"
+        ConfigVersion "config_version"
+        DeviceSeen "device_seen"
+        DoorQuiet "door_quiet"
+        EmptyingAsked "emptying_asked"
+        EmptyingReleased "emptying_released"
+        Frozen "frozen"
+        GuestBack "guest_back"
+        GuestCards "guest_cards"
+        GuestKnown "guest_known"
+        GuestLeftAlone "guest_left_alone"
+        GuestMoved "guest_moved"
+        GuestMovedAway "guest_moved_away"
+        GuestParked "guest_parked"
+        Held "held"
+        HoldLifted "hold_lifted"
+        HostAnswered "host_answered"
+        HostCame "host_came"
+        HostLeft "host_left"
+        HostProcessor "host_processor"
+        HostReady "host_ready"
+        HostUp "host_up"
+        HostWanted "host_wanted"
+        LeaseEnded "lease_ended"
+        LeaseGranted "lease_granted"
+        PowerWasOut "power_was_out"
+        Progress "progress"
+        Refused "refused"
+        StopFailed "stop_failed"
+        Thawed "thawed"
+        VotesSeen "votes_seen"
+        WakeEstimated "wake_estimated"
+        WakeFailed "wake_failed"
+        WakeServed "wake_served"
+    }
+}
+
+impl EntryKind {
+    /// What matters to users: commands, hosts that go on and off, where guests run.
+    pub const OUTCOMES: &[EntryKind] = &[
+        LeaseGranted,
+        LeaseEnded,
+        EmptyingAsked,
+        EmptyingReleased,
+        Frozen,
+        Thawed,
+        PowerWasOut,
+        HostReady,
+        HostLeft,
+        WakeFailed,
+        GuestMoved,
+        GuestMovedAway,
+        GuestParked,
+        GuestLeftAlone,
+        StopFailed,
+        Held,
+        Refused,
+    ];
+    /// What says how something was done, not what happened.
+    pub const STEPS: &[EntryKind] = &[
+        Progress,
+        HostUp,
+        HostCame,
+        HostAnswered,
+        HostProcessor,
+        HostWanted,
+        WakeEstimated,
+        WakeServed,
+        GuestKnown,
+        GuestCards,
+        ConfigVersion,
+        VotesSeen,
+        DeviceSeen,
+        BackupJobs,
+        HoldLifted,
+    ];
+    /// What tells a user how far a command is. The service's own sentences say the rest.
+    pub const OF_COMMANDS: &[EntryKind] = &[
+        HostReady,
+        GuestMoved,
+        GuestMovedAway,
+        GuestParked,
+        GuestBack,
+        GuestLeftAlone,
+        StopFailed,
+    ];
+    /// What the timeline is computed from.
+    pub const OF_TIMELINE: &[EntryKind] = &[
+        BackupBegan,
+        BackupOver,
+        Begun,
+        DoorQuiet,
+        GuestBack,
+        GuestMoved,
+        GuestMovedAway,
+        GuestParked,
+        HostCame,
+        HostLeft,
+        HostReady,
+        LeaseEnded,
+        LeaseGranted,
+        Progress,
+        Refused,
+        StopFailed,
+        WakeFailed,
+    ];
+    pub const OF_BACKUPS: &[EntryKind] = &[BackupBegan, BackupOver];
+}
