@@ -41,7 +41,8 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 
 use axum::Router;
-use axum::extract::{DefaultBodyLimit, Request, State};
+use axum::extract::{DefaultBodyLimit, FromRequestParts, Request, State};
+use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::middleware::{self, Next};
 use axum::response::{IntoResponse, Response};
@@ -134,6 +135,22 @@ struct Shared {
 /// The address of a connection's client.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Peer(pub IpAddr);
+
+/// The headers of a client that may read. Scripts have no session: if the page is private, they
+/// send the password with every request.
+struct Reader(HeaderMap);
+
+impl FromRequestParts<Web> for Reader {
+    type Rejection = Response;
+
+    async fn from_request_parts(parts: &mut Parts, web: &Web) -> Result<Reader, Response> {
+        let bearer = |Peer(from): &Peer| web.has_password(&parts.headers, *from);
+        if web.may_read(&parts.headers) || parts.extensions.get().is_some_and(bearer) {
+            return Ok(Reader(parts.headers.clone()));
+        }
+        Err(guard::unauthorised("the page is private: give its password as bearer\n"))
+    }
+}
 
 impl Web {
     pub fn new(feed: Feed, settings: Settings) -> Web {
@@ -247,11 +264,6 @@ impl Web {
 
     fn may_read(&self, headers: &HeaderMap) -> bool {
         !self.0.settings.private || self.session(headers).is_some()
-    }
-
-    /// Scripts have no session: if the page is private, they send the password with every request.
-    fn may_read_by_bearer(&self, headers: &HeaderMap, from: IpAddr) -> bool {
-        self.may_read(headers) || self.has_password(headers, from)
     }
 
     fn has_password(&self, headers: &HeaderMap, from: IpAddr) -> bool {

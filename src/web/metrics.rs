@@ -13,9 +13,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-use axum::Extension;
 use axum::extract::State;
-use axum::http::{HeaderMap, StatusCode, header};
+use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use jiff::Timestamp;
 use prometheus_client::collector::Collector;
@@ -26,7 +25,7 @@ use prometheus_client::metrics::MetricType;
 use prometheus_client::metrics::exemplar::Exemplar;
 use prometheus_client::registry::Registry;
 
-use super::{Peer, Web, guard};
+use super::{Reader, Web};
 use crate::cluster::HostName;
 use crate::ledger::Wants;
 use crate::status::{
@@ -55,14 +54,7 @@ pub struct Counts {
 /// Reads these counters.
 pub type Counting = Arc<dyn Fn() -> Counts + Send + Sync>;
 
-pub(super) async fn metrics(
-    State(web): State<Web>,
-    Extension(Peer(from)): Extension<Peer>,
-    headers: HeaderMap,
-) -> Response {
-    if !web.may_read_by_bearer(&headers, from) {
-        return guard::unauthorised("the page is private: give its password as bearer\n");
-    }
+pub(super) async fn metrics(State(web): State<Web>, Reader(headers): Reader) -> Response {
     let accepted = headers.get(header::ACCEPT).and_then(|value| value.to_str().ok());
     let form = if accepted.is_some_and(|all| all.contains("application/openmetrics-text")) {
         Form::OpenMetrics

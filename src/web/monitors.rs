@@ -9,16 +9,16 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
+use axum::Router;
 use axum::extract::{Path, State};
-use axum::http::{HeaderMap, StatusCode, header};
+use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
-use axum::{Extension, Router};
 use serde_json::{Map, Value, json};
 use tokio::time::Instant;
 
 use super::page::Sheet;
-use super::{Peer, Web, guard, headline, overview};
+use super::{Reader, Web, guard, headline, overview};
 use crate::cluster::HostName;
 use crate::status::{HoldShown, HostShown, ModeCode, StateCode, Status, VERSION, about};
 use crate::words::{BlockCode, phrase};
@@ -120,10 +120,6 @@ fn is_fault(status: &Status, hold: &HoldShown) -> bool {
     }
 }
 
-fn private() -> Response {
-    guard::unauthorised("the page is private: give its password as bearer\n")
-}
-
 /// 200 with `fine`, or 503 with a line for each fault.
 fn verdict(sheet: &Sheet<'_>, faults: &[String], fine: &str) -> Response {
     if faults.is_empty() {
@@ -133,27 +129,16 @@ fn verdict(sheet: &Sheet<'_>, faults: &[String], fine: &str) -> Response {
     (StatusCode::SERVICE_UNAVAILABLE, lines).into_response()
 }
 
-async fn all(
-    State(web): State<Web>,
-    Extension(Peer(from)): Extension<Peer>,
-    headers: HeaderMap,
-) -> Response {
-    if !web.may_read_by_bearer(&headers, from) {
-        return private();
-    }
+async fn all(State(web): State<Web>, Reader(headers): Reader) -> Response {
     let sheet = Sheet::new(&web, &headers);
     verdict(&sheet, &web.0.watch.of_all(sheet.status()), &headline::whole(sheet.status()))
 }
 
 async fn one(
     State(web): State<Web>,
-    Extension(Peer(from)): Extension<Peer>,
-    headers: HeaderMap,
+    Reader(headers): Reader,
     Path(name): Path<String>,
 ) -> Response {
-    if !web.may_read_by_bearer(&headers, from) {
-        return private();
-    }
     let sheet = Sheet::new(&web, &headers);
     let status = sheet.status();
     let Some(host) = status.hosts.iter().find(|host| host.name.as_str() == name) else {
@@ -171,14 +156,7 @@ async fn one(
 }
 
 /// One object without nesting, because the widgets of dashboards name a value by its key.
-async fn summary(
-    State(web): State<Web>,
-    Extension(Peer(from)): Extension<Peer>,
-    headers: HeaderMap,
-) -> Response {
-    if !web.may_read_by_bearer(&headers, from) {
-        return private();
-    }
+async fn summary(State(web): State<Web>, Reader(headers): Reader) -> Response {
     let sheet = Sheet::new(&web, &headers);
     let status = sheet.status();
     let faults = web.0.watch.of_all(status);
