@@ -511,3 +511,12 @@ pub struct History {
     pub cluster: Option<String>,
     pub entries: Vec<EntryShown>,
 }
+
+#[cfg(test)]
+impl Status {
+    /// Of an armed service outside the cluster `home`, before its first observation.
+    pub fn blank(civil: Timestamp) -> Status {
+        let at = Moment { civil, monotonic: std::time::Duration::ZERO };
+        ServiceState::new("home", Mode::Act, Here::Outside).blank_status(at)
+    }
+}

@@ -9,9 +9,7 @@ use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, BufReader};
 
 use super::*;
-use crate::cluster::Moment;
-use crate::gate::{Here, Mode};
-use crate::status::{HostShown, ServiceState};
+use crate::status::{HostShown, Status};
 
 /// A broker on loopback; dropping it ends the process.
 struct Broker {
@@ -137,9 +135,7 @@ fn host(name: &str, tier: &str, state: &str) -> HostShown {
 }
 
 fn picture(hosts: Vec<HostShown>) -> Arc<Picture> {
-    let service_state = ServiceState::new("home", Mode::Act, Here::Outside);
-    let civil = "2026-11-23T11:00:00Z".parse().unwrap();
-    let mut status = service_state.blank_status(Moment { civil, monotonic: Duration::ZERO });
+    let mut status = Status::blank("2026-11-23T11:00:00Z".parse().unwrap());
     status.hosts = hosts;
     status.quorate = Some(true);
     status.votes.spare = Some(1);

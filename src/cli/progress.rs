@@ -121,9 +121,8 @@ fn over(one: CommandShown, at: Timestamp) -> CommandShown {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::{Moment, Vmid};
-    use crate::gate::{Here, Mode};
-    use crate::status::{CommandWant, ServiceState};
+    use crate::cluster::Vmid;
+    use crate::status::CommandWant;
 
     fn at(seconds: i64) -> Timestamp {
         Timestamp::from_second(1_800_000_000 + seconds).unwrap()
@@ -146,9 +145,7 @@ mod tests {
     }
 
     fn status(commands: Option<Vec<CommandShown>>) -> Status {
-        let service_state = ServiceState::new("home", Mode::Act, Here::Outside);
-        let now = Moment { civil: at(40), monotonic: Duration::ZERO };
-        Status { commands, ..service_state.blank_status(now) }
+        Status { commands, ..Status::blank(at(40)) }
     }
 
     #[test]

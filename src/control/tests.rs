@@ -5,7 +5,6 @@
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::Duration;
 
 use jiff::Timestamp;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
@@ -13,10 +12,8 @@ use tokio::net::UnixStream;
 use tokio::sync::{broadcast, mpsc, watch};
 
 use super::*;
-use crate::cluster::Moment;
-use crate::gate::{Here, Mode};
 use crate::service::Asking;
-use crate::status::{Picture, ServiceState};
+use crate::status::{Picture, Status};
 
 struct Fixture {
     _folder: tempfile::TempDir,
@@ -27,10 +24,7 @@ struct Fixture {
 }
 
 fn picture(second: i64) -> Arc<Picture> {
-    let service_state = ServiceState::new("home", Mode::Act, Here::Outside);
-    let civil = Timestamp::from_second(second).unwrap();
-    let status = service_state.blank_status(Moment { civil, monotonic: Duration::ZERO });
-    Arc::new(Picture::unplanned(status))
+    Arc::new(Picture::unplanned(Status::blank(Timestamp::from_second(second).unwrap())))
 }
 
 fn entry(seq: u64) -> EntryShown {

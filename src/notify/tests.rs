@@ -6,9 +6,7 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
 
 use super::*;
-use crate::cluster::Moment;
-use crate::gate::{Here, Mode};
-use crate::status::{HoldShown, PolicyShown, ServiceState, Status, Trouble};
+use crate::status::{HoldShown, PolicyShown, Status, Trouble};
 
 const BEGAN: i64 = 1_763_892_000;
 
@@ -18,9 +16,7 @@ fn at(seconds: i64) -> Timestamp {
 
 /// A status without faults, this many seconds after the start.
 fn well(seconds: i64) -> Status {
-    let service_state = ServiceState::new("home", Mode::Act, Here::Outside);
-    let moment = Moment { civil: at(seconds), monotonic: Duration::ZERO };
-    Status { quorate: Some(true), gaps: vec![], ..service_state.blank_status(moment) }
+    Status { quorate: Some(true), gaps: vec![], ..Status::blank(at(seconds)) }
 }
 
 fn hold(code: &str, host: &str, sentence: &str) -> HoldShown {

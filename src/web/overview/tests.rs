@@ -11,13 +11,11 @@ use serde_json::{Value, json};
 use tokio::sync::{mpsc, watch};
 
 use super::*;
-use crate::cluster::Moment;
-use crate::gate::{Here, Mode};
 use crate::ledger::Wants;
 use crate::policy::text::must_read;
 use crate::service::Found;
 use crate::status::past::{Departure, LeasePast, Mark, MarkKind, Stretch, Track};
-use crate::status::{HostShown, Past, Picture, ServiceState};
+use crate::status::{HostShown, Past, Picture, Status};
 use crate::web::{Counts, Feed, Settings};
 
 const NOW: &str = "2026-11-23T10:00:00Z";
@@ -45,9 +43,7 @@ fn hold(code: &str, host: Option<&str>, sentence: &str) -> Value {
 }
 
 fn blank() -> Picture {
-    let service_state = ServiceState::new("home", Mode::Act, Here::Outside);
-    let moment = Moment { civil: at(NOW), monotonic: std::time::Duration::ZERO };
-    let mut status = service_state.blank_status(moment);
+    let mut status = Status::blank(at(NOW));
     status.quorate = Some(true);
     status.gaps.clear();
     Picture::unplanned(status)
