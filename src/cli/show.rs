@@ -18,7 +18,7 @@ use crate::words::{self, ReasonCode, advice, phrase};
 pub fn status(sheet: &Sheet, status: &Status) -> String {
     let mut out = head(sheet, status);
     out.push('\n');
-    out += &hosts(sheet, &status.hosts);
+    out += &hosts(sheet, status);
     out += &guests(sheet, status);
     out += &under_way(sheet, &status.undertakings);
     out += &booked(sheet, &status.booked);
@@ -128,15 +128,15 @@ fn heading(sheet: &Sheet, text: &str) -> String {
     format!("\n{}\n", sheet.style(Style::Bold, text))
 }
 
-fn hosts(sheet: &Sheet, hosts: &[HostShown]) -> String {
+fn hosts(sheet: &Sheet, status: &Status) -> String {
     let titles = ["HOST", "TIER", "STATE", "SINCE", "WHY"];
     let mut rows = vec![titles.map(|title| sheet.style(Style::Bold, title)).to_vec()];
-    for host in hosts {
+    for host in &status.hosts {
         rows.push(vec![
             plain(host.name.as_str()),
             host.tier.map_or("-".into(), |tier| tier.to_string()),
             state(sheet, host) + should(host),
-            host.since.map_or("-".into(), |since| sheet.when(since)),
+            host.state_since(&status.undertakings).map_or("-".into(), |since| sheet.when(since)),
             why_briefly(sheet, host),
         ]);
     }
@@ -442,7 +442,8 @@ fn purpose(sheet: &Sheet, purpose: &Purpose) -> String {
 /// All details of one host.
 pub fn why(sheet: &Sheet, why: &Why) -> String {
     let host = &why.host;
-    let since = host.since.map_or(String::new(), |at| format!(" since {}", sheet.when(at)));
+    let since = host.state_since(&why.undertakings);
+    let since = since.map_or(String::new(), |at| format!(" since {}", sheet.when(at)));
     let name = sheet.style(Style::Bold, host.name.as_str());
     let mut out = format!("{name} is {}{since}{}.\n", state(sheet, host), should(host));
     // A reason to be off does not explain why a host is on.
@@ -562,6 +563,24 @@ mod tests {
             assert_eq!(put_away(&sheet, &shown(203, "desktop", "stopped", Some(how))), said);
         }
         assert_eq!(guest(&shown(204, "\u{1b}[2J", "running", None)), "204 \\u{1b}[2J");
+    }
+
+    #[test]
+    fn a_host_is_starting_since_its_wake_began_not_since_it_went_off() {
+        let now = "2026-11-23T18:01:00Z".parse().unwrap();
+        let mut all = Status::blank(now);
+        all.hosts = serde_json::from_value(serde_json::json!([{
+            "name": "nas", "state": "waking", "since": "2026-11-23T09:00:00Z", "reasons": [],
+            "holds": [], "guests": [], "frozen": false, "emptying": false, "proving": false,
+            "proven": true }]))
+        .unwrap();
+        all.undertakings = serde_json::from_value(serde_json::json!([{ "id": 1, "host": "nas",
+            "purpose": "wake nas", "requests": [], "since": "2026-11-23T18:00:00Z" }]))
+        .unwrap();
+        let sheet = Sheet::stdout(now).in_zone(jiff::tz::TimeZone::UTC);
+        let told = why(&sheet, &all.why(&"nas".into()).unwrap());
+        assert!(told.lines().next().unwrap().ends_with(" since 18:00."), "{told}");
+        assert!(!status(&sheet, &all).contains("09:00"));
     }
 
     #[test]

@@ -8,13 +8,13 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use super::{HoldShown, Price, ReasonShown, Savings, Usage, drawing};
+use super::{HoldShown, Price, ReasonShown, Savings, UndertakingShown, Usage, drawing};
 use crate::cluster::{HostName, Observation, Tier, Vmid};
 use crate::ledger::{BY_HAND, Ended, HostRecord, Lease, Ledger, Wants};
 use crate::plan::{HostState, Plan};
 use crate::policy::Policy;
 use crate::reasons::{Blocked, watts};
-use crate::words::{ReasonCode, StageCode, StateCode, phrase, takes};
+use crate::words::{PurposeCode, ReasonCode, StageCode, StateCode, phrase, takes};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HostShown {
@@ -100,6 +100,18 @@ impl HostShown {
     /// Whether it is still on although it should be off: its reasons then say why it goes off.
     pub fn should_be_off(&self) -> bool {
         self.state == StateCode::On && self.desired == Some(Wants::Rest)
+    }
+
+    /// Since when it has been in its state. The field `since` is when it last joined or left the
+    /// cluster, which for a starting host is when it went off.
+    pub fn state_since(&self, undertakings: &[UndertakingShown]) -> Option<Timestamp> {
+        let purpose = match self.state {
+            StateCode::Starting => PurposeCode::Wake,
+            StateCode::ShuttingDown => PurposeCode::Rest,
+            _ => return self.since,
+        };
+        let its = |one: &&UndertakingShown| one.host == self.name && one.purpose.code() == purpose;
+        undertakings.iter().find(its).map(|one| one.since)
     }
 
     /// When the last of its reasons ends; `None` if one has no end.

@@ -8,7 +8,7 @@ use super::page::{Sheet, counted, host_path};
 use super::{ask, buttons, under_way};
 use crate::ledger::Wants;
 use crate::status::{HostShown, Past, ReasonShown, Usage, WindowShown, plain};
-use crate::words::{PurposeCode, StateCode, phrase};
+use crate::words::phrase;
 
 /// How many guests a card names; the others are only counted.
 const GUESTS: usize = 8;
@@ -72,17 +72,10 @@ pub(super) fn briefly(sheet: &Sheet<'_>, host: &HostShown, windows: &[WindowShow
 fn head(sheet: &Sheet<'_>, host: &HostShown, windows: &[WindowShown]) -> Markup {
     let name = plain(host.name.as_str());
     let status = sheet.status();
-    let begun = |purpose| {
-        let mut its = status.undertakings.iter().filter(|one| one.host == host.name);
-        its.find(|one| one.purpose.code() == purpose).map(|one| one.since)
-    };
-    let word = host.state.word().to_owned();
-    // `host.since` is when it last joined or left the cluster.
-    let (word, since) = match host.state {
-        _ if buttons::turning_off(status, host) => (phrase!(PAGE, "turning_off"), None),
-        StateCode::Starting => (word, begun(PurposeCode::Wake)),
-        StateCode::ShuttingDown => (word, begun(PurposeCode::Rest)),
-        _ => (word, host.since),
+    let (word, since) = if buttons::turning_off(status, host) {
+        (phrase!(PAGE, "turning_off"), None)
+    } else {
+        (host.state.word().to_owned(), host.state_since(&status.undertakings))
     };
     html! {
         header {
