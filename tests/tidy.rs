@@ -571,6 +571,29 @@ fn decisions_match_every_variant_explicitly() {
 }
 
 #[test]
+fn no_code_or_sentence_is_compared_with_text() {
+    const FIELDS: [&str; 6] = [".state", ".stage", ".mode", ".outcome", ".code", ".sentence"];
+    const COMPARISONS: [&str; 6] =
+        [" == \"", " != \"", " == Some(\"", ".starts_with(\"", ".ends_with(\"", ".contains(\""];
+    let mut broken = Vec::new();
+    for source in sources("src") {
+        // The scanner blanks quotes, so the lines are taken from the text.
+        let own = source.text.lines().zip(source.own_code().lines());
+        for (number, (line, code)) in own.enumerate() {
+            let compared = |field: &&str| {
+                let text = line.replace(".as_str()", "").replace(".as_deref()", "");
+                let matched = code.contains("match") && code.contains(&format!("{field}.as_str()"));
+                matched || COMPARISONS.iter().any(|how| text.contains(&format!("{field}{how}")))
+            };
+            if FIELDS.iter().filter(|field| code.contains(**field)).any(compared) {
+                broken.push(format!("{}:{}", source.path.display(), number + 1));
+            }
+        }
+    }
+    assert_none(broken, "a decision by text; give the code a variant with `codes!`");
+}
+
+#[test]
 fn lines_are_at_most_100_columns_wide() {
     let mut broken = Vec::new();
     for source in sources("src") {
