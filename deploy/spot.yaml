@@ -123,7 +123,8 @@ clock: check
 #   listen: "127.0.0.1:8010"
 #   # password: { file: page-password }
 #   # url: https://spot.example.org   # where browsers reach it; for "Start anyway" at a closed door
-#   # Host names under which browsers open it. Addresses and names without a dot are always accepted; any other
+#   # Host names under which browsers open it. Addresses, names without a dot, and names that end in .local,
+#   # .lan, .home, .home.arpa, .internal or .localhost are always accepted; any other
 #   # name is refused, because otherwise a foreign web site could read the page through its visitors' browsers. So
 #   # Prometheus should use an address or one of these names for `/metrics`; otherwise it must send the password as
 #   # bearer token.

@@ -48,6 +48,11 @@ pub use quorum::{CorosyncConf, Evidence};
 pub use signal::{Period, Reading, SIGNAL_COUNTS_ON, Signal, Values};
 pub use task::{SHUTDOWN_AT_MOST, TaskSeen, What, Who, shutdown_began, shutting_down};
 
+/// Clocks of the hosts and of `spot` may differ by this much.
+pub const CLOCK_SKEW: Duration = Duration::from_secs(90);
+/// The age of PVE's figures at most, while their host reports.
+pub const REPORTED_WITHIN: Duration = Duration::from_secs(15);
+
 /// One instant on two clocks.
 ///
 /// Time limits within one run use `monotonic` (time since the process, or the simulated cluster,
@@ -73,7 +78,7 @@ impl Moment {
 }
 
 /// Whether the wall clock can be trusted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClockState {
     /// The owner states that the clock is right.
     Vouched,
@@ -83,7 +88,7 @@ pub enum ClockState {
 }
 
 /// One storage on one host, from `/cluster/resources`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StorageSeen {
     pub host: HostName,
     pub name: String,
@@ -95,7 +100,7 @@ pub struct StorageSeen {
 }
 
 /// Data that could not be read, and why. Displayed as one sentence.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Gap {
     /// What is missing: `cluster status`, `resources`, `evidence of host2`, …
     pub what: String,
@@ -113,7 +118,7 @@ impl std::fmt::Display for Gap {
 ///
 /// Asked with the next observation. A slow answer arrives with a later one, stamped with the time
 /// its request began.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Question {
     /// Runtime evidence of one member, from its own `/nodes/{n}/report` (6 to 11 s on real
     /// servers).
@@ -463,6 +468,13 @@ impl Observation {
     /// Whether `host` is known not to be one.
     pub fn is_absent(&self, host: &HostName) -> bool {
         self.hosts.get(host).is_some_and(|look| look.member == Some(false))
+    }
+
+    /// Whether a storage is active. Until its host's first report PVE has no status of it; the
+    /// host's own API confirmed its storages when it came up.
+    pub fn is_active(&self, storage: &StorageSeen) -> bool {
+        let host = self.hosts.get(&storage.host);
+        storage.available || host.is_none_or(|look| look.reported != Reported::Online)
     }
 
     /// Members of the cluster in this view; machines are none.

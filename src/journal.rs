@@ -433,11 +433,6 @@ impl JournalStore {
     pub fn reopened(self) -> Result<JournalStore, Fault> {
         self.journal.acquire(&self.authority.holder)
     }
-
-    /// The same for another holder.
-    pub fn reopen(self, holder: &str) -> Result<JournalStore, Fault> {
-        self.journal.acquire(holder)
-    }
 }
 
 /// An entry to be written, with its host and guest.

@@ -102,6 +102,8 @@ pub struct Plan {
     /// Journal entries that the plan itself produces.
     pub entries: Vec<Entry>,
     pub blocked: Vec<Blocked>,
+    /// Why doors stay closed, by the holders of their leases. The service adds these.
+    pub closed_doors: BTreeMap<String, Blocked>,
     /// What hosts on their way off wait for, if they do not go on in this turn.
     pub waits: BTreeMap<HostName, Blocked>,
     /// Guests that cannot migrate when their host sleeps, and what happens to them instead.
@@ -184,6 +186,7 @@ pub fn plan(
         ahead,
         entries: all.entries,
         blocked: all.blocked,
+        closed_doors: BTreeMap::new(),
         waits,
         forecasts,
         questions,

@@ -62,7 +62,7 @@ pub fn desires(
         facts.policy.hosts().keys().chain(facts.seen.hosts.keys()).collect();
     let (mut desired, mut ends) = (BTreeMap::new(), BTreeMap::new());
     for host in hosts {
-        let mut case = Desired::of(facts, host);
+        let mut case = Desired { leases: lease::in_force(facts, host), ..Desired::of(facts, host) };
         if facts.policy.host(host).is_some() && !case.off_by_command {
             case.reasons = SOURCES.iter().flat_map(|source| source(facts, host)).collect();
             case.reasons.extend(quorum_hosts.reason(facts, host));

@@ -444,6 +444,11 @@ fn a_lease_is_begun_for_later_and_ended() {
             document.getElementById('from').value =
                 new Date(now + 30 * 3600 * 1000).toISOString().slice(0, 16);";
         browser.script(later).await;
+        // Another duration keeps what was typed.
+        browser.click(".lengths a[href^='?hours=4']").await;
+        browser.until("location.search.includes('hours=4')").await;
+        browser.until("document.getElementById('from').value !== ''").await;
+        browser.script(&later.replace("30 *", "31 *")).await;
         // The first press only shows what happens at that time.
         browser.click("button.primary").await;
         browser.until("document.body.innerText.includes('host3 will be on from')").await;

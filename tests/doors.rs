@@ -607,3 +607,17 @@ fn a_refused_door_is_started_anyway_by_whoever_knows_the_password() {
     home.until(|status| status["doors"][0]["state"] != "refused");
     assert_eq!(get(home.spot, &path, "").status, 200, "it waits for the boot");
 }
+
+#[test]
+fn the_refusal_of_one_door_closes_no_other() {
+    let token = "idle: 20m, token: { env: DOOR_TOKEN }";
+    let home =
+        Home::with(&format!("llm: {{ guest: 200, {token} }}, ssh: {{ host: host3, {token} }}"));
+    home.until(|status| status["quorate"] == true);
+    let mut down = spot(home.folder.path());
+    down.args(["--config", "spot.yaml", "down", "host3", "--for", "5h", "--yes", "--no-wait"]);
+    assert!(down.output().expect("it runs").status.success());
+    assert_eq!(get(home.spot, &format!("/door/ssh?token={TOKEN}"), "").status, 503);
+    let status = home.until(|status| status["doors"][1]["state"] == "refused");
+    assert_eq!(status["doors"][0]["state"], "closed");
+}

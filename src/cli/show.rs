@@ -8,9 +8,9 @@ use super::called::typed;
 use super::output::{Sheet, Style, plain, table};
 use crate::ledger::{StopCause, Wants};
 use crate::status::{
-    CarrierShown, CommandShown, CommandState, ForecastShown, GuestShown, HoldShown, HostShown,
-    MoveShown, PlanShown, ReasonShown, Savings, Spared, Status, UndertakingShown, Votes, Why,
-    WindowShown,
+    CarrierShown, CommandShown, CommandState, EvidenceCode, ForecastShown, GuestShown, HoldShown,
+    HostShown, ModeCode, MoveShown, PlanShown, Purpose, ReasonShown, RunCode, Savings, Spared,
+    StateCode, Status, UndertakingShown, Votes, Why, WindowShown,
 };
 use crate::words::{self, ReasonCode, advice, phrase};
 
@@ -18,7 +18,7 @@ use crate::words::{self, ReasonCode, advice, phrase};
 pub fn status(sheet: &Sheet, status: &Status) -> String {
     let mut out = head(sheet, status);
     out.push('\n');
-    out += &hosts(sheet, &status.hosts);
+    out += &hosts(sheet, status);
     out += &guests(sheet, status);
     out += &under_way(sheet, &status.undertakings);
     out += &booked(sheet, &status.booked);
@@ -38,9 +38,11 @@ pub fn status(sheet: &Sheet, status: &Status) -> String {
 
 fn head(sheet: &Sheet, status: &Status) -> String {
     let mut parts = vec![sheet.style(Style::Bold, status.cluster.as_deref().unwrap_or("cluster"))];
-    parts.push(match status.mode.as_str() {
-        "rehearse" => sheet.style(Style::Yellow, "dry run (only manual commands are carried out)"),
-        mode => plain(mode),
+    parts.push(match &status.mode {
+        ModeCode::DryRun => {
+            sheet.style(Style::Yellow, "dry run (only manual commands are carried out)")
+        }
+        mode => plain(mode.as_str()),
     });
     parts.push(quorum(sheet, status.quorate, &status.votes));
     parts.push(match &status.policy.commit {
@@ -115,8 +117,8 @@ fn quorum(sheet: &Sheet, quorate: Option<bool>, votes: &Votes) -> String {
         Some(spare) if spare >= 0 => format!(", {spare} to spare"),
         Some(_) | None => String::new(),
     };
-    let source = match votes.source.as_deref() {
-        Some("configured") => " as configured",
+    let source = match votes.source {
+        Some(EvidenceCode::Configured) => " as configured",
         Some(_) | None => "",
     };
     format!("{word}, {present} of {expected} votes{source} ({needed} needed{spare})")
@@ -126,15 +128,15 @@ fn heading(sheet: &Sheet, text: &str) -> String {
     format!("\n{}\n", sheet.style(Style::Bold, text))
 }
 
-fn hosts(sheet: &Sheet, hosts: &[HostShown]) -> String {
+fn hosts(sheet: &Sheet, status: &Status) -> String {
     let titles = ["HOST", "TIER", "STATE", "SINCE", "WHY"];
     let mut rows = vec![titles.map(|title| sheet.style(Style::Bold, title)).to_vec()];
-    for host in hosts {
+    for host in &status.hosts {
         rows.push(vec![
             plain(host.name.as_str()),
             host.tier.map_or("-".into(), |tier| tier.to_string()),
             state(sheet, host) + should(host),
-            host.since.map_or("-".into(), |since| sheet.when(since)),
+            host.state_since(&status.undertakings).map_or("-".into(), |since| sheet.when(since)),
             why_briefly(sheet, host),
         ]);
     }
@@ -142,21 +144,21 @@ fn hosts(sheet: &Sheet, hosts: &[HostShown]) -> String {
 }
 
 fn state(sheet: &Sheet, host: &HostShown) -> String {
-    let style = match host.state.as_str() {
-        "awake" => Style::Green,
-        "resting" => Style::Dim,
-        "waking" | "leaving" => Style::Yellow,
+    let style = match &host.state {
+        StateCode::On => Style::Green,
+        StateCode::Off => Style::Dim,
+        state if state.passes() => Style::Yellow,
         _ => Style::Red,
     };
-    sheet.style(style, words::state(&host.state))
+    sheet.style(style, host.state.word())
 }
 
 /// The desired state of a host, if it differs from the present one.
 fn should(host: &HostShown) -> &'static str {
-    match (host.state.as_str(), host.desired) {
-        ("awake", Some(Wants::Rest)) => ", should be off",
-        ("resting" | "missing", Some(Wants::Awake)) => ", should be on",
-        (_, _) => "",
+    match host.desired {
+        _ if host.should_be_off() => ", should be off",
+        Some(Wants::Awake) if host.state.is_down() => ", should be on",
+        _ => "",
     }
 }
 
@@ -208,9 +210,9 @@ fn guests(sheet: &Sheet, status: &Status) -> String {
 fn guest(one: &GuestShown) -> String {
     let name = one.name.as_deref().filter(|name| !name.is_empty());
     let name = name.map_or(String::new(), |name| format!(" {}", plain(name)));
-    match one.status.as_str() {
-        "running" => format!("{}{name}", one.vmid),
-        other => format!("{}{name} ({})", one.vmid, plain(other)),
+    match &one.status {
+        RunCode::Running => format!("{}{name}", one.vmid),
+        other => format!("{}{name} ({})", one.vmid, plain(other.as_str())),
     }
 }
 
@@ -389,7 +391,7 @@ fn hold_lines(sheet: &Sheet, holds: &[HoldShown]) -> String {
 /// The next planned steps.
 pub fn plan(sheet: &Sheet, plan: &PlanShown) -> String {
     let mut out = String::new();
-    if plan.mode == "rehearse" {
+    if plan.mode == ModeCode::DryRun {
         let text = phrase!(COMMANDS, "dry");
         out += &format!("{}\n\n", styled(sheet, Style::Yellow, &sheet.wrapped("", "", &text)));
     }
@@ -433,18 +435,19 @@ fn planned(sheet: &Sheet, one: &MoveShown) -> String {
 }
 
 /// The purpose of an undertaking, with the guest's name.
-fn purpose(sheet: &Sheet, code: &str) -> String {
-    sheet.localised(&plain(&words::purpose(code)))
+fn purpose(sheet: &Sheet, purpose: &Purpose) -> String {
+    sheet.localised(&plain(&words::purpose(&purpose.0)))
 }
 
 /// All details of one host.
 pub fn why(sheet: &Sheet, why: &Why) -> String {
     let host = &why.host;
-    let since = host.since.map_or(String::new(), |at| format!(" since {}", sheet.when(at)));
+    let since = host.state_since(&why.undertakings);
+    let since = since.map_or(String::new(), |at| format!(" since {}", sheet.when(at)));
     let name = sheet.style(Style::Bold, host.name.as_str());
     let mut out = format!("{name} is {}{since}{}.\n", state(sheet, host), should(host));
     // A reason to be off does not explain why a host is on.
-    let off = (host.state.as_str(), host.desired) == ("awake", Some(Wants::Rest));
+    let off = host.should_be_off();
     let on = host.desired == Some(Wants::Awake);
     for one in &host.reasons {
         let because = match one.keeps_off() {
@@ -463,7 +466,7 @@ pub fn why(sheet: &Sheet, why: &Why) -> String {
     } else {
         phrase!(COMMANDS, "unproven", test = typed(&format!("spot test-wake {}", host.name)))
     };
-    if host.tier.is_some_and(|tier| tier != crate::cluster::Tier::Low) {
+    if host.may_sleep() {
         out += &format!("{}\n", sheet.wrapped("  ", "    ", &next_window(sheet, why)));
         out += &format!("{}\n", sheet.wrapped("  ", "    ", &proof));
     }
@@ -563,11 +566,29 @@ mod tests {
     }
 
     #[test]
+    fn a_host_is_starting_since_its_wake_began_not_since_it_went_off() {
+        let now = "2026-11-23T18:01:00Z".parse().unwrap();
+        let mut all = Status::blank(now);
+        all.hosts = serde_json::from_value(serde_json::json!([{
+            "name": "nas", "state": "waking", "since": "2026-11-23T09:00:00Z", "reasons": [],
+            "holds": [], "guests": [], "frozen": false, "emptying": false, "proving": false,
+            "proven": true }]))
+        .unwrap();
+        all.undertakings = serde_json::from_value(serde_json::json!([{ "id": 1, "host": "nas",
+            "purpose": "wake nas", "requests": [], "since": "2026-11-23T18:00:00Z" }]))
+        .unwrap();
+        let sheet = Sheet::stdout(now).in_zone(jiff::tz::TimeZone::UTC);
+        let told = why(&sheet, &all.why(&"nas".into()).unwrap());
+        assert!(told.lines().next().unwrap().ends_with(" since 18:00."), "{told}");
+        assert!(!status(&sheet, &all).contains("09:00"));
+    }
+
+    #[test]
     fn colour_codes_do_not_count_towards_the_width() {
         let sheet = Sheet::stdout("2026-11-23T18:00:00Z".parse().unwrap());
         assert_eq!(styled(&sheet, Style::Yellow, "! one\n  two").lines().count(), 2);
         assert_eq!(sheet.style(Style::Yellow, "one\ntwo").lines().count(), 1);
-        let rehearsed = PlanShown { mode: "rehearse".into(), ..PlanShown::default() };
+        let rehearsed = PlanShown { mode: ModeCode::DryRun, ..PlanShown::default() };
         let drawn = plan(&sheet, &rehearsed);
         assert!(drawn.starts_with("Dry run: ") && !drawn.contains("\\u{"), "{drawn}");
     }

@@ -180,7 +180,7 @@ impl Way {
 }
 
 /// Bytes of main memory.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Memory {
     pub total_bytes: u64,
     pub used_bytes: u64,
@@ -188,14 +188,14 @@ pub struct Memory {
 
 /// CPU cores and their load (up to 10 s old). The load is in whole thousandths of a core, because
 /// integers compare and store without rounding.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cpu {
     pub cores: u32,
     pub used_millicores: u64,
 }
 
 /// A host's entry in `/cluster/resources`: its last broadcast, up to 5 minutes old.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reported {
     Online,
     Offline,
@@ -204,7 +204,7 @@ pub enum Reported {
 }
 
 /// One host in the quiet look.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HostSeen {
     /// PVE's node name.
     pub node: String,
@@ -250,7 +250,7 @@ impl HostSeen {
 ///
 /// PVE lists a host as a member 7 to 14 s before its API answers (recorded), so membership alone
 /// does not mean that it is ready.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Readiness {
     /// Its API answers.
     pub api: bool,
@@ -265,7 +265,6 @@ pub struct Readiness {
     /// From the same reply as the uptime; `None` if it is missing there.
     pub processor: Option<CpuModel>,
     /// From the same reply, and thus available seconds before the host's first broadcast.
-    #[serde(default)]
     pub memory: Option<Memory>,
 }
 

@@ -14,8 +14,6 @@ pub mod disorder;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use serde::{Deserialize, Serialize};
-
 use super::{HostName, RunState, Vmid};
 use crate::words::{advice, phrase};
 
@@ -33,7 +31,7 @@ mod tests;
 pub mod whatif;
 
 /// One line of the membership table, with the QDevice column if there is one.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MemberVotes {
     pub votes: u32,
     /// `A,V,NMW`, `A,NV,NMW`, `NA,NV,NMW`, `NR`; `None` without a QDevice column.
@@ -41,7 +39,7 @@ pub struct MemberVotes {
 }
 
 /// How a QDevice's server assigns its votes.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DeviceAlgorithm {
     /// Half the hosts are enough (for clusters with an even number of hosts).
     Ffsplit,
@@ -53,7 +51,7 @@ pub enum DeviceAlgorithm {
 }
 
 /// `quorum { device { … } }` of corosync.conf.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DeviceConf {
     pub algorithm: DeviceAlgorithm,
     /// `None` if the file does not contain it.
@@ -63,14 +61,13 @@ pub struct DeviceConf {
 }
 
 /// corosync.conf as shown in a report.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CorosyncConf {
     pub config_version: Option<u64>,
     /// Configured votes by node name; the default is 1 (`corosync.conf(5)`).
     pub votes: BTreeMap<String, u32>,
     /// `nodeid` by node name: determines the order of votequorum's messages, and the nodes that
     /// `auto_tie_breaker_node` refers to.
-    #[serde(default)]
     pub ids: BTreeMap<String, u32>,
     /// `ring0_addr` and further links by node name.
     pub addresses: BTreeMap<String, Vec<String>>,
@@ -78,12 +75,11 @@ pub struct CorosyncConf {
     pub quorum: BTreeMap<String, String>,
     pub device: Option<DeviceConf>,
     /// The file itself, as the base of a diff.
-    #[serde(default)]
     pub text: String,
 }
 
 /// The runtime state of votequorum as reported by one member.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Evidence {
     pub expected: u32,
     pub highest_expected: u32,

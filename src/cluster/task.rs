@@ -6,12 +6,11 @@
 //! **Does not know:** PVE's spelling of anything.
 
 use jiff::{SignedDuration, Timestamp};
-use serde::{Deserialize, Serialize};
 
 use super::{HostName, Vmid};
 
 /// Who started a task.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Who {
     /// `spot`'s API token, possibly used by another instance.
     Us,
@@ -23,7 +22,7 @@ pub enum Who {
 }
 
 /// What a task does.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum What {
     Start,
     /// A shutdown or a stop of a guest.
@@ -42,7 +41,7 @@ pub enum What {
 ///
 /// The list of a host that is off no longer changes, so `spot` ignores running tasks of absent
 /// hosts.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TaskSeen {
     /// `UPID:node:…`, unchanged.
     pub upid: String,

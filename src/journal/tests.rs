@@ -194,6 +194,25 @@ fn an_entry_out_of_order_is_never_written() {
     assert!(entries(&store.journal).is_empty());
 }
 
+#[test]
+fn only_entries_of_earlier_versions_are_judged_again() {
+    let mut store = Journal::in_memory("home", "host1").unwrap();
+    let (host, leaving) = (HostName::from("host3"), crate::ledger::Leaving::Others);
+    let (began, gone, config_version, seconds) = Default::default();
+    let left =
+        Entry::HostLeft { host: host.clone(), leaving, began, gone, config_version, seconds };
+    store.note(now(0), &[left]).unwrap();
+    let paused_after = |change: &str| {
+        let update = format!("UPDATE entries SET entry = {change}");
+        store.journal.connection.execute(&update, []).unwrap();
+        store.journal.replay().unwrap().host(&host).pause.is_some()
+    };
+    assert!(paused_after("entry"));
+    // As if a version with other rules had written it.
+    assert!(!paused_after("json_set(entry, '$.effects', json('[]'))"));
+    assert!(paused_after("json_remove(entry, '$.effects')"));
+}
+
 /// fold(snapshot + tail) = fold(all), wherever the snapshot was taken.
 #[test]
 fn a_snapshot_plus_later_entries_equals_a_full_replay() {
@@ -232,7 +251,7 @@ fn a_missing_entry_is_reported_as_damage() {
         store.note(now(0), &note).unwrap();
     }
     store.journal.connection.execute("DELETE FROM entries WHERE seq = 4", []).unwrap();
-    let fault = store.reopen("host1").map(|_| ()).unwrap_err();
+    let fault = store.reopened().map(|_| ()).unwrap_err();
     assert!(fault.to_string().ends_with("is damaged: entry 4 is missing"), "{fault}");
 }
 
@@ -281,7 +300,8 @@ fn the_history_names_the_subject_of_an_answer() {
     let all = store.journal.history(&Filter::default()).unwrap();
     let some = Filter { before: Some(all[3].seq), limit: Some(2), ..Filter::default() };
     assert_eq!(store.journal.history(&some).unwrap(), all[1..3]);
-    let kinds = Filter { kinds: &["begun", "host_came"], ..Filter::default() };
+    use crate::words::EntryKind::{Begun, HostCame};
+    let kinds = Filter { kinds: &[Begun, HostCame], ..Filter::default() };
     let kinds = store.journal.history(&kinds).unwrap();
     assert_eq!(kinds.iter().map(|kept| &*kept.kind).collect::<Vec<_>>(), ["begun", "host_came"]);
     let begun = all.iter().find_map(|kept| match kept.entry {

@@ -81,8 +81,8 @@ impl Ledger {
                 let its = |lease: &Lease| lease.origin == LeaseOrigin::Door && lease.by == *door;
                 self.hosts.values_mut().for_each(|record| record.leases.retain(|one| !its(one)));
             }
-            // Applied above, by `conditions`.
-            Entry::SignalTurned { .. } => {}
+            // Applied by `conditions`, and by its effects.
+            Entry::SignalTurned { .. } | Entry::GuestLeftPaused { .. } => {}
             Entry::HoursChosen { hours } => {
                 let other =
                     |one: &Hours| (&one.policy, one.window) != (&hours.policy, hours.window);
@@ -110,11 +110,7 @@ impl Ledger {
             Entry::GuestSurvived { host, .. } => {
                 self.host_mut(host).failures.remove(&Tried::Arrival);
             }
-            Entry::GuestLeftPaused { guest, host } => {
-                self.host_mut(host).failed(at, Tried::Arrival, None);
-                let to = Some(host.clone());
-                self.guest_mut(*guest).failed(at, Tried::Arrival, None, to);
-            }
+
             Entry::GuestParked { guest, kind, host, how, beside } => {
                 let record = self.guest_mut(*guest);
                 record.kind = Some(*kind);

@@ -16,15 +16,13 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use crate::cluster::{BackupJob, BackupRun, BackupStage, HostName, TaskSeen};
+use crate::cluster::{BackupJob, BackupRun, BackupStage, CLOCK_SKEW, HostName, TaskSeen};
 
 /// PVE's scheduler runs once a minute and staggers jobs with the same start time.
 const LATE_AT_MOST: Duration = Duration::from_secs(10 * 60);
 /// After one host has begun a job, the others follow within this time: each runs the job for its
 /// own guests with its own scheduler.
 const ALL_BEGUN_WITHIN: Duration = Duration::from_secs(3 * 60);
-/// Clocks of the hosts and of `spot` may differ by this much.
-const CLOCK_SKEW: Duration = Duration::from_secs(90);
 /// A running backup is matched by its start time; the longest take a day or two.
 const KEPT: Duration = Duration::from_secs(3 * 24 * 3600);
 /// More than any cluster announces in that time; the oldest are dropped first.

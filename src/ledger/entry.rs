@@ -13,7 +13,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use crate::cluster::{BackupJob, CpuModel, GuestKind, HostName, Hours, Mac, Vmid};
 use crate::request::{Move, Request};
 use crate::undertaking::{Event, UndertakingId};
-use crate::words::BlockCode;
+use crate::words::{BlockCode, ModeCode};
 
 use super::declined::Declined;
 use super::lease::{Lease, LeaseOrigin};
@@ -88,7 +88,7 @@ pub enum Entry {
     /// The service opened the journal.
     Started {
         version: String,
-        mode: String,
+        mode: ModeCode,
         holder: String,
         term: u64,
         /// Until when the previous service was certainly running, if that was after its last entry.

@@ -30,18 +30,14 @@ pub const BY_HAND: &str = "by hand";
 pub const IDLE: &str = "its idleness";
 
 /// The last known state of a host.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Default, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 pub enum Presence {
     #[default]
     Unseen,
-    #[serde(rename = "awake")]
     On,
     /// Off after an orderly shutdown.
-    #[serde(rename = "resting")]
     Off,
     /// It left the cluster without a shutdown.
-    #[serde(rename = "missing")]
     Lost,
 }
 

@@ -13,7 +13,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use crate::cluster::{TaskSeen, What, Who};
+use crate::cluster::{CLOCK_SKEW, TaskSeen, What, Who};
 use crate::request::Answered;
 use crate::undertaking::{Event, Undertaking};
 
@@ -21,8 +21,6 @@ use crate::undertaking::{Event, Undertaking};
 const CONCERNS_US: Duration = Duration::from_secs(600);
 /// Kept for longer than that, to allow for clock differences and late answers.
 const KEPT_FOR: Duration = Duration::from_secs(7200);
-/// Clocks of the hosts and of `spot` may differ by this much.
-const CLOCK_SKEW: Duration = Duration::from_secs(90);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tasks {

@@ -11,7 +11,7 @@ use super::{Arrival, BY_HAND, Entry, IDLE, LeaseOrigin, Leaving, StopCause, Want
 use crate::cluster::{BackupJob, Hours};
 use crate::request::Request;
 use crate::undertaking::{Event, Outcome, Stage};
-use crate::words::{about, entry, phrase, purpose, takes};
+use crate::words::{ModeCode, about, entry, phrase, purpose, takes};
 
 impl Entry {
     /// The subject: a host, a guest, or `spot` itself.
@@ -57,7 +57,7 @@ impl Entry {
 impl fmt::Display for Entry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&match self {
-            Entry::Started { version, mode, .. } if mode != "act" => {
+            Entry::Started { version, mode, .. } if *mode != ModeCode::Act => {
                 entry!("started/dry", version)
             }
             Entry::Started { version, .. } => entry!("started", version),

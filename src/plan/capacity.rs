@@ -17,7 +17,7 @@ use super::demand::Demand;
 use super::load::{Excess, Margin};
 use super::migratable::quoted;
 use super::scene::Scene;
-use crate::cluster::{HostName, Memory, Reported, RunState, Vmid};
+use crate::cluster::{HostName, Memory, RunState, Vmid};
 use crate::policy::{LocalDisks, Reserve};
 use crate::reasons::{Guest, May, Not};
 use crate::request::Request;
@@ -157,10 +157,8 @@ fn room(
     let below = |over: i64| u64::try_from(-over - 1).unwrap_or(0);
     let free = excess.and_then(|it| it.bytes).map_or(free, |over| free.min(below(over)));
     let here = scene.seen.storages.iter().filter(|storage| storage.host == *host);
-    // Until the host's first report PVE has no status of its storages. The host's own API confirmed
-    // them when it came up.
-    let reports = look.is_some_and(|look| look.reported == Reported::Online);
-    let storages = here.filter(|storage| storage.available || !reports).map(|storage| {
+
+    let storages = here.filter(|storage| scene.seen.is_active(storage)).map(|storage| {
         let taken = promised.disks.get(&(host.clone(), storage.name.clone())).copied();
         // An unknown size does not count against the storage: PVE checks again before it copies.
         let free = storage.free_bytes.unwrap_or(u64::MAX);

@@ -18,7 +18,8 @@ use super::rights::shows_pool;
 use super::rules::locked as lock_of;
 use super::scene::Scene;
 use crate::cluster::{
-    Answer, BackupJob, GuestSeen, HostName, Question, ReplicationSeen, TaskSeen, Vmid, What, Whose,
+    Answer, BackupJob, CLOCK_SKEW, GuestSeen, HostName, Question, ReplicationSeen, TaskSeen, Vmid,
+    What, Whose,
 };
 use crate::policy::{BusyWhen, Host, Inhibitor, Serves};
 use crate::reasons::storage::MOUNTED;
@@ -45,8 +46,6 @@ const WITHOUT_CEPH_FOR: Duration = Duration::from_secs(540);
 const CEPH_MISSES_AFTER: Duration = Duration::from_secs(30);
 /// How long the HA manager keeps its watchdog after the last service has left a host.
 const ARMED_FOR: Duration = Duration::from_secs(600);
-/// Clocks of the hosts and of `spot` may differ by this much.
-const CLOCK_SKEW: Duration = Duration::from_secs(60);
 /// How often the tasks of a machine are read while one runs: it goes off soon after the last.
 const TASKS_AGAIN: Duration = Duration::from_secs(60);
 

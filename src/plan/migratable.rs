@@ -15,7 +15,7 @@ use super::rules::{asked_since, left_where_it_is, waits};
 use super::scene::Scene;
 use crate::cluster::{
     Answer, CpuModel, GuestFacts, GuestKind, HaMoveBack, HaStatus, HostName, Observation, Question,
-    Reported, RunState, Stamped, Vmid,
+    REPORTED_WITHIN, RunState, Stamped, Vmid,
 };
 use crate::ledger::Tried;
 use crate::policy::{LocalDisks, Qnetd, Serves};
@@ -28,8 +28,6 @@ use crate::words::cause;
 const FACTS_AGE: Duration = Duration::from_secs(300);
 /// From this age on it is read again, so that a plan never has to wait for an expired answer.
 const FACTS_RENEWED: Duration = Duration::from_secs(200);
-/// The maximum age of PVE's figures of a guest while its host reports.
-const REPORTED_WITHIN: Duration = Duration::from_secs(15);
 /// Storage types whose volumes PVE can copy between hosts.
 const COPIED: [&str; 5] = ["dir", "btrfs", "zfspool", "lvm", "lvmthin"];
 /// Of these, the types that also copy the snapshots of a container.
@@ -122,9 +120,7 @@ fn fits_there(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts, target: 
         return Err(Not::never(cause!("not_replicated", target)));
     }
     // PVE's precondition call ignores a container's storages, and whether a storage is active.
-    // Until the host's first report PVE has no status of its storages. The host's own API confirmed
-    // them when it came up.
-    let reports = seen.hosts.get(target).is_some_and(|look| look.reported == Reported::Online);
+
     for name in &facts.storages {
         let mut listed = seen.storages.iter().filter(|one| one.name == *name).peekable();
         if listed.peek().is_none() {
@@ -132,7 +128,7 @@ fn fits_there(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts, target: 
         }
         match listed.find(|one| one.host == *target) {
             None => return Err(Not::never(cause!("no_storage", name, target))),
-            Some(storage) if reports && !storage.available => {
+            Some(storage) if !seen.is_active(storage) => {
                 return Err(Not::yet(cause!("storage_inactive", name, target)));
             }
             Some(_) => {}

@@ -10,10 +10,10 @@
 use std::collections::BTreeMap;
 
 use super::affinity::{along, partners_may_go};
-use super::capacity::{Candidate, Placement, Promised, first_cause, fit, place_all};
+use super::capacity::{Candidate, Placement, Promised, first_cause, fit, has_room, place_all};
 use super::inhibit::backed_up;
 use super::load::Margin;
-use super::migratable::{killed_a_vm, may_go, migratable};
+use super::migratable::{killed_a_vm, may_ever_go, may_go, migratable};
 use super::pacing::migration;
 use super::preempt;
 use super::relief;
@@ -62,9 +62,12 @@ pub fn place(scene: &Scene<'_>, promised: &mut Promised) -> StageOutput {
         } else if let Some(one) =
             start::wanted(scene, guest).filter(|one| one.asked || !guest.preemptible())
         {
-            let tried = |host: &HostName| left_where_it_is(scene, vmid, host).is_some();
+            // Where it cannot go, it does not wait: it starts where it is.
+            let takes = |host: &HostName| {
+                may_ever_go(scene, guest, host) && has_room(scene, promised, guest, host)
+            };
             let better = preference.into_iter().flat_map(|preference| preference.better);
-            let better = better.into_iter().find(|(host, _)| !tried(host));
+            let better = better.into_iter().find(|(host, _)| takes(host));
             match better.map(|(host, _)| host).or(one.fetch_to.clone()) {
                 Some(host) => part.add(start::fetch(scene, promised, &one, &host)),
                 None => starts.entry(&guest.seen.host).or_default().push(one),

@@ -14,7 +14,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use super::capacity::{Promised, has_room};
+use super::capacity::Promised;
 use super::drain::{Drain, drain};
 use super::grounds::grounds;
 use super::inhibit::inhibitors;
@@ -32,7 +32,7 @@ use crate::words::{ReasonCode, cause, reason};
 
 /// A power-off that takes longer is reported.
 const SLOW_STOP: Duration = Duration::from_secs(900);
-/// A host stays on for this long for a guest that was stopped to leave it and does not run yet.
+/// A host stays on for this long for a stopped guest that should run and does not yet.
 const RETURNS_WITHIN: Duration = Duration::from_secs(600);
 
 #[derive(Default)]
@@ -177,8 +177,9 @@ fn under_way(scene: &Scene<'_>, host: &HostName) -> bool {
 fn was_refused(scene: &Scene<'_>, host: &HostName) -> bool {
     let mut refusals = scene.ledger.blocked.iter().filter(|(_, standing)| standing.refused);
     let refused = refusals.any(|(key, _)| key.host.as_ref() == Some(host) && key.guest.is_none());
-    (refused || scene.ledger.host(host).declined.is_some())
-        && !scene.ledger.stopping().contains(host)
+    let declined = scene.ledger.host(host).declined.as_ref();
+    let declined = declined.is_some_and(|it| scene.now < it.again + HALF_AN_HOUR);
+    (refused || declined) && !scene.ledger.stopping().contains(host)
 }
 
 /// The last refusal, until the next try.
@@ -288,19 +289,18 @@ fn against(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) 
     scene.before(until).then(|| blocked!("stop_failing", host).until(until))
 }
 
-/// A guest that stopped with `host` and may not stay down. It is started first, and then leaves
-/// like any other.
+/// A guest that stopped with `host` and may not stay down. For a while after the host is ready or
+/// its last reason has ended, it is started first, and then leaves like any other.
 fn to_be_restarted(scene: &Scene<'_>, host: &HostName) -> Option<Vmid> {
     let restarts = |guest: &Guest<'_>| {
         let with_host = matches!(guest.record.stopped(), Some((_, StopCause::WithHost)));
         let stays_down = guest.rule.is_some_and(|rule| rule.otherwise.interrupts());
-        let able = || {
-            guest.record.failures.is_empty() && has_room(scene, &Promised::default(), *guest, host)
-        };
-        with_host && guest.lies() && !stays_down && scene.should_run(*guest) && able()
+        with_host && guest.lies() && !stays_down && !guest.preemptible() && scene.should_run(*guest)
     };
     let guest = scene.guests_on(host).find(restarts).filter(|_| scene.open_to_guests(host))?;
-    Some(guest.vmid).filter(|_| !kept_off(scene, host) && !under_way(scene, host))
+    let since = scene.ledger.host(host).ready.max(scene.ends.get(host).and_then(|end| end.at))?;
+    let waits = !kept_off(scene, host) && !under_way(scene, host);
+    (waits && scene.before(since + RETURNS_WITHIN)).then_some(guest.vmid)
 }
 
 /// A guest that was stopped to leave `host` and does not run on its target yet. It may have to come

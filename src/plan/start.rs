@@ -301,7 +301,8 @@ fn turn(scene: &Scene<'_>, host: &HostName, able: &[(u32, Waiting<'_>)]) -> usiz
 fn missing_storage<'a>(scene: &'a Scene<'_>, vmid: Vmid, host: &HostName) -> Option<&'a str> {
     let facts = scene.seen.guest_facts(vmid)?;
     let here = scene.seen.storages.iter().filter(|storage| storage.host == *host);
-    let mut missing = here.filter(|storage| !storage.available).map(|one| one.name.as_str());
+    let mut missing =
+        here.filter(|storage| !scene.seen.is_active(storage)).map(|one| one.name.as_str());
     missing.find(|name| facts.needed.contains(*name))
 }
 

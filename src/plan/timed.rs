@@ -35,7 +35,8 @@ pub fn stop(scene: &Scene<'_>) -> (StageOutput, BTreeSet<Vmid>) {
     };
     let read = going.iter().filter(asked).count() == 0;
     // One that the safety check has refused holds up no other.
-    let refused: BTreeSet<Vmid> = scene.ledger.blocked.keys().filter_map(|key| key.guest).collect();
+    let refused = scene.ledger.blocked.iter().filter(|(_, standing)| standing.refused);
+    let refused: BTreeSet<Vmid> = refused.filter_map(|(key, _)| key.guest).collect();
     let next = going.iter().filter(|(guest, _)| !refused.contains(&guest.vmid));
     let turn = next.map(|(guest, _)| startup_order(scene, guest.vmid)).max();
     for (guest, why) in &going {

@@ -47,8 +47,9 @@ pub fn schema() -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::policy::GuestRule;
+
     use crate::policy::cases::{DOUBTFUL, EVERY_KEY, SOUND, WRONG};
+    use crate::policy::{GuestRule, Rule};
 
     fn validator() -> jsonschema::Validator {
         jsonschema::draft202012::new(&schema()).expect("the schema is a schema")
@@ -141,7 +142,9 @@ mod tests {
         keys(&schema(), &mut found);
         let more =
             "any: else: hibernate: replication: locks: ceph: ha: stay_tag: restart: pinned: by:";
-        for key in found {
+        // The reader and the schema of these follow from the same rows.
+        let rows = [Host::KEYS, Rule::KEYS, GuestRule::KEYS].concat();
+        for key in found.into_iter().filter(|key| !rows.contains(&key.as_str())) {
             let stands =
                 EVERY_KEY.contains(&format!("{key}:")) || more.contains(&format!("{key}:"));
             assert!(stands, "{key} is in the schema and in no policy that is read");

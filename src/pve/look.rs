@@ -16,17 +16,15 @@ use super::wire::{ClusterStatus, GuestResource, NodeResource, Resources, Storage
 use super::{Board, Endpoints};
 use crate::cluster::{
     Answer, Gap, GuestKind, GuestSeen, Guests, HostName, HostSeen, LiveGuest, Memory, Moment,
-    Observation, Question, Reported, RunState, Shared, StorageSeen, Traffic, Vmid,
+    Observation, Question, REPORTED_WITHIN, Reported, RunState, Shared, StorageSeen, Traffic, Vmid,
+    What,
 };
 use crate::site::{Clock, Transport};
 
 /// How long the quiet look skips a host that did not answer.
 const AVOID_FOR: Duration = Duration::from_secs(300);
 
-/// PVE hosts report this often. Until the first report after a boot, the host's own answers are
-/// used …
-const REPORTS_EVERY: Duration = Duration::from_secs(10);
-/// … and that about its memory for longer.
+/// Until the first report after a boot, what a host says of its memory is used for this long.
 const SAID_ITSELF: Duration = Duration::from_secs(30);
 
 /// The result of a quiet look.
@@ -216,8 +214,11 @@ impl Look {
         }
         self.hosts(endpoints, board, &mut seen);
         seen.guests = self.guests.clone().unwrap_or_default();
-        for (vmid, own) in self.own_guests(board) {
+        for (vmid, own, age) in self.own_guests(board) {
             if let Some(guest) = seen.guests.get_mut(&vmid) {
+                if guest.status == RunState::Stopped {
+                    guest.uptime_seconds = Some(age.as_secs());
+                }
                 guest.status = own.status.clone();
                 guest.memory_bytes = guest.memory_bytes.or(own.memory_bytes);
             }
@@ -238,24 +239,33 @@ impl Look {
         }
     }
 
-    /// The guests whose host has booted and not yet reported them to the cluster, by its own list.
-    fn own_guests<'a>(&self, board: &'a Board) -> Vec<(Vmid, &'a LiveGuest)> {
+    /// The guests whose state their host's own list knows better than its last report to the
+    /// cluster: it has booted and not reported yet, or they have started or stopped since.
+    fn own_guests<'a>(&self, board: &'a Board) -> Vec<(Vmid, &'a LiveGuest, Duration)> {
+        let started = |vmid: Vmid| {
+            let tasks = self.tasks.iter().flat_map(|list| list.tasks.iter());
+            let last =
+                tasks.filter(|task| task.guest == Some(vmid)).max_by_key(|task| task.started);
+            last.is_some_and(|task| task.what == What::Start)
+        };
         let own = |(vmid, guest): (&Vmid, &GuestSeen)| {
             let stamped = board.answers.get(&Question::LiveGuests(guest.host.clone()))?;
-            match &stamped.answer {
-                Ok(Answer::LiveGuests(live)) if self.began.since(stamped.asked) < REPORTS_EVERY => {
-                    Some((*vmid, live.get(vmid)?))
+            let Ok(Answer::LiveGuests(live)) = &stamped.answer else { return None };
+            let (own, age) = (live.get(vmid)?, self.began.since(stamped.asked));
+            let newer = match (&guest.status, &own.status) {
+                (RunState::Unknown, _) => age < REPORTED_WITHIN,
+                (RunState::Stopped, RunState::Running) => age < REPORTED_WITHIN && started(*vmid),
+                // However late the report is: it shows a run that had begun before.
+                (RunState::Running, RunState::Stopped) => {
+                    guest.uptime_seconds > Some(age.as_secs())
                 }
-                Ok(_) | Err(_) => None,
-            }
+                _ => false,
+            };
+            newer.then_some((*vmid, own, age))
         };
-        let unknown = |(_, guest): &(&Vmid, &GuestSeen)| guest.status == RunState::Unknown;
-        self.guests
-            .iter()
-            .flat_map(|guests| guests.iter())
-            .filter(unknown)
-            .filter_map(own)
-            .collect()
+        let listed = |question: &Question| matches!(question, Question::LiveGuests(_));
+        let guests = self.guests.iter().filter(|_| board.answers.keys().any(listed));
+        guests.flat_map(|guests| guests.iter()).filter_map(own).collect()
     }
 
     /// Every host that `spot.yaml` or PVE names.

@@ -11,7 +11,7 @@ use super::reason::{Brings, Reason, Source};
 use super::schedule::{Paused, paused};
 use super::signal;
 use crate::cluster::{HostName, Vmid};
-use crate::ledger::{Entry, HALF_AN_HOUR, HostRecord, IDLE, Wants};
+use crate::ledger::{Entry, HALF_AN_HOUR, HostRecord, IDLE, Lease, Wants};
 use crate::words::{ReasonCode, coded};
 
 /// Everything that decides whether one host is on.
@@ -19,6 +19,8 @@ use crate::words::{ReasonCode, coded};
 pub struct Desired {
     /// Its reasons to be on. Without any it should be off.
     pub reasons: Vec<Reason>,
+    /// Its leases in force, also while an outage suspends them.
+    pub leases: Vec<Lease>,
     /// Set if it is left exactly as it is, with the cause.
     pub left_alone: Option<ReasonText>,
     /// Set if its guests leave and none enters.
@@ -96,6 +98,7 @@ impl Desired {
         let drained = record.drained().map(|mark| coded!(REASONS, "emptying", by = mark.by));
         Desired {
             reasons: Vec::new(),
+            leases: Vec::new(),
             left_alone: left_alone.map(ReasonText::of),
             drained: drained.map(ReasonText::of),
             paused: paused(facts, host),

@@ -32,6 +32,11 @@ pub fn standing<'a>(facts: &'a Facts<'_>, host: &HostName) -> impl Iterator<Item
     facts.ledger.host(host).leases.iter().filter(stands)
 }
 
+/// The same with the ends that count, which may be earlier than those granted.
+pub fn in_force(facts: &Facts<'_>, host: &HostName) -> Vec<Lease> {
+    standing(facts, host).map(|lease| Lease { until: end(facts, lease), ..lease.clone() }).collect()
+}
+
 /// The leases in force for `guest`, on any host.
 pub fn for_guest<'a>(facts: &'a Facts<'_>, guest: Vmid) -> impl Iterator<Item = &'a Lease> {
     let all = facts.ledger.hosts.keys().flat_map(|host| standing(facts, host));

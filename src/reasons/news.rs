@@ -32,7 +32,7 @@ pub use self::proofs::{SILENT_FOR, wake_failed};
 use super::desired::{AnnouncedEnd, end_now};
 use super::facts::Facts;
 use super::{booking, cheapest, idle, knock, signal};
-use crate::cluster::{GuestSeen, HostName, Observation, Question, RunState};
+use crate::cluster::{CLOCK_SKEW, HostName, Observation, Question, RunState};
 use crate::ledger::{Entry, Ledger, known};
 use crate::policy::Policy;
 use crate::request::{Answered, Move, Request};
@@ -41,15 +41,10 @@ use crate::words::{cause, phrase};
 
 /// An empty host that has not begun to stop after this time has ignored the request.
 const STOP_BEGINS_WITHIN: Duration = Duration::from_secs(600);
-/// A host that came up has reported its guests by then.
-const FIRST_REPORT: Duration = Duration::from_secs(60);
 /// How often the progress of a running migration is read.
 const PROGRESS_EVERY: Duration = Duration::from_secs(5);
 /// Uptimes are in whole seconds, and slightly older than the time they are compared with.
 const BOOT_MARGIN: Duration = Duration::from_secs(5);
-
-/// Clocks of the hosts and of `spot` may differ by this much when the start of a task is compared.
-const CLOCK_SKEW: Duration = Duration::from_secs(90);
 
 /// Everything that has happened since the last look, with what follows from it. The `ends` of hosts
 /// that have become idle need no notice.
@@ -66,7 +61,6 @@ pub fn news(
     let idle = idle::over(facts, ends);
     end_now(ends, &idle, now);
     let follows = [
-        proofs::settings_changed(facts),
         signal::turned(facts),
         arrival::follows(facts, &noticed),
         ending::goes_on(facts),
@@ -75,6 +69,7 @@ pub fn news(
         cheapest::chosen(facts),
         knock::learned(facts),
         idle,
+        proofs::settings_changed(facts),
     ];
     noticed.into_iter().chain(follows.into_iter().flatten()).collect()
 }
@@ -145,7 +140,10 @@ pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
             let arrived = look.host != *runs_on;
             let to_be_seen = !look.status.may_run() || outcome::target_knows(sight);
             let locked = look.lock.is_some() && outcome::over(sight);
-            if look.status == RunState::Unknown || arrived && to_be_seen || locked {
+            // PVE's report of a start or stop comes up to ten seconds after its task has ended.
+
+            let turned = !asked.request.migrates() && outcome::over(sight);
+            if look.status == RunState::Unknown || arrived && to_be_seen || locked || turned {
                 questions.insert(Question::LiveGuests(look.host.clone()));
             }
         }
@@ -263,23 +261,12 @@ fn fulfilled(purpose: &Move, ledger: &Ledger, seen: &Observation) -> Option<Stri
         }
         Move::Place(guest, host) => {
             let look = seen.guests.get(guest)?;
-            let there = look.host == *host && look.lock.is_none() && runs(ledger, seen, look);
+            let runs = ledger.guest(*guest).runs().is_some_and(|last| last.host == *host);
+            let paused = matches!(look.status, RunState::Other(_));
+            let there = runs && look.host == *host && look.lock.is_none() && !paused;
             there.then(|| cause!("done/runs", guest, host))
         }
     }
-}
-
-/// Whether a guest that PVE shows as running does run. PVE shows the last report of a lost host for
-/// five minutes, and that of a host that came back until it reports again.
-pub(super) fn runs(ledger: &Ledger, seen: &Observation, look: &GuestSeen) -> bool {
-    let up = seen.is_member(&look.host);
-    let began = look.up_since(seen.at.civil);
-    let old_report = ledger.hosts.get(&look.host).is_some_and(|record| {
-        record.since.is_some_and(|came| {
-            seen.at.civil < came + FIRST_REPORT && began.is_none_or(|began| began < came)
-        })
-    });
-    look.status == RunState::Running && up && !old_report
 }
 
 fn whole_seconds(later: Timestamp, earlier: Timestamp) -> u64 {

@@ -154,6 +154,11 @@ impl CommandContext<'_> {
             // A preview is shown but never carried out.
             Ask::Preview { of } => return self.judge(of, Asker { by, confirmed: true }),
         };
+        let read_only = self.seen.permissions().is_some_and(|ours| ours.read_only());
+        let members = self.seen.members();
+        if let Some(host) = ask.empties().iter().find(|host| read_only && members.contains(*host)) {
+            return Err(refused!("read_only", host));
+        }
         let acts = matches!(
             ask,
             Ask::Up { .. } | Ask::Down { .. } | Ask::Empty { .. } | Ask::Prove { .. }

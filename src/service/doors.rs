@@ -12,7 +12,7 @@ use std::time::Duration;
 use tokio::sync::Notify;
 
 use super::Service;
-use super::commands::CommandContext;
+
 use crate::cluster::{Door, Moment, Observation};
 use crate::journal::Fault;
 
@@ -111,9 +111,9 @@ impl<S: Site> Service<S> {
 
         seen: &Observation,
         now: Moment,
-    ) -> Result<Vec<Blocked>, Fault> {
-        let context = CommandContext { seen, ..self.context(seen, now) };
-        let (mut entries, mut closed) = (Vec::new(), Vec::new());
+    ) -> Result<BTreeMap<String, Blocked>, Fault> {
+        let context = self.context(seen, now);
+        let (mut entries, mut closed) = (Vec::new(), BTreeMap::new());
         for (holder, door) in &seen.doors {
             let Some(asked) = door.asked.filter(|asked| now.civil < *asked + door.idle) else {
                 continue;
@@ -121,7 +121,7 @@ impl<S: Site> Service<S> {
             match context.visit(holder, door) {
                 Ok(opens) if now.civil < asked + WAITS => entries.extend(opens),
                 Ok(_) => {}
-                Err(blocked) => closed.push(blocked),
+                Err(blocked) => drop(closed.insert(holder.clone(), blocked)),
             }
         }
         self.store.note(now, &entries)?;

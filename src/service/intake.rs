@@ -63,7 +63,7 @@ impl<S: Site> Service<S> {
             let authority = self.store.authority();
             let entry = Entry::Started {
                 version: env!("CARGO_PKG_VERSION").to_owned(),
-                mode: mode_word(self.settings.mode).to_owned(),
+                mode: mode_word(self.settings.mode),
                 holder: authority.holder().to_owned(),
                 term: authority.term(),
                 alive: alive.filter(|alive| Some(*alive) > ledger.noted_at),
@@ -81,7 +81,10 @@ impl<S: Site> Service<S> {
         let now = self.site.now();
         let blank = Observation::blank(now);
         let Some(called) = self.watched_macs.borrow().get(&knock.mac).cloned() else { return };
-        let granted = match self.context(&blank, now).knock(knock, &called) {
+        let granted = match self
+            .context(self.seen.as_ref().unwrap_or(&blank), now)
+            .knock(knock, &called)
+        {
             Ok(granted) => granted.entries,
             Err(Asked::Refused { sentence, remedy }) => {
                 let from = &knock.from;
@@ -102,11 +105,11 @@ impl<S: Site> Service<S> {
     }
 
     /// The data by which a command is judged.
-    pub(super) fn context<'a>(&'a self, blank: &'a Observation, now: Moment) -> CommandContext<'a> {
+    pub(super) fn context<'a>(&'a self, seen: &'a Observation, now: Moment) -> CommandContext<'a> {
         CommandContext {
             policy: self.policy(),
             ledger: self.store.ledger(),
-            seen: self.seen.as_ref().unwrap_or(blank),
+            seen,
             mode: self.settings.mode,
             here: &self.settings.here,
             now,
@@ -116,7 +119,7 @@ impl<S: Site> Service<S> {
     fn answer(&mut self, asking: Asking) {
         let now = self.site.now();
         let blank = Observation::blank(now);
-        let context = self.context(&blank, now);
+        let context = self.context(self.seen.as_ref().unwrap_or(&blank), now);
         let asker = Asker { by: &asking.by, confirmed: asking.confirmed };
         let judged = context.judge(&asking.ask, asker);
         let said = match judged {

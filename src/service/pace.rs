@@ -9,8 +9,9 @@ use jiff::Timestamp;
 
 use super::Service;
 use super::sleeps::Sleeps;
-use crate::cluster::{Observation, Question};
-use crate::plan::Plan;
+use crate::cluster::{HostName, Observation, Question};
+use crate::ledger::HostRecord;
+use crate::plan::{HostState, Plan};
 use crate::reasons::news;
 use crate::request::{Move, Request};
 use crate::site::Site;
@@ -75,7 +76,11 @@ impl<S: Site> Service<S> {
     pub(super) fn pace(&self, plan: &Plan, seen: &Observation, waiting: bool) -> Duration {
         let ledger = self.store.ledger();
         let open = || ledger.undertakings.values().filter(|one| one.open());
-        let waking = open().any(|one| matches!(one.purpose, Move::Wake(_)));
+        let confirms = |record: &HostRecord| record.answering.is_some() && record.ready.is_none();
+        let boots =
+            |(host, state): (&HostName, &HostState)| state.passes() && confirms(ledger.host(host));
+        let waking =
+            open().any(|one| matches!(one.purpose, Move::Wake(_))) || plan.states.iter().any(boots);
         let in_flight = ledger.in_flight().any(|(_, _, asked)| !is_watched(asked, seen));
         // A question that could not be answered is not urgent.
         let grown_old = |question: &Question| match seen.answers.get(question) {

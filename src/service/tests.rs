@@ -221,7 +221,7 @@ fn said(asked: Asked) -> String {
         Asked::Refused { sentence, remedy } => format!("refused: {sentence}\n    {remedy}"),
         Asked::Confirm { sentence } => format!("confirm: {sentence}"),
         Asked::Shown { sentences, plan, .. } => {
-            let moves: Vec<&str> = plan.moves.iter().map(|one| one.purpose.as_str()).collect();
+            let moves: Vec<&str> = plan.moves.iter().map(|one| one.purpose.0.as_str()).collect();
             format!("shown: {} → {}", sentences.join("; "), moves.join("; "))
         }
     }
@@ -275,7 +275,7 @@ async fn in_a_dry_run_a_needed_host_does_not_speed_up_turns() {
     let mut home = Try::begun(Mode::DryRun).await;
     home.service.site.pass(2 * 3600 + 60);
     let report = home.service.turn(Inbox::default()).await;
-    assert!(report.picture.plan.moves.iter().any(|one| one.purpose == "wake host2"));
+    assert!(report.picture.plan.moves.iter().any(|one| one.purpose.0 == "wake host2"));
     assert_eq!(report.asked, 0);
     assert!(report.revisit.since(home.service.site.now()) >= LIVELY);
 }
@@ -428,6 +428,19 @@ async fn an_invalid_command_is_refused_with_a_remedy() {
         assert!(!sentence.is_empty() && !remedy.is_empty(), "{ask:?}");
         assert!(!format!("{sentence}{remedy}").contains('{'), "{sentence}; {remedy}");
     }
+}
+
+#[tokio::test]
+async fn a_token_that_only_reads_refuses_a_drain_at_once() {
+    let mut home = Try::begun(Mode::Act).await;
+    let by_path = [("/".to_owned(), [("Sys.Audit".to_owned(), true)].into())].into();
+    let ours = crate::cluster::Permissions { token: String::new(), by_path };
+    let answer = Ok(crate::cluster::Answer::Permissions(ours));
+    let read = crate::cluster::Stamped { asked: start(), answer };
+    home.service.seen.as_mut().unwrap().answers.insert(Question::Permissions, read);
+    let (asked, _) = home.ask(drain("host1")).await;
+    assert!(matches!(&asked, Asked::Refused { remedy, .. } if remedy == "spot rights host1"));
+    assert_eq!(home.ledger().drained().count(), 0);
 }
 
 /// Two people and one host: what each of them can end, with and without a confirmation.
@@ -626,7 +639,7 @@ async fn a_refused_policy_is_reported_once_even_after_a_restart() {
     let refused = || PolicyNews::Refused { sentence: "home.yaml:3:7: no such tier".into() };
     home.service.turn(Inbox { policy: Some(refused()), ..Inbox::default() }).await;
     let (site, store) = home.service.into_parts();
-    let store = store.reopen("host1").unwrap();
+    let store = store.reopened().unwrap();
     let mut service = Service::new(site, store, settings(Mode::Act));
     let remembered =
         PolicyNews::Remembered { policy: Box::new(policy(POLICY)), commit: "abc".into() };
@@ -819,7 +832,7 @@ async fn a_wake_continues_after_a_restart() {
     home.ask(up("host3")).await;
     home.service.site.pass(3);
     let (site, store) = home.service.into_parts();
-    let store = store.reopen("host1").unwrap();
+    let store = store.reopened().unwrap();
     assert_eq!(store.authority().term(), 2);
     let mut home = Try { service: Service::new(site, store, settings(Mode::Act)) };
     home.policy(POLICY, "abc").await;

@@ -97,8 +97,10 @@ impl<S: Site> Service<S> {
         let closed = self.open_doors(seen, now)?;
         let mut plan = plan::plan(policy, seen, self.store.ledger(), now, &self.before);
         let deaf = self.listen_error.borrow().as_ref().map(|why| blocked!("knock_deaf", why));
-        plan.blocked
-            .extend(closed.into_iter().chain(self.never_off_together(policy, now)).chain(deaf));
+        plan.blocked.extend(
+            closed.values().cloned().chain(self.never_off_together(policy, now)).chain(deaf),
+        );
+        plan.closed_doors = closed;
         self.signals.wait_for(std::mem::take(&mut plan.awaited));
         if *self.watched_macs.borrow() != plan.watched_macs {
             self.watched_macs.send_replace(plan.watched_macs.clone());

@@ -8,9 +8,10 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::cluster::{Behind, Door, GuestSeen, HostName, Observation, RunState, Vmid, What};
-use crate::ledger::{GuestState, LeaseOrigin, Ledger};
+use crate::ledger::{GuestState, Ledger};
+use crate::plan::Plan;
 use crate::reasons::Blocked;
-use crate::request::Move;
+
 use crate::words::{BlockCode, about, reason};
 
 /// Default times for booting a host and starting a guest, used until they have been measured.
@@ -20,8 +21,8 @@ const START_TAKES: u64 = 10;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DoorShown {
     pub name: String,
-    /// `open`: its host or guest is on; `opening`, `closed`, or `refused` with a `hold` that gives
-    /// the reason.
+    /// `open`: its host or guest is on, whether or not the service in `answers:` responds yet;
+    /// `opening`, `closed`, or `refused` with a `hold` that gives the reason.
     pub state: DoorState,
     /// The guest that it starts.
     pub guest: Option<Vmid>,
@@ -53,12 +54,10 @@ impl DoorShown {
         door: &Door,
         seen: &Observation,
         ledger: &Ledger,
-        blocked: &[Blocked],
+        plan: &Plan,
     ) -> DoorShown {
         let guest = door.guest().and_then(|guest| seen.guests.get(&guest));
-        let leases = ledger.hosts.iter().find(|(_, record)| {
-            record.leases.iter().any(|one| one.origin == LeaseOrigin::Door && one.by == holder)
-        });
+        let leases = ledger.door_lease(holder);
         let host = match (&door.behind, leases) {
             (Behind::Host(host), _) => Some(host),
             (Behind::Guest(_), Some((host, _))) => Some(host),
@@ -75,7 +74,8 @@ impl DoorShown {
             Some(guest) => door.guest() == Some(guest),
             None => one.host.is_some() && one.host.as_ref() == host && boots,
         };
-        let refused = blocked.iter().filter(concerns).find(|one| one.code == BlockCode::Door);
+        let refused = plan.closed_doors.get(holder);
+        let mut blocked = plan.blocked.iter().filter(|one| one.code != BlockCode::Door);
         let state = match (on, refused, leases) {
             (true, _, _) => DoorState::Open,
             (false, Some(_), _) => DoorState::Refused,
@@ -83,7 +83,7 @@ impl DoorShown {
             (false, None, None) => DoorState::Closed,
         };
         let waits = state == DoorState::Opening;
-        let why = refused.or_else(|| blocked.iter().find(concerns).filter(|_| waits));
+        let why = refused.or_else(|| blocked.find(concerns).filter(|_| waits));
         DoorShown {
             name: holder.strip_prefix("door ").unwrap_or(holder).to_owned(),
             state,
@@ -134,13 +134,12 @@ fn takes(door: &Door, host: &HostName, ledger: &Ledger, now: Timestamp) -> u64 {
         return start;
     }
     let boot = Duration::from_secs(record.boot_seconds().unwrap_or(BOOT_TAKES));
-    let begun = ledger.undertaking(&Move::Wake(host.clone())).map(|one| one.since);
+    let begun = ledger.waking(host).map(|one| one.since);
     let since = begun.map_or(Duration::ZERO, |since| now.duration_since(since).unsigned_abs());
     boot.saturating_sub(since).as_secs() + start
 }
 
-pub(super) fn doors(seen: &Observation, ledger: &Ledger, blocked: &[Blocked]) -> Vec<DoorShown> {
-    let shown =
-        |(holder, door): (&String, &Door)| DoorShown::of(holder, door, seen, ledger, blocked);
+pub(super) fn doors(seen: &Observation, ledger: &Ledger, plan: &Plan) -> Vec<DoorShown> {
+    let shown = |(holder, door): (&String, &Door)| DoorShown::of(holder, door, seen, ledger, plan);
     seen.doors.iter().map(shown).collect()
 }

@@ -9,9 +9,25 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::cluster::{GuestKind, GuestSeen, HostName, Observation, Vmid};
-use crate::ledger::{GuestRecord, GuestState, Ledger, StopCause};
-use crate::plan::Forecast;
+use crate::ledger::{GuestRecord, GuestState, Lease, LeaseOrigin, Ledger, StopCause};
+use crate::plan::{Forecast, Plan};
 use crate::policy::{GuestRule, GuestTraits, Otherwise, Policy};
+use crate::words::codes;
+
+codes! {
+    /// PVE's status of a guest; `Other` is `stopped`, `paused`, …
+    RunCode { Running "running" }
+}
+
+codes! {
+    /// What becomes of a guest while none of its preferred hosts is on.
+    OtherwiseCode {
+        Migrate "migrate"
+        Hibernate "hibernate"
+        ShutDown "shutdown"
+        KeepAwake "keep-awake"
+    }
+}
 
 /// A guest that runs, or that `spot` stopped.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,8 +37,7 @@ pub struct GuestShown {
     /// The name in PVE, or the last known one.
     pub name: Option<String>,
     pub host: HostName,
-    /// PVE's status: `running`, `stopped`, `paused`, …
-    pub status: String,
+    pub status: RunCode,
     pub put_away: Option<PutAwayShown>,
     /// When a person, a program or the guest itself stopped it: it stays off.
     #[serde(default)]
@@ -48,21 +63,19 @@ pub struct GuestAskedShown {
 pub struct GuestRuleShown {
     /// The guest runs on the first of these that is on, has a reason to be on, and is ready.
     pub prefer: Vec<HostName>,
-    /// If there is none: `migrate`, `hibernate`, `shutdown` or `keep-awake`.
-    pub otherwise: String,
+    pub otherwise: OtherwiseCode,
     pub pinned: bool,
 }
 
 impl From<&GuestRule> for GuestRuleShown {
     fn from(rule: &GuestRule) -> GuestRuleShown {
         let otherwise = match rule.otherwise {
-            Otherwise::Migrate => "migrate",
-            Otherwise::Hibernate { .. } => "hibernate",
-            Otherwise::ShutDown => "shutdown",
-            Otherwise::KeepAwake => "keep-awake",
+            Otherwise::Migrate => OtherwiseCode::Migrate,
+            Otherwise::Hibernate { .. } => OtherwiseCode::Hibernate,
+            Otherwise::ShutDown => OtherwiseCode::ShutDown,
+            Otherwise::KeepAwake => OtherwiseCode::KeepAwake,
         };
-        let (prefer, pinned) = (rule.prefer.clone(), rule.pinned);
-        GuestRuleShown { prefer, otherwise: otherwise.into(), pinned }
+        GuestRuleShown { prefer: rule.prefer.clone(), otherwise, pinned: rule.pinned }
     }
 }
 
@@ -82,12 +95,12 @@ impl PutAwayShown {
 
 impl GuestAskedShown {
     /// The last lease for `guest` to end.
-    pub fn of(ledger: &Ledger, guest: Vmid) -> Option<GuestAskedShown> {
-        let leases = ledger
-            .hosts
-            .iter()
-            .flat_map(|(host, record)| record.leases.iter().map(move |lease| (host, lease)));
-        let its = leases.filter(|(_, lease)| lease.guest == Some(guest));
+    pub fn of<'a>(
+        leases: impl Iterator<Item = (&'a HostName, &'a Lease)>,
+        guest: Vmid,
+    ) -> Option<GuestAskedShown> {
+        let its = leases
+            .filter(|(_, lease)| lease.guest == Some(guest) && lease.origin != LeaseOrigin::Door);
         let its = its.filter_map(|(host, lease)| Some((lease.until?, host, &lease.by)));
         let (until, host, by) = its.max_by_key(|(until, ..)| *until)?;
         Some(GuestAskedShown { host: host.clone(), until, by: by.clone() })
@@ -122,10 +135,12 @@ impl From<&Forecast> for ForecastShown {
 pub(super) fn guests(
     policy: Option<&Policy>,
     seen: &Observation,
-    ledger: &Ledger,
+    (ledger, plan): (&Ledger, &Plan),
 ) -> Vec<GuestShown> {
-    let leases = ledger.hosts.values().flat_map(|record| &record.leases);
-    let asked_for: BTreeSet<Vmid> = leases.filter_map(|lease| lease.guest).collect();
+    let leases = || {
+        plan.desired.iter().flat_map(|(host, case)| case.leases.iter().map(move |it| (host, it)))
+    };
+    let asked_for: BTreeSet<Vmid> = leases().filter_map(|(_, lease)| lease.guest).collect();
     let matcher = policy.map(Policy::matcher);
     let shown = |(vmid, guest): (&Vmid, &GuestSeen)| {
         let record = ledger.guests.get(vmid);
@@ -135,7 +150,7 @@ pub(super) fn guests(
         let left_off =
             last.filter(|last| last.what == GuestState::Off && !uses).map(|last| last.at);
         let there = |asked: &GuestAskedShown| uses && asked.host == guest.host;
-        let asked = asked_for.get(vmid).and_then(|vmid| GuestAskedShown::of(ledger, *vmid));
+        let asked = asked_for.get(vmid).and_then(|vmid| GuestAskedShown::of(leases(), *vmid));
         let asked = asked.filter(|asked| !there(asked));
         (uses || put_away.is_some() || asked.is_some() || left_off.is_some()).then(|| {
             let traits = GuestTraits::of(*vmid, guest, || record?.name.as_deref());
@@ -144,7 +159,7 @@ pub(super) fn guests(
                 vmid: *vmid,
                 kind: guest.kind,
                 host: guest.host.clone(),
-                status: guest.status.word().to_owned(),
+                status: guest.status.word().into(),
                 put_away,
                 left_off,
                 asked,

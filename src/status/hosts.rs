@@ -8,13 +8,13 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use super::{HoldShown, Price, ReasonShown, Savings, Usage, drawing};
+use super::{HoldShown, Price, ReasonShown, Savings, UndertakingShown, Usage, drawing};
 use crate::cluster::{HostName, Observation, Tier, Vmid};
-use crate::ledger::{BY_HAND, Ended, HostRecord, Lease, Ledger, Wants};
+use crate::ledger::{Ended, HostRecord, Lease, Ledger, Wants};
 use crate::plan::{HostState, Plan};
 use crate::policy::Policy;
 use crate::reasons::{Blocked, watts};
-use crate::words::{ReasonCode, phrase, takes};
+use crate::words::{PurposeCode, ReasonCode, StageCode, StateCode, phrase, takes};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HostShown {
@@ -23,12 +23,9 @@ pub struct HostShown {
     pub node: Option<String>,
     /// `null` if no policy names it.
     pub tier: Option<Tier>,
-    /// `awake`, `resting`, `missing`, `waking`, `leaving` or `unknown`.
-    pub state: String,
-    /// The same more exactly: `on`; `checking`, `draining`, `confirming`, `powering_off`; `off`;
-    /// `calling`, `booting`, `settling`; `shut_by_others`, `lost` or `unknown`.
+    pub state: StateCode,
     #[serde(default)]
-    pub stage: String,
+    pub stage: StageCode,
     /// `null` if the host is left alone.
     pub desired: Option<Wants>,
     pub since: Option<Timestamp>,
@@ -88,6 +85,39 @@ impl HostShown {
     /// Whether `spot` never switches it on or off.
     pub fn always_on(&self) -> bool {
         self.tier == Some(Tier::Low)
+    }
+
+    /// Whether the policy allows it to be off.
+    pub fn may_sleep(&self) -> bool {
+        matches!(self.tier, Some(Tier::Medium | Tier::High))
+    }
+
+    /// Whether it may be switched on or off now.
+    pub fn switchable(&self) -> bool {
+        self.may_sleep() && !self.frozen
+    }
+
+    /// Whether it is still on although it should be off: its reasons then say why it goes off.
+    pub fn should_be_off(&self) -> bool {
+        self.state == StateCode::On && self.desired == Some(Wants::Rest)
+    }
+
+    /// Since when it has been in its state. The field `since` is when it last joined or left the
+    /// cluster, which for a starting host is when it went off.
+    pub fn state_since(&self, undertakings: &[UndertakingShown]) -> Option<Timestamp> {
+        let purpose = match self.state {
+            StateCode::Starting => PurposeCode::Wake,
+            StateCode::ShuttingDown => PurposeCode::Rest,
+            _ => return self.since,
+        };
+        let its = |one: &&UndertakingShown| one.host == self.name && one.purpose.code() == purpose;
+        undertakings.iter().find(its).map(|one| one.since)
+    }
+
+    /// When the last of its reasons ends; `None` if one has no end.
+    pub fn reasons_end(&self) -> Option<Timestamp> {
+        let ends: Option<Vec<Timestamp>> = self.reasons.iter().map(|one| one.until).collect();
+        ends?.into_iter().max()
     }
 
     /// How each reason ends. For a frozen host, only the end of its freeze has an effect.
@@ -151,15 +181,9 @@ pub struct LeaseShown {
 }
 
 impl LeaseShown {
-    /// The leases in force at `now`, the last to end first, followed by the pause.
-    pub fn all(record: &HostRecord, now: Timestamp) -> Vec<LeaseShown> {
-        let holds = |until: Option<Timestamp>| until.is_none_or(|until| now < until);
-        let shut = record.off.filter(|off| off.is_manual());
-        let asked = |lease: &&Lease| {
-            let stands = shut.is_none_or(|shut| lease.since > shut.at);
-            lease.origin.asked() && holds(lease.until) && stands
-        };
-        let mut leases: Vec<&Lease> = record.leases.iter().filter(asked).collect();
+    /// Those of `leases` that were asked for, the last to end first, followed by the pause.
+    pub fn all(leases: &[Lease], record: &HostRecord) -> Vec<LeaseShown> {
+        let mut leases: Vec<&Lease> = leases.iter().filter(|one| one.origin.asked()).collect();
         leases.sort_by_key(|lease| std::cmp::Reverse(lease.until.unwrap_or(Timestamp::MAX)));
         let lease = |lease: &Lease| LeaseShown {
             wants: Wants::Awake,
@@ -169,7 +193,7 @@ impl LeaseShown {
             guest: lease.guest,
         };
         // For a host that is off because somebody shut it down, its reasons say so.
-        let pause = record.pause.iter().filter(|pause| record.member || pause.by != BY_HAND);
+        let pause = record.pause.iter().filter(|pause| record.member || !pause.is_manual());
         let pause = pause.map(|pause| LeaseShown {
             wants: Wants::Rest,
             until: pause.until,
@@ -196,7 +220,8 @@ impl View<'_> {
         let record = self.ledger.host(name);
         let case = self.plan.desired.get(name);
         let node = look.map(|look| look.node.clone());
-        let leases = LeaseShown::all(record, self.seen.at.civil);
+        let leases = self.plan.desired.get(name).map_or(&record.leases, |case| &case.leases);
+        let leases = LeaseShown::all(leases, record);
         let state = self.plan.states.get(name).copied().unwrap_or(HostState::Unknown);
         let watts = described.and_then(|host| watts::figures(host, record));
         let drawing =
@@ -209,8 +234,8 @@ impl View<'_> {
                 .or_else(|| described.map(|host| host.node.clone()))
                 .filter(|_| !self.seen.is_machine(name)),
             tier: described.map(|host| host.tier),
-            state: state.word().into(),
-            stage: state.stage().into(),
+            state: state.code(),
+            stage: state.stage(),
             desired: case.and_then(|case| case.wants(record)),
             since: record.since,
             reasons: case

@@ -155,7 +155,7 @@ mod tests {
 
     /// Off for 30 hours, 24 of them within the last day.
     fn off_times() -> OffTimes {
-        let (version, mode, holder) = (String::new(), String::new(), String::new());
+        let (version, mode, holder) = Default::default();
         let left = Entry::HostLeft {
             host: "host3".into(),
             leaving: Leaving::Ours,

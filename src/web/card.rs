@@ -72,17 +72,10 @@ pub(super) fn briefly(sheet: &Sheet<'_>, host: &HostShown, windows: &[WindowShow
 fn head(sheet: &Sheet<'_>, host: &HostShown, windows: &[WindowShown]) -> Markup {
     let name = plain(host.name.as_str());
     let status = sheet.status();
-    let begun = |purpose: &str| {
-        let mut its = status.undertakings.iter().filter(|one| one.host == host.name);
-        its.find(|one| one.purpose.starts_with(purpose)).map(|one| one.since)
-    };
-    let word = crate::status::state_word(&host.state).to_owned();
-    // `host.since` is when it last joined or left the cluster.
-    let (word, since) = match host.state.as_str() {
-        _ if buttons::turning_off(status, host) => (phrase!(PAGE, "turning_off"), None),
-        "waking" => (word, begun("wake ")),
-        "leaving" => (word, begun("rest ")),
-        _ => (word, host.since),
+    let (word, since) = if buttons::turning_off(status, host) {
+        (phrase!(PAGE, "turning_off"), None)
+    } else {
+        (host.state.word().to_owned(), host.state_since(&status.undertakings))
     };
     html! {
         header {

@@ -93,8 +93,9 @@ pub const ROWS: &[Row] = &[
         "spot check shows what is wrong with the policy files",
     ),
     ("not_named", "no policy names a host {host}", "{known}"),
+    ("read_only", "spot's API token can only read, so {host} stays as it is", "spot rights {host}"),
     ("not_named/guest", "{host} is a guest, not a host", "spot up --guest {host}"),
-    ("known", "known hosts: {hosts}", ""),
+    ("known", "known hosts: {hosts}; spot status shows them", ""),
     ("known/none", "write a policy first; policies/homelab.yaml is a place to start", ""),
     (
         "not_listed",
@@ -160,7 +161,7 @@ pub const ROWS: &[Row] = &[
     (
         "no_guest",
         "there is no guest {guest}, or spot's API token cannot see it",
-        "spot status lists the guests",
+        "give its number: PVE names no guest of a host that is off; spot status lists the guests",
     ),
     (
         "no_guest_called",

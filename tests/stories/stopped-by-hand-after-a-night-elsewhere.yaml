@@ -1,4 +1,4 @@
-# A VM that spot moved off host2 last night and back this morning is stopped by its owner. It must stay off.
+# A VM that moved off host2 last night and back this morning is stopped by its owner. It stays off.
 home: reference
 hosts: [{ name: host1, memory_gib: 32 }, { name: host2, memory_gib: 64, state: off }, { name: host3, memory_gib: 64, state: off }]
 guests:

@@ -1,5 +1,8 @@
 //! What follows from an entry for hosts, pauses, leases and guests, judged once as it is written.
 //!
+//! Entries of versions that stored no effects are judged here, too. A rule that changes must keep
+//! what they meant; the journals in `tests/` check that.
+//!
 //! **Does not know:** the observation; the entry already says who did what.
 
 use std::time::Duration;
@@ -60,6 +63,10 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
             moved(ledger, *guest, from, to)
         }
         Entry::GuestParked { host, how: StopCause::Died, .. } => vec![Effect::Deadly(host.clone())],
+        Entry::GuestLeftPaused { guest, host } => {
+            let failed = Effect::Failed(*guest, Tried::Arrival, None, Some(host.clone()));
+            vec![Effect::Deadly(host.clone()), failed]
+        }
         Entry::Progress { id, event: Event::Settled { request_id, outcome } } => {
             let asked = ledger.undertakings.get(id).and_then(|one| one.in_flight.get(request_id));
             asked.and_then(|asked| settled(at, asked, outcome)).unwrap_or_default()

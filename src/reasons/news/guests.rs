@@ -12,10 +12,10 @@ use std::time::Duration;
 use jiff::Timestamp;
 
 use super::outcome::{broke, gone, live_state};
-use super::{CLOCK_SKEW, Changes, runs, whole_seconds};
+use super::{Changes, whole_seconds};
 use crate::cluster::{
-    Answer, GuestKind, GuestSeen, HostName, Observation, Question, RunState, TaskSeen, Vmid, What,
-    Who, shutting_down,
+    Answer, CLOCK_SKEW, GuestKind, GuestSeen, HostName, Observation, Question, REPORTED_WITHIN,
+    RunState, TaskSeen, Vmid, What, Who, shutting_down,
 };
 use crate::ledger::{Entry, GuestRecord, GuestState, Last, Ledger, StopCause, Tried};
 use crate::request::{Migration, Move, Request};
@@ -24,10 +24,11 @@ use crate::words::cause;
 
 /// A guest whose shutdown timed out may still stop by itself within this time.
 const STOPS_LATE: Duration = Duration::from_secs(3600);
-/// The maximum age of PVE's report of a running guest.
-pub(super) const REPORTED_WITHIN: Duration = Duration::from_secs(15);
 /// A guest that was just started or stopped may show its old state for this long.
 const SETTLES: Duration = Duration::from_secs(30);
+/// A host that came up has reported its guests by then.
+const FIRST_REPORT: Duration = Duration::from_secs(60);
+
 /// Guests that the HA manager moves along with one of ours arrive within this time.
 const ALONG_WITHIN: Duration = Duration::from_secs(900);
 
@@ -476,4 +477,17 @@ fn beside(ledger: &Ledger, hosts: [&HostName; 2]) -> u32 {
         request.migrates() && request.hosts().iter().any(|host| hosts.contains(host))
     };
     u32::try_from(ledger.requested().filter(shares).count()).unwrap_or(u32::MAX)
+}
+
+/// Whether a guest that PVE shows as running does run. PVE shows the last report of a lost host for
+/// five minutes, and that of a host that came back until it reports again.
+fn runs(ledger: &Ledger, seen: &Observation, look: &GuestSeen) -> bool {
+    let up = seen.is_member(&look.host);
+    let began = look.up_since(seen.at.civil);
+    let old_report = ledger.hosts.get(&look.host).is_some_and(|record| {
+        record.since.is_some_and(|came| {
+            seen.at.civil < came + FIRST_REPORT && began.is_none_or(|began| began < came)
+        })
+    });
+    look.status == RunState::Running && up && !old_report
 }

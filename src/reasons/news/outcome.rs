@@ -10,10 +10,10 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 
-use super::guests::REPORTED_WITHIN;
-use super::{CLOCK_SKEW, STOP_BEGINS_WITHIN, lookup};
+use super::{STOP_BEGINS_WITHIN, lookup};
 use crate::cluster::{
-    Answer, GuestSeen, HostName, Observation, Question, RunState, TaskSeen, Vmid, What,
+    Answer, CLOCK_SKEW, GuestSeen, HostName, Observation, Question, REPORTED_WITHIN, RunState,
+    TaskSeen, Vmid, What,
 };
 use crate::ledger::Ledger;
 use crate::request::{Answered, Migration, Request};
@@ -312,9 +312,9 @@ fn left_locked(
     (locked && !still && late).then(|| cause!("outcome/left_locked", text, guest))
 }
 
-/// Whether the task of a migration has ended.
+/// Whether the task of a request has ended.
 pub(super) fn over(sight: Sight<'_>) -> bool {
-    matches!(migration(sight), Some(TaskState::Ended { .. }))
+    matches!(task_of(sight, sight.asked.request.hosts()[0]), TaskState::Ended { .. })
 }
 
 /// Whether only the target itself can tell if a guest runs: a container was stopped for its

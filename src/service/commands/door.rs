@@ -42,8 +42,8 @@ impl CommandContext<'_> {
         let granted = match (held, runs_on) {
             // The lease is for the host where the guest runs now, even if the guest has moved.
             (Some((host, lease)), runs_on) if runs_on.is_none_or(|runs_on| runs_on == host) => {
-                self.not_ended(door, self.ended(holder, door, Some(lease)), host)?;
                 self.may_wake(door, host)?;
+                self.not_ended(door, self.ended(holder, door, Some(lease)), host)?;
                 return Ok(Vec::new());
             }
             (_, Some(host)) => self.lease_where_it_runs(holder, door, host),
@@ -59,10 +59,10 @@ impl CommandContext<'_> {
             // This skips the end of a test wake, which continues beside the door.
             let Entry::LeaseGranted { host, until, origin, .. } = &mut entry else { continue };
             (*until, *origin) = (None, LeaseOrigin::Door);
+            self.may_wake(door, host)?;
             if held.is_none() {
                 self.not_ended(door, self.ended(holder, door, None), host)?;
             }
-            self.may_wake(door, host)?;
             entries.push(entry);
         }
         Ok(entries)

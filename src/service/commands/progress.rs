@@ -22,7 +22,7 @@ use crate::words::{BlockCode, about, advice, ends_by, list, phrase};
 
 /// If nothing is in progress any more, the next look is due this soon: moves that needed the room
 /// of others are planned only then.
-const LOOKS_AGAIN: Duration = Duration::from_secs(1);
+const LOOKS_AGAIN: Duration = Duration::from_millis(500);
 /// An ended command is shown for this long.
 const SHOWN_FOR: Duration = Duration::from_secs(600);
 /// What a command has had read anew is known after this time.

@@ -11,13 +11,11 @@ use serde_json::{Value, json};
 use tokio::sync::{mpsc, watch};
 
 use super::*;
-use crate::cluster::Moment;
-use crate::gate::{Here, Mode};
 use crate::ledger::Wants;
 use crate::policy::text::must_read;
 use crate::service::Found;
 use crate::status::past::{Departure, LeasePast, Mark, MarkKind, Stretch, Track};
-use crate::status::{HostShown, Past, Picture, ServiceState};
+use crate::status::{HostShown, Past, Picture, Status};
 use crate::web::{Counts, Feed, Settings};
 
 const NOW: &str = "2026-11-23T10:00:00Z";
@@ -45,9 +43,7 @@ fn hold(code: &str, host: Option<&str>, sentence: &str) -> Value {
 }
 
 fn blank() -> Picture {
-    let service_state = ServiceState::new("home", Mode::Act, Here::Outside);
-    let moment = Moment { civil: at(NOW), monotonic: std::time::Duration::ZERO };
-    let mut status = service_state.blank_status(moment);
+    let mut status = Status::blank(at(NOW));
     status.quorate = Some(true);
     status.gaps.clear();
     Picture::unplanned(status)
@@ -283,9 +279,9 @@ fn the_timeline_shows_windows_leases_quiet_hours_and_past_states() {
     };
     let track = Track {
         stretches: vec![
-            stretch("resting", "2026-11-20T08:00:00Z", Some(at("2026-11-23T08:00:00Z"))),
-            stretch("waking", "2026-11-23T08:00:00Z", Some(at("2026-11-23T08:02:00Z"))),
-            stretch("awake", "2026-11-23T08:02:00Z", None),
+            stretch("resting".into(), "2026-11-20T08:00:00Z", Some(at("2026-11-23T08:00:00Z"))),
+            stretch("waking".into(), "2026-11-23T08:00:00Z", Some(at("2026-11-23T08:02:00Z"))),
+            stretch("awake".into(), "2026-11-23T08:02:00Z", None),
         ],
         leases: vec![LeasePast {
             wants: Wants::Awake,

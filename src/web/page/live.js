@@ -101,6 +101,15 @@
     source = null;
   };
 
+  // Another duration is another page; what has been typed goes along.
+  for (const link of document.querySelectorAll(".lengths a")) {
+    link.addEventListener("click", () => {
+      const address = new URL(link.href);
+      for (const field of document.querySelectorAll("#from, #because")) address.searchParams.set(field.name, field.value);
+      link.href = address.href;
+    });
+  }
+
   // The timeline starts centred on the current time.
   const strip = document.getElementById("strip");
   if (strip) strip.scrollLeft = (strip.scrollWidth - strip.clientWidth) / 2;
