@@ -51,7 +51,8 @@ pub use entry::{Arrival, Entry, Leaving, StopCause, Wants};
 pub use failure::{Failure, Tried};
 pub use guest::{GuestRecord, GuestState, Home, Last};
 pub use host::{
-    BY_HAND, Ended, HALF_AN_HOUR, HostHold, HostRecord, IDLE, Mark, Off, Pause, Presence, WayTried,
+    BY_HAND, Ended, HALF_AN_HOUR, HostHold, HostRecord, IDLE, Mark, Off, Pause, PausedBy, Presence,
+    WayTried,
 };
 pub use learned::{Expected, LastMigration};
 pub use lease::{Lease, LeaseOrigin};

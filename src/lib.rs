@@ -43,15 +43,19 @@
 //! | gate | the safety check: it knows no policy, and clears or refuses each request |
 //! | undertaking | a move that has begun, with its requests in flight |
 //! | journal, ledger | the entries on disk; the state they result in |
+//! | effect | what an entry changes beyond what it says itself, stored with it |
 //!
 //! The first lines of each file say what it is for, why, and what it does not know.
-//! `tests/tidy.rs` enforces the layers.
+//! Cargo and `tests/tidy.rs` enforce the layers.
 
-// Data types and texts.
-pub mod cluster;
-pub mod reading;
-pub mod request;
-pub mod words;
+// Crates of their own: data types, texts, policies, the client and the simulated cluster.
+pub use spot_cluster::{self as cluster, request};
+pub use spot_site::{self as site, connection_error};
+pub use {
+    spot_policy as policy, spot_pve as pve, spot_reading as reading, spot_simulated as simulated,
+    spot_words as words,
+};
+
 // Decisions. A new enum variant must be decided explicitly here, so wildcard arms are forbidden.
 #[warn(clippy::wildcard_enum_match_arm)]
 pub mod gate;
@@ -59,24 +63,18 @@ pub mod gate;
 pub mod ledger;
 #[warn(clippy::wildcard_enum_match_arm)]
 pub mod plan;
-pub mod policy;
 #[warn(clippy::wildcard_enum_match_arm)]
 pub mod reasons;
 #[warn(clippy::wildcard_enum_match_arm)]
 pub mod undertaking;
 // Input and output.
 pub mod checks;
-pub mod connection_error;
 pub mod journal;
 pub mod machines;
 pub mod process_group;
-pub mod pve;
 pub mod signals;
-pub mod site;
 pub mod sources;
 pub mod wake;
-// Simulation.
-pub mod simulated;
 // The service.
 pub mod execute;
 pub mod service;

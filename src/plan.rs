@@ -36,7 +36,6 @@ mod relief;
 mod rights;
 mod rules;
 mod scene;
-
 mod start;
 mod state;
 mod stopping;
@@ -77,7 +76,6 @@ const STRANGER_FOR: Duration = Duration::from_secs(1800);
 /// A guest on its target must be reported running within this time; otherwise its placement is
 /// dropped.
 const ARRIVES_WITHIN: Duration = Duration::from_secs(600);
-
 /// Guests that arrive later than this after their host was ready come for a new reason.
 const SETTLES_WITHIN: Duration = Duration::from_secs(1800);
 
@@ -96,7 +94,6 @@ pub struct Plan {
     pub desired: BTreeMap<HostName, Desired>,
     pub states: BTreeMap<HostName, HostState>,
     pub moves: Vec<PlannedMove>,
-
     /// The planned wakes ahead of the next windows.
     pub ahead: BTreeMap<HostName, ahead::Estimate>,
     /// Journal entries that the plan itself produces.

@@ -12,12 +12,10 @@ mod booking;
 pub mod cheapest;
 mod desired;
 pub mod door;
-
 mod facts;
 pub mod idle;
 pub mod knock;
 mod lease;
-
 pub mod news;
 pub mod obstacle;
 pub mod outage;
@@ -66,7 +64,6 @@ pub fn desires(
         if facts.policy.host(host).is_some() && !case.off_by_command {
             case.reasons = SOURCES.iter().flat_map(|source| source(facts, host)).collect();
             case.reasons.extend(quorum_hosts.reason(facts, host));
-
             let known = before.get(host).copied();
             let work = idle::work(facts, host, known.and_then(|known| known.work));
             case.reasons.extend(idle::reason(facts, host, work));

@@ -14,19 +14,11 @@ use std::path::{Path, PathBuf};
 /// The modules that each module may use in its code. (Its tests may use more, because they build
 /// simulated clusters.) A file's module is the first part of its path below `src`.
 const FLOORS: &[(&str, &[&str])] = &[
-    ("reading", &[]),
-    ("words", &[]),
-    ("cluster", &["reading", "words"]),
-    ("request", &["cluster"]),
-    ("policy", &["cluster", "reading", "words"]),
     ("undertaking", &["cluster", "request"]),
     ("ledger", &["cluster", "request", "undertaking", "words"]),
     ("reasons", &["cluster", "request", "policy", "undertaking", "ledger", "words"]),
     ("plan", &["cluster", "request", "policy", "ledger", "undertaking", "reasons", "words"]),
     ("gate", &["cluster", "request", "undertaking", "words"]),
-    ("site", &["cluster", "request"]),
-    ("connection_error", &[]),
-    ("pve", &["cluster", "connection_error", "request", "site"]),
     ("wake", &["cluster", "request", "site"]),
     ("process_group", &[]),
     ("checks", &["cluster", "request", "site", "process_group"]),
@@ -35,7 +27,6 @@ const FLOORS: &[(&str, &[&str])] = &[
         "machines",
         &["checks", "cluster", "connection_error", "process_group", "pve", "request", "site"],
     ),
-    ("simulated", &["cluster", "request", "site", "reading"]),
     ("journal", &["cluster", "undertaking", "ledger", "reasons", "words"]),
     ("sources", &["policy", "process_group", "reading"]),
     ("execute", &["cluster", "request", "undertaking", "ledger", "gate", "journal", "site"]),
@@ -354,15 +345,23 @@ fn imports(folder: &str, sources: &[Source]) -> BTreeMap<String, BTreeSet<String
         let Ok(path) = source.path.strip_prefix(&below) else { continue };
         let first = path.components().next().expect("it has a name").as_os_str();
         let name = first.to_string_lossy().trim_end_matches(".rs").to_owned();
+        if name == "lib" {
+            continue;
+        }
         let up = "super::".repeat(path.components().count());
         let mut named = paths_from(source.own_code(), &up);
-        named.extend(paths_from(source.own_code(), &format!("crate::{folder}::")));
+        let own = if is_crate(folder) { "crate::".into() } else { format!("crate::{folder}::") };
+        named.extend(paths_from(source.own_code(), &own));
         imports.entry(name).or_default().extend(named.into_iter().map(|(file, _)| file));
     }
     let files: BTreeSet<String> = imports.keys().cloned().collect();
     imports.values_mut().for_each(|named| named.retain(|file| files.contains(file)));
     imports.iter_mut().for_each(|(file, named)| _ = named.remove(file));
     imports
+}
+
+fn is_crate(module: &str) -> bool {
+    root().join("src").join(module).join("Cargo.toml").exists()
 }
 
 fn assert_none(broken: Vec<String>, rule: &str) {
@@ -400,7 +399,8 @@ fn every_layer_uses_only_allowed_modules() {
     let sources = sources("src");
     let modules: BTreeSet<String> = sources.iter().map(Source::module).collect();
     let mut broken = Vec::new();
-    for source in &sources {
+    // Cargo keeps the walls of a crate.
+    for source in sources.iter().filter(|source| !is_crate(&source.module())) {
         let module = source.module();
         for (named, then) in modules_named(source, &modules) {
             let place = source.path.display();
@@ -625,11 +625,12 @@ fn the_top_level_contains_only_known_files() {
 fn every_dependency_states_its_benefit() {
     let text = fs::read_to_string(root().join("Cargo.toml")).expect("Cargo.toml can be read");
     let mut broken = Vec::new();
+    let own = |line: &str| line.starts_with("spot-") || line.ends_with(".workspace = true");
     let mut among_dependencies = false;
     for line in text.lines() {
         if line.starts_with('[') {
             among_dependencies = line.contains("dependencies");
-        } else if among_dependencies && line.contains('=') && !line.contains('#') {
+        } else if among_dependencies && line.contains('=') && !line.contains('#') && !own(line) {
             broken.push(line.to_owned());
         }
     }

@@ -59,6 +59,11 @@ impl Door {
         self.asked.map(|asked| asked + self.idle)
     }
 
+    /// The name of the door whose lease has this holder.
+    pub fn name(holder: &str) -> &str {
+        holder.strip_prefix("door ").unwrap_or(holder)
+    }
+
     /// The holder of this door's leases. No user name has this form.
     pub fn holder(name: &str) -> String {
         format!("door {name}")

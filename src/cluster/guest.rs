@@ -168,6 +168,14 @@ impl GuestSeen {
         }
     }
 
+    pub fn locked_by_migration(&self) -> bool {
+        self.lock.as_deref() == Some("migrate")
+    }
+
+    pub fn locked_by_backup(&self) -> bool {
+        self.lock.as_deref() == Some("backup")
+    }
+
     /// Whether it is stopped, and neither hibernated nor being worked on.
     pub fn lies(&self) -> bool {
         self.status == RunState::Stopped && self.lock.is_none()

@@ -14,8 +14,9 @@ pub mod disorder;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use spot_words::{advice, phrase};
+
 use super::{HostName, RunState, Vmid};
-use crate::words::{advice, phrase};
 
 pub mod advise;
 pub mod conf;

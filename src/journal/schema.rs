@@ -9,10 +9,8 @@ use super::{BUSY, Fault, Journal, nanoseconds};
 
 /// "spot" in ASCII: a file with another id is not a journal of `spot`.
 const APPLICATION_ID: i32 = 0x7370_6f74;
-
 /// The schema of this version. A journal with a higher number is refused.
 const SCHEMA: i32 = 2;
-
 /// The last entry written in schema 1, if there is one.
 const CONVERTED: &str = "CREATE TABLE converted (seq INTEGER PRIMARY KEY) STRICT;";
 

@@ -50,7 +50,6 @@ impl Ledger {
                 self.watched = true;
             }
             Entry::Stopped => self.watched = false,
-
             Entry::LeaseGranted { host, .. }
             | Entry::LeaseEnded { host, .. }
             | Entry::LeaseBooked { host, .. }
@@ -91,9 +90,7 @@ impl Ledger {
             }
             Entry::ProofAsked { host, .. } => drop(self.proving.insert(host.clone(), at)),
             Entry::ProofEnded { host, .. } => drop(self.proving.remove(host)),
-
             Entry::PowerWasOut { until, .. } => self.power_back = Some(*until),
-
             Entry::GuestMoved { guest, from, to, bytes, seconds, beside } => {
                 let record = self.moved(*guest, to);
                 record.placed = Some(LastMigration { from: from.clone(), to: to.clone(), at });
@@ -110,7 +107,6 @@ impl Ledger {
             Entry::GuestSurvived { host, .. } => {
                 self.host_mut(host).failures.remove(&Tried::Arrival);
             }
-
             Entry::GuestParked { guest, kind, host, how, beside } => {
                 let record = self.guest_mut(*guest);
                 record.kind = Some(*kind);
@@ -143,7 +139,6 @@ impl Ledger {
                 record.memory_bytes = *memory_bytes;
             }
             Entry::GuestCards { guest, macs } => self.guest_mut(*guest).macs.clone_from(macs),
-
             Entry::ConfigVersion { version } => {
                 // The age of a version is unknown when it is first seen, so it counts as changed
                 // now.
@@ -174,13 +169,11 @@ impl Ledger {
                 self.tasks.learn(at, upid);
                 self.stranger = Some((at, what.clone()));
             }
-
             Entry::Begun { id, purpose, .. } => {
                 self.last_undertaking = self.last_undertaking.max(*id);
                 self.undertakings.insert(*id, Undertaking::begun(*id, purpose.clone(), at));
             }
             Entry::Progress { id, event } => self.progress(at, *id, event)?,
-
             Entry::Held { code, host, guest, sentence, .. } => {
                 let key = BlockKey { code: code.clone(), host: host.clone(), guest: *guest };
                 self.note_blocked(at, key, sentence, false);
@@ -213,7 +206,6 @@ impl Ledger {
             Entry::PolicyRefused { sentence } => self.policy_refused = Some(sentence.clone()),
             Entry::PoliciesUnreached { .. } => self.policies_unreached = Some(at),
             Entry::PoliciesReached => self.policies_unreached = None,
-
             Entry::RestInVain { .. } => {}
             // Translated by `old`; only the history still has them.
             Entry::LeaseFollowed { .. }
@@ -286,7 +278,6 @@ impl Ledger {
             Event::Intended { request_id, .. } => {
                 self.last_request = self.last_request.max(*request_id);
             }
-
             Event::Answered { request_id, answer: Answered::Sent { .. } } => {
                 if let Some(Request::Wake { host, .. }) =
                     before.in_flight.get(request_id).map(|asked| &asked.request)

@@ -10,13 +10,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 use serde::{Deserialize, Deserializer, Serialize};
 
+use super::declined::Declined;
+use super::lease::{Lease, LeaseOrigin};
 use crate::cluster::{BackupJob, CpuModel, GuestKind, HostName, Hours, Mac, Vmid};
 use crate::request::{Move, Request};
 use crate::undertaking::{Event, UndertakingId};
 use crate::words::{BlockCode, ModeCode};
-
-use super::declined::Declined;
-use super::lease::{Lease, LeaseOrigin};
 
 /// What a lease or a pause asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -121,20 +121,36 @@ pub struct Pause {
     pub until: Option<Timestamp>,
 }
 
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PausedBy {
+    /// `spot down` of this user.
+    Command(String),
+    /// It was shut down manually.
+    Shutdown,
+    Idleness,
+}
+
 impl Pause {
     /// The pause of a manual shutdown.
     pub fn manual(since: Timestamp) -> Pause {
         Pause { by: BY_HAND.to_owned(), since, until: None }
     }
 
-    pub fn is_manual(&self) -> bool {
-        self.by == BY_HAND
+    /// The journal has it in the place of a user's name.
+    pub fn cause(&self) -> PausedBy {
+        match self.by.as_str() {
+            BY_HAND => PausedBy::Shutdown,
+            IDLE => PausedBy::Idleness,
+            user => PausedBy::Command(user.to_owned()),
+        }
     }
 
-    /// Whether a command began the pause. A manual shutdown and an idle host also pause the
-    /// schedule.
+    pub fn is_manual(&self) -> bool {
+        self.cause() == PausedBy::Shutdown
+    }
+
     pub fn asked(&self) -> bool {
-        ![BY_HAND, IDLE].contains(&self.by.as_str())
+        matches!(self.cause(), PausedBy::Command(_))
     }
 }
 
@@ -177,7 +193,6 @@ pub struct HostRecord {
     pub ended: Vec<Ended>,
     pub pause: Option<Pause>,
     pub mark: Option<Mark>,
-
     /// Whether it is a member of the cluster, and since when that has been so.
     pub member: bool,
     pub since: Option<Timestamp>,
@@ -188,7 +203,6 @@ pub struct HostRecord {
     pub booted: Option<Timestamp>,
     /// When the last wake-up packet was sent.
     pub called: Option<Timestamp>,
-
     /// The fingerprint of the wake settings with which it was seen to wake.
     pub proof: Option<String>,
     pub proven_at: Option<Timestamp>,

@@ -213,7 +213,6 @@ fn beginning(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Option<Entr
     let called = scene.ledger.waking(host);
     let called = called.is_some_and(|wake| wake.print.is_some());
     let reasons = scene.reasons(host);
-
     let early = !reasons.is_empty() && reasons.iter().all(|one| one.source == Source::Ahead);
     if record.member || !called || !early {
         return None;

@@ -157,7 +157,6 @@ fn room(
     let below = |over: i64| u64::try_from(-over - 1).unwrap_or(0);
     let free = excess.and_then(|it| it.bytes).map_or(free, |over| free.min(below(over)));
     let here = scene.seen.storages.iter().filter(|storage| storage.host == *host);
-
     let storages = here.filter(|storage| scene.seen.is_active(storage)).map(|storage| {
         let taken = promised.disks.get(&(host.clone(), storage.name.clone())).copied();
         // An unknown size does not count against the storage: PVE checks again before it copies.

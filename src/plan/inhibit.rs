@@ -24,7 +24,6 @@ use crate::cluster::{
 use crate::policy::{BusyWhen, Host, Inhibitor, Serves};
 use crate::reasons::storage::MOUNTED;
 use crate::reasons::{Blocked, May, Not, blocked};
-
 use crate::words::{BlockCode, cause, row};
 
 /// How long an answer that found nothing is valid …
@@ -135,7 +134,7 @@ fn locked(scene: &Scene<'_>, host: &HostName) -> Option<Blocked> {
     scene.seen.guests_on(host).find_map(|(guest, look)| {
         let lock = look.busy_lock()?;
         // A running backup has its own sentence.
-        if lock == "backup" && backup_runs(scene, host).is_some() {
+        if look.locked_by_backup() && backup_runs(scene, host).is_some() {
             return None;
         }
         let guest = scene.guest(*guest)?;

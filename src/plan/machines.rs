@@ -11,9 +11,7 @@ use crate::cluster::{HostName, Question, Vmid};
 use crate::ledger::Tried;
 use crate::policy::Host;
 use crate::reasons::storage::{is_mounted, served, servers};
-
 use crate::reasons::{Blocked, Desired, Urgency};
-
 use crate::words::row;
 
 /// How old the configuration of a guest may be that could need a sleeping storage.

@@ -320,8 +320,10 @@ fn request(
 ) -> May<Vec<Request>> {
     let vmid = guest.vmid;
     // Guests that `spot` migrates, or that the HA manager moves along, are on their way.
-    let others =
-        guest.lock.as_deref().filter(|lock| *lock != "migrate" && !scene.ledger.at_work_on(vmid));
+    let others = guest
+        .lock
+        .as_deref()
+        .filter(|_| !guest.locked_by_migration() && !scene.ledger.at_work_on(vmid));
     if let Some(lock) = others {
         return Err(Not::yet(cause!("locked", lock)));
     }

@@ -25,7 +25,6 @@ use super::capacity::arriving;
 use super::scene::{Scene, Sight, StageOutput};
 use super::state::HostState;
 use crate::cluster::{HostName, Tier};
-
 use crate::reasons::schedule::kept_off;
 use crate::reasons::{Brings, Carries, Reason, Source, storage};
 use crate::words::coded;

@@ -18,7 +18,6 @@ use super::stopping::shutdown;
 use crate::cluster::{HostName, RunState, Vmid};
 use crate::ledger::GuestState;
 use crate::reasons::{Guest, outage, timed};
-
 use crate::words::{BlockCode, reason};
 
 /// A guest that was asked to finish starts again after this time at the earliest.

@@ -91,7 +91,6 @@ fn readiness(scene: &Scene<'_>) {
     for host in scene.seen.hosts.keys() {
         let record = scene.ledger.host(host);
         let settings = scene.policy.host(host);
-
         let coming = record.member && (record.ready.is_none() || record.undecided());
         if coming && due(scene, host, settings) {
             scene.ask(Question::Readiness(host.clone()));
@@ -158,7 +157,6 @@ pub fn overdue(scene: &Scene<'_>, host: &HostName, settings: &Host) -> bool {
 /// been read before; otherwise a host is drained just as its backup begins.
 fn backups(scene: &Scene<'_>) -> StageOutput {
     let by_policy = scene.policy.rules().iter().any(|rule| rule.for_backups.is_some());
-
     let passed = |job: &BackupJob| {
         job.enabled && job.next_run.is_some_and(|at| at + SCHEDULED_WITHIN < scene.now)
     };

@@ -11,7 +11,6 @@ use std::time::Duration;
 use super::scene::Scene;
 use crate::cluster::rights::{Home, Missing, only_looks};
 use crate::cluster::{Question, Tier};
-
 use crate::reasons::{Blocked, blocked};
 
 /// Rights rarely change, and one request a day costs nothing.

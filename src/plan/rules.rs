@@ -5,13 +5,12 @@
 
 use jiff::Timestamp;
 
+use super::scene::Scene;
 use crate::cluster::{HostName, Tier, Vmid};
 use crate::ledger::{Failure, Tried};
 use crate::policy::{Otherwise, Policy};
 use crate::reasons::{Blocked, Facts, Guest, blocked, for_guest};
 use crate::words::{about, cause};
-
-use super::scene::Scene;
 
 /// Where a guest may go when its host sleeps: the hosts that it prefers, with their rank, then, if
 /// its rule allows it or it has none, any other, the cheapest tier first.

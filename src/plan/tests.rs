@@ -17,8 +17,8 @@ use crate::cluster::{
 use crate::ledger::{Arrival, Entry, Lease, Ledger};
 use crate::policy::calendar::Window;
 use crate::policy::{
-    Ahead, EvidencePolicy, GuestRule, Host, Match, Migrations, OrElse, Otherwise, Policy,
-    QuorumPolicy, Rescue, Reserve, Rule, WakeHints,
+    EvidencePolicy, GuestRule, Host, Match, Migrations, OrElse, Otherwise, Policy, QuorumPolicy,
+    Rescue, Rule, WakeHints,
 };
 use crate::reasons::news::notice;
 use crate::request::Request;
@@ -56,21 +56,9 @@ fn policy(rng: &mut Rng) -> Policy {
             tier,
             macs: if rng.u8(..8) > 0 { vec!["a8:a1:59:00:00:01".parse().unwrap()] } else { vec![] },
             wake: WakeHints { proven: rng.bool(), ..WakeHints::default() },
-            boot_within: Duration::from_secs(600),
-            min_on: Duration::from_secs(900),
-            starts_a_day: 4,
-            min_off: Duration::from_secs(600),
             lease: Duration::from_secs(3600),
-            quiet: vec![],
             enforce: rng.bool(),
-            knock: false,
-            idle: None,
-            ahead: Ahead::Auto,
-            serves: vec![],
-            busy_while: vec![],
-            watts: Default::default(),
-            reserve: Reserve::Percent(10),
-            uninhibited: BTreeSet::new(),
+            ..Host::default()
         };
         hosts.insert(HostName::from(*name), host);
     }

@@ -24,7 +24,6 @@ use crate::words::{BlockCode, about, cause, list, phrase, row};
 #[derive(Default)]
 pub struct Wakes {
     pub part: StageOutput,
-
     /// The earliest time at which the next packets can be due.
     pub next: Option<Timestamp>,
 }

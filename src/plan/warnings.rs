@@ -10,7 +10,7 @@ use super::scene::{Scene, StageOutput};
 use super::state::{HostState, is_outside};
 use super::wake::left_to_owner;
 use crate::cluster::{HostName, RunState};
-use crate::ledger::{GuestState, Presence, Tried};
+use crate::ledger::{GuestState, PausedBy, Presence, Tried};
 use crate::reasons::{Blocked, blocked, cheapest, signal};
 use crate::words::{about, cause, row};
 
@@ -93,7 +93,8 @@ fn of_host(scene: &Scene<'_>, host: &HostName) -> Vec<Blocked> {
     }
     // Its schedule would keep it on.
     let paused = scene.case(host).and_then(|case| case.paused.as_ref());
-    if let Some(paused) = paused.filter(|paused| paused.by.is_none() && !scene.wanted(host))
+    if let Some(paused) =
+        paused.filter(|paused| paused.by == PausedBy::Shutdown && !scene.wanted(host))
         && !scene.open(host).is_empty()
     {
         let drained = scene.drained(host);
@@ -118,7 +119,7 @@ fn guests(scene: &Scene<'_>) -> Vec<Blocked> {
         let Some(look) = scene.guest(*guest) else { continue };
         // A migration that fails because its host loses power leaves its lock behind; until the
         // owner removes it, the guest cannot start.
-        let left_locked = left && look.lock.as_deref() == Some("migrate");
+        let left_locked = left && look.locked_by_migration();
         if left_locked && scene.seen.is_member(&look.host) && !scene.ledger.at_work_on(*guest) {
             blocked.push(locked(look, "migrate"));
         }

@@ -10,10 +10,10 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_cluster::{BackupRun, BackupStage};
 
 use super::ForBackups;
 use super::calendar::Opening;
-use crate::cluster::{BackupRun, BackupStage};
 
 /// PVE's scheduler runs once a minute and staggers jobs that are due at the same time.
 const LATE_AT_MOST: Duration = Duration::from_secs(10 * 60);

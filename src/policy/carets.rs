@@ -120,7 +120,7 @@ fn count(faults: &[Fault]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::policy::text::read;
+    use crate::text::read;
 
     #[test]
     fn file_contents_cannot_control_the_terminal() {

@@ -8,11 +8,12 @@
 use std::fmt;
 use std::time::Duration;
 
+use spot_reading::yaml::brief;
+
 use super::keys::{Notation, value};
 use super::patterns::defined;
 use super::said::{Said, length};
 use super::scalars::{ValueFault, fault};
-use crate::reading::yaml::brief;
 
 pub(crate) const FORM: &str =
     "write a signal of spot.yaml, a comparison and a value: `builds > 0` or `mains = battery`";

@@ -4,13 +4,13 @@
 //! **Does not know:** which hosts exist.
 
 use jiff::tz::TimeZone;
+use spot_cluster::{HostName, Mac};
+use spot_reading::reader::{At, Place, Reader};
+use spot_reading::yaml::brief;
 
 use super::calendar::{Except, Window};
 use super::scalars::ValueFault;
 use super::zones;
-use crate::cluster::{HostName, Mac};
-use crate::reading::reader::{At, Place, Reader};
-use crate::reading::yaml::brief;
 
 #[derive(Default)]
 pub(crate) struct Frame {

@@ -7,6 +7,9 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde_json::json;
+use spot_cluster::{GuestKind, HostName, Vmid};
+use spot_reading::reader::{At, Fields, Place, Reader};
+use spot_reading::yaml::{Value, brief};
 
 use super::calendar::{Opening, Window};
 use super::frame::Frame;
@@ -17,9 +20,6 @@ use super::said::{Keyword, Said, said};
 use super::scalars;
 use super::windows::WINDOWS;
 use super::{LocalDisks, OrElse, Otherwise};
-use crate::cluster::{GuestKind, HostName, Vmid};
-use crate::reading::reader::{At, Fields, Place, Reader};
-use crate::reading::yaml::{Value, brief};
 
 section! {
     /// Where matching guests run, and what happens to them when none of those hosts is on.

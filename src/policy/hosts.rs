@@ -11,6 +11,9 @@ use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use serde_json::{Map, json};
+use spot_cluster::{HostName, Mac, PACKET, Tier, Way};
+use spot_reading::reader::{At, Fields, Place, Reader, either};
+use spot_reading::yaml::{Value, brief};
 
 use super::calendar::Window;
 use super::frame::Frame;
@@ -23,9 +26,6 @@ use super::said::{Keyword, Said, length, said};
 use super::scalars::{self, ValueFault};
 use super::windows::WINDOWS;
 use super::{Ahead, BusyWhen, Inhibitor, Reserve, Serves};
-use crate::cluster::{HostName, Mac, PACKET, Tier, Way};
-use crate::reading::reader::{At, Fields, Place, Reader, either};
-use crate::reading::yaml::{Value, brief};
 
 section! {
     /// The settings of one host.

@@ -6,10 +6,10 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_cluster::Hours;
 
 use super::calendar::Opening;
 use super::{Policy, Rule};
-use crate::cluster::Hours;
 
 impl Policy {
     /// This policy with these chosen hours; `None` if it has them already.

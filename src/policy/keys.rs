@@ -7,9 +7,9 @@
 //! **Does not know:** which keys there are, or which of them contradict each other.
 
 use serde_json::{Map, Value, json};
+use spot_reading::reader::{At, Fields, Reader};
 
 use super::frame::Frame;
-use crate::reading::reader::{At, Fields, Reader};
 
 /// How a value is written.
 pub(super) struct Notation<T> {
@@ -93,7 +93,7 @@ pub(super) fn nested<S: Section>(
 /// A single value: its schema, what to write where there is none, and its parser.
 macro_rules! value {
     ($schema:expr, $help:expr, $parse:expr $(,)?) => {
-        $crate::policy::keys::Notation {
+        $crate::keys::Notation {
             schema: || $schema,
             read: |reader, at, _| reader.value(at, $help, $parse),
         }
@@ -119,49 +119,47 @@ macro_rules! section {
         #[derive(Clone, Debug, PartialEq $(, $derived)?)]
         $seen struct $name {
             $($(#[doc = $help])+ pub $field: $type,)+
-            $(pub(crate) $other: $other_type,)*
+            $(pub $other: $other_type,)*
         }
-
         impl Default for $name {
             fn default() -> $name {
                 $name { $($field: $default,)+ $($other: Default::default(),)* }
             }
         }
-
-        impl $crate::policy::keys::Section for $name {
+        impl $crate::keys::Section for $name {
             const KEYS: &'static [&'static str] = &[$($key),+];
 
             fn schema() -> serde_json::Value {
                 let default = $name::default();
-                $crate::policy::keys::mapping([$($crate::policy::keys::Row {
+                $crate::keys::mapping([$($crate::keys::Row {
                     key: $key,
                     help: concat!($($help),+),
                     required: !<[&str]>::is_empty(&[$($needs)?]),
                     schema: ($notation.schema)(),
-                    default: $crate::policy::said::Said::said(&default.$field),
+                    default: $crate::said::Said::said(&default.$field),
                 }),+])
             }
 
             fn take(
-                reader: &mut $crate::reading::reader::Reader<'_>,
-                fields: &$crate::reading::reader::Fields<'_>,
-                frame: &mut $crate::policy::frame::Frame,
+                reader: &mut spot_reading::reader::Reader<'_>,
+                fields: &spot_reading::reader::Fields<'_>,
+                frame: &mut $crate::frame::Frame,
             ) -> $name {
                 $(
                     let $field: $type =
-                        $crate::policy::keys::find(reader, fields, $key, &[$($needs)?])
+                        $crate::keys::find(reader, fields, $key, &[$($needs)?])
                             .and_then(|at| ($notation.read)(reader, &at, frame))
                             .map_or_else(|| $default, Into::into);
                 )+
                 $name { $($field,)+ $($other: Default::default(),)* }
             }
 
-            fn changes(&self, after: &$name) -> Vec<$crate::policy::keys::Change> {
+            fn changes(&self, after: &$name) -> Vec<$crate::keys::Change> {
                 let mut changes = Vec::new();
                 $(if self.$field != after.$field {
-                    let said = $crate::policy::said::Said::said;
+                    let said = $crate::said::Said::said;
                     let (from, to) = (said(&self.$field), said(&after.$field));
-                    changes.push($crate::policy::keys::Change { key: $key, from, to });
+                    changes.push($crate::keys::Change { key: $key, from, to });
                 })+
                 changes
             }

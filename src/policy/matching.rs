@@ -6,8 +6,9 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use spot_cluster::Vmid;
+
 use super::{GuestRule, GuestTraits, Match};
-use crate::cluster::Vmid;
 
 /// A property that a guest must have for a rule to match.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -74,8 +75,8 @@ mod tests {
     use fastrand::Rng;
 
     use super::*;
-    use crate::cluster::GuestKind;
-    use crate::policy::text::must_read;
+    use crate::text::must_read;
+    use spot_cluster::GuestKind;
 
     #[test]
     fn the_first_of_all_matching_rules_applies() {

@@ -5,15 +5,15 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
+use spot_cluster::HostName;
+use spot_reading::reader::{At, Reader};
+use spot_reading::yaml::{self, brief};
 
 use super::frame::Frame;
 use super::keys::{Notation, Section, nested};
 use super::patterns::{defined, one_or_more};
 use super::said::Keyword;
 use super::scalars;
-use crate::cluster::HostName;
-use crate::reading::reader::{At, Reader};
-use crate::reading::yaml::{self, brief};
 
 pub(super) const FLAG: Notation<bool> =
     Notation { schema: || json!({"type": "boolean"}), read: |reader, at, _| reader.yes_or_no(at) };

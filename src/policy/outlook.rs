@@ -12,6 +12,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_cluster::{HostName, Tier};
+use spot_reading::reader::Place;
+use spot_words::advice;
 
 use super::calendar::{HORIZON_DAYS, Opening, Window};
 use super::guests::GuestDraft;
@@ -19,9 +22,6 @@ use super::rules::RuleDraft;
 use super::stretches;
 use super::text::Page;
 use super::{Host, Policy};
-use crate::cluster::{HostName, Tier};
-use crate::reading::reader::Place;
-use crate::words::advice;
 
 /// The maximum number of openings compared with quiet hours, over all windows and hosts: five years
 /// of a typical home. Openings beyond that are not checked.

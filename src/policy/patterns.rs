@@ -151,7 +151,7 @@ pub(super) fn dates() -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::policy::crontab::Crontab;
+    use crate::crontab::Crontab;
 
     #[test]
     fn the_schema_and_the_parser_agree_on_dates_and_places_in_a_month() {

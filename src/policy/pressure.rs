@@ -5,14 +5,14 @@
 use std::time::Duration;
 
 use serde_json::json;
+use spot_cluster::HostName;
+use spot_reading::yaml::brief;
 
 use super::keys::{Notation, Section, section, value};
 use super::notations::{HOSTS, SOME_LENGTH};
 use super::patterns::{FULL_SHARE, with};
 use super::said::{Said, length};
 use super::scalars::{self, ValueFault};
-use crate::cluster::HostName;
-use crate::reading::yaml::brief;
 
 const HELP: &str = "write `{ hosts: [host1], memory: 85%, cpu: 80%, for: 5m }`";
 

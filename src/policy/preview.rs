@@ -12,15 +12,15 @@ mod windows;
 
 use std::collections::BTreeMap;
 
+use guests::guests;
 use jiff::Timestamp;
 
 use super::keys::{Change, Section};
 use super::{Host, Policy, Rule};
-use crate::cluster::HostName;
-pub use crate::words::NOTHING;
-use crate::words::{POLICIES, fill, phrase};
-use guests::guests;
 pub use guests::guests_matching;
+use spot_cluster::HostName;
+pub use spot_words::NOTHING;
+use spot_words::{POLICIES, fill, phrase};
 use windows::{dated, later, windows};
 
 /// Longer lists are cut off, because they would not be read.
@@ -106,7 +106,7 @@ fn rules(before: &Policy, after: &Policy, changes: &mut Vec<String>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::policy::text::must_read;
+    use crate::text::must_read;
 
     const HOME: &str = r#"timezone: Europe/Berlin
 hosts:

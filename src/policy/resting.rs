@@ -5,13 +5,13 @@
 use std::time::Duration;
 
 use serde_json::json;
+use spot_reading::yaml::Value;
 
 use super::condition::{self, CONDITION, Condition};
 use super::guests::{MATCH, Match};
 use super::keys::{Notation, Section, nested, section};
 use super::notations::{FLAG, SOME_LENGTH};
 use super::said::Said;
-use crate::reading::yaml::Value;
 
 /// No battery lasts longer, and a signal's earlier values are kept for this long at most.
 const LONGEST_DELAY: Duration = Duration::from_hours(12);

@@ -6,6 +6,8 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
+use spot_cluster::{HostName, Hours};
+use spot_reading::reader::{At, Fields, Place, Reader};
 
 use super::calendar::{Except, Window};
 use super::condition::{CONDITION, Condition};
@@ -18,8 +20,6 @@ use super::resting::{REST_WHEN, RestWhen};
 use super::said::{Said, length};
 use super::scalars;
 use super::windows::RUN;
-use crate::cluster::{HostName, Hours};
-use crate::reading::reader::{At, Fields, Place, Reader};
 
 section! {
     /// One named policy.

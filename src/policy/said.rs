@@ -6,9 +6,9 @@ use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
+use spot_cluster::{HostName, Mac};
 
 use super::calendar::{Except, Window};
-use crate::cluster::{HostName, Mac};
 
 pub(super) trait Said {
     /// For an optional value that is not given.

@@ -3,12 +3,12 @@
 //! **Does not know:** YAML, or the key of a value.
 
 use jiff::civil::Date;
+use spot_cluster::Vmid;
+use spot_reading::yaml::brief;
 
 use super::calendar::Except;
-use crate::cluster::Vmid;
-use crate::reading::yaml::brief;
 
-pub use crate::reading::scalars::*;
+pub use spot_reading::scalars::*;
 
 /// PVE's limits for the numbers of guests.
 pub const VMIDS: std::ops::RangeInclusive<u32> = 100..=999_999_999;

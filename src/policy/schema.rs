@@ -47,9 +47,8 @@ pub fn schema() -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    use crate::policy::cases::{DOUBTFUL, EVERY_KEY, SOUND, WRONG};
-    use crate::policy::{GuestRule, Rule};
+    use crate::cases::{DOUBTFUL, EVERY_KEY, SOUND, WRONG};
+    use crate::{GuestRule, Rule};
 
     fn validator() -> jsonschema::Validator {
         jsonschema::draft202012::new(&schema()).expect("the schema is a schema")
@@ -171,7 +170,7 @@ mod tests {
             ("0 0 0 8 * * *", false),
         ] {
             assert_eq!(validator.is_valid(&json!(text)), fits, "{text}");
-            assert_eq!(text.parse::<crate::policy::crontab::Crontab>().is_ok(), fits, "{text}");
+            assert_eq!(text.parse::<crate::crontab::Crontab>().is_ok(), fits, "{text}");
         }
     }
 
@@ -218,7 +217,7 @@ mod tests {
         let schema = schema();
         let of = |section: &str| &schema["properties"][section];
         let (guests, policies) = (&of("guests")["items"], &of("policies")["items"]);
-        let place = concat!(env!("CARGO_MANIFEST_DIR"), "/policies/README.md");
+        let place = concat!(env!("CARGO_MANIFEST_DIR"), "/../../policies/README.md");
         let known = std::fs::read_to_string(place).expect("policies/README.md");
         let mut manual = known.clone();
         for (head, keys, schema) in [

@@ -13,6 +13,9 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use spot_cluster::HostName;
+use spot_reading::reader::{At, Place, Reader};
+use spot_reading::yaml::{self, Tree, Value};
 
 use super::frame::{self, Frame};
 use super::guests::{self, GuestDraft};
@@ -21,12 +24,9 @@ use super::keys::{Section, nested};
 use super::rules::{self, RuleDraft};
 use super::together::together;
 use super::{Migrations, Policy, QuorumPolicy};
-use crate::cluster::HostName;
-use crate::reading::reader::{At, Place, Reader};
-use crate::reading::yaml::{self, Tree, Value};
 
 pub use super::carets::{render, render_coloured};
-pub use crate::reading::fault::{Fault, Mark, Severity};
+pub use spot_reading::fault::{Fault, Mark, Severity};
 
 /// Larger files are rejected unread, because they cannot be policies.
 pub const LARGEST_FILE_BYTES: usize = 1 << 20;

@@ -7,15 +7,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use spot_cluster::{HostName, Mac, Tier};
+use spot_reading::fault::Severity;
+use spot_reading::reader::{Place, nearest};
 
 use super::guests::GuestDraft;
 use super::hosts::HostDraft;
 use super::rules::RuleDraft;
 use super::text::{Draft, Known, Page};
 use super::{Condition, GuestRule, Host, Match, Policy, Rule, outlook};
-use crate::cluster::{HostName, Mac, Tier};
-use crate::reading::fault::Severity;
-use crate::reading::reader::{Place, nearest};
 
 /// PVE recommends at most 32 nodes; eight times that is a mistake.
 const MOST_HOSTS: usize = 256;

@@ -9,10 +9,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
+use spot_cluster::{HostName, Tier};
 
 use super::calendar::Opening;
 use super::{Host, Policy, outlook};
-use crate::cluster::{HostName, Tier};
 
 /// Votes in corosync.conf by host, and those of a QDevice that stays available.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -189,7 +189,7 @@ fn sets<'h>(hosts: &BTreeSet<&'h HostName>, size: usize) -> Vec<BTreeSet<&'h Hos
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::policy::text::must_read;
+    use crate::text::must_read;
 
     fn describe(policy: &str, votes: &[(&str, u32)], device: u32) -> String {
         let hosts = votes.iter().map(|(host, votes)| (HostName::from(*host), *votes)).collect();

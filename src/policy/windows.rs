@@ -6,6 +6,8 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
+use spot_reading::reader::{At, Reader};
+use spot_words::{about, advice};
 
 use super::calendar::{Part, Until, Window, WindowFault, WindowSpec};
 use super::crontab::{self, CronFault};
@@ -13,8 +15,6 @@ use super::frame::Frame;
 use super::keys::{Notation, Section, section};
 use super::notations::SOME_LENGTH;
 use super::patterns::{defined, with};
-use crate::reading::reader::{At, Reader};
-use crate::words::{about, advice};
 
 /// The maximum number of windows per file: far more than needed, and still quick to check.
 const MOST_WINDOWS: usize = 1_000;

@@ -11,17 +11,17 @@ use std::future::Future;
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use super::client::Trouble;
-use super::wire::{self, Precondition};
-use super::{Core, TASK_AGAIN, api_name, evidence, lanes, tasks};
-use crate::cluster::{
+use spot_cluster::{
     Answer, BackupJob, CephSeen, ConfiguredVotes, Device, Gap, GuestFacts, GuestKind, HaPlace,
     HaStatus, HostName, LiveGuest, LocalVolume, Mac, Membership, Moment, Permissions, Question,
     Readiness, ReplicationSeen, Replications, RunState, Stamped, StorageConfig, TaskSeen, Vmid,
     VolumeKind,
 };
-use crate::site::{Clock, Transport, Working};
+use spot_site::{Clock, Transport, Working};
+
+use super::client::Trouble;
+use super::wire::{self, Precondition};
+use super::{Core, TASK_AGAIN, api_name, evidence, lanes, tasks};
 
 /// PVE may delay its own start of guests by up to 300 s after the boot. If no such task is listed
 /// long after that, it has been rotated out of the task list.

@@ -10,10 +10,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use spot_cluster::request::Answered;
+use spot_cluster::{CpuModel, DeviceLink, HostName, Mac, Memory, rights};
+use spot_site::{Call, Fault, Method, Reply, Transport};
+
 use super::wire;
-use crate::cluster::{CpuModel, DeviceLink, HostName, Mac, Memory, rights};
-use crate::request::Answered;
-use crate::site::{Call, Fault, Method, Reply, Transport};
 
 /// A quick read: PVE answers these in well under a second, a refused token after 3.
 pub const READ_LIMIT: Duration = Duration::from_secs(4);

@@ -13,10 +13,9 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
 
+use spot_cluster::HostName;
+use spot_site::{Clock, Working};
 use tokio::sync::oneshot;
-
-use crate::cluster::HostName;
-use crate::site::{Clock, Working};
 
 /// PVE runs three workers; one is left for the owner's browser.
 const READS_AT_ONCE: usize = 2;

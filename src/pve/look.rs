@@ -9,17 +9,18 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use spot_cluster::{
+    Answer, Gap, GuestKind, GuestSeen, Guests, HostName, HostSeen, LiveGuest, Memory, Moment,
+    Observation, Question, REPORTED_WITHIN, Reported, RunState, Shared, StorageSeen, Traffic, Vmid,
+    What,
+};
+use spot_site::{Clock, Transport};
+
 use super::asking::Asking;
 use super::client::Trouble;
 use super::tasks::TaskList;
 use super::wire::{ClusterStatus, GuestResource, NodeResource, Resources, StorageResource};
 use super::{Board, Endpoints};
-use crate::cluster::{
-    Answer, Gap, GuestKind, GuestSeen, Guests, HostName, HostSeen, LiveGuest, Memory, Moment,
-    Observation, Question, REPORTED_WITHIN, Reported, RunState, Shared, StorageSeen, Traffic, Vmid,
-    What,
-};
-use crate::site::{Clock, Transport};
 
 /// How long the quiet look skips a host that did not answer.
 const AVOID_FOR: Duration = Duration::from_secs(300);

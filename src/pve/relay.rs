@@ -10,10 +10,11 @@
 
 use std::collections::BTreeSet;
 
+use spot_cluster::request::Answered;
+use spot_cluster::{HostName, Mac, Way};
+use spot_site::{Clock, Transport, Waker};
+
 use super::{Core, Live};
-use crate::cluster::{HostName, Mac, Way};
-use crate::request::Answered;
-use crate::site::{Clock, Transport, Waker};
 
 impl<T: Transport, W: Waker, C: Clock> Live<T, W, C> {
     /// Sends one round of packets to `host`.

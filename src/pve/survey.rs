@@ -9,12 +9,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
+use spot_cluster::{Evidence, HostName, Mac, Permissions};
+use spot_site::Transport;
 
 use super::client::{Client, READ_LIMIT, REPORT_LIMIT, Trouble};
 use super::wire::{self, Scalar};
 use super::{Fingerprint, evidence};
-use crate::cluster::{Evidence, HostName, Mac, Permissions};
-use crate::site::Transport;
 
 /// The API calls of `spot init` and `spot doctor`.
 pub struct Survey<T> {

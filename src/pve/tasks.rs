@@ -6,10 +6,10 @@
 //! **Does not know:** why a task was started, or what follows from its end.
 
 use jiff::Timestamp;
+use spot_cluster::{Carried, HostName, Shared, TaskSeen, Vmid, What, Who};
 
 use super::Endpoints;
 use super::wire::{TaskEntry, tasks};
-use crate::cluster::{Carried, HostName, Shared, TaskSeen, Vmid, What, Who};
 
 /// The relevant parts of `UPID:node:pid:pstart:starttime:type:id:user:`.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,14 +2,13 @@
 //!
 //! **Does not know:** the effects of requests; there are none here.
 
-#[cfg(test)]
-use crate::simulated::{LeapClock, Passing};
-
 use jiff::Timestamp;
+use spot_cluster::{Answer, ClockState, Reported, RunState, Way};
+#[cfg(test)]
+use spot_simulated::{LeapClock, Passing};
+use spot_site::{Call, Fault, Method, Reply};
 
 use super::*;
-use crate::cluster::{Answer, ClockState, Reported, RunState, Way};
-use crate::site::{Call, Fault, Method, Reply};
 
 type Answers = BTreeMap<(String, String), (Duration, Result<Reply, Fault>)>;
 
@@ -59,7 +58,7 @@ impl Waker for Mute {
 }
 
 fn file(name: &str) -> Vec<u8> {
-    let path = format!("{}/tests/recorded/client/{name}", env!("CARGO_MANIFEST_DIR"));
+    let path = format!("{}/../../tests/recorded/client/{name}", env!("CARGO_MANIFEST_DIR"));
     std::fs::read(&path).unwrap_or_else(|why| panic!("{path}: {why}"))
 }
 
@@ -347,7 +346,7 @@ fn reports_are_collected_in_the_background() {
     alone(async {
         let mut fixture = Fixture::new();
         let report = std::fs::read_to_string(format!(
-            "{}/tests/recorded/client/report-9.2-votes-3-1-1.txt",
+            "{}/../../tests/recorded/client/report-9.2-votes-3-1-1.txt",
             env!("CARGO_MANIFEST_DIR")
         ));
         let text = serde_json::json!({ "data": report.unwrap() }).to_string();

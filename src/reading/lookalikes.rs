@@ -28,7 +28,7 @@ const SIGNS: &[(&str, &str, &str)] = &[
 ];
 
 /// The first such character in `text`: its range, its name, and the remedy.
-pub(crate) fn first(text: &str) -> Option<(Range<usize>, String, String)> {
+pub fn first(text: &str) -> Option<(Range<usize>, String, String)> {
     let found = |(at, sign): (usize, char)| {
         let known = SIGNS.iter().find(|(signs, ..)| signs.contains(sign));
         let (name, help) = match known {

@@ -23,7 +23,7 @@ const MOST_FAULTS: usize = 200;
 
 /// A value with its path.
 #[derive(Clone, Debug)]
-pub(crate) struct At<'n> {
+pub struct At<'n> {
     pub node: &'n Node,
     /// `policies[0].run[0].from`
     pub path: String,
@@ -33,7 +33,7 @@ pub(crate) struct At<'n> {
 
 /// The place of a fault; stored for checks that need all files.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Place {
+pub struct Place {
     pub span: Range<usize>,
     pub path: String,
 }
@@ -49,7 +49,7 @@ impl At<'_> {
 }
 
 /// The keys of one mapping.
-pub(crate) struct Fields<'n> {
+pub struct Fields<'n> {
     path: String,
     key: Range<usize>,
     entries: &'n [Entry],
@@ -123,7 +123,7 @@ impl<'n> Fields<'n> {
 }
 
 /// The YAML errors in a text that another parser has rejected.
-pub(crate) fn complaint(text: &str) -> Option<String> {
+pub fn complaint(text: &str) -> Option<String> {
     let mut reader = Reader::new("", text);
     let tree = yaml::tree_with_aliases(reader.text());
     reader.broken(tree.broken);
@@ -131,7 +131,7 @@ pub(crate) fn complaint(text: &str) -> Option<String> {
 }
 
 /// A file with the faults found so far.
-pub(crate) struct Reader<'f> {
+pub struct Reader<'f> {
     file: &'f str,
     text: &'f str,
     /// The length of a byte order mark before `text`.
@@ -484,7 +484,7 @@ fn line_starts(text: &str) -> Vec<usize> {
 }
 
 /// `a`, `b` or `c`
-pub(crate) fn either(words: &[&str]) -> String {
+pub fn either(words: &[&str]) -> String {
     match words {
         [] => String::new(),
         [one] => format!("`{one}`"),
@@ -501,7 +501,7 @@ fn listed(words: &[&str]) -> String {
 }
 
 /// The name most similar to `word`, if any is similar enough.
-pub(crate) fn nearest<'a>(word: &str, names: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+pub fn nearest<'a>(word: &str, names: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     // The calculation takes time proportional to the product of the lengths, and longer words are
     // rarely misspelt names.
     const LONGEST: usize = 64;

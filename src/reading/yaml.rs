@@ -29,14 +29,14 @@ const MARKS: &[char] = &[',', ':', '[', ']', '{', '}', '?'];
 const MOST_MARKS: usize = 100_000;
 
 #[derive(Clone, Debug)]
-pub(crate) struct Node {
+pub struct Node {
     /// Byte range of the value in the text, without a byte order mark.
     pub span: Range<usize>,
     pub value: Value,
 }
 
 #[derive(Clone, Debug)]
-pub(crate) enum Value {
+pub enum Value {
     Scalar {
         text: String,
         plain: bool,
@@ -48,7 +48,7 @@ pub(crate) enum Value {
 }
 
 #[derive(Clone, Debug)]
-pub(crate) struct Entry {
+pub struct Entry {
     pub key: String,
     pub key_span: Range<usize>,
     pub node: Node,
@@ -89,7 +89,7 @@ impl Node {
 
 /// A YAML syntax error.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Broken {
+pub struct Broken {
     pub span: Range<usize>,
     /// The path to the node that contains the error: `policies[0].run`.
     pub path: String,
@@ -99,7 +99,7 @@ pub(crate) struct Broken {
 
 /// The part of a text that could be parsed.
 #[derive(Debug, Default)]
-pub(crate) struct Tree {
+pub struct Tree {
     /// `None` for an empty text.
     pub root: Option<Node>,
     pub broken: Vec<Broken>,
@@ -112,12 +112,12 @@ pub(crate) struct Tree {
 /// If the text is invalid from some point on, the sections before that and their complete entries
 /// are kept. So their faults are reported in the same run, and their names are known. If the text
 /// exceeds one of the limits above, it cannot be a policy and nothing is kept.
-pub(crate) fn tree(text: &str) -> Tree {
+pub fn tree(text: &str) -> Tree {
     built(text, Builder::of(text))
 }
 
 /// The same, but aliases are accepted and replaced by their anchor's value.
-pub(crate) fn tree_with_aliases(text: &str) -> Tree {
+pub fn tree_with_aliases(text: &str) -> Tree {
     built(text, Builder { anchored: Some(BTreeMap::new()), ..Builder::of(text) })
 }
 
@@ -539,12 +539,12 @@ fn is_torn(text: &str, key: &Range<usize>) -> bool {
 }
 
 /// Whether a key has a colon, which is optional only in braces.
-pub(crate) fn has_colon(text: &str, key: &Range<usize>) -> bool {
+pub fn has_colon(text: &str, key: &Range<usize>) -> bool {
     text[key.end..].trim_start().starts_with(':')
 }
 
 /// The key that merges another mapping in YAML 1.1.
-pub(crate) const MERGE: &str = "<<";
+pub const MERGE: &str = "<<";
 
 /// Extends a path by a key.
 fn step(path: &mut String, key: &str) {
@@ -555,7 +555,7 @@ fn step(path: &mut String, key: &str) {
 }
 
 /// Shortens a word for use in a sentence.
-pub(crate) fn brief(word: &str) -> String {
+pub fn brief(word: &str) -> String {
     const LONGEST: usize = 60;
     if word.chars().count() <= LONGEST {
         word.to_owned()

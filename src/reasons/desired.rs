@@ -11,7 +11,7 @@ use super::reason::{Brings, Reason, Source};
 use super::schedule::{Paused, paused};
 use super::signal;
 use crate::cluster::{HostName, Vmid};
-use crate::ledger::{Entry, HALF_AN_HOUR, HostRecord, IDLE, Lease, Wants};
+use crate::ledger::{Entry, HALF_AN_HOUR, HostRecord, Lease, PausedBy, Wants};
 use crate::words::{ReasonCode, coded};
 
 /// Everything that decides whether one host is on.
@@ -183,8 +183,8 @@ impl Desired {
             }
         }
         let on = facts.ledger.host(host).member;
-        let by_command =
-            self.rested.is_some() || self.paused.as_ref().is_some_and(|paused| paused.by.is_some());
+        let by_command = self.rested.is_some()
+            || self.paused.as_ref().is_some_and(|paused| paused.by != PausedBy::Shutdown);
         // After a restart the announced end is lost, but an undertaking that has begun continues.
         if facts.leaves(host) {
             return AnnouncedEnd { at: Some(facts.now), ..AnnouncedEnd::default() };
@@ -209,14 +209,15 @@ impl Desired {
             });
         let paused = self.paused.iter().map(|paused| {
             let told = match &paused.by {
-                Some(by) if by == IDLE => coded!(REASONS, "idle"),
+                PausedBy::Idleness => coded!(REASONS, "idle"),
                 // It is on for another reason.
-                Some(by) if self.wanted() => coded!(REASONS, "lease_rest/on", by),
-                Some(by) => coded!(REASONS, "lease_rest", by),
-                None => coded!(REASONS, "shut_by_hand"),
+                PausedBy::Command(by) if self.wanted() => coded!(REASONS, "lease_rest/on", by),
+                PausedBy::Command(by) => coded!(REASONS, "lease_rest", by),
+                PausedBy::Shutdown => coded!(REASONS, "shut_by_hand"),
             };
             // While it is drained, no window wakes it.
-            let until = paused.until.filter(|_| paused.by.is_some() || self.drained.is_none());
+            let until =
+                paused.until.filter(|_| paused.by != PausedBy::Shutdown || self.drained.is_none());
             ReasonText { until, ..ReasonText::of(told) }
         });
         let aside = self.left_alone.iter().chain(&self.drained).cloned();

@@ -10,7 +10,6 @@ use jiff::Timestamp;
 
 use super::facts::Facts;
 use super::outage;
-
 use crate::cluster::{Behind, Door};
 use crate::ledger::{Entry, Lease};
 use crate::words::{about, coded};
@@ -25,7 +24,7 @@ pub(super) fn end(facts: &Facts<'_>, lease: &Lease) -> Timestamp {
 
 pub(super) fn coded(facts: &Facts<'_>, lease: &Lease) -> (&'static str, String) {
     let idle = facts.seen.doors.get(&lease.by).map(|door| door.idle).unwrap_or_default();
-    let door = lease.by.strip_prefix("door ").unwrap_or(&lease.by);
+    let door = Door::name(&lease.by);
     coded!(REASONS, "door", door, since = format!("{:.0}", lease.since), idle = about(idle))
 }
 

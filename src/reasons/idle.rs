@@ -23,7 +23,6 @@ use crate::words::{about, coded, reason};
 
 /// A host that has just come up is busy with its own start.
 const COMES_UP: Duration = Duration::from_secs(300);
-
 /// A guest whose network cards and disks carry this much is in use, whatever its processors do: a
 /// backup, a copy, a film. An idle one writes its logs.
 const IN_USE_BYTES_PER_SECOND: u64 = 1_000_000;

@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use super::facts::{Facts, Guest};
 use super::reason::{Brings, Reason, Source};
 use crate::cluster::{HostName, Tier};
-use crate::ledger::{HALF_AN_HOUR, IDLE};
+use crate::ledger::{HALF_AN_HOUR, PausedBy};
 use crate::policy::calendar::Opening;
 use crate::policy::{Host, Rule, Scheduled};
 use crate::words::coded;
@@ -23,15 +23,14 @@ const BOOT_TAKES: u64 = 180;
 /// A pause: the schedule of a host does not apply now.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Paused {
-    /// Who asked for it; `None`: the host was shut down manually.
-    pub by: Option<String>,
+    pub by: PausedBy,
     pub until: Option<Timestamp>,
 }
 
 impl Paused {
     /// By a person's command.
     pub fn asked(&self) -> bool {
-        self.by.as_ref().is_some_and(|by| by != IDLE)
+        matches!(self.by, PausedBy::Command(_))
     }
 }
 
@@ -124,7 +123,7 @@ pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &Host) -> Durat
 
 /// Whether a person or a signal keeps `host` off. An idle host is woken for new work.
 pub fn kept_off(facts: &Facts<'_>, host: &HostName) -> bool {
-    let manually = |paused: Paused| paused.by.as_deref() != Some(IDLE);
+    let manually = |paused: Paused| paused.by != PausedBy::Idleness;
     facts.rested(host).is_some() || paused(facts, host).is_some_and(manually)
 }
 
@@ -156,5 +155,5 @@ pub fn paused(facts: &Facts<'_>, host: &HostName) -> Option<Paused> {
         pause.until.or(signalled).or(opens).or(helps)
     };
     let holds = until.is_none_or(|until| facts.now < until) && !(manually && facts.enforced(host));
-    holds.then(|| Paused { by: Some(pause.by.clone()).filter(|_| !shut), until })
+    holds.then(|| Paused { by: if shut { PausedBy::Shutdown } else { pause.cause() }, until })
 }

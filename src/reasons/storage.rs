@@ -18,7 +18,6 @@ use super::reason::{Brings, Reason, Source};
 use super::schedule::paused;
 use super::{outage, timed, unwoken};
 use crate::cluster::{HostName, StorageSeen};
-
 use crate::policy::{BusyWhen, Serves};
 use crate::words::coded;
 

@@ -36,7 +36,6 @@ impl QuorumHosts {
 
     pub(super) fn reason(&self, facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
         let record = facts.ledger.host(host);
-
         (self.hosts.contains(host) && !facts.is_low(host)).then(|| {
             // It stands in for the last of those before it that went off or was drained.
             let place = |host: &HostName| (facts.tier(host), host.clone());
@@ -78,7 +77,6 @@ pub(super) fn quorum_hosts(facts: &Facts<'_>) -> QuorumHosts {
     // Hosts that are not in the policy stay as they are.
     let unnamed = facts.seen.members().into_iter().filter(|host| facts.policy.host(host).is_none());
     let mut reached: u32 = unnamed.map(|host| votes_of(&host)).sum();
-
     let mut able: Vec<&HostName> = facts
         .policy
         .hosts()

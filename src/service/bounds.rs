@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 
+use super::Settings;
 use crate::cluster::{Answer, GuestSeen, HostName, HostSeen, Observation, Question, Tier, Vmid};
 use crate::gate::{Bounds, EvidenceKind, MachineUses, Mode, QnetdIn};
 use crate::ledger::{
@@ -18,8 +19,6 @@ use crate::policy::{
     BusyWhen, Condition, ForBackups, GuestRule, GuestTraits, Host, Inhibitor, OrElse, Otherwise,
     Policy, Qnetd, Serves,
 };
-
-use super::Settings;
 
 /// Everything the gate may rely on in addition to the observation.
 pub fn bounds(

@@ -26,12 +26,10 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 
 use super::{Ask, Asked, GuestRef};
-
 use crate::cluster::{HostName, Moment, Observation, Question, Tier, Vmid};
 use crate::gate::{Here, Mode};
 use crate::ledger::{Entry, HALF_AN_HOUR, Lease, LeaseOrigin, Ledger};
 use crate::policy::{Host, Policy};
-
 use crate::reasons::{Facts, standing};
 use crate::status::CommandWant;
 use crate::words::{reason, reply};

@@ -12,10 +12,8 @@ use std::time::Duration;
 use tokio::sync::Notify;
 
 use super::Service;
-
 use crate::cluster::{Door, Moment, Observation};
 use crate::journal::Fault;
-
 use crate::reasons::Blocked;
 use crate::site::Site;
 
@@ -108,7 +106,6 @@ impl<S: Site> Service<S> {
     /// Opens the doors with waiting clients, and reports why others stay closed.
     pub(super) fn open_doors(
         &mut self,
-
         seen: &Observation,
         now: Moment,
     ) -> Result<BTreeMap<String, Blocked>, Fault> {

@@ -19,7 +19,6 @@ use crate::words::advice;
 
 /// Policy news kept while the journal cannot be written; only the newest matter.
 const NEWS_AT_MOST: usize = 8;
-
 /// What ended in an absence shorter than this had been announced half an hour before. The last sign
 /// of the previous service may be some minutes older than its end.
 const ANNOUNCED: Duration = Duration::from_secs(36 * 60);

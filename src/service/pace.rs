@@ -20,18 +20,14 @@ use crate::undertaking::InFlight;
 /// The interval of turns while requests are in flight, answers are missing, or a host is coming up
 /// or going down.
 pub(super) const LIVELY: Duration = Duration::from_secs(2);
-
 /// The interval while an undertaking is open that needs only time, or while the journal cannot be
 /// written.
 pub(super) const PATIENT: Duration = Duration::from_secs(15);
-
 /// The interval while nothing is in progress.
 pub(super) const QUIET: Duration = Duration::from_secs(30);
-
 /// The shortest interval, however soon the plan changes. (Only a question that was not asked yet
 /// is asked at once.)
 const SOONEST: Duration = Duration::from_millis(500);
-
 /// An answer older than this is awaited when it is requested again.
 const OLD_ANSWER: Duration = Duration::from_secs(300);
 

@@ -32,7 +32,6 @@ const RESOLVED_WITHIN: Duration = Duration::from_secs(900);
 pub(super) struct Sleeps {
     /// Since when each host has only been waiting.
     waits: BTreeMap<HostName, Timestamp>,
-
     /// The refusals that stand, with what they were requested for.
     standing: Vec<(Move, Blocked)>,
 }
@@ -48,7 +47,6 @@ impl Sleeps {
     ) -> Vec<Entry> {
         let mut waits = std::mem::take(&mut plan.waits);
         let mut ended: BTreeMap<HostName, Blocked> = BTreeMap::new();
-
         let last = std::mem::take(&mut self.standing);
         for refusal in &ruling.refusals {
             let blocked = block_log::blocked(refusal);

@@ -23,13 +23,13 @@ use std::time::Duration;
 
 use serde::Serialize;
 use serde_json::{Map, Value, json};
+use spot_cluster::HostName;
 
 use super::power::{ApiState, TOO_RECENT_TO_SEE};
 use super::rights::Token;
 use super::script::Wrong;
 use super::tally::Promise;
 use super::world::World;
-use crate::cluster::HostName;
 
 /// PVE delays the answer to a refused credential by this long.
 const REFUSED_CREDENTIAL: Duration = Duration::from_secs(3);

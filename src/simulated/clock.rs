@@ -23,10 +23,9 @@ use std::task::{Context, Poll, Waker};
 use std::time::{Duration, Instant};
 
 use jiff::{SignedDuration, Timestamp};
+use spot_cluster::{ClockState, Moment};
+use spot_site::{Clock, Working};
 use tokio::sync::Notify;
-
-use crate::cluster::{ClockState, Moment};
-use crate::site::{Clock, Working};
 
 /// How often the runtime polls its sockets before time leaps: once to see that a datagram has
 /// arrived, once to run its reader, once for the tasks that the reader woke.

@@ -11,13 +11,13 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
+use spot_cluster::HostName;
+use spot_site::Fault;
+use spot_site::link::{Link, Program, Ran, WebCall, WebReply};
 
 use super::file::WayFile;
 use super::power::Phase;
 use super::world::{Shared, World};
-use crate::cluster::HostName;
-use crate::site::Fault;
-use crate::site::link::{Link, Program, Ran, WebCall, WebReply};
 
 /// The ID of the token that a backup server accepts, and the user of a BMC.
 pub const PBS_TOKEN: &str = "spot@pbs!spot";

@@ -4,17 +4,18 @@
 //!
 //! **Does not know:** when an event happens (`script`), or what follows from it.
 
+use spot_cluster::{GuestKind, HostName, Vmid};
+
 use super::guests::{Guest, HaRequested, Run};
 use super::hardware::QuorumChange;
 use super::power::Phase;
 use super::script::{DeviceState, Event, Load, Subject};
 use super::task::{Aim, Caller, InjectedFailure};
 use super::world::{Due, TaskFault, World};
-use crate::cluster::{GuestKind, HostName, Vmid};
 
 impl World {
     /// Carries out one line of the script.
-    pub(crate) fn apply_event(&mut self, event: &Event) {
+    pub fn apply_event(&mut self, event: &Event) {
         if self.apply_beside(event) {
             return;
         }
@@ -383,8 +384,8 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
-    use crate::simulated::answer::{ApiRequest, answer};
-    use crate::simulated::random_faults::{FaultScope, draw_faults};
+    use crate::answer::{ApiRequest, answer};
+    use crate::random_faults::{FaultScope, draw_faults};
 
     /// The reference home with a QDevice, HA and a host whose storage others use.
     const STORMY: &str = "
@@ -444,8 +445,8 @@ guests:
         };
         let authorization = Some(format!(
             "PVEAPIToken={}={}",
-            crate::simulated::rights::DEFAULT_TOKEN,
-            crate::simulated::rights::DEFAULT_SECRET
+            crate::rights::DEFAULT_TOKEN,
+            crate::rights::DEFAULT_SECRET
         ));
         ApiRequest { method: method.into(), path, query: vec![], form, authorization }
     }

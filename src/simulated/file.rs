@@ -10,10 +10,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
+use spot_cluster::{GuestKind, HostName, Mac, Vmid};
+use spot_reading::reader::complaint;
 
 use super::script::Scripted;
-use crate::cluster::{GuestKind, HostName, Mac, Vmid};
-use crate::reading::reader::complaint;
 
 /// No machine boots or shuts down faster than this.
 pub const LEAST_BOOT_SECONDS: u32 = 5;

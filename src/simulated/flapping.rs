@@ -15,8 +15,7 @@ use std::fmt;
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use crate::cluster::{HostName, Vmid};
+use spot_cluster::{HostName, Vmid};
 
 /// Requests further apart than this have nothing to do with each other …
 const TOGETHER: Duration = Duration::from_secs(3600);
@@ -92,9 +91,9 @@ impl Flapping {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::simulated::answer::{ApiRequest, answer};
-    use crate::simulated::rights::{DEFAULT_SECRET, DEFAULT_TOKEN};
-    use crate::simulated::{Event, Promise, Scripted, World};
+    use crate::answer::{ApiRequest, answer};
+    use crate::rights::{DEFAULT_SECRET, DEFAULT_TOKEN};
+    use crate::{Event, Promise, Scripted, World};
 
     const WORLD: &str = "
 hosts: [{ name: a, votes: 3 }, { name: b }]

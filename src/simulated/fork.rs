@@ -64,7 +64,7 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
-    use crate::simulated::Event;
+    use crate::Event;
 
     #[test]
     fn a_fork_behaves_the_same_until_an_event_hits_one_copy() {

@@ -11,12 +11,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_cluster::{GuestKind, HostName, Vmid};
 
 use super::file::{DiskFile, GuestFile, GuestState, StartupFile};
 use super::power::HA_ROUND;
 use super::task::{Aim, Caller, Step};
 use super::world::{Due, World};
-use crate::cluster::{GuestKind, HostName, Vmid};
 
 /// How long startall waits after each guest without an `up` delay (VMs only; containers do not
 /// wait).

@@ -17,8 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use crate::cluster::HostName;
+use spot_cluster::HostName;
 
 /// How long the members need to notice a lost host (token and consensus of a small cluster;
 /// recorded: 8 to 10 s after a power cut).

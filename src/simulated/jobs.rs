@@ -14,9 +14,9 @@ use std::time::Duration;
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp, ToSpan};
 use serde_json::{Map, Value, json};
+use spot_cluster::{HostName, Vmid};
 
 use super::world::{Due, World};
-use crate::cluster::{HostName, Vmid};
 
 /// How long a run takes for all guests of one host, unless the world file says (`lasts`).
 const LASTS: Duration = Duration::from_secs(1200);
@@ -272,8 +272,8 @@ fn numbers(text: &str, end: i8) -> Option<BTreeSet<i8>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::simulated::answer::{ApiRequest, answer};
-    use crate::simulated::rights::{DEFAULT_SECRET, DEFAULT_TOKEN};
+    use crate::answer::{ApiRequest, answer};
+    use crate::rights::{DEFAULT_SECRET, DEFAULT_TOKEN};
 
     fn next(schedule: &str) -> String {
         // A Monday.

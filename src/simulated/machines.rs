@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use spot_cluster::HostName;
 
 use super::file::{MachineFile, MachineKind, Power, WayFile, WorldFile};
 use super::guests::Run;
@@ -19,7 +20,6 @@ use super::power::{Phase, TOO_RECENT_TO_SEE};
 use super::script::Event;
 use super::tally::Promise;
 use super::world::{Due, World};
-use crate::cluster::HostName;
 
 /// What anything draws while it is off and has power, and while it is on.
 const WATTS_OFF: f64 = 1.5;

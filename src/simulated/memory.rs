@@ -11,13 +11,13 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::Serialize;
+use spot_cluster::{HostName, Way};
+use spot_site::{Call, Fault, Method, Reply, Transport, Waker};
 
 use super::answer::{ApiRequest, ApiResponse, NEVER, NO_ROUTE_AFTER, answer};
 use super::clock::{LeapClock, Passing};
 use super::power::ApiState;
 use super::world::{Shared, World};
-use crate::cluster::{HostName, Way};
-use crate::site::{Call, Fault, Method, Reply, Transport, Waker};
 
 /// A refused connection comes back within a round trip.
 const REFUSED_AFTER: Duration = Duration::from_millis(1);
@@ -211,7 +211,7 @@ impl Waker for MemoryWaker {
             let mut frame = wake_on_lan::MagicPacket::new(&way.mac.0).magic_bytes().to_vec();
             // The configuration names a credential; in memory the name itself is the password.
             if let Some(password) =
-                way.password.as_ref().and_then(|text| text.parse::<crate::cluster::Mac>().ok())
+                way.password.as_ref().and_then(|text| text.parse::<spot_cluster::Mac>().ok())
             {
                 frame.extend(password.0);
             }
@@ -226,7 +226,7 @@ impl Waker for MemoryWaker {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::site::Clock;
+    use spot_site::Clock;
 
     fn call(to: &str, method: Method, path: &str, params: &[(&str, &str)], limit: u64) -> Call {
         Call {
@@ -305,7 +305,7 @@ mod tests {
             for _ in 0..400 {
                 let now = {
                     let world = world.lock().unwrap();
-                    let guest = world.guest(crate::cluster::Vmid(203)).unwrap();
+                    let guest = world.guest(spot_cluster::Vmid(203)).unwrap();
                     let running = world.running_tasks(&"host2".into()).count();
                     (guest.host.to_string(), guest.lock.clone(), running)
                 };

@@ -10,14 +10,14 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_cluster::{GuestKind, HostName, Mac, Vmid};
 
 use super::file::{HostFile, ProcessorFile};
 use super::guests::Run;
 use super::hardware::QuorumChange;
 use super::tally::Promise;
 use super::world::{Due, World};
-use crate::cluster::{GuestKind, HostName, Mac, Vmid};
-use crate::simulated::task::Step;
+use crate::task::Step;
 
 /// `(sleep 2; poweroff)&`, as PVE does it.
 const POWEROFF_DELAY: Duration = Duration::from_secs(2);
@@ -634,7 +634,7 @@ fn meant_for(host: &Host, frame: &[u8]) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::simulated::script::Event;
+    use crate::script::Event;
 
     fn magic(mac: [u8; 6]) -> Vec<u8> {
         let mut frame = vec![0xff; 6];
@@ -760,7 +760,7 @@ guests:
             World::read("{hosts: [{name: a}, {name: b}], qdevice: {algorithm: ffsplit, votes: 1}}")
                 .unwrap();
         world.ask_off(&"b".into(), true);
-        world.apply_event(&Event::Qdevice(crate::simulated::script::DeviceState::Dead));
+        world.apply_event(&Event::Qdevice(crate::script::DeviceState::Dead));
         pass(&mut world, 100);
         assert!(world.tally().promises_broken.is_empty(), "{:?}", world.tally());
         assert_eq!(world.tally().bad_luck, 1);

@@ -11,11 +11,11 @@ use std::time::Duration;
 
 use fastrand::Rng;
 use jiff::SignedDuration;
+use spot_cluster::{HostName, Vmid};
 
 use super::file::GuestFile;
 use super::script::{AnswerFault, ClockWord, DeviceState, Event, Scripted, Span, Wrong};
 use super::world::World;
-use crate::cluster::{HostName, Vmid};
 
 /// A fault that does not end by itself is repaired within this many seconds.
 const MENDED_WITHIN: u64 = 1_800;

@@ -221,7 +221,7 @@ impl World {
     fn is_hidden(&self, path: &str) -> bool {
         path.strip_prefix("/vms/")
             .and_then(|vmid| vmid.parse().ok())
-            .and_then(|vmid| self.guests.get(&crate::cluster::Vmid(vmid)))
+            .and_then(|vmid| self.guests.get(&spot_cluster::Vmid(vmid)))
             .is_some_and(|guest| guest.hidden)
     }
 

@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
+use spot_cluster::{ClockState, HostName, Mac, Vmid};
 
 use super::file::GuestFile;
-use crate::cluster::{ClockState, HostName, Mac, Vmid};
 
 /// When an event happens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

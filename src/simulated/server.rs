@@ -28,6 +28,7 @@ use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{Request, Response};
 use hyper_util::rt::{TokioIo, TokioTimer};
+use spot_cluster::HostName;
 use tokio::net::{TcpListener, TcpSocket, TcpStream, UdpSocket};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
@@ -41,7 +42,6 @@ use super::clock::Passing;
 use super::memory::{Log, RequestLine};
 use super::power::ApiState;
 use super::world::{Shared, World};
-use crate::cluster::HostName;
 
 /// PVE closes a connection that is idle for this long.
 const IDLE: Duration = Duration::from_secs(5);

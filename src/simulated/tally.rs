@@ -10,8 +10,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::Serialize;
-
-use crate::cluster::HostName;
+use spot_cluster::HostName;
 
 /// A safety rule of `spot` that the simulated cluster can check by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]

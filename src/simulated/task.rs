@@ -11,11 +11,11 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde_json::value::RawValue;
+use spot_cluster::{GuestKind, HostName, Vmid};
 
 use super::flapping::Act;
 use super::guests::{HaRequested, Run};
 use super::world::{Due, World};
-use crate::cluster::{GuestKind, HostName, Vmid};
 
 pub(crate) type TaskId = u64;
 

@@ -16,6 +16,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use spot_cluster::{ClockState, HostName, Mac, Vmid};
 
 use super::clock::Wall;
 use super::file::{DeviceFile, DeviceKind, HostFile, Power, StorageFile, WorldFile};
@@ -29,7 +30,6 @@ use super::rights::Token;
 use super::script::{AnswerFault, Event, Scripted};
 use super::tally::{LoggedEvent, Promise, Tally};
 use super::task::{Step, Task, TaskId};
-use crate::cluster::{ClockState, HostName, Mac, Vmid};
 
 /// PVE keeps a broadcast figure for five minutes (`status.c`).
 pub(crate) const FIGURES_KEPT: Duration = Duration::from_secs(300);
@@ -124,7 +124,7 @@ pub(crate) struct TaskFault {
 }
 
 impl World {
-    /// Reads a world file (see [`crate::simulated`]). The error is one sentence that includes the
+    /// Reads a world file (see [`crate`]). The error is one sentence that includes the
     /// place.
     pub fn read(text: &str) -> Result<World, String> {
         let mut file = WorldFile::read(text)?;

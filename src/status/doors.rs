@@ -11,7 +11,6 @@ use crate::cluster::{Behind, Door, GuestSeen, HostName, Observation, RunState, V
 use crate::ledger::{GuestState, Ledger};
 use crate::plan::Plan;
 use crate::reasons::Blocked;
-
 use crate::words::{BlockCode, about, reason};
 
 /// Default times for booting a host and starting a guest, used until they have been measured.
@@ -85,7 +84,7 @@ impl DoorShown {
         let waits = state == DoorState::Opening;
         let why = refused.or_else(|| blocked.find(concerns).filter(|_| waits));
         DoorShown {
-            name: holder.strip_prefix("door ").unwrap_or(holder).to_owned(),
+            name: Door::name(holder).to_owned(),
             state,
             guest: door.guest(),
             host: host.cloned(),

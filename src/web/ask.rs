@@ -183,7 +183,8 @@ pub(super) fn commands(sheet: &Sheet<'_>, host: &HostShown) -> Markup {
                                 " · " (sheet.when(one.since))
                             }
                         }
-                        @if !held && !one.remedy.is_empty() && one.state != CommandState::Cancelled {
+                        @let ended = one.state == CommandState::Cancelled;
+                        @if !held && !ended && !one.remedy.is_empty() {
                             p.remedy { "→ " (sheet.words(&one.remedy)) }
                         }
                     }

@@ -5,6 +5,7 @@
 //!
 //! **Does not know:** the sentences.
 
+#[macro_export]
 macro_rules! codes {
     ($(#[$about:meta])* $name:ident { $($code:ident $text:literal)* }) => {
         $(#[$about])*
@@ -15,7 +16,6 @@ macro_rules! codes {
             /// In two boxes, so that it is no larger than the reference to a known code.
             Other(Box<Box<str>>),
         }
-
         impl $name {
             /// All but `Other`.
             pub const KNOWN: &[$name] = &[$($name::$code),*];
@@ -27,13 +27,11 @@ macro_rules! codes {
                 }
             }
         }
-
         impl Default for $name {
             fn default() -> $name {
                 $name::Other(Box::default())
             }
         }
-
         impl From<&str> for $name {
             fn from(text: &str) -> $name {
                 match text {
@@ -42,31 +40,26 @@ macro_rules! codes {
                 }
             }
         }
-
         impl From<String> for $name {
             fn from(text: String) -> $name {
                 text.as_str().into()
             }
         }
-
         impl From<$name> for String {
             fn from(code: $name) -> String {
                 code.as_str().to_owned()
             }
         }
-
         impl std::fmt::Display for $name {
             fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
                 f.write_str(self.as_str())
             }
         }
-
         impl Ord for $name {
             fn cmp(&self, other: &$name) -> std::cmp::Ordering {
                 self.as_str().cmp(other.as_str())
             }
         }
-
         impl PartialOrd for $name {
             fn partial_cmp(&self, other: &$name) -> Option<std::cmp::Ordering> {
                 Some(self.cmp(other))
@@ -74,7 +67,6 @@ macro_rules! codes {
         }
     };
 }
-pub(crate) use codes;
 
 codes! {
     /// Why something is blocked: the rows of the tables `blocked` and `refusals`.

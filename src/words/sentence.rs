@@ -10,66 +10,76 @@ use std::fmt::Display;
 use super::Row;
 
 /// A row with its values, or only its sentence.
+#[macro_export]
 macro_rules! filled {
     ($part:ident, $rows:ident, $name:literal $(, $field:ident $(= $value:expr)?)* $(,)?) => {{
-        const ROW: $crate::words::Row = $crate::words::sentence::$part(
-            $crate::words::$rows,
+        const ROW: $crate::Row = $crate::sentence::$part(
+            $crate::$rows,
             $name,
             &[$(stringify!($field)),*],
         );
-        $crate::words::fill(
+        $crate::fill(
             ROW,
-            &[$((stringify!($field), &$crate::words::value!($field $($value)?))),*],
+            &[$((stringify!($field), &$crate::value!($field $($value)?))),*],
         )
     }};
 }
 
 /// The code, the sentence and the remedy of a row: `row!(QUORUM, "two-node")`.
+#[macro_export]
 macro_rules! row {
-    ($($row:tt)*) => { $crate::words::filled!(whole, $($row)*) };
+    ($($row:tt)*) => { $crate::filled!(whole, $($row)*) };
 }
 
 /// A sentence and its remedy: `advice!(NOTICES, "missing", host)`.
+#[macro_export]
 macro_rules! advice {
     ($($row:tt)*) => {{
-        let (_, sentence, remedy) = $crate::words::row!($($row)*);
+        let (_, sentence, remedy) = $crate::row!($($row)*);
         (sentence, remedy)
     }};
 }
 
 /// The code and the sentence of a row: `coded!(REASONS, "ahead", policy)`.
+#[macro_export]
 macro_rules! coded {
     ($($row:tt)*) => {{
-        let (code, sentence, _) = $crate::words::filled!(sentence, $($row)*);
+        let (code, sentence, _) = $crate::filled!(sentence, $($row)*);
         (code, sentence)
     }};
 }
 
 /// A sentence: `phrase!(PAGE, "stopping")`.
+#[macro_export]
 macro_rules! phrase {
-    ($($row:tt)*) => { $crate::words::filled!(sentence, $($row)*).1 };
+    ($($row:tt)*) => { $crate::filled!(sentence, $($row)*).1 };
 }
 
 /// A part of a sentence: why something waits, stays or failed, or its remedy.
+#[macro_export]
 macro_rules! cause {
-    ($($row:tt)*) => { $crate::words::phrase!(CAUSES, $($row)*) };
+    ($($row:tt)*) => { $crate::phrase!(CAUSES, $($row)*) };
 }
 
 /// Why a host is on or off.
+#[macro_export]
 macro_rules! reason {
-    ($($row:tt)*) => { $crate::words::phrase!(REASONS, $($row)*) };
+    ($($row:tt)*) => { $crate::phrase!(REASONS, $($row)*) };
 }
 
 /// An entry of the journal.
+#[macro_export]
 macro_rules! entry {
-    ($($row:tt)*) => { $crate::words::phrase!(JOURNAL, $($row)*) };
+    ($($row:tt)*) => { $crate::phrase!(JOURNAL, $($row)*) };
 }
 
 /// The answer to a request.
+#[macro_export]
 macro_rules! reply {
-    ($($row:tt)*) => { $crate::words::phrase!(REPLIES, $($row)*) };
+    ($($row:tt)*) => { $crate::phrase!(REPLIES, $($row)*) };
 }
 
+#[macro_export]
 macro_rules! value {
     ($name:ident) => {
         $name
@@ -78,8 +88,6 @@ macro_rules! value {
         $value
     };
 }
-
-pub(crate) use {advice, cause, coded, entry, filled, phrase, reason, reply, row, value};
 
 /// The row of that name, if its placeholders are exactly `fields`.
 pub const fn whole(rows: &[Row], name: &str, fields: &[&str]) -> Row {

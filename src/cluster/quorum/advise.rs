@@ -12,11 +12,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use spot_words::{list, phrase, row};
+
 use super::conf::{Algorithm, Conf, DeviceSection, Id};
 use super::model::Model;
 use super::votes;
-use crate::cluster::HostName;
-use crate::words::{list, phrase, row};
+use crate::HostName;
 
 #[cfg(test)]
 mod tests;

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::cluster::HostName;
+use crate::HostName;
 
 /// A node ID, numbered from 1 in the order of the nodes.
 pub type Id = u32;

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use super::conf::{Algorithm, Conf, DeviceSection};
-use crate::cluster::HostName;
+use crate::HostName;
 
 /// Lines of context around a change, as in `diff -u`.
 const CONTEXT: usize = 3;

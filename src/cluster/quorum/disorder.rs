@@ -11,9 +11,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use spot_words::{list, row};
+
 use super::{CorosyncConf, DeviceConf, Evidence, device_fault, expected_by_heads, start_fault};
-use crate::cluster::HostName;
-use crate::words::{list, row};
+use crate::HostName;
 
 /// One problem with the votes.
 #[derive(Clone, Debug, PartialEq, Eq)]

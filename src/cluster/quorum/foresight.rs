@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::conf::{Algorithm, Conf, DeviceSection, Id, NodeConf, QuorumConf, TieBreaker};
 use super::model::Model;
 use super::{CorosyncConf, DeviceAlgorithm, Evidence};
-use crate::cluster::HostName;
+use crate::HostName;
 
 /// A model whose values match those of the members.
 #[derive(Clone, Debug)]

@@ -6,11 +6,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use spot_reading::reader::{At, Fields, Reader};
+use spot_reading::scalars::{self, ValueFault};
+
 use super::conf::{Algorithm, Conf, DeviceSection, NodeConf, QuorumConf, TieBreaker};
 use super::whatif::{Act, Step, WhatIf, ids};
-use crate::cluster::HostName;
-use crate::reading::reader::{At, Fields, Reader};
-use crate::reading::scalars::{self, ValueFault};
+use crate::HostName;
 
 /// Twice the size that clusters reach in practice.
 const MOST_NODES: usize = 64;

@@ -8,7 +8,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::cluster::HostName;
+use crate::HostName;
 
 /// Up to this number of hosts, all sets are listed.
 pub const MOST_LISTED: usize = 10;

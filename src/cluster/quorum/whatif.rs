@@ -15,7 +15,7 @@ use serde::Serialize;
 use super::conf::{Conf, Id, NodeConf, QuorumConf};
 use super::model::Model;
 use super::reading;
-use crate::cluster::HostName;
+use crate::HostName;
 
 pub use super::model::View;
 

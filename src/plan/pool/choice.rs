@@ -20,7 +20,6 @@ use crate::plan::inhibit::{inhibitors, tagged_to_stay};
 use crate::plan::scene::{Scene, Sight};
 use crate::reasons::schedule::{kept_off, openings};
 use crate::reasons::{Carries, Guest, Not};
-
 use crate::words::BlockCode;
 
 /// Without `watts:`, any number of hosts of tier `medium` costs less than one of tier `high`.

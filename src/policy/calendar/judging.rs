@@ -11,11 +11,11 @@ use std::time::Duration;
 
 use jiff::civil::{Date, DateTime, date};
 use jiff::{Timestamp, ToSpan};
+use spot_words::exactly;
 
 use super::{
     CHANGES_AT_MOST, Close, Except, HORIZON_DAYS, LONGEST_OPENING, Part, Until, Window, WindowFault,
 };
-use crate::words::exactly;
 
 /// The maximum number of a day's openings compared with their ends; beyond that only the first ones
 /// count.

@@ -3,10 +3,10 @@
 //! **Does not know:** time zones, whether the date is past.
 
 use jiff::civil::{Date, DateTime, Time};
+use spot_reading::yaml::brief;
 
 use super::{CronFault, fault};
-use crate::policy::scalars::{time_of_day, written_otherwise};
-use crate::reading::yaml::brief;
+use crate::scalars::{time_of_day, written_otherwise};
 
 /// Any other year is a typing error.
 const YEARS: std::ops::RangeInclusive<i16> = 1900..=2999;

@@ -4,12 +4,13 @@
 
 use std::fmt::Write;
 
+use spot_cluster::GuestKind;
+use spot_words::{list, phrase};
+
 use super::told;
-use crate::cluster::GuestKind;
-use crate::policy::keys::Section;
-use crate::policy::said::Said;
-use crate::policy::{GuestRule, Match};
-use crate::words::{list, phrase};
+use crate::keys::Section;
+use crate::said::Said;
+use crate::{GuestRule, Match};
 
 pub(super) fn guests(before: &[GuestRule], after: &[GuestRule], changes: &mut Vec<String>) {
     let labels = |rules: &[GuestRule]| -> Vec<String> {

@@ -9,12 +9,12 @@ use std::time::Duration;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp, ToSpan};
+use spot_cluster::HostName;
+use spot_words::{list, phrase};
 
-use crate::cluster::HostName;
-use crate::policy::calendar::{Opening, Window};
-use crate::policy::said::length;
-use crate::policy::{Policy, Rule};
-use crate::words::{list, phrase};
+use crate::calendar::{Opening, Window};
+use crate::said::length;
+use crate::{Policy, Rule};
 
 /// Windows are compared this far ahead.
 const WEEK: SignedDuration = SignedDuration::from_hours(7 * 24);

@@ -3,12 +3,13 @@
 //! **Does not know:** how a text is parsed.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
+
+use spot_cluster::Tier;
 
 use super::*;
-use crate::cluster::Tier;
-use crate::policy::cases::{DOUBTFUL, EVERY_KEY, SOUND, WRONG};
-use crate::policy::{Ahead, Inhibitor, OrElse, Otherwise, Reserve, Serves};
-use std::time::Duration;
+use crate::cases::{DOUBTFUL, EVERY_KEY, SOUND, WRONG};
+use crate::{Ahead, Inhibitor, OrElse, Otherwise, Reserve, Serves};
 
 fn file(name: &str, text: &str) -> PolicyFile {
     PolicyFile { name: name.into(), text: text.into() }

@@ -12,7 +12,8 @@ use super::*;
 
 /// A recorded report; some parts were not included in the recording.
 fn recorded(name: &str) -> String {
-    let path = format!("{}/tests/recorded/client/report-{name}.txt", env!("CARGO_MANIFEST_DIR"));
+    let path =
+        format!("{}/../../tests/recorded/client/report-{name}.txt", env!("CARGO_MANIFEST_DIR"));
     std::fs::read_to_string(&path).unwrap_or_else(|why| panic!("{path}: {why}"))
 }
 
@@ -87,7 +88,7 @@ fn recorded_reports_are_parsed_correctly() {
     ];
     let shown: String =
         all.iter().map(|(name, node)| format!("{name}: {}\n", rendered(name, node))).collect();
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/recorded/client/evidence.expect");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/recorded/client/evidence.expect");
     if std::env::var_os("SPOT_BLESS").is_some() {
         std::fs::write(path, &shown).unwrap();
     }

@@ -5,15 +5,13 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use spot_cluster::request::{Answered, Migration, Request};
+use spot_cluster::{Answer, GuestKind, HostName, Observation, Question, RunState, Vmid, Way};
+use spot_simulated::{LeapClock, Log, MemoryTransport, MemoryWaker, Shared, World};
+use spot_site::Site;
+
 use super::alone;
-use crate::cluster::{Answer, GuestKind, HostName, Observation, Question, RunState, Vmid, Way};
-use crate::pve::{Endpoint, Endpoints, Live};
-use crate::request::{Answered, Migration, Request};
-#[cfg(test)]
-use crate::simulated::task::{Aim, Caller};
-#[cfg(test)]
-use crate::simulated::{LeapClock, Log, MemoryTransport, MemoryWaker, Shared, World};
-use crate::site::Site;
+use crate::{Endpoint, Endpoints, Live};
 
 struct Home {
     site: Live<MemoryTransport<LeapClock>, MemoryWaker, LeapClock>,
@@ -28,7 +26,7 @@ impl Home {
     /// Every request served is added to `log`.
     fn of(world: World, log: Log) -> Home {
         let clock = LeapClock::new(world.start());
-        let end = |host: &crate::simulated::power::Host| {
+        let end = |host: &spot_simulated::power::Host| {
             (host.name.clone(), Endpoint { node: host.node.clone(), addressed: true, fixed: true })
         };
         let hosts = world.hosts().map(end).collect();
@@ -241,9 +239,11 @@ fn a_failing_relay_is_reported_and_the_wake_continues() {
 fn renamed_hosts_take_effect_at_once() {
     alone(async {
         let mut home = Home::new();
-        let caller = Caller { user: "root@pam".into(), token: None };
+
         let host2 = HostName::from("host2");
-        home.world.lock().unwrap().begin(&host2, "vzdump", None, &caller, Aim::Nothing);
+        let task =
+            serde_json::json!({ "task": { "host": "host2", "kind": "aptupdate", "for": "10m" } });
+        home.world.lock().unwrap().apply_event(&serde_json::from_value(task).unwrap());
         let seen = home.site.observe(&[]).await;
         assert_eq!((member(&seen, "host2"), &seen.tasks[0].host), (Some(true), &host2));
         let mut site = home.site;

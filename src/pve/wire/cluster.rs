@@ -8,9 +8,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Deserialize;
+use spot_cluster::{DeviceLink, Vmid, Whose};
 
 use super::{Scalar, data, flag, number, text};
-use crate::cluster::{DeviceLink, Vmid, Whose};
 
 /// `GET /cluster/status`: the queried host's own view.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -124,7 +124,7 @@ pub fn configured_votes(body: &[u8]) -> Result<BTreeMap<String, u32>, String> {
             given => given
                 .number()
                 .and_then(|count| u32::try_from(count).ok())
-                .filter(|count| *count <= crate::pve::evidence::MOST_VOTES)
+                .filter(|count| *count <= crate::evidence::MOST_VOTES)
                 .ok_or_else(|| format!("the configured votes of {node} are garbled"))?,
         };
         votes.insert(node, count);

@@ -4,9 +4,9 @@
 //! **Does not know:** the cluster.
 
 use serde::Deserialize;
+use spot_cluster::{CpuModel, Mac, Memory};
 
 use super::{Scalar, data, flag, number, text};
-use crate::cluster::{CpuModel, Mac, Memory};
 
 /// `GET /nodes/{n}/status`: seconds since the boot, and CPU and memory if shown.
 pub fn node_status(body: &[u8]) -> Result<(u64, Option<CpuModel>, Option<Memory>), String> {

@@ -9,9 +9,9 @@ use std::fmt;
 
 use serde::Deserialize;
 use serde::de::{self, Deserializer, SeqAccess, Visitor};
+use spot_cluster::{Cpu, RunState, Shared};
 
 use super::{Scalar, data, flag, number, text, vmid};
-use crate::cluster::{Cpu, RunState, Shared};
 
 /// `GET /cluster/resources`.
 #[derive(Clone, Debug, Default, PartialEq)]

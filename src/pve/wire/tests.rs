@@ -217,7 +217,7 @@ fn spoil(value: &mut serde_json::Value, draw: &mut fastrand::Rng) -> Option<Stri
 /// silently lost. Garbled values are errors, and therefore gaps.
 #[test]
 fn a_damaged_answer_is_a_gap_and_never_another_fact() {
-    let folder = format!("{}/tests/recorded/client", env!("CARGO_MANIFEST_DIR"));
+    let folder = format!("{}/../../tests/recorded/client", env!("CARGO_MANIFEST_DIR"));
     let mut files: Vec<_> = std::fs::read_dir(folder).unwrap().map(|one| one.unwrap()).collect();
     files.retain(|file| file.file_name().to_string_lossy().ends_with(".json"));
     files.sort_by_key(std::fs::DirEntry::file_name);

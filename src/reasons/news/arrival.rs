@@ -107,7 +107,6 @@ fn arrived(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let as_before = lease.filter(|_| again);
     let never_off = booted + BOOT_MARGIN < off.at;
     let called = record.called.is_some_and(|at| at >= off.at && booted <= at + TEN_MINUTES);
-
     if never_off {
         return vec![up(Arrival::Break, None)];
     }
@@ -128,7 +127,6 @@ fn arrived(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let mut low = facts.policy.hosts().iter().filter(|(_, host)| host.tier == Tier::Low);
     let may_say = |name: &HostName| {
         let record = facts.ledger.host(name);
-
         // PVE has no uptime of a host until its first report after a boot.
         let unreported = facts.seen.hosts.get(name).is_some_and(|it| it.uptime_seconds.is_none());
         let unreported = unreported && record.member && !facts.seen.is_machine(name);

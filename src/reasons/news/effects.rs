@@ -71,7 +71,7 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
             let asked = ledger.undertakings.get(id).and_then(|one| one.in_flight.get(request_id));
             asked.and_then(|asked| settled(at, asked, outcome)).unwrap_or_default()
         }
-        _ => Vec::new(),
+        _others => Vec::new(),
     }
 }
 

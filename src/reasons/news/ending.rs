@@ -16,7 +16,6 @@ use crate::words::{about, reason};
 /// The longest duration of a test wake, which takes a drain, a shutdown and a boot; after this it
 /// has failed.
 const PROOF_WITHIN: Duration = Duration::from_secs(3 * 3600);
-
 /// A guest that uses more than this share of its processors is at work.
 const AT_WORK_PERCENT: u64 = 10;
 /// A host goes on for this long after the last work of a guest that came up with it …

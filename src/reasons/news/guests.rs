@@ -28,7 +28,6 @@ const STOPS_LATE: Duration = Duration::from_secs(3600);
 const SETTLES: Duration = Duration::from_secs(30);
 /// A host that came up has reported its guests by then.
 const FIRST_REPORT: Duration = Duration::from_secs(60);
-
 /// Guests that the HA manager moves along with one of ours arrive within this time.
 const ALONG_WITHIN: Duration = Duration::from_secs(900);
 
@@ -90,7 +89,7 @@ impl Changes<'_> {
                 if !ran && self.decided(&look.host) && runs(&self.ledger, self.seen, look) =>
             {
                 // PVE starts a stopped VM for its backup, paused, and stops it again.
-                let backup = look.lock.as_deref() == Some("backup");
+                let backup = look.locked_by_backup();
                 let anew =
                     last.zip(up_since).is_some_and(|(last, up)| up + REPORTED_WITHIN > last.at);
                 if backup || !(settled || anew) {
@@ -182,9 +181,7 @@ impl Changes<'_> {
                 off(cause!("shut/task", label = task.label))
             }
             _ if with_host() => again(StopCause::WithHost),
-            _ if look.lock.as_deref() == Some("migrate") => {
-                again(self.died(&host, moved.unwrap_or(last.at)))
-            }
+            _ if look.locked_by_migration() => again(self.died(&host, moved.unwrap_or(last.at))),
             _ if lately(Tried::Stop, STOPS_LATE) || lately(Tried::Restart, STOPS_LATE) => {
                 again(StopCause::ShutDown)
             }

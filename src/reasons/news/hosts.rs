@@ -26,7 +26,6 @@ const STORAGES_WITHIN: Duration = Duration::from_secs(180);
 /// A host whose reported uptime is this much shorter than expected has rebooted. (Reports may be 5
 /// minutes old.)
 const REBOOT_MARGIN: Duration = Duration::from_secs(600);
-
 /// What is seen this soon after the service started may have happened before …
 const FIRST_LOOK: Duration = Duration::from_secs(60);
 /// … at most this long ago, which is as far as PVE's task list reaches.

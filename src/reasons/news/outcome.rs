@@ -233,7 +233,7 @@ fn migrate_outcome(
             failed(cause!("outcome/moved_by_others", guest, host = look.host))
         }
         // While it is locked the migration is not over, unless the lock was left behind.
-        TaskState::Ended { .. } if look.lock.as_deref() == Some("migrate") => {
+        TaskState::Ended { .. } if look.locked_by_migration() => {
             left_locked(sight, guest, look, task).and_then(failed)
         }
         TaskState::Ended { ok: false, text, ended_at, .. } => {
@@ -244,7 +244,7 @@ fn migrate_outcome(
             let waited = seen.at.civil >= over_since(asked, *ended_at) + EFFECT_WITHIN;
             failed(cause!("outcome/not_moved", guest)).filter(|_| waited)
         }
-        TaskState::Absent => (look.lock.as_deref() != Some("migrate"))
+        TaskState::Absent => (!look.locked_by_migration())
             .then(|| without_effect(asked, cause!("outcome/task_gone"))),
         TaskState::Running | TaskState::Unknown => None,
     }

@@ -17,7 +17,6 @@ use crate::words::reason;
 /// A test wake requires this much silence before the first packet: the host may still have been
 /// shutting down, or booting.
 pub const SILENT_FOR: Duration = Duration::from_secs(60);
-
 /// A host that wakes by a packet starts its kernel within this time, even after a long self-test.
 const STARTS_WITHIN: Duration = Duration::from_secs(360);
 

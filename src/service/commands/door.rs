@@ -11,7 +11,7 @@ use jiff::Timestamp;
 
 use super::{Asked, CommandContext, LeaseRequest};
 use crate::cluster::{Behind, Door, HostName, RunState, Vmid};
-use crate::ledger::{Entry, Lease, LeaseOrigin};
+use crate::ledger::{Entry, Lease, LeaseOrigin, PausedBy};
 use crate::reasons::{Blocked, blocked, paused};
 use crate::words::{about, reason};
 
@@ -129,12 +129,14 @@ impl CommandContext<'_> {
         };
         let until = paused.until.map_or(String::new(), |until| format!("{until:.0}"));
         match &paused.by {
-            None => Err(refused!("door/by_hand", host, until)),
-            Some(by) if record.pause.as_ref().is_some_and(|pause| pause.until.is_some()) => {
+            PausedBy::Shutdown => Err(refused!("door/by_hand", host, until)),
+            PausedBy::Command(by)
+                if record.pause.as_ref().is_some_and(|pause| pause.until.is_some()) =>
+            {
                 Err(refused!("door/paused", host, by, until))
             }
             // A `spot down` without an end applied only to the users of that time.
-            Some(_) => Ok(()),
+            PausedBy::Command(_) | PausedBy::Idleness => Ok(()),
         }
     }
 

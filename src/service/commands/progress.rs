@@ -485,7 +485,8 @@ mod tests {
         /// Of the same home with a pause by anna.
         fn paused() -> Home {
             let mut home = Home::new(&[down()]);
-            home.case().paused = Some(Paused { by: Some("anna".into()), until: None });
+            home.case().paused =
+                Some(Paused { by: crate::ledger::PausedBy::Command("anna".into()), until: None });
             home
         }
 
@@ -525,7 +526,7 @@ mod tests {
     }
 
     #[test]
-    fn up_is_done_a_second_after_nothing_is_in_progress_any_more() {
+    fn up_is_done_a_moment_after_nothing_is_in_progress_any_more() {
         let mut home = Home::new(&[]);
         home.case().reasons = vec![lease("anna", 0)];
         let wake = Entry::Begun { id: 1, purpose: Move::Wake(host3()), because: String::new() };
@@ -536,7 +537,7 @@ mod tests {
         assert_eq!(home.one(80, HostState::On).state, CommandState::UnderWay);
         home.ledger.undertakings = Default::default();
         assert_eq!(home.one(81, HostState::On).state, CommandState::UnderWay);
-        assert_eq!(home.progress.next(), Some(at(82)));
+        assert_eq!(home.progress.next(), Some(at(81) + LOOKS_AGAIN));
         let done = home.one(82, HostState::On);
         assert_eq!((done.state, done.at), (CommandState::Done, at(82)));
         // What happens later belongs to other commands.

@@ -9,15 +9,15 @@ use jiff::Timestamp;
 use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
 use serde_json::{Map, Value, json};
+use spot_cluster::{GuestKind, HostName};
 
 use super::node::TaskEntry;
 use super::versions::HOST_IN_HA;
 use super::{Answer, Asking, Good, Refusal, bad, failed, host_services};
-use crate::cluster::{GuestKind, HostName};
-use crate::simulated::guests::{Guest, HaRequested};
-use crate::simulated::power::Host;
-use crate::simulated::task::{Caller, Task};
-use crate::simulated::world::FIGURES_KEPT;
+use crate::guests::{Guest, HaRequested};
+use crate::power::Host;
+use crate::task::{Caller, Task};
+use crate::world::FIGURES_KEPT;
 
 /// A host broadcasts this many entries of its task list.
 const TASKS_BROADCAST: usize = 25;
@@ -450,7 +450,7 @@ fn qdevice(asking: &Asking) -> Value {
         return json!({});
     }
     let connected = view.device.is_some_and(|(cast, _)| cast > 0);
-    let ffsplit = device.algorithm == crate::simulated::file::DeviceKind::Ffsplit;
+    let ffsplit = device.algorithm == crate::file::DeviceKind::Ffsplit;
     let last = world.now().strftime("%Y-%m-%dT%H:%M:%S");
     let mut entry = json!({
         "Model": "Net",

@@ -9,15 +9,15 @@
 use std::time::Duration;
 
 use serde_json::{Map, Value, json};
+use spot_cluster::{GuestKind, HostName, Mac, Vmid};
 
 use super::node::{forwarded, live_entry};
 use super::{Answer, Asking, Refusal, bad, failed, past, versions};
-use crate::cluster::{GuestKind, HostName, Mac, Vmid};
-use crate::simulated::flapping::Act;
-use crate::simulated::guests::{Guest, HaRequested, Run};
-use crate::simulated::tally::Promise;
-use crate::simulated::task::{Aim, RESTART_PATIENCE};
-use crate::simulated::world::World;
+use crate::flapping::Act;
+use crate::guests::{Guest, HaRequested, Run};
+use crate::tally::Promise;
+use crate::task::{Aim, RESTART_PATIENCE};
+use crate::world::World;
 
 /// The timeout of a shutdown if the request has none.
 const SHUTDOWN_TIMEOUT: u64 = 60;
@@ -490,7 +490,7 @@ fn ha_request(
     asking.world.count_act(guest.vmid, act);
     let id = asking.world.begin(&at, kind, Some(guest.vmid), &caller, Aim::Nothing);
     asking.world.log(id, text);
-    asking.world.then(id, Duration::from_millis(700), crate::simulated::task::Step::Done);
+    asking.world.then(id, Duration::from_millis(700), crate::task::Step::Done);
     if let Some(ha) = asking.world.guests.get_mut(&guest.vmid).and_then(|g| g.ha.as_mut()) {
         match requested {
             HaRequested::Start => ha.requested = "started".into(),

@@ -8,11 +8,11 @@
 use std::collections::BTreeSet;
 
 use serde_json::{Map, Value, json};
+use spot_cluster::GuestKind;
 
 use super::cluster::GuestEntry;
 use super::{Answer, Asking, failed};
-use crate::cluster::GuestKind;
-use crate::simulated::guests::Guest;
+use crate::guests::Guest;
 
 /// `GET /storage`: the storages that the token may see.
 pub(super) fn storages(asking: &Asking) -> Answer {
@@ -22,7 +22,7 @@ pub(super) fn storages(asking: &Asking) -> Answer {
         let path = format!("/storage/{}", file.name);
         asking.may(&path, "Datastore.Audit") || asking.may(&path, "Datastore.AllocateSpace")
     });
-    let entry = |file: &crate::simulated::file::StorageFile| {
+    let entry = |file: &crate::file::StorageFile| {
         let mut entry = json!({
             "storage": file.name, "type": file.kind, "content": file.content,
             "digest": world.digest("storage.cfg"), "shared": u8::from(file.shared),
@@ -110,7 +110,7 @@ pub(super) fn monitors(asking: &Asking) -> Answer {
     with_ceph(asking)?;
     let hosts = asking.world.hosts.values();
     let with = hosts.filter(|host| host.ceph.iter().any(|daemon| daemon == "mon"));
-    let entry = |host: &crate::simulated::power::Host| {
+    let entry = |host: &crate::power::Host| {
         json!({
             "name": host.node, "host": host.node, "addr": format!("{}:6789/0", host.address),
             "quorum": u8::from(host.phase.in_cluster()), "rank": host.number - 1,
@@ -122,7 +122,7 @@ pub(super) fn monitors(asking: &Asking) -> Answer {
 /// `GET /nodes/{n}/ceph/osd`: the tree of disks.
 pub(super) fn disks(asking: &Asking) -> Answer {
     with_ceph(asking)?;
-    let host = |host: &crate::simulated::power::Host| {
+    let host = |host: &crate::power::Host| {
         let disks = host.ceph.iter().filter(|daemon| *daemon != "mon");
         let disk = |id: &String| json!({ "id": id, "name": format!("osd.{id}"), "type": "osd" });
         json!({

@@ -8,14 +8,14 @@ use std::time::Duration;
 
 use serde::Serialize;
 use serde_json::{Map, Value, json};
+use spot_cluster::{GuestKind, HostName, Mac};
 
 use super::cluster::is_own;
 use super::{Answer, Asking, Good, Refusal, bad, failed, guest, host_services, past, report};
-use crate::cluster::{GuestKind, HostName, Mac};
-use crate::simulated::guests::{Guest, Run};
-use crate::simulated::power::Host;
-use crate::simulated::task::{Step, Task};
-use crate::simulated::world::{Storage, World};
+use crate::guests::{Guest, Run};
+use crate::power::Host;
+use crate::task::{Step, Task};
+use crate::world::{Storage, World};
 
 /// The build numbers of the recorded servers.
 const REPOID_8: &str = "2606ac850d46da29";

@@ -7,7 +7,7 @@
 use serde_json::{Value, json};
 
 use super::{Answer, Asking};
-use crate::simulated::guests::{Guest, Run};
+use crate::guests::{Guest, Run};
 
 pub(super) const KNOWN: [&str; 2] = ["timeframe", "cf"];
 /// PVE returns this many samples for any time span.

@@ -8,11 +8,12 @@
 
 use std::fmt::Write;
 
-use crate::cluster::{GuestKind, HostName};
-use crate::simulated::file::DeviceKind;
-use crate::simulated::guests::{Guest, Run};
-use crate::simulated::hardware::{Member, View};
-use crate::simulated::world::World;
+use spot_cluster::{GuestKind, HostName};
+
+use crate::file::DeviceKind;
+use crate::guests::{Guest, Run};
+use crate::hardware::{Member, View};
+use crate::world::World;
 
 pub(super) fn text(world: &World, at: &HostName) -> String {
     let mut out = String::new();
@@ -131,7 +132,7 @@ fn config(guest: &Guest) -> String {
 }
 
 fn storage_cfg(world: &World) -> String {
-    let entry = |storage: &crate::simulated::world::Storage| {
+    let entry = |storage: &crate::world::Storage| {
         let file = &storage.file;
         let shared = if file.shared { "\tshared 1\n" } else { "" };
         let host = file.served_by.as_ref().map(|host| world.address(host));

@@ -49,8 +49,8 @@ pub(super) fn refused_token(id: &str, expired: Option<bool>) -> String {
 mod tests {
     use serde_json::Value;
 
-    use crate::simulated::World;
-    use crate::simulated::answer::{ApiRequest, ApiResponse, answer};
+    use crate::World;
+    use crate::answer::{ApiRequest, ApiResponse, answer};
 
     fn world(version: &str) -> World {
         World::read(&format!(

@@ -15,8 +15,8 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::TlsAcceptor;
 
 use super::{IDLE, ServerState, Silenced};
-use crate::simulated::clock::Passing;
-use crate::simulated::devices::DeviceRequest;
+use crate::clock::Passing;
+use crate::devices::DeviceRequest;
 
 const BODY_AT_MOST: usize = 64 * 1024;
 

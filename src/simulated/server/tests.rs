@@ -4,6 +4,7 @@
 
 use std::sync::Mutex;
 
+use spot_site::Clock;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::task::LocalSet;
 use tokio_rustls::TlsConnector;
@@ -13,8 +14,7 @@ use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
 use super::*;
-use crate::simulated::clock::LeapClock;
-use crate::site::Clock;
+use crate::clock::LeapClock;
 
 struct Caller {
     connector: TlsConnector,

@@ -10,7 +10,7 @@ use hyper::{Method, Request, Response, StatusCode};
 use jiff::Timestamp;
 use jiff::fmt::rfc2822;
 
-use crate::simulated::answer::{ApiRequest, ApiResponse};
+use crate::answer::{ApiRequest, ApiResponse};
 
 /// PVE refuses longer bodies.
 const BODY_AT_MOST: usize = 512 * 1024;

@@ -4,10 +4,11 @@
 //!
 //! **Does not know:** how the calendar finds its answers.
 
-use super::*;
-use crate::policy::stretches;
-use crate::policy::zones::zone_names;
 use proptest::prelude::*;
+
+use super::*;
+use crate::stretches;
+use crate::zones::zone_names;
 
 /// The civil minutes that match; deliberately independent of cron expressions.
 #[derive(Clone, Debug)]

@@ -7,8 +7,9 @@
 //!
 //! **Does not know:** what a power-off would do in that state.
 
+use spot_cluster::quorum::disorder::{Disorder, recognise};
+
 use super::*;
-use crate::cluster::quorum::disorder::{Disorder, recognise};
 
 /// The values in one member's report.
 #[derive(Clone)]

@@ -5,8 +5,9 @@
 //!
 //! **Does not know:** how likely each corruption is.
 
+use spot_cluster::quorum::disorder::{About, recognise};
+
 use super::*;
-use crate::cluster::quorum::disorder::{About, recognise};
 
 const CASES: u64 = 20_000;
 const SEED: u64 = 0x0051_0704;

@@ -19,20 +19,19 @@
 //!
 //! **Does not know:** policies, plans, the gate, the ledger.
 
-pub mod client;
-pub mod evidence;
-pub mod tasks;
-pub mod tls;
-pub mod wire;
-
 mod asking;
+pub mod client;
 mod counted;
 mod dated;
+pub mod evidence;
 mod lanes;
 mod look;
 mod probe;
 mod relay;
 mod survey;
+pub mod tasks;
+pub mod tls;
+pub mod wire;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -42,15 +41,6 @@ use std::rc::Rc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
-use tokio::sync::mpsc;
-use tokio::task::JoinSet;
-
-use crate::cluster::{
-    Answers, Gap, GuestKind, Guests, HostName, Moment, Observation, Question, Shared, Stamped, Vmid,
-};
-use crate::request::{Answered, Migration, Request};
-use crate::site::{Clock, Site, Transport, Waker, Working};
-
 use asking::Asking;
 use client::Client;
 pub use counted::{Calls, Counted};
@@ -59,11 +49,18 @@ pub use evidence::corosync_file;
 use lanes::Lanes;
 use look::Look;
 pub use probe::{Shown, shown};
+use spot_cluster::request::{Answered, Migration, Request};
+use spot_cluster::{
+    Answers, Gap, GuestKind, Guests, HostName, Moment, Observation, Question, Shared, Stamped, Vmid,
+};
+use spot_site::{Clock, Site, Transport, Waker, Working};
 pub use survey::{
     ClusterFound, HaOptions, JobFound, Nic, NodeFound, Reported, Survey, WakeProperty, nics_behind,
 };
 use tasks::TaskList;
 pub use tls::{Access, ApiAddress, Fingerprint, Secret, TlsTransport, Trust, tls_config, unpinned};
+use tokio::sync::mpsc;
+use tokio::task::JoinSet;
 
 /// How long one observation may take.
 const OBSERVE_LIMIT: Duration = Duration::from_secs(5);

@@ -10,7 +10,7 @@
 
 pub mod fault;
 mod lookalikes;
-pub(crate) mod reader;
+pub mod reader;
 pub mod scalars;
 pub mod text;
-pub(crate) mod yaml;
+pub mod yaml;

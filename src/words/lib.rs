@@ -35,7 +35,6 @@ use std::time::Duration;
 pub use blocked::ROWS as BLOCKED;
 pub use causes::ROWS as CAUSES;
 pub use check::ROWS as CHECK;
-pub(crate) use codes::codes;
 pub use codes::{BlockCode, ModeCode, ReasonCode};
 pub use commands::ROWS as COMMANDS;
 pub use doctor::ROWS as DOCTOR;
@@ -52,7 +51,6 @@ pub use reasons::ROWS as REASONS;
 pub use refusals::ROWS as REFUSALS;
 pub use replies::ROWS as REPLIES;
 pub use sentence::fill;
-pub(crate) use sentence::{advice, cause, coded, entry, filled, phrase, reason, reply, row, value};
 pub use service::ROWS as SERVICE;
 pub use states::{StageCode, StateCode};
 

@@ -108,7 +108,7 @@ pub use tally::{LoggedEvent, Promise, Tally};
 pub use world::{Shared, World};
 
 /// The reference home, as a world file.
-pub const REFERENCE: &str = include_str!("simulated/reference.yaml");
+pub const REFERENCE: &str = include_str!("reference.yaml");
 
 #[cfg(test)]
 mod tests {
@@ -119,7 +119,7 @@ mod tests {
     /// The example above is what people copy.
     #[test]
     fn the_documented_world_file_is_valid() {
-        let source = include_str!("simulated.rs");
+        let source = include_str!("lib.rs");
         let example: String = source
             .lines()
             .skip_while(|line| *line != "//! ```yaml")
@@ -136,7 +136,7 @@ mod tests {
     /// Writers of stories look the words up there.
     #[test]
     fn the_manual_names_every_event_and_every_key() {
-        let manual = include_str!("../tests/README.md");
+        let manual = include_str!("../../tests/README.md");
         let words: BTreeSet<&str> =
             manual.split(|c: char| !(c.is_ascii_alphanumeric() || c == '_')).collect();
         let missing: Vec<&&str> = [

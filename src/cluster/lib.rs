@@ -17,6 +17,7 @@ pub mod knock;
 pub mod machine;
 pub mod processor;
 pub mod quorum;
+pub mod request;
 pub mod rights;
 pub mod signal;
 pub mod task;

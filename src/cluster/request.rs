@@ -9,8 +9,8 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::cluster::What;
-use crate::cluster::{GuestKind, HostName, PACKET, Vmid, Way};
+use crate::What;
+use crate::{GuestKind, HostName, PACKET, Vmid, Way};
 
 /// A purpose: a state to be reached.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

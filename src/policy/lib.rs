@@ -43,11 +43,10 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use calendar::Opening;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-
-use crate::cluster::{BackupRun, GuestKind, GuestSeen, HostName, Vmid};
-use calendar::Opening;
+use spot_cluster::{BackupRun, GuestKind, GuestSeen, HostName, Vmid};
 
 pub use cluster::{Migrations, QuorumPolicy};
 pub use condition::Condition;
@@ -61,12 +60,12 @@ pub use rules::{ForBackups, Rule};
 /// The validated contents of all policy files.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Policy {
-    pub(crate) hosts: BTreeMap<HostName, Host>,
-    pub(crate) guests: Vec<GuestRule>,
-    pub(crate) rules: Vec<Rule>,
-    pub(crate) quorum: QuorumPolicy,
-    pub(crate) migrations: Migrations,
-    pub(crate) zone: Option<TimeZone>,
+    pub hosts: BTreeMap<HostName, Host>,
+    pub guests: Vec<GuestRule>,
+    pub rules: Vec<Rule>,
+    pub quorum: QuorumPolicy,
+    pub migrations: Migrations,
+    pub zone: Option<TimeZone>,
 }
 
 impl Policy {

@@ -8,6 +8,7 @@
 //!
 //! **Does not know:** PVE, policies, the gate.
 
+pub mod connection_error;
 pub mod link;
 
 use std::collections::BTreeMap;
@@ -15,9 +16,8 @@ use std::future::Future;
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use crate::cluster::{HostName, Moment, Observation, Question};
-use crate::request::{Answered, Request};
+use spot_cluster::request::{Answered, Request};
+use spot_cluster::{HostName, Moment, Observation, Question};
 
 /// A cluster that can be observed and given requests.
 pub trait Site {
@@ -60,7 +60,7 @@ pub trait Clock: Clone + 'static {
     fn rest_until(&self, at: Duration, working: Working) -> impl Future<Output = Working>;
 
     /// Whether the wall clock is synchronised.
-    fn state(&self) -> crate::cluster::ClockState;
+    fn state(&self) -> spot_cluster::ClockState;
 
     /// When this machine booted, if known.
     fn booted(&self) -> Option<Timestamp> {
@@ -174,7 +174,7 @@ pub trait Waker: Clone + 'static {
     /// none could be sent.
     fn send_wake_packets(
         &self,
-        ways: &[crate::cluster::Way],
+        ways: &[spot_cluster::Way],
     ) -> impl Future<Output = Result<(u32, Vec<String>), String>>;
 }
 
@@ -196,7 +196,7 @@ pub struct RealClock {
 
 #[derive(Debug)]
 struct ClockAsked {
-    state: crate::cluster::ClockState,
+    state: spot_cluster::ClockState,
     /// When it was last asked; `None` before the first time.
     at: Option<tokio::time::Instant>,
 }
@@ -205,7 +205,7 @@ impl RealClock {
     /// `trusted`: the owner states that the clock is right (`clock: trust`).
     #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
     pub fn new(trusted: bool) -> RealClock {
-        let asked = ClockAsked { state: crate::cluster::ClockState::Unknown, at: None };
+        let asked = ClockAsked { state: spot_cluster::ClockState::Unknown, at: None };
         RealClock {
             began: tokio::time::Instant::now(),
             asked: (!trusted).then(|| std::sync::Arc::new(std::sync::Mutex::new(asked))),
@@ -214,9 +214,9 @@ impl RealClock {
 
     /// Asks now and waits for the answer, before anything depends on it.
     #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
-    pub async fn ask_state(&self) -> crate::cluster::ClockState {
+    pub async fn ask_state(&self) -> spot_cluster::ClockState {
         let Some(asked) = &self.asked else {
-            return crate::cluster::ClockState::Synchronised;
+            return spot_cluster::ClockState::Synchronised;
         };
         let state = synchronised().await;
         let mut asked = asked.lock().expect("nothing panics while it holds this");
@@ -226,8 +226,8 @@ impl RealClock {
 }
 
 /// The answer of systemd; anything but a plain yes or no counts as unknown.
-async fn synchronised() -> crate::cluster::ClockState {
-    use crate::cluster::ClockState;
+async fn synchronised() -> spot_cluster::ClockState {
+    use spot_cluster::ClockState;
     let mut command = tokio::process::Command::new("timedatectl");
     command
         .args(["show", "--property=NTPSynchronized", "--value"])
@@ -265,16 +265,16 @@ impl Clock for RealClock {
     }
 
     #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
-    fn state(&self) -> crate::cluster::ClockState {
+    fn state(&self) -> spot_cluster::ClockState {
         let Some(shared) = &self.asked else {
-            return crate::cluster::ClockState::Vouched;
+            return spot_cluster::ClockState::Vouched;
         };
         let mut asked = shared.lock().expect("nothing panics while it holds this");
         let holds = match asked.state {
-            crate::cluster::ClockState::Synchronised | crate::cluster::ClockState::Vouched => {
+            spot_cluster::ClockState::Synchronised | spot_cluster::ClockState::Vouched => {
                 CLOCK_STATE_HOLDS
             }
-            crate::cluster::ClockState::Unsynchronised | crate::cluster::ClockState::Unknown => {
+            spot_cluster::ClockState::Unsynchronised | spot_cluster::ClockState::Unknown => {
                 CLOCK_ASKED_AGAIN
             }
         };
