@@ -40,8 +40,9 @@ fn one(scene: &Scene<'_>, guest: Guest<'_>) -> Option<Blocked> {
     let opened = guest.rule.and_then(|rule| rule.window_at(scene.now).0).map(|open| open.opens);
     let stopped = guest.record.last.as_ref().map(|last| last.at).max(opened)?;
     let (host, since) = wants(scene, guest)?;
-    // A guest on a host that is off cannot be fetched; that is reported where it would have room.
-    if host != guest.host && !scene.seen.is_member(&guest.host) {
+    // A guest is not fetched from a host that is off or frozen; both are reported elsewhere.
+    let frozen = scene.ledger.host(&guest.host).frozen().is_some();
+    if frozen || host != guest.host && !scene.seen.is_member(&guest.host) {
         return None;
     }
     let ready = scene.ledger.host(&host).ready;

@@ -11,7 +11,7 @@ use super::state::{HostState, is_outside};
 use super::wake::left_to_owner;
 use crate::cluster::{HostName, RunState};
 use crate::ledger::{GuestState, PausedBy, Presence, Tried};
-use crate::reasons::{Blocked, blocked, cheapest, signal};
+use crate::reasons::{Blocked, Brings, Reason, blocked, cheapest, signal};
 use crate::words::{about, cause, row};
 
 /// A request that takes longer is reported.
@@ -126,7 +126,8 @@ fn guests(scene: &Scene<'_>) -> Vec<Blocked> {
         let asked = scene.asked_for(*guest);
         // Batch work that is done starts again by itself.
         let batch = look.preemptible();
-        if off && !asked && !batch && matches!(look.status, RunState::Stopped | RunState::Unknown) {
+        let stays_off = off && !asked && !batch && !scene.should_run(look);
+        if stays_off && matches!(look.status, RunState::Stopped | RunState::Unknown) {
             blocked.push(blocked!("guest_off", guest = *guest).host(&look.host));
         }
         if let RunState::Other(state) = &look.status
@@ -151,7 +152,11 @@ fn short_stays(scene: &Scene<'_>) -> Vec<Blocked> {
     let stays = scene.guests().filter_map(|guest| {
         let host = guest.rule?.prefer.first().filter(|host| **host != guest.host)?;
         let case = scene.case(host)?;
-        let short = case.brings_guests() && !case.brings(guest.vmid, scene.now);
+        let ready = scene.ledger.host(host).ready?;
+        let lasted = |one: &Reason| one.guests == Brings::All && one.lasts(one.since.max(ready));
+        let short = case.brings_guests()
+            && !case.brings(guest.vmid, scene.now)
+            && !case.reasons.iter().any(lasted);
         let moves = guest.status.may_run() && !guest.pinned() && scene.open_to_guests(host);
         let blocked = || blocked!("guest_cannot_come/short", host, guest = guest.vmid);
         (short && moves).then(|| blocked().until(case.until()))

@@ -186,10 +186,12 @@ impl Desired {
         let by_command = self.rested.is_some()
             || self.paused.as_ref().is_some_and(|paused| paused.by != PausedBy::Shutdown);
         // After a restart the announced end is lost, but an undertaking that has begun continues.
-        if facts.leaves(host) {
+        // A host that is left alone can go off from the moment when that ends.
+        let passed = known.at.is_some_and(|at| at <= facts.now);
+        if facts.leaves(host) || passed && self.left_alone.is_some() {
             return AnnouncedEnd { at: Some(facts.now), ..AnnouncedEnd::default() };
         }
-        if !on || by_command || known.at.is_some_and(|at| at <= facts.now) {
+        if !on || by_command || passed {
             return known;
         }
         let since = known.notice.unwrap_or(facts.now);

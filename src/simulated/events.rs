@@ -286,6 +286,7 @@ impl World {
             }),
             Event::StopGuest(guest) => self.manually(*guest, |there| {
                 there.run = Run::Stopped;
+                there.tell_ha("stopped");
                 format!("stopped guest {}", there.vmid)
             }),
             Event::PauseGuest(guest) => self.manually(*guest, |there| {
@@ -300,6 +301,10 @@ impl World {
                 };
                 if self.hosts[&host].phase.api_answers() && self.quorate(&host) {
                     self.tell("owner", format!("starts guest {guest} on {host}"));
+                    self.guests
+                        .get_mut(guest)
+                        .into_iter()
+                        .for_each(|there| there.tell_ha("started"));
                     self.start_for(&host, *guest, &Caller::root());
                 }
             }

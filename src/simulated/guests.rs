@@ -133,6 +133,13 @@ pub(crate) enum HaRequested {
 }
 
 impl Guest {
+    /// PVE passes a start or stop of one of its resources to the HA manager.
+    pub(crate) fn tell_ha(&mut self, state: &str) {
+        if let Some(ha) = &mut self.ha {
+            (ha.requested, ha.state) = (state.into(), state.into());
+        }
+    }
+
     pub fn uptime_seconds(&self, now: Timestamp) -> u64 {
         match self.run {
             Run::Stopped => 0,

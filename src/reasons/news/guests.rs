@@ -106,7 +106,7 @@ impl Changes<'_> {
                     && self.seen.is_member(&look.host)
                     && !self.ledger.at_work_on(guest) =>
             {
-                Some(self.stopped(guest, look, last?))
+                self.stopped(guest, look, last?)
             }
             RunState::Stopped => self.meanwhile(guest, &look.host),
             RunState::Running | RunState::Unknown | RunState::Other(_) => None,
@@ -146,8 +146,8 @@ impl Changes<'_> {
         }
     }
 
-    /// Why it stopped, which decides whether it is started again.
-    fn stopped(&self, guest: Vmid, look: &GuestSeen, last: &Last) -> Entry {
+    /// Why it stopped, which decides whether it is started again; `None` until that can be told.
+    fn stopped(&self, guest: Vmid, look: &GuestSeen, last: &Last) -> Option<Entry> {
         let (kind, host) = (look.kind, look.host.clone());
         let off = |why: String| Entry::GuestLeftAlone { guest, why };
         let again = |how: StopCause| {
@@ -174,7 +174,8 @@ impl Changes<'_> {
             let failure = self.ledger.guest(guest).failures.get(&tried);
             failure.is_some_and(|failure| self.at < failure.at + within)
         };
-        match task {
+        let reported = self.seen.hosts.get(&host).is_some_and(|look| look.uptime_seconds.is_some());
+        Some(match task {
             Some(task) if task.who == Who::System => again(StopCause::WithHost),
             Some(task) if self.ledger.tasks.may_be_ours(task) => again(StopCause::ShutDown),
             Some(task) if task.by_others() && !with_host() => {
@@ -185,8 +186,10 @@ impl Changes<'_> {
             _ if lately(Tried::Stop, STOPS_LATE) || lately(Tried::Restart, STOPS_LATE) => {
                 again(StopCause::ShutDown)
             }
+            // A host without a report may have lost power and booted between two looks.
+            _ if !reported => return None,
             Some(_) | None => off(cause!("shut/inside")),
-        }
+        })
     }
 
     /// What became of a VM that stopped as it arrived on `host`: it died of that only if the host
