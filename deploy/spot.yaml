@@ -86,7 +86,7 @@ policies: /etc/spot/policies
 clock: check
 
 # Magic packets go to these addresses and nowhere else, whatever the policies say. For tests.
-# wake_only: ["127.0.0.1:40009"]
+# wake_only: ["127.0.0.1:18009"]
 
 # An external monitor that alerts you when spot stops: this URL is called (GET) after each turn, at most
 # this often, without delaying the service. Without `every` it is called after every turn.

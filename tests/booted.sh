@@ -38,7 +38,7 @@ claim "and runs with it" [ "$(systemctl is-active spot)" = active ]
 systemctl stop spot
 rm /etc/spot/spot.yaml /etc/spot/credentials/pve-token
 
-exec 3< <(spot simulate --world /world.yaml --listen 127.0.0.1:41006 --magic 127.0.0.1:41009)
+exec 3< <(spot simulate --world /world.yaml --listen 127.0.0.1:18006 --magic 127.0.0.1:18009)
 pin=
 while read -r line <&3; do
     case $line in
@@ -47,8 +47,8 @@ while read -r line <&3; do
     esac
 done
 export SECRET=11111111-2222-3333-4444-555555555555
-claim "init writes what the service needs" spot init --yes --url https://127.0.0.1:41006 \
-    --fingerprint "$pin" --token-env SECRET --mac host2=a8:a1:59:00:00:02 --wake-only 127.0.0.1:41009
+claim "init writes what the service needs" spot init --yes --url https://127.0.0.1:18006 \
+    --fingerprint "$pin" --token-env SECRET --mac host2=a8:a1:59:00:00:02 --wake-only 127.0.0.1:18009
 unset SECRET
 
 # Users may try a command as root before the first start.

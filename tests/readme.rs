@@ -35,14 +35,29 @@ fn steps() -> Vec<String> {
     steps
 }
 
+/// The ports of the manual are these digits and two more.
+const PORTS: u16 = 180;
+/// From here on, Linux lends ports to outgoing connections: any program may hold one for a minute.
+const EPHEMERAL: u16 = 32768;
+
 /// Replaces ports that are in use.
 fn on_free_ports(steps: Vec<String>) -> Vec<String> {
-    let taken = |at: &str| TcpListener::bind(at).is_err();
-    let tcp = ["127.0.0.1:41006", "127.0.0.1:41007"];
-    if !tcp.iter().any(|at| taken(at)) && UdpSocket::bind("127.0.0.1:41009").is_ok() {
-        return steps;
-    }
-    steps.iter().map(|step| step.replace("127.0.0.1:410", "127.0.0.1:433")).collect()
+    let free = |port: u16| {
+        let at = ("127.0.0.1", port);
+        TcpListener::bind(at).is_ok() && UdpSocket::bind(at).is_ok()
+    };
+    let all_free = |ports: &u16| (6..=9).all(|last| free(ports * 100 + last));
+    let ports = (PORTS..EPHEMERAL / 100).find(all_free).expect("four ports are free");
+    let (named, taken) = (format!("127.0.0.1:{PORTS}"), format!("127.0.0.1:{ports}"));
+    steps.iter().map(|step| step.replace(&named, &taken)).collect()
+}
+
+#[test]
+fn the_first_steps_listen_at_no_ephemeral_port() {
+    let steps = steps().concat();
+    let port = |rest: &str| rest.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok();
+    let ports: Vec<u16> = steps.split("127.0.0.1:").skip(1).filter_map(port).collect();
+    assert!(!ports.is_empty() && ports.iter().all(|port| *port < EPHEMERAL), "{ports:?}");
 }
 
 /// A shell that runs one step, with its process group.

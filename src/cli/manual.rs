@@ -62,7 +62,7 @@ const MANUAL: &[(&str, &[&str], &str)] = &[
     ),
     (
         "simulate",
-        &["spot simulate --world world.yaml --listen 127.0.0.1:41006 --magic 127.0.0.1:41009"],
+        &["spot simulate --world world.yaml --listen 127.0.0.1:18006 --magic 127.0.0.1:18009"],
         PLAIN,
     ),
     ("completions", &["spot completions bash > /etc/bash_completion.d/spot"], PLAIN),

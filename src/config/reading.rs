@@ -468,7 +468,7 @@ impl<'f> Reader<'f> {
     }
 
     fn wake_only(&mut self, at: &At<'_>) -> Option<Vec<SocketAddr>> {
-        let items = self.read.list_or_one(at, "write a list such as [\"127.0.0.1:40009\"]")?;
+        let items = self.read.list_or_one(at, "write a list such as [\"127.0.0.1:18009\"]")?;
         if items.is_empty() {
             // An empty list could mean "nowhere" or "no restriction", so it is rejected.
             return self.fault(at, "`wake_only` is empty; leave it out to send everywhere");

@@ -86,7 +86,7 @@ fn every_documented_key_is_valid() {
         })
         .collect();
     let config = read(&all).unwrap();
-    assert_eq!(config.wake_only, ["127.0.0.1:40009".parse().unwrap()]);
+    assert_eq!(config.wake_only, ["127.0.0.1:18009".parse().unwrap()]);
     assert_eq!(config.page.map(|page| page.listen), Some("127.0.0.1:8010".parse().unwrap()));
     assert_eq!(config.checks["ssh-sessions"].within, Duration::from_secs(10));
     let doors: Vec<_> =

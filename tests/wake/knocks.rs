@@ -72,13 +72,13 @@ impl Home {
         fs::create_dir(folder.path().join("policies"))?;
         fs::write(folder.path().join("policies/home.yaml"), POLICY)?;
         let serve = ["pretend", "--world", "world.yaml", "--listen", "127.0.0.1:0"];
-        let mut cluster = Running::start(spot(&serve).args(["--magic", "127.0.0.1:41009"]));
+        let mut cluster = Running::start(spot(&serve).args(["--magic", "127.0.0.1:18009"]));
         cluster.says("serving until");
         let yaml = cluster.seen.iter().skip_while(|line| *line != "hosts:");
         let yaml: Vec<&str> =
             yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
         let yaml = yaml.join("\n");
-        let both = yaml.replace("127.0.0.1:41009\"", "127.0.0.1:41009\", \"127.0.0.1:9\"");
+        let both = yaml.replace("127.0.0.1:18009\"", "127.0.0.1:18009\", \"127.0.0.1:9\"");
         if both == yaml {
             return Err(format!("packets would go elsewhere:\n{yaml}").into());
         }
