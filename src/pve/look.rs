@@ -219,6 +219,7 @@ impl Look {
             if let Some(guest) = seen.guests.get_mut(&vmid) {
                 if guest.status == RunState::Stopped {
                     guest.uptime_seconds = Some(age.as_secs());
+                    guest.lock = guest.lock.take().or(own.lock.clone());
                 }
                 guest.status = own.status.clone();
                 guest.memory_bytes = guest.memory_bytes.or(own.memory_bytes);
@@ -243,22 +244,29 @@ impl Look {
     /// The guests whose state their host's own list knows better than its last report to the
     /// cluster: it has booted and not reported yet, or they have started or stopped since.
     fn own_guests<'a>(&self, board: &'a Board) -> Vec<(Vmid, &'a LiveGuest, Duration)> {
-        let started = |vmid: Vmid| {
+        let last_turn = |vmid: Vmid| {
             let tasks = self.tasks.iter().flat_map(|list| list.tasks.iter());
-            let last =
-                tasks.filter(|task| task.guest == Some(vmid)).max_by_key(|task| task.started);
-            last.is_some_and(|task| task.what == What::Start)
+            let turns = tasks.filter(|task| {
+                let turns = matches!(task.what, What::Start | What::Stop | What::Hibernate);
+                turns && task.guest == Some(vmid) && task.succeeded() != Some(false)
+            });
+            let last = turns.max_by_key(|task| (task.started, task.running(), task.ended_at));
+            last.map(|task| task.what == What::Start)
         };
         let own = |(vmid, guest): (&Vmid, &GuestSeen)| {
             let stamped = board.answers.get(&Question::LiveGuests(guest.host.clone()))?;
             let Ok(Answer::LiveGuests(live)) = &stamped.answer else { return None };
             let (own, age) = (live.get(vmid)?, self.began.since(stamped.asked));
+            // The report may be older than the list, unless a task explains what it shows.
+            let unless = |started| {
+                age.is_zero() || age < REPORTED_WITHIN && last_turn(*vmid) != Some(started)
+            };
             let newer = match (&guest.status, &own.status) {
                 (RunState::Unknown, _) => age < REPORTED_WITHIN,
-                (RunState::Stopped, RunState::Running) => age < REPORTED_WITHIN && started(*vmid),
-                // However late the report is: it shows a run that had begun before.
-                (RunState::Running, RunState::Stopped) => {
-                    guest.uptime_seconds > Some(age.as_secs())
+                (RunState::Stopped, RunState::Running) => unless(false),
+                // However late the report is: it may show a run that had begun before.
+                (RunState::Running | RunState::Other(_), RunState::Stopped) => {
+                    unless(true) || guest.uptime_seconds > Some(age.as_secs())
                 }
                 _ => false,
             };

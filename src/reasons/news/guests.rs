@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 
-use super::outcome::{broke, gone, live_state};
+use super::outcome::{broke, gone};
 use super::{Changes, whole_seconds};
 use crate::cluster::{
     Answer, CLOCK_SKEW, GuestKind, GuestSeen, HostName, Observation, Question, REPORTED_WITHIN,
@@ -370,12 +370,9 @@ impl Changes<'_> {
             self.note(moved());
             return self.note(Entry::GuestLeftPaused { guest: *guest, host: to.clone() });
         }
-        // PVE's report may be older than its stop.
-        let itself = live_state(self.sight(asked), *guest, to);
         let there = shown.is_some_and(|look| {
-            let state = itself.as_ref().unwrap_or(&look.status);
             // For guests on a host that has left, PVE shows the last report.
-            let stopped = *state == RunState::Stopped || gone(to, &self.ledger, self.seen);
+            let stopped = look.status == RunState::Stopped || gone(to, &self.ledger, self.seen);
             look.lock.is_none() && stopped
         });
         let by_us = match how {

@@ -353,33 +353,28 @@ fn arrived(sight: Sight<'_>, guest: Vmid, to: &HostName, look: &GuestSeen) -> Op
     let Sight { asked, seen, .. } = sight;
     let ran = matches!(&asked.request, Request::Migrate { how, .. } if *how != Migration::Offline);
     let itself = target_knows(sight);
+    if !itself && (!ran || look.status.may_run() && look.status != RunState::Unknown) {
+        return Some(Outcome::Effective);
+    }
     // Answers from before the end of its task may describe the guest on its way.
-    let asked_now = seen.answers.get(&Question::LiveGuests(to.clone()));
-    if itself && asked_now.is_none_or(|one| one.asked.monotonic < seen.turn_began.monotonic) {
+    seen.answer(&Question::LiveGuests(to.clone()), Duration::ZERO)?;
+    if !ran {
+        return Some(Outcome::Effective);
+    }
+    // If PVE could not resume the guest there, it is paused. The host's list calls that running;
+    // PVE's report shows it a moment later.
+    let broke = broke(sight).filter(|_| look.status.may_run());
+    if broke.is_some_and(|ended| seen.at.civil < ended + REPORTED_WITHIN) {
         return None;
     }
-    match &look.status {
-        RunState::Running | RunState::Other(_) if !itself => Some(Outcome::Effective),
-        RunState::Stopped | RunState::Unknown if !ran => Some(Outcome::Effective),
-        RunState::Running | RunState::Other(_) | RunState::Stopped | RunState::Unknown => {
-            let state = live_state(sight, guest, to)?;
-            // If PVE could not resume the guest there, it is paused. The host's list calls that
-            // running; PVE's report shows it a moment later.
-            let broke = broke(sight).filter(|_| state.may_run());
-            if broke.is_some_and(|ended| seen.at.civil < ended + REPORTED_WITHIN) {
-                return None;
-            }
-            let paused = broke.is_some() && matches!(look.status, RunState::Other(_));
-            if state.may_run() && !paused {
-                return Some(Outcome::Effective);
-            }
-            if !paused && to_be_started(sight, guest, look) {
-                return None;
-            }
-            let how = if paused { format!("is {}", look.status) } else { "does not run".into() };
-            failed(cause!("outcome/arrived_so", guest, to, how))
-        }
-    }
+    let how = match &look.status {
+        RunState::Other(_) if broke.is_some() => format!("is {}", look.status),
+        RunState::Running | RunState::Other(_) => return Some(Outcome::Effective),
+        RunState::Unknown => return None,
+        RunState::Stopped if to_be_started(sight, guest, look) => return None,
+        RunState::Stopped => "does not run".into(),
+    };
+    failed(cause!("outcome/arrived_so", guest, to, how))
 }
 
 /// The outcome of a start, a shutdown or a hibernation: whether the guest is seen running or not.
@@ -399,17 +394,18 @@ fn guest_outcome(
     if gone(host, ledger, seen) {
         return lost(cause!("outcome/host_left", host, guest));
     }
-    let live = live_state(sight, guest, host).unwrap_or_else(|| look.status.clone());
-    let runs = live.may_run() && live != RunState::Unknown;
+    let known = look.status != RunState::Unknown;
+    let runs = look.status.may_run() && known;
+    let starts = |task: &TaskSeen| task.guest == Some(guest) && task.what == What::Start;
     match task_of(sight, host) {
         TaskState::Running | TaskState::Unknown => None,
-        TaskState::Ended { .. } if runs == should_run && live != RunState::Unknown => {
-            Some(Outcome::Effective)
-        }
+        TaskState::Ended { .. } if runs == should_run && known => Some(Outcome::Effective),
         TaskState::Ended { ok: false, text, .. } => failed(text),
-        // It has stopped, and was started again manually at once.
+        // It has stopped, and was started again manually at once. Its uptime cannot show that: a
+        // report of its last run may be seconds old.
         TaskState::Ended { ok: true, ended_at: Some(ended_at), .. }
-            if !should_run && look.up_since(seen.at.civil) > Some(ended_at) =>
+            if !should_run
+                && seen.tasks.iter().any(|task| starts(task) && task.started >= ended_at) =>
         {
             Some(Outcome::Effective)
         }
@@ -420,21 +416,5 @@ fn guest_outcome(
         }
         TaskState::Absent if runs == should_run => Some(Outcome::Effective),
         TaskState::Absent => Some(Outcome::NeverBegan),
-    }
-}
-
-/// The guest's state in its host's own list, if that was read after the request.
-pub(super) fn live_state(
-    Sight { asked, seen, .. }: Sight<'_>,
-    guest: Vmid,
-    host: &HostName,
-) -> Option<RunState> {
-    let stamped = seen.answers.get(&Question::LiveGuests(host.clone()))?;
-    if stamped.asked.civil < asked.asked {
-        return None;
-    }
-    match &stamped.answer {
-        Ok(Answer::LiveGuests(guests)) => guests.get(&guest).map(|live| live.status.clone()),
-        Ok(_) | Err(_) => None,
     }
 }
