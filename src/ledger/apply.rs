@@ -12,7 +12,7 @@ use super::entry::{Entry, StopCause};
 use super::failure::Tried;
 use super::guest::{GuestRecord, GuestState, Home};
 use super::host::HostRecord;
-use super::learned::LastMigration;
+use super::learned::{LastMigration, keep};
 use super::lease::{Lease, LeaseOrigin};
 use super::off_times::RECENT;
 use super::{BlockKey, Ledger, PolicyRecord, RunningBackup, Standing};
@@ -232,6 +232,7 @@ impl Ledger {
             Effect::LeftWith(host, version) => {
                 self.host_mut(&host).config_version_at_leave = version;
             }
+            Effect::Late(host, by) => keep(&mut self.host_mut(&host).estimate_errors, by),
             Effect::WentDown(host, at, guests) => {
                 for guest in &guests {
                     let mut beside = guests.clone();

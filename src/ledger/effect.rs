@@ -24,6 +24,8 @@ pub enum Effect {
     Leases(HostName, Vec<Lease>),
     /// The config_version with which a host left.
     LeftWith(HostName, Option<u64>),
+    /// By how many seconds a wake counts as longer than estimated; negative if shorter.
+    Late(HostName, i64),
     /// These guests stopped with their host.
     WentDown(HostName, Timestamp, BTreeSet<Vmid>),
     /// A VM did not survive its migration to this host.

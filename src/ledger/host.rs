@@ -365,14 +365,7 @@ impl HostRecord {
                     served: false,
                 });
             }
-            Entry::WakeServed { expected_seconds, took_seconds, .. } => {
-                if let Some(expected) = &mut self.expected {
-                    expected.served = true;
-                }
-                let error = took_seconds.cast_signed().saturating_sub_unsigned(*expected_seconds);
-                // A guest that was delayed for hours says nothing about the next wake.
-                keep(&mut self.estimate_errors, error.min(expected_seconds.cast_signed()));
-            }
+            Entry::WakeServed { .. } => self.expected.iter_mut().for_each(|it| it.served = true),
             Entry::WakeProven { print, .. } | Entry::WakeVouched { print, .. } => {
                 self.proof = Some(print.clone());
                 self.unproven_because = None;

@@ -55,6 +55,11 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
             let lease = until.map(|until| switched_on(ledger, host, *how, (since, until)));
             came(ledger, host, *how, *booted).into_iter().chain(lease).collect()
         }
+        Entry::WakeServed { host, expected_seconds, took_seconds, .. } => {
+            let error = took_seconds.cast_signed().saturating_sub_unsigned(*expected_seconds);
+            // A guest that was delayed for hours says nothing about the next wake.
+            vec![Effect::Late(host.clone(), error.min(expected_seconds.cast_signed()))]
+        }
         Entry::PowerWasOut { from, until } => outage(ledger, *from, *until),
         Entry::LeaseGranted { host, wants: Wants::Awake, .. } => {
             entry.lease(at).map(|lease| granted(ledger, host, lease)).into_iter().collect()
