@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use super::affinity::along;
 use super::assignment::{Choice, Missing, Place, Room, Shortfall, Workload, assign};
-use super::cards::holders;
+use super::cards::{gives_way, holders};
 use super::demand::Demand;
 use super::load::{Excess, Margin};
 use super::migratable::quoted;
@@ -368,8 +368,7 @@ fn workload(
             barred = Some(cause!("apart", name, host));
             continue;
         }
-        // A preemptible guest gives its card up to any other kind.
-        let keeps = |holder: &Guest<'_>| !holder.preemptible() || candidate.guest.preemptible();
+        let keeps = |holder: &Guest<'_>| !gives_way(scene, *holder, candidate.guest);
         let holders = holders(scene, candidate.guest.vmid, host, promised.comes(host));
         if let Some(holder) = holders.into_iter().find(keeps) {
             barred = Some(cause!("card_taken", holder = holder.vmid, host));

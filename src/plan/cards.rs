@@ -1,10 +1,13 @@
 //! PCI cards, which only one running guest can have.
 //!
-//! **Does not know:** which guest gives way.
+//! **Does not know:** how a guest that gives way is stopped.
 
+use super::inhibit::inhibitors;
+use super::rules::could_not_stop;
 use super::scene::Scene;
-use crate::cluster::{GuestFacts, HostName, Question, Vmid};
-use crate::reasons::Guest;
+use crate::cluster::{GuestFacts, HostName, Question, RunState, Vmid};
+use crate::ledger::Tried;
+use crate::reasons::{Brings, Guest};
 
 /// The guests on `host`, running or among those `coming`, that have a card which `vmid` needs.
 /// Where a configuration is unknown, PVE decides.
@@ -20,6 +23,22 @@ pub fn holders<'a>(
     };
     let others = occupants(scene, host).chain(coming).filter(shares);
     others.filter_map(|other| scene.guest(other)).collect()
+}
+
+/// Whether `holder` stops so that `guest` gets its card: it is batch work, or it would be shut down
+/// now anyway if its host were not on for `guest`.
+pub fn gives_way(scene: &Scene<'_>, holder: Guest<'_>, guest: Guest<'_>) -> bool {
+    let (host, reasons) = (&holder.host, scene.reasons(&holder.host));
+    let left_over = || {
+        let shuts_down = holder.rule.is_some_and(|rule| rule.otherwise.shuts_down());
+        let able = holder.status == RunState::Running && holder.ha.is_none() && !holder.clocked();
+        let unused = |settings| inhibitors(scene, host, settings, false).is_empty();
+        reasons.iter().any(|one| one.guests == Brings::Only(guest.vmid))
+            && reasons.iter().all(|one| matches!(one.guests, Brings::Only(_)))
+            && (shuts_down && able && could_not_stop(scene, holder, Tried::Stop).is_none())
+            && scene.policy.host(host).is_some_and(unused)
+    };
+    !guest.preemptible() && !scene.asked_for(holder.vmid) && (holder.preemptible() || left_over())
 }
 
 /// Whether it is known who has the cards that `vmid` needs on `host`; if not, that is asked for.

@@ -81,9 +81,10 @@ pub fn start(scene: &Scene<'_>, promised: &mut Promised, waiting: Vec<Waiting<'_
     part
 }
 
-/// Preemptible guests that occupy the room of a guest about to arrive are asked to finish first.
+/// Guests that give way to one that is about to arrive, with their memory or their card, are asked
+/// to finish first.
 pub fn make_room(scene: &Scene<'_>, moves: &mut [PlannedMove]) {
-    if !scene.policy.guest_rules().iter().any(|rule| rule.preemptible) {
+    if moves.iter().all(|planned| planned.requests.is_empty()) {
         return;
     }
     let promised = Promised::in_flight(scene);
@@ -94,20 +95,20 @@ pub fn make_room(scene: &Scene<'_>, moves: &mut [PlannedMove]) {
         planned.requests.retain(|request| {
             let Some((vmid, host)) = request.brings() else { return true };
             let Some(guest) = scene.guest(vmid) else { return true };
-            let batch = running(scene, host);
-            if batch.is_empty() || guest.preemptible() {
+            let mut batch = running(scene, host);
+            let mut with_card = cards::holders(scene, vmid, host, std::iter::empty());
+            with_card.retain(|holder| cards::gives_way(scene, *holder, guest));
+            batch.retain(|one| with_card.iter().all(|holder| holder.vmid != one.vmid));
+            if batch.is_empty() && with_card.is_empty() || guest.preemptible() {
                 return true;
             }
             if !cards::known(scene, vmid, host) {
                 return false;
             }
-            let held = cards::holders(scene, vmid, host, std::iter::empty());
             let taken = taken.entry(host.clone()).or_default();
             *taken += scene.memory(guest).unwrap_or(0);
             let free = free_bytes(scene, &promised, host).unwrap_or(0);
             let missing = taken.saturating_sub(free);
-            let (with_card, batch): (Vec<_>, Vec<_>) =
-                batch.into_iter().partition(|one| held.iter().any(|it| it.vmid == one.vmid));
             let free_cards = with_card.is_empty();
             let freed: u64 = with_card.iter().filter_map(|one| scene.memory(*one)).sum();
             let stopped =
