@@ -66,10 +66,14 @@ pub fn storage_asleep<'a>(scene: &'a Scene<'_>, guest: Vmid) -> Option<&'a str> 
     storages.map(|storage| storage.name.as_str()).find(|name| needed.contains(*name))
 }
 
-/// Reads what the guests use that may need the storage of a machine.
+/// Reads what the guests use that may need a storage whose server sleeps.
 pub fn ask(scene: &Scene<'_>) {
+    let hosts = scene.policy.hosts().keys().filter(|host| scene.seen.is_absent(host));
+    let of_hosts =
+        hosts.filter(|host| !scene.seen.is_machine(host)).flat_map(|it| served(scene, it));
     let storages = scene.seen.machines.keys().flat_map(|machine| served(scene, machine));
-    for storage in storages.filter(|one| !is_mounted(one) && scene.seen.is_member(&one.host)) {
+    let storages = storages.filter(|one| !is_mounted(one)).chain(of_hosts);
+    for storage in storages.filter(|one| scene.seen.is_member(&one.host)) {
         for guest in scene.guests_on(&storage.host) {
             if guest.status.may_run() || scene.asked_for(guest.vmid) || scene.should_run(guest) {
                 scene.ask_every(Question::Guest(guest.vmid), CONFIGURATION_FOR);

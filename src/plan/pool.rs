@@ -84,11 +84,11 @@ pub fn pool(scene: &mut Scene<'_>, before: &Pool) -> (Pool, StageOutput) {
     for (host, reason) in reasons {
         scene.add_reason(&host, reason);
     }
-    // Machines come last: the hosts that need their storages are reasons for them.
-    for machine in scene.seen.machines.keys() {
-        if scene.case(machine).is_some_and(|case| !case.off_by_command) {
-            for reason in storage::reasons(scene, machine, &scene.desired) {
-                scene.add_reason(machine, reason);
+    // Storages come last: the hosts that need them are reasons for their servers.
+    for server in scene.policy.hosts().keys() {
+        if scene.case(server).is_some_and(|case| !case.off_by_command) {
+            for reason in storage::reasons(scene, server, &scene.desired) {
+                scene.add_reason(server, reason);
             }
         }
     }

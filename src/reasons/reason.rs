@@ -79,7 +79,7 @@ pub enum Source {
     },
     /// It carries guests that have no room elsewhere.
     Pool,
-    /// A guest that lies there is to run again.
+    /// A guest is to run that lies there, or needs its storage.
     Fetch,
     /// It is used or about to be: by a door, the power button, a later lease, its storage.
     Use,

@@ -1,11 +1,14 @@
-//! Storages that machines beside the cluster serve: whoever needs one is a reason for its machine.
+//! Storages that a machine or a host serves: what needs one is a reason for its server.
 //!
 //! PVE mounts a network file system on every host that has it enabled, and such a host hangs while
-//! the server is off. So there each host that is on, or about to be, is a reason. Any other kind of
-//! storage is needed by the guests that use it, and by a host that boots: PVE starts its guests
-//! before `spot` can read what they use.
+//! the server is off. So there each host that is on, or about to be, is a reason for a machine. Any
+//! other kind of storage is needed by the guests that use it, and by a host that boots: PVE starts
+//! its guests before `spot` can read what they use.
 //!
-//! **Does not know:** whether the machine may go off; the inhibitors and the gate judge that.
+//! A host of the cluster is only woken for such guests. Once they run, the inhibitors keep it on,
+//! so that it takes no guests for a reason which ends when they have moved.
+//!
+//! **Does not know:** whether the server may go off; the inhibitors and the gate judge that.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -17,7 +20,7 @@ use super::facts::{Facts, Guest};
 use super::reason::{Brings, Reason, Source};
 use super::schedule::paused;
 use super::{outage, timed, unwoken};
-use crate::cluster::{HostName, StorageSeen};
+use crate::cluster::{HostName, RunState, StorageSeen};
 use crate::policy::{BusyWhen, Serves};
 use crate::words::coded;
 
@@ -28,18 +31,18 @@ const UNMOUNTS_WITHIN: Duration = Duration::from_secs(120);
 /// PVE has started the guests of a host within this time after its boot.
 const STARTS_WITHIN: Duration = Duration::from_secs(900);
 
-/// The storages for guests that `machine` serves, once for each host that has them.
+/// The storages for guests that `server` serves, once for each other host that has them.
 pub fn served<'a>(
     facts: &Facts<'a>,
-    machine: &HostName,
+    server: &'a HostName,
 ) -> impl Iterator<Item = &'a StorageSeen> + use<'a> {
-    let settings = facts.policy.host(machine).filter(|_| facts.seen.is_machine(machine));
-    let (serves, storages) = (settings.map_or(&[][..], |it| &it.serves), &facts.seen.storages);
+    let serves = facts.policy.host(server).map_or(&[][..], |it| &it.serves);
+    let storages = facts.seen.storages.iter().filter(move |storage| storage.host != *server);
     let names = serves.iter().filter_map(|served| match served {
         Serves::Storage { name, busy_when: BusyWhen::Guests } => Some(name),
         Serves::Storage { busy_when: BusyWhen::Backups, .. } | Serves::Qnetd => None,
     });
-    names.flat_map(move |name| storages.iter().filter(move |storage| storage.name == *name))
+    names.flat_map(move |name| storages.clone().filter(move |storage| storage.name == *name))
 }
 
 /// The machines that serve a storage of `host`.
@@ -52,20 +55,21 @@ pub fn is_mounted(storage: &StorageSeen) -> bool {
     storage.kind.as_deref().is_some_and(|kind| MOUNTED.contains(&kind))
 }
 
-/// The reasons of `machine`, given those of the cluster's hosts.
+/// The reasons of `server`, given those of the cluster's hosts.
 pub fn reasons(
     facts: &Facts<'_>,
-    machine: &HostName,
+    server: &HostName,
     hosts: &BTreeMap<HostName, Desired>,
 ) -> Vec<Reason> {
-    let mut reasons: Vec<Reason> =
-        served(facts, machine).filter_map(|one| need(facts, one, hosts.get(&one.host))).collect();
-    if reasons.is_empty() || outage::suspends(facts, machine) {
+    let mut reasons: Vec<Reason> = served(facts, server)
+        .filter_map(|one| need(facts, server, one, hosts.get(&one.host)))
+        .collect();
+    if reasons.is_empty() || outage::suspends(facts, server) {
         return Vec::new();
     }
-    // A need that begins during a pause ends it for the machine, as a window does that opens.
-    let pause = facts.ledger.host(machine).pause.as_ref();
-    if let Some(pause) = pause.filter(|_| paused(facts, machine).is_some()) {
+    // A need that begins during a pause ends it for the server, as a window does that opens.
+    let pause = facts.ledger.host(server).pause.as_ref();
+    if let Some(pause) = pause.filter(|_| paused(facts, server).is_some()) {
         reasons.retain(|reason| pause.until.is_none() && reason.since > pause.since);
     }
     reasons
@@ -74,10 +78,15 @@ pub fn reasons(
 /// Whether a machine is in use by the cluster, so that nobody can have meant it to go off.
 pub(super) fn in_use(facts: &Facts<'_>, machine: &HostName) -> bool {
     facts.open(machine).iter().any(|window| window.for_backups)
-        || served(facts, machine).any(|one| need(facts, one, None).is_some())
+        || served(facts, machine).any(|one| need(facts, machine, one, None).is_some())
 }
 
-fn need(facts: &Facts<'_>, storage: &StorageSeen, case: Option<&Desired>) -> Option<Reason> {
+fn need(
+    facts: &Facts<'_>,
+    server: &HostName,
+    storage: &StorageSeen,
+    case: Option<&Desired>,
+) -> Option<Reason> {
     let (host, record) = (&storage.host, facts.ledger.host(&storage.host));
     let reasons = case.filter(|case| case.left_alone.is_none()).map_or(&[][..], |it| &it.reasons);
     let on = facts.seen.is_member(host) || record.member;
@@ -88,11 +97,12 @@ fn need(facts: &Facts<'_>, storage: &StorageSeen, case: Option<&Desired>) -> Opt
     let came = record.came.filter(|_| record.off.is_none()).or(record.since);
     let since: Timestamp =
         if on { came.or(wanted)? } else { wanted.or(record.came.filter(|_| unmounts))? };
-    let reason = |said| Reason::new(Source::Use, said, since);
+    let machine = facts.seen.is_machine(server);
+    let reason = |said| Reason::new(if machine { Source::Use } else { Source::Fetch }, said, since);
     let booted = facts.seen.hosts.get(host).and_then(|look| look.up_since(facts.now));
     let booted = booted.or(record.booted).or(record.since);
     let boots = !on || booted.is_none_or(|booted| facts.now < booted + STARTS_WITHIN);
-    if is_mounted(storage) || boots {
+    if machine && (is_mounted(storage) || boots) {
         return Some(reason(coded!(REASONS, "storage", user = host, storage = storage.name)));
     }
     let asked =
@@ -100,7 +110,9 @@ fn need(facts: &Facts<'_>, storage: &StorageSeen, case: Option<&Desired>) -> Opt
     let needs = |guest: &Guest<'_>| {
         let starts = wanted.is_some() && timed::should_run(facts, *guest) || asked(guest);
         let uses = guest.facts(facts.seen).is_some_and(|it| it.needed.contains(&storage.name));
-        uses && (guest.status.may_run() || starts)
+        let runs = on && guest.status == RunState::Running;
+        let needs = if runs { !facts.seen.is_member(server) } else { starts };
+        uses && (needs || machine && guest.status.may_run())
     };
     let guest = facts.guests_on(host).find(needs)?.vmid;
     Some(reason(coded!(REASONS, "storage/guest", guest, user = host, storage = storage.name)))
