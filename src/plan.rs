@@ -13,7 +13,6 @@ mod capacity;
 mod cards;
 mod demand;
 mod drain;
-mod fallback;
 mod fate;
 pub mod forecast;
 mod grounds;
@@ -207,6 +206,16 @@ pub fn outcomes(
     pool::pool(&mut scene, &before.pool);
     wake::wake(&mut scene);
     outcome::outcomes(&scene, host)
+}
+
+/// Judges by one look alone, for commands that have no journal.
+pub fn glance<T>(policy: &Policy, seen: &Observation, judge: impl FnOnce(&Scene<'_>) -> T) -> T {
+    let mut ledger = Ledger::default();
+    for host in seen.hosts.keys() {
+        let processor = seen.readiness(host, None).and_then(|(_, it)| it.processor.clone());
+        ledger.hosts.entry(host.clone()).or_default().processor = processor;
+    }
+    judge(&scene(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
 }
 
 /// The input of all stages.

@@ -10,9 +10,10 @@ use jiff::Timestamp;
 
 use super::affinity::{beside, follows, kept_together};
 use super::capacity::{Candidate, Placement, Promised, arriving, place_all};
-use super::fallback::{Instead, instead};
 use super::load::Margin;
-use super::migratable::{facts, may_ever_go, may_go, migratable, quoted, serves_device, unread};
+use super::migratable::{
+    facts, may_ever_go, may_go, migratable, never_goes, quoted, serves_device, unread,
+};
 use super::rules::{backoff, could_not_stop, left_where_it_is, locked, refuges, waits};
 use super::scene::Scene;
 use crate::cluster::{GuestKind, HostName, Question, RunState, Vmid};
@@ -53,28 +54,6 @@ pub enum Departure {
 /// flight; one that never leaves keeps its host on.
 pub type Fate<'a> = (Guest<'a>, May<Departure>);
 
-/// What can become of a guest, before room is judged.
-pub enum Prospect<'a> {
-    /// It keeps its host on.
-    Stays,
-    /// It needs no room, because its rule lets it stop.
-    Stops,
-    Moves(Candidate<'a>),
-}
-
-/// What can become of a guest if only these hosts are there to take it.
-pub fn prospect<'a>(
-    scene: &Scene<'a>,
-    guest: Guest<'a>,
-    hosts: &BTreeSet<&HostName>,
-) -> Prospect<'a> {
-    if may_stop(scene, guest) {
-        return Prospect::Stops;
-    }
-    let candidate = reachable(scene, guest, hosts);
-    if candidate.hosts.is_empty() { Prospect::Stays } else { Prospect::Moves(candidate) }
-}
-
 /// A guest with those of `hosts` that it may go to when its own sleeps.
 pub fn reachable<'a>(
     scene: &Scene<'a>,
@@ -89,22 +68,55 @@ pub fn reachable<'a>(
 
 /// A guest that keeps `host` on, whichever other hosts are on.
 pub fn stuck(scene: &Scene<'_>, host: &HostName) -> Option<Vmid> {
-    let bound =
-        |guest: &Guest<'_>| guest.pinned() || refuges(scene.policy, *guest).next().is_none();
-    let nowhere = |guest: &Guest<'_>| {
-        !refuges(scene.policy, *guest).any(|(other, _)| may_ever_go(scene, *guest, other))
-    };
+    let hosts = |guest| refuges(scene.policy, guest).map(|(other, _)| other);
     let stays = || scene.guests_on(host).filter(|one| one.needs_room() && !may_stop(scene, *one));
     // What a rule decides alone costs no request.
-    stays().find(bound).or_else(|| stays().find(nowhere)).map(|guest| guest.vmid)
+    let by_rule = stays().find(|guest| guest.pinned() || hosts(*guest).next().is_none());
+    let by_any = || stays().find(|guest| bound(scene, *guest, hosts(*guest)).is_some());
+    by_rule.or_else(by_any).map(|guest| guest.vmid)
+}
+
+/// Why a guest can migrate to none of `hosts`, whichever of them are on, as far as known: a
+/// predicate.
+pub fn bound<'h>(
+    scene: &Scene<'_>,
+    guest: Guest<'_>,
+    hosts: impl Iterator<Item = &'h HostName>,
+) -> Option<String> {
+    if guest.pinned() {
+        return Some(cause!("obstacle/pinned"));
+    } else if guest.preemptible() {
+        return Some(cause!("obstacle/preemptible"));
+    } else if halted(guest) {
+        return Some(cause!("obstacle/in_state", state = guest.status));
+    } else if let Err(Not::Never(obstacle)) = migratable(scene, guest) {
+        return Some(obstacle.sentence);
+    }
+    let barred: Option<Vec<Blocked>> = hosts.map(|host| never_goes(scene, guest, host)).collect();
+    let (its, theirs): (Vec<_>, Vec<_>) = barred?.into_iter().partition(|one| one.guest.is_some());
+    let theirs = Vec::from_iter(theirs.into_iter().take(REASONS_TOLD).map(|one| one.sentence));
+    Some(match its.into_iter().next() {
+        Some(obstacle) => obstacle.sentence,
+        None if theirs.is_empty() => cause!("obstacle/no_other_host"),
+        None => cause!("obstacle/nowhere", why = theirs.join("; ")),
+    })
+}
+
+/// Whether a guest is in a state in which PVE neither migrates it nor shuts it down.
+fn halted(guest: Guest<'_>) -> bool {
+    let moves = guest.kind == GuestKind::Vm && guest.status.moves_live();
+    matches!(guest.status, RunState::Other(_)) && !moves
+}
+
+/// What becomes of a guest that no other host takes.
+pub fn otherwise(scene: &Scene<'_>, guest: Guest<'_>) -> May<Departure> {
+    apply_otherwise(scene, guest, stays(guest, "", String::new()), true)
 }
 
 /// Whether its rule lets it stop, as far as known.
 pub fn may_stop(scene: &Scene<'_>, guest: Guest<'_>) -> bool {
-    guest.rule.is_some_and(|rule| rule.otherwise.interrupts()) && {
-        let otherwise = apply_otherwise(scene, guest, stays(guest, "", String::new()), true);
-        matches!(otherwise, Ok(_) | Err(Not::Asked))
-    }
+    guest.rule.is_some_and(|rule| rule.otherwise.interrupts())
+        && matches!(otherwise(scene, guest), Ok(_) | Err(Not::Asked))
 }
 
 /// What would happen to each guest that uses `host` if the host were drained now.
@@ -320,7 +332,7 @@ fn departure(scene: &Scene<'_>, guest: Guest<'_>) -> May<Departure> {
     backoff(scene, vmid, &guest.host).or_else(lock).map_or(Ok(()), |it| Err(Not::Yet(it)))?;
     match &guest.status {
         RunState::Running => {}
-        RunState::Other(_) if guest.kind == GuestKind::Vm && guest.status.moves_live() => {}
+        RunState::Other(_) if !halted(guest) => {}
         RunState::Stopped if stuck_after_move(guest) || guest.awaits_window() => {}
         RunState::Unknown => return Err(unreported(scene, guest)),
         RunState::Other(_) | RunState::Stopped => return Err(Not::Never(in_state(guest))),
@@ -429,17 +441,27 @@ fn apply_otherwise(
         let serves = || serves_device(scene, vmid, Some(&guest.host)).map(|it| held_by(guest, &it));
         paused.or_else(serves).map_or(Ok(()), |it| Err(Not::Never(it)))?;
     }
-    let known = rule.otherwise.hibernates().then(|| facts(scene, guest)).flatten();
     let fails = could_not_stop(scene, guest, Tried::Hibernate);
-    let instead = instead(guest, known, fails.is_some()).ok_or_else(|| unread(scene, guest))?;
-    Err(Not::Never(match instead {
-        Instead::Hibernate => return Ok(Departure::Hibernate),
-        Instead::ShutDown => match could_not_stop(scene, guest, Tried::Stop) {
-            Some(fails) => does_not_stop(guest, false, fails),
-            None => return Ok(Departure::ShutDown),
-        },
-        Instead::Ha if nowhere => stays(guest, cause!("ha"), cause!("remedy/ha", vmid)),
-        Instead::Stay if nowhere && rule.otherwise == Otherwise::KeepAwake => keeps_awake(guest),
-        Instead::Ha | Instead::Stay => fails.map_or(closed, |it| does_not_stop(guest, true, it)),
+    if rule.otherwise.hibernates() && fails.is_none() {
+        // PVE hibernates no container, no guest of the HA manager, and no device's state.
+        let facts = facts(scene, guest).ok_or_else(|| unread(scene, guest))?;
+        let able = guest.kind == GuestKind::Vm && facts.blocks_hibernation().is_none();
+        if able && guest.ha.is_none() {
+            return Ok(Departure::Hibernate);
+        }
+    }
+    // The HA manager would start its guest again.
+    let shuts_down = rule.otherwise.shuts_down();
+    Err(Not::Never(if shuts_down && guest.ha.is_none() {
+        let Some(fails) = could_not_stop(scene, guest, Tried::Stop) else {
+            return Ok(Departure::ShutDown);
+        };
+        does_not_stop(guest, false, fails)
+    } else if nowhere && shuts_down {
+        stays(guest, cause!("ha"), cause!("remedy/ha", vmid))
+    } else if nowhere && rule.otherwise == Otherwise::KeepAwake {
+        keeps_awake(guest)
+    } else {
+        fails.map_or(closed, |it| does_not_stop(guest, true, it))
     }))
 }

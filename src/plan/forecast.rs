@@ -4,23 +4,17 @@
 //! A guest's configuration is read shortly before a window opens or closes on its host or on the
 //! one it prefers, and kept. Until then it costs no requests; `spot check --live` reads them all.
 //!
-//! **Does not know:** when anything will happen, whether a guest fits anywhere.
+//! **Does not know:** what becomes of a guest, which `fate` decides; when anything will happen.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::fallback::{Instead, instead};
-use super::migratable::{moved_back, unlike_all};
+use super::fate::{Departure, bound, otherwise};
 use super::rules::refuges;
-use super::scene::Scene;
-use crate::cluster::{
-    Answer, CpuModel, GuestFacts, GuestKind, HaMoveBack, HaStatus, HostName, Question, RunState,
-    Stamped, Tier, Vmid,
-};
-use crate::ledger::HostRecord;
+use super::scene::{Scene, Sight};
+use crate::cluster::{GuestKind, HostName, Question, RunState, Stamped, Tier, Vmid};
 use crate::policy::Policy;
-use crate::reasons::obstacle::way;
-use crate::reasons::{Blocked, Guest};
+use crate::reasons::{Guest, Not};
 use crate::words::cause;
 
 /// This long before a window opens or closes, the facts of its guests are read …
@@ -36,95 +30,38 @@ pub struct Forecast {
     pub host: HostName,
     /// A predicate: `has a PCI device (hostpci0)`.
     pub why: String,
-    /// Whether its host sleeps some day. If not, the guest only prefers another one.
-    sleeps: bool,
-    /// What happens to it, if known.
-    instead: Option<Instead>,
+    /// What happens to it, with the host's name.
+    pub then: String,
+    /// Whether it will not run while its host sleeps.
+    pub stops: bool,
 }
 
 impl Forecast {
-    /// What happens to it, with the host's name.
-    pub fn then(&self) -> String {
-        let host = &self.host;
-        match self.instead {
-            _ if !self.sleeps => cause!("then/stays", host),
-            Some(Instead::Hibernate) => cause!("then/hibernated"),
-            Some(Instead::ShutDown) => cause!("then/shut_down"),
-            Some(Instead::Stay) => cause!("then/keeps_on", host),
-            Some(Instead::Ha) => cause!("then/keeps_on_ha", host),
-            None => cause!("then/unknown"),
-        }
-    }
-
-    /// Whether it will not run while its host sleeps.
-    pub fn stops(&self) -> bool {
-        self.sleeps && !matches!(self.instead, Some(Instead::Stay | Instead::Ha))
-    }
-
     /// `vm 201 has a PCI device (hostpci0): it will be shut down, not migrated`.
     pub fn sentence(&self) -> String {
-        format!("{} {} {}: {}", self.kind, self.guest, self.why, self.then())
+        format!("{} {} {}: {}", self.kind, self.guest, self.why, self.then)
     }
 }
 
 /// The forecast for a guest that has a reason to migrate some day and cannot.
-pub fn foresee(
-    policy: &Policy,
-    guest: Guest<'_>,
-    facts: Option<&GuestFacts>,
-    managed: Option<&HaStatus>,
-    processors: &BTreeMap<HostName, CpuModel>,
-) -> Option<Forecast> {
-    if !may_have_to_move(policy, guest) {
+pub fn foresee(scene: &Scene<'_>, guest: Guest<'_>) -> Option<Forecast> {
+    if !may_have_to_move(scene.policy, guest) {
         return None;
     }
-    let sleeps = sleeps(policy, &guest.host);
-    let moves = guest.kind == GuestKind::Vm && guest.status.moves_live();
-    let (paused, halted) = match &guest.status {
-        RunState::Other(_) if moves => (true, None),
-        RunState::Other(state) => (true, Some(cause!("obstacle/in_state", state))),
-        RunState::Running | RunState::Stopped | RunState::Unknown => (false, None),
+    let (host, sleeps) = (guest.host.clone(), sleeps(scene.policy, &guest.host));
+    let (why, fate) = scene.by(Sight::Unasked, || {
+        Some((bound(scene, guest, targets(scene.policy, guest, sleeps))?, otherwise(scene, guest)))
+    })?;
+    let restarted = guest.ha.is_some() && guest.rule.is_some_and(|it| it.otherwise.shuts_down());
+    let (then, stops) = match fate {
+        _ if !sleeps => (cause!("then/stays", host), false),
+        Ok(Departure::Hibernate) => (cause!("then/hibernated"), true),
+        Ok(_) => (cause!("then/shut_down"), true),
+        Err(Not::Never(_)) if restarted => (cause!("then/keeps_on_ha", host), false),
+        Err(Not::Never(_)) => (cause!("then/keeps_on", host), false),
+        Err(Not::Asked | Not::Yet(_)) => (cause!("then/unknown"), true),
     };
-    let mut hosts = targets(policy, guest, sleeps).peekable();
-    let held = facts.and_then(|facts| way(guest, true, facts).err());
-    let why = if guest.pinned() {
-        cause!("obstacle/pinned")
-    } else if let Some(halted) = halted {
-        halted
-    } else if let Some(obstacle) = held {
-        obstacle.sentence
-    } else if hosts.peek().is_none() {
-        cause!("obstacle/no_other_host")
-    } else {
-        let (facts, hosts) = (facts?, hosts.collect::<Vec<_>>());
-        let obstacle = taken_from_all(managed, guest, &hosts);
-        match obstacle.or_else(|| unlike_all(guest, facts, &hosts, processors)) {
-            Some(obstacle) => obstacle.sentence,
-            None => kept_from_all(facts, &hosts)?,
-        }
-    };
-    let instead = if paused { Some(Instead::Stay) } else { instead(guest, facts, false) };
-    let (vmid, kind, host) = (guest.vmid, guest.kind, guest.host.clone());
-    Some(Forecast { guest: vmid, kind, host, why, sleeps, instead })
-}
-
-/// The HA manager would keep it on none of these hosts.
-fn taken_from_all(
-    managed: Option<&HaStatus>,
-    guest: Guest<'_>,
-    hosts: &[&HostName],
-) -> Option<Blocked> {
-    let back = |host: &&HostName| managed?.moved_back_by_ha(guest.kind, guest.vmid, host);
-    let all: Option<Vec<HaMoveBack>> = hosts.iter().map(back).collect();
-    all?.first().map(|back| moved_back(guest.vmid, back))
-}
-
-/// PVE allows none of these hosts, because of their hardware or the HA manager's rules.
-fn kept_from_all(facts: &GuestFacts, hosts: &[&HostName]) -> Option<String> {
-    let kept: Option<BTreeSet<String>> =
-        hosts.iter().map(|host| Some(format!("{host} ({})", facts.barred.get(*host)?))).collect();
-    let kept: Vec<String> = kept?.into_iter().collect();
-    Some(cause!("obstacle/nowhere", join = kept.join(" or ")))
+    Some(Forecast { guest: guest.vmid, kind: guest.kind, host, why, then, stops })
 }
 
 /// The hosts it may have to migrate to: any refuge if its own host sleeps, else only better ones.
@@ -142,19 +79,10 @@ fn targets<'a>(
 /// Every guest that will not migrate. Missing facts are asked for.
 pub(super) fn look_ahead(scene: &Scene<'_>) -> Vec<Forecast> {
     let mut forecasts = Vec::new();
-    let known = |(host, record): (&HostName, &HostRecord)| {
-        record.processor.clone().map(|processor| (host.clone(), processor))
-    };
-    let processors: BTreeMap<HostName, CpuModel> =
-        scene.ledger.hosts.iter().filter_map(known).collect();
     // Without quorum no guest migrates, and PVE does not list possible targets.
     let quorum = scene.seen.quorate != Some(false);
     let young = |one: &Stamped| scene.seen.turn_began.since(one.asked) < YOUNG;
     let manager = scene.seen.answers.get(&Question::HaStatus);
-    let managed = match scene.seen.last(&Question::HaStatus) {
-        Some(Answer::HaStatus(status)) => Some(&**status),
-        Some(_) | None => None,
-    };
     let hosts = scene.policy.hosts().keys();
     let near: BTreeSet<&HostName> = hosts.filter(|host| edge_is_near(scene, host)).collect();
     for guest in scene.guests() {
@@ -181,7 +109,7 @@ pub(super) fn look_ahead(scene: &Scene<'_>) -> Vec<Forecast> {
         if guest.ha.is_some() && due {
             scene.ask(Question::HaStatus);
         }
-        forecasts.extend(foresee(scene.policy, guest, known, managed, &processors));
+        forecasts.extend(foresee(scene, guest));
     }
     forecasts
 }
@@ -216,8 +144,9 @@ fn edge_is_near(scene: &Scene<'_>, host: &HostName) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::{Device, GuestSeen, LocalVolume, VolumeKind};
-    use crate::ledger::GuestRecord;
+    use crate::cluster::{
+        Answer, Device, GuestFacts, GuestSeen, LocalVolume, Moment, Observation, VolumeKind,
+    };
     use crate::policy::text::{PolicyFile, read};
 
     const POLICY: &str = r#"
@@ -237,15 +166,18 @@ guests:
     fn said(tag: &str, kind: GuestKind, host: &str, ha: bool, facts: &GuestFacts) -> String {
         let reading = read(&[PolicyFile { name: "home.yaml".into(), text: POLICY.into() }]);
         let policy = reading.policy.unwrap();
-        let seen = GuestSeen {
+        let guest = GuestSeen {
             tags: BTreeSet::from([tag.to_owned()]).into(),
             ha: ha.then(|| "started".into()),
             ..GuestSeen::plain(kind, host.into(), RunState::Running)
         };
-        let traits = crate::policy::GuestTraits::of(Vmid(201), &seen, || None);
-        let (record, rule) = (&GuestRecord::default(), policy.guest_rule(&traits));
-        let guest = Guest { vmid: Vmid(201), seen: &seen, record, rule };
-        let found = foresee(&policy, guest, Some(facts), None, &BTreeMap::new());
+        let asked = Moment { civil: jiff::Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO };
+        let mut seen = Observation::blank(asked);
+        seen.guests.insert(Vmid(201), guest);
+        let answer = Ok(Answer::Guest(facts.clone().into()));
+        seen.answers.insert(Question::Guest(Vmid(201)), Stamped { asked, answer });
+        let found =
+            crate::plan::glance(&policy, &seen, |scene| foresee(scene, scene.guest(Vmid(201))?));
         found.map_or("it moves".into(), |forecast| forecast.sentence())
     }
 
@@ -273,6 +205,10 @@ guests:
         };
         let kept_from_one =
             GuestFacts { barred: [no_storage("host1")].into(), ..GuestFacts::default() };
+        let replicated = GuestFacts {
+            replication_targets: [HostName::from("host2")].into(),
+            ..GuestFacts::default()
+        };
         let (vm, ct) = (GuestKind::Vm, GuestKind::Ct);
         let table = [
             said("desktop", vm, "host3", false, &plain),
@@ -290,6 +226,7 @@ guests:
             said("none", vm, "host2", false, &kept),
             said("desktop", vm, "host3", false, &kept_from_one),
             said("desktop", vm, "host1", true, &plain),
+            said("desktop", vm, "host3", false, &replicated),
         ];
         assert_eq!(table.join("\n"), SAID);
     }
@@ -309,9 +246,11 @@ ct 201 is a container, and its rule does not allow a restart: it keeps host2 on 
 it moves
 vm 201 has a PCI device (hostpci0): it stays on host1
 it moves
-vm 201 cannot run elsewhere, because PVE does not allow host1 (it has no storage fast) or host3 \
-(it has no storage fast): it keeps host2 on while it runs
-vm 201 cannot run elsewhere, because PVE does not allow host1 (it has no storage fast): it keeps \
+vm 201 cannot run elsewhere (PVE does not let it go to host1: it has no storage fast; PVE does not \
+let it go to host3: it has no storage fast): it keeps host2 on while it runs
+vm 201 cannot run elsewhere (PVE does not let it go to host1: it has no storage fast): it keeps \
 host3 on while it runs
-it moves";
+it moves
+vm 201 cannot run elsewhere (it is running and not replicated to host1): it keeps host3 on while \
+it runs";
 }

@@ -7,14 +7,13 @@
 //!
 //! **Does not know:** where a guest should run, whether it fits there.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::processor;
 use super::rules::{asked_since, left_where_it_is, waits};
 use super::scene::Scene;
 use crate::cluster::{
-    Answer, CpuModel, GuestFacts, GuestKind, HaMoveBack, HaStatus, HostName, Observation, Question,
+    Answer, GuestFacts, GuestKind, HaMoveBack, HaStatus, HostName, Observation, Question,
     REPORTED_WITHIN, RunState, Stamped, Vmid,
 };
 use crate::ledger::Tried;
@@ -167,7 +166,7 @@ fn left_by_ha(status: &HaStatus, guest: Guest<'_>, target: &HostName) -> May {
 }
 
 /// The obstacle of a guest that the HA manager would move away again.
-pub fn moved_back(vmid: Vmid, back: &HaMoveBack) -> Blocked {
+fn moved_back(vmid: Vmid, back: &HaMoveBack) -> Blocked {
     let (name, not_to) = (&back.place.name, &back.not_to);
     if let Some(word) = &back.place.unknown {
         return blocked!("obstacle/unknown_rule", guest = vmid, name, word);
@@ -204,15 +203,19 @@ pub fn may_go(scene: &Scene<'_>, guest: Guest<'_>, how: Migration, target: &Host
     status.map_or(Ok(()), |status| seen_by_manager(status, target))
 }
 
-/// Whether no lasting obstacle keeps a guest from migrating to `target`, as far as known.
-pub fn may_ever_go(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> bool {
+/// The lasting obstacle that keeps a guest from migrating to `target`, as far as known.
+pub fn never_goes(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> Option<Blocked> {
+    let failed = left_where_it_is(scene, guest.vmid, target).map(|it| Not::never(it.sentence));
     let goes = || migratable(scene, guest).and_then(|(how, _)| may_go(scene, guest, how, target));
-    !guest.pinned()
-        && left_where_it_is(scene, guest.vmid, target).is_none()
-        && !matches!(goes(), Err(Not::Never(_)))
+    let Not::Never(obstacle) = failed.or_else(|| goes().err())? else { return None };
+    Some(obstacle)
 }
 
-/// The same without the HA manager. An unknown configuration counts as no obstacle; for a live
+pub fn may_ever_go(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> bool {
+    !guest.pinned() && never_goes(scene, guest, target).is_none()
+}
+
+/// [`may_go`] without the HA manager. An unknown configuration counts as no obstacle; for a live
 /// migration the processors are compared too.
 fn may_enter(scene: &Scene<'_>, guest: Guest<'_>, how: Migration, target: &HostName) -> May {
     let vmid = guest.vmid;
@@ -272,31 +275,8 @@ fn continues_on(scene: &Scene<'_>, guest: Guest<'_>, facts: &GuestFacts, target:
         return Err(Not::yet(cause!("processor_unread", unseen)));
     };
     let unlike = processor::unlike(facts, from, to, target);
-    unlike.map_or(Ok(()), |described| Err(Not::Never(other_processor(guest.vmid, &described))))
-}
-
-fn other_processor(vmid: Vmid, described: &str) -> Blocked {
-    blocked!("obstacle/processor", guest = vmid, processor = described)
-}
-
-/// Why a running VM can migrate live to none of `hosts` because of their processors; `None` while
-/// one of these is unknown.
-pub fn unlike_all(
-    guest: Guest<'_>,
-    facts: &GuestFacts,
-    hosts: &[&HostName],
-    processors: &BTreeMap<HostName, CpuModel>,
-) -> Option<Blocked> {
-    if guest.kind != GuestKind::Vm || !guest.status.may_run() {
-        return None;
-    }
-    let from = processors.get(&guest.host)?;
-    let mut first = None;
-    for host in hosts {
-        let described = processor::unlike(facts, from, processors.get(*host)?, host)?;
-        first.get_or_insert_with(|| other_processor(guest.vmid, &described));
-    }
-    first
+    let obstacle = |processor| blocked!("obstacle/processor", guest = guest.vmid, processor);
+    unlike.map_or(Ok(()), |described: String| Err(Not::Never(obstacle(described))))
 }
 
 /// Why the configuration of a guest is not known: it is being read, or could not be.

@@ -4,30 +4,27 @@
 //! Each host that is on backs up its own guests; PVE silently skips the guests of all others. A
 //! guest that migrates before its host sleeps is backed up on its new host.
 //!
-//! **Does not know:** the ledger; the result depends only on the policy and the observation.
+//! **Does not know:** leases; only the schedule says when a host is off.
 
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 
 use super::forecast::foresee;
-use crate::cluster::{
-    BackupJob, GuestSeen, HostName, Observation, RunState, StorageConfig, Tier, Vmid,
-};
-use crate::ledger::GuestRecord;
-use crate::policy::{BusyWhen, GuestTraits, Policy, Serves};
+use super::scene::Scene;
+use crate::cluster::{BackupJob, HostName, RunState, StorageConfig, Tier};
+use crate::policy::{BusyWhen, Policy, Serves};
 use crate::reasons::{Blocked, Guest, blocked};
 use crate::words::row;
 
 /// Everything that the jobs will miss in their next run. `storages` are those that the API token
 /// may see.
 pub fn missed(
-    policy: &Policy,
-    seen: &Observation,
+    scene: &Scene<'_>,
     jobs: &[BackupJob],
     storages: &BTreeMap<String, StorageConfig>,
 ) -> Vec<Blocked> {
-    let mut missed = Vec::new();
+    let (policy, seen, mut missed) = (scene.policy, scene.seen, Vec::new());
     for job in jobs.iter().filter(|job| job.enabled) {
         let storage = job.storage.as_deref().unwrap_or_default();
         if storages.get(storage).is_some_and(|config| config.disabled) {
@@ -42,7 +39,7 @@ pub fn missed(
         if job.repeats {
             continue;
         }
-        missed.extend(policy.hosts().keys().filter_map(|host| asleep(policy, seen, host, job, at)));
+        missed.extend(policy.hosts().keys().filter_map(|host| asleep(scene, host, job, at)));
     }
     missed
 }
@@ -66,13 +63,8 @@ fn server_asleep(
 }
 
 /// The guests of `host` that a job skips because `host` is off at that time.
-fn asleep(
-    policy: &Policy,
-    seen: &Observation,
-    host: &HostName,
-    job: &BackupJob,
-    at: Timestamp,
-) -> Option<Blocked> {
+fn asleep(scene: &Scene<'_>, host: &HostName, job: &BackupJob, at: Timestamp) -> Option<Blocked> {
+    let policy = scene.policy;
     let sleeps = policy.host(host).is_some_and(|settings| settings.tier != Tier::Low);
     let here = job.node.as_ref().is_none_or(|node| node == host);
     let waits =
@@ -80,11 +72,9 @@ fn asleep(
     if !sleeps || !here || waits || policy.opening(host, at, &[]).is_some() {
         return None;
     }
-    let left = seen.guests_on(host).filter(|(vmid, guest)| {
-        let covered = !guest.template && job.whose.includes(**vmid, guest.pool.as_deref());
-        covered && stays(policy, seen, **vmid, guest)
-    });
-    let left: Vec<String> = left.map(|(vmid, guest)| named(*vmid, guest)).collect();
+    let covered =
+        scene.guests_on(host).filter(|it| job.whose.includes(it.vmid, it.pool.as_deref()));
+    let left: Vec<String> = covered.filter(|guest| stays(scene, *guest)).map(named).collect();
     if left.is_empty() {
         return None;
     }
@@ -94,24 +84,20 @@ fn asleep(
 }
 
 /// Whether a guest lies on its host while the host is off.
-fn stays(policy: &Policy, seen: &Observation, vmid: Vmid, guest: &GuestSeen) -> bool {
-    if !seen.is_member(&guest.host) || guest.status == RunState::Stopped {
-        return true;
-    }
-    let rule = policy.guest_rule(&GuestTraits::of(vmid, guest, || None));
-    let guest = Guest { vmid, seen: guest, record: &GuestRecord::default(), rule };
-    let ahead = foresee(policy, guest, guest.facts(seen), None, &BTreeMap::new());
-    ahead.is_some_and(|ahead| ahead.stops())
+fn stays(scene: &Scene<'_>, guest: Guest<'_>) -> bool {
+    let lies = !scene.seen.is_member(&guest.host) || guest.status == RunState::Stopped;
+    lies || foresee(scene, guest).is_some_and(|ahead| ahead.stops)
 }
 
-fn named(vmid: Vmid, guest: &GuestSeen) -> String {
+fn named(guest: Guest<'_>) -> String {
+    let vmid = guest.vmid;
     guest.name.as_ref().map_or_else(|| vmid.to_string(), |name| format!("{vmid} ({name})"))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::{GuestKind, HostSeen, Moment, Whose};
+    use crate::cluster::{GuestKind, GuestSeen, HostSeen, Moment, Observation, Vmid, Whose};
     use crate::policy::text::{PolicyFile, read};
 
     const POLICY: &str = "
@@ -141,7 +127,9 @@ policies:
         }
         let nas = StorageConfig { kind: "nfs".into(), disabled, hosts: None };
         let storages = BTreeMap::from([("nas".to_owned(), nas)]);
-        let found = missed(&policy, &seen, std::slice::from_ref(job), &storages);
+        let found = crate::plan::glance(&policy, &seen, |it| {
+            missed(it, std::slice::from_ref(job), &storages)
+        });
         found.into_iter().map(|one| format!("{}: {}", one.code, one.sentence)).collect()
     }
 

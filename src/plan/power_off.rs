@@ -118,12 +118,13 @@ fn one(
     }
     // A guest that stays keeps its host on. Nothing else needs to be read as long as it does.
     let mut with_guests = promised.clone();
-    let Drain { requests, objections } = drain(scene, &mut with_guests, host);
-    if requests.is_none() && !objections.is_empty() {
+    let drain = drain(scene, &mut with_guests, host);
+    let objections = &drain.objections;
+    if drain.requests.is_none() && !objections.is_empty() {
         let stays =
             scene.drained(host) || objections.iter().any(|not| matches!(not, Not::Never(_)));
         return (
-            StageOutput::objections(&objections),
+            StageOutput::objections(objections),
             if stays { Step::Stays } else { Step::Waits },
         );
     }
@@ -148,9 +149,9 @@ fn one(
     let told = told.next().filter(|_| explains);
     let because = told.map_or_else(|| reason!("nothing"), |told| told.sentence);
     *promised = with_guests;
-    let part = match requests {
+    let part = match drain.requests {
         None => StageOutput::moving(rest, because, vec![Request::PowerOff { host: host.clone() }]),
-        Some(_) => Drain { requests, objections }.planned(host, &because),
+        Some(_) => drain.planned(host, &because),
     };
     (part, Step::Goes)
 }

@@ -179,7 +179,7 @@ fn backups(scene: &Scene<'_>) -> StageOutput {
     if let (Some(Answer::BackupJobs(jobs)), Some(Answer::Storages(storages))) =
         (scene.seen.last(&Question::BackupJobs), scene.seen.last(&Question::Storages))
     {
-        let missed = missed(scene.policy, scene.seen, jobs, storages);
+        let missed = missed(scene, jobs, storages);
         // Hosts that are on for their votes are on at that time too.
         let kept_on = |host: &HostName| scene.quorum_hosts.keeps_on(host);
         told.extend(missed.into_iter().filter(|one| !one.host.as_ref().is_some_and(kept_on)));

@@ -126,7 +126,7 @@ impl From<&Forecast> for ForecastShown {
             guest: forecast.guest,
             host: forecast.host.clone(),
             why: forecast.why.clone(),
-            then: forecast.then(),
+            then: forecast.then.clone(),
             sentence: forecast.sentence(),
         }
     }

@@ -16,13 +16,13 @@ use super::warnings::{self, About, Addresses, Doubt};
 use crate::cli::live;
 use crate::cli::output::{self, Sheet, Style, plain, table};
 use crate::cluster::quorum::disorder::written_device_votes;
-use crate::cluster::{Answer, GuestFacts, GuestSeen, HostName, Observation, Question, Vmid};
+use crate::cluster::{Answer, GuestSeen, HostName, Observation, Question, RunState, Vmid};
 use crate::config::Config;
-use crate::ledger::GuestRecord;
 use crate::plan::forecast::foresee;
+use crate::plan::{Forecast, Scene, glance};
+use crate::policy::Policy;
 use crate::policy::text::{Fault, Marks};
 use crate::policy::votes::{Votes, never_off};
-use crate::policy::{GuestTraits, Policy};
 use crate::reasons::Guest;
 use crate::site::RealClock;
 use crate::words::{advice, phrase};
@@ -105,6 +105,7 @@ pub(super) async fn ask(config: &Config, policy: &Policy) -> anyhow::Result<Surv
     questions.extend(seen.members().into_iter().map(Question::Readiness));
     let guests = seen.guests.iter().filter(|(_, guest)| !guest.template && !hibernated(guest));
     questions.extend(guests.take(GUESTS_AT_MOST).map(|(vmid, _)| Question::Guest(*vmid)));
+    questions.extend(seen.guests.values().any(|it| it.ha.is_some()).then_some(Question::HaStatus));
     output::remark(&phrase!(CHECK, "asks"));
     questions.retain(|question| !seen.answers.contains_key(question));
     let mut seen = live::look(&mut site, &questions, ANSWERS_WITHIN).await;
@@ -136,36 +137,34 @@ impl Survey {
                 && seen.guests.values().all(|guest| guest.name.is_some()),
             ..Survey::default()
         };
-        let processors = warnings::processors(seen);
-        let (record, matcher) = (GuestRecord::default(), policy.matcher());
-        for (vmid, guest) in seen.guests.iter().filter(|(_, guest)| !guest.template) {
-            let found =
-                GuestFound { vmid: *vmid, name: guest.name.clone(), host: guest.host.clone() };
-            let rule = matcher.rule(&GuestTraits::of(*vmid, guest, || None));
-            let at = rule.map(|rule| policy.rule_number(rule));
-            match at.and_then(|at| survey.rules.get_mut(at)) {
-                Some(rule) => rule.guests.push(found.clone()),
-                None => survey.unmatched.push(found.clone()),
-            }
-            if hibernated(guest) {
-                continue;
-            }
-            match facts(seen, *vmid) {
-                Ok(facts) => {
-                    let guest = Guest { vmid: *vmid, seen: guest, record: &record, rule };
-                    let ahead = foresee(policy, guest, Some(facts), None, &processors);
-                    survey.stuck.extend(ahead.map(|ahead| Stuck {
-                        guest: found,
-                        why: format!("it {}", ahead.why),
-                        then: ahead.then(),
-                    }));
-                }
-                Err(why) => survey.gaps.push(why),
-            }
+        // A stopped guest is judged as it will be when it runs.
+        let mut running = seen.clone();
+        for (vmid, _) in seen.guests.iter().filter(|(_, guest)| !guest.status.may_run()) {
+            running.guests.get_mut(vmid).expect("a copy has it").status = RunState::Running;
         }
+        glance(policy, &running, |scene| scene.guests().for_each(|guest| survey.add(scene, guest)));
         survey.guests_seen = survey.gaps.is_empty();
         survey.gaps.extend(warnings::gaps(policy, seen));
         survey
+    }
+
+    fn add(&mut self, scene: &Scene<'_>, guest: Guest<'_>) {
+        let (vmid, name, host) = (guest.vmid, guest.name.clone(), guest.host.clone());
+        let found = GuestFound { vmid, name, host };
+        let at = guest.rule.map(|rule| scene.policy.rule_number(rule));
+        match at.and_then(|at| self.rules.get_mut(at)) {
+            Some(rule) => rule.guests.push(found.clone()),
+            None => self.unmatched.push(found.clone()),
+        }
+        if hibernated(&guest) {
+            return;
+        }
+        if scene.seen.guest_facts(vmid).is_none() {
+            let gap = scene.seen.gap(&Question::Guest(vmid)).map(ToString::to_string);
+            self.gaps.push(gap.unwrap_or_else(|| phrase!(CHECK, "guest_late", guest = vmid)));
+        } else if let Some(Forecast { why, then, .. }) = foresee(scene, guest) {
+            self.stuck.push(Stuck { guest: found, why: format!("it {why}"), then });
+        }
     }
 
     /// The findings that are errors of the policies.
@@ -253,14 +252,6 @@ fn names(guests: &[GuestFound]) -> String {
     match guests {
         [] => "no guest".into(),
         some => some.iter().map(shown).collect::<Vec<_>>().join(", "),
-    }
-}
-
-fn facts(seen: &Observation, vmid: Vmid) -> Result<&GuestFacts, String> {
-    match seen.answers.get(&Question::Guest(vmid)).map(|one| &one.answer) {
-        Some(Ok(Answer::Guest(facts))) => Ok(facts),
-        Some(Err(gap)) => Err(gap.to_string()),
-        Some(Ok(_)) | None => Err(phrase!(CHECK, "guest_late", guest = vmid)),
     }
 }
 

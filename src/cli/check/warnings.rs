@@ -14,7 +14,7 @@ use crate::cluster::rights::{Home, ROLES};
 use crate::cluster::{
     Answer, BackupJob, CpuModel, HostName, Mac, Observation, Question, Stamped, Tier,
 };
-use crate::plan::{missed, unknown_ways};
+use crate::plan::{glance, missed, unknown_ways};
 use crate::policy::{Otherwise, Policy};
 use crate::reasons::Blocked;
 use crate::words::{advice, list, phrase};
@@ -125,7 +125,7 @@ pub fn warnings(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
 }
 
 /// The processors of the hosts that are up.
-pub fn processors(seen: &Observation) -> BTreeMap<HostName, CpuModel> {
+fn processors(seen: &Observation) -> BTreeMap<HostName, CpuModel> {
     let one = |(question, stamped): (&Question, &Stamped)| match (question, &stamped.answer) {
         (Question::Readiness(host), Ok(Answer::Readiness(readiness))) => {
             Some((host.clone(), readiness.processor.clone()?))
@@ -228,7 +228,10 @@ fn unsaved(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
         let host = one.host.as_ref().or(any)?.clone();
         Some(Doubt { about: About::Host(host), sentence: one.sentence, remedy: one.remedy })
     };
-    missed(policy, seen, jobs, storages).into_iter().filter_map(doubt).collect()
+    glance(policy, seen, |scene| missed(scene, jobs, storages))
+        .into_iter()
+        .filter_map(doubt)
+        .collect()
 }
 
 /// Policies that wait for backups that no job makes.

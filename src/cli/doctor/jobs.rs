@@ -8,7 +8,7 @@ use jiff::Timestamp;
 
 use super::{Checks, State, Visit, answer};
 use crate::cluster::{Answer, HostName, Question};
-use crate::plan::missed;
+use crate::plan::{glance, missed};
 use crate::policy::{Policy, Serves};
 use crate::pve::JobFound;
 use crate::words::list;
@@ -97,7 +97,7 @@ async fn backups(visit: &Visit<'_>, policy: &Policy, to: &HostName, checks: &mut
     if let (Some(Ok(Answer::BackupJobs(jobs))), Some(Ok(Answer::Storages(storages)))) =
         (answer(&visit.seen, &Question::BackupJobs), answer(&visit.seen, &Question::Storages))
     {
-        for one in missed(policy, &visit.seen, jobs, storages) {
+        for one in glance(policy, &visit.seen, |scene| missed(scene, jobs, storages)) {
             collides = true;
             by.add(State::Warning, (one.sentence, one.remedy));
         }

@@ -15,7 +15,7 @@ use crate::cluster::{HostName, Tier, Vmid};
 use crate::ledger::HALF_AN_HOUR;
 use crate::plan::capacity::{Candidate, Promised, demand};
 use crate::plan::demand::Demand;
-use crate::plan::fate::{Prospect, prospect, stuck};
+use crate::plan::fate::{may_stop, reachable, stuck};
 use crate::plan::inhibit::{inhibitors, tagged_to_stay};
 use crate::plan::scene::{Scene, Sight};
 use crate::reasons::schedule::{kept_off, openings};
@@ -122,14 +122,12 @@ impl<'s, 'a> Question<'s, 'a> {
         let (mut guests, mut certain) = (Vec::new(), true);
         for (option, host) in options.iter().enumerate() {
             for guest in scene.guests_on(host).filter(|guest| guest.needs_room() && runs(*guest)) {
-                let candidate = match prospect(scene, guest, &open) {
-                    Prospect::Stops => continue,
-                    Prospect::Stays => Candidate::new(guest, Vec::new()),
-                    Prospect::Moves(candidate) => candidate,
-                };
+                if may_stop(scene, guest) {
+                    continue;
+                }
                 certain &= guest.facts(scene.seen).is_some();
                 guests.push((guest.vmid, option));
-                candidates.push(candidate);
+                candidates.push(reachable(scene, guest, &open));
             }
         }
         // What would fill a host at once would only wake its helper again.
