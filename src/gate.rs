@@ -31,6 +31,7 @@ pub use self::ahead::{Outlook, against_all, outlook, stays};
 use crate::cluster::{HostName, Moment, Observation, Question, Vmid};
 use crate::request::{Move, Request};
 use crate::undertaking::Undertaking;
+use crate::words::Text;
 
 /// Whether automatic requests are carried out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -187,7 +188,7 @@ pub struct Refusal {
     /// The code of its finding, if it has one (`expected_lowered`); otherwise the clause's name.
     pub code: &'static str,
     pub sentence: String,
-    pub remedy: String,
+    pub remedy: Text,
     /// When it ends by itself, if known.
     pub until: Option<Timestamp>,
     /// It only waits for missing answers, which is not worth reporting.
@@ -215,7 +216,7 @@ enum Finding {
         /// When the objection ends by itself, if known.
         until: Option<Timestamp>,
         sentence: String,
-        remedy: String,
+        remedy: Text,
     },
     /// Not known yet; with a sentence if it was asked and could not be answered.
     Ask {

@@ -38,7 +38,7 @@ use crate::reasons::{Blocked, ReasonText};
 use crate::request::Move;
 use crate::undertaking::UndertakingId;
 pub use crate::words::ModeCode;
-use crate::words::{BlockCode, ReasonCode, codes, ends_by};
+use crate::words::{BlockCode, ReasonCode, Text, codes, ends_by, text};
 pub use crate::words::{EntryKind, Purpose, PurposeCode, StageCode, StateCode, about};
 
 pub use agenda::{Agenda, QuietShown, WindowShown};
@@ -194,7 +194,7 @@ pub struct ReasonShown {
     pub until: Option<Timestamp>,
     /// What ends it, mostly a command.
     #[serde(default)]
-    pub remedy: String,
+    pub remedy: Text,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -203,7 +203,7 @@ pub struct HoldShown {
     pub host: Option<HostName>,
     pub guest: Option<Vmid>,
     pub sentence: String,
-    pub remedy: String,
+    pub remedy: Text,
     pub until: Option<Timestamp>,
 }
 
@@ -248,7 +248,7 @@ pub struct Why {
     /// What is blocked in the whole cluster, which affects this host too.
     pub holds: Vec<HoldShown>,
     /// What would change its state, one sentence each.
-    pub changes: Vec<String>,
+    pub changes: Vec<Text>,
     /// The next window for it; `null` if there is none or no policy is known.
     #[serde(default)]
     pub next_window: Option<WindowShown>,
@@ -378,12 +378,13 @@ impl ReasonShown {
     }
 
     /// When it ends by itself, and what ends it sooner.
-    fn end(&self) -> Option<String> {
-        let remedy = (!self.remedy.is_empty()).then_some(self.remedy.as_str());
-        let sooner = remedy.map_or(String::new(), |remedy| format!("; sooner: {remedy}"));
-        match self.until {
-            Some(until) => Some(format!("until {until}: {}{sooner}", self.sentence)),
-            None => remedy.map(|remedy| format!("{}: {remedy}", self.sentence)),
+    fn end(&self) -> Option<Text> {
+        let (why, remedy) = (&self.sentence, &self.remedy);
+        match (self.until, remedy.is_empty()) {
+            (Some(until), true) => Some(text!(COMMANDS, "ends/at", until, why)),
+            (Some(until), false) => Some(text!(COMMANDS, "ends/sooner", until, why, remedy)),
+            (None, false) => Some(text!(COMMANDS, "ends", why, remedy)),
+            (None, true) => None,
         }
     }
 }
@@ -480,6 +481,9 @@ pub struct EntryShown {
     pub sentence: String,
     pub host: Option<HostName>,
     pub guest: Option<Vmid>,
+    /// The host that its guest has left, and the one it has reached.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub moved: Option<[HostName; 2]>,
     /// The undertaking that it belongs to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub undertaking: Option<UndertakingId>,

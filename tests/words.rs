@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::path::Path;
 
-use spot::words::TABLES;
+use spot::words::{BLOCKED, CAUSES, PAGE, REASONS, REFUSALS, REPLIES, TABLES, Verb};
 
 /// What is understood at first reading. Commands to paste (in backticks) may be longer.
 const CHARACTERS_AT_MOST: usize = 90;
@@ -49,6 +49,22 @@ fn each_sentence_has_a_unique_name_and_is_short() {
                 let short = characters <= CHARACTERS_AT_MOST;
                 assert!(short, "{about}: {name} has {characters} characters: {part}");
             }
+        }
+    }
+}
+
+#[test]
+fn sentences_of_the_page_mark_their_commands() {
+    // It is quoted in the sentence of a block, which is plain text.
+    const QUOTED: &str = "remedy/up";
+    for (name, sentence, remedy) in [BLOCKED, CAUSES, PAGE, REASONS, REFUSALS, REPLIES].concat() {
+        let text = format!("{sentence}; {remedy}").replace("[until spot", "[spot");
+        for verb in Verb::ALL.into_iter().filter(|_| name != QUOTED) {
+            let command = format!("spot {} {{host}}", verb.typed());
+            // No button stands for a command with a length.
+            let count = |form: &str| text.matches(form).count();
+            let unmarked = count(&command) - count(&format!("[{command}"));
+            assert_eq!(unmarked, count(&format!("{command} --for")), "{name}: {text}");
         }
     }
 }

@@ -204,7 +204,7 @@ fn each_host_is_announced_and_its_switch_sends_a_command() {
         let Ask::Up { hosts, .. } = &asking.ask else { panic!("{:?}", asking.ask) };
         assert_eq!((hosts[0].as_str(), asking.by.as_str()), ("host3", BY));
         assert!(!asking.confirmed, "in rehearse nothing is done by a switch");
-        let sentences = vec!["host3 is wanted awake".to_owned()];
+        let sentences = vec!["host3 is wanted awake".into()];
         let follow = Vec::new();
         asking.answer.unwrap().send(Asked::Taken { sentences, follow }).unwrap();
         let answer = "spot_home/host/host3/answer";
@@ -216,7 +216,7 @@ fn each_host_is_announced_and_its_switch_sends_a_command() {
             .unwrap();
         let asking = fixture.asks.recv().await.unwrap();
         assert!(matches!(asking.ask, Ask::Down { .. }));
-        let (sentence, remedy) = ("its votes are needed".to_owned(), "wake host2".to_owned());
+        let (sentence, remedy) = ("its votes are needed".to_owned(), "wake host2".into());
         asking.answer.unwrap().send(Asked::Refused { sentence, remedy }).unwrap();
         let refused = "refused: its votes are needed; wake host2";
         watcher.until("a refusal", |one| one.text(answer) == refused).await;

@@ -22,7 +22,7 @@ use crate::config::Config;
 use crate::control::{ControlError, Following, News};
 use crate::service::{Ask, Asked};
 use crate::status::{Effect, EntryShown, GuestEffect, GuestNames, ModeCode, Status};
-use crate::words::{advice, phrase, reply};
+use crate::words::{Text, advice, phrase, reply};
 
 /// How long a command waits for a service that was stopped, and how often it looks.
 const STARTS_WITHIN: Duration = Duration::from_secs(120);
@@ -112,7 +112,7 @@ pub async fn agree(
     let whole = |asked| Agreed { asked, others_stand: false };
     let unconfirmed = || {
         let (sentence, remedy) = advice!(COMMANDS, "unconfirmed");
-        whole(Asked::Refused { sentence, remedy })
+        whole(Asked::Refused { sentence, remedy: remedy.into() })
     };
     let terminal = std::io::stdin().is_terminal();
     if let Some(mut shown) = preview(&ask, &put).await? {
@@ -162,15 +162,15 @@ pub async fn agree(
 
 /// What a command that drains hosts would do.
 struct Shown {
-    sentences: Vec<String>,
+    sentences: Vec<Text>,
     /// The sentences that name other users who need the host.
-    others: Vec<String>,
+    others: Vec<Text>,
     effects: Vec<Effect>,
 }
 
 impl Shown {
-    fn told(&self) -> Vec<String> {
-        self.effects.iter().flat_map(Effect::sentences).collect()
+    fn told(&self) -> Vec<Text> {
+        self.effects.iter().flat_map(Effect::sentences).map(Text::from).collect()
     }
 
     /// Whether it affects other users, or interrupts a guest as far as known.
@@ -180,7 +180,7 @@ impl Shown {
     }
 
     /// Whom it affects, and how; times in the sentences change all the time.
-    fn concerns(&self) -> (&[String], Vec<&GuestEffect>) {
+    fn concerns(&self) -> (&[Text], Vec<&GuestEffect>) {
         (&self.others, self.effects.iter().flat_map(|effect| &effect.guests).collect())
     }
 }
@@ -215,16 +215,16 @@ async fn preview(
 }
 
 /// Prints sentences of the service, with times in the local zone.
-fn say<'a>(sentences: impl Iterator<Item = &'a String>) -> anyhow::Result<()> {
+fn say<'a>(sentences: impl Iterator<Item = &'a Text>) -> anyhow::Result<()> {
     say_on(&output::Sheet::stdout(super::now()), sentences)
 }
 
-fn say_on<'a>(
+fn say_on(
     sheet: &output::Sheet,
-    sentences: impl Iterator<Item = &'a String>,
+    sentences: impl Iterator<Item = impl AsRef<str>>,
 ) -> anyhow::Result<()> {
     for sentence in sentences {
-        let text = sheet.localised(&called::typed(&output::plain(sentence)));
+        let text = sheet.localised(&called::typed(&output::plain(sentence.as_ref())));
         output::line(&sheet.wrapped("", "  ", &text))?;
     }
     Ok(())

@@ -204,7 +204,8 @@ struct Remembered {
 /// Opens the journal for reading, and prints its age to standard error.
 fn remembered(config: &Config) -> anyhow::Result<Remembered> {
     let place = live::journal(config);
-    let unasked = unanswered(config).map_or("no service runs".to_owned(), |(why, _)| why);
+    let held = unanswered(config).map(|(why, _)| why);
+    let unasked = held.clone().unwrap_or("no service runs".into());
     let journal = Journal::read_only(&place).map_err(|fault| {
         anyhow::anyhow!("{unasked}, and {}; {}", fault.sentence(), fault.remedy())
     })?;
@@ -215,7 +216,7 @@ fn remembered(config: &Config) -> anyhow::Result<Remembered> {
         Some(Err(_)) => "its last entry is in the future".into(),
         None => "it is empty".into(),
     };
-    let said = unasked.replacen("no service", "No service", 1);
+    let said = held.unwrap_or("No service runs".into());
     output::remark(&format!("{said}; this is from its journal, and {age}."));
     let mode = crate::status::mode_word(config.mode);
     Ok(Remembered { journal, ledger, mode, here: crate::status::here_word(&config.here), unasked })

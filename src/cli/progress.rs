@@ -10,7 +10,7 @@ use jiff::Timestamp;
 
 use crate::cluster::HostName;
 use crate::status::{CommandShown, CommandState, EntryShown, HostShown, Status};
-use crate::words::{EntryKind, StageCode, about, phrase};
+use crate::words::{EntryKind, StageCode, about, phrase, text};
 
 /// Follows commands until each has ended or been refused.
 #[derive(Debug)]
@@ -48,9 +48,9 @@ impl Progress {
 
     /// The line of an entry, if it concerns them.
     pub fn entry(&self, entry: &EntryShown) -> Option<String> {
-        let word = |c: char| c.is_alphanumeric() || "-_.".contains(c);
-        let named =
-            |host: &HostName| entry.sentence.split(|c| !word(c)).any(|word| word == host.as_str());
+        let named = |host: &HostName| {
+            entry.host.iter().chain(entry.moved.iter().flatten()).any(|it| it == host)
+        };
         let its = |one: &CommandShown| {
             let guest = one.guest.is_none() || entry.guest.is_none() || one.guest == entry.guest;
             guest && named(&one.host)
@@ -114,7 +114,7 @@ fn over(one: CommandShown, at: Timestamp) -> CommandShown {
     if one.over() {
         return one;
     }
-    let remedy = phrase!(COMMANDS, "ended/see", host = one.host);
+    let remedy = text!(COMMANDS, "ended/see", host = one.host);
     CommandShown { remedy, ..one.now(at, CommandState::Cancelled, phrase!(COMMANDS, "ended")) }
 }
 
@@ -139,8 +139,9 @@ mod tests {
             state,
             at: at(0),
             sentence: sentence.into(),
-            remedy: String::new(),
+            remedy: "".into(),
             until: None,
+            hold: None,
         }
     }
 
@@ -179,26 +180,29 @@ mod tests {
         let guest = Some(Vmid(201));
         let desktop = CommandShown { guest, ..command(CommandState::UnderWay, "waking host3") };
         progress.take(&status(Some(vec![desktop])));
-        let entry = |kind: &str, sentence: &str, guest| EntryShown {
-            seq: 1,
-            at: at(1),
-            who: "host3".into(),
-            kind: kind.into(),
-            sentence: sentence.into(),
-            host: None,
-            guest,
-            undertaking: None,
-            begins: None,
-            packets: false,
-        };
-        for (kind, sentence, guest, told) in [
-            ("host_ready", "host3 is ready", None, true),
-            ("host_ready", "host33 is ready", None, false),
-            ("guest_moved", "guest 201 moved host1 → host3", Some(Vmid(201)), true),
-            ("guest_moved", "guest 202 moved host1 → host3", Some(Vmid(202)), false),
-            ("progress", "host3: 1 packet sent by vmbr0", None, false),
+        let moved = |from: &str, to: &str| Some([from.into(), to.into()]);
+        for (kind, host, guest, moved, told) in [
+            ("host_ready", Some("host3"), None, None, true),
+            ("host_ready", Some("host2"), None, None, false),
+            ("guest_moved", None, Some(Vmid(201)), moved("host1", "host3"), true),
+            ("guest_moved", None, Some(Vmid(201)), moved("host3", "host1"), true),
+            ("guest_moved", None, Some(Vmid(202)), moved("host1", "host3"), false),
+            ("progress", Some("host3"), None, None, false),
         ] {
-            assert_eq!(progress.entry(&entry(kind, sentence, guest)).is_some(), told, "{sentence}");
+            let entry = EntryShown {
+                seq: 1,
+                at: at(1),
+                who: "spot".into(),
+                kind: kind.into(),
+                sentence: "it may name host3 in passing".into(),
+                host: host.map(HostName::from),
+                guest,
+                moved,
+                undertaking: None,
+                begins: None,
+                packets: false,
+            };
+            assert_eq!(progress.entry(&entry).is_some(), told, "{entry:?}");
         }
     }
 }

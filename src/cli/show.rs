@@ -16,7 +16,12 @@ use crate::words::{self, ReasonCode, advice, phrase};
 
 /// The whole cluster on one page.
 pub fn status(sheet: &Sheet, status: &Status) -> String {
-    let mut out = head(sheet, status);
+    status_seen(sheet, status, status.at)
+}
+
+/// The same, with this time as that of its observation.
+pub fn status_seen(sheet: &Sheet, status: &Status, seen: Timestamp) -> String {
+    let mut out = head(sheet, status, seen);
     out.push('\n');
     out += &hosts(sheet, status);
     out += &guests(sheet, status);
@@ -36,7 +41,7 @@ pub fn status(sheet: &Sheet, status: &Status) -> String {
     out
 }
 
-fn head(sheet: &Sheet, status: &Status) -> String {
+fn head(sheet: &Sheet, status: &Status, seen: Timestamp) -> String {
     let mut parts = vec![sheet.style(Style::Bold, status.cluster.as_deref().unwrap_or("cluster"))];
     parts.push(match &status.mode {
         ModeCode::DryRun => {
@@ -61,7 +66,7 @@ fn head(sheet: &Sheet, status: &Status) -> String {
         "\n{}\n",
         sheet.style(
             Style::Dim,
-            &format!("seen {} {}", sheet.stamp(status.at), sheet.local(status.at).strftime("%Z"))
+            &format!("seen {} {}", sheet.stamp(seen), sheet.local(seen).strftime("%Z"))
         )
     );
     if let (Some(subject), Some(author)) = (&status.policy.subject, &status.policy.author) {
@@ -523,7 +528,7 @@ mod tests {
             host: Some("host3".into()),
             guest: None,
             sentence: sentence.into(),
-            remedy: String::new(),
+            remedy: "".into(),
             until: None,
         };
         let both = [hold("corosync.conf changed"), hold("host3 is frozen")];
@@ -542,7 +547,7 @@ mod tests {
             host: Some("host2".into()),
             guest: None,
             sentence: sentence.into(),
-            remedy: String::new(),
+            remedy: "".into(),
             until: Some("2026-11-23T10:16:00Z".parse().unwrap()),
         };
         let both = [hold("host2 goes off at 2026-11-23T10:16:00Z"), hold("host2 stays on")];

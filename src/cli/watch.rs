@@ -147,15 +147,12 @@ fn frame(text: &str, height: usize) -> String {
 /// Prints the status if it differs from `said`; a new time alone does not count.
 fn say(status: &Status, said: &mut String) -> anyhow::Result<()> {
     let sheet = Sheet::stdout(status.at).naming(status.guest_names());
-    let text = show::status(&sheet, status);
-    let timeless = |text: &str| -> String {
-        text.lines().filter(|line| !line.starts_with("seen ")).collect::<Vec<_>>().join("\n")
-    };
-    if timeless(&text) != timeless(said) {
+    let timeless = show::status_seen(&sheet, status, jiff::Timestamp::UNIX_EPOCH);
+    if timeless != *said {
         let between = if said.is_empty() { "" } else { "\n" };
-        output::raw(format!("{between}{text}").as_bytes())?;
+        output::raw(format!("{between}{}", show::status(&sheet, status)).as_bytes())?;
     }
-    *said = text;
+    *said = timeless;
     Ok(())
 }
 

@@ -36,6 +36,7 @@ fn entry(seq: u64) -> EntryShown {
         sentence: "host3 joined the cluster: off → awake".into(),
         host: Some("host3".into()),
         guest: None,
+        moved: None,
         undertaking: None,
         begins: None,
         packets: false,

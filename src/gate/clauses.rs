@@ -9,7 +9,7 @@
 /// Refuses the request: `refuse!("frozen", host)`.
 macro_rules! refuse {
     ($($row:tt)*) => {{
-        let (sentence, remedy) = $crate::words::advice!(REFUSALS, $($row)*);
+        let (_, sentence, remedy) = $crate::words::remedied!(REFUSALS, $($row)*);
         $crate::gate::Finding::Refuse { code: None, until: None, sentence, remedy }
     }};
 }
@@ -387,7 +387,7 @@ pub(super) fn config_settled(case: &Case<'_>) -> Finding {
     };
     let (sentence, remedy) =
         advice!(REFUSALS, "config_settles", host = case.host(), at = format!("{settled:.0}"));
-    Finding::Refuse { code: None, until: Some(settled), sentence, remedy }
+    Finding::Refuse { code: None, until: Some(settled), sentence, remedy: remedy.into() }
 }
 
 /// An empty host proves nothing if guests can be hidden from the API token.

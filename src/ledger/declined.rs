@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::failure::{Failure, Tried};
-use crate::words::BlockCode;
+use crate::words::{BlockCode, Text};
 
 /// Why a host that nothing needs stayed on the last time, and when the next try begins.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -17,7 +17,7 @@ pub struct Declined {
     pub times: u32,
     pub code: BlockCode,
     pub why: String,
-    pub remedy: String,
+    pub remedy: Text,
     /// The fingerprint of what a refusal rests on; a change ends it sooner.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rests_on: Option<u64>,

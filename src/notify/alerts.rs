@@ -14,7 +14,7 @@ use jiff::Timestamp;
 
 use crate::ledger::BY_HAND;
 use crate::status::{HoldShown, HostShown, NOTHING, PolicyShown, ReasonShown, Status};
-use crate::words::{BlockCode, ReasonCode, StateCode, advice, row};
+use crate::words::{BlockCode, ReasonCode, StateCode, advice};
 
 /// The kind of an alert, as named in `only:`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -71,7 +71,7 @@ impl Severity {
 /// A problem that needs a person.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Alert {
-    pub key: String,
+    pub key: Key,
     pub kind: Kind,
     pub severity: Severity,
     pub sentence: String,
@@ -82,18 +82,50 @@ pub struct Alert {
     pub passed: bool,
 }
 
-impl Alert {
-    /// The host and the guest that it concerns, which are part of its key.
-    pub fn about(&self) -> impl Iterator<Item = &str> {
-        self.key.split('/').skip(1).filter(|name| !name.is_empty())
-    }
+/// What an alert is about. An alert is sent once for each key.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Key {
+    pub topic: Topic,
+    pub host: Option<String>,
+    pub guest: Option<String>,
 }
 
-/// The key of a refused policy; a different fault is sent again.
-pub const REFUSED: &str = "policy";
+/// Alerts of the same severity stand in this order in a notice.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Topic {
+    Lost,
+    NoQuorum,
+    Rescue,
+    Trouble,
+    Blocked(BlockCode),
+    /// A different fault is sent again.
+    PolicyRefused,
+    PolicyUnreached,
+    PolicyTaken {
+        commit: String,
+    },
+    FoundOn,
+    CameBack,
+    Sleeps,
+    LeaseEnded {
+        holder: String,
+    },
+}
 
-/// Alerts of the service itself, which do not depend on an observation of the cluster.
-pub const NEED_NO_LOOK: [&str; 3] = ["trouble", REFUSED, "unreached"];
+impl Topic {
+    fn of_all(self) -> Key {
+        Key { topic: self, host: None, guest: None }
+    }
+
+    fn of(self, host: &HostShown) -> Key {
+        Key { host: Some(host.name.to_string()), ..self.of_all() }
+    }
+
+    /// Whether only an observation of the cluster can show that it is over.
+    pub fn needs_a_look(&self) -> bool {
+        !matches!(self, Topic::Trouble | Topic::PolicyRefused | Topic::PolicyUnreached)
+    }
+}
 
 const AT_ONCE: Duration = Duration::ZERO;
 /// A shorter loss of quorum is normal: corosync needs this long to form a new ring.
@@ -110,24 +142,24 @@ const A_DAY: Duration = Duration::from_secs(24 * 3_600);
 /// Every alert in this status.
 pub fn alerts(status: &Status) -> Vec<Alert> {
     let mut found = Vec::new();
-    let mut alert = |key: String, kind, severity, (sentence, remedy), after| {
+    let mut alert = |key, kind, severity, (sentence, remedy), after| {
         found.push(Alert { key, kind, severity, sentence, remedy, after, passed: false });
     };
     if status.quorate == Some(false) {
         let said = advice!(NOTICES, "quorate");
-        alert("quorate".into(), Kind::Quorum, Severity::Urgent, said, HALF_A_MINUTE);
+        alert(Topic::NoQuorum.of_all(), Kind::Quorum, Severity::Urgent, said, HALF_A_MINUTE);
     }
     if let Some(trouble) = &status.trouble {
         let said = (trouble.sentence.clone(), trouble.remedy.clone());
-        alert("trouble".into(), Kind::Service, Severity::Urgent, said, A_MINUTE);
+        alert(Topic::Trouble.of_all(), Kind::Service, Severity::Urgent, said, A_MINUTE);
     }
     if let Some(why) = &status.policy.refused {
         let said = advice!(NOTICES, "refused", why);
-        alert(REFUSED.into(), Kind::Policies, Severity::Warning, said, A_MINUTE);
+        alert(Topic::PolicyRefused.of_all(), Kind::Policies, Severity::Warning, said, A_MINUTE);
     }
     if let Some(why) = &status.policy.unreached {
         let said = advice!(NOTICES, "unreached", why);
-        alert("unreached".into(), Kind::Policies, Severity::Warning, said, SIX_HOURS);
+        alert(Topic::PolicyUnreached.of_all(), Kind::Policies, Severity::Warning, said, SIX_HOURS);
     }
     for host in &status.hosts {
         let name = &host.name;
@@ -137,19 +169,19 @@ pub fn alerts(status: &Status) -> Vec<Alert> {
             } else {
                 advice!(NOTICES, "missing", host = name)
             };
-            alert(format!("missing/{name}"), Kind::Hosts, Severity::Urgent, said, A_MINUTE);
+            alert(Topic::Lost.of(host), Kind::Hosts, Severity::Urgent, said, A_MINUTE);
         }
         // Only a host that `spot` wakes: another one may be frozen, or have no MAC address.
         let rescue =
             |reason: &&ReasonShown| reason.code == ReasonCode::Rescue && host.wake.is_some();
         for reason in host.reasons.iter().filter(rescue) {
             let said = advice!(NOTICES, "rescue", host = name, why = reason.sentence);
-            alert(format!("rescue/{name}"), Kind::Quorum, Severity::Warning, said, HALF_A_MINUTE);
+            alert(Topic::Rescue.of(host), Kind::Quorum, Severity::Warning, said, HALF_A_MINUTE);
         }
     }
     for hold in &status.holds {
         if let Some((key, kind, severity, after)) = classify(hold) {
-            alert(key, kind, severity, (hold.sentence.clone(), hold.remedy.clone()), after);
+            alert(key, kind, severity, (hold.sentence.clone(), hold.remedy.to_string()), after);
         }
     }
     let lately = |at: Timestamp| status.at.duration_since(at).unsigned_abs() < NEWS_FOR;
@@ -159,7 +191,7 @@ pub fn alerts(status: &Status) -> Vec<Alert> {
 }
 
 /// An event that is sent once.
-fn happened(key: String, kind: Kind, severity: Severity, said: (String, String)) -> Alert {
+fn happened(key: Key, kind: Kind, severity: Severity, said: (String, String)) -> Alert {
     let (sentence, remedy) = said;
     Alert { key, kind, severity, sentence, remedy, after: AT_ONCE, passed: true }
 }
@@ -175,20 +207,19 @@ fn news(host: &HostShown, now: Timestamp, lately: &dyn Fn(Timestamp) -> bool) ->
         let soon = until.duration_since(now).unsigned_abs() <= HALF_AN_HOUR;
         let ends = last == Some(until) && long && soon && host.state == StateCode::On;
         let (until, why) = (format!("{until:.0}"), &reason.sentence);
-        let (row, sentence, remedy) = match &reason.code {
+        let (topic, said) = match &reason.code {
             ReasonCode::FoundOn if lately(since) => {
-                row!(NOTICES, "found_on", host = name, until, why)
+                (Topic::FoundOn, advice!(NOTICES, "found_on", host = name, until, why))
             }
             ReasonCode::CameBack if lately(since) => {
-                row!(NOTICES, "came_back", host = name, until, why)
+                (Topic::CameBack, advice!(NOTICES, "came_back", host = name, until, why))
             }
             code if *code == ReasonCode::Notice || ends && code.by_person() => {
-                row!(NOTICES, "sleeps", host = name, until, why)
+                (Topic::Sleeps, advice!(NOTICES, "sleeps", host = name, until, why))
             }
             _ => return None,
         };
-        let key = format!("{row}/{name}");
-        Some(happened(key, Kind::Hosts, Severity::Warning, (sentence, remedy)))
+        Some(happened(topic.of(host), Kind::Hosts, Severity::Warning, said))
     };
     let ended = host.ended.iter().filter(|ended| lately(ended.at)).map(|ended| {
         let (by, ended_by) = (&ended.by, &ended.ended_by);
@@ -197,7 +228,7 @@ fn news(host: &HostShown, now: Timestamp, lately: &dyn Fn(Timestamp) -> bool) ->
         } else {
             advice!(NOTICES, "lease_ended", ended_by, by, host = name)
         };
-        let key = format!("lease_ended/{name}//{}", ended.by);
+        let key = Topic::LeaseEnded { holder: by.clone() }.of(host);
         happened(key, Kind::Hosts, Severity::Warning, said)
     });
     host.reasons.iter().filter_map(one).chain(ended).collect()
@@ -210,7 +241,7 @@ fn taken(policy: &PolicyShown, lately: &dyn Fn(Timestamp) -> bool) -> Option<Ale
         policy.changes.iter().map(String::as_str).filter(|one| *one != NOTHING).collect();
     let subject = policy.subject.as_deref().unwrap_or("a commit");
     (lately(taken) && !changes.is_empty()).then(|| {
-        let key = format!("taken/{commit}");
+        let key = Topic::PolicyTaken { commit: commit.clone() }.of_all();
         happened(
             key,
             Kind::Policies,
@@ -221,9 +252,9 @@ fn taken(policy: &PolicyShown, lately: &dyn Fn(Timestamp) -> bool) -> Option<Ale
 }
 
 /// The alert for a blocked action; `None` if the block is intended.
-fn classify(hold: &HoldShown) -> Option<(String, Kind, Severity, Duration)> {
-    let host = hold.host.as_ref().map_or("", |host| host.as_str());
-    let guest = hold.guest.map(|guest| guest.to_string()).unwrap_or_default();
+fn classify(hold: &HoldShown) -> Option<(Key, Kind, Severity, Duration)> {
+    let host = hold.host.as_ref().map(ToString::to_string);
+    let guest = hold.guest.map(|guest| guest.to_string());
     let (kind, severity, after) = match &hold.code {
         // These end by themselves or are intended; `host_missing` follows from the host's state.
         BlockCode::Quiet
@@ -266,34 +297,34 @@ fn classify(hold: &HoldShown) -> Option<(String, Kind, Severity, Duration)> {
         | BlockCode::NoUrl => (Kind::Service, Severity::Warning, TEN_MINUTES),
         _ => (Kind::Holds, Severity::Remark, A_DAY),
     };
-    Some((format!("{}/{host}/{guest}", hold.code), kind, severity, after))
+    Some((Key { topic: Topic::Blocked(hold.code.clone()), host, guest }, kind, severity, after))
 }
 
 /// Keys of alerts that may still be current although the status does not show them, because a host
 /// is starting or shutting down. `None`: no alert can end now, because the observation was
 /// incomplete.
-pub fn undecided(status: &Status) -> Option<BTreeSet<String>> {
+pub fn undecided(status: &Status) -> Option<BTreeSet<Key>> {
     if status.quorate.is_none() || !status.gaps.is_empty() {
         return None;
     }
     let keys = |host: &HostShown| {
-        let name = &host.name;
+        let blocked = |code| Topic::Blocked(code).of(host);
         match host.state {
             StateCode::Starting => {
                 vec![
-                    format!("missing/{name}"),
-                    format!("wake_failing/{name}/"),
-                    format!("low_absent/{name}/"),
+                    Topic::Lost.of(host),
+                    blocked(BlockCode::WakeFailing),
+                    blocked(BlockCode::LowAbsent),
                 ]
             }
             // The host may ignore the repeated shutdown request too.
-            StateCode::ShuttingDown => vec![format!("stop_failing/{name}/")],
+            StateCode::ShuttingDown => vec![blocked(BlockCode::StopFailing)],
             _ => vec![],
         }
     };
     // Between two attempts no host is being woken, but the cluster still needs one.
     let needed =
         |host: &&HostShown| host.reasons.iter().any(|reason| reason.code == ReasonCode::Rescue);
-    let rescued = status.hosts.iter().filter(needed).map(|host| format!("rescue/{}", host.name));
+    let rescued = status.hosts.iter().filter(needed).map(|host| Topic::Rescue.of(host));
     Some(status.hosts.iter().flat_map(keys).chain(rescued).collect())
 }

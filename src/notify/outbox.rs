@@ -16,7 +16,7 @@ use jiff::Timestamp;
 use jiff::civil::Time;
 use jiff::tz::TimeZone;
 
-use super::alerts::{Alert, NEED_NO_LOOK, REFUSED, Severity, alerts, undecided};
+use super::alerts::{Alert, Key, Severity, Topic, alerts, undecided};
 use super::{Kind, Notice, Way, notice};
 use crate::status::{Local, Status};
 
@@ -69,10 +69,10 @@ pub struct Outbox {
     only: Vec<Kind>,
     quiet: Option<Quiet>,
     zone: TimeZone,
-    open: BTreeMap<String, Open>,
+    open: BTreeMap<Key, Open>,
     /// Alerts that are over although their incident continues, by incident and key: the severity
     /// when they were sent, and the sentence.
-    over: BTreeMap<(u64, String), (Severity, String)>,
+    over: BTreeMap<(u64, Key), (Severity, String)>,
     incidents: u64,
 }
 
@@ -122,7 +122,7 @@ impl Outbox {
             alert.severity >= self.severity
                 && (self.only.is_empty() || self.only.contains(&alert.kind))
         };
-        let standing: BTreeMap<String, Alert> = alerts(status)
+        let standing: BTreeMap<Key, Alert> = alerts(status)
             .into_iter()
             .filter(wanted)
             .map(|alert| (alert.key.clone(), alert))
@@ -132,8 +132,8 @@ impl Outbox {
             if standing.contains_key(key) || (one.alert.passed && one.told.is_none()) {
                 continue;
             }
-            let looked = !NEED_NO_LOOK.contains(&key.as_str());
-            if looked && undecided.as_ref().is_none_or(|keys| keys.contains(key)) {
+            if key.topic.needs_a_look() && undecided.as_ref().is_none_or(|keys| keys.contains(key))
+            {
                 one.gone = None;
             } else {
                 one.gone.get_or_insert(now);
@@ -150,7 +150,7 @@ impl Outbox {
         for (key, alert) in standing {
             if let Some(one) = self.open.get_mut(&key) {
                 one.gone = None;
-                if key == REFUSED && one.alert.sentence != alert.sentence {
+                if key.topic == Topic::PolicyRefused && one.alert.sentence != alert.sentence {
                     (one.since, one.told) = (now, None);
                 }
                 one.alert = alert;
@@ -169,7 +169,7 @@ impl Outbox {
         let ended: BTreeSet<u64> = incidents.filter(|one| !standing.contains(one)).collect();
         let mut contents = Vec::new();
         for incident in ended {
-            let its = |key: &(u64, String)| key.0 == incident;
+            let its = |key: &(u64, Key)| key.0 == incident;
             let parts = self.over.iter().filter(|(key, _)| its(key)).map(|(_, part)| part);
             let Some(severity) = parts.clone().map(|(severity, _)| *severity).max() else {
                 continue;
@@ -212,7 +212,8 @@ impl Outbox {
         let severity = told.iter().map(|alert| alert.severity).max()?;
         let sentences =
             told.iter().map(|alert| (alert.sentence.clone(), alert.remedy.clone())).collect();
-        let about = told.iter().flat_map(|alert| alert.about()).map(str::to_owned).collect();
+        let about =
+            told.iter().flat_map(|it| [&it.key.host, &it.key.guest]).flatten().cloned().collect();
         Some(NoticeContent { severity, over: false, sentences: limit(sentences), about })
     }
 }

@@ -22,7 +22,7 @@ use crate::policy::Otherwise;
 use crate::reasons::schedule::kept_off;
 use crate::reasons::{Blocked, Guest, May, Not, blocked, outage};
 use crate::request::Migration;
-use crate::words::cause;
+use crate::words::{Text, cause, text};
 
 /// After this, a host's report counts as missing instead of still to come.
 const REPORTS_WITHIN: Duration = Duration::from_secs(300);
@@ -292,7 +292,7 @@ fn left_over(
 }
 
 /// The guest keeps its host on.
-fn stays(guest: Guest<'_>, why: impl Display, remedy: String) -> Blocked {
+fn stays(guest: Guest<'_>, why: impl Display, remedy: impl Into<Text>) -> Blocked {
     blocked!("guest_stays", host = guest.host, guest = guest.vmid, why).remedy(remedy)
 }
 
@@ -312,7 +312,7 @@ fn does_not_stop(
     } else {
         cause!("unresponsive", why, at)
     };
-    stays(guest, why, cause!("remedy/stop_now", host)).until(until)
+    stays(guest, why, text!(CAUSES, "remedy/stop_now", host)).until(until)
 }
 
 fn in_state(guest: Guest<'_>) -> Blocked {

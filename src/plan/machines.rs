@@ -12,7 +12,7 @@ use crate::ledger::Tried;
 use crate::policy::Host;
 use crate::reasons::storage::{is_mounted, served, servers};
 use crate::reasons::{Blocked, Desired, Urgency};
-use crate::words::row;
+use crate::words::remedied;
 
 /// How old the configuration of a guest may be that could need a sleeping storage.
 const CONFIGURATION_FOR: Duration = Duration::from_secs(1800);
@@ -31,9 +31,9 @@ pub fn against(
     let earlier = record.pause.as_ref().is_some_and(|pause| Some(pause.since) < record.came);
     let asked = case.off_by_command || case.commanded() && !earlier;
     let told = if !machine.stoppable {
-        row!(MACHINES, "no_off", host)
+        remedied!(MACHINES, "no_off", host)
     } else if !watched && !record.woken && !asked {
-        row!(MACHINES, "unwatched", host)
+        remedied!(MACHINES, "unwatched", host)
     } else {
         return None;
     };
@@ -53,7 +53,7 @@ pub fn storage_first(scene: &Scene<'_>, host: &HostName, case: &Desired) -> Opti
     let wake = scene.ledger.waking(machine);
     let began = wake.map(|wake| wake.ways.last().map_or(wake.since, |tried| tried.since));
     let until = began.zip(scene.policy.host(machine)).map(|(at, it)| at + it.boot_within);
-    Some(Blocked::from(row!(MACHINES, "busy/storage", host, machine)).host(host).until(until))
+    Some(Blocked::from(remedied!(MACHINES, "busy/storage", host, machine)).host(host).until(until))
 }
 
 /// A storage that `guest` needs while its machine does not serve. PVE's report of it may be older.

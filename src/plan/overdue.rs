@@ -12,7 +12,7 @@ use super::rules::waits;
 use super::scene::{Scene, StageOutput};
 use crate::cluster::{HostName, Vmid};
 use crate::reasons::{Blocked, Guest};
-use crate::words::cause;
+use crate::words::{cause, text};
 
 /// A guest without obstacles starts within this time.
 const STARTS_WITHIN: Duration = Duration::from_secs(600);
@@ -54,11 +54,11 @@ fn one(scene: &Scene<'_>, guest: Guest<'_>) -> Option<Blocked> {
         return None;
     }
     let (why, remedy) = if scene.ledger.host(&host).drained().is_some() {
-        (cause!("drained", host), cause!("remedy/undrain", host))
+        (cause!("drained", host), text!(CAUSES, "remedy/undrain", host))
     } else if ready.is_none() {
-        (cause!("not_ready", host), cause!("remedy/why", host))
+        (cause!("not_ready", host), text!(CAUSES, "remedy/why", host))
     } else {
-        (cause!("not_started", host), cause!("remedy/start", vmid))
+        (cause!("not_started", host), text!(CAUSES, "remedy/start", vmid))
     };
     Some(waits(vmid, &host, why).remedy(remedy))
 }

@@ -12,7 +12,7 @@ use super::wake::left_to_owner;
 use crate::cluster::{HostName, RunState};
 use crate::ledger::{GuestState, PausedBy, Presence, Tried};
 use crate::reasons::{Blocked, Brings, Reason, blocked, cheapest, signal};
-use crate::words::{about, cause, row};
+use crate::words::{about, cause, remedied};
 
 /// A request that takes longer is reported.
 const SLOW_REQUEST: Duration = Duration::from_secs(3600);
@@ -76,7 +76,7 @@ fn of_host(scene: &Scene<'_>, host: &HostName) -> Vec<Blocked> {
         blocked.push(blocked!("outside", host));
     } else if record.presence() == Presence::Lost && !record.off.is_some_and(|off| off.in_order) {
         blocked.push(match machine {
-            true => Blocked::from(row!(MACHINES, "host_missing", host)).host(host),
+            true => Blocked::from(remedied!(MACHINES, "host_missing", host)).host(host),
             false => blocked!("host_missing", host),
         });
     }

@@ -6,13 +6,13 @@ use jiff::Timestamp;
 
 use crate::cluster::{HostName, Vmid};
 use crate::ledger::{BlockKey, Declined};
-use crate::words::BlockCode;
+use crate::words::{BlockCode, Text};
 
 /// A row of the table `blocked`, with the host and the guest that it is about:
 /// `blocked!("spot_stay", host, guest)`.
 macro_rules! blocked {
     ($name:literal $(, $field:ident $(= $value:expr)?)* $(,)?) => {{
-        let blocked = $crate::words::row!(BLOCKED, $name $(, $field $(= $value)?)*);
+        let blocked = $crate::words::remedied!(BLOCKED, $name $(, $field $(= $value)?)*);
         let blocked = $crate::reasons::Blocked::from(blocked);
         $(let blocked =
             $crate::reasons::about!(blocked, $field, $crate::words::value!($field $($value)?));)*
@@ -43,7 +43,7 @@ pub struct Blocked {
     /// When the block ends by itself, if known.
     pub until: Option<Timestamp>,
     pub sentence: String,
-    pub remedy: String,
+    pub remedy: Text,
 }
 
 /// Whether something may be done. `?` passes a refusal on.
@@ -82,7 +82,7 @@ impl Not {
 impl Blocked {
     /// A bare cause, without a row and remedy of its own.
     fn by(sentence: String) -> Blocked {
-        let (code, remedy) = ("cause".into(), String::new());
+        let (code, remedy) = ("cause".into(), Text::default());
         Blocked { code, host: None, guest: None, until: None, sentence, remedy }
     }
 
@@ -112,14 +112,15 @@ impl Blocked {
     }
 
     /// Replaces the remedy, if the cause has one of its own.
-    pub fn remedy(mut self, remedy: impl Into<String>) -> Blocked {
+    pub fn remedy(mut self, remedy: impl Into<Text>) -> Blocked {
         self.remedy = remedy.into();
         self
     }
 }
 
-impl From<(&'static str, String, String)> for Blocked {
-    fn from((code, sentence, remedy): (&'static str, String, String)) -> Blocked {
+impl<R: Into<Text>> From<(&'static str, String, R)> for Blocked {
+    fn from((code, sentence, remedy): (&'static str, String, R)) -> Blocked {
+        let remedy = remedy.into();
         Blocked { code: code.into(), host: None, guest: None, until: None, sentence, remedy }
     }
 }

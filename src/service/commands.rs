@@ -9,7 +9,7 @@
 /// The answer to a command that cannot be carried out: `refused!("own_host", host)`.
 macro_rules! refused {
     ($($row:tt)*) => {{
-        let (sentence, remedy) = $crate::words::advice!(REPLIES, $($row)*);
+        let (_, sentence, remedy) = $crate::words::remedied!(REPLIES, $($row)*);
         $crate::service::Asked::Refused { sentence, remedy }
     }};
 }
@@ -32,7 +32,7 @@ use crate::ledger::{Entry, HALF_AN_HOUR, Lease, LeaseOrigin, Ledger};
 use crate::policy::{Host, Policy};
 use crate::reasons::{Facts, standing};
 use crate::status::CommandWant;
-use crate::words::{reason, reply};
+use crate::words::{Text, reason, reply};
 use progress::host_id;
 pub(super) use progress::{Progress, Turn};
 
@@ -63,23 +63,23 @@ pub(super) struct Asker<'a> {
 #[derive(Debug, Default)]
 pub(super) struct Accepted {
     pub entries: Vec<Entry>,
-    pub sentences: Vec<String>,
+    pub sentences: Vec<Text>,
     /// The sentences that name other users who need the host.
-    pub others: Vec<String>,
+    pub others: Vec<Text>,
     /// The commands whose end can be waited for.
     pub follow: Vec<String>,
 }
 
 impl Accepted {
-    fn one(entry: Entry, sentence: String) -> Accepted {
+    fn one(entry: Entry, sentence: Text) -> Accepted {
         Accepted { entries: vec![entry], ..Accepted::said(sentence) }
     }
 
-    fn said(sentence: String) -> Accepted {
+    fn said(sentence: Text) -> Accepted {
         Accepted { sentences: vec![sentence], ..Accepted::default() }
     }
 
-    fn names(&mut self, others: String) {
+    fn names(&mut self, others: Text) {
         self.sentences.push(others.clone());
         self.others.push(others);
     }
@@ -163,7 +163,7 @@ impl CommandContext<'_> {
         );
         if self.mode == Mode::DryRun && acts && !asker.confirmed {
             let what = granted.sentences.join("; ");
-            return Err(Asked::Confirm { sentence: reply!("dry", what) });
+            return Err(Asked::Confirm { sentence: reply!("dry", what).into() });
         }
         Ok(granted)
     }
@@ -203,7 +203,7 @@ impl CommandContext<'_> {
         Ok(host)
     }
 
-    fn known_hosts(&self) -> String {
+    fn known_hosts(&self) -> Text {
         let hosts = self.policy.into_iter().flat_map(|policy| policy.hosts().keys());
         let names: Vec<&str> = hosts.map(HostName::as_str).collect();
         if names.is_empty() {
@@ -271,7 +271,7 @@ impl CommandContext<'_> {
                 | LeaseOrigin::CameBack => reply!("others/lease", by, host, until, because),
             }
         };
-        let told: Vec<String> = leases.iter().map(tell).collect();
+        let told: Vec<Text> = leases.iter().map(tell).collect();
         (leases, told.join(" and "))
     }
 
@@ -290,7 +290,7 @@ impl CommandContext<'_> {
         let (others, told) = self.others(name, by, true);
         let mut granted = Accepted::default();
         if !others.is_empty() && !asker.confirmed && !leave_others {
-            return Err(Asked::Confirm { sentence: reply!("others/end", leases = told) });
+            return Err(Asked::Confirm { sentence: reply!("others/end", leases = told).into() });
         }
         let ends_others = asker.confirmed && !leave_others;
         let spared = |lease: &Lease| !ends_others && others.contains(lease);

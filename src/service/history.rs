@@ -32,6 +32,12 @@ pub fn shown_entry(kept: &Kept) -> EntryShown {
         sentence: kept.entry.to_string(),
         host: kept.host.clone(),
         guest: kept.guest,
+        moved: match &kept.entry {
+            Entry::GuestMoved { from, to, .. } | Entry::GuestMovedAway { from, to, .. } => {
+                Some([from.clone(), to.clone()])
+            }
+            _ => None,
+        },
         undertaking: match kept.entry {
             Entry::Begun { id, .. } | Entry::Progress { id, .. } => Some(id),
             _ => None,

@@ -14,6 +14,7 @@ use crate::cluster::{HostName, Knock, Vmid};
 use crate::policy::Policy;
 use crate::sources::Commit;
 use crate::status::{Effect, PlanShown};
+use crate::words::Text;
 
 /// A command from a person or program.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -139,14 +140,14 @@ fn is_default(flag: &bool) -> bool {
 pub enum Asked {
     /// Journaled; one sentence for each host, and one for each further thing worth knowing.
     Taken {
-        sentences: Vec<String>,
+        sentences: Vec<Text>,
         /// The commands in the status that show how far it is; none if it took effect at once.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         follow: Vec<String>,
     },
     Refused {
         sentence: String,
-        remedy: String,
+        remedy: Text,
     },
     /// Others have leases for the host, or this is a dry run: repeat the command with a
     /// confirmation.
@@ -156,10 +157,10 @@ pub enum Asked {
     /// The reply to an [`Ask::Preview`]: the sentences, the effects on the guests of each host that
     /// would go off or be drained, and the resulting plan.
     Shown {
-        sentences: Vec<String>,
+        sentences: Vec<Text>,
         /// The sentences that name other users who need the host.
         #[serde(default)]
-        others: Vec<String>,
+        others: Vec<Text>,
         #[serde(default)]
         effects: Vec<Effect>,
         plan: Box<PlanShown>,

@@ -132,7 +132,7 @@ impl<S: Site> Service<S> {
                 Err(fault) => {
                     let (why, remedy) = (fault.sentence(), fault.remedy());
                     let (sentence, remedy) = advice!(REPLIES, "unwritten", why, remedy);
-                    Asked::Refused { sentence, remedy }
+                    Asked::Refused { sentence, remedy: remedy.into() }
                 }
             },
             Err(said) => said,
@@ -156,7 +156,7 @@ impl<S: Site> Service<S> {
         for entry in &entries {
             if let Err(fault) = news::take(&mut ledger, now.civil, entry) {
                 let (sentence, remedy) = advice!(REPLIES, "out_of_order", why = fault);
-                return Asked::Refused { sentence, remedy };
+                return Asked::Refused { sentence, remedy: remedy.into() };
             }
         }
         let mut before = self.before.clone();

@@ -108,5 +108,5 @@ impl Sleeps {
 /// What is wrong if the needed answers never match the observation.
 fn contradicted(refused: &Blocked) -> Blocked {
     let (sentence, remedy) = advice!(REFUSALS, "never_fits", length = about(PATIENCE));
-    Blocked { code: BlockCode::Evidence, sentence, remedy, ..refused.clone() }
+    Blocked { code: BlockCode::Evidence, sentence, remedy: remedy.into(), ..refused.clone() }
 }

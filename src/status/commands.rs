@@ -7,6 +7,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::cluster::{HostName, Vmid};
+use crate::words::{BlockCode, Text};
 
 /// A command for one host, or for one guest on it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -26,9 +27,12 @@ pub struct CommandShown {
     /// How far it is, or how it ended.
     pub sentence: String,
     /// What helps, if it does not go on by itself.
-    pub remedy: String,
+    pub remedy: Text,
     /// When it goes on, if that is known.
     pub until: Option<Timestamp>,
+    /// The code of the block that it waits for.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hold: Option<BlockCode>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,8 +63,7 @@ impl CommandShown {
         if self.state != state {
             (self.state, self.at) = (state, at);
         }
-        (self.sentence, self.remedy, self.until) = (sentence, String::new(), None);
-        self
+        CommandShown { sentence, remedy: Text::default(), until: None, hold: None, ..self }
     }
 
     /// Whether it no longer changes.

@@ -16,7 +16,7 @@ use crate::cluster::{HostName, Moment, Observation, Vmid};
 use crate::ledger::{Ledger, Wants};
 use crate::plan::{GuestOutcome, Plan, PreviousTurn, outcomes};
 use crate::policy::Policy;
-use crate::words::{codes, reply};
+use crate::words::{codes, phrase};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Effect {
@@ -24,6 +24,9 @@ pub struct Effect {
     pub guests: Vec<GuestEffect>,
     /// What keeps the host on for now, one sentence each.
     pub needed: Vec<String>,
+    /// The part of it that is no block. It is known only in the service's process.
+    #[serde(skip)]
+    pub reasons: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -92,11 +95,14 @@ impl Effect {
         // The reply itself names the leases that remain.
         let reasons = case.into_iter().flat_map(|case| &case.reasons);
         let reasons = reasons.filter(|one| !one.commanded());
-        let reasons = reasons.map(|one| reply!("needed", host, why = one.sentence.clone()));
+        let reasons =
+            reasons.map(|one| phrase!(REPLIES, "needed", host, why = one.sentence.clone()));
         let blocked = plan.blocked.iter().filter(|one| one.host.as_ref() == Some(host));
-        let needed = reasons.chain(blocked.map(|one| one.sentence.clone()));
-        let needed = if on && record.drained().is_none() { needed.collect() } else { Vec::new() };
-        Effect { host: host.clone(), guests: guests.collect(), needed }
+        let matters = on && record.drained().is_none();
+        let reasons: Vec<String> = reasons.filter(|_| matters).collect();
+        let blocked = blocked.filter(|_| matters).map(|one| one.sentence.clone());
+        let needed = reasons.iter().cloned().chain(blocked).collect();
+        Effect { host: host.clone(), guests: guests.collect(), needed, reasons }
     }
 
     /// Whether the command interrupts any guest, as far as known.
@@ -109,8 +115,13 @@ impl Effect {
         self.guests.iter().any(|guest| guest.outcome == OutcomeCode::Unknown)
     }
 
-    /// `guests on host2: spot hibernates desktop, moves web to host1`, and what keeps the host on.
+    /// What becomes of the guests, and what keeps the host on.
     pub fn sentences(&self) -> Vec<String> {
+        self.of_guests().into_iter().chain(self.needed.iter().cloned()).collect()
+    }
+
+    /// `guests on host2: spot hibernates desktop, moves web to host1`
+    pub fn of_guests(&self) -> Option<String> {
         let host = &self.host;
         let mut alike: BTreeMap<_, Vec<String>> = BTreeMap::new();
         for one in &self.guests {
@@ -120,16 +131,15 @@ impl Effect {
         let told = |((outcome, to), guests): (&(&OutcomeCode, Option<&HostName>), &Vec<String>)| {
             let (guests, to) = (guests.join(" and "), to.map(HostName::as_str).unwrap_or_default());
             match outcome {
-                OutcomeCode::Moves => reply!("leave/moves", guests, to),
-                OutcomeCode::Restarts => reply!("leave/restarts", guests, to),
-                OutcomeCode::Hibernates => reply!("leave/hibernates", guests),
-                OutcomeCode::ShutsDown => reply!("leave/shuts_down", guests),
-                OutcomeCode::Stays => reply!("leave/stays", guests),
-                _ => reply!("leave/unknown", guests),
+                OutcomeCode::Moves => phrase!(REPLIES, "leave/moves", guests, to),
+                OutcomeCode::Restarts => phrase!(REPLIES, "leave/restarts", guests, to),
+                OutcomeCode::Hibernates => phrase!(REPLIES, "leave/hibernates", guests),
+                OutcomeCode::ShutsDown => phrase!(REPLIES, "leave/shuts_down", guests),
+                OutcomeCode::Stays => phrase!(REPLIES, "leave/stays", guests),
+                _ => phrase!(REPLIES, "leave/unknown", guests),
             }
         };
         let what: Vec<String> = alike.iter().map(told).collect();
-        let guests = (!what.is_empty()).then(|| reply!("leave", host, what = what.join(", ")));
-        guests.into_iter().chain(self.needed.iter().cloned()).collect()
+        (!what.is_empty()).then(|| phrase!(REPLIES, "leave", host, what = what.join(", ")))
     }
 }

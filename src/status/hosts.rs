@@ -14,7 +14,7 @@ use crate::ledger::{Ended, HostRecord, Lease, Ledger, Wants};
 use crate::plan::{HostState, Plan};
 use crate::policy::Policy;
 use crate::reasons::{Blocked, watts};
-use crate::words::{PurposeCode, ReasonCode, StageCode, StateCode, phrase, takes};
+use crate::words::{PurposeCode, ReasonCode, StageCode, StateCode, Text, phrase, takes};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HostShown {
@@ -121,7 +121,7 @@ impl HostShown {
     }
 
     /// How each reason ends. For a frozen host, only the end of its freeze has an effect.
-    pub fn ends(&self) -> impl Iterator<Item = String> {
+    pub fn ends(&self) -> impl Iterator<Item = Text> {
         let counts = |reason: &&ReasonShown| !self.frozen || reason.code == ReasonCode::Frozen;
         self.reasons.iter().filter(counts).filter_map(ReasonShown::end)
     }

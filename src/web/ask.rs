@@ -175,7 +175,7 @@ pub(super) fn commands(sheet: &Sheet<'_>, host: &HostShown) -> Markup {
                 @for one in all {
                     li.move {
                         // The card shows a block by itself, with its remedy.
-                        @let held = host.holds.iter().any(|hold| hold.sentence == one.sentence);
+                        @let held = host.holds.iter().any(|hold| Some(&hold.code) == one.hold.as_ref());
                         p {
                             @if held { (phrase!(PAGE, "waits")) } @else { (sheet.words(&one.sentence)) }
                             span.dim {
@@ -185,7 +185,7 @@ pub(super) fn commands(sheet: &Sheet<'_>, host: &HostShown) -> Markup {
                         }
                         @let ended = one.state == CommandState::Cancelled;
                         @if !held && !ended && !one.remedy.is_empty() {
-                            p.remedy { "→ " (sheet.words(&one.remedy)) }
+                            p.remedy { "→ " (sheet.text(&one.remedy)) }
                         }
                     }
                 }
@@ -196,7 +196,7 @@ pub(super) fn commands(sheet: &Sheet<'_>, host: &HostShown) -> Markup {
 
 /// All actions on a host, with descriptions.
 pub(super) fn actions(sheet: &Sheet<'_>, host: &HostShown) -> Markup {
-    let fitting = Want::ALL.into_iter().filter(|want| want.fits(host));
+    let fitting = Want::all().filter(|want| want.fits(host));
     let fitting: Vec<Want> = fitting.filter(|_| sheet.may_ask()).collect();
     html! {
         section.card id="actions" data-live aria-labelledby="actions-title" {
@@ -219,7 +219,7 @@ pub(super) fn actions(sheet: &Sheet<'_>, host: &HostShown) -> Markup {
 
 /// The action and the host in a URL, if both exist.
 fn named(sheet: &Sheet<'_>, want: &str, host: &str) -> Option<(Want, HostShown)> {
-    let want = Want::ALL.into_iter().find(|one| one.word() == want)?;
+    let want = Want::all().find(|one| one.word() == want)?;
     let host = sheet.status().hosts.iter().find(|one| one.name.as_str() == host)?;
     Some((want, host.clone()))
 }
@@ -272,7 +272,7 @@ async fn ask(
         // The host's page now shows the result: lease, reasons, what is blocked.
         Ok(Asked::Taken { .. }) => Redirect::to(&host_path(&host.name)).into_response(),
         Ok(Asked::Refused { sentence, remedy }) => {
-            refusal_with(StatusCode::CONFLICT, &sheet.say(&sentence), &sheet.words(&remedy))
+            refusal_with(StatusCode::CONFLICT, &sheet.say(&sentence), &sheet.text(&remedy))
         }
         Ok(Asked::Confirm { sentence }) => {
             let (why, so) = advice!(PAGE, "confirm", question = sheet.say(&sentence));
@@ -419,13 +419,13 @@ fn lengths(want: Want, given: &Given) -> Markup {
 }
 
 fn what_happens(sheet: &Sheet<'_>, host: &HostShown, shown: &Result<Asked, Trouble>) -> Markup {
+    let refused = |sentence: &str, remedy: Markup| {
+        html! { p.note.bad { strong { (sheet.words(sentence)) ". " } (remedy) } }
+    };
     let (sentences, others, effects, plan) = match shown {
         Ok(Asked::Shown { sentences, others, effects, plan }) => (sentences, others, effects, plan),
-        Ok(Asked::Refused { sentence, remedy }) | Err(Trouble { sentence, remedy }) => {
-            return html! {
-                p.note.bad { strong { (sheet.words(sentence)) ". " } (sheet.words(remedy)) }
-            };
-        }
+        Ok(Asked::Refused { sentence, remedy }) => return refused(sentence, sheet.text(remedy)),
+        Err(Trouble { sentence, remedy }) => return refused(sentence, sheet.words(remedy)),
         Ok(Asked::Taken { .. } | Asked::Confirm { .. }) => {
             return html! { p.note.bad { (phrase!(PAGE, "unforeseen")) } };
         }
@@ -433,13 +433,14 @@ fn what_happens(sheet: &Sheet<'_>, host: &HostShown, shown: &Result<Asked, Troub
     let its = |hold: &&HoldShown| hold.host.as_ref().is_none_or(|at| *at == host.name);
     let holds: Vec<&HoldShown> = plan.holds.iter().filter(its).collect();
     // Blocked actions are listed below with their remedies.
-    let told = |sentence: &String| !holds.iter().any(|hold| sentence.contains(&hold.sentence));
-    let effects: Vec<String> = effects.iter().flat_map(Effect::sentences).filter(told).collect();
+    let effects =
+        effects.iter().flat_map(|it| it.of_guests().into_iter().chain(it.reasons.clone()));
     let own = sentences.iter().filter(|one| !others.contains(one));
     html! {
-        @for one in others { p.note.warn { (sheet.words(one)) } }
+        @for one in others { p.note.warn { (sheet.text(one)) } }
         ul.plain {
-            @for sentence in own.chain(&effects) { li.move { (sheet.words(sentence)) } }
+            @for sentence in own { li.move { (sheet.text(sentence)) } }
+            @for sentence in effects { li.move { (sheet.words(&sentence)) } }
         }
         @if !holds.is_empty() {
             h3 { "Blocked for now" }

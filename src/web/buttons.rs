@@ -1,12 +1,10 @@
 //! The buttons of a host: their names and addresses, and the commands that they stand for.
 //!
-//! The sentences of the service name commands. Where the page has a button for one, it names that.
-//!
 //! **Does not know:** what a button leads to, how a page is drawn.
 
 use crate::ledger::Wants;
 use crate::status::{CommandWant, DoorShown, DoorState, HostShown, StateCode, Status};
-use crate::words::advice;
+use crate::words::{Offer, Verb, advice};
 
 /// The actions on a host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,17 +19,25 @@ pub(super) enum Want {
     Thaw,
 }
 
+impl From<Verb> for Want {
+    fn from(verb: Verb) -> Want {
+        match verb {
+            Verb::Up => Want::Up,
+            Verb::Down => Want::Down,
+            Verb::Release => Want::Release,
+            Verb::Drain => Want::Empty,
+            Verb::Undrain => Want::Undrain,
+            Verb::Freeze => Want::Freeze,
+            Verb::Unfreeze => Want::Thaw,
+            Verb::TestWake => Want::Prove,
+        }
+    }
+}
+
 impl Want {
-    pub(super) const ALL: [Want; 8] = [
-        Want::Up,
-        Want::Down,
-        Want::Release,
-        Want::Empty,
-        Want::Undrain,
-        Want::Freeze,
-        Want::Thaw,
-        Want::Prove,
-    ];
+    pub(super) fn all() -> impl Iterator<Item = Want> {
+        Verb::ALL.into_iter().map(Want::from)
+    }
 
     /// The name in URLs.
     pub(super) fn word(self) -> &'static str {
@@ -118,72 +124,15 @@ pub(super) fn turning_off(status: &Status, host: &HostShown) -> bool {
         && commands.any(|one| one.host == host.name && one.want == CommandWant::Down && !one.over())
 }
 
-/// A part of a sentence.
-#[derive(Debug, PartialEq, Eq)]
-pub(super) enum Part {
-    Text(String),
-    Button { label: String, address: String },
-}
-
-/// The sentence with buttons in place of the commands that they stand for.
-pub(super) fn named(sentence: &str, hosts: &[HostShown]) -> Vec<Part> {
-    let (mut parts, mut rest, mut from) = (Vec::new(), sentence, 0);
-    while let Some(at) = rest[from..].find("spot ").map(|at| from + at) {
-        let Some((want, host, after)) = command(&rest[at..], hosts) else {
-            from = at + 1;
-            continue;
-        };
-        let (before, after) = match (rest[..at].strip_suffix('`'), after.strip_prefix('`')) {
-            (Some(before), Some(after)) => (before, after),
-            _ => (&rest[..at], after),
-        };
-        let press = if before.ends_with("until ") { "you press " } else { "" };
-        // A host that is still on will be off when this applies.
-        let later = want == Want::Up && before.ends_with("wake it: ");
-        let before = before.strip_suffix("run ").map_or(before.into(), |it| format!("{it}press "));
-        parts.push(Part::Text(before + press));
-        let (mut label, _) = if later { advice!(PAGE, "up") } else { want.words(host) };
-        // The sentence may be about another host.
-        if hosts
-            .iter()
-            .any(|other| other.name != host.name && sentence.contains(other.name.as_str()))
-            || sentence.matches(host.name.as_str()).count() == 1
-        {
-            label = format!("{label} {}", host.name);
-        }
-        parts.push(Part::Button { label, address: address(want, host) });
-        (rest, from) = (after, 0);
-    }
-    parts.push(Part::Text(rest.to_owned()));
-    parts
-}
-
-/// The button for the command at the start of `text`, and the text after it.
-fn command<'t, 'h>(
-    text: &'t str,
-    hosts: &'h [HostShown],
-) -> Option<(Want, &'h HostShown, &'t str)> {
-    let (verb, rest) = text.strip_prefix("spot ")?.split_once(' ')?;
-    let want = match verb {
-        "up" => Want::Up,
-        "down" => Want::Down,
-        "drain" => Want::Empty,
-        "undrain" => Want::Undrain,
-        "release" => Want::Release,
-        "test-wake" => Want::Prove,
-        "freeze" => Want::Freeze,
-        "unfreeze" => Want::Thaw,
-        _ => return None,
+/// The label and the address of the button for a command that a sentence offers.
+pub(super) fn offered(offer: &Offer, hosts: &[HostShown]) -> Option<(String, String)> {
+    let host = hosts.iter().find(|host| host.name.as_str() == offer.host)?;
+    let (label, _) = match offer.verb.into() {
+        // Sentences offer it for the time when the host is off.
+        Want::Up => advice!(PAGE, "up"),
+        want => want.words(host),
     };
-    let end =
-        rest.find(|c: char| !(c.is_alphanumeric() || "-_.".contains(c))).unwrap_or(rest.len());
-    let name = rest[..end].trim_end_matches('.');
-    let host = hosts.iter().find(|host| host.name.as_str() == name)?;
-    // The page's own confirmation is that option; for others it has no button.
-    let rest = &rest[name.len()..];
-    let yes = [" --yes", ", with --yes if the lease is not yours"];
-    let rest = yes.iter().find_map(|yes| rest.strip_prefix(yes)).unwrap_or(rest);
-    (!rest.starts_with(" --")).then_some((want, host, rest))
+    Some((format!("{label} {}", host.name), address(offer.verb.into(), host)))
 }
 
 /// Percent-encodes `text` for a URL.

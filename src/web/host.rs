@@ -14,6 +14,7 @@ use crate::cluster::{HostName, Tier};
 use crate::ledger::Wants;
 use crate::service::Search;
 use crate::status::{HostShown, WindowShown, plain};
+use crate::words::text;
 
 /// How many journal entries the page shows.
 const ENTRIES: usize = 50;
@@ -63,7 +64,7 @@ pub(super) async fn page(
                 @if shown.reasons.is_empty() { p.empty { "No reason is known." } }
                 @if !why.changes.is_empty() {
                     h3 { "What would change that" }
-                    ul { @for change in &why.changes { li { (sheet.words(change)) } } }
+                    ul { @for change in &why.changes { li { (sheet.text(change)) } } }
                 }
                 @if !why.holds.is_empty() {
                     h3 { "Blocked for the whole cluster" }
@@ -99,7 +100,7 @@ fn facts(sheet: &Sheet<'_>, host: &HostShown, next: Option<&WindowShown>) -> Mar
         @if !host.always_on() {
             (row("Wake-on-LAN", html! {
                 @if host.proven { "tested" } @else {
-                    "not tested yet: " (sheet.words(&format!("`spot test-wake {}`", host.name)))
+                    (sheet.text(&text!(PAGE, "untested", host = host.name)))
                 }
             }))
         }

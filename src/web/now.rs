@@ -87,16 +87,16 @@ fn more(all: usize) -> Markup {
 
 /// The first item of each kind, with the others collapsed behind it.
 fn blocked(sheet: &Sheet<'_>, holds: &[&HoldShown]) -> Markup {
-    let mut kinds: BTreeMap<&str, Vec<&HoldShown>> = BTreeMap::new();
+    let mut kinds: BTreeMap<_, Vec<&HoldShown>> = BTreeMap::new();
     for hold in holds {
-        kinds.entry(hold.code.as_str()).or_default().push(hold);
+        kinds.entry(&hold.code).or_default().push(hold);
     }
     html! {
         @for (code, holds) in &kinds {
             @let (first, more) = holds.split_at(OF_A_KIND.min(holds.len()));
             ul.plain { @for hold in first { (sheet.hold(hold)) } }
             @if !more.is_empty() {
-                details.more id={ "held-" (plain(code)) } {
+                details.more id={ "held-" (plain(code.as_str())) } {
                     summary { (more.len()) " more like this" }
                     ul.plain { @for hold in more { (sheet.hold(hold)) } }
                 }

@@ -10,11 +10,12 @@ use jiff::Timestamp;
 use maud::{DOCTYPE, Markup, html};
 
 use super::Web;
+use super::buttons;
 pub(super) use super::buttons::encoded;
-use super::buttons::{self, Part};
 use super::guard::Session;
 use crate::cluster::HostName;
 use crate::status::{GuestNames, HoldShown, Local, Picture, Purpose, Status, plain, with_names};
+use crate::words::{Text, phrase};
 
 /// Up to this many hosts have a card each; in larger clusters each has a short entry.
 pub(super) const CARDS: usize = 8;
@@ -73,21 +74,23 @@ impl<'a> Sheet<'a> {
         self.say(&crate::words::purpose(&purpose.0))
     }
 
-    /// The same, with links to the buttons that stand for the commands in it.
-    pub(super) fn words(&self, sentence: &str) -> Markup {
+    /// A sentence with buttons in place of the commands that it offers.
+    pub(super) fn text(&self, text: &Text) -> Markup {
         let hosts = if self.may_ask() { &self.status().hosts[..] } else { &[] };
         html! {
-            @for part in buttons::named(&self.say(sentence), hosts) {
-                @match part {
-                    Part::Text(text) => (Sheet::coded(&text)),
-                    Part::Button { label, address } => a href=(address) { "“" (plain(&label)) "”" },
-                }
+            @for (piece, offer) in text.pieces() {
+                @if let Some(offer) = offer
+                    && let Some((label, address)) = buttons::offered(offer, hosts) {
+                    @if offer.until { (phrase!(PAGE, "until_pressed")) " " }
+                    a href=(address) { "“" (plain(&label)) "”" }
+                } @else { (self.words(piece)) }
             }
         }
     }
 
-    /// Text between backticks is shown as a command.
-    fn coded(said: &str) -> Markup {
+    /// A sentence in which text between backticks is shown as code.
+    pub(super) fn words(&self, sentence: &str) -> Markup {
+        let said = self.say(sentence);
         let mut parts: Vec<&str> = said.split('`').collect();
         // An unpaired backtick at the end is shown as it is.
         let odd = if parts.len().is_multiple_of(2) { parts.pop() } else { None };
@@ -113,7 +116,7 @@ impl<'a> Sheet<'a> {
                     @if let Some(until) = hold.until { span.dim { " · until " (self.when(until)) } }
                 }
                 @if !hold.remedy.is_empty() {
-                    p.remedy { span.arrow aria-hidden="true" { "→" } " " (self.words(&hold.remedy)) }
+                    p.remedy { span.arrow aria-hidden="true" { "→" } " " (self.text(&hold.remedy)) }
                 }
             }
         }

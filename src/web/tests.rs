@@ -180,7 +180,7 @@ async fn answered_naming(fixture: &mut Fixture, others: &[&str]) -> (Ask, String
     let said = match &asking.ask {
         Ask::Preview { .. } => Asked::Shown {
             sentences: vec!["so it would".into()],
-            others: others.iter().map(|one| (*one).to_owned()).collect(),
+            others: others.iter().map(|one| (*one).into()).collect(),
             effects: Vec::new(),
             plan: Box::default(),
         },
@@ -740,21 +740,19 @@ fn monitors_of_a_private_page_send_its_password() {
 }
 
 #[test]
-fn sentences_name_buttons_in_place_of_commands() {
-    let hosts = &with_host3("resting", &[]).status.hosts;
-    for (sentence, expected) in [
-        ("host3 is off until spot up host3.", "host3 is off until you press [/ask/up/host3]."),
-        ("run `spot undrain host3`", "press [/ask/undrain/host3]"),
-        ("spot release host3 --yes, or spot up host3", "[/ask/release/host3], or [/ask/up/host3]"),
-        ("spot up host33", "spot up host33"),
-        ("spot up host3 --alone", "spot up host3 --alone"),
-        ("spot is spot check", "spot is spot check"),
-    ] {
-        let part = |part| match part {
-            buttons::Part::Text(text) => text,
-            buttons::Part::Button { address, .. } => format!("[{address}]"),
-        };
-        let said: String = buttons::named(sentence, hosts).into_iter().map(part).collect();
-        assert_eq!(said, expected);
-    }
+fn only_the_commands_that_a_sentence_offers_become_buttons() {
+    inside(async {
+        let fixture = fixture("host3", true, false);
+        let mut status = with_host3("resting", &["quiet"]).status.clone();
+        let (_, _, remedy) =
+            crate::words::remedied!(REPLIES, "only_others", host = "host3", leases = "");
+        let host = &mut status.hosts[0];
+        host.holds[0].remedy = remedy;
+        host.reasons[0].sentence = "lease of anna (do not run spot down host3 today)".into();
+        fixture.pictures.send_replace(Arc::new(Picture::unplanned(status)));
+        let page = fixture.get("/host/host3", "").await.body;
+        let button = "<a href=\"/ask/release/host3\">“End lease host3”</a> ends that too";
+        assert!(page.contains(button) && !page.contains("--yes"), "{page}");
+        assert!(page.contains("(do not run spot down host3 today)"), "{page}");
+    });
 }

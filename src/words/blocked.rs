@@ -40,12 +40,12 @@ pub const ROWS: &[Row] = &[
     (
         "rescue_impossible/by_hand",
         "the cluster has too few votes; {host} has one, and was shut down manually",
-        "spot up {host}",
+        "[spot up {host}]",
     ),
     (
         "rescue_told",
         "the cluster has too few votes; {host} would add some",
-        "spot up {host}, or set `quorum: {rescue: wake}`",
+        "[spot up {host}], or set `quorum: {rescue: wake}`",
     ),
     (
         "device_silent",
@@ -60,7 +60,7 @@ pub const ROWS: &[Row] = &[
     (
         "knock_unread",
         "magic packets for guest {guest} are unknown: its configuration on {host} was never read",
-        "spot up {host} once, or `spot up --guest {guest}`",
+        "[spot up {host}] once, or `spot up --guest {guest}`",
     ),
     (
         "never_together",
@@ -70,7 +70,7 @@ pub const ROWS: &[Row] = &[
     (
         "frozen_unknown",
         "no host is named {host} any more; its freeze has no effect",
-        "freeze it under its new name, then spot unfreeze {host}",
+        "freeze it under its new name, then [spot unfreeze {host}]",
     ),
     (
         "unknown_host",
@@ -82,9 +82,17 @@ pub const ROWS: &[Row] = &[
         "{host} is in the cluster and missing in spot.yaml, so nothing is powered off",
         "add `{host}: { url: \"https://{address}:8006\" }` under `hosts:` of spot.yaml, with the `pins` that `spot doctor` shows, and restart spot",
     ),
-    ("host_frozen", "nothing needs {host}, but it is frozen and stays on", "spot unfreeze {host}"),
-    ("host_frozen/off", "{host} is needed, but it is frozen and stays off", "spot unfreeze {host}"),
-    ("quiet", "{host} has quiet hours; its schedule does not wake it", "wait, or spot up {host}"),
+    (
+        "host_frozen",
+        "nothing needs {host}, but it is frozen and stays on",
+        "[spot unfreeze {host}]",
+    ),
+    (
+        "host_frozen/off",
+        "{host} is needed, but it is frozen and stays off",
+        "[spot unfreeze {host}]",
+    ),
+    ("quiet", "{host} has quiet hours; its schedule does not wake it", "wait, or [spot up {host}]"),
     (
         "no_mac",
         "{host} cannot be woken, because its MAC address is not configured",
@@ -93,12 +101,12 @@ pub const ROWS: &[Row] = &[
     (
         "min_off",
         "{host} went off a moment ago and stays off for its `min_off`",
-        "wait, or spot up {host}",
+        "wait, or [spot up {host}]",
     ),
     (
         "drained_long",
         "{host} has been drained for {length}",
-        "spot undrain {host} lets guests return",
+        "[spot undrain {host}] lets guests return",
     ),
     (
         "not_silent_yet",
@@ -108,17 +116,17 @@ pub const ROWS: &[Row] = &[
     (
         "shut_by_hand",
         "{host} was shut down manually; it stays off until its next window",
-        "spot up {host} wakes it now",
+        "[spot up {host}] wakes it now",
     ),
     (
         "off_while_emptied",
         "{host} is drained and off; it stays off until you wake it or end the drain",
-        "spot up {host} wakes it, spot undrain {host} ends the drain",
+        "[spot up {host}] wakes it, [spot undrain {host}] ends the drain",
     ),
     (
         "min_on",
         "{host} came up a moment ago and stays on for its `min_on`",
-        "wait, or spot down {host}",
+        "wait, or [spot down {host}]",
     ),
     (
         "backups_unseen",
@@ -128,12 +136,12 @@ pub const ROWS: &[Row] = &[
     (
         "unproven",
         "{host} stays on, because its wake is not proven",
-        "spot test-wake {host}, or `wake: {proven: true}` in its policy",
+        "[spot test-wake {host}], or `wake: {proven: true}` in its policy",
     ),
     (
         "unproven/lost",
         "{host} stays on, because it may no longer wake ({why})",
-        "spot test-wake {host}",
+        "[spot test-wake {host}]",
     ),
     (
         "wake_failing",
@@ -164,7 +172,7 @@ pub const ROWS: &[Row] = &[
     (
         "rest_in_vain",
         "the last power-off of {host} was abandoned: {why}",
-        "remove the cause; spot down {host} tries again at once",
+        "remove the cause; [spot down {host}] tries again at once",
     ),
     (
         "slow_stop",
@@ -182,7 +190,7 @@ pub const ROWS: &[Row] = &[
     (
         "host_missing",
         "{host} went off unexpectedly; its guests are not started elsewhere",
-        "check {host}; switch it on, or spot up {host}",
+        "check {host}; switch it on, or [spot up {host}]",
     ),
     (
         "config_rose",
@@ -192,7 +200,7 @@ pub const ROWS: &[Row] = &[
     (
         "starts_a_day",
         "{host} stays off: it has had its {starts} starts of a day for lack of room",
-        "spot up {host}, or raise its `starts_a_day`",
+        "[spot up {host}], or raise its `starts_a_day`",
     ),
     ("guest_runs_on", "guest {guest} should be down, and runs on: {why}", "shut it down yourself"),
     (
@@ -203,7 +211,7 @@ pub const ROWS: &[Row] = &[
     (
         "off_on_battery",
         "{host} was shut down on battery, and stays off until the outage is over",
-        "spot up {host}",
+        "[spot up {host}]",
     ),
     ("outage_held", "{host} stays on although {condition}: {why}", ""),
     (

@@ -28,6 +28,7 @@ mod replies;
 pub mod sentence;
 mod service;
 mod states;
+pub mod text;
 
 use std::fmt::Display;
 use std::time::Duration;
@@ -53,6 +54,7 @@ pub use replies::ROWS as REPLIES;
 pub use sentence::fill;
 pub use service::ROWS as SERVICE;
 pub use states::{StageCode, StateCode};
+pub use text::{Offer, Text, Verb};
 
 /// A code (with a suffix after `/` if it has several sentences), a sentence, and its remedy.
 pub type Row = (&'static str, &'static str, &'static str);
@@ -80,9 +82,10 @@ pub const TABLES: [(&str, &[Row]); 18] = [
 ];
 
 /// What ends that reason for a host to be as it is, by its code; mostly a command.
-pub fn ends_by(code: &ReasonCode, host: &dyn Display) -> String {
+pub fn ends_by(code: &ReasonCode, host: &dyn Display) -> Text {
     let known = REASONS.iter().find(|(known, ..)| *known == code.as_str());
-    known.map_or_else(String::new, |row| fill(*row, &[("host", host)]).2)
+    let host = [("host", text::Value::Plain(host))];
+    known.map_or_else(Text::default, |(_, _, remedy)| sentence::offering(remedy, &host))
 }
 
 /// `host1`, `host1 and host2`, `host1, host2 and host3`.

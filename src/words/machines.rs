@@ -14,7 +14,7 @@ pub const ROWS: &[Row] = &[
     (
         "unwatched",
         "{host} stays on: spot did not wake it, and cannot tell whether it is in use",
-        "spot down {host}; with `busy_while:` in its policy it goes off when it is unused",
+        "[spot down {host}]; with `busy_while:` in its policy it goes off when it is unused",
     ),
     (
         "busy/storage",
@@ -25,7 +25,7 @@ pub const ROWS: &[Row] = &[
     (
         "host_missing",
         "{host} stopped answering while it was needed",
-        "check {host}; switch it on, or spot up {host}",
+        "check {host}; switch it on, or [spot up {host}]",
     ),
     (
         "backup_missed",

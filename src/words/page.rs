@@ -25,6 +25,8 @@ pub const ROWS: &[Row] = &[
     ("thaw", "Unfreeze", "spot manages it again."),
     ("undo", "Undo", "It stays on, and guests that have left come back."),
     ("start_anyway", "Start anyway", ""),
+    ("until_pressed", "until you press", ""),
+    ("untested", "not tested yet: [spot test-wake {host}]", ""),
     ("waits", "the command waits", ""),
     ("turning_off", "turning off", ""),
     // Answers.

@@ -20,7 +20,7 @@ pub const ROWS: &[Row] = &[
         "PVE does not list {host} in this cluster",
         "write PVE's name of it as `node:` of {host} in the policy",
     ),
-    ("frozen", "{host} is frozen; spot changes nothing there", "spot unfreeze {host}"),
+    ("frozen", "{host} is frozen; spot changes nothing there", "[spot unfreeze {host}]"),
     ("rehearsal", "dry run: spot would {request} now", "set `mode: act` in spot.yaml to let it"),
     (
         "whole_look",
@@ -139,7 +139,7 @@ pub const ROWS: &[Row] = &[
     ("guest/template", "guest {vmid} is a template", "nothing to do"),
     ("no_lock/guest", "guest {vmid} is locked ({lock})", "{remedy}"),
     ("guest/state", "guest {vmid} is {status}, not {wanted}", "spot plans again"),
-    ("hosts_up", "{host} is not up", "spot up {host}"),
+    ("hosts_up", "{host} is not up", "[spot up {host}]"),
     ("hosts_up/leaving", "{host} is shutting down", "spot continues when it is off"),
     (
         "may_stop_guest",

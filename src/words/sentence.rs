@@ -1,28 +1,61 @@
 //! The macros that fill in a row of a table: `cause!("off", command)`.
 //!
 //! The compiler checks each call: the row exists, and the call names exactly its placeholders. A
-//! value has the name of its placeholder (`host`), or is given one (`host = &one.host`).
+//! value has the name of its placeholder (`host`), or is given one (`host = &one.host`). A row with a
+//! command in brackets can only become a [`Text`], and the command must exist.
 //!
 //! **Does not know:** the rows.
 
 use std::fmt::Display;
 
 use super::Row;
+use super::text::{Offer, Text, Value, Verb, Written};
 
 /// A row with its values, or only its sentence.
 #[macro_export]
 macro_rules! filled {
     ($part:ident, $rows:ident, $name:literal $(, $field:ident $(= $value:expr)?)* $(,)?) => {{
-        const ROW: $crate::Row = $crate::sentence::$part(
+        const ROW: $crate::Row = $crate::sentence::plain($crate::sentence::$part(
             $crate::$rows,
             $name,
             &[$(stringify!($field)),*],
-        );
+        ));
         $crate::fill(
             ROW,
             &[$((stringify!($field), &$crate::value!($field $($value)?))),*],
         )
     }};
+}
+
+/// Calls a function of this module with a row that may offer commands, and with its values.
+#[macro_export]
+macro_rules! offered {
+    ($fill:ident, $part:ident, $rows:ident, $name:literal
+        $(, $field:ident $(= $value:expr)?)* $(,)?) => {{
+        #[allow(unused_imports, reason = "not every row has a plain value")]
+        use $crate::text::Plain as _;
+        const ROW: $crate::Row = $crate::sentence::$part(
+            $crate::$rows,
+            $name,
+            &[$(stringify!($field)),*],
+        );
+        $crate::sentence::$fill(
+            ROW,
+            &[$((stringify!($field), $crate::value!($field $($value)?).as_value())),*],
+        )
+    }};
+}
+
+/// A sentence with the commands that it offers: `text!(CAUSES, "remedy/undrain", host)`.
+#[macro_export]
+macro_rules! text {
+    ($($row:tt)*) => { $crate::offered!(fill_text, sentence, $($row)*) };
+}
+
+/// The code and the sentence of a row, and its remedy with the commands that it offers.
+#[macro_export]
+macro_rules! remedied {
+    ($($row:tt)*) => { $crate::offered!(fill_remedy, remedied, $($row)*) };
 }
 
 /// The code, the sentence and the remedy of a row: `row!(QUORUM, "two-node")`.
@@ -76,7 +109,7 @@ macro_rules! entry {
 /// The answer to a request.
 #[macro_export]
 macro_rules! reply {
-    ($($row:tt)*) => { $crate::phrase!(REPLIES, $($row)*) };
+    ($($row:tt)*) => { $crate::text!(REPLIES, $($row)*) };
 }
 
 #[macro_export]
@@ -100,6 +133,20 @@ pub const fn sentence(rows: &[Row], name: &str, fields: &[&str]) -> Row {
     checked((code, sentence, ""), fields)
 }
 
+/// The whole row, if only its remedy offers commands.
+pub const fn remedied(rows: &[Row], name: &str, fields: &[&str]) -> Row {
+    let row = whole(rows, name, fields);
+    plain((row.0, row.1, ""));
+    row
+}
+
+/// The row, if it offers no command, which would be lost in a string.
+pub const fn plain(row: Row) -> Row {
+    let offers = offer(row.1, 0).is_some() || offer(row.2, 0).is_some();
+    assert!(!offers, "this sentence offers a command: use `text!` or `remedied!`");
+    row
+}
+
 const fn find(rows: &[Row], name: &str) -> Row {
     let mut at = 0;
     while at < rows.len() {
@@ -121,7 +168,57 @@ const fn checked(row: Row, fields: &[&str]) -> Row {
     }
     let filled = given(row.1, fields) && given(row.2, fields);
     assert!(filled, "a placeholder of the sentence has no value");
+    offers_exist(row.1);
+    offers_exist(row.2);
     row
+}
+
+const fn offers_exist(text: &str) {
+    let mut at = 0;
+    while let Some((_, to, ..)) = offer(text, at) {
+        at = to;
+    }
+}
+
+/// The brackets around the next command, its verb, and whether it follows `until`.
+const fn offer(text: &str, mut from: usize) -> Option<(usize, usize, Verb, bool)> {
+    let text = text.as_bytes();
+    while from < text.len() {
+        if text[from] == b'[' {
+            let (until, at) = match after(text, from + 1, "until ") {
+                Some(at) => (true, at),
+                None => (false, from + 1),
+            };
+            if let Some(at) = after(text, at, "spot ") {
+                let mut to = at;
+                while text[to] != b']' {
+                    to += 1;
+                }
+                return Some((from, to, verb(text, at), until));
+            }
+        }
+        from += 1;
+    }
+    None
+}
+
+const fn verb(text: &[u8], at: usize) -> Verb {
+    let mut one = 0;
+    while one < Verb::ALL.len() {
+        if let Some(at) = after(text, at, Verb::ALL[one].typed())
+            && after(text, at, " {host}").is_some()
+        {
+            return Verb::ALL[one];
+        }
+        one += 1;
+    }
+    panic!("the brackets of this sentence hold no command for its host")
+}
+
+/// Where `word` ends, if it begins there.
+const fn after(text: &[u8], from: usize, word: &str) -> Option<usize> {
+    let to = from + word.len();
+    if to <= text.len() && same(text, from, to, word) { Some(to) } else { None }
 }
 
 /// Whether all placeholders of `text` are among `fields`.
@@ -183,22 +280,71 @@ pub fn fill(
     (code, sentence, remedy): Row,
     with: &[(&str, &dyn Display)],
 ) -> (&'static str, String, String) {
-    let fill = |text: &str| {
-        let (mut filled, mut after) = (String::new(), 0);
-        while let Some((from, to)) = placeholder(text.as_bytes(), after) {
-            filled += &text[after..from - 1];
-            let value = with.iter().find(|(name, _)| *name == &text[from..to]);
-            value.into_iter().for_each(|(_, value)| filled += &value.to_string());
-            after = to + 1;
-        }
-        filled + &text[after..]
-    };
-    (code.split('/').next().unwrap_or(code), fill(sentence), fill(remedy))
+    let with: Vec<_> = with.iter().map(|(name, value)| (*name, Value::Plain(*value))).collect();
+    (bare(code), filled(sentence, &with), filled(remedy, &with))
+}
+
+pub fn fill_text((_, sentence, _): Row, with: &[(&str, Value<'_>)]) -> Text {
+    offering(sentence, with)
+}
+
+pub fn fill_remedy(
+    (code, sentence, remedy): Row,
+    with: &[(&str, Value<'_>)],
+) -> (&'static str, String, Text) {
+    (bare(code), filled(sentence, with), offering(remedy, with))
+}
+
+fn bare(code: &str) -> &str {
+    code.split('/').next().unwrap_or(code)
+}
+
+fn filled(text: &str, with: &[(&str, Value<'_>)]) -> String {
+    let mut written = Written::default();
+    write(&mut written, text, with);
+    written.text
+}
+
+pub(crate) fn offering(text: &str, with: &[(&str, Value<'_>)]) -> Text {
+    let (mut written, mut after) = (Written::default(), 0);
+    while let Some((from, to, verb, until)) = offer(text, after) {
+        write(&mut written, &text[after..from], with);
+        let begins = written.text.len();
+        write(&mut written, &text[from + 1..to], with);
+        let offer = Offer { verb, host: filled("{host}", with), until };
+        written.offers.push((begins..written.text.len(), offer));
+        after = to + 1;
+    }
+    write(&mut written, &text[after..], with);
+    written.into()
+}
+
+fn write(written: &mut Written, text: &str, with: &[(&str, Value<'_>)]) {
+    let mut after = 0;
+    while let Some((from, to)) = placeholder(text.as_bytes(), after) {
+        written.text += &text[after..from - 1];
+        let value = with.iter().find(|(name, _)| *name == &text[from..to]);
+        value.into_iter().for_each(|(_, value)| written.push(value));
+        after = to + 1;
+    }
+    written.text += &text[after..];
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_command_stays_one_inside_another_sentence_and_a_value_never_becomes_one() {
+        let guests = text!(REPLIES, "up/drained", host = "nas");
+        let until = "[spot down {host}] spot down nas";
+        let said = text!(REPLIES, "up", host = "nas", length = "1 h", until, guests);
+        let undrain = Offer { verb: Verb::Undrain, host: "nas".into(), until: true };
+        let first = format!("nas stays on for 1 h (until {until}), drained ");
+        let pieces = [(&*first, None), ("until spot undrain nas", Some(&undrain)), ("", None)];
+        assert_eq!(said.pieces(), pieces);
+        assert_eq!(serde_json::json!(said), first + "until spot undrain nas");
+    }
 
     #[test]
     fn a_value_is_shown_as_it_is() {

@@ -261,7 +261,7 @@ impl Played {
             let hosts = status.hosts.iter().flat_map(|host| &host.holds);
             status.holds.iter().chain(hosts)
         });
-        holds.map(|hold| (hold.sentence.clone(), hold.remedy.clone())).collect()
+        holds.map(|hold| (hold.sentence.clone(), hold.remedy.to_string())).collect()
     }
 
     /// What is wanted but not done, without a reason.

@@ -119,7 +119,11 @@ pub fn warnings(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
     warnings.extend(missing_hibernation_rights(policy, seen));
     warnings.extend(mixed(policy, seen));
     warnings.extend(unknown_ways(policy, seen).into_iter().filter_map(|one| {
-        Some(Doubt { about: About::Host(one.host?), sentence: one.sentence, remedy: one.remedy })
+        Some(Doubt {
+            about: About::Host(one.host?),
+            sentence: one.sentence,
+            remedy: one.remedy.into(),
+        })
     }));
     warnings
 }
@@ -226,7 +230,7 @@ fn unsaved(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
     let any = policy.hosts().keys().next();
     let doubt = |one: Blocked| {
         let host = one.host.as_ref().or(any)?.clone();
-        Some(Doubt { about: About::Host(host), sentence: one.sentence, remedy: one.remedy })
+        Some(Doubt { about: About::Host(host), sentence: one.sentence, remedy: one.remedy.into() })
     };
     glance(policy, seen, |scene| missed(scene, jobs, storages))
         .into_iter()

@@ -49,7 +49,7 @@ async fn door(
     let why = match answer(&visit.seen, &Question::Membership(host.clone())) {
         Some(Ok(_)) if absent => {
             let outside = blocked!("outside", host);
-            return by.add(State::Fault, (outside.sentence, outside.remedy));
+            return by.add(State::Fault, (outside.sentence, outside.remedy.into()));
         }
         Some(Ok(_)) => return by.good(told!("endpoint/valid", host, url)),
         Some(Err(why)) if absent => return by.unknown(told!("endpoint/off", why, host)),

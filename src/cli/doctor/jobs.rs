@@ -99,7 +99,7 @@ async fn backups(visit: &Visit<'_>, policy: &Policy, to: &HostName, checks: &mut
     {
         for one in glance(policy, &visit.seen, |scene| missed(scene, jobs, storages)) {
             collides = true;
-            by.add(State::Warning, (one.sentence, one.remedy));
+            by.add(State::Warning, (one.sentence, one.remedy.into()));
         }
     }
     let jobs = match visit.survey.backup_jobs(to).await {

@@ -11,7 +11,7 @@ use crate::cluster::{HostName, WayKind};
 use crate::journal::Journal;
 use crate::machines::{self, Found, Machine, Off, Probe, RealLink, address_of};
 use crate::plan::unknown_ways;
-use crate::words::{list, row};
+use crate::words::{list, remedied, row};
 
 pub(super) async fn machines(visit: &Visit<'_>, checks: &mut Checks) -> anyhow::Result<()> {
     let setup = &visit.config.beside;
@@ -98,7 +98,7 @@ fn wakes(visit: &Visit<'_>, checks: &mut Checks) {
     for unknown in unknown_ways(policy, &visit.seen) {
         checks
             .by(row!(MACHINES, "way_unknown/how"))
-            .add(State::Fault, (unknown.sentence, unknown.remedy));
+            .add(State::Fault, (unknown.sentence, unknown.remedy.into()));
     }
     let journal = Journal::read_only(&live::journal(visit.config));
     let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
@@ -123,7 +123,10 @@ fn wakes(visit: &Visit<'_>, checks: &mut Checks) {
             None if settings.wake.proven && record.unproven_because.is_none() => {
                 by.good(row!(MACHINES, "wake_proven", host));
             }
-            Some(_) | None => by.warning(row!(BLOCKED, "unproven", host)),
+            Some(_) | None => {
+                let (code, sentence, remedy) = remedied!(BLOCKED, "unproven", host);
+                by.warning((code, sentence, remedy.into()));
+            }
         }
     }
 }

@@ -25,7 +25,7 @@ const GUESTS_AT_ONCE: usize = 32;
 const MOUNTED: [&str; 2] = ["nfs", "cifs"];
 
 fn refusal((sentence, remedy): (String, String)) -> Finding {
-    Finding::Refuse { code: None, until: None, sentence, remedy }
+    Finding::Refuse { code: None, until: None, sentence, remedy: remedy.into() }
 }
 
 fn uses<'a>(case: &Case<'a>) -> Option<&'a MachineUses> {

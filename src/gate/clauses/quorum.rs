@@ -17,6 +17,7 @@ use crate::cluster::quorum::{DeviceAlgorithm, Tally, not_taken_over, tally};
 use crate::cluster::{Answer, DeviceLink, Evidence, HostName, Observation, Question, Stamped};
 use crate::gate::{Case, EvidenceKind, Finding, QnetdIn};
 use crate::request::Request;
+use crate::words::{Text, text};
 
 /// Evidence older than this is void.
 const EVIDENCE_AGE: Duration = Duration::from_secs(60);
@@ -161,7 +162,7 @@ fn refuse_as(disorder: &Disorder, sentence: String) -> Finding {
         code: Some(disorder.code()),
         until: None,
         sentence,
-        remedy: disorder.remedy(),
+        remedy: disorder.remedy().into(),
     }
 }
 
@@ -259,7 +260,7 @@ fn votes_as_configured(case: &Case<'_>) -> Finding {
 }
 
 /// What would restore the missing votes.
-fn votes_again(case: &Case<'_>, vanished: bool) -> String {
+fn votes_again(case: &Case<'_>, vanished: bool) -> Text {
     let wake = "wake another host first; `spot quorum` shows who may be off together";
     let missing = absent(case).find(|host| !case.bounds.known_off.contains(*host));
     if let Some(host) = missing.filter(|_| vanished) {
@@ -267,18 +268,19 @@ fn votes_again(case: &Case<'_>, vanished: bool) -> String {
             "{host} vanished, and stands against the QDevice's votes until it has been up once and \
              was shut down in order, or `pvecm delnode {}` removed it; or {wake}",
             case.node(host)
-        );
+        )
+        .into();
     }
     if let Some(host) = case.bounds.emptied.iter().find(|host| *host != case.host()) {
-        return format!("spot undrain {host} when you are done with it; or {wake}");
+        return text!(CAUSES, "remedy/undrain/other", host, other = wake);
     }
     match case.seen.in_maintenance.iter().find(|host| *host != case.host()) {
         // It is up, but counts as leaving.
         Some(host) => format!(
             "`ha-manager crm-command node-maintenance disable {}` lets {host} count again; or {wake}",
             case.node(host)
-        ),
-        None => wake.to_owned(),
+        ).into(),
+        None => wake.into(),
     }
 }
 

@@ -11,7 +11,7 @@ use crate::cluster::{HostName, HostSeen};
 use crate::gate::Here;
 use crate::ledger::{Entry, Presence};
 use crate::status::CommandWant;
-use crate::words::{cause, reply};
+use crate::words::{Text, reply, text};
 
 impl CommandContext<'_> {
     pub(super) fn drain(
@@ -32,7 +32,7 @@ impl CommandContext<'_> {
         let (others, told) = self.others(name, asker.by, false);
         let told = reply!("others/drain", leases = told);
         if !others.is_empty() && !asker.confirmed && !leave_others {
-            return Err(Asked::Confirm { sentence: told });
+            return Err(Asked::Confirm { sentence: told.into() });
         }
         let leaves = self.ledger.stopping().contains(name);
         let off = leaves || record.presence() != Presence::On;
@@ -54,7 +54,7 @@ impl CommandContext<'_> {
 
     /// A warning if the cluster would lose quorum without the host: after a drain its owner
     /// switches it off, without a check by the gate.
-    fn needed_by_quorum(&self, name: &HostName) -> Option<String> {
+    fn needed_by_quorum(&self, name: &HostName) -> Option<Text> {
         let seen = self.seen;
         if seen.quorate != Some(true) || !seen.members().contains(name) {
             return None;
@@ -72,8 +72,8 @@ impl CommandContext<'_> {
             self.ledger.vote_count(&with, true).is_some_and(|it| it.present >= it.needed)
         };
         let wake = match seen.hosts.iter().filter(off).find(suffices) {
-            Some((host, _)) => format!("spot up {host} first"),
-            None => cause!("remedy/leave_on"),
+            Some((host, _)) => text!(CAUSES, "remedy/up_first", host),
+            None => text!(CAUSES, "remedy/leave_on"),
         };
         Some(reply!(
             "drain/quorum",

@@ -25,7 +25,7 @@ impl CommandContext<'_> {
         self.opened(holder, door).map_err(|said| {
             let (why, remedy) = match said {
                 Asked::Refused { sentence, remedy } => (sentence, remedy),
-                Asked::Confirm { sentence } => (sentence, String::new()),
+                Asked::Confirm { sentence } => (sentence, Default::default()),
                 Asked::Taken { .. } | Asked::Shown { .. } => Default::default(),
             };
             let blocked = blocked!("door", door = holder, why).remedy(remedy);
@@ -108,11 +108,11 @@ impl CommandContext<'_> {
         if on_since > Some(ended) || self.asked_for(host).any(|lease| anew(&lease)) {
             return Ok(());
         }
-        let command = match &door.behind {
-            Behind::Guest(guest) => format!("spot up --guest {guest}"),
-            Behind::Host(host) => format!("spot up {host}"),
-        };
-        Err(refused!("door/ended", idle = about(door.idle), command))
+        let idle = about(door.idle);
+        Err(match &door.behind {
+            Behind::Guest(guest) => refused!("door/ended/guest", idle, guest),
+            Behind::Host(host) => refused!("door/ended", idle, host),
+        })
     }
 
     /// Whether a request at a door may have a host on.

@@ -12,12 +12,12 @@ use crate::cluster::{GuestFacts, GuestSeen, HostName, RunState, Vmid};
 use crate::reasons::Guest;
 use crate::reasons::obstacle::way;
 use crate::service::{Asked, GuestRef};
-use crate::words::reply;
+use crate::words::{Text, reply};
 
 /// The host on which a guest will run and, if that is not the preferred one, the reason.
 struct Goal {
     host: HostName,
-    because: Option<String>,
+    because: Option<Text>,
 }
 
 impl CommandContext<'_> {
@@ -113,7 +113,7 @@ impl CommandContext<'_> {
         let record = self.ledger.guest(vmid);
         let guest = Guest { vmid, seen: guest, record, rule: Some(rule) };
         match way(guest, runs, guest.facts(self.seen).unwrap_or(&unknown)) {
-            Err(why) if runs || known => there(Some(format!("it {}", why.sentence))),
+            Err(why) if runs || known => there(Some(format!("it {}", why.sentence).into())),
             Err(why) => Err(refused!(
                 "cannot_move",
                 guest = vmid,
@@ -148,7 +148,7 @@ fn odd_state(vmid: Vmid, guest: &GuestSeen) -> Asked {
 }
 
 /// What happens to the guest once its host is ready.
-fn describe(vmid: Vmid, guest: &GuestSeen, runs: bool, goal: &Goal) -> String {
+fn describe(vmid: Vmid, guest: &GuestSeen, runs: bool, goal: &Goal) -> Text {
     let (guest, from, to) = (vmid, &guest.host, &goal.host);
     let what = match (from == to, runs) {
         (true, true) => reply!("guest/runs", guest, to),
@@ -156,7 +156,9 @@ fn describe(vmid: Vmid, guest: &GuestSeen, runs: bool, goal: &Goal) -> String {
         (false, true) => reply!("guest/moves", guest, from, to),
         (false, false) => reply!("guest/moves_and_starts", guest, from, to),
     };
-    goal.because.as_ref().map_or_else(|| what.clone(), |because| format!("{what} ({because})"))
+    goal.because
+        .as_ref()
+        .map_or_else(|| what.clone(), |because| format!("{what} ({because})").into())
 }
 
 #[cfg(test)]

@@ -13,7 +13,7 @@ use crate::ledger::{Entry, HALF_AN_HOUR, Lease, Presence};
 use crate::policy::{Host, LONGEST_LEASE};
 use crate::reasons::outage::{self, Outage};
 use crate::reasons::{Paused, paused};
-use crate::words::{cause, exactly, reason, reply};
+use crate::words::{Text, cause, exactly, reason, reply};
 
 /// How far ahead a lease may begin, and how many such leases a host may have.
 const BOOKED_WITHIN: Duration = Duration::from_hours(366 * 24);
@@ -103,7 +103,7 @@ impl CommandContext<'_> {
         let guests = if record.drained().is_some() {
             reply!("up/drained", host = name)
         } else if guest.is_some() || self.seen.is_machine(name) {
-            String::new()
+            Text::default()
         } else if lease_request.alone || short {
             reply!("up/alone")
         } else {
@@ -160,7 +160,7 @@ impl CommandContext<'_> {
         host: &HostName,
         guest: Option<Vmid>,
         confirmed: bool,
-    ) -> Result<Option<String>, Asked> {
+    ) -> Result<Option<Text>, Asked> {
         let facts = self.facts();
         let of = |facts| outage::of(facts, host, guest.and_then(|guest| facts.guest(guest)));
         let Some(Outage { policy, condition, over_leases }) = facts.as_ref().and_then(of) else {
@@ -170,7 +170,11 @@ impl CommandContext<'_> {
             return Err(refused!("outage/refused", host, condition, policy));
         }
         let sentence = reply!("outage", host, condition, policy);
-        if confirmed { Ok(Some(sentence)) } else { Err(Asked::Confirm { sentence }) }
+        if confirmed {
+            Ok(Some(sentence))
+        } else {
+            Err(Asked::Confirm { sentence: sentence.into() })
+        }
     }
 
     /// The end of a `spot down` that continues after a lease until `end`.

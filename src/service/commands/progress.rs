@@ -18,7 +18,7 @@ use crate::plan::{HostState, Plan, Sleep, Wake};
 use crate::reasons::{Blocked, Brings, Paused, Reason, Source};
 use crate::request::Move;
 use crate::status::{CommandShown, CommandState, CommandWant};
-use crate::words::{BlockCode, about, advice, ends_by, list, phrase};
+use crate::words::{BlockCode, Text, about, ends_by, list, phrase, remedied, text};
 
 /// If nothing is in progress any more, the next look is due this soon: moves that needed the room
 /// of others are planned only then.
@@ -140,7 +140,8 @@ impl Progress {
                     let until = until.filter(|_| !turn.declined(&one, blocked));
                     until.into_iter().for_each(|until| self.look_at(until));
                     let (why, remedy) = (&blocked.sentence, blocked.remedy.clone());
-                    return turn.held(&one, why, remedy, until, lasts);
+                    let hold = Some(blocked.code.clone());
+                    return CommandShown { hold, ..turn.held(&one, why, remedy, until, lasts) };
                 }
             }
         }
@@ -173,8 +174,9 @@ impl Turn<'_> {
             state: CommandState::UnderWay,
             at: self.now,
             sentence: String::new(),
-            remedy: String::new(),
+            remedy: Text::default(),
             until: None,
+            hold: None,
         };
         let mut all = Vec::new();
         for (host, case) in &self.plan.desired {
@@ -331,7 +333,7 @@ impl Turn<'_> {
         &self,
         one: &CommandShown,
         why: &str,
-        remedy: String,
+        remedy: Text,
         until: Option<Timestamp>,
         lasts: bool,
     ) -> CommandShown {
@@ -397,7 +399,8 @@ impl Turn<'_> {
             };
             let (ways, failed) = (tried(true), tried(false));
             if !failed.is_empty() {
-                let (sentence, remedy) = advice!(MACHINES, "tested/partly", host, ways, failed);
+                let (_, sentence, remedy) =
+                    remedied!(MACHINES, "tested/partly", host, ways, failed);
                 return CommandShown {
                     remedy,
                     ..one.now(self.now, CommandState::Refused, sentence)
@@ -422,7 +425,7 @@ impl Turn<'_> {
             Some(kept) => kept.entry.to_string(),
             None => phrase!(COMMANDS, "ended"),
         };
-        let remedy = phrase!(COMMANDS, "ended/see", host);
+        let remedy = text!(COMMANDS, "ended/see", host);
         CommandShown { remedy, ..one.now(self.now, CommandState::Cancelled, sentence) }
     }
 }
