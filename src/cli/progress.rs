@@ -142,6 +142,7 @@ mod tests {
             remedy: "".into(),
             until: None,
             hold: None,
+            undoable: false,
         }
     }
 

@@ -20,6 +20,7 @@ mod guest;
 mod knock;
 mod lease;
 mod progress;
+mod undo;
 
 use std::collections::BTreeSet;
 
@@ -35,6 +36,7 @@ use crate::status::CommandWant;
 use crate::words::{Text, reason, reply};
 use progress::host_id;
 pub(super) use progress::{Progress, Turn};
+pub(super) use undo::Downs;
 
 /// The maximum number of hosts in one command: corosync supports no more than 32 anyway.
 const HOSTS: usize = 32;
@@ -50,6 +52,7 @@ pub(super) struct CommandContext<'a> {
     pub mode: Mode,
     pub here: &'a Here,
     pub now: Moment,
+    pub downs: &'a Downs,
 }
 
 /// The user, and whether they confirmed the effect on others.
@@ -68,6 +71,8 @@ pub(super) struct Accepted {
     pub others: Vec<Text>,
     /// The commands whose end can be waited for.
     pub follow: Vec<String>,
+    /// What can be undone once the entries are journaled.
+    pub downs: Downs,
 }
 
 impl Accepted {
@@ -94,6 +99,7 @@ impl Accepted {
         self.entries.extend(more.entries);
         self.sentences.extend(more.sentences);
         self.others.extend(more.others);
+        self.downs.extend(more.downs);
     }
 }
 
@@ -144,6 +150,7 @@ impl CommandContext<'_> {
                 self.each(hosts, |name, host| self.down(name, host, end, asker, *leave_others))?
             }
             Ask::Empty { host, leave_others } => self.drain(host, asker, *leave_others)?,
+            Ask::Undo { host } => self.undo(host, asker)?,
             Ask::Undrain { host } => self.undrain(host, by)?,
             Ask::Release { host } => self.release(host, asker)?,
             Ask::Freeze { host } => self.freeze(host, by)?,
@@ -159,7 +166,11 @@ impl CommandContext<'_> {
         }
         let acts = matches!(
             ask,
-            Ask::Up { .. } | Ask::Down { .. } | Ask::Empty { .. } | Ask::Prove { .. }
+            Ask::Up { .. }
+                | Ask::Down { .. }
+                | Ask::Undo { .. }
+                | Ask::Empty { .. }
+                | Ask::Prove { .. }
         );
         if self.mode == Mode::DryRun && acts && !asker.confirmed {
             let what = granted.sentences.join("; ");
@@ -255,23 +266,7 @@ impl CommandContext<'_> {
         };
         let theirs = |lease: &Lease| lease.by != by && counts(lease.origin);
         let leases: Vec<Lease> = self.standing(name).into_iter().filter(theirs).collect();
-        let tell = |lease: &Lease| {
-            let (host, by) = (name, &lease.by);
-            let guest = lease.guest.map_or(String::new(), |guest| guest.to_string());
-            let until = lease.until.map_or(String::new(), |until| format!(" until {until:.0}"));
-            let because = lease.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
-            match lease.origin {
-                LeaseOrigin::Start => reply!("others/guest", guest, host),
-                LeaseOrigin::Door => reply!("others/door", by, host),
-                LeaseOrigin::Asked
-                | LeaseOrigin::AskedOpen
-                | LeaseOrigin::Knock
-                | LeaseOrigin::Button
-                | LeaseOrigin::Found
-                | LeaseOrigin::CameBack => reply!("others/lease", by, host, until, because),
-            }
-        };
-        let told: Vec<Text> = leases.iter().map(tell).collect();
+        let told: Vec<Text> = leases.iter().map(|lease| described(name, lease)).collect();
         (leases, told.join(" and "))
     }
 
@@ -296,6 +291,8 @@ impl CommandContext<'_> {
         let spared = |lease: &Lease| !ends_others && others.contains(lease);
         let leases = self.ledger.host(name).leases.iter().filter(|lease| !spared(lease));
         granted.entries.extend(leases.map(|lease| ended(name, lease, by)));
+        let taken = self.standing(name).into_iter().filter(|lease| !spared(lease));
+        granted.downs = self.taken(name, taken.collect());
         let backups = self.ledger.backups.runs(self.now.civil);
         // A window that opens within half an hour counts as open already.
         let after = self.now.civil + HALF_AN_HOUR;
@@ -438,6 +435,24 @@ pub(super) fn read_anew(ask: &Ask, seen: &Observation) -> BTreeSet<Question> {
         _ => false,
     };
     seen.answers.keys().filter(may_have_changed).cloned().collect()
+}
+
+/// A lease as the object of a sentence: `anna's lease of host3 until 18:00`.
+fn described(host: &HostName, lease: &Lease) -> Text {
+    let by = &lease.by;
+    let guest = lease.guest.map_or(String::new(), |guest| guest.to_string());
+    let until = lease.until.map_or(String::new(), |until| format!(" until {until:.0}"));
+    let because = lease.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
+    match lease.origin {
+        LeaseOrigin::Start => reply!("others/guest", guest, host),
+        LeaseOrigin::Door => reply!("others/door", by, host),
+        LeaseOrigin::Asked | LeaseOrigin::AskedOpen | LeaseOrigin::Knock => {
+            reply!("others/lease", by, host, until, because)
+        }
+        LeaseOrigin::Button | LeaseOrigin::Found | LeaseOrigin::CameBack => {
+            reply!("others/button", until)
+        }
+    }
 }
 
 fn ended(host: &HostName, lease: &Lease, by: &str) -> Entry {

@@ -51,6 +51,10 @@ pub enum Ask {
         #[serde(default, skip_serializing_if = "is_default")]
         leave_others: bool,
     },
+    /// Restores what the last `Down` took away, as long as its host is still on.
+    Undo {
+        host: HostName,
+    },
     /// Drains a host and keeps it on until the drain ends.
     Empty {
         host: HostName,
@@ -104,6 +108,7 @@ impl Ask {
                 Some(self)
             }
             Ask::Up { .. }
+            | Ask::Undo { .. }
             | Ask::Undrain { .. }
             | Ask::Release { .. }
             | Ask::Freeze { .. }
@@ -122,6 +127,7 @@ impl Ask {
             Ask::Empty { host, .. } | Ask::Prove { host } => std::slice::from_ref(host),
             Ask::Preview { of } => of.empties(),
             Ask::Up { .. }
+            | Ask::Undo { .. }
             | Ask::Undrain { .. }
             | Ask::Release { .. }
             | Ask::Freeze { .. }

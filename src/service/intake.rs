@@ -112,6 +112,7 @@ impl<S: Site> Service<S> {
             mode: self.settings.mode,
             here: &self.settings.here,
             now,
+            downs: &self.commands.downs,
         }
     }
 
@@ -123,18 +124,20 @@ impl<S: Site> Service<S> {
         let judged = context.judge(&asking.ask, asker);
         let said = match judged {
             Ok(granted) if matches!(asking.ask, Ask::Preview { .. }) => self.preview(granted, now),
-            Ok(Accepted { entries, sentences, follow, .. }) => match self.store.note(now, &entries)
-            {
-                Ok(()) => {
-                    end_now(&mut self.before.ends, &entries, now.civil);
-                    Asked::Taken { sentences, follow }
+            Ok(Accepted { entries, sentences, follow, downs, .. }) => {
+                match self.store.note(now, &entries) {
+                    Ok(()) => {
+                        end_now(&mut self.before.ends, &entries, now.civil);
+                        self.commands.downs.extend(downs);
+                        Asked::Taken { sentences, follow }
+                    }
+                    Err(fault) => {
+                        let (why, remedy) = (fault.sentence(), fault.remedy());
+                        let (sentence, remedy) = advice!(REPLIES, "unwritten", why, remedy);
+                        Asked::Refused { sentence, remedy: remedy.into() }
+                    }
                 }
-                Err(fault) => {
-                    let (why, remedy) = (fault.sentence(), fault.remedy());
-                    let (sentence, remedy) = advice!(REPLIES, "unwritten", why, remedy);
-                    Asked::Refused { sentence, remedy: remedy.into() }
-                }
-            },
+            }
             Err(said) => said,
         };
         let anew = self.seen.iter().flat_map(|seen| read_anew(&asking.ask, seen));

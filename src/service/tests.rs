@@ -258,6 +258,39 @@ async fn up_is_journaled_answered_and_carried_out_in_one_turn() {
 }
 
 #[tokio::test]
+async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
+    let undo = || Ask::Undo { host: "host3".into() };
+    let kept = |home: &Try| {
+        let timeless = |lease: &Lease| Lease { since: start().civil, ..lease.clone() };
+        let leases: Vec<Lease> = home.host3().leases.iter().map(timeless).collect();
+        (leases, home.host3().pause.as_ref().map(|pause| (pause.by.clone(), pause.until)))
+    };
+    for paused in [false, true] {
+        let mut home = Try::begun(Mode::Act).await;
+        if paused {
+            home.ask_by("carl", down("host3"), false).await;
+        }
+        home.ask_by("bert", up_all(&["host3"], Some(7_200), Some("rendering")), false).await;
+        home.service.site.members.borrow_mut().insert("host3", true);
+        home.later(60).await;
+        let before = kept(&home);
+        for _ in 0..2 {
+            home.later(10).await;
+            let (_, report) = home.ask_as(down("host3"), true).await;
+            assert!(report.status().commands.iter().flatten().any(|one| one.undoable));
+        }
+        assert!(home.holders().is_empty());
+        home.later(10).await;
+        let (asked, report) = home.ask(undo()).await;
+        let lease = "bert's lease of host3 until 2026-11-23T08:00:00Z (rendering)";
+        assert!(said(asked).ends_with(lease));
+        assert_eq!(kept(&home), before);
+        assert!(!report.status().commands.iter().flatten().any(|one| one.undoable));
+        assert!(said(home.ask(undo()).await.0).ends_with("can be undone\n    spot up host3"));
+    }
+}
+
+#[tokio::test]
 async fn a_renamed_host_stays_frozen() {
     let mut home = Try::begun(Mode::Act).await;
     home.happened(&[Entry::Frozen { host: "host3".into(), by: "anna".into() }]);

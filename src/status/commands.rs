@@ -33,6 +33,9 @@ pub struct CommandShown {
     /// The code of the block that it waits for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hold: Option<BlockCode>,
+    /// It is a `down` that can still be undone.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub undoable: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -18,7 +18,7 @@ use serde::Deserialize;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::oneshot;
 
-use super::buttons::{Want, address, encoded, turning_off};
+use super::buttons::{Want, address, encoded};
 use super::guard::{Session, came_from_us};
 use super::page::{Sheet, host_path, refusal, refusal_with};
 use super::{Web, login};
@@ -26,8 +26,7 @@ use crate::cluster::{HostName, Tier};
 use crate::ledger::Wants;
 use crate::service::{Ask, Asked, Asking};
 use crate::status::{
-    CommandShown, CommandState, DoorShown, Effect, HoldShown, HostShown, ModeCode, Trouble,
-    WindowShown, plain,
+    CommandShown, CommandState, DoorShown, Effect, HoldShown, HostShown, ModeCode, Trouble, plain,
 };
 use crate::words::{advice, phrase};
 
@@ -76,6 +75,7 @@ impl Want {
             Want::Prove => Ask::Prove { host },
             Want::Freeze => Ask::Freeze { host },
             Want::Thaw => Ask::Thaw { host },
+            Want::Undo => Ask::Undo { host },
         }
     }
 }
@@ -125,22 +125,13 @@ pub(super) fn routes() -> Router<Web> {
 }
 
 /// The main button of a host, or why it has none. Without a login it leads to the login first.
-pub(super) fn switch(sheet: &Sheet<'_>, host: &HostShown, windows: &[WindowShown]) -> Markup {
+pub(super) fn switch(sheet: &Sheet<'_>, host: &HostShown) -> Markup {
     let fixed = match host.tier {
         Some(Tier::Low) => Some("always on"),
         Some(Tier::Medium | Tier::High) => None,
         None => Some("not managed"),
     };
-    let first = if turning_off(sheet.status(), host) {
-        // In a window the schedule keeps it on again; otherwise it needs a lease.
-        let now = sheet.status().at;
-        let open = |one: &WindowShown| one.opens <= now && one.closes.is_none_or(|end| now < end);
-        let resumes =
-            !host.emptying && windows.iter().any(|one| one.host == host.name && open(one));
-        Some((if resumes { Want::Release } else { Want::Up }, advice!(PAGE, "undo")))
-    } else {
-        Want::first(host).map(|want| (want, want.words(host)))
-    };
+    let first = Want::first(sheet.status(), host).map(|want| (want, want.words(host)));
     html! {
         @if let Some((want, (title, meaning))) = first.filter(|_| sheet.may_ask()) {
             a.switch href=(address(want, host)) data-want=(want.word()) title=(meaning) {
@@ -349,6 +340,7 @@ fn confirmation(
     let door = given.door(sheet).filter(|_| want == Want::Up);
     let action = match door {
         Some(door) => format!("Start {}", plain(&door.name)),
+        None if want == Want::Undo => phrase!(PAGE, "undo/title", host = name),
         None => format!("{title} {name}"),
     };
     let possible = matches!(shown, Ok(Asked::Shown { .. }));

@@ -3,7 +3,9 @@
 //! **Does not know:** what a button leads to, how a page is drawn.
 
 use crate::ledger::Wants;
-use crate::status::{CommandWant, DoorShown, DoorState, HostShown, StateCode, Status};
+use crate::status::{
+    CommandShown, CommandWant, DoorShown, DoorState, HostShown, StateCode, Status,
+};
 use crate::words::{Offer, Verb, advice};
 
 /// The actions on a host.
@@ -17,6 +19,7 @@ pub(super) enum Want {
     Prove,
     Freeze,
     Thaw,
+    Undo,
 }
 
 impl From<Verb> for Want {
@@ -36,7 +39,7 @@ impl From<Verb> for Want {
 
 impl Want {
     pub(super) fn all() -> impl Iterator<Item = Want> {
-        Verb::ALL.into_iter().map(Want::from)
+        Verb::ALL.into_iter().map(Want::from).chain([Want::Undo])
     }
 
     /// The name in URLs.
@@ -50,6 +53,7 @@ impl Want {
             Want::Prove => "prove",
             Want::Freeze => "freeze",
             Want::Thaw => "thaw",
+            Want::Undo => "undo",
         }
     }
 
@@ -69,6 +73,7 @@ impl Want {
             Want::Prove => advice!(PAGE, "prove"),
             Want::Freeze => advice!(PAGE, "freeze"),
             Want::Thaw => advice!(PAGE, "thaw"),
+            Want::Undo => advice!(PAGE, "undo"),
         }
     }
 
@@ -87,13 +92,18 @@ impl Want {
             Want::Prove => switchable && on && !host.proven && !host.proving,
             Want::Freeze => host.tier.is_some() && !host.frozen,
             Want::Thaw => host.frozen,
+            // It is only ever the main button.
+            Want::Undo => false,
         }
     }
 
     /// The action of the host's main button.
-    pub(super) fn first(host: &HostShown) -> Option<Want> {
+    pub(super) fn first(status: &Status, host: &HostShown) -> Option<Want> {
         let first = match host.state {
             _ if host.frozen => Want::Thaw,
+            _ if let Some(down) = turning_off(status, host) => {
+                return Some(if down.undoable { Want::Undo } else { Want::Up });
+            }
             StateCode::On | StateCode::Starting => Want::Down,
             StateCode::Off | StateCode::Lost | StateCode::ShuttingDown => Want::Up,
             _ => return None,
@@ -117,11 +127,10 @@ pub(super) fn start_anyway(door: &DoorShown) -> Option<String> {
     Some(format!("/ask/up/{}?door={}", encoded(host.as_str()), encoded(&door.name)))
 }
 
-/// Whether a person has turned the host off, and it is still on.
-pub(super) fn turning_off(status: &Status, host: &HostShown) -> bool {
-    let mut commands = status.commands.iter().flatten();
-    host.should_be_off()
-        && commands.any(|one| one.host == host.name && one.want == CommandWant::Down && !one.over())
+/// The command by which a person has turned the host off, while it is still on.
+pub(super) fn turning_off<'s>(status: &'s Status, host: &HostShown) -> Option<&'s CommandShown> {
+    let mut commands = status.commands.iter().flatten().filter(|_| host.should_be_off());
+    commands.find(|one| one.host == host.name && one.want == CommandWant::Down && !one.over())
 }
 
 /// The label and the address of the button for a command that a sentence offers.

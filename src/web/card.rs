@@ -26,9 +26,9 @@ pub(super) fn card(
     let open = sheet.status().undertakings.iter().filter(|one| one.host == host.name);
     let open: Vec<_> = open.collect();
     html! {
-        article.host data-state=(host.state) data-going[buttons::turning_off(sheet.status(), host)]
+        article.host data-state=(host.state) data-going[buttons::turning_off(sheet.status(), host).is_some()]
             data-host=(plain(host.name.as_str())) {
-            (head(sheet, host, windows))
+            (head(sheet, host))
             div.why {
                 @for one in host.reasons.iter().take(REASONS) { p { (reason(sheet, one)) } }
                 @if let Some(next) = next(sheet, host, windows) { p { (next) } }
@@ -53,7 +53,7 @@ pub(super) fn card(
 pub(super) fn briefly(sheet: &Sheet<'_>, host: &HostShown, windows: &[WindowShown]) -> Markup {
     html! {
         li data-state=(host.state) data-host=(plain(host.name.as_str())) {
-            (head(sheet, host, windows))
+            (head(sheet, host))
             p.small {
                 @match host.reasons.first() {
                     Some(first) => (reason(sheet, first)),
@@ -69,11 +69,11 @@ pub(super) fn briefly(sheet: &Sheet<'_>, host: &HostShown, windows: &[WindowShow
 }
 
 /// Name, state and main button.
-fn head(sheet: &Sheet<'_>, host: &HostShown, windows: &[WindowShown]) -> Markup {
+fn head(sheet: &Sheet<'_>, host: &HostShown) -> Markup {
     let name = plain(host.name.as_str());
     let status = sheet.status();
-    let (word, since) = if buttons::turning_off(status, host) {
-        (phrase!(PAGE, "turning_off"), None)
+    let (word, since) = if let Some(down) = buttons::turning_off(status, host) {
+        (phrase!(PAGE, "turning_off"), Some(down.since))
     } else {
         (host.state.word().to_owned(), host.state_since(&status.undertakings))
     };
@@ -87,7 +87,7 @@ fn head(sheet: &Sheet<'_>, host: &HostShown, windows: &[WindowShown]) -> Markup 
                     @if let Some(since) = since { span.dim { " since " (sheet.when(since)) } }
                 }
             }
-            (ask::switch(sheet, host, windows))
+            (ask::switch(sheet, host))
         }
     }
 }

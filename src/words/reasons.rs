@@ -133,6 +133,7 @@ pub const ROWS: &[Row] = &[
     ("over/moved", "guest {guest} runs on {host} now", ""),
     ("over/idle", "{host} has been idle for {idle}", ""),
     ("over/by", "{by} ended it", ""),
+    ("over/undone", "{by} undid the power-off", ""),
     ("over/proven", "the host woke", ""),
     ("over/late", "it did not start within 3 hours", ""),
     ("over/failed", "it failed: {why}", ""),

@@ -30,8 +30,11 @@ pub const ROWS: &[Row] = &[
     ("others/stand", "{host} stays on for {leases}", ""),
     ("others/drain", "this also affects {leases}", ""),
     ("others/lease", "{by}'s lease of {host}{until}{because}", ""),
+    ("others/button", "the lease of its power button{until}", ""),
     ("others/door", "the use of {by} on {host}", ""),
     ("others/guest", "guest {guest} on {host}, started manually", ""),
+    ("undo/lease", "{host} stays on for {lease}", ""),
+    ("undo/paused", "the schedule of {host} is paused as it was before", ""),
     ("drain", "{host} is drained and stays on [until spot undrain {host}]", ""),
     (
         "drain/off",
@@ -153,6 +156,7 @@ pub const ROWS: &[Row] = &[
         "{host} has no lease of yours, no pause and no drain",
         "spot why {host} shows what keeps it on or off",
     ),
+    ("undo/nothing", "{host} has no power-off that can be undone", "[spot up {host}]"),
     ("only_others", "{host} is on only for {leases}", "[spot release {host} --yes] ends that too"),
     ("in_use", "{host} is on for {leases}", "[spot release {host}] first"),
     (

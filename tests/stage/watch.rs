@@ -108,7 +108,9 @@ impl Watch {
             Ask::Freeze { host } => drop(self.frozen.borrow_mut().insert(host.clone())),
             Ask::Thaw { host } => drop(self.frozen.borrow_mut().remove(host)),
             Ask::Down { hosts, .. } => own.needed.retain(|host| !hosts.contains(host)),
-            Ask::Prove { host } | Ask::Release { host } => _ = own.needed.remove(host),
+            Ask::Prove { host } | Ask::Release { host } | Ask::Undo { host } => {
+                _ = own.needed.remove(host)
+            }
             Ask::Up { guest: Some(GuestRef::Number(guest)), .. } => _ = own.guests.insert(*guest),
             Ask::Up { .. } | Ask::Empty { .. } | Ask::Undrain { .. } | Ask::Preview { .. } => {}
         }

@@ -231,6 +231,7 @@ guests:
     fn leased(ledger: &Ledger, guest: u32) -> Option<String> {
         let (policy, seen) = (policy(), seen());
         let context = CommandContext {
+            downs: &Default::default(),
             policy: Some(&policy),
             ledger,
             seen: &seen,

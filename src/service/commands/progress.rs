@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 
+use super::undo::Downs;
 use crate::cluster::{HostName, Observation, RunState, Vmid};
 use crate::journal::Kept;
 use crate::ledger::{Entry, Ledger, Wants};
@@ -61,6 +62,7 @@ pub(in crate::service) struct Progress {
     busy: BTreeSet<HostName>,
     /// When the next judgement may differ, if nothing else happens.
     next: Option<Timestamp>,
+    pub downs: Downs,
 }
 
 /// A turn, as far as it shows the progress of commands.
@@ -105,7 +107,12 @@ impl Progress {
         let shown = |one: &&CommandShown| {
             one.state != CommandState::Cancelled || turn.now < one.at + SHOWN_FOR
         };
-        self.known.as_ref().map(|known| known.values().filter(shown).cloned().collect())
+        let offered = |one: &CommandShown| {
+            let down = one.want == CommandWant::Down && !one.over();
+            let undoable = down && self.downs.undoable(&one.host, turn.ledger).is_some();
+            CommandShown { undoable, ..one.clone() }
+        };
+        self.known.as_ref().map(|known| known.values().filter(shown).map(offered).collect())
     }
 
     fn look_at(&mut self, at: Timestamp) {
@@ -177,6 +184,7 @@ impl Turn<'_> {
             remedy: Text::default(),
             until: None,
             hold: None,
+            undoable: false,
         };
         let mut all = Vec::new();
         for (host, case) in &self.plan.desired {
