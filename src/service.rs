@@ -302,6 +302,7 @@ impl<S: Site> Service<S> {
             plan: &plan,
             ledger: self.store.ledger(),
             seen: &seen,
+            hosts: &status.hosts,
             entries: &entries,
             now: now.civil,
         });

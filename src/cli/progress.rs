@@ -9,8 +9,8 @@ use std::time::Duration;
 use jiff::Timestamp;
 
 use crate::cluster::HostName;
-use crate::status::{CommandShown, CommandState, EntryShown, HostShown, Status};
-use crate::words::{EntryKind, StageCode, about, phrase, text};
+use crate::status::{CommandShown, CommandState, EntryShown, Status};
+use crate::words::{EntryKind, about, phrase, text};
 
 /// Follows commands until each has ended or been refused.
 #[derive(Debug)]
@@ -39,7 +39,7 @@ impl Progress {
             let Some(one) = one else { continue };
             let news = before.is_none_or(|before| before.sentence != one.sentence);
             let goes_on = matches!(one.state, CommandState::UnderWay | CommandState::Done);
-            lines.extend((news && goes_on).then(|| advised(&timed(&one, status))));
+            lines.extend((news && goes_on).then(|| advised(&one)));
             self.known.insert(id.clone(), one);
             self.follow.push(id);
         }
@@ -80,27 +80,6 @@ impl Progress {
     pub fn hosts(&self) -> impl Iterator<Item = &HostName> {
         self.known.values().map(|one| &one.host)
     }
-}
-
-/// A command that waits for a wake, with the time at which that is expected to end.
-fn timed(one: &CommandShown, status: &Status) -> CommandShown {
-    let calls = |host: &&HostShown| {
-        host.name == one.host && matches!(host.stage, StageCode::Off | StageCode::Calling)
-    };
-    let wake = status.hosts.iter().find(calls).and_then(|host| host.wake.as_ref());
-    let Some(wake) = wake.filter(|_| one.until.is_none() && one.remedy.is_empty()) else {
-        return one.clone();
-    };
-    let step = &one.sentence;
-    let ready = wake.usual_seconds.map(|usual| wake.since + Duration::from_secs(usual));
-    let sentence = match (ready, wake.until) {
-        (Some(ready), _) => phrase!(COMMANDS, "waking/ready", step, ready = format!("{ready:.0}")),
-        (None, Some(until)) => {
-            phrase!(COMMANDS, "waking/limit", step, until = format!("{until:.0}"))
-        }
-        (None, None) => step.clone(),
-    };
-    CommandShown { sentence, ..one.clone() }
 }
 
 /// The sentence of a command, with what helps.

@@ -258,6 +258,20 @@ async fn up_is_journaled_answered_and_carried_out_in_one_turn() {
 }
 
 #[tokio::test]
+async fn a_command_names_its_time_and_is_watched_every_second_while_somebody_may_wait() {
+    let mut home = Try::begun(Mode::Act).await;
+    let (_, report) = home.ask(up("host3")).await;
+    let command = &report.status().commands.as_ref().unwrap()[0];
+    assert_eq!(command.sentence, "waking host3; spot tries until 2026-11-23T06:06:00Z");
+    for (seconds, watched) in [(60, true), (2, true), (1_000, false)] {
+        home.service.site.pass(seconds);
+        let report = home.service.turn(Inbox::default()).await;
+        let next = report.revisit.since(home.service.site.now());
+        assert_eq!(next <= Duration::from_secs(1), watched, "{next:?} after {seconds} s");
+    }
+}
+
+#[tokio::test]
 async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
     let undo = || Ask::Undo { host: "host3".into() };
     let kept = |home: &Try| {

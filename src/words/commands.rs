@@ -8,8 +8,8 @@ pub const ROWS: &[Row] = &[
     ("reports", "Reading a report from every host; that takes up to 11 seconds.", ""),
     // How far a command is.
     ("waking", "waking {host}{usual}", ""),
-    ("waking/ready", "{step}, until about {ready}", ""),
-    ("waking/limit", "{step}; spot tries until {until}", ""),
+    ("step/usual", "{step}, until about {at}", ""),
+    ("step/limit", "{step}; spot tries until {at}", ""),
     ("leaving", "{host} is shutting down", ""),
     ("missing", "{host} is lost: it left without a shutdown", ""),
     ("step/guests", "{host} is on, and its guests follow", ""),

@@ -12,13 +12,13 @@ use std::time::Duration;
 use jiff::Timestamp;
 
 use super::undo::Downs;
-use crate::cluster::{HostName, Observation, RunState, Vmid};
+use crate::cluster::{HostName, Observation, Question, RunState, Vmid};
 use crate::journal::Kept;
 use crate::ledger::{Entry, Ledger, Wants};
 use crate::plan::{HostState, Plan, Sleep, Wake};
 use crate::reasons::{Blocked, Brings, Paused, Reason, Source};
-use crate::request::Move;
-use crate::status::{CommandShown, CommandState, CommandWant};
+use crate::request::{Move, Request};
+use crate::status::{CommandShown, CommandState, CommandWant, HostShown};
 use crate::words::{BlockCode, Text, about, ends_by, list, phrase, remedied, text};
 
 /// If nothing is in progress any more, the next look is due this soon: moves that needed the room
@@ -26,7 +26,11 @@ use crate::words::{BlockCode, Text, about, ends_by, list, phrase, remedied, text
 const LOOKS_AGAIN: Duration = Duration::from_millis(500);
 /// An ended command is shown for this long.
 const SHOWN_FOR: Duration = Duration::from_secs(600);
-/// What a command has had read anew is known after this time.
+/// While a command waits for a host, the cluster is read this often: PVE reports nothing by itself.
+const WATCHES_EVERY: Duration = Duration::from_secs(1);
+/// After this time nobody is waiting in front of it, and the usual intervals apply.
+const WATCHES_FOR: Duration = Duration::from_secs(900);
+/// What a command has had read anew is known after this time at the latest.
 const READ_WITHIN: Duration = Duration::from_secs(5);
 /// Any other block that lasts this long with nothing in progress is a refusal, not a pause …
 const PAUSES_FOR: Duration = Duration::from_secs(90);
@@ -70,6 +74,7 @@ pub(in crate::service) struct Turn<'a> {
     pub plan: &'a Plan,
     pub ledger: &'a Ledger,
     pub seen: &'a Observation,
+    pub hosts: &'a [HostShown],
     /// Its entries.
     pub entries: &'a [Kept],
     pub now: Timestamp,
@@ -155,6 +160,13 @@ impl Progress {
         if turn.now >= one.since + LONGEST {
             let late = phrase!(COMMANDS, "missed/late", host = one.host, longest = about(LONGEST));
             return one.now(turn.now, CommandState::Late, late);
+        }
+        // The end of a migration begins a turn by itself.
+        let migrates = turn.ledger.in_flight().any(|(moving, _, asked)| {
+            *moving.purpose.host() == one.host && asked.request.migrates()
+        });
+        if !migrates && turn.now < one.since + WATCHES_FOR {
+            self.look_at(turn.seen.at.civil + WATCHES_EVERY);
         }
         let sentence = turn.step(&one);
         one.now(turn.now, CommandState::UnderWay, sentence)
@@ -329,7 +341,10 @@ impl Turn<'_> {
             return Some((blocked, self.now));
         }
         if blocked.code.lasts() && self.ledger.undertakings.is_empty() {
-            let read = if blocked.guest.is_some() { READ_WITHIN } else { Duration::ZERO };
+            // Its user may just have removed what kept the guest there.
+            let known = blocked.guest.and_then(|it| self.seen.answers.get(&Question::Guest(it)));
+            let stale = known.is_some_and(|known| known.asked.civil < one.since);
+            let read = if stale { READ_WITHIN } else { Duration::ZERO };
             return Some((blocked, one.since + read));
         }
         let since = self.ledger.blocked.get(&blocked.key()).map_or(self.now, |told| told.since);
@@ -379,17 +394,45 @@ impl Turn<'_> {
             HostState::Sleeping(Sleep::Checking) => phrase!(COMMANDS, "step/checks", host),
             HostState::Sleeping(Sleep::Confirming) => phrase!(COMMANDS, "step/confirms", host),
             HostState::Sleeping(Sleep::PoweringOff) | HostState::ShutByOthers => {
-                phrase!(COMMANDS, "leaving", host)
+                self.timed(phrase!(COMMANDS, "leaving", host), self.off_by(host), None)
             }
             HostState::On
             | HostState::Sleeping(Sleep::Draining)
             | HostState::Waking(Wake::Settling) => phrase!(COMMANDS, "step/leaves", host),
             HostState::Off | HostState::Waking(Wake::Calling) => {
-                phrase!(COMMANDS, "waking", host, usual)
+                self.of_wake(host, phrase!(COMMANDS, "waking", host, usual))
             }
-            HostState::Waking(Wake::Booting) => phrase!(COMMANDS, "step/boots", host),
+            HostState::Waking(Wake::Booting) => {
+                self.of_wake(host, phrase!(COMMANDS, "step/boots", host))
+            }
             HostState::Lost => phrase!(COMMANDS, "missing", host),
             HostState::Unknown => phrase!(COMMANDS, "step/unseen", host),
+        }
+    }
+
+    fn of_wake(&self, host: &HostName, step: String) -> String {
+        let shown = self.hosts.iter().find(|shown| shown.name == *host);
+        let Some(wake) = shown.and_then(|shown| shown.wake.as_ref()) else { return step };
+        let usual = wake.usual_seconds.map(|usual| wake.since + Duration::from_secs(usual));
+        self.timed(step, usual, wake.until)
+    }
+
+    /// When a power-off that was requested ends, going by the slowest of the last ones.
+    fn off_by(&self, host: &HostName) -> Option<Timestamp> {
+        let usual = Duration::from_secs(*self.ledger.host(host).shutdowns.iter().max()?);
+        let mut asked = self.ledger.in_flight().map(|(_, _, asked)| asked);
+        let its =
+            asked.find(|it| matches!(&it.request, Request::PowerOff { host: at } if at == host));
+        Some(its?.asked + usual)
+    }
+
+    /// A step with the time at which it usually ends or, once that has passed, is given up.
+    fn timed(&self, step: String, usual: Option<Timestamp>, limit: Option<Timestamp>) -> String {
+        // Times are shown to the minute.
+        match (usual.filter(|usual| self.now < *usual + Duration::from_mins(1)), limit) {
+            (Some(at), _) => phrase!(COMMANDS, "step/usual", step, at = format!("{at:.0}")),
+            (None, Some(at)) => phrase!(COMMANDS, "step/limit", step, at = format!("{at:.0}")),
+            (None, None) => step,
         }
     }
 
@@ -449,7 +492,7 @@ fn holder(reason: &Reason) -> Option<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::{HostSeen, Moment};
+    use crate::cluster::{Answer, HostSeen, Moment, Stamped};
     use crate::ledger::{Lease, Leaving};
     use crate::reasons::Desired;
     use crate::reasons::blocked;
@@ -526,7 +569,9 @@ mod tests {
             self.plan.states.insert(host3(), state);
             let Home { progress, plan, ledger, seen, entries } = self;
             let (entries, now) = (std::mem::take(entries), at(seconds));
-            progress.judge(&Turn { plan, ledger, seen, entries: &entries, now }).unwrap()
+            progress
+                .judge(&Turn { plan, ledger, seen, hosts: &[], entries: &entries, now })
+                .unwrap()
         }
 
         fn one(&mut self, seconds: i64, state: HostState) -> CommandShown {
@@ -630,6 +675,25 @@ mod tests {
     }
 
     #[test]
+    fn a_guest_that_stays_is_a_refusal_as_soon_as_it_has_been_read_anew() {
+        for (read, expected) in [
+            (None, CommandState::Refused),
+            (Some(0), CommandState::Refused),
+            (Some(-9), CommandState::UnderWay),
+        ] {
+            let (guest, mut home) = (Vmid(202), Home::paused());
+            home.plan.blocked.push(blocked!("guest_stays", host = host3(), guest, why = "pinned"));
+            if let Some(read) = read {
+                let asked = Moment { civil: at(read), monotonic: Duration::ZERO };
+                let answer = Ok(Answer::Guest(Default::default()));
+                home.seen.answers.insert(Question::Guest(guest), Stamped { asked, answer });
+            }
+            let shown = home.one(0, HostState::On);
+            assert_eq!((shown.state, shown.hold), (expected, Some(BlockCode::GuestStays)));
+        }
+    }
+
+    #[test]
     fn a_command_that_no_longer_stands_tells_who_ended_it() {
         let mut home =
             Home::new(&[Lease { by: "anna".into(), ..Lease::default() }.granted(&host3())]);
@@ -674,7 +738,7 @@ mod tests {
         let blank = |home: &mut Home| {
             let (plan, entries) = (Plan::default(), []);
             let Home { progress, ledger, seen, .. } = home;
-            progress.judge(&Turn { plan: &plan, ledger, seen, entries: &entries, now })
+            progress.judge(&Turn { plan: &plan, ledger, seen, hosts: &[], entries: &entries, now })
         };
         assert_eq!(blank(&mut home), None);
         let before = home.judge(0, HostState::On);
