@@ -54,6 +54,7 @@ pub struct Stretch {
 pub struct LeasePast {
     pub wants: Wants,
     pub by: String,
+    pub guest: Option<Vmid>,
     pub from: Timestamp,
     /// `None`: it continues.
     pub until: Option<Timestamp>,
@@ -220,14 +221,32 @@ impl Past {
                     self.mark(host, at, MarkKind::Refused, entry);
                 }
             }
-            Entry::LeaseGranted { host, wants, by, .. } => {
-                let track = self.track(host);
-                track.lease_over(at);
-                let lease = LeasePast { wants: *wants, by: by.clone(), from: at, until: None };
-                track.leases.push(lease);
+            Entry::LeaseGranted { host, wants, by, guest, .. } => {
+                let (track, (wants, guest)) = (self.track(host), (*wants, *guest));
+                track.end(at, |one| match wants {
+                    Wants::Awake => one.wants == wants && one.by == *by && one.guest == guest,
+                    Wants::Rest => one.wants == wants,
+                });
+                track.leases.push(LeasePast {
+                    wants,
+                    by: by.clone(),
+                    guest,
+                    from: at,
+                    until: None,
+                });
             }
-            Entry::LeaseEnded { host, .. } | Entry::DoorQuiet { host: Some(host), .. } => {
-                self.track(host).lease_over(at);
+            Entry::LeaseEnded { host, by: None, guest: None, .. } => {
+                self.track(host).end(at, |_| true)
+            }
+            Entry::LeaseEnded { host, by, guest, .. } => self.track(host).end(at, |one| {
+                let theirs = by.as_ref().is_none_or(|by| one.by == *by);
+                one.wants == Wants::Awake && theirs && one.guest == *guest
+            }),
+            Entry::DoorQuiet { host: Some(host), door, .. } => {
+                self.track(host).end(at, |one| one.by == *door)
+            }
+            Entry::ScheduleResumed { host, .. } => {
+                self.track(host).end(at, |one| one.wants == Wants::Rest)
             }
             // The other entries do not appear on a timeline.
             _ => {}
@@ -261,10 +280,9 @@ impl Track {
         }
     }
 
-    fn lease_over(&mut self, at: Timestamp) {
-        if let Some(lease) = self.leases.last_mut().filter(|lease| lease.until.is_none()) {
-            lease.until = Some(at);
-        }
+    fn end(&mut self, at: Timestamp, these: impl Fn(&LeasePast) -> bool) {
+        let open = self.leases.iter_mut().filter(|lease| lease.until.is_none() && these(lease));
+        open.for_each(|lease| lease.until = Some(at));
     }
 }
 
@@ -278,6 +296,21 @@ mod tests {
 
     fn host() -> HostName {
         "host3".into()
+    }
+
+    #[test]
+    fn each_lease_lasts_until_its_own_end() {
+        let lease = |by: &str| crate::ledger::Lease { by: by.into(), ..Default::default() };
+        let entries = [
+            (10, lease("anna").granted(&host())),
+            (20, lease("ben").granted(&host())),
+            (30, lease("ben").ended(&host(), String::new(), None)),
+            (40, Entry::pause(&host(), "ben", None, None)),
+            (50, Entry::ScheduleResumed { host: host(), why: String::new() }),
+        ];
+        let past = Past::of(at(0), entries.iter().map(|(when, entry)| (at(*when), entry)));
+        let ends = past.tracks[&host()].leases.iter().map(|one| one.until);
+        assert_eq!(Vec::from_iter(ends), [None, Some(at(30)), Some(at(50))]);
     }
 
     fn describe(entries: &[(i64, Entry)]) -> String {

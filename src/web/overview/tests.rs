@@ -284,6 +284,7 @@ fn the_timeline_shows_windows_leases_quiet_hours_and_past_states() {
             stretch("awake".into(), "2026-11-23T08:02:00Z", None),
         ],
         leases: vec![LeasePast {
+            guest: None,
             wants: Wants::Awake,
             by: "bert".into(),
             from: at("2026-11-22T08:00:00Z"),
