@@ -70,14 +70,17 @@ pub enum Count {
     Moves,
     /// Guest shutdowns and host power-offs that `spot` requested.
     Shutdowns,
+    /// Starts of guests that `spot` requested.
+    Starts,
     /// Notices of severity warning or higher.
     Notices,
     SecondsWithoutQuorum,
 }
 
-pub(super) const COUNTS: [(&str, Count); 4] = [
+pub(super) const COUNTS: [(&str, Count); 5] = [
     ("moves", Count::Moves),
     ("shutdowns", Count::Shutdowns),
+    ("starts", Count::Starts),
     ("notices", Count::Notices),
     ("seconds_without_quorum", Count::SecondsWithoutQuorum),
 ];

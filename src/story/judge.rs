@@ -87,6 +87,7 @@ impl Record {
         let counted = match what {
             Count::Moves => asked(moves),
             Count::Shutdowns => asked(shuts_down),
+            Count::Starts => asked(starts),
             Count::Notices => {
                 let of: Vec<String> = of.iter().map(Subject::to_string).collect();
                 let meant = |about: &BTreeSet<String>| {
@@ -113,6 +114,11 @@ fn moves(request: &Request) -> Option<Subject> {
         | Request::StartGuest { .. }
         | Request::PowerOff { .. } => None,
     }
+}
+
+fn starts(request: &Request) -> Option<Subject> {
+    let Request::StartGuest { guest, .. } = request else { return None };
+    Some(Subject::Guest(*guest))
 }
 
 fn shuts_down(request: &Request) -> Option<Subject> {
