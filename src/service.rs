@@ -103,8 +103,6 @@ pub struct Service<S: Site> {
     policy: Option<InForce>,
     /// Policy news that could not be journaled yet, the oldest first.
     news: VecDeque<PolicyNews>,
-    /// Why the newest policy is not in force.
-    refused: Option<String>,
     /// The state of the source of policies, if it can be unreachable.
     source: Option<watch::Receiver<Reach>>,
     /// How often it was reached, and when last.
@@ -152,7 +150,6 @@ impl<S: Site> Service<S> {
             settings,
             policy: None,
             news: VecDeque::new(),
-            refused: None,
             source: None,
             reached: (0, None),
             before: PreviousTurn::default(),
@@ -259,7 +256,7 @@ impl<S: Site> Service<S> {
 
     fn without_policy(&self) -> Option<Trouble> {
         self.policy.is_none().then(|| Trouble {
-            sentence: match &self.refused {
+            sentence: match &self.store.ledger().policy_refused {
                 Some(sentence) => cause!("no_policy/why", sentence),
                 None => cause!("no_policy"),
             },
@@ -277,7 +274,7 @@ impl<S: Site> Service<S> {
             policy: PolicyShown {
                 commit: in_force.map(|in_force| in_force.commit.clone()),
                 age: in_force.map(|in_force| now.since(in_force.since).as_secs()),
-                refused: self.refused.clone(),
+                refused: self.store.ledger().policy_refused.clone(),
                 reached: self.reached.1,
                 unreached: self.source.as_ref().and_then(|source| source.borrow().trouble.clone()),
                 ..in_force.map(|_| PolicyShown::remembered(self.store.ledger())).unwrap_or_default()

@@ -29,34 +29,26 @@ impl<S: Site> Service<S> {
     }
 
     fn take_news(&mut self, news: PolicyNews, now: Moment) -> Result<(), Fault> {
-        match news {
+        let ledger = self.store.ledger();
+        // The same commit again is news only after a newer one was refused.
+        let (policy, commit, again) = match news {
             PolicyNews::Valid { policy, commit } => {
-                let ledger = self.store.ledger();
-                // The same commit again is news only after a newer one was refused.
-                if ledger.policy.as_ref() != Some(&commit.id) || ledger.policy_refused.is_some() {
-                    let entry = self.taken(&policy, &commit, now);
-                    self.store.note(now, &[entry])?;
-                }
-                self.apply_policy(policy, commit, now);
-                self.refused = None;
+                (policy, commit, ledger.policy_refused.is_some())
             }
-            PolicyNews::Remembered { policy, commit } => {
-                if self.store.ledger().policy.as_ref() != Some(&commit.id) {
-                    let entry = self.taken(&policy, &commit, now);
-                    self.store.note(now, &[entry])?;
-                }
-                self.refused = self.store.ledger().policy_refused.clone();
-                self.apply_policy(policy, commit, now);
-            }
+            PolicyNews::Remembered { policy, commit } => (policy, commit, false),
             PolicyNews::Refused { sentence } => {
                 // Reported once, also across restarts.
-                if self.store.ledger().policy_refused.as_ref() != Some(&sentence) {
-                    let entry = Entry::PolicyRefused { sentence: sentence.clone() };
-                    self.store.note(now, &[entry])?;
-                }
-                self.refused = Some(sentence);
+                let new = ledger.policy_refused.as_ref() != Some(&sentence);
+                return self
+                    .store
+                    .note(now, new.then_some(Entry::PolicyRefused { sentence }).as_slice());
             }
+        };
+        if again || ledger.policy.as_ref() != Some(&commit.id) {
+            let entry = self.taken(&policy, &commit, now);
+            self.store.note(now, &[entry])?;
         }
+        self.apply_policy(policy, commit, now);
         Ok(())
     }
 
