@@ -35,6 +35,7 @@ mod relief;
 mod rights;
 mod rules;
 mod scene;
+mod shutdown;
 mod start;
 mod state;
 mod stopping;
@@ -147,6 +148,7 @@ pub fn plan(
     // Without complete data nothing is moved or switched off. What is under way continues.
     if let Some(blocked) = unclear(&scene) {
         all.add(StageOutput::blocked(blocked));
+        scene.states.extend(power_off::begun(&scene));
     } else {
         let (stops, stopping) = timed::stop(&scene);
         all.add(stops);
@@ -155,8 +157,7 @@ pub fn plan(
         let off = power_off::power_off(&scene, &mut promised);
         all.add(off.part);
         waits = off.waits;
-        let sleeping = off.sleeping.into_iter();
-        scene.states.extend(sleeping.map(|(host, stage)| (host, HostState::Sleeping(stage))));
+        scene.states.extend(off.sleeping);
         all.add(place::place(&scene, &mut promised));
         pacing::begin(&scene, &mut all.moves);
         preempt::make_room(&scene, &mut all.moves);
@@ -246,10 +247,10 @@ fn settling(scene: &Scene<'_>, moves: &[PlannedMove]) -> impl Iterator<Item = Ho
 
 /// Why nothing may be moved or switched off at all.
 fn unclear(scene: &Scene<'_>) -> Option<Blocked> {
-    let unseen = |what: String| Some(blocked!("unseen", what));
     if !scene.seen.whole() {
         let gap = scene.seen.gaps.first();
-        return unseen(gap.map_or("the cluster was not seen".into(), ToString::to_string));
+        let what = gap.map_or("the cluster was not seen".into(), ToString::to_string);
+        return Some(blocked!("unseen", what));
     }
     if !scene.seen.clock_sound() {
         return Some(blocked!("clock_unsure"));
@@ -258,8 +259,7 @@ fn unclear(scene: &Scene<'_>) -> Option<Blocked> {
     if let Some((at, what)) = stranger.filter(|(at, _)| scene.before(*at + STRANGER_FOR)) {
         return Some(blocked!("another_spot", what).until(*at + STRANGER_FOR));
     }
-    let pool = rights::hidden_pool(scene)?;
-    unseen(format!("it is not known which guests are in pool {pool}"))
+    rights::hidden_pool(scene).map(|pool| blocked!("pool_hidden", pool))
 }
 
 /// Open undertakings that are no longer wanted end once they have no request in flight: a running

@@ -100,6 +100,25 @@ pub struct StorageSeen {
     pub free_bytes: Option<u64>,
 }
 
+/// The three requests of a quiet look.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Part {
+    Status,
+    Resources,
+    Tasks,
+}
+
+impl Part {
+    /// Its name in a [`Gap`].
+    pub fn name(self) -> &'static str {
+        match self {
+            Part::Status => "cluster status",
+            Part::Resources => "resources",
+            Part::Tasks => "tasks",
+        }
+    }
+}
+
 /// Data that could not be read, and why. Displayed as one sentence.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Gap {
@@ -419,12 +438,12 @@ impl Observation {
 
     /// Whether the quiet look was complete: status, resources and tasks were all read.
     pub fn whole(&self) -> bool {
-        self.quorate.is_some() && self.saw("resources") && self.saw("tasks")
+        self.quorate.is_some() && self.saw(Part::Resources) && self.saw(Part::Tasks)
     }
 
-    /// Whether no gap names `what`.
-    pub fn saw(&self, what: &str) -> bool {
-        !self.gaps.iter().any(|gap| gap.what == what)
+    /// Whether this part of the quiet look was read.
+    pub fn saw(&self, part: Part) -> bool {
+        !self.gaps.iter().any(|gap| gap.what == part.name())
     }
 
     /// The last known configuration of a guest, whatever its age.

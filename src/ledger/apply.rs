@@ -91,13 +91,10 @@ impl Ledger {
             Entry::ProofAsked { host, .. } => drop(self.proving.insert(host.clone(), at)),
             Entry::ProofEnded { host, .. } => drop(self.proving.remove(host)),
             Entry::PowerWasOut { until, .. } => self.power_back = Some(*until),
-            Entry::GuestMoved { guest, from, to, bytes, seconds, beside } => {
+            Entry::GuestMoved { guest, from, to, .. } => {
                 let record = self.moved(*guest, to);
                 record.placed = Some(LastMigration { from: from.clone(), to: to.clone(), at });
                 record.failures.remove(&Tried::Guest);
-                if let Some((bytes, seconds)) = bytes.zip(*seconds) {
-                    self.learn_pace([from, to], bytes, seconds, *beside);
-                }
             }
             Entry::GuestMovedAway { guest, to, .. } => {
                 let record = self.moved(*guest, to);
@@ -232,6 +229,7 @@ impl Ledger {
             Effect::LeftWith(host, version) => {
                 self.host_mut(&host).config_version_at_leave = version;
             }
+            Effect::Pace(host, pace) => self.host_mut(&host).link_pace = Some(pace),
             Effect::Late(host, by) => keep(&mut self.host_mut(&host).estimate_errors, by),
             Effect::WentDown(host, at, guests) => {
                 for guest in &guests {

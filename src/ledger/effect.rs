@@ -26,6 +26,8 @@ pub enum Effect {
     LeftWith(HostName, Option<u64>),
     /// By how many seconds a wake counts as longer than estimated; negative if shorter.
     Late(HostName, i64),
+    /// The speed of its migrations, in bytes per second.
+    Pace(HostName, u64),
     /// These guests stopped with their host.
     WentDown(HostName, Timestamp, BTreeSet<Vmid>),
     /// A VM did not survive its migration to this host.

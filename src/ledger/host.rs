@@ -254,6 +254,11 @@ impl HostRecord {
         self.off.is_some() || self.came.is_none()
     }
 
+    /// When a person paused its schedule with `spot down`.
+    pub fn down_since(&self) -> Option<Timestamp> {
+        self.pause.as_ref().filter(|pause| pause.asked()).map(|pause| pause.since)
+    }
+
     pub fn drained(&self) -> Option<&Mark> {
         self.mark.as_ref().filter(|mark| mark.what == HostHold::Drained)
     }

@@ -289,6 +289,7 @@ fn classify(hold: &HoldShown) -> Option<(Key, Kind, Severity, Duration)> {
         BlockCode::BackupMissed => (Kind::Service, Severity::Warning, AN_HOUR),
         BlockCode::AnotherSpot => (Kind::Service, Severity::Urgent, AT_ONCE),
         BlockCode::Unseen
+        | BlockCode::PoolHidden
         | BlockCode::ClockUnsure
         | BlockCode::RightMissing
         | BlockCode::BackupsUnseen

@@ -79,7 +79,7 @@ pub fn partners_may_go(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -
     let mut all = Ok(());
     for partner in along(scene, guest, target) {
         match migratable(scene, partner) {
-            Err(Not::Never(obstacle)) => {
+            Err(Not::Bound(obstacle)) => {
                 let who = cause!("partner_stays", kind = partner.kind, partner = partner.vmid);
                 return Err(Not::yet(format!("{who}, {}", obstacle.sentence)));
             }

@@ -17,6 +17,7 @@ use super::demand::Demand;
 use super::load::{Excess, Margin};
 use super::migratable::quoted;
 use super::scene::Scene;
+use super::shutdown::finishes;
 use crate::cluster::{HostName, Memory, RunState, Vmid};
 use crate::policy::{LocalDisks, Reserve};
 use crate::reasons::{Guest, May, Not};
@@ -149,7 +150,7 @@ fn room(
     };
     let taken = promised.memory.get(host).copied().unwrap_or(0);
     // Preemptible guests finish when another one needs their room.
-    let batch = if preempts { scene.preemptible_use(host).0 } else { 0 };
+    let batch = if preempts { scene.preemptible_use(host, |it| finishes(scene, it)).0 } else { 0 };
     let used = memory.used_bytes.saturating_sub(batch);
     let free = memory.total_bytes.saturating_sub(reserve).saturating_sub(used);
     let excess = promised.margin.map(|margin| Excess::of_all(scene, host, margin));

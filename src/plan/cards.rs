@@ -3,11 +3,10 @@
 //! **Does not know:** how a guest that gives way is stopped.
 
 use super::inhibit::inhibitors;
-use super::rules::could_not_stop;
 use super::scene::Scene;
+use super::shutdown::{finishes, may_shut_down};
 use crate::cluster::{GuestFacts, HostName, Question, RunState, Vmid};
-use crate::ledger::Tried;
-use crate::reasons::{Brings, Guest};
+use crate::reasons::{Brings, Guest, Reason};
 
 /// The guests on `host`, running or among those `coming`, that have a card which `vmid` needs.
 /// Where a configuration is unknown, PVE decides.
@@ -28,17 +27,24 @@ pub fn holders<'a>(
 /// Whether `holder` stops so that `guest` gets its card: it is batch work, or it would be shut down
 /// now anyway if its host were not on for `guest`.
 pub fn gives_way(scene: &Scene<'_>, holder: Guest<'_>, guest: Guest<'_>) -> bool {
-    let (host, reasons) = (&holder.host, scene.reasons(&holder.host));
-    let left_over = || {
-        let shuts_down = holder.rule.is_some_and(|rule| rule.otherwise.shuts_down());
-        let able = holder.status == RunState::Running && holder.ha.is_none() && !holder.clocked();
-        let unused = |settings| inhibitors(scene, host, settings, false).is_empty();
-        reasons.iter().any(|one| one.guests == Brings::Only(guest.vmid))
-            && reasons.iter().all(|one| matches!(one.guests, Brings::Only(_)))
-            && (shuts_down && able && could_not_stop(scene, holder, Tried::Stop).is_none())
+    let host = &holder.host;
+    let unused = |settings| inhibitors(scene, host, settings, false).is_empty();
+    let anyway = || {
+        scene.reasons(host).iter().any(|one| one.guests == Brings::Only(guest.vmid))
+            && holder.status == RunState::Running
+            && left_over(scene, holder)
+            && may_shut_down(scene, holder).is_ok()
             && scene.policy.host(host).is_some_and(unused)
     };
-    !guest.preemptible() && !scene.asked_for(holder.vmid) && (holder.preemptible() || left_over())
+    !guest.preemptible() && (finishes(scene, holder) || anyway())
+}
+
+/// Whether the host of a guest is on only for other single guests, and its rule lets it stop.
+pub fn left_over(scene: &Scene<'_>, guest: Guest<'_>) -> bool {
+    let reasons = scene.reasons(&guest.host);
+    let others = |one: &Reason| matches!(one.guests, Brings::Only(other) if other != guest.vmid);
+    let stops = guest.rule.is_some_and(|rule| rule.otherwise.shuts_down()) && !guest.clocked();
+    stops && !reasons.is_empty() && reasons.iter().all(others)
 }
 
 /// Whether it is known who has the cards that `vmid` needs on `host`; if not, that is asked for.

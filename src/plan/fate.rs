@@ -89,16 +89,19 @@ pub fn bound<'h>(
         return Some(cause!("obstacle/preemptible"));
     } else if halted(guest) {
         return Some(cause!("obstacle/in_state", state = guest.status));
-    } else if let Err(Not::Never(obstacle)) = migratable(scene, guest) {
+    } else if let Err(Not::Bound(obstacle)) = migratable(scene, guest) {
         return Some(obstacle.sentence);
     }
-    let barred: Option<Vec<Blocked>> = hosts.map(|host| never_goes(scene, guest, host)).collect();
-    let (its, theirs): (Vec<_>, Vec<_>) = barred?.into_iter().partition(|one| one.guest.is_some());
-    let theirs = Vec::from_iter(theirs.into_iter().take(REASONS_TOLD).map(|one| one.sentence));
-    Some(match its.into_iter().next() {
-        Some(obstacle) => obstacle.sentence,
-        None if theirs.is_empty() => cause!("obstacle/no_other_host"),
-        None => cause!("obstacle/nowhere", why = theirs.join("; ")),
+    let barred: Vec<Not> =
+        hosts.map(|host| never_goes(scene, guest, host)).collect::<Option<_>>()?;
+    if let Some(Not::Bound(obstacle)) = barred.iter().find(|not| matches!(not, Not::Bound(_))) {
+        return Some(obstacle.sentence.clone());
+    }
+    let why = Vec::from_iter(barred.into_iter().take(REASONS_TOLD).map(quoted)).join("; ");
+    Some(if why.is_empty() {
+        cause!("obstacle/no_other_host")
+    } else {
+        cause!("obstacle/nowhere", why)
     })
 }
 
@@ -275,7 +278,7 @@ fn left_over(
 ) -> May<Departure> {
     match (if_unplaced, unplaced) {
         (Not::Asked, _) => Err(Not::Asked),
-        (Not::Never(obstacle), _) if obstacle.guest.is_some() => {
+        (Not::Bound(obstacle), _) => {
             apply_otherwise(scene, guest, held_by(guest, &obstacle), false)
         }
         (Not::Yet(why), _) | (Not::Never(_), Some(Not::Yet(why))) => {
@@ -349,9 +352,7 @@ fn departure(scene: &Scene<'_>, guest: Guest<'_>) -> May<Departure> {
     let (how, local_disks) = match migratable(scene, guest) {
         Ok(way) => way,
         Err(Not::Asked) => return Err(unread(scene, guest)),
-        Err(Not::Yet(obstacle) | Not::Never(obstacle)) => {
-            return apply_otherwise(scene, guest, held_by(guest, &obstacle), false);
-        }
+        Err(not) => return left_over(scene, guest, not, None),
     };
     let (hosts, if_unplaced) = destinations(scene, guest, how);
     if hosts.is_empty() {
@@ -405,16 +406,14 @@ fn destinations(
             }
             Err(Not::Asked) => return (Vec::new(), Not::Asked),
             Err(Not::Yet(barred)) => _ = passing.get_or_insert(barred),
-            Err(Not::Never(barred)) if barred.guest.is_some() => {
-                _ = obstacle.get_or_insert(barred);
-            }
+            Err(Not::Bound(barred)) => _ = obstacle.get_or_insert(barred),
             Err(Not::Never(barred)) => barred_there.push(barred.sentence),
         }
     }
     let nowhere = match (passing, obstacle) {
         (Some(why), _) => Not::Yet(why),
         // If a host would take it, the lack of room is reported instead.
-        (None, Some(obstacle)) if open.is_empty() => Not::Never(obstacle),
+        (None, Some(obstacle)) if open.is_empty() => Not::Bound(obstacle),
         (None, _) => {
             barred_there.truncate(REASONS_TOLD);
             Not::never(barred_there.join("; "))

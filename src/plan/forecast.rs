@@ -57,9 +57,9 @@ pub fn foresee(scene: &Scene<'_>, guest: Guest<'_>) -> Option<Forecast> {
         _ if !sleeps => (cause!("then/stays", host), false),
         Ok(Departure::Hibernate) => (cause!("then/hibernated"), true),
         Ok(_) => (cause!("then/shut_down"), true),
-        Err(Not::Never(_)) if restarted => (cause!("then/keeps_on_ha", host), false),
-        Err(Not::Never(_)) => (cause!("then/keeps_on", host), false),
         Err(Not::Asked | Not::Yet(_)) => (cause!("then/unknown"), true),
+        Err(_) if restarted => (cause!("then/keeps_on_ha", host), false),
+        Err(_) => (cause!("then/keeps_on", host), false),
     };
     Some(Forecast { guest: guest.vmid, kind: guest.kind, host, why, then, stops })
 }

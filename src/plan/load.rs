@@ -51,7 +51,7 @@ impl Excess {
     ) -> Excess {
         let look = facts.seen.hosts.get(host);
         // Preemptible guests are asked to finish before another host is woken.
-        let batch = facts.preemptible_use(host);
+        let batch = facts.preemptible_use(host, |_| true);
         let over = |used: u64, total: u64, percent: u32| {
             used.cast_signed() - (total / 100 * u64::from(percent)).cast_signed()
         };

@@ -26,13 +26,10 @@ pub fn against(
 ) -> Option<Blocked> {
     let machine = scene.seen.machines.get(host)?;
     let watched = machine.lists_tasks || !settings.busy_while.is_empty();
-    // A `down` from before it came up was not meant for whoever switched it on.
     let record = scene.ledger.host(host);
-    let earlier = record.pause.as_ref().is_some_and(|pause| Some(pause.since) < record.came);
-    let asked = case.off_by_command || case.commanded() && !earlier;
     let told = if !machine.stoppable {
         remedied!(MACHINES, "no_off", host)
-    } else if !watched && !record.woken && !asked {
+    } else if !watched && !record.woken && !case.sent_off(record) {
         remedied!(MACHINES, "unwatched", host)
     } else {
         return None;

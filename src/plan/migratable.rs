@@ -39,10 +39,10 @@ pub fn migratable(scene: &Scene<'_>, guest: Guest<'_>) -> May<(Migration, bool)>
     let restarts = runs && guest.kind == GuestKind::Ct;
     let serves = restarts.then(|| serves_device(scene, guest.vmid, None)).flatten();
     // The configuration would not change these, so it is not asked for.
-    serves.or_else(|| bound_to_run(guest, runs)).map_or(Ok(()), |one| Err(Not::Never(one)))?;
+    serves.or_else(|| bound_to_run(guest, runs)).map_or(Ok(()), |one| Err(Not::Bound(one)))?;
     let facts = facts(scene, guest).ok_or(Not::Asked)?;
-    let way = way(guest, runs, facts).map_err(Not::Never)?;
-    copied(scene.seen, guest, facts).map_err(Not::Never)?;
+    let way = way(guest, runs, facts).map_err(Not::Bound)?;
+    copied(scene.seen, guest, facts).map_err(Not::Bound)?;
     Ok(way)
 }
 
@@ -93,11 +93,10 @@ fn copied(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts) -> Result<()
     Ok(())
 }
 
-/// Why a guest does not go to a host, for a longer sentence. (The blocks of a guest are its
-/// obstacles: predicates.)
+/// Why a guest does not go to a host, for a longer sentence.
 pub fn quoted(not: Not) -> String {
     match not {
-        Not::Yet(one) | Not::Never(one) if one.guest.is_some() => format!("it {}", one.sentence),
+        Not::Bound(one) => format!("it {}", one.sentence),
         Not::Yet(one) | Not::Never(one) => one.sentence,
         Not::Asked => String::new(),
     }
@@ -159,10 +158,10 @@ fn manager<'a>(scene: &Scene<'a>) -> May<&'a HaStatus> {
 fn left_by_ha(status: &HaStatus, guest: Guest<'_>, target: &HostName) -> May {
     if let Some(mode) = status.disarmed_mode() {
         let held = blocked!("obstacle/disarmed", mode).guest(guest.vmid);
-        return Err(Not::Never(held));
+        return Err(Not::Bound(held));
     }
     let back = status.moved_back_by_ha(guest.kind, guest.vmid, target);
-    back.map_or(Ok(()), |back| Err(Not::Never(moved_back(guest.vmid, &back))))
+    back.map_or(Ok(()), |back| Err(Not::Bound(moved_back(guest.vmid, &back))))
 }
 
 /// The obstacle of a guest that the HA manager would move away again.
@@ -204,11 +203,10 @@ pub fn may_go(scene: &Scene<'_>, guest: Guest<'_>, how: Migration, target: &Host
 }
 
 /// The lasting obstacle that keeps a guest from migrating to `target`, as far as known.
-pub fn never_goes(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> Option<Blocked> {
+pub fn never_goes(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> Option<Not> {
     let failed = left_where_it_is(scene, guest.vmid, target).map(|it| Not::never(it.sentence));
     let goes = || migratable(scene, guest).and_then(|(how, _)| may_go(scene, guest, how, target));
-    let Not::Never(obstacle) = failed.or_else(|| goes().err())? else { return None };
-    Some(obstacle)
+    failed.or_else(|| goes().err()).filter(Not::lasts)
 }
 
 pub fn may_ever_go(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> bool {
@@ -275,8 +273,9 @@ fn continues_on(scene: &Scene<'_>, guest: Guest<'_>, facts: &GuestFacts, target:
         return Err(Not::yet(cause!("processor_unread", unseen)));
     };
     let unlike = processor::unlike(facts, from, to, target);
-    let obstacle = |processor| blocked!("obstacle/processor", guest = guest.vmid, processor);
-    unlike.map_or(Ok(()), |described: String| Err(Not::Never(obstacle(described))))
+    let obstacle =
+        |processor: String| blocked!("obstacle/processor", guest = guest.vmid, processor);
+    unlike.map_or(Ok(()), |described: String| Err(Not::Bound(obstacle(described))))
 }
 
 /// Why the configuration of a guest is not known: it is being read, or could not be.

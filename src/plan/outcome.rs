@@ -53,8 +53,8 @@ pub fn outcomes(scene: &Scene<'_>, host: &HostName) -> Vec<(Vmid, GuestOutcome)>
             }
             Ok(Departure::Hibernate) => Some(GuestOutcome::Hibernates),
             Ok(Departure::ShutDown) => Some(GuestOutcome::ShutsDown),
-            Err(Not::Yet(_) | Not::Never(_)) => Some(GuestOutcome::Stays),
             Ok(Departure::Unassigned { .. }) | Err(Not::Asked) => None,
+            Err(_) => Some(GuestOutcome::Stays),
         };
         (guest.vmid, outcome.unwrap_or(GuestOutcome::Unknown))
     }));

@@ -12,12 +12,13 @@ use std::time::Duration;
 
 use super::affinity::beside;
 use super::capacity::local_bytes;
+use super::migratable::{may_go, migratable};
 use super::scene::{PlannedMove, Scene};
 use super::stopping::stop_seconds;
 use super::transfers::{Link, Network, Transfer};
 use crate::cluster::{HostName, Vmid};
 use crate::ledger::learned::OVERHEAD_SECONDS;
-use crate::reasons::{Facts, Guest};
+use crate::reasons::{Facts, Guest, May};
 use crate::request::{Migration, Move, Request};
 
 /// The assumed speed of an unmeasured link: gigabit, as in most homes.
@@ -84,6 +85,13 @@ pub fn volume(
     };
     let disks: u64 = if local_disks { local_bytes(scene, guest, [to]).values().sum() } else { 0 };
     memory.saturating_add(disks)
+}
+
+/// The request that takes a guest to `target`, if it may go there now.
+pub fn migrate(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> May<Request> {
+    let (how, local_disks) = migratable(scene, guest)?;
+    may_go(scene, guest, how, target)?;
+    Ok(migration(scene, guest, target, (how, local_disks)))
 }
 
 /// Keeps, of all planned migrations, those that begin now.

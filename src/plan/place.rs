@@ -14,13 +14,14 @@ use super::capacity::{Candidate, Placement, Promised, first_cause, fit, has_room
 use super::inhibit::backed_up;
 use super::load::Margin;
 use super::migratable::{killed_a_vm, may_ever_go, may_go, migratable};
-use super::pacing::migration;
+use super::pacing::migrate;
 use super::preempt;
 use super::relief;
 use super::rules::{asked_since, backoff, left_where_it_is, waits};
 use super::scene::{Scene, StageOutput};
 use super::start::{self, Waiting};
 use crate::cluster::{GuestKind, HostName, RunState, Vmid};
+use crate::ledger::StopCause;
 use crate::reasons::{Blocked, Guest, May, Not, Source, blocked};
 use crate::request::{Migration, Move, Request};
 use crate::words::{cause, reason};
@@ -64,7 +65,11 @@ pub fn place(scene: &Scene<'_>, promised: &mut Promised) -> StageOutput {
         {
             // Where it cannot go, it does not wait: it starts where it is.
             let takes = |host: &HostName| {
-                may_ever_go(scene, guest, host) && has_room(scene, promised, guest, host)
+                let deadly = killed_a_vm(scene, vmid, Migration::Live, host).is_some();
+                let died = guest.record.stopped().is_some_and(|(_, how)| how == StopCause::Died);
+                may_ever_go(scene, guest, host)
+                    && has_room(scene, promised, guest, host)
+                    && !(died && deadly)
             };
             let better = preference.into_iter().flat_map(|preference| preference.better);
             let better = better.into_iter().find(|(host, _)| takes(host));
@@ -218,7 +223,7 @@ fn keep_possible(scene: &Scene<'_>, preference: &mut Preference<'_>) {
     };
     let mut possible = preference.better.clone();
     possible.retain(|(host, _)| {
-        let never = matches!(may_go(scene, preference.guest, how, host), Err(Not::Never(_)));
+        let never = may_go(scene, preference.guest, how, host).is_err_and(|not| not.lasts());
         !never && killed_a_vm(scene, preference.guest.vmid, how, host).is_none()
     });
     if !possible.is_empty() {
@@ -233,7 +238,7 @@ fn report_unplaced(scene: &Scene<'_>, preference: &Preference<'_>, why: String) 
     let unknown = match migratable(scene, preference.guest) {
         Err(Not::Asked) => true,
         Ok(_) => scene.unmeasured(&target),
-        Err(Not::Yet(_) | Not::Never(_)) => false,
+        Err(_) => false,
     };
     if unknown {
         let because = preference.because(&target);
@@ -302,9 +307,7 @@ fn carry(
         }
         // Wanted, and waiting for an answer or its turn.
         Err(Not::Asked) => StageOutput::moving(purpose, because, vec![]),
-        Err(Not::Never(why)) if why.guest.is_some() => {
-            StageOutput::blocked(cannot_come(vmid, &target, &why))
-        }
+        Err(Not::Bound(why)) => StageOutput::blocked(cannot_come(vmid, &target, &why)),
         Err(Not::Yet(why) | Not::Never(why)) => {
             StageOutput::blocked(waits(vmid, &target, why.sentence))
         }
@@ -336,13 +339,12 @@ fn request(
     if guest.lock.is_some() || ahead >= HEADS {
         return Err(Not::Asked);
     }
-    let (how, local_disks) = match migratable(scene, guest) {
-        Err(Not::Asked) => return Ok(vec![]),
-        known => known?,
-    };
-    may_go(scene, guest, how, target)?;
-    partners_may_go(scene, guest, target)?;
-    Ok(vec![migration(scene, guest, target, (how, local_disks))])
+    // One whose configuration is being read counts among the first.
+    if migratable(scene, guest) == Err(Not::Asked) {
+        return Ok(vec![]);
+    }
+    let request = migrate(scene, guest, target)?;
+    partners_may_go(scene, guest, target).map(|()| vec![request])
 }
 
 fn cannot_come(vmid: Vmid, host: &HostName, obstacle: &Blocked) -> Blocked {

@@ -39,7 +39,7 @@ const RETURNS_WITHIN: Duration = Duration::from_secs(600);
 pub struct Off {
     pub part: StageOutput,
     /// Hosts on their way off.
-    pub sleeping: BTreeMap<HostName, Sleep>,
+    pub sleeping: BTreeMap<HostName, HostState>,
     /// What those wait for that do not go on in this turn.
     pub waits: BTreeMap<HostName, Blocked>,
 }
@@ -121,8 +121,7 @@ fn one(
     let drain = drain(scene, &mut with_guests, host);
     let objections = &drain.objections;
     if drain.requests.is_none() && !objections.is_empty() {
-        let stays =
-            scene.drained(host) || objections.iter().any(|not| matches!(not, Not::Never(_)));
+        let stays = scene.drained(host) || objections.iter().any(Not::lasts);
         return (
             StageOutput::objections(objections),
             if stays { Step::Stays } else { Step::Waits },
@@ -131,7 +130,7 @@ fn one(
     let inhibitors = inhibitors(scene, host, settings, scene.empty(host));
     let part = StageOutput::objections(&inhibitors);
     if !part.blocked.is_empty() {
-        let passes = !inhibitors.iter().any(|not| matches!(not, Not::Never(_)));
+        let passes = !inhibitors.iter().any(Not::lasts);
         return (part, if passes { Step::Passes } else { Step::Waits });
     }
     // What is under way for the host continues while answers are missing.
@@ -157,8 +156,8 @@ fn one(
 }
 
 /// How far a host is on its way off.
-fn stage(scene: &Scene<'_>, host: &HostName) -> Sleep {
-    if scene.ledger.stopping().contains(host) {
+fn stage(scene: &Scene<'_>, host: &HostName) -> HostState {
+    HostState::Sleeping(if scene.ledger.stopping().contains(host) {
         Sleep::PoweringOff
     } else if scene.empty(host) {
         Sleep::Confirming
@@ -166,7 +165,14 @@ fn stage(scene: &Scene<'_>, host: &HostName) -> Sleep {
         Sleep::Draining
     } else {
         Sleep::Checking
-    }
+    })
+}
+
+/// The hosts that keep their stage in a turn that plans nothing.
+pub fn begun(scene: &Scene<'_>) -> BTreeMap<HostName, HostState> {
+    let hosts = candidates(scene).into_iter().filter(|host| scene.state(host) == HostState::On);
+    let hosts = hosts.filter(|host| under_way(scene, host));
+    hosts.map(|host| (host.clone(), stage(scene, &host))).collect()
 }
 
 /// Whether guests leave a host for its power-off, or were stopped for it and are still down.
@@ -250,10 +256,8 @@ fn against(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) 
         return busy(cause!("arriving", guest, on = host));
     }
     let up_since = record.booted.max(record.came);
-    // A `down` from before it came up does not shorten its stay.
-    let told = record.pause.as_ref().is_none_or(|pause| Some(pause.since) >= up_since);
     if let Some(until) = up_since.map(|since| since + settings.min_on)
-        && !(commanded && told)
+        && !case.sent_off(record)
         && outage::of(scene, host, None).is_none()
         && scene.before(until)
     {

@@ -13,6 +13,7 @@ use std::time::Duration;
 use super::capacity::{Candidate, Promised, fit, free_bytes};
 use super::cards;
 use super::scene::{PlannedMove, Scene, StageOutput};
+use super::shutdown::finishes;
 use super::start::{self, Waiting};
 use super::stopping::shutdown;
 use crate::cluster::{HostName, RunState, Vmid};
@@ -95,7 +96,8 @@ pub fn make_room(scene: &Scene<'_>, moves: &mut [PlannedMove]) {
         planned.requests.retain(|request| {
             let Some((vmid, host)) = request.brings() else { return true };
             let Some(guest) = scene.guest(vmid) else { return true };
-            let mut batch = running(scene, host);
+            let mut batch =
+                Vec::from_iter(scene.running_on(host).filter(|it| finishes(scene, *it)));
             let mut with_card = cards::holders(scene, vmid, host, std::iter::empty());
             with_card.retain(|holder| cards::gives_way(scene, *holder, guest));
             batch.retain(|one| with_card.iter().all(|holder| holder.vmid != one.vmid));
@@ -119,11 +121,6 @@ pub fn make_room(scene: &Scene<'_>, moves: &mut [PlannedMove]) {
         });
         planned.requests.extend(stops);
     }
-}
-
-/// The preemptible guests that run on `host`, except those started on request.
-fn running<'a>(scene: &Scene<'a>, host: &HostName) -> Vec<Guest<'a>> {
-    scene.running_on(host).filter(|one| one.preemptible() && !scene.asked_for(one.vmid)).collect()
 }
 
 /// The smallest guest that frees enough; if none does, the largest first until it is enough.

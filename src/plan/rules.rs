@@ -63,7 +63,7 @@ pub fn asked_since(facts: &Facts<'_>, guest: Vmid, since: Timestamp) -> bool {
 /// Whether a command has sent a host off, or to a test of its wake-up, since then: what failed or
 /// was refused before is tried again.
 pub fn sent_off_since(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> bool {
-    let asked = facts.ledger.host(host).pause.as_ref().map(|pause| pause.since);
+    let asked = facts.ledger.host(host).down_since();
     asked.max(facts.ledger.proving.get(host).copied()).is_some_and(|asked| asked >= since)
 }
 

@@ -15,15 +15,15 @@ use jiff::Timestamp;
 use super::affinity::along;
 use super::capacity::{Candidate, Promised, first_cause, has_room, place_all};
 use super::cards;
-use super::migratable::{may_go, migratable, quoted};
-use super::pacing::migration;
+use super::migratable::quoted;
+use super::pacing::migrate;
 use super::rules::{backoff, locked, waits};
 use super::scene::{Scene, StageOutput};
 use super::stopping::startup_order;
-use crate::cluster::{HostName, Question, RunState, Vmid};
+use crate::cluster::{HostName, Question, REPORTED_WITHIN, RunState, Vmid, What};
 use crate::ledger::{GuestState, StopCause, Tried};
 use crate::reasons::{Blocked, Brings, Guest, Not, timed};
-use crate::request::{Migration, Move, Request};
+use crate::request::{Move, Request};
 use crate::words::cause;
 
 /// A host that has been up for this long without a `startall` task will not run one.
@@ -72,7 +72,8 @@ pub fn wanted<'a>(scene: &Scene<'_>, guest: Guest<'a>) -> Option<Waiting<'a>> {
     let how = record.stopped().map(|(_, how)| how);
     let with_host = matches!(how, Some(StopCause::WithHost | StopCause::ByPolicy));
     let this_boot = last.is_some_and(|last| Some(last.at) >= scene.ledger.host(host).came);
-    let stopped_here = with_host || this_boot || guest.clocked();
+    let gave_way = how == Some(StopCause::ByPolicy) && cards::left_over(scene, guest);
+    let stopped_here = (with_host || this_boot || guest.clocked()) && !gave_way;
     // Stopped for a move that failed: it keeps its host on.
     let moved_in_vain = record.failures.get(&Tried::Restart).is_some_and(|failed| {
         let elsewhere = failed.to.as_ref().is_some_and(|to| to != host);
@@ -151,41 +152,19 @@ pub fn fetch(
     if let Some(blocked) = against(scene, one.guest) {
         return StageOutput::blocked(blocked);
     }
-    match fetched(scene, promised, one.guest, host) {
-        Ok(requests) => StageOutput::moving(purpose, because, requests),
-        Err(_) if scene.unmeasured(host) => StageOutput::moving(purpose, because, vec![]),
-        Err(why) => StageOutput::blocked(waits(one.guest.vmid, host, why)),
-    }
-}
-
-/// The migration of a stopped guest; no request while its configuration is being read.
-fn fetched(
-    scene: &Scene<'_>,
-    promised: &mut Promised,
-    guest: Guest<'_>,
-    host: &HostName,
-) -> Result<Vec<Request>, String> {
-    let from = &guest.host;
-    let local_disks = match migratable(scene, guest) {
-        Err(Not::Asked) => return Ok(vec![]),
-        Err(Not::Yet(obstacle) | Not::Never(obstacle)) => {
-            return Err(cause!(
-                "stopped_there",
-                sentence = obstacle.sentence,
-                from,
-                remedy = obstacle.remedy
-            ));
+    let guest = one.guest;
+    let requests = match migrate(scene, guest, host) {
+        Ok(request) => room(scene, promised, guest, host).map(|()| vec![request]),
+        Err(Not::Asked) => Ok(vec![]),
+        Err(Not::Bound(Blocked { sentence, remedy, .. })) => {
+            Err(cause!("stopped_there", sentence, from = guest.host, remedy))
         }
-        Ok((_, local_disks)) => local_disks,
+        Err(not) => Err(quoted(not)),
     };
-    let how = Migration::Offline;
-    match may_go(scene, guest, how, host) {
-        Ok(()) => {}
-        Err(Not::Asked) => return Ok(vec![]),
-        Err(not) => return Err(quoted(not)),
+    match requests {
+        Err(why) if !scene.unmeasured(host) => StageOutput::blocked(waits(guest.vmid, host, why)),
+        requests => StageOutput::moving(purpose, because, requests.unwrap_or_default()),
     }
-    room(scene, promised, guest, host)?;
-    Ok(vec![migration(scene, guest, host, (how, local_disks))])
 }
 
 /// Starts the guests on `host` that should run there.
@@ -201,7 +180,7 @@ pub fn start(
         let vmid = one.guest.vmid;
         let place = Move::Place(vmid, host.clone());
         // Its configuration says when its turn is and what it needs.
-        if !read(scene, vmid, host) || !cards::known(scene, vmid, host) {
+        if !read(scene, vmid, host) || !cards::known(scene, vmid, host) || begun(scene, one.guest) {
             part.add(StageOutput::moving(place, cause!("step/reads"), vec![]));
             continue;
         }
@@ -258,6 +237,17 @@ fn read(scene: &Scene<'_>, vmid: Vmid, host: &HostName) -> bool {
         scene.ask_facts(vmid);
     }
     read
+}
+
+/// Whether a guest was started a moment ago, which PVE's report does not show yet.
+fn begun(scene: &Scene<'_>, guest: Guest<'_>) -> bool {
+    let stopped = guest.record.last.as_ref().map(|last| last.at);
+    scene.seen.tasks.iter().any(|task| {
+        let starts = task.guest == Some(guest.vmid) && task.what == What::Start;
+        let shown = task.ended_at.unwrap_or(task.started) + REPORTED_WITHIN;
+        let since = Some(task.started) > stopped && task.succeeded() != Some(false);
+        starts && since && scene.before(shown)
+    })
 }
 
 /// `startup: up=`: the delay before the next guest starts.
@@ -376,9 +366,11 @@ pub fn startall_runs(scene: &Scene<'_>, host: &HostName) -> bool {
 /// `startall-onboot-delay` can delay by up to 5 minutes.
 fn startall_over(scene: &Scene<'_>, host: &HostName) -> Option<bool> {
     // A later start shows in the list of tasks.
-    let runs = scene.seen.tasks.iter().any(|task| {
-        task.host == *host && task.what == crate::cluster::What::StartAll && task.running()
-    });
+    let runs = scene
+        .seen
+        .tasks
+        .iter()
+        .any(|task| task.host == *host && task.what == What::StartAll && task.running());
     if runs {
         return Some(false);
     }

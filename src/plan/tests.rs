@@ -353,3 +353,17 @@ fn an_unavailable_report_is_not_requested_in_every_turn() {
         assert_eq!(asked(&seen), again, "after {seconds} s");
     }
 }
+
+/// `unseen` also stops the count of off time, and backdates the crash of a host.
+#[test]
+fn a_hidden_pool_does_not_count_as_a_cluster_that_is_not_seen() {
+    let mut policy = policy(&mut Rng::with_seed(1));
+    policy.guests[0].matches = Match { pool: Some("lab".into()), ..Match::default() };
+    let seen = Observation {
+        clock: ClockState::Vouched,
+        quorate: Some(true),
+        ..Observation::blank(now())
+    };
+    let code = super::glance(&policy, &seen, super::unclear).map(|blocked| blocked.code);
+    assert_eq!(code, Some(crate::words::BlockCode::PoolHidden));
+}

@@ -4,15 +4,13 @@
 
 use std::collections::BTreeSet;
 
-use super::migratable::{facts, serves_device, unread};
-use super::rules::{backoff, could_not_stop, locked};
+use super::migratable::{facts, unread};
 use super::scene::{Scene, StageOutput};
+use super::shutdown::may_shut_down;
 use super::stopping::{shutdown, startup_order};
 use crate::cluster::{RunState, Vmid};
-use crate::ledger::Tried;
-use crate::reasons::{Blocked, Guest, Not, blocked, timed};
+use crate::reasons::{Guest, Not, timed};
 use crate::request::Move;
-use crate::words::cause;
 
 /// The shutdowns, and the guests that no other stage touches meanwhile.
 pub fn stop(scene: &Scene<'_>) -> (StageOutput, BTreeSet<Vmid>) {
@@ -24,9 +22,9 @@ pub fn stop(scene: &Scene<'_>) -> (StageOutput, BTreeSet<Vmid>) {
         if !scene.state(&guest.host).serves() || scene.left_alone(&guest.host) {
             continue;
         }
-        match against(scene, guest) {
-            Some(blocked) => part.blocked.push(blocked),
-            None => going.push((guest, why)),
+        match may_shut_down(scene, guest) {
+            Ok(()) => going.push((guest, why)),
+            Err(not) => part.add(StageOutput::objections(&[not])),
         }
     }
     // Their configurations say when their turn is, and how long they may take.
@@ -47,25 +45,4 @@ pub fn stop(scene: &Scene<'_>) -> (StageOutput, BTreeSet<Vmid>) {
         part.add(StageOutput::moving(purpose, why, request.into_iter().collect()));
     }
     (part, going.into_iter().map(|(guest, _)| guest.vmid).collect())
-}
-
-/// Why a guest cannot be shut down now.
-fn against(scene: &Scene<'_>, guest: Guest<'_>) -> Option<Blocked> {
-    let (vmid, host) = (guest.vmid, &guest.host);
-    let runs_on = |why: String| blocked!("guest_runs_on", guest = vmid, why).host(host);
-    if scene.ledger.at_work_on(vmid) {
-        return None;
-    }
-    let ignores = || {
-        let (failed, until) = could_not_stop(scene, guest, Tried::Stop)?;
-        let (why, at) = (failed.because.as_deref().unwrap_or("no answer"), format!("{until:.0}"));
-        Some(runs_on(cause!("unresponsive", why, at)).until(until))
-    };
-    let serves =
-        || serves_device(scene, vmid, None).map(|it| runs_on(format!("it {}", it.sentence)));
-    (guest.ha.is_some().then(|| runs_on(cause!("ha"))))
-        .or_else(|| guest.lock.as_ref().map(|lock| locked(guest, lock)))
-        .or_else(serves)
-        .or_else(ignores)
-        .or_else(|| backoff(scene, vmid, host))
 }

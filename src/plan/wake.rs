@@ -19,7 +19,7 @@ use crate::reasons::news::{SILENT_FOR, wake_failed};
 use crate::reasons::{Blocked, Desired, Reason, Source, Urgency, blocked, unwoken};
 use crate::request::{Move, Request};
 use crate::undertaking::Stage;
-use crate::words::{BlockCode, about, cause, list, phrase, row};
+use crate::words::{about, cause, list, phrase, row};
 
 #[derive(Default)]
 pub struct Wakes {
@@ -52,6 +52,7 @@ pub fn wake(scene: &mut Scene<'_>) -> Wakes {
             HostState::ShutByOthers => leaving(host, cause!("shut_by_hand")),
             HostState::Unknown => StageOutput::default(),
         };
+        let waits = storage_first(scene, host, case).is_some_and(|it| part.blocked.contains(&it));
         let sends = part.moves.iter().any(|planned| !planned.requests.is_empty());
         if sends {
             wakes.next = Some(scene.now + FIRST_PACKETS[1]);
@@ -61,8 +62,8 @@ pub fn wake(scene: &mut Scene<'_>) -> Wakes {
         }
         // A host that waits for its storage is on its way too, and so is a machine that must
         // finish its shutdown first.
-        let waits = part.blocked.iter().any(|one| one.code == BlockCode::Busy);
-        if waits && (absent || scene.seen.is_machine(host)) {
+        let goes = matches!(scene.state(host), HostState::Sleeping(_) | HostState::ShutByOthers);
+        if waits || goes && scene.seen.is_machine(host) {
             scene.called.insert(host.clone());
         }
         wakes.part.add(part);

@@ -11,8 +11,8 @@ use std::time::Duration;
 
 use spot_cluster::{
     Answer, Gap, GuestKind, GuestSeen, Guests, HostName, HostSeen, LiveGuest, Memory, Moment,
-    Observation, Question, REPORTED_WITHIN, Reported, RunState, Shared, StorageSeen, Traffic, Vmid,
-    What,
+    Observation, Part, Question, REPORTED_WITHIN, Reported, RunState, Shared, StorageSeen, Traffic,
+    Vmid, What,
 };
 use spot_site::{Clock, Transport};
 
@@ -44,11 +44,6 @@ pub struct Look {
     /// Hosts that did not answer, with the monotonic time of the next attempt.
     silent: Vec<(HostName, Duration)>,
 }
-
-/// The gaps that make a look incomplete.
-const STATUS: &str = "cluster status";
-const RESOURCES: &str = "resources";
-const TASKS: &str = "tasks";
 
 /// Asks the first host that answers; `began` is when the look was asked for.
 pub async fn look<T: Transport, C: Clock>(asking: &mut Asking<'_, T, C>, began: Moment) -> Look {
@@ -100,22 +95,22 @@ pub async fn look<T: Transport, C: Clock>(asking: &mut Asking<'_, T, C>, began: 
         if told.is_empty() {
             told.push("spot.yaml names no host with an address".into());
         }
-        look.gap(STATUS, told.join("; "));
-        look.gap(RESOURCES, "no host answered".into());
-        look.gap(TASKS, "no host answered".into());
+        look.gap(Part::Status, told.join("; "));
+        look.gap(Part::Resources, "no host answered".into());
+        look.gap(Part::Tasks, "no host answered".into());
         return look;
     };
     let resources = asking.at(&host, client.resources(&host)).await;
     let endpoints = core.endpoints();
     match resources {
         Ok(resources) => look.take(resources, &endpoints, &core.board.borrow().guests),
-        Err(trouble) => look.gap(RESOURCES, trouble.to_string()),
+        Err(trouble) => look.gap(Part::Resources, trouble.to_string()),
     }
     let last = core.board.borrow().tasks.clone();
     let read = |body: &[u8]| TaskList::read(body, last, &endpoints);
     match asking.at(&host, client.cluster_tasks(&host, read)).await {
         Ok(tasks) => look.tasks = Some(tasks),
-        Err(trouble) => look.gap(TASKS, trouble.to_string()),
+        Err(trouble) => look.gap(Part::Tasks, trouble.to_string()),
     }
     look
 }
@@ -144,14 +139,14 @@ impl Look {
             [] => format!("no answer within {} s", limit.as_secs()),
             refused => refused.join("; "),
         };
-        for what in [STATUS, RESOURCES, TASKS] {
+        for what in [Part::Status, Part::Resources, Part::Tasks] {
             look.gap(what, why.clone());
         }
         look
     }
 
-    fn gap(&mut self, what: &str, why: String) {
-        self.gaps.push(Gap { what: what.into(), why });
+    fn gap(&mut self, part: Part, why: String) {
+        self.gaps.push(Gap { what: part.name().into(), why });
     }
 
     /// Translates PVE's names, and compares the counters of guests with those `before`.
@@ -163,7 +158,7 @@ impl Look {
             let traffic = traffic(&guest, before.get(&vmid).filter(|last| last.host == host));
             let guest = GuestSeen { traffic, ..guest_seen(guest, host) };
             if guests.insert(vmid, guest).is_some() {
-                self.gap(RESOURCES, format!("guest {vmid} is listed twice"));
+                self.gap(Part::Resources, format!("guest {vmid} is listed twice"));
             }
         }
         let storage = |storage: StorageResource| StorageSeen {

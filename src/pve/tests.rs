@@ -279,7 +279,7 @@ fn a_burst_of_errors_is_a_gap_and_not_a_smaller_cluster() {
             }
             let seen = fixture.observe(&[]).await;
             assert_eq!((seen.quorate, seen.members().len()), (None, 0), "{answer:?}");
-            assert!(!seen.saw("cluster status"));
+            assert!(!seen.saw(spot_cluster::Part::Status));
         }
         // The same privilege is missing at every host, so one reply is enough.
         fixture.asked();

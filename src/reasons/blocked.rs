@@ -57,6 +57,8 @@ pub enum Not {
     Yet(Blocked),
     /// Not as long as the cause in the block is there.
     Never(Blocked),
+    /// The same for an obstacle of the guest itself, whose sentence is a predicate: `has a disk`.
+    Bound(Blocked),
 }
 
 impl Not {
@@ -64,8 +66,13 @@ impl Not {
     pub fn blocked(&self) -> Option<&Blocked> {
         match self {
             Not::Asked => None,
-            Not::Yet(blocked) | Not::Never(blocked) => Some(blocked),
+            Not::Yet(blocked) | Not::Never(blocked) | Not::Bound(blocked) => Some(blocked),
         }
+    }
+
+    /// Whether waiting does not help.
+    pub fn lasts(&self) -> bool {
+        matches!(self, Not::Never(_) | Not::Bound(_))
     }
 
     /// [`Not::Yet`], with a cause that others quote.

@@ -119,14 +119,12 @@ impl Desired {
     /// a person asks for that after the drain.
     pub fn wants(&self, record: &HostRecord) -> Option<Wants> {
         let drained = record.drained().map(|mark| mark.since);
-        let down = record.pause.as_ref().filter(|pause| pause.asked());
-        let since = down.map(|pause| pause.since);
         if self.left_alone.is_some() {
             None
         } else if self.wanted() {
             Some(Wants::Awake)
         } else {
-            (self.drained.is_none() || since > drained).then_some(Wants::Rest)
+            (self.drained.is_none() || record.down_since() > drained).then_some(Wants::Rest)
         }
     }
 
@@ -135,6 +133,12 @@ impl Desired {
         self.off_by_command
             || self.reasons.iter().any(Reason::commanded)
             || !self.wanted() && self.paused.as_ref().is_some_and(Paused::asked)
+    }
+
+    /// Whether a person wants it off now. A `down` from before it came up was not meant for that.
+    pub fn sent_off(&self, record: &HostRecord) -> bool {
+        let since_boot = record.down_since() >= record.booted.max(record.came);
+        self.off_by_command || self.commanded() && since_boot
     }
 
     /// Whether a reason brings `guest` along, for long enough to be worth a migration.

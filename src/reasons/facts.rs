@@ -8,7 +8,9 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 
-use crate::cluster::{BackupRun, GuestFacts, GuestSeen, HostName, Observation, Tier, Vmid};
+use crate::cluster::{
+    BackupRun, GuestFacts, GuestSeen, HostName, Observation, RunState, Tier, Vmid,
+};
 use crate::ledger::{Counting, GuestRecord, Ledger};
 use crate::policy::{Condition, GuestRule, GuestTraits, Host, Policy, Rule, Scheduled};
 use crate::request::Move;
@@ -81,9 +83,19 @@ impl<'a> Guest<'a> {
         self.rule.and_then(|rule| rule.apart.as_ref())
     }
 
-    /// Whether it runs and needs room for that. A preemptible guest is asked to finish instead.
+    /// Whether it runs and needs room for that. A preemptible guest is asked to finish instead. If
+    /// PVE reports nothing of it, its last start or stop counts.
     pub fn needs_room(self) -> bool {
-        self.status.may_run() && !self.preemptible()
+        let known = self.status != RunState::Unknown || self.record.runs().is_some();
+        known && self.status.may_run() && !self.preemptible()
+    }
+
+    /// How much memory it needs on a host: what it uses, or its configured size while its use is
+    /// still to come.
+    pub fn memory(self, now: Timestamp) -> Option<u64> {
+        let lately = self.record.runs().is_some_and(|last| now < last.at + GROWS);
+        let used = self.used_bytes.filter(|_| self.status.may_run() && !lately);
+        used.or(self.memory_bytes).or(self.record.memory_bytes)
     }
 
     pub fn preemptible(self) -> bool {
@@ -197,24 +209,24 @@ impl<'a> Facts<'a> {
         Some(self.guests[at])
     }
 
-    /// How much memory a guest needs on a host: what it uses, or its configured size while its use
-    /// is still to come.
     pub fn memory(&self, guest: Guest<'_>) -> Option<u64> {
-        let lately = guest.record.runs().is_some_and(|last| self.now < last.at + GROWS);
-        let used = guest.used_bytes.filter(|_| guest.status.may_run() && !lately);
-        used.or(guest.memory_bytes).or(guest.record.memory_bytes)
+        guest.memory(self.now)
     }
 
     /// What the preemptible guests on `host` use: bytes of memory, and thousandths of a core. The
     /// host's own figures may count one before PVE shows it running.
-    pub fn preemptible_use(&self, host: &HostName) -> (u64, u64) {
+    pub fn preemptible_use(
+        &self,
+        host: &HostName,
+        counts: impl Fn(Guest<'a>) -> bool,
+    ) -> (u64, u64) {
         // There may be thousands of guests, and this function is called for each host.
         if !self.policy.guest_rules().iter().any(|rule| rule.preemptible) {
             return (0, 0);
         }
         let starts =
             |vmid: Vmid| self.ledger.undertaking(&Move::Place(vmid, host.clone())).is_some();
-        let batch = self.guests_on(host).filter(|guest| guest.preemptible());
+        let batch = self.guests_on(host).filter(|guest| guest.preemptible() && counts(*guest));
         let batch = batch.filter(|guest| guest.status.may_run() || starts(guest.vmid));
         batch.fold((0, 0), |(bytes, cores), guest| {
             let used = guest.cpu.map_or(0, |cpu| cpu.used_millicores);

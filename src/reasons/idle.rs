@@ -102,7 +102,7 @@ fn busy(facts: &Facts<'_>, host: &HostName, percent: u32) -> bool {
         |cpu: Cpu| cpu.used_millicores * 100 >= u64::from(cpu.cores) * 1000 * u64::from(percent);
     let own = facts.seen.hosts.get(host).and_then(|look| look.cpu);
     // Preemptible guests do not keep a host on.
-    let batch = facts.preemptible_use(host).1;
+    let batch = facts.preemptible_use(host, |_| true).1;
     let own =
         own.map(|cpu| Cpu { used_millicores: cpu.used_millicores.saturating_sub(batch), ..cpu });
     let carries = |guest: Guest<'_>| {

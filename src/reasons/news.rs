@@ -14,6 +14,7 @@ mod effects;
 mod ending;
 mod guests;
 mod hosts;
+mod links;
 mod outcome;
 mod proofs;
 mod votes;
@@ -32,7 +33,7 @@ pub use self::proofs::{SILENT_FOR, wake_failed};
 use super::desired::{AnnouncedEnd, end_now};
 use super::facts::Facts;
 use super::{booking, cheapest, idle, knock, signal};
-use crate::cluster::{CLOCK_SKEW, HostName, Observation, Question, RunState};
+use crate::cluster::{CLOCK_SKEW, HostName, Observation, Part, Question, RunState};
 use crate::ledger::{Entry, Ledger, known};
 use crate::policy::Policy;
 use crate::request::{Answered, Move, Request};
@@ -62,9 +63,10 @@ pub fn news(
     end_now(ends, &idle, now);
     let follows = [
         signal::turned(facts),
+        // Ends come first: one entry ends all leases of a holder, also one just granted.
+        ending::over(facts),
         arrival::follows(facts, &noticed),
         ending::goes_on(facts),
-        ending::over(facts),
         booking::begun(facts),
         cheapest::chosen(facts),
         knock::learned(facts),
@@ -91,7 +93,7 @@ pub fn notice<'a>(
     for (host, look) in &seen.hosts {
         changes.host(host, look);
     }
-    if seen.saw("resources") {
+    if seen.saw(Part::Resources) {
         changes.guests();
     }
     changes.backups();
@@ -254,7 +256,7 @@ fn fulfilled(purpose: &Move, ledger: &Ledger, seen: &Observation) -> Option<Stri
         }
         Move::Empty(host) => {
             let running = seen.guests_on(host).any(|(_, guest)| guest.status.may_run());
-            (seen.saw("resources") && !running).then(|| cause!("done/empty", host))
+            (seen.saw(Part::Resources) && !running).then(|| cause!("done/empty", host))
         }
         Move::Stop(guest, _) => {
             ledger.guest(*guest).runs().is_none().then(|| cause!("done/stopped", guest))

@@ -64,10 +64,11 @@ pub(super) fn quorum_hosts(facts: &Facts<'_>) -> QuorumHosts {
     // Until the votes are known, the gate keeps all hosts on.
     let Some((_, votes)) = &ledger.votes else { return quorum_hosts };
     let votes_of = |host: &HostName| votes.get(host).copied().unwrap_or(0);
-    let (device, cast) = ledger.device.map_or((0, false), |(_, votes, cast)| (votes, cast));
-    let expected = votes.values().sum::<u32>() + device;
-    let needed = (expected / 2 + 1).saturating_add(facts.policy.quorum().spare);
-    let needed = needed.saturating_sub(if cast { device } else { 0 });
+    // Without any host, the votes present are those of the QDevice.
+    let Some(count) = ledger.vote_count(&BTreeSet::new(), false) else { return quorum_hosts };
+    let expected = count.expected;
+    let needed =
+        count.needed.saturating_add(facts.policy.quorum().spare).saturating_sub(count.present);
     // There are enough votes but no quorum: corosync waits until it has seen every host.
     let members = facts.seen.members();
     let there: u32 = members.iter().map(votes_of).sum();

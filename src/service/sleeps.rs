@@ -70,8 +70,8 @@ impl Sleeps {
             }
         }
         plan.blocked.extend(self.standing.iter().map(|(_, blocked)| blocked.clone()));
-        // An answer that is read anew in between ends no waiting.
-        let asks = |host: &HostName| plan.awaits(&Move::Rest(host.clone()));
+        // An answer that is missing or read anew in between ends no waiting.
+        let asks = |host: &HostName| !seen.whole() || plan.awaits(&Move::Rest(host.clone()));
         self.waits.retain(|host, _| waits.contains_key(host) || asks(host));
         for (host, blocked) in waits {
             let since = *self.waits.entry(host.clone()).or_insert(now);

@@ -12,6 +12,11 @@ pub const ROWS: &[Row] = &[
         "spot continues when everything answers again; `spot doctor` shows what is missing",
     ),
     (
+        "pool_hidden",
+        "spot's API token cannot see the guests of pool {pool}; nothing is moved or powered off",
+        "`spot doctor` names the right that is missing",
+    ),
+    (
         "clock_unsure",
         "the clock may be wrong; spot decides nothing until it agrees with the other machines",
         "start time synchronisation (chrony) where spot runs; `timedatectl` shows whether it works",

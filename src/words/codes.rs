@@ -108,6 +108,7 @@ codes! {
         OffWhileEmptied "off_while_emptied"
         OutageHeld "outage_held"
         Outside "outside"
+        PoolHidden "pool_hidden"
         Quiet "quiet"
         ReplicationRunning "replication_running"
         RescueImpossible "rescue_impossible"
@@ -162,7 +163,13 @@ impl BlockCode {
 
     /// Whether it concerns the whole cluster; hosts have no blocks of their own then.
     pub fn blocks_all(&self) -> bool {
-        matches!(self, BlockCode::Unseen | BlockCode::ClockUnsure | BlockCode::AnotherSpot)
+        matches!(
+            self,
+            BlockCode::Unseen
+                | BlockCode::PoolHidden
+                | BlockCode::ClockUnsure
+                | BlockCode::AnotherSpot
+        )
     }
 
     /// Whether it follows a failure: `until` is then the time of the next try.

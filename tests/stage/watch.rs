@@ -25,7 +25,7 @@ const INTENTS_OF_A_TURN: u32 = 64;
 /// What ends this soon may have ended by the next turn.
 const A_FEW_TURNS: SignedDuration = SignedDuration::from_mins(2);
 /// Blocks that apply to everything, so that no host has its own.
-const HOLD_ALL: [&str; 3] = ["unseen", "clock_unsure", "another_spot"];
+const HOLD_ALL: [&str; 4] = ["unseen", "pool_hidden", "clock_unsure", "another_spot"];
 
 pub struct Watch {
     journal: PathBuf,

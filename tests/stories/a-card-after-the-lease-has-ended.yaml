@@ -19,8 +19,9 @@ events:
   - { at: "Sat 15:00", up: 160, for: 1h, by: anna }
   - { at: "Sat 15:45", door: llm }
   - { at: "Sat 16:15", door: llm }
+  - { at: "Sat 16:40", stop_guest: 200 }
 expect:
   - { from: "Sat 15:10", until: "Sat 15:59", running: [160], stopped: [200] }
-  - { from: "Sat 16:10", until: "Sat 16:50", running: [200], stopped: [160] }
+  - { from: "Sat 16:10", until: "Sat 16:39", running: [200], stopped: [160] }
   - { from: "Sat 17:40", until: "Sat 18:30", off: [host3] }
-  - { from: "Sat 14:00", until: "Sat 18:30", at_most: { shutdowns: 1 }, of: [160] }
+  - { from: "Sat 14:00", until: "Sat 18:30", at_most: { shutdowns: 1, starts: 1 }, of: [160] }

@@ -16,7 +16,7 @@ use super::warnings::{self, About, Addresses, Doubt};
 use crate::cli::live;
 use crate::cli::output::{self, Sheet, Style, plain, table};
 use crate::cluster::quorum::disorder::written_device_votes;
-use crate::cluster::{Answer, GuestSeen, HostName, Observation, Question, RunState, Vmid};
+use crate::cluster::{Answer, GuestSeen, HostName, Observation, Part, Question, RunState, Vmid};
 use crate::config::Config;
 use crate::plan::forecast::foresee;
 use crate::plan::{Forecast, Scene, glance};
@@ -133,7 +133,7 @@ impl Survey {
             votes: votes(seen),
             addresses: warnings::addresses(policy, seen),
             warnings: warnings::warnings(policy, seen),
-            all_named: seen.saw("resources")
+            all_named: seen.saw(Part::Resources)
                 && seen.guests.values().all(|guest| guest.name.is_some()),
             ..Survey::default()
         };

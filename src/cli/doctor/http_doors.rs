@@ -3,7 +3,7 @@
 //! **Does not know:** how a door is opened.
 
 use super::{Checks, Visit};
-use crate::cluster::Behind;
+use crate::cluster::{Behind, Part};
 
 pub(super) fn http_doors(visit: &Visit<'_>, checks: &mut Checks) {
     for (name, way) in &visit.config.doors {
@@ -12,7 +12,7 @@ pub(super) fn http_doors(visit: &Visit<'_>, checks: &mut Checks) {
             Behind::Guest(guest) => match visit.seen.guests.get(guest) {
                 Some(look) if look.template => by.fault(told!("door/template", guest, door = name)),
                 Some(_) => by.good(told!("door/guest", guest, door = name)),
-                None if !visit.seen.saw("resources") || visit.seen.quorate.is_none() => {
+                None if !visit.seen.saw(Part::Resources) || visit.seen.quorate.is_none() => {
                     by.unknown(told!("door/unseen", guest, door = name))
                 }
                 None => by.fault(told!("door/hidden", guest, door = name)),

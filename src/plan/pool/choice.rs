@@ -12,7 +12,7 @@ use super::calm::{may_start, stayed};
 use super::cheapest::{cheapest, cost};
 use super::overflow::{helps, margin};
 use crate::cluster::{HostName, Tier, Vmid};
-use crate::ledger::HALF_AN_HOUR;
+use crate::ledger::{Failure, HALF_AN_HOUR, Tried};
 use crate::plan::capacity::{Candidate, Promised, demand};
 use crate::plan::demand::Demand;
 use crate::plan::fate::{may_stop, reachable, stuck};
@@ -120,7 +120,8 @@ impl<'s, 'a> Question<'s, 'a> {
         let open = base.iter().chain(&options).copied().collect();
         let mut candidates: Vec<Candidate<'a>> = Vec::new();
         let (mut guests, mut certain) = (Vec::new(), true);
-        for (option, host) in options.iter().enumerate() {
+        for (option, host) in options.iter().enumerate().filter(|(_, it)| scene.seen.is_member(it))
+        {
             for guest in scene.guests_on(host).filter(|guest| guest.needs_room() && runs(*guest)) {
                 if may_stop(scene, guest) {
                     continue;
@@ -243,11 +244,13 @@ fn is_held(scene: &Scene<'_>, host: &HostName) -> bool {
 /// Whether a host that is off may be woken to carry guests.
 fn may_wake(scene: &Scene<'_>, host: &HostName) -> bool {
     let record = scene.ledger.host(host);
+    let passed =
+        |(tried, it): (&Tried, &Failure)| *tried == Tried::Arrival && scene.now >= it.until(*tried);
     let asleep = record.off.is_some_and(|off| !off.is_unwanted()) && !scene.seen.is_member(host);
     asleep
         && !scene.is_low(host)
         && record.memory_bytes.is_some()
-        && record.failures.is_empty()
+        && record.failures.iter().all(passed)
         && scene.proven(host)
         && scene.policy.quiet_now(host, scene.now).is_none()
         && takes(scene, host)

@@ -3,7 +3,7 @@
 //! **Does not know:** which hosts they keep on.
 
 use super::Changes;
-use crate::cluster::{Answer, HostName, Question, TaskSeen, What};
+use crate::cluster::{Answer, HostName, Part, Question, TaskSeen, What};
 use crate::ledger::Entry;
 use crate::words::cause;
 
@@ -15,7 +15,7 @@ impl Changes<'_> {
                 self.note(Entry::BackupJobs { jobs: jobs.clone() });
             }
         }
-        if self.ledger.backups.watched.is_none() || !self.seen.saw("tasks") {
+        if self.ledger.backups.watched.is_none() || !self.seen.saw(Part::Tasks) {
             return;
         }
         // PVE's task list of a host that is gone no longer changes.

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 
+use super::links::paces;
 use crate::cluster::{HostName, Vmid};
 use crate::ledger::{
     Arrival, BY_HAND, Effect, Entry, Lease, LeaseOrigin, Leaving, Ledger, Off, Pause, StopCause,
@@ -64,9 +65,11 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
         Entry::LeaseGranted { host, wants: Wants::Awake, .. } => {
             entry.lease(at).map(|lease| granted(ledger, host, lease)).into_iter().collect()
         }
-        Entry::GuestMoved { guest, from, to, .. } | Entry::GuestMovedAway { guest, from, to } => {
-            moved(ledger, *guest, from, to)
+        Entry::GuestMoved { guest, from, to, bytes, seconds, beside } => {
+            let paces = bytes.zip(*seconds).map(|it| paces(ledger, [from, to], it, *beside));
+            [moved(ledger, *guest, from, to), paces.unwrap_or_default()].concat()
         }
+        Entry::GuestMovedAway { guest, from, to } => moved(ledger, *guest, from, to),
         Entry::GuestParked { host, how: StopCause::Died, .. } => vec![Effect::Deadly(host.clone())],
         Entry::GuestLeftPaused { guest, host } => {
             let failed = Effect::Failed(*guest, Tried::Arrival, None, Some(host.clone()));

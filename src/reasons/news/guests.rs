@@ -18,6 +18,7 @@ use crate::cluster::{
     RunState, TaskSeen, Vmid, What, Who, shutting_down,
 };
 use crate::ledger::{Entry, GuestRecord, GuestState, Last, Ledger, StopCause, Tried};
+use crate::reasons::{Facts, Guest, timed};
 use crate::request::{Migration, Move, Request};
 use crate::undertaking::InFlight;
 use crate::words::cause;
@@ -65,10 +66,10 @@ impl Changes<'_> {
         self.turned(guest, look).into_iter().for_each(|entry| self.note(entry));
         let known = self.ledger.guests.get(&guest);
         if let Some(record) = known
+            && let name @ Some(_) = look.name.clone().or(record.name.clone())
             && (look.name.is_some() && look.name != record.name
                 || look.memory_bytes.is_some() && look.memory_bytes != record.memory_bytes)
         {
-            let name = look.name.clone().or(record.name.clone());
             let memory_bytes = look.memory_bytes.or(record.memory_bytes);
             self.note(Entry::GuestKnown { guest, name, memory_bytes });
         }
@@ -177,14 +178,14 @@ impl Changes<'_> {
         let reported = self.seen.hosts.get(&host).is_some_and(|look| look.uptime_seconds.is_some());
         Some(match task {
             Some(task) if task.who == Who::System => again(StopCause::WithHost),
-            Some(task) if self.ledger.tasks.may_be_ours(task) => again(StopCause::ShutDown),
+            Some(task) if self.ledger.tasks.may_be_ours(task) => again(self.stopped_for(guest)),
             Some(task) if task.by_others() && !with_host() => {
                 off(cause!("shut/task", label = task.label))
             }
             _ if with_host() => again(StopCause::WithHost),
             _ if look.locked_by_migration() => again(self.died(&host, moved.unwrap_or(last.at))),
             _ if lately(Tried::Stop, STOPS_LATE) || lately(Tried::Restart, STOPS_LATE) => {
-                again(StopCause::ShutDown)
+                again(self.stopped_for(guest))
             }
             // A host without a report may have lost power and booted between two looks.
             _ if !reported => return None,
@@ -390,11 +391,34 @@ impl Changes<'_> {
         }
     }
 
+    /// Bytes that a migration transferred: memory if it was live, and the disks that went along.
+    fn carried(&self, vmid: Vmid, to: &HostName, how: Migration, local_disks: bool) -> Option<u64> {
+        let (seen, record) = (self.seen.guests.get(&vmid)?, self.ledger.guest(vmid));
+        let memory = match how {
+            Migration::Live => Guest { vmid, seen, record, rule: None }.memory(self.at)?,
+            Migration::Restart | Migration::Offline => 0,
+        };
+        let disks =
+            || Some(self.seen.guest_facts(vmid)?.copied_volumes([to]).values().sum::<u64>());
+        Some(memory + if local_disks { disks()? } else { 0 })
+    }
+
+    /// Why `spot` stopped a guest whose request was not seen to succeed.
+    fn stopped_for(&self, guest: Vmid) -> StopCause {
+        let down = |policy| {
+            let facts = Facts::new(policy, self.seen, &self.ledger, self.at);
+            facts
+                .guest(guest)
+                .is_some_and(|it| it.preemptible() || timed::down(&facts, it).is_some())
+        };
+        if self.policy.is_some_and(down) { StopCause::ByPolicy } else { StopCause::ShutDown }
+    }
+
     /// Applies a successful request to its guest.
     pub(super) fn effect(&mut self, asked: &InFlight) {
         match &asked.request {
             Request::Migrate { guest, from, to, how, local_disks, .. } => {
-                let bytes = carried(*guest, to, *how, *local_disks, self.seen);
+                let bytes = self.carried(*guest, to, *how, *local_disks);
                 let seconds = task_seconds(asked, self.seen);
                 let beside = beside(&self.ledger, [from, to]);
                 let (guest, from, to) = (*guest, from.clone(), to.clone());
@@ -435,23 +459,6 @@ fn another(record: &GuestRecord, look: &GuestSeen) -> bool {
     let resized = size.is_some_and(|(is, was)| is != was);
     let moved = record.stopped().is_some_and(|(last, _)| last.host != look.host);
     record.kind.is_some_and(|kind| kind != look.kind) || renamed && (resized || moved)
-}
-
-/// Bytes that a migration transferred: memory if it was live, and the disks that went along.
-fn carried(
-    guest: Vmid,
-    to: &HostName,
-    how: Migration,
-    local_disks: bool,
-    seen: &Observation,
-) -> Option<u64> {
-    let memory = match how {
-        Migration::Live => seen.guests.get(&guest)?.memory_bytes?,
-        Migration::Restart | Migration::Offline => 0,
-    };
-    let disks =
-        if local_disks { seen.guest_facts(guest)?.copied_volumes([to]).values().sum() } else { 0 };
-    Some(memory + disks)
 }
 
 /// The duration of a request's task, by its own host's clock.

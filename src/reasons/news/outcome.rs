@@ -12,8 +12,8 @@ use jiff::Timestamp;
 
 use super::{STOP_BEGINS_WITHIN, lookup};
 use crate::cluster::{
-    Answer, CLOCK_SKEW, GuestSeen, HostName, Observation, Question, REPORTED_WITHIN, RunState,
-    TaskSeen, Vmid, What,
+    Answer, CLOCK_SKEW, GuestSeen, HostName, Observation, Part, Question, REPORTED_WITHIN,
+    RunState, TaskSeen, Vmid, What,
 };
 use crate::ledger::Ledger;
 use crate::request::{Answered, Migration, Request};
@@ -200,7 +200,7 @@ fn migrate_outcome(
     to: &HostName,
 ) -> Option<Outcome> {
     let Sight { asked, ledger, seen } = sight;
-    if !seen.saw("resources") {
+    if !seen.saw(Part::Resources) {
         return None;
     }
     let Some(look) = seen.guests.get(&guest) else {
@@ -385,7 +385,7 @@ fn guest_outcome(
     should_run: bool,
 ) -> Option<Outcome> {
     let Sight { asked, ledger, seen } = sight;
-    if !seen.saw("resources") {
+    if !seen.saw(Part::Resources) {
         return None;
     }
     let Some(look) = seen.guests.get(&guest) else {
