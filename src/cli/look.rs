@@ -11,12 +11,14 @@ use serde::de::DeserializeOwned;
 
 use super::output::{self, Sheet, plain};
 use super::{Exit, HistoryArgs, Look as Form, StatusArgs, WhyArgs, live, show, watch};
-use crate::cluster::{GuestKind, HostName, RunState, Vmid};
+use crate::cluster::{GuestKind, HostName, Moment, Observation, RunState, Vmid};
 use crate::config::Config;
 use crate::control::{Client, ControlError, Look};
 use crate::journal::{self, Fault, Filter, Journal};
-use crate::ledger::{GuestRecord, Ledger, Presence};
+use crate::ledger::{GuestRecord, Lease, Ledger, Presence};
 use crate::plan::{HostState, Plan};
+use crate::policy::Policy;
+use crate::reasons::{Facts, standing};
 use crate::service::shown_entry;
 use crate::status::{
     EntryShown, GuestAskedShown, GuestNames, GuestShown, HereCode, History, HoldShown, HostShown,
@@ -195,6 +197,8 @@ pub async fn ask<D: DeserializeOwned>(config: &Config, look: Look) -> anyhow::Re
 struct Remembered {
     journal: Journal,
     ledger: Ledger,
+    /// Empty if there is no valid one.
+    policy: Policy,
     mode: ModeCode,
     here: Option<HereCode>,
     /// Why the service could not be asked.
@@ -219,7 +223,15 @@ fn remembered(config: &Config) -> anyhow::Result<Remembered> {
     let said = held.unwrap_or("No service runs".into());
     output::remark(&format!("{said}; this is from its journal, and {age}."));
     let mode = crate::status::mode_word(config.mode);
-    Ok(Remembered { journal, ledger, mode, here: crate::status::here_word(&config.here), unasked })
+    let policy = config.policies.in_force(&config.state).read().policy.unwrap_or_default();
+    Ok(Remembered {
+        journal,
+        ledger,
+        policy,
+        mode,
+        here: crate::status::here_word(&config.here),
+        unasked,
+    })
 }
 
 pub fn faulty(fault: crate::journal::Fault) -> anyhow::Error {
@@ -229,6 +241,9 @@ pub fn faulty(fault: crate::journal::Fault) -> anyhow::Error {
 impl Remembered {
     /// Only the recorded state: without an observation there are no reasons and no votes.
     fn status(&self) -> Status {
+        let now = Moment { civil: super::now(), monotonic: Duration::ZERO };
+        let unseen = Observation::blank(now);
+        let facts = Facts::new(&self.policy, &unseen, &self.ledger, now.civil);
         Status {
             version: crate::status::VERSION,
             cluster: self.journal.cluster().map(str::to_owned),
@@ -241,8 +256,8 @@ impl Remembered {
             evidence: None,
             evidence_weaker: None,
             here: self.here.clone(),
-            hosts: self.ledger.hosts.keys().map(|name| self.host(name)).collect(),
-            guests: self.put_away(),
+            hosts: self.ledger.hosts.keys().map(|name| self.host(&facts, name)).collect(),
+            guests: self.put_away(&facts),
             doors: Vec::new(),
             undertakings: self.ledger.undertakings.values().map(UndertakingShown::from).collect(),
             commands: None,
@@ -258,10 +273,11 @@ impl Remembered {
 
     /// Without an observation it is unknown which guests run. The journal has those that `spot`
     /// stopped, and those with a lease.
-    fn put_away(&self) -> Vec<GuestShown> {
+    fn put_away(&self, facts: &Facts<'_>) -> Vec<GuestShown> {
+        let leases = |host| standing(facts, host).map(move |lease| (host, lease));
         let shown = |(vmid, record): (&Vmid, &GuestRecord)| {
             let put_away = PutAwayShown::of(record);
-            let asked = GuestAskedShown::of(self.ledger.leases(), *vmid);
+            let asked = GuestAskedShown::of(self.ledger.hosts.keys().flat_map(leases), *vmid);
             let last = record.last.as_ref();
             if put_away.is_none() && asked.is_none() {
                 return None;
@@ -282,7 +298,7 @@ impl Remembered {
         self.ledger.guests.iter().filter_map(shown).collect()
     }
 
-    fn host(&self, name: &HostName) -> HostShown {
+    fn host(&self, facts: &Facts<'_>, name: &HostName) -> HostShown {
         let record = self.ledger.host(name);
         let state = match record.presence() {
             Presence::On => HostState::On,
@@ -290,9 +306,7 @@ impl Remembered {
             Presence::Lost => HostState::Lost,
             Presence::Unseen => HostState::Unknown,
         };
-        // Without a service there is no plan, so they are shown as they were granted.
-        let mut leases = record.leases.clone();
-        leases.retain(|lease| lease.until.is_none_or(|until| super::now() < until));
+        let leases: Vec<Lease> = standing(facts, name).cloned().collect();
         let leases = LeaseShown::all(&leases, record);
         HostShown {
             name: name.clone(),

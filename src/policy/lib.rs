@@ -58,7 +58,7 @@ pub use resting::RestWhen;
 pub use rules::{ForBackups, Rule};
 
 /// The validated contents of all policy files.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Policy {
     pub hosts: BTreeMap<HostName, Host>,
     pub guests: Vec<GuestRule>,
