@@ -21,7 +21,7 @@ use super::{Cli, DownArgs, Exit, LeaseArgs, UpArgs, alone, called, check, look, 
 use crate::config::Config;
 use crate::control::{ControlError, Following, News};
 use crate::service::{Ask, Asked};
-use crate::status::{Effect, EntryShown, GuestEffect, GuestNames, ModeCode, Status};
+use crate::status::{Effect, EntryShown, GuestEffect, GuestNames, ModeCode, Status, guest_names};
 use crate::words::{Text, advice, phrase, reply};
 
 /// How long a command waits for a service that was stopped, and how often it looks.
@@ -121,7 +121,7 @@ pub async fn agree(
         let asks = terminal && !yes && (proves || shown.matters());
         // If there is no question, the reply contains these sentences.
         let first = if asks { &shown.sentences[..] } else { &[] };
-        say(first.iter().chain(&shown.told()))?;
+        shown.say(first)?;
         if asks {
             loop {
                 if !agreed("").await? {
@@ -131,7 +131,7 @@ pub async fn agree(
                 match preview(&ask, &put).await? {
                     Some(now) if now.concerns() != shown.concerns() => {
                         output::remark(&phrase!(COMMANDS, "meanwhile"));
-                        say(now.sentences.iter().chain(&now.told()))?;
+                        now.say(&now.sentences)?;
                         shown = now;
                     }
                     Some(_) | None => break,
@@ -169,8 +169,13 @@ struct Shown {
 }
 
 impl Shown {
-    fn told(&self) -> Vec<Text> {
-        self.effects.iter().flat_map(Effect::sentences).map(Text::from).collect()
+    /// Prints the effects after these sentences.
+    fn say(&self, first: &[Text]) -> anyhow::Result<()> {
+        let guests = self.effects.iter().flat_map(|effect| &effect.guests);
+        let names = guest_names(guests.map(|one| (one.guest, one.name.as_deref())));
+        let sheet = output::Sheet::stdout(super::now()).naming(names);
+        say_on(&sheet, first.iter())?;
+        say_on(&sheet, self.effects.iter().flat_map(Effect::sentences))
     }
 
     /// Whether it affects other users, or interrupts a guest as far as known.

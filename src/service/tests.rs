@@ -263,6 +263,7 @@ async fn a_command_names_its_time_and_is_watched_every_second_while_somebody_may
     let (_, report) = home.ask(up("host3")).await;
     let command = &report.status().commands.as_ref().unwrap()[0];
     assert_eq!(command.sentence, "waking host3; spot tries until 2026-11-23T06:06:00Z");
+    home.service.site.members.borrow_mut().insert("host3", true);
     for (seconds, watched) in [(60, true), (2, true), (1_000, false)] {
         home.service.site.pass(seconds);
         let report = home.service.turn(Inbox::default()).await;

@@ -19,6 +19,7 @@ use crate::plan::{HostState, Plan, Sleep, Wake};
 use crate::reasons::{Blocked, Brings, Paused, Reason, Source};
 use crate::request::{Move, Request};
 use crate::status::{CommandShown, CommandState, CommandWant, HostShown};
+use crate::undertaking::InFlight;
 use crate::words::{BlockCode, Text, about, ends_by, list, phrase, remedied, text};
 
 /// If nothing is in progress any more, the next look is due this soon: moves that needed the room
@@ -162,9 +163,7 @@ impl Progress {
             return one.now(turn.now, CommandState::Late, late);
         }
         // The end of a migration begins a turn by itself.
-        let migrates = turn.ledger.in_flight().any(|(moving, _, asked)| {
-            *moving.purpose.host() == one.host && asked.request.migrates()
-        });
+        let migrates = turn.requests(&one.host).any(|asked| asked.request.migrates());
         if !migrates && turn.now < one.since + WATCHES_FOR {
             self.look_at(turn.seen.at.civil + WATCHES_EVERY);
         }
@@ -234,6 +233,12 @@ impl Turn<'_> {
 
     fn busy(&self) -> BTreeSet<HostName> {
         self.ledger.undertakings.values().map(|one| one.purpose.host().clone()).collect()
+    }
+
+    /// The requests in flight for it.
+    fn requests(&self, host: &HostName) -> impl Iterator<Item = &InFlight> {
+        let its = self.ledger.in_flight().filter(move |(one, ..)| one.purpose.host() == host);
+        its.map(|(.., asked)| asked)
     }
 
     fn state(&self, host: &HostName) -> HostState {
@@ -391,6 +396,13 @@ impl Turn<'_> {
             HostState::On | HostState::Waking(Wake::Settling) if one.want == CommandWant::Up => {
                 phrase!(COMMANDS, "step/guests", host)
             }
+            // The state is from before this turn's requests, and PVE lists a guest at its target
+            // before it has arrived.
+            HostState::Sleeping(Sleep::Checking | Sleep::Confirming)
+                if self.requests(host).any(|asked| asked.request.guest().is_some()) =>
+            {
+                phrase!(COMMANDS, "step/leaves", host)
+            }
             HostState::Sleeping(Sleep::Checking) => phrase!(COMMANDS, "step/checks", host),
             HostState::Sleeping(Sleep::Confirming) => phrase!(COMMANDS, "step/confirms", host),
             HostState::Sleeping(Sleep::PoweringOff) | HostState::ShutByOthers => {
@@ -420,9 +432,7 @@ impl Turn<'_> {
     /// When a power-off that was requested ends, going by the slowest of the last ones.
     fn off_by(&self, host: &HostName) -> Option<Timestamp> {
         let usual = Duration::from_secs(*self.ledger.host(host).shutdowns.iter().max()?);
-        let mut asked = self.ledger.in_flight().map(|(_, _, asked)| asked);
-        let its =
-            asked.find(|it| matches!(&it.request, Request::PowerOff { host: at } if at == host));
+        let its = self.requests(host).find(|it| matches!(it.request, Request::PowerOff { .. }));
         Some(its?.asked + usual)
     }
 
@@ -496,6 +506,7 @@ mod tests {
     use crate::ledger::{Lease, Leaving};
     use crate::reasons::Desired;
     use crate::reasons::blocked;
+    use crate::undertaking::Event;
 
     /// A cluster with host3, for which anna gave a command at second 0.
     struct Home {
@@ -569,6 +580,7 @@ mod tests {
             self.plan.states.insert(host3(), state);
             let Home { progress, plan, ledger, seen, entries } = self;
             let (entries, now) = (std::mem::take(entries), at(seconds));
+            seen.at.civil = now;
             progress
                 .judge(&Turn { plan, ledger, seen, hosts: &[], entries: &entries, now })
                 .unwrap()
@@ -671,6 +683,19 @@ mod tests {
             assert!(shown.sentence.contains(said), "{shown:#?}");
             let helps = matches!(expected, CommandState::Refused);
             assert!(!helps || !shown.remedy.is_empty(), "{shown:#?}");
+        }
+    }
+
+    #[test]
+    fn guests_leave_from_the_first_request_to_the_end_of_the_last() {
+        let mut home = Home::paused();
+        let begun = Entry::Begun { id: 1, purpose: Move::Empty(host3()), because: String::new() };
+        let request = Request::Hibernate { guest: Vmid(202), host: host3() };
+        let event =
+            Event::Intended { request_id: 1, request, at: at(0), by_configured_votes: false };
+        home.happened(0, &[begun, Entry::Progress { id: 1, event }]);
+        for stage in [Sleep::Checking, Sleep::Draining, Sleep::Confirming] {
+            assert_eq!(home.one(0, HostState::Sleeping(stage)).sentence, "guests leave host3");
         }
     }
 
