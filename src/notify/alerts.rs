@@ -93,11 +93,11 @@ pub struct Key {
 /// Alerts of the same severity stand in this order in a notice.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Topic {
+    Blocked(BlockCode),
     Lost,
     NoQuorum,
     Rescue,
     Trouble,
-    Blocked(BlockCode),
     /// A different fault is sent again.
     PolicyRefused,
     PolicyUnreached,

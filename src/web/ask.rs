@@ -28,7 +28,7 @@ use crate::service::{Ask, Asked, Asking};
 use crate::status::{
     CommandShown, CommandState, DoorShown, Effect, HoldShown, HostShown, ModeCode, Trouble, plain,
 };
-use crate::words::{advice, phrase};
+use crate::words::{BlockCode, advice, phrase};
 
 /// Longer than a request may wait for its turn.
 const TURN_WITHIN: Duration = Duration::from_secs(40);
@@ -159,6 +159,7 @@ pub(super) fn end_lease(sheet: &Sheet<'_>, host: &HostShown) -> Markup {
 /// What was asked of a host and is not done, or no longer.
 pub(super) fn commands(sheet: &Sheet<'_>, host: &HostShown) -> Markup {
     let its = |one: &&CommandShown| one.host == host.name && one.state != CommandState::Done;
+    let shown = |code: &BlockCode| host.holds.iter().any(|hold| hold.code == *code);
     let all: Vec<&CommandShown> = sheet.status().commands.iter().flatten().filter(its).collect();
     html! {
         @if !all.is_empty() {
@@ -166,7 +167,7 @@ pub(super) fn commands(sheet: &Sheet<'_>, host: &HostShown) -> Markup {
                 @for one in all {
                     li.move {
                         // The card shows a block by itself, with its remedy.
-                        @let held = host.holds.iter().any(|hold| Some(&hold.code) == one.hold.as_ref());
+                        @let held = one.hold.iter().any(shown);
                         p {
                             @if held { (phrase!(PAGE, "waits")) } @else { (sheet.words(&one.sentence)) }
                             span.dim {

@@ -25,8 +25,9 @@ pub(super) fn card(
 ) -> Markup {
     let open = sheet.status().undertakings.iter().filter(|one| one.host == host.name);
     let open: Vec<_> = open.collect();
+    let going = buttons::turning_off(sheet.status(), host).is_some();
     html! {
-        article.host data-state=(host.state) data-going[buttons::turning_off(sheet.status(), host).is_some()]
+        article.host data-state=(host.state) data-going[going]
             data-host=(plain(host.name.as_str())) {
             (head(sheet, host))
             div.why {

@@ -1,8 +1,8 @@
 //! The macros that fill in a row of a table: `cause!("off", command)`.
 //!
 //! The compiler checks each call: the row exists, and the call names exactly its placeholders. A
-//! value has the name of its placeholder (`host`), or is given one (`host = &one.host`). A row with a
-//! command in brackets can only become a [`Text`], and the command must exist.
+//! value has the name of its placeholder (`host`), or is given one (`host = &one.host`).
+//! A row with a command in brackets can only become a [`Text`], and the command must exist.
 //!
 //! **Does not know:** the rows.
 
@@ -32,7 +32,6 @@ macro_rules! filled {
 macro_rules! offered {
     ($fill:ident, $part:ident, $rows:ident, $name:literal
         $(, $field:ident $(= $value:expr)?)* $(,)?) => {{
-        #[allow(unused_imports, reason = "not every row has a plain value")]
         use $crate::text::Plain as _;
         const ROW: $crate::Row = $crate::sentence::$part(
             $crate::$rows,
