@@ -111,7 +111,9 @@ impl HostShown {
             _ => return self.since,
         };
         let its = |one: &&UndertakingShown| one.host == self.name && one.purpose.code() == purpose;
-        undertakings.iter().find(its).map(|one| one.since)
+        // A host that spot did not wake is first seen when it joins.
+        let joined = self.since.filter(|_| self.stage == StageCode::Booting);
+        undertakings.iter().find(its).map(|one| one.since).or(joined)
     }
 
     /// When the last of its reasons ends; `None` if one has no end.

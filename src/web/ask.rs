@@ -158,9 +158,15 @@ pub(super) fn end_lease(sheet: &Sheet<'_>, host: &HostShown) -> Markup {
 
 /// What was asked of a host and is not done, or no longer.
 pub(super) fn commands(sheet: &Sheet<'_>, host: &HostShown) -> Markup {
-    let its = |one: &&CommandShown| one.host == host.name && one.state != CommandState::Done;
+    let its = || sheet.status().commands.iter().flatten().filter(|one| one.host == host.name);
+    let matters = |one: &&CommandShown| match one.state {
+        CommandState::Done => false,
+        // The command that replaced it says what happens now.
+        CommandState::Cancelled => !its().any(|other| other.since > one.since),
+        CommandState::UnderWay | CommandState::Refused | CommandState::Late => true,
+    };
     let shown = |code: &BlockCode| host.holds.iter().any(|hold| hold.code == *code);
-    let all: Vec<&CommandShown> = sheet.status().commands.iter().flatten().filter(its).collect();
+    let all: Vec<&CommandShown> = its().filter(matters).collect();
     html! {
         @if !all.is_empty() {
             ul.plain aria-label={ "Commands for " (plain(host.name.as_str())) } {

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use maud::{Markup, html};
 
+use super::buttons::turning_off;
 use super::page::Sheet;
 use crate::ledger::Wants;
 use crate::status::{HostShown, ModeCode, StateCode, Status, WindowShown, plain};
@@ -51,20 +52,25 @@ pub(super) fn whole(status: &Status) -> String {
     let of = |state: &StateCode| -> Vec<&HostShown> {
         status.hosts.iter().filter(|host| host.state == *state).collect()
     };
-    let are = |hosts: &[&HostShown], state: &StateCode| {
+    let are = |hosts: &[&HostShown], state: &str| {
         let verb = if hosts.len() == 1 { "is" } else { "are" };
-        format!("{} {verb} {}", named(hosts), state.word())
+        format!("{} {verb} {state}", named(hosts))
     };
     let pressing = PRESSING.map(|state| (of(&state), state));
     if let Some((hosts, state)) = pressing.into_iter().find(|(hosts, _)| !hosts.is_empty()) {
-        return are(&hosts, &state);
+        return are(&hosts, state.word());
+    }
+    let going = status.hosts.iter().filter(|host| turning_off(status, host).is_some());
+    let going: Vec<&HostShown> = going.collect();
+    if !going.is_empty() {
+        return are(&going, &phrase!(PAGE, "turning_off"));
     }
     let (on, off, all) = (of(&StateCode::On), of(&StateCode::Off), status.hosts.len());
     match (on.len(), off.len()) {
         (2, 0) if all == 2 => phrase!(PAGE, "on/both"),
         (many, 0) if many == all && many > 1 => phrase!(PAGE, "on/all", all),
         (1.., 1..) if on.len() + off.len() == all && on.len() <= NAMED && off.len() <= NAMED => {
-            format!("{}, {}", are(&on, &StateCode::On), are(&off, &StateCode::Off))
+            format!("{}, {}", are(&on, StateCode::On.word()), are(&off, StateCode::Off.word()))
         }
         (1, _) => phrase!(PAGE, "on/one", all),
         (many, _) => phrase!(PAGE, "on/some", on = many, all),

@@ -198,7 +198,7 @@ fn row(sheet: &Sheet<'_>, one: &EntryShown, times: usize) -> Markup {
                     Some(host) if host.as_str() == one.who.as_str() => {
                         a href=(host_path(host)) { (plain(one.who.as_str())) }
                     },
-                    Some(_) | None => (plain(one.who.as_str()))
+                    Some(_) | None => (sheet.say(one.who.as_str()))
                 }
             }
             span.what {

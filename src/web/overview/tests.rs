@@ -212,6 +212,29 @@ fn the_headline_is_the_most_urgent_alert_or_the_hosts_that_are_on() {
     says(&many, &["9 of 32 hosts are on"]);
 }
 
+#[test]
+fn a_host_on_its_way_says_so_and_since_when() {
+    let command = |want: &str, state: &str, since: &str, sentence: &str| {
+        json!({ "id": want, "want": want, "by": "anna", "host": "host2", "guest": null,
+            "since": since, "state": state, "at": since, "sentence": sentence, "remedy": "",
+            "until": null, "undoable": true })
+    };
+    let mut picture = blank();
+    picture.status.hosts = vec![host("host2", "awake", &json!({ "desired": "rest" }))];
+    picture.status.commands = serde_json::from_value(json!([
+        command("up", "cancelled", "2026-11-23T08:00:00Z", "the lease ended"),
+        command("down", "under_way", "2026-11-23T08:30:00Z", "guests leave host2"),
+    ]))
+    .expect("commands");
+    let page = read(&drawn(picture, Past::default()));
+    says(&page, &["host2 is turning off", "turning off since 09:30", "guests leave host2"]);
+    assert!(!page.contains("the lease ended"), "{page}");
+
+    let mut by_button = blank();
+    by_button.status.hosts = vec![host("host3", "waking", &json!({ "stage": "booting" }))];
+    says(&read(&drawn(by_button, Past::default())), &["starting since 09:00"]);
+}
+
 /// The normal state at night: all hosts except the needed ones are off.
 #[test]
 fn a_missing_spare_vote_is_an_alert_only_after_a_loss() {
