@@ -150,7 +150,8 @@ const fn find(rows: &[Row], name: &str) -> Row {
     let mut at = 0;
     while at < rows.len() {
         let known = rows[at].0;
-        if same(known.as_bytes(), 0, known.len(), name) {
+        // The compiler interprets this for every sentence, and a call costs it most.
+        if known.len() == name.len() && same(known.as_bytes(), 0, known.len(), name) {
             return rows[at];
         }
         at += 1;
