@@ -21,7 +21,7 @@ use super::inhibit::inhibitors;
 use super::questions::backups_unseen;
 use super::rules::sent_off_since;
 use super::scene::{Scene, StageOutput};
-use super::state::{HostState, Sleep};
+use super::state::{HostState, sleeping, under_way};
 use crate::cluster::{Answer, BackupJob, HostName, Question, RunState, Vmid};
 use crate::ledger::{HALF_AN_HOUR, StopCause, Tried, Wants};
 use crate::policy::{ForBackups, Host};
@@ -74,7 +74,7 @@ pub fn power_off(scene: &Scene<'_>, promised: &mut Promised) -> Off {
             Step::Stays => false,
         };
         if sleeps {
-            off.sleeping.insert(host.clone(), stage(scene, &host));
+            off.sleeping.insert(host.clone(), sleeping(scene, &host));
             let waits = part.blocked.first().filter(|_| matches!(step, Step::Waits | Step::Passes));
             off.waits.extend(waits.map(|blocked| (host.clone(), blocked.clone())));
         }
@@ -155,29 +155,11 @@ fn one(
     (part, Step::Goes)
 }
 
-/// How far a host is on its way off.
-fn stage(scene: &Scene<'_>, host: &HostName) -> HostState {
-    HostState::Sleeping(if scene.ledger.stopping().contains(host) {
-        Sleep::PoweringOff
-    } else if scene.empty(host) {
-        Sleep::Confirming
-    } else if under_way(scene, host) {
-        Sleep::Draining
-    } else {
-        Sleep::Checking
-    })
-}
-
 /// The hosts that keep their stage in a turn that plans nothing.
 pub fn begun(scene: &Scene<'_>) -> BTreeMap<HostName, HostState> {
     let hosts = candidates(scene).into_iter().filter(|host| scene.state(host) == HostState::On);
     let hosts = hosts.filter(|host| under_way(scene, host));
-    hosts.map(|host| (host.clone(), stage(scene, &host))).collect()
-}
-
-/// Whether guests leave a host for its power-off, or were stopped for it and are still down.
-fn under_way(scene: &Scene<'_>, host: &HostName) -> bool {
-    scene.ledger.emptying(host) || scene.ledger.stopped_for_power_off(host).is_some()
+    hosts.map(|host| (host.clone(), sleeping(scene, &host))).collect()
 }
 
 /// Whether the safety check has refused the power-off of a host, and may well do so again.

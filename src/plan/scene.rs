@@ -327,11 +327,6 @@ impl<'a> Scene<'a> {
         timed::should_run(self, guest)
     }
 
-    /// Whether no guest runs on `host`.
-    pub fn empty(&self, host: &HostName) -> bool {
-        self.running_on(host).next().is_none()
-    }
-
     /// Whether a reason is for this guest alone.
     pub fn asked_for(&self, guest: Vmid) -> bool {
         self.desired

@@ -1,7 +1,7 @@
 //! Where each host stands between on and off: one value, read by everything that shows a host.
 //!
-//! Most of it follows from the observation and the ledger. How far a host without a reason to be on
-//! has come on its way off is decided by `power_off`, which adds it.
+//! Most of it follows from the observation and the ledger. Whether a host without a reason to be on
+//! is on its way off is decided by `power_off`; how far it has come is decided here.
 //!
 //! **Does not know:** its reasons to be on.
 
@@ -129,6 +129,24 @@ pub fn state(facts: &Facts<'_>, host: &HostName) -> HostState {
             Presence::Off | Presence::On | Presence::Unseen => HostState::Off,
         },
     }
+}
+
+/// How far a host is on its way off.
+pub fn sleeping(facts: &Facts<'_>, host: &HostName) -> HostState {
+    HostState::Sleeping(if facts.ledger.stopping().contains(host) {
+        Sleep::PoweringOff
+    } else if facts.empty(host) {
+        Sleep::Confirming
+    } else if under_way(facts, host) {
+        Sleep::Draining
+    } else {
+        Sleep::Checking
+    })
+}
+
+/// Whether guests leave a host for its power-off, or were stopped for it and are still down.
+pub fn under_way(facts: &Facts<'_>, host: &HostName) -> bool {
+    facts.ledger.emptying(host) || facts.ledger.stopped_for_power_off(host).is_some()
 }
 
 /// How long an answer on whether a host is up is valid.

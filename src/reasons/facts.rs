@@ -204,6 +204,11 @@ impl<'a> Facts<'a> {
         self.guests_on(host).filter(|guest| guest.status.may_run())
     }
 
+    /// Whether no guest runs on `host`.
+    pub fn empty(&self, host: &HostName) -> bool {
+        self.running_on(host).next().is_none()
+    }
+
     pub fn guest(&self, vmid: Vmid) -> Option<Guest<'a>> {
         let at = self.guests.binary_search_by_key(&vmid, |guest| guest.vmid).ok()?;
         Some(self.guests[at])
