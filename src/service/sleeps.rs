@@ -54,9 +54,10 @@ impl Sleeps {
                 let ends = !refusal.waiting && refusal.costly;
                 let why = if refusal.waiting { contradicted(&blocked) } else { blocked.clone() };
                 if ends { &mut ended } else { &mut waits }.insert(host.clone(), why);
-                // Until it is judged again, the last refusal stands.
+                // Until it is judged again, the last refusal stands, unless it was lifted.
                 let last = ledger.host(host).declined.as_ref().filter(|_| refusal.waiting);
-                plan.blocked.extend(last.map(|last| Blocked::declined(host, last)));
+                let last = last.map(|last| Blocked::declined(host, last));
+                plan.blocked.extend(last.filter(|it| ledger.blocked.contains_key(&it.key())));
             }
             if !refusal.waiting {
                 self.standing.push((refusal.purpose.clone(), blocked));
@@ -109,4 +110,42 @@ impl Sleeps {
 fn contradicted(refused: &Blocked) -> Blocked {
     let (sentence, remedy) = advice!(REFUSALS, "never_fits", length = about(PATIENCE));
     Blocked { code: BlockCode::Evidence, sentence, remedy: remedy.into(), ..refused.clone() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cluster::Moment;
+    use crate::gate::Refusal;
+    use crate::reasons::news::take;
+
+    #[test]
+    fn a_refusal_that_was_lifted_does_not_return_while_the_next_try_waits_for_answers() {
+        let (host, now) = (HostName::from("host3"), Timestamp::UNIX_EPOCH);
+        let seen = Observation::blank(Moment { civil: now, monotonic: Duration::ZERO });
+        let (code, request) = (BlockCode::Evidence, Request::PowerOff { host: host.clone() });
+        let waiting = Refusal {
+            purpose: Move::Rest(host.clone()),
+            request: request.clone(),
+            clause: "evidence",
+            code: "evidence",
+            sentence: String::new(),
+            remedy: Default::default(),
+            until: None,
+            waiting: true,
+            costly: false,
+        };
+        let ruling = Ruling { refusals: vec![waiting], ..Ruling::default() };
+        let declined = Declined { code: code.clone(), ..Declined::after(None, now) };
+        let (sentence, mut ledger) = (String::new(), Ledger::default());
+        take(&mut ledger, now, &Entry::SleepDeclined { host: host.clone(), declined }).unwrap();
+        let refused = Entry::Refused { request, clause: code.clone(), sentence: sentence.clone() };
+        let lifted = Entry::HoldLifted { code, host: Some(host), guest: None, sentence };
+        for (entry, shown) in [(refused, 1), (lifted, 0)] {
+            take(&mut ledger, now, &entry).unwrap();
+            let mut plan = Plan::default();
+            Sleeps::default().judge(&mut plan, &ruling, (&seen, &ledger), now);
+            assert_eq!(plan.blocked.len(), shown, "after {entry:?}");
+        }
+    }
 }
