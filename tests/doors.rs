@@ -84,6 +84,10 @@ impl Home {
     }
 
     fn with(doors: &str) -> Home {
+        Home::in_mode("act", doors)
+    }
+
+    fn in_mode(mode: &str, doors: &str) -> Home {
         let folder = tempfile::tempdir().expect("a folder");
         let write = |name: &str, text: &str| {
             fs::write(folder.path().join(name), text).expect("written");
@@ -105,9 +109,8 @@ impl Home {
         let more = format!(
             "page: {{ listen: '{spot_at}', password: {{ env: DOOR_TOKEN }} }}\ndoors: {{ {doors} }}"
         );
-        let yaml = yaml.join("\n").replace("mode: rehearse", "mode: act");
-        let mode = if yaml.contains("mode: act") { "" } else { "mode: act\n" };
-        write("spot.yaml", &format!("{yaml}\n{mode}{more}\n"));
+        let yaml = yaml.join("\n").replace("mode: act", &format!("mode: {mode}"));
+        write("spot.yaml", &format!("{yaml}\n{more}\n"));
         let mut service = Running::start(
             spot(folder.path())
                 .env("SPOT_TOKEN", "11111111-2222-3333-4444-555555555555")
@@ -555,6 +558,16 @@ fn a_connection_wakes_the_host_is_held_and_keeps_it_on_while_it_is_open() {
     drop(silent);
     home.until(|status| status["doors"][0]["until"].is_null());
     assert_eq!(home.count("door_quiet"), 1);
+}
+
+#[test]
+fn in_a_dry_run_a_door_promises_no_start() {
+    let home = Home::in_mode("dry-run", "llm: { guest: 200, token: { env: DOOR_TOKEN } }");
+    let ask = || get(home.spot, &format!("/door/llm?token={TOKEN}"), "");
+    ask();
+    home.until(|status| status["doors"][0]["state"] == "opening");
+    let answer = ask();
+    assert!(answer.status == 503 && answer.body.contains("dry run"), "{}", answer.body);
 }
 
 #[test]

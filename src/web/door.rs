@@ -19,7 +19,7 @@ use super::doors::{Doors, Standing, WAITS_AT_MOST};
 use super::page::Sheet;
 use super::{Web, buttons, guard};
 use crate::status::{DoorState, about, plain};
-use crate::words::phrase;
+use crate::words::{ModeCode, phrase};
 use guard::Password;
 
 /// How often the waiting page reloads. That does not trigger a turn.
@@ -156,13 +156,18 @@ fn said(web: &Web, name: &str, standing: &Standing) -> (String, String) {
         let more = plain(&phrase!(PAGE, "door/silent", what, why));
         return (phrase!(PAGE, "door/waiting", door = name), more);
     }
-    let why = door.why.as_deref().map(|why| Sheet::new(web, &HeaderMap::new()).say(why));
+    let sheet = Sheet::new(web, &HeaderMap::new());
+    let why = door.why.as_deref().map(|why| sheet.say(why));
     match door.state {
         DoorState::Open => {
             let more = format!("{} runs; its service may still be starting", plain(&what));
             (format!("{name} is on"), more)
         }
         DoorState::Refused => (format!("{name} is off"), why.unwrap_or_default()),
+        DoorState::Opening | DoorState::Closed if sheet.status().mode != ModeCode::Act => {
+            let more = plain(&phrase!(PAGE, "door/dry_run", what));
+            (phrase!(PAGE, "door/waiting", door = name), more)
+        }
         DoorState::Opening | DoorState::Closed => {
             let ready = about(Duration::from_secs(door.ready_in_seconds));
             let takes = format!("{} is usually on in {ready}", plain(&what));

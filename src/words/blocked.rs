@@ -5,7 +5,7 @@
 use super::Row;
 
 pub const ROWS: &[Row] = &[
-    ("door", "{door} stays closed: {why}", ""),
+    ("door", "{door} starts nothing: {why}", ""),
     (
         "unseen",
         "{what}; nothing is moved or powered off",

@@ -50,6 +50,7 @@ pub const ROWS: &[Row] = &[
     ("stale", "spot has not looked at the cluster for {age}", ""),
     // Doors.
     ("door/waiting", "waiting for {door}", ""),
+    ("door/dry_run", "{what} is off, and in a dry run a door starts nothing", ""),
     ("door/silent", "{what} runs, and its service does not answer yet: {why}", ""),
     ("door/listens", "door {door} listens at {listen} and leads to {to}", ""),
     (

@@ -315,9 +315,11 @@ impl Turn<'_> {
     }
 
     fn its_blocks(&self, one: &CommandShown) -> impl Iterator<Item = &Blocked> {
-        // If the command was for one guest, blocks of other guests do not matter.
+        // If the command was for one guest, blocks of other guests do not matter. No command waits
+        // for a door.
         let concerns = |blocked: &&Blocked| {
             blocked.host.as_ref() == Some(&one.host)
+                && blocked.code != BlockCode::Door
                 && (one.guest.is_none() || blocked.guest.is_none() || blocked.guest == one.guest)
         };
         self.plan.blocked.iter().filter(concerns)
@@ -697,6 +699,14 @@ mod tests {
         for stage in [Sleep::Checking, Sleep::Draining, Sleep::Confirming] {
             assert_eq!(home.one(0, HostState::Sleeping(stage)).sentence, "guests leave host3");
         }
+    }
+
+    #[test]
+    fn a_command_waits_for_its_host_and_not_for_a_door() {
+        let mut home = Home::paused();
+        let door = blocked!("door", door = "door web", why = "it was ended").host(&host3());
+        home.plan.blocked.extend([door, blocked!("min_on", host = host3()).until(at(60))]);
+        assert_eq!(home.one(0, HostState::On).hold, Some(BlockCode::MinOn));
     }
 
     #[test]
