@@ -66,9 +66,9 @@ impl Changes<'_> {
         self.turned(guest, look).into_iter().for_each(|entry| self.note(entry));
         let known = self.ledger.guests.get(&guest);
         if let Some(record) = known
-            && let name @ Some(_) = look.name.clone().or(record.name.clone())
             && (look.name.is_some() && look.name != record.name
                 || look.memory_bytes.is_some() && look.memory_bytes != record.memory_bytes)
+            && let name @ Some(_) = look.name.clone().or(record.name.clone())
         {
             let memory_bytes = look.memory_bytes.or(record.memory_bytes);
             self.note(Entry::GuestKnown { guest, name, memory_bytes });
