@@ -131,7 +131,8 @@ section! {
 section! {
     /// When a host counts as unused.
     pub struct Idle: Copy {
-        /// It and each of its guests use less than this share of their processors.
+        /// It and each of its guests use less than this share of their processors, and no guest
+        /// carries 1 MB/s over its network cards and disks.
         "below" below_percent: u32 = IDLE_SHARE, 0, needs IDLE_HELP;
         /// For so long.
         "for" lasts: Duration = SOME_LENGTH, Duration::ZERO, needs IDLE_HELP;

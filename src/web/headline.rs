@@ -97,7 +97,7 @@ pub(super) fn next(status: &Status, windows: &[WindowShown]) -> Option<(Timestam
                 (Some(end), closes) if one.opens <= end => closes.map(|closes| closes.max(end)),
                 (end, _) => end,
             });
-            if let Some(end) = end.filter(|_| host.state != StateCode::Lost) {
+            if let Some(end) = end.filter(|_| host.state != StateCode::Lost && host.proven) {
                 ahead.entry((end, false)).or_default().push(host);
             }
         } else {
@@ -108,5 +108,6 @@ pub(super) fn next(status: &Status, windows: &[WindowShown]) -> Option<(Timestam
         }
     }
     let ((at, on), hosts) = ahead.into_iter().find(|((at, _), _)| *at > status.at)?;
-    Some((at, format!("{} {}", named(&hosts), if on { "on" } else { "off" })))
+    let would = if status.mode == ModeCode::Act { "" } else { " would be" };
+    Some((at, format!("{}{would} {}", named(&hosts), if on { "on" } else { "off" })))
 }
