@@ -38,7 +38,7 @@ use serde::{Deserialize, Serialize};
 use crate::cluster::{HostName, Hours, Shared, Vmid};
 use crate::request::{Move, Request};
 use crate::undertaking::{RequestId, Undertaking, UndertakingId};
-use crate::words::BlockCode;
+use crate::words::{BlockCode, Text};
 
 pub use backups::{Backups, RunningBackup};
 pub use claims::LeaseTally;
@@ -51,7 +51,7 @@ pub use entry::{Arrival, Entry, Leaving, StopCause, Wants};
 pub use failure::{Failure, Tried};
 pub use guest::{GuestRecord, GuestState, Home, Last};
 pub use host::{
-    BY_HAND, Ended, HALF_AN_HOUR, HostHold, HostRecord, IDLE, Mark, Off, Pause, PausedBy, Presence,
+    BY_HAND, Ended, HALF_AN_HOUR, HostHold, HostRecord, Mark, Off, Pause, PausedBy, Presence,
     WayTried,
 };
 pub use learned::{Expected, LastMigration};
@@ -77,8 +77,15 @@ pub struct BlockKey {
     pub guest: Option<Vmid>,
 }
 
+impl BlockKey {
+    /// That of a refused request.
+    pub fn of(code: BlockCode, request: &Request) -> BlockKey {
+        BlockKey { code, host: Some(request.hosts()[0].clone()), guest: request.guest() }
+    }
+}
+
 /// Since when something has been blocked, and when and how it was last reported.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Standing {
     pub since: Timestamp,
     pub told: Timestamp,
@@ -86,6 +93,9 @@ pub struct Standing {
     /// It is a refusal of the safety check.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub refused: bool,
+    /// Its remedy, if it is.
+    #[serde(default, skip_serializing_if = "str::is_empty")]
+    pub remedy: Text,
 }
 
 /// The origin of the policy in force.
@@ -264,6 +274,11 @@ impl Ledger {
     pub fn unseen_since(&self) -> Option<Timestamp> {
         let unseen = self.blocked.iter().find(|(key, _)| key.code == BlockCode::Unseen);
         unseen.map(|(_, standing)| standing.since)
+    }
+
+    /// The refusals of the safety check that have not been lifted.
+    pub fn refused(&self) -> impl Iterator<Item = &BlockKey> {
+        self.blocked.iter().filter(|(_, standing)| standing.refused).map(|(key, _)| key)
     }
 
     /// What last happened to a guest since its host came up. `spot` moves a stopped guest only to

@@ -56,7 +56,7 @@ use crate::cluster::{HostName, Mac, Moment, Observation, Question, Vmid};
 use crate::ledger::{Entry, HALF_AN_HOUR, Ledger};
 use crate::policy::{Condition, Policy};
 use crate::reasons::knock::{Called, watched_macs};
-use crate::reasons::{AnnouncedEnd, Blocked, Desired, Facts, blocked, schedule, signal};
+use crate::reasons::{AnnouncedEnd, Blocked, Desired, Facts, May, blocked, schedule, signal};
 use crate::request::Move;
 use crate::undertaking::{Stage, Undertaking};
 use crate::words::cause;
@@ -68,7 +68,7 @@ pub use missed::missed;
 pub use outcome::GuestOutcome;
 pub use pool::{Carrier, Pool};
 pub use scene::{PlannedMove, Scene, StageOutput};
-pub use state::{HostState, Sleep, Wake};
+pub use state::{Courses, HostState, Sleep, Wake};
 pub use ways::{MEASURED_FOR, unknown_ways};
 
 /// After the last sign of another `spot`, nothing is moved or switched off for this long.
@@ -76,8 +76,6 @@ const STRANGER_FOR: Duration = Duration::from_secs(1800);
 /// A guest on its target must be reported running within this time; otherwise its placement is
 /// dropped.
 const ARRIVES_WITHIN: Duration = Duration::from_secs(600);
-/// Guests that arrive later than this after their host was ready come for a new reason.
-const SETTLES_WITHIN: Duration = Duration::from_secs(1800);
 
 /// State that is passed from one plan to the next and not stored.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -92,6 +90,8 @@ pub struct PreviousTurn {
 pub struct Plan {
     /// The reasons and blocks of each host in the policy.
     pub desired: BTreeMap<HostName, Desired>,
+    pub courses: Courses,
+    /// What follows from them, as of [`Plan::restate`].
     pub states: BTreeMap<HostName, HostState>,
     pub moves: Vec<PlannedMove>,
     /// The planned wakes ahead of the next windows.
@@ -111,6 +111,8 @@ pub struct Plan {
     /// The earliest time at which the next wake-up packets are due, if this turn's packets are
     /// sent.
     pub next_packets: Option<Timestamp>,
+    /// When the planned migrations are expected to have ended.
+    pub migrated_at: Option<Timestamp>,
     /// Conditions that do not count yet. A reading that fulfils one begins a turn at once.
     pub awaited: BTreeSet<Condition>,
     /// The addresses that magic packets are listened for.
@@ -123,6 +125,15 @@ pub struct Plan {
 impl Plan {
     pub fn revisit(&mut self, at: Timestamp) {
         self.revisit_at = Some(self.revisit_at.map_or(at, |known| known.min(at)));
+    }
+
+    /// Finds where each host stands by `ledger`, which may have this turn's requests by now.
+    pub fn restate(&mut self, seen: &Observation, ledger: &Ledger, now: Timestamp) {
+        self.states = self.courses.states(self.desired.keys(), seen, ledger, now);
+    }
+
+    pub fn state(&self, host: &HostName) -> HostState {
+        self.states.get(host).copied().unwrap_or(HostState::Unknown)
     }
 
     /// Whether a move waits for answers.
@@ -144,11 +155,11 @@ pub fn plan(
     let mut all = questions::ask(&scene).and(warnings::tell(&scene)).and(pooled);
     let wakes = wake::wake(&mut scene);
     all.add(wakes.part);
-    let (mut waits, mut forecasts) = (BTreeMap::new(), Vec::new());
+    let mut plan = Plan { pool, next_packets: wakes.next, ..Plan::default() };
     // Without complete data nothing is moved or switched off. What is under way continues.
-    if let Some(blocked) = unclear(&scene) {
-        all.add(StageOutput::blocked(blocked));
-        scene.states.extend(power_off::begun(&scene));
+    if let Err(not) = may_act(&scene) {
+        all.add(StageOutput::objections([&not]));
+        plan.courses.sleeping = power_off::begun(&scene);
     } else {
         let (stops, stopping) = timed::stop(&scene);
         all.add(stops);
@@ -156,42 +167,28 @@ pub fn plan(
         let mut promised = Promised::in_flight(&scene);
         let off = power_off::power_off(&scene, &mut promised);
         all.add(off.part);
-        waits = off.waits;
-        scene.states.extend(off.sleeping);
+        (plan.waits, plan.courses.sleeping) = (off.waits, off.sleeping);
+        scene.follow(&plan.courses);
         all.add(place::place(&scene, &mut promised));
-        pacing::begin(&scene, &mut all.moves);
+        plan.migrated_at = pacing::begin(&scene, &mut all.moves);
         preempt::make_room(&scene, &mut all.moves);
         all.blocked.extend(overdue::tell(&scene, &all));
         all.blocked.extend(outage::tell(&scene, &all.blocked));
-        forecasts = forecast::look_ahead(&scene);
+        plan.forecasts = forecast::look_ahead(&scene);
         all.entries.extend(ahead::entries(&scene, &all.moves));
-        let settling = settling(&scene, &all.moves);
-        scene.states.extend(settling.map(|host| (host, HostState::Waking(Wake::Settling))));
+        let filling = scene.desired.keys().filter(|host| ahead::filling(&scene, &all.moves, host));
+        plan.courses.filling = filling.cloned().collect();
         all.add(unwanted(&scene, &all));
     }
     edges(&scene);
     all.blocked.iter().filter_map(|one| one.until).for_each(|until| _ = scene.before(until));
-    let ahead = ahead::estimates(&scene);
-    let (questions, revisit_at) = scene.noted();
-    Plan {
-        awaited: signal::awaited(&scene),
-        watched_macs: watched_macs(&scene),
-        desired: scene.desired,
-        states: scene.states,
-        moves: all.moves,
-
-        ahead,
-        entries: all.entries,
-        blocked: all.blocked,
-        closed_doors: BTreeMap::new(),
-        waits,
-        forecasts,
-        questions,
-        revisit_at,
-        next_packets: wakes.next,
-        ends: scene.ends,
-        pool,
-    }
+    plan.ahead = ahead::estimates(&scene);
+    (plan.awaited, plan.watched_macs) = (signal::awaited(&scene), watched_macs(&scene));
+    (plan.questions, plan.revisit_at) = scene.noted();
+    (plan.desired, plan.ends) = (scene.desired, scene.ends);
+    (plan.moves, plan.entries, plan.blocked) = (all.moves, all.entries, all.blocked);
+    plan.restate(seen, ledger, now.civil);
+    plan
 }
 
 /// What would happen to each guest of `host` if the host were drained now.
@@ -233,33 +230,20 @@ fn scene<'a>(
     Scene::new(facts, fillings, &before.ends)
 }
 
-/// Hosts that came up lately and whose guests are on their way.
-fn settling(scene: &Scene<'_>, moves: &[PlannedMove]) -> impl Iterator<Item = HostName> + use<> {
-    let young = |host: &HostName| {
-        let ready = scene.ledger.host(host).ready;
-        ready.is_some_and(|ready| scene.now < ready + SETTLES_WITHIN)
-    };
-    let on = scene.states.iter().filter(|(_, state)| **state == HostState::On);
-    let hosts = on.map(|(host, _)| host).filter(|host| young(host));
-    let hosts = hosts.filter(|host| ahead::filling(scene, moves, host)).cloned();
-    hosts.collect::<Vec<_>>().into_iter()
-}
-
-/// Why nothing may be moved or switched off at all.
-fn unclear(scene: &Scene<'_>) -> Option<Blocked> {
+/// Whether anything may be moved or switched off.
+fn may_act(scene: &Scene<'_>) -> May {
     if !scene.seen.whole() {
         let gap = scene.seen.gaps.first();
         let what = gap.map_or("the cluster was not seen".into(), ToString::to_string);
-        return Some(blocked!("unseen", what));
+        return blocked!("unseen", what).yet();
     }
     if !scene.seen.clock_sound() {
-        return Some(blocked!("clock_unsure"));
+        return blocked!("clock_unsure").yet();
     }
-    let stranger = scene.ledger.stranger.as_ref();
-    if let Some((at, what)) = stranger.filter(|(at, _)| scene.before(*at + STRANGER_FOR)) {
-        return Some(blocked!("another_spot", what).until(*at + STRANGER_FOR));
+    if let Some((at, what)) = &scene.ledger.stranger {
+        scene.not_before(*at + STRANGER_FOR, || blocked!("another_spot", what))?;
     }
-    rights::hidden_pool(scene).map(|pool| blocked!("pool_hidden", pool))
+    rights::hidden_pool(scene).map_or(Ok(()), |pool| blocked!("pool_hidden", pool).never())
 }
 
 /// Open undertakings that are no longer wanted end once they have no request in flight: a running

@@ -485,6 +485,14 @@ impl Observation {
         self.hosts.get(host).is_some_and(|look| look.member == Some(true))
     }
 
+    /// The last task that starts a guest or has started it, if it began after `since`.
+    pub fn start_of(&self, guest: Vmid, since: Option<Timestamp>) -> Option<&TaskSeen> {
+        let starts =
+            self.tasks.iter().filter(|it| it.guest == Some(guest) && it.what == What::Start);
+        let starts = starts.filter(|it| Some(it.started) > since && it.succeeded() != Some(false));
+        starts.max_by_key(|task| task.started)
+    }
+
     /// Whether `host` is known not to be one.
     pub fn is_absent(&self, host: &HostName) -> bool {
         self.hosts.get(host).is_some_and(|look| look.member == Some(false))

@@ -151,9 +151,10 @@ impl Ledger {
             Entry::BackupJobs { jobs } => self.backups.listed(at, jobs),
             Entry::BackupBegan { host, upid, started, storages } => {
                 let (host, storages) = (host.clone(), storages.clone());
-                self.backups.began(upid, RunningBackup { host, started: *started, storages });
+                let backup = RunningBackup { host, started: *started, storages };
+                self.backups.running.insert(upid.clone(), backup);
             }
-            Entry::BackupOver { upid, .. } => self.backups.over(upid),
+            Entry::BackupOver { upid, .. } => drop(self.backups.running.remove(upid)),
             Entry::ClockStepped { .. } => {
                 self.clock_stepped = Some(at);
                 self.interrupt_off_time(last);
@@ -173,7 +174,7 @@ impl Ledger {
             Entry::Progress { id, event } => self.progress(at, *id, event)?,
             Entry::Held { code, host, guest, sentence, .. } => {
                 let key = BlockKey { code: code.clone(), host: host.clone(), guest: *guest };
-                self.note_blocked(at, key, sentence, false);
+                self.note_blocked(at, key, sentence);
             }
             Entry::HoldLifted { code, host, guest, .. } => {
                 let key = BlockKey { code: code.clone(), host: host.clone(), guest: *guest };
@@ -184,10 +185,10 @@ impl Ledger {
                 }
             }
             // Refusals have their own report; until lifted, they stand like any other block.
-            Entry::Refused { request, clause, sentence } => {
-                let host = request.hosts().first().map(|host| (*host).clone());
-                let key = BlockKey { code: clause.clone(), host, guest: request.guest() };
-                self.note_blocked(at, key, sentence, true);
+            Entry::Refused { request, clause, sentence, remedy } => {
+                let standing =
+                    self.note_blocked(at, BlockKey::of(clause.clone(), request), sentence);
+                (standing.refused, standing.remedy) = (true, remedy.clone());
             }
             Entry::PolicyTaken { commit, author, subject, committed, changes, .. } => {
                 self.policy = Some(commit.clone());
@@ -244,6 +245,7 @@ impl Ledger {
                 self.guest_mut(guest).failed(at, tried, because, to);
             }
             Effect::Succeeded(guest, tried) => drop(self.guest_mut(guest).failures.remove(&tried)),
+            Effect::Begun(job, due) => self.backups.begun(&job, due),
             Effect::Watched(until) => self.noted_before = until,
         }
     }
@@ -256,11 +258,11 @@ impl Ledger {
         record
     }
 
-    fn note_blocked(&mut self, at: Timestamp, key: BlockKey, sentence: &str, refused: bool) {
-        let known = self.blocked.get(&key);
-        let since = known.map_or(at, |standing| standing.since);
-        let refused = refused || known.is_some_and(|standing| standing.refused);
-        self.blocked.insert(key, Standing { since, told: at, sentence: sentence.into(), refused });
+    fn note_blocked(&mut self, at: Timestamp, key: BlockKey, sentence: &str) -> &mut Standing {
+        let standing =
+            self.blocked.entry(key).or_insert(Standing { since: at, ..Standing::default() });
+        (standing.told, standing.sentence) = (at, sentence.into());
+        standing
     }
 
     fn progress(

@@ -95,16 +95,16 @@ impl Backups {
         self.slots.drain(..many);
     }
 
-    pub(super) fn began(&mut self, upid: &str, backup: RunningBackup) {
-        for slot in &mut self.slots {
-            let ours = backup.storages.contains(&slot.storage);
-            slot.begun |= ours && slot.fits(&backup.host, backup.started);
-        }
-        self.running.insert(upid.to_owned(), backup);
+    /// The runs to which a backup belongs, by job and time.
+    pub fn runs_of(&self, backup: &RunningBackup) -> Vec<(String, Timestamp)> {
+        let its = |slot: &&Slot| {
+            backup.storages.contains(&slot.storage) && slot.fits(&backup.host, backup.started)
+        };
+        self.slots.iter().filter(its).map(|slot| (slot.job.clone(), slot.at)).collect()
     }
 
-    pub(super) fn over(&mut self, upid: &str) {
-        self.running.remove(upid);
+    pub(super) fn begun(&mut self, job: &str, at: Timestamp) {
+        self.slots.iter_mut().for_each(|slot| slot.begun |= slot.job == job && slot.at == at);
     }
 
     /// The storages for which a backup counts; none if no job was due.
@@ -233,7 +233,9 @@ mod tests {
         assert_eq!(describe(&backups, "01:00"), ["pbs due 02:00", "nas due 04:00"]);
         let task = backup("02:01");
         let (host, storages) = (task.host.clone(), backups.storages_of(&task));
-        backups.began(&task.upid, RunningBackup { host, started: task.started, storages });
+        let running = RunningBackup { host, started: task.started, storages };
+        backups.runs_of(&running).iter().for_each(|(job, at)| backups.begun(job, *at));
+        backups.running.insert(task.upid.clone(), running);
         // The other hosts may begin a little later.
         assert_eq!(
             describe(&backups, "02:02"),
@@ -245,7 +247,7 @@ mod tests {
             describe(&backups, "03:00"),
             ["nas due 04:00", "pbs due 23:00", "pbs runs 02:00"]
         );
-        backups.over(&task.upid);
+        backups.running.clear();
         assert_eq!(describe(&backups, "03:30"), ["nas due 04:00", "pbs due 23:00"]);
         // A postponed or deleted job is no longer due.
         backups.listed(at("03:40"), &[job("a", "pbs", "22:00")]);

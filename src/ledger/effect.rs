@@ -35,6 +35,8 @@ pub enum Effect {
     /// One more failure of a guest, with its cause and its target.
     Failed(Vmid, Tried, Option<String>, Option<HostName>),
     Succeeded(Vmid, Tried),
+    /// The run of a backup job that was due then has begun.
+    Begun(String, Timestamp),
     /// Until when earlier services have watched the cluster.
     Watched(Option<Timestamp>),
 }

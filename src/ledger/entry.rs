@@ -15,7 +15,7 @@ use super::lease::{Lease, LeaseOrigin};
 use crate::cluster::{BackupJob, CpuModel, GuestKind, HostName, Hours, Mac, Vmid};
 use crate::request::{Move, Request};
 use crate::undertaking::{Event, UndertakingId};
-use crate::words::{BlockCode, ModeCode};
+use crate::words::{BlockCode, ModeCode, Text};
 
 /// What a lease or a pause asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -511,6 +511,8 @@ pub enum Entry {
         request: Request,
         clause: BlockCode,
         sentence: String,
+        #[serde(default, skip_serializing_if = "str::is_empty")]
+        remedy: Text,
     },
 
     // Policies.
@@ -565,11 +567,11 @@ impl Entry {
     /// the next window `opens`.
     pub fn pause(
         host: &HostName,
-        by: &str,
+        by: impl Into<String>,
         until: Option<Timestamp>,
         opens: Option<Timestamp>,
     ) -> Entry {
-        let (host, by, wants) = (host.clone(), by.to_owned(), Wants::Rest);
+        let (host, by, wants) = (host.clone(), by.into(), Wants::Rest);
         let (because, guest, origin, alone) = Default::default();
         Entry::LeaseGranted { host, wants, until, because, by, guest, origin, alone, opens }
     }

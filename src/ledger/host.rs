@@ -27,7 +27,7 @@ pub const HALF_AN_HOUR: Duration = Duration::from_secs(1800);
 /// The holder of the lease of a host that was switched on manually.
 pub const BY_HAND: &str = "by hand";
 /// Who paused the schedule of a host that was idle.
-pub const IDLE: &str = "its idleness";
+const IDLE: &str = "its idleness";
 
 /// The last known state of a host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
@@ -115,13 +115,15 @@ pub struct Ended {
 /// `spot down`: the schedule of the host does not apply.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Pause {
-    pub by: String,
+    pub by: PausedBy,
     pub since: Timestamp,
     /// `None`: until its next window opens.
     pub until: Option<Timestamp>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// The journal and the JSON have it in the place of a user's name.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "String", into = "String")]
 pub enum PausedBy {
     /// `spot down` of this user.
     Command(String),
@@ -130,27 +132,38 @@ pub enum PausedBy {
     Idleness,
 }
 
+impl From<String> for PausedBy {
+    fn from(by: String) -> PausedBy {
+        match by.as_str() {
+            BY_HAND => PausedBy::Shutdown,
+            IDLE => PausedBy::Idleness,
+            _user => PausedBy::Command(by),
+        }
+    }
+}
+
+impl From<PausedBy> for String {
+    fn from(by: PausedBy) -> String {
+        match by {
+            PausedBy::Command(user) => user,
+            PausedBy::Shutdown => BY_HAND.into(),
+            PausedBy::Idleness => IDLE.into(),
+        }
+    }
+}
+
 impl Pause {
     /// The pause of a manual shutdown.
     pub fn manual(since: Timestamp) -> Pause {
-        Pause { by: BY_HAND.to_owned(), since, until: None }
-    }
-
-    /// The journal has it in the place of a user's name.
-    pub fn cause(&self) -> PausedBy {
-        match self.by.as_str() {
-            BY_HAND => PausedBy::Shutdown,
-            IDLE => PausedBy::Idleness,
-            user => PausedBy::Command(user.to_owned()),
-        }
+        Pause { by: PausedBy::Shutdown, since, until: None }
     }
 
     pub fn is_manual(&self) -> bool {
-        self.cause() == PausedBy::Shutdown
+        self.by == PausedBy::Shutdown
     }
 
     pub fn asked(&self) -> bool {
-        matches!(self.cause(), PausedBy::Command(_))
+        matches!(self.by, PausedBy::Command(_))
     }
 }
 
@@ -298,7 +311,7 @@ impl HostRecord {
     pub(super) fn take(&mut self, at: Timestamp, entry: &Entry) {
         match entry {
             Entry::LeaseGranted { wants: Wants::Rest, until, by, .. } => {
-                self.pause = Some(Pause { by: by.clone(), since: at, until: *until });
+                self.pause = Some(Pause { by: by.clone().into(), since: at, until: *until });
             }
             Entry::LeaseGranted { .. } => self.leases.extend(entry.lease(at)),
             Entry::HostCame { same_boot, .. } => {

@@ -174,7 +174,7 @@ pub fn snapshot(text: &str) -> serde_json::Result<Ledger> {
     let since: BTreeMap<BlockKey, StandingThen> = then.standing.into_iter().collect();
     for (key, sentence) in then.held {
         let (since, told) = since.get(&key).map_or((noted, noted), |it| (it.since, it.told));
-        ledger.blocked.insert(key, Standing { since, told, sentence, refused: false });
+        ledger.blocked.insert(key, Standing { since, told, sentence, ..Standing::default() });
     }
     Ok(ledger)
 }

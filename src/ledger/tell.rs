@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 
-use super::{Arrival, BY_HAND, Entry, IDLE, LeaseOrigin, Leaving, StopCause, Wants};
+use super::{Arrival, BY_HAND, Entry, LeaseOrigin, Leaving, PausedBy, StopCause, Wants};
 use crate::cluster::{BackupJob, Hours};
 use crate::request::Request;
 use crate::undertaking::{Event, Outcome, Stage};
@@ -293,7 +293,9 @@ fn lease_granted(granted: &Entry) -> String {
     };
     let with = behind(" for guest ", guest.as_ref());
     match (wants, origin, guest) {
-        (Wants::Rest, _, _) if by == IDLE => entry!("lease_granted/idle", host, until),
+        (Wants::Rest, _, _) if PausedBy::from(by.clone()) == PausedBy::Idleness => {
+            entry!("lease_granted/idle", host, until)
+        }
         (Wants::Rest, _, _) => entry!("lease_granted/rest", by, host, until),
         (Wants::Awake, LeaseOrigin::Knock, Some(guest)) => {
             let because = because.as_ref().map_or(String::new(), |name| format!(" ({name})"));

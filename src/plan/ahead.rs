@@ -21,7 +21,7 @@ use super::transfers::{Link, Network, Transfer};
 use crate::cluster::{GuestKind, HostName, RunState, Tier};
 use crate::ledger::{Entry, Expected, HALF_AN_HOUR, HostRecord};
 use crate::policy::{Ahead, Host, Scheduled};
-use crate::reasons::obstacle::bound_to_run;
+use crate::reasons::obstacle::may_restart;
 use crate::reasons::storage::servers;
 use crate::reasons::{Facts, Guest, Source};
 use crate::request::{Move, Request};
@@ -277,10 +277,7 @@ fn goes_to<'a>(
     soon: &BTreeSet<&'a HostName>,
     guest: Guest<'a>,
 ) -> Option<&'a HostName> {
-    if guest.status != RunState::Running || guest.pinned() {
-        return None;
-    }
-    if bound_to_run(guest, true).is_some() {
+    if guest.status != RunState::Running || guest.pinned() || may_restart(guest, true).is_err() {
         return None;
     }
     let wanted = |host: &HostName| scene.is_low(host) || !scene.open(host).is_empty();
@@ -317,6 +314,6 @@ fn moves_take(scene: &Facts<'_>, target: &HostName, guests: &[Guest<'_>]) -> Dur
     }
     let each = bandwidth(scene).map(|bytes| bytes as f64);
     let at_once = scene.policy.migrations().per_host.max(1);
-    Network { links: &links, each, overhead: overhead() }.lasts(&transfers, &[])
+    Network { links: &links, each, overhead: overhead() }.schedule(&transfers, &[]).lasts
         + restarts / at_once
 }

@@ -15,7 +15,7 @@ use super::assignment::{Choice, Missing, Place, Room, Shortfall, Workload, assig
 use super::cards::{gives_way, holders};
 use super::demand::Demand;
 use super::load::{Excess, Margin};
-use super::migratable::quoted;
+
 use super::scene::Scene;
 use super::shutdown::finishes;
 use crate::cluster::{HostName, Memory, RunState, Vmid};
@@ -130,16 +130,14 @@ fn room(
     promised: &Promised,
     host: &HostName,
     (reserves, preempts): (bool, bool),
-) -> Result<Room, String> {
+) -> May<Room> {
     let look = scene.seen.hosts.get(host);
     let expected = |total_bytes| Memory { total_bytes, used_bytes: OWN_USE_BYTES };
     let memory = match scene.seen.is_member(host) {
         true => look.and_then(|look| look.memory),
         false => scene.ledger.host(host).memory_bytes.map(expected),
     };
-    let Some(memory) = memory else {
-        return Err(cause!("memory_unread", host));
-    };
+    let memory = memory.ok_or_else(|| Not::yet(cause!("memory_unread", host)))?;
     let reserve = match scene.policy.host(host).map(|host| host.reserve) {
         _ if !reserves => 0,
         Some(Reserve::Bytes(bytes)) => bytes,
@@ -236,8 +234,8 @@ pub enum Placement {
 pub type Unplaced = Vec<(usize, Not)>;
 
 /// Why the first of them has no place.
-pub fn first_cause(unplaced: Unplaced) -> String {
-    unplaced.into_iter().next().map_or(String::new(), |(_, not)| quoted(not))
+pub fn first_cause(unplaced: Unplaced) -> Not {
+    unplaced.into_iter().next().map_or(Not::Asked, |(_, not)| not)
 }
 
 /// A place for each candidate, with no capacity promised yet.
@@ -248,7 +246,7 @@ pub struct Fit {
 }
 
 /// The rooms of all hosts in question, and what each candidate needs or why it has no place.
-type Needs = (Vec<HostName>, Vec<Result<Room, String>>, Vec<May<Workload>>);
+type Needs = (Vec<HostName>, Vec<May<Room>>, Vec<May<Workload>>);
 
 fn survey(scene: &Scene<'_>, promised: &Promised, candidates: &[Candidate<'_>]) -> Needs {
     let wanted = candidates.iter().flat_map(|candidate| {
@@ -259,7 +257,7 @@ fn survey(scene: &Scene<'_>, promised: &Promised, candidates: &[Candidate<'_>]) 
     let reserves = !candidates.iter().all(|candidate| candidate.starts_in_place);
     let preempts = !candidates.iter().any(|candidate| candidate.guest.preemptible());
     let room = |host| room(scene, promised, host, (reserves, preempts));
-    let known: Vec<Result<Room, String>> = names.iter().map(room).collect();
+    let known: Vec<May<Room>> = names.iter().map(room).collect();
     let taken = companions(scene, promised, candidates);
     let needs = |candidate| workload(scene, promised, candidate, (&names, &known), &taken);
     let workloads = candidates.iter().map(needs).collect();
@@ -334,27 +332,20 @@ pub fn place_all(
 
 /// The memory of a guest and of its partners.
 fn needs(scene: &Scene<'_>, candidate: &Candidate<'_>) -> May<u64> {
-    let Some(mut bytes) = scene.memory(candidate.guest) else {
-        return Err(Not::yet(cause!("memory_size_unread")));
-    };
-    for partner in &candidate.along {
-        let Some(theirs) = scene.memory(*partner) else {
-            return Err(Not::yet(cause!(
-                "partner_memory_unread",
-                kind = partner.kind,
-                partner = partner.vmid
-            )));
-        };
-        bytes = bytes.saturating_add(theirs);
-    }
-    Ok(bytes)
+    let own =
+        scene.memory(candidate.guest).ok_or_else(|| Not::yet(cause!("memory_size_unread")))?;
+    candidate.along.iter().try_fold(own, |bytes, one| {
+        let unread =
+            || Not::yet(cause!("partner_memory_unread", kind = one.kind, partner = one.vmid));
+        Ok(bytes.saturating_add(scene.memory(*one).ok_or_else(unread)?))
+    })
 }
 
 fn workload(
     scene: &Scene<'_>,
     promised: &Promised,
     candidate: &Candidate<'_>,
-    (names, known): (&[HostName], &[Result<Room, String>]),
+    (names, known): (&[HostName], &[May<Room>]),
     taken: &BTreeMap<String, BTreeSet<HostName>>,
 ) -> May<Workload> {
     let memory_bytes = if candidate.had_capacity { 0 } else { needs(scene, candidate)? };
@@ -387,7 +378,7 @@ fn workload(
         choices.push(Choice { place: Place::Away, rank: AWAY_RANK });
     }
     match (choices.is_empty(), unknown, barred) {
-        (true, Some(why), _) => return Err(Not::yet(why)),
+        (true, Some(why), _) => return Err(why),
         (true, None, Some(why)) => return Err(Not::never(why)),
         (true, None, None) | (false, _, _) => {}
     }
@@ -451,7 +442,7 @@ fn sentences(
     short: &Shortfall,
     candidates: &[Candidate<'_>],
     workloads: &[Workload],
-    (names, known): (&[HostName], &[Result<Room, String>]),
+    (names, known): (&[HostName], &[May<Room>]),
 ) -> Unplaced {
     let beside = if candidates.len() > 1 { " beside the others" } else { "" };
     let lacks = |index: &usize| {
@@ -489,7 +480,7 @@ fn sentences(
         let unknown = unknown.find_map(|(_, room)| room.as_ref().err().cloned());
         match (parts.is_empty(), unknown) {
             // A host whose figures are still missing may have room.
-            (_, Some(why)) => Not::yet(why),
+            (_, Some(why)) => why,
             (true, None) => {
                 let mib = workloads[*index].memory_bytes >> 20;
                 Not::never(if along.is_empty() {

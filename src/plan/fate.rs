@@ -12,9 +12,9 @@ use super::affinity::{beside, follows, kept_together};
 use super::capacity::{Candidate, Placement, Promised, arriving, place_all};
 use super::load::Margin;
 use super::migratable::{
-    facts, may_ever_go, may_go, migratable, never_goes, quoted, serves_device, unread,
+    device_allows_stop, facts, may_ever_go, may_go, migratable, never_goes, unread,
 };
-use super::rules::{backoff, could_not_stop, left_where_it_is, locked, refuges, waits};
+use super::rules::{backoff, could_not_stop, may_try_again, refuges, unlocked, waits};
 use super::scene::Scene;
 use crate::cluster::{GuestKind, HostName, Question, RunState, Vmid};
 use crate::ledger::{Failure, StopCause, Tried};
@@ -97,7 +97,7 @@ pub fn bound<'h>(
     if let Some(Not::Bound(obstacle)) = barred.iter().find(|not| matches!(not, Not::Bound(_))) {
         return Some(obstacle.sentence.clone());
     }
-    let why = Vec::from_iter(barred.into_iter().take(REASONS_TOLD).map(quoted)).join("; ");
+    let why = Vec::from_iter(barred.iter().take(REASONS_TOLD).map(Not::to_string)).join("; ");
     Some(if why.is_empty() {
         cause!("obstacle/no_other_host")
     } else {
@@ -278,14 +278,12 @@ fn left_over(
 ) -> May<Departure> {
     match (if_unplaced, unplaced) {
         (Not::Asked, _) => Err(Not::Asked),
-        (Not::Bound(obstacle), _) => {
-            apply_otherwise(scene, guest, held_by(guest, &obstacle), false)
-        }
+        (not @ Not::Bound(_), _) => apply_otherwise(scene, guest, held_by(guest, &not), false),
         (Not::Yet(why), _) | (Not::Never(_), Some(Not::Yet(why))) => {
-            Err(Not::Yet(waits(guest.vmid, &guest.host, why.sentence)))
+            waits(guest.vmid, &guest.host, why.sentence).yet()
         }
         (Not::Never(barred), unplaced) => {
-            let all = unplaced.map(quoted).into_iter().chain([barred.sentence]);
+            let all = unplaced.iter().map(Not::to_string).chain([barred.sentence]);
             let all: Vec<String> = all.filter(|why| !why.is_empty()).collect();
             let why = if all.is_empty() { cause!("no_other_host") } else { all.join("; ") };
             let remedy = cause!("remedy/another_host", vmid = guest.vmid);
@@ -299,8 +297,8 @@ fn stays(guest: Guest<'_>, why: impl Display, remedy: impl Into<Text>) -> Blocke
     blocked!("guest_stays", host = guest.host, guest = guest.vmid, why).remedy(remedy)
 }
 
-fn held_by(guest: Guest<'_>, obstacle: &Blocked) -> Blocked {
-    stays(guest, format!("it {}", obstacle.sentence), obstacle.remedy.clone())
+fn held_by(guest: Guest<'_>, obstacle: &Not) -> Blocked {
+    stays(guest, obstacle, obstacle.blocked().map(|it| it.remedy.clone()).unwrap_or_default())
 }
 
 fn does_not_stop(
@@ -331,14 +329,14 @@ fn departure(scene: &Scene<'_>, guest: Guest<'_>) -> May<Departure> {
     if follows(scene, guest) {
         return Ok(Departure::WithPartner);
     }
-    let lock = || guest.lock.as_ref().map(|lock| locked(guest, lock));
-    backoff(scene, vmid, &guest.host).or_else(lock).map_or(Ok(()), |it| Err(Not::Yet(it)))?;
+    backoff(scene, vmid, &guest.host)?;
+    unlocked(guest, guest.lock.as_deref())?;
     match &guest.status {
         RunState::Running => {}
         RunState::Other(_) if !halted(guest) => {}
         RunState::Stopped if stuck_after_move(guest) || guest.awaits_window() => {}
         RunState::Unknown => return Err(unreported(scene, guest)),
-        RunState::Other(_) | RunState::Stopped => return Err(Not::Never(in_state(guest))),
+        RunState::Other(_) | RunState::Stopped => return in_state(guest).never(),
     }
     if guest.pinned() || guest.preemptible() {
         let pinned = stays(guest, cause!("pinned"), cause!("remedy/stop", vmid));
@@ -347,7 +345,7 @@ fn departure(scene: &Scene<'_>, guest: Guest<'_>) -> May<Departure> {
     // Its configuration need not be read: it would not leave in any case.
     let keeps = guest.rule.is_some_and(|rule| rule.otherwise == Otherwise::KeepAwake);
     if keeps && refuges(scene.policy, guest).next().is_none() {
-        return Err(Not::Never(keeps_awake(guest)));
+        return keeps_awake(guest).never();
     }
     let (how, local_disks) = match migratable(scene, guest) {
         Ok(way) => way,
@@ -393,12 +391,8 @@ fn destinations(
         if scene.unmeasured(host) {
             return (open, Not::yet(cause!("memory_unread", host)));
         }
-        // The guest was stopped to go there and did not start: each further try is an outage.
-        if let Some(blocked) = left_where_it_is(scene, guest.vmid, host) {
-            barred_there.push(blocked.sentence);
-            continue;
-        }
-        match may_go(scene, guest, how, host) {
+        match may_try_again(scene, guest.vmid, host).and_then(|()| may_go(scene, guest, how, host))
+        {
             // Guests are gathered first where a host is on for a reason of its own.
             Ok(()) => {
                 let any = !guest.preferred_hosts().contains(host) && scene.stays.contains(host);
@@ -433,12 +427,14 @@ fn apply_otherwise(
     closed: Blocked,
     nowhere: bool,
 ) -> May<Departure> {
-    let (vmid, Some(rule)) = (guest.vmid, guest.rule) else { return Err(Not::Never(closed)) };
+    let (vmid, Some(rule)) = (guest.vmid, guest.rule) else { return closed.never() };
     if rule.otherwise.interrupts() {
         // PVE cannot shut down a paused guest, and a hibernated one would run after its resume.
-        let paused = matches!(guest.status, RunState::Other(_)).then(|| in_state(guest));
-        let serves = || serves_device(scene, vmid, Some(&guest.host)).map(|it| held_by(guest, &it));
-        paused.or_else(serves).map_or(Ok(()), |it| Err(Not::Never(it)))?;
+        if matches!(guest.status, RunState::Other(_)) {
+            return in_state(guest).never();
+        }
+        let allowed = device_allows_stop(scene, vmid, Some(&guest.host));
+        allowed.or_else(|not| held_by(guest, &not).never())?;
     }
     let fails = could_not_stop(scene, guest, Tried::Hibernate);
     if rule.otherwise.hibernates() && fails.is_none() {

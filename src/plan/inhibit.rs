@@ -15,7 +15,7 @@ use jiff::Timestamp;
 
 use super::affinity::follows;
 use super::rights::shows_pool;
-use super::rules::locked as lock_of;
+use super::rules::locked;
 use super::scene::Scene;
 use crate::cluster::{
     Answer, BackupJob, CLOCK_SKEW, GuestSeen, HostName, Question, ReplicationSeen, TaskSeen, Vmid,
@@ -24,7 +24,7 @@ use crate::cluster::{
 use crate::policy::{BusyWhen, Host, Inhibitor, Serves};
 use crate::reasons::storage::MOUNTED;
 use crate::reasons::{Blocked, May, Not, blocked};
-use crate::words::{BlockCode, cause, row};
+use crate::words::{BlockCode, cause};
 
 /// How long an answer that found nothing is valid …
 const CLEAR_FOR: Duration = Duration::from_secs(100);
@@ -58,25 +58,19 @@ pub fn inhibitors(scene: &Scene<'_>, host: &HostName, settings: &Host, empty: bo
     };
     // The inhibitors are PVE's matters; a machine has only its own tasks.
     let (pve, lists_tasks) = (machine.is_none(), machine.is_some_and(|it| it.lists_tasks));
-    let tagged = tagged_to_stay(scene, host, settings);
+
     check(Inhibitor::Tasks, lists_tasks, &|| machine_tasks(scene, host));
-    check(Inhibitor::StayTag, pve, &|| {
-        holds(tagged.map(|guest| blocked!("spot_stay", host, guest)))
-    });
-    check(Inhibitor::Backups, pve, &|| holds(backup_runs(scene, host)));
+    check(Inhibitor::StayTag, pve, &|| untagged(scene, host));
+    check(Inhibitor::Backups, pve, &|| no_backup(scene, host));
     check(Inhibitor::Backups, pve, &|| backup_soon(scene, host));
-    check(Inhibitor::Tasks, pve, &|| holds(foreign_task(scene, host)));
+    check(Inhibitor::Tasks, pve, &|| no_foreign_task(scene, host));
     check(Inhibitor::Replication, pve, &|| replication(scene, host));
     check(Inhibitor::Ceph, pve, &|| ceph(scene, host));
     check(Inhibitor::Ha, pve, &|| ha(scene, host, empty));
-    check(Inhibitor::Locks, pve, &|| holds(locked(scene, host)));
+    check(Inhibitor::Locks, pve, &|| no_lock(scene, host));
     all.extend(settings.busy_while.iter().map(|check| busy(scene, host, check)));
     all.extend(serves(scene, host, settings));
     all.into_iter().filter_map(Result::err).collect()
-}
-
-fn holds(found: Option<Blocked>) -> May {
-    found.map_or(Ok(()), |found| Err(Not::Never(found)))
 }
 
 /// Judges the answer to a question while it is fresh enough for its result, and asks again before
@@ -85,7 +79,7 @@ fn asked(
     scene: &Scene<'_>,
     question: Question,
     (host, what, code): (&HostName, &str, BlockCode),
-    judge: impl FnOnce(&Answer) -> Option<Blocked>,
+    judge: impl FnOnce(&Answer) -> May,
 ) -> May {
     let Some(stamped) = scene.seen.answers.get(&question) else {
         scene.ask(question);
@@ -94,52 +88,47 @@ fn asked(
     let age = scene.seen.turn_began.since(stamped.asked);
     let found = match &stamped.answer {
         Ok(answer) => judge(answer),
-        Err(gap) => Some(unread(host, what, code, &gap.why)),
+        Err(gap) => unread(host, what, code, &gap.why),
     };
     let good_for = match (&stamped.answer, &found) {
         (Err(_), _) => UNREAD_FOR,
-        (Ok(_), Some(_)) => SELDOM,
-        (Ok(_), None) => RENEWED,
+        (Ok(_), Err(_)) => SELDOM,
+        (Ok(_), Ok(())) => RENEWED,
     };
     if age > good_for {
         scene.ask(question);
     }
     // A finding that was reported stands until the new answer is there; otherwise it would seem to
     // come and go.
-    let reported = |found: &Blocked| scene.ledger.blocked.contains_key(&found.key());
-    match found {
-        // An outdated finding is not reported: the question is asked again first.
-        Some(found) if age <= good_for + CLEAR_FOR || reported(&found) => Err(Not::Never(found)),
-        None if age <= CLEAR_FOR => Ok(()),
-        Some(_) | None => Err(Not::Asked),
-    }
+    let reported =
+        |not: &Not| not.blocked().is_some_and(|it| scene.ledger.blocked.contains_key(&it.key()));
+    // An outdated finding is not reported: the question is asked again first.
+    let stands = found.as_ref().is_err_and(|not| age <= good_for + CLEAR_FOR || reported(not));
+    if stands || age <= CLEAR_FOR { found } else { Err(Not::Asked) }
 }
 
 /// What cannot be read counts as active.
-fn unread(host: &HostName, what: &str, code: BlockCode, why: &str) -> Blocked {
-    Blocked { code, ..blocked!("unread", host, what, why) }
+fn unread(host: &HostName, what: &str, code: BlockCode, why: &str) -> May {
+    Blocked { code, ..blocked!("unread", host, what, why) }.never()
 }
 
 /// The tag with which an owner keeps a guest, and so its host, where it is.
 pub const STAY_TAG: &str = "spot-stay";
 
-pub fn tagged_to_stay(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Option<Vmid> {
+pub fn untagged(scene: &Scene<'_>, host: &HostName) -> May {
     let tagged = scene.running_on(host).find(|guest| guest.tags.contains(STAY_TAG));
-    tagged.map(|guest| guest.vmid).filter(|_| !settings.uninhibited.contains(&Inhibitor::StayTag))
+    tagged.map_or(Ok(()), |it| blocked!("spot_stay", host, guest = it.vmid).never())
 }
 
 /// A guest locked by another program or person. (Hibernated guests are always locked, and
 /// migrations by `spot` have their own lock.)
-fn locked(scene: &Scene<'_>, host: &HostName) -> Option<Blocked> {
-    scene.seen.guests_on(host).find_map(|(guest, look)| {
-        let lock = look.busy_lock()?;
+fn no_lock(scene: &Scene<'_>, host: &HostName) -> May {
+    scene.guests_on(host).try_for_each(|guest| {
+        let Some(lock) = guest.busy_lock() else { return Ok(()) };
         // A running backup has its own sentence.
-        if look.locked_by_backup() && backup_runs(scene, host).is_some() {
-            return None;
-        }
-        let guest = scene.guest(*guest)?;
+        let told = guest.locked_by_backup() && no_backup(scene, host).is_err();
         let ours = scene.ledger.at_work_on(guest.vmid) || follows(scene, guest);
-        (!ours).then(|| lock_of(guest, lock))
+        if told || ours { Ok(()) } else { locked(guest, lock).never() }
     })
 }
 
@@ -149,10 +138,9 @@ fn running<'a>(scene: &Scene<'a>) -> impl Iterator<Item = &'a TaskSeen> {
     scene.seen.tasks.iter().filter(|task| task.running()).filter(up)
 }
 
-fn backup_runs(scene: &Scene<'_>, host: &HostName) -> Option<Blocked> {
-    let mut backups = running(scene).filter(|task| task.what == What::Backup);
-    let here = backups.any(|task| task.host == *host);
-    here.then(|| blocked!("backup_running", host))
+fn no_backup(scene: &Scene<'_>, host: &HostName) -> May {
+    let here = running(scene).any(|task| task.what == What::Backup && task.host == *host);
+    if here { blocked!("backup_running", host).never() } else { Ok(()) }
 }
 
 /// Whether a guest that prefers another host may leave before its backup: PVE lists a host's guests
@@ -193,12 +181,12 @@ fn backup_soon(scene: &Scene<'_>, host: &HostName) -> May {
     // A drain that has begun continues, unless the backup is only minutes away.
     let within = if scene.ledger.emptying(host) { AT_ONCE } else { IMMINENT };
     let soon = |(job, at): (&BackupJob, Timestamp)| {
-        blocked!("backup_soon", host, job = job.id, at = format!("{at:.0}"))
+        blocked!("backup_soon", host, job = job.id, at = format!("{at:.0}")).never()
     };
-    holds(awaited(scene, Some(host), &theirs).map(soon))?;
+    awaited(scene, Some(host), &theirs).map_or(Ok(()), soon)?;
     asked(scene, Question::BackupJobs, (host, "the backup jobs", BlockCode::BackupSoon), |answer| {
-        let Answer::BackupJobs(jobs) = answer else { return None };
-        next_run(scene, jobs, within, &theirs).map(soon)
+        let Answer::BackupJobs(jobs) = answer else { return Ok(()) };
+        next_run(scene, jobs, within, &theirs).map_or(Ok(()), soon)
     })
 }
 
@@ -230,7 +218,7 @@ fn next_run<'a>(
 }
 
 /// Any task on the host that `spot` did not start. (Backups have their own sentence.)
-fn foreign_task(scene: &Scene<'_>, host: &HostName) -> Option<Blocked> {
+fn no_foreign_task(scene: &Scene<'_>, host: &HostName) -> May {
     // Guests that the HA manager moves along with one of ours are ours too.
     let along = |task: &TaskSeen| {
         let guest = task.guest.and_then(|guest| scene.guest(guest));
@@ -249,16 +237,16 @@ fn foreign_task(scene: &Scene<'_>, host: &HostName) -> Option<Blocked> {
     };
     let task = running(scene).find(|task| {
         task.host == *host && task.what != What::Backup && !ours(task) && !along(task)
-    })?;
-    Some(blocked!("task_running", host, task = task.label))
+    });
+    task.map_or(Ok(()), |task| blocked!("task_running", host, task = task.label).never())
 }
 
 fn machine_tasks(scene: &Scene<'_>, host: &HostName) -> May {
     let question = Question::MachineTasks(host.clone());
     scene.ask_every(question.clone(), TASKS_AGAIN);
     asked(scene, question, (host, "the task list", BlockCode::TaskRunning), |answer| {
-        let Answer::MachineTasks(tasks) = answer else { return None };
-        Some(Blocked::from(row!(MACHINES, "task_running", host, task = tasks.first()?)).host(host))
+        let Answer::MachineTasks(tasks) = answer else { return Ok(()) };
+        tasks.first().map_or(Ok(()), |task| blocked!(MACHINES, "task_running", host, task).never())
     })
 }
 
@@ -266,19 +254,20 @@ fn busy(scene: &Scene<'_>, host: &HostName, check: &str) -> May {
     let question = Question::Check { host: host.clone(), check: check.to_owned() };
     asked(scene, question, (host, "a check", BlockCode::BusyWhile), |answer| {
         let busy = matches!(answer, Answer::Check(true));
-        busy.then(|| blocked!("busy_while", host, check))
+        if busy { blocked!("busy_while", host, check).never() } else { Ok(()) }
     })
 }
 
 fn replication(scene: &Scene<'_>, host: &HostName) -> May {
     let (what, code) = ("the replication", BlockCode::ReplicationRunning);
     asked(scene, Question::Replications, (host, what, code.clone()), |answer| {
-        let Answer::Replications(all) = answer else { return None };
-        let its = |job: &&ReplicationSeen| job.from == *host || job.to == *host;
-        let job = all.jobs.iter().filter(its).find(|job| job.running)?;
-        let ReplicationSeen { guest, from, to, .. } = job;
+        let Answer::Replications(all) = answer else { return Ok(()) };
+        let its = |job: &&ReplicationSeen| job.running && (job.from == *host || job.to == *host);
+        let Some(ReplicationSeen { guest, from, to, .. }) = all.jobs.iter().find(its) else {
+            return Ok(());
+        };
         let blocked = blocked!("replication_running", host, guest = *guest, from, to);
-        Some(Blocked { guest: None, ..blocked })
+        Blocked { guest: None, ..blocked }.never()
     })?;
     // A host that is starting or shutting down replicates nothing.
     let stays = |other: &HostName| scene.seen.is_member(other) && !scene.state(other).passes();
@@ -286,7 +275,7 @@ fn replication(scene: &Scene<'_>, host: &HostName) -> May {
         return Ok(());
     };
     let silent = all.unread.iter().find(|(other, _)| stays(other));
-    holds(silent.map(|(_, why)| unread(host, what, code, why)))
+    silent.map_or(Ok(()), |(_, why)| unread(host, what, code, why))
 }
 
 fn ceph(scene: &Scene<'_>, host: &HostName) -> May {
@@ -296,11 +285,11 @@ fn ceph(scene: &Scene<'_>, host: &HostName) -> May {
         return Ok(());
     }
     asked(scene, question.clone(), unread, |answer| {
-        let Answer::Ceph(seen) = answer else { return None };
+        let Answer::Ceph(seen) = answer else { return Ok(()) };
         match (&seen.needed, seen.daemons.is_empty() || seen.noout) {
-            (Some((daemon, words)), _) => Some(blocked!("ceph", host, daemon, words)),
-            (None, false) => Some(blocked!("ceph/flag", host, daemons = seen.daemons.join(", "))),
-            (None, true) => None,
+            (Some((daemon, words)), _) => blocked!("ceph", host, daemon, words).never(),
+            (None, false) => blocked!("ceph/flag", host, daemons = seen.daemons.join(", ")).never(),
+            (None, true) => Ok(()),
         }
     })?;
     // Hosts that left after the answer still counted in it.
@@ -318,22 +307,20 @@ fn ceph(scene: &Scene<'_>, host: &HostName) -> May {
 /// and the watchdog, block the power-off.
 fn ha(scene: &Scene<'_>, host: &HostName, empty: bool) -> May {
     if scene.seen.in_maintenance.contains(host) {
-        return Err(Not::Never(blocked!("maintenance", host)));
+        return blocked!("maintenance", host).never();
     }
     let unread = (host, "the HA manager's view", BlockCode::Ha);
-    let mut armed = false;
-    let said = asked(scene, Question::HaStatus, unread, |answer| {
-        let Answer::HaStatus(status) = answer else { return None };
-        let maintenance = status.hosts.get(host).is_some_and(|word| word == "maintenance");
-        if maintenance {
-            return Some(blocked!("maintenance", host));
+    asked(scene, Question::HaStatus, unread, |answer| {
+        let Answer::HaStatus(status) = answer else { return Ok(()) };
+        if status.hosts.get(host).is_some_and(|word| word == "maintenance") {
+            return blocked!("maintenance", host).never();
         }
         let stuck = status.immovable_on(host);
         if let Some(mode) = status.disarmed_mode().filter(|_| !stuck.is_empty()) {
-            return Some(blocked!("ha/disarmed", host, mode, sids = stuck.join(", ")));
+            return blocked!("ha/disarmed", host, mode, sids = stuck.join(", ")).never();
         }
         if !empty {
-            return None;
+            return Ok(());
         }
         // Guests that left after the HA manager was asked are gone.
         let left = |sid: &str| {
@@ -344,18 +331,14 @@ fn ha(scene: &Scene<'_>, host: &HostName, empty: bool) -> May {
         let ha_managed = status.ha_managed(host).filter(|(sid, _)| !left(sid));
         let sids: Vec<String> = ha_managed.map(|(sid, _)| sid.to_owned()).collect();
         if !sids.is_empty() {
-            return Some(ha_services(host, &sids, status.shutdown_policy.as_deref()));
+            return ha_services(host, &sids, status.shutdown_policy.as_deref()).never();
         }
-        armed = status.armed(host);
-        armed.then(|| blocked!("ha/armed", host).until(disarmed_at(scene, host)))
-    });
-    match said {
-        Err(Not::Never(blocked)) if armed => {
-            scene.ask_every(Question::HaStatus, UNREAD_FOR);
-            Err(Not::Yet(blocked))
+        if !status.armed(host) {
+            return Ok(());
         }
-        Ok(()) | Err(_) => said,
-    }
+        scene.ask_every(Question::HaStatus, UNREAD_FOR);
+        blocked!("ha/armed", host).until(disarmed_at(scene, host)).yet()
+    })
 }
 
 /// When the HA manager closes its watchdog, if a guest has left the host lately.
@@ -379,12 +362,9 @@ fn serves(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Vec<May> {
     let mut said = Vec::new();
     for served in &settings.serves {
         match served {
-            Serves::Qnetd => {
-                // 0: the cluster has no QDevice.
-                if !matches!(scene.ledger.device, Some((_, 0, _))) {
-                    said.push(Err(Not::Never(blocked!("serves_qnetd", host))));
-                }
-            }
+            // 0: the cluster has no QDevice.
+            Serves::Qnetd if matches!(scene.ledger.device, Some((_, 0, _))) => {}
+            Serves::Qnetd => said.push(blocked!("serves_qnetd", host).never()),
             Serves::Storage { name, busy_when } => {
                 said.push(match busy_when {
                     BusyWhen::Guests => guests_use(scene, host, name),
@@ -415,7 +395,7 @@ fn guests_use(scene: &Scene<'_>, host: &HostName, storage: &str) -> May {
                 }
                 let (guest, on) = (*vmid, &guest.host);
                 let blocked = blocked!("serves_guests", host, storage, guest, on);
-                return Err(Not::Never(Blocked { guest: None, ..blocked }));
+                return Blocked { guest: None, ..blocked }.never();
             }
             Some(Ok(Answer::Guest(_))) if age <= Some(SELDOM) => {}
             Some(Err(gap)) => {
@@ -423,12 +403,7 @@ fn guests_use(scene: &Scene<'_>, host: &HostName, storage: &str) -> May {
                     scene.ask_facts(*vmid);
                 }
                 let what = "what other guests have on its storage";
-                return Err(Not::Never(unread(
-                    host,
-                    what,
-                    BlockCode::ServesGuests,
-                    &gap.to_string(),
-                )));
+                return unread(host, what, BlockCode::ServesGuests, &gap.to_string());
             }
             Some(Ok(_)) | None => unknown.push(*vmid),
         }
@@ -446,16 +421,18 @@ fn guests_use(scene: &Scene<'_>, host: &HostName, storage: &str) -> May {
 /// this one. A backup that is due is known from its job.
 fn backups_use(scene: &Scene<'_>, host: &HostName, storage: &str) -> May {
     let elsewhere = running(scene).find(|task| task.what == What::Backup && task.host != *host);
-    holds(elsewhere.map(|task| blocked!("serves_backups", host, storage, on = task.host)))?;
+    if let Some(task) = elsewhere {
+        return blocked!("serves_backups", host, storage, on = task.host).never();
+    }
     let due = |(job, at): (&BackupJob, Timestamp)| {
-        blocked!("serves_backups/due", host, storage, job = job.id, at = format!("{at:.0}"))
+        blocked!("serves_backups/due", host, storage, job = job.id, at = format!("{at:.0}")).never()
     };
     let to_it = |job: &BackupJob| job.storage.as_deref() == Some(storage);
-    holds(awaited(scene, None, &to_it).map(due))?;
+    awaited(scene, None, &to_it).map_or(Ok(()), due)?;
     let unread = (host, "the backup jobs", BlockCode::ServesBackups);
     asked(scene, Question::BackupJobs, unread, |answer| {
-        let Answer::BackupJobs(jobs) = answer else { return None };
-        next_run(scene, jobs, IMMINENT, &to_it).map(due)
+        let Answer::BackupJobs(jobs) = answer else { return Ok(()) };
+        next_run(scene, jobs, IMMINENT, &to_it).map_or(Ok(()), due)
     })
 }
 
@@ -464,15 +441,14 @@ fn mounted(scene: &Scene<'_>, host: &HostName, storage: &str) -> May {
     let unread = (host, "who mounts the storage", BlockCode::StorageMounted);
     let members = scene.seen.members();
     asked(scene, Question::Storages, unread, |answer| {
-        let Answer::Storages(storages) = answer else { return None };
-        let config = storages.get(storage)?;
-        if config.disabled || !MOUNTED.contains(&config.kind.as_str()) {
-            return None;
-        }
+        let Answer::Storages(storages) = answer else { return Ok(()) };
+        let config =
+            storages.get(storage).filter(|it| !it.disabled && MOUNTED.contains(&&*it.kind));
+        let Some(config) = config else { return Ok(()) };
         let uses = |member: &&HostName| {
             *member != host && config.hosts.as_ref().is_none_or(|hosts| hosts.contains(*member))
         };
-        let by = members.iter().find(uses)?;
-        Some(blocked!("storage_mounted", host, storage, by, kind = config.kind))
+        let Some(by) = members.iter().find(uses) else { return Ok(()) };
+        blocked!("storage_mounted", host, storage, by, kind = config.kind).never()
     })
 }

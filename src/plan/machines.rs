@@ -11,46 +11,39 @@ use crate::cluster::{HostName, Question, Vmid};
 use crate::ledger::Tried;
 use crate::policy::Host;
 use crate::reasons::storage::{is_mounted, served, servers};
-use crate::reasons::{Blocked, Desired, Urgency};
-use crate::words::remedied;
+use crate::reasons::{Desired, May, Urgency, blocked};
 
 /// How old the configuration of a guest may be that could need a sleeping storage.
 const CONFIGURATION_FOR: Duration = Duration::from_secs(1800);
 
-/// Why a machine that nothing needs is not switched off, whatever runs on it.
-pub fn against(
-    scene: &Scene<'_>,
-    host: &HostName,
-    settings: &Host,
-    case: &Desired,
-) -> Option<Blocked> {
-    let machine = scene.seen.machines.get(host)?;
+/// Whether a machine that nothing needs may be switched off, whatever runs on it.
+pub fn may_go_off(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) -> May {
+    let Some(machine) = scene.seen.machines.get(host) else { return Ok(()) };
     let watched = machine.lists_tasks || !settings.busy_while.is_empty();
     let record = scene.ledger.host(host);
-    let told = if !machine.stoppable {
-        remedied!(MACHINES, "no_off", host)
+    if !machine.stoppable {
+        blocked!(MACHINES, "no_off", host).never()
     } else if !watched && !record.woken && !case.sent_off(record) {
-        remedied!(MACHINES, "unwatched", host)
+        blocked!(MACHINES, "unwatched", host).never()
     } else {
-        return None;
-    };
-    Some(Blocked::from(told).host(host))
+        Ok(())
+    }
 }
 
 /// A host is woken after the machines that serve its storages, because PVE starts its guests as it
 /// boots. It does not wait for one that fails to wake, nor when the cluster needs its votes.
-pub fn storage_first(scene: &Scene<'_>, host: &HostName, case: &Desired) -> Option<Blocked> {
-    if case.reasons.iter().any(|one| one.source.urgency() == Urgency::Vital) {
-        return None;
-    }
+pub fn storage_first(scene: &Scene<'_>, host: &HostName, case: &Desired) -> May {
+    let vital = case.reasons.iter().any(|one| one.source.urgency() == Urgency::Vital);
     let awaited = |machine: &&HostName| {
         scene.called.contains(*machine) && scene.ledger.host(machine).failure(Tried::Wake).is_none()
     };
-    let machine = servers(scene, host).find(awaited)?;
+    let Some(machine) = servers(scene, host).find(awaited).filter(|_| !vital) else {
+        return Ok(());
+    };
     let wake = scene.ledger.waking(machine);
     let began = wake.map(|wake| wake.ways.last().map_or(wake.since, |tried| tried.since));
     let until = began.zip(scene.policy.host(machine)).map(|(at, it)| at + it.boot_within);
-    Some(Blocked::from(remedied!(MACHINES, "busy/storage", host, machine)).host(host).until(until))
+    blocked!(MACHINES, "busy/storage", host, machine).until(until).yet()
 }
 
 /// A storage that `guest` needs while its machine does not serve. PVE's report of it may be older.

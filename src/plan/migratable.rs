@@ -10,7 +10,7 @@
 use std::time::Duration;
 
 use super::processor;
-use super::rules::{asked_since, left_where_it_is, waits};
+use super::rules::{asked_since, may_try_again, waits};
 use super::scene::Scene;
 use crate::cluster::{
     Answer, GuestFacts, GuestKind, HaMoveBack, HaStatus, HostName, Observation, Question,
@@ -18,7 +18,7 @@ use crate::cluster::{
 };
 use crate::ledger::Tried;
 use crate::policy::{LocalDisks, Qnetd, Serves};
-use crate::reasons::obstacle::{bound_to_run, has_disks, local_disks, way};
+use crate::reasons::obstacle::{has_disks, local_disks, may_restart, way};
 use crate::reasons::{Blocked, Guest, May, Not, blocked};
 use crate::request::Migration;
 use crate::words::cause;
@@ -36,70 +36,53 @@ const WITH_SNAPSHOTS: [&str; 2] = ["btrfs", "zfspool"];
 /// disks are copied along.
 pub fn migratable(scene: &Scene<'_>, guest: Guest<'_>) -> May<(Migration, bool)> {
     let runs = guest.status.may_run();
-    let restarts = runs && guest.kind == GuestKind::Ct;
-    let serves = restarts.then(|| serves_device(scene, guest.vmid, None)).flatten();
     // The configuration would not change these, so it is not asked for.
-    serves.or_else(|| bound_to_run(guest, runs)).map_or(Ok(()), |one| Err(Not::Bound(one)))?;
+    if runs && guest.kind == GuestKind::Ct {
+        device_allows_stop(scene, guest.vmid, None)?;
+    }
+    may_restart(guest, runs)?;
     let facts = facts(scene, guest).ok_or(Not::Asked)?;
-    let way = way(guest, runs, facts).map_err(Not::Bound)?;
-    copied(scene.seen, guest, facts).map_err(Not::Bound)?;
-    Ok(way)
+    let way = way(guest, runs, facts)?;
+    copied(scene.seen, guest, facts).map(|()| way)
 }
 
-/// Whether stopping a guest may cost the QDevice's votes while the remaining hosts need them.
-/// `leaving`: the host to be powered off.
-pub fn serves_device(scene: &Scene<'_>, vmid: Vmid, leaving: Option<&HostName>) -> Option<Blocked> {
-    match scene.policy.quorum().qnetd {
-        Some(Qnetd::Guest(guest)) => {
-            return (guest == vmid).then(|| blocked!("obstacle/qnetd").guest(vmid));
+/// No guest stops that may serve the QDevice while the remaining hosts need its votes. `leaving`:
+/// the host to be powered off.
+pub fn device_allows_stop(scene: &Scene<'_>, guest: Vmid, leaving: Option<&HostName>) -> May {
+    let on_host = || scene.policy.hosts().values().any(|host| host.serves.contains(&Serves::Qnetd));
+    let needed = |device: u32| {
+        let mut stay = &scene.seen.members() - &scene.ledger.stopping();
+        stay.retain(|host| Some(host) != leaving);
+        let count = scene.ledger.vote_count(&stay, false);
+        count.is_some_and(|count| count.present.saturating_sub(device) < count.needed)
+    };
+    match (scene.policy.quorum().qnetd, scene.ledger.device) {
+        (Some(Qnetd::Guest(it)), _) if it == guest => {
+            blocked!("obstacle/qnetd").guest(guest).bound()
         }
-        Some(Qnetd::Outside) => return None,
-        None => {}
+        (None, Some((_, device, true))) if !on_host() && needed(device) => {
+            blocked!("obstacle/qnetd_maybe").guest(guest).bound()
+        }
+        (Some(_) | None, _) => Ok(()),
     }
-    let (_, device, cast) = scene.ledger.device?;
-    let on_host = scene.policy.hosts().values().any(|host| host.serves.contains(&Serves::Qnetd));
-    if !cast || on_host {
-        return None;
-    }
-    let mut stay = &scene.seen.members() - &scene.ledger.stopping();
-    stay.retain(|host| Some(host) != leaving);
-    let count = scene.ledger.vote_count(&stay, false)?;
-    let needed = count.present.saturating_sub(device) < count.needed;
-    needed.then(|| blocked!("obstacle/qnetd_maybe").guest(vmid))
 }
 
 /// Whether PVE can copy every local volume of a guest. It copies those of a container with
 /// snapshots only from ZFS and Btrfs, and notices that only after it has stopped the container
 /// (`PVE::LXC::Migrate`).
-fn copied(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts) -> Result<(), Blocked> {
+fn copied(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts) -> May {
+    let snapshots = guest.kind == GuestKind::Ct && facts.snapshots;
     for volume in &facts.local {
-        let kind = seen
-            .storages
-            .iter()
-            .find(|storage| Some(storage.name.as_str()) == volume.storage())
-            .and_then(|storage| storage.kind.as_deref());
-        if let Some(kind) = kind
-            && !COPIED.contains(&kind)
-        {
-            let (guest, volume) = (guest.vmid, &volume.name);
-            return Err(blocked!("obstacle/storage", guest, volume, kind));
-        }
-        let with_snapshots = kind.is_none_or(|kind| WITH_SNAPSHOTS.contains(&kind));
-        if guest.kind == GuestKind::Ct && facts.snapshots && !with_snapshots {
-            let (guest, volume) = (guest.vmid, &volume.name);
-            return Err(blocked!("obstacle/snapshots", guest, volume));
+        let storage = seen.storages.iter().find(|it| Some(it.name.as_str()) == volume.storage());
+        let Some(kind) = storage.and_then(|it| it.kind.as_deref()) else { continue };
+        let (guest, volume) = (guest.vmid, &volume.name);
+        if !COPIED.contains(&kind) {
+            return blocked!("obstacle/storage", guest, volume, kind).bound();
+        } else if snapshots && !WITH_SNAPSHOTS.contains(&kind) {
+            return blocked!("obstacle/snapshots", guest, volume).bound();
         }
     }
     Ok(())
-}
-
-/// Why a guest does not go to a host, for a longer sentence.
-pub fn quoted(not: Not) -> String {
-    match not {
-        Not::Bound(one) => format!("it {}", one.sentence),
-        Not::Yet(one) | Not::Never(one) => one.sentence,
-        Not::Asked => String::new(),
-    }
 }
 
 /// Whether a guest may go to `target`, judged by its configuration and the storages there. (A
@@ -157,11 +140,10 @@ fn manager<'a>(scene: &Scene<'a>) -> May<&'a HaStatus> {
 /// Whether the HA manager would leave a guest on `target`.
 fn left_by_ha(status: &HaStatus, guest: Guest<'_>, target: &HostName) -> May {
     if let Some(mode) = status.disarmed_mode() {
-        let held = blocked!("obstacle/disarmed", mode).guest(guest.vmid);
-        return Err(Not::Bound(held));
+        return blocked!("obstacle/disarmed", mode).guest(guest.vmid).bound();
     }
     let back = status.moved_back_by_ha(guest.kind, guest.vmid, target);
-    back.map_or(Ok(()), |back| Err(Not::Bound(moved_back(guest.vmid, &back))))
+    back.map_or(Ok(()), |back| moved_back(guest.vmid, &back).bound())
 }
 
 /// The obstacle of a guest that the HA manager would move away again.
@@ -204,9 +186,8 @@ pub fn may_go(scene: &Scene<'_>, guest: Guest<'_>, how: Migration, target: &Host
 
 /// The lasting obstacle that keeps a guest from migrating to `target`, as far as known.
 pub fn never_goes(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> Option<Not> {
-    let failed = left_where_it_is(scene, guest.vmid, target).map(|it| Not::never(it.sentence));
-    let goes = || migratable(scene, guest).and_then(|(how, _)| may_go(scene, guest, how, target));
-    failed.or_else(|| goes().err()).filter(Not::lasts)
+    let way = may_try_again(scene, guest.vmid, target).and_then(|()| migratable(scene, guest));
+    way.and_then(|(how, _)| may_go(scene, guest, how, target)).err().filter(Not::lasts)
 }
 
 pub fn may_ever_go(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> bool {
@@ -217,8 +198,16 @@ pub fn may_ever_go(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> bo
 /// migration the processors are compared too.
 fn may_enter(scene: &Scene<'_>, guest: Guest<'_>, how: Migration, target: &HostName) -> May {
     let vmid = guest.vmid;
-    killed_a_vm(scene, vmid, how, target).map_or(Ok(()), |why| Err(Not::yet(why)))?;
-    too_many_cores(scene, guest, target).map_or(Ok(()), |why| Err(Not::never(why)))?;
+    may_arrive(scene, vmid, how, target)?;
+    // PVE starts no VM with more processors than its host has, and a live migration starts it there
+    // (`MAX 4 vcpus allowed per VM on this node`).
+    if let Some((own, host)) = guest.cpu.zip(scene.seen.hosts.get(target).and_then(|it| it.cpu))
+        && guest.kind == GuestKind::Vm
+        && own.cores > host.cores
+    {
+        let (has, needs) = (host.cores, own.cores);
+        return Err(Not::never(cause!("too_few_processors", target, has, needs)));
+    }
     let answer = scene.seen.answer(&Question::Guest(vmid), scene.oldest(FACTS_AGE));
     let Some(Answer::Guest(facts)) = answer else {
         return Ok(());
@@ -240,23 +229,11 @@ fn may_enter(scene: &Scene<'_>, guest: Guest<'_>, how: Migration, target: &HostN
 
 /// After a VM has died in its live migration to a host, no other is sent there for a while unless a
 /// person asks for it: the cause (another QEMU or kernel) is likely still there.
-pub fn killed_a_vm(
-    scene: &Scene<'_>,
-    vmid: Vmid,
-    how: Migration,
-    target: &HostName,
-) -> Option<String> {
+pub fn may_arrive(scene: &Scene<'_>, vmid: Vmid, how: Migration, target: &HostName) -> May {
     let died = scene.ledger.host(target).failure(Tried::Arrival);
-    let died = died.filter(|died| how == Migration::Live && !asked_since(scene, vmid, died.at))?;
-    scene.before(died.until(Tried::Arrival)).then(|| cause!("arrival_failed", target, vmid))
-}
-
-/// PVE starts no VM with more processors than its host has, and a live migration starts it there
-/// (`MAX 4 vcpus allowed per VM on this node`).
-fn too_many_cores(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> Option<String> {
-    let (needs, has) = (guest.cpu?.cores, scene.seen.hosts.get(target)?.cpu?.cores);
-    (guest.kind == GuestKind::Vm && needs > has)
-        .then(|| cause!("too_few_processors", target, has, needs))
+    let died = died.filter(|died| how == Migration::Live && !asked_since(scene, vmid, died.at));
+    let died = died.filter(|died| scene.before(died.until(Tried::Arrival)));
+    died.map_or(Ok(()), |_| Err(Not::yet(cause!("arrival_failed", target, vmid))))
 }
 
 /// Whether a running VM can continue on the processor of `target`. If one of the two is unknown, it
@@ -272,10 +249,8 @@ fn continues_on(scene: &Scene<'_>, guest: Guest<'_>, facts: &GuestFacts, target:
         scene.ask(Question::Readiness(unseen.clone()));
         return Err(Not::yet(cause!("processor_unread", unseen)));
     };
-    let unlike = processor::unlike(facts, from, to, target);
-    let obstacle =
-        |processor: String| blocked!("obstacle/processor", guest = guest.vmid, processor);
-    unlike.map_or(Ok(()), |described: String| Err(Not::Bound(obstacle(described))))
+    let Some(processor) = processor::unlike(facts, from, to, target) else { return Ok(()) };
+    blocked!("obstacle/processor", guest = guest.vmid, processor).bound()
 }
 
 /// Why the configuration of a guest is not known: it is being read, or could not be.

@@ -15,7 +15,6 @@ use super::scene::Scene;
 use crate::cluster::{BackupJob, HostName, RunState, StorageConfig, Tier};
 use crate::policy::{BusyWhen, Policy, Serves};
 use crate::reasons::{Blocked, Guest, blocked};
-use crate::words::row;
 
 /// Everything that the jobs will miss in their next run. `storages` are those that the API token
 /// may see.
@@ -57,9 +56,8 @@ fn server_asleep(
     let serves = settings.serves.contains(&Serves::Storage { name: storage.clone(), busy_when });
     let waits = policy.backups(host).any(|(_, wanted)| wanted.storage == *storage);
     let (job, time) = (&job.id, format!("{at:.0}"));
-    (serves && !waits && policy.opening(host, at, &[]).is_none()).then(|| {
-        Blocked::from(row!(MACHINES, "backup_missed", host, job, time, storage)).host(host)
-    })
+    (serves && !waits && policy.opening(host, at, &[]).is_none())
+        .then(|| blocked!(MACHINES, "backup_missed", host, job, time, storage))
 }
 
 /// The guests of `host` that a job skips because `host` is off at that time.

@@ -10,6 +10,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use jiff::Timestamp;
+
 use super::affinity::beside;
 use super::capacity::local_bytes;
 use super::migratable::{may_go, migratable};
@@ -94,14 +96,14 @@ pub fn migrate(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> May<Re
     Ok(migration(scene, guest, target, (how, local_disks)))
 }
 
-/// Keeps, of all planned migrations, those that begin now.
-pub fn begin(scene: &Scene<'_>, moves: &mut [PlannedMove]) {
+/// Keeps, of all planned migrations, those that begin now, and returns when all will have ended.
+pub fn begin(scene: &Scene<'_>, moves: &mut [PlannedMove]) -> Option<Timestamp> {
     let planned = moves.iter().flat_map(|planned| &planned.requests);
     let all = planned.chain(scene.ledger.requested()).filter(|request| request.migrates());
     let hosts: Vec<HostName> =
         all.flat_map(Request::hosts).collect::<BTreeSet<_>>().into_iter().cloned().collect();
     if hosts.is_empty() {
-        return;
+        return None;
     }
     let numbers: BTreeMap<&HostName, usize> =
         hosts.iter().enumerate().map(|(number, host)| (host, number)).collect();
@@ -137,8 +139,9 @@ pub fn begin(scene: &Scene<'_>, moves: &mut [PlannedMove]) {
         .collect();
     let each = bandwidth(scene).map(|bytes| bytes as f64);
     let network = Network { links: &links, each, overhead: overhead() };
+    let schedule = network.schedule(&waiting, &running);
     let now: BTreeSet<(usize, usize)> =
-        network.begin(&waiting, &running).into_iter().map(|index| where_from[index]).collect();
+        schedule.begin.into_iter().map(|index| where_from[index]).collect();
     for (index, planned) in moves.iter_mut().enumerate() {
         let mut at = 0;
         planned.requests.retain(|request| {
@@ -146,6 +149,7 @@ pub fn begin(scene: &Scene<'_>, moves: &mut [PlannedMove]) {
             !request.migrates() || now.contains(&(index, at - 1))
         });
     }
+    scene.now.checked_add(schedule.lasts).ok()
 }
 
 /// Drains first, then the guests of the first rule, of the second …

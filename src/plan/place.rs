@@ -13,11 +13,11 @@ use super::affinity::{along, partners_may_go};
 use super::capacity::{Candidate, Placement, Promised, first_cause, fit, has_room, place_all};
 use super::inhibit::backed_up;
 use super::load::Margin;
-use super::migratable::{killed_a_vm, may_ever_go, may_go, migratable};
+use super::migratable::{may_arrive, may_ever_go, may_go, migratable};
 use super::pacing::migrate;
 use super::preempt;
 use super::relief;
-use super::rules::{asked_since, backoff, left_where_it_is, waits};
+use super::rules::{asked_since, backoff, may_try_again, waits};
 use super::scene::{Scene, StageOutput};
 use super::start::{self, Waiting};
 use crate::cluster::{GuestKind, HostName, RunState, Vmid};
@@ -65,7 +65,7 @@ pub fn place(scene: &Scene<'_>, promised: &mut Promised) -> StageOutput {
         {
             // Where it cannot go, it does not wait: it starts where it is.
             let takes = |host: &HostName| {
-                let deadly = killed_a_vm(scene, vmid, Migration::Live, host).is_some();
+                let deadly = may_arrive(scene, vmid, Migration::Live, host).is_err();
                 let died = guest.record.stopped().is_some_and(|(_, how)| how == StopCause::Died);
                 may_ever_go(scene, guest, host)
                     && has_room(scene, promised, guest, host)
@@ -175,12 +175,9 @@ fn fill<'a>(
     let mut heads: BTreeMap<HostName, usize> = BTreeMap::new();
     for mut preferences in preferences.into_values() {
         preferences.retain_mut(|preference| {
-            let first = preference.better[0].0.clone();
-            let held = backoff(scene, preference.guest.vmid, &first);
-            let held = held.or_else(|| drop_failed_targets(scene, preference));
-            let free = held.is_none();
-            held.into_iter().for_each(|blocked| part.add(StageOutput::blocked(blocked)));
-            free
+            let may = may_follow(scene, preference);
+            part.add(StageOutput::objections(may.as_ref().err()));
+            may.is_ok()
         });
         preferences.iter_mut().for_each(|preference| keep_possible(scene, preference));
         for (preference, placements) in improved(scene, promised, &preferences) {
@@ -224,7 +221,7 @@ fn keep_possible(scene: &Scene<'_>, preference: &mut Preference<'_>) {
     let mut possible = preference.better.clone();
     possible.retain(|(host, _)| {
         let never = may_go(scene, preference.guest, how, host).is_err_and(|not| not.lasts());
-        !never && killed_a_vm(scene, preference.guest.vmid, how, host).is_none()
+        !never && may_arrive(scene, preference.guest.vmid, how, host).is_ok()
     });
     if !possible.is_empty() {
         preference.better = possible;
@@ -233,7 +230,7 @@ fn keep_possible(scene: &Scene<'_>, preference: &mut Preference<'_>) {
 
 /// Reports a guest without a place. While its configuration or the memory of its target is still
 /// unknown, the move stays planned instead.
-fn report_unplaced(scene: &Scene<'_>, preference: &Preference<'_>, why: String) -> StageOutput {
+fn report_unplaced(scene: &Scene<'_>, preference: &Preference<'_>, why: Not) -> StageOutput {
     let (vmid, target) = (preference.guest.vmid, preference.better[0].0.clone());
     let unknown = match migratable(scene, preference.guest) {
         Err(Not::Asked) => true,
@@ -260,19 +257,17 @@ fn improved<'w, 'a>(
     scene: &Scene<'_>,
     promised: &mut Promised,
     preferences: &'w [Preference<'a>],
-) -> Vec<(&'w Preference<'a>, Result<Placement, String>)> {
+) -> Vec<(&'w Preference<'a>, May<Placement>)> {
     let candidates: Vec<Candidate<'_>> =
         preferences.iter().map(|preference| candidate(scene, preference)).collect();
     if let Ok(placements) = place_all(scene, promised, &candidates) {
         return preferences.iter().zip(placements.into_iter().map(Ok)).collect();
     }
     let alone = |candidate: &Candidate<'_>| {
-        let placed =
-            place_all(scene, promised, std::slice::from_ref(candidate)).map_err(first_cause);
-        placed.and_then(|placements| placements.into_iter().next().ok_or_else(String::new))
+        let placed = place_all(scene, promised, std::slice::from_ref(candidate));
+        placed.map_err(first_cause)?.pop().ok_or(Not::Asked)
     };
-    let placements: Vec<Result<Placement, String>> = candidates.iter().map(alone).collect();
-    preferences.iter().zip(placements).collect()
+    preferences.iter().zip(candidates.iter().map(alone)).collect()
 }
 
 /// Whether another guest of its `apart` group runs on every better host.
@@ -284,9 +279,10 @@ fn kept_apart(scene: &Scene<'_>, preference: &Preference<'_>) -> bool {
 }
 
 /// Why a guest stays although a better host is on.
-fn tight(scene: &Scene<'_>, promised: &Promised, preference: &Preference<'_>) -> String {
+fn tight(scene: &Scene<'_>, promised: &Promised, preference: &Preference<'_>) -> Not {
     let candidate = Candidate { stays: None, ..candidate(scene, preference) };
-    fit(scene, promised, &[candidate]).err().map_or_else(|| cause!("memory_needed"), first_cause)
+    let unplaced = fit(scene, promised, &[candidate]).err();
+    unplaced.map_or_else(|| Not::never(cause!("memory_needed")), first_cause)
 }
 
 /// Plans the migration of a guest, with its request if its turn has come.
@@ -339,12 +335,11 @@ fn request(
     if guest.lock.is_some() || ahead >= HEADS {
         return Err(Not::Asked);
     }
-    // One whose configuration is being read counts among the first.
-    if migratable(scene, guest) == Err(Not::Asked) {
-        return Ok(vec![]);
+    match migrate(scene, guest, target) {
+        // One that waits for an answer counts among the first.
+        Err(Not::Asked) => Ok(vec![]),
+        request => request.and_then(|it| partners_may_go(scene, guest, target).map(|()| vec![it])),
     }
-    let request = migrate(scene, guest, target)?;
-    partners_may_go(scene, guest, target).map(|()| vec![request])
 }
 
 fn cannot_come(vmid: Vmid, host: &HostName, obstacle: &Blocked) -> Blocked {
@@ -357,14 +352,10 @@ fn prefers(guest: Guest<'_>, host: &HostName) -> String {
     if ruled { cause!("prefers", host) } else { cause!("belongs", host) }
 }
 
-/// Removes hosts where a recent migration by restart failed. If none is left, returns the block.
-fn drop_failed_targets(scene: &Scene<'_>, preference: &mut Preference<'_>) -> Option<Blocked> {
-    let mut told = None;
-    preference.better.retain(|(host, _)| {
-        let blocked = left_where_it_is(scene, preference.guest.vmid, host);
-        let open = blocked.is_none();
-        told = told.take().or(blocked);
-        open
-    });
-    told.filter(|_| preference.better.is_empty())
+/// Removes hosts where a recent migration by restart failed, and says why if none is left.
+fn may_follow(scene: &Scene<'_>, preference: &mut Preference<'_>) -> May {
+    let (vmid, first) = (preference.guest.vmid, preference.better[0].0.clone());
+    backoff(scene, vmid, &first)?;
+    preference.better.retain(|(host, _)| may_try_again(scene, vmid, host).is_ok());
+    if preference.better.is_empty() { may_try_again(scene, vmid, &first) } else { Ok(()) }
 }

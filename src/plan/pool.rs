@@ -98,8 +98,8 @@ pub fn pool(scene: &mut Scene<'_>, before: &Pool) -> (Pool, StageOutput) {
 /// The choice of hosts, made anew unless the figures are in motion.
 fn chosen(scene: &Scene<'_>, mut pool: Pool) -> Pool {
     // A guest on its way counts on two hosts, and a host that comes up has no figures yet.
-    let waking = |state: &HostState| matches!(state, HostState::Waking(_));
-    let moving = arriving(scene) || scene.states.values().any(waking);
+    let waking = |host| matches!(scene.state(host), HostState::Waking(_));
+    let moving = arriving(scene) || scene.desired.keys().any(waking);
     let taken = scene.ledger.policy_taken();
     let lately = |at: Option<Timestamp>, every: Duration| {
         at >= taken && at.is_some_and(|at| (at..at + every).contains(&scene.now))

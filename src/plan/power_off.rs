@@ -21,14 +21,14 @@ use super::inhibit::inhibitors;
 use super::questions::backups_unseen;
 use super::rules::sent_off_since;
 use super::scene::{Scene, StageOutput};
-use super::state::{HostState, sleeping, under_way};
+use super::state::{HostState, under_way};
 use crate::cluster::{Answer, BackupJob, HostName, Question, RunState, Vmid};
 use crate::ledger::{HALF_AN_HOUR, StopCause, Tried, Wants};
-use crate::policy::{ForBackups, Host};
+use crate::policy::Host;
 use crate::reasons::schedule::kept_off;
-use crate::reasons::{Blocked, Desired, Guest, Not, blocked, outage};
+use crate::reasons::{Blocked, Desired, Guest, May, Not, blocked, outage};
 use crate::request::{Move, Request};
-use crate::words::{ReasonCode, cause, reason};
+use crate::words::{cause, reason};
 
 /// A power-off that takes longer is reported.
 const SLOW_STOP: Duration = Duration::from_secs(900);
@@ -39,7 +39,7 @@ const RETURNS_WITHIN: Duration = Duration::from_secs(600);
 pub struct Off {
     pub part: StageOutput,
     /// Hosts on their way off.
-    pub sleeping: BTreeMap<HostName, HostState>,
+    pub sleeping: BTreeSet<HostName>,
     /// What those wait for that do not go on in this turn.
     pub waits: BTreeMap<HostName, Blocked>,
 }
@@ -56,7 +56,7 @@ pub fn power_off(scene: &Scene<'_>, promised: &mut Promised) -> Off {
             continue;
         }
         off.part.add(drain(scene, promised, host).planned(host, &drained.sentence));
-        off.part.add(votes_short(scene, host, &BTreeSet::new()).into_iter().collect());
+        off.part.add(StageOutput::objections(&votes_suffice(scene, host, &BTreeSet::new()).err()));
     }
     let mut going: BTreeSet<HostName> = BTreeSet::new();
     for host in candidates(scene) {
@@ -67,14 +67,14 @@ pub fn power_off(scene: &Scene<'_>, promised: &mut Promised) -> Off {
             Some(part) => (part, Step::Goes),
             None => one(scene, promised, &host, settings, case, &going),
         };
-        let under_way = under_way(scene, &host);
+        let under_way = under_way(scene.ledger, &host);
         let sleeps = match step {
             Step::Goes => true,
             Step::Waits | Step::Passes => under_way,
             Step::Stays => false,
         };
         if sleeps {
-            off.sleeping.insert(host.clone(), sleeping(scene, &host));
+            off.sleeping.insert(host.clone());
             let waits = part.blocked.first().filter(|_| matches!(step, Step::Waits | Step::Passes));
             off.waits.extend(waits.map(|blocked| (host.clone(), blocked.clone())));
         }
@@ -110,11 +110,10 @@ fn one(
     going: &BTreeSet<HostName>,
 ) -> (StageOutput, Step) {
     let rest = Move::Rest(host.clone());
-    let against = against(scene, host, settings, case)
-        .or_else(|| votes_short(scene, host, going))
-        .or_else(|| declined(scene, host));
-    if let Some(against) = against {
-        return (StageOutput::blocked(against), Step::Waits);
+    let may =
+        may_go_off(scene, host, settings, case).and_then(|()| votes_suffice(scene, host, going));
+    if let Err(not) = may.and_then(|()| may_try_again(scene, host)) {
+        return (StageOutput::objections([&not]), Step::Waits);
     }
     // A guest that stays keeps its host on. Nothing else needs to be read as long as it does.
     let mut with_guests = promised.clone();
@@ -144,8 +143,8 @@ fn one(
     let paused = scene.ledger.host(host).pause.as_ref();
     let explains = paused.is_none_or(|pause| scene.now < pause.since + HALF_AN_HOUR);
     // A drain alone switches nothing off.
-    let mut told = case.texts().into_iter().filter(|one| one.code != ReasonCode::Emptying);
-    let told = told.next().filter(|_| explains);
+    let told =
+        Desired { drained: None, ..case.clone() }.texts().into_iter().next().filter(|_| explains);
     let because = told.map_or_else(|| reason!("nothing"), |told| told.sentence);
     *promised = with_guests;
     let part = match drain.requests {
@@ -156,29 +155,27 @@ fn one(
 }
 
 /// The hosts that keep their stage in a turn that plans nothing.
-pub fn begun(scene: &Scene<'_>) -> BTreeMap<HostName, HostState> {
-    let hosts = candidates(scene).into_iter().filter(|host| scene.state(host) == HostState::On);
-    let hosts = hosts.filter(|host| under_way(scene, host));
-    hosts.map(|host| (host.clone(), sleeping(scene, &host))).collect()
+pub fn begun(scene: &Scene<'_>) -> BTreeSet<HostName> {
+    candidates(scene).into_iter().filter(|host| under_way(scene.ledger, host)).collect()
 }
 
 /// Whether the safety check has refused the power-off of a host, and may well do so again.
 fn was_refused(scene: &Scene<'_>, host: &HostName) -> bool {
-    let mut refusals = scene.ledger.blocked.iter().filter(|(_, standing)| standing.refused);
-    let refused = refusals.any(|(key, _)| key.host.as_ref() == Some(host) && key.guest.is_none());
+    let refused =
+        scene.ledger.refused().any(|key| key.host.as_ref() == Some(host) && key.guest.is_none());
     let declined = scene.ledger.host(host).declined.as_ref();
     let declined = declined.is_some_and(|it| scene.now < it.again + HALF_AN_HOUR);
     (refused || declined) && !scene.ledger.stopping().contains(host)
 }
 
-/// The last refusal, until the next try.
-fn declined(scene: &Scene<'_>, host: &HostName) -> Option<Blocked> {
-    let declined = scene.ledger.host(host).declined.as_ref()?;
+/// The last refusal stands until the next try.
+fn may_try_again(scene: &Scene<'_>, host: &HostName) -> May {
+    let Some(declined) = &scene.ledger.host(host).declined else { return Ok(()) };
     let changed = |on: u64| scene.seen.whole() && on != grounds(host, scene.seen, scene.ledger);
-    let stands = !sent_off_since(scene, host, declined.since)
-        && !declined.rests_on.is_some_and(changed)
-        && scene.before(declined.again);
-    stands.then(|| Blocked::declined(host, declined))
+    if sent_off_since(scene, host, declined.since) || declined.rests_on.is_some_and(changed) {
+        return Ok(());
+    }
+    scene.not_before(declined.again, || Blocked::declined(host, declined))
 }
 
 fn to_rest(scene: &Scene<'_>, host: &HostName, case: &Desired) -> bool {
@@ -215,65 +212,58 @@ fn stopping(scene: &Scene<'_>, host: &HostName) -> Option<StageOutput> {
     Some(part)
 }
 
-/// The first objection to powering the host off.
-fn against(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) -> Option<Blocked> {
+fn may_go_off(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) -> May {
     let record = scene.ledger.host(host);
-    let busy = |with: String| Some(blocked!("busy", host, with));
-    match scene.states.get(host) {
-        Some(HostState::ShutByOthers) => return Some(blocked!("busy/shut", host)),
-        Some(HostState::Waking(_)) => return busy(cause!("starting/it")),
-        Some(_) | None => {}
+    let busy = |with: String| blocked!("busy", host, with).yet();
+    match scene.state(host) {
+        HostState::ShutByOthers => return blocked!("busy/shut", host).yet(),
+        HostState::Waking(_) => return busy(cause!("starting/it")),
+        _ if record.undecided() => return busy(cause!("boot_unread")),
+        HostState::On
+        | HostState::Sleeping(_)
+        | HostState::Off
+        | HostState::Lost
+        | HostState::Unknown => {}
     }
-    if record.undecided() {
-        return busy(cause!("boot_unread"));
-    }
-    if let Some(blocked) = super::machines::against(scene, host, settings, case) {
-        return Some(blocked);
-    }
-    if let Some((guest, on)) = may_return(scene, host) {
+    super::machines::may_go_off(scene, host, settings, case)?;
+    let commanded = case.commanded();
+    let restarts = || to_be_restarted(scene, host).filter(|_| !commanded).zip(Some(host.clone()));
+    if let Some((guest, on)) = may_return(scene, host).or_else(restarts) {
         return busy(cause!("arriving", guest, on));
     }
-    let commanded = case.commanded();
-    if let Some(guest) = to_be_restarted(scene, host).filter(|_| !commanded) {
-        return busy(cause!("arriving", guest, on = host));
+    let at_once = case.sent_off(record) || outage::of(scene, host, None).is_some();
+    if let Some(since) = record.booted.max(record.came).filter(|_| !at_once) {
+        scene.not_before(since + settings.min_on, || blocked!("min_on", host))?;
     }
-    let up_since = record.booted.max(record.came);
-    if let Some(until) = up_since.map(|since| since + settings.min_on)
-        && !case.sent_off(record)
-        && outage::of(scene, host, None).is_none()
-        && scene.before(until)
-    {
-        return Some(blocked!("min_on", host).until(until));
-    }
-    // A host that is on for PVE's backups stays on while their schedule is unknown.
-    let jobs = scene.seen.answers.get(&Question::BackupJobs).map(|read| &read.answer);
-    let untimed = |job: &&BackupJob| {
-        let waits =
-            |(_, wanted): (&str, &ForBackups)| Some(&wanted.storage) == job.storage.as_ref();
-        job.untimed() && scene.policy.backups(host).any(waits)
-    };
-    let unread = match jobs {
-        Some(Ok(Answer::BackupJobs(jobs))) if jobs.iter().any(|job| untimed(&job)) => {
-            Some("PVE names no next run of one")
-        }
-        Some(Ok(_)) => None,
-        Some(Err(gap)) => Some(gap.why.as_str()),
-        None => Some("spot is reading them"),
-    };
-    if let Some(unseen) =
-        unread.filter(|_| !commanded).and_then(|why| backups_unseen(scene, host, why))
-    {
-        return Some(unseen);
+    if !commanded {
+        backups_known(scene, host)?;
     }
     if !commanded && !scene.proven(host) {
         let changed = record.proof.is_some().then(|| cause!("wake_changed"));
-        return Some(match record.unproven_because.clone().or(changed) {
-            Some(why) => blocked!("unproven/lost", host, why),
-            None => blocked!("unproven", host),
-        });
+        return match record.unproven_because.clone().or(changed) {
+            Some(why) => blocked!("unproven/lost", host, why).never(),
+            None => blocked!("unproven", host).never(),
+        };
     }
-    let until = record.failure(Tried::PowerOff)?.until(Tried::PowerOff);
-    scene.before(until).then(|| blocked!("stop_failing", host).until(until))
+    let Some(failed) = record.failure(Tried::PowerOff) else { return Ok(()) };
+    scene.not_before(failed.until(Tried::PowerOff), || blocked!("stop_failing", host))
+}
+
+/// A host that is on for PVE's backups stays on while their schedule is unknown.
+fn backups_known(scene: &Scene<'_>, host: &HostName) -> May {
+    let untimed = |job: &BackupJob| {
+        let mut wanted = scene.policy.backups(host);
+        job.untimed() && wanted.any(|(_, wanted)| Some(&wanted.storage) == job.storage.as_ref())
+    };
+    let why = match scene.seen.answers.get(&Question::BackupJobs).map(|read| &read.answer) {
+        Some(Ok(Answer::BackupJobs(jobs))) if jobs.iter().any(untimed) => {
+            "PVE names no next run of one"
+        }
+        Some(Ok(_)) => return Ok(()),
+        Some(Err(gap)) => &gap.why,
+        None => "spot is reading them",
+    };
+    backups_unseen(scene, host, why).map_or(Ok(()), Blocked::yet)
 }
 
 /// A guest that stopped with `host` and may not stay down. For a while after the host is ready or
@@ -286,7 +276,7 @@ fn to_be_restarted(scene: &Scene<'_>, host: &HostName) -> Option<Vmid> {
     };
     let guest = scene.guests_on(host).find(restarts).filter(|_| scene.open_to_guests(host))?;
     let since = scene.ledger.host(host).ready.max(scene.ends.get(host).and_then(|end| end.at))?;
-    let waits = !kept_off(scene, host) && !under_way(scene, host);
+    let waits = !kept_off(scene, host) && !under_way(scene.ledger, host);
     (waits && scene.before(since + RETURNS_WITHIN)).then_some(guest.vmid)
 }
 
@@ -305,23 +295,21 @@ fn may_return(scene: &Scene<'_>, host: &HostName) -> Option<(Vmid, HostName)> {
 
 /// A power-off that the votes forbid is not begun. This counts configured votes, and the QDevice as
 /// voting; the gate decides by the votes that count at that moment.
-fn votes_short(scene: &Scene<'_>, host: &HostName, going: &BTreeSet<HostName>) -> Option<Blocked> {
-    let (_, votes) = scene.ledger.votes.as_ref()?;
-    if votes.get(host) == Some(&0) || scene.seen.is_machine(host) {
-        return None;
-    }
-    let mut stay = &scene.seen.members() - going;
+fn votes_suffice(scene: &Scene<'_>, host: &HostName, going: &BTreeSet<HostName>) -> May {
+    let voteless =
+        scene.ledger.votes.as_ref().is_some_and(|(_, votes)| votes.get(host) == Some(&0));
+    let members = scene.seen.members();
+    let mut stay = &members - going;
     stay.retain(|one| {
         one != host && !scene.drained(one) && !scene.seen.in_maintenance.contains(one)
     });
-    let count = scene.ledger.vote_count(&stay, true)?;
+    let Some(count) = scene.ledger.vote_count(&stay, true) else { return Ok(()) };
     let needed = count.needed.saturating_add(scene.policy.quorum().spare);
-    (count.present < needed).then(|| {
-        let members = scene.seen.members();
-        let gone = members.difference(&stay).filter(|one| *one != host);
-        let gone: Vec<String> = gone.map(|one| format!(" and {one}, which is leaving,")).collect();
-        let remaining = crate::cluster::quorum::votes(count.present);
-        blocked!("votes_short", hosts = format!("{host}{}", gone.concat()), remaining, needed)
-            .host(host)
-    })
+    if count.present >= needed || voteless || scene.seen.is_machine(host) {
+        return Ok(());
+    }
+    let gone = members.difference(&stay).filter(|one| *one != host);
+    let gone: String = gone.map(|one| format!(" and {one}, which is leaving,")).collect();
+    let remaining = crate::cluster::quorum::votes(count.present);
+    blocked!("votes_short", hosts = format!("{host}{gone}"), remaining, needed).host(host).never()
 }

@@ -122,7 +122,7 @@ fn outside(scene: &Scene<'_>) {
         let called = scene.ledger.waking(host);
         let again = match called {
             Some(wake) if !scene.before(wake.since + CALLED_FOR) => UP_AGAIN,
-            None if is_outside(scene, host) => UP_AGAIN,
+            None if is_outside(scene.seen, host) => UP_AGAIN,
             None if record.presence() == Presence::Lost => STUCK_AGAIN,
             Some(_) | None => continue,
         };

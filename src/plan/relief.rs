@@ -104,7 +104,7 @@ pub fn may_help(scene: &Scene<'_>, guest: Guest<'_>, helper: &HostName) -> bool 
 
 fn moves(scene: &Scene<'_>, guest: Guest<'_>, helper: &HostName) -> bool {
     !rests(scene, guest)
-        && backoff(scene, guest.vmid, helper).is_none()
+        && backoff(scene, guest.vmid, helper).is_ok()
         && may_ever_go(scene, guest, helper)
 }
 

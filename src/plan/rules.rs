@@ -9,7 +9,7 @@ use super::scene::Scene;
 use crate::cluster::{HostName, Tier, Vmid};
 use crate::ledger::{Failure, Tried};
 use crate::policy::{Otherwise, Policy};
-use crate::reasons::{Blocked, Facts, Guest, blocked, for_guest};
+use crate::reasons::{Blocked, Facts, Guest, May, blocked, for_guest};
 use crate::words::{about, cause};
 
 /// Where a guest may go when its host sleeps: the hosts that it prefers, with their rank, then, if
@@ -34,25 +34,31 @@ pub fn waits(guest: Vmid, host: &HostName, why: impl std::fmt::Display) -> Block
     blocked!("guest_waits", guest, why).host(host)
 }
 
+/// Whether no lock is in the way.
+pub fn unlocked(guest: Guest<'_>, lock: Option<&str>) -> May {
+    lock.map_or(Ok(()), |lock| locked(guest, lock).yet())
+}
+
 pub fn locked(guest: Guest<'_>, lock: &str) -> Blocked {
     let unlock = guest.kind.unlock(guest.vmid, &guest.host);
     blocked!("guest_locked", host = guest.host, guest = guest.vmid, lock, unlock)
 }
 
-/// A guest whose last request failed waits, longer after each failure. A newer lease for it ends
-/// the wait.
-pub fn backoff(scene: &Scene<'_>, guest: Vmid, host: &HostName) -> Option<Blocked> {
-    let failed = scene.ledger.guest(guest).failures.get(&Tried::Guest)?;
-    let until = failed.until(Tried::Guest);
-    if asked_since(scene, guest, failed.at) || !scene.before(until) {
-        return None;
-    }
-    let pause = about(failed.pause(Tried::Guest));
-    let because = failed.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
-    let times = failed.times;
-    let times = if times == 1 { String::new() } else { format!(" {times} times in a row") };
-    let why = cause!("failed", times, because, pause);
-    Some(waits(guest, host, why).until(until))
+/// A guest whose last request failed waits, longer after each failure.
+pub fn backoff(scene: &Scene<'_>, guest: Vmid, host: &HostName) -> May {
+    let Some(failed) = failed(scene, guest, Tried::Guest) else { return Ok(()) };
+    scene.not_before(failed.until(Tried::Guest), || {
+        let pause = about(failed.pause(Tried::Guest));
+        let because = failed.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
+        let times = failed.times;
+        let times = if times == 1 { String::new() } else { format!(" {times} times in a row") };
+        waits(guest, host, cause!("failed", times, because, pause))
+    })
+}
+
+/// A failure of a guest, unless a lease for it is newer.
+fn failed<'a>(scene: &Scene<'a>, guest: Vmid, tried: Tried) -> Option<&'a Failure> {
+    scene.ledger.guest(guest).failures.get(&tried).filter(|it| !asked_since(scene, guest, it.at))
 }
 
 /// Whether a person has asked for this guest since then.
@@ -89,14 +95,11 @@ pub fn could_not_stop<'a>(
 
 /// A container that was stopped to migrate to `host` and did not start there is brought back and
 /// stays where it runs for a while: each further try is an outage.
-pub fn left_where_it_is(scene: &Scene<'_>, guest: Vmid, host: &HostName) -> Option<Blocked> {
-    let failed = scene.ledger.guest(guest).failures.get(&Tried::Restart)?;
-    let there = failed.to.as_ref().is_none_or(|to| to == host);
-    let until = failed.until(Tried::Restart);
-    if !there || asked_since(scene, guest, failed.at) || !scene.before(until) {
-        return None;
-    }
-    let times = failed.times;
-    let why = cause!("restart_failed", host, times);
-    Some(waits(guest, host, why).until(until))
+pub fn may_try_again(scene: &Scene<'_>, guest: Vmid, host: &HostName) -> May {
+    let there = |it: &&Failure| {
+        it.to.as_ref().is_none_or(|to| to == host) && scene.before(it.until(Tried::Restart))
+    };
+    let Some(failed) = failed(scene, guest, Tried::Restart).filter(there) else { return Ok(()) };
+    let why = cause!("restart_failed", host, times = failed.times);
+    waits(guest, host, why).until(failed.until(Tried::Restart)).never()
 }

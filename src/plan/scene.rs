@@ -12,11 +12,11 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 
-use super::state::{HostState, is_outside, state};
+use super::state::{Courses, HostState, is_outside};
 use crate::cluster::{HostName, Question, Vmid};
 use crate::ledger::Entry;
 use crate::reasons::{
-    AnnouncedEnd, Blocked, Brings, Desired, Facts, Guest, Not, QuorumHosts, Reason, Source,
+    AnnouncedEnd, Blocked, Brings, Desired, Facts, Guest, May, Not, QuorumHosts, Reason, Source,
     desires, timed,
 };
 use crate::request::{Move, Request};
@@ -73,8 +73,8 @@ impl StageOutput {
     }
 
     /// Reports what stands against something.
-    pub fn objections(objections: &[Not]) -> StageOutput {
-        objections.iter().filter_map(Not::blocked).cloned().collect()
+    pub fn objections<'n>(objections: impl IntoIterator<Item = &'n Not>) -> StageOutput {
+        objections.into_iter().filter_map(Not::blocked).cloned().collect()
     }
 
     pub fn and(mut self, more: StageOutput) -> StageOutput {
@@ -119,7 +119,7 @@ pub struct Scene<'a> {
     pub desired: BTreeMap<HostName, Desired>,
     pub ends: BTreeMap<HostName, AnnouncedEnd>,
     pub quorum_hosts: QuorumHosts,
-    pub states: BTreeMap<HostName, HostState>,
+    states: BTreeMap<HostName, HostState>,
     /// Hosts that are being woken in this plan.
     pub called: BTreeSet<HostName>,
     /// Hosts that stay on for guests, whether or not they have a reason.
@@ -148,7 +148,7 @@ impl<'a> Scene<'a> {
         ends: &BTreeMap<HostName, AnnouncedEnd>,
     ) -> Scene<'a> {
         let (desired, ends, quorum_hosts) = desires(&facts, ends);
-        let states = desired.keys().map(|host| (host.clone(), state(&facts, host))).collect();
+        let states = Courses::default().states(desired.keys(), facts.seen, facts.ledger, facts.now);
         Scene {
             facts,
             desired,
@@ -163,6 +163,11 @@ impl<'a> Scene<'a> {
             revisit: Cell::new(None),
             fillings,
         }
+    }
+
+    /// The later stages see the hosts on these courses.
+    pub fn follow(&mut self, courses: &Courses) {
+        self.states = courses.states(self.desired.keys(), self.seen, self.ledger, self.now);
     }
 
     pub fn filling(&self, host: &HostName) -> Filling {
@@ -224,6 +229,11 @@ impl<'a> Scene<'a> {
             self.revisit.set(Some(self.revisit.get().map_or(at, |known| known.min(at))));
         }
         ahead
+    }
+
+    /// Not before `until`; the plan is made again then.
+    pub fn not_before(&self, until: Timestamp, why: impl FnOnce() -> Blocked) -> May {
+        if self.before(until) { why().until(until).yet() } else { Ok(()) }
     }
 
     /// The collected questions, and the latest time for the next look.
@@ -312,7 +322,7 @@ impl<'a> Scene<'a> {
 
     /// Whether a host has a reason to be on and is being woken or not quite ready.
     pub fn coming(&self, host: &HostName) -> bool {
-        let open = !self.left_alone(host) && !self.drained(host) && !is_outside(self, host);
+        let open = !self.left_alone(host) && !self.drained(host) && !is_outside(self.seen, host);
         let waking = matches!(self.state(host), HostState::Waking(_)) || self.called.contains(host);
         open && self.wanted(host) && waking
     }

@@ -3,11 +3,11 @@
 //!
 //! **Does not know:** why it is to stop.
 
-use super::migratable::serves_device;
-use super::rules::{backoff, could_not_stop, locked};
+use super::migratable::device_allows_stop;
+use super::rules::{backoff, could_not_stop, unlocked};
 use super::scene::Scene;
 use crate::ledger::Tried;
-use crate::reasons::{Guest, May, Not, blocked};
+use crate::reasons::{Guest, May, blocked};
 use crate::words::cause;
 
 pub fn may_shut_down(scene: &Scene<'_>, guest: Guest<'_>) -> May {
@@ -16,19 +16,16 @@ pub fn may_shut_down(scene: &Scene<'_>, guest: Guest<'_>) -> May {
     if scene.ledger.at_work_on(vmid) {
         return Ok(());
     }
-    let ignores = || {
-        let (failed, until) = could_not_stop(scene, guest, Tried::Stop)?;
+    if guest.ha.is_some() {
+        return runs_on(cause!("ha")).yet();
+    }
+    unlocked(guest, guest.lock.as_deref())?;
+    device_allows_stop(scene, vmid, None).or_else(|not| runs_on(not.to_string()).yet())?;
+    if let Some((failed, until)) = could_not_stop(scene, guest, Tried::Stop) {
         let (why, at) = (failed.because.as_deref().unwrap_or("no answer"), format!("{until:.0}"));
-        Some(runs_on(cause!("unresponsive", why, at)).until(until))
-    };
-    let serves =
-        || serves_device(scene, vmid, None).map(|it| runs_on(format!("it {}", it.sentence)));
-    (guest.ha.is_some().then(|| runs_on(cause!("ha"))))
-        .or_else(|| guest.lock.as_ref().map(|lock| locked(guest, lock)))
-        .or_else(serves)
-        .or_else(ignores)
-        .or_else(|| backoff(scene, vmid, host))
-        .map_or(Ok(()), |blocked| Err(Not::Yet(blocked)))
+        return runs_on(cause!("unresponsive", why, at)).until(until).yet();
+    }
+    backoff(scene, vmid, host)
 }
 
 /// Whether a guest is batch work that ends when another one needs its room.

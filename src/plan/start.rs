@@ -15,14 +15,14 @@ use jiff::Timestamp;
 use super::affinity::along;
 use super::capacity::{Candidate, Promised, first_cause, has_room, place_all};
 use super::cards;
-use super::migratable::quoted;
+
 use super::pacing::migrate;
-use super::rules::{backoff, locked, waits};
+use super::rules::{backoff, unlocked, waits};
 use super::scene::{Scene, StageOutput};
 use super::stopping::startup_order;
 use crate::cluster::{HostName, Question, REPORTED_WITHIN, RunState, Vmid, What};
 use crate::ledger::{GuestState, StopCause, Tried};
-use crate::reasons::{Blocked, Brings, Guest, Not, timed};
+use crate::reasons::{Blocked, Brings, Guest, May, Not, timed};
 use crate::request::{Move, Request};
 use crate::words::cause;
 
@@ -149,22 +149,22 @@ pub fn fetch(
 ) -> StageOutput {
     let purpose = Move::Place(one.guest.vmid, host.clone());
     let because = if one.asked { cause!("step/asked") } else { cause!("step/belongs") };
-    if let Some(blocked) = against(scene, one.guest) {
-        return StageOutput::blocked(blocked);
-    }
     let guest = one.guest;
-    let requests = match migrate(scene, guest, host) {
-        Ok(request) => room(scene, promised, guest, host).map(|()| vec![request]),
-        Err(Not::Asked) => Ok(vec![]),
-        Err(Not::Bound(Blocked { sentence, remedy, .. })) => {
-            Err(cause!("stopped_there", sentence, from = guest.host, remedy))
-        }
-        Err(not) => Err(quoted(not)),
-    };
-    match requests {
-        Err(why) if !scene.unmeasured(host) => StageOutput::blocked(waits(guest.vmid, host, why)),
-        requests => StageOutput::moving(purpose, because, requests.unwrap_or_default()),
+    if let Err(not) = may_start(scene, guest) {
+        return StageOutput::objections([&not]);
     }
+    let request = migrate(scene, guest, host);
+    let why = match request.and_then(|it| room(scene, promised, guest, host).map(|()| it)) {
+        Ok(request) => return StageOutput::moving(purpose, because, vec![request]),
+        Err(not) if not == Not::Asked || scene.unmeasured(host) => {
+            return StageOutput::moving(purpose, because, vec![]);
+        }
+        Err(Not::Bound(Blocked { sentence, remedy, .. })) => {
+            cause!("stopped_there", sentence, from = guest.host, remedy)
+        }
+        Err(not) => not.to_string(),
+    };
+    StageOutput::blocked(waits(guest.vmid, host, why))
 }
 
 /// Starts the guests on `host` that should run there.
@@ -184,13 +184,13 @@ pub fn start(
             part.add(StageOutput::moving(place, cause!("step/reads"), vec![]));
             continue;
         }
-        match against(scene, one.guest) {
-            Some(blocked) => {
+        match may_start(scene, one.guest) {
+            Err(not) => {
                 // Its memory stays reserved.
                 let _kept = room(scene, promised, one.guest, host);
-                part.add(StageOutput::blocked(blocked));
+                part.add(StageOutput::objections([&not]));
             }
-            None => able.push((if one.asked { 0 } else { startup_order(scene, vmid) }, one)),
+            Ok(()) => able.push((if one.asked { 0 } else { startup_order(scene, vmid) }, one)),
         }
     }
     able.sort_by_key(|(order, one)| (*order, one.guest.vmid));
@@ -241,13 +241,8 @@ fn read(scene: &Scene<'_>, vmid: Vmid, host: &HostName) -> bool {
 
 /// Whether a guest was started a moment ago, which PVE's report does not show yet.
 fn begun(scene: &Scene<'_>, guest: Guest<'_>) -> bool {
-    let stopped = guest.record.last.as_ref().map(|last| last.at);
-    scene.seen.tasks.iter().any(|task| {
-        let starts = task.guest == Some(guest.vmid) && task.what == What::Start;
-        let shown = task.ended_at.unwrap_or(task.started) + REPORTED_WITHIN;
-        let since = Some(task.started) > stopped && task.succeeded() != Some(false);
-        starts && since && scene.before(shown)
-    })
+    let start = scene.seen.start_of(guest.vmid, guest.record.last.as_ref().map(|last| last.at));
+    start.is_some_and(|task| scene.before(task.ended_at.unwrap_or(task.started) + REPORTED_WITHIN))
 }
 
 /// `startup: up=`: the delay before the next guest starts.
@@ -296,36 +291,27 @@ fn missing_storage<'a>(scene: &'a Scene<'_>, vmid: Vmid, host: &HostName) -> Opt
     missing.find(|name| facts.needed.contains(*name))
 }
 
-/// Why a guest that should run cannot be started now.
-fn against(scene: &Scene<'_>, guest: Guest<'_>) -> Option<Blocked> {
+fn may_start(scene: &Scene<'_>, guest: Guest<'_>) -> May {
     let (vmid, host) = (guest.vmid, &guest.host);
     // Without quorum PVE starts no guest, so nothing else needs to be checked.
     if scene.seen.quorate == Some(false) {
-        return Some(waits(vmid, host, cause!("no_quorum")));
+        return waits(vmid, host, cause!("no_quorum")).yet();
     }
-    if let Some(blocked) = backoff(scene, vmid, host) {
-        return Some(blocked);
-    }
+    backoff(scene, vmid, host)?;
     if startall_runs(scene, host) {
-        return Some(waits(vmid, host, cause!("startall", host)));
+        return waits(vmid, host, cause!("startall", host)).yet();
     }
     let asleep = super::machines::storage_asleep(scene, vmid);
     if let Some(name) = asleep.or_else(|| missing_storage(scene, vmid, host)) {
-        let why = cause!("storage_inactive", name, target = host);
-        return Some(waits(vmid, host, why));
+        return waits(vmid, host, cause!("storage_inactive", name, target = host)).yet();
     }
     // A hibernated guest is locked too, and its start resumes it.
-    guest.busy_lock().map(|lock| locked(guest, lock))
+    unlocked(guest, guest.busy_lock())
 }
 
 /// Promises the guest its memory on `host`, and space for the disks that migrate with it, if there
 /// is enough.
-fn room(
-    scene: &Scene<'_>,
-    promised: &mut Promised,
-    guest: Guest<'_>,
-    host: &HostName,
-) -> Result<(), String> {
+fn room(scene: &Scene<'_>, promised: &mut Promised, guest: Guest<'_>, host: &HostName) -> May {
     let mut candidate = Candidate::new(guest, vec![(host.clone(), 0)]);
     candidate.along = along(scene, guest, host);
     if guest.host == *host {

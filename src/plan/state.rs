@@ -1,19 +1,35 @@
 //! Where each host stands between on and off: one value, read by everything that shows a host.
 //!
-//! Most of it follows from the observation and the ledger. Whether a host without a reason to be on
-//! is on its way off is decided by `power_off`; how far it has come is decided here.
+//! Most of it follows from the observation and the ledger. The plan adds only what it has
+//! decided for hosts that are on, as [`Courses`].
 //!
 //! **Does not know:** its reasons to be on.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use crate::cluster::{Answer, HostName, Question, shutting_down};
-use crate::ledger::Presence;
-use crate::reasons::Facts;
+use jiff::Timestamp;
+
+use crate::cluster::{Answer, HostName, Observation, Question, shutting_down};
+use crate::ledger::{Ledger, Presence};
+use crate::request::Request;
 use crate::words::{StageCode, StateCode};
 
 /// A host that joined this recently and is not ready yet is still coming up.
 const BOOTS_WITHIN: Duration = Duration::from_secs(900);
+/// Guests that arrive later than this after their host was ready come for a new reason.
+const SETTLES_WITHIN: Duration = Duration::from_secs(1800);
+/// How long an answer on whether a host is up is valid.
+const UP_FOR: Duration = Duration::from_secs(90);
+
+/// What a plan has decided for hosts that are on.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Courses {
+    /// They are on their way off.
+    pub sleeping: BTreeSet<HostName>,
+    /// Guests are on their way to them.
+    pub filling: BTreeSet<HostName>,
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum HostState {
@@ -102,64 +118,69 @@ impl HostState {
     }
 }
 
-pub fn state(facts: &Facts<'_>, host: &HostName) -> HostState {
-    let record = facts.ledger.host(host);
-    let look = facts.seen.hosts.get(host);
-    let wake = facts.ledger.waking(host);
-    let called = wake.is_some_and(|wake| wake.wake_rounds > 0);
-    match look.and_then(|look| look.member) {
-        None => HostState::Unknown,
-        Some(true) if facts.ledger.stopping().contains(host) => {
-            HostState::Sleeping(Sleep::PoweringOff)
+impl Courses {
+    pub fn states<'h>(
+        &self,
+        hosts: impl Iterator<Item = &'h HostName>,
+        seen: &Observation,
+        ledger: &Ledger,
+        now: Timestamp,
+    ) -> BTreeMap<HostName, HostState> {
+        hosts.map(|host| (host.clone(), self.state(host, seen, ledger, now))).collect()
+    }
+
+    fn state(
+        &self,
+        host: &HostName,
+        seen: &Observation,
+        ledger: &Ledger,
+        now: Timestamp,
+    ) -> HostState {
+        let (record, look) = (ledger.host(host), seen.hosts.get(host));
+        let Some(member) = look.and_then(|look| look.member) else { return HostState::Unknown };
+        let stopping = ledger.stopping().contains(host);
+        if !member {
+            let called = ledger.waking(host).is_some_and(|wake| wake.wake_rounds > 0);
+            return match record.presence() {
+                _ if is_outside(seen, host) => HostState::Waking(Wake::Booting),
+                _ if called => HostState::Waking(Wake::Calling),
+                Presence::Lost => HostState::Lost,
+                // The journal does not know how it left. Only a power-off by `spot` is certain.
+                Presence::On if !stopping => HostState::Lost,
+                Presence::Off | Presence::On | Presence::Unseen => HostState::Off,
+            };
         }
-        Some(true) if shut_by_others(facts, host) => HostState::ShutByOthers,
-        Some(true) => {
-            let young = record.since.is_none_or(|since| facts.now < since + BOOTS_WITHIN);
-            let uptime = look.and_then(|look| look.uptime_seconds);
-            let long_up = uptime.is_some_and(|uptime| Duration::from_secs(uptime) > BOOTS_WITHIN);
-            let waking = record.ready.is_none() && young && !long_up;
-            if waking { HostState::Waking(Wake::Booting) } else { HostState::On }
+        let young = record.since.is_none_or(|since| now < since + BOOTS_WITHIN)
+            && look.and_then(|look| look.uptime_seconds) <= Some(BOOTS_WITHIN.as_secs());
+        let settles = record.ready.is_some_and(|ready| now < ready + SETTLES_WITHIN);
+        // PVE lists a guest at its target before it has arrived.
+        let leaves = |it: &Request| it.guest().is_some() && it.hosts()[0] == host;
+        let empty = || {
+            !ledger.requested().any(leaves)
+                && !seen.guests_on(host).any(|(_, guest)| !guest.template && guest.status.may_run())
+        };
+        match self.sleeping.contains(host) {
+            _ if stopping => HostState::Sleeping(Sleep::PoweringOff),
+            _ if shutting_down(&seen.tasks, host, record.booted.or(record.since), now) => {
+                HostState::ShutByOthers
+            }
+            _ if young && record.ready.is_none() => HostState::Waking(Wake::Booting),
+            true if empty() => HostState::Sleeping(Sleep::Confirming),
+            true if under_way(ledger, host) => HostState::Sleeping(Sleep::Draining),
+            true => HostState::Sleeping(Sleep::Checking),
+            false if settles && self.filling.contains(host) => HostState::Waking(Wake::Settling),
+            false => HostState::On,
         }
-        Some(false) if is_outside(facts, host) => HostState::Waking(Wake::Booting),
-        Some(false) if called => HostState::Waking(Wake::Calling),
-        Some(false) => match record.presence() {
-            Presence::Lost => HostState::Lost,
-            // It left, and the journal does not know how. Only a power-off by `spot` is certain.
-            Presence::On if !facts.ledger.stopping().contains(host) => HostState::Lost,
-            Presence::Off | Presence::On | Presence::Unseen => HostState::Off,
-        },
     }
 }
 
-/// How far a host is on its way off.
-pub fn sleeping(facts: &Facts<'_>, host: &HostName) -> HostState {
-    HostState::Sleeping(if facts.ledger.stopping().contains(host) {
-        Sleep::PoweringOff
-    } else if facts.empty(host) {
-        Sleep::Confirming
-    } else if under_way(facts, host) {
-        Sleep::Draining
-    } else {
-        Sleep::Checking
-    })
-}
-
 /// Whether guests leave a host for its power-off, or were stopped for it and are still down.
-pub fn under_way(facts: &Facts<'_>, host: &HostName) -> bool {
-    facts.ledger.emptying(host) || facts.ledger.stopped_for_power_off(host).is_some()
+pub fn under_way(ledger: &Ledger, host: &HostName) -> bool {
+    ledger.emptying(host) || ledger.stopped_for_power_off(host).is_some()
 }
-
-/// How long an answer on whether a host is up is valid.
-const UP_FOR: Duration = Duration::from_secs(90);
 
 /// Whether a host is on but not a member: its own API answers, and the others do not see it.
-pub fn is_outside(facts: &Facts<'_>, host: &HostName) -> bool {
-    let up = facts.seen.answer(&Question::Up(host.clone()), UP_FOR);
-    facts.seen.is_absent(host) && up == Some(&Answer::Up(true))
-}
-
-fn shut_by_others(facts: &Facts<'_>, host: &HostName) -> bool {
-    let record = facts.ledger.host(host);
-    let up_since = record.booted.or(record.since);
-    shutting_down(&facts.seen.tasks, host, up_since, facts.now)
+pub fn is_outside(seen: &Observation, host: &HostName) -> bool {
+    seen.is_absent(host)
+        && seen.answer(&Question::Up(host.clone()), UP_FOR) == Some(&Answer::Up(true))
 }

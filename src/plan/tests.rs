@@ -364,6 +364,9 @@ fn a_hidden_pool_does_not_count_as_a_cluster_that_is_not_seen() {
         quorate: Some(true),
         ..Observation::blank(now())
     };
-    let code = super::glance(&policy, &seen, super::unclear).map(|blocked| blocked.code);
+    let code = super::glance(&policy, &seen, super::may_act)
+        .unwrap_err()
+        .blocked()
+        .map(|it| it.code.clone());
     assert_eq!(code, Some(crate::words::BlockCode::PoolHidden));
 }

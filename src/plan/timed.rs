@@ -24,7 +24,7 @@ pub fn stop(scene: &Scene<'_>) -> (StageOutput, BTreeSet<Vmid>) {
         }
         match may_shut_down(scene, guest) {
             Ok(()) => going.push((guest, why)),
-            Err(not) => part.add(StageOutput::objections(&[not])),
+            Err(not) => part.add(StageOutput::objections([&not])),
         }
     }
     // Their configurations say when their turn is, and how long they may take.
@@ -33,8 +33,7 @@ pub fn stop(scene: &Scene<'_>) -> (StageOutput, BTreeSet<Vmid>) {
     };
     let read = going.iter().filter(asked).count() == 0;
     // One that the safety check has refused holds up no other.
-    let refused = scene.ledger.blocked.iter().filter(|(_, standing)| standing.refused);
-    let refused: BTreeSet<Vmid> = refused.filter_map(|(key, _)| key.guest).collect();
+    let refused: BTreeSet<Vmid> = scene.ledger.refused().filter_map(|key| key.guest).collect();
     let next = going.iter().filter(|(guest, _)| !refused.contains(&guest.vmid));
     let turn = next.map(|(guest, _)| startup_order(scene, guest.vmid)).max();
     for (guest, why) in &going {

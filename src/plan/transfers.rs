@@ -63,46 +63,30 @@ struct Running {
     idle: f64,
 }
 
-impl Network<'_> {
-    /// The indexes of `waiting` that begin now, given those that are `running` (with their
-    /// remaining bytes).
-    pub fn begin(&self, waiting: &[Transfer], running: &[Transfer]) -> Vec<usize> {
-        match self.best(waiting, running) {
-            Some((_, first)) => first,
-            None => {
-                let running: Vec<Running> = running.iter().map(|one| self.run(*one)).collect();
-                let begun = self.pick(&mut self.queue(waiting), &running, false);
-                begun.into_iter().map(|one| one.index).collect()
-            }
-        }
-    }
-
+pub struct Schedule {
     /// How long it takes until the last transfer has ended.
-    pub fn lasts(&self, waiting: &[Transfer], running: &[Transfer]) -> Duration {
-        let tried = self.best(waiting, running).map(|(seconds, _)| seconds);
-        // If there are too many to simulate, the lower bound is used.
-        let seconds = tried.unwrap_or_else(|| self.least(waiting, running));
-        Duration::from_secs_f64(seconds.clamp(0.0, 1e9))
-    }
+    pub lasts: Duration,
+    /// The indexes of the waiting transfers that begin now.
+    pub begin: Vec<usize>,
+}
 
-    /// The schedule that ends first: its end, and the transfers that begin at once. `None` if there
-    /// are too many to simulate.
-    fn best(&self, waiting: &[Transfer], running: &[Transfer]) -> Option<(f64, Vec<usize>)> {
-        if waiting.len() > TRIED {
-            return None;
-        }
-        let careful = self.play(waiting, running, true);
-        if careful.0 <= self.least(waiting, running) * GOOD_ENOUGH {
-            return Some(careful);
-        }
-        let eager = self.play(waiting, running, false);
-        Some(if eager.0 < careful.0 { eager } else { careful })
-    }
-
-    /// The lower bound: no order ends sooner than its busiest host.
-    fn least(&self, waiting: &[Transfer], running: &[Transfer]) -> f64 {
-        let running: Vec<Running> = running.iter().map(|one| self.run(*one)).collect();
-        self.loads(&self.queue(waiting), &running).into_iter().fold(0.0, f64::max)
+impl Network<'_> {
+    /// The schedule that ends first, given the transfers that are `running` (with their remaining
+    /// bytes).
+    pub fn schedule(&self, waiting: &[Transfer], running: &[Transfer]) -> Schedule {
+        let begun: Vec<Running> = running.iter().map(|one| self.run(*one)).collect();
+        // No order ends sooner than its busiest host.
+        let least = self.loads(&self.queue(waiting), &begun).into_iter().fold(0.0, f64::max);
+        let (seconds, begin) = if waiting.len() > TRIED {
+            let picked = self.pick(&mut self.queue(waiting), &begun, false);
+            (least, picked.into_iter().map(|one| one.index).collect())
+        } else {
+            let careful = self.play(waiting, running, true);
+            let eager =
+                (careful.0 > least * GOOD_ENOUGH).then(|| self.play(waiting, running, false));
+            eager.filter(|eager| eager.0 < careful.0).unwrap_or(careful)
+        };
+        Schedule { lasts: Duration::from_secs_f64(seconds.clamp(0.0, 1e9)), begin }
     }
 
     /// Simulates a schedule to its end and returns that end, with the transfers that begin at once.
@@ -295,9 +279,12 @@ mod tests {
     fn no_host_exceeds_its_transfer_limit() {
         let links = [Link { bytes_per_second: GIGABIT, at_once: 1 }; 4];
         let waiting = [transfer(0, 1, 1.0), transfer(0, 2, 8.0), transfer(3, 2, 2.0)];
-        assert_eq!(network(&links).begin(&waiting, &[]), [1]);
-        assert_eq!(network(&links).begin(&waiting, &[transfer(0, 3, 1.0)]), [] as [usize; 0]);
-        assert_eq!(network(&links).begin(&waiting, &[transfer(0, 1, 1.0)]), [2]);
+        assert_eq!(network(&links).schedule(&waiting, &[]).begin, [1]);
+        assert_eq!(
+            network(&links).schedule(&waiting, &[transfer(0, 3, 1.0)]).begin,
+            [] as [usize; 0]
+        );
+        assert_eq!(network(&links).schedule(&waiting, &[transfer(0, 1, 1.0)]).begin, [2]);
     }
 
     #[test]
@@ -306,10 +293,10 @@ mod tests {
         // 2.
         let links = [Link { bytes_per_second: GIGABIT, at_once: 1 }; 3];
         let waiting = [transfer(2, 1, 4.0), transfer(0, 1, 4.0), transfer(0, 2, 5.0)];
-        let lasts = network(&links).lasts(&waiting, &[]);
+        let lasts = network(&links).schedule(&waiting, &[]).lasts;
         let bound = 9.0 * GIB / GIGABIT;
         assert!(lasts.as_secs_f64() < bound * 1.5, "{lasts:?}, at least {bound} s");
-        assert_eq!(network(&links).begin(&waiting, &[]).len(), 1);
+        assert_eq!(network(&links).schedule(&waiting, &[]).begin.len(), 1);
     }
 
     #[test]
@@ -317,7 +304,7 @@ mod tests {
         let links = [Link { bytes_per_second: GIGABIT, at_once: 1 }; 2];
         let late = Transfer { class: 2, ..transfer(0, 1, 9.0) };
         let early = Transfer { class: 1, ..transfer(0, 1, 1.0) };
-        assert_eq!(network(&links).begin(&[late, early], &[]), [1]);
+        assert_eq!(network(&links).schedule(&[late, early], &[]).begin, [1]);
     }
 
     #[test]
@@ -325,25 +312,25 @@ mod tests {
         let links =
             [10.0, 1.0, 1.0].map(|wide| Link { bytes_per_second: wide * GIGABIT, at_once: 2 });
         let waiting = [transfer(0, 1, 1.0), transfer(0, 2, 1.0)];
-        let seconds = network(&links).lasts(&waiting, &[]).as_secs_f64();
+        let seconds = network(&links).schedule(&waiting, &[]).lasts.as_secs_f64();
         assert!((seconds - GIB / GIGABIT).abs() < 0.01, "side by side: {seconds}");
         let limited = Network { each: Some(GIGABIT / 2.0), ..network(&links) };
-        let seconds = limited.lasts(&waiting, &[]).as_secs_f64();
+        let seconds = limited.schedule(&waiting, &[]).lasts.as_secs_f64();
         assert!((seconds - 2.0 * GIB / GIGABIT).abs() < 0.01, "half as fast: {seconds}");
     }
 
     #[test]
     fn an_empty_schedule_takes_no_time() {
-        assert_eq!(network(&[]).lasts(&[], &[]), Duration::ZERO);
-        assert_eq!(network(&[]).begin(&[], &[]), [] as [usize; 0]);
+        assert_eq!(network(&[]).schedule(&[], &[]).lasts, Duration::ZERO);
+        assert_eq!(network(&[]).schedule(&[], &[]).begin, [] as [usize; 0]);
     }
 
     #[test]
     fn a_thousand_transfers_are_ordered_without_a_search() {
         let links = [Link { bytes_per_second: GIGABIT, at_once: 2 }; 4];
         let waiting: Vec<Transfer> = (0..1000).map(|n| transfer(0, 1 + n % 3, 1.0)).collect();
-        assert_eq!(network(&links).begin(&waiting, &[]).len(), 2);
+        assert_eq!(network(&links).schedule(&waiting, &[]).begin.len(), 2);
         let bound = 1000.0 * GIB / GIGABIT;
-        assert!(network(&links).lasts(&waiting, &[]).as_secs_f64() >= bound - 1.0);
+        assert!(network(&links).schedule(&waiting, &[]).lasts.as_secs_f64() >= bound - 1.0);
     }
 }

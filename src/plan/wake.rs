@@ -13,13 +13,13 @@ use super::scene::{Scene, StageOutput};
 use super::state::{HostState, is_outside};
 use super::ways::{self, EVERY, FIRST_PACKETS, Next, pause_after};
 use crate::cluster::{Answer, HostName, PACKET, Question};
-use crate::ledger::{Leaving, Tried};
+use crate::ledger::{Failure, Leaving, Tried};
 use crate::policy::Host;
 use crate::reasons::news::{SILENT_FOR, wake_failed};
-use crate::reasons::{Blocked, Desired, Reason, Source, Urgency, blocked, unwoken};
+use crate::reasons::{Desired, May, Reason, Source, Urgency, blocked, unwoken};
 use crate::request::{Move, Request};
 use crate::undertaking::Stage;
-use crate::words::{about, cause, list, phrase, row};
+use crate::words::{about, cause, list, phrase};
 
 #[derive(Default)]
 pub struct Wakes {
@@ -52,7 +52,8 @@ pub fn wake(scene: &mut Scene<'_>) -> Wakes {
             HostState::ShutByOthers => leaving(host, cause!("shut_by_hand")),
             HostState::Unknown => StageOutput::default(),
         };
-        let waits = storage_first(scene, host, case).is_some_and(|it| part.blocked.contains(&it));
+        let waits = storage_first(scene, host, case)
+            .is_err_and(|not| part.blocked.first() == not.blocked());
         let sends = part.moves.iter().any(|planned| !planned.requests.is_empty());
         if sends {
             wakes.next = Some(scene.now + FIRST_PACKETS[1]);
@@ -136,13 +137,13 @@ fn up_already(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desire
 
 /// The host is off: sends packets unless something prevents it.
 fn call(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) -> StageOutput {
-    if is_outside(scene, host) {
+    if is_outside(scene.seen, host) {
         return up_already(scene, host, settings, case);
     }
-    if let Some(blocked) =
-        against(scene, host, settings, case).filter(|_| !ways::is_cut(scene, host))
+    if let Err(not) = may_wake(scene, host, settings, case)
+        && !ways::is_cut(scene, host)
     {
-        return StageOutput::blocked(blocked);
+        return StageOutput::objections([&not]);
     }
     let purpose = Move::Wake(host.clone());
     let open = scene.ledger.undertaking(&purpose);
@@ -164,19 +165,19 @@ fn call(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) -> 
                     phrase!(MACHINES, "way/none", host, ways = list(tried.iter().map(|it| &it.way)))
                 }
             };
-            let failed = scene.ledger.host(host).failure(Tried::Wake);
-            let anew = failed.is_some_and(|failed| news(scene, host, case, failed.at));
-            let entries = wake_failed(scene, host, &because, anew);
-            let follows = StageOutput { entries, ..StageOutput::default() };
+            let failed = Failure::again(last_failure(scene, host, case), scene.now, None);
+            let entries = wake_failed(scene, host, &because, failed.times);
+            let follows = StageOutput {
+                entries,
+                ..StageOutput::objections(&backoff(scene, host, &failed).err())
+            };
             return StageOutput::ending(open.id, Stage::Failed, because).and(follows);
         }
     };
     let unsent = open.and_then(|open| {
         let why = open.unsent.as_ref()?;
         Some(match open.ways.last().filter(|tried| tried.way != PACKET) {
-            Some(tried) => {
-                Blocked::from(row!(MACHINES, "not_sent", host, way = tried.way, why)).host(host)
-            }
+            Some(tried) => blocked!(MACHINES, "not_sent", host, way = tried.way, why),
             None => blocked!("not_sent", host, why),
         })
     });
@@ -200,53 +201,47 @@ fn packets(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Next {
     if scene.before(due) { Next::Wait } else { send() }
 }
 
-/// Why the host cannot be woken now.
-fn against(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) -> Option<Blocked> {
+fn may_wake(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) -> May {
     let record = scene.ledger.host(host);
     if !settings.can_wake() {
-        return Some(blocked!("no_mac", host));
+        return blocked!("no_mac", host).never();
     }
-    let sources = || case.reasons.iter().map(|reason| &reason.source);
-    if let Some(blocked) = unwoken::why(scene, host, &case.reasons) {
-        return Some(blocked);
-    }
+    unwoken::may_wake(scene, host, &case.reasons)?;
     // A lost host is called at once, and may have lost its power together with its storage.
     let calling = scene.ledger.waking(host).is_some();
-    let lost = record.off.is_some_and(|off| off.is_unwanted());
-    let storage = storage_first(scene, host, case).filter(|_| lost || !calling);
-    if calling || storage.is_some() {
-        return storage;
+    if !calling || record.off.is_some_and(|off| off.is_unwanted()) {
+        storage_first(scene, host, case)?;
     }
+    if calling {
+        return Ok(());
+    }
+    let sources = || case.reasons.iter().map(|reason| &reason.source);
     // An open window, a command and a rescue do not wait for `min_off`; an early start for a window
-    // and a signal do.
+    // and a signal do. When a host went off before the first look is unknown.
     let early = sources().all(|source| source.urgency() == Urgency::Early);
-    let off = record.off.map(|off| off.at);
-    // For a host that was off at the first look, the time of its shutdown is unknown.
-    let seen = record.off.is_some_and(|off| off.by != Leaving::BeforeFirstLook);
-    if let Some(until) = off.map(|off| off + settings.min_off).filter(|_| early && seen)
-        && scene.before(until)
-    {
-        return Some(blocked!("min_off", host).until(until));
+    if let Some(off) = record.off.filter(|off| early && off.by != Leaving::BeforeFirstLook) {
+        scene.not_before(off.at + settings.min_off, || blocked!("min_off", host))?;
     }
     // The host may still be shutting down, and then its packet would prove nothing.
-    let proving = sources().any(|source| *source == Source::Proving);
-    if let Some(until) = off.map(|off| off + SILENT_FOR).filter(|_| proving)
-        && scene.before(until)
-    {
-        return Some(blocked!("not_silent_yet", host).until(until));
+    if let Some(off) = record.off.filter(|_| sources().any(|source| *source == Source::Proving)) {
+        scene.not_before(off.at + SILENT_FOR, || blocked!("not_silent_yet", host))?;
     }
-    let failed = record.failure(Tried::Wake)?;
-    let until = failed.until(Tried::Wake);
+    last_failure(scene, host, case).map_or(Ok(()), |failed| backoff(scene, host, failed))
+}
+
+fn backoff(scene: &Scene<'_>, host: &HostName, failed: &Failure) -> May {
     let times = match failed.times {
         1 => "one attempt".to_owned(),
         many => format!("{many} attempts"),
     };
-    (!news(scene, host, case, failed.at) && scene.before(until))
-        .then(|| blocked!("wake_failing", host, times).until(until))
+    scene.not_before(failed.until(Tried::Wake), || blocked!("wake_failing", host, times))
 }
 
-/// Whether a new reason has appeared since then, or another policy, which may correct an address.
-fn news(scene: &Scene<'_>, host: &HostName, case: &Desired, since: Timestamp) -> bool {
+/// The last failed wake, unless a new reason has appeared since, or another policy, which may
+/// correct an address.
+fn last_failure<'a>(scene: &Scene<'a>, host: &HostName, case: &Desired) -> Option<&'a Failure> {
+    let failed = scene.ledger.host(host).failure(Tried::Wake)?;
+    let since = failed.at;
     let newer = |one: &Reason| {
         one.source.urgency() != Urgency::Vital && one.since > since && one.since <= scene.now
     };
@@ -255,5 +250,5 @@ fn news(scene: &Scene<'_>, host: &HostName, case: &Desired, since: Timestamp) ->
     let lost = scene.seen.quorate == Some(false)
         && others.any(|(_, one)| one.off.is_some_and(|off| off.at > since));
     let policy = scene.ledger.policy_taken() > Some(since);
-    case.reasons.iter().any(newer) || lost || policy
+    (!(case.reasons.iter().any(newer) || lost || policy)).then_some(failed)
 }

@@ -12,7 +12,7 @@ use super::wake::left_to_owner;
 use crate::cluster::{HostName, RunState};
 use crate::ledger::{GuestState, PausedBy, Presence, Tried};
 use crate::reasons::{Blocked, Brings, Reason, blocked, cheapest, signal};
-use crate::words::{about, cause, remedied};
+use crate::words::{about, cause};
 
 /// A request that takes longer is reported.
 const SLOW_REQUEST: Duration = Duration::from_secs(3600);
@@ -72,11 +72,11 @@ fn of_host(scene: &Scene<'_>, host: &HostName) -> Vec<Blocked> {
             blocked!("host_frozen", host)
         });
     }
-    if is_outside(scene, host) {
+    if is_outside(scene.seen, host) {
         blocked.push(blocked!("outside", host));
     } else if record.presence() == Presence::Lost && !record.off.is_some_and(|off| off.in_order) {
         blocked.push(match machine {
-            true => Blocked::from(remedied!(MACHINES, "host_missing", host)).host(host),
+            true => blocked!(MACHINES, "host_missing", host),
             false => blocked!("host_missing", host),
         });
     }

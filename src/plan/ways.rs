@@ -15,10 +15,9 @@ use crate::cluster::machine::OFF_PROVEN_AFTER;
 use crate::cluster::{HostName, Observation, PACKET, Question, WayKind};
 use crate::policy::{Host, Policy};
 use crate::reasons::ways::{untested, usable};
-use crate::reasons::{Blocked, Facts};
+use crate::reasons::{Blocked, Facts, blocked};
 use crate::request::{Request, WakeStep};
 use crate::undertaking::WayTry;
-use crate::words::row;
 
 /// When the first packets are sent, counted from the beginning of a wake.
 pub const FIRST_PACKETS: [Duration; 5] = [
@@ -141,13 +140,12 @@ fn measures(seen: &Observation, way: &str) -> bool {
 pub fn unknown_ways(policy: &Policy, seen: &Observation) -> Vec<Blocked> {
     let mut blocked = Vec::new();
     for (host, settings) in policy.hosts() {
-        let mut tell = |row| blocked.push(Blocked::from(row).host(host));
         let switches = |way: &str| seen.ways.get(way).is_some_and(|way| way.kind != WayKind::Meter);
         for way in settings.wake.by.iter().filter(|way| *way != PACKET && !switches(way)) {
-            tell(row!(MACHINES, "way_unknown", host, way));
+            blocked.push(blocked!(MACHINES, "way_unknown", host, way));
         }
         if let Some(way) = settings.watts.from.as_ref().filter(|way| !measures(seen, way)) {
-            tell(row!(MACHINES, "way_unknown/meter", host, way));
+            blocked.push(blocked!(MACHINES, "way_unknown/meter", host, way));
         }
     }
     blocked

@@ -9,10 +9,11 @@ use crate::ledger::{BlockKey, Declined};
 use crate::words::{BlockCode, Text};
 
 /// A row of the table `blocked`, with the host and the guest that it is about:
-/// `blocked!("spot_stay", host, guest)`.
+/// `blocked!("spot_stay", host, guest)`. Another table is named first.
 macro_rules! blocked {
-    ($name:literal $(, $field:ident $(= $value:expr)?)* $(,)?) => {{
-        let blocked = $crate::words::remedied!(BLOCKED, $name $(, $field $(= $value)?)*);
+    ($name:literal $($fields:tt)*) => { $crate::reasons::blocked!(BLOCKED, $name $($fields)*) };
+    ($table:ident, $name:literal $(, $field:ident $(= $value:expr)?)* $(,)?) => {{
+        let blocked = $crate::words::remedied!($table, $name $(, $field $(= $value)?)*);
         let blocked = $crate::reasons::Blocked::from(blocked);
         $(let blocked =
             $crate::reasons::about!(blocked, $field, $crate::words::value!($field $($value)?));)*
@@ -86,11 +87,30 @@ impl Not {
     }
 }
 
+/// The cause, for a longer sentence.
+impl std::fmt::Display for Not {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let it = if matches!(self, Not::Bound(_)) { "it " } else { "" };
+        self.blocked().map_or(Ok(()), |blocked| write!(f, "{it}{}", blocked.sentence))
+    }
+}
+
 impl Blocked {
+    pub fn yet<T>(self) -> May<T> {
+        Err(Not::Yet(self))
+    }
+
+    pub fn never<T>(self) -> May<T> {
+        Err(Not::Never(self))
+    }
+
+    pub fn bound<T>(self) -> May<T> {
+        Err(Not::Bound(self))
+    }
+
     /// A bare cause, without a row and remedy of its own.
     fn by(sentence: String) -> Blocked {
-        let (code, remedy) = ("cause".into(), Text::default());
-        Blocked { code, host: None, guest: None, until: None, sentence, remedy }
+        ("cause", sentence, Text::default()).into()
     }
 
     /// How the journal knows it.

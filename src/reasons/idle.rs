@@ -17,7 +17,7 @@ use super::lease::{ended, standing};
 use super::reason::{Brings, Reason, Source};
 use super::schedule::{self, paused};
 use crate::cluster::{Cpu, HostName, Tier};
-use crate::ledger::{Entry, IDLE, Lease};
+use crate::ledger::{Entry, Lease, PausedBy};
 use crate::policy::Idle;
 use crate::words::{about, coded, reason};
 
@@ -86,7 +86,7 @@ fn over_on(facts: &Facts<'_>, host: &HostName, before: Option<&AnnouncedEnd>) ->
     let idle_in =
         |one: &Reason| one.source == Source::Window && one.guests == Brings::All && long(one.since);
     let pause = (!windows.is_empty() && windows.iter().all(idle_in))
-        .then(|| Entry::pause(host, IDLE, None, None));
+        .then(|| Entry::pause(host, PausedBy::Idleness, None, None));
     leases.chain(pause).collect()
 }
 

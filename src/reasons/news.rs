@@ -205,9 +205,11 @@ impl Changes<'_> {
         let in_flight: Vec<_> = self
             .ledger
             .in_flight()
-            .map(|(one, request_id, asked)| (one.id, request_id, asked.clone()))
+            .map(|(one, request_id, asked)| {
+                (one.id, one.purpose.clone(), request_id, asked.clone())
+            })
             .collect();
-        for (id, request_id, asked) in in_flight {
+        for (id, purpose, request_id, asked) in in_flight {
             let Some(outcome) = outcome(self.sight(&asked)) else { continue };
             let effective = outcome == Outcome::Effective;
             if let (Request::PowerOff { host }, Outcome::Failed { sentence }) =
@@ -217,7 +219,7 @@ impl Changes<'_> {
             }
             self.note(Entry::Progress { id, event: Event::Settled { request_id, outcome } });
             if effective {
-                self.effect(&asked);
+                self.effect(&purpose, &asked);
             } else {
                 self.left_stopped(&asked);
             }

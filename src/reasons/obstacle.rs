@@ -4,7 +4,7 @@
 //!
 //! **Does not know:** other hosts, their storages, what PVE's HA manager says.
 
-use super::blocked::{Blocked, blocked};
+use super::blocked::{Blocked, May, blocked};
 use super::facts::Guest;
 use crate::cluster::{GuestFacts, GuestKind, LocalVolume, VolumeKind};
 use crate::policy::LocalDisks;
@@ -12,15 +12,13 @@ use crate::request::Migration;
 
 /// How a guest can leave its host by its rule and its configuration, and whether its local disks
 /// are copied along.
-pub fn way(guest: Guest<'_>, runs: bool, facts: &GuestFacts) -> Result<(Migration, bool), Blocked> {
-    let device =
-        facts.devices.iter().find(|device| device.holds).map(|device| {
-            blocked!("obstacle/device", guest = guest.vmid, device = device.described())
-        });
-    let volume = || facts.local.iter().find_map(|one| held_by(guest, facts, one));
-    if let Some(obstacle) = bound_to_run(guest, runs).or(device).or_else(volume) {
-        return Err(obstacle);
+pub fn way(guest: Guest<'_>, runs: bool, facts: &GuestFacts) -> May<(Migration, bool)> {
+    may_restart(guest, runs)?;
+    if let Some(device) = facts.devices.iter().find(|device| device.holds) {
+        return blocked!("obstacle/device", guest = guest.vmid, device = device.described())
+            .bound();
     }
+    facts.local.iter().try_for_each(|one| may_take_along(guest, facts, one))?;
     let how = match (runs, guest.kind) {
         (true, GuestKind::Vm) => Migration::Live,
         (true, GuestKind::Ct) => Migration::Restart,
@@ -39,45 +37,32 @@ pub fn local_disks(guest: Guest<'_>) -> LocalDisks {
     guest.rule.map_or(LocalDisks::Replicated, |rule| rule.local_disks)
 }
 
-/// Whether a local volume keeps its guest where it is.
-fn held_by(its: Guest<'_>, facts: &GuestFacts, local: &LocalVolume) -> Option<Blocked> {
+fn may_take_along(its: Guest<'_>, facts: &GuestFacts, local: &LocalVolume) -> May {
     let (guest, volume) = (its.vmid, &local.name);
-    match local.kind {
-        VolumeKind::Iso => return Some(blocked!("obstacle/iso", guest, volume)),
-        VolumeKind::Mount => return Some(blocked!("obstacle/mount", guest, volume)),
-        VolumeKind::CloudInit => return None,
-        VolumeKind::Disk | VolumeKind::Unused => {}
-    }
-    if local.linked {
-        return Some(blocked!("obstacle/linked_clone", guest, volume));
-    }
-    let disks = local_disks(its);
-    let copied = local.replicated && !facts.replicated_to.is_empty();
-    let stays = match disks {
-        LocalDisks::Move => false,
-        LocalDisks::Replicated => !copied,
-        LocalDisks::Stay => true,
-    };
-    if stays {
-        return Some(match disks {
-            _ if local.kind == VolumeKind::Unused => blocked!("obstacle/unused", guest, volume),
-            LocalDisks::Stay => blocked!("obstacle/disk_stays", guest, volume),
-            // PVE replicates only ZFS, whose volumes are not files.
-            _ if volume.contains('/') => blocked!("obstacle/disk_file", volume).guest(guest),
-            LocalDisks::Replicated | LocalDisks::Move => {
-                blocked!("obstacle/disk", guest, volume)
-            }
-        });
-    }
+    let (disks, copied) = (local_disks(its), local.replicated && !facts.replicated_to.is_empty());
+    let stays = disks == LocalDisks::Stay || disks == LocalDisks::Replicated && !copied;
     // For a running VM, PVE mirrors disks without their snapshots, unless replication has copied
     // them already.
     let snapshots = its.kind == GuestKind::Vm && facts.snapshots && !copied;
-    snapshots.then(|| blocked!("obstacle/snapshots", guest, volume))
+    Blocked::bound(match local.kind {
+        VolumeKind::Iso => blocked!("obstacle/iso", guest, volume),
+        VolumeKind::Mount => blocked!("obstacle/mount", guest, volume),
+        VolumeKind::CloudInit => return Ok(()),
+        _ if local.linked => blocked!("obstacle/linked_clone", guest, volume),
+        VolumeKind::Unused if stays => blocked!("obstacle/unused", guest, volume),
+        _ if disks == LocalDisks::Stay => blocked!("obstacle/disk_stays", guest, volume),
+        // PVE replicates only ZFS, whose volumes are not files.
+        _ if stays && volume.contains('/') => blocked!("obstacle/disk_file", volume).guest(guest),
+        _ if stays => blocked!("obstacle/disk", guest, volume),
+        _ if snapshots => blocked!("obstacle/snapshots", guest, volume),
+        VolumeKind::Disk | VolumeKind::Unused => return Ok(()),
+    })
 }
 
 /// A running container migrates by a restart, which its rule must allow.
-pub fn bound_to_run(guest: Guest<'_>, runs: bool) -> Option<Blocked> {
-    let restarts = guest.rule.is_some_and(|rule| rule.restart);
-    (runs && guest.kind == GuestKind::Ct && !restarts)
-        .then(|| blocked!("obstacle/no_restart", guest = guest.vmid))
+pub fn may_restart(guest: Guest<'_>, runs: bool) -> May {
+    if runs && guest.kind == GuestKind::Ct && !guest.rule.is_some_and(|rule| rule.restart) {
+        return blocked!("obstacle/no_restart", guest = guest.vmid).bound();
+    }
+    Ok(())
 }

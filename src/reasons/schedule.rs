@@ -155,5 +155,5 @@ pub fn paused(facts: &Facts<'_>, host: &HostName) -> Option<Paused> {
         pause.until.or(signalled).or(opens).or(helps)
     };
     let holds = until.is_none_or(|until| facts.now < until) && !(manually && facts.enforced(host));
-    holds.then(|| Paused { by: if shut { PausedBy::Shutdown } else { pause.cause() }, until })
+    holds.then(|| Paused { by: if shut { PausedBy::Shutdown } else { pause.by.clone() }, until })
 }

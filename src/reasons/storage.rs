@@ -91,7 +91,7 @@ fn need(
     let reasons = case.filter(|case| case.left_alone.is_none()).map_or(&[][..], |it| &it.reasons);
     let on = facts.seen.is_member(host) || record.member;
     let wanted = reasons.iter().map(|reason| reason.since).min();
-    let wanted = wanted.filter(|_| on || unwoken::why(facts, host, reasons).is_none());
+    let wanted = wanted.filter(|_| on || unwoken::may_wake(facts, host, reasons).is_ok());
     let left = record.since.filter(|_| !record.member && record.came.is_some());
     let unmounts = left.is_some_and(|left| facts.now < left + UNMOUNTS_WITHIN);
     let came = record.came.filter(|_| record.off.is_none()).or(record.since);

@@ -4,20 +4,20 @@
 
 use super::facts::Facts;
 use super::reason::{Reason, Urgency};
-use super::{Blocked, blocked, outage};
+use super::{May, blocked, outage};
 use crate::cluster::HostName;
 
-pub fn why(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> Option<Blocked> {
+pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> May {
     let asked_after = |at| reasons.iter().any(|one| one.commanded() && one.since > at);
     if facts.ledger.host(host).drained().is_some_and(|drained| !asked_after(drained.since)) {
-        return Some(blocked!("off_while_emptied", host));
+        return blocked!("off_while_emptied", host).never();
     }
     // Its UPS's client found the battery too low, and older reasons know nothing of that.
     if outage::shut_down(facts, host).is_some_and(|at| !asked_after(at)) {
-        return Some(blocked!("off_on_battery", host));
+        return blocked!("off_on_battery", host).yet();
     }
     let by_schedule = |reason: &Reason| reason.source.urgency() <= Urgency::Scheduled;
     let quiet = facts.policy.quiet_now(host, facts.now);
-    let quiet = quiet.filter(|_| reasons.iter().all(by_schedule))?;
-    Some(blocked!("quiet", host).until(quiet.closes))
+    let quiet = quiet.filter(|_| reasons.iter().all(by_schedule));
+    quiet.map_or(Ok(()), |quiet| blocked!("quiet", host).until(quiet.closes).yet())
 }

@@ -59,7 +59,7 @@ impl Counter {
             }
         }
         let sample = |(host, settings)| {
-            let state = *plan.states.get(host)?;
+            let state = plan.state(host);
             let drawing = drawing(host, state, settings, (seen, ledger))?;
             let more = while_on(settings, ledger.host(host)).map_or(0.0, |on| on - drawing.watts);
             let saves = (state == HostState::Off).then_some(more.max(0.0));

@@ -17,7 +17,7 @@ use super::block_log;
 use crate::cluster::{HostName, Observation};
 use crate::gate::Ruling;
 use crate::ledger::{Declined, Entry, Ledger};
-use crate::plan::{HostState, Plan, grounds};
+use crate::plan::{Plan, grounds};
 use crate::reasons::{Blocked, blocked};
 use crate::request::{Move, Request};
 use crate::words::{BlockCode, about, advice};
@@ -32,12 +32,10 @@ const RESOLVED_WITHIN: Duration = Duration::from_secs(900);
 pub(super) struct Sleeps {
     /// Since when each host has only been waiting.
     waits: BTreeMap<HostName, Timestamp>,
-    /// The refusals that stand, with what they were requested for.
-    standing: Vec<(Move, Blocked)>,
 }
 
 impl Sleeps {
-    /// Adds the refusals to the blocks of the plan, and returns what ends in this turn.
+    /// Takes the hosts off their course whose way off ends in this turn, and returns their records.
     pub fn judge(
         &mut self,
         plan: &mut Plan,
@@ -47,30 +45,13 @@ impl Sleeps {
     ) -> Vec<Entry> {
         let mut waits = std::mem::take(&mut plan.waits);
         let mut ended: BTreeMap<HostName, Blocked> = BTreeMap::new();
-        let last = std::mem::take(&mut self.standing);
         for refusal in &ruling.refusals {
+            let Request::PowerOff { host } = &refusal.request else { continue };
             let blocked = block_log::blocked(refusal);
-            if let Request::PowerOff { host } = &refusal.request {
-                let ends = !refusal.waiting && refusal.costly;
-                let why = if refusal.waiting { contradicted(&blocked) } else { blocked.clone() };
-                if ends { &mut ended } else { &mut waits }.insert(host.clone(), why);
-                // Until it is judged again, the last refusal stands, unless it was lifted.
-                let last = ledger.host(host).declined.as_ref().filter(|_| refusal.waiting);
-                let last = last.map(|last| Blocked::declined(host, last));
-                plan.blocked.extend(last.filter(|it| ledger.blocked.contains_key(&it.key())));
-            }
-            if !refusal.waiting {
-                self.standing.push((refusal.purpose.clone(), blocked));
-            }
+            let why = if refusal.waiting { contradicted(blocked) } else { blocked };
+            let ends = !refusal.waiting && refusal.costly;
+            if ends { &mut ended } else { &mut waits }.insert(host.clone(), why);
         }
-        // While a move waits for answers, its last refusal stands.
-        for (purpose, blocked) in last {
-            let judged = self.standing.iter().any(|(known, _)| *known == purpose);
-            if !judged && plan.awaits(&purpose) {
-                self.standing.push((purpose, blocked));
-            }
-        }
-        plan.blocked.extend(self.standing.iter().map(|(_, blocked)| blocked.clone()));
         // An answer that is missing or read anew in between ends no waiting.
         let asks = |host: &HostName| !seen.whole() || plan.awaits(&Move::Rest(host.clone()));
         self.waits.retain(|host, _| waits.contains_key(host) || asks(host));
@@ -84,7 +65,7 @@ impl Sleeps {
         }
         self.waits.retain(|host, _| !ended.contains_key(host));
         let end = |(host, blocked): (HostName, Blocked)| {
-            plan.states.insert(host.clone(), HostState::On);
+            plan.courses.sleeping.remove(&host);
             // Guests that start again would change what the refusal rests on.
             let alone = ledger.stopped_for_power_off(&host).is_none();
             let declined = Declined {
@@ -107,45 +88,7 @@ impl Sleeps {
 }
 
 /// What is wrong if the needed answers never match the observation.
-fn contradicted(refused: &Blocked) -> Blocked {
+fn contradicted(refused: Blocked) -> Blocked {
     let (sentence, remedy) = advice!(REFUSALS, "never_fits", length = about(PATIENCE));
-    Blocked { code: BlockCode::Evidence, sentence, remedy: remedy.into(), ..refused.clone() }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::cluster::Moment;
-    use crate::gate::Refusal;
-    use crate::reasons::news::take;
-
-    #[test]
-    fn a_refusal_that_was_lifted_does_not_return_while_the_next_try_waits_for_answers() {
-        let (host, now) = (HostName::from("host3"), Timestamp::UNIX_EPOCH);
-        let seen = Observation::blank(Moment { civil: now, monotonic: Duration::ZERO });
-        let (code, request) = (BlockCode::Evidence, Request::PowerOff { host: host.clone() });
-        let waiting = Refusal {
-            purpose: Move::Rest(host.clone()),
-            request: request.clone(),
-            clause: "evidence",
-            code: "evidence",
-            sentence: String::new(),
-            remedy: Default::default(),
-            until: None,
-            waiting: true,
-            costly: false,
-        };
-        let ruling = Ruling { refusals: vec![waiting], ..Ruling::default() };
-        let declined = Declined { code: code.clone(), ..Declined::after(None, now) };
-        let (sentence, mut ledger) = (String::new(), Ledger::default());
-        take(&mut ledger, now, &Entry::SleepDeclined { host: host.clone(), declined }).unwrap();
-        let refused = Entry::Refused { request, clause: code.clone(), sentence: sentence.clone() };
-        let lifted = Entry::HoldLifted { code, host: Some(host), guest: None, sentence };
-        for (entry, shown) in [(refused, 1), (lifted, 0)] {
-            take(&mut ledger, now, &entry).unwrap();
-            let mut plan = Plan::default();
-            Sleeps::default().judge(&mut plan, &ruling, (&seen, &ledger), now);
-            assert_eq!(plan.blocked.len(), shown, "after {entry:?}");
-        }
-    }
+    Blocked { code: BlockCode::Evidence, sentence, remedy: remedy.into(), ..refused }
 }

@@ -251,7 +251,7 @@ async fn up_is_journaled_answered_and_carried_out_in_one_turn() {
     let asked = home.service.site.asked.borrow().clone();
     assert!(matches!(&asked[..], [Request::Wake { host, .. }] if host.as_str() == "host3"));
     let shown = report.status().hosts.iter().find(|shown| shown.name.as_str() == "host3").unwrap();
-    assert_eq!((shown.state.as_str(), shown.desired), ("resting", Some(Wants::Awake)));
+    assert_eq!((shown.state.as_str(), shown.desired), ("waking", Some(Wants::Awake)));
     assert_eq!(shown.wake.as_ref().unwrap().wake_rounds, 1);
     assert_eq!(shown.lease.as_ref().unwrap().by, "anna");
     assert!(report.revisit.since(home.service.site.now()) <= LIVELY);
@@ -278,7 +278,10 @@ async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
     let kept = |home: &Try| {
         let timeless = |lease: &Lease| Lease { since: start().civil, ..lease.clone() };
         let leases: Vec<Lease> = home.host3().leases.iter().map(timeless).collect();
-        (leases, home.host3().pause.as_ref().map(|pause| (pause.by.clone(), pause.until)))
+        (
+            leases,
+            home.host3().pause.as_ref().map(|pause| (String::from(pause.by.clone()), pause.until)),
+        )
     };
     for paused in [false, true] {
         let mut home = Try::begun(Mode::Act).await;

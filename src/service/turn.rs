@@ -56,6 +56,7 @@ impl<S: Site> Service<S> {
         self.write_down(&policy, &mut plan, &ruling, seen, now)?;
         let waiting = ruling.refusals.iter().any(|refusal| refusal.waiting);
         let asked = self.carry_out(&mut plan, ruling.cleared).await?;
+        plan.restate(seen, self.store.ledger(), now.civil);
         let anew = self.ask(&plan, ruling.questions, seen);
         let pace = self.pace(&plan, seen, waiting);
         // Work in progress waits for answers that have not been requested yet.
@@ -137,6 +138,7 @@ impl<S: Site> Service<S> {
         self.before.pool.clone_from(&plan.pool);
         let ledger = self.store.ledger();
         let declined = self.sleeps.judge(plan, ruling, (seen, ledger), now.civil);
+        plan.blocked.extend(block_log::refusals(plan, &ruling.refusals, ledger));
         let mut entries = std::mem::take(&mut plan.entries);
         entries.extend(declined);
         entries.extend(self.energy.count(

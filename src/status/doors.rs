@@ -7,7 +7,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use crate::cluster::{Behind, Door, GuestSeen, HostName, Observation, RunState, Vmid, What};
+use crate::cluster::{Behind, Door, GuestSeen, HostName, Observation, RunState, Vmid};
 use crate::ledger::{GuestState, Ledger};
 use crate::plan::Plan;
 use crate::reasons::Blocked;
@@ -116,11 +116,8 @@ impl DoorShown {
 /// PVE lists a guest as stopped for up to ten seconds after its start, but the task ends at once.
 fn runs(vmid: Vmid, guest: &GuestSeen, seen: &Observation, ledger: &Ledger) -> bool {
     let last = ledger.guests.get(&vmid).and_then(|record| record.last.as_ref());
-    let since = last.map(|last| last.at);
-    let started = seen.tasks.iter().any(|task| {
-        let its = task.guest == Some(vmid) && task.what == What::Start;
-        its && task.succeeded() == Some(true) && Some(task.started) > since
-    });
+    let start = seen.start_of(vmid, last.map(|last| last.at));
+    let started = start.is_some_and(|task| !task.running());
     let runs = last.is_some_and(|last| last.what == GuestState::Runs);
     runs || started || last.is_none() && guest.status == RunState::Running
 }

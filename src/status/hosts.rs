@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::{HoldShown, Price, ReasonShown, Savings, UndertakingShown, Usage, drawing};
 use crate::cluster::{HostName, Observation, Tier, Vmid};
 use crate::ledger::{Ended, HostRecord, Lease, Ledger, Wants};
-use crate::plan::{HostState, Plan};
+use crate::plan::Plan;
 use crate::policy::Policy;
 use crate::reasons::{Blocked, watts};
 use crate::words::{PurposeCode, ReasonCode, StageCode, StateCode, Text, phrase, takes};
@@ -200,7 +200,7 @@ impl LeaseShown {
             wants: Wants::Rest,
             until: pause.until,
             because: None,
-            by: pause.by.clone(),
+            by: pause.by.clone().into(),
             guest: None,
         });
         leases.into_iter().map(lease).chain(pause).collect()
@@ -224,7 +224,7 @@ impl View<'_> {
         let node = look.map(|look| look.node.clone());
         let leases = self.plan.desired.get(name).map_or(&record.leases, |case| &case.leases);
         let leases = LeaseShown::all(leases, record);
-        let state = self.plan.states.get(name).copied().unwrap_or(HostState::Unknown);
+        let state = self.plan.state(name);
         let watts = described.and_then(|host| watts::figures(host, record));
         let drawing =
             described.and_then(|host| drawing(name, state, host, (self.seen, self.ledger)));

@@ -126,8 +126,12 @@ fn in_force(status: &Status, ledger: &Ledger) -> BTreeSet<String> {
         let record = ledger.host(name);
         let leases = record.leases.len();
         lines.insert(format!("ledger: {name} has {leases} leases"));
-        lines
-            .extend(record.pause.iter().map(|one| format!("ledger: {name} pauses for {}", one.by)));
+        lines.extend(
+            record
+                .pause
+                .iter()
+                .map(|one| format!("ledger: {name} pauses for {}", String::from(one.by.clone()))),
+        );
         lines.extend(record.drained().map(|_| format!("ledger: {name} is drained")));
         lines.extend(record.frozen().map(|_| format!("ledger: {name} is frozen")));
     }

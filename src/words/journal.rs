@@ -19,7 +19,11 @@ pub const ROWS: &[Row] = &[
         "{by} knocked for guest {guest}{because}; {host} stays on until {until}",
         "",
     ),
-    ("lease_granted/start", "guest {guest} keeps {host} on until {until} at the latest", ""),
+    (
+        "lease_granted/start",
+        "guest {guest} is a reason for {host} to be on, until {until} at the latest",
+        "",
+    ),
     ("lease_granted/at_work", "guest {because} is at work; {host} stays on until {until}", ""),
     ("lease_granted/door", "{by} is in use and keeps {host} on{for}", ""),
     ("door_quiet", "{door} has not been used for {idle}; {host} no longer stays on for it", ""),

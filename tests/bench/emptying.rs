@@ -147,7 +147,7 @@ impl Instance {
         self.simulate(true, |waiting, running| {
             let waiting: Vec<Transfer> = waiting.iter().map(transfer).collect();
             let running: Vec<Transfer> = running.iter().map(transfer).collect();
-            network.begin(&waiting, &running)
+            network.schedule(&waiting, &running).begin
         })
     }
 

@@ -16,8 +16,9 @@ use crate::ledger::{Failure, HALF_AN_HOUR, Tried};
 use crate::plan::capacity::{Candidate, Promised, demand};
 use crate::plan::demand::Demand;
 use crate::plan::fate::{may_stop, reachable, stuck};
-use crate::plan::inhibit::{inhibitors, tagged_to_stay};
+use crate::plan::inhibit::{inhibitors, untagged};
 use crate::plan::scene::{Scene, Sight};
+use crate::policy::Inhibitor;
 use crate::reasons::schedule::{kept_off, openings};
 use crate::reasons::{Carries, Guest, Not};
 use crate::words::BlockCode;
@@ -237,7 +238,7 @@ fn is_held(scene: &Scene<'_>, host: &HostName) -> bool {
         |code: &BlockCode| *code != BlockCode::GuestStays && (code.keeps_on() || code.lasts());
     has_lasted(scene, host, holds)
         || !scene.proven(host) && takes(scene, host)
-        || tagged_to_stay(scene, host, settings).is_some()
+        || !settings.uninhibited.contains(&Inhibitor::StayTag) && untagged(scene, host).is_err()
         || stuck(scene, host).is_some()
 }
 

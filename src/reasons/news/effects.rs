@@ -12,8 +12,8 @@ use jiff::Timestamp;
 use super::links::paces;
 use crate::cluster::{HostName, Vmid};
 use crate::ledger::{
-    Arrival, BY_HAND, Effect, Entry, Lease, LeaseOrigin, Leaving, Ledger, Off, Pause, StopCause,
-    Tried, Wants,
+    Arrival, BY_HAND, Effect, Entry, Lease, LeaseOrigin, Leaving, Ledger, Off, Pause,
+    RunningBackup, StopCause, Tried, Wants,
 };
 use crate::request::{Answered, Migration, Request};
 use crate::undertaking::{Event, InFlight, OutOfOrder, Outcome};
@@ -60,6 +60,16 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
             let error = took_seconds.cast_signed().saturating_sub_unsigned(*expected_seconds);
             // A guest that was delayed for hours says nothing about the next wake.
             vec![Effect::Late(host.clone(), error.min(expected_seconds.cast_signed()))]
+        }
+        Entry::BackupBegan { host, started, storages, .. } => {
+            let backup =
+                RunningBackup { host: host.clone(), started: *started, storages: storages.clone() };
+            ledger
+                .backups
+                .runs_of(&backup)
+                .into_iter()
+                .map(|(job, at)| Effect::Begun(job, at))
+                .collect()
         }
         Entry::PowerWasOut { from, until } => outage(ledger, *from, *until),
         Entry::LeaseGranted { host, wants: Wants::Awake, .. } => {

@@ -178,14 +178,16 @@ impl Changes<'_> {
         let reported = self.seen.hosts.get(&host).is_some_and(|look| look.uptime_seconds.is_some());
         Some(match task {
             Some(task) if task.who == Who::System => again(StopCause::WithHost),
-            Some(task) if self.ledger.tasks.may_be_ours(task) => again(self.stopped_for(guest)),
+            Some(task) if self.ledger.tasks.may_be_ours(task) => {
+                again(self.stopped_for(guest, &host, None))
+            }
             Some(task) if task.by_others() && !with_host() => {
                 off(cause!("shut/task", label = task.label))
             }
             _ if with_host() => again(StopCause::WithHost),
             _ if look.locked_by_migration() => again(self.died(&host, moved.unwrap_or(last.at))),
             _ if lately(Tried::Stop, STOPS_LATE) || lately(Tried::Restart, STOPS_LATE) => {
-                again(self.stopped_for(guest))
+                again(self.stopped_for(guest, &host, None))
             }
             // A host without a report may have lost power and booted between two looks.
             _ if !reported => return None,
@@ -403,19 +405,24 @@ impl Changes<'_> {
         Some(memory + if local_disks { disks()? } else { 0 })
     }
 
-    /// Why `spot` stopped a guest whose request was not seen to succeed.
-    fn stopped_for(&self, guest: Vmid) -> StopCause {
+    /// Whether `spot` stopped a guest for the power-off of its host. Its `purpose` is unknown if
+    /// the request was not seen to succeed.
+    fn stopped_for(&self, guest: Vmid, host: &HostName, purpose: Option<&Move>) -> StopCause {
         let down = |policy| {
             let facts = Facts::new(policy, self.seen, &self.ledger, self.at);
             facts
                 .guest(guest)
                 .is_some_and(|it| it.preemptible() || timed::down(&facts, it).is_some())
         };
-        if self.policy.is_some_and(down) { StopCause::ByPolicy } else { StopCause::ShutDown }
+        match purpose {
+            Some(Move::Empty(emptied)) if emptied == host => StopCause::ShutDown,
+            None if !self.policy.is_some_and(down) => StopCause::ShutDown,
+            Some(_) | None => StopCause::ByPolicy,
+        }
     }
 
     /// Applies a successful request to its guest.
-    pub(super) fn effect(&mut self, asked: &InFlight) {
+    pub(super) fn effect(&mut self, purpose: &Move, asked: &InFlight) {
         match &asked.request {
             Request::Migrate { guest, from, to, how, local_disks, .. } => {
                 let bytes = self.carried(*guest, to, *how, *local_disks);
@@ -432,13 +439,7 @@ impl Changes<'_> {
                 self.note(Entry::GuestLeftAlone { guest, why });
             }
             Request::ShutDownGuest { guest, kind, host, .. } => {
-                let timed = self.ledger.undertaking(&Move::Stop(*guest, host.clone())).is_some();
-                // Batch work that makes room is not stopped for a power-off either.
-                let how = if timed || !self.ledger.emptying(host) {
-                    StopCause::ByPolicy
-                } else {
-                    StopCause::ShutDown
-                };
+                let how = self.stopped_for(*guest, host, Some(purpose));
                 self.note_stopped(*guest, *kind, host.clone(), how);
             }
             Request::StartGuest { guest, host, .. } => {

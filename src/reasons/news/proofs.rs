@@ -76,12 +76,9 @@ pub(super) fn settings_changed(facts: &Facts<'_>) -> Vec<Entry> {
     facts.policy.hosts().iter().filter_map(changed).collect()
 }
 
-/// What follows from a wake that failed. If it was begun `anew`, by a reason that is newer than the
-/// last failure, failures are counted from one again.
-pub fn wake_failed(facts: &Facts<'_>, host: &HostName, why: &str, anew: bool) -> Vec<Entry> {
+/// What follows from a wake that failed, after so many `attempts`.
+pub fn wake_failed(facts: &Facts<'_>, host: &HostName, why: &str, attempts: u32) -> Vec<Entry> {
     let (ledger, record) = (facts.ledger, facts.ledger.host(host));
-    let before = record.failure(Tried::Wake).filter(|_| !anew);
-    let attempts = before.map_or(0, |failure| failure.times).saturating_add(1);
     let mut entries = vec![Entry::WakeFailed { host: host.clone(), attempts }];
     // A lost host may have no power, and the state of an unseen one is unknown. The cluster rejects
     // one that returns with an old corosync.conf. None of these shows that it does not wake.

@@ -28,7 +28,9 @@ impl CommandContext<'_> {
                 Asked::Confirm { sentence } => (sentence, Default::default()),
                 Asked::Taken { .. } | Asked::Shown { .. } => Default::default(),
             };
-            let blocked = blocked!("door", door = holder, why).remedy(remedy);
+            let ended = self.ended(holder, door, self.ledger.door_lease(holder).map(|(_, it)| it));
+            let until = ended.and_then(|_| door.in_use_until());
+            let blocked = blocked!("door", door = holder, why).remedy(remedy).until(until);
             match &door.behind {
                 Behind::Guest(guest) => blocked.guest(*guest),
                 Behind::Host(host) => blocked.host(host),

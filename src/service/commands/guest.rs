@@ -9,8 +9,8 @@
 
 use super::{Accepted, CommandContext, LeaseRequest};
 use crate::cluster::{GuestFacts, GuestSeen, HostName, RunState, Vmid};
-use crate::reasons::Guest;
 use crate::reasons::obstacle::way;
+use crate::reasons::{Guest, Not};
 use crate::service::{Asked, GuestRef};
 use crate::words::{Text, reply};
 
@@ -113,8 +113,8 @@ impl CommandContext<'_> {
         let record = self.ledger.guest(vmid);
         let guest = Guest { vmid, seen: guest, record, rule: Some(rule) };
         match way(guest, runs, guest.facts(self.seen).unwrap_or(&unknown)) {
-            Err(why) if runs || known => there(Some(format!("it {}", why.sentence).into())),
-            Err(why) => Err(refused!(
+            Err(why) if runs || known => there(Some(why.to_string().into())),
+            Err(Not::Bound(why)) => Err(refused!(
                 "cannot_move",
                 guest = vmid,
                 host,
@@ -122,7 +122,7 @@ impl CommandContext<'_> {
                 why = why.sentence,
                 remedy = why.remedy
             )),
-            Ok(_) => Ok(Goal { host: first.clone(), because: None }),
+            Ok(_) | Err(_) => Ok(Goal { host: first.clone(), because: None }),
         }
     }
 

@@ -6,6 +6,8 @@
 //!
 //! **Does not know:** who is told, how a command is carried out.
 
+mod step;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -14,10 +16,10 @@ use jiff::Timestamp;
 use super::undo::Downs;
 use crate::cluster::{HostName, Observation, Question, RunState, Vmid};
 use crate::journal::Kept;
-use crate::ledger::{Entry, Ledger, Wants};
-use crate::plan::{HostState, Plan, Sleep, Wake};
+use crate::ledger::{Entry, Ledger, PausedBy, Wants};
+use crate::plan::{HostState, Plan};
 use crate::reasons::{Blocked, Brings, Paused, Reason, Source};
-use crate::request::{Move, Request};
+use crate::request::Move;
 use crate::status::{CommandShown, CommandState, CommandWant, HostShown};
 use crate::undertaking::InFlight;
 use crate::words::{BlockCode, Text, about, ends_by, list, phrase, remedied, text};
@@ -67,6 +69,8 @@ pub(in crate::service) struct Progress {
     busy: BTreeSet<HostName>,
     /// When the next judgement may differ, if nothing else happens.
     next: Option<Timestamp>,
+    /// The end of its present step that was last announced for each host.
+    expected: BTreeMap<HostName, Timestamp>,
     pub downs: Downs,
 }
 
@@ -167,7 +171,7 @@ impl Progress {
         if !migrates && turn.now < one.since + WATCHES_FOR {
             self.look_at(turn.seen.at.civil + WATCHES_EVERY);
         }
-        let sentence = turn.step(&one);
+        let sentence = turn.step(&one, self.expected.entry(one.host.clone()).or_default());
         one.now(turn.now, CommandState::UnderWay, sentence)
     }
 }
@@ -213,9 +217,11 @@ impl Turn<'_> {
                 all.push(command(id, CommandWant::Up, Some(by), host, guest, since));
             }
             let whole = |want, by, since| command(host_id(want, host), want, by, host, None, since);
-            let pause = record.pause.as_ref().filter(|pause| pause.asked());
-            if let Some(pause) = pause.filter(|_| case.paused.as_ref().is_some_and(Paused::asked)) {
-                all.push(whole(CommandWant::Down, Some(&pause.by), pause.since));
+
+            if let Some(Paused { by: PausedBy::Command(by), .. }) = &case.paused
+                && let Some(since) = record.down_since()
+            {
+                all.push(whole(CommandWant::Down, Some(by), since));
             }
             if let Some(mark) = record.drained() {
                 all.push(whole(CommandWant::Drain, Some(&mark.by), mark.since));
@@ -241,10 +247,6 @@ impl Turn<'_> {
         its.map(|(.., asked)| asked)
     }
 
-    fn state(&self, host: &HostName) -> HostState {
-        self.plan.states.get(host).copied().unwrap_or(HostState::Unknown)
-    }
-
     fn guests(&self, host: &HostName) -> Vec<String> {
         let runs =
             self.seen.guests_on(host).filter(|(_, one)| !one.template && one.status.may_run());
@@ -252,7 +254,7 @@ impl Turn<'_> {
     }
 
     fn reached(&self, one: &CommandShown) -> Option<Reached> {
-        let (host, state) = (&one.host, self.state(&one.host));
+        let (host, state) = (&one.host, self.plan.state(&one.host));
         let guests = self.guests(host);
         let (sentence, at_once) = match (one.want, one.guest) {
             (CommandWant::Up, Some(guest)) => {
@@ -388,66 +390,6 @@ impl Turn<'_> {
         CommandShown { remedy, until, ..one.clone().now(self.now, state, sentence) }
     }
 
-    /// What is being done for it.
-    fn step(&self, one: &CommandShown) -> String {
-        let usual = self.ledger.host(&one.host).boot_seconds().map_or(String::new(), |seconds| {
-            format!("; it usually takes {}", about(Duration::from_secs(seconds)))
-        });
-        let host = &one.host;
-        match self.state(host) {
-            HostState::On | HostState::Waking(Wake::Settling) if one.want == CommandWant::Up => {
-                phrase!(COMMANDS, "step/guests", host)
-            }
-            // The state is from before this turn's requests, and PVE lists a guest at its target
-            // before it has arrived.
-            HostState::Sleeping(Sleep::Checking | Sleep::Confirming)
-                if self.requests(host).any(|asked| asked.request.guest().is_some()) =>
-            {
-                phrase!(COMMANDS, "step/leaves", host)
-            }
-            HostState::Sleeping(Sleep::Checking) => phrase!(COMMANDS, "step/checks", host),
-            HostState::Sleeping(Sleep::Confirming) => phrase!(COMMANDS, "step/confirms", host),
-            HostState::Sleeping(Sleep::PoweringOff) | HostState::ShutByOthers => {
-                self.timed(phrase!(COMMANDS, "leaving", host), self.off_by(host), None)
-            }
-            HostState::On
-            | HostState::Sleeping(Sleep::Draining)
-            | HostState::Waking(Wake::Settling) => phrase!(COMMANDS, "step/leaves", host),
-            HostState::Off | HostState::Waking(Wake::Calling) => {
-                self.of_wake(host, phrase!(COMMANDS, "waking", host, usual))
-            }
-            HostState::Waking(Wake::Booting) => {
-                self.of_wake(host, phrase!(COMMANDS, "step/boots", host))
-            }
-            HostState::Lost => phrase!(COMMANDS, "missing", host),
-            HostState::Unknown => phrase!(COMMANDS, "step/unseen", host),
-        }
-    }
-
-    fn of_wake(&self, host: &HostName, step: String) -> String {
-        let shown = self.hosts.iter().find(|shown| shown.name == *host);
-        let Some(wake) = shown.and_then(|shown| shown.wake.as_ref()) else { return step };
-        let usual = wake.usual_seconds.map(|usual| wake.since + Duration::from_secs(usual));
-        self.timed(step, usual, wake.until)
-    }
-
-    /// When a power-off that was requested ends, going by the slowest of the last ones.
-    fn off_by(&self, host: &HostName) -> Option<Timestamp> {
-        let usual = Duration::from_secs(*self.ledger.host(host).shutdowns.iter().max()?);
-        let its = self.requests(host).find(|it| matches!(it.request, Request::PowerOff { .. }));
-        Some(its?.asked + usual)
-    }
-
-    /// A step with the time at which it usually ends or, once that has passed, is given up.
-    fn timed(&self, step: String, usual: Option<Timestamp>, limit: Option<Timestamp>) -> String {
-        // Times are shown to the minute.
-        match (usual.filter(|usual| self.now < *usual + Duration::from_mins(1)), limit) {
-            (Some(at), _) => phrase!(COMMANDS, "step/usual", step, at = format!("{at:.0}")),
-            (None, Some(at)) => phrase!(COMMANDS, "step/limit", step, at = format!("{at:.0}")),
-            (None, None) => step,
-        }
-    }
-
     /// How a command ended that no longer stands, by the entry that ended it.
     fn ended(&self, one: CommandShown) -> CommandShown {
         let host = &one.host;
@@ -504,10 +446,12 @@ fn holder(reason: &Reason) -> Option<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::{Answer, HostSeen, Moment, Stamped};
+    use crate::cluster::{Answer, GuestKind, HostSeen, Moment, Stamped};
     use crate::ledger::{Lease, Leaving};
+    use crate::plan::Sleep;
     use crate::reasons::Desired;
     use crate::reasons::blocked;
+    use crate::request::{Migration, Request};
     use crate::undertaking::Event;
 
     /// A cluster with host3, for which anna gave a command at second 0.
@@ -552,8 +496,7 @@ mod tests {
         /// Of the same home with a pause by anna.
         fn paused() -> Home {
             let mut home = Home::new(&[down()]);
-            home.case().paused =
-                Some(Paused { by: crate::ledger::PausedBy::Command("anna".into()), until: None });
+            home.case().paused = Some(Paused { by: PausedBy::Command("anna".into()), until: None });
             home
         }
 
@@ -689,16 +632,44 @@ mod tests {
     }
 
     #[test]
-    fn guests_leave_from_the_first_request_to_the_end_of_the_last() {
+    fn each_step_of_a_down_names_its_end_and_keeps_to_it() {
         let mut home = Home::paused();
+        let said = |home: &mut Home, seconds, stage, ends: i64| {
+            let sentence = home.one(seconds, HostState::Sleeping(stage)).sentence;
+            assert!(sentence.ends_with(&format!("until about {}", at(ends))), "{sentence}");
+        };
+        said(&mut home, 0, Sleep::Checking, 11);
+        said(&mut home, 4, Sleep::Checking, 11);
+        let intended = |request_id, request, seconds| Entry::Progress {
+            id: 1,
+            event: Event::Intended {
+                request_id,
+                request,
+                at: at(seconds),
+                by_configured_votes: false,
+            },
+        };
+        let (guest, kind) = (Vmid(202), GuestKind::Vm);
+        let migration = Request::Migrate {
+            guest,
+            kind,
+            from: host3(),
+            to: "host1".into(),
+            how: Migration::Live,
+            local_disks: false,
+            bandwidth: None,
+            timeout_seconds: None,
+        };
         let begun = Entry::Begun { id: 1, purpose: Move::Empty(host3()), because: String::new() };
-        let request = Request::Hibernate { guest: Vmid(202), host: host3() };
-        let event =
-            Event::Intended { request_id: 1, request, at: at(0), by_configured_votes: false };
-        home.happened(0, &[begun, Entry::Progress { id: 1, event }]);
-        for stage in [Sleep::Checking, Sleep::Draining, Sleep::Confirming] {
-            assert_eq!(home.one(0, HostState::Sleeping(stage)).sentence, "guests leave host3");
+        home.happened(9, &[begun, intended(1, migration, 9)]);
+        for (estimate, told) in [(300, 300), (340, 300), (420, 420)] {
+            home.plan.migrated_at = Some(at(estimate));
+            said(&mut home, 10, Sleep::Draining, told);
         }
+        let shutdown = Request::ShutDownGuest { guest, kind, host: host3(), timeout_seconds: 600 };
+        home.happened(500, &[intended(2, shutdown, 500)]);
+        said(&mut home, 500, Sleep::Draining, 530);
+        said(&mut home, 540, Sleep::Draining, 1100);
     }
 
     #[test]

@@ -67,7 +67,7 @@ impl CommandContext<'_> {
         granted.entries.push(Entry::ScheduleResumed { host: host.clone(), why });
         match taken.pause.as_ref().filter(|pause| lasts(pause.until)) {
             Some(Pause { by, until, .. }) => granted.add(Accepted::one(
-                Entry::pause(host, by, *until, None),
+                Entry::pause(host, by.clone(), *until, None),
                 reply!("undo/paused", host),
             )),
             None => granted.sentences.push(reply!("release/pause", host)),

@@ -104,6 +104,7 @@ fn eventful() -> (Arc<Picture>, Counts) {
         Entry::Refused {
             request: crate::request::Request::PowerOff { host: name() },
             clause: "quorum".into(),
+            remedy: Default::default(),
             sentence: String::new(),
         },
         Entry::PolicyTaken {
