@@ -13,7 +13,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::entry::{Entry, Leaving, Wants};
-use crate::cluster::HostName;
+use crate::cluster::{HostName, Vmid};
 
 /// By host and holder: until when the host must stay on. (`None`: until the holder ends it.)
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,12 +28,18 @@ const SWITCHED_ON: &str = "\n";
 const NEAR_AN_OUTAGE: Duration = Duration::from_secs(600);
 
 impl LeaseTally {
-    /// Whether any claim to `host` is in force at `now`.
-    pub fn stand(&self, host: &HostName, now: Timestamp) -> bool {
-        let until = |until: &Option<Timestamp>| until.is_none_or(|until| now < until);
+    /// Whether any claim to `host` is in force at `now`, other than those that ask for one of the
+    /// `suspended` guests.
+    pub fn stand(&self, host: &HostName, now: Timestamp, suspended: &[Vmid]) -> bool {
+        let stands = |(holder, until): (&String, &Option<Timestamp>)| {
+            let asks = |guest: &Vmid| {
+                holder.strip_suffix(&key("", Some(*guest))).is_some_and(|by| by != super::BY_HAND)
+            };
+            until.is_none_or(|until| now < until) && !suspended.iter().any(asks)
+        };
         self.0
             .get(host)
-            .is_some_and(|claims| !claims.contains_key(SHUT) && claims.values().any(until))
+            .is_some_and(|claims| !claims.contains_key(SHUT) && claims.iter().any(stands))
     }
 
     pub(super) fn take(&mut self, entry: &Entry) {
@@ -101,6 +107,6 @@ impl LeaseTally {
     }
 }
 
-fn key(by: &str, guest: Option<crate::cluster::Vmid>) -> String {
+fn key(by: &str, guest: Option<Vmid>) -> String {
     guest.map_or_else(|| by.to_owned(), |guest| format!("{by}\n{guest}"))
 }

@@ -80,7 +80,7 @@ fn leases_are_counted_by_holder_and_end_separately() {
             leases.map(|one| (one.by.clone(), one.guest.map(|guest| guest.0))).collect();
         held.sort();
         // The independent count of the safety check agrees.
-        assert_eq!(ledger.claims.stand(&host3(), at(50)), !held.is_empty());
+        assert_eq!(ledger.claims.stand(&host3(), at(50), &[]), !held.is_empty());
         held
     };
     let all = vec![
@@ -110,14 +110,14 @@ fn a_new_lease_never_shortens_an_earlier_one_of_the_same_holder() {
     let ledger = after(&[(1, lease("anna", None, 900)), (2, lease("anna", None, 100))]);
     let longest = ledger.host(&host3()).leases.iter().filter_map(|one| one.until).max();
     assert_eq!(longest, Some(at(900)));
-    assert!(ledger.claims.stand(&host3(), at(800)));
+    assert!(ledger.claims.stand(&host3(), at(800), &[]));
 }
 
 #[test]
 fn the_independent_count_keeps_leases_after_a_power_cut_and_drops_them_after_a_shutdown() {
     let stands = |then: &[(u64, Entry)]| {
         let begins = [(1, lease("anna", None, 9000)), (10, left(Leaving::Others))];
-        after(&[&begins, then].concat()).claims.stand(&host3(), at(8000))
+        after(&[&begins, then].concat()).claims.stand(&host3(), at(8000), &[])
     };
     let outage = Entry::PowerWasOut { from: at(9), until: at(60) };
     assert!(stands(&[(70, outage), (71, up(Arrival::PowerBack, None))]));
@@ -136,7 +136,7 @@ fn an_outage_ends_only_the_leases_of_hosts_that_came_up_with_it() {
         let ledger = after(&[(booted, came()), (booted + 1, up), (5_100, outage)]);
         assert_eq!(!ledger.host(&host3()).leases.is_empty(), stands, "{booted}");
         // The independent count of the safety check agrees.
-        assert_eq!(ledger.claims.stand(&host3(), at(6_000)), stands, "{booted}");
+        assert_eq!(ledger.claims.stand(&host3(), at(6_000), &[]), stands, "{booted}");
     }
 }
 

@@ -15,8 +15,7 @@ pub fn tell(scene: &Scene<'_>, known: &[Blocked]) -> Vec<Blocked> {
     let mut told = Vec::new();
     for host in scene.policy.hosts().keys().filter(|host| !scene.left_alone(host)) {
         let suspended = |lease: &Lease| {
-            let guest = lease.guest.and_then(|guest| scene.guest(guest));
-            let outage = outage::of(scene, host, guest).filter(|outage| outage.over_leases)?;
+            let outage = outage::suspension(scene, host, lease)?;
             lease.origin.asked().then(|| (lease.by.clone(), outage.condition))
         };
         let holders: BTreeMap<String, _> = standing(scene, host).filter_map(suspended).collect();

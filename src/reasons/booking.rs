@@ -27,7 +27,7 @@ pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
         let guests = if booked.brings_guests() { Brings::All } else { Brings::None };
         Reason { until: booked.until, guests, ..Reason::new(Source::Use, said, booked.since) }
     };
-    coming.filter(|_| !outage::suspends(facts, host)).map(reason).collect()
+    coming.filter(|one| outage::suspension(facts, host, one).is_none()).map(reason).collect()
 }
 
 /// The bookings whose time has come.

@@ -21,9 +21,15 @@ pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let proving =
         |asked: &Timestamp| Reason::new(Source::Proving, coded!(REASONS, "proving"), *asked);
     let proving = facts.ledger.proving.get(host).map(proving);
-    // A suspended lease goes on after the outage, until its own end.
-    let counts = |_: &&Lease| !outage::suspends(facts, host);
-    standing(facts, host).filter(counts).map(|lease| reason(facts, lease)).chain(proving).collect()
+    counting(facts, host).map(|lease| reason(facts, lease)).chain(proving).collect()
+}
+
+/// The leases that keep `host` on. A suspended one goes on after the outage, until its own end.
+pub(super) fn counting<'a>(
+    facts: &'a Facts<'_>,
+    host: &HostName,
+) -> impl Iterator<Item = &'a Lease> {
+    standing(facts, host).filter(|lease| outage::suspension(facts, host, lease).is_none())
 }
 
 /// The leases of `host` that are in force.

@@ -9,7 +9,7 @@ use jiff::Timestamp;
 
 use super::facts::{Facts, Guest};
 use crate::cluster::{HostName, Observation};
-use crate::ledger::{Leaving, Ledger};
+use crate::ledger::{Lease, LeaseOrigin, Leaving, Ledger};
 use crate::policy::{Condition, Policy, RestWhen, Rule};
 
 /// The gravest outage that holds for a host or a guest.
@@ -36,6 +36,13 @@ pub fn of<'a>(facts: &Facts<'a>, host: &HostName, guest: Option<Guest<'_>>) -> O
 /// Whether the leases of `host` are suspended.
 pub fn suspends(facts: &Facts<'_>, host: &HostName) -> bool {
     of(facts, host, None).is_some_and(|outage| outage.over_leases)
+}
+
+/// The outage that suspends one lease: that of its host, or of the guest that it asks for. A guest
+/// that was started manually goes on.
+pub fn suspension<'a>(facts: &Facts<'a>, host: &HostName, lease: &Lease) -> Option<Outage<'a>> {
+    let guest = lease.guest.filter(|_| lease.origin != LeaseOrigin::Start);
+    of(facts, host, guest.and_then(|it| facts.guest(it))).filter(|outage| outage.over_leases)
 }
 
 /// `battery` from a NUT server, `On Battery` from Home Assistant.

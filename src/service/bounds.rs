@@ -64,11 +64,6 @@ pub fn bounds(
             move |rule: &GuestRule| !rule.run.is_empty() && rule.window_at(now).0.is_some() == open;
         ruled.iter().filter(move |(_, rule)| its(rule)).map(|(vmid, _)| *vmid)
     };
-    let rested = seen.guests.iter().filter(|(vmid, guest)| {
-        let traits = GuestTraits::of(**vmid, guest, || None);
-        policy.resting_guest(traits).any(|(_, rest)| ledger.conditions.counting(&rest.is).is_some())
-    });
-    let rested = rested.map(|(vmid, _)| *vmid);
     Bounds {
         mode: settings.mode,
         spare: policy.quorum().spare,
@@ -77,7 +72,7 @@ pub fn bounds(
         may_stop_guests: guests_where(stops)
             .into_iter()
             .chain(clocked(false))
-            .chain(rested)
+            .chain(rested(policy, seen, ledger, false))
             .collect(),
         may_hibernate_guests: guests_where(hibernates),
         may_restart_guests: guests_where(|rule| rule.restart),
@@ -111,6 +106,17 @@ pub fn bounds(
             .filter_map(|name| Some((name.clone(), uses(policy, name)?)))
             .collect(),
     }
+}
+
+/// The guests for which a `rest_when` holds; with `over_leases`, only one that suspends leases.
+fn rested(policy: &Policy, seen: &Observation, ledger: &Ledger, over_leases: bool) -> Vec<Vmid> {
+    let rested = seen.guests.iter().filter(|(vmid, guest)| {
+        let mut rests = policy.resting_guest(GuestTraits::of(**vmid, guest, || None));
+        rests.any(|(_, it)| {
+            it.over_leases >= over_leases && ledger.conditions.counting(&it.is).is_some()
+        })
+    });
+    rested.map(|(vmid, _)| *vmid).collect()
 }
 
 fn uses(policy: &Policy, machine: &HostName) -> Option<MachineUses> {
@@ -155,6 +161,7 @@ fn may_power_off(
         }
         Some(Ok(_) | Err(_)) | None => false,
     };
+    let guests = rested(policy, seen, ledger, true);
     let may = |(name, host): (&HostName, &Host)| {
         let record = ledger.host(name);
         let proving = ledger.proving.contains_key(name);
@@ -164,7 +171,7 @@ fn may_power_off(
         });
         let counts = |one: &Condition| ledger.conditions.counting(one).is_some();
         let suspended = policy.resting(name).any(|(_, rest)| rest.over_leases && counts(&rest.is));
-        let kept_on = ledger.claims.stand(name, now) && !proving && !suspended
+        let kept_on = ledger.claims.stand(name, now, &guests) && !proving && !suspended
             || record.frozen().is_some()
             || drained
             || host.tier == Tier::Low;
