@@ -129,7 +129,7 @@ pub fn departures<'a>(
     host: &HostName,
 ) -> Vec<Fate<'a>> {
     let uses = |guest: &Guest<'_>| {
-        let stopped = stuck_after_move(*guest) || follows_the_clock(scene, *guest);
+        let stopped = stuck_after_move(*guest) || leaves_stopped(scene, *guest);
         guest.status.may_run() || stopped
     };
     let guests = scene.guests_on(host).filter(uses);
@@ -142,10 +142,11 @@ pub fn departures<'a>(
     departures
 }
 
-/// Whether a guest is stopped between its windows. It wakes no host, so it leaves with the others
-/// if it can.
-fn follows_the_clock(scene: &Scene<'_>, guest: Guest<'_>) -> bool {
-    guest.awaits_window() && outage::of(scene, &guest.host, None).is_none()
+/// Whether a stopped guest will run again but wakes no host for that: it is between its windows, or
+/// batch work that was asked to finish. So it leaves with the others if it can.
+fn leaves_stopped(scene: &Scene<'_>, guest: Guest<'_>) -> bool {
+    let unfinished = guest.preemptible() && guest.lies() && guest.record.should_run();
+    (guest.awaits_window() || unfinished) && outage::of(scene, &guest.host, None).is_none()
 }
 
 /// Whether a guest is stopped after a failed move although its rule does not allow stopping it.
@@ -211,7 +212,7 @@ fn settle(scene: &Scene<'_>, promised: &mut Promised, departures: &mut [Fate<'_>
         let Ok(Departure::Unassigned { local_disks, hosts, .. }) = departure else { continue };
         unassigned.push(index);
         candidates.push(Candidate {
-            away: may_stop(scene, *guest) || follows_the_clock(scene, *guest),
+            away: may_stop(scene, *guest) || leaves_stopped(scene, *guest),
             local_disks: *local_disks,
             along: beside(scene, *guest),
             ..Candidate::new(*guest, hosts.clone())
@@ -334,11 +335,11 @@ fn departure(scene: &Scene<'_>, guest: Guest<'_>) -> May<Departure> {
     match &guest.status {
         RunState::Running => {}
         RunState::Other(_) if !halted(guest) => {}
-        RunState::Stopped if stuck_after_move(guest) || guest.awaits_window() => {}
+        RunState::Stopped if stuck_after_move(guest) || leaves_stopped(scene, guest) => {}
         RunState::Unknown => return Err(unreported(scene, guest)),
         RunState::Other(_) | RunState::Stopped => return in_state(guest).never(),
     }
-    if guest.pinned() || guest.preemptible() {
+    if guest.pinned() || guest.preemptible() && !guest.lies() {
         let pinned = stays(guest, cause!("pinned"), cause!("remedy/stop", vmid));
         return apply_otherwise(scene, guest, pinned, false);
     }
