@@ -93,9 +93,9 @@ pub struct Standing {
     /// It is a refusal of the safety check.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub refused: bool,
-    /// Its remedy, if it is.
-    #[serde(default, skip_serializing_if = "str::is_empty")]
-    pub remedy: Text,
+    /// The remedy of a refusal, and its end if that is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub advice: Option<(Text, Option<Timestamp>)>,
 }
 
 /// The origin of the policy in force.

@@ -259,7 +259,8 @@ fn unwanted(scene: &Scene<'_>, all: &StageOutput) -> StageOutput {
     });
     let because = |purpose: &Move| {
         let about = |one: &&Blocked| {
-            one.host.as_ref() == Some(purpose.host()) && one.guest == purpose.guest()
+            let stays = matches!(purpose, Move::Empty(host) if !scene.wanted(host));
+            one.host.as_ref() == Some(purpose.host()) && (one.guest == purpose.guest() || stays)
         };
         let blocked = all.blocked.iter().find(about).map(|one| one.sentence.clone());
         blocked.unwrap_or_else(|| cause!("not_needed"))

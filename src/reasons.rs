@@ -38,7 +38,7 @@ pub use blocked::{Blocked, May, Not};
 pub(crate) use blocked::{about, blocked};
 pub use desired::{AnnouncedEnd, Desired, ReasonText, Work, end_now};
 pub use facts::{Facts, Guest};
-pub use lease::{for_guest, standing};
+pub use lease::{for_guest, in_force, standing};
 pub use reason::{Brings, Carries, Reason, Source, Urgency};
 pub use schedule::{Paused, paused};
 pub use votes::QuorumHosts;

@@ -15,10 +15,10 @@ use crate::cluster::{GuestKind, HostName, Moment, Observation, RunState, Vmid};
 use crate::config::Config;
 use crate::control::{Client, ControlError, Look};
 use crate::journal::{self, Fault, Filter, Journal};
-use crate::ledger::{GuestRecord, Lease, Ledger, Presence};
+use crate::ledger::{GuestRecord, Ledger};
 use crate::plan::{HostState, Plan};
 use crate::policy::Policy;
-use crate::reasons::{Facts, standing};
+use crate::reasons::{Facts, in_force, standing};
 use crate::service::shown_entry;
 use crate::status::{
     EntryShown, GuestAskedShown, GuestNames, GuestShown, HereCode, History, HoldShown, HostShown,
@@ -300,14 +300,8 @@ impl Remembered {
 
     fn host(&self, facts: &Facts<'_>, name: &HostName) -> HostShown {
         let record = self.ledger.host(name);
-        let state = match record.presence() {
-            Presence::On => HostState::On,
-            Presence::Off => HostState::Off,
-            Presence::Lost => HostState::Lost,
-            Presence::Unseen => HostState::Unknown,
-        };
-        let leases: Vec<Lease> = standing(facts, name).cloned().collect();
-        let leases = LeaseShown::all(&leases, record);
+        let state = HostState::from(record.presence());
+        let leases = LeaseShown::all(&in_force(facts, name), record);
         HostShown {
             name: name.clone(),
             node: None,

@@ -185,10 +185,10 @@ impl Ledger {
                 }
             }
             // Refusals have their own report; until lifted, they stand like any other block.
-            Entry::Refused { request, clause, sentence, remedy } => {
+            Entry::Refused { request, clause, sentence, advice } => {
                 let standing =
                     self.note_blocked(at, BlockKey::of(clause.clone(), request), sentence);
-                (standing.refused, standing.remedy) = (true, remedy.clone());
+                (standing.refused, standing.advice) = (true, advice.clone());
             }
             Entry::PolicyTaken { commit, author, subject, committed, changes, .. } => {
                 self.policy = Some(commit.clone());

@@ -511,8 +511,9 @@ pub enum Entry {
         request: Request,
         clause: BlockCode,
         sentence: String,
-        #[serde(default, skip_serializing_if = "str::is_empty")]
-        remedy: Text,
+        /// Its remedy, and its end if that is known.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        advice: Option<(Text, Option<Timestamp>)>,
     },
 
     // Policies.

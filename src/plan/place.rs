@@ -355,7 +355,10 @@ fn prefers(guest: Guest<'_>, host: &HostName) -> String {
 /// Removes hosts where a recent migration by restart failed, and says why if none is left.
 fn may_follow(scene: &Scene<'_>, preference: &mut Preference<'_>) -> May {
     let (vmid, first) = (preference.guest.vmid, preference.better[0].0.clone());
-    backoff(scene, vmid, &first)?;
+
     preference.better.retain(|(host, _)| may_try_again(scene, vmid, host).is_ok());
-    if preference.better.is_empty() { may_try_again(scene, vmid, &first) } else { Ok(()) }
+    match preference.better.first() {
+        Some((host, _)) => backoff(scene, vmid, host),
+        None => may_try_again(scene, vmid, &first),
+    }
 }

@@ -227,14 +227,12 @@ fn may_go_off(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desire
     }
     super::machines::may_go_off(scene, host, settings, case)?;
     let commanded = case.commanded();
-    let restarts = || to_be_restarted(scene, host).filter(|_| !commanded).zip(Some(host.clone()));
-    if let Some((guest, on)) = may_return(scene, host).or_else(restarts) {
+    if let Some((guest, on)) = may_return(scene, host) {
         return busy(cause!("arriving", guest, on));
+    } else if let Some(guest) = to_be_restarted(scene, host).filter(|_| !commanded) {
+        return busy(cause!("arriving/again", guest));
     }
-    let at_once = case.sent_off(record) || outage::of(scene, host, None).is_some();
-    if let Some(since) = record.booted.max(record.came).filter(|_| !at_once) {
-        scene.not_before(since + settings.min_on, || blocked!("min_on", host))?;
-    }
+
     if !commanded {
         backups_known(scene, host)?;
     }
@@ -244,6 +242,10 @@ fn may_go_off(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desire
             Some(why) => blocked!("unproven/lost", host, why).never(),
             None => blocked!("unproven", host).never(),
         };
+    }
+    let at_once = case.sent_off(record) || outage::of(scene, host, None).is_some();
+    if let Some(since) = record.booted.max(record.came).filter(|_| !at_once) {
+        scene.not_before(since + settings.min_on, || blocked!("min_on", host))?;
     }
     let Some(failed) = record.failure(Tried::PowerOff) else { return Ok(()) };
     scene.not_before(failed.until(Tried::PowerOff), || blocked!("stop_failing", host))

@@ -118,6 +118,18 @@ impl HostState {
     }
 }
 
+/// By the journal alone, while nothing is observed.
+impl From<Presence> for HostState {
+    fn from(presence: Presence) -> HostState {
+        match presence {
+            Presence::On => HostState::On,
+            Presence::Off => HostState::Off,
+            Presence::Lost => HostState::Lost,
+            Presence::Unseen => HostState::Unknown,
+        }
+    }
+}
+
 impl Courses {
     pub fn states<'h>(
         &self,
@@ -183,4 +195,38 @@ pub fn under_way(ledger: &Ledger, host: &HostName) -> bool {
 pub fn is_outside(seen: &Observation, host: &HostName) -> bool {
     seen.is_absent(host)
         && seen.answer(&Question::Up(host.clone()), UP_FOR) == Some(&Answer::Up(true))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cluster::{HostSeen, Moment, Vmid};
+    use crate::ledger::Entry;
+    use crate::request::Move;
+    use crate::undertaking::{Event, Outcome};
+
+    #[test]
+    fn a_host_is_empty_only_when_the_request_for_its_last_guest_has_ended() {
+        let (host, at) = (HostName::from("host3"), Timestamp::UNIX_EPOCH);
+        let mut seen = Observation::blank(Moment { civil: at, monotonic: Duration::ZERO });
+        seen.hosts.insert(host.clone(), HostSeen::plain("host3", Some(true)));
+        let courses = Courses { sleeping: [host.clone()].into(), ..Courses::default() };
+        let mut ledger = Ledger::default();
+        let mut after = |entry| {
+            ledger.write(at, &entry, &[]).unwrap();
+            courses.state(&host, &seen, &ledger, at)
+        };
+        after(Entry::HostReady { host: host.clone(), boot_seconds: None });
+        after(Entry::Begun { id: 1, purpose: Move::Empty(host.clone()), because: String::new() });
+        let request = Request::Hibernate { guest: Vmid(202), host: host.clone() };
+        for (event, stage) in [
+            (
+                Event::Intended { request_id: 1, request, at, by_configured_votes: false },
+                Sleep::Draining,
+            ),
+            (Event::Settled { request_id: 1, outcome: Outcome::Effective }, Sleep::Confirming),
+        ] {
+            assert_eq!(after(Entry::Progress { id: 1, event }), HostState::Sleeping(stage));
+        }
+    }
 }

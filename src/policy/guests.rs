@@ -35,7 +35,7 @@ section! {
         "otherwise" otherwise: Otherwise = OTHERWISE, Otherwise::Migrate;
         /// It is never moved, and its host stays on while it runs, unless `otherwise` stops it.
         "pinned" pinned: bool = FLAG, false;
-        /// A container may be moved by a restart.
+        /// A container may be moved by a restart. After one that failed, it stays for a day.
         "restart" restart: bool = FLAG, false;
         /// Disks on its own host: `replicated` (it moves only to hosts with a replica), `move`,
         /// `stay`.

@@ -70,6 +70,7 @@ pub fn end_now(ends: &mut BTreeMap<HostName, AnnouncedEnd>, entries: &[Entry], n
     for entry in entries {
         let (Entry::ScheduleResumed { host, .. }
         | Entry::LeaseEnded { host, .. }
+        | Entry::BookingEnded { host, .. }
         | Entry::EmptyingAsked { host, .. }
         | Entry::EmptyingReleased { host, .. }
         | Entry::LeaseGranted { host, wants: Wants::Rest, .. }) = entry
@@ -170,10 +171,11 @@ impl Desired {
     ) -> AnnouncedEnd {
         let known = before.unwrap_or_default();
         if self.wanted() {
-            // The end of a backup is never announced, nor the end of a signal's condition.
+            // The end of a backup, of a signal's condition or of a test wake is never announced.
             let said = self.reasons.iter().map(|reason| {
                 let ended =
-                    reason.source == Source::Signal { holds: false } || reason.for_backups();
+                    matches!(reason.source, Source::Signal { holds: false } | Source::Proving)
+                        || reason.for_backups();
                 if ended { Some(facts.now) } else { reason.until }
             });
             let ends: Option<Vec<Timestamp>> = said.collect();

@@ -29,24 +29,39 @@ pub(super) fn blocked(refusal: &Refusal) -> Blocked {
     Blocked { code, host, guest, until: refusal.until, sentence, remedy }
 }
 
-/// The refusals that stand: those of this turn, and reported ones that are being judged again.
-pub(super) fn refusals(plan: &Plan, refusals: &[Refusal], ledger: &Ledger) -> Vec<Blocked> {
-    let mut all = Vec::from_iter(refusals.iter().filter(|one| !one.waiting).map(blocked));
-    for key in ledger.refused() {
-        let its = |one: &Blocked| (&one.host, one.guest) == (&key.host, key.guest);
-        let judged = all.iter().any(its) || plan.blocked.iter().any(|one| one.key() == *key);
-        // Its guest is to move, or is one of those that leave its host.
-        let wanted = |purpose: &Move| match purpose.guest() {
-            None => Some(purpose.host()) == key.host.as_ref(),
-            guest => guest == key.guest,
-        };
-        let mut moves = plan.moves.iter().filter(|one| one.requests.is_empty());
-        if !judged && (waits(refusals, key) || moves.any(|one| wanted(&one.purpose))) {
-            let Standing { sentence, remedy, .. } = ledger.blocked[key].clone();
-            let BlockKey { code, host, guest } = key.clone();
-            all.push(Blocked { code, host, guest, until: None, sentence, remedy });
+/// The refusals that stand: those of this turn, and reported ones while the plan waits for answers
+/// about their move. One that ended a host's way off also stands until the safety check has its
+/// answers; any other is passed by then.
+pub(super) fn refusals(
+    plan: &Plan,
+    refusals: &[Refusal],
+    ledger: &Ledger,
+    now: Timestamp,
+) -> Vec<Blocked> {
+    let reported = ledger.blocked.iter().filter_map(|(key, standing)| {
+        let (BlockKey { code, host, guest }, on) = (key.clone(), key.host.as_ref()?);
+        let declined = ledger.host(on).declined.as_ref().map(|it| Blocked::declined(on, it));
+        if let Some(last) = declined.filter(|it| it.key() == *key && waits(refusals, key)) {
+            return Some(last);
         }
-    }
+        let (remedy, until) =
+            standing.advice.clone().filter(|(_, until)| until.is_none_or(|at| now < at))?;
+        let its =
+            |purpose: &Move| purpose.guest().map_or(purpose.host() == on, |it| Some(it) == guest);
+        let awaits = plan.moves.iter().any(|one| one.requests.is_empty() && its(&one.purpose));
+        let told = plan.blocked.iter().any(|one| one.key() == *key);
+        (awaits && !told).then(|| Blocked {
+            code,
+            host,
+            guest,
+            until,
+            sentence: standing.sentence.clone(),
+            remedy,
+        })
+    });
+    let mut all = Vec::from_iter(refusals.iter().filter(|one| !one.waiting).map(blocked));
+    let judged: BTreeSet<_> = all.iter().map(|one| (one.host.clone(), one.guest)).collect();
+    all.extend(reported.filter(|one| !judged.contains(&(one.host.clone(), one.guest))));
     all
 }
 
@@ -89,8 +104,8 @@ pub(super) fn changes(
                 Entry::Held { code, host, guest, sentence, for_seconds }
             }
             (Some(_), _) => continue,
-            (None, Some(Refusal { request, remedy, .. })) => {
-                Entry::Refused { request, clause: code, sentence, remedy }
+            (None, Some(Refusal { request, remedy, until, .. })) => {
+                Entry::Refused { request, clause: code, sentence, advice: Some((remedy, until)) }
             }
             (None, None) => Entry::Held { code, host, guest, sentence, for_seconds: None },
         });
@@ -106,39 +121,63 @@ pub(super) fn changes(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::ledger::Declined;
+    use crate::reasons::blocked;
     use crate::reasons::news::take;
     use crate::request::Request;
+    use crate::words::BlockCode;
 
     #[test]
-    fn a_refusal_stands_with_its_remedy_while_it_is_judged_again_unless_it_was_lifted() {
-        let host = HostName::from("host3");
-        let request = Request::PowerOff { host: host.clone() };
-        let refusal = |waiting| Refusal {
+    fn only_a_refusal_that_ended_a_way_off_and_was_not_lifted_stands_while_the_next_try_waits() {
+        let (host, now) = (HostName::from("host3"), Timestamp::UNIX_EPOCH);
+        let (code, request) = (BlockCode::Evidence, Request::PowerOff { host: host.clone() });
+        let waiting = [Refusal {
             purpose: Move::Rest(host.clone()),
             request: request.clone(),
             clause: "evidence",
             code: "evidence",
-            sentence: if waiting { "it waits" } else { "host2 does not report" }.into(),
-            remedy: if waiting { "wait" } else { "look at host2" }.into(),
+            sentence: String::new(),
+            remedy: Default::default(),
             until: None,
-            waiting,
+            waiting: true,
             costly: false,
-        };
+        }];
+        let declined = Declined { code: code.clone(), ..Declined::after(None, now) };
+        let (sentence, mut ledger) = (String::new(), Ledger::default());
+        let (clause, advice) = (code.clone(), Some((Default::default(), None)));
+        let refused = Entry::Refused { request, clause, sentence: sentence.clone(), advice };
+        let declined = Entry::SleepDeclined { host: host.clone(), declined };
+        let lifted = Entry::HoldLifted { code, host: Some(host), guest: None, sentence };
+        for (entry, shown) in [(refused, 0), (declined, 1), (lifted, 0)] {
+            take(&mut ledger, now, &entry).unwrap();
+            assert_eq!(
+                refusals(&Plan::default(), &waiting, &ledger, now).len(),
+                shown,
+                "after {entry:?}"
+            );
+        }
+    }
+
+    /// The entries for this block over three days, with a look every hour.
+    fn describe(blocked: &Blocked) -> Vec<Option<u64>> {
         let mut ledger = Ledger::default();
-        for (now, shown, written) in [
-            (Some(refusal(false)), 1, 1),
-            (Some(refusal(true)), 1, 0),
-            (None, 0, 1),
-            (Some(refusal(true)), 0, 0),
-        ] {
-            let (mut plan, now) = (Plan::default(), now.as_slice());
-            plan.blocked = refusals(&plan, now, &ledger);
-            assert_eq!(plan.blocked, vec![blocked(&refusal(false)); shown], "with {now:?}");
-            let entries = changes(&plan, now, &ledger, true, Timestamp::UNIX_EPOCH);
-            assert_eq!(entries.len(), written, "{entries:?}");
-            for entry in entries {
-                take(&mut ledger, Timestamp::UNIX_EPOCH, &entry).unwrap();
+        let mut told = Vec::new();
+        for hour in 0..=60 {
+            let at = Timestamp::UNIX_EPOCH + Duration::from_secs(1_000_000 + 3600 * hour);
+            let plan = Plan { blocked: vec![blocked.clone()], ..Plan::default() };
+            for entry in changes(&plan, &[], &ledger, true, at) {
+                take(&mut ledger, at, &entry).unwrap();
+                let Entry::Held { for_seconds, .. } = entry else { panic!("{entry:?}") };
+                told.push(for_seconds.map(|seconds| seconds / 3600));
             }
         }
+        told
+    }
+
+    #[test]
+    fn a_block_that_keeps_a_host_on_is_repeated_daily() {
+        let host = HostName::from("host2");
+        assert_eq!(describe(&blocked!("backup_running", host)), [None, Some(24), Some(48)]);
+        assert_eq!(describe(&blocked!("host_frozen", host)), [None]);
     }
 }

@@ -313,6 +313,10 @@ impl CommandContext<'_> {
             granted.names(reply!("others/stand", host = name, leases = told));
             granted.sentences.push(reply!("down/then", off));
         }
+        for booked in &self.ledger.host(name).bookings {
+            let from = format!("{:.0}", booked.since);
+            granted.sentences.push(reply!("down/booked", by = booked.by, from, host = name));
+        }
         if ends_others && !others.is_empty() {
             granted.names(reply!("others/end", leases = told));
         }

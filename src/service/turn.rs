@@ -138,7 +138,7 @@ impl<S: Site> Service<S> {
         self.before.pool.clone_from(&plan.pool);
         let ledger = self.store.ledger();
         let declined = self.sleeps.judge(plan, ruling, (seen, ledger), now.civil);
-        plan.blocked.extend(block_log::refusals(plan, &ruling.refusals, ledger));
+        plan.blocked.extend(block_log::refusals(plan, &ruling.refusals, ledger, now.civil));
         let mut entries = std::mem::take(&mut plan.entries);
         entries.extend(declined);
         entries.extend(self.energy.count(

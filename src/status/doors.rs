@@ -63,7 +63,7 @@ impl DoorShown {
             (Behind::Guest(_), None) => guest.map(|guest| &guest.host),
         };
         let on = match &door.behind {
-            Behind::Host(host) => seen.is_member(host) && ledger.host(host).ready.is_some(),
+            Behind::Host(host) => plan.state(host).serves() && ledger.host(host).ready.is_some(),
             Behind::Guest(vmid) => guest.is_some_and(|guest| {
                 seen.is_member(&guest.host) && runs(*vmid, guest, seen, ledger)
             }),
@@ -138,4 +138,28 @@ fn takes(door: &Door, host: &HostName, ledger: &Ledger, now: Timestamp) -> u64 {
 pub(super) fn doors(seen: &Observation, ledger: &Ledger, plan: &Plan) -> Vec<DoorShown> {
     let shown = |(holder, door): (&String, &Door)| DoorShown::of(holder, door, seen, ledger, plan);
     seen.doors.iter().map(shown).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cluster::{HostSeen, Moment};
+    use crate::plan::{HostState, Sleep};
+
+    #[test]
+    fn a_door_is_not_open_while_its_host_shuts_down() {
+        let (host, now) = (HostName::from("host3"), Timestamp::UNIX_EPOCH);
+        let mut seen = Observation::blank(Moment { civil: now, monotonic: Duration::ZERO });
+        seen.hosts.insert(host.clone(), HostSeen::plain("host3", Some(true)));
+        let mut ledger = Ledger::default();
+        ledger.hosts.entry(host.clone()).or_default().ready = Some(now);
+        let door = Door { behind: Behind::Host(host.clone()), idle: Duration::ZERO, asked: None };
+        for (stage, expected) in
+            [(Sleep::Confirming, DoorState::Open), (Sleep::PoweringOff, DoorState::Closed)]
+        {
+            let states = [(host.clone(), HostState::Sleeping(stage))].into();
+            let plan = Plan { states, ..Plan::default() };
+            assert_eq!(DoorShown::of("door web", &door, &seen, &ledger, &plan).state, expected);
+        }
+    }
 }

@@ -151,7 +151,7 @@ pub const ROWS: &[Row] = &[
     (
         "wake_failing",
         "{host} did not come up after {times}; spot keeps trying",
-        "check that {host} has power and that Wake-on-LAN is on in its firmware",
+        "check its power, its `mac:`, and Wake-on-LAN in its firmware; then [spot up {host}]",
     ),
     (
         "not_sent",

@@ -13,6 +13,7 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("arriving", "guest {guest} has moved to {on} but does not run there yet", ""),
+    ("arriving/again", "guest {guest} stopped with it and is started again first", ""),
     ("backup/host_gone", "its host is gone", ""),
     ("backup/may_come", "the backup running on {host} may not have reached it yet", ""),
     ("backup/soon", "its backup on {host} is about to begin", ""),

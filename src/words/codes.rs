@@ -179,7 +179,8 @@ impl BlockCode {
 
     /// Whether it does not end by waiting while nothing is in progress.
     pub fn lasts(&self) -> bool {
-        matches!(self, BlockCode::VotesShort | BlockCode::GuestStays | BlockCode::NoMac)
+        use BlockCode::*;
+        matches!(self, VotesShort | GuestStays | NoMac | SpotStay | ServesQnetd | StorageMounted)
     }
 
     /// Whether the sentence changes with every look although the cause is the same: during an

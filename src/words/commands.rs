@@ -9,6 +9,7 @@ pub const ROWS: &[Row] = &[
     // How far a command is.
     ("waking", "waking {host}{usual}", ""),
     ("step/usual", "{step}, until about {at}", ""),
+    ("step/late", "{step}; that takes longer than usual", ""),
     ("step/limit", "{step}; spot tries until {at}", ""),
     ("leaving", "{host} is shutting down", ""),
     ("missing", "{host} is lost: it left without a shutdown", ""),
@@ -19,6 +20,8 @@ pub const ROWS: &[Row] = &[
     ("step/leaves", "guests leave {host}", ""),
     ("step/unseen", "{host} cannot be seen now", ""),
     ("waits", "it waits until {until}: {why}", ""),
+    ("waits/again", "{why}; the next try is at {at}", ""),
+    ("waits/limit", "{why}; the command waits until {at}", ""),
     ("waits/off", "{host} goes off at {until}: {why}", ""),
     // How it ended.
     ("reached/runs", "{guest} runs on {host}", ""),
@@ -32,6 +35,7 @@ pub const ROWS: &[Row] = &[
     ("missed/late", "{host} took longer than {longest}", ""),
     ("ended/by", "{by} has since switched {host} {state}", ""),
     ("ended", "it was cancelled, or is over", ""),
+    ("ended/down", "[spot down {host}] ends that lease", ""),
     ("ended/see", "spot history --host {host} shows what happened", ""),
     ("not_done", "Not done: {why}", ""),
     ("not_done/yet", "Not done yet: {why}", ""),
@@ -81,7 +85,7 @@ pub const ROWS: &[Row] = &[
     ("ends/sooner", "until {until}: {why}; sooner: {remedy}", ""),
     ("no_moves", "Nothing to do.", ""),
     ("no_plan", "Nothing can be planned: no service runs.", ""),
-    ("packets", "{packets} wake-up packets since {since}", ""),
+    ("packets", "wake-up packets since {since}: {packets}", ""),
     ("proving", "its test wake is under way", ""),
     ("proven", "it can be woken", ""),
     (

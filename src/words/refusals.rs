@@ -95,8 +95,8 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "config_settles",
-        "{host} goes off at {at}, when spot has known this corosync.conf for 10 minutes",
-        "nothing to do: a host that is off while corosync.conf changes cannot rejoin the cluster",
+        "{host} can go off from {at}, when spot has known this corosync.conf for 10 minutes",
+        "wait: spot makes sure that corosync.conf does not change while a host is off",
     ),
     (
         "sees_every_guest",

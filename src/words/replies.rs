@@ -19,6 +19,7 @@ pub const ROWS: &[Row] = &[
     ("up/low", "{host} is always on", ""),
     ("down", "{host} is to stay off until {until}", ""),
     ("down/window", "{host} is to stay off until policy {policy} opens at {until}", ""),
+    ("down/booked", "the lease of {by} from {from} stands, and wakes {host} then", ""),
     ("down/then", "after that, {off}", ""),
     ("down/open", "{host} is to stay off until you wake it: [spot up {host}]", ""),
     (
@@ -174,7 +175,7 @@ pub const ROWS: &[Row] = &[
     (
         "no_guest_called",
         "no guest is called {name}, or spot's API token cannot see it",
-        "spot status lists the guests",
+        "spot status lists the guests; for one on a host that is off, give its number",
     ),
     (
         "same_name",

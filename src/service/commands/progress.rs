@@ -153,12 +153,21 @@ impl Progress {
                         self.look_at(lasts_from);
                     }
                     // The time of the next try is no end.
-                    let until = blocked.until.filter(|_| !blocked.code.tried_again());
-                    let until = until.filter(|_| !turn.declined(&one, blocked));
+                    let again = blocked.code.tried_again() || turn.declined(&one, blocked);
+                    let until = blocked.until.filter(|_| !again);
                     until.into_iter().for_each(|until| self.look_at(until));
                     let (why, remedy) = (&blocked.sentence, blocked.remedy.clone());
+                    let why = match blocked.until.filter(|at| *at > turn.now) {
+                        Some(at) if again => {
+                            phrase!(COMMANDS, "waits/again", why, at = format!("{at:.0}"))
+                        }
+                        None if !lasts => {
+                            phrase!(COMMANDS, "waits/limit", why, at = format!("{lasts_from:.0}"))
+                        }
+                        Some(_) | None => why.clone(),
+                    };
                     let hold = Some(blocked.code.clone());
-                    return CommandShown { hold, ..turn.held(&one, why, remedy, until, lasts) };
+                    return CommandShown { hold, ..turn.held(&one, &why, remedy, until, lasts) };
                 }
             }
         }
@@ -306,7 +315,11 @@ impl Turn<'_> {
         let later = case.reasons.iter().find(|reason| reason.since > one.since);
         if let Some(by) = later.and_then(holder) {
             let sentence = phrase!(COMMANDS, "ended/by", by, host, state = "on");
-            return Some(one.clone().now(self.now, CommandState::Cancelled, sentence));
+            let remedy = text!(COMMANDS, "ended/down", host);
+            return Some(CommandShown {
+                remedy,
+                ..one.clone().now(self.now, CommandState::Cancelled, sentence)
+            });
         }
         let (reason, until) = (case.reasons.first()?, case.until());
         let why = match until {
@@ -589,7 +602,7 @@ mod tests {
                 Some((blocked!("backup_running", host = host3()), None)),
                 80,
                 CommandState::UnderWay,
-                "backup",
+                "waits until 2027-01-15T08:01:30Z",
             ),
             (
                 HostState::On,
@@ -606,6 +619,14 @@ mod tests {
                 1,
                 CommandState::Refused,
                 "would have",
+            ),
+            (
+                HostState::On,
+                None,
+                Some((blocked!("stop_failing", host = host3()), Some(600))),
+                200,
+                CommandState::Refused,
+                "next try is at",
             ),
             (HostState::On, None, None, 5 * 3600, CommandState::Late, "longer than 4 h"),
         ] {
@@ -626,7 +647,7 @@ mod tests {
             let shown = home.one(seconds, state);
             assert_eq!(shown.state, expected, "{shown:#?}");
             assert!(shown.sentence.contains(said), "{shown:#?}");
-            let helps = matches!(expected, CommandState::Refused);
+            let helps = matches!(expected, CommandState::Refused | CommandState::Cancelled);
             assert!(!helps || !shown.remedy.is_empty(), "{shown:#?}");
         }
     }
@@ -638,8 +659,8 @@ mod tests {
             let sentence = home.one(seconds, HostState::Sleeping(stage)).sentence;
             assert!(sentence.ends_with(&format!("until about {}", at(ends))), "{sentence}");
         };
-        said(&mut home, 0, Sleep::Checking, 11);
-        said(&mut home, 4, Sleep::Checking, 11);
+        said(&mut home, 0, Sleep::Checking, 0);
+        said(&mut home, 4, Sleep::Checking, 0);
         let intended = |request_id, request, seconds| Entry::Progress {
             id: 1,
             event: Event::Intended {
@@ -662,14 +683,16 @@ mod tests {
         };
         let begun = Entry::Begun { id: 1, purpose: Move::Empty(host3()), because: String::new() };
         home.happened(9, &[begun, intended(1, migration, 9)]);
-        for (estimate, told) in [(300, 300), (340, 300), (420, 420)] {
+        for (estimate, told) in [(310, 300), (370, 300), (420, 420)] {
             home.plan.migrated_at = Some(at(estimate));
             said(&mut home, 10, Sleep::Draining, told);
         }
         let shutdown = Request::ShutDownGuest { guest, kind, host: host3(), timeout_seconds: 600 };
         home.happened(500, &[intended(2, shutdown, 500)]);
-        said(&mut home, 500, Sleep::Draining, 530);
-        said(&mut home, 540, Sleep::Draining, 1100);
+        said(&mut home, 500, Sleep::Draining, 480);
+        said(&mut home, 540, Sleep::Draining, 1080);
+        let late = home.one(1200, HostState::Sleeping(Sleep::Draining)).sentence;
+        assert!(late.ends_with("longer than usual"), "{late}");
     }
 
     #[test]

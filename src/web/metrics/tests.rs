@@ -104,7 +104,7 @@ fn eventful() -> (Arc<Picture>, Counts) {
         Entry::Refused {
             request: crate::request::Request::PowerOff { host: name() },
             clause: "quorum".into(),
-            remedy: Default::default(),
+            advice: None,
             sentence: String::new(),
         },
         Entry::PolicyTaken {

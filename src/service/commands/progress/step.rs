@@ -54,11 +54,14 @@ impl Turn<'_> {
             HostState::Unknown => return phrase!(COMMANDS, "step/unseen", host),
         };
         let ends = self.requests(host).filter_map(|asked| self.end_of(asked));
-        let end = ends.fold(self.now + REPORTS_TAKE, Timestamp::max);
-        if told.duration_since(end).unsigned_abs() >= A_MINUTE {
+        let end = minute(ends.max().unwrap_or(self.now + REPORTS_TAKE));
+        if *told < minute(self.now) || told.duration_since(end).unsigned_abs() > A_MINUTE {
             *told = end;
         }
-        phrase!(COMMANDS, "step/usual", step, at = format!("{told:.0}"))
+        match *told < minute(self.now) {
+            true => phrase!(COMMANDS, "step/late", step),
+            false => phrase!(COMMANDS, "step/usual", step, at = *told),
+        }
     }
 
     fn end_of(&self, InFlight { request, asked, .. }: &InFlight) -> Option<Timestamp> {
@@ -91,4 +94,8 @@ impl Turn<'_> {
             (None, None) => step,
         }
     }
+}
+
+fn minute(at: Timestamp) -> Timestamp {
+    Timestamp::from_second(at.as_second() / 60 * 60).unwrap_or(at)
 }
