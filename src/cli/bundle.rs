@@ -428,7 +428,7 @@ impl Bundle {
                 Wants::Awake => {
                     Lease { by: by(), origin, until, guest, ..Lease::default() }.granted(host)
                 }
-                Wants::Rest => Entry::pause(host, &by(), until, None),
+                Wants::Rest => Entry::pause(host, by(), until, None),
             }
         }));
         entries
