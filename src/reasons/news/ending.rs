@@ -97,6 +97,7 @@ pub(super) fn over(facts: &Facts<'_>) -> Vec<Entry> {
     for (host, since) in &facts.ledger.proving {
         let record = facts.ledger.host(host);
         let proven = record.proven_at.is_some_and(|proven| proven >= *since)
+            && record.ready.is_some()
             && !ways::test_goes_on(facts, host);
         let late = *since + PROOF_WITHIN <= facts.now;
         if proven || late {
