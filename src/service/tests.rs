@@ -778,8 +778,12 @@ async fn a_test_wake_ends_after_success_or_timeout() {
     assert_eq!(home.ledger().proving.len(), 1);
     home.happened(&[Entry::WakeProven { host: "host3".into(), print: "x".into() }]);
     home.turn().await;
+    assert_eq!(home.ledger().proving.len(), 1, "it goes on until the host is ready");
+    home.happened(&[Entry::HostReady { host: "host3".into(), boot_seconds: None }]);
+    home.turn().await;
     assert_eq!(home.ledger().proving.len(), 0);
     // The host never comes up: the wake fails, and the test wake with it.
+    let mut home = Try::begun(Mode::Act).await;
     home.ask(prove()).await;
     for _ in 0..45 {
         home.later(30).await;
