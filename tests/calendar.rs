@@ -11,8 +11,8 @@ use std::collections::BTreeSet;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
-use spot::policy::calendar::Window;
-use spot::policy::zones::{zone, zone_names};
+use spot_policy::calendar::Window;
+use spot_policy::zones::{zone, zone_names};
 
 /// All current rules for daylight saving time, and some places without it.
 const ZONES: [&str; 44] = [

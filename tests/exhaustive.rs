@@ -24,12 +24,12 @@ use std::time::{Duration, Instant};
 
 use libtest_mimic::{Arguments, Failed, Trial};
 use serde_json::json;
-use spot::cluster::Vmid;
-use spot::ledger::Ledger;
-use spot::policy::text::{self, PolicyFile};
+use spot_model::Vmid;
+use spot_planner::ledger::Ledger;
+use spot_policy::text::{self, PolicyFile};
 use spot::service::Ask;
-use spot::simulated::script::{AnswerFault, Span, When, Wrong};
-use spot::simulated::{Event, Scripted, World};
+use spot_sim::script::{AnswerFault, Span, When, Wrong};
+use spot_sim::{Event, Scripted, World};
 
 use day::{Day, State};
 
@@ -301,7 +301,7 @@ fn print(state: &State, struck: bool, asked: bool) -> (u64, u64) {
     ledger
         .hosts
         .values_mut()
-        .for_each(|record| record.off_times = spot::ledger::OffTimes::default());
+        .for_each(|record| record.off_times = spot_planner::ledger::OffTimes::default());
     let ledger = serde_json::to_string(&ledger).expect("a ledger is always JSON");
     let text = (state.world.state(), ledger, struck, asked);
     let half = |salt: u8| {

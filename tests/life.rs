@@ -29,11 +29,11 @@ use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Span, Timestamp};
 use libtest_mimic::{Arguments, Failed, Trial};
 use serde_json::{Value, json};
-use spot::cluster::HostName;
-use spot::gate::{Here, Mode};
-use spot::simulated::Event;
-use spot::simulated::script::When;
-use spot::simulated::{FaultScope, Scripted, World, draw_faults};
+use spot_model::HostName;
+use spot_model::{Here, Mode};
+use spot_sim::Event;
+use spot_sim::script::When;
+use spot_sim::{FaultScope, Scripted, World, draw_faults};
 
 use home::{Home, Life};
 

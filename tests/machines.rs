@@ -14,13 +14,13 @@ use std::rc::Rc;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use spot::cluster::{HostName, Moment, Observation, Question};
+use spot_model::{HostName, Moment, Observation, Question};
 use spot::config::Config;
-use spot::machines::{Beside, Found, RealLink, Setup, look, read, switch_on};
-use spot::policy::text::PolicyFile;
-use spot::request::{Answered, Request, WakeStep};
-use spot::site::Site;
-use spot::status::Status;
+use spot::io::machines::{Beside, Found, RealLink, Setup, look, read, switch_on};
+use spot_policy::text::PolicyFile;
+use spot_model::request::{Answered, Request, WakeStep};
+use spot_backend::Site;
+use spot_planner::status::Status;
 use spot::story::play::{Hooks, Stage, Turn, play};
 use spot::story::{STRIDE, Story, alone, no_bundles};
 use tempfile::TempDir;
@@ -43,7 +43,7 @@ impl Hooks for Last {
     fn turned(&self, _stage: &Stage, turn: &Turn<'_>, lasts: Duration) -> Duration {
         self.status.replace(Some(turn.report.status().clone()));
         for kept in &turn.report.entries {
-            if let spot::ledger::Entry::WayTried { way, woke: true, .. } = &kept.entry {
+            if let spot_planner::ledger::Entry::WayTried { way, woke: true, .. } = &kept.entry {
                 self.switched.borrow_mut().push(way.clone());
             }
         }

@@ -193,10 +193,10 @@ fn a_corrupted_journal_opens_or_names_the_damage() {
     let mut store = spot::journal::Journal::open(&path, "home", "test").expect("a new journal");
     let text = corpus(&["fuzz/corpus/rows"]).remove(0);
     let text = String::from_utf8(text).expect("rows are text");
-    let entries: Vec<spot::ledger::Entry> =
+    let entries: Vec<spot_planner::ledger::Entry> =
         text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
     for entry in &entries {
-        let now = spot::cluster::Moment {
+        let now = spot_model::Moment {
             civil: jiff::Timestamp::from_second(1_790_000_000).expect("an instant"),
             monotonic: std::time::Duration::ZERO,
         };

@@ -21,9 +21,9 @@ use std::process::Command;
 use jiff::Timestamp;
 use nix::unistd::Uid;
 use running::Running;
-use spot::cluster::Values;
+use spot_model::Values;
 use spot::config::Config;
-use spot::policy::text::PolicyFile;
+use spot_policy::text::PolicyFile;
 use spot::story::{Story, alone, judge, no_bundles, record};
 use tempfile::TempDir;
 
@@ -123,7 +123,7 @@ impl Ups {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
         let runtime = runtime.expect("a runtime");
         let read = |name: &str| match runtime
-            .block_on(spot::signals::read(&signals[name], Timestamp::UNIX_EPOCH))
+            .block_on(spot::io::signals::read(&signals[name], Timestamp::UNIX_EPOCH))
         {
             Ok(Values::One(value)) => Some(value),
             Ok(Values::List(_)) | Err(_) => None,

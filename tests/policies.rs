@@ -7,15 +7,15 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use spot::cluster::HostName;
-use spot::policy::schema::schema;
-use spot::policy::votes::{Votes, never_off};
-use spot::sources::read_folder;
+use spot_model::HostName;
+use spot_policy::schema::schema;
+use spot_policy::votes::{Votes, never_off};
+use spot::io::policy_source::read_folder;
 
 /// The policies, and the simulated cluster for each.
 const HOMES: [(&str, &str); 9] = [
     ("policies/machines", "policies/worlds/machines.yaml"),
-    ("policies", "src/cli/demo/world.yaml"),
+    ("policies", "src/app/cli/demo/world.yaml"),
     ("policies/qdevice", "policies/worlds/qdevice.yaml"),
     ("policies/five-hosts", "policies/worlds/five-hosts.yaml"),
     ("policies/local-model", "policies/worlds/local-model.yaml"),

@@ -11,7 +11,7 @@ use std::process::Command;
 
 use jiff::{Timestamp, ToSpan};
 use serde_json::{Value, json};
-use spot::cluster::Values;
+use spot_model::Values;
 use spot::config::Config;
 use tempfile::TempDir;
 
@@ -85,7 +85,7 @@ fn read(heading: &str, server: SocketAddr) -> Result<String, String> {
     let config = Config::read(home.path().join("spot.yaml")).expect("the lines are valid");
     let source = config.signals.values().next().expect("one signal");
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let read = spot::signals::read(source, NOW.parse().expect("an instant"));
+    let read = spot::io::signals::read(source, NOW.parse().expect("an instant"));
     let Values::List(list) = runtime.expect("a runtime").block_on(read)? else { panic!("no list") };
     let clock = |at: Timestamp| at.strftime("%H:%M").to_string();
     let said = list.iter().map(|it| format!("{}-{} {}", clock(it.from), clock(it.until), it.value));

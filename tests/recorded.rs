@@ -15,8 +15,8 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use serde_json::Value;
-use spot::cluster::{HostName, Vmid};
-use spot::simulated::{ApiRequest, ApiState, Event, Scripted, World, answer};
+use spot_model::{HostName, Vmid};
+use spot_sim::{ApiRequest, ApiState, Event, Scripted, World, answer};
 
 /// `(part of a difference's text, why it is intended)`.
 const MEANT: &[(&str, &str)] = &[
@@ -209,7 +209,7 @@ fn events_for(situation: &str) -> Vec<Event> {
         "host3-booting" | "host3-booting-after-6min" => {
             vec![Event::StopGuest(Vmid(104)), Event::Press(pve3)]
         }
-        "qdevice-server-dead" => vec![Event::Qdevice(spot::simulated::script::DeviceState::Dead)],
+        "qdevice-server-dead" => vec![Event::Qdevice(spot_sim::script::DeviceState::Dead)],
         _ => vec![],
     }
 }
@@ -427,7 +427,7 @@ impl Run {
         }
     }
 
-    fn compare(&mut self, here: &str, exchange: &Value, given: &spot::simulated::ApiResponse) {
+    fn compare(&mut self, here: &str, exchange: &Value, given: &spot_sim::ApiResponse) {
         let status = exchange["status"].as_u64().unwrap_or(0);
         let mut differ = |what: String| self.differences.push(format!("{here}: {what}"));
         if u64::from(given.status) != status || given.reason != text(exchange, "reason") {

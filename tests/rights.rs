@@ -23,9 +23,9 @@ use std::time::Duration;
 
 use libtest_mimic::{Arguments, Failed, Trial};
 use serde_json::{Value, json};
-use spot::cluster::rights::Home;
-use spot::gate::{Here, Mode};
-use spot::simulated::World;
+use spot_model::rights::Home;
+use spot_model::{Here, Mode};
+use spot_sim::World;
 
 use home::Played;
 
@@ -164,14 +164,14 @@ fn a_low_host_is_refused() -> Result<(), Failed> {
     world["tokens"] = json!([{ "id": TOKEN, "secret": "s3cret", "rights": { "by": granted } }]);
     let mut world = World::read(&serde_yaml::to_string(&world)?)?;
     let mut ask = |node: &str| {
-        let request = spot::simulated::ApiRequest {
+        let request = spot_sim::ApiRequest {
             method: "POST".into(),
             path: format!("/nodes/{node}/status"),
             query: Vec::new(),
             form: vec![("command".into(), "shutdown".into())],
             authorization: Some(format!("PVEAPIToken={TOKEN}=s3cret")),
         };
-        spot::simulated::answer(&mut world, &node.into(), &request).status
+        spot_sim::answer(&mut world, &node.into(), &request).status
     };
     ensure(ask("host1") == 403, || "host1 may be powered off".into())
 }

@@ -11,9 +11,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 use spot::config::Config;
-use spot::policy::Policy;
-use spot::policy::text::{Fault, PolicyFile, Reading, Severity, read};
-use spot::sources::read_folder;
+use spot_policy::Policy;
+use spot_policy::text::{Fault, PolicyFile, Reading, Severity, read};
+use spot::io::policy_source::read_folder;
 
 /// The tables below replace parts of this text.
 const HOME: &str = r#"timezone: Europe/Berlin

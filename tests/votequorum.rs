@@ -4,14 +4,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use spot::cluster::HostName;
-use spot::cluster::quorum::conf::{Algorithm, Conf, DeviceSection, Id, NodeConf, QuorumConf};
-use spot::cluster::quorum::foresight::{self, Failure, Foresight};
-use spot::cluster::quorum::member::{Flags, Member};
-use spot::cluster::quorum::model::{Model, View};
-use spot::cluster::quorum::{
-    CorosyncConf, DeviceAlgorithm, DeviceConf, Evidence, MemberVotes, Tally, tally,
-};
+use spot_model::HostName;
+use spot_model::quorum::conf::{Algorithm, Conf, DeviceSection, Id, NodeConf, QuorumConf};
+use spot_model::quorum::foresight::{self, Failure, Foresight};
+use spot_model::quorum::member::{Flags, Member};
+use spot_model::quorum::model::{Model, View};
+use spot_model::quorum::{CorosyncConf, DeviceAlgorithm, DeviceConf, Evidence, MemberVotes, Tally, tally};
 
 fn host(id: Id) -> HostName {
     HostName::new(format!("n{id}"))

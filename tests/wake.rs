@@ -23,8 +23,8 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use libtest_mimic::{Arguments, Failed, Trial};
-use spot::cluster::{HostName, Way};
-use spot::simulated::World;
+use spot_model::{HostName, Way};
+use spot_sim::World;
 
 use knocks::{GAMES, Home, LLM, OTHER};
 use wires::{SLEEPER, TestNetwork, done, ways};

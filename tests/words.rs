@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::path::Path;
 
-use spot::words::{BLOCKED, CAUSES, PAGE, REASONS, REFUSALS, REPLIES, TABLES, Verb};
+use spot_messages::{BLOCKED, CAUSES, PAGE, REASONS, REFUSALS, REPLIES, TABLES, Verb};
 
 /// What is understood at first reading. Commands to paste (in backticks) may be longer.
 const CHARACTERS_AT_MOST: usize = 90;

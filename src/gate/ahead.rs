@@ -9,10 +9,10 @@
 use std::collections::BTreeSet;
 
 use super::{Against, Bounds, Case, Clause, Cleared, Refusal, Stage, Topic, clauses, judge};
-use crate::cluster::quorum::Tally;
-use crate::cluster::{HostName, Observation};
-use crate::request::{Move, Request};
-use crate::undertaking::Undertaking;
+use spot_model::quorum::Tally;
+use spot_model::{HostName, Observation};
+use spot_model::request::{Move, Request};
+use spot_model::undertaking::Undertaking;
 
 /// The objection to a request of a drain: the power-off that the drain is for would be refused.
 ///

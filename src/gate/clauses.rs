@@ -9,8 +9,8 @@
 /// Refuses the request: `refuse!("frozen", host)`.
 macro_rules! refuse {
     ($($row:tt)*) => {{
-        let (_, sentence, remedy) = $crate::words::remedied!(REFUSALS, $($row)*);
-        $crate::gate::Finding::Refuse { code: None, until: None, sentence, remedy }
+        let (_, sentence, remedy) = spot_messages::remedied!(REFUSALS, $($row)*);
+        $crate::Finding::Refuse { code: None, until: None, sentence, remedy }
     }};
 }
 
@@ -34,13 +34,11 @@ pub(super) use self::quorum::{
     can_return, configured_agrees, counted, device_still_votes, every_member_quorate, evidence,
     same_view, survivors_agree, votes, what_would_stay,
 };
-use super::{Case, Finding, Here, Mode};
-use crate::cluster::{
-    Answer, GuestKind, GuestSeen, HostName, Observation, Question, RunState, Stamped, StorageSeen,
-    Vmid, What, shutting_down,
-};
-use crate::request::Request;
-use crate::words::advice;
+use super::{Case, Finding};
+use spot_model::{Here, Mode};
+use spot_model::{Answer, GuestKind, GuestSeen, HostName, Observation, Question, RunState, Stamped, StorageSeen, Vmid, What, shutting_down};
+use spot_model::request::Request;
+use spot_messages::advice;
 
 /// For this long after a change of corosync.conf, a host that goes off may be unable to rejoin.
 const CONFIG_SETTLES_IN: Duration = Duration::from_secs(600);
@@ -96,7 +94,7 @@ impl Case<'_> {
         let mut stops: BTreeSet<HostName> = self.stopping().into_iter().cloned().collect();
         stops.insert(self.host().clone());
         let stopall =
-            |task: &&crate::cluster::TaskSeen| task.what == What::StopAll && task.running();
+            |task: &&spot_model::TaskSeen| task.what == What::StopAll && task.running();
         stops.extend(self.seen.tasks.iter().filter(stopall).map(|task| task.host.clone()));
         stops.extend(self.seen.hosts.keys().filter(|host| self.shutting_down(host)).cloned());
         // The HA manager empties this host for its owner, who may be about to switch it off.
@@ -280,7 +278,7 @@ pub(super) fn no_task(case: &Case<'_>) -> Finding {
         let mut others = case.others().filter(|other| other.hosts().contains(&host));
         others.any(|other| other.guest() == Some(guest))
     };
-    let ignored = |task: &&crate::cluster::TaskSeen| {
+    let ignored = |task: &&spot_model::TaskSeen| {
         if task.guest.is_some_and(own) {
             true
         } else if task.what == What::Backup {
@@ -289,7 +287,7 @@ pub(super) fn no_task(case: &Case<'_>) -> Finding {
             case.bounds.tasks_ignored.contains(host)
         }
     };
-    let on_it = |task: &&crate::cluster::TaskSeen| task.host == *host && task.running();
+    let on_it = |task: &&spot_model::TaskSeen| task.host == *host && task.running();
     match case.seen.tasks.iter().filter(on_it).find(|task| !ignored(task)) {
         Some(task) => refuse!("no_task", host, label = task.label),
         None => Finding::Content,
@@ -334,7 +332,7 @@ pub(super) fn nobody_arrives(case: &Case<'_>) -> Finding {
     match arriving {
         Some((vmid, guest)) => {
             let there = &guest.host;
-            let of_it = |task: &crate::cluster::TaskSeen| {
+            let of_it = |task: &spot_model::TaskSeen| {
                 task.running() && task.host == *there && task.guest == Some(*vmid)
             };
             let running = told(guest) || case.seen.tasks.iter().any(of_it);
@@ -353,7 +351,7 @@ pub(super) fn nobody_arrives(case: &Case<'_>) -> Finding {
 /// and a guest hidden from the API token never shows its lock. Their tasks show both.
 fn unlocked_yet(case: &Case<'_>, goes_elsewhere: impl Fn(&Vmid) -> bool) -> Finding {
     let host = case.host();
-    let may_come = |task: &&crate::cluster::TaskSeen| {
+    let may_come = |task: &&spot_model::TaskSeen| {
         let elsewhere = task.guest.is_some_and(|guest| goes_elsewhere(&guest));
         let moves = task.running() && task.moves();
         // The task list of a host that is gone no longer changes; tasks of this host are the matter
@@ -404,7 +402,7 @@ pub(super) fn sees_every_guest(case: &Case<'_>) -> Finding {
         Some(path) => refuse!(
             "sees_every_guest",
             path,
-            remedy = crate::cluster::rights::grant(&permissions.token, path, "VM.Audit")
+            remedy = spot_model::rights::grant(&permissions.token, path, "VM.Audit")
         ),
         None => Finding::Content,
     }

@@ -10,112 +10,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use jiff::Timestamp;
 
-use super::{
-    Bounds, CLAUSES, Cleared, EvidenceKind, Here, MachineUses, Mode, QnetdIn, Ruling, Topic, check,
-    check_by,
-};
-use crate::cluster::quorum::{DeviceAlgorithm, DeviceConf, MemberVotes};
-use crate::cluster::{
-    Answer, ConfiguredVotes, CorosyncConf, DeviceLink, Evidence, Gap, GuestFacts, GuestKind,
-    GuestSeen, HostName, HostSeen, LiveGuest, MachineSeen, Membership, Moment, Observation,
-    Permissions, PowerSeen, Question, RunState, Stamped, StorageConfig, TaskSeen, Vmid, WayKind,
-    WaySeen, What, Who,
-};
-use crate::request::{Migration, Move, Request, WakeStep};
-use crate::undertaking::{Event, Undertaking};
-
-/// Everything by which a case is judged; each test changes one thing.
-#[derive(Clone)]
-struct World {
-    seen: Observation,
-    bounds: Bounds,
-    under_way: Vec<Undertaking>,
-    request: Request,
-}
-
-fn host(name: &str) -> HostName {
-    HostName::from(name)
-}
-
-fn at(seconds: u64) -> Moment {
-    let civil = Timestamp::from_second(1_800_000_000).unwrap() + Duration::from_secs(seconds);
-    Moment { civil, monotonic: Duration::from_secs(seconds) }
-}
-
-const NOW: u64 = 5000;
-
-/// host1 has 3 votes, host2 and host3 one each; all are up. Guest 201 runs on host2, 203 is stopped
-/// on host3.
-fn home(request: Request) -> World {
-    let names = ["host1", "host2", "host3"];
-    let mut seen = Observation::blank(at(NOW));
-    seen.quorate = Some(true);
-    seen.config_version = Some(4);
-    seen.seen_from = Some(host("host1"));
-    for name in names {
-        let look = HostSeen { uptime_seconds: Some(4000), ..HostSeen::plain(name, Some(true)) };
-        seen.hosts.insert(host(name), look);
-    }
-    let guest = |on: &str, status| GuestSeen::plain(GuestKind::Vm, host(on), status);
-    seen.guests.insert(Vmid(201), guest("host2", RunState::Running));
-    seen.guests.insert(Vmid(203), guest("host3", RunState::Stopped));
-    let stamp = |answer| Stamped { asked: at(NOW), answer: Ok(answer) };
-    for name in names {
-        let question = Question::Evidence(host(name));
-        seen.answers.insert(question, stamp(Answer::Evidence(evidence().into())));
-        let members = names.iter().map(|name| (host(name), true)).collect();
-        let view = Membership { quorate: true, config_version: Some(4), members };
-        seen.answers.insert(Question::Membership(host(name)), stamp(Answer::Membership(view)));
-        let link = Answer::Device(DeviceLink::Connected);
-        seen.answers.insert(Question::Device(host(name)), stamp(link));
-    }
-    let everything = BTreeMap::from([("VM.Audit".to_owned(), true)]);
-    let permissions = Permissions {
-        token: "spot@pve!spot".into(),
-        by_path: BTreeMap::from([("/vms".to_owned(), everything)]),
-    };
-    seen.answers.insert(Question::Permissions, stamp(Answer::Permissions(permissions)));
-    let stopped = LiveGuest {
-        kind: GuestKind::Vm,
-        status: RunState::Stopped,
-        memory_bytes: None,
-        lock: None,
-        template: false,
-    };
-    let live = BTreeMap::from([(Vmid(203), stopped)]);
-    seen.answers.insert(Question::LiveGuests(host("host3")), stamp(Answer::LiveGuests(live)));
-    let all = || BTreeSet::from([host("host2"), host("host3")]);
-    let bounds = Bounds {
-        mode: Mode::Act,
-        spare: 0,
-        evidence: EvidenceKind::Runtime,
-        may_power_off: all(),
-        may_stop_guests: BTreeSet::from([Vmid(201)]),
-        may_hibernate_guests: BTreeSet::from([Vmid(201)]),
-        may_restart_guests: BTreeSet::from([Vmid(201)]),
-        may_start_guests: BTreeSet::from([Vmid(203)]),
-        never: BTreeSet::from([host("host1")]),
-        frozen: BTreeSet::new(),
-        emptied: BTreeSet::new(),
-        tasks_ignored: BTreeSet::new(),
-        backups_ignored: BTreeSet::new(),
-        locks_ignored: BTreeSet::new(),
-        commanded: BTreeSet::new(),
-        commanded_guests: BTreeSet::new(),
-        here: Here::Host(host("host1")),
-        qnetd_on: BTreeSet::new(),
-        qnetd_in: QnetdIn::None,
-        known_off: BTreeSet::new(),
-        last_left: BTreeMap::new(),
-        device_votes: Some(0),
-        config_changed_at: None,
-        clock_sound: true,
-        machines: Default::default(),
-    };
-    World { seen, bounds, under_way: vec![], request }
-}
+use crate::test_support::{NOW, World, at, evidence, home, host, power_off, wake};
+use super::{CLAUSES, MachineUses, QnetdIn, Topic, check};
+use spot_model::{EvidenceKind, Here, Mode};
+use spot_model::quorum::{DeviceAlgorithm, DeviceConf, MemberVotes};
+use spot_model::{Answer, ConfiguredVotes, DeviceLink, Evidence, Gap, GuestFacts, GuestKind, GuestSeen, HostSeen, LiveGuest, MachineSeen, Membership, Moment, Permissions, PowerSeen, Question, RunState, Stamped, StorageConfig, TaskSeen, Vmid, WayKind, WaySeen, What, Who};
+use spot_model::request::{Migration, Move, Request, WakeStep};
+use spot_model::undertaking::{Event, Undertaking};
 
 /// A running migration, requested by `spot` or not.
 fn moves(on: &str, guest: &str) -> TaskSeen {
@@ -131,34 +33,6 @@ fn moves(on: &str, guest: &str) -> TaskSeen {
         ended: None,
         ended_at: None,
     }
-}
-
-fn evidence() -> Evidence {
-    let votes = [("host1", 3), ("host2", 1), ("host3", 1)];
-    Evidence {
-        expected: 5,
-        highest_expected: 5,
-        total: 5,
-        quorum: 3,
-        quorate: true,
-        flags: BTreeSet::from(["Quorate".to_owned()]),
-        ring: "1.51".into(),
-        members: votes
-            .map(|(name, votes)| (host(name), MemberVotes { votes, device: None }))
-            .into(),
-        device_votes: None,
-        conf: CorosyncConf {
-            config_version: Some(4),
-            votes: votes.map(|(name, votes)| (name.to_owned(), votes)).into(),
-            ..CorosyncConf::default()
-        },
-        guests: Ok(BTreeMap::from([(Vmid(203), RunState::Stopped)])),
-        addresses: vec![],
-    }
-}
-
-fn power_off() -> World {
-    home(Request::PowerOff { host: host("host3") })
 }
 
 /// Three hosts with one vote each and a QDevice with two (lms): 5 expected, 3 needed, so host1 and
@@ -294,18 +168,6 @@ fn start() -> World {
     home(Request::StartGuest { guest: Vmid(203), kind: GuestKind::Vm, host: host("host3") })
 }
 
-fn wake() -> World {
-    let mut world = home(Request::Wake { host: host("host3"), ways: vec![], by: None });
-    world.look("host3").member = Some(false);
-    world
-}
-
-/// Cleared requests, and the time of the observation they are based on, for tests of the sender.
-pub(crate) fn cleared() -> (Moment, Vec<Cleared>) {
-    let rulings = [power_off(), wake()].map(|world| world.ruling(&|_| true));
-    (at(NOW), rulings.into_iter().flat_map(|ruling| ruling.cleared).collect())
-}
-
 /// An observation that was late for its own turn is used in the next one, and its age counts from
 /// its own beginning.
 #[test]
@@ -325,10 +187,6 @@ impl World {
             hosts: Some([host("host2")].into()),
         };
         self.answer(Question::Storages, Answer::Storages([("tank".to_owned(), tank)].into()));
-    }
-
-    fn look(&mut self, name: &str) -> &mut HostSeen {
-        self.seen.hosts.get_mut(&host(name)).unwrap()
     }
 
     fn guest(&mut self, vmid: u32) -> &mut GuestSeen {
@@ -372,12 +230,6 @@ impl World {
         };
         let one = Undertaking::begun(1, purpose, at(NOW).civil).after(&event).unwrap();
         self.under_way.push(one);
-    }
-
-    fn ruling(&self, applies: &dyn Fn(&str) -> bool) -> Ruling {
-        let requests = [(Move::Rest(host("host3")), self.request.clone())];
-        let under_way: Vec<&Undertaking> = self.under_way.iter().collect();
-        check_by(&|clause| applies(clause.name), &requests, &under_way, &self.seen, &self.bounds)
     }
 
     /// The clause that refuses, or `cleared`.

@@ -10,7 +10,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_cluster::{BackupRun, BackupStage};
+use spot_model::{BackupRun, BackupStage};
 
 use super::ForBackups;
 use super::calendar::Opening;

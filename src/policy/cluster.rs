@@ -9,6 +9,7 @@ use super::notations::{vmid, word};
 use super::patterns::BANDWIDTH;
 use super::said::{Keyword, Said};
 use super::scalars;
+use spot_model::EvidenceKind;
 use super::{EvidencePolicy, Qnetd, Rescue};
 
 section! {
@@ -41,6 +42,15 @@ section! {
 const MOST_SPARE: u32 = 1_000;
 /// More concurrent migrations only slow each other down.
 const MOST_MIGRATIONS: u32 = 16;
+
+impl From<EvidencePolicy> for EvidenceKind {
+    fn from(policy: EvidencePolicy) -> EvidenceKind {
+        match policy {
+            EvidencePolicy::Runtime => EvidenceKind::Runtime,
+            EvidencePolicy::Configured => EvidenceKind::Configured,
+        }
+    }
+}
 
 impl Keyword for EvidencePolicy {
     const WORDS: &'static [(&'static str, EvidencePolicy)] =

@@ -8,7 +8,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use spot_reading::yaml::brief;
+use spot_yaml::yaml::brief;
 
 use super::keys::{Notation, value};
 use super::patterns::defined;

@@ -6,8 +6,8 @@
 //!
 //! **Does not know:** the rules for cron expressions.
 
-use spot_reading::reader::nearest;
-use spot_reading::yaml::brief;
+use spot_yaml::reader::nearest;
+use spot_yaml::yaml::brief;
 
 /// The syntax of a text, and the cron expression most likely meant.
 pub(super) struct Suggestion {

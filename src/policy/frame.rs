@@ -4,9 +4,9 @@
 //! **Does not know:** which hosts exist.
 
 use jiff::tz::TimeZone;
-use spot_cluster::{HostName, Mac};
-use spot_reading::reader::{At, Place, Reader};
-use spot_reading::yaml::brief;
+use spot_model::{HostName, Mac};
+use spot_yaml::reader::{At, Place, Reader};
+use spot_yaml::yaml::brief;
 
 use super::calendar::{Except, Window};
 use super::scalars::ValueFault;

@@ -7,9 +7,9 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde_json::json;
-use spot_cluster::{GuestKind, HostName, Vmid};
-use spot_reading::reader::{At, Fields, Place, Reader};
-use spot_reading::yaml::{Value, brief};
+use spot_model::{GuestKind, HostName, Vmid};
+use spot_yaml::reader::{At, Fields, Place, Reader};
+use spot_yaml::yaml::{Value, brief};
 
 use super::calendar::{Opening, Window};
 use super::frame::Frame;

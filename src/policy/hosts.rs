@@ -11,9 +11,9 @@ use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use serde_json::{Map, json};
-use spot_cluster::{HostName, Mac, PACKET, Tier, Way};
-use spot_reading::reader::{At, Fields, Place, Reader, either};
-use spot_reading::yaml::{Value, brief};
+use spot_model::{HostName, Mac, PACKET, Tier, Way};
+use spot_yaml::reader::{At, Fields, Place, Reader, either};
+use spot_yaml::yaml::{Value, brief};
 
 use super::calendar::Window;
 use super::frame::Frame;

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_cluster::Hours;
+use spot_model::Hours;
 
 use super::calendar::Opening;
 use super::{Policy, Rule};

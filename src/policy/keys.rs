@@ -7,7 +7,7 @@
 //! **Does not know:** which keys there are, or which of them contradict each other.
 
 use serde_json::{Map, Value, json};
-use spot_reading::reader::{At, Fields, Reader};
+use spot_yaml::reader::{At, Fields, Reader};
 
 use super::frame::Frame;
 
@@ -141,8 +141,8 @@ macro_rules! section {
             }
 
             fn take(
-                reader: &mut spot_reading::reader::Reader<'_>,
-                fields: &spot_reading::reader::Fields<'_>,
+                reader: &mut spot_yaml::reader::Reader<'_>,
+                fields: &spot_yaml::reader::Fields<'_>,
                 frame: &mut $crate::frame::Frame,
             ) -> $name {
                 $(

@@ -46,7 +46,7 @@ use std::time::Duration;
 use calendar::Opening;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use spot_cluster::{BackupRun, GuestKind, GuestSeen, HostName, Vmid};
+use spot_model::{BackupRun, GuestKind, GuestSeen, HostName, Vmid};
 
 pub use cluster::{Migrations, QuorumPolicy};
 pub use condition::Condition;

@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use spot_cluster::Vmid;
+use spot_model::Vmid;
 
 use super::{GuestRule, GuestTraits, Match};
 
@@ -76,7 +76,7 @@ mod tests {
 
     use super::*;
     use crate::text::must_read;
-    use spot_cluster::GuestKind;
+    use spot_model::GuestKind;
 
     #[test]
     fn the_first_of_all_matching_rules_applies() {

@@ -5,9 +5,9 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use spot_cluster::HostName;
-use spot_reading::reader::{At, Reader};
-use spot_reading::yaml::{self, brief};
+use spot_model::HostName;
+use spot_yaml::reader::{At, Reader};
+use spot_yaml::yaml::{self, brief};
 
 use super::frame::Frame;
 use super::keys::{Notation, Section, nested};

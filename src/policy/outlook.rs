@@ -12,9 +12,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_cluster::{HostName, Tier};
-use spot_reading::reader::Place;
-use spot_words::advice;
+use spot_model::{HostName, Tier};
+use spot_yaml::reader::Place;
+use spot_messages::advice;
 
 use super::calendar::{HORIZON_DAYS, Opening, Window};
 use super::guests::GuestDraft;

@@ -5,8 +5,8 @@
 use std::time::Duration;
 
 use serde_json::json;
-use spot_cluster::HostName;
-use spot_reading::yaml::brief;
+use spot_model::HostName;
+use spot_yaml::yaml::brief;
 
 use super::keys::{Notation, Section, section, value};
 use super::notations::{HOSTS, SOME_LENGTH};

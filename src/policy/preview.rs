@@ -18,9 +18,9 @@ use jiff::Timestamp;
 use super::keys::{Change, Section};
 use super::{Host, Policy, Rule};
 pub use guests::guests_matching;
-use spot_cluster::HostName;
-pub use spot_words::NOTHING;
-use spot_words::{POLICIES, fill, phrase};
+use spot_model::HostName;
+pub use spot_messages::NOTHING;
+use spot_messages::{POLICIES, fill, phrase};
 use windows::{dated, later, windows};
 
 /// Longer lists are cut off, because they would not be read.

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use serde_json::json;
-use spot_reading::yaml::Value;
+use spot_yaml::yaml::Value;
 
 use super::condition::{self, CONDITION, Condition};
 use super::guests::{MATCH, Match};

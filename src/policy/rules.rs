@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
-use spot_cluster::{HostName, Hours};
-use spot_reading::reader::{At, Fields, Place, Reader};
+use spot_model::{HostName, Hours};
+use spot_yaml::reader::{At, Fields, Place, Reader};
 
 use super::calendar::{Except, Window};
 use super::condition::{CONDITION, Condition};

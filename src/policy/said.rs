@@ -6,7 +6,7 @@ use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
-use spot_cluster::{HostName, Mac};
+use spot_model::{HostName, Mac};
 
 use super::calendar::{Except, Window};
 

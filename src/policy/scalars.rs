@@ -3,12 +3,12 @@
 //! **Does not know:** YAML, or the key of a value.
 
 use jiff::civil::Date;
-use spot_cluster::Vmid;
-use spot_reading::yaml::brief;
+use spot_model::Vmid;
+use spot_yaml::yaml::brief;
 
 use super::calendar::Except;
 
-pub use spot_reading::scalars::*;
+pub use spot_yaml::scalars::*;
 
 /// PVE's limits for the numbers of guests.
 pub const VMIDS: std::ops::RangeInclusive<u32> = 100..=999_999_999;

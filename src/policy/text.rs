@@ -13,9 +13,9 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use spot_cluster::HostName;
-use spot_reading::reader::{At, Place, Reader};
-use spot_reading::yaml::{self, Tree, Value};
+use spot_model::HostName;
+use spot_yaml::reader::{At, Place, Reader};
+use spot_yaml::yaml::{self, Tree, Value};
 
 use super::frame::{self, Frame};
 use super::guests::{self, GuestDraft};
@@ -26,7 +26,7 @@ use super::together::together;
 use super::{Migrations, Policy, QuorumPolicy};
 
 pub use super::carets::{render, render_coloured};
-pub use spot_reading::fault::{Fault, Mark, Severity};
+pub use spot_yaml::fault::{Fault, Mark, Severity};
 
 /// Larger files are rejected unread, because they cannot be policies.
 pub const LARGEST_FILE_BYTES: usize = 1 << 20;

@@ -7,9 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use spot_cluster::{HostName, Mac, Tier};
-use spot_reading::fault::Severity;
-use spot_reading::reader::{Place, nearest};
+use spot_model::{HostName, Mac, Tier};
+use spot_yaml::fault::Severity;
+use spot_yaml::reader::{Place, nearest};
 
 use super::guests::GuestDraft;
 use super::hosts::HostDraft;

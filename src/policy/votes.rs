@@ -9,7 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
-use spot_cluster::{HostName, Tier};
+use spot_model::{HostName, Tier};
 
 use super::calendar::Opening;
 use super::{Host, Policy, outlook};

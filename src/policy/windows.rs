@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
-use spot_reading::reader::{At, Reader};
-use spot_words::{about, advice};
+use spot_yaml::reader::{At, Reader};
+use spot_messages::{about, advice};
 
 use super::calendar::{Part, Until, Window, WindowFault, WindowSpec};
 use super::crontab::{self, CronFault};

@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 
 use jiff::Timestamp;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
-use spot_reading::reader::nearest;
+use spot_yaml::reader::nearest;
 
 /// The maximum number of clock changes compared; Morocco has four a year.
 const CHANGES_AT_MOST: usize = 100;

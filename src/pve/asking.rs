@@ -11,13 +11,8 @@ use std::future::Future;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_cluster::{
-    Answer, BackupJob, CephSeen, ConfiguredVotes, Device, Gap, GuestFacts, GuestKind, HaPlace,
-    HaStatus, HostName, LiveGuest, LocalVolume, Mac, Membership, Moment, Permissions, Question,
-    Readiness, ReplicationSeen, Replications, RunState, Stamped, StorageConfig, TaskSeen, Vmid,
-    VolumeKind,
-};
-use spot_site::{Clock, Transport, Working};
+use spot_model::{Answer, BackupJob, CephSeen, ConfiguredVotes, Device, Gap, GuestFacts, GuestKind, HaPlace, HaStatus, HostName, LiveGuest, LocalVolume, Mac, Membership, Moment, Permissions, Question, Readiness, ReplicationSeen, Replications, RunState, Stamped, StorageConfig, TaskSeen, Vmid, VolumeKind};
+use spot_backend::{Clock, Transport, Working};
 
 use super::client::Trouble;
 use super::wire::{self, Precondition};

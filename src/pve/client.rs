@@ -10,9 +10,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use spot_cluster::request::Answered;
-use spot_cluster::{CpuModel, DeviceLink, HostName, Mac, Memory, rights};
-use spot_site::{Call, Fault, Method, Reply, Transport};
+use spot_model::request::Answered;
+use spot_model::{CpuModel, DeviceLink, HostName, Mac, Memory, rights};
+use spot_backend::{Call, Fault, Method, Reply, Transport};
 
 use super::wire;
 

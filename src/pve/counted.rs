@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use spot_site::{Call, Fault, Reply, Transport};
+use spot_backend::{Call, Fault, Reply, Transport};
 
 /// More endpoints than `spot` uses; any beyond are counted together.
 const ENDPOINTS: usize = 100;

@@ -8,8 +8,8 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
-use spot_cluster::{HostName, Moment};
-use spot_site::{Call, Clock, Fault, Reply, Transport};
+use spot_model::{HostName, Moment};
+use spot_backend::{Call, Clock, Fault, Reply, Transport};
 
 /// Older readings are ignored.
 const READ_WITHIN: Duration = Duration::from_secs(24 * 3600);

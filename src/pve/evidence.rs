@@ -13,8 +13,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use spot_cluster::quorum::{DeviceAlgorithm, DeviceConf, MemberVotes};
-use spot_cluster::{CorosyncConf, Evidence, HostName, RunState, Vmid};
+use spot_model::quorum::{DeviceAlgorithm, DeviceConf, MemberVotes};
+use spot_model::{CorosyncConf, Evidence, HostName, RunState, Vmid};
 
 /// The highest vote count accepted for one host or QDevice. Homelabs stay far below it, so a larger
 /// figure is more likely garbled than intended.

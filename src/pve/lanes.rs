@@ -13,8 +13,8 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
 
-use spot_cluster::HostName;
-use spot_site::{Clock, Working};
+use spot_model::HostName;
+use spot_backend::{Clock, Working};
 use tokio::sync::oneshot;
 
 /// PVE runs three workers; one is left for the owner's browser.

@@ -49,11 +49,9 @@ pub use evidence::corosync_file;
 use lanes::Lanes;
 use look::Look;
 pub use probe::{Shown, shown};
-use spot_cluster::request::{Answered, Migration, Request};
-use spot_cluster::{
-    Answers, Gap, GuestKind, Guests, HostName, Moment, Observation, Question, Shared, Stamped, Vmid,
-};
-use spot_site::{Clock, Site, Transport, Waker, Working};
+use spot_model::request::{Answered, Migration, Request};
+use spot_model::{Answers, Gap, GuestKind, Guests, HostName, Moment, Observation, Question, Shared, Stamped, Vmid};
+use spot_backend::{Clock, Site, Transport, Waker, Working};
 pub use survey::{
     ClusterFound, HaOptions, JobFound, Nic, NodeFound, Reported, Survey, WakeProperty, nics_behind,
 };

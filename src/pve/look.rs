@@ -9,12 +9,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use spot_cluster::{
-    Answer, Gap, GuestKind, GuestSeen, Guests, HostName, HostSeen, LiveGuest, Memory, Moment,
-    Observation, Part, Question, REPORTED_WITHIN, Reported, RunState, Shared, StorageSeen, Traffic,
-    Vmid, What,
-};
-use spot_site::{Clock, Transport};
+use spot_model::{Answer, Gap, GuestKind, GuestSeen, Guests, HostName, HostSeen, LiveGuest, Memory, Moment, Observation, Part, Question, REPORTED_WITHIN, Reported, RunState, Shared, StorageSeen, Traffic, Vmid, What};
+use spot_backend::{Clock, Transport};
 
 use super::asking::Asking;
 use super::client::Trouble;

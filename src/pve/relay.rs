@@ -10,9 +10,9 @@
 
 use std::collections::BTreeSet;
 
-use spot_cluster::request::Answered;
-use spot_cluster::{HostName, Mac, Way};
-use spot_site::{Clock, Transport, Waker};
+use spot_model::request::Answered;
+use spot_model::{HostName, Mac, Way};
+use spot_backend::{Clock, Transport, Waker};
 
 use super::{Core, Live};
 

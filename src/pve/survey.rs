@@ -9,8 +9,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
-use spot_cluster::{Evidence, HostName, Mac, Permissions};
-use spot_site::Transport;
+use spot_model::{Evidence, HostName, Mac, Permissions};
+use spot_backend::Transport;
 
 use super::client::{Client, READ_LIMIT, REPORT_LIMIT, Trouble};
 use super::wire::{self, Scalar};

@@ -6,7 +6,7 @@
 //! **Does not know:** why a task was started, or what follows from its end.
 
 use jiff::Timestamp;
-use spot_cluster::{Carried, HostName, Shared, TaskSeen, Vmid, What, Who};
+use spot_model::{Carried, HostName, Shared, TaskSeen, Vmid, What, Who};
 
 use super::Endpoints;
 use super::wire::{TaskEntry, tasks};

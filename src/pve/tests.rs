@@ -3,10 +3,10 @@
 //! **Does not know:** the effects of requests; there are none here.
 
 use jiff::Timestamp;
-use spot_cluster::{Answer, ClockState, Reported, RunState, Way};
+use spot_model::{Answer, ClockState, Reported, RunState, Way};
 #[cfg(test)]
-use spot_simulated::{LeapClock, Passing};
-use spot_site::{Call, Fault, Method, Reply};
+use spot_sim::{LeapClock, Passing};
+use spot_backend::{Call, Fault, Method, Reply};
 
 use super::*;
 
@@ -279,7 +279,7 @@ fn a_burst_of_errors_is_a_gap_and_not_a_smaller_cluster() {
             }
             let seen = fixture.observe(&[]).await;
             assert_eq!((seen.quorate, seen.members().len()), (None, 0), "{answer:?}");
-            assert!(!seen.saw(spot_cluster::Part::Status));
+            assert!(!seen.saw(spot_model::Part::Status));
         }
         // The same privilege is missing at every host, so one reply is enough.
         fixture.asked();

@@ -27,9 +27,9 @@ use rustls::crypto::CryptoProvider;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::{CertificateError, DigitallySignedStruct, OtherError, RootCertStore, SignatureScheme};
-use spot_cluster::HostName;
-use spot_site::connection_error::{certificate, find};
-use spot_site::{Call, Fault, Method, Reply, Transport};
+use spot_model::HostName;
+use spot_backend::connection_error::{certificate, find};
+use spot_backend::{Call, Fault, Method, Reply, Transport};
 
 /// A LAN answers within milliseconds. A host that is off never answers while its address is still
 /// in the kernel's neighbour table.

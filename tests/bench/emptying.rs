@@ -12,8 +12,8 @@
 use std::time::Duration;
 
 use fastrand::Rng;
-use spot::plan::assignment::{Choice, Place, Room, Workload, assign};
-use spot::plan::transfers::{Link, Network, Transfer};
+use spot_planner::plan::placement::assignment::{Choice, Place, Room, Workload, assign};
+use spot_planner::plan::guests::transfers::{Link, Network, Transfer};
 
 const INSTANCES: u64 = 1000;
 /// The limit for the median of our time relative to the least possible one.

@@ -17,10 +17,10 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use fastrand::Rng;
-use spot::gate::{Here, Mode};
-use spot::policy::text::must_read;
+use spot_model::{Here, Mode};
+use spot_policy::text::must_read;
 use spot::service::PolicyNews;
-use spot::simulated::World;
+use spot_sim::World;
 use spot::story::alone;
 use spot::story::play::{Home, Hooks, Stage, Turn, play};
 

@@ -22,7 +22,7 @@ finish() {
 }
 trap finish EXIT
 
-"$spot" simulate --world src/simulated/reference.yaml --speed "$SPEED" \
+"$spot" simulate --world src/sim/reference.yaml --speed "$SPEED" \
     --listen 127.0.0.1:18106 --magic 127.0.0.1:19109 --requests "$folder/requests" \
     >"$folder/served" &
 cluster=$!

@@ -12,11 +12,11 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 use std::time::Duration;
 
-use spot::policy::text::{PolicyFile, render};
-use spot::request::{Answered, Request};
+use spot_policy::text::{PolicyFile, render};
+use spot_model::request::{Answered, Request};
 use spot::service::Asking;
-use spot::simulated::LeapClock;
-use spot::site::{Call, Clock};
+use spot_sim::LeapClock;
+use spot_backend::{Call, Clock};
 use spot::story::play::{Hooks, Stage, Turn};
 use spot::story::{Line, Story, alone, no_bundles, record_beside};
 

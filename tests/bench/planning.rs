@@ -16,16 +16,16 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::time::Duration;
 
-use spot::gate::{Here, Mode};
+use spot_model::{Here, Mode};
 use spot::journal::Journal;
-use spot::ledger::Ledger;
-use spot::plan;
-use spot::policy::Policy;
-use spot::policy::text::{self, PolicyFile};
-use spot::pve::{Endpoint, Endpoints, Live};
+use spot_planner::ledger::Ledger;
+use spot_planner::plan;
+use spot_policy::Policy;
+use spot_policy::text::{self, PolicyFile};
+use spot_pve::{Endpoint, Endpoints, Live};
 use spot::service::{Ask, Asking, Inbox, PolicyNews, Service, Settings};
-use spot::simulated::{LeapClock, MemoryTransport, MemoryWaker, World};
-use spot::site::{Clock, Site};
+use spot_sim::{LeapClock, MemoryTransport, MemoryWaker, World};
+use spot_backend::{Clock, Site};
 use spot::story::alone;
 
 /// Turns measured, after the first few in which everything is new.
@@ -133,13 +133,13 @@ fn service(hosts: usize, guests: usize, policy: &Policy) -> (Service<Over>, Inbo
 fn service_of(world: &str, policy: &Policy) -> (Service<Over>, Inbox, LeapClock) {
     let world = World::read(world).expect("a sound world");
     let clock = LeapClock::new(world.now());
-    let endpoint = |host: &spot::simulated::power::Host| {
+    let endpoint = |host: &spot_sim::power::Host| {
         (host.name.clone(), Endpoint { node: host.node.clone(), addressed: true, fixed: true })
     };
     let endpoints = Endpoints {
         hosts: world.hosts().map(endpoint).collect::<BTreeMap<_, _>>(),
         prefer: vec!["host1".into()],
-        token: spot::simulated::rights::DEFAULT_TOKEN.into(),
+        token: spot_sim::rights::DEFAULT_TOKEN.into(),
     };
     let world = world.share(&clock);
     let transport = MemoryTransport::new(world.clone(), clock.clone());

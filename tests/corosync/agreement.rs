@@ -11,13 +11,11 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde_json::{Value, json};
-use spot::cluster::quorum::whatif::{self, WhatIf};
-use spot::cluster::{
-    Answer, HostName, HostSeen, Membership, Moment, Observation, Permissions, Question, Stamped,
-    TaskSeen, What, Who,
-};
-use spot::gate::{self, Bounds, EvidenceKind, Here, Mode, QnetdIn};
-use spot::request::{Move, Request};
+use spot_model::quorum::whatif::{self, WhatIf};
+use spot_model::{Answer, HostName, HostSeen, Membership, Moment, Observation, Permissions, Question, Stamped, TaskSeen, What, Who};
+use spot_gate::{Bounds, QnetdIn};
+use spot_model::{EvidenceKind, Here, Mode};
+use spot_model::request::{Move, Request};
 
 use crate::cluster::{Cluster, Step};
 use crate::walk::{Cut, Views, Walk};
@@ -197,7 +195,7 @@ impl Rulings {
         let seen = observation(walk, views, others);
         let bounds = bounds(&seen, self.known_off.clone());
         let request = (Move::Rest(first.clone()), Request::PowerOff { host: first.clone() });
-        let ruling = gate::check(&[request], &[], &seen, &bounds);
+        let ruling = spot_gate::check(&[request], &[], &seen, &bounds);
         match ruling.refusals.first() {
             None => Ok(()),
             Some(refusal) => Err(reason(refusal, views)),
@@ -206,7 +204,7 @@ impl Rulings {
 }
 
 /// The clause, and the corosync features that it did not count on.
-fn reason(refusal: &gate::Refusal, views: &Views) -> String {
+fn reason(refusal: &spot_gate::Refusal, views: &Views) -> String {
     let mut reason = refusal.clause.to_owned();
     let extras = ["2Node", "LastManStanding", "AutoTieBreaker", "AllowDownscale", "Qdevice"];
     let shown = |flag: &&&str| views.values().any(|view| view.flags.contains(**flag));

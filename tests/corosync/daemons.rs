@@ -14,8 +14,8 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot::cluster::HostName;
-use spot::simulated::hardware::{Hardware, Member, QuorumChange, View};
+use spot_model::HostName;
+use spot_sim::hardware::{Hardware, Member, QuorumChange, View};
 
 use crate::cluster::Cluster;
 use crate::lab::{BETWEEN, Handle, SERVER};

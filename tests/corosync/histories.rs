@@ -7,9 +7,9 @@
 //! **Does not know:** the expected result.
 
 use serde_json::{Value, json};
-use spot::cluster::HostName;
-use spot::cluster::quorum::conf::{Algorithm, Conf, TieBreaker};
-use spot::cluster::quorum::whatif::{Act, WhatIf};
+use spot_model::HostName;
+use spot_model::quorum::conf::{Algorithm, Conf, TieBreaker};
+use spot_model::quorum::whatif::{Act, WhatIf};
 
 use crate::cluster::{Cluster, Device, Step};
 

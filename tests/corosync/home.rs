@@ -26,21 +26,17 @@ use nix::sys::socket::{
     AddressFamily, MsgFlags, SockFlag, SockProtocol, SockType, recv, setsockopt, socket,
 };
 use nix::sys::time::{TimeVal, TimeValLike};
-use spot::cluster::HostName;
-use spot::gate::{Here, Mode};
+use spot_model::HostName;
+use spot_model::{Here, Mode};
 use spot::journal::Journal;
-use spot::policy::Policy;
-use spot::policy::text::{self, PolicyFile};
-use spot::pve::{
-    Access, ApiAddress, Endpoint, Endpoints, Fingerprint, Live, Secret, TlsTransport, Trust,
-};
+use spot_policy::Policy;
+use spot_policy::text::{self, PolicyFile};
+use spot_pve::{Access, ApiAddress, Endpoint, Endpoints, Fingerprint, Live, Secret, TlsTransport, Trust};
 use spot::service::{Ask, Asking, Channels, Inbox, PolicyNews, Service, Settings};
-use spot::simulated::{
-    Event, Log, Phase, RequestLine, ScaledClock, Scripted, Serving, Shared, World, serve,
-};
-use spot::site::Clock;
-use spot::status::{EntryShown, Picture};
-use spot::wake::Sockets;
+use spot_sim::{Event, Log, Phase, RequestLine, ScaledClock, Scripted, Serving, Shared, World, serve};
+use spot_backend::Clock;
+use spot_planner::status::{EntryShown, Picture};
+use spot::io::wol::Sockets;
 use tokio::sync::{mpsc, oneshot, watch};
 
 use crate::cluster::{Cluster, Device};
@@ -448,7 +444,7 @@ impl Living {
     async fn host_answers(&self, clock: &ScaledClock) {
         let answers = || {
             let world = self.world.lock().expect("no code panics while it holds the world");
-            let up = |host: &spot::simulated::power::Host| host.phase == Phase::Up;
+            let up = |host: &spot_sim::power::Host| host.phase == Phase::Up;
             world.quorate(&HERE.into()) && world.host(&HERE.into()).is_some_and(up)
         };
         while !answers() && !self.over.load(Ordering::Relaxed) {

@@ -2,7 +2,7 @@
 //!
 //! **Does not know:** how the homes are set up.
 
-use spot::simulated::{Event, Phase};
+use spot_sim::{Event, Phase};
 
 use crate::cluster::Device;
 use crate::home::{Home, Plan};

@@ -9,8 +9,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use spot::cluster::{DeviceLink, Evidence, HostName};
-use spot::pve::evidence;
+use spot_model::{DeviceLink, Evidence, HostName};
+use spot_pve::evidence;
 
 use crate::cluster::{Cluster, Step, report};
 use crate::lab::{Ended, Lab, SERVER, SERVER_NUMBER, now, pause, until};

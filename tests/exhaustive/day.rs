@@ -14,17 +14,17 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot::cluster::{ClockState, HostName, Moment, Observation, Question};
-use spot::gate::{Here, Mode};
+use spot_model::{ClockState, HostName, Moment, Observation, Question};
+use spot_model::{Here, Mode};
 use spot::journal::{Journal, Kept};
-use spot::ledger::{Entry, Ledger};
-use spot::policy::Policy;
-use spot::pve::{Endpoint, Endpoints, Live};
-use spot::request::{Answered, Request};
+use spot_planner::ledger::{Entry, Ledger};
+use spot_policy::Policy;
+use spot_pve::{Endpoint, Endpoints, Live};
+use spot_model::request::{Answered, Request};
 use spot::service::{Ask, Asking, Inbox, PolicyNews, Service, Settings, TurnReport};
-use spot::simulated::{MemoryTransport, MemoryWaker, Passing, Shared, World};
-use spot::site::{Clock, Site, Working};
-use spot::undertaking::Event;
+use spot_sim::{MemoryTransport, MemoryWaker, Passing, Shared, World};
+use spot_backend::{Clock, Site, Working};
+use spot_model::undertaking::Event;
 
 use crate::watch::{self, Watch};
 
@@ -188,7 +188,7 @@ impl Day {
             Settings { cluster: "home".into(), mode: Mode::Act, here: Here::Outside, price: None };
         let endpoints = {
             let world = world.lock().expect("not poisoned");
-            let endpoint = |host: &spot::simulated::power::Host| {
+            let endpoint = |host: &spot_sim::power::Host| {
                 let endpoint = Endpoint { node: host.node.clone(), addressed: true, fixed: true };
                 (host.name.clone(), endpoint)
             };

@@ -4,10 +4,10 @@
 //! **Does not know:** where the texts come from.
 
 use jiff::Timestamp;
-use spot::policy::calendar::Window;
-use spot::policy::crontab::Crontab;
-use spot::policy::scalars;
-use spot::policy::text::{PolicyFile, read, read_from, render};
+use spot_policy::calendar::Window;
+use spot_policy::crontab::Crontab;
+use spot_policy::scalars;
+use spot_policy::text::{PolicyFile, read, read_from, render};
 
 /// Every policy text is read to the end. Every fault has a valid place and a message, and can be
 /// displayed.
@@ -19,7 +19,7 @@ pub fn policy(text: &str) {
     let errors = reading.faults.iter().filter(|fault| {
         assert!(text.get(fault.span.clone()).is_some(), "a fault points beside the text");
         assert!(fault.line >= 1 && fault.column >= 1 && !fault.message.is_empty());
-        fault.severity == spot::policy::text::Severity::Error
+        fault.severity == spot_policy::text::Severity::Error
     });
     assert_eq!(errors.count() > 0, reading.policy.is_none(), "errors and nothing else refuse");
     let drawn = render(&reading.faults, &files);
@@ -84,7 +84,7 @@ pub fn scalars(text: &str) {
 
 /// A host's report is refused with a message, or contains consistent votes.
 pub fn report(text: &str) {
-    match spot::pve::evidence::read(text, "pve1", |node| node.into()) {
+    match spot_pve::evidence::read(text, "pve1", |node| node.into()) {
         Err(why) => assert!(!why.is_empty()),
         Ok(read) => {
             let counted: u32 = read.members.values().map(|member| member.votes).sum();

@@ -12,18 +12,18 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use spot::cluster::Moment;
+use spot_model::Moment;
 use spot::control::{Look, Operation, Sent};
-use spot::gate::{Here, Mode};
-use spot::ledger::{Entry, Ledger};
-use spot::policy::text::{PolicyFile, read};
-use spot::pve::client::Client;
-use spot::pve::wire;
-use spot::request::Answered;
+use spot_model::{Here, Mode};
+use spot_planner::ledger::{Entry, Ledger};
+use spot_policy::text::{PolicyFile, read};
+use spot_pve::client::Client;
+use spot_pve::wire;
+use spot_model::request::Answered;
 use spot::service::{Asking, Found};
-use spot::simulated::World;
-use spot::site::{Call, Fault, Reply, Transport};
-use spot::status::{Agenda, Past, Picture, ServiceState, plain};
+use spot_sim::World;
+use spot_backend::{Call, Fault, Reply, Transport};
+use spot_planner::status::{Agenda, Past, Picture, ServiceState, plain};
 use spot::web::{Counts, Feed, Password, Settings, Web};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::{mpsc, watch};
@@ -205,7 +205,7 @@ pub fn rows(text: &str) {
         let Ok(entry) = serde_json::from_str::<Entry>(line) else { continue };
         assert!(!entry.to_string().is_empty());
         let at = Timestamp::from_second(second).expect("an instant");
-        if let Err(fault) = spot::reasons::news::take(&mut ledger, at, &entry) {
+        if let Err(fault) = spot_planner::detect::take(&mut ledger, at, &entry) {
             assert!(!fault.to_string().is_empty());
         }
     }

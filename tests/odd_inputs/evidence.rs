@@ -10,13 +10,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot::cluster::{
-    Answer, Gap, HostName, HostSeen, Membership, Moment, Observation, Permissions, Question,
-    Stamped,
-};
-use spot::gate::{self, Bounds, EvidenceKind, Here, Mode, QnetdIn, Refusal};
-use spot::pve::evidence;
-use spot::request::{Move, Request};
+use spot_model::{Answer, Gap, HostName, HostSeen, Membership, Moment, Observation, Permissions, Question, Stamped};
+use spot_gate::{Bounds, QnetdIn, Refusal};
+use spot_model::{EvidenceKind, Here, Mode};
+use spot_pve::evidence;
+use spot_model::request::{Move, Request};
 
 const NOW: Moment =
     Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::from_secs(100_000) };
@@ -118,7 +116,7 @@ fn verdict(reports: &[Result<String, &str>]) -> Option<Refusal> {
     };
     let last = host(u32::try_from(reports.len()).expect("a few"));
     let request = (Move::Rest(last.clone()), Request::PowerOff { host: last });
-    gate::check(&[request], &[], &seen, &bounds).refusals.pop()
+    spot_gate::check(&[request], &[], &seen, &bounds).refusals.pop()
 }
 
 fn in_order(hosts: u32) -> Vec<Result<String, &'static str>> {

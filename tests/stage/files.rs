@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use spot::policy::text::{PolicyFile, render};
+use spot_policy::text::{PolicyFile, render};
 use spot::story::{Story, Verdict, no_bundles};
 
 pub struct File {

@@ -12,15 +12,13 @@ use std::time::Duration;
 use fastrand::Rng;
 use jiff::Timestamp;
 use serde_json::{Value, json};
-use spot::cluster::{HostName, Period, Vmid};
-use spot::gate::{Here, Mode};
-use spot::policy::Policy;
-use spot::policy::text::{self, PolicyFile};
+use spot_model::{HostName, Period, Vmid};
+use spot_model::{Here, Mode};
+use spot_policy::Policy;
+use spot_policy::text::{self, PolicyFile};
 use spot::service::Ask;
-use spot::simulated::script::{Load, Share, Subject, Wrong};
-use spot::simulated::{
-    Event as Fault, FaultScope, Scripted, World, draw_faults, draw_machine_faults,
-};
+use spot_sim::script::{Load, Share, Subject, Wrong};
+use spot_sim::{Event as Fault, FaultScope, Scripted, World, draw_faults, draw_machine_faults};
 
 use crate::home::{self, Event, Halt, Home, Played, Refused};
 use crate::story;

@@ -9,8 +9,8 @@ use std::fs;
 use std::path::Path;
 
 use serde_json::Value;
-use spot::policy::Policy;
-use spot::policy::text::{self, PolicyFile};
+use spot_policy::Policy;
+use spot_policy::text::{self, PolicyFile};
 
 fn yaml(path: &Path) -> Value {
     let text = fs::read_to_string(path).unwrap_or_else(|why| panic!("{}: {why}", path.display()));
@@ -41,7 +41,7 @@ pub fn shaped(mut over: Value) -> Value {
     };
     let shape = shape.as_str().expect("a shape has a name");
     let mut world =
-        yaml(&Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("src/story/shapes/{shape}.yaml")));
+        yaml(&Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("src/app/story/shapes/{shape}.yaml")));
     for (key, value) in over.as_object().expect("a world is a map") {
         let name = if key == "guests" { "vmid" } else { "name" };
         match (world.get_mut(key), value) {

@@ -13,11 +13,11 @@ use std::path::{Path, PathBuf};
 
 use jiff::{SignedDuration, Timestamp};
 use rusqlite::{Connection, OpenFlags};
-use spot::cluster::{HostName, Vmid};
-use spot::ledger::Wants;
-use spot::request::{Migration, Request};
+use spot_model::{HostName, Vmid};
+use spot_planner::ledger::Wants;
+use spot_model::request::{Migration, Request};
 use spot::service::{Ask, GuestRef};
-use spot::status::{HostShown, Picture, StateCode, Status};
+use spot_planner::status::{HostShown, Picture, StateCode, Status};
 
 /// A turn has far fewer intents than this.
 const INTENTS_OF_A_TURN: u32 = 64;

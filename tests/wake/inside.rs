@@ -16,9 +16,9 @@ use nix::sys::socket::{
     setsockopt, socket, sockopt,
 };
 use nix::sys::time::{TimeVal, TimeValLike};
-use spot::cluster::{Mac, Way};
-use spot::site::Waker;
-use spot::wake::{Sockets, magic};
+use spot_model::{Mac, Way};
+use spot_backend::Waker;
+use spot::io::wol::{Sockets, magic};
 
 use super::wires::SLEEPER;
 

@@ -9,10 +9,10 @@ use std::time::Duration;
 
 use super::quorum::{Fresh, fresh_evidence};
 use super::{ask, ask_again, refuse_if, this_turn};
-use crate::cluster::{Answer, HostName, Question, WayKind, What};
-use crate::gate::{Case, Finding, MachineUses, QnetdIn};
-use crate::request::{Move, Request};
-use crate::words::advice;
+use spot_model::{Answer, HostName, Question, WayKind, What};
+use crate::{Case, Finding, MachineUses, QnetdIn};
+use spot_model::request::{Move, Request};
+use spot_messages::advice;
 
 /// The reading on which a socket is switched off is at most this old; it is read once more then.
 const READING_AGE: Duration = Duration::from_secs(20);
@@ -44,7 +44,7 @@ fn answer<'a>(case: &Case<'a>, question: Question, age: Duration) -> Result<&'a 
 }
 
 /// A machine that is silent may be running: only a BMC or a meter shows that it is off.
-pub(in crate::gate) fn proven_off(case: &Case<'_>) -> Finding {
+pub(in crate) fn proven_off(case: &Case<'_>) -> Finding {
     let Request::Wake { host, by: Some(step), .. } = case.request else { return Finding::Content };
     let way = &step.way;
     let socket = case.seen.ways.get(way).is_some_and(|it| it.kind == WayKind::Socket);
@@ -52,7 +52,7 @@ pub(in crate::gate) fn proven_off(case: &Case<'_>) -> Finding {
     refuse_if(!socket || !off, || refusal(advice!(MACHINES, "proven_off", host, way)))
 }
 
-pub(in crate::gate) fn machine_answers(case: &Case<'_>) -> Finding {
+pub(in crate) fn machine_answers(case: &Case<'_>) -> Finding {
     let host = case.host();
     let known = case.seen.is_member(host) && uses(case).is_some();
     refuse_if(!known, || refusal(advice!(MACHINES, "machine_answers", host)))
@@ -60,7 +60,7 @@ pub(in crate::gate) fn machine_answers(case: &Case<'_>) -> Finding {
 
 /// PVE does not list the storage of a running backup, so each may be one to this machine. Its own
 /// list of tasks is empty between two guests.
-pub(in crate::gate) fn no_backup_to_it(case: &Case<'_>) -> Finding {
+pub(in crate) fn no_backup_to_it(case: &Case<'_>) -> Finding {
     let host = case.host();
     let storage = uses(case).and_then(|uses| uses.backups.first());
     let mut tasks = case.seen.tasks.iter().filter(|task| case.seen.is_member(&task.host));
@@ -73,7 +73,7 @@ pub(in crate::gate) fn no_backup_to_it(case: &Case<'_>) -> Finding {
 }
 
 /// The server of a QDevice often runs on just such a machine.
-pub(in crate::gate) fn no_device_server(case: &Case<'_>) -> Finding {
+pub(in crate) fn no_device_server(case: &Case<'_>) -> Finding {
     let (host, bounds) = (case.host(), case.bounds);
     if bounds.device_votes == Some(0) {
         return Finding::Content;
@@ -98,7 +98,7 @@ pub(in crate::gate) fn no_device_server(case: &Case<'_>) -> Finding {
 }
 
 /// No host has one of its storages mounted, and no guest that runs or starts has a disk there.
-pub(in crate::gate) fn storage_unused(case: &Case<'_>) -> Finding {
+pub(in crate) fn storage_unused(case: &Case<'_>) -> Finding {
     match uses(case).filter(|uses| !uses.storages.is_empty()).map(|uses| storages(case, uses)) {
         Some(Err(finding)) => finding,
         Some(Ok(())) | None => Finding::Content,
@@ -158,7 +158,7 @@ fn sees_every_guest(case: &Case<'_>) -> Result<(), Finding> {
     if finding == Finding::Content { Ok(()) } else { Err(finding) }
 }
 
-pub(in crate::gate) fn nobody_uses_it(case: &Case<'_>) -> Finding {
+pub(in crate) fn nobody_uses_it(case: &Case<'_>) -> Finding {
     let host = case.host();
     for check in uses(case).into_iter().flat_map(|uses| &uses.checks) {
         let question = Question::Check { host: host.clone(), check: check.clone() };
@@ -172,7 +172,7 @@ pub(in crate::gate) fn nobody_uses_it(case: &Case<'_>) -> Finding {
 }
 
 /// Its own list, read in the turn of the request, shows no task.
-pub(in crate::gate) fn no_own_task(case: &Case<'_>) -> Finding {
+pub(in crate) fn no_own_task(case: &Case<'_>) -> Finding {
     let host = case.host();
     let lists = case.seen.machines.get(host).is_some_and(|machine| machine.lists_tasks);
     if !lists || case.bounds.tasks_ignored.contains(host) {

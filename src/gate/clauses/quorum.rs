@@ -12,12 +12,13 @@ use std::time::Duration;
 
 use super::guest::interrupts;
 use super::{ask, ask_again, refuse_if, this_turn};
-use crate::cluster::quorum::disorder::{About, Disorder, recognise, written_device_votes};
-use crate::cluster::quorum::{DeviceAlgorithm, Tally, not_taken_over, tally};
-use crate::cluster::{Answer, DeviceLink, Evidence, HostName, Observation, Question, Stamped};
-use crate::gate::{Case, EvidenceKind, Finding, QnetdIn};
-use crate::request::Request;
-use crate::words::{Text, text};
+use spot_model::quorum::disorder::{About, Disorder, recognise, written_device_votes};
+use spot_model::quorum::{DeviceAlgorithm, Tally, not_taken_over, tally};
+use spot_model::{Answer, DeviceLink, Evidence, HostName, Observation, Question, Stamped};
+use crate::{Case, Finding, QnetdIn};
+use spot_model::EvidenceKind;
+use spot_model::request::Request;
+use spot_messages::{Text, text};
 
 /// Evidence older than this is void.
 const EVIDENCE_AGE: Duration = Duration::from_secs(60);
@@ -31,7 +32,7 @@ impl Case<'_> {
 }
 
 /// The evidence of every member, if it is complete and fresh.
-pub(in crate::gate) fn counted(seen: &Observation) -> Option<BTreeMap<HostName, &Evidence>> {
+pub(in crate) fn counted(seen: &Observation) -> Option<BTreeMap<HostName, &Evidence>> {
     let members = seen.members();
     let fresh = members.iter().filter_map(|host| match fresh_evidence(seen, host) {
         Fresh::Yes(evidence) => Some((host.clone(), evidence)),
@@ -90,7 +91,7 @@ pub(super) fn fresh_evidence<'a>(seen: &'a Observation, host: &HostName) -> Fres
 }
 
 /// Evidence from every member, or configured votes if the policy chose these.
-pub(in crate::gate) fn evidence(case: &Case<'_>) -> Finding {
+pub(in crate) fn evidence(case: &Case<'_>) -> Finding {
     match case.bounds.evidence {
         EvidenceKind::Configured => {
             configured_votes(case).map_or_else(|finding| finding, |_| Finding::Content)
@@ -168,23 +169,23 @@ fn refuse_as(disorder: &Disorder, sentence: String) -> Finding {
 
 /// All members see the same ring, the same members and the same number of votes. Reading only one
 /// node gives wrong results (measured).
-pub(in crate::gate) fn same_view(case: &Case<'_>) -> Finding {
+pub(in crate) fn same_view(case: &Case<'_>) -> Finding {
     disordered(case, About::Views)
 }
 
-pub(in crate::gate) fn every_member_quorate(case: &Case<'_>) -> Finding {
+pub(in crate) fn every_member_quorate(case: &Case<'_>) -> Finding {
     disordered(case, About::Quorate)
 }
 
 /// The file is a second source: if it disagrees with the votes counted now, a change is in
 /// progress.
-pub(in crate::gate) fn configured_agrees(case: &Case<'_>) -> Finding {
+pub(in crate) fn configured_agrees(case: &Case<'_>) -> Finding {
     disordered(case, About::File)
 }
 
 /// The central clause: when this host and all others that are shutting down are gone, the remaining
 /// votes must be a majority plus the policy's `spare`.
-pub(in crate::gate) fn votes(case: &Case<'_>) -> Finding {
+pub(in crate) fn votes(case: &Case<'_>) -> Finding {
     match case.bounds.evidence {
         EvidenceKind::Runtime => votes_as_counted(case),
         EvidenceKind::Configured => votes_as_configured(case),
@@ -217,7 +218,7 @@ fn what_stays(case: &Case<'_>, evidence: &BTreeMap<HostName, &Evidence>) -> Tall
 /// The votes that would remain without this host and all other power-offs. The evidence is the
 /// result of [`counted`], passed in because thousands of sets may be checked against one
 /// observation.
-pub(in crate::gate) fn what_would_stay(
+pub(in crate) fn what_would_stay(
     case: &Case<'_>,
     counted: Option<&BTreeMap<HostName, &Evidence>>,
 ) -> Option<Tally> {
@@ -291,7 +292,7 @@ fn too_few(case: &Case<'_>, result: &Tally) -> String {
     format!(
         "without {} the cluster would have {}, but it needs {}{spare}",
         names.join(" and "),
-        crate::cluster::quorum::votes(result.remaining + result.credit),
+        spot_model::quorum::votes(result.remaining + result.credit),
         result.needed
     )
 }
@@ -346,12 +347,12 @@ fn absent<'a>(case: &Case<'a>) -> impl Iterator<Item = &'a HostName> {
 
 /// A host is powered off only if it can rejoin: corosync must be able to start with its device
 /// section.
-pub(in crate::gate) fn can_return(case: &Case<'_>) -> Finding {
+pub(in crate) fn can_return(case: &Case<'_>) -> Finding {
     disordered(case, About::Return)
 }
 
 /// Every remaining member, asked now, sees the same members as this check, and is quorate.
-pub(in crate::gate) fn survivors_agree(case: &Case<'_>) -> Finding {
+pub(in crate) fn survivors_agree(case: &Case<'_>) -> Finding {
     let members = case.seen.members();
     let stops = case.stops();
     let mut questions = BTreeSet::new();
@@ -400,7 +401,7 @@ fn undeclared(qnetd_in: QnetdIn) -> bool {
 /// If the power-off is safe only because of the QDevice's vote, the daemon of every remaining
 /// member is asked now: the loss of the server changes neither members nor quorum until a host
 /// leaves.
-pub(in crate::gate) fn device_still_votes(case: &Case<'_>) -> Finding {
+pub(in crate) fn device_still_votes(case: &Case<'_>) -> Finding {
     let by_evidence = match case.bounds.evidence {
         EvidenceKind::Runtime => case.evidence(),
         // Configured votes never include the QDevice's.

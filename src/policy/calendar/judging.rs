@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use jiff::civil::{Date, DateTime, date};
 use jiff::{Timestamp, ToSpan};
-use spot_words::exactly;
+use spot_messages::exactly;
 
 use super::{
     CHANGES_AT_MOST, Close, Except, HORIZON_DAYS, LONGEST_OPENING, Part, Until, Window, WindowFault,

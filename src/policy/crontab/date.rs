@@ -3,7 +3,7 @@
 //! **Does not know:** time zones, whether the date is past.
 
 use jiff::civil::{Date, DateTime, Time};
-use spot_reading::yaml::brief;
+use spot_yaml::yaml::brief;
 
 use super::{CronFault, fault};
 use crate::scalars::{time_of_day, written_otherwise};

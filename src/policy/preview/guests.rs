@@ -4,8 +4,8 @@
 
 use std::fmt::Write;
 
-use spot_cluster::GuestKind;
-use spot_words::{list, phrase};
+use spot_model::GuestKind;
+use spot_messages::{list, phrase};
 
 use super::told;
 use crate::keys::Section;

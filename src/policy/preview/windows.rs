@@ -9,8 +9,8 @@ use std::time::Duration;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp, ToSpan};
-use spot_cluster::HostName;
-use spot_words::{list, phrase};
+use spot_model::HostName;
+use spot_messages::{list, phrase};
 
 use crate::calendar::{Opening, Window};
 use crate::said::length;

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use spot_cluster::Tier;
+use spot_model::Tier;
 
 use super::*;
 use crate::cases::{DOUBTFUL, EVERY_KEY, SOUND, WRONG};

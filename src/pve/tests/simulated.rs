@@ -5,10 +5,10 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use spot_cluster::request::{Answered, Migration, Request};
-use spot_cluster::{Answer, GuestKind, HostName, Observation, Question, RunState, Vmid, Way};
-use spot_simulated::{LeapClock, Log, MemoryTransport, MemoryWaker, Shared, World};
-use spot_site::Site;
+use spot_model::request::{Answered, Migration, Request};
+use spot_model::{Answer, GuestKind, HostName, Observation, Question, RunState, Vmid, Way};
+use spot_sim::{LeapClock, Log, MemoryTransport, MemoryWaker, Shared, World};
+use spot_backend::Site;
 
 use super::alone;
 use crate::{Endpoint, Endpoints, Live};
@@ -26,7 +26,7 @@ impl Home {
     /// Every request served is added to `log`.
     fn of(world: World, log: Log) -> Home {
         let clock = LeapClock::new(world.start());
-        let end = |host: &spot_simulated::power::Host| {
+        let end = |host: &spot_sim::power::Host| {
             (host.name.clone(), Endpoint { node: host.node.clone(), addressed: true, fixed: true })
         };
         let hosts = world.hosts().map(end).collect();

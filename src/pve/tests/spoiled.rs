@@ -5,12 +5,12 @@
 
 use std::time::Duration;
 
-use spot_cluster::{Answer, Evidence, HostName, Question, Shared};
+use spot_model::{Answer, Evidence, HostName, Question, Shared};
 
 use crate::{Endpoint, Endpoints, Live};
 #[cfg(test)]
-use spot_simulated::{LeapClock, MemoryTransport, MemoryWaker, Passing, World};
-use spot_site::{Call, Clock, Fault, Reply, Site, Transport};
+use spot_sim::{LeapClock, MemoryTransport, MemoryWaker, Passing, World};
+use spot_backend::{Call, Clock, Fault, Reply, Site, Transport};
 
 use super::alone;
 
@@ -66,7 +66,7 @@ impl Transport for Spoiling {
 /// The evidence of `host` while host2's reports are corrupted, or the text of the gap.
 async fn evidence(world: World, spoil: Spoil, host: &str) -> Result<Shared<Evidence>, String> {
     let clock = LeapClock::new(world.start());
-    let end = |host: &spot_simulated::power::Host| {
+    let end = |host: &spot_sim::power::Host| {
         (host.name.clone(), Endpoint { node: host.node.clone(), addressed: true, fixed: true })
     };
     let hosts = world.hosts().map(end).collect();

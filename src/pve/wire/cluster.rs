@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Deserialize;
-use spot_cluster::{DeviceLink, Vmid, Whose};
+use spot_model::{DeviceLink, Vmid, Whose};
 
 use super::{Scalar, data, flag, number, text};
 

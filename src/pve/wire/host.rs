@@ -4,7 +4,7 @@
 //! **Does not know:** the cluster.
 
 use serde::Deserialize;
-use spot_cluster::{CpuModel, Mac, Memory};
+use spot_model::{CpuModel, Mac, Memory};
 
 use super::{Scalar, data, flag, number, text};
 

@@ -9,7 +9,7 @@ use std::fmt;
 
 use serde::Deserialize;
 use serde::de::{self, Deserializer, SeqAccess, Visitor};
-use spot_cluster::{Cpu, RunState, Shared};
+use spot_model::{Cpu, RunState, Shared};
 
 use super::{Scalar, data, flag, number, text, vmid};
 

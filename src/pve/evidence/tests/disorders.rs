@@ -7,7 +7,7 @@
 //!
 //! **Does not know:** what a power-off would do in that state.
 
-use spot_cluster::quorum::disorder::{Disorder, recognise};
+use spot_model::quorum::disorder::{Disorder, recognise};
 
 use super::*;
 

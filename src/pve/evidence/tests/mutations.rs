@@ -5,7 +5,7 @@
 //!
 //! **Does not know:** how likely each corruption is.
 
-use spot_cluster::quorum::disorder::{About, recognise};
+use spot_model::quorum::disorder::{About, recognise};
 
 use super::*;
 

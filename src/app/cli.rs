@@ -1,0 +1,493 @@
+//! The grammar of the command line, and the exit codes.
+//!
+//! A command returns an [`Exit`]: *yes*, or *no* (a fault, a refusal, an exceeded limit, a failed
+//! expectation). If a command could not do its work it returns an error, which is printed here,
+//! once, with its causes. So scripts can distinguish "the cluster says no" (1) from "could not ask"
+//! (2). A closed output pipe counts as success, because its reader has read enough.
+//!
+//! **Does not know:** how any command does its work.
+
+mod agenda;
+mod alone;
+mod ask;
+mod bundle;
+mod called;
+mod check;
+mod completions;
+mod demo;
+mod doctor;
+mod init;
+mod live;
+mod look;
+mod machine;
+mod manual;
+mod notify;
+mod output;
+mod place;
+mod progress;
+mod quorum;
+mod rights;
+mod run;
+mod schema;
+mod show;
+mod simulate;
+mod typed;
+mod watch;
+
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::time::Duration;
+
+use clap::{Args, FromArgMatches, Parser, Subcommand};
+use jiff::Timestamp;
+
+use spot_model::HostName;
+use crate::service::{Ask, GuestRef};
+use output::OutputError;
+use place::Place;
+
+/// Switches the hosts of a Proxmox VE cluster on when they are needed, and off when they are not
+#[derive(Debug, Parser)]
+#[command(name = "spot", version, disable_help_subcommand = true)]
+pub struct Cli {
+    /// How to reach the cluster [./spot.yaml, ~/.config/spot/spot.yaml or /etc/spot/spot.yaml]
+    #[arg(long, global = true, value_name = "FILE")]
+    pub config: Option<PathBuf>,
+    /// Where that is
+    #[arg(skip)]
+    place: Place,
+    /// Answer yes to every question
+    #[arg(long, short, global = true)]
+    pub yes: bool,
+    #[command(subcommand)]
+    pub command: Command,
+}
+
+#[derive(Debug, Subcommand)]
+pub enum Command {
+    #[command(flatten)]
+    Reaching(Reaching),
+    /// Show the coming windows of every host
+    Agenda(AgendaArgs),
+    /// Check policy files, for pre-commit hooks and CI
+    Check(CheckArgs),
+    /// Create spot.yaml and a first policy
+    Init(Box<init::InitArgs>),
+    /// Watch spot manage a simulated cluster for a day
+    Demo(DemoArgs),
+    /// Serve a simulated cluster that answers like PVE's API
+    #[command(alias = "pretend")]
+    Simulate(SimulateArgs),
+    /// Write completions for a shell to standard output
+    Completions {
+        #[arg(value_enum)]
+        shell: clap_complete::Shell,
+    },
+    /// List the names of all hosts, for completions
+    #[command(hide = true)]
+    HostNames,
+    /// Write the manual page to standard output, or the pages of all commands into a folder
+    Man {
+        /// Where `spot.1`, `spot-run.1` and the others go
+        #[arg(long, value_name = "DIR")]
+        to: Option<PathBuf>,
+    },
+    /// Print the commands that create spot's user, token and rights in PVE, to paste on any host
+    Rights(rights::RightsArgs),
+    /// Write the JSON Schema of policy files to standard output, for editors
+    Schema,
+}
+
+/// The commands that need `spot.yaml` to reach the service, its journal or the cluster.
+#[derive(Debug, Subcommand)]
+pub enum Reaching {
+    /// Show hosts, guests and what is under way
+    Status(StatusArgs),
+    /// Explain why a host is on or off, and what would change that
+    Why(WhyArgs),
+    /// Switch hosts on and keep them on for a while
+    #[command(visible_aliases = ["wake", "on"])]
+    Up(UpArgs),
+    /// Switch hosts off until their next window
+    #[command(visible_aliases = ["sleep", "off"])]
+    Down(DownArgs),
+    /// End your lease, a pause or a drain of a host
+    Release(OneHost),
+    /// Move all guests off a host, keep it on and let no guest enter
+    #[command(alias = "empty")]
+    Drain(AwaitedHost),
+    /// End the drain of a host; its guests may return
+    Undrain(OneHost),
+    /// Leave a host and its guests exactly as they are
+    Freeze(OneHost),
+    /// End the freeze of a host
+    #[command(alias = "thaw")]
+    Unfreeze(OneHost),
+    /// Power a host off and wake it once, to see that it wakes by packet
+    #[command(alias = "prove")]
+    TestWake(AwaitedHost),
+    /// Show what spot does next, and what is blocked
+    Plan(Look),
+    /// Show what happened, when and why
+    History(HistoryArgs),
+    /// Show the votes, and which hosts may be off together
+    Quorum(QuorumArgs),
+    /// Check the installation, and say how to fix what is wrong
+    Doctor(Look),
+    /// Send a test notification by every configured way
+    Notify,
+    /// Run the service
+    Run(RunArgs),
+}
+
+#[derive(Debug, Args)]
+pub struct RunArgs {
+    /// Start the clock at START and run it SPEED times as fast: for simulated clusters only
+    #[arg(long, hide = true, value_name = "START@SPEED", value_parser = typed::clock)]
+    pub clock: Option<typed::FastClock>,
+}
+
+#[derive(Debug, Args)]
+#[command(group(clap::ArgGroup::new("whom").required(true).args(["hosts", "guest"])))]
+pub struct UpArgs {
+    /// Hosts, as their policy names them
+    #[arg(value_name = "HOST", value_parser = typed::host)]
+    pub hosts: Vec<HostName>,
+    /// Run this guest, named by number or name, on the first host that its rule prefers
+    #[arg(long, value_name = "GUEST", value_parser = typed::guest)]
+    pub guest: Option<GuestRef>,
+    /// Begin later, woken in time: 18:00, 2026-11-24 07:30, or an RFC 3339 instant
+    #[arg(long, value_name = "TIME")]
+    pub from: Option<String>,
+    #[command(flatten)]
+    pub lease: LeaseArgs,
+    /// The purpose, shown beside the lease
+    #[arg(long, value_name = "TEXT")]
+    pub because: Option<String>,
+    /// Leave the guests that prefer the host where they are
+    #[arg(long)]
+    pub alone: bool,
+    /// Return at once; the service carries on
+    #[arg(long)]
+    pub no_wait: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct DownArgs {
+    /// Hosts, as their policy names them
+    #[arg(value_name = "HOST", required = true, value_parser = typed::host)]
+    pub hosts: Vec<HostName>,
+    #[command(flatten)]
+    pub lease: LeaseArgs,
+    /// Return at once; the service carries on
+    #[arg(long)]
+    pub no_wait: bool,
+}
+
+#[derive(Clone, Debug, Args)]
+pub struct LeaseArgs {
+    /// How long, such as 90m or 4h30m
+    #[arg(long = "for", value_name = "DURATION", conflicts_with = "until")]
+    #[arg(value_parser = typed::duration, allow_hyphen_values = true)]
+    pub length: Option<Duration>,
+    /// The end: 18:00, 2026-11-24 07:30, or an RFC 3339 instant
+    #[arg(long, value_name = "TIME")]
+    pub until: Option<String>,
+}
+
+#[derive(Debug, Args)]
+pub struct OneHost {
+    /// A host, as its policy names it
+    #[arg(value_name = "HOST", value_parser = typed::host)]
+    pub host: HostName,
+}
+
+/// One host, and whether the command waits until it is done.
+#[derive(Debug, Args)]
+pub struct AwaitedHost {
+    /// A host, as its policy names it
+    #[arg(value_name = "HOST", value_parser = typed::host)]
+    pub host: HostName,
+    /// Return at once; the service carries on
+    #[arg(long)]
+    pub no_wait: bool,
+}
+
+#[derive(Clone, Copy, Debug, Args)]
+pub struct Look {
+    /// Print JSON
+    #[arg(long)]
+    pub json: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct StatusArgs {
+    /// Keep showing it as it changes, until q or Ctrl-C
+    #[arg(long)]
+    pub watch: bool,
+    #[command(flatten)]
+    pub look: Look,
+}
+
+#[derive(Debug, Args)]
+pub struct WhyArgs {
+    /// A host, as its policy names it
+    #[arg(value_name = "HOST", value_parser = typed::host)]
+    pub host: HostName,
+    #[command(flatten)]
+    pub look: Look,
+}
+
+#[derive(Debug, Args)]
+pub struct AgendaArgs {
+    /// Read policies from this folder (or file) instead of those in spot.yaml
+    #[arg(long, value_name = "DIR")]
+    pub policies: Option<PathBuf>,
+    /// The start: an RFC 3339 instant, or a date [and time]; now if not given
+    #[arg(long, value_name = "INSTANT", value_parser = typed::start, allow_hyphen_values = true)]
+    pub from: Option<typed::Start>,
+    /// Number of days
+    #[arg(long, value_name = "N", default_value_t = 7)]
+    #[arg(value_parser = clap::value_parser!(u16).range(1..=400))]
+    pub days: u16,
+    #[command(flatten)]
+    pub look: Look,
+}
+
+#[derive(Debug, Args)]
+pub struct QuorumArgs {
+    /// Check whether the cluster keeps its quorum with these hosts off; exit code 1 if not
+    #[arg(long, value_name = "HOST,…", value_delimiter = ',', value_parser = typed::host)]
+    pub off: Vec<HostName>,
+    /// Compute the votes of the cluster described in FILE, step by step (- for stdin)
+    #[arg(long, value_name = "FILE", conflicts_with = "off", long_help = quorum::WHAT_IF)]
+    pub what_if: Option<PathBuf>,
+    /// Suggest votes for corosync.conf that let hosts sleep as the policies want; never applied.
+    /// With --what-if: for the nodes of that file
+    #[arg(long, conflicts_with = "off")]
+    pub advise: bool,
+    /// Advise for these policies instead of those in spot.yaml
+    #[arg(long, value_name = "DIR", requires = "advise")]
+    pub policies: Option<PathBuf>,
+    #[command(flatten)]
+    pub look: Look,
+}
+
+#[derive(Debug, Args)]
+pub struct CheckArgs {
+    /// A policy file or folder; the policies of spot.yaml if not given, else ./policies
+    #[arg(value_name = "PATH")]
+    pub path: Option<PathBuf>,
+    #[arg(long, value_enum, default_value = "human")]
+    pub format: check::Format,
+    /// Compare with the cluster too: names, addresses, votes, guests that no rule matches
+    #[arg(long)]
+    pub live: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct HistoryArgs {
+    /// Show only entries about this host
+    #[arg(long, value_name = "HOST", value_parser = typed::host)]
+    pub host: Option<HostName>,
+    /// Maximum number of lines, the newest last
+    #[arg(long, value_name = "N", default_value_t = 200)]
+    #[arg(value_parser = clap::value_parser!(u32).range(1..=10_000))]
+    pub last: u32,
+    /// Write an anonymised support bundle to this file
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["host", "json"])]
+    pub bundle: Option<PathBuf>,
+    /// Keep the real names in the bundle, for stories of your own home (spot demo --story)
+    #[arg(long, requires = "bundle")]
+    pub names: bool,
+    #[command(flatten)]
+    pub look: Look,
+}
+
+#[derive(Debug, Args)]
+pub struct DemoArgs {
+    /// Use these policies instead of the built-in ones
+    #[arg(long, value_name = "DIR")]
+    pub policies: Option<PathBuf>,
+    /// Continue from a support bundle, with its cluster and its policies
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["policies", "world"])]
+    pub bundle: Option<PathBuf>,
+    /// Simulate this cluster instead of the built-in one
+    #[arg(long, value_name = "FILE")]
+    pub world: Option<PathBuf>,
+    /// Number of days; one if not given, with --page until Ctrl-C
+    #[arg(long, value_name = "N")]
+    #[arg(value_parser = clap::value_parser!(u16).range(1..=30))]
+    pub days: Option<u16>,
+    /// Serve the web page at this address, and let time run slowly enough to watch
+    #[arg(long, value_name = "ADDR")]
+    pub page: Option<std::net::SocketAddr>,
+    /// Inject random faults, using this seed
+    #[arg(long, value_name = "N")]
+    pub seed: Option<u64>,
+    /// Log every API request as a line of JSON
+    #[arg(long, value_name = "FILE")]
+    pub requests: Option<PathBuf>,
+    /// Play story files, and check what each of them expects
+    #[arg(long, value_name = "FILE", num_args = 1.., long_help = demo::STORY)]
+    #[arg(conflicts_with_all = ["policies", "bundle", "world", "days", "page", "seed", "requests"])]
+    pub story: Vec<PathBuf>,
+    /// Print one JSON event a line, the summary last; with --story, one document a story
+    #[arg(long)]
+    pub json: bool,
+    /// Print the whole journal, not only the outcomes
+    #[arg(long, short)]
+    pub verbose: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct SimulateArgs {
+    /// The hosts, guests and storages of the cluster
+    #[arg(long, value_name = "FILE")]
+    pub world: PathBuf,
+    /// Address of the first host's API; the others take the next ports
+    #[arg(long, value_name = "ADDR")]
+    pub listen: std::net::SocketAddr,
+    /// Address where wake-up packets are received (UDP)
+    #[arg(long, value_name = "ADDR")]
+    pub magic: std::net::SocketAddr,
+    /// Speed, as a multiple of real time
+    #[arg(long, value_name = "N", default_value_t = 1.0, value_parser = typed::speed)]
+    pub speed: f64,
+    /// Inject random faults, using this seed
+    #[arg(long, value_name = "N")]
+    pub seed: Option<u64>,
+    /// Events of the cluster, with their times
+    #[arg(long, value_name = "FILE")]
+    pub script: Option<PathBuf>,
+    /// Log every API request as a line of JSON
+    #[arg(long, value_name = "FILE")]
+    pub requests: Option<PathBuf>,
+}
+
+/// The result of a command that could do its work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Exit {
+    Yes,
+    /// A fault, a refusal, an exceeded limit or a failed expectation; the command itself has
+    /// reported it.
+    No,
+}
+
+/// For usage errors, and for anything that prevents a command from doing its work.
+const COULD_NOT: u8 = 2;
+
+pub fn main() -> ExitCode {
+    let matches = manual::grammar().try_get_matches_from(manual::typed(std::env::args_os()));
+    let cli = matches.and_then(|matches| Cli::from_arg_matches(&matches));
+    let mut cli = cli.unwrap_or_else(|error| manual::proposing(error).exit());
+    let named = cli.config.take();
+    cli.place = match cli.command {
+        Command::Init(_) => Place::to_write(named),
+        _ => Place::to_read(named),
+    };
+    called::by(&cli.place.path, cli.place.named);
+    match perform(&cli) {
+        Ok(Exit::Yes) => ExitCode::SUCCESS,
+        Ok(Exit::No) => ExitCode::FAILURE,
+        Err(error) if matches!(error.downcast_ref(), Some(OutputError::Closed)) => {
+            ExitCode::SUCCESS
+        }
+        Err(error) => {
+            let said = format!("{error:#}");
+            let lines: Vec<String> = said.lines().map(output::plain).collect();
+            let said = output::readable(&called::typed(&lines.join("\n")));
+            // If standard error is closed as well, the error cannot be reported.
+            let _ =
+                std::io::Write::write_fmt(&mut std::io::stderr(), format_args!("spot: {said}\n"));
+            ExitCode::from(COULD_NOT)
+        }
+    }
+}
+
+/// The wall clock, for commands that end at once. Longer ones take their time from a site.
+#[expect(clippy::disallowed_methods, reason = "commands that end at once have no site to ask")]
+fn now() -> Timestamp {
+    Timestamp::now()
+}
+
+fn perform(cli: &Cli) -> anyhow::Result<Exit> {
+    match &cli.command {
+        Command::Check(args) => in_time(check::check(&cli.place, args)),
+        Command::Agenda(args) => in_time(agenda::agenda(&cli.place, args)),
+        Command::Demo(args) => in_time(demo::demo(args)),
+        Command::Simulate(args) => in_time(simulate::simulate(args)),
+        Command::Init(args) => in_time(init::init(cli, args)),
+        Command::Completions { shell } => completions::completions(&mut manual::grammar(), *shell),
+        Command::Man { to } => manual::pages(to.as_deref()),
+        Command::HostNames => in_time(completions::host_names(&cli.place.path)),
+        Command::Rights(args) => rights::rights(args),
+        Command::Schema => schema::schema(),
+        Command::Reaching(Reaching::Quorum(args)) if quorum::needs_no_cluster(args) => {
+            quorum::from_file(&cli.place, args)
+        }
+        Command::Reaching(command) => in_time(reach(cli, command)),
+    }
+}
+
+/// Runs asynchronous work on one thread.
+fn in_time<T>(work: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    tokio::task::LocalSet::new().block_on(&runtime, work)
+}
+
+async fn reach(cli: &Cli, command: &Reaching) -> anyhow::Result<Exit> {
+    let place = &cli.place.path;
+    cli.place.tell();
+    let config = &match command {
+        // These commands use the service's socket, so they need no secret of the cluster.
+        Reaching::Status(_)
+        | Reaching::Plan(_)
+        | Reaching::Why(_)
+        | Reaching::History(HistoryArgs { bundle: None, .. })
+        | Reaching::Up(_)
+        | Reaching::Down(_)
+        | Reaching::Drain(_)
+        | Reaching::Undrain(_)
+        | Reaching::Release(_)
+        | Reaching::Freeze(_)
+        | Reaching::Unfreeze(_)
+        | Reaching::TestWake(_) => live::config_without_secrets(place)?,
+        Reaching::History(_)
+        | Reaching::Run(_)
+        | Reaching::Quorum(_)
+        | Reaching::Doctor(_)
+        | Reaching::Notify => live::config(place)?,
+    };
+    check::zone(config).into_iter().for_each(output::show_in);
+    let ask = |ask, wait| ask::perform(cli, config, ask, wait);
+    match command {
+        Reaching::Status(args) => look::status(config, args).await,
+        Reaching::Plan(args) => look::plan(config, *args).await,
+        Reaching::Why(args) => look::why(config, args).await,
+        Reaching::History(HistoryArgs { bundle: Some(place), names, .. }) => {
+            bundle::write(config, place, *names).await
+        }
+        Reaching::History(args) => look::history(config, args).await,
+        Reaching::Up(args) => ask(ask::up(config, args)?, !args.no_wait).await,
+        Reaching::Down(args) => ask(ask::down(config, args)?, !args.no_wait).await,
+        Reaching::Drain(AwaitedHost { host, no_wait }) => {
+            ask(Ask::Empty { host: host.clone(), leave_others: false }, !no_wait).await
+        }
+        Reaching::TestWake(AwaitedHost { host, no_wait }) => {
+            ask(Ask::Prove { host: host.clone() }, !no_wait).await
+        }
+        Reaching::Undrain(OneHost { host }) => {
+            ask(Ask::Undrain { host: host.clone() }, false).await
+        }
+        Reaching::Release(OneHost { host }) => {
+            ask(Ask::Release { host: host.clone() }, false).await
+        }
+        Reaching::Freeze(OneHost { host }) => ask(Ask::Freeze { host: host.clone() }, false).await,
+        Reaching::Unfreeze(OneHost { host }) => ask(Ask::Thaw { host: host.clone() }, false).await,
+        Reaching::Notify => notify::notify(config).await,
+        Reaching::Doctor(form) => doctor::doctor(config, *form).await,
+        Reaching::Quorum(args) => quorum::quorum(config, args).await,
+        Reaching::Run(args) => run::run(place, config, args).await,
+    }
+}

@@ -1,0 +1,315 @@
+//! `spot agenda`: when each host will be on, and by which policy; shown as a chart of hours for
+//! each day.
+//!
+//! The service returns it for the policy in force, including PVE's backup jobs. With `--policies`
+//! the files are read here, so that a change can be checked before it is committed; this needs
+//! neither cluster nor service.
+//!
+//! **Does not know:** what the cluster is doing.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
+use jiff::{Timestamp, ToSpan, Zoned};
+
+use super::output::{Sheet, Style, plain, table};
+use super::place::Place;
+use super::{AgendaArgs, Exit, check, live, look, output};
+use spot_model::HostName;
+use crate::control::Look;
+use spot_policy::Policy;
+use spot_planner::status::{Agenda, WindowShown};
+
+/// If there are more days than this, they are listed without a chart.
+const DRAWN_DAYS: u32 = 31;
+/// If there are more days than this, those without a window share a line.
+const UNFOLDED_DAYS: u32 = 14;
+const EMPTY: char = '·';
+const HOURS: usize = 24;
+
+pub async fn agenda(config: &Place, args: &AgendaArgs) -> anyhow::Result<Exit> {
+    let (agenda, zone) = match &args.policies {
+        Some(path) => read(check::valid(path)?, args),
+        None => match asked(config, args).await? {
+            Some(agenda) => agenda,
+            None => read(check::valid_at(config, None)?, args),
+        },
+    };
+    if args.look.json {
+        output::json(&agenda)?
+    } else {
+        // Times are shown in the zone of the policies, which is the owner's.
+        let sheet = Sheet::stdout(agenda.at);
+        let sheet = match zone {
+            Some(zone) => sheet.in_zone(zone),
+            None => sheet,
+        };
+        output::raw(draw(&sheet, &agenda).as_bytes())?;
+    }
+    Ok(Exit::Yes)
+}
+
+/// The agenda of policies that are read from files.
+fn read(policy: Policy, args: &AgendaArgs) -> (Agenda, Option<TimeZone>) {
+    let waits = policy.rules().iter().filter(|rule| rule.for_backups.is_some());
+    for rule in waits {
+        output::remark(&format!(
+            "The windows of {} are not shown: only the running service knows PVE's backup jobs.",
+            plain(&rule.name)
+        ));
+    }
+    let zone = policy.zone().cloned();
+    let from = begins(args, zone.as_ref()).unwrap_or_else(super::now);
+    let agenda = Agenda::of(&policy, &[], None, from, u32::from(args.days));
+    (agenda, zone)
+}
+
+/// The agenda of the policy in force, with PVE's backup jobs; `None` if no service runs.
+async fn asked(
+    config: &Place,
+    args: &AgendaArgs,
+) -> anyhow::Result<Option<(Agenda, Option<TimeZone>)>> {
+    if !config.path.exists() {
+        return Ok(None);
+    }
+    config.tell();
+    let config = live::config_without_secrets(&config.path)?;
+    let zone = check::zone(&config);
+    let ask = Look::Agenda { days: u32::from(args.days), from: begins(args, zone.as_ref()) };
+    let agenda: Option<Agenda> = look::ask(&config, ask).await?;
+    Ok(agenda.map(|agenda| (agenda, zone)))
+}
+
+/// The start of the agenda: a date without a zone is in the zone in which the windows are shown.
+fn begins(args: &AgendaArgs, zone: Option<&TimeZone>) -> Option<Timestamp> {
+    args.from?.within(zone.unwrap_or(&TimeZone::system()))
+}
+
+/// One host after the other, with a line for each day, or for each window if there are many days.
+fn draw(sheet: &Sheet, agenda: &Agenda) -> String {
+    let doors: String =
+        agenda.doors.iter().map(|door| format!("\n{}\n", plain(&door.describe()))).collect();
+    let doors = doors + &super::show::night(sheet, &agenda.night);
+    if agenda.windows.is_empty() && agenda.on_demand.is_empty() {
+        return format!("No window opens within {} days.\n{doors}", agenda.days);
+    }
+    let mut by_host: BTreeMap<&HostName, Vec<&WindowShown>> = BTreeMap::new();
+    for one in &agenda.on_demand {
+        by_host.entry(&one.host).or_default();
+    }
+    for window in &agenda.windows {
+        by_host.entry(&window.host).or_default().push(window);
+    }
+    let zone =
+        sheet.local(agenda.at).time_zone().iana_name().unwrap_or("this machine's zone").to_owned();
+    let mut out = sheet.style(Style::Dim, &format!("times in {zone}")) + "\n";
+    for (host, windows) in &by_host {
+        out += &format!("\n{}\n", sheet.style(Style::Bold, host.as_str()));
+        let rows = if agenda.days <= DRAWN_DAYS {
+            days(sheet, agenda, windows)
+        } else {
+            windows.iter().map(|one| listed(sheet, one)).collect()
+        };
+        if !windows.is_empty() {
+            out += &table(sheet, &rows);
+        }
+        for one in agenda.on_demand.iter().filter(|one| one.host == **host) {
+            out += &format!("{}\n", sheet.wrapped("  ", "    ", &plain(&one.sentence)));
+        }
+    }
+    if let Some(at) = agenda.cut_at {
+        out += &format!(
+            "\nThe list ends at {}, because there are too many windows. Ask for fewer days.\n",
+            sheet.local(at).strftime("%a %Y-%m-%d %H:%M:%S")
+        );
+    }
+    out + &doors
+}
+
+fn listed(sheet: &Sheet, window: &WindowShown) -> Vec<String> {
+    let at = |at: Timestamp| sheet.local(at).strftime("%a %Y-%m-%d %H:%M").to_string();
+    let closes = window.closes.map_or("not known".into(), at);
+    vec![format!("  {}", at(window.opens)), format!("to {closes}"), plain(&window.named())]
+}
+
+/// One row for each day: its hours, and the windows that open on it.
+fn days(sheet: &Sheet, agenda: &Agenda, windows: &[&WindowShown]) -> Vec<Vec<String>> {
+    let first = sheet.local(agenda.at).date();
+    let count = i64::from(agenda.days);
+    let row = |day: i64| {
+        let date = first.checked_add(day.days()).ok()?;
+        // A window that opened before the first day is shown on the first day.
+        let opened = |one: &&&WindowShown| match sheet.local(one.opens).date() {
+            opened if day == 0 => opened <= date,
+            opened => opened == date,
+        };
+        let told: Vec<String> =
+            windows.iter().filter(opened).map(|one| brief(sheet, date, one)).collect();
+        let name = format!("  {}", date.strftime("%a %m-%d"));
+        Some(vec![name, hours(sheet, date, agenda, windows), told.join(", ")])
+    };
+    // One more day would be shown only in part.
+    let rows: Vec<Vec<String>> = (0..count).map_while(row).collect();
+    if agenda.days <= UNFOLDED_DAYS { rows } else { folded(&rows) }
+}
+
+/// One row for days in a row that have no window, so that the weeks of a month stand out.
+fn folded(rows: &[Vec<String>]) -> Vec<Vec<String>> {
+    let empty = |row: &Vec<String>| row[1].chars().all(|cell| cell == EMPTY);
+    let fold = |days: &[Vec<String>]| match days {
+        [first, .., last] => {
+            vec![first[0].clone(), format!("to {}: none", last[0].trim()), String::new()]
+        }
+        _ => days.concat(),
+    };
+    rows.chunk_by(|one, next| empty(one) && empty(next)).map(fold).collect()
+}
+
+/// One cell for each hour of the day, filled if a window is open in it.
+fn hours(sheet: &Sheet, date: Date, agenda: &Agenda, windows: &[&WindowShown]) -> String {
+    let zone = sheet.local(sheet.now).time_zone().clone();
+    let hour = |hour: i8| -> Option<Zoned> { date.at(hour, 0, 0, 0).to_zoned(zone.clone()).ok() };
+    let backup = agenda.backup_seconds.map(Duration::from_secs);
+    let until = |one: &WindowShown| one.drawn_until(backup, agenda.at);
+    let open = |from: Timestamp, to: Timestamp| {
+        windows.iter().any(|one| one.opens < to && until(one) > from)
+    };
+    let cell = |at: usize| {
+        let from = i8::try_from(at).ok().and_then(hour)?;
+        let to = from.checked_add(1.hour()).ok()?;
+        Some(if open(from.timestamp(), to.timestamp()) { '█' } else { EMPTY })
+    };
+    (0..HOURS).filter_map(cell).collect()
+}
+
+/// `08:00-18:00 office-hours`
+fn brief(sheet: &Sheet, date: Date, window: &WindowShown) -> String {
+    /// Beyond a week, the name of a weekday is ambiguous.
+    const A_WEEK: i64 = 6;
+    let clock = |at: Timestamp| {
+        let at = sheet.local(at);
+        let form = match at.date().duration_since(date).as_hours() / 24 {
+            0 => "%H:%M",
+            days if days.abs() <= A_WEEK => "%a %H:%M",
+            _ => "%Y-%m-%d",
+        };
+        at.strftime(form).to_string()
+    };
+    let (opens, closes) = (clock(window.opens), window.closes.map_or("?".into(), clock));
+    // In the hour that occurs twice when summer time ends, only the zone's abbreviation tells the
+    // two times apart.
+    let letters = |at: Timestamp| sheet.local(at).strftime("%H:%M %Z").to_string();
+    let (opens, closes) = match window.closes {
+        Some(at) if closes == opens => (letters(window.opens), letters(at)),
+        Some(_) | None => (opens, closes),
+    };
+    format!("{opens}-{closes} {}", plain(&window.named()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use spot_policy::text::must_read;
+
+    #[test]
+    fn the_first_day_names_windows_that_opened_earlier() {
+        let policy = must_read(
+            r#"timezone: Europe/Berlin
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: "a8:a1:59:00:00:02" }
+  host3: { tier: high, mac: "a8:a1:59:00:00:03" }
+policies:
+  - name: always
+    hosts: [host2]
+    run: [{ from: 0 0 * * *, to: 0 12 * * * }, { from: 0 12 * * *, to: 0 0 * * * }]
+  - { name: weekend, hosts: [host3], run: [{ from: 0 9 * * Sat, to: 0 23 * * Sun }] }
+"#,
+        );
+        let sunday = "2026-11-28T23:00:00Z".parse().unwrap();
+        let sheet = Sheet::stdout(sunday).in_zone(policy.zone().unwrap().clone());
+        let drawn = draw(&sheet, &Agenda::of(&policy, &[], None, sunday, 2));
+        let lines: Vec<&str> = drawn.lines().filter(|line| line.contains("Sun 11-29")).collect();
+        let [always, weekend] = lines[..] else { panic!("{drawn}") };
+        assert!(always.ends_with("████  2025-01-02-? always"), "{drawn}");
+        assert!(weekend.ends_with("███·  Sat 09:00-23:00 weekend"), "{drawn}");
+    }
+
+    #[test]
+    fn every_day_is_shown_in_full() {
+        let policy = must_read(
+            "{ timezone: UTC, hosts: { host1: { tier: low }, host2: { tier: medium, mac: \
+             'a8:a1:59:00:00:02' } }, policies: [{ name: office, hosts: [host2], run: [{ from: 0 8 \
+             * * *, for: 10h }] }] }",
+        );
+        let at = "2026-11-23T05:30:00Z".parse().unwrap();
+        let sheet = Sheet::stdout(at).in_zone(TimeZone::UTC);
+        let drawn = draw(&sheet, &Agenda::of(&policy, &[], None, at, 3));
+        let days = drawn.lines().filter(|line| line.contains("11-2"));
+        assert_eq!(
+            days.map(|day| day.matches('█').count()).collect::<Vec<_>>(),
+            [10; 3],
+            "{drawn}"
+        );
+    }
+
+    #[test]
+    fn a_month_shows_each_day_with_a_window_and_folds_the_others() {
+        let policy = must_read(
+            r#"timezone: UTC
+hosts: { host1: { tier: low }, host2: { tier: medium, mac: "a8:a1:59:00:00:02" } }
+policies:
+  - { name: updates, hosts: [host2], run: [{ from: "0 9 * * Sat#1", for: 3h }] }
+  - { name: party, hosts: [host2], run: [{ from: "2026-12-24 18:00", to: "2026-12-25 02:00" }] }
+"#,
+        );
+        let at = "2026-12-01T05:30:00Z".parse().unwrap();
+        let sheet = Sheet::stdout(at).in_zone(TimeZone::UTC);
+        let drawn = draw(&sheet, &Agenda::of(&policy, &[], None, at, 30));
+        let days: Vec<&str> = drawn.lines().skip(3).map(str::trim).collect();
+        let month = [
+            "Tue 12-01  to Fri 12-04: none",
+            "Sat 12-05  ·········███············  09:00-12:00 updates",
+            "Sun 12-06  to Wed 12-23: none",
+            "Thu 12-24  ··················██████  18:00-Fri 02:00 party",
+            "Fri 12-25  ██······················",
+            "Sat 12-26  to Wed 12-30: none",
+        ];
+        assert_eq!(days, month);
+    }
+
+    #[test]
+    fn a_backup_window_without_an_end_is_drawn_as_long_as_backups_take() {
+        let at: Timestamp = "2026-11-23T05:30:00Z".parse().unwrap();
+        let policy = must_read("{ timezone: UTC, hosts: { host1: { tier: low } } }");
+        let (host, policy_name) = ("host2".into(), "nightly".to_owned());
+        let opens = "2026-11-23T20:00:00Z".parse().unwrap();
+        let window = WindowShown { host, policy: policy_name, opens, closes: None, cheapest: None };
+        let mut agenda = Agenda { windows: vec![window], ..Agenda::of(&policy, &[], None, at, 3) };
+        let sheet = Sheet::stdout(at).in_zone(TimeZone::UTC);
+        for (took, hours) in [(None, 1), (Some(3 * 3600), 3)] {
+            agenda.backup_seconds = took;
+            let drawn = draw(&sheet, &agenda);
+            assert_eq!(drawn.matches('█').count(), hours, "{drawn}");
+        }
+    }
+
+    #[test]
+    fn a_window_in_the_repeated_hour_shows_which_pass_it_means() {
+        let policy = must_read(
+            r#"timezone: Europe/Berlin
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: "a8:a1:59:00:00:02" }
+policies:
+  - { name: night, hosts: [host2], run: [{ from: 30 2 * * *, for: 1h }] }
+"#,
+        );
+        let saturday = "2026-10-24T22:00:00Z".parse().unwrap();
+        let sheet = Sheet::stdout(saturday).in_zone(policy.zone().unwrap().clone());
+        let drawn = draw(&sheet, &Agenda::of(&policy, &[], None, saturday, 1));
+        assert!(drawn.contains("02:30 CEST-02:30 CET night"), "{drawn}");
+    }
+}

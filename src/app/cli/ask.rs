@@ -1,0 +1,436 @@
+//! The commands that change something: `up`, `down`, `drain`, `undrain`, `release`, `freeze`,
+//! `unfreeze` and `test-wake`.
+//!
+//! A command becomes a journal entry before anything happens, and the service carries it out even
+//! if the client disconnects. So Ctrl-C leaves the work to the service, and says so. The effects on
+//! guests are shown before the command is sent, and a question may stand for as long as its user
+//! thinks: each exchange with the service has a connection of its own.
+//!
+//! **Does not know:** whether a command can be carried out, or when it is done: the service judges
+//! that.
+
+use std::io::{IsTerminal, Write};
+use std::time::Duration;
+
+use anyhow::Context;
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+
+use super::progress::Progress;
+use super::{Cli, DownArgs, Exit, LeaseArgs, UpArgs, alone, called, check, look, output, typed};
+use crate::config::Config;
+use crate::control::{ControlError, Following, News};
+use crate::service::{Ask, Asked};
+use spot_planner::status::{Effect, EntryShown, GuestEffect, GuestNames, ModeCode, Status, guest_names};
+use spot_messages::{Text, advice, phrase, reply};
+
+/// How long a command waits for a service that was stopped, and how often it looks.
+const STARTS_WITHIN: Duration = Duration::from_secs(120);
+const STARTED_YET: Duration = Duration::from_millis(250);
+
+/// The beginning and the end of a lease, in the form that the service accepts.
+struct Term {
+    from: Option<Timestamp>,
+    until: Option<Timestamp>,
+    for_seconds: Option<u64>,
+}
+
+/// A time of day is in the time zone of the policies, as in `spot agenda`, because the machine of
+/// `spot` is often in UTC. The end is the first such time after the beginning.
+fn term(config: &Config, from: Option<&String>, lease: &LeaseArgs) -> anyhow::Result<Term> {
+    let named = from.or(lease.until.as_ref()).and_then(|_| check::zone(config));
+    let zone = named.unwrap_or_else(TimeZone::system);
+    let time = |flag: &str, text: &String, after: Timestamp| {
+        let at = typed::time(flag, text, &after.to_zoned(zone.clone()));
+        let at = at.map_err(anyhow::Error::msg)?;
+        let said = at.to_zoned(zone.clone()).strftime("%a %Y-%m-%d %H:%M");
+        let zone = zone.iana_name().unwrap_or("this machine's time zone");
+        output::remark(&format!("{flag} {said} ({zone})"));
+        anyhow::Ok(at)
+    };
+    let now = super::now();
+    // The present minute means now, not tomorrow.
+    let from = from.map(|text| time("from", text, now - Duration::from_mins(1))).transpose()?;
+    let from = from.filter(|from| *from > now);
+    let until = lease.until.as_ref().map(|text| time("until", text, from.unwrap_or(now)));
+    let for_seconds = lease.length.map(|length| length.as_secs());
+    Ok(Term { from, until: until.transpose()?, for_seconds })
+}
+
+pub fn up(config: &Config, args: &UpArgs) -> anyhow::Result<Ask> {
+    let Term { from, until, for_seconds } = term(config, args.from.as_ref(), &args.lease)?;
+    let (hosts, guest, alone) = (args.hosts.clone(), args.guest.clone(), args.alone);
+    Ok(Ask::Up { hosts, guest, from, until, for_seconds, because: args.because.clone(), alone })
+}
+
+pub fn down(config: &Config, args: &DownArgs) -> anyhow::Result<Ask> {
+    let Term { until, for_seconds, .. } = term(config, None, &args.lease)?;
+    Ok(Ask::Down { hosts: args.hosts.clone(), until, for_seconds, leave_others: false })
+}
+
+/// Sends the command to the service; with `wait`, waits until it is done.
+pub async fn perform(cli: &Cli, config: &Config, ask: Ask, wait: bool) -> anyhow::Result<Exit> {
+    if look::service(config).await?.is_none() {
+        if let Some((sentence, remedy)) = look::unanswered(config) {
+            anyhow::bail!("{sentence}; {remedy}");
+        }
+        return alone::perform(cli, ask, wait).await;
+    }
+    let put = async |ask: Ask, yes: bool| {
+        let client = look::service(config).await?;
+        let mut client = client.context("the service has stopped meanwhile")?;
+        client.ask(ask, yes).await.map_err(look::remedied)
+    };
+    let Agreed { asked, others_stand } = agree(ask, cli.yes, cli.yes, put).await?;
+    if said(&asked)? == Exit::No || others_stand {
+        return Ok(Exit::No);
+    }
+    match asked {
+        Asked::Taken { follow, .. } if wait && !follow.is_empty() => {
+            self::follow(config, follow).await
+        }
+        _ => Ok(Exit::Yes),
+    }
+}
+
+/// The result of a command.
+pub struct Agreed {
+    pub asked: Asked,
+    /// It was done only in part: leases of others keep the host on.
+    pub others_stand: bool,
+}
+
+/// Sends a command with `put`. A user at a terminal must first confirm it if it interrupts a guest,
+/// if others have leases, or if `spot` only makes a dry run. `yes` is a confirmation given in
+/// advance. Without a terminal the leases of others stay.
+pub async fn agree(
+    ask: Ask,
+    yes: bool,
+    sure: bool,
+    put: impl AsyncFn(Ask, bool) -> anyhow::Result<Asked>,
+) -> anyhow::Result<Agreed> {
+    let whole = |asked| Agreed { asked, others_stand: false };
+    let unconfirmed = || {
+        let (sentence, remedy) = advice!(COMMANDS, "unconfirmed");
+        whole(Asked::Refused { sentence, remedy: remedy.into() })
+    };
+    let terminal = std::io::stdin().is_terminal();
+    if let Some(mut shown) = preview(&ask, &put).await? {
+        // After a test wake that fails, the host has to be switched on manually.
+        let proves = matches!(ask, Ask::Prove { .. });
+        let asks = terminal && !yes && (proves || shown.matters());
+        // If there is no question, the reply contains these sentences.
+        let first = if asks { &shown.sentences[..] } else { &[] };
+        shown.say(first)?;
+        if asks {
+            loop {
+                if !agreed("").await? {
+                    return Ok(unconfirmed());
+                }
+                // Whoever came to need the host while the question stood has not been agreed to.
+                match preview(&ask, &put).await? {
+                    Some(now) if now.concerns() != shown.concerns() => {
+                        output::remark(&phrase!(COMMANDS, "meanwhile"));
+                        now.say(&now.sentences)?;
+                        shown = now;
+                    }
+                    Some(_) | None => break,
+                }
+            }
+            return Ok(match put(ask, true).await? {
+                // These sentences have already been shown.
+                Asked::Taken { follow, .. } => whole(Asked::Taken { sentences: vec![], follow }),
+                asked => whole(asked),
+            });
+        }
+    }
+    let sentence = match put(ask.clone(), sure).await? {
+        Asked::Confirm { sentence } => sentence,
+        asked @ (Asked::Taken { .. } | Asked::Refused { .. } | Asked::Shown { .. }) => {
+            return Ok(whole(asked));
+        }
+    };
+    if !terminal
+        && let Some(less) = ask.clone().leaving_others()
+        && let asked @ Asked::Taken { .. } = put(less, false).await?
+    {
+        let others_stand = matches!(ask, Ask::Down { .. });
+        return Ok(Agreed { asked, others_stand });
+    }
+    if confirmed(&sentence).await? { Ok(whole(put(ask, true).await?)) } else { Ok(unconfirmed()) }
+}
+
+/// What a command that drains hosts would do.
+struct Shown {
+    sentences: Vec<Text>,
+    /// The sentences that name other users who need the host.
+    others: Vec<Text>,
+    effects: Vec<Effect>,
+}
+
+impl Shown {
+    /// Prints the effects after these sentences.
+    fn say(&self, first: &[Text]) -> anyhow::Result<()> {
+        let guests = self.effects.iter().flat_map(|effect| &effect.guests);
+        let names = guest_names(guests.map(|one| (one.guest, one.name.as_deref())));
+        let sheet = output::Sheet::stdout(super::now()).naming(names);
+        say_on(&sheet, first.iter())?;
+        say_on(&sheet, self.effects.iter().flat_map(Effect::sentences))
+    }
+
+    /// Whether it affects other users, or interrupts a guest as far as known.
+    fn matters(&self) -> bool {
+        let matters = |effect: &Effect| effect.interrupts() || effect.unknown();
+        !self.others.is_empty() || self.effects.iter().any(matters)
+    }
+
+    /// Whom it affects, and how; times in the sentences change all the time.
+    fn concerns(&self) -> (&[Text], Vec<&GuestEffect>) {
+        (&self.others, self.effects.iter().flat_map(|effect| &effect.guests).collect())
+    }
+}
+
+async fn preview(
+    ask: &Ask,
+    put: &impl AsyncFn(Ask, bool) -> anyhow::Result<Asked>,
+) -> anyhow::Result<Option<Shown>> {
+    /// The configuration of guests may have to be read first, which takes a turn or two.
+    const LOOKS: usize = 4;
+    if ask.empties().is_empty() {
+        return Ok(None);
+    }
+    let mut seen = None;
+    for _ in 0..LOOKS {
+        let Asked::Shown { mut sentences, effects, plan, others } =
+            put(Ask::Preview { of: Box::new(ask.clone()) }, false).await?
+        else {
+            // The command itself will be refused with the same sentence.
+            return Ok(None);
+        };
+        if plan.mode == ModeCode::DryRun {
+            sentences.push(reply!("dry/acts"));
+        }
+        let known = !effects.iter().any(Effect::unknown);
+        seen = Some(Shown { sentences, others, effects });
+        if known {
+            break;
+        }
+    }
+    Ok(seen)
+}
+
+/// Prints sentences of the service, with times in the local zone.
+fn say<'a>(sentences: impl Iterator<Item = &'a Text>) -> anyhow::Result<()> {
+    say_on(&output::Sheet::stdout(super::now()), sentences)
+}
+
+fn say_on(
+    sheet: &output::Sheet,
+    sentences: impl Iterator<Item = impl AsRef<str>>,
+) -> anyhow::Result<()> {
+    for sentence in sentences {
+        let text = sheet.localised(&called::typed(&output::plain(sentence.as_ref())));
+        output::line(&sheet.wrapped("", "  ", &text))?;
+    }
+    Ok(())
+}
+
+/// Prints the service's reply to a command.
+pub fn said(asked: &Asked) -> anyhow::Result<Exit> {
+    match asked {
+        Asked::Taken { sentences, .. } => {
+            say(sentences.iter())?;
+            Ok(Exit::Yes)
+        }
+        Asked::Refused { sentence, remedy } => {
+            let sheet = output::Sheet::stdout(super::now());
+            let why = sheet.localised(&output::plain(sentence));
+            refusal(&phrase!(COMMANDS, "not_done", why), &sheet.localised(remedy));
+            Ok(Exit::No)
+        }
+        Asked::Confirm { sentence } => anyhow::bail!("it still wants a confirmation: {sentence}"),
+        Asked::Shown { .. } => anyhow::bail!("it was only shown, and nothing was done"),
+    }
+}
+
+fn refusal(sentence: &str, remedy: &str) {
+    output::remark(sentence);
+    if !remedy.is_empty() {
+        output::remark(&format!("  → {}", output::plain(remedy)));
+    }
+}
+
+/// Asks the user at the terminal for a confirmation. Without a terminal this is an error.
+async fn confirmed(sentence: &str) -> anyhow::Result<bool> {
+    let sheet = output::Sheet::stdout(super::now());
+    let mut sentence = sheet.localised(&called::typed(&output::plain(sentence)));
+    if !sentence.ends_with('.') {
+        sentence.push('.');
+    }
+    if !std::io::stdin().is_terminal() {
+        anyhow::bail!(phrase!(COMMANDS, "no_terminal", question = sentence));
+    }
+    agreed(&format!("{sentence} ")).await
+}
+
+/// Asks, and lets everything else go on: without a service, the turns run in this process.
+async fn agreed(sentence: &str) -> anyhow::Result<bool> {
+    let mut err = std::io::stderr();
+    write!(err, "{sentence}Go on? [y/N] ")?;
+    err.flush()?;
+    let read = || {
+        let mut answer = String::new();
+        std::io::stdin().read_line(&mut answer).map(|_| answer)
+    };
+    let answer = tokio::task::spawn_blocking(read).await??;
+    Ok(matches!(answer.trim(), "y" | "Y" | "yes"))
+}
+
+async fn follow(config: &Config, follow: Vec<String>) -> anyhow::Result<Exit> {
+    let mut printer = ProgressPrinter::new(follow);
+    tokio::select! {
+        exit = listen(config, &mut printer) => exit,
+        _ = tokio::signal::ctrl_c() => {
+            printer.clear();
+            printer.left_to_the_service();
+            Ok(Exit::No)
+        }
+    }
+}
+
+async fn listen(config: &Config, printer: &mut ProgressPrinter) -> anyhow::Result<Exit> {
+    let mut news = connected(config).await?.context(phrase!(COMMANDS, "stopped/long"))?;
+    loop {
+        match news.next().await {
+            Ok(Some(News::Entry(entry))) => printer.entry(&entry)?,
+            Ok(Some(News::Status(status))) => {
+                if let Some(exit) = printer.tell(&status)? {
+                    if printer.goes_on() {
+                        printer.left_to_the_service();
+                    }
+                    return Ok(exit);
+                }
+            }
+            // The service was stopped, or restarted for an update.
+            Ok(None) | Err(ControlError::Broken(_)) => {
+                printer.clear();
+                let now = super::now();
+                let stopped =
+                    phrase!(COMMANDS, "stopped", until = format!("{:.0}", now + STARTS_WITHIN));
+                output::remark(&output::Sheet::stdout(now).localised(&stopped));
+                news = started_again(config).await?;
+            }
+            Err(fault) => return Err(look::remedied(fault)),
+        }
+    }
+}
+
+async fn connected(config: &Config) -> anyhow::Result<Option<Following>> {
+    match look::service(config).await? {
+        Some(client) => Ok(Some(client.follow().await.map_err(look::remedied)?)),
+        None => Ok(None),
+    }
+}
+
+/// Waits for a service that was stopped.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "a real process starts, whatever a site's clock says"
+)]
+async fn started_again(config: &Config) -> anyhow::Result<Following> {
+    let again = async {
+        loop {
+            tokio::time::sleep(STARTED_YET).await;
+            if let Ok(Some(news)) = connected(config).await {
+                return news;
+            }
+        }
+    };
+    let again = tokio::time::timeout(STARTS_WITHIN, again).await;
+    again.map_err(|_late| anyhow::anyhow!(phrase!(COMMANDS, "stopped/long")))
+}
+
+/// Prints the progress: new lines, and on a terminal one more line that is overwritten.
+pub struct ProgressPrinter {
+    progress: Progress,
+    terminal: bool,
+    standing: bool,
+    names: GuestNames,
+}
+
+impl ProgressPrinter {
+    pub fn new(follow: Vec<String>) -> ProgressPrinter {
+        let terminal = std::io::stderr().is_terminal() && output::terminal();
+        let (progress, names) = (Progress::new(follow), GuestNames::new());
+        ProgressPrinter { progress, terminal, standing: false, names }
+    }
+
+    /// Prints an entry of the journal that concerns the command.
+    pub fn entry(&mut self, entry: &EntryShown) -> anyhow::Result<()> {
+        let line = self.progress.entry(entry);
+        self.print(entry.at, line.as_slice())
+    }
+
+    fn print(&mut self, at: Timestamp, lines: &[String]) -> anyhow::Result<()> {
+        if !lines.is_empty() {
+            self.clear();
+        }
+        say_on(&self.sheet(at), lines.iter())
+    }
+
+    fn sheet(&self, at: Timestamp) -> output::Sheet {
+        output::Sheet::stdout(at).naming(self.names.clone())
+    }
+
+    /// Processes the next status; returns the exit code once no command is under way any more.
+    pub fn tell(&mut self, status: &Status) -> anyhow::Result<Option<Exit>> {
+        self.names = status.guest_names();
+        let lines = self.progress.take(status);
+        self.print(status.at, &lines)?;
+        let sheet = self.sheet(status.at);
+        let Some(undone) = self.progress.undone() else {
+            self.clear();
+            if self.terminal {
+                // If it were longer than one line it could not be overwritten.
+                let standing = sheet.localised(&output::plain(&self.progress.standing(status.at)));
+                let standing: String = standing.chars().take(sheet.width - 1).collect();
+                let mut err = std::io::stderr();
+                let _ = write!(err, "\r\x1b[K{standing}");
+                let _ = err.flush();
+                self.standing = true;
+            }
+            return Ok(None);
+        };
+        for one in &undone {
+            let why = sheet.localised(&output::plain(&one.sentence));
+            let sentence = if one.over() {
+                phrase!(COMMANDS, "not_done", why)
+            } else {
+                phrase!(COMMANDS, "not_done/yet", why)
+            };
+            refusal(&sentence, &sheet.localised(&one.remedy));
+        }
+        Ok(Some(if undone.is_empty() { Exit::Yes } else { Exit::No }))
+    }
+
+    /// Whether the service continues with what is not done yet.
+    fn goes_on(&self) -> bool {
+        self.progress.undone().is_none_or(|undone| undone.iter().any(|one| !one.over()))
+    }
+
+    /// Says how a command can be undone that the service continues to carry out.
+    fn left_to_the_service(&self) {
+        let undo: Vec<String> =
+            self.progress.hosts().map(|host| format!("spot release {host}")).collect();
+        output::remark(&phrase!(COMMANDS, "goes_on", undo = undo.join(" && ")));
+    }
+
+    /// Removes the overwritten line.
+    pub fn clear(&mut self) {
+        if std::mem::take(&mut self.standing) {
+            let mut err = std::io::stderr();
+            let _ = write!(err, "\r\x1b[K");
+            let _ = err.flush();
+        }
+    }
+}

@@ -1,0 +1,439 @@
+//! `spot history --bundle FILE`: everything that a bug report needs, without secrets; and how `spot
+//! demo --bundle FILE` continues from it.
+//!
+//! A bundle is not filtered. It is built from the fields that are allowed in it, by their shapes
+//! (`shapes.rs`), so that an unknown field is never included. Names of hosts, guests, storages,
+//! tags and policies become `host-1`, `guest-2`, …, the same everywhere. MAC addresses are replaced
+//! by invented ones. Sentences, comments, addresses, people and URLs are left out. Time zones,
+//! windows, votes, sizes and times are kept, because a replay needs them.
+//!
+//! # The format, version 1
+//!
+//! JSON: `version`, `spot` (its version), `at` (the time of the observation), `mode`, `here`;
+//! `policies` (one object for each file, in the format of policy files); `world` (in the format of
+//! a world file: hosts with PVE's versions, votes, guests, storages as last seen); `standing`
+//! (leases, test wakes, stopped guests, failures); `status`, `ledger` and `entries` (the newest of
+//! the journal) for reading. Fields may be added, never renamed.
+//!
+//! **Does not know:** what was wrong.
+
+mod scene;
+mod shapes;
+
+use std::collections::BTreeMap;
+use std::io::{Read, Write};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::Path;
+
+use anyhow::Context;
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value, json};
+
+use super::output::plain;
+use super::{Exit, live, look, output};
+use spot_model::{GuestKind, HostName, Observation, Vmid};
+use crate::config::Config;
+use spot_model::{Here, Mode};
+use crate::journal::{Filter, Journal, Kept};
+use spot_planner::ledger::{Arrival, Entry, Lease, LeaseOrigin, Leaving, Ledger, StopCause, Wants};
+use spot_policy::Policy;
+use spot_policy::text::{self, PolicyFile};
+use spot_pve::{Survey, TlsTransport};
+use spot_backend::{RealClock, Site};
+use crate::io::policy_source::Files;
+use spot_planner::status::{HereCode, ModeCode, Status, here_word, mode_word};
+use crate::story::Bundled;
+use scene::{standing, world};
+use shapes::{Kind, Names};
+
+const VERSION: u32 = 1;
+/// The number of newest journal entries; a few weeks for an ordinary home.
+const ENTRIES: u32 = 2_000;
+/// The number of tries until the observation is complete; the first one may come too early.
+const LOOKS: u32 = 5;
+/// The name that replaces all users.
+const OWNER: &str = "owner";
+/// With some hundred bytes for each entry, guest and host, the largest home takes a few MiB.
+const LARGEST_BYTES: u64 = 16 << 20;
+
+/// A bundle as stored in its file.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Bundle {
+    version: u32,
+    spot: String,
+    pub at: Timestamp,
+    mode: ModeCode,
+    here: Option<HereCode>,
+    policies: Vec<Value>,
+    world: Value,
+    standing: Standing,
+    #[serde(default)]
+    status: Value,
+    #[serde(default)]
+    ledger: Value,
+    #[serde(default)]
+    entries: Vec<Value>,
+}
+
+/// The state that an observation does not contain.
+#[derive(Debug, Default, Serialize, Deserialize)]
+struct Standing {
+    leases: Vec<LeaseTaken>,
+    frozen: Vec<HostName>,
+    emptying: Vec<HostName>,
+    proven: Vec<HostName>,
+    /// Hosts that are on and whose arrival is decided.
+    ours: Vec<HostName>,
+    awake: Vec<HostName>,
+    #[serde(default)]
+    missing: Vec<HostName>,
+    /// Guests that `spot` stopped and will start again.
+    #[serde(default)]
+    parked: Vec<ParkedTaken>,
+    /// The number of failed wakes in a row, by host.
+    #[serde(default)]
+    failed_wakes: BTreeMap<HostName, u32>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+struct ParkedTaken {
+    guest: Vmid,
+    kind: GuestKind,
+    host: HostName,
+    how: StopCause,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+struct LeaseTaken {
+    host: HostName,
+    wants: Wants,
+    until: Option<Timestamp>,
+    #[serde(default)]
+    guest: Option<Vmid>,
+    #[serde(rename = "claim", default)]
+    origin: LeaseOrigin,
+}
+
+/// The original data that a bundle is made from.
+struct Found<'f> {
+    files: &'f Files,
+    seen: &'f Observation,
+    ledger: &'f Ledger,
+    entries: &'f [Kept],
+    status: Option<&'f Status>,
+    mode: Mode,
+    here: &'f Here,
+    /// PVE's version on each host that answered.
+    versions: BTreeMap<HostName, String>,
+}
+
+/// Writes a bundle of the cluster's present state; with `real`, it keeps the real names, for use at
+/// home only.
+pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<Exit> {
+    let files = config.policies.in_force(&config.state);
+    let policy = files.read().policy;
+    let clock = RealClock::new(config.clock_trusted);
+    let mut site = live::site(config, policy.as_ref(), clock)?;
+    let mut seen = site.observe(&[]).await;
+    for _ in 1..LOOKS {
+        if !seen.hosts.is_empty() && !seen.guests.is_empty() {
+            break;
+        }
+        seen = site.observe(&[]).await;
+    }
+    config.beside.describe(&mut seen);
+    let status: Option<Status> = look::ask(config, crate::control::Look::Status).await?;
+    let (ledger, entries) = match Journal::read_only(&live::journal(config)) {
+        Ok(journal) => {
+            let newest = Filter { limit: Some(ENTRIES), ..Filter::default() };
+            let entries = journal.history(&newest).map_err(look::faulty)?;
+            (journal.replay().map_err(look::faulty)?, entries)
+        }
+        Err(fault) => {
+            output::remark(&format!("Without a journal: {}.", fault.sentence()));
+            (Ledger::default(), Vec::new())
+        }
+    };
+    let mut versions = BTreeMap::new();
+    let transport = TlsTransport::new(&config.access).map_err(anyhow::Error::msg)?;
+    let survey = Survey::new(transport, config.access.token.clone());
+    for host in seen.members() {
+        // If a host does not report its version, the version stays unknown.
+        if let Ok(version) = survey.version(&host).await {
+            versions.insert(host, version);
+        }
+    }
+    let found = Found {
+        versions,
+        files: &files,
+        seen: &seen,
+        ledger: &ledger,
+        entries: &entries,
+        status: status.as_ref(),
+        mode: config.mode,
+        here: &config.here,
+    };
+    let bundle = Bundle::of(&found, Names::new(real));
+    let text = serde_json::to_vec_pretty(&bundle)?;
+    let mut options = std::fs::OpenOptions::new();
+    let file = options.write(true).create(true).truncate(true).mode(0o600).open(place);
+    let shown = plain(&place.display().to_string());
+    file.and_then(|mut file| file.write_all(&text))
+        .with_context(|| format!("cannot write {shown}"))?;
+    let names = if real {
+        format!(
+            "names and MAC addresses are the real ones, so keep it to yourself: `home: {shown}` in a \
+             story plays on this cluster"
+        )
+    } else {
+        format!(
+            "names and addresses are made up, and no sentence is in it. Look it through before you \
+             send it: spot demo --bundle {shown} plays it"
+        )
+    };
+    output::line(&format!(
+        "{shown}: {} policy files, {} hosts, {} guests, {} journal entries; {names}",
+        bundle.policies.len(),
+        seen.hosts.len(),
+        seen.guests.len(),
+        bundle.entries.len()
+    ))?;
+    Ok(Exit::Yes)
+}
+
+impl Found<'_> {
+    /// The time of the service's last observation, if there is one: leases and windows are relative
+    /// to it.
+    fn at(&self) -> Timestamp {
+        self.status.map_or(self.seen.at.civil, |status| status.at)
+    }
+}
+
+impl Bundle {
+    fn of(found: &Found<'_>, mut names: Names) -> Bundle {
+        // Hosts are numbered first, in the order of all tables, regardless of where a name occurs
+        // first.
+        for host in found.seen.hosts.keys() {
+            names.of(Kind::Host, host.as_str());
+        }
+        let policies = found.files.files.iter();
+        let policies = policies.filter_map(|file| serde_yaml::from_str::<Value>(&file.text).ok());
+        let policies = policies.map(|mut file| {
+            scene::spell_out(&mut file, found.seen);
+            names.take_policy(&file)
+        });
+        let policies = policies.collect();
+        let policy = found.files.read().policy;
+        let world = world(found, policy.as_ref(), &mut names);
+        let standing = standing(found, &mut names);
+        let value = |it: serde_json::Result<Value>| it.unwrap_or(Value::Null);
+        let status = value(serde_json::to_value(found.status));
+        let ledger = value(serde_json::to_value(found.ledger));
+        let entry = |kept: &Kept| {
+            json!({
+                "seq": kept.seq, "at": kept.at, "kind": kept.kind, "host": kept.host,
+                "guest": kept.guest, "entry": value(serde_json::to_value(&kept.entry)),
+            })
+        };
+        let entries: Vec<Value> = found.entries.iter().map(entry).collect();
+        Bundle {
+            version: VERSION,
+            spot: env!("CARGO_PKG_VERSION").to_owned(),
+            at: found.at(),
+            mode: mode_word(found.mode),
+            here: match found.here {
+                Here::Host(host) => Some(names.of(Kind::Host, host.as_str()).into()),
+                nameless => here_word(nameless),
+            },
+            policies,
+            world,
+            standing,
+            status: names.take(&shapes::STATUS, &status),
+            ledger: names.take(&shapes::LEDGER, &ledger),
+            entries: entries.iter().map(|one| names.take(&shapes::ENTRY, one)).collect(),
+        }
+    }
+
+    /// Reads a bundle from its file.
+    pub fn read(place: &Path) -> anyhow::Result<Bundle> {
+        let shown = plain(&place.display().to_string());
+        let mut bytes = Vec::new();
+        // The size is not checked beforehand, because a pipe or a device has none.
+        std::fs::File::open(place)
+            .and_then(|file| file.take(LARGEST_BYTES + 1).read_to_end(&mut bytes))
+            .with_context(|| format!("cannot read {shown}"))?;
+        anyhow::ensure!(bytes.len() as u64 <= LARGEST_BYTES, "{shown} is larger than any bundle");
+        Bundle::parse(&bytes).map_err(|why| anyhow::anyhow!("{shown} {why}"))
+    }
+
+    /// The error is a clause that follows the file's name.
+    fn parse(bytes: &[u8]) -> Result<Bundle, String> {
+        /// The fields that every version has.
+        #[derive(Deserialize)]
+        struct Begins {
+            version: u32,
+            spot: String,
+        }
+        let cut_off = |why: &serde_json::Error| why.is_eof() && bytes.starts_with(b"{");
+        match serde_json::from_slice::<Begins>(bytes) {
+            Ok(Begins { version: VERSION, .. }) => {}
+            Ok(Begins { version, spot }) => {
+                let spot = plain(&spot);
+                return Err(format!(
+                    "is a bundle of version {version}, written by spot {spot}; this is spot {}, \
+                     which reads version {VERSION}",
+                    env!("CARGO_PKG_VERSION")
+                ));
+            }
+            Err(why) if cut_off(&why) => {
+                return Err("ends in its middle: it was not copied whole".into());
+            }
+            Err(_) => return Err("is no bundle of spot history --bundle".into()),
+        }
+        serde_json::from_slice(bytes)
+            .map_err(|why| format!("is a bundle that was edited: {}", plain(&why.to_string())))
+    }
+
+    pub fn policy(&self) -> anyhow::Result<Policy> {
+        let files: Vec<PolicyFile> = self
+            .policies
+            .iter()
+            .enumerate()
+            .map(|(at, file)| PolicyFile {
+                name: format!("policies-{}.yaml", at + 1),
+                text: file.to_string(),
+            })
+            .collect();
+        let reading = text::read(&files);
+        let first = reading.faults.first().map(|fault| fault.message.clone());
+        reading.policy.with_context(|| {
+            format!("the bundle's policies are not valid: {}", first.unwrap_or_default())
+        })
+    }
+
+    /// A sentence that says where a replay begins.
+    pub fn describe(&self) -> String {
+        let Standing { leases, frozen, emptying, missing, parked, .. } = &self.standing;
+        let counted = [
+            (leases.len(), "lease"),
+            (frozen.len(), "frozen host"),
+            (emptying.len(), "host being emptied"),
+            (missing.len(), "missing host"),
+            (parked.len(), "guest put away"),
+        ];
+        let some = counted.iter().filter(|(count, _)| *count > 0);
+        let some: Vec<String> = some.map(|(count, what)| format!("{count} {what}")).collect();
+        let with = if some.is_empty() { String::new() } else { format!(" ({})", some.join(", ")) };
+        format!(
+            "It begins as spot {} found that home at {}{with}; moves and boots that were under way \
+             then begin anew.",
+            plain(&self.spot),
+            self.at.strftime("%Y-%m-%d %H:%M UTC"),
+        )
+    }
+
+    /// The cluster in the format of a world file.
+    pub fn world(&self) -> String {
+        self.world.to_string()
+    }
+
+    pub fn here(&self) -> Here {
+        match &self.here {
+            None => Here::Unknown,
+            Some(HereCode::Outside) => Here::Outside,
+            Some(HereCode::Other(other)) => {
+                match other.strip_prefix("guest ").and_then(|vmid| vmid.parse().ok()) {
+                    Some(vmid) => Here::Guest(Vmid(vmid)),
+                    None => Here::Host(HostName::from(&***other)),
+                }
+            }
+        }
+    }
+
+    /// The home for a story, which takes place at another time.
+    pub fn into_home(self) -> Bundled {
+        let mut policy = Map::new();
+        for file in self.policies.iter().filter_map(Value::as_object) {
+            for (key, value) in file {
+                match (policy.get_mut(key), value) {
+                    (Some(Value::Array(all)), Value::Array(more)) => all.extend(more.clone()),
+                    (Some(Value::Object(all)), Value::Object(more)) => all.extend(more.clone()),
+                    (_, value) => drop(policy.insert(key.clone(), value.clone())),
+                }
+            }
+        }
+        let (world, here) = (self.world.clone(), self.here());
+        let standing = Box::new(move |policy: &Policy, at| self.entries_at(policy, at));
+        Bundled { world, policy, here, standing }
+    }
+
+    /// The journal entries at the beginning of the replay.
+    pub fn entries(&self, policy: &Policy) -> Vec<Entry> {
+        self.entries_at(policy, self.at)
+    }
+
+    /// The same for another time: from `at`, leases last as long as they did from the bundle's own
+    /// time.
+    fn entries_at(&self, policy: &Policy, at: Timestamp) -> Vec<Entry> {
+        let later = at.duration_since(self.at);
+        let Standing { leases, frozen, emptying, proven, ours, awake, .. } = &self.standing;
+        let Standing { missing, parked, failed_wakes, .. } = &self.standing;
+        let by = || OWNER.to_owned();
+        let mut entries: Vec<Entry> = Vec::new();
+        entries.extend(awake.iter().map(|host| Entry::HostCame {
+            host: host.clone(),
+            first_look: true,
+            same_boot: false,
+        }));
+        entries.extend(missing.iter().map(|host| Entry::HostLeft {
+            host: host.clone(),
+            leaving: Leaving::Vanished,
+            config_version: None,
+            seconds: None,
+            began: None,
+            gone: None,
+        }));
+        entries.extend(ours.iter().map(|host| Entry::HostUp {
+            host: host.clone(),
+            booted: self.at,
+            how: Arrival::Called,
+            until: None,
+        }));
+        let print = |host: &HostName| Some((host.clone(), policy.host(host)?.wake_print()));
+        entries.extend(
+            proven.iter().filter_map(print).map(|(host, print)| Entry::WakeProven { host, print }),
+        );
+        entries.extend(
+            failed_wakes.iter().map(|(host, attempts)| Entry::WakeFailed {
+                host: host.clone(),
+                attempts: *attempts,
+            }),
+        );
+        entries.extend(parked.iter().map(|one| Entry::GuestParked {
+            guest: one.guest,
+            kind: one.kind,
+            host: one.host.clone(),
+            how: one.how,
+            beside: std::collections::BTreeSet::new(),
+        }));
+        entries.extend(frozen.iter().map(|host| Entry::Frozen { host: host.clone(), by: by() }));
+        entries.extend(
+            emptying.iter().map(|host| Entry::EmptyingAsked { host: host.clone(), by: by() }),
+        );
+        entries.extend(leases.iter().map(|LeaseTaken { host, wants, until, guest, origin }| {
+            let until = until.map(|until| until + later);
+            let (guest, origin) = (*guest, *origin);
+            match wants {
+                Wants::Awake => {
+                    Lease { by: by(), origin, until, guest, ..Lease::default() }.granted(host)
+                }
+                Wants::Rest => Entry::pause(host, by(), until, None),
+            }
+        }));
+        entries
+    }
+}
+
+#[cfg(test)]
+mod tests;

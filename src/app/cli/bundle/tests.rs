@@ -1,0 +1,324 @@
+//! A bundle contains none of the planted secrets, and its home can be played.
+//!
+//! **Does not know:** how a replay continues.
+
+use std::collections::BTreeSet;
+
+use super::*;
+use spot_model::{BackupJob, GuestKind, GuestSeen, HostSeen, Moment, RunState, StorageSeen, Tier, Whose};
+use spot_planner::ledger::Tried;
+use spot_planner::plan::PreviousTurn;
+use spot_sim::World;
+
+/// None of these may occur in a bundle.
+const PLANTED: &[&str] = &[
+    "hunter2",
+    "192.168.7.13",
+    "2001:db8::7",
+    "ada@example.org",
+    "a8:a1:59:0d:0e:0f",
+    "secret-host",
+    "secret-node",
+    "secret-guest",
+    "secret-tag",
+    "secret-pool",
+    "secret-storage",
+    "secret-rule",
+    "git.example.org",
+    "192.168.7.255",
+    "vmbr-secret",
+];
+
+const POLICY: &str = r#"# The password is hunter2, ask ada@example.org.
+timezone: Europe/Berlin
+hosts:
+  host1: { tier: low }
+  secret-host:
+    node: secret-node
+    tier: high
+    mac: "a8:a1:59:0d:0e:0f"
+    wake:
+      broadcast: 192.168.7.255
+      interface: vmbr-secret
+      password: { credential: hunter2 }
+      relay: host1
+    busy_while: [hunter2]
+    min_on: 20m
+    serves: [{ storage: secret-storage, busy_when: backups }]
+guests:
+  - match: { tag: secret-tag, pool: secret-pool }
+    prefer: [secret-host, host1]
+    otherwise: { hibernate: { else: shutdown } }
+  - match: { name: "secret-guest" }
+    pinned: true
+policies:
+  - name: secret-rule
+    hosts: [secret-host]
+    run: [{ from: "0 9 * * Sat", for: 10h }]
+    except: ["12-24"]
+quorum: { spare: 0 }
+"#;
+
+fn host(node: &str, member: bool) -> HostSeen {
+    HostSeen { uptime_seconds: Some(7_000), ..HostSeen::plain(node, Some(member)) }
+}
+
+fn bundle() -> (Bundle, String) {
+    bundle_with(Names::new(false))
+}
+
+fn bundle_with(names: Names) -> (Bundle, String) {
+    let at: Timestamp = "2026-11-28T10:00:00Z".parse().unwrap();
+    let moment = Moment { civil: at, monotonic: std::time::Duration::ZERO };
+    let mut seen = Observation::blank(moment);
+    seen.cluster = Some("git.example.org".into());
+    seen.config_version = Some(9);
+    seen.hosts.insert("host1".into(), host("host1", true));
+    seen.hosts.insert("secret-host".into(), host("secret-node", true));
+    seen.guests.insert(
+        Vmid(201),
+        GuestSeen {
+            name: Some("secret-guest".into()),
+            tags: BTreeSet::from(["secret-tag".to_owned()]).into(),
+            pool: Some("secret-pool".into()),
+            lock: Some("hunter2".into()),
+            memory_bytes: Some(2 << 30),
+            ha: Some("hunter2".into()),
+            ..GuestSeen::plain(GuestKind::Vm, "secret-host".into(), RunState::Running)
+        },
+    );
+    seen.storages.push(StorageSeen {
+        host: "host1".into(),
+        name: "secret-storage".into(),
+        kind: Some("nfs".into()),
+        shared: true,
+        available: true,
+        free_bytes: None,
+    });
+    seen.gaps.push(spot_model::Gap {
+        what: "https://192.168.7.13:8006".into(),
+        why: "hunter2 is refused at 2001:db8::7".into(),
+    });
+    let told = [
+        Entry::Started {
+            version: "0.1.0".into(),
+            mode: "act".into(),
+            holder: "secret-host process 7".into(),
+            term: 1,
+            alive: None,
+        },
+        Lease {
+            until: Some("2026-11-28T12:00:00Z".parse().unwrap()),
+            because: Some("hunter2 at 192.168.7.13".into()),
+            by: "ada@example.org".into(),
+            ..Lease::default()
+        }
+        .granted(&"secret-host".into()),
+        Entry::WakeProven { host: "secret-host".into(), print: "a8:a1:59:0d:0e:0f".into() },
+        Entry::Held {
+            code: "unseen".into(),
+            host: Some("secret-host".into()),
+            guest: None,
+            sentence: "https://ada@example.org@192.168.7.13 hunter2".into(),
+            for_seconds: None,
+        },
+        Entry::GuestKnown {
+            guest: Vmid(201),
+            name: Some("secret-guest".into()),
+            memory_bytes: Some(1),
+        },
+        Entry::PolicyTaken {
+            commit: "0123456789ab".into(),
+            author: Some("ada@example.org".into()),
+            subject: Some("hunter2".into()),
+            committed: Some(at),
+            rewritten: false,
+            changes: vec!["secret-host: hunter2".into()],
+        },
+        Entry::GuestParked {
+            guest: Vmid(201),
+            kind: GuestKind::Vm,
+            host: "secret-host".into(),
+            how: StopCause::Hibernated,
+            beside: std::collections::BTreeSet::new(),
+        },
+        Entry::BackupJobs {
+            jobs: vec![BackupJob {
+                repeats: false,
+                id: "backup-hunter2".into(),
+                storage: Some("secret-storage".into()),
+                schedule: "sat 02:30".into(),
+                node: Some("secret-host".into()),
+                enabled: true,
+                next_run: Some(at),
+                whose: Whose::Pool("secret-pool".into()),
+            }],
+        },
+        Entry::WakeFailed { host: "secret-host".into(), attempts: 5 },
+        Entry::PolicyRefused { sentence: "git.example.org hunter2".into() },
+        Entry::StrangerSeen {
+            upid: "UPID:secret-node:ada@example.org:".into(),
+            what: "hunter2".into(),
+        },
+    ];
+    let mut ledger = Ledger::default();
+    let mut entries = Vec::new();
+    for (seq, entry) in (1..).zip(told) {
+        spot_planner::detect::take(&mut ledger, at, &entry).unwrap();
+        entries.push(Kept {
+            seq,
+            at,
+            monotonic: std::time::Duration::ZERO,
+            cluster: "git.example.org".into(),
+            term: 1,
+            kind: serde_json::to_value(&entry).unwrap()["entry"].as_str().unwrap().into(),
+            host: Some("secret-host".into()),
+            guest: None,
+            entry,
+        });
+    }
+    let file = PolicyFile { name: "/home/ada@example.org/p.yaml".into(), text: POLICY.into() };
+    let files = Files { files: vec![file], faults: vec![], commit: "hunter2".into() };
+    assert!(!files.read().refused(), "{:?}", files.read().faults);
+    let policy = files.read().policy;
+    let plan = spot_planner::plan::plan(
+        policy.as_ref().unwrap(),
+        &seen,
+        &ledger,
+        moment,
+        &PreviousTurn::default(),
+    );
+    let service_state = spot_planner::status::ServiceState {
+        cluster: "git.example.org".into(),
+        mode: Mode::Act,
+        here: Here::Host("host1".into()),
+        policy: spot_planner::status::PolicyShown::remembered(&ledger),
+        price: None,
+        trouble: None,
+    };
+    let status = Status::of(policy.as_ref(), &seen, &ledger, &plan, &service_state);
+    let found = Found {
+        files: &files,
+        seen: &seen,
+        ledger: &ledger,
+        entries: &entries,
+        status: Some(&status),
+        mode: Mode::Act,
+        here: &Here::Host("host1".into()),
+        versions: BTreeMap::from([
+            ("host1".into(), "9.2.11".into()),
+            ("secret-host".into(), "hunter2".into()),
+        ]),
+    };
+    let bundle = Bundle::of(&found, names);
+    let text = serde_json::to_string_pretty(&bundle).unwrap();
+    (bundle, text)
+}
+
+#[test]
+fn a_bundle_contains_no_planted_secret() {
+    let (_, text) = bundle();
+    for planted in PLANTED {
+        assert!(!text.contains(planted), "{planted} in {text}");
+    }
+    // What a replay needs is still there.
+    for kept in [
+        "lease_granted",
+        "\"unseen\"",
+        "Europe/Berlin",
+        "0 9 * * Sat",
+        "host-2",
+        "9.2.11",
+        "sat 02:30",
+    ] {
+        assert!(text.contains(kept), "{kept} in {text}");
+    }
+}
+
+#[test]
+fn a_bundle_can_be_replayed() {
+    let (_, text) = bundle();
+    let bundle: Bundle = serde_json::from_str(&text).unwrap();
+    let policy = bundle.policy().unwrap();
+    let host = HostName::from("host-2");
+    let told = policy.host(&host).unwrap();
+    assert_eq!(
+        (told.tier, told.min_on.as_secs(), told.node.as_str()),
+        (Tier::High, 1200, "node-1")
+    );
+    let (name, opening) = policy.next_opening(&host, bundle.at, &[]).unwrap();
+    assert_eq!((name, opening.opens.to_string().as_str()), ("policy-1", "2026-12-05T08:00:00Z"));
+    let world = World::read(&bundle.world()).unwrap();
+    let guest = world.guest(Vmid(201)).is_some();
+    assert!(guest && world.host(&host).is_some() && world.start() == bundle.at);
+    assert_eq!(bundle.here(), Here::Host("host-1".into()));
+    let mut ledger = Ledger::default();
+    for entry in bundle.entries(&policy) {
+        spot_planner::detect::take(&mut ledger, bundle.at, &entry).unwrap();
+    }
+    assert!(!ledger.host(&host).leases.is_empty());
+    assert_eq!(ledger.host(&host).proof, Some(told.wake_print()), "proven by its made-up MAC");
+    let (last, how) = ledger.guests[&Vmid(201)].stopped().expect("spot is to start it again");
+    assert_eq!((&last.host, how), (&host, StopCause::Hibernated));
+    assert_eq!(ledger.host(&host).failure(Tried::Wake).unwrap().times, 5);
+    assert!(bundle.describe().contains("1 guest put away"), "{}", bundle.describe());
+}
+
+#[test]
+fn with_real_names_a_bundle_becomes_a_story() {
+    let (bundle, text) = bundle_with(Names::new(true));
+    for secret in ["192.168.7.13", "ada@example.org"] {
+        assert!(!text.contains(secret), "{secret} in {text}");
+    }
+    let story = "home: mine.json\nbegins: Mon 07:30\nevents: [{ at: Mon 08:00, up: secret-host }]\n\
+                 ends: Mon 12:00\nexpect: [{ at: Mon 09:00, on: [secret-host], running: [201] }]\n";
+    let file = PolicyFile { name: "story.yaml".into(), text: story.into() };
+    let home = std::cell::Cell::new(Some(bundle.into_home()));
+    let bundles = |_: &str| home.take().ok_or_else(|| "it is read once".to_owned());
+    let reading = crate::story::Story::read(&file, &bundles);
+    assert_eq!(reading.faults, []);
+    let home = reading.story.expect("no fault refuses it").home();
+    // The lease ends two hours after the bundle was written.
+    let ends = home.standing.iter().find_map(|entry| match entry {
+        Entry::LeaseGranted { until, .. } => *until,
+        _ => None,
+    });
+    assert_eq!(ends.map(|ends| ends.to_string()).as_deref(), Some("2026-01-05T08:30:00Z"));
+}
+
+#[test]
+fn an_incomplete_bundle_is_refused_in_one_sentence() {
+    let (_, text) = bundle();
+    assert!(Bundle::parse(text.as_bytes()).is_ok());
+    let refused = |text: &str| Bundle::parse(text.as_bytes()).unwrap_err();
+    assert!(refused(&text[..text.len() / 2]).contains("was not copied whole"));
+    assert!(refused("").contains("is no bundle"));
+    assert!(refused("{\"data\": []}").contains("is no bundle"));
+    assert!(refused("PK\u{3}\u{4}").contains("is no bundle"));
+    let newer = refused(&text.replacen("\"version\": 1", "\"version\": 2", 1));
+    assert!(newer.contains("of version 2, written by spot"), "{newer}");
+    let changed = refused(&text.replacen("\"standing\": {", "\"standing\": 7, \"other\": {", 1));
+    assert!(changed.contains("was edited"), "{changed}");
+}
+
+#[test]
+fn an_address_is_not_taken_for_a_schedule() {
+    for text in ["192.168.7.13", "a8:a1:59:0d:0e:0f", "2001:db8::7", "hunter2", "ada@example.org"] {
+        assert!(!shapes::is_schedule(text), "{text}");
+    }
+    for text in ["0 9 * * Sat", "*/5 * * * *", "10h", "12-24", "2026-12-24..2027-01-02", "10 %"] {
+        assert!(shapes::is_schedule(text), "{text}");
+    }
+    for text in ["8 GiB", "auto", "100 MiB/s", "sat 02:30", "02:30"] {
+        assert!(shapes::is_schedule(text), "{text}");
+    }
+}
+
+#[test]
+fn replaced_names_keep_their_meaning() {
+    let mut names = Names::new(false);
+    let mac = names.of(Kind::Mac, "A8-A1-59-00-00-02");
+    assert_eq!(mac, names.of(Kind::Mac, "a8:a1:59:00:00:02"));
+    assert_eq!(names.of(Kind::Tag, "NAS"), names.of(Kind::Tag, "nas"));
+    assert_eq!(names.of(Kind::Tag, "spot-stay"), "spot-stay");
+}

@@ -1,0 +1,273 @@
+//! `spot check --live`: compares the policies with their cluster.
+//!
+//! It finds names without a host, rules that match no guest, guests that cannot migrate (with the
+//! consequences), and hosts that the votes never allow to be off. None of this shows in the files.
+//! It only reads, and uses the same answers as the service. Data that could not be read is reported
+//! and does not count as an error of the policy.
+//!
+//! **Does not know:** the journal: a guest that `spot` stopped is shown as stopped.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use serde::Serialize;
+
+use super::warnings::{self, About, Addresses, Doubt};
+use crate::cli::live;
+use crate::cli::output::{self, Sheet, Style, plain, table};
+use spot_model::quorum::disorder::written_device_votes;
+use spot_model::{Answer, GuestSeen, HostName, Observation, Part, Question, RunState, Vmid};
+use crate::config::Config;
+use spot_planner::plan::reports::forecast::foresee;
+use spot_planner::plan::{Forecast, Scene, glance};
+use spot_policy::Policy;
+use spot_policy::text::{Fault, Marks};
+use spot_policy::votes::{Votes, never_off};
+use spot_planner::reasons::Guest;
+use spot_backend::RealClock;
+use spot_messages::{advice, phrase};
+
+/// Only a report shows a QDevice, and it may take 45 s.
+const ANSWERS_WITHIN: Duration = Duration::from_secs(50);
+/// For hosts that are off the timeout takes seconds, and they may come before the one that answers.
+const MEMBERS_WITHIN: Duration = Duration::from_secs(12);
+/// The number of guests whose configuration is read, with one or two requests each.
+const GUESTS_AT_MOST: usize = 1_000;
+
+/// The result of the comparison with the cluster.
+#[derive(Debug, Default, Serialize)]
+pub(super) struct Survey {
+    /// The guests of every rule, in the order of the policies.
+    rules: Vec<RuleFound>,
+    /// Guests that no rule matches: they may run on any host with room.
+    unmatched: Vec<GuestFound>,
+    /// Guests that cannot migrate although their rule or the sleep of their host requires it.
+    stuck: Vec<Stuck>,
+    /// The wake-up address of each host, by the policies and by PVE.
+    addresses: Vec<Addresses>,
+    gaps: Vec<String>,
+    #[serde(skip)]
+    listed: Vec<HostName>,
+    #[serde(skip)]
+    machines: Vec<HostName>,
+    #[serde(skip)]
+    votes: Option<Votes>,
+    #[serde(skip)]
+    warnings: Vec<Doubt>,
+    #[serde(skip)]
+    guests_seen: bool,
+    #[serde(skip)]
+    all_named: bool,
+}
+
+#[derive(Debug, Serialize)]
+struct RuleFound {
+    path: String,
+    guests: Vec<GuestFound>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct GuestFound {
+    vmid: Vmid,
+    name: Option<String>,
+    host: HostName,
+}
+
+#[derive(Debug, Serialize)]
+struct Stuck {
+    #[serde(flatten)]
+    guest: GuestFound,
+    why: String,
+    then: String,
+}
+
+/// PVE reports little about it, and it keeps no host on.
+fn hibernated(guest: &GuestSeen) -> bool {
+    guest.lock.as_deref() == Some("suspended")
+}
+
+/// Why no member answers.
+pub fn silent(seen: &Observation) -> String {
+    let gaps: Vec<String> = seen.gaps.iter().map(ToString::to_string).collect();
+    phrase!(CHECK, "silent", why = gaps.join("; "))
+}
+
+pub(super) async fn ask(config: &Config, policy: &Policy) -> anyhow::Result<Survey> {
+    let mut site = live::site(config, Some(policy), RealClock::new(true))?;
+    let mut questions = vec![Question::ConfiguredVotes];
+    let seen = live::look(&mut site, &questions, MEMBERS_WITHIN).await;
+    if seen.members().is_empty() {
+        anyhow::bail!(silent(&seen));
+    }
+    // The host that answered shows the QDevice as well as any other.
+    questions.extend(seen.seen_from.clone().map(Question::Evidence));
+    questions.extend(warnings::questions(policy, &seen));
+    questions.extend(seen.members().into_iter().map(Question::Readiness));
+    let guests = seen.guests.iter().filter(|(_, guest)| !guest.template && !hibernated(guest));
+    questions.extend(guests.take(GUESTS_AT_MOST).map(|(vmid, _)| Question::Guest(*vmid)));
+    questions.extend(seen.guests.values().any(|it| it.ha.is_some()).then_some(Question::HaStatus));
+    output::remark(&phrase!(CHECK, "asks"));
+    questions.retain(|question| !seen.answers.contains_key(question));
+    let mut seen = live::look(&mut site, &questions, ANSWERS_WITHIN).await;
+    config.beside.describe(&mut seen);
+    Ok(Survey::of(policy, &seen))
+}
+
+impl Survey {
+    fn of(policy: &Policy, seen: &Observation) -> Survey {
+        let mut survey = Survey {
+            rules: policy
+                .guest_rules()
+                .iter()
+                .enumerate()
+                .map(|(at, _)| RuleFound { path: format!("guests[{at}]"), guests: Vec::new() })
+                .collect(),
+            gaps: seen.gaps.iter().map(ToString::to_string).collect(),
+            listed: seen
+                .hosts
+                .iter()
+                .filter(|(_, look)| look.listed)
+                .map(|(n, _)| n.clone())
+                .collect(),
+            machines: seen.machines.keys().cloned().collect(),
+            votes: votes(seen),
+            addresses: warnings::addresses(policy, seen),
+            warnings: warnings::warnings(policy, seen),
+            all_named: seen.saw(Part::Resources)
+                && seen.guests.values().all(|guest| guest.name.is_some()),
+            ..Survey::default()
+        };
+        // A stopped guest is judged as it will be when it runs.
+        let mut running = seen.clone();
+        for (vmid, _) in seen.guests.iter().filter(|(_, guest)| !guest.status.may_run()) {
+            running.guests.get_mut(vmid).expect("a copy has it").status = RunState::Running;
+        }
+        glance(policy, &running, |scene| scene.guests().for_each(|guest| survey.add(scene, guest)));
+        survey.guests_seen = survey.gaps.is_empty();
+        survey.gaps.extend(warnings::gaps(policy, seen));
+        survey
+    }
+
+    fn add(&mut self, scene: &Scene<'_>, guest: Guest<'_>) {
+        let (vmid, name, host) = (guest.vmid, guest.name.clone(), guest.host.clone());
+        let found = GuestFound { vmid, name, host };
+        let at = guest.rule.map(|rule| scene.policy.rule_number(rule));
+        match at.and_then(|at| self.rules.get_mut(at)) {
+            Some(rule) => rule.guests.push(found.clone()),
+            None => self.unmatched.push(found.clone()),
+        }
+        if hibernated(&guest) {
+            return;
+        }
+        if scene.seen.guest_facts(vmid).is_none() {
+            let gap = scene.seen.gap(&Question::Guest(vmid)).map(ToString::to_string);
+            self.gaps.push(gap.unwrap_or_else(|| phrase!(CHECK, "guest_late", guest = vmid)));
+        } else if let Some(Forecast { why, then, .. }) = foresee(scene, guest) {
+            self.stuck.push(Stuck { guest: found, why: format!("it {why}"), then });
+        }
+    }
+
+    /// The findings that are errors of the policies.
+    pub(super) fn faults(&self, policy: &Policy, marks: &Marks) -> Vec<Fault> {
+        let mut faults = Vec::new();
+        let names: Vec<&str> = self.listed.iter().map(HostName::as_str).collect();
+        let first = marks.hosts.values().min_by_key(|mark| (&mark.file, mark.line));
+        for (host, mark) in &marks.hosts {
+            if !names.is_empty() && !self.listed.contains(host) && !self.machines.contains(host) {
+                let node = policy.host(host).map_or(host.as_str(), |host| host.node.as_str());
+                let (why, help) = advice!(CHECK, "host/unknown", node, known = names.join(", "));
+                faults.push(mark.error(why, help));
+            }
+        }
+        for host in self.listed.iter().filter(|host| policy.host(host).is_none()) {
+            let (why, help) = advice!(CHECK, "host/unmanaged", host);
+            faults.extend(first.map(|mark| mark.warning(why, help)));
+        }
+        for doubt in &self.warnings {
+            let mark = match &doubt.about {
+                About::Mac(host) => marks.macs.get(host).or_else(|| marks.hosts.get(host)),
+                About::Host(host) => marks.hosts.get(host),
+                About::Rule(name) => marks.rules.get(name),
+                About::Guests(at) => marks.guests.get(*at),
+            };
+            faults.extend(mark.map(|mark| mark.warning(&doubt.sentence, &doubt.remedy)));
+        }
+        for (at, mark) in marks.guests.iter().enumerate() {
+            let named =
+                policy.guest_rules().get(at).is_some_and(|rule| rule.matches.name.is_some());
+            let unmatched = self.rules.get(at).is_some_and(|rule| rule.guests.is_empty());
+            // A guest whose name PVE has forgotten, because its host has been off for long, may
+            // still match.
+            if unmatched && self.guests_seen && (self.all_named || !named) {
+                let (why, help) = advice!(CHECK, "guests/none");
+                faults.push(mark.warning(why, help));
+            }
+        }
+        if let (Some(votes), Some(mark)) = (&self.votes, first) {
+            let never = never_off(policy, votes, crate::cli::now());
+            faults.extend(never.iter().map(|one| {
+                let at = one.hosts.first().and_then(|host| marks.hosts.get(host)).unwrap_or(mark);
+                let (why, help) = advice!(CHECK, "votes", why = one.sentence());
+                at.warning(why, help)
+            }));
+        }
+        faults
+    }
+
+    pub(super) fn draw(&self, sheet: &Sheet) -> String {
+        let mut out = String::new();
+        let mut rows = Vec::new();
+        for rule in &self.rules {
+            rows.push(vec![rule.path.clone(), names(&rule.guests)]);
+        }
+        rows.push(vec!["no rule".into(), names(&self.unmatched)]);
+        out += &format!("{}\n", sheet.style(Style::Bold, "Guests by rule"));
+        out += &table(sheet, &rows);
+        if !self.stuck.is_empty() {
+            out += &format!("\n{}\n", sheet.style(Style::Bold, "Guests that cannot move"));
+            let row = |one: &Stuck| {
+                vec![
+                    shown(&one.guest),
+                    one.guest.host.to_string(),
+                    plain(&format!("{}: {}", one.why, one.then)),
+                ]
+            };
+            out += &table(sheet, &self.stuck.iter().map(row).collect::<Vec<_>>());
+        }
+        for gap in &self.gaps {
+            out += &format!("{}\n", sheet.wrapped("!  ", "   ", &plain(gap)));
+        }
+        out + "\n"
+    }
+}
+
+fn shown(guest: &GuestFound) -> String {
+    match &guest.name {
+        Some(name) => plain(&format!("{} {name}", guest.vmid)),
+        None => guest.vmid.to_string(),
+    }
+}
+
+fn names(guests: &[GuestFound]) -> String {
+    match guests {
+        [] => "no guest".into(),
+        some => some.iter().map(shown).collect::<Vec<_>>().join(", "),
+    }
+}
+
+/// The configured votes, with the QDevice as shown by the report.
+fn votes(seen: &Observation) -> Option<Votes> {
+    let hosts: BTreeMap<HostName, u32> =
+        match seen.answers.get(&Question::ConfiguredVotes).map(|one| &one.answer) {
+            Some(Ok(Answer::ConfiguredVotes(file))) => file.hosts.clone(),
+            Some(Ok(_) | Err(_)) | None => return None,
+        };
+    // Without the report there may be a QDevice, and nothing is reported on a guess.
+    let from = seen.seen_from.clone()?;
+    match seen.answers.get(&Question::Evidence(from)).map(|one| &one.answer) {
+        Some(Ok(Answer::Evidence(evidence))) => {
+            Some(Votes { hosts, device: written_device_votes(&evidence.conf) })
+        }
+        Some(Ok(_) | Err(_)) | None => None,
+    }
+}

@@ -1,0 +1,104 @@
+//! Compares the signals of the policies with those of `spot.yaml`: a missing name, or a comparison
+//! that no value of its source can fulfil.
+//!
+//! **Does not know:** the present value of a signal.
+
+use std::collections::BTreeMap;
+
+use spot_policy::text::{Fault, Marks};
+use spot_policy::{Condition, Policy, Rule};
+use spot_yaml::reader::nearest;
+use crate::io::signals::{Asks, Source};
+use spot_messages::advice;
+
+/// A warning for each condition that can never hold, at its policy.
+pub fn warnings_of(
+    policy: &Policy,
+    marks: &Marks,
+    signals: &BTreeMap<String, Source>,
+) -> Vec<Fault> {
+    let of_rule = |rule: &Rule| {
+        let mark = marks.rules.get(&rule.name)?;
+        let warnings_of = rule.conditions().filter_map(|condition| doubt(condition, signals));
+        let warnings_of = warnings_of.chain(no_list(rule, signals));
+        Some(warnings_of.map(|(why, help)| mark.warning(why, help)).collect::<Vec<_>>())
+    };
+    policy.rules().iter().filter_map(of_rule).flatten().collect()
+}
+
+/// Why `cheapest` of a policy will find no prices.
+pub fn no_list(rule: &Rule, signals: &BTreeMap<String, Source>) -> Option<(String, String)> {
+    let (policy, signal) = (&rule.name, rule.cheapest.as_ref()?);
+    let lists = signals.get(signal).is_some_and(|source| matches!(source.asks, Asks::List(..)));
+    (!lists).then(|| advice!(CHECK, "signal/no_list", signal, policy))
+}
+
+pub fn doubt(
+    condition: &Condition,
+    signals: &BTreeMap<String, Source>,
+) -> Option<(String, String)> {
+    let name = &condition.signal;
+    let Some(source) = signals.get(name) else {
+        return Some(match nearest(name, signals.keys().map(String::as_str)) {
+            Some(near) => advice!(CHECK, "signal/misspelt", signal = name, condition, near),
+            None => advice!(CHECK, "signal/unknown", signal = name, condition),
+        });
+    };
+    let values = source.values()?;
+    let never = !values.iter().any(|value| condition.holds(value) == Some(true));
+    let (first, last) = (values.first()?, values.last()?);
+    never.then(|| {
+        let range = if values.len() > 2 { "from" } else { "either" };
+        let and = if values.len() > 2 { "to" } else { "or" };
+        let values = format!("{range} {first} {and} {last}");
+        advice!(CHECK, "signal/never", signal = name, condition, values)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use spot_policy::text::{PolicyFile, read};
+    use crate::io::signals::{Asks, EVERY};
+
+    #[test]
+    fn a_condition_that_never_holds_is_reported_at_its_policy() {
+        let nut = |variable: &str| Source {
+            asks: Asks::Nut {
+                server: "127.0.0.1".into(),
+                port: 3493,
+                ups: "ups".into(),
+                variable: variable.into(),
+            },
+            every: EVERY,
+        };
+        let signals = BTreeMap::from([
+            ("mains".to_owned(), nut("ups.status")),
+            ("charge".to_owned(), nut("battery.charge")),
+        ]);
+        for (condition, said, help) in [
+            ("mains = battery", "", ""),
+            ("mains = batery", "`mains = batery` never holds", "mains is either online or battery"),
+            ("charge < 40", "", ""),
+            ("charge > 100", "`charge > 100` never holds", "charge is from 0 to 100"),
+            ("mians = battery", "names no signal `mians`", "did you mean `mains`?"),
+            ("price < 1", "names no signal `price`", "add `price` under `signals:`"),
+        ] {
+            let text = format!(
+                "hosts: {{ host1: {{ tier: low }}, host3: {{ tier: high }} }}\n\
+                 policies: [{{ name: battery, hosts: [host3], rest_when: \"{condition}\" }}]\n"
+            );
+            let reading = read(&[PolicyFile { name: "a.yaml".into(), text }]);
+            let warnings_of = warnings_of(&reading.policy.unwrap(), &reading.marks, &signals);
+            match &warnings_of[..] {
+                [] => assert_eq!(said, "", "{condition}"),
+                [fault] => {
+                    assert!(!said.is_empty() && fault.message.contains(said), "{fault:?}");
+                    assert!(fault.help.contains(help), "{fault:?}");
+                    assert_eq!(fault.line, 2);
+                }
+                _ => panic!("{warnings_of:?}"),
+            }
+        }
+    }
+}

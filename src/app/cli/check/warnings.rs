@@ -1,0 +1,266 @@
+//! Contradictions between the policies and the cluster: the wake-up address of a host, the storage
+//! of backups that a host is on for, the rights that hibernation needs.
+//!
+//! `check --live` shows them at their place. `doctor` reports the jobs, and checks network cards
+//! itself.
+//!
+//! **Does not know:** which of the two is right.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::Serialize;
+
+use spot_model::rights::{Home, ROLES};
+use spot_model::{Answer, BackupJob, CpuModel, HostName, Mac, Observation, Question, Stamped, Tier};
+use spot_planner::plan::{glance, unknown_ways};
+use spot_planner::plan::missed;
+use spot_policy::{Otherwise, Policy};
+use spot_planner::reasons::Blocked;
+use spot_messages::{advice, list, phrase};
+
+/// The part of a policy that a warning concerns.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum About {
+    /// The `mac` of a host.
+    Mac(HostName),
+    Host(HostName),
+    /// The policy of this name.
+    Rule(String),
+    /// The guest rule at this position.
+    Guests(usize),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Doubt {
+    pub about: About,
+    pub sentence: String,
+    pub remedy: String,
+}
+
+impl Doubt {
+    fn of(about: About, (sentence, remedy): (String, String)) -> Doubt {
+        Doubt { about, sentence, remedy }
+    }
+}
+
+/// The addresses of one host, by the policy and by PVE.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Addresses {
+    pub host: HostName,
+    pub policy: Vec<String>,
+    /// PVE's own `wakeonlan` of the host; `null` if there is none or it could not be read.
+    pub cluster: Option<String>,
+}
+
+/// The questions needed for it. PVE reads a host's address from the host itself, so only hosts that
+/// are on can be asked.
+pub fn questions(policy: &Policy, seen: &Observation) -> Vec<Question> {
+    let up = seen.members();
+    let hosts = policy.hosts().keys().filter(|host| up.contains(*host));
+    let mut questions: Vec<Question> = hosts.cloned().map(Question::WakeAddress).collect();
+    questions.extend([Question::BackupJobs, Question::Storages]);
+    if hibernating(policy).is_some() {
+        questions.push(Question::Permissions);
+    }
+    questions
+}
+
+/// The first rule that hibernates guests.
+fn hibernating(policy: &Policy) -> Option<usize> {
+    policy.guest_rules().iter().position(|rule| match rule.otherwise {
+        Otherwise::Hibernate { .. } => true,
+        Otherwise::Migrate | Otherwise::ShutDown | Otherwise::KeepAwake => false,
+    })
+}
+
+/// PVE's address for a host, if it could be read.
+fn address(seen: &Observation, host: &HostName) -> Option<Option<Mac>> {
+    let question = Question::WakeAddress(host.clone());
+    match &seen.answers.get(&question)?.answer {
+        Ok(Answer::WakeAddress(mac)) => Some(*mac),
+        Ok(_) | Err(_) => None,
+    }
+}
+
+/// The addresses of every host that `spot` may wake.
+pub fn addresses(policy: &Policy, seen: &Observation) -> Vec<Addresses> {
+    let shown = |(name, host): (&HostName, &spot_policy::Host)| {
+        let cluster = address(seen, name).flatten().map(|mac| mac.to_string());
+        let policy: Vec<String> = host.macs.iter().map(ToString::to_string).collect();
+        let wanted = (host.tier != Tier::Low || !policy.is_empty()) && !seen.is_machine(name);
+        wanted.then(|| Addresses { host: name.clone(), policy, cluster })
+    };
+    policy.hosts().iter().filter_map(shown).collect()
+}
+
+/// What could not be compared, and why.
+pub fn gaps(policy: &Policy, seen: &Observation) -> Vec<String> {
+    let mut gaps = Vec::new();
+    for one in addresses(policy, seen) {
+        match seen.answers.get(&Question::WakeAddress(one.host.clone())).map(|one| &one.answer) {
+            Some(Ok(_)) => {}
+            Some(Err(gap)) => gaps.push(gap.to_string()),
+            None => gaps.push(phrase!(CHECK, "mac/gap", host = one.host)),
+        }
+    }
+    for question in [Question::BackupJobs, Question::Storages, Question::Permissions] {
+        if let Some(Err(gap)) = seen.answers.get(&question).map(|one| &one.answer) {
+            gaps.push(gap.to_string());
+        }
+    }
+    gaps
+}
+
+pub fn warnings(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
+    let mut warnings = other_addresses(policy, seen);
+    warnings.extend(jobless(policy, seen));
+    warnings.extend(unsaved(policy, seen));
+    warnings.extend(missing_hibernation_rights(policy, seen));
+    warnings.extend(mixed(policy, seen));
+    warnings.extend(unknown_ways(policy, seen).into_iter().filter_map(|one| {
+        Some(Doubt {
+            about: About::Host(one.host?),
+            sentence: one.sentence,
+            remedy: one.remedy.into(),
+        })
+    }));
+    warnings
+}
+
+/// The processors of the hosts that are up.
+fn processors(seen: &Observation) -> BTreeMap<HostName, CpuModel> {
+    let one = |(question, stamped): (&Question, &Stamped)| match (question, &stamped.answer) {
+        (Question::Readiness(host), Ok(Answer::Readiness(readiness))) => {
+            Some((host.clone(), readiness.processor.clone()?))
+        }
+        (_, Ok(_) | Err(_)) => None,
+    };
+    seen.answers.iter().filter_map(one).collect()
+}
+
+/// Hosts with processors of two vendors: PVE does not guarantee live migration between them,
+/// although it often works.
+fn mixed(policy: &Policy, seen: &Observation) -> Option<Doubt> {
+    let processors = processors(seen);
+    let made = |host: &HostName| Some((host.clone(), processors.get(host)?.maker()?));
+    let mut makers = policy.hosts().keys().filter_map(made);
+    let (first, maker) = makers.next()?;
+    let (other, another) = makers.find(|(_, one)| *one != maker)?;
+    Some(Doubt::of(
+        About::Host(other.clone()),
+        advice!(CHECK, "makers", host = first, maker, other, another),
+    ))
+}
+
+fn other_addresses(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
+    let mut warnings = Vec::new();
+    // The most likely mistake is the address of another host.
+    let owners: BTreeMap<Mac, &HostName> = policy
+        .hosts()
+        .keys()
+        .filter_map(|host| Some((address(seen, host).flatten()?, host)))
+        .collect();
+    for (name, host) in policy.hosts() {
+        let theirs = address(seen, name).flatten();
+        let about = About::Mac(name.clone());
+        warnings.push(match (host.macs.as_slice(), theirs) {
+            (_, None) => continue,
+            ([], Some(_)) if host.tier == Tier::Low || host.can_wake() => continue,
+            ([], Some(mac)) => Doubt::of(about, advice!(CHECK, "mac/none", host = name, mac)),
+            (macs, Some(mac)) if macs.contains(&mac) => continue,
+            (macs, Some(mac)) => {
+                let other = macs.iter().find_map(|mac| owners.get(mac));
+                let whose = other.map_or(String::new(), |other| format!(", which is {other}'s"));
+                Doubt::of(
+                    about,
+                    advice!(
+                        CHECK,
+                        "mac/differs",
+                        host = name,
+                        macs = list(macs),
+                        whose,
+                        mac,
+                        node = host.node,
+                        first = macs[0]
+                    ),
+                )
+            }
+        });
+    }
+    warnings
+}
+
+/// Rights that only hibernation needs and the API token lacks.
+fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
+    let Some(at) = hibernating(policy) else { return Vec::new() };
+    let Some(permissions) = seen.permissions() else { return Vec::new() };
+    let storages: BTreeSet<String> = seen.storages.iter().map(|one| one.name.clone()).collect();
+    let home = Home { states: Some(storages.into_iter().collect()), ..Home::default() };
+    let more = ROLES.iter().filter(|role| role.hibernation).flat_map(|role| role.privileges);
+    let more: BTreeSet<&str> = more.map(|(privilege, _)| *privilege).collect();
+    let plain = Home::default().missing(permissions);
+    home.missing(permissions)
+        .into_iter()
+        .filter(|one| more.contains(one.privilege) && !plain.contains(one))
+        .map(|one| {
+            Doubt::of(
+                About::Guests(at),
+                advice!(
+                    CHECK,
+                    "hibernation",
+                    right = one.privilege,
+                    path = one.path,
+                    what = one.what_for,
+                    grant = one.grant(&permissions.token)
+                ),
+            )
+        })
+        .collect()
+}
+
+/// Backups that will not happen, each reported at the host that is off at that time.
+fn unsaved(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
+    let answer = |question| seen.answers.get(&question).map(|one| &one.answer);
+    let (Some(Ok(Answer::BackupJobs(jobs))), Some(Ok(Answer::Storages(storages)))) =
+        (answer(Question::BackupJobs), answer(Question::Storages))
+    else {
+        return Vec::new();
+    };
+    let any = policy.hosts().keys().next();
+    let doubt = |one: Blocked| {
+        let host = one.host.as_ref().or(any)?.clone();
+        Some(Doubt { about: About::Host(host), sentence: one.sentence, remedy: one.remedy.into() })
+    };
+    glance(policy, seen, |scene| missed(scene, jobs, storages))
+        .into_iter()
+        .filter_map(doubt)
+        .collect()
+}
+
+/// Policies that wait for backups that no job makes.
+pub fn jobless(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
+    let Some(Ok(Answer::BackupJobs(jobs))) =
+        seen.answers.get(&Question::BackupJobs).map(|one| &one.answer)
+    else {
+        return Vec::new();
+    };
+    let coming: Vec<&BackupJob> = jobs.iter().filter(|job| job.enabled).collect();
+    let mut storages: Vec<&str> = coming.iter().filter_map(|job| job.storage.as_deref()).collect();
+    storages.sort_unstable();
+    storages.dedup();
+    let mut warnings = Vec::new();
+    for rule in policy.rules() {
+        let Some(wanted) = &rule.for_backups else { continue };
+        if storages.contains(&wanted.storage.as_str()) {
+            continue;
+        }
+        let (storage, policy) = (&wanted.storage, &rule.name);
+        let (sentence, remedy) = if storages.is_empty() {
+            advice!(CHECK, "backups/none", storage, policy)
+        } else {
+            advice!(CHECK, "backups", storage, policy, storages = storages.join(", "))
+        };
+        warnings.push(Doubt { about: About::Rule(rule.name.clone()), sentence, remedy });
+    }
+    warnings
+}

@@ -1,0 +1,134 @@
+//! The web page of a demo: the real one, with the data of the demo's service, at a speed that can
+//! be watched.
+//!
+//! Viewers may also send commands, because nothing real can break. So the password is printed.
+//!
+//! **Does not know:** what is played.
+
+use std::io::ErrorKind;
+use std::net::SocketAddr;
+use std::os::unix::fs::DirBuilderExt;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use jiff::tz::TimeZone;
+use tokio::sync::mpsc;
+
+use super::super::output;
+use crate::service::{self, Asking, Service};
+use spot_backend::Site;
+use spot_planner::status::Price;
+use crate::web::{self, Counts, Feed, Password, Web};
+use spot_messages::phrase;
+
+const PASSWORD: &str = "demo";
+/// The interval of turns while something is in progress …
+const LIVELY: Duration = Duration::from_secs(5);
+/// … at a tenth of the real time: a host boots in ten seconds, and a day takes some minutes.
+const LIVELY_SPEED: u32 = 10;
+/// While nothing happens, time runs faster.
+const QUIET_SPEED: u32 = 1_000;
+
+/// The number of folder names that are tried.
+const NAMES: u32 = 100;
+
+/// How long a jump of the clock takes in real time.
+pub fn pause(leap: Duration) -> Duration {
+    if leap <= LIVELY { leap / LIVELY_SPEED } else { leap / QUIET_SPEED }
+}
+
+/// The price of a kilowatt-hour in the simulated home.
+pub fn price() -> Price {
+    Price { per_kwh_millionths: 320_000, currency: "EUR".into() }
+}
+
+/// A folder for the journal, which the page reads from disk; removed at the end of the demo.
+pub struct JournalFolder(PathBuf);
+
+impl JournalFolder {
+    pub fn new() -> anyhow::Result<JournalFolder> {
+        let all = std::env::temp_dir();
+        let name = format!("spot-demo-{}", std::process::id());
+        let mut folder = all.join(&name);
+        for other in 1.. {
+            match std::fs::DirBuilder::new().mode(0o700).create(&folder) {
+                Ok(()) => break,
+                // The folder belongs to another program, or to a killed demo with the same process
+                // id.
+                Err(fault) if fault.kind() == ErrorKind::AlreadyExists && other < NAMES => {
+                    folder = all.join(format!("{name}-{other}"));
+                }
+                Err(fault) => {
+                    let place = folder.display();
+                    anyhow::bail!("cannot make {place} for the journal: {fault}");
+                }
+            }
+        }
+        Ok(JournalFolder(folder))
+    }
+
+    pub fn journal(&self) -> PathBuf {
+        self.0.join("journal.db")
+    }
+}
+
+impl Drop for JournalFolder {
+    fn drop(&mut self) {
+        // If it cannot be removed, a few hundred KiB remain in a folder that the system cleans up.
+        let _left = std::fs::remove_dir_all(&self.0);
+    }
+}
+
+/// Opens the page and prints its address; the returned future serves it. Without `listen` it takes
+/// any port, because the usual one may belong to a real service.
+pub async fn open<S: Site>(
+    listen: Option<SocketAddr>,
+    folder: &JournalFolder,
+    service: &Service<S>,
+    mailbox: mpsc::Sender<Asking>,
+    zone: &TimeZone,
+) -> anyhow::Result<impl Future<Output = ()> + use<S>> {
+    let listener = web::bind(listen.unwrap_or(super::LOOPBACK))
+        .await
+        .map_err(|trouble| anyhow::anyhow!("{}; give another --page", trouble.sentence))?;
+    let (searched, remembered) = (folder.journal(), folder.journal());
+    let feed = Feed {
+        mailbox,
+        pictures: service.pictures(),
+        search: Arc::new(move |wanted| service::search(&searched, wanted)),
+        past: Arc::new(move |from| service::past(&remembered, from)),
+        counting: Arc::new(Counts::default),
+    };
+    let settings = web::Settings {
+        // At full speed a command would be over before it is confirmed.
+        password: listen.map(|_| Password::new(PASSWORD)),
+        names: Vec::new(),
+        private: false,
+        proxies: Vec::new(),
+        zone: zone.clone(),
+    };
+    let place = web::shown(listener.local_addr()?);
+    output::remark(&match listen {
+        Some(_) => format!(
+            "The page is at {place} (log in with the password `{PASSWORD}` to ask for something); \
+             Ctrl-C ends the demo."
+        ),
+        None => phrase!(COMMANDS, "demo/page", place),
+    });
+    Ok(Web::new(feed, settings).serve(listener))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_boot_plays_slowly_and_a_quiet_day_quickly() {
+        let turns = |length: u64, every: u64| {
+            pause(Duration::from_secs(every)) * u32::try_from(length / every).unwrap()
+        };
+        assert_eq!(turns(100, 2).as_secs(), 10);
+        assert!(turns(24 * 3600, 30) < Duration::from_secs(90));
+    }
+}

@@ -1,0 +1,200 @@
+//! `spot demo --story`: plays story files and reports whether each expectation holds.
+//!
+//! **Does not know:** how a story is played or judged.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::Context;
+use serde::Serialize;
+
+use super::story::{Event, Lines};
+use super::summary::Summary;
+use crate::cli::bundle::Bundle;
+use crate::cli::output::{self, Sheet, Style, plain};
+use crate::cli::{Exit, simulate};
+use spot_policy::text::{self, PolicyFile};
+use spot_planner::status::EntryKind;
+use crate::story::{self, Record, Story, Verdict};
+
+pub const HELP: &str = "\
+Play stories instead, and say of each whether it ends as it expects.
+
+A story is a YAML file: a home, a policy, what happens when, and what must hold. The real \
+service plays it on a simulated cluster, a day in a fraction of a second. Of a single file the \
+whole log is shown, of several files or of a folder only what became of each expectation. The last \
+line counts the stories: `N passed, N failed`. The exit code is 1 if one failed.
+
+  home: reference               # or pair, equals, or the path of a bundle
+  policy: { … }                 # as in a policy file
+  begins: Mon 07:30
+  events:
+    - { at: \"Mon 20:00\", up: host2, for: 1h, by: anna }
+    - { at: \"Mon 20:30\", press: host3 }    # its power button
+  ends: Tue 09:00
+  expect:
+    - { at: \"Mon 20:10\", on: [host2], running: { 101: host1 } }
+    - { from: \"Mon 22:00\", until: \"Tue 07:45\", off: [host2] }";
+
+/// One story in the output of `--json`.
+#[derive(Serialize)]
+struct Document<'s> {
+    story: &'s str,
+    passed: bool,
+    /// Why it cannot be played; null if it was played.
+    fault: Option<&'s str>,
+    expectations: Vec<Expected<'s>>,
+    /// The events, if only one story is played.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    events: Vec<Event<'s>>,
+}
+
+#[derive(Serialize)]
+struct Expected<'s> {
+    expected: &'s str,
+    holds: bool,
+    but: &'s [String],
+}
+
+#[derive(Serialize)]
+struct Counted {
+    passed: usize,
+    failed: usize,
+}
+
+pub async fn play(named: &[PathBuf], json: bool) -> anyhow::Result<Exit> {
+    let files = files(named)?;
+    let mut counted = Counted { passed: 0, failed: 0 };
+    for path in &files {
+        let passed = match read(path)? {
+            Ok(story) => {
+                let record = story::record(&story).await;
+                let verdicts = story::judge(&story, &record);
+                let whole = files.len() == 1;
+                if json {
+                    document(&story, &record, &verdicts, whole)?
+                } else {
+                    print(&story, &record, &verdicts, whole)?
+                }
+                verdicts.iter().all(|verdict| verdict.but.is_empty())
+            }
+            Err(fault) => {
+                let (name, fault) = (path.display().to_string(), Some(fault.as_str()));
+                let (expectations, events) = (Vec::new(), Vec::new());
+                let refused = Document { story: &name, passed: false, fault, expectations, events };
+                if json {
+                    output::json_line(&refused)?
+                } else {
+                    output::line(&format!("{}\n{}", plain(&name), fault.unwrap_or("")))?
+                }
+                false
+            }
+        };
+        *(if passed { &mut counted.passed } else { &mut counted.failed }) += 1;
+    }
+    if json {
+        output::json_line(&counted)?
+    } else {
+        output::line(&format!("{} passed, {} failed", counted.passed, counted.failed))?
+    }
+    Ok(if counted.failed == 0 { Exit::Yes } else { Exit::No })
+}
+
+/// The given files, and all stories in the given folders.
+fn files(named: &[PathBuf]) -> anyhow::Result<Vec<PathBuf>> {
+    let mut files = Vec::new();
+    for path in named {
+        let shown = plain(&path.display().to_string());
+        if !path.is_dir() {
+            files.push(path.clone());
+            continue;
+        }
+        let entries = std::fs::read_dir(path).with_context(|| format!("cannot list {shown}"))?;
+        let mut found = Vec::new();
+        for entry in entries {
+            let path = entry.with_context(|| format!("cannot list {shown}"))?.path();
+            if path.extension().is_some_and(|ending| ending == "yaml") && path.is_file() {
+                found.push(path);
+            }
+        }
+        anyhow::ensure!(!found.is_empty(), "{shown} holds no story: its files end in .yaml");
+        found.sort();
+        files.extend(found);
+    }
+    Ok(files)
+}
+
+/// The story, or its errors.
+fn read(path: &Path) -> anyhow::Result<Result<Story, String>> {
+    let file = PolicyFile { name: path.display().to_string(), text: simulate::text(path)? };
+    let folder = path.parent().unwrap_or(Path::new("."));
+    let bundles = |name: &str| match Bundle::read(&folder.join(name)) {
+        Ok(bundle) => Ok(bundle.into_home()),
+        Err(why) => Err(format!("{why:#}")),
+    };
+    let reading = Story::read(&file, &bundles);
+    let faults = text::render(&reading.faults, &[file]);
+    Ok(match reading.story {
+        Some(story) => {
+            if !faults.is_empty() {
+                output::remark(faults.trim_end());
+            }
+            Ok(story)
+        }
+        None => Err(faults),
+    })
+}
+
+fn print(story: &Story, record: &Record, verdicts: &[Verdict], whole: bool) -> anyhow::Result<()> {
+    let begins = story.times.begins;
+    let sheet = Sheet::stdout(begins).in_zone(story.times.zone.clone());
+    if whole {
+        for line in &story.head {
+            output::line(&plain(line))?;
+        }
+        let mut lines = Lines::new(sheet.clone(), false, true);
+        for line in &record.lines {
+            lines.line(begins + line.at, &line.who, &line.what, line.entry.as_ref())?;
+        }
+        let entries = record.lines.iter().flat_map(|line| &line.entry);
+        let refused = entries.filter(|entry| entry.kind == EntryKind::Refused);
+        let summary = Summary::of(&record.tally, u32::try_from(refused.count())?);
+        summary.print(&sheet, false, story.lasts.try_into()?)?;
+        output::line("")?;
+    }
+    output::line(&sheet.style(Style::Bold, &story.name))?;
+    for Verdict { expected, but } in verdicts {
+        let expected = plain(expected);
+        let line = if but.is_empty() {
+            format!("  {}      {expected}", sheet.style(Style::Green, "ok"))
+        } else {
+            let failed = sheet.style(Style::Red, "failed");
+            format!("  {failed}  {expected}; but {}", plain(&but.join(", ")))
+        };
+        output::line(&line)?;
+    }
+    Ok(())
+}
+
+fn document(
+    story: &Story,
+    record: &Record,
+    verdicts: &[Verdict],
+    whole: bool,
+) -> anyhow::Result<()> {
+    let expected = verdicts.iter().map(|Verdict { expected, but }| Expected {
+        expected,
+        holds: but.is_empty(),
+        but,
+    });
+    let events = record.lines.iter().filter(|_| whole).map(|line| {
+        let at = story.times.begins + line.at;
+        Event::new(at, &line.who, &line.what, line.entry.as_ref())
+    });
+    output::json_line(&Document {
+        story: &story.name,
+        passed: verdicts.iter().all(|verdict| verdict.but.is_empty()),
+        fault: None,
+        expectations: expected.collect(),
+        events: events.collect(),
+    })
+}

@@ -1,0 +1,313 @@
+//! `spot doctor`: what is wrong with this installation, and the command that fixes it.
+//!
+//! Each check covers one thing that would prevent `spot` from acting, or make it act differently
+//! than its owner expects. It reports the result, how it was found, and the command that fixes a
+//! problem. What could not be checked is reported too and is no error, because a host that is off
+//! cannot be asked. It only reads.
+//!
+//! **Does not know:** the purpose of any host.
+
+/// A result, or the description of a check, by its row: `told!("rights/all")`.
+macro_rules! told {
+    ($($row:tt)*) => { spot_messages::row!(DOCTOR, $($row)*) };
+}
+
+mod apis;
+mod backups;
+pub(super) mod candidates;
+mod here;
+mod http_doors;
+mod installation;
+mod jobs;
+mod machines;
+mod own_checks;
+mod quorum;
+mod rights;
+mod signals;
+mod waking;
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::time::Duration;
+
+use serde::Serialize;
+
+use super::output::{Sheet, Style, plain};
+use super::{Exit, Look, called, live, output};
+use spot_model::{Answer, HostName, Observation, Question, Tier};
+use crate::config::Config;
+use spot_policy::Policy;
+use spot_pve::{Reported, Survey, TlsTransport};
+use spot_backend::RealClock;
+use spot_messages::phrase;
+
+/// A host that has not answered within this time counts as unreachable.
+const ANSWERS_WITHIN: Duration = Duration::from_secs(12);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+enum State {
+    Good,
+    /// Something does not work.
+    Fault,
+    /// Worth knowing, but everything works.
+    Warning,
+    /// It could not be checked now.
+    Unknown,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct Check {
+    code: &'static str,
+    state: State,
+    sentence: String,
+    how: String,
+    remedy: Option<String>,
+}
+
+#[derive(Serialize)]
+struct Document<'a> {
+    version: u32,
+    checks: &'a [Check],
+}
+
+/// All results, in the order of the checks.
+#[derive(Default)]
+struct Checks(Vec<Check>);
+
+/// One check, with the description that all its results share.
+struct Checking<'a> {
+    checks: &'a mut Checks,
+    code: &'static str,
+    how: String,
+}
+
+/// The code, the sentence and the remedy of a row.
+type Coded = (&'static str, String, String);
+
+impl Checks {
+    /// The row describes the check.
+    fn by(&mut self, (code, how, _): Coded) -> Checking<'_> {
+        Checking { checks: self, code, how }
+    }
+
+    fn any(&self, state: State) -> bool {
+        self.0.iter().any(|check| check.state == state)
+    }
+}
+
+impl Checking<'_> {
+    fn good(&mut self, told: Coded) {
+        self.found(State::Good, told);
+    }
+
+    fn fault(&mut self, told: Coded) {
+        self.found(State::Fault, told);
+    }
+
+    fn warning(&mut self, told: Coded) {
+        self.found(State::Warning, told);
+    }
+
+    fn unknown(&mut self, told: Coded) {
+        self.found(State::Unknown, told);
+    }
+
+    fn found(&mut self, state: State, (code, sentence, remedy): Coded) {
+        self.code = code;
+        self.add(state, (sentence, remedy));
+    }
+
+    /// Adds a sentence and its remedy, worded elsewhere.
+    fn add(&mut self, state: State, (sentence, remedy): (String, String)) {
+        let (code, how) = (self.code, self.how.clone());
+        let remedy = (!remedy.is_empty()).then_some(remedy);
+        self.checks.0.push(Check { code, state, sentence, how, remedy });
+    }
+}
+
+pub async fn doctor(config: &Config, form: Look) -> anyhow::Result<Exit> {
+    let mut checks = Checks::default();
+    let (policy, blind) = installation::installation(config, &mut checks).await;
+    let visit = Visit::observe(config, policy.as_ref()).await?;
+    apis::apis(&visit, &mut checks).await;
+    installation::blind(blind, visit.seen.quorate.is_some(), &mut checks);
+    apis::names(&visit, &mut checks).await;
+    here::here(&visit, &mut checks);
+    rights::rights(&visit, &mut checks).await;
+    quorum::quorum(&visit, &mut checks);
+    waking::waking(&visit, &mut checks).await;
+    machines::machines(&visit, &mut checks).await?;
+    own_checks::own_checks(&visit, &mut checks).await;
+    http_doors::http_doors(&visit, &mut checks);
+    signals::signals(&visit, &mut checks).await;
+    backups::backups(&visit, &mut checks);
+    jobs::jobs(&visit, &mut checks).await;
+    if form.json {
+        output::json(&Document { version: 1, checks: &checks.0 })?
+    } else {
+        output::raw(draw(&Sheet::stdout(super::now()), &checks.0).as_bytes())?
+    }
+    Ok(if checks.any(State::Fault) { Exit::No } else { Exit::Yes })
+}
+
+/// One observation of the cluster, shared by all checks.
+struct Visit<'a> {
+    config: &'a Config,
+    policy: Option<&'a Policy>,
+    seen: Observation,
+    survey: Rc<Survey<TlsTransport>>,
+    /// Hosts whose own API answered, with PVE's name of each.
+    awake: BTreeMap<HostName, String>,
+    reports: BTreeMap<HostName, Result<Reported, String>>,
+}
+
+impl<'a> Visit<'a> {
+    async fn observe(config: &'a Config, policy: Option<&'a Policy>) -> anyhow::Result<Visit<'a>> {
+        let mut seen = look(config, policy).await?;
+        config.beside.describe(&mut seen);
+        let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
+        let survey = Rc::new(Survey::new(transport, config.access.token.clone()));
+        let answered = |host: &HostName| {
+            let answer = seen.answers.get(&Question::Membership(host.clone()));
+            answer.is_some_and(|stamped| stamped.answer.is_ok())
+        };
+        let of_host = |host: &HostName| {
+            let node = seen.hosts.get(host).map(|look| look.node.clone());
+            (host.clone(), node.unwrap_or_else(|| host.to_string()))
+        };
+        let hosts = config.hosts.iter().map(|(host, _)| host);
+        let awake: BTreeMap<_, _> = hosts.filter(|host| answered(host)).map(of_host).collect();
+        let mut visit = Visit { config, policy, seen, survey, awake, reports: BTreeMap::new() };
+        visit.gather_reports().await;
+        Ok(visit)
+    }
+
+    /// All hosts that are on are asked for their reports at once, because each takes 6 to 11 s.
+    async fn gather_reports(&mut self) {
+        let names: Vec<(String, HostName)> =
+            self.seen.hosts.iter().map(|(host, look)| (look.node.clone(), host.clone())).collect();
+        let mut asked = Vec::new();
+        for (host, node) in self.awake.clone() {
+            let (survey, names) = (self.survey.clone(), names.clone());
+            let ask = async move {
+                let named = |node: &str| {
+                    let found = names.iter().find(|(other, _)| other == node);
+                    found.map_or_else(|| HostName::from(node), |(_, host)| host.clone())
+                };
+                (host.clone(), survey.report(&host, &node, named).await)
+            };
+            asked.push(tokio::task::spawn_local(ask));
+        }
+        if !asked.is_empty() {
+            output::remark(&phrase!(COMMANDS, "reports"));
+        }
+        for ask in asked {
+            if let Ok((host, report)) = ask.await {
+                self.reports.insert(host, report);
+            }
+        }
+    }
+
+    /// Why something is unknown. If no host answers, the cause has already been reported for each
+    /// of them.
+    fn because(&self, why: &str) -> String {
+        self.seen.quorate.map_or(String::new(), |_| format!(": {why}"))
+    }
+
+    /// Whether the cluster sees that a host is off; else it was asked, and gave no answer.
+    fn is_off(&self, host: &HostName) -> bool {
+        self.seen.hosts.get(host).and_then(|look| look.member) == Some(false)
+    }
+
+    /// The host to ask first for data that every host has.
+    fn any_host(&self) -> Option<&HostName> {
+        self.seen
+            .seen_from
+            .as_ref()
+            .filter(|host| self.awake.contains_key(*host))
+            .or_else(|| self.awake.keys().next())
+    }
+
+    fn tier(&self, host: &HostName) -> Option<Tier> {
+        Some(self.policy?.host(host)?.tier)
+    }
+
+    /// Whether the policy allows a host or machine to be off.
+    fn sleeps(&self, host: &HostName) -> bool {
+        self.tier(host).is_some_and(|tier| tier != Tier::Low)
+    }
+
+    /// Hosts of the cluster that the policy allows to be off.
+    fn may_power_off(&self) -> Vec<&HostName> {
+        let hosts = self.policy.into_iter().flat_map(Policy::hosts);
+        hosts
+            .map(|(name, _)| name)
+            .filter(|name| self.sleeps(name) && !self.seen.is_machine(name))
+            .collect()
+    }
+}
+
+async fn look(config: &Config, policy: Option<&Policy>) -> anyhow::Result<Observation> {
+    let mut site = live::site(config, policy, RealClock::new(true))?;
+    let mut questions = vec![Question::Permissions, Question::ConfiguredVotes];
+    questions.extend(config.hosts.iter().map(|(host, _)| Question::Membership(host.clone())));
+    if policy.is_some() {
+        questions.extend([Question::BackupJobs, Question::Storages]);
+    }
+    Ok(live::look(&mut site, &questions, ANSWERS_WITHIN).await)
+}
+
+/// The answer to `question`, if there is one.
+fn answer<'s>(seen: &'s Observation, question: &Question) -> Option<Result<&'s Answer, String>> {
+    let stamped = seen.answers.get(question)?;
+    Some(stamped.answer.as_ref().map_err(|gap| gap.why.clone()))
+}
+
+fn draw(sheet: &Sheet, checks: &[Check]) -> String {
+    let mut out = String::new();
+    for one in checks {
+        let mark = match one.state {
+            State::Good => sheet.style(Style::Green, "good   "),
+            State::Fault => sheet.style(Style::Red, "FAULT  "),
+            State::Warning => sheet.style(Style::Yellow, "warning"),
+            State::Unknown => sheet.style(Style::Dim, "unknown"),
+        };
+        let indent = "         ";
+        out += &format!("{}\n", sheet.wrapped(&format!("{mark}  "), indent, &plain(&one.sentence)));
+        let Some(remedy) = &one.remedy else { continue };
+        // Commands to copy are on lines of their own, without breaks.
+        for (nth, line) in called::typed(remedy).lines().enumerate() {
+            let first = if nth == 0 { "       → " } else { indent };
+            if line.starts_with("    ") {
+                out += &format!("{indent}{}\n", plain(line))
+            } else {
+                out += &format!("{}\n", sheet.wrapped(first, indent, &plain(line)))
+            }
+        }
+        let how = sheet.wrapped(indent, indent, &plain(&format!("(checked by: {})", one.how)));
+        for line in how.lines() {
+            out += &format!("{}\n", sheet.style(Style::Dim, line));
+        }
+    }
+    let count = |state| checks.iter().filter(|one| one.state == state).count();
+    let (faults, warnings) = (count(State::Fault), count(State::Warning));
+    let unknown = count(State::Unknown);
+    out += "\n";
+    out += &match faults {
+        0 => "No faults".to_owned(),
+        1 => "1 fault".to_owned(),
+        many => format!("{many} faults"),
+    };
+    out += &match warnings {
+        0 => String::new(),
+        1 => ", 1 warning".to_owned(),
+        many => format!(", {many} warnings"),
+    };
+    out += &match unknown {
+        0 => ".\n".to_owned(),
+        1 => ", 1 check not possible now.\n".to_owned(),
+        many => format!(", {many} checks not possible now.\n"),
+    };
+    out
+}

@@ -1,0 +1,62 @@
+//! Servers of PVE's storages that could sleep as machines, with the lines that `spot.yaml` and a
+//! policy need for them. `spot init` and `spot doctor` offer them.
+//!
+//! **Does not know:** whether such a server can be woken, or does other work too.
+
+use spot_model::HostName;
+use spot_pve::{Survey, TlsTransport};
+use spot_messages::{advice, list};
+
+/// The types of storage that a machine can serve, and the port at which it does.
+const PORTS: [(&str, u16); 3] = [("pbs", 8007), ("nfs", 2049), ("cifs", 445)];
+
+/// A sentence and the lines to paste for each server, as `host` knows them. `known` are the
+/// addresses and names of hosts and machines.
+pub async fn offers(
+    survey: &Survey<TlsTransport>,
+    host: &HostName,
+    known: &[String],
+) -> Vec<(String, String)> {
+    let servers = survey.servers(host).await.unwrap_or_default();
+    let local = |server: &str| ["localhost", "127.0.0.1", "::1"].contains(&server);
+    let strange =
+        |server: &String| !local(server) && !known.iter().any(|it| it.eq_ignore_ascii_case(server));
+    let servers = servers.iter().filter(|(server, _)| strange(server));
+    servers.filter_map(|(server, storages)| offer(server, storages)).collect()
+}
+
+fn offer(server: &str, storages: &[(String, String)]) -> Option<(String, String)> {
+    let of = |kind: &str| storages.iter().find(|(_, other)| other == kind);
+    let ((storage, kind), port) = PORTS.iter().find_map(|(kind, port)| Some((of(kind)?, port)))?;
+    let name: String =
+        storage.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '-' }).collect();
+    let address = if server.contains(':') { format!("[{server}]") } else { server.to_owned() };
+    let served = |(storage, kind): &(String, String)| {
+        let when = if kind == "pbs" { "backups" } else { "guests" };
+        format!("{{ storage: {storage}, busy_when: {when} }}")
+    };
+    let serves = storages.iter().map(served).collect::<Vec<_>>().join(", ");
+    let (reached, rule) = match kind.as_str() {
+        "pbs" => (
+            format!(
+                "pbs: \"https://{address}:{port}\", pins: [\"FINGERPRINT\"], token: {{ id: \
+                 \"spot@pbs!spot\", credential: {name} }}"
+            ),
+            format!(
+                "\n    policies:\n      - {{ name: {name}, hosts: [{name}], for_backups: {{ storage: {storage} }} }}"
+            ),
+        ),
+        _ => (
+            format!(
+                "tcp: \"{address}:{port}\", off: {{ run: [/usr/bin/ssh, root@{server}, poweroff] }}"
+            ),
+            String::new(),
+        ),
+    };
+    let config = format!("    machines:\n      {name}: {{ {reached} }}");
+    let policy = format!(
+        "    hosts:\n      {name}: {{ tier: medium, mac: \"MAC\", serves: [{serves}] }}{rule}"
+    );
+    let storages = list(storages.iter().map(|(name, _)| name));
+    Some(advice!(MACHINES, "machine_offer", server, storages, config, policy))
+}

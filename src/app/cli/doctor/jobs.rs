@@ -1,0 +1,213 @@
+//! PVE's own functions that a sleeping host would miss or disturb: high availability, replication,
+//! backups, and storages served by a host that may sleep.
+//!
+//! **Does not know:** whether such a job is running now; the plan checks that before every
+//! power-off.
+
+use jiff::Timestamp;
+
+use super::{Checks, State, Visit, answer};
+use spot_model::{Answer, HostName, Question};
+use spot_planner::plan::glance;
+use spot_planner::plan::missed;
+use spot_policy::{Policy, Serves};
+use spot_pve::JobFound;
+use spot_messages::list;
+
+pub(super) async fn jobs(visit: &Visit<'_>, checks: &mut Checks) {
+    let Some(to) = visit.any_host() else { return };
+    high_availability(visit, to, checks).await;
+    let Some(policy) = visit.policy else { return };
+    replication(visit, policy, to, checks).await;
+    backups(visit, policy, to, checks).await;
+    serving(visit, policy, checks);
+}
+
+async fn high_availability(visit: &Visit<'_>, to: &HostName, checks: &mut Checks) {
+    let mut by = checks.by(told!("ha"));
+    let (services, options) =
+        (visit.survey.ha_services(to).await, visit.survey.ha_options(to).await);
+    let services = match services {
+        Ok(services) => services,
+        Err(why) => return by.unknown(told!("ha/unknown", why)),
+    };
+    if services.is_empty() {
+        return by.good(told!("ha/none"));
+    }
+    let guests = list(&services);
+    by.good(told!("ha/one_by_one"));
+    if options.as_ref().is_ok_and(|options| options.rebalances) {
+        by.warning(told!("ha/balances"));
+    }
+    match options.map(|options| options.shutdown_policy) {
+        Ok(Some(policy)) if policy == "migrate" => by.good(told!("ha/migrates", guests)),
+        Ok(policy) => {
+            let policy = policy.as_deref().unwrap_or("conditional");
+            by.warning(told!("ha/stops", guests, policy));
+        }
+        Err(why) => by.unknown(told!("ha/policy_unknown", why)),
+    }
+}
+
+/// The owner's name of a node that may be powered off.
+fn may_be_off<'a>(visit: &'a Visit<'_>, node: &str) -> Option<&'a HostName> {
+    let (name, _) = visit.seen.hosts.iter().find(|(_, look)| look.node == node)?;
+    visit.may_power_off().contains(&name).then_some(name)
+}
+
+async fn replication(visit: &Visit<'_>, policy: &Policy, to: &HostName, checks: &mut Checks) {
+    let mut by = checks.by(told!("replication"));
+    let jobs = match visit.survey.replications(to).await {
+        Ok(jobs) => jobs,
+        Err(why) => return by.unknown(told!("replication/unknown", why)),
+    };
+    let mut collides = false;
+    for job in jobs.iter().filter(|job| job.enabled) {
+        let Some(target) = job.node.as_deref().and_then(|node| may_be_off(visit, node)) else {
+            continue;
+        };
+        collides = true;
+        let guest = job.guest.as_deref().unwrap_or("a guest");
+        by.warning(told!(
+            "replication/fails",
+            guest,
+            host = target,
+            schedule = job.schedule,
+            windows = windows(policy, target),
+            job = job.id
+        ));
+    }
+    if !collides {
+        by.good(told!("replication/none"));
+    }
+}
+
+fn windows(policy: &Policy, host: &HostName) -> String {
+    let names: Vec<&str> = policy
+        .rules()
+        .iter()
+        .filter(|rule| rule.hosts.contains(host))
+        .map(|rule| rule.name.as_str())
+        .collect();
+    if names.is_empty() { String::new() } else { format!(" ({})", names.join(", ")) }
+}
+
+async fn backups(visit: &Visit<'_>, policy: &Policy, to: &HostName, checks: &mut Checks) {
+    let mut by = checks.by(told!("backups"));
+    let mut collides = false;
+    if let (Some(Ok(Answer::BackupJobs(jobs))), Some(Ok(Answer::Storages(storages)))) =
+        (answer(&visit.seen, &Question::BackupJobs), answer(&visit.seen, &Question::Storages))
+    {
+        for one in glance(policy, &visit.seen, |scene| missed(scene, jobs, storages)) {
+            collides = true;
+            by.add(State::Warning, (one.sentence, one.remedy.into()));
+        }
+    }
+    let jobs = match visit.survey.backup_jobs(to).await {
+        Ok(jobs) => jobs,
+        Err(why) => return by.unknown(told!("backups/unknown", why)),
+    };
+    for job in jobs.iter().filter(|job| job.enabled) {
+        for host in affected_hosts(visit, policy, job) {
+            if covered(policy, host, job) {
+                continue;
+            }
+            collides = true;
+            let after =
+                if job.repeats_missed { "; PVE repeats it after the next boot" } else { "" };
+            by.warning(told!(
+                "backups/off",
+                job = job.id,
+                schedule = job.schedule,
+                host,
+                after,
+                storage = job.storage.as_deref().unwrap_or("STORAGE")
+            ));
+        }
+    }
+    if !collides {
+        by.good(told!("backups/fit"));
+    }
+}
+
+/// Hosts that may be powered off and that the job needs: the one that serves its storage, and the
+/// one it is bound to. (If the latter has guests, they have been reported already.)
+fn affected_hosts<'a>(
+    visit: &'a Visit<'_>,
+    policy: &'a Policy,
+    job: &JobFound,
+) -> Vec<&'a HostName> {
+    let serves = |host: &&HostName| {
+        let serves = policy.host(host).map(|host| host.serves.as_slice()).unwrap_or_default();
+        serves.iter().any(|one| match one {
+            Serves::Storage { name, .. } => Some(name) == job.storage.as_ref(),
+            Serves::Qnetd => false,
+        })
+    };
+    let bound = job.node.as_deref().and_then(|node| may_be_off(visit, node));
+    let bound = bound.filter(|host| visit.seen.guests_on(host).next().is_none());
+    let mut hosts: Vec<&HostName> = visit.may_power_off().into_iter().filter(serves).collect();
+    hosts.extend(bound);
+    hosts.sort();
+    hosts.dedup();
+    hosts
+}
+
+/// Whether a window, or a policy for backups, keeps `host` on at the next run of the job.
+fn covered(policy: &Policy, host: &HostName, job: &JobFound) -> bool {
+    let for_backups = policy.rules().iter().any(|rule| {
+        let for_this = rule.for_backups.as_ref().map(|one| &one.storage) == job.storage.as_ref();
+        rule.hosts.contains(host) && rule.for_backups.is_some() && for_this
+    });
+    let next = job.next_run.and_then(|seconds| Timestamp::from_second(seconds).ok());
+    for_backups || next.is_some_and(|at| policy.opening(host, at, &[]).is_some())
+}
+
+/// A shared storage whose server is a host that may be powered off. PVE does not know this, so the
+/// policy must say it.
+fn serving(visit: &Visit<'_>, policy: &Policy, checks: &mut Checks) {
+    let mut by = checks.by(told!("serves"));
+    let declared = |host: &HostName, name: &str| {
+        let serves = policy.host(host).map(|host| host.serves.as_slice()).unwrap_or_default();
+        serves.iter().any(|one| match one {
+            Serves::Storage { name: declared, .. } => declared == name,
+            Serves::Qnetd => false,
+        })
+    };
+    let mut well = true;
+    for (storage, server) in servers(visit) {
+        let Some(host) =
+            visit.may_power_off().into_iter().find(|host| is_served_by(visit, host, server))
+        else {
+            continue;
+        };
+        if !declared(host, storage) {
+            well = false;
+            by.fault(told!("serves/unnamed", host, storage));
+        }
+    }
+    if well {
+        by.good(told!("serves/named"));
+    }
+}
+
+/// Storages and the addresses of their servers, as listed by any host.
+fn servers<'a>(visit: &'a Visit<'_>) -> impl Iterator<Item = (&'a String, &'a String)> {
+    let reports = visit.reports.values().filter_map(|report| report.as_ref().ok());
+    reports.take(1).flat_map(|report| &report.servers)
+}
+
+/// Whether a server's address belongs to `host`, by its own addresses or those in corosync.conf.
+fn is_served_by(visit: &Visit<'_>, host: &HostName, server: &str) -> bool {
+    let node = visit.seen.hosts.get(host).map_or(host.as_str(), |look| look.node.as_str());
+    let reports = visit
+        .reports
+        .iter()
+        .filter_map(|(name, report)| Some((name, report.as_ref().ok()?.evidence.as_ref().ok()?)));
+    let known = reports.flat_map(|(name, shown)| {
+        let own = shown.addresses.iter().filter(move |_| name == host);
+        own.chain(shown.conf.addresses.get(node).into_iter().flatten())
+    });
+    let mut known = known;
+    known.any(|address| address == server)
+}

@@ -1,0 +1,132 @@
+//! Machines beside the cluster, and ways: whether each answers, may be shut down and was seen to
+//! wake; and which servers of storages could be machines. Nothing is switched.
+//!
+//! **Does not know:** whether a way belongs to the host that names it; a test wake shows that.
+
+use std::path::Path;
+
+use super::{Checks, State, Visit, candidates};
+use crate::cli::live;
+use spot_model::{HostName, WayKind};
+use crate::journal::Journal;
+use crate::io::machines::{self, Found, Machine, Off, Probe, RealLink, address_of};
+use spot_planner::plan::unknown_ways;
+use spot_messages::{list, remedied, row};
+
+pub(super) async fn machines(visit: &Visit<'_>, checks: &mut Checks) -> anyhow::Result<()> {
+    let setup = &visit.config.beside;
+    let link = RealLink::new(setup).map_err(anyhow::Error::msg)?;
+    for (name, machine) in &setup.machines {
+        self::machine(visit, &link, (name, machine), checks).await;
+    }
+    for name in setup.ways.keys() {
+        way(visit, &link, name, checks).await;
+    }
+    wakes(visit, checks);
+    let Some(host) = visit.any_host() else { return Ok(()) };
+    let apis = visit.config.access.addresses.values().map(|api| address_of(&api.url));
+    let hosts = visit.seen.hosts.values().flat_map(|look| look.address.iter().chain([&look.node]));
+    let beside =
+        setup.addresses().into_iter().flat_map(|(name, address)| [name.to_owned(), address]);
+    let known: Vec<String> = apis.chain(hosts.cloned()).chain(beside).collect();
+    for offer in candidates::offers(&visit.survey, host, &known).await {
+        checks.by(row!(MACHINES, "machine_offer/how")).add(State::Good, offer);
+    }
+    Ok(())
+}
+
+async fn machine(
+    visit: &Visit<'_>,
+    link: &RealLink,
+    (host, machine): (&HostName, &Machine),
+    checks: &mut Checks,
+) {
+    let mut by = checks.by(row!(MACHINES, "machine/how", host));
+    if !visit.seen.is_machine(host) {
+        return by.fault(row!(MACHINES, "machine/host", host));
+    }
+    if visit.policy.is_some_and(|policy| policy.host(host).is_none()) {
+        by.warning(row!(MACHINES, "machine/unmanaged", host));
+    }
+    if !machine.seen().stoppable && visit.sleeps(host) {
+        by.warning(row!(MACHINES, "no_off", host));
+    }
+    if let Some(Off::Run(words)) = &machine.off
+        && let Some(program) = words.first().filter(|program| !Path::new(program).is_file())
+    {
+        by.fault(row!(MACHINES, "machine/no_program", host, program));
+    }
+    match machines::look(link, host, machine).await {
+        Found::Serves(_) => by.good(row!(MACHINES, "machine/serves", host)),
+        Found::Silent(why) => return by.unknown(row!(MACHINES, "machine/silent", host, why)),
+        Found::Stranger(why) => return by.fault(row!(MACHINES, "machine/stranger", why)),
+    }
+    let Probe::Pbs(api) = &machine.probe else { return };
+    match machines::tasks(link, host.as_str(), api).await {
+        Ok(tasks) => by.good(row!(MACHINES, "machine_tasks", host, count = tasks.len())),
+        Err(why) => return by.fault(row!(MACHINES, "machine_tasks/unread", host, why)),
+    }
+    if machine.off.is_none() && machines::may_power_off(link, host.as_str(), api).await != Ok(true)
+    {
+        by.fault(row!(MACHINES, "machine_off", host));
+    }
+}
+
+async fn way(visit: &Visit<'_>, link: &RealLink, way: &str, checks: &mut Checks) {
+    let (mut by, seen) = (checks.by(row!(MACHINES, "way/how", way)), visit.seen.ways[way]);
+    if seen.kind == WayKind::Socket && !seen.sees_off {
+        by.warning(row!(MACHINES, "way/blind", way));
+    }
+    if !seen.sees_off && !seen.measures {
+        return by.unknown(row!(MACHINES, "way/unread", way));
+    }
+    match machines::read(link, &visit.config.beside, way).await {
+        Ok(reading) => {
+            let state =
+                reading.off.map(|off| format!("its machine {}", if off { "off" } else { "on" }));
+            let watts =
+                reading.milliwatts.map(|milliwatts| format!("{} W", (milliwatts + 500) / 1_000));
+            by.good(row!(MACHINES, "way/shows", way, what = list(state.into_iter().chain(watts))));
+        }
+        Err(why) => by.fault(row!(MACHINES, "way/silent", way, why)),
+    }
+}
+
+/// What the journal knows about the wakes of machines, and of each way of a host.
+fn wakes(visit: &Visit<'_>, checks: &mut Checks) {
+    let Some(policy) = visit.policy else { return };
+    for unknown in unknown_ways(policy, &visit.seen) {
+        checks
+            .by(row!(MACHINES, "way_unknown/how"))
+            .add(State::Fault, (unknown.sentence, unknown.remedy.into()));
+    }
+    let journal = Journal::read_only(&live::journal(visit.config));
+    let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
+    for (host, settings) in policy.hosts().iter().filter(|(host, _)| visit.sleeps(host)) {
+        let (mut by, record) =
+            (checks.by(row!(MACHINES, "wake_proven/how", host)), ledger.host(host));
+        for way in &settings.wake.by {
+            match record.ways.get(way).map(|tried| tried.woke) {
+                Some(true) => by.good(row!(MACHINES, "way/woke", host, way)),
+                Some(false) => by.warning(row!(MACHINES, "way/in_vain", host, way)),
+                None => by.warning(row!(MACHINES, "way/untried", host, way)),
+            }
+        }
+        if !visit.seen.is_machine(host) || !settings.wake.by.is_empty() {
+            continue;
+        }
+        match &record.proof {
+            _ if !settings.can_wake() => by.fault(row!(BLOCKED, "no_mac", host)),
+            Some(print) if *print == settings.wake_print() => {
+                by.good(row!(MACHINES, "wake_proven", host))
+            }
+            None if settings.wake.proven && record.unproven_because.is_none() => {
+                by.good(row!(MACHINES, "wake_proven", host));
+            }
+            Some(_) | None => {
+                let (code, sentence, remedy) = remedied!(BLOCKED, "unproven", host);
+                by.warning((code, sentence, remedy.into()));
+            }
+        }
+    }
+}

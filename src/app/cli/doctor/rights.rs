@@ -1,0 +1,207 @@
+//! The rights of the token: each missing right, by path, with the commands that grant it; and
+//! rights that `spot` never uses.
+//!
+//! The commands must be correct whatever created the account and its roles. A missing role of
+//! `spot` is created with everything needed on its path, because an entry there replaces inherited
+//! rights. So an account that has other rights as well gets no entry at all: it would lose them.
+//!
+//! **Does not know:** which right is needed for what; that is in `cluster::rights`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{Checks, Visit, answer};
+use spot_model::rights::{Home, Missing, ROLES, Role, only_looks};
+use spot_model::{Answer, Permissions, Question, Tier};
+use spot_model::Mode;
+use spot_policy::Otherwise;
+use spot_messages::{advice, list, row};
+
+pub(super) async fn rights(visit: &Visit<'_>, checks: &mut Checks) {
+    match answer(&visit.seen, &Question::Permissions) {
+        Some(Ok(Answer::Permissions(permissions))) => {
+            let account = Account::of(visit).await;
+            missing(visit, permissions, &account, checks);
+            too_many(visit, permissions, &account, checks);
+        }
+        Some(Err(why)) => {
+            checks.by(told!("rights")).unknown(told!("rights/unknown", why = visit.because(&why)));
+        }
+        Some(Ok(_)) | None => checks.by(told!("rights")).unknown(told!("rights/unknown", why = "")),
+    }
+}
+
+/// The token and its user.
+struct Account<'a> {
+    token: &'a str,
+    user: &'a str,
+    /// The rights of the user itself; `None` if PVE does not report them.
+    may: Option<Permissions>,
+}
+
+impl<'a> Account<'a> {
+    async fn of(visit: &'a Visit<'_>) -> Account<'a> {
+        let token = visit.config.access.token.as_str();
+        let user = token.split('!').next().unwrap_or(token);
+        let may = match visit.any_host() {
+            Some(to) => visit.survey.rights_of(to, user).await.ok(),
+            None => None,
+        };
+        Account { token, user, may }
+    }
+
+    /// Whether the user has rights that `spot` never uses. Then it is also used for other purposes,
+    /// and a new entry on a path would remove the rights it inherits there.
+    fn has_other_uses(&self) -> bool {
+        let Some(may) = &self.may else { return false };
+        !unused(may).is_empty()
+    }
+
+    /// The commands that grant `role` on `path`, because of `missing`.
+    fn lines(&self, role: &Role, path: &str, missing: &[&str]) -> String {
+        let (name, Account { token, user, .. }) = (role.name, self);
+        let mut out = ensure_role(role);
+        out += &format!("\n    pveum acl modify {path} --roles {name} --tokens '{token}'");
+        let lacks =
+            |privilege: &&str| !self.may.as_ref().is_some_and(|may| may.allow(path, privilege));
+        let lacking: Vec<&str> = missing.iter().copied().filter(lacks).collect();
+        match (lacking.as_slice(), self.has_other_uses()) {
+            ([], _) => {}
+            (_, false) => {
+                out += &format!("\n    pveum acl modify {path} --roles {name} --users '{user}'");
+            }
+            (lacking, true) => {
+                let (why, so) = advice!(DOCTOR, "rights/inherited", user, path);
+                let lacking = lacking.join(",");
+                out += &format!(
+                    "\n{why}; {so}\n    pveum role modify ROLE --append --privs {lacking}"
+                );
+            }
+        }
+        out
+    }
+}
+
+/// The command that ensures that this role exists with all its privileges. `modify` creates none
+/// and `add` changes none, so one of the two succeeds.
+fn ensure_role(role: &Role) -> String {
+    let (name, list) = (role.name, role.list());
+    format!(
+        "\n    pveum role modify {name} --append --privs {list} || pveum role add {name} --privs {list}"
+    )
+}
+
+/// Each missing right by path, with its purpose and the commands that grant it.
+fn missing(
+    visit: &Visit<'_>,
+    permissions: &Permissions,
+    account: &Account<'_>,
+    checks: &mut Checks,
+) {
+    let home = home(visit);
+    let mut by_path: BTreeMap<String, Vec<Missing>> = BTreeMap::new();
+    // In a dry run that is intended, and only the rights to look are needed.
+    let looks = permissions.read_only() && visit.config.mode == Mode::DryRun;
+    let needed = |one: &Missing| !looks || only_looks(one.privilege);
+    for one in home.missing(permissions).into_iter().filter(needed) {
+        by_path.entry(one.path.clone()).or_default().push(one);
+    }
+    for path in permissions.blind_spots() {
+        let (privilege, role) = ("VM.Audit", Role::of(&path, "VM.Audit"));
+        let what_for = "to see every guest: a hidden one keeps its host on";
+        let hidden = Missing { path: path.clone(), privilege, what_for, role };
+        by_path.entry(path).or_insert_with(|| vec![hidden]);
+    }
+    let mut by = checks.by(told!("rights"));
+    if looks {
+        by.good(row!(COMMANDS, "rights/read_only", hosts = home.sleepers.join(" ")));
+    } else if by_path.is_empty() {
+        by.good(told!("rights/all"));
+    }
+    for (path, missing) in by_path {
+        let names: Vec<&str> = missing.iter().map(|one| one.privilege).collect();
+        let mut uses: Vec<&str> = missing.iter().map(|one| one.what_for).collect();
+        uses.dedup();
+        let all = |role: &&Role| names.iter().all(|name| role.holds(name));
+        let role = missing.iter().map(|one| one.role).find(all).unwrap_or(missing[0].role);
+        by.fault(told!(
+            "rights/missing",
+            rights = names.join(" "),
+            path,
+            uses = uses.join("; "),
+            hosts = home.sleepers.join(" "),
+            lines = account.lines(role, &path, &names)
+        ));
+    }
+}
+
+/// The features in use that need rights.
+fn home(visit: &Visit<'_>) -> Home {
+    let mut home = Home::default();
+    for (name, look) in visit.seen.hosts.iter().filter(|(_, look)| look.listed) {
+        match visit.tier(name) {
+            Some(Tier::Medium | Tier::High) => home.sleepers.push(look.node.clone()),
+            Some(Tier::Low) | None => home.always_on.push(look.node.clone()),
+        }
+    }
+    let hibernates = visit
+        .policy
+        .into_iter()
+        .flat_map(|policy| policy.guest_rules())
+        .any(|rule| matches!(rule.otherwise, Otherwise::Hibernate { .. }));
+    // Any visible storage may be the one for the memory of hibernated guests.
+    let stores: BTreeSet<&String> = visit.seen.storages.iter().map(|store| &store.name).collect();
+    home.states = hibernates.then(|| stores.into_iter().cloned().collect());
+    home
+}
+
+/// Privileges that `spot` never uses.
+fn unused(permissions: &Permissions) -> BTreeSet<&str> {
+    let used = |privilege: &str| ROLES.iter().any(|role| role.holds(privilege));
+    let all = permissions.by_path.values().flat_map(BTreeMap::keys);
+    all.map(String::as_str).filter(|one| !used(one)).collect()
+}
+
+/// Unused rights, and rights to power off hosts that must stay on. PVE's own refusal is the last
+/// line of defence, so these rights are better removed.
+fn too_many(
+    visit: &Visit<'_>,
+    permissions: &Permissions,
+    account: &Account<'_>,
+    checks: &mut Checks,
+) {
+    let mut by = checks.by(told!("rights_unused"));
+    let unused = unused(permissions);
+    let Account { token, user, .. } = account;
+    if !unused.is_empty() {
+        let some: Vec<&str> = unused.iter().take(4).copied().collect();
+        let more = match unused.len().saturating_sub(some.len()) {
+            0 => String::new(),
+            many => format!(" and {many} more"),
+        };
+        by.warning(told!("rights_unused/some", rights = some.join(", ") + &more, user));
+    }
+    let mut low = Vec::new();
+    for (name, look) in visit.seen.hosts.iter().filter(|(_, look)| look.listed) {
+        let may = permissions.allow(&format!("/nodes/{}", look.node), "Sys.PowerMgmt");
+        if may && visit.tier(name) == Some(Tier::Low) {
+            low.push((name, &look.node));
+        }
+    }
+    if !low.is_empty() {
+        let names = low.iter().map(|(name, _)| name);
+        let audit = Role::of("/", "Sys.Audit");
+        let whom = if account.has_other_uses() {
+            format!("--tokens '{token}'")
+        } else {
+            format!("--users '{user}'")
+        };
+        let mut lines = ensure_role(audit);
+        for (_, node) in &low {
+            lines += &format!("\n    pveum acl modify /nodes/{node} --roles {} {whom}", audit.name);
+        }
+        by.warning(told!("rights_unused/power", hosts = list(names), lines));
+    }
+    if unused.is_empty() && low.is_empty() {
+        by.good(told!("rights_unused/none"));
+    }
+}

@@ -1,0 +1,68 @@
+//! Signals of `spot.yaml`, each read once, and signals that only a policy names.
+//!
+//! **Does not know:** what follows from a value.
+
+use super::{Checks, State, Visit};
+use crate::cli::check::signals::{doubt, no_list};
+use crate::cli::output::Sheet;
+use spot_model::{Period, Reading, Signal};
+use spot_policy::{Condition, Policy};
+use crate::io::signals;
+use spot_messages::phrase;
+
+pub(super) async fn signals(visit: &Visit<'_>, checks: &mut Checks) {
+    let now = visit.seen.at.civil;
+    for (name, source) in &visit.config.signals {
+        let mut by = checks.by(told!("signal", signal = name));
+        let mut signal = Signal::default();
+        signal.take(Reading { at: now, value: signals::read(source, now).await });
+        if let Some((why, _)) = &signal.fault {
+            by.fault(told!("signal/unread", why, signal = name));
+            continue;
+        }
+        let list = summary(&signal.list).map(|list| Sheet::stdout(now).localised(&list));
+        let Some((value, _)) = &signal.last else {
+            by.good(told!("signal/later", list = list.unwrap_or_default(), signal = name));
+            continue;
+        };
+        let mut conditions = visit.policy.into_iter().flat_map(Policy::conditions);
+        // One that can never hold is reported below.
+        let odd = |one: &&Condition| {
+            one.signal == *name
+                && one.holds(value).is_none()
+                && doubt(one, &visit.config.signals).is_none()
+        };
+        match (conditions.find(odd), list) {
+            (Some(condition), _) => by.fault(told!("signal/odd", value, condition, signal = name)),
+            (None, Some(list)) => by.good(told!("signal/listed", value, list, signal = name)),
+            (None, None) => by.good(told!("signal/read", value, signal = name)),
+        }
+    }
+    for condition in visit.policy.into_iter().flat_map(Policy::conditions) {
+        let mut by = checks.by(told!("signal/condition", condition));
+        if let Some(doubt) = doubt(condition, &visit.config.signals) {
+            by.add(State::Fault, doubt);
+        }
+    }
+    for rule in visit.policy.into_iter().flat_map(Policy::rules) {
+        if let Some(doubt) = no_list(rule, &visit.config.signals) {
+            checks.by(told!("signal/condition", condition = "cheapest")).add(State::Fault, doubt);
+        }
+    }
+}
+
+/// Enough of a list to see a wrong field, factor or time.
+fn summary(list: &[Period]) -> Option<String> {
+    let by_value = |one: &&Period, other: &&Period| one.value.total_cmp(&other.value);
+    let (lowest, highest) = (list.iter().min_by(by_value)?, list.iter().max_by(by_value)?);
+    Some(phrase!(
+        DOCTOR,
+        "signal/list",
+        count = list.len(),
+        until = list.last()?.until,
+        lowest = lowest.value,
+        lowest_from = lowest.from,
+        highest = highest.value,
+        highest_from = highest.from
+    ))
+}

@@ -1,0 +1,201 @@
+//! Whether every host that may be powered off can be woken: its hardware address, the sending
+//! interface, earlier successful wakes, and the command that enables Wake-on-LAN on its network
+//! card.
+//!
+//! PVE does not report whether a card has Wake-on-LAN enabled. So the command is shown unless the
+//! host was seen to wake.
+//!
+//! **Does not know:** how packets are sent.
+
+use crate::cli::live;
+use spot_model::{HostName, Mac};
+use crate::journal::Journal;
+use spot_planner::ledger::HostRecord;
+use spot_policy::Host;
+use spot_pve::{Nic, nics_behind};
+use crate::io::wol;
+use spot_messages::list;
+
+use super::{Checks, Visit};
+
+pub(super) async fn waking(visit: &Visit<'_>, checks: &mut Checks) {
+    interfaces(visit, checks);
+    let ledger = Journal::read_only(&live::journal(visit.config)).and_then(|one| one.replay()).ok();
+    for name in visit.may_power_off() {
+        let Some(host) = visit.policy.and_then(|policy| policy.host(name)) else { continue };
+        if !visit.seen.hosts.get(name).is_none_or(|look| look.listed) {
+            continue;
+        }
+        address(visit, name, host, checks).await;
+        let record = ledger.as_ref().and_then(|ledger| ledger.hosts.get(name));
+        proof(visit, name, host, record, checks);
+    }
+}
+
+/// The interfaces of this machine that send packets.
+fn interfaces(visit: &Visit<'_>, checks: &mut Checks) {
+    let mut by = checks.by(told!("wake_interface"));
+    if !visit.config.wake_only.is_empty() {
+        return by.warning(told!("wake_interface/only", addresses = list(&visit.config.wake_only)));
+    }
+    match wol::interfaces() {
+        Ok(names) if names.is_empty() => by.fault(told!("wake_interface/none")),
+        Ok(names) => by.good(told!("wake_interface/good", interfaces = list(names))),
+        Err(why) => by.unknown(told!("wake_interface/unknown", why)),
+    }
+    for name in visit.may_power_off() {
+        let Some(host) = visit.policy.and_then(|policy| policy.host(name)) else { continue };
+        if let (Some(wanted), Ok(names)) = (&host.wake.interface, wol::interfaces())
+            && !names.contains(wanted)
+        {
+            if wol::takes_frames(wanted) {
+                by.warning(told!("wake_interface/frames", host = name, interface = wanted));
+                continue;
+            }
+            by.fault(told!(
+                "wake_interface/missing",
+                host = name,
+                interface = wanted,
+                interfaces = names.join(", ")
+            ));
+        }
+    }
+}
+
+/// Compares the hardware address with those that PVE and the host itself report.
+async fn address(visit: &Visit<'_>, name: &HostName, host: &Host, checks: &mut Checks) {
+    let mut by = checks.by(told!("wake_mac", host = name));
+    if host.macs.is_empty() && host.can_wake() {
+        return;
+    }
+    if host.macs.is_empty() {
+        return by.fault(told!("wake_mac/none", host = name));
+    }
+    let Some(node) = visit.awake.get(name) else {
+        let macs = list(&host.macs);
+        return by.unknown(if visit.is_off(name) {
+            told!("wake_mac/off", host = name, macs)
+        } else {
+            told!("wake_mac/unasked", host = name, macs)
+        });
+    };
+    let nics = visit.reports.get(name).and_then(|one| one.as_ref().ok()).map(|one| &one.nics);
+    let nics = nics.filter(|nics| !nics.is_empty());
+    let has = |mac: Mac| nics.is_none_or(|nics| nic(nics, mac).is_some());
+    let wrong = host.macs.iter().find(|mac| !has(**mac));
+    let property = visit.survey.wake_property(name, node).await.ok().flatten();
+    let theirs = property.map(|property| property.mac).filter(|mac| !host.macs.contains(mac));
+    // If one of the two is none of the host's cards, it must not be recommended for the other.
+    match (theirs, nics) {
+        (Some(theirs), Some(nics)) if !has(theirs) => {
+            by.warning(told!(
+                "wake_mac/strange",
+                theirs,
+                own = own(visit, name, nics),
+                host = name
+            ));
+        }
+        (Some(theirs), _) if wrong.is_none() => {
+            by.warning(told!("wake_mac/differs", theirs, host = name, macs = list(&host.macs)))
+        }
+        (Some(_) | None, _) => {}
+    }
+    match (nics, wrong) {
+        (None, _) => by.unknown(told!("wake_mac/unknown", host = name)),
+        (Some(_), None) => by.good(told!("wake_mac/good", host = name, macs = list(&host.macs))),
+        (Some(nics), Some(mac)) => {
+            by.fault(told!("wake_mac/wrong", mac, own = own(visit, name, nics), host = name));
+        }
+    }
+}
+
+fn nic(nics: &[Nic], mac: Mac) -> Option<&Nic> {
+    let has = |nic: &&Nic| nic.mac == Some(mac) || nic.own_mac == Some(mac);
+    // A bridge has the address of one of its cards.
+    nics.iter().find(|nic| has(nic) && !nic.made).or_else(|| nics.iter().find(has))
+}
+
+/// The network card with `mac` on which `ethtool` can enable Wake-on-LAN. A bridge or bond does not
+/// support that, but its members do.
+fn wol_capable(nics: &[Nic], mac: Mac) -> Option<&Nic> {
+    let found = nic(nics, mac)?;
+    let part = |nic: &&Nic| !nic.made && nic.master.as_ref() == Some(&found.name);
+    if found.made { nics.iter().find(part) } else { Some(found) }
+}
+
+fn own(visit: &Visit<'_>, name: &HostName, nics: &[Nic]) -> String {
+    let evidence =
+        visit.reports.get(name).and_then(|one| one.as_ref().ok()?.evidence.as_ref().ok());
+    let addresses = evidence.map_or(&[][..], |one| &one.addresses);
+    let behind = addresses.iter().flat_map(|address| nics_behind(nics, address));
+    let mut told: Vec<String> =
+        behind.filter_map(|nic| Some(format!("{} ({})", nic.mac?, nic.name))).collect();
+    told.sort();
+    told.dedup();
+    if told.is_empty() { "not seen".into() } else { told.join(", ") }
+}
+
+fn proof(
+    visit: &Visit<'_>,
+    name: &HostName,
+    host: &Host,
+    record: Option<&HostRecord>,
+    checks: &mut Checks,
+) {
+    if host.macs.is_empty() {
+        return;
+    }
+    let nics = visit.reports.get(name).and_then(|one| one.as_ref().ok()).map(|one| &one.nics);
+    let found = nics.and_then(|nics| host.macs.iter().find_map(|mac| wol_capable(nics, *mac)));
+    let interface = found.map_or("IFACE", |nic| nic.name.as_str());
+    let mut by = checks.by(told!("wake_proven", host = name));
+    let proven = record.and_then(|record| record.proof.as_ref());
+    // A failed wake or a new address invalidates `proven: true`.
+    let revoked = record.is_some_and(|record| record.unproven_because.is_some());
+    let vouched = host.wake.proven
+        && match proven {
+            Some(print) => *print == host.wake_print(),
+            None => !revoked,
+        };
+    match (proven, record) {
+        // It is not recorded whether a test wake or `proven: true` counts, so the weaker statement
+        // is shown.
+        (_, _) if vouched => by.good(told!("wake_proven/vouched", host = name)),
+        (Some(print), _) if *print == host.wake_print() => {
+            by.good(told!("wake_proven/seen", host = name))
+        }
+        (Some(_), _) => by.warning(told!("wake_proven/changed", host = name)),
+        (None, Some(HostRecord { unproven_because: Some(why), .. })) => {
+            by.warning(told!("wake_proven/lost", why, host = name, interface));
+        }
+        (None, Some(_) | None) => by.warning(told!("wake_proven/never", host = name, interface)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn named(name: &str, mac: &str, master: Option<&str>, made: bool) -> Nic {
+        Nic {
+            name: name.into(),
+            mac: mac.parse().ok(),
+            master: master.map(str::to_owned),
+            made,
+            ..Nic::default()
+        }
+    }
+
+    #[test]
+    fn only_the_physical_nic_is_wol_capable() {
+        let (mac, other) = ("a8:a1:59:00:00:02", "a8:a1:59:00:00:22");
+        let name =
+            |nics: &[Nic]| wol_capable(nics, mac.parse().unwrap()).map(|nic| nic.name.clone());
+        let bridge = || named("vmbr0", mac, None, true);
+        let borrowed = [bridge(), named("eno1", mac, Some("vmbr0"), false)];
+        assert_eq!(name(&borrowed).as_deref(), Some("eno1"));
+        let own_address = [bridge(), named("eno1", other, Some("vmbr0"), false)];
+        assert_eq!(name(&own_address).as_deref(), Some("eno1"));
+        assert_eq!(name(&[bridge()]), None, "nothing is known below it");
+    }
+}

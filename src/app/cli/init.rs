@@ -1,0 +1,531 @@
+//! `spot init`: creates a `spot.yaml` and a first policy from an address and a token, until
+//! `doctor` finds no problem.
+//!
+//! Whatever the cluster reports is read from it, and only the rest is asked. A proposal can be
+//! accepted with Enter. Every question has a flag, so that a script can answer all of them in
+//! advance; without a terminal, a missing answer ends the command with the name of the flag. The
+//! token is sent only after a person (or `--fingerprint`) has confirmed the certificate, and
+//! `--yes` does not confirm it.
+//!
+//! **Does not know:** how the service uses the written files.
+
+mod finding;
+mod questions;
+mod writing;
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+use anyhow::Context;
+use clap::Args;
+use jiff::tz::TimeZone;
+
+use super::{Cli, Exit, Look, QuorumArgs, called, check, doctor, live, output, quorum};
+use spot_model::{ClockState, Mac, Tier};
+use crate::config::{Config, address};
+use spot_policy::votes::{Votes, never_off};
+use spot_policy::zones;
+use spot_pve::{Fingerprint, NodeFound, Secret};
+use spot_backend::RealClock;
+use spot_messages::{advice, list, phrase};
+use finding::{Found, Location};
+use questions::{Question, Questions};
+use writing::{Draft, HostDraft, Places};
+
+/// The name of user and token in the README.
+const USUAL_TOKEN: &str = "spot@pve!spot";
+/// The answer that means "no address".
+const NONE: &str = "none";
+
+#[derive(Debug, Args)]
+pub struct InitArgs {
+    /// Any host's API, such as https://192.168.1.11:8006
+    #[arg(long, value_name = "URL")]
+    pub url: Option<String>,
+    /// The SHA-256 fingerprint of that host's certificate, as `pvenode cert info` shows it
+    #[arg(long, value_name = "SHA256")]
+    pub fingerprint: Option<String>,
+    /// The token's name [usually spot@pve!spot]
+    #[arg(long, value_name = "USER@REALM!NAME")]
+    pub token_id: Option<String>,
+    /// A file with the token's secret, which no other user may read
+    #[arg(long, value_name = "FILE", conflicts_with = "token_env")]
+    pub token_file: Option<PathBuf>,
+    /// An environment variable that holds the token's secret
+    #[arg(long, value_name = "VARIABLE")]
+    pub token_env: Option<String>,
+    /// The address of a further host's API; once for each host
+    #[arg(long = "host", value_name = "HOST=URL", value_parser = pair)]
+    pub hosts: Vec<(String, String)>,
+    /// What a host costs to run: low (always on), medium or high; once for each host
+    #[arg(long = "tier", value_name = "HOST=TIER", value_parser = pair)]
+    pub tiers: Vec<(String, String)>,
+    /// The hardware address that wakes a host, or none; once for each host
+    #[arg(long = "mac", value_name = "HOST=MAC", value_parser = pair)]
+    pub macs: Vec<(String, String)>,
+    /// Where spot runs: a host, a guest's VMID, or outside
+    #[arg(long, value_name = "HOST|VMID|outside")]
+    pub here: Option<String>,
+    /// Whether spot may power off hosts that were switched on manually
+    #[arg(long, value_name = "yes|no")]
+    pub rest_now: Option<String>,
+    /// Send magic packets only to this address; for simulated clusters
+    #[arg(long, value_name = "ADDR")]
+    pub wake_only: Option<String>,
+    /// Check this machine's clock, or trust it
+    #[arg(long, value_name = "check|trust")]
+    pub clock: Option<String>,
+    /// The zone of the first policy's windows [this machine's]
+    #[arg(long, value_name = "ZONE")]
+    pub timezone: Option<String>,
+    /// The folder of the journal [/var/lib/spot; beside a spot.yaml that is not in /etc/spot]
+    #[arg(long, value_name = "DIR")]
+    pub state: Option<PathBuf>,
+    /// The service's socket [/run/spot/spot.sock; or beside spot.yaml, like the journal]
+    #[arg(long, value_name = "FILE")]
+    pub socket: Option<PathBuf>,
+    /// Overwrite an existing spot.yaml, token and first policy; the old files are kept beside them
+    #[arg(long)]
+    pub overwrite: bool,
+    /// If the votes keep hosts on, show what `spot quorum --advise` suggests, without asking
+    #[arg(long)]
+    pub advise: bool,
+}
+
+/// `host3=high`
+fn pair(text: &str) -> Result<(String, String), String> {
+    let (host, value) = text.split_once('=').ok_or("it must be HOST=VALUE")?;
+    if host.is_empty() || value.is_empty() {
+        return Err("it must be HOST=VALUE".into());
+    }
+    Ok((host.to_owned(), value.to_owned()))
+}
+
+fn of_host<'a>(given: &'a [(String, String)], host: &str) -> Option<&'a str> {
+    given.iter().find(|(name, _)| name == host).map(|(_, value)| value.as_str())
+}
+
+pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
+    let mut ask = Questions::new(cli.yes);
+    let places = Places::of(&cli.place.path, args.state.clone(), args.socket.clone());
+    places.writable()?;
+    say(&phrase!(INIT, "writes", file = places.config.display()));
+    let keep_policies = may_write(&places, args, &mut ask)?;
+
+    let door = first_door(args, &mut ask).await?;
+    let token = token(args, door.as_ref(), &mut ask).await?;
+    ask.all_answered()?;
+    let ((url, pin), (token, secret)) = door.zip(token).expect("answered");
+
+    let mut found = Found::of(&url, pin, &token, &secret).await?;
+    known_names(&found, args)?;
+    say(&phrase!(INIT, "cluster", cluster = found.name(), members = found.members()));
+    let urls = urls(&found, args, &mut ask).await?;
+    found.reach(&urls)?;
+    let here = here(&found, args, &mut ask).await?;
+    let tiers = tiers(&found, here.as_ref(), args, &mut ask)?;
+    let macs = macs(&found, &tiers, args, &mut ask).await?;
+    let enforce = rest_now(&found, &tiers, args, &mut ask)?;
+    let wake_only = wake_only(&found, args, &mut ask)?;
+    ask.all_answered()?;
+    let served = found.served().await;
+    let (authority, vouched) = found.authority().await.unzip();
+    let vouched = vouched.unwrap_or_default();
+
+    let host = |node: &NodeFound| HostDraft {
+        name: node.node.clone(),
+        url: urls.get(&node.node).cloned().unwrap_or_default(),
+        pin: node.fingerprint.filter(|_| !vouched.contains(&node.node)),
+        tier: tiers.get(&node.node).copied().unwrap_or(Tier::Low),
+        macs: macs.get(&node.node).cloned().unwrap_or_default(),
+        enforce: enforce && node.online,
+        online: node.online,
+        votes: node.votes,
+        serves: served.get(&node.node).cloned().unwrap_or_default(),
+    };
+    let draft = Draft {
+        cluster: found.name(),
+        hosts: found.cluster.nodes.iter().map(host).collect(),
+        authority,
+        token,
+        here: here.expect("answered"),
+        wake_only,
+        clock_trusted: clock(args, &found).await?,
+        timezone: timezone(args)?,
+    };
+    for line in places.write(&draft, &secret, keep_policies)? {
+        say(&line);
+    }
+    let config = live::config(&places.config)?;
+    say(&format!("{}\n", phrase!(INIT, "doctor")));
+    let exit = doctor::doctor(&config, Look { json: false }).await?;
+    votes(&config, &draft, args, &mut ask).await?;
+    let start = if places.usual() && called::by_systemd() {
+        "start the service (`systemctl enable --now spot`)"
+    } else {
+        "start the service (`spot run`)"
+    };
+    let policy = places.policy.display();
+    say(&format!("\n{}", phrase!(INIT, "next", policy, start)));
+    Ok(exit)
+}
+
+/// With PVE's default votes fewer hosts may sleep than their owner expects.
+async fn votes(
+    config: &Config,
+    draft: &Draft,
+    args: &InitArgs,
+    ask: &mut Questions,
+) -> anyhow::Result<()> {
+    // Doctor has reported an invalid policy.
+    let Ok(policy) = check::in_force(config) else { return Ok(()) };
+    let hosts = draft.hosts.iter().map(|host| (host.name.as_str().into(), 1)).collect();
+    let default = draft.hosts.iter().all(|host| host.votes == Some(1));
+    if !default || never_off(&policy, &Votes { hosts, device: 0 }, super::now()).is_empty() {
+        return Ok(());
+    }
+    let all = draft.hosts.len();
+    let off = match (all - 1) / 2 {
+        0 => "none".to_owned(),
+        some => format!("only {some}"),
+    };
+    say(&format!("\n{}", phrase!(INIT, "votes", off, all)));
+    let question = phrase!(INIT, "votes/ask");
+    if !(args.advise || ask.asks() && ask.decide("--advise", &question, None)? == Some(true)) {
+        say(&phrase!(INIT, "votes/later"));
+        return Ok(());
+    }
+    let look = Look { json: false };
+    let advise = QuorumArgs { off: Vec::new(), what_if: None, advise: true, policies: None, look };
+    // The files are written, so this is no failure of the command.
+    if let Err(why) = quorum::quorum(config, &advise).await {
+        say(&phrase!(INIT, "votes/failed", why = format!("{why:#}")));
+    }
+    Ok(())
+}
+
+fn say(text: &str) {
+    let lines: Vec<String> = text.lines().map(questions::wrapped).collect();
+    output::remark(&lines.join("\n"));
+}
+
+/// Existing files are overwritten only after an explicit confirmation, for which `--yes` is not
+/// enough: a script that runs twice must not undo changes made in between. Returns whether the
+/// existing policies stay.
+fn may_write(places: &Places, args: &InitArgs, ask: &mut Questions) -> anyhow::Result<bool> {
+    for path in places.taken() {
+        let file = path.display();
+        let question = phrase!(INIT, "overwrite", file);
+        match args.overwrite || ask.confirm_in_person("--overwrite", &question)? == Some(true) {
+            true => {}
+            false if ask.unanswered() => anyhow::bail!(phrase!(INIT, "exists", file)),
+            false => anyhow::bail!(phrase!(INIT, "stays", file)),
+        }
+    }
+    let others = places.other_policies();
+    if let Some(one) = others.first() {
+        let (folder, file) = (places.policies.display(), one.display());
+        say(&phrase!(INIT, "policies", folder, file));
+    }
+    Ok(!others.is_empty())
+}
+
+/// The first address, and its certificate once a person has confirmed it.
+async fn first_door(
+    args: &InitArgs,
+    ask: &mut Questions,
+) -> anyhow::Result<Option<(String, Fingerprint)>> {
+    let text = phrase!(INIT, "url");
+    let given = args.url.as_deref();
+    let question = Question { flag: "--url", text: &text, given, proposal: None };
+    let (url, shown) = loop {
+        let Some(url) = ask.text(question, address::api)? else {
+            if args.fingerprint.is_none() {
+                ask.missing("--fingerprint");
+            }
+            return Ok(None);
+        };
+        match spot_pve::shown(&url).await {
+            Ok(shown) => break (url, shown.fingerprint),
+            Err(why) => ask.again(given.is_some(), anyhow::Error::msg(why))?,
+        }
+    };
+    if let Some(given) = &args.fingerprint {
+        let given: Fingerprint =
+            given.parse().map_err(anyhow::Error::msg).context("--fingerprint")?;
+        let (why, remedy) = advice!(INIT, "certificate/differs", url, given, shown);
+        anyhow::ensure!(given == shown, "{why}; {remedy}");
+        return Ok(Some((url, shown)));
+    }
+    let (why, compare) = advice!(INIT, "certificate", url, shown);
+    say(&format!("{why}\n{compare}"));
+    match ask.confirm_in_person("--fingerprint", &phrase!(INIT, "certificate/same"))? {
+        Some(true) => Ok(Some((url, shown))),
+        Some(false) => anyhow::bail!(phrase!(INIT, "certificate/strange", url)),
+        None => Ok(None),
+    }
+}
+
+/// The token's name and secret, once the host behind `door` has accepted them.
+async fn token(
+    args: &InitArgs,
+    door: Option<&(String, Fingerprint)>,
+    ask: &mut Questions,
+) -> anyhow::Result<Option<(String, Secret)>> {
+    if args.token_id.is_none() && ask.asks() {
+        let (why, how) = advice!(INIT, "token/needed");
+        say(&format!("{why} {how}"));
+    }
+    let text = phrase!(INIT, "token");
+    let question = Question {
+        flag: "--token-id",
+        text: &text,
+        given: args.token_id.as_deref(),
+        proposal: Some(USUAL_TOKEN),
+    };
+    let given = match (&args.token_file, &args.token_env) {
+        (Some(file), _) => Some(finding::secret_in_file(file)?),
+        (None, Some(variable)) => Some(finding::secret_in_variable(variable)?),
+        (None, None) => None,
+    };
+    loop {
+        let token = ask.text(question, finding::token_id)?;
+        let secret = match &given {
+            Some(secret) => Some(secret.clone()),
+            None => ask.secret("--token-file or --token-env", &phrase!(INIT, "secret"))?,
+        };
+        let Some((token, secret)) = token.zip(secret) else { return Ok(None) };
+        let Some((url, pin)) = door else { return Ok(None) };
+        match finding::accepted(url, *pin, &token, &secret).await {
+            Ok(secret) => return Ok(Some((token, secret))),
+            Err(why) => ask.again(given.is_some(), why)?,
+        }
+    }
+}
+
+/// A flag for an unknown host is probably a typing error.
+fn known_names(found: &Found, args: &InitArgs) -> anyhow::Result<()> {
+    for (flag, given) in [("--host", &args.hosts), ("--tier", &args.tiers), ("--mac", &args.macs)] {
+        for (at, (name, _)) in given.iter().enumerate() {
+            anyhow::ensure!(
+                given[..at].iter().all(|(before, _)| before != name),
+                phrase!(INIT, "flag/twice", flag, host = name)
+            );
+            anyhow::ensure!(
+                found.cluster.nodes.iter().any(|node| node.node == *name),
+                phrase!(INIT, "flag/unknown", flag, host = name, known = found.names())
+            );
+        }
+    }
+    Ok(())
+}
+
+/// The API address of each host; asked only if no proposed address shows the right certificate.
+async fn urls(
+    found: &Found,
+    args: &InitArgs,
+    ask: &mut Questions,
+) -> anyhow::Result<BTreeMap<String, String>> {
+    let mut urls = BTreeMap::new();
+    for node in &found.cluster.nodes {
+        let name = &node.node;
+        if node.local {
+            urls.insert(name.clone(), found.url.clone());
+            continue;
+        }
+        let given = of_host(&args.hosts, name);
+        let proposal = found.proposed_door(node);
+        if given.is_none()
+            && let Some(url) = &proposal
+            && node.online
+            && found.is_door_of(node, url).await.is_ok()
+        {
+            say(&phrase!(INIT, "door/found", host = name, url));
+            urls.insert(name.clone(), url.clone());
+            continue;
+        }
+        let (flag, text) = (format!("--host {name}=URL"), phrase!(INIT, "door", host = name));
+        let proposal = proposal.as_deref();
+        let question = Question { flag: &flag, text: &text, given, proposal };
+        while let Some(url) = ask.text(question, address::api)? {
+            let its = if node.online {
+                found.is_door_of(node, &url).await
+            } else {
+                finding::resolves(&url).await
+            };
+            match its {
+                Ok(()) => {
+                    urls.insert(name.clone(), url);
+                    break;
+                }
+                Err(why) => ask.again(given.is_some(), anyhow::Error::msg(why))?,
+            }
+        }
+    }
+    Ok(urls)
+}
+
+async fn here(
+    found: &Found,
+    args: &InitArgs,
+    ask: &mut Questions,
+) -> anyhow::Result<Option<Location>> {
+    let (proposal, why) = found.location().await;
+    say(&why);
+    let proposal = proposal.map(|location| location.to_string());
+    let question = Question {
+        flag: "--here",
+        text: &phrase!(INIT, "here"),
+        given: args.here.as_deref(),
+        proposal: proposal.as_deref(),
+    };
+    ask.text(question, |text| found.read_location(text))
+}
+
+fn tiers(
+    found: &Found,
+    here: Option<&Location>,
+    args: &InitArgs,
+    ask: &mut Questions,
+) -> anyhow::Result<BTreeMap<String, Tier>> {
+    let mut tiers = BTreeMap::new();
+    for node in &found.cluster.nodes {
+        let name = &node.node;
+        let (proposal, why) = found.proposed_tier(node, here);
+        let question = Question {
+            flag: &format!("--tier {name}=TIER"),
+            text: &phrase!(INIT, "tier", host = name, why),
+            given: of_host(&args.tiers, name),
+            proposal: Some(&proposal.to_string()),
+        };
+        // Without an answer the proposal is used, so that the questions that depend on it are
+        // reported in the same run.
+        let tier = ask.text(question, finding::tier)?.unwrap_or(proposal);
+        tiers.insert(name.clone(), tier);
+    }
+    anyhow::ensure!(
+        ask.unanswered() || tiers.values().any(|tier| *tier == Tier::Low),
+        phrase!(INIT, "tier/none_low")
+    );
+    Ok(tiers)
+}
+
+async fn macs(
+    found: &Found,
+    tiers: &BTreeMap<String, Tier>,
+    args: &InitArgs,
+    ask: &mut Questions,
+) -> anyhow::Result<BTreeMap<String, Vec<Mac>>> {
+    let mut macs = BTreeMap::new();
+    for node in &found.cluster.nodes {
+        let name = &node.node;
+        if tiers.get(name).is_none_or(|tier| *tier == Tier::Low) {
+            continue;
+        }
+        let given = of_host(&args.macs, name);
+        let (macs_found, why) = match given {
+            Some(_) => (Vec::new(), String::new()),
+            None => found.macs(node).await,
+        };
+        let proposal: Vec<String> = macs_found.iter().map(ToString::to_string).collect();
+        let proposal = Some(proposal.join(", ")).filter(|proposal| !proposal.is_empty());
+        let question = Question {
+            flag: &format!("--mac {name}=MAC"),
+            text: &phrase!(INIT, "mac", host = name, why, none = NONE),
+            given,
+            proposal: proposal.as_deref(),
+        };
+        let read = |text: &str| match text {
+            NONE => Ok(Vec::new()),
+            text => text.split(',').map(|mac| mac.trim().parse()).collect(),
+        };
+        if let Some(found) = ask.text(question, read)? {
+            macs.insert(name.clone(), found);
+        }
+    }
+    Ok(macs)
+}
+
+/// Whether hosts that are on now, and that `spot` did not wake, may be powered off too.
+fn rest_now(
+    found: &Found,
+    tiers: &BTreeMap<String, Tier>,
+    args: &InitArgs,
+    ask: &mut Questions,
+) -> anyhow::Result<bool> {
+    let rests = |node: &&NodeFound| tiers.get(&node.node).is_some_and(|tier| *tier != Tier::Low);
+    let on: Vec<&str> = found
+        .cluster
+        .nodes
+        .iter()
+        .filter(|node| node.online)
+        .filter(rests)
+        .map(|node| node.node.as_str())
+        .collect();
+    let given = match args.rest_now.as_deref() {
+        Some(text) => {
+            Some(questions::yes_or_no(text).map_err(anyhow::Error::msg).context("--rest-now")?)
+        }
+        None => None,
+    };
+    if on.is_empty() {
+        return Ok(given.unwrap_or(false));
+    }
+    let hosts = format!("{} {}", list(&on), if on.len() == 1 { "is" } else { "are" });
+    let question = phrase!(INIT, "rest_now", hosts);
+    Ok(ask.decide("--rest-now", &question, given)?.unwrap_or(false))
+}
+
+/// A simulated cluster receives magic packets at an address of its own.
+fn wake_only(
+    found: &Found,
+    args: &InitArgs,
+    ask: &mut Questions,
+) -> anyhow::Result<Option<SocketAddr>> {
+    if !found.on_loopback() && args.wake_only.is_none() {
+        return Ok(None);
+    }
+    let question = Question {
+        flag: "--wake-only",
+        text: &phrase!(INIT, "wake_only"),
+        given: args.wake_only.as_deref(),
+        proposal: None,
+    };
+    let read = |text: &str| match text {
+        NONE => Ok(None),
+        text => {
+            address::socket(text).map(Some).ok_or_else(|| format!("`{text}` is not ADDRESS:PORT"))
+        }
+    };
+    Ok(ask.text(question, read)?.flatten())
+}
+
+async fn clock(args: &InitArgs, found: &Found) -> anyhow::Result<bool> {
+    match args.clock.as_deref() {
+        Some("trust") => Ok(true),
+        Some("check") => Ok(false),
+        Some(other) => anyhow::bail!(phrase!(INIT, "clock/odd", text = other)),
+        // On a simulated cluster a wrong clock does no harm.
+        None => {
+            let state = RealClock::new(false).ask_state().await;
+            Ok(state != ClockState::Synchronised && found.on_loopback())
+        }
+    }
+}
+
+fn timezone(args: &InitArgs) -> anyhow::Result<String> {
+    match &args.timezone {
+        Some(name) => {
+            let zone = zones::zone(name).and_then(|zone| zone.iana_name().map(str::to_owned));
+            zone.with_context(|| {
+                let meant = zones::meant(name).unwrap_or_else(|| "Europe/Berlin".into());
+                phrase!(INIT, "timezone/odd", text = name, meant)
+            })
+        }
+        None => {
+            let own = TimeZone::system().iana_name().map(str::to_owned);
+            Ok(own.filter(|name| zones::zone(name).is_some()).unwrap_or_else(|| "UTC".into()))
+        }
+    }
+}

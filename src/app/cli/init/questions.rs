@@ -1,0 +1,262 @@
+//! Questions to the user, each with the flag that answers it in advance.
+//!
+//! At a terminal, every question without a flag is asked, and Enter accepts the proposal. Without a
+//! terminal `--yes` accepts the proposals; all remaining questions are reported at once, by the
+//! names of their flags.
+//!
+//! **Does not know:** what the answers are for.
+
+use std::io::{BufRead, IsTerminal, Write};
+
+use nix::sys::termios::{self, LocalFlags, SetArg};
+
+use crate::cli::output::{Sheet, plain};
+use spot_pve::Secret;
+use spot_messages::{advice, phrase};
+
+/// A secret of PVE has 36 characters.
+const SECRET_AT_MOST_BYTES: usize = 4_096;
+
+pub(super) struct Questions {
+    terminal: bool,
+    yes: bool,
+    missing: Vec<String>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Question<'a> {
+    pub flag: &'a str,
+    pub text: &'a str,
+    /// The value of the flag.
+    pub given: Option<&'a str>,
+    pub proposal: Option<&'a str>,
+}
+
+impl Questions {
+    pub(super) fn new(yes: bool) -> Questions {
+        Questions { terminal: std::io::stdin().is_terminal(), yes, missing: Vec::new() }
+    }
+
+    /// Whether questions can be asked at a terminal.
+    pub(super) fn asks(&self) -> bool {
+        self.terminal && !self.yes
+    }
+
+    pub(super) fn missing(&mut self, flag: &str) {
+        self.missing.push(flag.to_owned());
+    }
+
+    pub(super) fn unanswered(&self) -> bool {
+        !self.missing.is_empty()
+    }
+
+    /// Ends the command with exit code 2 if questions without an answer remain.
+    pub(super) fn all_answered(&self) -> anyhow::Result<()> {
+        if self.missing.is_empty() {
+            return Ok(());
+        }
+        let (why, or) = advice!(INIT, "no_terminal");
+        anyhow::bail!("{why}\n  {}\n{or}", self.missing.join("\n  "))
+    }
+
+    /// `None`: there was no answer, which [`Questions::all_answered`] reports later.
+    pub(super) fn text<T>(
+        &mut self,
+        question: Question<'_>,
+        read: impl Fn(&str) -> Result<T, String>,
+    ) -> anyhow::Result<Option<T>> {
+        let Question { flag, text, given, proposal } = question;
+        if let Some(given) = given {
+            let name = flag.split(' ').next().unwrap_or(flag);
+            return read(given).map(Some).map_err(|why| anyhow::anyhow!("{name}: {why}"));
+        }
+        if let (true, Some(proposal)) = (self.yes, proposal) {
+            return read(proposal).map(Some).map_err(anyhow::Error::msg);
+        }
+        if !self.terminal {
+            self.missing(flag);
+            return Ok(None);
+        }
+        loop {
+            let offer = proposal.map(|one| format!(" [{one}]")).unwrap_or_default();
+            prompt(&format!("{text}{offer}: "))?;
+            let answer = line()?;
+            let answer = match (answer.trim(), proposal) {
+                ("", Some(proposal)) => proposal.to_owned(),
+                (answer, _) => answer.to_owned(),
+            };
+            if answer.is_empty() {
+                prompt(&format!("  {}\n", phrase!(INIT, "needed")))?;
+                continue;
+            }
+            match read(&answer) {
+                Ok(value) => return Ok(Some(value)),
+                Err(why) => prompt(&format!("  {why}\n"))?,
+            }
+        }
+    }
+
+    /// After a wrong answer: at a terminal the question is asked again, a wrong flag ends the
+    /// command.
+    pub(super) fn again(&self, given: bool, why: anyhow::Error) -> anyhow::Result<()> {
+        if given || !self.asks() { Err(why) } else { prompt(&format!("  {why:#}\n")) }
+    }
+
+    /// A yes-or-no choice; `--yes` accepts the proposal, which is no.
+    pub(super) fn decide(
+        &mut self,
+        flag: &str,
+        text: &str,
+        given: Option<bool>,
+    ) -> anyhow::Result<Option<bool>> {
+        match (given, self.yes) {
+            (Some(given), _) => Ok(Some(given)),
+            (None, true) => Ok(Some(false)),
+            (None, false) => self.yes_or_no(flag, text),
+        }
+    }
+
+    /// Yes or no, only by a person at a terminal.
+    pub(super) fn confirm_in_person(
+        &mut self,
+        flag: &str,
+        text: &str,
+    ) -> anyhow::Result<Option<bool>> {
+        self.yes_or_no(flag, text)
+    }
+
+    fn yes_or_no(&mut self, flag: &str, text: &str) -> anyhow::Result<Option<bool>> {
+        if !self.terminal {
+            self.missing(flag);
+            return Ok(None);
+        }
+        loop {
+            prompt(&format!("{text} [y/N] "))?;
+            let answer = line()?;
+            match answer.trim() {
+                "" => return Ok(Some(false)),
+                answer => match yes_or_no(answer) {
+                    Ok(said) => return Ok(Some(said)),
+                    Err(why) => prompt(&format!("  {why}\n"))?,
+                },
+            }
+        }
+    }
+
+    /// Reads a secret without echo.
+    pub(super) fn secret(&mut self, flag: &str, text: &str) -> anyhow::Result<Option<Secret>> {
+        if !self.terminal {
+            self.missing(flag);
+            return Ok(None);
+        }
+        loop {
+            let typed = unseen(&format!("{text}: "))?;
+            prompt("\n")?;
+            if !typed.is_empty() {
+                return Ok(Some(Secret::new(typed)));
+            }
+        }
+    }
+}
+
+pub(super) fn yes_or_no(text: &str) -> Result<bool, String> {
+    match text.to_lowercase().as_str() {
+        "y" | "yes" => Ok(true),
+        "n" | "no" => Ok(false),
+        _ => Err(format!("`{text}` is neither yes nor no")),
+    }
+}
+
+fn prompt(text: &str) -> anyhow::Result<()> {
+    let mut err = std::io::stderr();
+    err.write_all(wrapped(text).as_bytes())?;
+    Ok(err.flush()?)
+}
+
+/// One line, wrapped between words at the terminal's width. Trailing whitespace is kept: a line
+/// break, or the space before the answer. Names from the cluster may contain anything.
+pub(super) fn wrapped(text: &str) -> String {
+    let end = &text[text.trim_end().len()..];
+    let indent = &text[..text.len() - text.trim_start().len()];
+    let sheet = Sheet::stdout(crate::cli::now());
+    sheet.wrapped(indent, indent, &plain(text.trim())) + end
+}
+
+fn line() -> anyhow::Result<String> {
+    let mut answer = String::new();
+    if std::io::stdin().lock().read_line(&mut answer)? == 0 {
+        anyhow::bail!(phrase!(INIT, "ended"));
+    }
+    Ok(answer)
+}
+
+/// Reads one line from the terminal without echo. The terminal neither shows nor interprets input
+/// from the question on, because the secret may be pasted at once, and Ctrl-C must not end the
+/// program and leave the terminal without echo.
+fn unseen(question: &str) -> anyhow::Result<String> {
+    let stdin = std::io::stdin();
+    let before = termios::tcgetattr(&stdin)?;
+    let mut mute = before.clone();
+    mute.local_flags &= !(LocalFlags::ECHO | LocalFlags::ICANON | LocalFlags::ISIG);
+    termios::tcsetattr(&stdin, SetArg::TCSANOW, &mute)?;
+    let typed = prompt(question).and_then(|()| until_enter(stdin.lock()));
+    termios::tcsetattr(&stdin, SetArg::TCSANOW, &before)?;
+    typed
+}
+
+fn until_enter(from: impl BufRead) -> anyhow::Result<String> {
+    const CTRL_C: u8 = 3;
+    const CTRL_D: u8 = 4;
+    const CTRL_U: u8 = 21;
+    const ERASE: [u8; 2] = [8, 127];
+    let mut typed = Vec::new();
+    for byte in from.bytes() {
+        match byte? {
+            b'\n' | b'\r' => return Ok(String::from_utf8(typed)?.trim().to_owned()),
+            CTRL_C | CTRL_D => anyhow::bail!(phrase!(INIT, "given_up")),
+            CTRL_U => typed.clear(),
+            byte if ERASE.contains(&byte) => {
+                typed.pop();
+            }
+            byte => typed.push(byte),
+        }
+        anyhow::ensure!(typed.len() <= SECRET_AT_MOST_BYTES, phrase!(INIT, "secret/long"));
+    }
+    anyhow::bail!(phrase!(INIT, "ended"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_secret_can_be_corrected_while_typing() {
+        let typed = |bytes: &[u8]| until_enter(bytes);
+        assert_eq!(typed(b"secreX\x7ft\n").unwrap(), "secret");
+        assert_eq!(typed(b"wrong\x15right\r").unwrap(), "right");
+        assert!(typed(b"sec\x03").unwrap_err().to_string().contains("given up"));
+        assert!(typed(b"sec").is_err());
+    }
+
+    #[test]
+    fn without_a_terminal_all_open_questions_are_listed() {
+        let mut ask = Questions { terminal: false, yes: false, missing: Vec::new() };
+        let question = |flag, given, proposal| Question { flag, text: "?", given, proposal };
+        let plain = |text: &str| Ok::<_, String>(text.to_owned());
+        assert_eq!(ask.text(question("--a", Some("x"), None), plain).unwrap().unwrap(), "x");
+        assert_eq!(ask.text(question("--b", None, Some("y")), plain).unwrap(), None);
+        assert_eq!(ask.decide("--c", "?", None).unwrap(), None);
+        assert_eq!(ask.confirm_in_person("--d", "?").unwrap(), None);
+        let said = ask.all_answered().unwrap_err().to_string();
+        assert!(said.contains("--b\n  --c\n  --d") && !said.contains("--a"), "{said}");
+
+        let mut yes = Questions { terminal: false, yes: true, missing: Vec::new() };
+        assert_eq!(yes.text(question("--b", None, Some("y")), plain).unwrap().unwrap(), "y");
+        assert_eq!(yes.decide("--c", "?", None).unwrap(), Some(false));
+        assert_eq!(
+            yes.confirm_in_person("--d", "?").unwrap(),
+            None,
+            "--yes vouches for no certificate"
+        );
+    }
+}

@@ -1,0 +1,111 @@
+//! Builds the real cluster from `spot.yaml` and the policies, for every command that contacts it
+//! directly: `run`, `quorum`, `doctor`, and commands without a running service.
+//!
+//! **Does not know:** what is done with it.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::Context;
+
+use spot_model::{HostName, Observation, Question};
+use crate::config::Config;
+use spot_policy::Policy;
+use spot_pve::{Calls, Counted, Live, TlsTransport};
+use spot_backend::{Clock, Site};
+use crate::io::wol::Sockets;
+
+/// The cluster of `spot.yaml`, with its calls counted.
+type Reached<C> = Live<Counted<TlsTransport>, Sockets, C>;
+
+/// The journal's name in the state folder.
+const JOURNAL: &str = "journal.db";
+
+/// Reads `spot.yaml`; reports all errors, each with its line.
+pub fn config(path: &Path) -> anyhow::Result<Config> {
+    there(path)?;
+    Config::read(path).map_err(describe)
+}
+
+/// The same for commands that only contact the service: the secrets may be unreadable for this
+/// user, or in the service's own environment.
+pub fn config_without_secrets(path: &Path) -> anyhow::Result<Config> {
+    there(path)?;
+    Config::read_without_secrets(path).map_err(describe)
+}
+
+fn there(path: &Path) -> anyhow::Result<()> {
+    let absent =
+        std::fs::metadata(path).is_err_and(|why| why.kind() == std::io::ErrorKind::NotFound);
+    anyhow::ensure!(
+        !absent,
+        "{} does not exist: name yours with --config FILE, or make one with `spot init`",
+        path.display()
+    );
+    Ok(())
+}
+
+fn describe(faults: Vec<String>) -> anyhow::Error {
+    match faults.as_slice() {
+        [one] => anyhow::anyhow!("{one}"),
+        many => anyhow::anyhow!("spot.yaml has {} faults:\n  {}", many.len(), many.join("\n  ")),
+    }
+}
+
+pub fn journal(config: &Config) -> PathBuf {
+    config.state.join(JOURNAL)
+}
+
+/// The cluster as configured in `spot.yaml`; `policy` has PVE's names of its hosts.
+pub fn site<C: Clock>(
+    config: &Config,
+    policy: Option<&Policy>,
+    clock: C,
+) -> anyhow::Result<Reached<C>> {
+    Ok(counted(config, policy, clock)?.0)
+}
+
+/// One observation, with the answers to `questions` that arrive `within` this time.
+pub async fn look<C: Clock>(
+    site: &mut Reached<C>,
+    questions: &[Question],
+    within: Duration,
+) -> Observation {
+    let deadline = site.now().plus(within);
+    let mut seen = site.observe(questions).await;
+    // Some questions can be asked only after the first observation, and need another round.
+    for _ in 0..2 {
+        let open = questions.iter().filter(|question| !seen.answers.contains_key(question));
+        let open: Vec<Question> = open.cloned().collect();
+        if seen.quorate.is_some() && open.is_empty() || site.now() >= deadline {
+            break;
+        }
+        site.answered(deadline).await;
+        seen = site.observe(&open).await;
+    }
+    seen
+}
+
+/// The same, with the number of its calls.
+pub fn counted<C: Clock>(
+    config: &Config,
+    policy: Option<&Policy>,
+    clock: C,
+) -> anyhow::Result<(Reached<C>, Calls)> {
+    let transport = TlsTransport::new(config)
+        .map_err(anyhow::Error::msg)
+        .context("cannot prepare the connections to the cluster")?;
+    let transport = Counted::new(transport);
+    let calls = transport.calls();
+    let nodes: BTreeMap<HostName, String> = policy
+        .into_iter()
+        .flat_map(|policy| policy.hosts())
+        .filter(|(name, _)| !config.beside.machines.contains_key(*name))
+        .map(|(name, host)| (name.clone(), host.node.clone()))
+        .collect();
+    let keys = config.clone();
+    let passwords = move |name: &str| Ok(keys.credential(name)?.reveal().to_owned());
+    let waker = Sockets::new(config.wake_only.clone(), passwords);
+    Ok((Live::new(transport, waker, clock, config.endpoints(&nodes)), calls))
+}

@@ -1,0 +1,188 @@
+//! The progress of commands, in lines: what the service says of them, and the entries of its
+//! journal that belong to them.
+//!
+//! **Does not know:** sockets, terminals, when a command is done. The service judges that.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use spot_model::HostName;
+use spot_planner::status::{CommandShown, CommandState, EntryShown, Status};
+use spot_messages::{EntryKind, about, phrase, text};
+
+/// Follows commands until each has ended or been refused.
+#[derive(Debug)]
+pub struct Progress {
+    follow: Vec<String>,
+    /// As last told by the service.
+    known: BTreeMap<String, CommandShown>,
+}
+
+impl Progress {
+    /// `follow`: the commands as the service named them in its reply.
+    pub fn new(follow: Vec<String>) -> Progress {
+        Progress { follow, known: BTreeMap::new() }
+    }
+
+    /// What the service newly says of them, one line each.
+    pub fn take(&mut self, status: &Status) -> Vec<String> {
+        let mut lines = Vec::new();
+        // A service that has just started does not know yet how far they are.
+        let Some(told) = &status.commands else { return lines };
+        for id in std::mem::take(&mut self.follow) {
+            let before = self.known.get(&id);
+            let told = told.iter().find(|one| one.id == id).cloned();
+            // Without any report it was over as soon as it had begun.
+            let one = told.or_else(|| before.cloned().map(|one| over(one, status.at)));
+            let Some(one) = one else { continue };
+            let news = before.is_none_or(|before| before.sentence != one.sentence);
+            let goes_on = matches!(one.state, CommandState::UnderWay | CommandState::Done);
+            lines.extend((news && goes_on).then(|| advised(&one)));
+            self.known.insert(id.clone(), one);
+            self.follow.push(id);
+        }
+        lines
+    }
+
+    /// The line of an entry, if it concerns them.
+    pub fn entry(&self, entry: &EntryShown) -> Option<String> {
+        let named = |host: &HostName| {
+            entry.host.iter().chain(entry.moved.iter().flatten()).any(|it| it == host)
+        };
+        let its = |one: &CommandShown| {
+            let guest = one.guest.is_none() || entry.guest.is_none() || one.guest == entry.guest;
+            guest && named(&one.host)
+        };
+        let told = EntryKind::OF_COMMANDS.contains(&entry.kind) && self.known.values().any(its);
+        told.then(|| entry.describe())
+    }
+
+    /// One short line with the present step, which a terminal overwrites.
+    pub fn standing(&self, now: Timestamp) -> String {
+        let goes_on = self.known.values().filter(|one| one.state == CommandState::UnderWay);
+        let one = |one: &CommandShown| {
+            let since = Duration::try_from(now.duration_since(one.since)).unwrap_or_default();
+            format!("{} ({})", one.sentence, about(since))
+        };
+        goes_on.map(one).collect::<Vec<_>>().join(" · ")
+    }
+
+    /// Those that were not done, once none is under way any more.
+    pub fn undone(&self) -> Option<Vec<&CommandShown>> {
+        let all: Option<Vec<&CommandShown>> =
+            self.follow.iter().map(|id| self.known.get(id)).collect();
+        let all = all.filter(|all| all.iter().all(|one| one.state != CommandState::UnderWay))?;
+        Some(all.into_iter().filter(|one| one.state != CommandState::Done).collect())
+    }
+
+    pub fn hosts(&self) -> impl Iterator<Item = &HostName> {
+        self.known.values().map(|one| &one.host)
+    }
+}
+
+/// The sentence of a command, with what helps.
+fn advised(one: &CommandShown) -> String {
+    let advice = Some(&one.remedy).filter(|remedy| !remedy.is_empty());
+    advice.map_or_else(|| one.sentence.clone(), |remedy| format!("{} → {remedy}", one.sentence))
+}
+
+/// A command that the service no longer knows: it ended while nobody listened.
+fn over(one: CommandShown, at: Timestamp) -> CommandShown {
+    if one.over() {
+        return one;
+    }
+    let remedy = text!(COMMANDS, "ended/see", host = one.host);
+    CommandShown { remedy, ..one.now(at, CommandState::Cancelled, phrase!(COMMANDS, "ended")) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use spot_model::Vmid;
+    use spot_planner::status::CommandWant;
+
+    fn at(seconds: i64) -> Timestamp {
+        Timestamp::from_second(1_800_000_000 + seconds).unwrap()
+    }
+
+    fn command(state: CommandState, sentence: &str) -> CommandShown {
+        CommandShown {
+            id: "up host3 anna".into(),
+            want: CommandWant::Up,
+            by: Some("anna".into()),
+            host: "host3".into(),
+            guest: None,
+            since: at(0),
+            state,
+            at: at(0),
+            sentence: sentence.into(),
+            remedy: "".into(),
+            until: None,
+            hold: None,
+            undoable: false,
+        }
+    }
+
+    fn status(commands: Option<Vec<CommandShown>>) -> Status {
+        Status { commands, ..Status::blank(at(40)) }
+    }
+
+    #[test]
+    fn each_sentence_of_the_service_is_told_once_across_a_restart() {
+        let mut progress = Progress::new(vec!["up host3 anna".into()]);
+        let waking = || command(CommandState::UnderWay, "waking host3");
+        let others = CommandShown { id: "down host2".into(), ..waking() };
+        assert_eq!(progress.take(&status(Some(vec![others, waking()]))), ["waking host3"]);
+        assert_eq!(progress.standing(at(40)), "waking host3 (40 s)");
+        // The service has just started again, and then goes on.
+        assert!(progress.take(&status(None)).is_empty());
+        assert!(progress.take(&status(Some(vec![waking()]))).is_empty());
+        assert!(progress.undone().is_none());
+        let done = command(CommandState::Done, "host3 is on and ready");
+        assert_eq!(progress.take(&status(Some(vec![done]))), ["host3 is on and ready"]);
+        assert_eq!(progress.undone(), Some(vec![]));
+    }
+
+    #[test]
+    fn a_command_that_the_service_no_longer_knows_is_over() {
+        let mut progress = Progress::new(vec!["up host3 anna".into()]);
+        progress.take(&status(Some(vec![command(CommandState::UnderWay, "waking host3")])));
+        progress.take(&status(Some(vec![])));
+        let undone = progress.undone().expect("nothing is under way");
+        assert_eq!(undone[0].state, CommandState::Cancelled);
+    }
+
+    #[test]
+    fn only_entries_of_its_host_and_guest_are_told() {
+        let mut progress = Progress::new(vec!["up host3 anna".into()]);
+        let guest = Some(Vmid(201));
+        let desktop = CommandShown { guest, ..command(CommandState::UnderWay, "waking host3") };
+        progress.take(&status(Some(vec![desktop])));
+        let moved = |from: &str, to: &str| Some([from.into(), to.into()]);
+        for (kind, host, guest, moved, told) in [
+            ("host_ready", Some("host3"), None, None, true),
+            ("host_ready", Some("host2"), None, None, false),
+            ("guest_moved", None, Some(Vmid(201)), moved("host1", "host3"), true),
+            ("guest_moved", None, Some(Vmid(201)), moved("host3", "host1"), true),
+            ("guest_moved", None, Some(Vmid(202)), moved("host1", "host3"), false),
+            ("progress", Some("host3"), None, None, false),
+        ] {
+            let entry = EntryShown {
+                seq: 1,
+                at: at(1),
+                who: "spot".into(),
+                kind: kind.into(),
+                sentence: "it may name host3 in passing".into(),
+                host: host.map(HostName::from),
+                guest,
+                moved,
+                undertaking: None,
+                begins: None,
+                packets: false,
+            };
+            assert_eq!(progress.entry(&entry).is_some(), told, "{entry:?}");
+        }
+    }
+}

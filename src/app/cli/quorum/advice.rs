@@ -1,0 +1,377 @@
+//! `spot quorum --advise`: which changes of corosync.conf allow hosts to be off as the policies
+//! require, and how to apply them safely. It never applies anything.
+//!
+//! With `--what-if FILE` the advice is for the nodes of that file, and no cluster is needed.
+//! Otherwise the members are asked for their reports.
+//!
+//! **Does not know:** how the advice is found.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use serde::Serialize;
+
+use super::super::output::{Sheet, Style, plain, table};
+use super::super::place::Place;
+use super::super::{Exit, QuorumArgs, check, output};
+use super::whatif;
+use spot_model::quorum::advise::{Advice, Change, Home, How, Remedy, advise, change_steps};
+use spot_model::quorum::conf::{Algorithm, Conf};
+use spot_model::quorum::{diff, foresight};
+use spot_model::{Evidence, HostName};
+use crate::config::Config;
+use spot_policy::Policy;
+use spot_policy::votes::off_together;
+use spot_messages::phrase;
+
+#[derive(Serialize)]
+struct Document {
+    version: u32,
+    cluster: Option<String>,
+    hosts: Vec<Votes>,
+    /// The smallest sets of hosts that the policies leave on.
+    awake: Vec<Vec<HostName>>,
+    reserve: u32,
+    /// The sets that would not keep the quorum with the present votes, without and with the
+    /// reserve.
+    failing: Vec<Vec<HostName>>,
+    failing_with_reserve: Vec<Vec<HostName>>,
+    without_reserve: Told,
+    with_reserve: Told,
+    other: Option<Told>,
+    apply: Vec<String>,
+    warnings: Vec<Warned>,
+}
+
+#[derive(Serialize)]
+struct Votes {
+    name: HostName,
+    votes: u32,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "lowercase")]
+enum Kind {
+    Nothing,
+    Votes,
+    Qdevice,
+    Impossible,
+}
+
+#[derive(Serialize)]
+struct Told {
+    kind: Kind,
+    sentence: String,
+    hosts: Vec<Votes>,
+    device: Option<Device>,
+    cost: Option<String>,
+    /// In this order; empty if nothing changes.
+    steps: Vec<Step>,
+}
+
+/// One change of corosync.conf.
+#[derive(Serialize)]
+struct Step {
+    sentence: String,
+    /// PVE's command that changes the file; `null` if it must be edited.
+    command: Option<String>,
+    /// The resulting changes of the file.
+    diff: String,
+}
+
+#[derive(Serialize)]
+struct Device {
+    algorithm: &'static str,
+    votes: Option<u32>,
+}
+
+#[derive(Serialize)]
+struct Warned {
+    code: &'static str,
+    sentence: String,
+}
+
+/// Advice for the nodes of a what-if file.
+pub(super) fn from_file(config: &Place, args: &QuorumArgs, file: &Path) -> anyhow::Result<Exit> {
+    let (whatif, text) = whatif::read(file)?;
+    let conf = whatif.conf;
+    let policy = check::valid_at(config, args.policies.as_deref())?;
+    let text = text.unwrap_or_else(|| diff::sketch(&conf));
+    let home = home(&policy, conf, false, None);
+    tell(args, None, &home, &text)
+}
+
+/// Advice for the present cluster.
+pub(super) async fn live(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> {
+    let policy = match args.policies.as_deref() {
+        Some(path) => check::valid(path)?,
+        None => check::in_force(config)?,
+    };
+    let seen = super::reports(config, &policy).await?;
+    let view = super::View::new(config, &policy, &seen);
+    let Some((_, any)) = view.evidence.first_key_value() else {
+        anyhow::bail!(phrase!(QUORUM, "no_report", why = view.gaps.join("; ")));
+    };
+    let Some(conf) = foresight::conf(&any.conf) else {
+        anyhow::bail!(phrase!(QUORUM, "unknown_option"));
+    };
+    let shared = seen.storages.iter().any(|storage| storage.shared);
+    let inside = server_inside(any, &view);
+    let mut home = home(&policy, conf, shared, inside);
+    home.server = any.conf.device.as_ref().and_then(|device| device.server.clone());
+    tell(args, seen.cluster.clone(), &home, &any.conf.text)
+}
+
+/// Where the QDevice's server runs, if that is inside the cluster.
+fn server_inside(any: &Evidence, view: &super::View) -> Option<String> {
+    let device = any.conf.device.as_ref()?;
+    if let Some(host) = view.bounds.qnetd_on.first() {
+        return Some(host.to_string());
+    }
+    let server = device.server.as_ref()?;
+    let reported = view.evidence.iter().find(|(_, one)| one.addresses.contains(server));
+    let named = any.conf.addresses.iter().find(|(_, addresses)| addresses.contains(server));
+    reported.map(|(host, _)| host.to_string()).or_else(|| named.map(|(node, _)| node.clone()))
+}
+
+fn home(policy: &Policy, conf: Conf, shared_storage: bool, server_inside: Option<String>) -> Home {
+    let all: BTreeSet<HostName> = conf.nodes.values().map(|node| node.name.clone()).collect();
+    // corosync.conf contains PVE's names.
+    let node =
+        |host: &HostName| HostName::new(policy.host(host).map_or(host.as_str(), |one| &one.node));
+    let awake = off_together(policy, crate::cli::now())
+        .into_iter()
+        .map(|asleep| {
+            let asleep: BTreeSet<HostName> = asleep.into_iter().map(node).collect();
+            all.difference(&asleep).cloned().collect()
+        })
+        .collect();
+    Home { conf, awake, spare: policy.quorum().spare, shared_storage, server_inside, server: None }
+}
+
+fn tell(
+    args: &QuorumArgs,
+    cluster: Option<String>,
+    home: &Home,
+    text: &str,
+) -> anyhow::Result<Exit> {
+    let advice = advise(home);
+    let document = document(cluster, home, &advice, text);
+    if args.look.json {
+        output::json(&document)?
+    } else {
+        output::raw(draw(&Sheet::stdout(super::super::now()), &document).as_bytes())?;
+    }
+    Ok(Exit::Yes)
+}
+
+fn document(cluster: Option<String>, home: &Home, advice: &Advice, text: &str) -> Document {
+    let lists = |sets: &[BTreeSet<HostName>]| -> Vec<Vec<HostName>> {
+        sets.iter().map(|set| set.iter().cloned().collect()).collect()
+    };
+    let with_reserve = describe(&home.conf, &advice.with_spare, text);
+    let without_reserve = describe(&home.conf, &advice.without_spare, text);
+    let other = advice.other.as_ref().map(|change| changed(&home.conf, change, text));
+    let apply = apply([&with_reserve, &without_reserve].into_iter().chain(&other));
+    let warned = |warning: &spot_model::quorum::advise::Warning| Warned {
+        code: warning.code,
+        sentence: warning.sentence.clone(),
+    };
+    Document {
+        version: 1,
+        cluster,
+        hosts: hosts(&home.conf),
+        awake: lists(&advice.awake),
+        reserve: home.spare,
+        failing: lists(&advice.failing),
+        failing_with_reserve: lists(&advice.failing_with_spare),
+        without_reserve,
+        with_reserve,
+        other,
+        apply,
+        warnings: advice.warnings.iter().map(warned).collect(),
+    }
+}
+
+fn hosts(conf: &Conf) -> Vec<Votes> {
+    let one = |node: &spot_model::quorum::conf::NodeConf| Votes {
+        name: node.name.clone(),
+        votes: node.votes,
+    };
+    conf.nodes.values().map(one).collect()
+}
+
+fn describe(conf: &Conf, remedy: &Remedy, text: &str) -> Told {
+    let plain = |kind, sentence: &str| Told {
+        kind,
+        sentence: sentence.to_owned(),
+        hosts: hosts(conf),
+        device: None,
+        cost: None,
+        steps: Vec::new(),
+    };
+    match remedy {
+        Remedy::Nothing => plain(Kind::Nothing, &phrase!(QUORUM, "advice/nothing")),
+        Remedy::Impossible(why) => plain(Kind::Impossible, why),
+        Remedy::Change(change) => changed(conf, change, text),
+    }
+}
+
+fn changed(from: &Conf, change: &Change, text: &str) -> Told {
+    let (steps, sentence) = match steps(from, change, text) {
+        Ok(steps) => (steps, change.sentence.clone()),
+        Err(why) => (Vec::new(), phrase!(QUORUM, "advice/no_diff", change = change.sentence, why)),
+    };
+    let name = |algorithm| match algorithm {
+        Algorithm::Ffsplit => "ffsplit",
+        Algorithm::Lms => "lms",
+    };
+    Told {
+        kind: if change.device.is_some() { Kind::Qdevice } else { Kind::Votes },
+        sentence,
+        hosts: hosts(&change.conf),
+        device: change
+            .device
+            .map(|one| Device { algorithm: name(one.algorithm), votes: one.votes }),
+        cost: change.cost.clone(),
+        steps,
+    }
+}
+
+fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<Step>, String> {
+    let (mut now, mut text) = (from.clone(), text.to_owned());
+    let mut steps = Vec::new();
+    for change_step in change_steps(from, &change.conf) {
+        let changed = diff::change(&text, &now, &change_step.conf)?;
+        let algorithm = |conf: &Conf| conf.device.map(|device| device.algorithm);
+        let other_algorithm =
+            now.device.is_some() && algorithm(&now) != algorithm(&change_step.conf);
+        let (sentence, command) = match change_step.how {
+            // The QDevice's server does not allow different algorithms within one cluster.
+            How::ByHand if other_algorithm => (phrase!(QUORUM, "step/algorithm"), None),
+            How::ByHand => (phrase!(QUORUM, "step/edit"), None),
+            How::Remove => {
+                (phrase!(QUORUM, "step/remove"), Some("pvecm qdevice remove".to_owned()))
+            }
+            How::SetUp { forced } => (
+                phrase!(QUORUM, "step/set_up"),
+                Some(format!(
+                    "pvecm qdevice setup ADDRESS-OF-THE-QDEVICE{}",
+                    if forced { " --force" } else { "" }
+                )),
+            ),
+        };
+        let diff = match command {
+            None => changed.diff,
+            // PVE's command changes the file itself, not a copy.
+            Some(_) => changed.diff.replacen("corosync.conf.new", "corosync.conf", 1),
+        };
+        steps.push(Step { sentence, command, diff });
+        (now, text) = (change_step.conf, changed.text);
+    }
+    Ok(steps)
+}
+
+/// Instructions for every step: the procedure of PVE's manual for changes of corosync.conf, and
+/// known pitfalls.
+fn apply<'t>(advised: impl Iterator<Item = &'t Told>) -> Vec<String> {
+    let steps: Vec<&Step> = advised.flat_map(|told| &told.steps).collect();
+    if steps.is_empty() {
+        return Vec::new();
+    }
+    let mut said = vec![phrase!(QUORUM, "apply/all_on")];
+    if steps.iter().any(|step| step.command.is_some()) {
+        said.push(phrase!(QUORUM, "apply/device"));
+    }
+    if steps.iter().any(|step| step.command.is_none()) {
+        said.push(phrase!(QUORUM, "apply/copy"));
+        said.push(phrase!(QUORUM, "apply/compare"));
+        said.push(phrase!(QUORUM, "apply/activate"));
+    }
+    said.push(phrase!(QUORUM, "apply/verify"));
+    said
+}
+
+fn named(sets: &[Vec<HostName>]) -> String {
+    let one = |set: &Vec<HostName>| match set.as_slice() {
+        [] => "none".to_owned(),
+        hosts => hosts.iter().map(HostName::as_str).collect::<Vec<_>>().join(" + "),
+    };
+    sets.iter().map(one).collect::<Vec<_>>().join("; ")
+}
+
+fn draw(sheet: &Sheet, document: &Document) -> String {
+    let mut out = String::new();
+    let spare = document.reserve;
+    let mut say = |text: String| {
+        out += &format!("{}\n", sheet.wrapped("", "", &plain(&text)));
+    };
+    say(phrase!(QUORUM, "awake", sets = named(&document.awake)));
+    match document.failing.as_slice() {
+        [] => say(phrase!(QUORUM, "awake/good")),
+        failing => say(phrase!(QUORUM, "awake/failing", sets = named(failing))),
+    }
+    if document.reserve > 0 {
+        match document.failing_with_reserve.as_slice() {
+            [] => say(phrase!(QUORUM, "awake/spare", spare)),
+            failing => say(phrase!(QUORUM, "awake/no_spare", spare, sets = named(failing))),
+        }
+    }
+    for warning in &document.warnings {
+        let mark = sheet.style(Style::Red, "!");
+        out +=
+            &format!("\n{}", sheet.wrapped(&format!("{mark}  "), "   ", &plain(&warning.sentence)));
+    }
+    if !document.warnings.is_empty() {
+        out.push('\n');
+    }
+    if document.reserve > 0 {
+        out += &section(sheet, "Without the spare", &document.without_reserve);
+        out += &section(sheet, "With the spare", &document.with_reserve);
+    } else {
+        out += &section(sheet, "Advice", &document.with_reserve);
+    }
+    if let Some(other) = &document.other {
+        out += &section(sheet, "Alternative", other);
+    }
+    if !document.apply.is_empty() {
+        out += &format!("\n{}\n", sheet.style(Style::Bold, "How to apply it (spot never does)"));
+        for (number, step) in (1..).zip(&document.apply) {
+            out += &format!("{}\n", sheet.wrapped(&format!("{number}. "), "   ", &plain(step)));
+        }
+    }
+    out
+}
+
+fn section(sheet: &Sheet, title: &str, told: &Told) -> String {
+    let mut out = format!("\n{}\n", sheet.style(Style::Bold, title));
+    out += &format!("{}\n", sheet.wrapped("", "", &plain(&told.sentence)));
+    if let Some(cost) = &told.cost {
+        out += &format!("{}\n", sheet.wrapped("", "", &plain(cost)));
+    }
+    if matches!(told.kind, Kind::Votes | Kind::Qdevice) {
+        let titles = ["HOST", "VOTES"].map(|title| sheet.style(Style::Bold, title)).to_vec();
+        let row = |one: &Votes| vec![plain(one.name.as_str()), one.votes.to_string()];
+        let rows: Vec<Vec<String>> =
+            [titles].into_iter().chain(told.hosts.iter().map(row)).collect();
+        out += &table(sheet, &rows);
+    }
+    for (number, step) in (1..).zip(&told.steps) {
+        let mark = if told.steps.len() > 1 { format!("{number}. ") } else { String::new() };
+        let indent = " ".repeat(mark.len());
+        out += &format!("\n{}\n", sheet.wrapped(&mark, &indent, &plain(&step.sentence)));
+        if let Some(command) = &step.command {
+            out += &format!("{indent}{}\n", sheet.style(Style::Bold, &plain(command)));
+        }
+        for line in step.diff.lines() {
+            let style = match line.chars().next() {
+                Some('+') => Some(Style::Green),
+                Some('-') => Some(Style::Red),
+                Some(_) | None => None,
+            };
+            let line = plain(line);
+            out += &format!("{}\n", style.map_or(line.clone(), |style| sheet.style(style, &line)));
+        }
+    }
+    out
+}

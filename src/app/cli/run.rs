@@ -1,0 +1,386 @@
+//! `spot run`: starts the service and runs it until a stop signal.
+//!
+//! Every error at the start is reported in one sentence and ends the program, because the owner is
+//! still watching. Only the page's address may become available later, as after a power cut. Later,
+//! an invalid policy is refused and the last valid one stays in force.
+//!
+//! **Does not know:** what a turn does.
+
+mod dead_man;
+mod handover;
+mod knocks;
+mod log;
+mod page;
+
+use std::net::IpAddr;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context;
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use tokio::sync::{Notify, mpsc, watch};
+
+use super::{Exit, RunArgs, called, check, live, look, machine, output};
+use crate::home_assistant;
+use crate::io::checks::Checked;
+use spot_model::HostName;
+use crate::config::Config;
+use crate::control::{self, Control};
+use spot_model::Mode;
+use crate::journal::{Journal, JournalStore};
+use crate::io::machines::{Beside, RealLink};
+use crate::notify;
+use spot_policy::text::Fault;
+use crate::service::{self, Channels, PolicyNews, Service, Settings};
+use crate::io::signals;
+use spot_sim::ScaledClock;
+use spot_backend::{Clock, RealClock, Site};
+use crate::io::policy_source::{News, Origin, Reach, Source};
+use spot_planner::status::Trouble;
+use crate::web;
+pub use handover::hand_over;
+use log::Log;
+
+/// The number of commands that wait for the next turn; further ones are refused and must be
+/// repeated.
+const MAILBOX: usize = 64;
+/// How far back the duration of backups is looked up, as on the page.
+const BACKUPS_OF: Duration = Duration::from_secs(7 * 24 * 3600);
+/// The cluster's name until it is known.
+const NAMELESS: &str = "cluster";
+
+pub async fn run(place: &Path, config: &Config, args: &RunArgs) -> anyhow::Result<Exit> {
+    let log = Log::begin();
+    let ended = async {
+        match args.clock {
+            None => {
+                let clock = RealClock::new(config.clock_trusted);
+                clock.ask_state().await;
+                serve(place, config, clock, &log).await
+            }
+            Some(clock) => {
+                only_loopback(config)?;
+                let clock =
+                    ScaledClock::new(clock.start, clock.speed).map_err(anyhow::Error::msg)?;
+                serve(place, config, clock, &log).await
+            }
+        }
+    };
+    let ended = ended.await;
+    log.end();
+    ended
+}
+
+/// On a real cluster, a clock other than the real one would do harm.
+fn only_loopback(config: &Config) -> anyhow::Result<()> {
+    for (host, door) in &config.access.addresses {
+        anyhow::ensure!(
+            is_loopback(&door.url),
+            "--clock is for simulated clusters only, and {host} is at {}, which is not on loopback",
+            door.url
+        );
+    }
+    for (name, address) in config.beside.addresses() {
+        anyhow::ensure!(
+            address.parse::<IpAddr>().is_ok_and(|address| address.is_loopback()),
+            "--clock is for simulated clusters only, and {name} is at {address}, which is not on loopback"
+        );
+    }
+    Ok(())
+}
+
+fn is_loopback(url: &str) -> bool {
+    let rest = url.strip_prefix("https://").unwrap_or(url);
+    let place = rest.split('/').next().unwrap_or(rest);
+    let name = match place.strip_prefix('[') {
+        Some(six) => six.split(']').next().unwrap_or(six),
+        None => place.rsplit_once(':').map_or(place, |(name, _)| name),
+    };
+    name.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
+}
+
+/// The service as `spot.yaml` describes it, before its first turn.
+pub fn service<S: Site>(
+    config: &Config,
+    cluster: String,
+    mode: Mode,
+    site: S,
+) -> anyhow::Result<Service<Checked<Beside<S, RealLink>>>> {
+    let store = acquire(config, &cluster)?;
+    let (here, price) = (machine::here(config), config.price.clone());
+    let link = RealLink::new(&config.beside).map_err(anyhow::Error::msg)?;
+    let site = Beside::new(site, config.beside.clone(), link);
+    let site = Checked::new(site, config.checks.clone(), config.host_names());
+    let mut service = Service::new(site, store, Settings { cluster, mode, here, price });
+    let doors = config.doors.iter().map(|(name, way)| (name.clone(), way.door.clone())).collect();
+    service.set_doors(&doors);
+    service.set_price_signal(config.price_signal.clone());
+    service.signals().name(config.signals.keys());
+    let ups = config.signals.iter().filter(|(_, it)| matches!(it.asks, signals::Asks::Nut { .. }));
+    ups.for_each(|(name, _)| service.signals().of_ups(name));
+    Ok(service)
+}
+
+async fn serve<C: Clock>(
+    place: &Path,
+    config: &Config,
+    clock: C,
+    log: &Log,
+) -> anyhow::Result<Exit> {
+    for (sentence, remedy) in &config.warnings {
+        tracing::warn!("{}; {}", output::plain(sentence), output::plain(remedy));
+    }
+    // Errors in the first policy are reported, and the service waits for a valid one.
+    let policy = check::in_force(config).ok();
+    // The socket opens before the first observation, which may take a while. So early clients wait
+    // for a reply and do not get an error.
+    if let Some(held) = crate::journal::held(&live::journal(config)) {
+        return Err(look::faulty(held));
+    }
+    let listener = listen(config)?;
+    let ear_clock = clock.clone();
+    let (mut site, calls) = live::counted(config, policy.as_ref(), clock)?;
+    let cluster = name(config, &mut site).await;
+    let mut service = self::service(config, cluster.clone(), config.mode, site)?;
+    let readings = service.signals();
+    signals::follow(&config.signals, &ear_clock, move |name, reading| readings.note(name, reading));
+    let visits = service::Visits::default();
+
+    let (mailbox, asks) = mpsc::channel(MAILBOX);
+    let (news, policies) = mpsc::channel(1);
+    let journal = live::journal(config);
+    let recall =
+        move |host: Option<&HostName>, since, limit| service::history(&journal, host, since, limit);
+    let control = Control {
+        mailbox: mailbox.clone(),
+        pictures: service.pictures(),
+        entries: service.entries(),
+        recall: Arc::new(recall),
+        backup_took: {
+            let journal = live::journal(config);
+            Arc::new(move |now: Timestamp| service::backup_took(&journal, now - BACKUPS_OF))
+        },
+        outdated: {
+            let (place, config) = (place.to_owned(), config.clone());
+            Arc::new(move || outdated(&place, &config))
+        },
+    };
+    let told = notify::NoticeCounts::default();
+    let (counts, log) = (told.clone(), log.clone());
+    let counting: web::Counting = Arc::new(move || web::Counts {
+        calls: calls.counts(),
+        notices: counts.counts(),
+        dropped_lines: log.dropped(),
+    });
+    let reload = Arc::new(Notify::new());
+    page::serve(config, &control, counting, &reload, &visits);
+    let _served = tokio::task::spawn_local(control.serve(listener));
+    let mut source = Source::new(&config.policies, &config.state);
+    let (reach, reached) = watch::channel(Reach::default());
+    service.hear_of_source(reached);
+    // Policies on this disk are in force from the first turn on.
+    let (first, looked) = match (source.remembered(), &config.policies) {
+        (Some(remembered), _) => (Some(remembered), false),
+        (None, Origin::Folder(_)) => (source.reload().await, true),
+        (None, Origin::Branch(_)) => (None, false),
+    };
+    if let Some(first) = first {
+        news.send(self::policy_news(first)).await?;
+    }
+    let _read = tokio::task::spawn_local(follow(source, looked, news, reach, reload.clone()));
+    let _rung = tokio::task::spawn_local(service::hangups(reload));
+    let _reread = tokio::task::spawn_local(reread(place.to_owned(), config.clone()));
+    if let Some(dead_man) = config.dead_man.clone() {
+        let _called = tokio::task::spawn_local(dead_man::call(dead_man, service.pictures()));
+    }
+    if let Some(settings) = config.home_assistant.clone() {
+        let work = home_assistant::assist(settings, cluster, mailbox, service.pictures());
+        let _assisted = tokio::task::spawn_local(work);
+    }
+    if !config.notices.is_empty() {
+        let ways = config.notices.clone();
+        let telling = notify::tell(ways, TimeZone::system(), service.pictures(), told);
+        let _told = tokio::task::spawn_local(telling);
+    }
+    let (heard, knocks) = mpsc::channel(MAILBOX);
+    let _heard = tokio::task::spawn_local(knocks::listen(
+        service.watched_macs(),
+        service.listen_error(),
+        ear_clock,
+        heard,
+    ));
+    let stop = async {
+        if let Err(error) = service::terminated().await {
+            tracing::error!("signals cannot be heard: {error}");
+        }
+    };
+    service.run(Channels { asks, policies, visits, knocks }, stop).await;
+    // Later clients are told at once that no service runs.
+    let _ = std::fs::remove_file(&config.socket);
+    hand_over(&config.state);
+    Ok(Exit::Yes)
+}
+
+/// The cluster's own name, as reported by the cluster or recorded in the journal.
+pub async fn name(config: &Config, site: &mut impl Site) -> String {
+    let remembered = || {
+        let journal = Journal::read_only(&live::journal(config)).ok()?;
+        journal.cluster().map(str::to_owned)
+    };
+    let seen = site.observe(&[]).await;
+    seen.cluster.or_else(remembered).unwrap_or_else(|| NAMELESS.into())
+}
+
+/// Opens the journal for writing.
+pub fn acquire(config: &Config, cluster: &str) -> anyhow::Result<JournalStore> {
+    let machine = nix::unistd::gethostname().ok().and_then(|name| name.into_string().ok());
+    let machine = machine.unwrap_or_else(|| "this machine".into());
+    let holder = format!("{machine} process {}", std::process::id());
+    let journal = live::journal(config);
+    let known = Journal::read_only(&journal).ok();
+    let known = known.as_ref().and_then(|journal| journal.cluster());
+    // Frozen hosts and stopped guests of one cluster mean nothing in another.
+    if let Some(other) = known.filter(|known| ![cluster, NAMELESS].contains(known))
+        && cluster != NAMELESS
+    {
+        anyhow::bail!(
+            "the journal {} is that of the cluster `{other}`, and this one is called `{cluster}`; \
+             move it away, or name another folder as `state:` in spot.yaml",
+            journal.display()
+        );
+    }
+    let store = Journal::open(&journal, cluster, &holder).map_err(look::faulty)?;
+    hand_over(&config.state);
+    Ok(store)
+}
+
+fn listen(config: &Config) -> anyhow::Result<tokio::net::UnixListener> {
+    if let Some(folder) = config.socket.parent() {
+        std::fs::create_dir_all(folder)
+            .with_context(|| format!("cannot make the socket's folder {}", folder.display()))?;
+    }
+    control::bind(&config.socket)
+        .map_err(|trouble| anyhow::anyhow!("{}; {}", trouble.sentence, trouble.remedy))
+}
+
+/// Polls the source of policies and forwards its news; never ends by itself. `looked`: the source
+/// was polled a moment ago.
+async fn follow(
+    mut source: Source,
+    looked: bool,
+    news: mpsc::Sender<PolicyNews>,
+    reach: watch::Sender<Reach>,
+    reload: Arc<Notify>,
+) {
+    let mut found = None;
+    let mut begun = looked;
+    loop {
+        if let Some(found) = found.take()
+            && news.send(policy_news(found)).await.is_err()
+        {
+            return;
+        }
+        let asked = !begun || tokio::time::timeout(source.pause(), reload.notified()).await.is_ok();
+        begun = true;
+        found = if asked { source.reload().await } else { source.poll().await };
+        if let Some(now) = source.reach() {
+            // Only a change that is displayed is worth a turn of its own.
+            reach.send_if_modified(|before| {
+                let told = before.trouble.is_some() != now.trouble.is_some();
+                *before = now.clone();
+                told
+            });
+        }
+    }
+}
+
+/// SIGHUP reloads the policies. spot.yaml cannot be reloaded, because undertakings in progress
+/// depend on it. So changes are only reported, and errors are reported before a restart fails
+/// because of them.
+async fn reread(place: PathBuf, config: Config) {
+    let notify = Arc::new(Notify::new());
+    let _rung = tokio::task::spawn_local(service::hangups(notify.clone()));
+    loop {
+        notify.notified().await;
+        tracing::info!("SIGHUP: the policies are read again");
+        match Config::read(&place) {
+            Ok(read) if read == config => {}
+            Ok(_) => {
+                tracing::warn!("{} has changed; restart spot to take that up", place.display())
+            }
+            Err(faults) => {
+                for fault in faults {
+                    tracing::error!("{}", output::plain(&fault));
+                }
+            }
+        }
+    }
+}
+
+/// Why the service does not run with the present spot.yaml, if so.
+fn outdated(place: &Path, config: &Config) -> Option<Trouble> {
+    let place_shown = place.display();
+    match Config::read(place) {
+        Ok(read) if read == *config => None,
+        Ok(_) => Some(Trouble {
+            sentence: format!(
+                "{place_shown} has changed since the service started, which still runs on the old \
+                 one"
+            ),
+            remedy: called::typed("restart the service: systemctl restart spot"),
+        }),
+        Err(faults) => Some(Trouble {
+            sentence: format!(
+                "the service could not start again as {place_shown} is now: {}",
+                faults.join("; ")
+            ),
+            remedy: "mend that before it is restarted".into(),
+        }),
+    }
+}
+
+/// The source's news for the service; the log has all errors.
+pub fn policy_news(news: News) -> PolicyNews {
+    match news {
+        News::Valid { policy, commit, warnings } => {
+            for Fault { file, line, message, .. } in warnings {
+                tracing::warn!("{}", output::plain(&format!("{file}:{line}: {message}")));
+            }
+            PolicyNews::Valid { policy, commit }
+        }
+        News::Remembered { policy, commit } => {
+            tracing::warn!("the last good policies, of before the start, are in force for now");
+            PolicyNews::Remembered { policy, commit }
+        }
+        News::Refused { sentence, faults, files: _ } => {
+            if faults.is_empty() {
+                tracing::error!("{}", output::plain(&sentence));
+            }
+            for Fault { file, line, message, help, .. } in faults {
+                tracing::error!("{}", output::plain(&format!("{file}:{line}: {message}; {help}")));
+            }
+            PolicyNews::Refused { sentence }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::is_loopback;
+
+    #[test]
+    fn only_addresses_of_this_machine_are_loopback() {
+        for (url, loopback) in [
+            ("https://127.0.0.1:8006", true),
+            ("https://[::1]:8006/", true),
+            ("https://127.9.9.9", true),
+            ("https://192.168.1.11:8006", false),
+            ("https://localhost.example.org:8006", false),
+            ("https://127.0.0.1.example.org:8006", false),
+        ] {
+            assert_eq!(is_loopback(url), loopback, "{url}");
+        }
+    }
+}

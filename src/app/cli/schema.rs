@@ -1,0 +1,11 @@
+//! `spot schema`: the JSON Schema with which an editor completes and checks policy files.
+//!
+//! **Does not know:** what the schema contains.
+
+use super::{Exit, output};
+use spot_policy::schema;
+
+pub fn schema() -> anyhow::Result<Exit> {
+    output::json(&schema::schema())?;
+    Ok(Exit::Yes)
+}

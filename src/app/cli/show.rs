@@ -1,0 +1,608 @@
+//! Status, plan and why for people, with the most important information at the top.
+//!
+//! **Does not know:** where the documents come from.
+
+use jiff::Timestamp;
+
+use super::called::typed;
+use super::output::{Sheet, Style, plain, table};
+use spot_planner::ledger::{StopCause, Wants};
+use spot_planner::status::{CarrierShown, CommandShown, CommandState, EvidenceCode, ForecastShown, GuestShown, HoldShown, HostShown, ModeCode, MoveShown, PlanShown, Purpose, ReasonShown, RunCode, Savings, Spared, StateCode, Status, UndertakingShown, Votes, Why, WindowShown};
+use spot_messages::{ReasonCode, advice, phrase};
+
+/// The whole cluster on one page.
+pub fn status(sheet: &Sheet, status: &Status) -> String {
+    status_seen(sheet, status, status.at)
+}
+
+/// The same, with this time as that of its observation.
+pub fn status_seen(sheet: &Sheet, status: &Status, seen: Timestamp) -> String {
+    let mut out = head(sheet, status, seen);
+    out.push('\n');
+    out += &hosts(sheet, status);
+    out += &guests(sheet, status);
+    out += &under_way(sheet, &status.undertakings);
+    out += &booked(sheet, &status.booked);
+    out += &commands(sheet, status.commands.as_deref().unwrap_or_default());
+    out += &held(sheet, &status.holds);
+    out += &ahead(sheet, &status.forecasts);
+    out += &spared(sheet, status);
+    out += &used(sheet, status);
+    if !status.gaps.is_empty() {
+        out += &heading(sheet, "NOT VISIBLE");
+        for gap in &status.gaps {
+            out += &format!("{}\n", sheet.wrapped("  ", "  ", &plain(gap)));
+        }
+    }
+    out
+}
+
+fn head(sheet: &Sheet, status: &Status, seen: Timestamp) -> String {
+    let mut parts = vec![sheet.style(Style::Bold, status.cluster.as_deref().unwrap_or("cluster"))];
+    parts.push(match &status.mode {
+        ModeCode::DryRun => {
+            sheet.style(Style::Yellow, "dry run (only manual commands are carried out)")
+        }
+        mode => plain(mode.as_str()),
+    });
+    parts.push(quorum(sheet, status.quorate, &status.votes));
+    parts.push(match &status.policy.commit {
+        Some(commit) => {
+            // A commit is usually identified by its first characters.
+            let short: String = commit.chars().take(12).collect();
+            match status.policy.taken {
+                Some(taken) => format!("policy {} since {}", plain(&short), sheet.when(taken)),
+                None => format!("policy {}", plain(&short)),
+            }
+        }
+        None => sheet.style(Style::Red, "no policy"),
+    });
+    let mut out = sheet.wrapped("", "  ", &parts.join(" · "));
+    out += &format!(
+        "\n{}\n",
+        sheet.style(
+            Style::Dim,
+            &format!("seen {} {}", sheet.stamp(seen), sheet.local(seen).strftime("%Z"))
+        )
+    );
+    if let (Some(subject), Some(author)) = (&status.policy.subject, &status.policy.author) {
+        let committed = status.policy.committed.map(|at| format!(", {}", sheet.when(at)));
+        let text = format!(
+            "policy: \"{}\" by {}{}",
+            plain(subject),
+            plain(author),
+            committed.unwrap_or_default()
+        );
+        out += &format!("{}\n", styled(sheet, Style::Dim, &sheet.wrapped("", "  ", &text)));
+    }
+    if let Some(weaker) = &status.evidence_weaker {
+        let weaker = sheet.wrapped("! ", "  ", &plain(weaker));
+        out += &format!("{}\n", styled(sheet, Style::Yellow, &weaker));
+    }
+    if let Some(refused) = &status.policy.refused {
+        let text = phrase!(NOTICES, "refused", why = plain(refused));
+        out += &format!("{}\n", sheet.wrapped("! ", "  ", &text));
+    }
+    if let Some(unreached) = &status.policy.unreached {
+        let text = phrase!(NOTICES, "unreached", why = plain(unreached));
+        out += &format!("{}\n", sheet.wrapped("! ", "  ", &text));
+    }
+    if let Some(trouble) = &status.trouble {
+        let text = format!("{}. {}", plain(&trouble.sentence), typed(&plain(&trouble.remedy)));
+        out += &format!("{}\n", sheet.wrapped("! ", "  ", &text));
+    }
+    if status.here.is_none() {
+        let (why, remedy) = advice!(DOCTOR, "here/unknown");
+        out += &format!("{}\n", sheet.wrapped("! ", "  ", &format!("{why}; {remedy}")));
+    }
+    out
+}
+
+/// Styles each line separately, because within a single line a line break would be escaped.
+fn styled(sheet: &Sheet, style: Style, lines: &str) -> String {
+    lines.lines().map(|line| sheet.style(style, line)).collect::<Vec<_>>().join("\n")
+}
+
+fn quorum(sheet: &Sheet, quorate: Option<bool>, votes: &Votes) -> String {
+    let word = match quorate {
+        Some(true) => sheet.style(Style::Green, "quorate"),
+        Some(false) => sheet.style(Style::Red, "NOT quorate"),
+        None => sheet.style(Style::Red, "quorum unknown"),
+    };
+    let (Some(present), Some(expected), Some(needed)) =
+        (votes.present, votes.expected, votes.needed)
+    else {
+        return word;
+    };
+    let spare = match votes.spare {
+        Some(spare) if spare >= 0 => format!(", {spare} to spare"),
+        Some(_) | None => String::new(),
+    };
+    let source = match votes.source {
+        Some(EvidenceCode::Configured) => " as configured",
+        Some(_) | None => "",
+    };
+    format!("{word}, {present} of {expected} votes{source} ({needed} needed{spare})")
+}
+
+fn heading(sheet: &Sheet, text: &str) -> String {
+    format!("\n{}\n", sheet.style(Style::Bold, text))
+}
+
+fn hosts(sheet: &Sheet, status: &Status) -> String {
+    let titles = ["HOST", "TIER", "STATE", "SINCE", "WHY"];
+    let mut rows = vec![titles.map(|title| sheet.style(Style::Bold, title)).to_vec()];
+    for host in &status.hosts {
+        rows.push(vec![
+            plain(host.name.as_str()),
+            host.tier.map_or("-".into(), |tier| tier.to_string()),
+            state(sheet, host) + should(host),
+            host.state_since(&status.undertakings).map_or("-".into(), |since| sheet.when(since)),
+            why_briefly(sheet, host),
+        ]);
+    }
+    table(sheet, &rows)
+}
+
+fn state(sheet: &Sheet, host: &HostShown) -> String {
+    let style = match &host.state {
+        StateCode::On => Style::Green,
+        StateCode::Off => Style::Dim,
+        state if state.passes() => Style::Yellow,
+        _ => Style::Red,
+    };
+    sheet.style(style, host.state.word())
+}
+
+/// The desired state of a host, if it differs from the present one.
+fn should(host: &HostShown) -> &'static str {
+    match host.desired {
+        _ if host.should_be_off() => ", should be off",
+        Some(Wants::Awake) if host.state.is_down() => ", should be on",
+        _ => "",
+    }
+}
+
+/// The strongest reason, and the progress of a wake.
+fn why_briefly(sheet: &Sheet, host: &HostShown) -> String {
+    let mut parts = Vec::new();
+    if let Some(wake) = &host.wake {
+        let since = sheet.when(wake.since);
+        parts.push(phrase!(COMMANDS, "packets", packets = wake.wake_rounds, since));
+    }
+    parts.extend(host.reasons.first().map(|one| reason(sheet, one)));
+    parts.extend(host.ahead.iter().map(|ahead| sheet.localised(&plain(&ahead.sentence))));
+    if host.proving && host.reasons.first().is_none_or(|reason| reason.code != ReasonCode::Proving)
+    {
+        parts.push(phrase!(COMMANDS, "proving"));
+    }
+    parts.join("; ")
+}
+
+fn reason(sheet: &Sheet, reason: &ReasonShown) -> String {
+    let from = reason.since.filter(|_| reason.code == ReasonCode::Ahead);
+    let from = from.map_or(String::new(), |at| format!(", from {}", sheet.when(at)));
+    let until = reason.until.map_or(String::new(), |at| format!(", until {}", sheet.when(at)));
+    format!("{}{from}{until}", sheet.localised(&plain(&reason.sentence)))
+}
+
+/// The guests that use each host, and those that `spot` stopped and will start again.
+fn guests(sheet: &Sheet, status: &Status) -> String {
+    let mut rows = Vec::new();
+    for host in &status.hosts {
+        let here = status.guests.iter().filter(|guest| guest.host == host.name);
+        let (away, using): (Vec<&GuestShown>, _) = here.partition(|one| one.put_away.is_some());
+        let with_wish = |text: String, one: &GuestShown| match &one.asked {
+            Some(asked) => format!("{text} (needed on {} by {})", asked.host, plain(&asked.by)),
+            None => text,
+        };
+        let mut list: Vec<String> =
+            using.into_iter().map(|one| with_wish(guest(one), one)).collect();
+        list.extend(away.into_iter().map(|one| with_wish(put_away(sheet, one), one)));
+        if !list.is_empty() {
+            let name = format!("  {}", plain(host.name.as_str()));
+            rows.push(vec![name, list.join(", ")]);
+        }
+    }
+    if rows.is_empty() { String::new() } else { heading(sheet, "GUESTS") + &table(sheet, &rows) }
+}
+
+/// `201 gpu-box`, with PVE's state if it is not simply running.
+fn guest(one: &GuestShown) -> String {
+    let name = one.name.as_deref().filter(|name| !name.is_empty());
+    let name = name.map_or(String::new(), |name| format!(" {}", plain(name)));
+    match &one.status {
+        RunCode::Running => format!("{}{name}", one.vmid),
+        other => format!("{}{name} ({})", one.vmid, plain(other.as_str())),
+    }
+}
+
+fn put_away(sheet: &Sheet, one: &GuestShown) -> String {
+    let name = one.name.as_deref().map_or(String::new(), |name| format!(" {}", plain(name)));
+    let away = one.put_away.as_ref();
+    let how = away.map_or("stopped by spot", |away| match away.how {
+        StopCause::Hibernated => "hibernated by spot",
+        StopCause::ShutDown => "shut down by spot",
+        StopCause::ByPolicy => "shut down by its policy",
+        StopCause::Died => "stopped during its migration",
+        StopCause::WithHost => "stopped with its host",
+    });
+    let since = away.map_or(String::new(), |away| format!(" since {}", sheet.when(away.since)));
+    format!("{}{name} ({how}{since})", one.vmid)
+}
+
+fn under_way(sheet: &Sheet, undertakings: &[UndertakingShown]) -> String {
+    if undertakings.is_empty() {
+        return String::new();
+    }
+    let mut rows = Vec::new();
+    for one in undertakings {
+        let requests = one.requests.iter().map(|request| sheet.localised(&plain(request)));
+        let carried =
+            one.carried.iter().map(|far| format!("guest {}: {}", far.guest, far.describe()));
+        let carried = carried.map(|text| sheet.localised(&text));
+        let what = match requests.chain(carried).collect::<Vec<_>>() {
+            none if none.is_empty() => "waiting".to_owned(),
+            all => all.join("; "),
+        };
+        let since = sheet.when(one.since);
+        rows.push(vec![
+            format!("  {}", purpose(sheet, &one.purpose)),
+            format!("since {since}"),
+            what,
+        ]);
+    }
+    heading(sheet, "UNDER WAY") + &table(sheet, &rows)
+}
+
+fn booked(sheet: &Sheet, booked: &[WindowShown]) -> String {
+    let row = |one: &WindowShown| {
+        let until = one.closes.map_or(String::new(), |at| format!(" until {}", sheet.when(at)));
+        let when = format!("from {}{until}", sheet.when(one.opens));
+        vec![format!("  {}", plain(one.host.as_str())), when, plain(&one.policy)]
+    };
+    let rows: Vec<Vec<String>> = booked.iter().map(row).collect();
+    if rows.is_empty() { String::new() } else { heading(sheet, "LATER") + &table(sheet, &rows) }
+}
+
+/// What was asked for and is not done, or no longer.
+fn commands(sheet: &Sheet, commands: &[CommandShown]) -> String {
+    let mut out = String::new();
+    for one in commands.iter().filter(|one| one.state != CommandState::Done) {
+        let by = one.by.as_deref().map_or(String::new(), |by| format!("{}, ", plain(by)));
+        let asked = format!("{} ({by}{})", plain(&one.sentence), sheet.when(one.since));
+        out += &format!("{}\n", sheet.wrapped("  ", "    ", &sheet.localised(&asked)));
+        if !one.remedy.is_empty() {
+            let remedy = sheet.localised(&typed(&plain(&one.remedy)));
+            out += &format!("{}\n", sheet.wrapped("    → ", "      ", &remedy));
+        }
+    }
+    if out.is_empty() { out } else { heading(sheet, "COMMANDS") + &out }
+}
+
+fn held(sheet: &Sheet, holds: &[HoldShown]) -> String {
+    if holds.is_empty() {
+        return String::new();
+    }
+    heading(sheet, "BLOCKED") + &hold_lines(sheet, holds)
+}
+
+/// Guests that will not migrate when a window opens or closes.
+fn ahead(sheet: &Sheet, forecasts: &[ForecastShown]) -> String {
+    if forecasts.is_empty() {
+        return String::new();
+    }
+    let row = |one: &ForecastShown| {
+        vec![format!("  {}", plain(one.host.as_str())), sheet.localised(&plain(&one.sentence))]
+    };
+    let rows: Vec<Vec<String>> = forecasts.iter().map(row).collect();
+    heading(sheet, "CANNOT MIGRATE") + &table(sheet, &rows)
+}
+
+/// Hosts that stay on for guests, and what would let each of them sleep.
+pub fn night(sheet: &Sheet, carriers: &[CarrierShown]) -> String {
+    let lines = |one: &CarrierShown| {
+        let sentence = sheet.wrapped("  ", "  ", &sheet.localised(&plain(&one.sentence)));
+        format!("{sentence}\n{}\n", sheet.wrapped("    → ", "      ", &plain(&one.remedy)))
+    };
+    let lines: String = carriers.iter().map(lines).collect();
+    if lines.is_empty() {
+        lines
+    } else {
+        heading(sheet, "WHEN ALL WINDOWS AND LEASES HAVE ENDED") + &lines
+    }
+}
+
+/// Hours off and the resulting savings, for hosts that were ever off.
+fn spared(sheet: &Sheet, status: &Status) -> String {
+    let slept = |savings: &Savings| savings.total.asleep_seconds.is_some_and(|seconds| seconds > 0);
+    let sleepers: Vec<&HostShown> =
+        status.hosts.iter().filter(|host| slept(&host.savings)).collect();
+    let Some(since) = status.savings.since.filter(|_| !sleepers.is_empty()) else {
+        return String::new();
+    };
+    let currency = status.savings.currency.as_deref().map(plain).unwrap_or_default();
+    let row = |name: &str, one: &Savings| {
+        let told = |spared: &Spared| spared_briefly(spared, &currency);
+        vec![format!("  {name}"), told(&one.day), told(&one.week), told(&one.total)]
+    };
+    let since = sheet.local(since).strftime("%Y-%m-%d");
+    let titles = ["", "24 HOURS", "7 DAYS", &format!("SINCE {since}")];
+    let mut rows = vec![titles.map(|title| sheet.style(Style::Dim, title)).to_vec()];
+    rows.extend(sleepers.iter().map(|host| row(&plain(host.name.as_str()), &host.savings)));
+    if sleepers.len() > 1 {
+        rows.push(row("together", &status.savings));
+    }
+    heading(sheet, "TIME OFF") + &table(sheet, &rows)
+}
+
+/// Energy and money in this month and the last, and what each host draws now.
+fn used(sheet: &Sheet, status: &Status) -> String {
+    let rows = status.energy_rows(1);
+    if rows.is_empty() {
+        return String::new();
+    }
+    let month = |rows: &[[String; 5]]| {
+        let titles = [&format!("  {}", rows[0][0]), "NOW", "USED", "SAVED (ESTIMATED)"];
+        let row = |[_, host, cells @ ..]: &[String; 5]| {
+            [&format!("  {host}")].into_iter().chain(cells).map(|cell| plain(cell)).collect()
+        };
+        let mut all = vec![titles.map(|title| sheet.style(Style::Dim, title)).to_vec()];
+        all.extend(rows.iter().map(row));
+        all
+    };
+    let rows: Vec<Vec<String>> =
+        rows.chunk_by(|one, next| one[0] == next[0]).flat_map(month).collect();
+    heading(sheet, "ENERGY") + &table(sheet, &rows)
+}
+
+/// `21 h, 1.0 kWh, 0.31 EUR`
+fn spared_briefly(spared: &Spared, currency: &str) -> String {
+    let hours = spared.asleep_seconds.map_or("?".into(), |seconds| match seconds / 3_600 {
+        0 => format!("{} min", seconds / 60),
+        hours => format!("{hours} h"),
+    });
+    let mut parts = vec![hours];
+    parts.extend(spared.kwh.map(|kwh| format!("{:.1} kWh", kwh.number())));
+    parts.extend(spared.money.map(|money| format!("{:.2} {currency}", money.number())));
+    parts.join(", ")
+}
+
+/// One block: its cause, and below it the remedy.
+fn hold_lines(sheet: &Sheet, holds: &[HoldShown]) -> String {
+    let mut out = String::new();
+    for hold in holds {
+        // Some sentences name the time themselves.
+        let untold = |at: &Timestamp| !hold.sentence.contains(&format!("{at:.0}"));
+        let until = hold.until.filter(untold);
+        let until = until.map_or(String::new(), |at| format!(" (until {})", sheet.when(at)));
+        // Among blocks of several hosts, a sentence about the cluster needs the name of its host.
+        let about = hold.host.as_ref().filter(|host| !hold.sentence.contains(host.as_str()));
+        let about = about.map_or(String::new(), |host| format!("{host}: "));
+        let text = format!("{about}{}{until}", sheet.localised(&plain(&hold.sentence)));
+        out += &format!("{}\n", sheet.wrapped("  ", "  ", &text));
+        if !hold.remedy.is_empty() {
+            out +=
+                &format!("{}\n", sheet.wrapped("    → ", "      ", &typed(&plain(&hold.remedy))));
+        }
+    }
+    out
+}
+
+/// The next planned steps.
+pub fn plan(sheet: &Sheet, plan: &PlanShown) -> String {
+    let mut out = String::new();
+    if plan.mode == ModeCode::DryRun {
+        let text = phrase!(COMMANDS, "dry");
+        out += &format!("{}\n\n", styled(sheet, Style::Yellow, &sheet.wrapped("", "", &text)));
+    }
+    match plan.moves.as_slice() {
+        [] => out += &format!("{}\n", phrase!(COMMANDS, "no_moves")),
+        moves => {
+            for one in moves {
+                out += &planned(sheet, one);
+            }
+        }
+    }
+    for one in &plan.ahead {
+        out += &format!("{} {}\n", one.host, sheet.localised(&plain(&one.sentence)));
+    }
+    out += &held(sheet, &plan.holds);
+    out += &ahead(sheet, &plan.forecasts);
+    out += &night(sheet, &plan.night);
+    if let Some(at) = plan.revisit_at {
+        out +=
+            &format!("\n{}\n", sheet.style(Style::Dim, &format!("next check {}", sheet.stamp(at))));
+    }
+    out
+}
+
+/// Shown instead of a plan while no service runs.
+pub fn unplanned(sheet: &Sheet, plan: &PlanShown) -> String {
+    phrase!(COMMANDS, "no_plan") + "\n" + &held(sheet, &plan.holds)
+}
+
+fn planned(sheet: &Sheet, one: &MoveShown) -> String {
+    let purpose = sheet.style(Style::Bold, &purpose(sheet, &one.purpose));
+    let because = sheet.localised(&plain(&one.because));
+    let mut out = format!("{}\n", sheet.wrapped(&format!("{purpose}: "), "  ", &because));
+    for request in &one.requests {
+        out += &format!(
+            "{}\n",
+            sheet.wrapped("    next: ", "      ", &sheet.localised(&plain(request)))
+        );
+    }
+    out
+}
+
+/// The purpose of an undertaking, with the guest's name.
+fn purpose(sheet: &Sheet, purpose: &Purpose) -> String {
+    sheet.localised(&plain(&spot_messages::purpose(&purpose.0)))
+}
+
+/// All details of one host.
+pub fn why(sheet: &Sheet, why: &Why) -> String {
+    let host = &why.host;
+    let since = host.state_since(&why.undertakings);
+    let since = since.map_or(String::new(), |at| format!(" since {}", sheet.when(at)));
+    let name = sheet.style(Style::Bold, host.name.as_str());
+    let mut out = format!("{name} is {}{since}{}.\n", state(sheet, host), should(host));
+    // A reason to be off does not explain why a host is on.
+    let off = host.should_be_off();
+    let on = host.desired == Some(Wants::Awake);
+    for one in &host.reasons {
+        let because = match one.keeps_off() {
+            _ if off => "  powers off: ",
+            true if on => "  ",
+            _ => "  because ",
+        };
+        out += &format!("{}\n", sheet.wrapped(because, "    ", &reason(sheet, one)));
+    }
+    if !host.guests.is_empty() {
+        let list: Vec<String> = host.guests.iter().map(|guest| sheet.guest(*guest)).collect();
+        out += &format!("{}\n", sheet.wrapped("  guests: ", "    ", &list.join(", ")));
+    }
+    let proof = if host.proven {
+        phrase!(COMMANDS, "proven")
+    } else {
+        phrase!(COMMANDS, "unproven", test = typed(&format!("spot test-wake {}", host.name)))
+    };
+    if host.may_sleep() {
+        out += &format!("{}\n", sheet.wrapped("  ", "    ", &next_window(sheet, why)));
+        out += &format!("{}\n", sheet.wrapped("  ", "    ", &proof));
+    }
+    out += &under_way(sheet, &why.undertakings);
+    let holds: Vec<HoldShown> = host.holds.iter().chain(&why.holds).cloned().collect();
+    out += &held(sheet, &holds);
+    out += &night(sheet, why.night.as_slice());
+    let changes: Vec<String> =
+        host.ends().map(|end| sheet.localised(&typed(&plain(&end)))).collect();
+    if !changes.is_empty() {
+        out += &heading(sheet, "WHAT CHANGES THAT");
+        for change in changes {
+            out += &format!("{}\n", sheet.wrapped("  ", "    ", &change));
+        }
+    }
+    out
+}
+
+/// The next window of a host, whether or not it is on now.
+fn next_window(sheet: &Sheet, why: &Why) -> String {
+    let Some(WindowShown { policy, opens, closes, .. }) = &why.next_window else {
+        return "next window: none".into();
+    };
+    let until = closes.map_or(String::new(), |at| format!(" until {}", sheet.when(at)));
+    format!("next window: {}, {}{until}", plain(policy), sheet.when(*opens))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use spot_model::{GuestKind, Vmid};
+    use spot_planner::status::{PutAwayShown, Thousandths};
+
+    fn shown(vmid: u32, name: &str, status: &str, put_away: Option<StopCause>) -> GuestShown {
+        let since = "2026-11-23T17:02:00Z".parse().unwrap();
+        GuestShown {
+            vmid: Vmid(vmid),
+            kind: GuestKind::Vm,
+            name: (!name.is_empty()).then(|| name.to_owned()),
+            host: "host3".into(),
+            status: status.into(),
+            left_off: None,
+            put_away: put_away.map(|how| PutAwayShown { how, since }),
+            asked: None,
+            rule: None,
+        }
+    }
+
+    #[test]
+    fn a_cluster_wide_block_names_the_blocked_hosts() {
+        let sheet = Sheet::stdout("2026-11-23T18:00:00Z".parse().unwrap());
+        let hold = |sentence: &str| HoldShown {
+            code: "config_settled".into(),
+            host: Some("host3".into()),
+            guest: None,
+            sentence: sentence.into(),
+            remedy: "".into(),
+            until: None,
+        };
+        let both = [hold("corosync.conf changed"), hold("host3 is frozen")];
+        assert_eq!(
+            hold_lines(&sheet, &both),
+            "  host3: corosync.conf changed\n  host3 is frozen\n"
+        );
+    }
+
+    #[test]
+    fn the_end_of_a_delay_is_shown_once() {
+        let sheet =
+            Sheet::stdout("2026-11-23T10:06:00Z".parse().unwrap()).in_zone(jiff::tz::TimeZone::UTC);
+        let hold = |sentence: &str| HoldShown {
+            code: "config_settled".into(),
+            host: Some("host2".into()),
+            guest: None,
+            sentence: sentence.into(),
+            remedy: "".into(),
+            until: Some("2026-11-23T10:16:00Z".parse().unwrap()),
+        };
+        let both = [hold("host2 goes off at 2026-11-23T10:16:00Z"), hold("host2 stays on")];
+        let lines = "  host2 goes off at 10:16\n  host2 stays on (until 10:16)\n";
+        assert_eq!(hold_lines(&sheet, &both), lines);
+    }
+
+    #[test]
+    fn a_stopped_guest_is_shown_with_its_name_and_how_and_when_it_stopped() {
+        let sheet =
+            Sheet::stdout("2026-11-23T18:00:00Z".parse().unwrap()).in_zone(jiff::tz::TimeZone::UTC);
+        assert_eq!(guest(&shown(201, "gpu", "running", None)), "201 gpu");
+        assert_eq!(guest(&shown(202, "", "paused", None)), "202 (paused)");
+        for (how, said) in [
+            (StopCause::Hibernated, "203 desktop (hibernated by spot since 17:02)"),
+            (StopCause::ShutDown, "203 desktop (shut down by spot since 17:02)"),
+        ] {
+            assert_eq!(put_away(&sheet, &shown(203, "desktop", "stopped", Some(how))), said);
+        }
+        assert_eq!(guest(&shown(204, "\u{1b}[2J", "running", None)), "204 \\u{1b}[2J");
+    }
+
+    #[test]
+    fn a_host_is_starting_since_its_wake_began_not_since_it_went_off() {
+        let now = "2026-11-23T18:01:00Z".parse().unwrap();
+        let mut all = Status::blank(now);
+        all.hosts = serde_json::from_value(serde_json::json!([{
+            "name": "nas", "state": "waking", "since": "2026-11-23T09:00:00Z", "reasons": [],
+            "holds": [], "guests": [], "frozen": false, "emptying": false, "proving": false,
+            "proven": true }]))
+        .unwrap();
+        all.undertakings = serde_json::from_value(serde_json::json!([{ "id": 1, "host": "nas",
+            "purpose": "wake nas", "requests": [], "since": "2026-11-23T18:00:00Z" }]))
+        .unwrap();
+        let sheet = Sheet::stdout(now).in_zone(jiff::tz::TimeZone::UTC);
+        let told = why(&sheet, &all.why(&"nas".into()).unwrap());
+        assert!(told.lines().next().unwrap().ends_with(" since 18:00."), "{told}");
+        assert!(!status(&sheet, &all).contains("09:00"));
+    }
+
+    #[test]
+    fn colour_codes_do_not_count_towards_the_width() {
+        let sheet = Sheet::stdout("2026-11-23T18:00:00Z".parse().unwrap());
+        assert_eq!(styled(&sheet, Style::Yellow, "! one\n  two").lines().count(), 2);
+        assert_eq!(sheet.style(Style::Yellow, "one\ntwo").lines().count(), 1);
+        let rehearsed = PlanShown { mode: ModeCode::DryRun, ..PlanShown::default() };
+        let drawn = plan(&sheet, &rehearsed);
+        assert!(drawn.starts_with("Dry run: ") && !drawn.contains("\\u{"), "{drawn}");
+    }
+
+    #[test]
+    fn savings_are_shown_as_far_as_known() {
+        let said = |seconds, kwh: Option<u64>, money: Option<u64>| {
+            let (kwh, money) = (kwh.map(Thousandths), money.map(Thousandths));
+            spared_briefly(&Spared { asleep_seconds: seconds, kwh, money }, "EUR")
+        };
+        assert_eq!(said(Some(77_000), Some(974), Some(313)), "21 h, 1.0 kWh, 0.31 EUR");
+        assert_eq!(said(Some(77_000), Some(974), None), "21 h, 1.0 kWh");
+        assert_eq!(said(Some(300), None, None), "5 min");
+        assert_eq!(said(None, None, None), "?");
+    }
+}

@@ -1,0 +1,164 @@
+//! `spot simulate`: a simulated cluster for any client of PVE's API, until it is stopped.
+//!
+//! It prints everything that a client needs: addresses, fingerprints, the token, and a complete
+//! `spot.yaml`.
+//!
+//! **Does not know:** how the cluster behaves.
+
+use std::io::Write;
+use std::path::Path;
+use std::sync::{Arc, Mutex};
+
+use anyhow::Context;
+
+use super::{Exit, SimulateArgs, output};
+
+use spot_yaml::text::{HELP, decoded};
+use crate::service::terminated;
+use spot_sim::{BMC_USER, FaultScope, Log, PBS_TOKEN, RequestLine, ScaledClock, Scripted, Serving, Shared, WayFile, World, draw_faults, draw_machine_faults, serve};
+use spot_backend::Clock;
+
+/// No handwritten world or script is larger than this.
+const LARGEST_FILE_BYTES: u64 = 4 << 20;
+
+pub async fn simulate(args: &SimulateArgs) -> anyhow::Result<Exit> {
+    let mut world = World::read(&text(&args.world)?)
+        .map_err(|fault| anyhow::anyhow!("{}: {fault}", args.world.display()))?;
+    if let Some(script) = &args.script {
+        world.add_script(self::script(script)?);
+    }
+    if let Some(seed) = args.seed {
+        let scope = fault_scope(&world, 1);
+        world.add_script(draw_faults(seed, &scope));
+        world.add_script(draw_machine_faults(seed, &world, scope.span, scope.faults / 2));
+    }
+    let clock = ScaledClock::new(world.start(), args.speed).map_err(anyhow::Error::msg)?;
+    let about = format!(
+        "the simulated cluster {} (hosts: {}, guests: {}), at {:.0}, speed {}",
+        world.cluster(),
+        world.hosts().count(),
+        world.guests().count(),
+        clock.now().civil,
+        args.speed,
+    );
+    let log = args.requests.as_deref().map(log).transpose()?;
+    let shared = Arc::new(Mutex::new(world));
+    let serving = serve(shared.clone(), args.listen, args.magic, clock, log)
+        .await
+        .map_err(anyhow::Error::msg)?;
+    announce(&about, &serving, &beside(&shared, &serving))?;
+    terminated().await.context("signals cannot be heard")?;
+    output::raw(seen(&shared).as_bytes())?;
+    Ok(Exit::Yes)
+}
+
+/// What the simulated cluster has counted, as one line of JSON.
+fn seen(world: &Shared) -> String {
+    let tally = world.lock().expect("no code panics while it holds the world").tally();
+    let line = serde_json::json!({
+        "wakes": tally.wakes,
+        "power_offs": tally.power_offs,
+        "migrations": tally.migrations,
+        "guests_lost": tally.guests_lost,
+        "asked_twice": tally.asked_twice,
+        "promises_broken": tally.promises_broken,
+        "bad_luck": tally.bad_luck,
+    });
+    format!("{line}\n")
+}
+
+/// The lines of `spot.yaml` for its machines, BMCs and sockets.
+fn beside(world: &Shared, serving: &Serving) -> String {
+    let world = world.lock().expect("no code panics while it holds the world");
+    let line = |name: &str, key: &str, more: &dyn Fn(&str) -> String| {
+        let (url, pin) = &serving.devices[name];
+        format!("  {name}: {{ {key}: \"{url}\", {}, pins: [\"{pin}\"] }}\n", more(url))
+    };
+    let machines = world.machines().map(|machine| match machine.is_pbs() {
+        true => line(machine.name.as_str(), "pbs", &|_| {
+            format!("token: {{ id: \"{PBS_TOKEN}\", env: SPOT_TOKEN }}")
+        }),
+        false => line(machine.name.as_str(), "url", &|url| {
+            format!("off: {{ url: \"{url}/poweroff\", method: POST }}")
+        }),
+    });
+    let ways = world.ways().iter().map(|(name, way)| match way {
+        WayFile::Redfish(_) => {
+            line(name, "redfish", &|_| format!("user: {BMC_USER}, password: {{ env: SPOT_TOKEN }}"))
+        }
+        WayFile::Plug(_) => line(name, "tasmota", &|_| "off_below: 5".into()),
+    });
+    let sections: [(&str, String); 2] =
+        [("machines", machines.collect()), ("ways", ways.collect())];
+    let sections = sections.into_iter().filter(|(_, lines)| !lines.is_empty());
+    sections.map(|(key, lines)| format!("{key}:\n{lines}")).collect()
+}
+
+fn announce(about: &str, serving: &Serving, beside: &str) -> anyhow::Result<()> {
+    let (token, secret) = &serving.token;
+    let mut out = format!("{}\n\n", output::plain(about));
+    for (host, url) in &serving.urls {
+        let fingerprint = serving.fingerprints.get(host).map_or("", String::as_str);
+        out += &format!("{host}  {url}  {fingerprint}\n");
+    }
+    out += &format!("magic packets  udp {}\n", serving.magic);
+    out += &format!("token  {token}={secret}\n\n");
+    out += "# Certificates are new at every start: pins from an earlier one no longer fit.\n";
+    out += "# spot.yaml for it; the secret in the environment: SPOT_TOKEN\nhosts:\n";
+    for (host, url) in &serving.urls {
+        let fingerprint = serving.fingerprints.get(host).map_or("", String::as_str);
+        out += &format!("  {host}: {{ url: \"{url}\", pins: [\"{fingerprint}\"] }}\n");
+    }
+    out += beside;
+    out += &format!("token: {{ id: \"{token}\", env: SPOT_TOKEN }}\n");
+    out += &format!("wake_only: [\"{}\"]\n", serving.magic);
+    out += "mode: act\nhere: outside\nclock: trust\n";
+    out += "state: state\nsocket: spot.sock\npolicies: policies\n";
+    out += "\nserving until Ctrl-C\n";
+    Ok(output::raw(out.as_bytes())?)
+}
+
+/// Random faults for all hosts and guests of the simulated cluster.
+pub fn fault_scope(world: &World, days: u16) -> FaultScope {
+    /// With more faults a day, the effect of a single one would be hard to see.
+    const FAULTS_A_DAY: usize = 6;
+    let span = std::time::Duration::from_secs(u64::from(days) * 24 * 3600);
+    FaultScope::over(world, span, FAULTS_A_DAY * usize::from(days))
+}
+
+/// The text of a file written by a user.
+pub fn text(path: &Path) -> anyhow::Result<String> {
+    let shown = path.display();
+    let size = std::fs::metadata(path).with_context(|| format!("cannot read {shown}"))?.len();
+    anyhow::ensure!(size <= LARGEST_FILE_BYTES, "{shown} is too large: {size} bytes");
+    let bytes = std::fs::read(path).with_context(|| format!("cannot read {shown}"))?;
+    decoded(bytes).map_err(|why| anyhow::anyhow!("{shown}: {why}; {HELP}"))
+}
+
+/// A list of events in the cluster, with their times.
+fn script(path: &Path) -> anyhow::Result<Vec<Scripted>> {
+    let shown = path.display();
+    let yaml: serde_yaml::Value =
+        serde_yaml::from_str(&text(path)?).with_context(|| format!("{shown} is not YAML"))?;
+    // Converted through JSON, in which an event has the form `key: value`.
+    let json = serde_json::to_value(yaml).with_context(|| format!("{shown} has no plain form"))?;
+    serde_json::from_value(json).with_context(|| format!("{shown} is not a script"))
+}
+
+/// Logs a line for every request; a failure to write is reported once.
+pub fn log(path: &Path) -> anyhow::Result<Log> {
+    let file = std::fs::File::create(path)
+        .with_context(|| format!("cannot write requests to {}", path.display()))?;
+    let file = Mutex::new((file, false));
+    Ok(Arc::new(move |request: &RequestLine| {
+        let mut guard = file.lock().expect("no code panics while it writes a line");
+        let (file, failed) = &mut *guard;
+        let mut line = serde_json::to_string(request).unwrap_or_default();
+        line.push('\n');
+        if let Err(error) = file.write_all(line.as_bytes())
+            && !std::mem::replace(failed, true)
+        {
+            output::remark(&format!("spot: requests can no longer be written: {error}"));
+        }
+    }))
+}

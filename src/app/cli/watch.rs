@@ -1,0 +1,170 @@
+//! `spot status --watch`: shows the status again whenever it changes.
+//!
+//! On a terminal it uses the alternate screen, which is restored however the program ends. Each
+//! status overwrites the last one without clearing the screen, to avoid flicker, and lines that do
+//! not fit are counted. `q` ends it. Elsewhere the statuses are printed as plain text, each only if
+//! it contains news.
+//!
+//! **Does not know:** how a status is drawn.
+
+use std::io::{IsTerminal, Read};
+use std::sync::Arc;
+
+use nix::sys::termios::{LocalFlags, SetArg, Termios, tcgetattr, tcsetattr};
+use tokio::signal::unix::{SignalKind, signal};
+use tokio::sync::Notify;
+
+use super::output::{self, Sheet};
+use super::{Exit, Look as Form, look, show};
+use crate::config::Config;
+use crate::control::News;
+use crate::service;
+use spot_planner::status::Status;
+
+/// Switches to the alternate screen without a cursor; and back.
+const OPEN: &[u8] = b"\x1b[?1049h\x1b[?25l\x1b[2J";
+const CLOSE: &[u8] = b"\x1b[?25h\x1b[?1049l";
+/// Used if the terminal does not report its height.
+const HEIGHT: usize = 24;
+
+/// The alternate screen of the terminal, until this is dropped.
+struct Screen {
+    /// The terminal's previous input settings.
+    keys: Option<Termios>,
+}
+
+impl Screen {
+    fn open() -> anyhow::Result<Screen> {
+        let stdin = std::io::stdin();
+        let keys = stdin.is_terminal().then(|| tcgetattr(&stdin).ok()).flatten();
+        if let Some(keys) = &keys {
+            // Reads each key at once, without echo. Ctrl-C keeps its function.
+            let mut each = keys.clone();
+            each.local_flags.remove(LocalFlags::ICANON | LocalFlags::ECHO);
+            tcsetattr(&stdin, SetArg::TCSANOW, &each)?;
+        }
+        let screen = Screen { keys };
+        output::raw(OPEN)?;
+        Ok(screen)
+    }
+
+    /// Notified when `q` is pressed.
+    fn leaving(&self) -> Arc<Notify> {
+        let leaving = Arc::new(Notify::new());
+        let pressed = leaving.clone();
+        if self.keys.is_some() {
+            // The thread waits for keys as long as the program runs.
+            std::thread::spawn(move || {
+                let mut keys = std::io::stdin().lock().bytes();
+                if keys.any(|key| matches!(key, Ok(b'q' | b'Q'))) {
+                    pressed.notify_one();
+                }
+            });
+        }
+        leaving
+    }
+}
+
+impl Drop for Screen {
+    fn drop(&mut self) {
+        // If the terminal is gone there is nothing to restore.
+        let _gone = output::raw(CLOSE);
+        if let Some(keys) = &self.keys {
+            let _gone = tcsetattr(std::io::stdin(), SetArg::TCSANOW, keys);
+        }
+    }
+}
+
+pub async fn watch(config: &Config, form: Form) -> anyhow::Result<Exit> {
+    let Some(client) = look::service(config).await? else {
+        if let Some((sentence, remedy)) = look::unanswered(config) {
+            anyhow::bail!("{sentence}; {remedy}");
+        }
+        anyhow::bail!(
+            "no service runs, so there is nothing to watch; start it: systemctl start spot"
+        );
+    };
+    let mut news = client.follow().await.map_err(look::remedied)?;
+    let mut resized = signal(SignalKind::window_change())?;
+    let mut stop = std::pin::pin!(service::terminated());
+    let screen = if output::terminal() && !form.json { Some(Screen::open()?) } else { None };
+    let leaving = screen.as_ref().map(Screen::leaving).unwrap_or_default();
+    let mut shown: Option<Box<Status>> = None;
+    let mut said = String::new();
+    loop {
+        let heard = tokio::select! {
+            heard = news.next() => heard.map_err(look::remedied)?,
+            _ = resized.recv() => {
+                if let (Some(status), Some(_)) = (&shown, &screen) {
+                    draw(status)?;
+                }
+                continue;
+            }
+            _ = &mut stop => return Ok(Exit::Yes),
+            () = leaving.notified() => return Ok(Exit::Yes),
+        };
+        match heard {
+            None => anyhow::bail!("the service has ended"),
+            Some(News::Entry(_)) => continue,
+            Some(News::Status(status)) if form.json => output::json_line(&status)?,
+            Some(News::Status(status)) => {
+                match &screen {
+                    Some(_) => draw(&status)?,
+                    None => say(&status, &mut said)?,
+                }
+                shown = Some(status);
+            }
+        }
+    }
+}
+
+fn draw(status: &Status) -> anyhow::Result<()> {
+    let sheet = Sheet::stdout(status.at).naming(status.guest_names());
+    let height = output::height().unwrap_or(HEIGHT);
+    Ok(output::raw(frame(&show::status(&sheet, status), height).as_bytes())?)
+}
+
+/// Overwrites the present text, and clears everything below it.
+fn frame(text: &str, height: usize) -> String {
+    let lines: Vec<&str> = text.trim_end().lines().collect();
+    let room = height.max(2);
+    let mut out = String::from("\x1b[H");
+    let fits = lines.len() <= room;
+    let shown = if fits { lines.len() } else { room - 1 };
+    for (number, line) in lines[..shown].iter().enumerate() {
+        if number > 0 {
+            out.push('\n');
+        }
+        out += line;
+        out += "\x1b[K";
+    }
+    if !fits {
+        out += &format!("\n… {} more lines\x1b[K", lines.len() - shown);
+    }
+    out + "\x1b[J"
+}
+
+/// Prints the status if it differs from `said`; a new time alone does not count.
+fn say(status: &Status, said: &mut String) -> anyhow::Result<()> {
+    let sheet = Sheet::stdout(status.at).naming(status.guest_names());
+    let timeless = show::status_seen(&sheet, status, jiff::Timestamp::UNIX_EPOCH);
+    if timeless != *said {
+        let between = if said.is_empty() { "" } else { "\n" };
+        output::raw(format!("{between}{}", show::status(&sheet, status)).as_bytes())?;
+    }
+    *said = timeless;
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_status_is_overwritten_and_dropped_messages_are_counted() {
+        assert_eq!(frame("a\nb\n", 3), "\x1b[Ha\x1b[K\nb\x1b[K\x1b[J");
+        assert_eq!(frame("a\nb\nc\n", 3), "\x1b[Ha\x1b[K\nb\x1b[K\nc\x1b[K\x1b[J");
+        let cut = "\x1b[Ha\x1b[K\nb\x1b[K\n… 2 more lines\x1b[K\x1b[J";
+        assert_eq!(frame("a\nb\nc\nd\n", 3), cut);
+    }
+}

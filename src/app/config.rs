@@ -1,0 +1,308 @@
+//! `spot.yaml`: how `spot` reaches the cluster and acts on it. What it should do is defined by
+//! policies.
+//!
+//! The file decides whether `spot` acts at all (`mode`), which certificates are trusted, and where
+//! the token's secret is. So it is parsed strictly: unknown keys are faults, all faults are
+//! reported at once with their line and remedy, and nothing is guessed. Secrets are read from
+//! files, the environment or systemd's credentials, and never appear in the text, in an error or in
+//! `Debug` output.
+//!
+//! **Does not know:** policies, what is running.
+
+pub mod address;
+mod page;
+mod reading;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::Read;
+use std::net::SocketAddr;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use crate::home_assistant;
+use crate::io::checks::{Asks, Check};
+use spot_model::HostName;
+use spot_model::{Here, Mode};
+use crate::io::machines::Setup;
+use crate::notify::Way;
+use spot_pve::{Access, Endpoint, Endpoints, Secret};
+use spot_yaml::fault::Fault;
+use spot_yaml::text::{HELP, decoded};
+use crate::io::signals;
+use crate::io::policy_source::Origin;
+use spot_planner::status::Price;
+pub use page::*;
+use reading::Reader;
+
+/// The default path of `spot.yaml`.
+pub const DEFAULT_FILE: &str = "/etc/spot/spot.yaml";
+const DEFAULT_STATE: &str = "/var/lib/spot";
+const DEFAULT_SOCKET: &str = "/run/spot/spot.sock";
+const DEFAULT_POLICIES: &str = "/etc/spot/policies";
+/// A `spot.yaml` of 32 hosts is about 8 KiB.
+const LARGEST_FILE_BYTES: u64 = 1 << 20;
+
+/// The contents of `spot.yaml`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Config {
+    /// Hosts in the order of the file, with the node name if it differs.
+    pub hosts: Vec<(HostName, Option<String>)>,
+    /// Addresses, certificates and the token.
+    pub access: Access,
+    pub mode: Mode,
+    pub here: Here,
+    /// The folder of the journal and the lock.
+    pub state: PathBuf,
+    /// The socket through which the command line talks to the service.
+    pub socket: PathBuf,
+    /// If not empty, magic packets are sent only to these addresses.
+    pub wake_only: Vec<SocketAddr>,
+    /// A folder, or a branch of a git repository.
+    pub policies: Origin,
+    /// The secret that signs push webhooks (`POST /hooks/policies`).
+    pub hook: Option<Secret>,
+    /// The owner states that the wall clock is right.
+    pub clock_trusted: bool,
+    /// The web page, if it is enabled.
+    pub page: Option<Page>,
+    /// Guests and hosts that are on while requests for them arrive at the page's address, by name.
+    pub doors: BTreeMap<String, Doorway>,
+    /// The sources of signals, by name.
+    pub signals: BTreeMap<String, signals::Source>,
+    /// The price of a kilowatt-hour.
+    pub price: Option<Price>,
+    /// The signal that replaces its figure, if it changes with the hour.
+    pub price_signal: Option<String>,
+    /// Machines beside the cluster, and the ways to switch something on.
+    pub beside: Setup,
+    /// Commands and URLs that `busy_while` may name.
+    pub checks: BTreeMap<String, Check>,
+    /// The recipients of notifications, and the ways to reach them.
+    pub notices: Vec<Way>,
+    /// The MQTT broker through which Home Assistant shows and switches hosts.
+    pub home_assistant: Option<home_assistant::Settings>,
+    /// The external monitor that is pinged after each turn and alerts if `spot` stops.
+    pub dead_man: Option<DeadMan>,
+    /// The folder beside `spot.yaml` that holds credentials without systemd.
+    pub credentials: PathBuf,
+    /// Settings that are valid but probably not intended, each with a remedy.
+    pub warnings: Vec<(String, String)>,
+}
+
+impl Config {
+    /// The hosts, and the machines beside them.
+    pub fn host_names(&self) -> BTreeSet<HostName> {
+        self.hosts
+            .iter()
+            .map(|(host, _)| host)
+            .chain(self.beside.machines.keys())
+            .cloned()
+            .collect()
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DeadMan {
+    /// A secret, because it lets anyone ping the monitor in place of `spot`.
+    pub url: Secret,
+    /// The minimum interval; by default the monitor is pinged after each turn.
+    pub every: Option<Duration>,
+}
+
+impl AsRef<Access> for Config {
+    fn as_ref(&self) -> &Access {
+        &self.access
+    }
+}
+
+impl Config {
+    /// Reads `path` and the files it refers to. Every fault is one sentence with its place.
+    pub fn read(path: impl AsRef<Path>) -> Result<Config, Vec<String>> {
+        Config::read_by(path.as_ref(), false)
+    }
+
+    /// Reads only `path`, without secrets, so the result cannot be used to access the cluster.
+    pub fn read_without_secrets(path: impl AsRef<Path>) -> Result<Config, Vec<String>> {
+        Config::read_by(path.as_ref(), true)
+    }
+
+    fn read_by(path: &Path, secretless: bool) -> Result<Config, Vec<String>> {
+        let text = text_of(path).map_err(|why| vec![why])?;
+        let folder = path.parent().unwrap_or(Path::new("")).to_owned();
+        let mut reader = Reader::new(&text, folder, secretless);
+        let config = reader.config();
+        let faults = reader.faults();
+        match config {
+            Some(config) if faults.is_empty() => Ok(config),
+            Some(_) | None => Err(faults.iter().map(|fault| describe(path, fault)).collect()),
+        }
+    }
+
+    /// The addresses of every host for the live site. `nodes` are the policy's hosts with their
+    /// node names; a host named only in a policy has no address.
+    pub fn endpoints(&self, nodes: &BTreeMap<HostName, String>) -> Endpoints {
+        let own = |(host, node): &(HostName, Option<String>)| {
+            let fixed = node.is_some();
+            let node = node.clone().unwrap_or_else(|| host.to_string());
+            (host.clone(), Endpoint { node, addressed: true, fixed })
+        };
+        let hosts: BTreeMap<HostName, Endpoint> = self.hosts.iter().map(own).collect();
+        let mut prefer: Vec<HostName> = self.hosts.iter().map(|(host, _)| host.clone()).collect();
+        if let Here::Host(here) = &self.here {
+            // The host on which `spot` runs is reachable without the network, so it comes first.
+            prefer.sort_by_key(|host| host != here);
+        }
+        Endpoints { hosts, prefer, token: self.access.token.clone() }.renamed(nodes)
+    }
+
+    /// The secret named `name`: a systemd credential, or a file beside `spot.yaml`.
+    pub fn credential(&self, name: &str) -> Result<Secret, String> {
+        credential(name, &self.credentials)
+    }
+}
+
+/// The secret of an API token in what people paste: the output of `pveum` or the whole HTTP header,
+/// with or without quotes.
+pub fn bare_token<'t>(text: &'t str, id: &str) -> &'t str {
+    let bare = |text: &'t str| text.trim().trim_matches(['"', '\'']);
+    let text = bare(text);
+    let text = text.strip_prefix("PVEAPIToken=").unwrap_or(text);
+    bare(text.strip_prefix(&format!("{id}=")).unwrap_or(text))
+}
+
+/// `spot.yaml:4: mode: `on` is not known here; write `rehearse` or `act``
+fn describe(path: &Path, Fault { line, path: key, message, help, .. }: &Fault) -> String {
+    let said = match (key.as_str(), help.as_str()) {
+        (_, "") => message.clone(),
+        ("", help) => format!("{message}; {help}"),
+        (key, help) => format!("{key}: {message}; {help}"),
+    };
+    format!("{}:{line}: {}", path.display(), redacted(&said))
+}
+
+/// A systemd credential (`LoadCredential=`), otherwise `credentials/NAME` beside `spot.yaml`.
+fn credential(name: &str, folder: &Path) -> Result<Secret, String> {
+    let path = credential_file(name, folder)?;
+    if path.starts_with(folder) { secret_of(&path) } else { guarded(&path, OTHERS) }
+}
+
+/// The ID that the systemd unit gives to the credentials folder; systemd adds it as a prefix to
+/// each name.
+const WHOLE_FOLDER: &str = "credentials";
+
+/// The path of a credential.
+fn credential_file(name: &str, folder: &Path) -> Result<PathBuf, String> {
+    let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
+    if name.is_empty() || name.starts_with('.') || !name.bytes().all(plain) {
+        return Err(format!("`{name}` is no name of a credential: letters, digits, `-`, `_`, `.`"));
+    }
+    let given = std::env::var_os("CREDENTIALS_DIRECTORY");
+    let names = [name.to_owned(), format!("{WHOLE_FOLDER}_{name}")];
+    let handed =
+        given.iter().flat_map(|given| names.iter().map(|name| Path::new(given).join(name)));
+    if let Some(path) = handed.into_iter().find(|path| path.exists()) {
+        return Ok(path);
+    }
+    let path = folder.join(name);
+    match path.try_exists() {
+        Ok(true) => Ok(path),
+        // Without access to the folder, it is unknown whether the credential exists.
+        Err(_) if given.is_none() => Err(format!(
+            "the credential `{name}` cannot be looked for in {}, which only root may enter: run this as \
+             root, or give it to the service with systemd's `LoadCredential={name}:{}`",
+            folder.display(),
+            path.display()
+        )),
+        Ok(false) | Err(_) => Err(format!(
+            "there is no credential `{name}`: write it to {} (mode 0600), and restart the service",
+            path.display()
+        )),
+    }
+}
+
+/// Removes token secrets from a fault's sentence. A fault quotes the text it found, and people
+/// paste the secret beside the token's name or in place of a file name.
+fn redacted(sentence: &str) -> String {
+    let mut rest = sentence;
+    let mut told = String::new();
+    while let Some(at) = (0..rest.len()).find(|at| begins_with_uuid(&rest.as_bytes()[*at..])) {
+        told += &rest[..at];
+        told += "(a secret, not shown)";
+        rest = &rest[at + UUID_LENGTH..];
+    }
+    told + rest
+}
+
+/// `11111111-2222-3333-4444-555555555555`: every secret that PVE generates is a UUID.
+const UUID_LENGTH: usize = 36;
+
+fn begins_with_uuid(bytes: &[u8]) -> bool {
+    bytes.len() >= UUID_LENGTH
+        && bytes[..UUID_LENGTH].iter().enumerate().all(|(at, byte)| match at {
+            8 | 13 | 18 | 23 => *byte == b'-',
+            _ => byte.is_ascii_hexdigit(),
+        })
+}
+
+/// Reads a text file of limited size.
+fn text_of(path: &Path) -> Result<String, String> {
+    let shown = path.display();
+    let describe = |why: std::io::Error| match why.kind() {
+        std::io::ErrorKind::NotFound => format!("{shown} does not exist"),
+        std::io::ErrorKind::PermissionDenied => format!(
+            "{shown} cannot be read by this user: `chown` it to the service's user (`spot` where it came as a package), or give it as a credential"
+        ),
+        _ => format!("{shown} cannot be read: {why}"),
+    };
+    // Reading a pipe could block, and a device may never end.
+    if !std::fs::metadata(path).map_err(describe)?.is_file() {
+        return Err(format!("{shown} is not a file"));
+    }
+    let mut bytes = Vec::new();
+    let file = std::fs::File::open(path).map_err(describe)?;
+    file.take(LARGEST_FILE_BYTES + 1).read_to_end(&mut bytes).map_err(describe)?;
+    if bytes.len() as u64 > LARGEST_FILE_BYTES {
+        return Err(format!("{shown} is larger than 1 MiB, which no such file is"));
+    }
+    decoded(bytes).map_err(|why| format!("{shown}: {why}; {HELP}"))
+}
+
+/// Reads a secret from a file that only its owner can read.
+pub fn secret_of(path: &Path) -> Result<Secret, String> {
+    guarded(path, GROUP_AND_OTHERS)
+}
+
+const GROUP_AND_OTHERS: u32 = 0o077;
+const GROUP_READS: u32 = 0o040;
+/// systemd gives the service's user access to a credential by an ACL, whose mask appears in the
+/// place of the group's permissions. The folder is closed to all other users.
+const OTHERS: u32 = 0o007;
+
+/// The permission bits that give others access. If root owns the file and the group is another one
+/// (`root:spot`, 0640), the group's access is intentional.
+fn open_to((user, group): (u32, u32), mode: u32) -> u32 {
+    let shared = user == 0 && group != 0;
+    if shared { mode & !GROUP_READS } else { mode }
+}
+
+/// Reads a secret from a file without any of the permissions in `closed_to`.
+fn guarded(path: &Path, closed_to: u32) -> Result<Secret, String> {
+    let text = text_of(path)?;
+    let shown = path.display();
+    let open_to =
+        std::fs::metadata(path).map_or(0, |file| open_to((file.uid(), file.gid()), file.mode()));
+    if open_to & closed_to != 0 {
+        return Err(format!(
+            "{shown} holds a secret and others may read it; close it with `chmod 600 {shown}`"
+        ));
+    }
+    let text = text.trim();
+    if text.is_empty() {
+        return Err(format!("{shown} is empty; it must hold the secret and nothing else"));
+    }
+    Ok(Secret::new(text))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,41 @@
+//! The settings of the web page and of its doors.
+//!
+//! **Does not know:** how they are read or served.
+
+use std::net::{IpAddr, SocketAddr};
+
+use spot_model::door::{Answers, Door, Forward};
+use spot_pve::Secret;
+
+/// The web page and all other HTTP endpoints.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Page {
+    pub listen: SocketAddr,
+    /// Required for every action; without a password the page is read-only.
+    pub password: Option<Secret>,
+    /// The names that browsers may use for it, in addition to addresses and names without a dot.
+    pub names: Vec<String>,
+    /// Whether even reading requires a login.
+    pub private: bool,
+    /// Reverse proxies whose headers about the client are trusted.
+    pub proxies: Vec<IpAddr>,
+    /// Where browsers reach it, without a `/` at the end; for links on other sites.
+    pub url: Option<String>,
+}
+
+/// A door, and its access rules.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Doorway {
+    pub door: Door,
+    /// Empty for a door that only listens itself.
+    pub token: Secret,
+    pub forward: Option<Forward>,
+    pub answers: Option<Answers>,
+}
+
+impl Doorway {
+    /// The token of its route; without one it has no route.
+    pub fn route_token(&self) -> Option<&str> {
+        Some(self.token.reveal()).filter(|token| !token.is_empty())
+    }
+}

@@ -1,0 +1,607 @@
+//! Converts the tree of `spot.yaml` to a [`Config`] and collects every fault.
+//!
+//! The file is read key by key, with the same reader as policies. Each key has its own function,
+//! which reports a fault with its remedy and continues, so that the owner can fix everything in one
+//! go.
+//!
+//! **Does not know:** how the values are used.
+
+mod doors;
+mod machines;
+mod page;
+pub mod policies;
+mod signals;
+
+mod home_assistant;
+mod notices;
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use nix::unistd::{Uid, User};
+
+use super::{
+    Asks, Check, Config, DEFAULT_POLICIES, DEFAULT_SOCKET, DEFAULT_STATE, DeadMan, address,
+    bare_token, credential, secret_of, text_of,
+};
+use spot_model::{HostName, Vmid};
+use spot_model::{Here, Mode};
+use spot_policy::scalars;
+use spot_pve::{Access, ApiAddress, Fingerprint, Secret, Trust};
+use spot_yaml::fault::Fault;
+use spot_yaml::reader::{self, At, Fields, nearest};
+use spot_yaml::yaml::Value;
+use crate::io::policy_source::Origin;
+use spot_planner::status::Price;
+
+/// Parses the keys of `spot.yaml`.
+pub struct Reader<'f> {
+    read: reader::Reader<'f>,
+    /// The base of relative paths.
+    folder: PathBuf,
+    warnings: Vec<(String, String)>,
+    /// Whether secrets are not read.
+    secretless: bool,
+}
+
+/// The placeholder for a secret that was not read; longer than any required minimum.
+const UNREAD: &str = "----------------------------------------------------------------";
+const UNREAD_URL: &str = "https://unread.invalid/unread";
+
+/// The places where a secret may be stored; exactly one is allowed.
+const SECRET_PLACES: [&str; 3] = ["file", "env", "credential"];
+/// Longer currencies would not fit in tables.
+const LONGEST_CURRENCY: usize = 8;
+/// The maximum duration of a check; later answers would be too old for a power-off.
+const CHECKS_WITHIN: Duration = Duration::from_secs(30);
+
+const HOSTS_HELP: &str = "it names each host's address, such as `host1: { url: \
+                          \"https://192.168.1.11:8006\", pins: [\"AB:CD:…\"] }`";
+const TOKEN_HELP: &str = "write `token: { id: \"spot@pve!spot\", file: token }`; make one with `pveum \
+                          user token add spot@pve spot`";
+
+/// The entries of a mapping that have a value, by key.
+type Entries<'n> = BTreeMap<&'n str, At<'n>>;
+
+pub const KEYS: [&str; 20] = [
+    "hosts",
+    "machines",
+    "ways",
+    "ca",
+    "token",
+    "mode",
+    "here",
+    "state",
+    "socket",
+    "wake_only",
+    "policies",
+    "clock",
+    "page",
+    "doors",
+    "signals",
+    "price",
+    "checks",
+    "notices",
+    "home_assistant",
+    "dead_man",
+];
+
+impl<'f> Reader<'f> {
+    pub fn new(text: &'f str, folder: PathBuf, secretless: bool) -> Reader<'f> {
+        let read = reader::Reader::without_values("spot.yaml", text);
+        Reader { read, folder, warnings: Vec::new(), secretless }
+    }
+
+    /// Sorted by position, without duplicates.
+    pub fn faults(self) -> Vec<Fault> {
+        let mut faults = self.read.faults;
+        faults.sort_by(|one, other| {
+            (one.span.start, &one.message).cmp(&(other.span.start, &other.message))
+        });
+        faults.dedup();
+        faults
+    }
+
+    /// Reports a fault at a key, in one sentence with its remedy.
+    fn fault<T>(&mut self, at: &At<'_>, why: impl Into<String>) -> Option<T> {
+        self.read.error(&at.key_place(), why, "");
+        None
+    }
+
+    /// A mapping that allows only the keys in `known`.
+    fn entries<'n>(&mut self, at: &At<'n>, known: &[&str]) -> Option<Entries<'n>> {
+        let fields = self.read.fields(at, known)?;
+        Some(self.values(&fields))
+    }
+
+    fn values<'n>(&mut self, fields: &Fields<'n>) -> Entries<'n> {
+        let keys = fields.all().map(|(key, _)| key);
+        keys.filter_map(|key| Some((key, fields.get(&mut self.read, key)?))).collect()
+    }
+
+    fn text<'n>(&mut self, at: &At<'n>) -> Option<&'n str> {
+        self.read.word(at, "write one text").map(str::trim)
+    }
+
+    /// A text parsed by `read`; `form` says what to write.
+    fn value<T>(
+        &mut self,
+        at: &At<'_>,
+        form: &str,
+        read: impl FnOnce(&str) -> Option<T>,
+    ) -> Option<T> {
+        let text = self.text(at)?;
+        let found = read(text);
+        if found.is_none() {
+            self.read.refuse(&at.place(), format!("`{text}` does not fit here"), form);
+        }
+        found
+    }
+
+    fn path(&mut self, at: &At<'_>) -> Option<PathBuf> {
+        let text = self.text(at)?;
+        Some(self.place(text))
+    }
+
+    /// Resolves a path. A leading `~` or `$HOME` means the home folder, as in a shell. If an
+    /// earlier version has created a folder of that literal name, it stays in use.
+    fn place(&mut self, text: &str) -> PathBuf {
+        let beside = self.folder.join(text);
+        let below = ["~/", "$HOME/", "${HOME}/"].iter().find_map(|home| text.strip_prefix(home));
+        let own = || User::from_uid(Uid::effective()).ok().flatten();
+        let Some(home) = below.and_then(|below| Some(own()?.dir.join(below))) else {
+            return beside;
+        };
+        if !beside.exists() {
+            return home;
+        }
+        let (shown, home) = (beside.display(), home.display());
+        let doubt = (
+            format!("`{text}` is read as {shown}, where earlier versions put it"),
+            format!("stop spot, and mv {shown} {home}"),
+        );
+        if !self.warnings.contains(&doubt) {
+            self.warnings.push(doubt);
+        }
+        beside
+    }
+
+    fn socket_address(&mut self, at: &At<'_>) -> Option<SocketAddr> {
+        self.value(at, "it must be ADDRESS:PORT such as 127.0.0.1:8010", address::socket)
+    }
+
+    fn duration(&mut self, at: &At<'_>) -> Option<Duration> {
+        self.read.some_time(at)
+    }
+
+    /// Parses the whole file; `None` if a fault makes the result unusable.
+    pub fn config(&mut self) -> Option<Config> {
+        let root = self.read.root("`spot init` writes one")?;
+        let root = At { node: &root, path: String::new(), key: 0..0 };
+        let fields = self.read.fields(&root, &KEYS)?;
+        let entries = self.values(&fields);
+        let get = |key: &str| entries.get(key);
+        let authority = get("ca").map(|at| self.authority(at));
+        let hosts = fields.need(&mut self.read, "hosts", HOSTS_HELP);
+        let hosts = hosts.and_then(|at| self.hosts(&at, authority.as_ref()));
+        let token = fields.need(&mut self.read, "token", TOKEN_HELP);
+        let token = token.and_then(|at| self.token(&at));
+        let apis: Vec<_> = hosts.iter().flatten().map(|(host, api, _)| (host, api)).collect();
+        let beside = self.beside(&entries, &apis);
+        let names: Vec<&HostName> =
+            apis.iter().map(|(host, _)| *host).chain(beside.machines.keys()).collect();
+        // `rehearse` is the former name of `dry-run`.
+        let modes = [("dry-run", Mode::DryRun), ("act", Mode::Act), ("rehearse", Mode::DryRun)];
+        let mode = get("mode").and_then(|at| self.read.one_of(at, &modes));
+        let here = get("here").map_or(Some(Here::Unknown), |at| self.here(at, &names));
+        let clocks = [("check", false), ("trust", true)];
+        let clock_trusted = get("clock").and_then(|at| self.read.one_of(at, &clocks));
+        let path = |own: &mut Self, key: &str, default: &str| match get(key) {
+            Some(at) => own.path(at),
+            None => Some(PathBuf::from(default)),
+        };
+        let state = path(self, "state", DEFAULT_STATE);
+        let socket = path(self, "socket", DEFAULT_SOCKET);
+        let usual = || Some((Origin::Folder(DEFAULT_POLICIES.into()), None));
+        let policies = get("policies").map_or_else(usual, |at| self.policies(at));
+        let wake_only = get("wake_only").map_or(Some(Vec::new()), |at| self.wake_only(at));
+        let page = get("page").and_then(|at| self.page(at));
+        let opened = get("doors")
+            .map_or_else(BTreeMap::new, |at| self.doors(at, &names, get("page").is_some()));
+        let signals = get("signals").map_or_else(BTreeMap::new, |at| self.signals(at));
+        let (price, price_signal) = get("price").and_then(|at| self.price(at, &signals)).unzip();
+        let checks = get("checks").map_or_else(BTreeMap::new, |at| self.checks(at));
+        let notices = get("notices").map_or_else(Vec::new, |at| self.notices(at));
+        let home_assistant = get("home_assistant").and_then(|at| self.home_assistant(at));
+        let dead_man = get("dead_man").and_then(|at| self.dead_man(at));
+        let (hosts, (id, secret), (policies, hook)) = (hosts?, token?, policies?);
+        let addresses =
+            hosts.iter().map(|(host, address, _)| (host.clone(), address.clone())).collect();
+        Some(Config {
+            hosts: hosts.into_iter().map(|(host, _, node)| (host, node)).collect(),
+            access: Access { addresses, token: id, secret },
+            mode: mode.unwrap_or(Mode::DryRun),
+            here: here?,
+            state: state?,
+            socket: socket?,
+            wake_only: wake_only?,
+            policies,
+            hook,
+            clock_trusted: clock_trusted.unwrap_or(false),
+            page,
+            doors: opened,
+            signals,
+            price,
+            price_signal: price_signal.flatten(),
+            beside,
+            checks,
+            notices,
+            home_assistant,
+            dead_man,
+            credentials: self.folder.join("credentials"),
+            warnings: std::mem::take(&mut self.warnings),
+        })
+    }
+
+    /// The certificate of the cluster's CA (PEM); `None` after a fault.
+    fn authority(&mut self, at: &At<'_>) -> Option<Vec<u8>> {
+        let path = self.path(at)?;
+        match text_of(&path) {
+            Ok(text) if text.contains("BEGIN CERTIFICATE") => Some(text.into_bytes()),
+            Ok(_) => self.fault(
+                at,
+                format!(
+                    "{} holds no certificate; copy PVE's /etc/pve/pve-root-ca.pem there",
+                    path.display()
+                ),
+            ),
+            Err(why) => self.fault(at, format!("`ca`: {why}; copy PVE's /etc/pve/pve-root-ca.pem")),
+        }
+    }
+
+    /// `authority` is `None` without a `ca` key, and `Some(None)` if that key is faulty.
+    fn hosts(
+        &mut self,
+        at: &At<'_>,
+        authority: Option<&Option<Vec<u8>>>,
+    ) -> Option<Vec<(HostName, ApiAddress, Option<String>)>> {
+        let fields = self.read.open_fields(at)?;
+        let named: Vec<(&str, At<'_>)> = fields.all().collect();
+        if named.is_empty() {
+            return self.fault(at, "`hosts` is empty: name at least the host that is always on");
+        }
+        let mut hosts: Vec<(HostName, ApiAddress, Option<String>)> = Vec::new();
+        for (name, at) in &named {
+            let Some((door, own)) = self.host(name, at, authority) else {
+                continue;
+            };
+            let called = |host: &HostName, node: &Option<String>| {
+                node.clone().unwrap_or_else(|| host.to_string())
+            };
+            let host = HostName::new(*name);
+            for (other, other_door, other_node) in &hosts {
+                if other_door.url == door.url {
+                    self.fault::<()>(at, format!("{name} and {other} have the same URL"));
+                }
+                if called(other, other_node) == called(&host, &own) {
+                    self.fault::<()>(at, format!("{name} and {other} are the same node of PVE"));
+                }
+            }
+            hosts.push((host, door, own));
+        }
+        (hosts.len() == named.len()).then_some(hosts)
+    }
+
+    fn host(
+        &mut self,
+        name: &str,
+        at: &At<'_>,
+        authority: Option<&Option<Vec<u8>>>,
+    ) -> Option<(ApiAddress, Option<String>)> {
+        if !plain_name(name) {
+            let why = format!("`{name}` is no host's name: letters, digits and `-`");
+            self.fault::<()>(at, why);
+        }
+        let entries = self.entries(at, &["url", "pins", "node"])?;
+        let url = match entries.get("url") {
+            Some(at) => self.url(at),
+            None => self.fault(at, format!("host `{name}` has no `url`: https://ADDRESS:8006")),
+        };
+        let pins = entries.get("pins").map(|at| self.pins(at, name));
+        let own = match entries.get("node") {
+            Some(at) => {
+                let own = self.text(at)?;
+                if !plain_name(own) || own.eq_ignore_ascii_case("localhost") {
+                    return self.fault(at, format!("`{own}` is no name that PVE gives a node"));
+                }
+                Some(own.to_owned())
+            }
+            None => None,
+        };
+        let trust = match (pins, authority) {
+            (Some(pins), Some(Some(authority))) => {
+                pins.map(|pins| Trust::Either(pins, authority.clone()))
+            }
+            (Some(pins), _) => pins.map(Trust::Pins),
+            // The faulty `ca` key was already reported.
+            (None, Some(authority)) => authority.clone().map(Trust::Authority),
+            (None, None) => self.fault(
+                at,
+                format!(
+                    "the certificate of {name} cannot be judged: give it `pins` (as `pvenode cert \
+                     info` shows them) or the whole cluster a `ca`"
+                ),
+            ),
+        };
+        Some((ApiAddress { url: url?, trust: trust? }, own))
+    }
+
+    fn url(&mut self, at: &At<'_>) -> Option<String> {
+        match address::api(self.text(at)?) {
+            Ok(url) => Some(url),
+            Err(why) => self.fault(at, why),
+        }
+    }
+
+    fn pins(&mut self, at: &At<'_>, name: &str) -> Option<Vec<Fingerprint>> {
+        let mut pins = Vec::new();
+        for item in self.read.list_or_one(at, "write a list of fingerprints")? {
+            match self.text(&item)?.parse() {
+                Ok(pin) => pins.push(pin),
+                Err(why) => return self.fault(&item, why),
+            }
+        }
+        if pins.is_empty() {
+            let why = format!("`pins` of {name} is empty, so no certificate would do");
+            return self.fault(at, why);
+        }
+        Some(pins)
+    }
+
+    /// Whether the name can be quoted. A secret written in its place does not have this form.
+    fn is_variable(name: &str) -> bool {
+        let plain = |b: u8| b.is_ascii_uppercase() || b == b'_';
+        name.contains('_') && name.bytes().all(plain)
+    }
+
+    /// Reads a secret from the one place that `entries` contains; also returns that place.
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "spot.yaml names the variable that holds the secret"
+    )]
+    fn secret<'n>(&mut self, entries: &Entries<'n>, at: &At<'_>) -> Option<(Secret, At<'n>)> {
+        let places: Vec<(&str, &At<'n>)> =
+            SECRET_PLACES.into_iter().filter_map(|key| Some((key, entries.get(key)?))).collect();
+        let [(kind, place)] = places.as_slice() else {
+            return self.fault(
+                at,
+                format!(
+                    "`{}` needs exactly one place of its secret: `file`, `env` or `credential`",
+                    at.path
+                ),
+            );
+        };
+        let named = self.text(place)?.to_owned();
+        let secret = match *kind {
+            _ if self.secretless => Ok(Secret::new(UNREAD)),
+            "file" => secret_of(&self.place(&named)),
+            "env" => match std::env::var(&named) {
+                Ok(text) if !text.trim().is_empty() => Ok(Secret::new(text.trim())),
+                Ok(_) | Err(_) if Reader::is_variable(&named) => {
+                    Err(format!("the environment variable {named} is not set, or empty"))
+                }
+                // The name is not quoted, because it may be the secret itself.
+                Ok(_) | Err(_) => {
+                    Err("the environment variable of this name holds no secret".to_owned())
+                }
+            },
+            _ => credential(&named, &self.folder.join("credentials")),
+        };
+        match secret {
+            Ok(secret) => Some((secret, (*place).clone())),
+            Err(why) => self.fault(place, format!("`{}`: {why}", place.path)),
+        }
+    }
+
+    fn token(&mut self, at: &At<'_>) -> Option<(String, Secret)> {
+        let entries = self.entries(at, &["id", "file", "env", "credential"])?;
+        let id = match entries.get("id") {
+            Some(at) => {
+                let id = self.text(at)?;
+                let parts = id.split_once('!').filter(|(user, name)| {
+                    user.contains('@') && !name.is_empty() && !id.contains(['=', ' ', ';'])
+                });
+                match parts {
+                    Some(_) => Some(id.to_owned()),
+                    None => {
+                        // People paste `ID=SECRET`, so the text after `=` is not quoted.
+                        let (id, more) = id.split_once('=').map_or((id, ""), |(id, _)| (id, "=…"));
+                        self.fault(
+                            at,
+                            format!(
+                                "`token.id` must be USER@REALM!NAME such as spot@pve!spot, not \
+                                 `{id}{more}`"
+                            ),
+                        )
+                    }
+                }
+            }
+            None => self.fault(at, "`token` has no `id`: USER@REALM!NAME such as spot@pve!spot"),
+        };
+        let (secret, place) = self.secret(&entries, at)?;
+        let id = id?;
+        let text = bare_token(secret.reveal(), &id);
+        let plain = |b: u8| b.is_ascii_graphic() && b != b';' && b != b'=';
+        if !text.bytes().all(plain) {
+            return self.fault(
+                &place,
+                "the secret holds more than one word; it is the `value` that `pveum user token add` \
+                 showed, alone",
+            );
+        }
+        Some((id, Secret::new(text)))
+    }
+
+    fn here(&mut self, at: &At<'_>, names: &[&HostName]) -> Option<Here> {
+        if let Value::Map(_) = at.node.value {
+            let entries = self.entries(at, &["vmid"])?;
+            let Some(at) = entries.get("vmid") else {
+                return self.fault(at, "`here` names no guest: `here: { vmid: 105 }`");
+            };
+            let guest = |text: &str| scalars::whole(text, 0, u32::MAX).map(Vmid);
+            return self.read.value(at, "write a VMID", guest).map(Here::Guest);
+        }
+        let text = self.text(at)?;
+        if text.eq_ignore_ascii_case("outside") {
+            return Some(Here::Outside);
+        }
+        if let Some(host) = names.iter().find(|host| host.as_str() == text) {
+            return Some(Here::Host((*host).clone()));
+        }
+        let remedy = match nearest(text, names.iter().map(|host| host.as_str())) {
+            Some(meant) => format!("did you mean `{meant}`?"),
+            None => "name a host of `hosts`, `{ vmid: 105 }` or `outside`".into(),
+        };
+        self.fault(at, format!("`here: {text}` is no host of this file; {remedy}"))
+    }
+
+    fn wake_only(&mut self, at: &At<'_>) -> Option<Vec<SocketAddr>> {
+        let items = self.read.list_or_one(at, "write a list such as [\"127.0.0.1:18009\"]")?;
+        if items.is_empty() {
+            // An empty list could mean "nowhere" or "no restriction", so it is rejected.
+            return self.fault(at, "`wake_only` is empty; leave it out to send everywhere");
+        }
+        items.iter().map(|item| self.socket_address(item)).collect()
+    }
+
+    /// The price of a kilowatt-hour, with up to six decimals as on bills; or its signal.
+    fn price<S>(
+        &mut self,
+        at: &At<'_>,
+        signals: &BTreeMap<String, S>,
+    ) -> Option<(Price, Option<String>)> {
+        let entries = self.entries(at, &["per_kwh", "currency"])?;
+        let missing = "`price` needs both: `price: { per_kwh: 0.32, currency: EUR }`";
+        let (Some(per_kwh), Some(currency)) = (entries.get("per_kwh"), entries.get("currency"))
+        else {
+            return self.fault(at, missing);
+        };
+        let read = |text: &str| match signals.contains_key(text) {
+            true => Some((0, Some(text.to_owned()))),
+            false => Some((millionths(text)?, None)),
+        };
+        let form = "write a number such as 0.32, or the name of a signal";
+        let (per_kwh_millionths, signal) = self.value(per_kwh, form, read)?;
+        let short = |text: &str| {
+            let fits = text.chars().count() <= LONGEST_CURRENCY;
+            (fits && !text.chars().any(|c| c.is_ascii_digit())).then(|| text.to_owned())
+        };
+        let currency = self.value(currency, "write a short word such as EUR or €", short)?;
+        Some((Price { per_kwh_millionths, currency }, signal))
+    }
+
+    fn checks(&mut self, at: &At<'_>) -> BTreeMap<String, Check> {
+        let Some(fields) = self.read.open_fields(at) else {
+            return BTreeMap::new();
+        };
+        let named = fields.all().collect::<Vec<_>>().into_iter();
+        named.filter_map(|(name, at)| Some((name.to_owned(), self.check(name, &at)?))).collect()
+    }
+
+    fn check(&mut self, name: &str, at: &At<'_>) -> Option<Check> {
+        let what = format!("check `{name}`");
+        let entries = self.entries(at, &["run", "url", "within"])?;
+        let within = entries.get("within").map_or(Some(Duration::from_secs(10)), |at| {
+            let within = self.duration(at)?;
+            let most = CHECKS_WITHIN.as_secs();
+            if within <= CHECKS_WITHIN {
+                Some(within)
+            } else {
+                self.fault(
+                    at,
+                    format!("`within` of {what} is at most {most} s: later it says nothing of now"),
+                )
+            }
+        });
+        let asks = match (entries.get("run"), entries.get("url")) {
+            (Some(run), None) => self.command(run, &what).map(Asks::Run),
+            (None, Some(_)) => self.web_address(&entries, at).map(Asks::Url),
+            (Some(_), Some(_)) => {
+                self.fault(at, format!("{what} has both `run` and `url`; keep one"))
+            }
+            (None, None) => {
+                self.fault(at, format!("{what} names no command in `run` and no `url`"))
+            }
+        };
+        Some(Check { asks: asks?, within: within? })
+    }
+
+    /// A program with an absolute path, and its arguments.
+    fn command(&mut self, at: &At<'_>, what: &str) -> Option<Vec<String>> {
+        let items = self.read.list(at, "write a list: the program, then each argument")?;
+        let words: Option<Vec<String>> =
+            items.iter().map(|item| self.text(item).map(str::to_owned)).collect();
+        let words = words?;
+        if words.first().is_some_and(|program| program.starts_with('/')) {
+            return Some(words);
+        }
+        self.fault(at, format!("`run` of {what} must begin with the full path of a program"))
+    }
+
+    /// A URL, or where it is stored, because some URLs contain secrets.
+    fn address(&mut self, at: &At<'_>) -> Option<String> {
+        match &at.node.value {
+            Value::Map(_) => {
+                let places = self.entries(at, &SECRET_PLACES)?;
+                let (secret, _) = self.secret(&places, at)?;
+                let unread = self.secretless.then(|| UNREAD_URL.to_owned());
+                Some(unread.unwrap_or_else(|| secret.reveal().to_owned()))
+            }
+            Value::Scalar { .. } | Value::List(_) | Value::Refused => {
+                self.text(at).map(str::to_owned)
+            }
+        }
+    }
+
+    fn web_address(&mut self, entries: &Entries<'_>, at: &At<'_>) -> Option<String> {
+        let Some(at) = entries.get("url") else {
+            return self.fault(at, format!("`{}` has no `url`", at.path));
+        };
+        let text = self.address(at)?;
+        if text.starts_with("https://") || text.starts_with("http://") {
+            return Some(text);
+        }
+        self.fault(at, format!("`{}` must begin with https:// or http://", at.path))
+    }
+
+    fn dead_man(&mut self, at: &At<'_>) -> Option<DeadMan> {
+        let entries = self.entries(at, &["url", "every"])?;
+        let url = self.web_address(&entries, at)?;
+        let every = match entries.get("every") {
+            Some(at) => Some(self.duration(at)?),
+            None => None,
+        };
+        Some(DeadMan { url: Secret::new(url), every })
+    }
+}
+
+/// Converts `0.3215` to 321500; `None` unless it is a plain decimal number below a million.
+fn millionths(text: &str) -> Option<u64> {
+    let text = scalars::decimal(text)?;
+    let (whole, places) = text.split_once('.').unwrap_or((&text, "0"));
+    let digits =
+        |text: &str| (1..=6).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_digit());
+    if !digits(whole) || !digits(places) {
+        return None;
+    }
+    let padded = format!("{places:0<6}");
+    Some(whole.parse::<u64>().ok()? * 1_000_000 + padded.parse::<u64>().ok()?)
+}
+
+/// Whether the name is valid for a PVE node: letters, digits and inner hyphens.
+fn plain_name(name: &str) -> bool {
+    let inner = name.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
+    inner && !name.is_empty() && !name.starts_with('-') && !name.ends_with('-')
+}

@@ -1,0 +1,253 @@
+//! The key `doors`: guests and hosts that are on while requests or connections arrive.
+//!
+//! **Does not know:** how a door is served.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use super::page::web_address;
+use super::{At, Entries, Reader, SECRET_PLACES, Value};
+use spot_model::door::{Answers, Behind, Door, Forward};
+use spot_model::{HostName, Vmid};
+use crate::config::{Doorway, address};
+use spot_policy::scalars;
+use spot_pve::Secret;
+
+const KEYS: &[&str] = &["guest", "host", "idle", "token", "listen", "to", "answers"];
+/// The default idle time.
+const IDLE: Duration = Duration::from_secs(20 * 60);
+/// With a shorter time the door would close while a page is being read, because reading sends no
+/// requests. With a time above the maximum, a forgotten door would waste energy.
+const IDLE_AT_LEAST: Duration = Duration::from_secs(60);
+const IDLE_AT_MOST: Duration = Duration::from_secs(24 * 3600);
+/// With a guessable token, anyone could wake a host.
+const SHORTEST_TOKEN: usize = 16;
+
+impl Reader<'_> {
+    pub(super) fn doors(
+        &mut self,
+        at: &At<'_>,
+        hosts: &[&HostName],
+        page: bool,
+    ) -> BTreeMap<String, Doorway> {
+        let mut doors: BTreeMap<String, Doorway> = BTreeMap::new();
+        let Some(fields) = self.read.open_fields(at) else { return doors };
+        for (name, at) in fields.all() {
+            let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
+            if name.is_empty() || !name.bytes().all(plain) {
+                let why = format!("`{name}` is no name of a door: letters, digits, `-` and `_`");
+                self.fault::<()>(&at, why);
+                continue;
+            }
+            let Some(door) = self.door(name, &at, hosts) else { continue };
+            let listen = |door: &Doorway| door.forward.as_ref().map(|forward| forward.listen);
+            let same = |other: &Doorway| listen(other).zip(listen(&door)).is_some_and(overlap);
+            if let Some((other, _)) = doors.iter().find(|(_, other)| same(other)) {
+                let why =
+                    format!("doors `{other}` and `{name}` listen at the same port: change one");
+                self.fault::<()>(&at, why);
+            }
+            doors.insert(name.to_owned(), door);
+        }
+        if !page && doors.values().any(|door| door.route_token().is_some()) {
+            let why = "`doors` with a `token` are asked for at the page's address, and there is \
+                       none: add `page: { listen: \"127.0.0.1:8010\" }`";
+            self.fault::<()>(at, why);
+        }
+        doors
+    }
+
+    fn door(&mut self, name: &str, at: &At<'_>, hosts: &[&HostName]) -> Option<Doorway> {
+        let what = format!("door `{name}`");
+        let entries = self.entries(at, KEYS)?;
+        let behind = self.behind(&entries, at, &what, hosts);
+        let idle = entries.get("idle").map_or(Some(IDLE), |at| {
+            let idle = self.duration(at)?;
+            if (IDLE_AT_LEAST..=IDLE_AT_MOST).contains(&idle) {
+                return Some(idle);
+            }
+            self.fault(at, format!("`idle` of {what} is between 1m and 24h"))
+        });
+        let forward = self.forward(&entries, at, &what);
+        let listens = entries.contains_key("listen") || entries.contains_key("to");
+        let token = if listens && !entries.contains_key("token") {
+            Some(Secret::new(""))
+        } else {
+            self.door_token(&entries, at, name)
+        };
+        let forward = forward?;
+        let answers = match entries.get("answers") {
+            Some(at) => Some(self.answers(at, forward.as_ref())?),
+            None => None,
+        };
+        Some(Doorway { door: Door::new(behind?, idle?), token: token?, forward, answers })
+    }
+
+    /// `Some(None)`: the door does not listen itself.
+    fn forward(
+        &mut self,
+        entries: &Entries<'_>,
+        at: &At<'_>,
+        what: &str,
+    ) -> Option<Option<Forward>> {
+        let (listen, to) = match (entries.get("listen"), entries.get("to")) {
+            (None, None) => return Some(None),
+            (Some(listen), Some(to)) => (listen, to),
+            (Some(_), None) => {
+                let why = format!("{what} has no `to`: where its connections go, as HOST:PORT");
+                return self.fault(at, why);
+            }
+            (None, Some(_)) => {
+                let why = format!("{what} has `to` and no `listen`: add one such as 0.0.0.0:2222");
+                return self.fault(at, why);
+            }
+        };
+        let listen = self.socket_address(listen);
+        let target = self.value(to, "write HOST:PORT such as 192.168.1.13:22", host_and_port);
+        let (listen, target) = (listen?, target?);
+        let own = |to: SocketAddr| {
+            let here = to.ip().is_loopback() || to.ip().is_unspecified();
+            to == listen || here && overlap((to, listen))
+        };
+        if address::socket(&target).is_some_and(own) {
+            return self
+                .fault(to, format!("{what} leads to itself: `to` is the service's address"));
+        }
+        Some(Some(Forward { listen, to: target }))
+    }
+
+    fn answers(&mut self, at: &At<'_>, forward: Option<&Forward>) -> Option<Answers> {
+        const HELP: &str = "write a URL such as http://192.168.1.60:8080/health, or HOST:PORT";
+        if self.text(at)?.contains('@') {
+            return self.fault(at, "`answers` needs no password, a 401 is an answer: leave it out");
+        }
+        self.value(at, HELP, |text| {
+            if text.contains("://") {
+                return web_address(text).map(|uri| Answers::Url(uri.to_string()));
+            }
+            // A port alone is one of the machine that connections go to.
+            let host = forward.and_then(|forward| forward.to.rsplit_once(':'));
+            let beside = || host_and_port(&format!("{}:{text}", host?.0));
+            host_and_port(text).or_else(beside).map(Answers::Port)
+        })
+    }
+
+    fn behind(
+        &mut self,
+        entries: &Entries<'_>,
+        at: &At<'_>,
+        what: &str,
+        hosts: &[&HostName],
+    ) -> Option<Behind> {
+        match (entries.get("guest"), entries.get("host")) {
+            (Some(at), None) => {
+                let guest = |text: &str| scalars::whole(text, 0, u32::MAX).map(Vmid);
+                self.read.value(at, "write a VMID", guest).map(Behind::Guest)
+            }
+            (None, Some(at)) => {
+                let text = self.text(at)?;
+                if let Some(host) = hosts.iter().find(|host| host.as_str() == text) {
+                    return Some(Behind::Host((*host).clone()));
+                }
+                let known: Vec<&str> = hosts.iter().map(|host| host.as_str()).collect();
+                let known = known.join("`, `");
+                let why =
+                    format!("{what} opens `{text}`, which is no host of this file: `{known}`");
+                self.fault(at, why)
+            }
+            (Some(_), Some(_)) => {
+                self.fault(at, format!("{what} opens one thing: keep `guest` or `host`"))
+            }
+            (None, None) => {
+                self.fault(at, format!("{what} opens nothing: name a `guest: 200` or a `host`"))
+            }
+        }
+    }
+
+    /// The token itself, or where it is stored.
+    fn door_token(&mut self, entries: &Entries<'_>, at: &At<'_>, name: &str) -> Option<Secret> {
+        let Some(at) = entries.get("token") else {
+            let why = format!(
+                "door `{name}` has no `token`, so anyone could open it: `token: {{ file: \
+                 door-{name} }}`, with what `openssl rand -hex 16` prints in that file; or let it \
+                 `listen` itself"
+            );
+            return self.fault(at, why);
+        };
+        let secret = match &at.node.value {
+            Value::Map(_) => {
+                let places = self.entries(at, &SECRET_PLACES)?;
+                self.secret(&places, at)?.0
+            }
+            _ => Secret::new(self.text(at)?),
+        };
+        if secret.reveal().len() < SHORTEST_TOKEN {
+            let why = format!(
+                "the token of door `{name}` has fewer than {SHORTEST_TOKEN} characters; make one \
+                 with `openssl rand -hex 16`"
+            );
+            return self.fault(at, why);
+        }
+        Some(secret)
+    }
+}
+
+/// A name or an address, with a port.
+fn host_and_port(text: &str) -> Option<String> {
+    let place: http::uri::Authority = text.parse().ok()?;
+    let whole = !place.host().is_empty() && !text.contains('@') && place.port_u16()? != 0;
+    whole.then(|| text.to_owned())
+}
+
+/// Whether both cannot be listened at together.
+fn overlap((one, other): (SocketAddr, SocketAddr)) -> bool {
+    let any = one.ip().is_unspecified() || other.ip().is_unspecified();
+    one.port() == other.port() && one.port() != 0 && (any || one.ip() == other.ip())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::config::Config;
+
+    fn read(doors: &str) -> Result<Config, String> {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("spot.yaml");
+        let pin = ["AB"; 32].join(":");
+        let text = format!(
+            "hosts: {{ host3: {{ url: 'https://127.0.0.1:8006', pins: ['{pin}'] }} }}\n\
+             token: {{ id: 'spot@pve!spot', env: CARGO_PKG_NAME }}\ndoors: {doors}\n"
+        );
+        std::fs::write(&path, text).unwrap();
+        Config::read(path).map_err(|faults| faults.join("\n"))
+    }
+
+    #[test]
+    fn a_door_that_listens_needs_neither_token_nor_page() {
+        let config =
+            read("{ ssh: { host: host3, listen: '[::]:2222', to: 'pc.lan:22', answers: 80 } }");
+        let door = &config.unwrap().doors["ssh"];
+        assert_eq!(door.route_token(), None);
+        assert_eq!(door.answers, Some(Answers::Port("pc.lan:80".into())));
+    }
+
+    #[test]
+    fn a_door_that_cannot_work_is_refused() {
+        for (keys, why) in [
+            ("listen: '0.0.0.0:2222'", "has no `to`"),
+            ("to: 'pc:22'", "no `listen`"),
+            ("listen: 2222, to: 'pc:22'", "ADDRESS:PORT"),
+            ("listen: '0.0.0.0:2222', to: pc", "HOST:PORT"),
+            ("listen: '0.0.0.0:2222', to: 'localhost:2222'", "leads to itself"),
+            ("listen: '0.0.0.0:2222', to: 'pc:22', answers: 'ftp://pc'", "write a URL"),
+            ("listen: '0.0.0.0:2222', to: 'pc:22', answers: 'http://a:hunter2@pc'", "no password"),
+            ("listen: '127.0.0.1:3389', to: 'pc:22'", "the same port"),
+        ] {
+            let other = "rdp: { host: host3, listen: '0.0.0.0:3389', to: 'pc:3389' }";
+            let faults =
+                read(&format!("{{ {other}, ssh: {{ host: host3, {keys} }} }}")).unwrap_err();
+            assert!(faults.contains(why) && !faults.contains("hunter2"), "{keys}: {faults}");
+        }
+    }
+}

@@ -1,0 +1,54 @@
+//! The key `home_assistant`: the MQTT broker that receives the cluster's state.
+//!
+//! **Does not know:** what is published.
+
+use super::{At, Reader, SECRET_PLACES};
+use crate::home_assistant::Settings;
+
+/// Home Assistant's default discovery prefix.
+const DISCOVERY: &str = "homeassistant";
+
+impl Reader<'_> {
+    pub(super) fn home_assistant(&mut self, at: &At<'_>) -> Option<Settings> {
+        let entries = self.entries(at, &["broker", "user", "password", "discovery", "switches"])?;
+        let Some(place) = entries.get("broker") else {
+            let why = "`home_assistant` has no `broker`: `home_assistant: { broker: \
+                       \"192.168.1.5:1883\" }`";
+            return self.fault(at, why);
+        };
+        let (broker, port) =
+            self.value(place, "it must be NAME:PORT such as 192.168.1.5:1883", name_and_port)?;
+        let login = match (entries.get("user"), entries.get("password")) {
+            (None, None) => None,
+            (Some(user), Some(password)) => {
+                let user = self.text(user)?.to_owned();
+                let places = self.entries(password, &SECRET_PLACES)?;
+                let (secret, _) = self.secret(&places, password)?;
+                Some((user, secret.reveal().to_owned()))
+            }
+            (Some(at), None) | (None, Some(at)) => {
+                return self.fault(at, "`user` and `password` of `home_assistant` go together");
+            }
+        };
+        let topic = |text: &str| {
+            let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '/');
+            let edges = text.starts_with('/') || text.ends_with('/');
+            (!edges && text.chars().all(plain)).then(|| text.to_owned())
+        };
+        let discovery = match entries.get("discovery") {
+            Some(at) => self.value(at, "it is a topic such as homeassistant", topic)?,
+            None => DISCOVERY.to_owned(),
+        };
+        let switches = match entries.get("switches") {
+            Some(at) => self.read.yes_or_no(at)?,
+            None => false,
+        };
+        Some(Settings { broker, port, login, discovery, switches })
+    }
+}
+
+/// `mqtt.lan:1883`
+pub(super) fn name_and_port(text: &str) -> Option<(String, u16)> {
+    let (name, port) = text.rsplit_once(':').filter(|(name, _)| !name.is_empty())?;
+    Some((name.to_owned(), port.parse().ok()?))
+}

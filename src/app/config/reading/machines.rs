@@ -1,0 +1,318 @@
+//! The keys `machines` and `ways`: what is beside the cluster, and how it is reached.
+//!
+//! **Does not know:** how any of it is asked.
+
+use super::{At, Entries, Reader, SECRET_PLACES, plain_name};
+use spot_model::{HostName, PACKET};
+use crate::io::machines::{Login, Machine, Meter, Off, Probe, Setup, Switch, Url, Way, address_of};
+use spot_policy::scalars;
+use spot_pve::{ApiAddress, Secret};
+use spot_yaml::yaml::Value;
+use spot_backend::Method;
+
+/// Each is asked in every turn.
+const MACHINES_AT_MOST: usize = 32;
+const PBS_PORT: u16 = 8007;
+const IPMI_PORT: u16 = 623;
+/// A machine that draws this much is at work, whatever it is.
+const OFF_BELOW_AT_MOST: f64 = 30.0;
+
+/// The key that says what an entry is, and the other keys that go with it.
+type Kinds = &'static [(&'static str, &'static [&'static str])];
+
+const MACHINES: Kinds = &[
+    ("pbs", &["token", "pins", "off"]),
+    ("tcp", &["token", "user", "password", "pins", "off"]),
+    ("url", &["token", "user", "password", "pins", "off"]),
+];
+const WAYS: Kinds = &[
+    ("redfish", &["user", "password", "pins"]),
+    ("ipmi", &["user", "password"]),
+    ("tasmota", &["user", "password", "pins", "off_below", "bmc"]),
+    ("shelly", &["pins", "off_below", "bmc"]),
+    ("on", &["off", "watts", "token", "user", "password", "pins", "off_below", "bmc"]),
+    ("watts", &["token", "user", "password", "pins"]),
+];
+
+impl Reader<'_> {
+    /// `hosts` are those of the cluster.
+    pub(super) fn beside(
+        &mut self,
+        root: &Entries<'_>,
+        hosts: &[(&HostName, &ApiAddress)],
+    ) -> Setup {
+        let mut setup = Setup::default();
+        for (name, at) in self.named(root.get("machines"), "a machine") {
+            let Some(machine) = self.machine(name, &at, &mut setup) else { continue };
+            // Simulated hosts and machines share the loopback address.
+            let address = Some(machine.seen().address).filter(|it| !is_loopback(it));
+            let same = |(host, api): &&(&HostName, &ApiAddress)| {
+                host.as_str() == name || address == Some(address_of(&api.url))
+            };
+            if let Some((host, _)) = hosts.iter().find(same) {
+                let why = format!(
+                    "machine `{name}` has the name or address of {host}, a host of the cluster; \
+                     remove it here, and give {host} `serves:` in its policy"
+                );
+                self.fault::<()>(&at, why);
+            }
+            if setup.machines.len() == MACHINES_AT_MOST {
+                self.fault::<()>(&at, format!("there are more than {MACHINES_AT_MOST} machines"));
+            }
+            setup.machines.insert(name.into(), machine);
+        }
+        let ways = self.named(root.get("ways"), "a way");
+        for (name, at) in &ways {
+            if *name == PACKET || setup.machines.contains_key(&HostName::from(*name)) {
+                self.fault::<()>(at, format!("`{name}` is taken; give this way another name"));
+            } else if let Some(way) = self.way(name, at, &mut setup) {
+                setup.ways.insert((*name).to_owned(), way);
+            }
+        }
+        for (name, at) in &ways {
+            let Some(Way::Urls(switch)) = setup.ways.get(*name) else { continue };
+            let Some(bmc) = &switch.bmc else { continue };
+            let named = ways.iter().any(|(name, _)| name == bmc);
+            if !named || matches!(setup.ways.get(bmc), Some(Way::Urls(_))) {
+                self.fault::<()>(
+                    at,
+                    format!("`bmc` of way `{name}` must name a way with `redfish` or `ipmi`"),
+                );
+            }
+        }
+        setup
+    }
+
+    fn named<'n>(&mut self, at: Option<&At<'n>>, what: &str) -> Vec<(&'n str, At<'n>)> {
+        let fields = at.and_then(|at| self.read.open_fields(at));
+        let mut all: Vec<_> = fields.iter().flat_map(|fields| fields.all()).collect();
+        all.retain(|(name, at)| {
+            let why = || format!("`{name}` is no name of {what}: letters, digits and `-`");
+            plain_name(name) || self.fault::<()>(at, why()).is_some()
+        });
+        all
+    }
+
+    /// The entries of a machine or way, and the key that says what it is.
+    fn kind<'n>(
+        &mut self,
+        (name, at): (&str, &At<'n>),
+        kinds: Kinds,
+        setup: &mut Setup,
+    ) -> Option<(&'static str, Entries<'n>)> {
+        let mut known: Vec<&str> = Vec::new();
+        for key in kinds.iter().flat_map(|(kind, keys)| [kind].into_iter().chain(*keys)) {
+            known.extend(Some(*key).filter(|key| !known.contains(key)));
+        }
+        let entries = self.entries(at, &known)?;
+        let Some((kind, keys)) = kinds.iter().find(|(kind, _)| entries.contains_key(kind)) else {
+            let kinds: Vec<&str> = kinds.iter().map(|(kind, _)| *kind).collect();
+            return self
+                .fault(at, format!("`{name}` needs one of these keys: {}", kinds.join(", ")));
+        };
+        if let Some((key, at)) = entries.iter().find(|(key, _)| *key != kind && !keys.contains(key))
+        {
+            return self
+                .fault(at, format!("`{key}` of `{name}` does not go with `{kind}`; remove one"));
+        }
+        if let Some(at) = entries.get("pins") {
+            setup.pins.insert(name.to_owned(), self.pins(at, name)?);
+        }
+        Some((kind, entries))
+    }
+
+    fn machine(&mut self, name: &str, at: &At<'_>, setup: &mut Setup) -> Option<Machine> {
+        let (kind, entries) = self.kind((name, at), MACHINES, setup)?;
+        let login = if kind == "pbs" { Login::None } else { self.login(&entries, at)? };
+        let probe = match kind {
+            "pbs" => Probe::Pbs(self.pbs(&entries, at)?),
+            "url" => Probe::Url(Url::get(self.any_url(&entries[kind])?, login.clone())),
+            _ => {
+                let form =
+                    "write ADDRESS:PORT of something that it serves, such as 192.168.1.21:2049";
+                let port = |text: &str| split_port(text).1.map(|_| text.to_owned());
+                Probe::Tcp(self.value(&entries[kind], form, port)?)
+            }
+        };
+        let off = match entries.get("off") {
+            Some(at) => Some(self.off(name, at, &login)?),
+            None => None,
+        };
+        Some(Machine { probe, off })
+    }
+
+    fn off(&mut self, name: &str, at: &At<'_>, login: &Login) -> Option<Off> {
+        if !matches!(&at.node.value, Value::Map(keys) if keys.iter().any(|one| one.key == "run")) {
+            return self.request(at, login, &[]).map(|(url, _)| Off::Url(url));
+        }
+        let entries = self.entries(at, &["run"])?;
+        self.command(entries.get("run")?, &format!("machine `{name}`")).map(Off::Run)
+    }
+
+    fn pbs(&mut self, entries: &Entries<'_>, at: &At<'_>) -> Option<Url> {
+        let place = |text: &str| {
+            let place = text.strip_prefix("https://").unwrap_or(text).split(['/', '#']).next()?;
+            let (name, port) = split_port(place);
+            let fits = !text.starts_with("http://") && is_name(name);
+            fits.then(|| format!("https://{name}:{}", port.unwrap_or(PBS_PORT)))
+        };
+        let url = self.value(&entries["pbs"], "write https://ADDRESS:8007", place);
+        let form = "write `token: { id: \"spot@pbs!spot\", credential: NAME }`";
+        let Some(token) = entries.get("token") else {
+            return self.fault(at, format!("a backup server needs an API token; {form}"));
+        };
+        let places = self.entries(token, &["id", "file", "env", "credential"])?;
+        let id = places.get("id").and_then(|at| self.text(at));
+        let Some(id) =
+            id.filter(|id| id.contains('@') && id.contains('!') && !id.contains([':', '=']))
+        else {
+            return self.fault(token, format!("its `id` must be USER@REALM!NAME; {form}"));
+        };
+        let (secret, _) = self.secret(&places, token)?;
+        Some(Url::get(url?, Login::PbsToken(id.to_owned(), secret)))
+    }
+
+    fn way(&mut self, name: &str, at: &At<'_>, setup: &mut Setup) -> Option<Way> {
+        let (kind, entries) = self.kind((name, at), WAYS, setup)?;
+        let login = self.login(&entries, at)?;
+        let mut switch = match (kind, login) {
+            ("ipmi", Login::Basic(user, password)) => {
+                let place = |text: &str| {
+                    let (name, port) = split_port(text);
+                    is_name(name).then(|| (address_of(name), port.unwrap_or(IPMI_PORT)))
+                };
+                let form = "write the address of the BMC, such as 192.168.1.32";
+                let (address, port) = self.value(&entries[kind], form, place)?;
+                return Some(Way::Ipmi { address, port, user, password });
+            }
+            ("redfish", login @ Login::Basic(..)) => {
+                return Some(Way::Redfish(Url::get(self.any_url(&entries[kind])?, login)));
+            }
+            ("ipmi" | "redfish", _) => {
+                return self.fault(
+                    at,
+                    format!("way `{name}` needs `user` and `password: {{ credential: NAME }}`"),
+                );
+            }
+            ("tasmota", login) => Switch::tasmota(&Url::get(self.any_url(&entries[kind])?, login)),
+            ("shelly", login) => Switch::shelly(&Url::get(self.any_url(&entries[kind])?, login)),
+            (_, login) => self.switch(&entries, &login)?,
+        };
+        if let Some(at) = entries.get("bmc") {
+            switch.bmc = Some(self.text(at)?.to_owned());
+        }
+        if let Some(at) = entries.get("off_below") {
+            if switch.meter.is_none() {
+                return self
+                    .fault(at, format!("`off_below` of way `{name}` needs a meter under `watts`"));
+            }
+            let form = "write watts between what it draws off and on, at most 30, such as 4";
+            switch.off_below_milliwatts = Some(self.value(at, form, milliwatts)?);
+        }
+        Some(Way::Urls(Box::new(switch)))
+    }
+
+    fn switch(&mut self, entries: &Entries<'_>, login: &Login) -> Option<Switch> {
+        let mut switch = Switch::default();
+        for (key, url) in [("on", &mut switch.on), ("off", &mut switch.off)] {
+            if let Some(at) = entries.get(key) {
+                *url = Some(self.request(at, login, &[])?.0);
+            }
+        }
+        if let Some(at) = entries.get("watts") {
+            let (url, entries) = self.request(at, login, &["json"])?;
+            let pointer = |text: &str| text.starts_with('/').then(|| text.to_owned());
+            let json = match entries.get("json") {
+                Some(at) => Some(self.value(at, "write a path that begins with `/`", pointer)?),
+                None => None,
+            };
+            switch.meter = Some(Meter { url, json });
+        }
+        Some(switch)
+    }
+
+    /// A URL, or `{ url, method, body }` with `more` keys.
+    fn request<'n>(
+        &mut self,
+        at: &At<'n>,
+        login: &Login,
+        more: &[&str],
+    ) -> Option<(Url, Entries<'n>)> {
+        if !matches!(at.node.value, Value::Map(_)) {
+            return Some((Url::get(self.any_url(at)?, login.clone()), Entries::new()));
+        }
+        let entries = self.entries(at, &[&["url", "method", "body"], more].concat())?;
+        let mut url = Url::get(self.web_address(&entries, at)?, login.clone());
+        if let Some(at) = entries.get("body") {
+            (url.method, url.body) = (Method::Post, Some(self.text(at)?.to_owned()));
+        }
+        if let Some(at) = entries.get("method") {
+            let methods = [Method::Get, Method::Post, Method::Put];
+            let named =
+                |text: &str| methods.into_iter().find(|it| it.as_str().eq_ignore_ascii_case(text));
+            url.method = self.value(at, "write GET, POST or PUT", named)?;
+        }
+        Some((url, entries))
+    }
+
+    fn any_url(&mut self, at: &At<'_>) -> Option<String> {
+        let text = self.address(at)?;
+        if text.starts_with("https://") || text.starts_with("http://") {
+            return Some(text);
+        }
+        self.fault(at, format!("`{}` must begin with https:// or http://", at.path))
+    }
+
+    fn login(&mut self, entries: &Entries<'_>, at: &At<'_>) -> Option<Login> {
+        match (entries.get("token"), entries.get("user"), entries.get("password")) {
+            (None, None, None) => Some(Login::None),
+            (Some(token), None, None) => self.stored(token).map(Login::Bearer),
+            (None, Some(user), Some(password)) => {
+                Some(Login::Basic(self.text(user)?.to_owned(), self.stored(password)?))
+            }
+            _ => self.fault(at, "write either `token`, or both `user` and `password`"),
+        }
+    }
+
+    /// A secret, by the place where it is stored.
+    fn stored(&mut self, at: &At<'_>) -> Option<Secret> {
+        if !matches!(at.node.value, Value::Map(_)) {
+            let why =
+                format!("`{}` names the place of its secret: `{{ credential: NAME }}`", at.path);
+            return self.fault(at, why);
+        }
+        let places = self.entries(at, &SECRET_PLACES)?;
+        self.secret(&places, at).map(|(secret, _)| secret)
+    }
+}
+
+/// `NAME:PORT`, or a name alone.
+fn split_port(text: &str) -> (&str, Option<u16>) {
+    let split = text.rsplit_once(':').filter(|(name, _)| is_name(name));
+    let split = split.and_then(|(name, port)| Some((name, Some(port.parse().ok()?))));
+    split.unwrap_or((text, None))
+}
+
+/// A name or an IP address; one of version 6 stands in brackets.
+fn is_name(text: &str) -> bool {
+    let six = text.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
+    six.map_or_else(
+        || text.split('.').all(plain_name),
+        |six| six.parse::<std::net::Ipv6Addr>().is_ok(),
+    )
+}
+
+fn is_loopback(address: &str) -> bool {
+    address.parse::<std::net::IpAddr>().is_ok_and(|address| address.is_loopback())
+}
+
+#[expect(
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    reason = "it is between 0 and 30"
+)]
+fn milliwatts(text: &str) -> Option<u64> {
+    let watts =
+        scalars::watts(text).ok().filter(|watts| *watts > 0.0 && *watts <= OFF_BELOW_AT_MOST)?;
+    Some((watts * 1_000.0) as u64)
+}

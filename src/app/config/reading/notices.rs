@@ -1,0 +1,204 @@
+//! The key `notices`: who is notified, how, of which events, and when not.
+//!
+//! **Does not know:** which events there are.
+
+use super::home_assistant::name_and_port;
+use super::{At, Entries, Reader, SECRET_PLACES};
+use crate::notify::{How, KINDS, Kind, Mail, Quiet, SEVERITIES, Severity, Tls, Token, Way};
+use spot_policy::scalars::time_of_day;
+
+const WAYS: [&str; 4] = ["ntfy", "gotify", "webhook", "mail"];
+const KEYS: [&str; 11] = [
+    "ntfy", "gotify", "webhook", "mail", "token", "template", "severity", "only", "quiet", "user",
+    "password",
+];
+/// The default template of a webhook contains all fields.
+const TEMPLATE: &str = r#"{"cluster": "{cluster}", "severity": "{severity}", "state": "{state}", "at": "{at}", "title": "{title}", "text": "{text}"}"#;
+const MAILBOX: &str = "write a mail address such as me@example.org";
+/// More than any real configuration needs.
+const WAYS_AT_MOST: usize = 16;
+
+impl Reader<'_> {
+    pub(super) fn notices(&mut self, at: &At<'_>) -> Vec<Way> {
+        let items =
+            self.read.list(at, "write a list: each way begins with `- `").unwrap_or_default();
+        if items.len() > WAYS_AT_MOST {
+            let why = format!("`notices` names {} ways; {WAYS_AT_MOST} are enough", items.len());
+            self.fault::<()>(at, why);
+            return Vec::new();
+        }
+        items.iter().flat_map(|item| self.ways(item).unwrap_or_default()).collect()
+    }
+
+    /// Parses one entry: a single way, or for mail one for each recipient.
+    fn ways(&mut self, at: &At<'_>) -> Option<Vec<Way>> {
+        let entries = self.entries(at, &KEYS)?;
+        let named: Vec<&str> = WAYS.into_iter().filter(|way| entries.contains_key(way)).collect();
+        let [name] = named.as_slice() else {
+            return self.fault(
+                at,
+                "a notice needs exactly one way: `ntfy`, `gotify`, `webhook` or `mail`",
+            );
+        };
+        let for_webhooks = entries.get("template").filter(|_| *name != "webhook");
+        if let Some(template) = for_webhooks {
+            return self.fault(template, "only a webhook has a `template`");
+        }
+        let place = &entries[name];
+        let hows = match *name {
+            "ntfy" => self.ntfy(place, &entries).map(|how| vec![how]),
+            "gotify" => self.gotify(place, &entries).map(|how| vec![how]),
+            "webhook" => self.webhook(place, &entries).map(|how| vec![how]),
+            _ => self.mail(place, &entries),
+        };
+        let severity = match entries.get("severity") {
+            Some(at) => self.read.one_of(at, &SEVERITIES),
+            None => Some(Severity::Warning),
+        };
+        let only = match entries.get("only") {
+            Some(at) => self.kinds(at),
+            None => Some(Vec::new()),
+        };
+        let quiet = match entries.get("quiet") {
+            Some(at) => self.quiet(at).map(Some),
+            None => Some(None),
+        };
+        let (severity, only, quiet) = (severity?, only?, quiet?);
+        let way = |how| Way { how, severity, only: only.clone(), quiet };
+        Some(hows?.into_iter().map(way).collect())
+    }
+
+    fn ntfy(&mut self, at: &At<'_>, entries: &Entries<'_>) -> Option<How> {
+        let url = self.http(at, "ntfy")?;
+        let token = self.optional_token(entries)?;
+        let (server, topic) = url.rsplit_once('/').unwrap_or((&url, ""));
+        let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
+        if topic.is_empty() || !topic.bytes().all(plain) || server.ends_with('/') {
+            let why = "`ntfy` must be the URL of a topic, such as https://ntfy.sh/my-homelab";
+            return self.fault(at, why);
+        }
+        Some(How::Ntfy { server: server.to_owned(), topic: topic.to_owned(), token })
+    }
+
+    fn gotify(&mut self, at: &At<'_>, entries: &Entries<'_>) -> Option<How> {
+        let server = self.http(at, "gotify")?.trim_end_matches('/').to_owned();
+        match self.optional_token(entries)? {
+            Some(token) => Some(How::Gotify { server, token }),
+            None => self.fault(at, "`gotify` needs the `token` of an application of it"),
+        }
+    }
+
+    fn webhook(&mut self, at: &At<'_>, entries: &Entries<'_>) -> Option<How> {
+        let url = self.http(at, "webhook")?;
+        let token = self.optional_token(entries)?;
+        let template = match entries.get("template") {
+            Some(at) => {
+                let text = self.text(at)?.to_owned();
+                // Each placeholder is replaced by the contents of a JSON string, so it must be
+                // inside one.
+                if let Err(why) = serde_json::from_str::<serde_json::Value>(&text) {
+                    let why = format!(
+                        "`template` must be JSON, with {{title}}, {{text}} and the others inside \
+                         of its strings: {why}"
+                    );
+                    return self.fault(at, why);
+                }
+                text
+            }
+            None => TEMPLATE.to_owned(),
+        };
+        Some(How::Webhook { url, template, token })
+    }
+
+    fn mail(&mut self, at: &At<'_>, entries: &Entries<'_>) -> Option<Vec<How>> {
+        let own = self.entries(at, &["server", "tls", "from", "to"])?;
+        let (Some(server), Some(from), Some(to)) =
+            (own.get("server"), own.get("from"), own.get("to"))
+        else {
+            return self.fault(
+                at,
+                "`mail` needs all three: `mail: { server: \"smtp.example.org:587\", from: \
+                 spot@example.org, to: [me@example.org] }`",
+            );
+        };
+        let ways = [("wrapped", Tls::Wrapped), ("starttls", Tls::StartTls), ("none", Tls::None)];
+        let tls = match own.get("tls") {
+            Some(at) => Some(self.read.one_of(at, &ways)?),
+            None => None,
+        };
+        let form = "it must be NAME:PORT such as smtp.example.org:587";
+        let (server, port) = self.value(server, form, name_and_port)?;
+        let tls = tls.unwrap_or(if port == 465 { Tls::Wrapped } else { Tls::StartTls });
+        let from = self.mailbox(from)?;
+        let items = self.read.list_or_one(to, MAILBOX)?;
+        let to: Option<Vec<_>> = items.iter().map(|item| self.mailbox(item)).collect();
+        let to = to?;
+        if to.is_empty() {
+            return self.fault(at, "`mail.to` is empty, so no mail would be sent");
+        }
+        let login = match (entries.get("user"), entries.get("password")) {
+            (None, None) => None,
+            (Some(user), Some(password)) => {
+                let user = self.text(user)?.to_owned();
+                Some((user, self.token_at(password)?))
+            }
+            (Some(at), None) | (None, Some(at)) => {
+                return self.fault(at, "`user` and `password` of a notice go together");
+            }
+        };
+        let here = ["localhost", "127.0.0.1", "::1", "[::1]"].contains(&server.as_str());
+        if login.is_some() && tls == Tls::None && !here {
+            let why = "a password must not travel openly: give `mail` a `tls`, or no `password`";
+            return self.fault(at, why);
+        }
+        let one = |to| {
+            let (server, from, login) = (server.clone(), from.clone(), login.clone());
+            How::Mail(Box::new(Mail { server, port, tls, from, to, login }))
+        };
+        Some(to.into_iter().map(one).collect())
+    }
+
+    fn mailbox(&mut self, at: &At<'_>) -> Option<lettre::message::Mailbox> {
+        self.value(at, MAILBOX, |text| text.parse().ok())
+    }
+
+    fn http(&mut self, at: &At<'_>, what: &str) -> Option<String> {
+        let text = self.address(at)?;
+        let known = text.starts_with("https://") || text.starts_with("http://");
+        match known && text.parse::<http::Uri>().is_ok_and(|uri| uri.host().is_some()) {
+            true => Some(text),
+            // The URL is not quoted, because it often contains a secret.
+            false => self.fault(at, format!("`{what}` must be a URL: https://…")),
+        }
+    }
+
+    /// `Some(None)` without one.
+    fn optional_token(&mut self, entries: &Entries<'_>) -> Option<Option<Token>> {
+        match entries.get("token") {
+            Some(at) => self.token_at(at).map(Some),
+            None => Some(None),
+        }
+    }
+
+    fn token_at(&mut self, at: &At<'_>) -> Option<Token> {
+        let entries = self.entries(at, &SECRET_PLACES)?;
+        let (secret, _) = self.secret(&entries, at)?;
+        Some(Token(secret.reveal().to_owned()))
+    }
+
+    fn kinds(&mut self, at: &At<'_>) -> Option<Vec<Kind>> {
+        let items = self.read.list_or_one(at, "write a list such as `[hosts, quorum]`")?;
+        items.iter().map(|item| self.read.one_of(item, &KINDS)).collect()
+    }
+
+    fn quiet(&mut self, at: &At<'_>) -> Option<Quiet> {
+        const FORM: &str = "write a time of day such as 22:00";
+        let entries = self.entries(at, &["from", "to"])?;
+        let (Some(from), Some(to)) = (entries.get("from"), entries.get("to")) else {
+            let why = "`quiet` needs both: `quiet: { from: \"22:00\", to: \"07:00\" }`";
+            return self.fault(at, why);
+        };
+        let (from, to) = (self.value(from, FORM, time_of_day), self.value(to, FORM, time_of_day));
+        Some(Quiet { from: from?, to: to? })
+    }
+}

@@ -1,0 +1,151 @@
+//! The key `signals`: external values that policies use, and their sources.
+//!
+//! **Does not know:** how a source is read.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use super::home_assistant::name_and_port;
+use super::{At, Entries, Reader, SECRET_PLACES};
+use spot_pve::Secret;
+use crate::io::signals::{Asks, DATE, EVERY, List, Request, Source};
+
+const KEYS: &[&str] = &["url", "json", "list", "post", "token", "nut", "variable", "every"];
+const LIST_KEYS: &[&str] = &["at", "start", "end", "value", "factor"];
+const EVERY_AT_LEAST: Duration = Duration::from_secs(5);
+const EVERY_AT_MOST: Duration = Duration::from_secs(3600);
+/// The default port of NUT servers.
+const NUT_PORT: u16 = 3493;
+const NUT: &str = "write UPS@SERVER, such as `ups@192.168.1.5`";
+
+impl Reader<'_> {
+    pub(super) fn signals(&mut self, at: &At<'_>) -> BTreeMap<String, Source> {
+        let mut signals = BTreeMap::new();
+        let Some(fields) = self.read.open_fields(at) else { return signals };
+        for (name, at) in fields.all() {
+            let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
+            if name.is_empty() || !name.bytes().all(plain) {
+                let why = format!("`{name}` is no name of a signal: letters, digits, `-` and `_`");
+                self.fault::<()>(&at, why);
+                continue;
+            }
+            signals.extend(self.signal(name, &at).map(|source| (name.to_owned(), source)));
+        }
+        signals
+    }
+
+    fn signal(&mut self, name: &str, at: &At<'_>) -> Option<Source> {
+        let what = format!("signal `{name}`");
+        let entries = self.entries(at, KEYS)?;
+        let every = entries.get("every").map_or(Some(EVERY), |at| {
+            let every = self.duration(at)?;
+            if (EVERY_AT_LEAST..=EVERY_AT_MOST).contains(&every) {
+                return Some(every);
+            }
+            self.fault(at, format!("`every` of {what} is between 5s and 1h"))
+        });
+        let asks = match (entries.contains_key("url"), entries.get("nut")) {
+            (true, None) => self.http_source(&entries, at, &what),
+            (false, Some(ups)) => self.nut_source(&entries, ups, &what),
+            (true, Some(at)) => {
+                self.fault(at, format!("{what} has both `url` and `nut`; keep one"))
+            }
+            (false, None) => {
+                self.fault(at, format!("{what} names no `url`, and no UPS in `nut: ups@server`"))
+            }
+        };
+        Some(Source { asks: asks?, every: every? })
+    }
+
+    fn http_source(&mut self, entries: &Entries<'_>, at: &At<'_>, what: &str) -> Option<Asks> {
+        if let Some(at) = entries.get("variable") {
+            self.fault::<()>(at, format!("`variable` of {what} goes with `nut`"));
+        }
+        let json = entries.get("json").map(|at| self.pointer(at, "json", what));
+        let list = entries.get("list").map(|at| self.timed_list(at, what));
+        let post = entries.get("post").map(|at| {
+            let body = self.text(at)?;
+            if let Err(why) = serde_json::from_str::<serde_json::Value>(body) {
+                return self.fault(at, format!("`post` of {what} is no JSON: {why}"));
+            }
+            Some(body.to_owned())
+        });
+        let token = entries.get("token").map(|at| {
+            let places = self.entries(at, &SECRET_PLACES)?;
+            self.secret(&places, at).map(|(secret, _)| secret)
+        });
+        let url = Secret::new(self.web_address(entries, at)?);
+        let request = Request { url, token: sound(token)?, post: sound(post)? };
+        let dated = request.post.iter().any(|post| post.contains(DATE))
+            || request.url.reveal().contains(DATE);
+        match (sound(json)?, sound(list)?) {
+            (Some(_), Some(_)) => {
+                self.fault(at, format!("{what} has both `json` and `list`; a list stands `at:`"))
+            }
+            (_, None) if dated => self.fault(at, format!("`{DATE}` in {what} goes with `list`")),
+            (json, None) => Some(Asks::Http(request, json)),
+            (None, Some(list)) => Some(Asks::List(request, list)),
+        }
+    }
+
+    fn pointer(&mut self, at: &At<'_>, key: &str, what: &str) -> Option<String> {
+        let pointer = self.text(at)?;
+        if pointer.starts_with('/') {
+            return Some(pointer.to_owned());
+        }
+        self.fault(at, format!("`{key}` of {what} is a path that begins with `/`: `/{pointer}`"))
+    }
+
+    fn timed_list(&mut self, at: &At<'_>, what: &str) -> Option<List> {
+        let entries = self.entries(at, LIST_KEYS)?;
+        let places = entries.get("at").map(|at| {
+            let items = self.read.list_or_one(at, "write a path such as `/data`, or several")?;
+            if items.is_empty() {
+                return self.fault(at, format!("`at` of {what} is empty; write a path: `/data`"));
+            }
+            items.iter().map(|item| self.pointer(item, "at", what)).collect()
+        });
+        let [start, end, value] = ["start", "end", "value"].map(|key| {
+            let field = entries.get(key).map(|at| self.text(at));
+            sound(field).map(|name| name.map(|name| name.trim_start_matches('/').to_owned()))
+        });
+        let factor = entries.get("factor").map_or(Some(1.0), |at| {
+            let number = |text: &str| text.parse().ok().filter(|it: &f64| it.is_normal());
+            self.value(at, "write a number other than 0, such as 0.001", number)
+        });
+        // The empty pointer is the whole answer.
+        let at = sound(places)?.unwrap_or_else(|| vec![String::new()]);
+        Some(List { at, start: start?, end: end?, value: value?, factor: factor? })
+    }
+
+    fn nut_source(&mut self, entries: &Entries<'_>, at: &At<'_>, what: &str) -> Option<Asks> {
+        for key in ["json", "list", "post", "token"] {
+            if let Some(at) = entries.get(key) {
+                self.fault::<()>(at, format!("`{key}` of {what} goes with `url`"));
+            }
+        }
+        let word = |text: &str| {
+            let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
+            (!text.is_empty() && text.bytes().all(plain)).then(|| text.to_owned())
+        };
+        let place = |text: &str| {
+            let (ups, server) = text.split_once('@').filter(|(_, server)| !server.is_empty())?;
+            let (server, port) = match server.contains(':') {
+                true => name_and_port(server)?,
+                false => (server.to_owned(), NUT_PORT),
+            };
+            Some((word(ups)?, server, port))
+        };
+        let (ups, server, port) = self.value(at, NUT, place)?;
+        let variable = match entries.get("variable") {
+            Some(at) => self.value(at, "write a name that `upsc` shows", word)?,
+            None => "ups.status".to_owned(),
+        };
+        Some(Asks::Nut { server, port, ups, variable })
+    }
+}
+
+/// The value of a key that may be left out; `None` if it is given and faulty.
+fn sound<T>(given: Option<Option<T>>) -> Option<Option<T>> {
+    given.map_or(Some(None), |value| value.map(Some))
+}

@@ -1,0 +1,495 @@
+//! `spot.yaml` is either valid, or rejected as a whole with every fault at its line.
+//!
+//! **Does not know:** how the settings are used.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt;
+
+use super::reading::{KEYS, policies};
+use super::*;
+use spot_model::{Behind, Vmid};
+use crate::io::policy_source::Signers;
+
+const PIN: &str = "3A:41:0E:6D:52:9C:77:18:B0:F3:2D:64:AE:95:01:CC:\
+                   8B:1F:E0:36:5A:D9:47:82:6E:13:FB:C4:90:2B:75:D8";
+
+/// Creates a folder with a token file and the given `spot.yaml`, and reads it.
+fn read(yaml: &str) -> Result<Config, Vec<String>> {
+    let folder = tempfile::tempdir().unwrap();
+    write(folder.path(), "token", "11111111-2222-3333-4444-555555555555\n", 0o600);
+    write(folder.path(), "open", "secret\n", 0o644);
+    write(folder.path(), "words", "the secret\n", 0o600);
+    write(folder.path(), "whole", "spot@pve!spot=abc-def\n", 0o600);
+    write(folder.path(), "empty", "\n", 0o600);
+    write(folder.path(), "hook-secret", "0123456789abcdef\n", 0o600);
+    fs::create_dir(folder.path().join("credentials")).unwrap();
+    write(folder.path(), "credentials/policies-key", "a key\n", 0o600);
+    write(folder.path(), "ci-token", "a token\n", 0o600);
+    write(folder.path(), "pbs-token", "a token\n", 0o600);
+    write(folder.path(), "bmc-password", "a password\n", 0o600);
+    write(folder.path(), "door-llm", "0123456789abcdef\n", 0o600);
+    write(folder.path(), "credentials/door-render", "fedcba9876543210\n", 0o600);
+    write(folder.path(), "credentials/pve-token", "11111111-2222-3333\n", 0o600);
+    write(folder.path(), "ca.pem", "-----BEGIN CERTIFICATE-----\n", 0o644);
+    write(folder.path(), "spot.yaml", yaml, 0o644);
+    let shown = format!("{}/", folder.path().display());
+    Config::read(folder.path().join("spot.yaml"))
+        .map_err(|faults| faults.iter().map(|fault| fault.replace(&shown, "")).collect())
+}
+
+fn write(folder: &Path, name: &str, text: &str, mode: u32) {
+    fs::write(folder.join(name), text).unwrap();
+    fs::set_permissions(folder.join(name), fs::Permissions::from_mode(mode)).unwrap();
+}
+
+/// The smallest valid file, with more lines at its end.
+fn smallest(more: &str) -> String {
+    format!(
+        "hosts:\n  host1: {{ url: \"https://192.168.1.11:8006\", pins: [\"{PIN}\"] }}\n\
+         token: {{ id: \"spot@pve!spot\", file: token }}\n{more}"
+    )
+}
+
+#[test]
+fn every_documented_key_is_valid() {
+    let example =
+        fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/deploy/spot.yaml")).unwrap();
+    let config = read(&example).unwrap();
+    assert_eq!((config.mode, &config.here), (Mode::DryRun, &Here::Host("host1".into())));
+    assert_eq!(config.hosts.len(), 3);
+    // The example must also be valid with all commented keys enabled, except the alternative places
+    // of the secret.
+    let all: String = without_git(&example)
+        .lines()
+        .map(|line| {
+            let bare = line.trim_start_matches("# ");
+            let key = bare.split([':', ' ']).next().unwrap_or("");
+            let more = [
+                "wake_only",
+                "page",
+                "doors",
+                "signals",
+                "price",
+                "checks",
+                "machines",
+                "ways",
+                "home_assistant",
+                "notices",
+                "dead_man",
+            ]
+            .contains(&key)
+                || bare.starts_with("  ssh-sessions:")
+                || bare.starts_with("  - { url")
+                || line.starts_with("#   ");
+            let line = if more && line.starts_with("# ") { &line[2..] } else { line };
+            format!("{line}\n")
+        })
+        .collect();
+    let config = read(&all).unwrap();
+    assert_eq!(config.wake_only, ["127.0.0.1:18009".parse().unwrap()]);
+    assert_eq!(config.page.map(|page| page.listen), Some("127.0.0.1:8010".parse().unwrap()));
+    assert_eq!(config.checks["ssh-sessions"].within, Duration::from_secs(10));
+    let doors: Vec<_> =
+        config.doors.values().map(|way| (&way.door.behind, way.door.idle)).collect();
+    let (guest, host) = (Behind::Guest(Vmid(200)), Behind::Host("host3".into()));
+    let minutes = |minutes: u64| Duration::from_secs(60 * minutes);
+    let (chat, ssh) = ((&Behind::Guest(Vmid(201)), minutes(20)), (&host, minutes(20)));
+    assert_eq!(doors, [chat, (&guest, minutes(20)), (&host, minutes(60)), ssh]);
+    let signals: Vec<&str> = config.signals.keys().map(String::as_str).collect();
+    assert_eq!(signals, ["builds", "charge", "mains", "price"]);
+    let assistant = config.home_assistant.expect("Home Assistant");
+    assert_eq!((assistant.port, assistant.switches), (1883, false));
+    let ways: Vec<&str> = config.notices.iter().map(|way| way.how.name()).collect();
+    assert_eq!(ways, ["ntfy", "webhook", "mail"]);
+    let price = Price { per_kwh_millionths: 320_000, currency: "EUR".into() };
+    assert_eq!(config.price, Some(price));
+    assert_eq!(config.dead_man.unwrap().every, Some(Duration::from_secs(60)));
+    // Every key is named in the example.
+    for key in KEYS {
+        assert!(example.contains(&format!("{key}:")), "{key}");
+    }
+}
+
+/// The example without its block `policies: {git: …}`, which is an alternative to the line above
+/// it.
+fn without_git(example: &str) -> String {
+    example.replace(&git_block(example), "")
+}
+
+fn git_block(example: &str) -> String {
+    let lines = example.lines().skip_while(|line| *line != "# policies:");
+    let block: Vec<&str> = lines.take_while(|line| !line.is_empty()).collect();
+    assert!(block.len() > 5, "{block:?}");
+    block.join("\n") + "\n"
+}
+
+#[test]
+fn the_example_of_policies_from_git_is_valid() {
+    let example =
+        fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/deploy/spot.yaml")).unwrap();
+    let block = git_block(&example);
+    for key in policies::KEYS.iter().filter(|key| !["folder", "keyring"].contains(key)) {
+        assert!(block.contains(&format!(" {key}:")), "{key}");
+    }
+    let text: String = block.lines().map(|line| format!("{}\n", &line[2..])).collect();
+    let config = read(&smallest(&text)).unwrap();
+    let Origin::Branch(branch) = &config.policies else { panic!("{:?}", config.policies) };
+    assert_eq!(branch.to_string(), "branch main of git@git.example.org:ada/home.git, policies");
+    assert_eq!((branch.every.as_secs(), branch.path()), (120, "policies"));
+    assert!(
+        matches!(&branch.signers, Some(Signers::Ssh(file)) if file.ends_with("allowed_signers"))
+    );
+    assert!(branch.key.as_ref().unwrap().ends_with("credentials/policies-key"));
+    assert_eq!(config.hook.as_ref().unwrap().reveal(), "0123456789abcdef");
+    assert!(!format!("{config:?}").contains("0123456789abcdef"));
+
+    let short = read(&smallest("policies: { git: /srv/git/home.git }\n")).unwrap();
+    assert_eq!(short.policies.to_string(), "branch main of /srv/git/home.git, policies");
+    let folder = read(&smallest("policies: { folder: /srv/policies }\n")).unwrap();
+    assert_eq!(folder.policies, Origin::Folder("/srv/policies".into()));
+}
+
+#[test]
+fn policies_from_git_are_recognised() {
+    for (policies, expected) in [
+        ("{}", "`policies` names no `folder` and no `git`"),
+        ("{ git: /x, folder: /y }", "`policies` names both a `folder` and `git`; keep one"),
+        ("{ folder: /y, branch: main }", "`policies.branch` is for a `git` repository, not a"),
+        ("{ git: 'ext::sh -c id' }", "is no address of a repository: https://…, ssh://…"),
+        ("{ git: 'https://a:b@h/x' }", "the address holds a password; remove it"),
+        ("{ git: 'https://token@h/x' }", "the address holds a password; remove it"),
+        ("{ git: 'https://h/x?private_token=t' }", "the address holds a password; remove it"),
+        ("{ git: 'ssh://git:b@h/x' }", "the address holds a password; remove it"),
+        ("{ git: /x, branch: --all }", "`--all` is no name of a branch"),
+        ("{ git: /x, every: 1s }", "`policies.every` is 10s or more"),
+        ("{ git: /x, path: ../y }", "`../y` is no path inside the repository"),
+        ("{ git: /x, verify: signed }", "needs to know whose signatures count"),
+        ("{ git: /x, signers: s }", "does not ask for any: add `verify: signed`"),
+        ("{ git: /x, verify: signed, signers: s, keyring: k }", "keep one"),
+        ("{ git: /x, verify: yes }", "write `signed` or `none`"),
+        ("{ git: /x, hook: { file: words } }", "has fewer than 16 characters"),
+        ("{ git: /x, hook: { file: open } }", "others may read it"),
+        ("{ git: /x, hook: {} }", "needs exactly one place of its secret"),
+        ("{ git: /x, key: { credential: nothing } }", "there is no credential `nothing`"),
+    ] {
+        let faults = read(&smallest(&format!("policies: {policies}\n"))).unwrap_err();
+        assert_eq!(faults.len(), 1, "{policies}: {faults:?}");
+        assert!(faults[0].starts_with("spot.yaml:4: "), "{faults:?}");
+        assert!(faults[0].contains(expected), "{policies}: {faults:?}");
+    }
+}
+
+#[test]
+fn omitted_settings_have_safe_defaults() {
+    let config = read(&smallest("")).unwrap();
+    assert_eq!(config.mode, Mode::DryRun);
+    assert_eq!(config.here, Here::Unknown);
+    assert!(!config.clock_trusted && config.wake_only.is_empty());
+    assert_eq!(config.state, Path::new("/var/lib/spot"));
+    assert_eq!(config.socket, Path::new("/run/spot/spot.sock"));
+}
+
+#[test]
+fn no_output_contains_the_secret() {
+    let config = read(&smallest("")).unwrap();
+    assert_eq!(config.access.secret.reveal(), "11111111-2222-3333-4444-555555555555");
+    assert!(!format!("{config:?}").contains("11111111"));
+    let whole = read(&smallest("").replace("file: token", "file: whole")).unwrap();
+    assert_eq!(whole.access.secret.reveal(), "abc-def");
+}
+
+#[test]
+fn every_fault_has_its_line_and_its_remedy() {
+    let mut wrong = String::new();
+    for (yaml, expected) in [
+        (smallest("mode: on\n"), "spot.yaml:4: mode: `on` is not known here; write `dry-run`"),
+        (smallest("moed: act\n"), "spot.yaml:4: moed: unknown key `moed`; did you mean `mode`?"),
+        (smallest("here: hots1\n"), "did you mean `host1`?"),
+        (smallest("here: { vmid: x }\n"), "spot.yaml:4: here.vmid: `x` is not a whole number"),
+        (smallest("wake_only: [localhost]\n"), "ADDRESS:PORT"),
+        (smallest("wake_only: []\n"), "leave it out"),
+        (smallest("state:\n"), "spot.yaml:4: state: `state` has no value"),
+        (smallest("clock: yes\n"), "`check` or `trust`"),
+        (smallest("policies: { git: x }\n"), "is no address of a repository"),
+        (smallest("checks: { a: { run: [ls] } }\n"), "full path"),
+        (smallest("signals: { a b: { url: x } }\n"), "`a b` is no name of a signal"),
+        (smallest("signals: { a: {} }\n"), "names no `url`, and no UPS"),
+        (smallest("signals: { a: { url: \"ftp://x\" } }\n"), "https:// or http://"),
+        (smallest("signals: { a: { url: \"http://x\", json: state } }\n"), "begins with `/`"),
+        (smallest("signals: { a: { url: \"http://x\", every: 1s } }\n"), "between 5s and 1h"),
+        (smallest("signals: { a: { url: \"http://x\", nut: a@b } }\n"), "keep one"),
+        (smallest("signals: { a: { nut: ups } }\n"), "UPS@SERVER"),
+        (smallest("signals: { a: { nut: ups@b, json: /a } }\n"), "goes with `url`"),
+        (smallest("dead_man: { url: \"ftp://x\" }\n"), "https://"),
+        (smallest("dead_man: { url: \"https://x\", every: soon }\n"), "`soon` is not a duration"),
+        (smallest("home_assistant: {}\n"), "has no `broker`"),
+        (smallest("home_assistant: { broker: mqtt }\n"), "NAME:PORT"),
+        (smallest("home_assistant: { broker: \"m:1\", user: a }\n"), "go together"),
+        (smallest("home_assistant: { broker: \"m:1\", discovery: \"#\" }\n"), "is a topic"),
+        (smallest("home_assistant: { broker: \"m:1\", switches: maybe }\n"), "write true or false"),
+        (smallest("notices: [{}]\n"), "exactly one way"),
+        (smallest("notices: [{ ntfy: \"https://x/y\", mail: {} }]\n"), "exactly one way"),
+        (smallest("notices: [{ ntfy: \"https://ntfy.sh/\" }]\n"), "the URL of a topic"),
+        (smallest("notices: [{ gotify: \"https://g\" }]\n"), "`gotify` needs the `token`"),
+        (smallest("notices: [{ webhook: x }]\n"), "`webhook` must be a URL"),
+        (smallest("notices: [{ webhook: \"https://x\", template: \"{title}\" }]\n"), "JSON"),
+        (smallest("notices: [{ ntfy: \"https://x/y\", template: x }]\n"), "only a webhook"),
+        (smallest("notices: [{ ntfy: \"https://x/y\", only: [host] }]\n"), "`hosts`"),
+        (smallest("notices: [{ ntfy: \"https://x/y\", severity: loud }]\n"), "`warning`"),
+        (smallest("notices: [{ ntfy: \"https://x/y\", quiet: { from: \"22:00\" } }]\n"), "both"),
+        (smallest("notices: [{ mail: { server: mx, from: a@b, to: a@b } }]\n"), "NAME:PORT"),
+        (
+            smallest("notices: [{ mail: { server: \"mx:25\", from: a, to: a@b } }]\n"),
+            "a mail address",
+        ),
+        (
+            smallest(
+                "notices: [{ mail: { server: \"mx:25\", tls: none, from: a@b, to: a@b }, user: u, \
+                 password: { file: token } }]\n",
+            ),
+            "must not travel openly",
+        ),
+        (smallest("price: { per_kwh: 0.32 }\n"), "`price` needs both"),
+        (smallest("price: { per_kwh: dear, currency: EUR }\n"), "a number such as 0.32"),
+        (smallest("price: { per_kwh: -1, currency: EUR }\n"), "a number such as 0.32"),
+        (smallest("price: { per_kwh: 0.32, currency: 12 }\n"), "a short word such as EUR"),
+        (smallest("ca: nowhere.pem\n"), "nowhere.pem does not exist; copy PVE's"),
+        (smallest("ca: token\n"), "holds no certificate"),
+        (smallest("mode: act\nmode: act\n"), "spot.yaml:5: mode: the key `mode` is given twice"),
+        (
+            smallest("").replace("pins", "pinz"),
+            "hosts.host1.pinz: unknown key `pinz`; did you mean `pins`?",
+        ),
+        (smallest("").replace(PIN, "AB:CD"), "is not a SHA-256 fingerprint"),
+        (smallest("").replace(&format!(", pins: [\"{PIN}\"]"), ""), "cannot be judged"),
+        (smallest("").replace("https://", "http://"), "must be https://ADDRESS:8006"),
+        (smallest("").replace(":8006\"", ":8006/pve\""), "without a path"),
+        (smallest("").replace("https://192", "https://root@192"), "must be https://ADDRESS:8006"),
+        (smallest("").replace("host1:", "host_1:"), "no host's name"),
+        (smallest("").replace("pins:", "node: localhost, pins:"), "no name that PVE gives a node"),
+        (smallest("").replace("spot@pve!spot", "spot@pve"), "USER@REALM!NAME"),
+        (smallest("").replace("file: token", "file: nowhere"), "nowhere does not exist"),
+        (smallest("").replace("file: token", "file: open"), "chmod 600 open"),
+        (smallest("").replace("file: token", "file: empty"), "is empty"),
+        (smallest("").replace("file: token", "file: words"), "more than one word"),
+        (
+            smallest("").replace("file: token", "env: SPOT_NO_SUCH"),
+            "variable SPOT_NO_SUCH is not set",
+        ),
+        (smallest("").replace("file: token", "credential: \"../x\""), "no name of a credential"),
+        (smallest("").replace("file: token", "credential: none"), "there is no credential `none`"),
+        (smallest("").replace(", file: token", ""), "exactly one place"),
+        (smallest("").replace("file: token", "file: token, env: X"), "exactly one place"),
+        ("hosts: {}\n".into(), "`hosts` is empty"),
+        ("- a\n".into(), "expected `key: value` pairs"),
+        ("a: [\n".into(), "is not closed"),
+        ("mode: act\n".into(), "the key `token` is missing"),
+    ] {
+        let faults = read(&yaml).err().unwrap_or_default();
+        if !faults.iter().any(|fault| fault.contains(expected)) {
+            wrong += &format!("{expected}: {faults:#?}\n");
+        }
+        assert!(!faults.concat().contains("the secret\n"), "{faults:#?}");
+    }
+    assert!(wrong.is_empty(), "{wrong}");
+}
+
+/// Covers secrets pasted in wrong places, and the `Debug` output of a whole configuration.
+#[test]
+fn a_misplaced_secret_is_not_repeated_in_errors() {
+    const SECRET: &str = "5ec2e7a1-0b5e-4c1d-9f3a-d0e5a1c7b2f9";
+    for (place, instead) in [
+        ("spot@pve!spot\"", format!("spot@pve!spot={SECRET}\"")),
+        ("spot@pve!spot\"", "spot@pve!spot=hunter2-5ec2e7a1\"".to_owned()),
+        ("spot@pve!spot\"", format!("spot@pve {SECRET}\"")),
+        ("file: token", format!("file: {SECRET}")),
+        ("file: token", format!("env: {SECRET}")),
+        ("file: token", "env: hunter2-5ec2e7a1".to_owned()),
+        ("file: token", format!("credential: {SECRET}")),
+        ("file: token", format!("secret: {SECRET}")),
+        ("file: token", format!("{SECRET}: file")),
+        ("{ id: \"spot@pve!spot\", file: token }", SECRET.to_owned()),
+        ("{ id: \"spot@pve!spot\", file: token }", format!("[ {SECRET}")),
+        ("https://192", "https://root:hunter2-5ec2e7a1@192".to_owned()),
+    ] {
+        let faults = read(&smallest("").replace(place, &instead)).unwrap_err().join("\n");
+        assert!(!faults.contains("5ec2e7a1"), "{instead}: {faults}");
+        assert!(faults.contains("spot.yaml:"), "{instead}: {faults}");
+    }
+    let faults = read(&smallest("dead_man: { url: \"https://x/ping/5ec2e7a1\" }\nmode: z\n"));
+    assert!(!faults.unwrap_err().concat().contains("5ec2e7a1"));
+
+    let config = read(&smallest(
+        "page: { listen: \"127.0.0.1:8010\", password: { file: token } }\n\
+         dead_man: { url: \"https://hc.example.org/ping/5ec2e7a1\" }\n",
+    ));
+    let printed = format!("{:#?}", config.unwrap());
+    assert!(printed.contains("not shown") && !printed.contains("5ec2e7a1"), "{printed}");
+    assert!(!printed.contains("11111111-2222-3333"), "{printed}");
+}
+
+#[test]
+fn all_faults_are_reported_in_the_order_of_the_file() {
+    let faults =
+        read("hosts:\n  host1: { url: \"http://x\" }\ntoken: { id: y }\nmode: z\n").unwrap_err();
+    let lines: Vec<&str> = faults.iter().map(|f| f.split(": ").next().unwrap()).collect();
+    assert_eq!(lines, ["spot.yaml:2", "spot.yaml:2", "spot.yaml:3", "spot.yaml:3", "spot.yaml:4"]);
+}
+
+#[test]
+fn two_names_for_one_host_are_refused() {
+    let twice = smallest("").replace(
+        "token:",
+        &format!("  host2: {{ url: \"https://192.168.1.11\", node: host1, pins: {PIN} }}\ntoken:"),
+    );
+    let faults = read(&twice).unwrap_err().join("\n");
+    assert!(faults.contains("host2 and host1 have the same URL"), "{faults}");
+    assert!(faults.contains("host2 and host1 are the same node of PVE"), "{faults}");
+}
+
+#[test]
+fn hosts_are_contacted_in_the_order_of_the_file_and_here_first() {
+    let yaml = format!(
+        "hosts:\n  zeus: {{ url: \"https://10.0.0.9\" }}\n  host1: {{ url: \"https://10.0.0.1:8007\" }}\n\
+         \x20 host2: {{ url: \"https://[fd00::2]:8006\", node: pve2, pins: \"{PIN}\" }}\n\
+         ca: ca.pem\nhere: host2\ntoken: {{ id: \"spot@pve!spot\", file: token }}\n"
+    );
+    let config = read(&yaml).unwrap();
+    let of_policy = BTreeMap::from([
+        (HostName::from("host1"), "pve1".to_owned()),
+        (HostName::from("host4"), "pve4".to_owned()),
+    ]);
+    let ends = config.endpoints(&of_policy);
+    let prefer: Vec<&str> = ends.prefer.iter().map(HostName::as_str).collect();
+    assert_eq!(prefer, ["host2", "zeus", "host1"]);
+    let shown: Vec<String> =
+        ends.hosts.iter().map(|(h, e)| format!("{h}={} {}", e.node, e.addressed)).collect();
+    assert_eq!(shown, ["host1=pve1 true", "host2=pve2 true", "host4=pve4 false", "zeus=zeus true"]);
+    let urls: Vec<&str> = config.access.addresses.values().map(|door| door.url.as_str()).collect();
+    assert_eq!(urls, ["https://10.0.0.1:8007", "https://[fd00::2]:8006", "https://10.0.0.9:8006"]);
+}
+
+#[test]
+fn a_systemd_credential_may_have_an_acl_and_other_secret_files_may_not() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("pve-token");
+    std::fs::write(&path, "the-secret").unwrap();
+    for (mode, ours, systemds) in
+        [(0o600, true, true), (0o440, false, true), (0o640, false, true), (0o604, false, false)]
+    {
+        std::fs::set_permissions(&path, std::fs::Permissions::from_mode(mode)).unwrap();
+        assert_eq!(secret_of(&path).is_ok(), ours, "{mode:o}");
+        assert_eq!(guarded(&path, OTHERS).is_ok(), systemds, "{mode:o}");
+    }
+}
+
+#[test]
+fn the_page_is_off_by_default_and_a_private_one_needs_a_password() {
+    assert_eq!(read(&smallest("")).unwrap().page, None);
+    let page = read(&smallest("page: { listen: \"127.0.0.1:8010\", password: { file: token } }"));
+    let page = page.unwrap().page.expect("a page");
+    assert_eq!(page.password.map(|secret| secret.reveal().len()), Some(36));
+    for (text, expected) in [("127.0.0.1", 1), ("[127.0.0.1, \"fd00::2\"]", 2)] {
+        let page = read(&smallest(&format!("page: {{ listen: \"[::]:80\", proxies: {text} }}")));
+        assert_eq!(page.unwrap().page.expect("a page").proxies.len(), expected);
+    }
+    for (text, why) in [
+        ("{ listen: 8010 }", "page.listen: `8010` does not fit here; it must be ADDRESS:PORT"),
+        ("{ private: true, listen: \"[::]:80\" }", "there is no `page.password`"),
+        ("{ listen: \"[::]:80\", password: { file: open } }", "others may read it"),
+        ("{ listen: \"[::]:80\", password: { file: words, env: X } }", "exactly one place"),
+        ("{ listen: \"[::]:80\", names: [\"https://x\"] }", "write a name alone"),
+        ("{ listen: \"[::]:80\", proxies: [proxy.lan] }", "write an address such as 127.0.0.1"),
+        ("{ password: { file: token } }", "`page` has no `listen`"),
+    ] {
+        let faults = read(&smallest(&format!("page: {text}"))).unwrap_err();
+        assert!(faults.iter().any(|fault| fault.contains(why)), "{text}: {faults:?}");
+    }
+    // This password is too short to be safe.
+    let folder = tempfile::tempdir().unwrap();
+    write(folder.path(), "token", "abc-def\n", 0o600);
+    let yaml = smallest("page: { listen: \"[::1]:80\", password: { file: token } }");
+    write(folder.path(), "spot.yaml", &yaml, 0o644);
+    let faults = Config::read(folder.path().join("spot.yaml")).unwrap_err();
+    assert!(faults[0].contains("too short"), "{faults:?}");
+}
+
+#[test]
+fn a_secret_owned_by_root_with_one_group_is_accepted() {
+    let [spot, root] = [990, 0];
+    assert_eq!(open_to((root, spot), 0o640) & GROUP_AND_OTHERS, 0);
+    for (owner, mode) in [((root, spot), 0o644), ((root, spot), 0o660), ((root, root), 0o640)] {
+        assert_ne!(open_to(owner, mode) & GROUP_AND_OTHERS, 0, "{owner:?} {mode:o}");
+    }
+    assert_ne!(open_to((spot, spot), 0o640) & GROUP_AND_OTHERS, 0, "a user's own group is wide");
+}
+
+#[test]
+fn a_door_starts_one_guest_or_host_for_requests_with_its_token() {
+    let page = "page: { listen: \"127.0.0.1:8010\" }\n";
+    let door = |text: &str| read(&smallest(&format!("{page}doors: {{ llm: {text} }}\n")));
+    let config = door("{ guest: 200, token: 0123456789abcdef }").unwrap();
+    let llm = &config.doors["llm"];
+    assert_eq!((llm.door.idle.as_secs(), llm.token.reveal().len()), (1200, 16));
+    assert!(!format!("{config:?}").contains("0123456789abcdef"));
+    for (text, why) in [
+        ("{ guest: 200 }", "has no `token`"),
+        ("{ guest: 200, token: short-secret }", "fewer than 16 characters"),
+        ("{ guest: 200, token: { file: open } }", "others may read it"),
+        ("{ token: { file: hook-secret } }", "opens nothing"),
+        ("{ guest: 200, host: host1, token: { file: hook-secret } }", "opens one thing"),
+        ("{ guest: llm, token: { file: hook-secret } }", "is not a whole number"),
+        ("{ host: host9, token: { file: hook-secret } }", "no host of this file"),
+        ("{ guest: 200, idle: 5s, token: { file: hook-secret } }", "between 1m and 24h"),
+        ("{ guest: 200, idel: 5m, token: { file: hook-secret } }", "did you mean `idle`"),
+    ] {
+        let faults = door(text).unwrap_err().join("\n");
+        assert!(faults.contains(why) && !faults.contains("short-secret"), "{text}: {faults}");
+    }
+    let faults = read(&smallest("doors: { llm: { guest: 200, token: 0123456789abcdef } }\n"));
+    assert!(faults.unwrap_err()[0].contains("add `page:"));
+}
+
+#[test]
+fn a_tilde_means_the_home_folder_unless_a_folder_has_that_name() {
+    let folder = tempfile::tempdir().unwrap();
+    write(folder.path(), "token", "abc-def\n", 0o600);
+    write(folder.path(), "spot.yaml", &smallest("state: ~/no-such-journal\n"), 0o644);
+    let read = || Config::read(folder.path().join("spot.yaml")).unwrap();
+    let config = read();
+    assert!(config.state.is_absolute() && !config.state.starts_with(folder.path()));
+    assert_eq!(config.warnings, []);
+    fs::create_dir_all(folder.path().join("~/no-such-journal")).unwrap();
+    let config = read();
+    assert_eq!(config.state, folder.path().join("~/no-such-journal"));
+    assert!(config.warnings[0].1.contains("mv "), "{:?}", config.warnings);
+}
+
+#[test]
+fn machines_and_ways_that_cannot_work_are_refused_with_their_cause() {
+    for (line, says) in [
+        ("machines: { nas: { off: 'http://nas/off' } }", "needs one of these keys: pbs, tcp, url"),
+        ("machines: { nas: { tcp: nas } }", "ADDRESS:PORT"),
+        ("machines: { nas: { tcp: 'nas:22', url: 'http://nas' } }", "does not go with"),
+        ("machines: { nas: { tcp: 'nas:22', off: { run: [ssh, nas] } } }", "full path"),
+        ("machines: { host1: { tcp: 'nas:22' } }", "a host of the cluster"),
+        ("machines: { pbs: { pbs: 10.0.0.7 } }", "needs an API token"),
+        (
+            "machines: { pbs: { pbs: 'http://10.0.0.7', token: { id: 'a@pbs!b', file: token } } }",
+            "https://",
+        ),
+        ("ways: { packet: { on: 'http://kvm/on' } }", "is taken"),
+        ("ways: { bmc: { redfish: 'https://bmc' } }", "needs `user` and `password"),
+        ("ways: { bmc: { ipmi: '-x', user: a, password: { file: token } } }", "address of the BMC"),
+        ("ways: { bmc: { ipmi: bmc, user: a, password: hunter2 } }", "the place of its secret"),
+        (
+            "ways: { plug: { on: 'http://p/on', off: 'http://p/off', off_below: 3 } }",
+            "needs a meter",
+        ),
+        ("ways: { plug: { tasmota: 'http://p', off_below: 200 } }", "at most 30"),
+        ("ways: { plug: { tasmota: 'http://p', bmc: plug } }", "`redfish` or `ipmi`"),
+    ] {
+        let faults = read(&smallest(&format!("{line}\n"))).expect_err(line).join("\n");
+        assert!(faults.contains(says) && !faults.contains("hunter2"), "{line}: {faults}");
+    }
+}

@@ -1,0 +1,260 @@
+//! The MQTT topics, announcements and states for Home Assistant, computed from a status.
+//!
+//! The cluster is one device. Each host is a switch, or a binary sensor if it cannot be switched.
+//! Its reasons, blocked actions and savings are attributes. Unknown values are shown as unknown,
+//! never as off.
+//!
+//! **Does not know:** brokers.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+
+use spot_model::HostName;
+use spot_planner::status::{HoldShown, HostShown, StateCode, Status, plain};
+
+/// The most hosts; a PVE cluster has 32 at most.
+pub const HOSTS: usize = 64;
+/// The most blocked actions listed in an attribute.
+const HOLDS: usize = 8;
+
+/// Every topic of one cluster.
+#[derive(Clone, Debug)]
+pub struct Names {
+    /// `spot_home`
+    node: String,
+    /// `homeassistant`
+    discovery: String,
+    cluster: String,
+}
+
+impl Names {
+    pub fn of(cluster: &str, discovery: &str) -> Names {
+        let node = format!("spot_{}", slug(cluster));
+        Names { node, discovery: discovery.to_owned(), cluster: plain(cluster) }
+    }
+
+    pub fn client(&self) -> String {
+        self.node.clone()
+    }
+
+    pub fn online(&self) -> String {
+        format!("{}/online", self.node)
+    }
+
+    fn host(&self, host: &HostName) -> String {
+        format!("{}/host/{}", self.node, slug(host.as_str()))
+    }
+
+    pub fn command(&self, host: &HostName) -> String {
+        format!("{}/set", self.host(host))
+    }
+
+    /// The topic with the last answer to a switch.
+    pub fn answer(&self, host: &HostName) -> String {
+        format!("{}/answer", self.host(host))
+    }
+
+    fn cluster_state(&self) -> String {
+        format!("{}/cluster", self.node)
+    }
+
+    /// The subscription for all commands.
+    pub fn commands(&self) -> String {
+        format!("{}/host/+/set", self.node)
+    }
+
+    /// The subscription for all announcements of this cluster.
+    pub fn announcements(&self) -> String {
+        format!("{}/+/{}/+/config", self.discovery, self.node)
+    }
+
+    pub fn is_announcement(&self, topic: &str) -> bool {
+        let below = topic.strip_prefix(&self.discovery).and_then(|rest| rest.strip_prefix('/'));
+        below.is_some_and(|below| {
+            let parts: Vec<&str> = below.split('/').collect();
+            parts.len() == 4 && parts[1] == self.node && parts[3] == "config"
+        })
+    }
+
+    fn announcement(&self, component: &str, what: &str) -> String {
+        format!("{}/{component}/{}/{what}/config", self.discovery, self.node)
+    }
+
+    /// All retained messages that should exist, by topic.
+    pub fn messages(&self, status: &Status, switches: bool) -> BTreeMap<String, String> {
+        let mut messages = BTreeMap::new();
+        for host in status.hosts.iter().take(HOSTS) {
+            let state = format!("{}/state", self.host(&host.name));
+            let switch = switches && host.may_sleep();
+            let component = if switch { "switch" } else { "binary_sensor" };
+            let slug = slug(host.name.as_str());
+            let mut announced = self.entity(&slug, &plain(host.name.as_str()), &state);
+            announced["value_template"] = json!("{{ value_json.on }}");
+            announced["json_attributes_topic"] = json!(state);
+            if switch {
+                announced["command_topic"] = json!(self.command(&host.name));
+                announced["icon"] = json!("mdi:server");
+            } else {
+                announced["device_class"] = json!("running");
+            }
+            messages.insert(self.announcement(component, &slug), announced.to_string());
+            messages.insert(state, host_state(status, host).to_string());
+        }
+        let state = self.cluster_state();
+        for (component, what, name, more) in [
+            ("binary_sensor", "quorate", "Quorate", json!({ "icon": "mdi:vote" })),
+            ("binary_sensor", "trouble", "Trouble", json!({ "device_class": "problem" })),
+            ("sensor", "spare", "Votes to spare", json!({ "icon": "mdi:vote-outline" })),
+            ("sensor", "holds", "Held", json!({ "icon": "mdi:hand-back-right-outline" })),
+            (
+                "sensor",
+                "saved",
+                "Saved energy",
+                json!({
+                    "device_class": "energy",
+                    "state_class": "total",
+                    "unit_of_measurement": "kWh",
+                }),
+            ),
+        ] {
+            let mut announced = self.entity(what, name, &state);
+            announced["value_template"] = json!(format!("{{{{ value_json.{what} }}}}"));
+            announced["json_attributes_topic"] = json!(state);
+            announced["json_attributes_template"] =
+                json!(format!("{{{{ value_json.about_{what} | default({{}}) | tojson }}}}"));
+            for (key, value) in more.as_object().into_iter().flatten() {
+                announced[key] = value.clone();
+            }
+            messages.insert(self.announcement(component, what), announced.to_string());
+        }
+        messages.insert(state, self.cluster_payload(status).to_string());
+        messages
+    }
+
+    /// The fields that all announcements share.
+    fn entity(&self, what: &str, name: &str, state: &str) -> Value {
+        json!({
+            "name": name,
+            "unique_id": format!("{}_{what}", self.node),
+            "state_topic": state,
+            "availability_topic": self.online(),
+            "device": {
+                "identifiers": [self.node],
+                "name": format!("spot {}", self.cluster),
+                "manufacturer": "spot",
+                "sw_version": env!("CARGO_PKG_VERSION"),
+            },
+        })
+    }
+
+    fn cluster_payload(&self, status: &Status) -> Value {
+        json!({
+            "quorate": on(status.quorate),
+            "trouble": on(Some(status.trouble.is_some())),
+            "spare": known(status.votes.spare.map(|spare| json!(spare))),
+            "holds": status.holds.len(),
+            "saved": known(status.savings.total.kwh.map(|kwh| json!(kwh.number()))),
+            "about_quorate": {
+                "present": status.votes.present,
+                "needed": status.votes.needed,
+                "expected": status.votes.expected,
+            },
+            "about_trouble": { "sentence": status.trouble.as_ref().map(|one| &one.sentence) },
+            "about_holds": { "sentences": sentences(&status.holds) },
+            "about_saved": {
+                "money": status.savings.total.money.map(spot_planner::status::Thousandths::number),
+                "currency": status.savings.currency,
+            },
+        })
+    }
+}
+
+fn host_state(status: &Status, host: &HostShown) -> Value {
+    let its = status.commands.iter().flatten().filter(|one| one.host == host.name);
+    let command = its.max_by_key(|one| one.since);
+    let state = &host.state;
+    let is_on = match state {
+        StateCode::Unknown | StateCode::Other(_) => None,
+        known => Some(!known.is_down()),
+    };
+    json!({
+        "on": on(is_on),
+        "state": state,
+        // Home Assistant drops an attribute that is called `state`.
+        "host_state": state,
+        "desired": host.desired.map(|desired| desired.to_string()),
+        "reason": host.reasons.first().map(|reason| plain(&reason.sentence)),
+        "until": host.reasons.first().and_then(|reason| reason.until),
+        "holds": sentences(&host.holds),
+        // The newest command for it, whoever gave it.
+        "command": command.map(|one| plain(&one.sentence)),
+        "command_state": command.map(|one| one.state),
+        "command_by": command.and_then(|one| one.by.as_deref()).map(plain),
+        "guests": host.guests.len(),
+        "asleep_hours": host.savings.total.asleep_seconds.map(|seconds| seconds / 3_600),
+        "saved_kwh": host.savings.total.kwh.map(spot_planner::status::Thousandths::number),
+    })
+}
+
+fn sentences(holds: &[HoldShown]) -> Vec<String> {
+    holds.iter().take(HOLDS).map(|hold| plain(&hold.sentence)).collect()
+}
+
+fn on(value: Option<bool>) -> &'static str {
+    match value {
+        Some(true) => "ON",
+        Some(false) => "OFF",
+        None => "None",
+    }
+}
+
+/// Home Assistant's value for unknown.
+fn known(value: Option<Value>) -> Value {
+    value.unwrap_or_else(|| json!("None"))
+}
+
+/// Escapes a name for a topic: other characters become their code, so that names stay unique.
+fn slug(name: &str) -> String {
+    let mut slug = String::with_capacity(name.len());
+    for c in name.chars() {
+        match c {
+            'a'..='z' | 'A'..='Z' | '0'..='9' | '-' => slug.push(c),
+            other => slug += &format!("_{:x}_", u32::from(other)),
+        }
+    }
+    slug
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_hostile_name_cannot_change_the_topic() {
+        assert_eq!(slug("pve-3"), "pve-3");
+        assert_eq!(slug("a/+#\n"), "a_2f__2b__23__a_");
+        let names = Names::of("home", "homeassistant");
+        assert_eq!(names.command(&"a/b".into()), "spot_home/host/a_2f_b/set");
+    }
+
+    #[test]
+    fn only_its_own_announcements_are_removed() {
+        let names = Names::of("home", "ha/discovery");
+        for (topic, own) in [
+            ("ha/discovery/switch/spot_home/host3/config", true),
+            ("ha/discovery/switch/spot_other/host3/config", false),
+            ("ha/discovery/switch/spot_home/config", false),
+            ("ha/discovery/switch/spot_home/host3/x/config", false),
+            ("ha/switch/spot_home/host3/config", false),
+        ] {
+            assert_eq!(names.is_announcement(topic), own, "{topic}");
+        }
+    }
+
+    #[test]
+    fn an_unknown_state_is_neither_on_nor_off() {
+        assert_eq!(on(None), "None");
+        assert_eq!(known(None), "None");
+    }
+}

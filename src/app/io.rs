@@ -1,0 +1,8 @@
+//! What `spot` reads and switches beside the PVE API: packets, programs, devices and git.
+
+pub mod checks;
+pub mod machines;
+pub mod policy_source;
+pub mod process;
+pub mod signals;
+pub mod wol;

@@ -1,0 +1,85 @@
+//! The API of a Proxmox Backup Server: its uptime, its running tasks, and its shutdown.
+//!
+//! Paths and rights are those of `proxmox-backup` (`src/api2/node/status.rs`, `node/tasks.rs`,
+//! `access/mod.rs`). Backups, restores, garbage collection, prune, verify, sync and tape jobs and
+//! open shells are all tasks there.
+//!
+//! **Does not know:** when the server may go off.
+
+use std::time::Duration;
+
+use serde_json::Value;
+
+use super::setup::Url;
+use super::web;
+use spot_model::request::Answered;
+use spot_backend::Fault;
+use spot_backend::link::Link;
+
+/// PBS answers within milliseconds, but refuses a token only after three seconds.
+const READ_LIMIT: Duration = Duration::from_secs(4);
+/// Its scheduler begins overdue jobs at the first full minute after its start.
+const SCHEDULED_AFTER_SECONDS: u64 = 180;
+const STATUS: &str = "/api2/json/nodes/localhost/status";
+
+/// The seconds since its boot; `None` if it answers without telling them.
+pub async fn uptime(link: &impl Link, name: &str, api: &Url) -> Result<Option<u64>, Fault> {
+    let reply = link.fetch(api.at(STATUS).call(name, READ_LIMIT)).await?;
+    if (502..=504).contains(&reply.status) {
+        return Err(Fault::Unreached(format!("{name} answers {}", reply.status)));
+    }
+    let status: Option<Value> = serde_json::from_str(&reply.body).ok();
+    Ok(status.and_then(|status| status["data"]["uptime"].as_u64()))
+}
+
+/// What runs there, or is about to.
+pub async fn tasks(link: &impl Link, name: &str, api: &Url) -> Result<Vec<String>, String> {
+    let read = |path: &str| web::json(link, api.at(path).call(name, READ_LIMIT));
+    let (sees_all, status, tasks) = tokio::join!(
+        allowed(link, name, api, "/system/tasks", "Sys.Audit"),
+        read(STATUS),
+        read("/api2/json/nodes/localhost/tasks?running=1&limit=0"),
+    );
+    // Without this right the list shows only the token's own tasks, and no error.
+    if !sees_all? {
+        return Err(format!("the token of {name} lacks Sys.Audit on /system/tasks"));
+    }
+    let (status, tasks) = (status?, tasks?);
+    let unknown = || format!("the answer of {name} is not that of a Proxmox Backup Server");
+    let label = |task: &Value| {
+        let kind = task["worker_type"].as_str().unwrap_or("a task").replace('_', " ");
+        task["worker_id"].as_str().map_or(kind.clone(), |id| format!("{kind} of {id}"))
+    };
+    let mut running: Vec<String> =
+        tasks["data"].as_array().ok_or_else(unknown)?.iter().map(label).collect();
+    if status["data"]["uptime"].as_u64().ok_or_else(unknown)? < SCHEDULED_AFTER_SECONDS {
+        running.push("its first look for overdue jobs".into());
+    }
+    Ok(running)
+}
+
+/// Whether the token may shut the server down.
+pub async fn may_power_off(link: &impl Link, name: &str, api: &Url) -> Result<bool, String> {
+    allowed(link, name, api, "/system/status", "Sys.PowerManagement").await
+}
+
+async fn allowed(
+    link: &impl Link,
+    name: &str,
+    api: &Url,
+    path: &str,
+    right: &str,
+) -> Result<bool, String> {
+    let call = api.at(&format!("/api2/json/access/permissions?path={path}")).call(name, READ_LIMIT);
+    // The value says only whether the right holds for deeper paths too.
+    Ok(web::json(link, call).await?["data"][path].get(right).is_some())
+}
+
+pub async fn shut_down(
+    link: &impl Link,
+    name: &str,
+    api: &Url,
+    limit: Duration,
+) -> Result<(), Answered> {
+    web::request(link, api.at(STATUS).post("command=shutdown").call(name, limit)).await
+}

@@ -1,0 +1,81 @@
+//! A BMC that speaks Redfish: whether its machine is on, what it draws, and switching it on.
+//!
+//! Names are those of DMTF's schemas `ComputerSystem`, `Chassis`, `Power` and `EnvironmentMetrics`.
+//! The only reset that is ever requested is `On`.
+//!
+//! **Does not know:** when the machine should be on.
+
+use std::time::Duration;
+
+use serde_json::Value;
+
+use super::setup::Url;
+use super::web;
+use spot_model::request::Answered;
+use spot_backend::link::Link;
+
+/// Older BMCs take seconds for each answer.
+const LIMIT: Duration = Duration::from_secs(5);
+const SYSTEMS: &str = "/redfish/v1/Systems";
+
+async fn get(link: &impl Link, name: &str, bmc: &Url, path: &str) -> Result<Value, String> {
+    web::json(link, bmc.at(path).call(name, LIMIT)).await
+}
+
+/// The system that the address names, or the only one of the BMC.
+async fn system(link: &impl Link, name: &str, bmc: &Url) -> Result<Value, String> {
+    let named = bmc.parts().1.trim_end_matches('/');
+    if named.len() > SYSTEMS.len() {
+        return get(link, name, bmc, named).await;
+    }
+    let systems = get(link, name, bmc, SYSTEMS).await?;
+    let members = systems["Members"].as_array().into_iter().flatten();
+    match members.filter_map(|one| one["@odata.id"].as_str()).collect::<Vec<_>>().as_slice() {
+        [only] => get(link, name, bmc, only).await,
+        [] => Err(format!("{name} lists no system")),
+        many => Err(format!(
+            "{name} has several systems; end its address with one: {}",
+            many.join(", ")
+        )),
+    }
+}
+
+/// Whether the machine is off, and its milliwatts if the BMC measures them.
+pub async fn read(link: &impl Link, name: &str, bmc: &Url) -> Result<(bool, Option<u64>), String> {
+    let system = system(link, name, bmc).await?;
+    let state = system["PowerState"].as_str().ok_or(format!("{name} shows no power state"))?;
+    Ok((state == "Off", milliwatts(link, name, bmc, &system).await))
+}
+
+async fn milliwatts(link: &impl Link, name: &str, bmc: &Url, system: &Value) -> Option<u64> {
+    let chassis = system["Links"]["Chassis"][0]["@odata.id"].as_str()?;
+    let chassis = get(link, name, bmc, chassis).await.ok()?;
+    // The first replaces the second, which older BMCs have.
+    for (resource, pointer) in [
+        ("EnvironmentMetrics", "/PowerWatts/Reading"),
+        ("Power", "/PowerControl/0/PowerConsumedWatts"),
+    ] {
+        if let Some(path) = chassis[resource]["@odata.id"].as_str()
+            && let Ok(found) = get(link, name, bmc, path).await
+            && let Some(milliwatts) = found.pointer(pointer).and_then(web::milliwatts)
+        {
+            return Some(milliwatts);
+        }
+    }
+    None
+}
+
+/// Switches the machine on, unless it is: many BMCs refuse that.
+pub async fn switch_on(link: &impl Link, name: &str, bmc: &Url) -> Result<(), Answered> {
+    let system =
+        system(link, name, bmc).await.map_err(|sentence| Answered::Undelivered { sentence })?;
+    if matches!(system["PowerState"].as_str(), Some("On" | "PoweringOn")) {
+        return Ok(());
+    }
+    let Some(target) = system["Actions"]["#ComputerSystem.Reset"]["target"].as_str() else {
+        return Err(Answered::Refused {
+            sentence: format!("{name} offers no action to switch on"),
+        });
+    };
+    web::request(link, bmc.at(target).post(r#"{"ResetType":"On"}"#).call(name, LIMIT)).await
+}

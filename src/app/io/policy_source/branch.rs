@@ -1,0 +1,347 @@
+//! A branch of a git repository: fetched into a bare mirror, checked commit by commit, and read
+//! blob by blob.
+//!
+//! Nothing is checked out. Files are read by their object ids, so links in the tree have no effect,
+//! no filter runs, and the checked content is exactly what is read. A commit is accepted as a whole
+//! or not at all.
+//!
+//! A branch with a **rewritten** history (it no longer contains the commit in use) is accepted with
+//! a notice, because owners amend and force-push. With `verify: signed` the server is not trusted,
+//! so the new commit must also be younger than the one in use. Otherwise the server could bring
+//! back an old commit with a valid signature.
+//!
+//! **Does not know:** what a policy says, what time it is.
+
+mod mirror;
+mod tree;
+
+use std::ffi::OsString;
+use std::fmt;
+use std::fs;
+use std::io::Read;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use ring::digest::{SHA256, digest};
+
+use super::{Commit, Files, News, Reach, judged};
+use spot_policy::text::PolicyFile;
+use mirror::{Mirror, Trouble};
+
+/// The mirror's name in the state folder.
+const MIRROR: &str = "policies.git";
+/// The longest pause; it doubles after each failure.
+const LONGEST_PAUSE: Duration = Duration::from_secs(30 * 60);
+const A_DAY: Duration = Duration::from_secs(24 * 3600);
+/// The size limit of a listing or a commit's description.
+const LISTING_BYTES: u64 = 1 << 20;
+/// A mirror that was fetched but could not be read this many times is recreated.
+const DAMAGED_AFTER: u32 = 3;
+
+/// A branch of a repository, and how to reach it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Branch {
+    /// The URL as git accepts it: never an option or a helper (`ext::`), and without a password.
+    url: String,
+    transport: Transport,
+    name: String,
+    /// The folder (or file) in its tree; empty for the root.
+    path: String,
+    pub every: Duration,
+    pub signers: Option<Signers>,
+    /// The private key for ssh; by default ssh chooses.
+    pub key: Option<PathBuf>,
+    pub known_hosts: Option<PathBuf>,
+}
+
+/// Whose signatures are accepted.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Signers {
+    /// A file of allowed signers, as `ssh-keygen(1)` describes it.
+    Ssh(PathBuf),
+    /// A file of public keys, as `gpg --export` writes it.
+    Gpg(PathBuf),
+}
+
+impl Signers {
+    /// A hash of the list, to detect changes; `None` if it cannot be read.
+    fn print(&self) -> Option<Vec<u8>> {
+        let (Signers::Ssh(file) | Signers::Gpg(file)) = self;
+        let mut list = Vec::new();
+        fs::File::open(file).ok()?.take(LISTING_BYTES).read_to_end(&mut list).ok()?;
+        Some(digest(&SHA256, &list).as_ref().to_vec())
+    }
+}
+
+/// The only transport that git may use.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Transport {
+    Ssh,
+    Https,
+    Http,
+    Git,
+    /// A repository on this machine.
+    File,
+}
+
+impl Transport {
+    fn of(url: &str) -> Option<Transport> {
+        let scheme = url.split_once("://").map(|(scheme, _)| scheme);
+        match scheme {
+            Some("https") => Some(Transport::Https),
+            Some("http") => Some(Transport::Http),
+            Some("ssh") => Some(Transport::Ssh),
+            Some("git") => Some(Transport::Git),
+            Some("file") => Some(Transport::File),
+            Some(_) => None,
+            None if url.starts_with('/') => Some(Transport::File),
+            // `git@host:path`, which `helper::address` resembles.
+            None => {
+                let (host, path) = url.split_once(':')?;
+                let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.@".contains(&b);
+                let host_fits = host.bytes().all(plain) && !host.is_empty();
+                (host_fits && !path.is_empty() && !path.starts_with(':')).then_some(Transport::Ssh)
+            }
+        }
+    }
+
+    /// Whether an attacker on the network could change the data.
+    pub fn open(self) -> bool {
+        match self {
+            Transport::Http | Transport::Git => true,
+            Transport::Ssh | Transport::Https | Transport::File => false,
+        }
+    }
+
+    /// The value of `GIT_ALLOW_PROTOCOL`. A redirect from http to https is allowed.
+    fn allowed(self) -> &'static str {
+        match self {
+            Transport::Ssh => "ssh",
+            Transport::Https => "https",
+            Transport::Http => "http:https",
+            Transport::Git => "git",
+            Transport::File => "file",
+        }
+    }
+}
+
+impl fmt::Display for Branch {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "branch {} of {}", self.name, self.url)?;
+        if self.path.is_empty() { Ok(()) } else { write!(f, ", {}", self.path) }
+    }
+}
+
+impl Branch {
+    /// Refuses values that git would misinterpret; the error is a sentence with a remedy.
+    pub fn new(url: &str, name: &str, path: &str, every: Duration) -> Result<Branch, String> {
+        let control = |text: &str| text.chars().any(|c| c.is_control() || c == ' ');
+        let Some(transport) = Transport::of(url).filter(|_| !control(url)) else {
+            return Err(format!(
+                "`{url}` is no address of a repository: https://…, ssh://…, git@HOST:PATH or a full \
+                 path; helpers such as ext:: are refused"
+            ));
+        };
+        let place = url.split_once("://").map_or(url, |(_, rest)| rest);
+        let user = place.split('/').next().and_then(|host| host.rsplit_once('@'));
+        // The user name or the query may contain a token, and the URL is shown in many places.
+        let web = url.starts_with("http://") || url.starts_with("https://");
+        let told = user.is_some_and(|(user, _)| web || user.contains(':'));
+        if told || (web && url.contains('?')) {
+            return Err(
+                "the address holds a password; remove it and use git's credential helper".into()
+            );
+        }
+        if url.starts_with('-') || user.map_or(place, |(_, host)| host).starts_with('-') {
+            return Err(format!("`{url}` looks like an option"));
+        }
+        let odd = [' ', '~', '^', ':', '?', '*', '[', '\\'];
+        let bad_name = name.is_empty()
+            || control(name)
+            || name.contains(odd)
+            || name.contains("..")
+            || name.contains("@{")
+            || name.starts_with(['-', '/', '.'])
+            || name.ends_with(['/', '.'])
+            || name.ends_with(".lock");
+        if bad_name {
+            return Err(format!("`{name}` is no name of a branch, such as main"));
+        }
+        let path = path.trim_matches('/');
+        let path = if path == "." { "" } else { path };
+        if path.split('/').any(|part| part == "..") || path.chars().any(char::is_control) {
+            return Err(format!("`{path}` is no path inside the repository, such as policies/"));
+        }
+        Ok(Branch {
+            url: url.to_owned(),
+            transport,
+            name: name.to_owned(),
+            path: path.to_owned(),
+            every,
+            signers: None,
+            key: None,
+            known_hosts: None,
+        })
+    }
+
+    pub fn path(&self) -> &str {
+        if self.path.is_empty() { "." } else { &self.path }
+    }
+
+    pub fn transport(&self) -> Transport {
+        self.transport
+    }
+
+    /// The files of the last fetched commit.
+    pub async fn newest(&self, state: &Path) -> Files {
+        let mirror = Mirror { branch: self, folder: state.join(MIRROR) };
+        let read = async { mirror.files(mirror.commit(None).await?).await };
+        read.await.unwrap_or_else(|Trouble { sentence, .. }| {
+            Files::absent(
+                self.path(),
+                format!("nothing was fetched of {self} yet: {sentence}"),
+                "start the service, which fetches it; spot doctor shows what prevents it",
+            )
+        })
+    }
+
+    /// For `spot doctor`: checks that the remote has the branch, without fetching it.
+    pub async fn visit(&self) -> Result<(), String> {
+        let mirror = Mirror { branch: self, folder: PathBuf::new() };
+        mirror.remote_digits().await.map(|_| ()).map_err(|trouble| trouble.describe())
+    }
+
+    fn environment(&self) -> Vec<(&'static str, OsString)> {
+        let mut ssh = OsString::from("ssh -oBatchMode=yes -oConnectTimeout=15");
+        if let Some(key) = &self.key {
+            ssh.push(" -oIdentitiesOnly=yes -i ");
+            ssh.push(quoted(key));
+        }
+        if let Some(known) = &self.known_hosts {
+            ssh.push(" -oStrictHostKeyChecking=yes -oUserKnownHostsFile=");
+            ssh.push(quoted(known));
+        }
+        vec![
+            ("GIT_ALLOW_PROTOCOL", self.transport.allowed().into()),
+            ("GIT_SSH_COMMAND", ssh),
+            ("GIT_SSH_VARIANT", "ssh".into()),
+        ]
+    }
+}
+
+/// Quotes a path for the shell in which git runs its ssh command.
+fn quoted(path: &Path) -> String {
+    format!("'{}'", path.to_string_lossy().replace('\'', r"'\''"))
+}
+
+/// A branch that is fetched regularly.
+#[derive(Debug)]
+pub struct Watch {
+    branch: Branch,
+    mirror: PathBuf,
+    /// The last reported commit, valid or not, and the hash of the signers used to check it.
+    told: Option<(String, Option<Vec<u8>>)>,
+    /// The mirror exceeded its size limit, so it is not downloaded again at every poll.
+    too_large: bool,
+    reach: Reach,
+}
+
+impl Watch {
+    pub fn new(branch: &Branch, state: &Path) -> Watch {
+        let (branch, mirror) = (branch.clone(), state.join(MIRROR));
+        Watch { branch, mirror, told: None, too_large: false, reach: Reach::default() }
+    }
+
+    pub fn reach(&self) -> &Reach {
+        &self.reach
+    }
+
+    /// The pause doubles after each failure, up to a limit.
+    pub fn pause(&self) -> Duration {
+        if self.too_large {
+            return A_DAY;
+        }
+        let doubled = self.branch.every.saturating_mul(1 << self.reach.failures.min(8));
+        doubled.min(LONGEST_PAUSE.max(self.branch.every))
+    }
+
+    /// Fetches the branch, and checks the newest commit if it or the list of signers is new.
+    pub async fn fetch(&mut self, in_force: Option<&Commit>) -> Option<(News, Vec<PolicyFile>)> {
+        let mirror = Mirror { branch: &self.branch, folder: self.mirror.clone() };
+        let reached = std::cell::Cell::new(false);
+        let fetched = async {
+            mirror.fetch().await?;
+            reached.set(true);
+            let signers = self.branch.signers.as_ref().and_then(Signers::print);
+            let judged = (mirror.newest().await?, signers);
+            if self.told.as_ref() == Some(&judged) {
+                return Ok(None);
+            }
+            let commit = mirror.commit(in_force).await?;
+            let news = self.judge(&mirror, commit, in_force).await?;
+            Ok(Some((judged, news)))
+        };
+        match fetched.await {
+            Ok(found) => {
+                self.too_large = false;
+                let successes = self.reach.successes + 1;
+                self.reach = Reach { successes, ..Reach::default() };
+                let (judged, news) = found?;
+                self.told = Some(judged);
+                Some(news)
+            }
+            Err(trouble) => {
+                let trouble: Trouble = trouble;
+                self.too_large = trouble.too_large;
+                let told = format!("{} cannot be followed: {}", self.branch, trouble.describe());
+                if self.reach.trouble.as_ref() != Some(&told) {
+                    tracing::warn!("{told}; the policy in force stays");
+                }
+                self.reach.failures = self.reach.failures.saturating_add(1);
+                // Git does not notice a file emptied by a power cut, so everything is fetched
+                // again.
+                if reached.get() && self.reach.failures == DAMAGED_AFTER {
+                    mirror.forget();
+                }
+                self.reach.trouble = Some(told);
+                None
+            }
+        }
+    }
+
+    async fn judge(
+        &self,
+        mirror: &Mirror<'_>,
+        commit: Commit,
+        in_force: Option<&Commit>,
+    ) -> Result<(News, Vec<PolicyFile>), Trouble> {
+        if let Some(signers) = &self.branch.signers {
+            // An unfinished check is not a result: the next fetch repeats it.
+            if !mirror.signed(&commit, signers).await? {
+                return Ok(refused(
+                    &commit,
+                    "it is not signed by any of the signers in spot.yaml; sign it (git commit \
+                     --amend -S) and push it, or add its signer's key",
+                ));
+            }
+            let older = in_force.is_some_and(|before| commit.committed <= before.committed);
+            if commit.rewritten && older {
+                return Ok(refused(
+                    &commit,
+                    "the branch was rewritten, and this commit is not younger than the one in \
+                     force, so that it may have been brought back by a stranger; sign and push a \
+                     new commit",
+                ));
+            }
+        }
+        Ok(judged(mirror.files(commit).await?))
+    }
+}
+
+fn refused(commit: &Commit, why: &str) -> (News, Vec<PolicyFile>) {
+    let sentence = format!("commit {}: {why}", commit.named());
+    (News::Refused { sentence, faults: Vec::new(), files: Vec::new() }, Vec::new())
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,350 @@
+//! A folder of policies: its contents, and when they change.
+//!
+//! The whole folder is read after any change that the kernel reports (`folder_watch`): editors and
+//! deployment tools replace files, folders and links in many ways, but a hash of the contents
+//! detects them all. A change counts only if two polls in a row see the same contents, because the
+//! first half of a file that is being written may be a valid policy.
+//!
+//! **Does not know:** what a policy says, how the result is used.
+
+use std::fs::{self, File};
+use std::io::Read;
+use std::path::{Path, PathBuf};
+
+use ring::digest::{Context, SHA256};
+
+use super::folder_watch::FolderWatch;
+use super::{
+    Files, MOST_FILES, SHORT_DIGITS, is_policy, none_there, passed_over, text_of, too_many,
+};
+use spot_policy::text::{self, Fault, LARGEST_FILE_BYTES, PolicyFile};
+
+/// Reads every `*.yaml` and `*.yml` of a folder, or a single file. Hidden files and subfolders are
+/// ignored, with a warning if they look like policies.
+pub fn read_folder(path: &Path) -> Files {
+    let mut files = print(path).0;
+    files.faults.extend(passed_over(path));
+    files
+}
+
+/// Warnings about files in or below a folder that look like policies but are ignored.
+fn passed_over(folder: &Path) -> Vec<Fault> {
+    let mut left = passed_over::LOOKED_INTO;
+    let mut found = Vec::new();
+    let mut folders = vec![folder.to_owned()];
+    while let Some(one) = folders.pop() {
+        let mut paths: Vec<PathBuf> =
+            fs::read_dir(&one).into_iter().flatten().flatten().map(|entry| entry.path()).collect();
+        paths.sort();
+        for path in paths {
+            let Ok(below) = path.strip_prefix(folder) else { continue };
+            let Ok(about) = fs::metadata(&path) else { continue };
+            let hidden = path.file_name().is_some_and(|name| name.as_encoded_bytes()[0] == b'.');
+            if about.is_dir() && !hidden && below.components().count() <= passed_over::DEEPEST {
+                folders.push(path);
+            } else if about.is_file()
+                && about.len() <= LARGEST_FILE_BYTES as u64
+                && passed_over::may_be_meant(below)
+            {
+                if left == 0 {
+                    return passed_over::named(found);
+                }
+                left -= 1;
+                let read =
+                    contents(&path).ok().and_then(|bytes| text_of(&shown(&path), bytes).ok());
+                found.extend(read.map(|file| (below.to_owned(), file)));
+            }
+        }
+    }
+    passed_over::named(found)
+}
+
+/// The same, with a hash of all names and contents.
+fn print(path: &Path) -> (Files, String) {
+    let mut reader = FolderReader::default();
+    match fs::metadata(path) {
+        Ok(found) if found.is_dir() => reader.take_all(path),
+        Ok(_) => reader.take(path),
+        Err(error) => reader.fault(path, &error.to_string()),
+    }
+    let digest = reader.print.finish();
+    let hex: String = digest.as_ref().iter().map(|byte| format!("{byte:02x}")).collect();
+    let commit = hex[..SHORT_DIGITS].into();
+    (Files { files: reader.files, faults: reader.faults, commit }, hex)
+}
+
+/// A folder being read.
+struct FolderReader {
+    files: Vec<PolicyFile>,
+    faults: Vec<Fault>,
+    print: Context,
+}
+
+impl Default for FolderReader {
+    fn default() -> FolderReader {
+        FolderReader { files: Vec::new(), faults: Vec::new(), print: Context::new(&SHA256) }
+    }
+}
+
+impl FolderReader {
+    fn take_all(&mut self, folder: &Path) {
+        let entries = match fs::read_dir(folder) {
+            Ok(entries) => entries,
+            Err(error) => return self.fault(folder, &error.to_string()),
+        };
+        let mut paths: Vec<PathBuf> = Vec::new();
+        for entry in entries {
+            match entry {
+                Ok(entry) if is_policy(&entry.path()) => paths.push(entry.path()),
+                Ok(_) => {}
+                Err(error) => return self.fault(folder, &error.to_string()),
+            }
+        }
+        paths.sort();
+        if paths.len() > MOST_FILES {
+            self.note(folder, "too many");
+            return self.faults.push(too_many(&shown(folder)));
+        }
+        for path in &paths {
+            self.take(path);
+        }
+        if paths.is_empty() {
+            self.note(folder, "empty");
+            self.faults.push(none_there(&shown(folder)));
+        }
+    }
+
+    fn take(&mut self, path: &Path) {
+        // Reading a pipe or a device would block.
+        let bytes = match fs::metadata(path) {
+            Ok(found) if !found.is_file() => return self.fault(path, "it is not a file"),
+            Ok(found) if found.len() > LARGEST_FILE_BYTES as u64 => {
+                self.note(path, &found.len().to_string());
+                return self.faults.push(text::too_large(&shown(path), found.len()));
+            }
+            Ok(_) => contents(path),
+            Err(error) => Err(error),
+        };
+        let bytes = match bytes {
+            Ok(bytes) => bytes,
+            Err(error) => return self.fault(path, &error.to_string()),
+        };
+        self.note(path, "contents");
+        self.print.update(&(bytes.len() as u64).to_be_bytes());
+        self.print.update(&bytes);
+        match text_of(&shown(path), bytes) {
+            Ok(file) => self.files.push(file),
+            Err(fault) => self.faults.push(*fault),
+        }
+    }
+
+    fn fault(&mut self, path: &Path, why: &str) {
+        self.note(path, why);
+        self.faults.push(Fault::of_file(
+            &shown(path),
+            format!("this cannot be read: {why}"),
+            "look at the path and at who may read it",
+        ));
+    }
+
+    /// Adds a file to the hash. The folder's own path is not included.
+    fn note(&mut self, path: &Path, what: &str) {
+        let name = path.file_name().unwrap_or_default().as_encoded_bytes();
+        for part in [name, what.as_bytes()] {
+            self.print.update(&(part.len() as u64).to_be_bytes());
+            self.print.update(part);
+        }
+    }
+}
+
+fn shown(path: &Path) -> String {
+    path.display().to_string()
+}
+
+/// Reads a file up to the size limit, even if it grows meanwhile.
+fn contents(path: &Path) -> std::io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    File::open(path)?.take(LARGEST_FILE_BYTES as u64 + 1).read_to_end(&mut bytes)?;
+    Ok(bytes)
+}
+
+/// A folder that is polled.
+#[derive(Debug)]
+pub struct Watch {
+    folder: PathBuf,
+    /// The hash of the last reported state.
+    told: Option<String>,
+    /// The hash of a change that one poll has seen.
+    pending: Option<String>,
+    folder_watch: FolderWatch,
+}
+
+impl Watch {
+    pub fn new(folder: &Path) -> Watch {
+        let folder_watch = FolderWatch::new(folder);
+        Watch { folder: folder.to_owned(), told: None, pending: None, folder_watch }
+    }
+
+    pub fn folder(&self) -> &Path {
+        &self.folder
+    }
+
+    /// Changes since the last call; the first poll always returns the state.
+    ///
+    /// A later change is returned once two polls in a row have seen it, so polls should be seconds
+    /// apart.
+    pub fn poll(&mut self) -> Option<Files> {
+        if !self.folder_watch.changed() && self.told.is_some() && self.pending.is_none() {
+            return None;
+        }
+        let (files, print) = print(&self.folder);
+        if self.told.as_ref() == Some(&print) {
+            self.pending = None;
+            return None;
+        }
+        let settled = self.told.is_none() || self.pending.as_ref() == Some(&print);
+        if settled {
+            return Some(self.tell(files, print));
+        }
+        self.pending = Some(print);
+        None
+    }
+
+    /// The current contents, changed or not.
+    pub fn reload(&mut self) -> Files {
+        let (files, print) = print(&self.folder);
+        self.tell(files, print)
+    }
+
+    fn tell(&mut self, mut files: Files, print: String) -> Files {
+        files.faults.extend(passed_over(&self.folder));
+        self.told = Some(print);
+        self.pending = None;
+        files
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::{News, judged};
+    use super::*;
+
+    const GOOD: &str = "hosts: { host1: { tier: low } }\n";
+
+    fn write(folder: &Path, name: &str, text: &[u8]) {
+        fs::write(folder.join(name), text).unwrap();
+    }
+
+    fn refused(found: Option<Files>) -> String {
+        match found.map(judged) {
+            Some((News::Refused { sentence, .. }, _)) => sentence,
+            other => panic!("{other:?}"),
+        }
+    }
+
+    #[test]
+    fn only_plain_policy_files_are_read_by_name() {
+        let folder = tempfile::tempdir().unwrap();
+        write(folder.path(), "b.yml", b"quorum: { spare: 1 }\n");
+        write(folder.path(), "a.yaml", GOOD.as_bytes());
+        write(folder.path(), ".hidden.yaml", b"no: [");
+        write(folder.path(), "C.YAML", b"timezone: UTC\n");
+        write(folder.path(), "README.md", b"no: [");
+        fs::create_dir(folder.path().join("deeper")).unwrap();
+        let read = read_folder(folder.path());
+        let names: Vec<&str> =
+            read.files.iter().map(|f| f.name.rsplit('/').next().unwrap()).collect();
+        assert_eq!((names, read.faults.len()), (vec!["C.YAML", "a.yaml", "b.yml"], 0));
+        assert_eq!(read.read().policy.unwrap().quorum().spare, 1);
+        assert_eq!(read_folder(&folder.path().join("a.yaml")).files.len(), 1);
+    }
+
+    #[test]
+    fn files_that_look_like_policies_are_read_or_reported() {
+        let folder = tempfile::tempdir().unwrap();
+        write(folder.path(), "a.yaml", GOOD.as_bytes());
+        write(folder.path(), "b.yaml.txt", b"policies: []\n");
+        write(folder.path(), "compose.yaml.txt", b"services: {}\n");
+        fs::create_dir(folder.path().join("deeper")).unwrap();
+        write(&folder.path().join("deeper"), "c.yml", b"\xff\xfep\0o\0l\0i\0c\0i\0e\0s\0:\0");
+        let read = read_folder(folder.path());
+        let mut said: Vec<&str> = read.faults.iter().map(|fault| fault.message.as_str()).collect();
+        said.sort_unstable();
+        assert_eq!(
+            said,
+            [
+                "b.yaml.txt is not read: its name does not end in .yaml",
+                "deeper/c.yml is not read: it is in a subfolder"
+            ]
+        );
+        assert!(!read.read().refused() && read.names().len() == 1);
+    }
+
+    #[test]
+    fn a_file_that_is_unreadable_once_removes_no_policy() {
+        let folder = tempfile::tempdir().unwrap();
+        write(folder.path(), "a.yaml", GOOD.as_bytes());
+        write(folder.path(), "OLD.YAML", GOOD.as_bytes());
+        let read = read_folder(folder.path()).read();
+        assert!(read.policy.is_some() && read.left_out.len() == 1, "{read:?}");
+        assert!(read.faults[0].message.contains("host1 is described twice"), "{read:?}");
+        write(folder.path(), "a.yaml", b"hosts: [");
+        assert!(read_folder(folder.path()).read().refused());
+    }
+
+    #[test]
+    fn an_unreadable_file_is_an_error_and_not_an_empty_policy() {
+        let folder = tempfile::tempdir().unwrap();
+        let says = |expected: &str| {
+            let read = read_folder(folder.path());
+            let reading = read.read();
+            assert!(reading.policy.is_none());
+            let said: Vec<String> = reading.faults.iter().map(|f| f.message.clone()).collect();
+            assert!(said.iter().any(|said| said.contains(expected)), "{expected}: {said:?}");
+        };
+        says("no policy file in this folder");
+        write(folder.path(), "a.yaml", GOOD.as_bytes());
+        write(folder.path(), "b.yaml", b"hosts:\n  h\xff: {}\n");
+        says("line 2 is not UTF-8");
+        let odd = read_folder(folder.path()).faults.remove(0);
+        assert_eq!((odd.line, odd.column), (2, 4));
+        write(folder.path(), "b.yaml", &vec![b'#'; LARGEST_FILE_BYTES + 1]);
+        says("was not read");
+        fs::remove_file(folder.path().join("b.yaml")).unwrap();
+        fs::create_dir(folder.path().join("b.yaml")).unwrap();
+        says("not a file");
+        let gone = read_folder(&folder.path().join("nowhere"));
+        assert!(gone.faults[0].message.contains("cannot be read"), "{gone:?}");
+    }
+
+    #[test]
+    fn a_change_is_accepted_once_two_reads_agree() {
+        let folder = tempfile::tempdir().unwrap();
+        write(folder.path(), "a.yaml", GOOD.as_bytes());
+        let mut source = Watch::new(folder.path());
+        let first = source.poll().expect("the first is told");
+        assert_eq!((first.commit.id.len(), first.read().refused()), (SHORT_DIGITS, false));
+        assert_eq!(source.poll(), None);
+        write(folder.path(), "a.yaml", b"hosts: { host1: { tier: ");
+        assert_eq!(source.poll(), None, "it may be half written");
+        write(folder.path(), "a.yaml", b"hosts: { host1: { tier: lwo } }\n");
+        assert_eq!(source.poll(), None, "it changed again");
+        let sentence = refused(source.poll());
+        assert!(sentence.contains("a.yaml:1:25: `lwo` is not known here; "), "{sentence}");
+        assert_eq!(source.poll(), None, "told once");
+        write(folder.path(), "a.yaml", GOOD.as_bytes());
+        assert_eq!(source.poll(), None);
+        let again = source.poll().expect("valid again");
+        assert_eq!(first, again, "the same contents have the same name");
+        write(folder.path(), "a.yaml", b"hosts: [");
+        assert!(source.reload().read().refused(), "at once when asked");
+    }
+
+    #[test]
+    fn file_names_and_contents_cannot_be_confused() {
+        let (one, other) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        write(one.path(), "a.yaml", b"x");
+        write(other.path(), "a.yaml", b"");
+        assert_ne!(print(one.path()).1, print(other.path()).1);
+    }
+}

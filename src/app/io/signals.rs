@@ -1,0 +1,320 @@
+//! Reads the signals of `spot.yaml` regularly, over HTTP or from a NUT server.
+//!
+//! Each signal is read by its own task, and turns never wait for it.
+//!
+//! **Does not know:** which policy uses a signal, or what follows from its value.
+
+mod http;
+mod limits;
+mod list;
+mod nut;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use jiff::tz::TimeZone;
+use jiff::{Timestamp, ToSpan};
+
+use self::limits::Limits;
+pub use self::list::List;
+use spot_model::{Period, Reading, Values};
+use spot_pve::Secret;
+use spot_backend::{Clock, Working};
+
+/// The default interval. Including the next turn, a host is woken within half a minute.
+pub const EVERY: Duration = Duration::from_secs(10);
+/// The default interval of a list, which tells the values in between.
+const LIST_EVERY: Duration = Duration::from_secs(15 * 60);
+/// In the URL or the body of a list's request: it is sent for today and for tomorrow, in UTC.
+pub const DATE: &str = "{date}";
+/// The pause after a failed read; it doubles up to the interval. So one missed answer does not
+/// leave a signal that is read once an hour unreadable for an hour.
+const AGAIN_AFTER: Duration = Duration::from_secs(5);
+/// The time limit of a read.
+const WITHIN: Duration = Duration::from_secs(5);
+/// Tariffs' servers are slow when tomorrow's prices appear, and nothing waits for a list.
+const LIST_WITHIN: Duration = Duration::from_secs(20);
+/// The longest value, because it appears in sentences and in the journal.
+const LONGEST: usize = 60;
+/// Placeholders that Home Assistant and others send in place of a value.
+/// Prometheus sends `NaN` for 0/0.
+const NO_VALUES: [&str; 5] = ["unavailable", "unknown", "none", "null", "nan"];
+
+/// The source of one signal, and its interval.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Source {
+    pub asks: Asks,
+    pub every: Duration,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Asks {
+    /// The JSON pointer leads to the value (RFC 6901); by default the whole answer is the value.
+    Http(Request, Option<String>),
+    List(Request, List),
+    Nut {
+        server: String,
+        port: u16,
+        ups: String,
+        variable: String,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Request {
+    /// A secret, because some URLs contain a key.
+    pub url: Secret,
+    /// Sent as a bearer token.
+    pub token: Option<Secret>,
+    /// JSON to send by POST.
+    pub post: Option<String>,
+}
+
+impl Source {
+    /// All possible values, if known.
+    pub fn values(&self) -> Option<Vec<String>> {
+        match &self.asks {
+            Asks::Nut { variable, .. } => nut::values(variable),
+            Asks::Http(..) | Asks::List(..) => None,
+        }
+    }
+
+    fn request(&self) -> Option<&Request> {
+        match &self.asks {
+            Asks::Http(request, _) | Asks::List(request, _) => Some(request),
+            Asks::Nut { .. } => None,
+        }
+    }
+
+    /// The pause after a read, with the number of reads that have failed since the last value.
+    fn pause(&self, failures: u32) -> Duration {
+        let usual = if matches!(self.asks, Asks::List(..)) { LIST_EVERY } else { EVERY };
+        let public = self.request().and_then(limits::of).map(|limit| limit.every);
+        let every = if self.every == EVERY { public.unwrap_or(usual) } else { self.every };
+        match failures.checked_sub(1) {
+            Some(before) => AGAIN_AFTER.saturating_mul(1 << before.min(16)).min(every),
+            None => every,
+        }
+    }
+}
+
+/// Reads every source until the service ends, and passes each result to `note`.
+pub fn follow<C: Clock>(
+    sources: &BTreeMap<String, Source>,
+    clock: &C,
+    note: impl Fn(&str, Reading) + Clone + 'static,
+) {
+    let limits = Limits::default();
+    for (name, source) in sources.clone() {
+        let (clock, note, limits) = (clock.clone(), note.clone(), limits.clone());
+        let _read = tokio::task::spawn_local(async move {
+            let mut failures = 0;
+            loop {
+                let began = limits.reserve(source.request(), clock.now().monotonic);
+                let _rested = clock.rest_until(began, Working::untracked()).await;
+                let value = read(&source, clock.now().civil).await;
+                failures = if value.is_ok() { 0 } else { failures + 1 };
+                note(&name, Reading { at: clock.now().civil, value });
+                let next = began + source.pause(failures);
+                let _rested = clock.rest_until(next, Working::untracked()).await;
+            }
+        });
+    }
+}
+
+/// The current value or list of a signal, or why it cannot be read.
+pub async fn read(source: &Source, now: Timestamp) -> Result<Values, String> {
+    let asked = async {
+        let value = match &source.asks {
+            Asks::Http(request, json) => http::value(&http::ask(request).await?, json.as_deref())?,
+            Asks::List(request, list) => {
+                return periods(request, list, now).await.map(Values::List);
+            }
+            Asks::Nut { server, port, ups, variable } => {
+                nut::read(server, *port, ups, variable).await?
+            }
+        };
+        plain(&value).map(Values::One)
+    };
+    let within = if matches!(source.asks, Asks::List(..)) { LIST_WITHIN } else { WITHIN };
+    let late = |_| Err(format!("no answer within {} s", within.as_secs()));
+    tokio::time::timeout(within, asked).await.unwrap_or_else(late)
+}
+
+async fn periods(request: &Request, list: &List, now: Timestamp) -> Result<Vec<Period>, String> {
+    let on = |days: i32| {
+        let date = now.to_zoned(TimeZone::UTC).date().saturating_add(days.days()).to_string();
+        let url = Secret::new(request.url.reveal().replace(DATE, &date));
+        let post = request.post.as_ref().map(|post| post.replace(DATE, &date));
+        Request { url, post, token: request.token.clone() }
+    };
+    let body = http::ask(&on(0)).await?;
+    let mut answers = vec![http::document(&body)?];
+    if on(1) != on(0) {
+        // Tomorrow is refused until its prices are published.
+        answers.extend(http::ask(&on(1)).await.and_then(|body| http::document(&body)).ok());
+    }
+    // GraphQL refuses with the status 200.
+    list.periods(&answers).map_err(|why| match http::refusal(request, &body) {
+        Some(said) => format!("{why}; the source says: {said}"),
+        None => why,
+    })
+}
+
+fn is_no_value(value: &str) -> bool {
+    NO_VALUES.iter().any(|none| value.eq_ignore_ascii_case(none))
+}
+
+/// Checks that a value is short and printable.
+fn plain(value: &str) -> Result<String, String> {
+    let value = value.trim();
+    if value.is_empty() {
+        return Err("the answer is empty".into());
+    }
+    if is_no_value(value) {
+        return Err(format!("the source says `{value}`"));
+    }
+    if value.chars().count() > LONGEST || value.contains(char::is_control) {
+        return Err("the answer is a whole text; say by `json:` where its value stands".into());
+    }
+    Ok(value.to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{BufRead, BufReader, Write};
+    use std::net::TcpListener;
+
+    use super::*;
+
+    /// Reads `source` from a loopback server that answers `answer`; also returns the request.
+    fn from(answer: &str, source: impl FnOnce(u16) -> Asks) -> (Result<String, String>, String) {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let source = source(listener.local_addr().unwrap().port());
+        let answer = answer.to_owned();
+        let server = std::thread::spawn(move || {
+            let (mut peer, _) = listener.accept().unwrap();
+            let mut asked = String::new();
+            let mut lines = BufReader::new(peer.try_clone().unwrap());
+            // An HTTP request ends with an empty line, a NUT request is a single line.
+            while lines.read_line(&mut asked).unwrap() > 0
+                && !asked.ends_with("\r\n\r\n")
+                && asked.contains("HTTP")
+            {}
+            peer.write_all(answer.as_bytes()).unwrap();
+            asked
+        });
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+        let source = Source { asks: source, every: EVERY };
+        let value = runtime.block_on(read(&source, Timestamp::UNIX_EPOCH)).map(|read| match read {
+            Values::One(value) => value,
+            Values::List(list) => panic!("{list:?}"),
+        });
+        (value, server.join().unwrap())
+    }
+
+    fn get(url: &str, token: Option<&str>, json: Option<&str>) -> Asks {
+        let request = Request { url: Secret::new(url), token: token.map(Secret::new), post: None };
+        Asks::Http(request, json.map(str::to_owned))
+    }
+
+    #[test]
+    fn a_value_is_read_over_http() {
+        for (status, body, json, value) in [
+            ("200 OK", r#"{"total_count": 3, "jobs": []}"#, Some("/total_count"), Ok("3")),
+            ("200 OK", r#"{"state": "0.1799", "a": 1}"#, Some("/state"), Ok("0.1799")),
+            ("200 OK", "42\n", None, Ok("42")),
+            ("200 OK", r#"{"state": "unavailable"}"#, Some("/state"), Err("says `unavailable`")),
+            ("200 OK", r#"{"state": 1}"#, Some("/stat"), Err("nothing at `/stat`")),
+            ("200 OK", "<html>", Some("/state"), Err("no JSON")),
+            ("200 OK", "NaN", None, Err("says `NaN`")),
+            ("401 Unauthorized", "", Some("/state"), Err("401")),
+            ("404 Not Found", r#"{"message": "Entity not found."}"#, None, Err("Entity not found")),
+            ("302 Found", "", Some("/state"), Err("302")),
+        ] {
+            let length = body.len();
+            let answer = format!("HTTP/1.1 {status}\r\ncontent-length: {length}\r\n\r\n{body}");
+            let (read, asked) = from(&answer, |port| {
+                get(&format!("http://127.0.0.1:{port}/api?key=hunter2"), Some("a-token"), json)
+            });
+            assert!(asked.starts_with("GET /api?key=hunter2 HTTP/1.1"), "{asked}");
+            assert!(asked.to_lowercase().contains("authorization: bearer a-token"), "{asked}");
+            match value {
+                Ok(value) => assert_eq!(read.as_deref(), Ok(value), "{body}"),
+                Err(why) => assert!(read.as_ref().unwrap_err().contains(why), "{read:?}"),
+            }
+        }
+    }
+
+    #[test]
+    fn a_failed_read_is_repeated_soon_and_public_servers_are_spared() {
+        let source =
+            |url: &str, token: Option<&str>, every| Source { asks: get(url, token, None), every };
+        let hour = Duration::from_secs(3_600);
+        let (github, awattar) =
+            ("https://api.github.com/repos/a/b", "https://api.awattar.at/v1/marketdata");
+        for (source, seconds) in [
+            (source("http://192.168.1.5:8123/api", None, EVERY), [10, 5, 10, 10]),
+            (source("http://192.168.1.5:8123/api", None, hour), [3_600, 5, 10, 20]),
+            (source(github, None, EVERY), [300, 5, 10, 20]),
+            (source(github, Some("token"), EVERY), [10, 5, 10, 10]),
+            (source(awattar, None, EVERY), [1_200, 5, 10, 20]),
+            (source(awattar, None, hour / 4), [900, 5, 10, 20]),
+        ] {
+            let pauses = [0, 1, 2, 3].map(|failures| source.pause(failures).as_secs());
+            assert_eq!(pauses, seconds, "{source:?}");
+            assert_eq!(source.pause(u32::MAX), source.pause(0), "it is given up only for so long");
+        }
+    }
+
+    #[test]
+    fn a_value_is_read_from_a_nut_server() {
+        for (answer, variable, value) in [
+            ("VAR ups ups.status \"OL CHRG\"\n", "ups.status", Ok("online")),
+            ("VAR ups ups.status \"OB DISCHRG LB\"\n", "ups.status", Ok("battery")),
+            ("VAR ups ups.status \"OB CAL DISCHRG\"\n", "ups.status", Ok("online")),
+            ("VAR ups ups.status \"OB CAL LB FSD\"\n", "ups.status", Ok("battery")),
+            ("VAR ups ups.status \"BYPASS\"\n", "ups.status", Ok("online")),
+            ("VAR ups ups.status \"OFF\"\n", "ups.status", Err("neither OL nor OB")),
+            ("VAR ups battery.charge \"87\"\n", "battery.charge", Ok("87")),
+            ("ERR DATA-STALE\n", "ups.status", Err("driver")),
+            ("ERR UNKNOWN-UPS\n", "ups.status", Err("no UPS `ups`")),
+            ("", "ups.status", Err("closed")),
+        ] {
+            let (read, asked) = from(answer, |port| Asks::Nut {
+                server: "127.0.0.1".into(),
+                port,
+                ups: "ups".into(),
+                variable: variable.into(),
+            });
+            assert_eq!(asked, format!("GET VAR ups {variable}\n"));
+            match value {
+                Ok(value) => assert_eq!(read.as_deref(), Ok(value), "{answer}"),
+                Err(why) => assert!(read.as_ref().unwrap_err().contains(why), "{read:?}"),
+            }
+        }
+    }
+
+    #[test]
+    fn an_explanation_that_repeats_a_secret_is_not_shown() {
+        for said in ["no key hunter2 here", "a-token is too old"] {
+            let answer =
+                format!("HTTP/1.1 403 Forbidden\r\ncontent-length: {}\r\n\r\n{said}", said.len());
+            let (read, _) = from(&answer, |port| {
+                get(&format!("http://127.0.0.1:{port}/api?key=hunter2"), Some("a-token"), None)
+            });
+            assert_eq!(read.unwrap_err(), "the source answers 403 Forbidden");
+        }
+    }
+
+    #[test]
+    fn errors_of_a_signal_do_not_contain_its_url() {
+        let unused = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+        let asks = get(&format!("http://{unused}/api?key=hunter2"), None, None);
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+        let why = runtime
+            .block_on(read(&Source { asks, every: EVERY }, Timestamp::UNIX_EPOCH))
+            .unwrap_err();
+        assert!(!why.contains("hunter2") && why.contains("refused"), "{why}");
+    }
+}

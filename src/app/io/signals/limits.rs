@@ -1,0 +1,96 @@
+//! Keeps the reads of public servers below their limits.
+//!
+//! A limit counts every request of this machine, so all signals of one server share it, and it also
+//! holds for failed reads and for a short `every`.
+//!
+//! **Does not know:** what is read.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::time::Duration;
+
+use super::Request;
+
+/// So many reads may come earlier than their turn, so that a first failure is repeated soon.
+const AHEAD: u32 = 2;
+
+pub(super) struct Limit {
+    /// The beginning of its URLs.
+    server: &'static str,
+    /// The interval unless `every` sets another one.
+    pub every: Duration,
+    /// The least time between two reads in the long run.
+    apart: Duration,
+}
+
+const fn limit(server: &'static str, every_minutes: u64, apart_seconds: u64) -> Limit {
+    let every = Duration::from_secs(60 * every_minutes);
+    Limit { server, every, apart: Duration::from_secs(apart_seconds) }
+}
+
+const GITHUB: &str = "https://api.github.com/";
+const LIMITS: [Limit; 6] = [
+    // 60 an hour without a token.
+    limit(GITHUB, 5, 65),
+    // 100 a day.
+    limit("https://api.awattar.", 20, 900),
+    // 12 an hour without a key.
+    limit("https://api.forecast.solar/", 30, 450),
+    // 100 in 5 minutes.
+    limit("https://api.tibber.com/", 15, 60),
+    // Free of charge, and their data change far more rarely.
+    limit("https://api.octopus.energy/", 15, 60),
+    limit("https://api.open-meteo.com/", 15, 60),
+];
+
+pub(super) fn of(request: &Request) -> Option<&'static Limit> {
+    let limit = LIMITS.iter().find(|limit| request.url.reveal().starts_with(limit.server));
+    limit.filter(|limit| limit.server != GITHUB || request.token.is_none())
+}
+
+/// For each server, the monotonic time until which its limit is used up.
+#[derive(Clone, Default)]
+pub(super) struct Limits(Rc<RefCell<BTreeMap<&'static str, Duration>>>);
+
+impl Limits {
+    /// Counts a read, and returns when it may begin.
+    pub(super) fn reserve(&self, request: Option<&Request>, now: Duration) -> Duration {
+        let Some(limit) = request.and_then(of) else { return now };
+        let mut used = self.0.borrow_mut();
+        let used = used.entry(limit.server).or_default();
+        let begins = now.max(used.saturating_sub(limit.apart * AHEAD));
+        *used = begins.max(*used) + limit.apart;
+        begins
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use spot_pve::Secret;
+
+    #[test]
+    fn signals_that_read_without_a_pause_stay_within_their_server_s_limit() {
+        let (hour, day) = (3_600, 86_400);
+        for (url, permitted, seconds) in [
+            ("https://api.awattar.de/v1/marketdata", 100, day),
+            ("https://api.forecast.solar/estimate/watts/48/16/30/0/5", 12, hour),
+            ("https://api.tibber.com/v1-beta/gql", 100, 300),
+            ("https://api.github.com/repos/a/b", 60, hour),
+        ] {
+            let request = Request { url: Secret::new(url), token: None, post: None };
+            let (limits, start) = (Limits::default(), Duration::from_secs(7));
+            // Two signals, each of which asks again as soon as it has read.
+            let mut next = [start; 2];
+            let mut reads = Vec::new();
+            for turn in 0..1_000 {
+                next[turn % 2] = limits.clone().reserve(Some(&request), next[turn % 2]);
+                reads.push(next[turn % 2]);
+            }
+            assert_eq!(reads[..3], [start; 3], "the first reads wait for nothing");
+            let apart = reads.windows(permitted).map(|all| all[permitted - 1] - all[0]).min();
+            assert!(apart.unwrap().as_secs() > seconds, "{url}: {apart:?}");
+        }
+    }
+}

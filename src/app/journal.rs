@@ -1,0 +1,511 @@
+//! The journal on disk: entries are appended, kept and replayed. [`JournalStore`] holds the journal
+//! together with the ledger that results from it.
+//!
+//! SQLite with a write-ahead log and `synchronous=FULL`: when `append` returns, its entries survive
+//! a power cut, all of them or none. "Intent on disk before the request" depends on this. There is
+//! one writer at a time, ensured by a lock file that the kernel releases however a process ends;
+//! readers need no lock. The [`Authority`] names the writer, and its term increases by one each
+//! time the journal is opened for writing, so that every intent shows which run it came from.
+//!
+//! After a failed write it is unknown whether the data reached the disk, so the ledger is read
+//! again from disk before anything more is written.
+//!
+//! **Does not know:** what entries mean; the ledger interprets them.
+
+mod fault;
+mod history;
+mod lock;
+mod replay;
+mod schema;
+
+use std::fs::File;
+use std::path::Path;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use nix::errno::Errno;
+use nix::unistd::{AccessFlags, access};
+use rusqlite::{Connection, OpenFlags, OptionalExtension, params};
+
+use spot_model::{HostName, Moment, Vmid};
+use spot_planner::ledger::{Entry, Ledger};
+use spot_planner::detect;
+use spot_model::undertaking::Event;
+
+pub use fault::Fault;
+pub use history::Filter;
+pub use lock::held;
+use lock::{lock, was_here};
+
+/// When a service was last running: one row, because a power cut that takes `spot` down leaves no
+/// entry.
+const ALIVE: &str = "CREATE TABLE IF NOT EXISTS alive (at INTEGER NOT NULL) STRICT;";
+/// How often that row is written.
+const ALIVE_EVERY: Duration = Duration::from_secs(300);
+/// The number of entries between snapshots: replaying them takes a few milliseconds.
+const SNAPSHOT_EVERY: u64 = 1_000;
+/// The number of snapshots kept, in case the newest cannot be read.
+const SNAPSHOTS: u64 = 3;
+/// Entries are kept for at least this long …
+const KEEP: Duration = Duration::from_secs(90 * 24 * 3600);
+/// … and at least this many of them, whatever the clock says: about 15 MB …
+const KEEP_ENTRIES: u64 = 50_000;
+/// … but never more than this: about 60 MB.
+const MOST_ENTRIES: u64 = 200_000;
+/// A reader may delay a checkpoint briefly, but never a commit.
+const BUSY: Duration = Duration::from_secs(2);
+
+/// The writer, and how often the journal has been opened for writing. Every intent needs it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Authority {
+    holder: String,
+    term: u64,
+}
+
+impl Authority {
+    pub fn holder(&self) -> &str {
+        &self.holder
+    }
+
+    pub fn term(&self) -> u64 {
+        self.term
+    }
+}
+
+/// An entry with its position in the journal.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Kept {
+    pub seq: u64,
+    pub at: Timestamp,
+    /// The monotonic time within its term.
+    pub monotonic: Duration,
+    pub cluster: String,
+    pub term: u64,
+    pub kind: String,
+    /// The host and guest concerned, as known to the ledger at that time.
+    pub host: Option<HostName>,
+    pub guest: Option<Vmid>,
+    pub entry: Entry,
+}
+
+/// An open journal.
+pub struct Journal {
+    connection: Connection,
+    /// Held while the journal is open for writing; `None` for readers and in memory.
+    lock: Option<File>,
+    place: String,
+    /// The identity of the file when it was opened for writing.
+    file: Option<(u64, u64)>,
+    cluster: String,
+}
+
+/// The journal together with the ledger that results from it.
+pub struct JournalStore {
+    journal: Journal,
+    authority: Authority,
+    ledger: Ledger,
+    /// A write failed, so the state on disk is unknown.
+    stale: bool,
+    /// When this service or the previous one was last known to be running.
+    alive: Option<Timestamp>,
+    /// Entries that have not been fetched yet.
+    fresh: Vec<Kept>,
+}
+
+impl Journal {
+    /// Opens the journal at `path` for writing, or names the process that has it open.
+    pub fn open(path: &Path, cluster: &str, holder: &str) -> Result<JournalStore, Fault> {
+        let place = path.display().to_string();
+        if let Some(folder) = path.parent() {
+            std::fs::create_dir_all(folder).map_err(|fault| Fault::unwritable(&place, &fault))?;
+        }
+        let gone = was_here(path) && std::fs::metadata(path).map_or(0, |file| file.len()) == 0;
+        let lock = lock(path)?;
+        if gone {
+            // Nothing is requested on wrong assumptions: unknown facts are looked up or left alone.
+            tracing::warn!(
+                "the journal {place} is gone or empty, and a new one begins: leases, freezes and proofs of waking are forgotten, and guests that spot had stopped stay stopped until you start them; to keep them, stop spot and restore the old journal"
+            );
+        }
+        let connection = Connection::open(path).map_err(|fault| Fault::of(&place, fault))?;
+        let (lock, cluster) = (Some(lock), cluster.to_owned());
+        let mut journal = Journal { connection, lock, place, file: None, cluster };
+        journal.prepare()?;
+        journal.sound()?;
+        journal.file = file_of(path);
+        journal.acquire(holder)
+    }
+
+    /// A journal in memory, for the demo and for tests.
+    pub fn in_memory(cluster: &str, holder: &str) -> Result<JournalStore, Fault> {
+        let place = "memory".to_owned();
+        let connection = Connection::open_in_memory().map_err(|fault| Fault::of(&place, fault))?;
+        let cluster = cluster.to_owned();
+        let journal = Journal { connection, lock: None, place, file: None, cluster };
+        journal.prepare()?;
+        journal.acquire(holder)
+    }
+
+    /// The same, continued from the ledger of another journal: for a search that branches.
+    pub fn in_memory_after(
+        ledger: Ledger,
+        cluster: &str,
+        holder: &str,
+    ) -> Result<JournalStore, Fault> {
+        let mut store = Journal::in_memory(cluster, holder)?;
+        let at = ledger.noted_at.unwrap_or(Timestamp::UNIX_EPOCH);
+        store.journal.snapshot(0, at, &ledger)?;
+        store.authority.term = ledger.term + 1;
+        store.ledger = ledger;
+        Ok(store)
+    }
+
+    /// Opens the journal for reading only: without a lock and without changes.
+    pub fn read_only(path: &Path) -> Result<Journal, Fault> {
+        let place = path.display().to_string();
+        // The file is not opened here: closing it would release all locks of this process on it,
+        // including SQLite's.
+        match access(path, AccessFlags::R_OK) {
+            Err(Errno::ENOENT) => return Err(Fault::Absent { place }),
+            Err(Errno::EACCES) => return Err(Fault::Closed { place }),
+            Ok(()) | Err(_) => {}
+        }
+        let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_NO_MUTEX;
+        let connection =
+            Connection::open_with_flags(path, flags).map_err(|fault| Fault::of(&place, fault))?;
+        let cluster = String::new();
+        let mut journal = Journal { connection, lock: None, place, file: None, cluster };
+        journal.connection.busy_timeout(BUSY).map_err(|fault| journal.fault(fault))?;
+        journal.recognise()?;
+        journal.cluster = journal
+            .connection
+            .query_row("SELECT cluster FROM entries ORDER BY seq DESC LIMIT 1", [], |row| {
+                row.get(0)
+            })
+            .optional()
+            .map_err(|fault| journal.fault(fault))?
+            .unwrap_or_default();
+        Ok(journal)
+    }
+
+    /// The cluster's name, as in the newest entry.
+    pub fn cluster(&self) -> Option<&str> {
+        (!self.cluster.is_empty()).then_some(self.cluster.as_str())
+    }
+
+    fn fault(&self, fault: rusqlite::Error) -> Fault {
+        Fault::of(&self.place, fault)
+    }
+
+    /// If the file was moved or deleted while open, everything written to it would be lost.
+    fn still_there(&self) -> Result<(), Fault> {
+        let Some(opened) = self.file else { return Ok(()) };
+        match file_of(Path::new(&self.place)) {
+            Some(found) if found == opened => Ok(()),
+            Some(_) | None => Err(Fault::Gone { place: self.place.clone() }),
+        }
+    }
+
+    fn number(&self, query: &str) -> Result<i64, Fault> {
+        let mut asked = self.connection.prepare_cached(query).map_err(|fault| self.fault(fault))?;
+        asked.query_row([], |row| row.get(0)).map_err(|fault| self.fault(fault))
+    }
+
+    fn acquire(self, holder: &str) -> Result<JournalStore, Fault> {
+        let ledger = self.replay()?;
+        let authority = Authority { holder: holder.to_owned(), term: ledger.term + 1 };
+        self.connection.execute_batch(ALIVE).map_err(|fault| self.fault(fault))?;
+        let alive = self.number("SELECT coalesce(max(at), 0) FROM alive")?;
+        let alive = ledger.noted_at.max((alive > 0).then(|| instant(alive)));
+        Ok(JournalStore {
+            journal: self,
+            authority,
+            ledger,
+            stale: false,
+            alive,
+            fresh: Vec::new(),
+        })
+    }
+
+    fn rows<T>(
+        &self,
+        query: &str,
+        parameters: impl rusqlite::Params,
+        read: impl FnMut(&rusqlite::Row<'_>) -> rusqlite::Result<T>,
+    ) -> Result<Vec<T>, Fault> {
+        let collect = || -> rusqlite::Result<Vec<T>> {
+            let mut statement = self.connection.prepare_cached(query)?;
+            statement.query_map(parameters, read)?.collect()
+        };
+        collect().map_err(|fault| self.fault(fault))
+    }
+
+    /// Simulates a disk that refuses every write, or accepts them again.
+    #[cfg(test)]
+    pub(crate) fn writable(&self, writable: bool) {
+        self.connection.pragma_update(None, "query_only", !writable).expect("memory always obeys");
+    }
+
+    fn damaged(&self, why: String) -> Fault {
+        Fault::Damaged { place: self.place.clone(), why }
+    }
+
+    /// Appends all of `drafts` or none; returns them with their numbers.
+    fn append(
+        &mut self,
+        authority: &Authority,
+        now: Moment,
+        drafts: &[Draft],
+    ) -> Result<Vec<Kept>, Fault> {
+        let at = nanoseconds(now.civil);
+        let monotonic = i64::try_from(now.monotonic.as_millis()).unwrap_or(i64::MAX);
+        let cluster = self.cluster.clone();
+        let mut kept = Vec::with_capacity(drafts.len());
+        let mut write = || -> rusqlite::Result<()> {
+            let transaction = self
+                .connection
+                .transaction_with_behavior(rusqlite::TransactionBehavior::Immediate)?;
+            {
+                let mut insert = transaction.prepare_cached(
+                    "INSERT INTO entries (at, monotonic, cluster, term, kind, host, guest, entry)
+                     VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)",
+                )?;
+                for draft in drafts {
+                    let seq = insert.insert(params![
+                        at,
+                        monotonic,
+                        cluster,
+                        stored(authority.term),
+                        draft.kind,
+                        draft.host.as_ref().map(HostName::as_str),
+                        draft.guest.map(|guest| guest.0),
+                        draft.json.to_string(),
+                    ])?;
+                    kept.push(Kept {
+                        seq: u64::try_from(seq).unwrap_or(0),
+                        at: now.civil,
+                        monotonic: now.monotonic,
+                        cluster: cluster.clone(),
+                        term: authority.term,
+                        kind: draft.kind.clone(),
+                        host: draft.host.clone(),
+                        guest: draft.guest,
+                        entry: draft.entry.clone(),
+                    });
+                }
+            }
+            transaction.commit()
+        };
+        write().map_err(|fault| Fault::of(&self.place, fault))?;
+        Ok(kept)
+    }
+
+    /// Writes a snapshot and deletes entries beyond the limits of age and number.
+    fn snapshot(&mut self, seq: u64, now: Timestamp, ledger: &Ledger) -> Result<(), Fault> {
+        let text = serde_json::to_string(ledger).expect("a ledger is always JSON");
+        let keep_since = nanoseconds(now - KEEP);
+        let mut write = || -> rusqlite::Result<()> {
+            let transaction = self.connection.transaction()?;
+            transaction.execute(
+                "INSERT OR REPLACE INTO snapshots (seq, at, ledger) VALUES (?1, ?2, ?3)",
+                params![stored(seq), nanoseconds(now), text],
+            )?;
+            transaction.execute(
+                "DELETE FROM snapshots WHERE seq NOT IN
+                     (SELECT seq FROM snapshots ORDER BY seq DESC LIMIT ?1)",
+                [stored(SNAPSHOTS)],
+            )?;
+            // Entries after the oldest kept snapshot are always kept.
+            transaction.execute(
+                "DELETE FROM entries WHERE (at < ?1 AND seq <= ?2 OR seq <= ?3)
+                     AND seq <= (SELECT min(seq) FROM snapshots)",
+                params![
+                    keep_since,
+                    stored(seq.saturating_sub(KEEP_ENTRIES)),
+                    stored(seq.saturating_sub(MOST_ENTRIES))
+                ],
+            )?;
+            transaction.commit()
+        };
+        write().map_err(|fault| Fault::of(&self.place, fault))
+    }
+}
+
+impl JournalStore {
+    pub fn ledger(&self) -> &Ledger {
+        &self.ledger
+    }
+
+    pub fn authority(&self) -> &Authority {
+        &self.authority
+    }
+
+    pub fn journal(&self) -> &Journal {
+        &self.journal
+    }
+
+    /// Journals `entries` and applies them to the ledger: all of them or none.
+    ///
+    /// If this fails, the caller must not act on them, nor on anything it derived from the previous
+    /// ledger.
+    pub fn note(&mut self, now: Moment, entries: &[Entry]) -> Result<(), Fault> {
+        // Most steps of most turns have no entries, and then the disk need not be checked.
+        if self.stale || !entries.is_empty() {
+            self.refresh()?;
+        }
+        if entries.is_empty() {
+            return Ok(());
+        }
+        let mut ledger = self.ledger.clone();
+        let mut drafts = Vec::with_capacity(entries.len());
+        for entry in entries {
+            let mut draft = Draft::of(entry, &ledger);
+            let effects = detect::take(&mut ledger, now.civil, entry);
+            let effects = effects.map_err(|fault| self.journal.damaged(fault.to_string()))?;
+            draft.json["effects"] = serde_json::json!(effects);
+            drafts.push(draft);
+        }
+        let before = self.last_seq()?;
+        match self.journal.append(&self.authority, now, &drafts) {
+            Ok(kept) => {
+                self.ledger = ledger;
+                let last = kept.last().map_or(before, |kept| kept.seq);
+                self.fresh.extend(kept);
+                if before / SNAPSHOT_EVERY != last / SNAPSHOT_EVERY {
+                    // Nothing is lost without it: replaying takes longer, and the next one is tried
+                    // after the next thousand entries.
+                    if let Err(fault) = self.journal.snapshot(last, now.civil, &self.ledger) {
+                        tracing::warn!("no snapshot was written: {fault}");
+                    }
+                }
+                Ok(())
+            }
+            Err(fault) => {
+                self.stale = true;
+                Err(fault)
+            }
+        }
+    }
+
+    /// Until when a service was certainly running.
+    pub fn alive(&self) -> Option<Timestamp> {
+        self.alive.max(self.ledger.noted_at)
+    }
+
+    /// Records every few minutes that the service is running.
+    pub fn live(&mut self, now: Timestamp) -> Result<(), Fault> {
+        if self.alive().is_some_and(|alive| alive <= now && now < alive + ALIVE_EVERY) {
+            return Ok(());
+        }
+        self.refresh()?;
+        let write = || -> rusqlite::Result<()> {
+            let transaction = self.journal.connection.unchecked_transaction()?;
+            transaction.execute("DELETE FROM alive", [])?;
+            transaction.execute("INSERT INTO alive (at) VALUES (?1)", [nanoseconds(now)])?;
+            transaction.commit()
+        };
+        write().map_err(|fault| self.journal.fault(fault))?;
+        self.alive = Some(now);
+        Ok(())
+    }
+
+    /// Reads the ledger from disk again after a failed write.
+    pub fn refresh(&mut self) -> Result<(), Fault> {
+        self.journal.still_there()?;
+        if self.stale {
+            self.ledger = self.journal.replay()?;
+            self.stale = false;
+        }
+        Ok(())
+    }
+
+    fn last_seq(&self) -> Result<u64, Fault> {
+        let last = self.journal.number("SELECT coalesce(max(seq), 0) FROM entries")?;
+        Ok(u64::try_from(last).unwrap_or(0))
+    }
+
+    /// Returns what was journaled since the last call.
+    pub fn fresh(&mut self) -> Vec<Kept> {
+        std::mem::take(&mut self.fresh)
+    }
+
+    /// Closes the journal and opens it again, as after a restart.
+    pub fn reopened(self) -> Result<JournalStore, Fault> {
+        self.journal.acquire(&self.authority.holder)
+    }
+}
+
+/// An entry to be written, with its host and guest.
+struct Draft {
+    kind: String,
+    host: Option<HostName>,
+    guest: Option<Vmid>,
+    json: serde_json::Value,
+    entry: Entry,
+}
+
+impl Draft {
+    fn of(entry: &Entry, ledger: &Ledger) -> Draft {
+        let json = serde_json::to_value(entry).expect("an entry is always JSON");
+        let word = |key: &str| json.get(key).and_then(|value| value.as_str());
+        let own_host = word("host").or(word("to")).map(HostName::from);
+        let own_guest = json.get("guest").and_then(serde_json::Value::as_u64);
+        let own_guest = own_guest.and_then(|guest| u32::try_from(guest).ok()).map(Vmid);
+        let (host, guest) = match entry {
+            Entry::Begun { purpose, .. } => (Some(purpose.host().clone()), None),
+            Entry::Refused { request, .. } => (Some(request.hosts()[0].clone()), request.guest()),
+            Entry::Progress { id, event } => match (event, ledger.undertakings.get(id)) {
+                (Event::Intended { request, .. }, _) => {
+                    (Some(request.hosts()[0].clone()), request.guest())
+                }
+                (
+                    Event::Answered { request_id, .. } | Event::Settled { request_id, .. },
+                    Some(one),
+                ) => {
+                    let asked = one.in_flight.get(request_id);
+                    let guest = asked.and_then(|asked| asked.request.guest());
+                    (Some(one.purpose.host().clone()), guest)
+                }
+                (Event::Ended { .. }, Some(one)) => (Some(one.purpose.host().clone()), None),
+                (_, None) => (None, None),
+            },
+            _ => (own_host, own_guest),
+        };
+        let kind = word("entry").expect("every entry names its kind").to_owned();
+        Draft { kind, host, guest, json, entry: entry.clone() }
+    }
+}
+
+/// SQLite's integers are signed; the numbers stored here never come near the limit.
+fn stored(number: u64) -> i64 {
+    i64::try_from(number).unwrap_or(i64::MAX)
+}
+
+/// Valid until the year 2262.
+fn nanoseconds(at: Timestamp) -> i64 {
+    i64::try_from(at.as_nanosecond()).unwrap_or(if at < Timestamp::UNIX_EPOCH {
+        i64::MIN
+    } else {
+        i64::MAX
+    })
+}
+
+fn instant(nanoseconds: i64) -> Timestamp {
+    Timestamp::from_nanosecond(i128::from(nanoseconds)).expect("64 bits of nanoseconds fit")
+}
+
+/// Device and inode: the same path may lead to another file by now.
+fn file_of(path: &Path) -> Option<(u64, u64)> {
+    use std::os::unix::fs::MetadataExt;
+    std::fs::metadata(path).ok().map(|file| (file.dev(), file.ino()))
+}
+
+impl std::fmt::Debug for Journal {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let writes = if self.lock.is_some() { "locked" } else { "unlocked" };
+        write!(f, "Journal({}, {writes})", self.place)
+    }
+}
+
+#[cfg(test)]
+mod tests;

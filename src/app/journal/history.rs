@@ -1,0 +1,97 @@
+//! Past entries, read by their host, time or kind.
+//!
+//! **Does not know:** how they are shown.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use rusqlite::params;
+
+use super::{Fault, Journal, Kept, instant, nanoseconds};
+use spot_model::{HostName, Vmid};
+use spot_model::undertaking::UndertakingId;
+
+/// The maximum number of past entries returned at once.
+const HISTORY: u32 = 10_000;
+
+/// The criteria for reading past entries.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Filter {
+    pub host: Option<HostName>,
+    pub since: Option<Timestamp>,
+    /// Only entries older than this one.
+    pub before: Option<u64>,
+    /// Only entries of these kinds; all if empty.
+    pub kinds: &'static [spot_messages::EntryKind],
+    /// Only entries about this undertaking.
+    pub undertaking: Option<UndertakingId>,
+    /// The maximum number, counted from the newest.
+    pub limit: Option<u32>,
+}
+
+impl Journal {
+    /// Past entries, the oldest first.
+    pub fn history(&self, filter: &Filter) -> Result<Vec<Kept>, Fault> {
+        let limit = filter.limit.unwrap_or(HISTORY).min(HISTORY);
+        let host = filter.host.as_ref().map(|host| host.as_str().to_owned());
+        let since = filter.since.map_or(i64::MIN, nanoseconds);
+        let before = filter.before.and_then(|seq| i64::try_from(seq).ok()).unwrap_or(i64::MAX);
+        let kinds: String = filter.kinds.iter().map(|kind| format!(" {kind} ")).collect();
+        let undertaking = filter.undertaking.and_then(|id| i64::try_from(id).ok());
+        let rows: Vec<Row> = self.rows(
+            "SELECT seq, at, monotonic, cluster, term, kind, host, guest, entry FROM entries
+             WHERE (?1 IS NULL OR host = ?1) AND at >= ?2 AND seq < ?4
+             AND (?5 = '' OR instr(?5, ' ' || kind || ' '))
+             AND (?6 IS NULL OR kind IN ('begun', 'progress') AND entry ->> '$.id' = ?6)
+             ORDER BY seq DESC LIMIT ?3",
+            params![host, since, limit, before, kinds, undertaking],
+            Row::read,
+        )?;
+        rows.into_iter().rev().map(|row| row.kept(self)).collect()
+    }
+}
+
+struct Row {
+    seq: i64,
+    at: i64,
+    monotonic: i64,
+    cluster: String,
+    term: i64,
+    kind: String,
+    host: Option<String>,
+    guest: Option<u32>,
+    entry: String,
+}
+
+impl Row {
+    fn read(row: &rusqlite::Row<'_>) -> rusqlite::Result<Row> {
+        Ok(Row {
+            seq: row.get(0)?,
+            at: row.get(1)?,
+            monotonic: row.get(2)?,
+            cluster: row.get(3)?,
+            term: row.get(4)?,
+            kind: row.get(5)?,
+            host: row.get(6)?,
+            guest: row.get(7)?,
+            entry: row.get(8)?,
+        })
+    }
+
+    fn kept(self, journal: &Journal) -> Result<Kept, Fault> {
+        let entry = serde_json::from_str(&self.entry).map_err(|fault| {
+            journal.damaged(format!("entry {} cannot be read: {fault}", self.seq))
+        })?;
+        Ok(Kept {
+            seq: u64::try_from(self.seq).unwrap_or(0),
+            at: instant(self.at),
+            monotonic: Duration::from_millis(u64::try_from(self.monotonic).unwrap_or(0)),
+            cluster: self.cluster,
+            term: u64::try_from(self.term).unwrap_or(0),
+            kind: self.kind,
+            host: self.host.map(HostName::new),
+            guest: self.guest.map(Vmid),
+            entry,
+        })
+    }
+}

@@ -1,0 +1,268 @@
+//! Notifications about what needs a person, by ntfy, Gotify, a webhook or mail.
+//!
+//! They depend only on the current state. After each turn the current alerts ([`alerts`]) are
+//! compared with those already sent ([`outbox`]), so a missed turn or a restart loses nothing.
+//! Alerts that begin together form one notice, and another one reports their end. After a restart,
+//! current alerts are sent once more, because the last notice may not have arrived.
+//!
+//! No channel delays another: each has a queue of [`QUEUE`] notices and its own task. A notice that
+//! cannot be sent is retried for about four hours ([`AGAIN_AFTER`]) and then dropped. Notices that
+//! no longer fit into a queue are lost, and the next one says how many. Urgent notices go first,
+//! and end the pause between retries.
+//!
+//! URLs and tokens never appear in the log: the name of an ntfy topic is often its only protection.
+//!
+//! **Does not know:** the reasons behind an alert; its sentences contain them.
+
+mod alerts;
+mod outbox;
+mod ways;
+
+use std::collections::{BTreeMap, VecDeque};
+use std::fmt;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use tokio::sync::{mpsc, watch};
+
+use spot_planner::status::{Local, Picture, plain};
+pub use alerts::{KINDS, Kind, SEVERITIES, Severity};
+pub use outbox::{NoticeContent, Outbox, Quiet};
+use ways::SendError;
+pub use ways::{How, Mail, Tls, send_test};
+
+/// The queue of each channel; as many again can arrive while a notice is retried.
+const QUEUE: usize = 64;
+/// A channel that has not answered within this time is retried later.
+const LIMIT: Duration = Duration::from_secs(20);
+/// The pause after each failed attempt; after the last one the notice is dropped.
+const AGAIN_AFTER: [u64; 8] = [5, 30, 120, 600, 1_800, 3_600, 3_600, 3_600];
+
+/// Some refusals may come from a proxy whose server is still starting. They count only after this
+/// many further attempts.
+const DOUBTED: usize = 3;
+
+/// A secret of a channel; never displayed.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Token(pub String);
+
+impl fmt::Debug for Token {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Token(…)")
+    }
+}
+
+/// One channel, and the notices that it gets.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Way {
+    pub how: How,
+    /// Less severe alerts are not sent.
+    pub severity: Severity,
+    /// Only alerts of these kinds; all, if empty.
+    pub only: Vec<Kind>,
+    /// During these hours only urgent alerts are sent, the others afterwards.
+    pub quiet: Option<Quiet>,
+}
+
+/// A message to the owner about one or more alerts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Notice {
+    pub cluster: String,
+    pub at: Timestamp,
+    pub severity: Severity,
+    /// Whether it reports the end of an earlier notice.
+    pub over: bool,
+    pub title: String,
+    /// One sentence per alert, each followed by its remedy.
+    pub text: String,
+}
+
+/// Per channel, how many notices were sent, retried, refused, dropped or lost.
+#[derive(Clone, Debug, Default)]
+pub struct NoticeCounts(Arc<Mutex<BTreeMap<(&'static str, &'static str), u64>>>);
+
+impl NoticeCounts {
+    pub fn counts(&self) -> BTreeMap<(&'static str, &'static str), u64> {
+        self.0.lock().expect("nothing panics while it holds this").clone()
+    }
+
+    fn count(&self, way: &'static str, outcome: &'static str) {
+        let mut counts = self.0.lock().expect("nothing panics while it holds this");
+        *counts.entry((way, outcome)).or_default() += 1;
+    }
+}
+
+/// Sends notices after each turn until the service ends. The current status is skipped, because it
+/// precedes the first turn and contains no observation.
+pub fn tell(
+    ways: Vec<Way>,
+    here: TimeZone,
+    mut pictures: watch::Receiver<Arc<Picture>>,
+    told: NoticeCounts,
+) -> impl Future<Output = ()> {
+    pictures.mark_unchanged();
+    run(ways, here, pictures, told)
+}
+
+async fn run(
+    ways: Vec<Way>,
+    here: TimeZone,
+    mut pictures: watch::Receiver<Arc<Picture>>,
+    told: NoticeCounts,
+) {
+    let mut desks: Vec<(Outbox, mpsc::Sender<Notice>, &'static str, usize)> = Vec::new();
+    for way in ways {
+        let (queue, waiting) = mpsc::channel(QUEUE);
+        let name = way.how.name();
+        desks.push((Outbox::new(&way, here.clone()), queue, name, 0));
+        tokio::task::spawn_local(deliver(way.how, waiting, told.clone(), &AGAIN_AFTER));
+    }
+    while pictures.changed().await.is_ok() {
+        let picture = pictures.borrow_and_update().clone();
+        let zone = picture.policy.as_ref().and_then(|policy| policy.zone());
+        for (outbox, queue, way, lost) in &mut desks {
+            outbox.set_zone(zone.unwrap_or(&here));
+            for mut notice in outbox.take(&picture.status) {
+                if *lost > 0 {
+                    notice.text += &format!("\n\n{lost} earlier notices could not be sent.");
+                }
+                match queue.try_send(notice) {
+                    Ok(()) => *lost = 0,
+                    Err(_full) => {
+                        *lost += 1;
+                        told.count(way, "lost");
+                        tracing::warn!("a notice by {way} is lost: {QUEUE} wait already");
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// A notice, and its number of failed attempts.
+struct Waiting {
+    notice: Notice,
+    failures: usize,
+}
+
+/// Sends notices one at a time, urgent ones first, each until it is delivered or dropped.
+async fn deliver(
+    how: How,
+    mut arriving: mpsc::Receiver<Notice>,
+    told: NoticeCounts,
+    again_after: &[u64],
+) {
+    let name = how.name();
+    let mut heard = true;
+    let mut waiting: VecDeque<Waiting> = VecDeque::new();
+    loop {
+        let urgent = waiting.iter().position(|one| one.notice.severity == Severity::Urgent);
+        let place = urgent.unwrap_or(0);
+        let Some(one) = waiting.get_mut(place) else {
+            let Some(notice) = arriving.recv().await else { return };
+            waiting.push_back(Waiting { notice, failures: 0 });
+            continue;
+        };
+        let sent = match tokio::time::timeout(LIMIT, how.send(&one.notice)).await {
+            Ok(sent) => sent,
+            Err(_elapsed) => Err(SendError::Later("it does not answer".into())),
+        };
+        let failures = one.failures;
+        one.failures += 1;
+        let (why, pauses, outcome) = match sent {
+            Ok(()) => {
+                if !heard {
+                    tracing::info!("notices by {name} work again");
+                }
+                (heard, _) = (true, told.count(name, "told"));
+                waiting.remove(place);
+                continue;
+            }
+            Err(SendError::Never(why)) => (why, 0, "refused"),
+            Err(SendError::Perhaps(why)) => (why, DOUBTED, "refused"),
+            Err(SendError::Later(why)) => (why, usize::MAX, "given_up"),
+        };
+        let pause = again_after.iter().take(pauses).nth(failures);
+        match pause {
+            Some(seconds) => {
+                if heard {
+                    tracing::warn!("notices by {name} fail: {}", plain(&why));
+                }
+                heard = false;
+                told.count(name, "tried_again");
+                rest(Duration::from_secs(*seconds), &mut arriving, &mut waiting).await;
+            }
+            None => {
+                tracing::error!("a notice by {name} is given up: {}", plain(&why));
+                told.count(name, outcome);
+                waiting.remove(place);
+            }
+        }
+    }
+}
+
+/// Waits, and accepts new notices meanwhile. An urgent one ends the pause and resets the attempts
+/// of all urgent notices, so that it does not inherit the long pause of an older one.
+async fn rest(
+    length: Duration,
+    arriving: &mut mpsc::Receiver<Notice>,
+    waiting: &mut VecDeque<Waiting>,
+) {
+    let urgent = async {
+        while waiting.len() < QUEUE {
+            let Some(notice) = arriving.recv().await else { break };
+            let severity = notice.severity;
+            waiting.push_back(Waiting { notice, failures: 0 });
+            if severity == Severity::Urgent {
+                let urgent = waiting.iter_mut().filter(|one| one.notice.severity == severity);
+                urgent.for_each(|one| one.failures = 0);
+                return;
+            }
+        }
+        std::future::pending::<()>().await;
+    };
+    let _either = tokio::time::timeout(length, urgent).await;
+}
+
+/// Formats a notice.
+fn notice(cluster: &str, local: &Local, content: &NoticeContent) -> Notice {
+    let first = content.sentences.first().map_or("", |(sentence, _)| sentence.as_str());
+    let more = match content.sentences.len() {
+        0 | 1 => String::new(),
+        many => format!(" (and {} more)", many - 1),
+    };
+    let over = if content.over { "over: " } else { "" };
+    let title = format!("{cluster}: {over}{first}{more}");
+    let line = |(sentence, remedy): &(String, String)| {
+        if remedy.is_empty() || content.over {
+            sentence.clone()
+        } else {
+            format!("{sentence}\n→ {remedy}")
+        }
+    };
+    let lines: Vec<String> = content.sentences.iter().map(line).collect();
+    // Times are shown in the reader's time zone.
+    let said = |text: &str| plain(&local.localised(text));
+    Notice {
+        cluster: plain(cluster),
+        at: local.now,
+        severity: content.severity,
+        over: content.over,
+        title: shortened(&said(&title)),
+        text: lines.iter().flat_map(|text| text.lines()).map(said).collect::<Vec<_>>().join("\n"),
+    }
+}
+
+/// Shortens a title to one line on a phone.
+fn shortened(title: &str) -> String {
+    const LONGEST: usize = 120;
+    match title.char_indices().nth(LONGEST) {
+        Some((end, _)) => format!("{}…", &title[..end]),
+        None => title.to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,331 @@
+//! What needs a person, derived from the status: each alert has a key, so that it is sent only
+//! once.
+//!
+//! A blocked action becomes an alert only if waiting does not solve it. Blocks that end by
+//! themselves or are intended (quiet hours, `min_on`, a frozen host) are never sent; other blocks
+//! are sent after a day.
+//!
+//! **Does not know:** who is notified, or what was sent before.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use spot_planner::ledger::BY_HAND;
+use spot_planner::status::{HoldShown, HostShown, NOTHING, PolicyShown, ReasonShown, Status};
+use spot_messages::{BlockCode, ReasonCode, StateCode, advice};
+
+/// The kind of an alert, as named in `only:`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Kind {
+    /// Quorum lost, or a host woken to restore it.
+    Quorum,
+    /// Lost hosts, failed wakes and shutdowns, a host that would be removed from the cluster.
+    Hosts,
+    /// Guests that wait to be started again or migrated.
+    Guests,
+    /// Refused policies, and the changes of a commit.
+    Policies,
+    /// Faults of the service itself: its disk, clock or rights, or a second `spot`.
+    Service,
+    /// What has been blocked for a day.
+    Holds,
+}
+
+/// The name of each kind.
+pub const KINDS: [(&str, Kind); 6] = [
+    ("quorum", Kind::Quorum),
+    ("hosts", Kind::Hosts),
+    ("guests", Kind::Guests),
+    ("policies", Kind::Policies),
+    ("service", Kind::Service),
+    ("holds", Kind::Holds),
+];
+
+/// How soon a person should react.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Severity {
+    /// When there is time.
+    Remark,
+    /// Today.
+    Warning,
+    /// Now.
+    Urgent,
+}
+
+/// The name of each severity.
+pub const SEVERITIES: [(&str, Severity); 3] =
+    [("remark", Severity::Remark), ("warning", Severity::Warning), ("urgent", Severity::Urgent)];
+
+impl Severity {
+    pub fn word(self) -> &'static str {
+        match self {
+            Severity::Remark => "remark",
+            Severity::Warning => "warning",
+            Severity::Urgent => "urgent",
+        }
+    }
+}
+
+/// A problem that needs a person.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Alert {
+    pub key: Key,
+    pub kind: Kind,
+    pub severity: Severity,
+    pub sentence: String,
+    pub remedy: String,
+    /// It is sent once it has lasted for this long.
+    pub after: Duration,
+    /// It is an event and not a state: it is sent however late, and has no end.
+    pub passed: bool,
+}
+
+/// What an alert is about. An alert is sent once for each key.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Key {
+    pub topic: Topic,
+    pub host: Option<String>,
+    pub guest: Option<String>,
+}
+
+/// Alerts of the same severity stand in this order in a notice.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Topic {
+    Blocked(BlockCode),
+    Lost,
+    NoQuorum,
+    Rescue,
+    Trouble,
+    /// A different fault is sent again.
+    PolicyRefused,
+    PolicyUnreached,
+    PolicyTaken {
+        commit: String,
+    },
+    FoundOn,
+    CameBack,
+    Sleeps,
+    LeaseEnded {
+        holder: String,
+    },
+}
+
+impl Topic {
+    fn of_all(self) -> Key {
+        Key { topic: self, host: None, guest: None }
+    }
+
+    fn of(self, host: &HostShown) -> Key {
+        Key { host: Some(host.name.to_string()), ..self.of_all() }
+    }
+
+    /// Whether only an observation of the cluster can show that it is over.
+    pub fn needs_a_look(&self) -> bool {
+        !matches!(self, Topic::Trouble | Topic::PolicyRefused | Topic::PolicyUnreached)
+    }
+}
+
+const AT_ONCE: Duration = Duration::ZERO;
+/// A shorter loss of quorum is normal: corosync needs this long to form a new ring.
+const HALF_A_MINUTE: Duration = Duration::from_secs(30);
+const A_MINUTE: Duration = Duration::from_secs(60);
+const TEN_MINUTES: Duration = Duration::from_secs(600);
+const SIX_HOURS: Duration = Duration::from_secs(6 * 3600);
+const HALF_AN_HOUR: Duration = Duration::from_secs(1_800);
+const AN_HOUR: Duration = Duration::from_secs(3_600);
+/// Older events were sent before the restart.
+const NEWS_FOR: Duration = TEN_MINUTES;
+const A_DAY: Duration = Duration::from_secs(24 * 3_600);
+
+/// Every alert in this status.
+pub fn alerts(status: &Status) -> Vec<Alert> {
+    let mut found = Vec::new();
+    let mut alert = |key, kind, severity, (sentence, remedy), after| {
+        found.push(Alert { key, kind, severity, sentence, remedy, after, passed: false });
+    };
+    if status.quorate == Some(false) {
+        let said = advice!(NOTICES, "quorate");
+        alert(Topic::NoQuorum.of_all(), Kind::Quorum, Severity::Urgent, said, HALF_A_MINUTE);
+    }
+    if let Some(trouble) = &status.trouble {
+        let said = (trouble.sentence.clone(), trouble.remedy.clone());
+        alert(Topic::Trouble.of_all(), Kind::Service, Severity::Urgent, said, A_MINUTE);
+    }
+    if let Some(why) = &status.policy.refused {
+        let said = advice!(NOTICES, "refused", why);
+        alert(Topic::PolicyRefused.of_all(), Kind::Policies, Severity::Warning, said, A_MINUTE);
+    }
+    if let Some(why) = &status.policy.unreached {
+        let said = advice!(NOTICES, "unreached", why);
+        alert(Topic::PolicyUnreached.of_all(), Kind::Policies, Severity::Warning, said, SIX_HOURS);
+    }
+    for host in &status.hosts {
+        let name = &host.name;
+        if host.state == StateCode::Lost {
+            let said = if host.always_on() {
+                advice!(NOTICES, "missing/always_on", host = name)
+            } else {
+                advice!(NOTICES, "missing", host = name)
+            };
+            alert(Topic::Lost.of(host), Kind::Hosts, Severity::Urgent, said, A_MINUTE);
+        }
+        // Only a host that `spot` wakes: another one may be frozen, or have no MAC address.
+        let rescue =
+            |reason: &&ReasonShown| reason.code == ReasonCode::Rescue && host.wake.is_some();
+        for reason in host.reasons.iter().filter(rescue) {
+            let said = advice!(NOTICES, "rescue", host = name, why = reason.sentence);
+            alert(Topic::Rescue.of(host), Kind::Quorum, Severity::Warning, said, HALF_A_MINUTE);
+        }
+    }
+    for hold in &status.holds {
+        if let Some((key, kind, severity, after)) = classify(hold) {
+            alert(key, kind, severity, (hold.sentence.clone(), hold.remedy.to_string()), after);
+        }
+    }
+    let lately = |at: Timestamp| status.at.duration_since(at).unsigned_abs() < NEWS_FOR;
+    found.extend(status.hosts.iter().flat_map(|host| news(host, status.at, &lately)));
+    found.extend(taken(&status.policy, &lately));
+    found
+}
+
+/// An event that is sent once.
+fn happened(key: Key, kind: Kind, severity: Severity, said: (String, String)) -> Alert {
+    let (sentence, remedy) = said;
+    Alert { key, kind, severity, sentence, remedy, after: AT_ONCE, passed: true }
+}
+
+/// Events that may need a reaction: a host will power off, started by itself, or lost a lease that
+/// another person or program ended.
+fn news(host: &HostShown, now: Timestamp, lately: &dyn Fn(Timestamp) -> bool) -> Vec<Alert> {
+    let name = &host.name;
+    let last = host.reasons_end();
+    let one = |reason: &ReasonShown| {
+        let (since, until) = (reason.since?, reason.until?);
+        let long = until.duration_since(since).unsigned_abs() >= AN_HOUR;
+        let soon = until.duration_since(now).unsigned_abs() <= HALF_AN_HOUR;
+        let ends = last == Some(until) && long && soon && host.state == StateCode::On;
+        let (until, why) = (format!("{until:.0}"), &reason.sentence);
+        let (topic, said) = match &reason.code {
+            ReasonCode::FoundOn if lately(since) => {
+                (Topic::FoundOn, advice!(NOTICES, "found_on", host = name, until, why))
+            }
+            ReasonCode::CameBack if lately(since) => {
+                (Topic::CameBack, advice!(NOTICES, "came_back", host = name, until, why))
+            }
+            code if *code == ReasonCode::Notice || ends && code.by_person() => {
+                (Topic::Sleeps, advice!(NOTICES, "sleeps", host = name, until, why))
+            }
+            _ => return None,
+        };
+        Some(happened(topic.of(host), Kind::Hosts, Severity::Warning, said))
+    };
+    let ended = host.ended.iter().filter(|ended| lately(ended.at)).map(|ended| {
+        let (by, ended_by) = (&ended.by, &ended.ended_by);
+        let said = if ended_by == BY_HAND {
+            advice!(NOTICES, "lease_ended/shut", host = name, by)
+        } else {
+            advice!(NOTICES, "lease_ended", ended_by, by, host = name)
+        };
+        let key = Topic::LeaseEnded { holder: by.clone() }.of(host);
+        happened(key, Kind::Hosts, Severity::Warning, said)
+    });
+    host.reasons.iter().filter_map(one).chain(ended).collect()
+}
+
+/// A commit that changes when hosts run or where guests go, sent while it can still be reverted.
+fn taken(policy: &PolicyShown, lately: &dyn Fn(Timestamp) -> bool) -> Option<Alert> {
+    let (commit, author, taken) = (policy.commit.as_ref()?, policy.author.as_ref()?, policy.taken?);
+    let changes: Vec<&str> =
+        policy.changes.iter().map(String::as_str).filter(|one| *one != NOTHING).collect();
+    let subject = policy.subject.as_deref().unwrap_or("a commit");
+    (lately(taken) && !changes.is_empty()).then(|| {
+        let key = Topic::PolicyTaken { commit: commit.clone() }.of_all();
+        happened(
+            key,
+            Kind::Policies,
+            Severity::Warning,
+            advice!(NOTICES, "taken", subject, author, changes = changes.join("; ")),
+        )
+    })
+}
+
+/// The alert for a blocked action; `None` if the block is intended.
+fn classify(hold: &HoldShown) -> Option<(Key, Kind, Severity, Duration)> {
+    let host = hold.host.as_ref().map(ToString::to_string);
+    let guest = hold.guest.map(|guest| guest.to_string());
+    let (kind, severity, after) = match &hold.code {
+        // These end by themselves or are intended; `host_missing` follows from the host's state.
+        BlockCode::Quiet
+        | BlockCode::MinOff
+        | BlockCode::NotSilentYet
+        | BlockCode::MinOn
+        | BlockCode::HostFrozen
+        | BlockCode::Busy
+        | BlockCode::HostMissing
+        | BlockCode::OffWhileEmptied => return None,
+        BlockCode::ShutByHand => (Kind::Hosts, Severity::Remark, TEN_MINUTES),
+        // The host stays on and costs power. After a day would be too late: a daily window resets
+        // the time.
+        BlockCode::Unproven => (Kind::Holds, Severity::Warning, SIX_HOURS),
+        BlockCode::RescueImpossible | BlockCode::RescueTold => {
+            (Kind::Quorum, Severity::Urgent, AT_ONCE)
+        }
+        BlockCode::DeviceSilent => (Kind::Quorum, Severity::Warning, A_MINUTE),
+        BlockCode::ConfigRose => (Kind::Hosts, Severity::Urgent, AT_ONCE),
+        BlockCode::WakeFailing => (Kind::Hosts, Severity::Warning, AT_ONCE),
+        BlockCode::StopFailing | BlockCode::NotSent => (Kind::Hosts, Severity::Warning, A_MINUTE),
+        BlockCode::LowAbsent | BlockCode::NotReady | BlockCode::SlowStop | BlockCode::Outside => {
+            (Kind::Hosts, Severity::Warning, TEN_MINUTES)
+        }
+        BlockCode::GuestLeftPaused => (Kind::Guests, Severity::Urgent, AT_ONCE),
+        BlockCode::LeaseSuspended => (Kind::Hosts, Severity::Warning, AT_ONCE),
+        BlockCode::OutageHeld => (Kind::Hosts, Severity::Urgent, A_MINUTE),
+        BlockCode::GuestRunsOn => (Kind::Guests, Severity::Warning, A_MINUTE),
+        BlockCode::DrainedLong => (Kind::Hosts, Severity::Warning, AT_ONCE),
+        BlockCode::GuestOff => (Kind::Guests, Severity::Remark, TEN_MINUTES),
+        BlockCode::GuestWaits => (Kind::Guests, Severity::Warning, HALF_AN_HOUR),
+        BlockCode::BackupMissed => (Kind::Service, Severity::Warning, AN_HOUR),
+        BlockCode::AnotherSpot => (Kind::Service, Severity::Urgent, AT_ONCE),
+        BlockCode::Unseen
+        | BlockCode::PoolHidden
+        | BlockCode::ClockUnsure
+        | BlockCode::RightMissing
+        | BlockCode::BackupsUnseen
+        | BlockCode::SignalUnread
+        | BlockCode::NoPrices
+        | BlockCode::NoUrl => (Kind::Service, Severity::Warning, TEN_MINUTES),
+        _ => (Kind::Holds, Severity::Remark, A_DAY),
+    };
+    Some((Key { topic: Topic::Blocked(hold.code.clone()), host, guest }, kind, severity, after))
+}
+
+/// Keys of alerts that may still be current although the status does not show them, because a host
+/// is starting or shutting down. `None`: no alert can end now, because the observation was
+/// incomplete.
+pub fn undecided(status: &Status) -> Option<BTreeSet<Key>> {
+    if status.quorate.is_none() || !status.gaps.is_empty() {
+        return None;
+    }
+    let keys = |host: &HostShown| {
+        let blocked = |code| Topic::Blocked(code).of(host);
+        match host.state {
+            StateCode::Starting => {
+                vec![
+                    Topic::Lost.of(host),
+                    blocked(BlockCode::WakeFailing),
+                    blocked(BlockCode::LowAbsent),
+                ]
+            }
+            // The host may ignore the repeated shutdown request too.
+            StateCode::ShuttingDown => vec![blocked(BlockCode::StopFailing)],
+            _ => vec![],
+        }
+    };
+    // Between two attempts no host is being woken, but the cluster still needs one.
+    let needed =
+        |host: &&HostShown| host.reasons.iter().any(|reason| reason.code == ReasonCode::Rescue);
+    let rescued = status.hosts.iter().filter(needed).map(|host| Topic::Rescue.of(host));
+    Some(status.hosts.iter().flat_map(keys).chain(rescued).collect())
+}

@@ -1,0 +1,187 @@
+//! `spot up`: a lease, now or later.
+//!
+//! **Does not know:** whether the host will wake.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::progress::up_id;
+use super::{Accepted, Asked, CommandContext, LeaseRequest};
+use spot_model::{HostName, Tier, Vmid};
+use spot_planner::ledger::{Entry, HALF_AN_HOUR, Lease, Presence};
+use spot_policy::{Host, LONGEST_LEASE};
+use spot_planner::reasons::outage::{self, Outage};
+use spot_planner::reasons::{Paused, paused};
+use spot_messages::{Text, cause, exactly, reason, reply};
+
+/// How far ahead a lease may begin, and how many such leases a host may have.
+const BOOKED_WITHIN: Duration = Duration::from_hours(366 * 24);
+const BOOKINGS: usize = 50;
+
+impl CommandContext<'_> {
+    /// The end of a lease, if the command gives one.
+    pub(super) fn end(
+        &self,
+        from: Option<Timestamp>,
+        until: Option<Timestamp>,
+        seconds: Option<u64>,
+    ) -> Result<Option<Timestamp>, Asked> {
+        let now = from.unwrap_or(self.now.civil);
+        if now > self.now.civil + BOOKED_WITHIN {
+            return Err(refused!("up/far"));
+        }
+        let end = match (until, seconds) {
+            (None, None) => return Ok(None),
+            (Some(_), Some(_)) => return Err(refused!("two_ends")),
+            (Some(until), None) => Some(until),
+            (None, Some(seconds)) => now.checked_add(Duration::from_secs(seconds)).ok(),
+        };
+        match end {
+            Some(end) if end <= now && from.is_some() => {
+                Err(refused!("up/before", from = format!("{now:.0}")))
+            }
+            Some(end) if end <= now => Err(refused!("past", until = end)),
+            Some(end) if end.duration_since(now).unsigned_abs() <= LONGEST_LEASE => Ok(Some(end)),
+            Some(_) | None => Err(refused!("too_long")),
+        }
+    }
+
+    pub(super) fn up(
+        &self,
+        name: &HostName,
+        host: &Host,
+        lease_request: &LeaseRequest<'_>,
+    ) -> Result<Accepted, Asked> {
+        if self.seen.is_member(name) && host.tier == Tier::Low {
+            return Err(refused!("is_low/on", host = name));
+        }
+        self.lease(name, host, lease_request, None)
+    }
+
+    /// Adds a lease for `name`; if `guest` is given, for that guest only.
+    pub(super) fn lease(
+        &self,
+        name: &HostName,
+        host: &Host,
+        lease_request: &LeaseRequest<'_>,
+        guest: Option<spot_model::Vmid>,
+    ) -> Result<Accepted, Asked> {
+        self.unfrozen(name)?;
+        let record = self.ledger.host(name);
+        let on = self.seen.is_member(name) || record.presence() == Presence::On;
+        if !host.can_wake() && !on {
+            return Err(refused!("no_address", host = name));
+        }
+        let now = self.now.civil;
+        let until = match lease_request.end {
+            Some(end) => end,
+            None => self.end(lease_request.from, None, Some(host.lease.as_secs()))?.unwrap_or(now),
+        };
+        let lease = Lease {
+            by: lease_request.by.to_owned(),
+            origin: lease_request.origin,
+            since: lease_request.from.unwrap_or(now),
+            until: Some(until),
+            because: lease_request.because.clone(),
+            guest,
+            alone: lease_request.alone,
+        };
+        if let Some(from) = lease_request.from {
+            if from <= now + HALF_AN_HOUR {
+                self.despite_outage(name, guest, lease_request.confirmed)?;
+            }
+            return self.book(name, lease);
+        }
+        let mut granted = Accepted::default();
+        granted.sentences.extend(self.despite_outage(name, guest, lease_request.confirmed)?);
+        if self.ledger.proving.contains_key(name) {
+            let why = reason!("over/by", by = lease_request.by);
+            granted.entries.push(Entry::ProofEnded { host: name.clone(), why });
+        }
+        let short = until <= now + HALF_AN_HOUR;
+        let guests = if record.drained().is_some() {
+            reply!("up/drained", host = name)
+        } else if guest.is_some() || self.seen.is_machine(name) {
+            Text::default()
+        } else if lease_request.alone || short {
+            reply!("up/alone")
+        } else {
+            reply!("up/guests")
+        };
+        let length = exactly(until.duration_since(now).unsigned_abs());
+        let until_shown = format!("{until:.0}");
+        granted.sentences.push(match host.tier {
+            Tier::Low => reply!("up/low", host = name),
+            Tier::Medium | Tier::High => {
+                reply!("up", host = name, length, until = until_shown, guests)
+            }
+        });
+        // A new lease does not shorten an earlier one of the same holder.
+        let own = |lease: &&Lease| lease.by == lease_request.by && lease.origin.asked();
+        let longer = self.standing(name).into_iter().filter(|lease| own(&lease));
+        let longer = longer.filter_map(|lease| lease.until).max().filter(|longer| *longer > until);
+        if let Some(longer) = longer {
+            let longer = format!("{longer:.0}");
+            granted.sentences.push(reply!("up/longer", host = name, until = longer));
+        }
+        if let Some(until) = self.paused_until(name, until) {
+            granted.sentences.push(reply!("up/paused", host = name, until));
+        }
+        granted.entries.push(lease.granted(name));
+        Ok(granted.followed(up_id(name, guest, lease_request.by)))
+    }
+
+    /// Notes a lease that begins later. It replaces one of the same user for the same time.
+    fn book(&self, name: &HostName, lease: Lease) -> Result<Accepted, Asked> {
+        if self.ledger.host(name).bookings.len() >= BOOKINGS {
+            return Err(refused!("up/many", host = name, most = BOOKINGS));
+        }
+        let until = lease.until.map_or(String::new(), |until| format!("{until:.0}"));
+        let (record, from) = (self.ledger.host(name), format!("{:.0}", lease.since));
+        // A release would end these first.
+        let first = record.pause.is_some() || record.leases.iter().any(|one| one.by == lease.by);
+        let said = match first {
+            true => reply!("up/later/too", host = name, from, until),
+            false => reply!("up/later", host = name, from, until),
+        };
+        let same =
+            |one: &&Lease| (&one.by, one.since, one.guest) == (&lease.by, lease.since, lease.guest);
+        let replaced = self.ledger.host(name).bookings.iter().filter(same);
+        let mut entries: Vec<Entry> =
+            replaced.map(|one| one.unbooked(name, cause!("lease/replaced"))).collect();
+        entries.push(Entry::LeaseBooked { host: name.clone(), lease });
+        Ok(Accepted { entries, ..Accepted::said(said) })
+    }
+
+    /// In an outage a lease needs a confirmation, and is refused if the policy overrides leases.
+    pub(super) fn despite_outage(
+        &self,
+        host: &HostName,
+        guest: Option<Vmid>,
+        confirmed: bool,
+    ) -> Result<Option<Text>, Asked> {
+        let facts = self.facts();
+        let of = |facts| outage::of(facts, host, guest.and_then(|guest| facts.guest(guest)));
+        let Some(Outage { policy, condition, over_leases }) = facts.as_ref().and_then(of) else {
+            return Ok(None);
+        };
+        if over_leases {
+            return Err(refused!("outage/refused", host, condition, policy));
+        }
+        let sentence = reply!("outage", host, condition, policy);
+        if confirmed {
+            Ok(Some(sentence))
+        } else {
+            Err(Asked::Confirm { sentence: sentence.into() })
+        }
+    }
+
+    /// The end of a `spot down` that continues after a lease until `end`.
+    fn paused_until(&self, name: &HostName, end: Timestamp) -> Option<String> {
+        let facts = self.facts()?;
+        let paused = paused(&facts, name).filter(Paused::asked)?;
+        let paused = Some(paused).filter(|paused| paused.until.is_none_or(|until| until > end))?;
+        Some(paused.until.map_or(String::new(), |until| format!(" until {until:.0}")))
+    }
+}

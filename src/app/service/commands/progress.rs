@@ -1,0 +1,776 @@
+//! How far each command is, and how it ended: judged here alone, once a turn, for every interface.
+//!
+//! The ledger already has each command that counts, as a lease, a pause, a drain or a test wake. So
+//! commands are derived from it and not journaled twice, and a restart of the service forgets only
+//! how ended ones had ended.
+//!
+//! **Does not know:** who is told, how a command is carried out.
+
+mod step;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::undo::Downs;
+use spot_model::{HostName, Observation, Question, RunState, Vmid};
+use crate::journal::Kept;
+use spot_planner::ledger::{Entry, Ledger, PausedBy, Wants};
+use spot_planner::plan::{HostState, Plan};
+use spot_planner::reasons::{Blocked, Brings, Paused, Reason, Source};
+use spot_model::request::Move;
+use spot_planner::status::{CommandShown, CommandState, CommandWant, HostShown};
+use spot_model::undertaking::InFlight;
+use spot_messages::{BlockCode, Text, about, ends_by, list, phrase, remedied, text};
+
+/// If nothing is in progress any more, the next look is due this soon: moves that needed the room
+/// of others are planned only then.
+const LOOKS_AGAIN: Duration = Duration::from_millis(500);
+/// An ended command is shown for this long.
+const SHOWN_FOR: Duration = Duration::from_secs(600);
+/// While a command waits for a host, the cluster is read this often: PVE reports nothing by itself.
+const WATCHES_EVERY: Duration = Duration::from_secs(1);
+/// After this time nobody is waiting in front of it, and the usual intervals apply.
+const WATCHES_FOR: Duration = Duration::from_secs(900);
+/// What a command has had read anew is known after this time at the latest.
+const READ_WITHIN: Duration = Duration::from_secs(5);
+/// Any other block that lasts this long with nothing in progress is a refusal, not a pause …
+const PAUSES_FOR: Duration = Duration::from_secs(90);
+/// … unless it ends by itself within this time.
+const WAITS_FOR: Duration = Duration::from_secs(900);
+/// Longer than any drain, shutdown and boot together should take.
+const LONGEST: Duration = Duration::from_secs(4 * 3600);
+
+/// The name of a lease as a command; all other commands exist once for each host.
+pub(super) fn up_id(host: &HostName, guest: Option<Vmid>, by: &str) -> String {
+    match guest {
+        Some(guest) => format!("up {guest} {by}"),
+        None => format!("up {host} {by}"),
+    }
+}
+
+pub(super) fn host_id(want: CommandWant, host: &HostName) -> String {
+    let word = match want {
+        CommandWant::Up => "up",
+        CommandWant::Down => "down",
+        CommandWant::Drain => "drain",
+        CommandWant::TestWake => "test-wake",
+    };
+    format!("{word} {host}")
+}
+
+/// The commands as last judged.
+#[derive(Default)]
+pub(in crate::service) struct Progress {
+    /// `None` before the first plan.
+    known: Option<BTreeMap<String, CommandShown>>,
+    /// Hosts for which something was in progress.
+    busy: BTreeSet<HostName>,
+    /// When the next judgement may differ, if nothing else happens.
+    next: Option<Timestamp>,
+    /// The end of its present step that was last announced for each host.
+    expected: BTreeMap<HostName, Timestamp>,
+    pub downs: Downs,
+}
+
+/// A turn, as far as it shows the progress of commands.
+pub(in crate::service) struct Turn<'a> {
+    pub plan: &'a Plan,
+    pub ledger: &'a Ledger,
+    pub seen: &'a Observation,
+    pub hosts: &'a [HostShown],
+    /// Its entries.
+    pub entries: &'a [Kept],
+    pub now: Timestamp,
+}
+
+impl Progress {
+    /// When the next look is due at the latest.
+    pub fn next(&self) -> Option<Timestamp> {
+        self.next
+    }
+
+    /// All commands that stand or have just ended; `None` as long as nothing has been planned.
+    pub fn judge(&mut self, turn: &Turn<'_>) -> Option<Vec<CommandShown>> {
+        self.next = None;
+        // A turn without a plan shows nothing new, and no end either.
+        if !turn.plan.desired.is_empty() {
+            let before = self.known.take().unwrap_or_default();
+            let busy = turn.busy();
+            let mut known = BTreeMap::new();
+            for (id, command) in turn.standing() {
+                let same = before.get(&id).filter(|one| one.since == command.since);
+                let command = same.cloned().unwrap_or(command);
+                let command =
+                    if command.over() { command } else { self.look(turn, &busy, command) };
+                known.insert(id, command);
+            }
+            for (id, gone) in before {
+                let gone = if gone.over() { gone } else { turn.ended(gone) };
+                if turn.now < gone.at + SHOWN_FOR {
+                    known.entry(id).or_insert(gone);
+                }
+            }
+            (self.known, self.busy) = (Some(known), busy);
+        }
+        let shown = |one: &&CommandShown| {
+            one.state != CommandState::Cancelled || turn.now < one.at + SHOWN_FOR
+        };
+        let offered = |one: &CommandShown| {
+            let down = one.want == CommandWant::Down && !one.over();
+            let undoable = down && self.downs.undoable(&one.host, turn.ledger).is_some();
+            CommandShown { undoable, ..one.clone() }
+        };
+        self.known.as_ref().map(|known| known.values().filter(shown).map(offered).collect())
+    }
+
+    fn look_at(&mut self, at: Timestamp) {
+        self.next = Some(self.next.map_or(at, |known| known.min(at)));
+    }
+
+    fn look(
+        &mut self,
+        turn: &Turn<'_>,
+        busy: &BTreeSet<HostName>,
+        one: CommandShown,
+    ) -> CommandShown {
+        let calm = !busy.contains(&one.host);
+        let settled = calm && !self.busy.contains(&one.host);
+        match turn.reached(&one) {
+            Some(reached) if settled || reached.at_once => {
+                return one.now(turn.now, CommandState::Done, reached.sentence);
+            }
+            Some(_) if calm => self.look_at(turn.now + LOOKS_AGAIN),
+            Some(_) => {}
+            None => {
+                if let Some(judged) = turn.opposed(&one) {
+                    return judged;
+                }
+                if let Some((blocked, lasts_from)) = turn.blocked(&one, calm) {
+                    let lasts = lasts_from <= turn.now;
+                    if !lasts {
+                        self.look_at(lasts_from);
+                    }
+                    // The time of the next try is no end.
+                    let again = blocked.code.tried_again() || turn.declined(&one, blocked);
+                    let until = blocked.until.filter(|_| !again);
+                    until.into_iter().for_each(|until| self.look_at(until));
+                    let (why, remedy) = (&blocked.sentence, blocked.remedy.clone());
+                    let why = match blocked.until.filter(|at| *at > turn.now) {
+                        Some(at) if again => {
+                            phrase!(COMMANDS, "waits/again", why, at = format!("{at:.0}"))
+                        }
+                        None if !lasts => {
+                            phrase!(COMMANDS, "waits/limit", why, at = format!("{lasts_from:.0}"))
+                        }
+                        Some(_) | None => why.clone(),
+                    };
+                    let hold = Some(blocked.code.clone());
+                    return CommandShown { hold, ..turn.held(&one, &why, remedy, until, lasts) };
+                }
+            }
+        }
+        if turn.now >= one.since + LONGEST {
+            let late = phrase!(COMMANDS, "missed/late", host = one.host, longest = about(LONGEST));
+            return one.now(turn.now, CommandState::Late, late);
+        }
+        // The end of a migration begins a turn by itself.
+        let migrates = turn.requests(&one.host).any(|asked| asked.request.migrates());
+        if !migrates && turn.now < one.since + WATCHES_FOR {
+            self.look_at(turn.seen.at.civil + WATCHES_EVERY);
+        }
+        let sentence = turn.step(&one, self.expected.entry(one.host.clone()).or_default());
+        one.now(turn.now, CommandState::UnderWay, sentence)
+    }
+}
+
+/// What a command was for has been reached.
+struct Reached {
+    sentence: String,
+    /// Nothing can follow that would belong to it.
+    at_once: bool,
+}
+
+impl Turn<'_> {
+    /// Every command that counts now, by its id, not judged yet.
+    fn standing(&self) -> BTreeMap<String, CommandShown> {
+        let command = |id, want, by: Option<&str>, host: &HostName, guest, since| CommandShown {
+            id,
+            want,
+            by: by.map(str::to_owned),
+            host: host.clone(),
+            guest,
+            since,
+            state: CommandState::UnderWay,
+            at: self.now,
+            sentence: String::new(),
+            remedy: Text::default(),
+            until: None,
+            hold: None,
+            undoable: false,
+        };
+        let mut all = Vec::new();
+        for (host, case) in &self.plan.desired {
+            let record = self.ledger.host(host);
+            // Of the same person's leases, the newest is the command that they wait for.
+            let mut leases: Vec<(&Reason, &str)> =
+                case.reasons.iter().filter_map(|one| Some((one, holder(one)?))).collect();
+            leases.sort_by_key(|(lease, _)| lease.since);
+            for (lease, by) in leases {
+                let guest = match lease.guests {
+                    Brings::Only(guest) => Some(guest),
+                    Brings::None | Brings::All => None,
+                };
+                let (id, since) = (up_id(host, guest, by), lease.since);
+                all.push(command(id, CommandWant::Up, Some(by), host, guest, since));
+            }
+            let whole = |want, by, since| command(host_id(want, host), want, by, host, None, since);
+
+            if let Some(Paused { by: PausedBy::Command(by), .. }) = &case.paused
+                && let Some(since) = record.down_since()
+            {
+                all.push(whole(CommandWant::Down, Some(by), since));
+            }
+            if let Some(mark) = record.drained() {
+                all.push(whole(CommandWant::Drain, Some(&mark.by), mark.since));
+            }
+            if let Some(since) = self.ledger.proving.get(host) {
+                let by = self.entries.iter().find_map(|kept| match &kept.entry {
+                    Entry::ProofAsked { host: asked, by } if asked == host => Some(by.as_str()),
+                    _ => None,
+                });
+                all.push(whole(CommandWant::TestWake, by, *since));
+            }
+        }
+        all.into_iter().map(|one| (one.id.clone(), one)).collect()
+    }
+
+    fn busy(&self) -> BTreeSet<HostName> {
+        self.ledger.undertakings.values().map(|one| one.purpose.host().clone()).collect()
+    }
+
+    /// The requests in flight for it.
+    fn requests(&self, host: &HostName) -> impl Iterator<Item = &InFlight> {
+        let its = self.ledger.in_flight().filter(move |(one, ..)| one.purpose.host() == host);
+        its.map(|(.., asked)| asked)
+    }
+
+    fn guests(&self, host: &HostName) -> Vec<String> {
+        let runs =
+            self.seen.guests_on(host).filter(|(_, one)| !one.template && one.status.may_run());
+        runs.map(|(guest, _)| format!("guest {guest}")).collect()
+    }
+
+    fn reached(&self, one: &CommandShown) -> Option<Reached> {
+        let (host, state) = (&one.host, self.plan.state(&one.host));
+        let guests = self.guests(host);
+        let (sentence, at_once) = match (one.want, one.guest) {
+            (CommandWant::Up, Some(guest)) => {
+                // The guest runs a moment before its start is complete.
+                let placing = self.ledger.undertaking(&Move::Place(guest, host.clone())).is_some();
+                let there = self.seen.guests.get(&guest).filter(|seen| seen.host == *host)?;
+                let runs = there.status == RunState::Running && self.seen.is_member(host);
+                let guest = format!("guest {guest}");
+                (runs && !placing)
+                    .then(|| (phrase!(COMMANDS, "reached/runs", guest, host), true))?
+            }
+            (CommandWant::Up, None) => {
+                let ready = state == HostState::On && self.ledger.host(host).ready.is_some();
+                let sentence = match guests.as_slice() {
+                    [] => phrase!(COMMANDS, "reached/serves", host),
+                    all => {
+                        phrase!(COMMANDS, "reached/serves/guests", host, guests = all.join(", "))
+                    }
+                };
+                ready.then_some((sentence, false))?
+            }
+            (CommandWant::Down, _) => {
+                let off = state == HostState::Off;
+                off.then(|| (phrase!(COMMANDS, "reached/rests", host), true))?
+            }
+            (CommandWant::Drain, _) if state == HostState::Off => {
+                (phrase!(COMMANDS, "reached/empty/off", host), true)
+            }
+            // Another host may first have to replace its votes.
+            (CommandWant::Drain, _) => {
+                let needed =
+                    self.its_blocks(one).any(|blocked| blocked.code == BlockCode::VotesShort);
+                (state.serves() && guests.is_empty() && !needed)
+                    .then(|| (phrase!(COMMANDS, "reached/empty", host), false))?
+            }
+            // It ends by an entry of its own.
+            (CommandWant::TestWake, _) => return None,
+        };
+        Some(Reached { sentence, at_once })
+    }
+
+    /// A host that should go off but has a reason to be on.
+    fn opposed(&self, one: &CommandShown) -> Option<CommandShown> {
+        let (host, case) = (&one.host, self.plan.desired.get(&one.host)?);
+        let on = case.wants(self.ledger.host(host)) == Some(Wants::Awake);
+        if one.want != CommandWant::Down || !on {
+            return None;
+        }
+        let later = case.reasons.iter().find(|reason| reason.since > one.since);
+        if let Some(by) = later.and_then(holder) {
+            let sentence = phrase!(COMMANDS, "ended/by", by, host, state = "on");
+            let remedy = text!(COMMANDS, "ended/down", host);
+            return Some(CommandShown {
+                remedy,
+                ..one.clone().now(self.now, CommandState::Cancelled, sentence)
+            });
+        }
+        let (reason, until) = (case.reasons.first()?, case.until());
+        let why = match until {
+            Some(_) => reason.sentence.clone(),
+            None => phrase!(COMMANDS, "missed/stays", host, why = reason.sentence),
+        };
+        Some(self.held(one, &why, ends_by(&reason.code, host), until, true))
+    }
+
+    fn its_blocks(&self, one: &CommandShown) -> impl Iterator<Item = &Blocked> {
+        // If the command was for one guest, blocks of other guests do not matter. No command waits
+        // for a door.
+        let concerns = |blocked: &&Blocked| {
+            blocked.host.as_ref() == Some(&one.host)
+                && blocked.code != BlockCode::Door
+                && (one.guest.is_none() || blocked.guest.is_none() || blocked.guest == one.guest)
+        };
+        self.plan.blocked.iter().filter(concerns)
+    }
+
+    /// Whether the safety check has refused this very command.
+    fn declined(&self, one: &CommandShown, blocked: &Blocked) -> bool {
+        let declined = self.ledger.host(&one.host).declined.as_ref();
+        declined.is_some_and(|it| it.code == blocked.code && it.since >= one.since)
+    }
+
+    /// What the command waits for, and from when on it waits in vain.
+    fn blocked(&self, one: &CommandShown, calm: bool) -> Option<(&Blocked, Timestamp)> {
+        if let Some(failing) =
+            self.its_blocks(one).find(|blocked| blocked.code == BlockCode::WakeFailing)
+        {
+            return Some((failing, self.now));
+        }
+        // A block of the whole cluster applies to this host too, unless packets are being sent to
+        // it anyway.
+        let wakes = self.ledger.waking(&one.host).is_some();
+        let everywhere = |blocked: &&Blocked| !wakes && blocked.code.blocks_all();
+        let all = || self.plan.blocked.iter().find(everywhere);
+        let blocked = self.its_blocks(one).next().or_else(all).filter(|_| calm)?;
+        if self.declined(one, blocked) {
+            return Some((blocked, self.now));
+        }
+        if blocked.code.lasts() && self.ledger.undertakings.is_empty() {
+            // Its user may just have removed what kept the guest there.
+            let known = blocked.guest.and_then(|it| self.seen.answers.get(&Question::Guest(it)));
+            let stale = known.is_some_and(|known| known.asked.civil < one.since);
+            let read = if stale { READ_WITHIN } else { Duration::ZERO };
+            return Some((blocked, one.since + read));
+        }
+        let since = self.ledger.blocked.get(&blocked.key()).map_or(self.now, |told| told.since);
+        Some((blocked, since.max(one.since) + PAUSES_FOR))
+    }
+
+    /// A command that waits until `until`, or is refused if its block `lasts`.
+    fn held(
+        &self,
+        one: &CommandShown,
+        why: &str,
+        remedy: Text,
+        until: Option<Timestamp>,
+        lasts: bool,
+    ) -> CommandShown {
+        let until = until.filter(|until| *until > self.now);
+        // Nobody needs the host of a test wake.
+        let patient = one.want == CommandWant::TestWake;
+        let soon = until.is_some_and(|until| patient || until <= self.now + WAITS_FOR);
+        let state = match lasts && !soon {
+            true => CommandState::Refused,
+            false => CommandState::UnderWay,
+        };
+        // Some sentences name the time themselves.
+        let untold = until.filter(|until| !why.contains(&format!("{until:.0}")));
+        let sentence = match (one.want, untold) {
+            (CommandWant::Down, Some(until)) => {
+                let until = format!("{until:.0}");
+                phrase!(COMMANDS, "waits/off", host = one.host, until, why)
+            }
+            (_, Some(until)) => phrase!(COMMANDS, "waits", until = format!("{until:.0}"), why),
+            (_, None) => why.to_owned(),
+        };
+        CommandShown { remedy, until, ..one.clone().now(self.now, state, sentence) }
+    }
+
+    /// How a command ended that no longer stands, by the entry that ended it.
+    fn ended(&self, one: CommandShown) -> CommandShown {
+        let host = &one.host;
+        let proven = self.ledger.host(host).proven_at.is_some_and(|proven| proven >= one.since);
+        if one.want == CommandWant::TestWake && proven {
+            let tried = |woke: bool| {
+                let ways = self.ledger.host(host).ways.iter();
+                list(
+                    ways.filter(|(_, it)| it.at >= one.since && it.woke == woke)
+                        .map(|(way, _)| way),
+                )
+            };
+            let (ways, failed) = (tried(true), tried(false));
+            if !failed.is_empty() {
+                let (_, sentence, remedy) =
+                    remedied!(MACHINES, "tested/partly", host, ways, failed);
+                return CommandShown {
+                    remedy,
+                    ..one.now(self.now, CommandState::Refused, sentence)
+                };
+            }
+            let sentence = match ways.is_empty() {
+                true => phrase!(COMMANDS, "reached/proven", host),
+                false => phrase!(MACHINES, "tested", host, ways),
+            };
+            return one.now(self.now, CommandState::Done, sentence);
+        }
+        let its = |kept: &&Kept| match (&kept.entry, one.want) {
+            (Entry::LeaseEnded { host: at, by, guest, .. }, CommandWant::Up) => {
+                at == host && *guest == one.guest && (by.is_none() || *by == one.by)
+            }
+            (Entry::ScheduleResumed { host: at, .. }, CommandWant::Down)
+            | (Entry::EmptyingReleased { host: at, .. }, CommandWant::Drain)
+            | (Entry::ProofEnded { host: at, .. }, CommandWant::TestWake) => at == host,
+            _ => false,
+        };
+        let sentence = match self.entries.iter().rfind(its) {
+            Some(kept) => kept.entry.to_string(),
+            None => phrase!(COMMANDS, "ended"),
+        };
+        let remedy = text!(COMMANDS, "ended/see", host);
+        CommandShown { remedy, ..one.now(self.now, CommandState::Cancelled, sentence) }
+    }
+}
+
+/// Who asked for the host, if this reason is the lease of a person or program.
+fn holder(reason: &Reason) -> Option<&str> {
+    match &reason.source {
+        Source::Lease { by } => Some(by),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use spot_model::{Answer, GuestKind, HostSeen, Moment, Stamped};
+    use spot_planner::ledger::{Lease, Leaving};
+    use spot_planner::plan::Sleep;
+    use spot_planner::reasons::Desired;
+    use spot_planner::reasons::blocked;
+    use spot_model::request::{Migration, Request};
+    use spot_model::undertaking::Event;
+
+    /// A cluster with host3, for which anna gave a command at second 0.
+    struct Home {
+        progress: Progress,
+        plan: Plan,
+        ledger: Ledger,
+        seen: Observation,
+        entries: Vec<Kept>,
+    }
+
+    fn at(seconds: i64) -> Timestamp {
+        Timestamp::from_second(1_800_000_000 + seconds).unwrap()
+    }
+
+    fn host3() -> HostName {
+        "host3".into()
+    }
+
+    fn lease(by: &str, since: i64) -> Reason {
+        let source = Source::Lease { by: by.into() };
+        let reason = Reason::new(source, ("lease_awake", format!("lease of {by}")), at(since));
+        Reason { guests: Brings::All, ..reason }
+    }
+
+    fn down() -> Entry {
+        Entry::pause(&host3(), "anna", None, None)
+    }
+
+    impl Home {
+        fn new(entries: &[Entry]) -> Home {
+            let now = Moment { civil: at(0), monotonic: Duration::ZERO };
+            let mut seen = Observation::blank(now);
+            seen.hosts.insert(host3(), HostSeen::plain("host3", Some(true)));
+            let (progress, ledger) = (Progress::default(), Ledger::default());
+            let mut home = Home { progress, plan: Plan::default(), ledger, seen, entries: vec![] };
+            home.plan.desired.insert(host3(), Desired::default());
+            home.happened(0, entries);
+            home
+        }
+
+        /// Of the same home with a pause by anna.
+        fn paused() -> Home {
+            let mut home = Home::new(&[down()]);
+            home.case().paused = Some(Paused { by: PausedBy::Command("anna".into()), until: None });
+            home
+        }
+
+        fn case(&mut self) -> &mut Desired {
+            self.plan.desired.get_mut(&host3()).unwrap()
+        }
+
+        fn happened(&mut self, seconds: i64, entries: &[Entry]) {
+            for entry in entries {
+                spot_planner::detect::take(&mut self.ledger, at(seconds), entry).unwrap();
+                self.entries.push(Kept {
+                    seq: 1,
+                    at: at(seconds),
+                    monotonic: Duration::ZERO,
+                    cluster: "home".into(),
+                    term: 1,
+                    kind: String::new(),
+                    host: None,
+                    guest: None,
+                    entry: entry.clone(),
+                });
+            }
+        }
+
+        fn judge(&mut self, seconds: i64, state: HostState) -> Vec<CommandShown> {
+            self.plan.states.insert(host3(), state);
+            let Home { progress, plan, ledger, seen, entries } = self;
+            let (entries, now) = (std::mem::take(entries), at(seconds));
+            seen.at.civil = now;
+            progress
+                .judge(&Turn { plan, ledger, seen, hosts: &[], entries: &entries, now })
+                .unwrap()
+        }
+
+        fn one(&mut self, seconds: i64, state: HostState) -> CommandShown {
+            let all = self.judge(seconds, state);
+            let hers = all.into_iter().find(|one| one.by.as_deref() == Some("anna"));
+            hers.expect("anna's command")
+        }
+    }
+
+    #[test]
+    fn up_is_done_a_moment_after_nothing_is_in_progress_any_more() {
+        let mut home = Home::new(&[]);
+        home.case().reasons = vec![lease("anna", 0)];
+        let wake = Entry::Begun { id: 1, purpose: Move::Wake(host3()), because: String::new() };
+        home.happened(0, &[wake]);
+        let waking = home.one(0, HostState::Off);
+        assert_eq!((waking.state, waking.by.as_deref()), (CommandState::UnderWay, Some("anna")));
+        home.happened(80, &[Entry::HostReady { host: host3(), boot_seconds: None }]);
+        assert_eq!(home.one(80, HostState::On).state, CommandState::UnderWay);
+        home.ledger.undertakings = Default::default();
+        assert_eq!(home.one(81, HostState::On).state, CommandState::UnderWay);
+        assert_eq!(home.progress.next(), Some(at(81) + LOOKS_AGAIN));
+        let done = home.one(82, HostState::On);
+        assert_eq!((done.state, done.at), (CommandState::Done, at(82)));
+        // What happens later belongs to other commands.
+        assert_eq!(home.one(9_000, HostState::Lost), done);
+    }
+
+    #[test]
+    fn down_ends_at_once_or_says_when_or_why_not() {
+        let short = blocked!("votes_short", hosts = "host3", remaining = 1, needed = 2);
+        let short = short.host(&host3());
+        let votes = Reason::new(Source::Votes, spot_messages::coded!(REASONS, "votes"), at(-60));
+        for (state, reason, blocked, seconds, expected, said) in [
+            (HostState::Off, None, None, 1, CommandState::Done, "is off"),
+            (HostState::ShutByOthers, None, None, 1, CommandState::UnderWay, "is shutting down"),
+            (HostState::On, Some(votes), None, 1, CommandState::Refused, "needs its votes"),
+            (HostState::On, Some(lease("bert", 9)), None, 10, CommandState::Cancelled, "bert has"),
+            (
+                HostState::On,
+                None,
+                Some((blocked!("min_on", host = host3()), Some(600))),
+                200,
+                CommandState::UnderWay,
+                "goes off at",
+            ),
+            (
+                HostState::On,
+                None,
+                Some((blocked!("min_on", host = host3()), Some(9_000))),
+                200,
+                CommandState::Refused,
+                "goes off at",
+            ),
+            (
+                HostState::On,
+                None,
+                Some((blocked!("backup_running", host = host3()), None)),
+                80,
+                CommandState::UnderWay,
+                "waits until 2027-01-15T08:01:30Z",
+            ),
+            (
+                HostState::On,
+                None,
+                Some((blocked!("backup_running", host = host3()), None)),
+                95,
+                CommandState::Refused,
+                "backup",
+            ),
+            (
+                HostState::On,
+                None,
+                Some((short.clone(), None)),
+                1,
+                CommandState::Refused,
+                "would have",
+            ),
+            (
+                HostState::On,
+                None,
+                Some((blocked!("stop_failing", host = host3()), Some(600))),
+                200,
+                CommandState::Refused,
+                "next try is at",
+            ),
+            (HostState::On, None, None, 5 * 3600, CommandState::Late, "longer than 4 h"),
+        ] {
+            let mut home = Home::paused();
+            home.case().reasons.extend(reason);
+            home.one(0, HostState::Unknown);
+            if let Some((blocked, until)) = blocked {
+                let told = Entry::Held {
+                    code: blocked.code.clone(),
+                    host: Some(host3()),
+                    guest: None,
+                    sentence: String::new(),
+                    for_seconds: None,
+                };
+                home.happened(0, &[told]);
+                home.plan.blocked.push(blocked.until(until.map(at)));
+            }
+            let shown = home.one(seconds, state);
+            assert_eq!(shown.state, expected, "{shown:#?}");
+            assert!(shown.sentence.contains(said), "{shown:#?}");
+            let helps = matches!(expected, CommandState::Refused | CommandState::Cancelled);
+            assert!(!helps || !shown.remedy.is_empty(), "{shown:#?}");
+        }
+    }
+
+    #[test]
+    fn each_step_of_a_down_names_its_end_and_keeps_to_it() {
+        let mut home = Home::paused();
+        let said = |home: &mut Home, seconds, stage, ends: i64| {
+            let sentence = home.one(seconds, HostState::Sleeping(stage)).sentence;
+            assert!(sentence.ends_with(&format!("until about {}", at(ends))), "{sentence}");
+        };
+        said(&mut home, 0, Sleep::Checking, 0);
+        said(&mut home, 4, Sleep::Checking, 0);
+        let intended = |request_id, request, seconds| Entry::Progress {
+            id: 1,
+            event: Event::Intended {
+                request_id,
+                request,
+                at: at(seconds),
+                by_configured_votes: false,
+            },
+        };
+        let (guest, kind) = (Vmid(202), GuestKind::Vm);
+        let migration = Request::Migrate {
+            guest,
+            kind,
+            from: host3(),
+            to: "host1".into(),
+            how: Migration::Live,
+            local_disks: false,
+            bandwidth: None,
+            timeout_seconds: None,
+        };
+        let begun = Entry::Begun { id: 1, purpose: Move::Empty(host3()), because: String::new() };
+        home.happened(9, &[begun, intended(1, migration, 9)]);
+        for (estimate, told) in [(310, 300), (370, 300), (420, 420)] {
+            home.plan.migrated_at = Some(at(estimate));
+            said(&mut home, 10, Sleep::Draining, told);
+        }
+        let shutdown = Request::ShutDownGuest { guest, kind, host: host3(), timeout_seconds: 600 };
+        home.happened(500, &[intended(2, shutdown, 500)]);
+        said(&mut home, 500, Sleep::Draining, 480);
+        said(&mut home, 540, Sleep::Draining, 1080);
+        let late = home.one(1200, HostState::Sleeping(Sleep::Draining)).sentence;
+        assert!(late.ends_with("longer than usual"), "{late}");
+    }
+
+    #[test]
+    fn a_command_waits_for_its_host_and_not_for_a_door() {
+        let mut home = Home::paused();
+        let door = blocked!("door", door = "door web", why = "it was ended").host(&host3());
+        home.plan.blocked.extend([door, blocked!("min_on", host = host3()).until(at(60))]);
+        assert_eq!(home.one(0, HostState::On).hold, Some(BlockCode::MinOn));
+    }
+
+    #[test]
+    fn a_guest_that_stays_is_a_refusal_as_soon_as_it_has_been_read_anew() {
+        for (read, expected) in [
+            (None, CommandState::Refused),
+            (Some(0), CommandState::Refused),
+            (Some(-9), CommandState::UnderWay),
+        ] {
+            let (guest, mut home) = (Vmid(202), Home::paused());
+            home.plan.blocked.push(blocked!("guest_stays", host = host3(), guest, why = "pinned"));
+            if let Some(read) = read {
+                let asked = Moment { civil: at(read), monotonic: Duration::ZERO };
+                let answer = Ok(Answer::Guest(Default::default()));
+                home.seen.answers.insert(Question::Guest(guest), Stamped { asked, answer });
+            }
+            let shown = home.one(0, HostState::On);
+            assert_eq!((shown.state, shown.hold), (expected, Some(BlockCode::GuestStays)));
+        }
+    }
+
+    #[test]
+    fn a_command_that_no_longer_stands_tells_who_ended_it() {
+        let mut home =
+            Home::new(&[Lease { by: "anna".into(), ..Lease::default() }.granted(&host3())]);
+        home.case().reasons = vec![lease("anna", 0)];
+        home.one(0, HostState::Off);
+        home.case().reasons.clear();
+        let (by, why) = (Some("anna".into()), "bert ended it".into());
+        let ended_by = Some("bert".into());
+        home.happened(5, &[Entry::LeaseEnded { host: host3(), why, by, guest: None, ended_by }]);
+        let ended = home.one(5, HostState::Off);
+        assert_eq!(ended.state, CommandState::Cancelled);
+        assert!(ended.sentence.ends_with("bert ended it"), "{ended:#?}");
+        assert!(home.judge(5 + 600, HostState::Off).is_empty(), "it is shown for ten minutes");
+    }
+
+    #[test]
+    fn a_test_wake_is_done_only_if_the_host_woke() {
+        let off = |config_version| Entry::HostLeft {
+            began: None,
+            gone: None,
+            host: host3(),
+            leaving: Leaving::Ours,
+            config_version,
+            seconds: None,
+        };
+        for (woke, expected) in [(true, CommandState::Done), (false, CommandState::Cancelled)] {
+            let mut home = Home::new(&[Entry::ProofAsked { host: host3(), by: "anna".into() }]);
+            assert_eq!(home.one(0, HostState::On).by.as_deref(), Some("anna"));
+            home.happened(60, &[off(None)]);
+            assert_eq!(home.one(60, HostState::Off).state, CommandState::UnderWay);
+            let proven = Entry::WakeProven { host: host3(), print: "mac".into() };
+            home.happened(200, &[proven][..usize::from(woke)]);
+            home.happened(201, &[Entry::ProofEnded { host: host3(), why: "it failed".into() }]);
+            assert_eq!(home.one(201, HostState::On).state, expected);
+        }
+    }
+
+    #[test]
+    fn without_a_plan_no_command_ends() {
+        let mut home = Home::paused();
+        let now = at(0);
+        let blank = |home: &mut Home| {
+            let (plan, entries) = (Plan::default(), []);
+            let Home { progress, ledger, seen, .. } = home;
+            progress.judge(&Turn { plan: &plan, ledger, seen, hosts: &[], entries: &entries, now })
+        };
+        assert_eq!(blank(&mut home), None);
+        let before = home.judge(0, HostState::On);
+        assert_eq!(blank(&mut home), Some(before));
+    }
+}

@@ -1,0 +1,101 @@
+//! The step at which a command is, and when that is expected to end.
+//!
+//! **Does not know:** whether the command is done or refused.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::Turn;
+use spot_model::HostName;
+use spot_planner::plan::{HostState, Sleep, Wake};
+use spot_model::request::Request;
+use spot_planner::status::{CommandShown, CommandWant};
+use spot_model::undertaking::InFlight;
+use spot_messages::{about, phrase};
+
+/// Times are shown to the minute.
+const A_MINUTE: Duration = Duration::from_mins(1);
+/// The hosts' reports take this long, and so does PVE's report of a guest's start.
+const REPORTS_TAKE: Duration = Duration::from_secs(11);
+/// Most guests shut down within this time, and most hosts within twice as long.
+const STOP_TAKES: Duration = Duration::from_secs(30);
+/// The speed at which a slow disk takes the memory of a guest.
+const WRITTEN_A_SECOND: u64 = 100 << 20;
+
+impl Turn<'_> {
+    /// What is being done for a command. The end that was `told` stands while the estimate is
+    /// within a minute of it, so that a step is one line.
+    pub(super) fn step(&self, one: &CommandShown, told: &mut Timestamp) -> String {
+        let host = &one.host;
+
+        let usual = self.ledger.host(host).boot_seconds().map_or(String::new(), |seconds| {
+            format!("; it usually takes {}", about(Duration::from_secs(seconds)))
+        });
+        let step = match self.plan.state(host) {
+            HostState::On | HostState::Waking(Wake::Settling) if one.want == CommandWant::Up => {
+                phrase!(COMMANDS, "step/guests", host)
+            }
+            HostState::On
+            | HostState::Sleeping(Sleep::Draining)
+            | HostState::Waking(Wake::Settling) => phrase!(COMMANDS, "step/leaves", host),
+            HostState::Sleeping(Sleep::Checking) => phrase!(COMMANDS, "step/checks", host),
+            HostState::Sleeping(Sleep::Confirming) => phrase!(COMMANDS, "step/confirms", host),
+            HostState::Sleeping(Sleep::PoweringOff) | HostState::ShutByOthers => {
+                phrase!(COMMANDS, "leaving", host)
+            }
+            HostState::Off | HostState::Waking(Wake::Calling) => {
+                return self.of_wake(host, phrase!(COMMANDS, "waking", host, usual));
+            }
+            HostState::Waking(Wake::Booting) => {
+                return self.of_wake(host, phrase!(COMMANDS, "step/boots", host));
+            }
+            HostState::Lost => return phrase!(COMMANDS, "missing", host),
+            HostState::Unknown => return phrase!(COMMANDS, "step/unseen", host),
+        };
+        let ends = self.requests(host).filter_map(|asked| self.end_of(asked));
+        let end = minute(ends.max().unwrap_or(self.now + REPORTS_TAKE));
+        if *told < minute(self.now) || told.duration_since(end).unsigned_abs() > A_MINUTE {
+            *told = end;
+        }
+        match *told < minute(self.now) {
+            true => phrase!(COMMANDS, "step/late", step),
+            false => phrase!(COMMANDS, "step/usual", step, at = *told),
+        }
+    }
+
+    fn end_of(&self, InFlight { request, asked, .. }: &InFlight) -> Option<Timestamp> {
+        let takes = match request {
+            Request::Migrate { .. } => return self.plan.migrated_at,
+            Request::ShutDownGuest { .. } if self.now < *asked + STOP_TAKES => STOP_TAKES,
+            Request::ShutDownGuest { timeout_seconds, .. } => {
+                Duration::from_secs((*timeout_seconds).into())
+            }
+            Request::Hibernate { guest, .. } => {
+                Duration::from_secs(self.seen.guests.get(guest)?.memory_bytes? / WRITTEN_A_SECOND)
+            }
+            Request::PowerOff { host } => {
+                let slowest = self.ledger.host(host).shutdowns.iter().max().copied();
+                slowest.map_or(STOP_TAKES * 2, Duration::from_secs)
+            }
+            Request::StartGuest { .. } | Request::Wake { .. } => return None,
+        };
+        asked.checked_add(takes).ok()
+    }
+
+    /// A step of a wake, with when it usually ends or, once that has passed, is given up.
+    fn of_wake(&self, host: &HostName, step: String) -> String {
+        let shown = self.hosts.iter().find(|shown| shown.name == *host);
+        let Some(wake) = shown.and_then(|shown| shown.wake.as_ref()) else { return step };
+        let usual = wake.usual_seconds.map(|usual| wake.since + Duration::from_secs(usual));
+        match (usual.filter(|usual| self.now < *usual + A_MINUTE), wake.until) {
+            (Some(at), _) => phrase!(COMMANDS, "step/usual", step, at = format!("{at:.0}")),
+            (None, Some(at)) => phrase!(COMMANDS, "step/limit", step, at = format!("{at:.0}")),
+            (None, None) => step,
+        }
+    }
+}
+
+fn minute(at: Timestamp) -> Timestamp {
+    Timestamp::from_second(at.as_second() / 60 * 60).unwrap_or(at)
+}

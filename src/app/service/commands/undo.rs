@@ -1,0 +1,82 @@
+//! Undoing a `down`: the leases that it ended stand again, and so does the pause that it replaced.
+//!
+//! What it took away is kept in memory: an undo is offered only for the minutes in which a host is
+//! on its way off, and after a restart in these its user keeps the host on with a new lease.
+//!
+//! **Does not know:** where an undo is offered.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+
+use super::{Accepted, Asked, Asker, CommandContext};
+use spot_model::HostName;
+use spot_planner::ledger::{Entry, Lease, Ledger, Pause};
+use spot_planner::reasons::paused;
+use spot_messages::{reason, reply};
+
+/// What a `down` took away from its host.
+#[derive(Clone, Debug)]
+pub(in crate::service) struct Taken {
+    at: Timestamp,
+    leases: Vec<Lease>,
+    pause: Option<Pause>,
+}
+
+/// The last `down` of each host.
+#[derive(Debug, Default)]
+pub(in crate::service) struct Downs(BTreeMap<HostName, Taken>);
+
+impl Downs {
+    pub fn extend(&mut self, more: Downs) {
+        self.0.extend(more.0);
+    }
+
+    /// The one whose pause stands, if its host has been on ever since.
+    pub(super) fn undoable(&self, host: &HostName, ledger: &Ledger) -> Option<&Taken> {
+        let (taken, record) = (self.0.get(host)?, ledger.host(host));
+        let stands = record.pause.as_ref().is_some_and(|it| it.asked() && it.since <= taken.at);
+        (stands && record.member && record.since <= Some(taken.at)).then_some(taken)
+    }
+}
+
+impl CommandContext<'_> {
+    /// What a `down` takes away that ends these leases.
+    pub(super) fn taken(&self, name: &HostName, leases: Vec<Lease>) -> Downs {
+        let at = self.now.civil;
+        let taken = match self.downs.undoable(name, self.ledger) {
+            // A repeated `down` is undone together with the first.
+            Some(first) if leases.is_empty() => Taken { at, ..first.clone() },
+            Some(_) | None => {
+                let holds = self.facts().is_some_and(|facts| paused(&facts, name).is_some());
+                Taken { at, leases, pause: self.ledger.host(name).pause.clone().filter(|_| holds) }
+            }
+        };
+        Downs([(name.clone(), taken)].into())
+    }
+
+    pub(super) fn undo(&self, host: &HostName, asker: Asker<'_>) -> Result<Accepted, Asked> {
+        self.known(host)?;
+        self.unfrozen(host)?;
+        let Some(taken) = self.downs.undoable(host, self.ledger) else {
+            return Err(refused!("undo/nothing", host));
+        };
+        let lasts = |until: Option<Timestamp>| until.is_none_or(|until| self.now.civil < until);
+        let why = reason!("over/undone", by = asker.by);
+        let mut granted = Accepted::default();
+        granted.entries.push(Entry::ScheduleResumed { host: host.clone(), why });
+        match taken.pause.as_ref().filter(|pause| lasts(pause.until)) {
+            Some(Pause { by, until, .. }) => granted.add(Accepted::one(
+                Entry::pause(host, by.clone(), *until, None),
+                reply!("undo/paused", host),
+            )),
+            None => granted.sentences.push(reply!("release/pause", host)),
+        }
+        for lease in taken.leases.iter().filter(|lease| lasts(lease.until)) {
+            granted.sentences.extend(self.despite_outage(host, lease.guest, asker.confirmed)?);
+            let said = reply!("undo/lease", host, lease = super::described(host, lease));
+            granted.add(Accepted::one(lease.clone().granted(host), said));
+        }
+        Ok(granted)
+    }
+}

@@ -1,0 +1,127 @@
+//! Doors of `spot.yaml`: their requests, and what follows from them.
+//!
+//! The server notes each request in [`Visits`] and wakes the loop only if something must be done.
+//! While a door is open, its requests cost no turn and no entry.
+//!
+//! **Does not know:** tokens, HTTP.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
+
+use tokio::sync::Notify;
+
+use super::Service;
+use spot_model::{Door, Moment, Observation};
+use crate::journal::Fault;
+use spot_planner::reasons::Blocked;
+use spot_backend::Site;
+
+/// A waiting client repeats its request. After this time without one the client is gone, and
+/// nothing is started for it.
+const WAITS: Duration = Duration::from_secs(120);
+
+/// Doors with requests since the last turn.
+#[derive(Clone, Debug, Default)]
+pub struct Visits(Arc<Asked>);
+
+#[derive(Debug, Default)]
+struct Asked {
+    doors: Mutex<BTreeSet<String>>,
+    /// The number of open connections at each door that has any.
+    open: Mutex<BTreeMap<String, usize>>,
+    notify: Notify,
+}
+
+/// An open connection: it counts as a request in every turn until it is dropped.
+#[derive(Debug)]
+pub struct Stay {
+    door: String,
+    visits: Visits,
+}
+
+impl Drop for Stay {
+    fn drop(&mut self) {
+        self.visits.open().retain(|door, open| {
+            *open -= usize::from(*door == self.door);
+            *open > 0
+        });
+        self.visits.ask(&self.door, false);
+    }
+}
+
+impl Visits {
+    /// Notes a request at `door`; with `ring` the next turn begins at once.
+    pub fn ask(&self, door: &str, ring: bool) {
+        self.0.doors.lock().expect("no code panics while it holds them").insert(door.to_owned());
+        if ring {
+            self.0.notify.notify_one();
+        }
+    }
+
+    /// Notes a connection at `door`.
+    pub fn stay(&self, door: &str) -> Stay {
+        *self.open().entry(door.to_owned()).or_default() += 1;
+        Stay { door: door.to_owned(), visits: self.clone() }
+    }
+
+    fn open(&self) -> MutexGuard<'_, BTreeMap<String, usize>> {
+        self.0.open.lock().expect("no code panics while it counts")
+    }
+
+    pub(super) fn take(&self) -> BTreeSet<String> {
+        let mut doors = self.0.doors.lock().expect("no code panics while it holds them");
+        std::mem::take(&mut *doors).into_iter().chain(self.open().keys().cloned()).collect()
+    }
+
+    pub(super) async fn notified(&self) {
+        self.0.notify.notified().await;
+    }
+}
+
+impl<S: Site> Service<S> {
+    /// Sets the doors of `spot.yaml`, by their names.
+    pub fn set_doors(&mut self, doors: &BTreeMap<String, Door>) {
+        let holder = |(name, door): (&String, &Door)| (Door::holder(name), door.clone());
+        self.doors = doors.iter().map(holder).collect();
+    }
+
+    /// After a restart the last request at each door in use is unknown, so it counts as made now.
+    pub(super) fn resume_doors(&mut self, now: Moment) {
+        for door in self.store.ledger().in_use.doors() {
+            if let Some(door) = self.doors.get_mut(door) {
+                door.asked = Some(now.civil);
+            }
+        }
+    }
+
+    pub(super) fn visited(&mut self, doors: &BTreeSet<String>, now: Moment) {
+        for name in doors {
+            if let Some(door) = self.doors.get_mut(&Door::holder(name)) {
+                door.asked = Some(now.civil);
+            }
+        }
+    }
+
+    /// Opens the doors with waiting clients, and reports why others stay closed.
+    pub(super) fn open_doors(
+        &mut self,
+        seen: &Observation,
+        now: Moment,
+    ) -> Result<BTreeMap<String, Blocked>, Fault> {
+        let context = self.context(seen, now);
+        let (mut entries, mut closed) = (Vec::new(), BTreeMap::new());
+        for (holder, door) in &seen.doors {
+            let Some(asked) = door.asked.filter(|asked| now.civil < *asked + door.idle) else {
+                continue;
+            };
+            match context.visit(holder, door) {
+                Ok(opens) if now.civil < asked + WAITS => entries.extend(opens),
+                Ok(_) => {}
+                Err(blocked) => drop(closed.insert(holder.clone(), blocked)),
+            }
+        }
+        self.store.note(now, &entries)?;
+        Ok(closed)
+    }
+}

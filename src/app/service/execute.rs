@@ -1,0 +1,128 @@
+//! Carries out cleared requests: the intent goes to disk, the request to the cluster, the answer to
+//! disk.
+//!
+//! All intents of a turn are on disk before its first request is sent, so that after a crash the
+//! journal lists everything that may have been requested. An intent without an answer may have been
+//! carried out and is looked up. The answers of one turn are awaited together, and each is
+//! journaled as it arrives.
+//!
+//! **Does not know:** policy, plan. It chooses nothing: it accepts only what the gate has cleared.
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::future::{Future, poll_fn, ready};
+use std::pin::Pin;
+use std::task::Poll;
+
+use spot_model::Moment;
+use spot_gate::Cleared;
+use crate::journal::{Fault, JournalStore};
+use spot_planner::ledger::{Entry, Ledger};
+use spot_model::request::{Answered, Move, Request};
+use spot_backend::Site;
+use spot_model::undertaking::{Event, RequestId, UndertakingId};
+
+/// A request with its numbers.
+struct Intent {
+    undertaking: UndertakingId,
+    request_id: RequestId,
+    request: Request,
+}
+
+/// A sent request with its future answer.
+type Asking<'a> = (UndertakingId, RequestId, Pin<Box<dyn Future<Output = Answered> + 'a>>);
+
+/// Begins an undertaking for each purpose that has none, journals every intent, sends the requests,
+/// and journals every answer. `because` has the reason for each purpose.
+///
+/// If the intents cannot be written, nothing is sent. A request whose clearance expires while they
+/// are written is not sent either, and is recorded as undelivered. If an answer cannot be written,
+/// the others are still awaited; what the journal then lacks is looked up, as after a crash.
+pub async fn advance<S: Site>(
+    cleared: Vec<Cleared>,
+    because: &BTreeMap<Move, String>,
+    store: &mut JournalStore,
+    site: &S,
+) -> Result<(), Fault> {
+    if cleared.is_empty() {
+        return Ok(());
+    }
+    let now = site.now();
+    let (entries, intents) = intend(&cleared, because, store.ledger(), now);
+    store.note(now, &entries)?;
+    let written_at = site.now();
+    let mut asking: Vec<Asking<'_>> = intents
+        .iter()
+        .zip(&cleared)
+        .map(|(intent, clearance)| {
+            let answer: Pin<Box<dyn Future<Output = Answered> + '_>> =
+                match clearance.outlived(written_at) {
+                    Some(sentence) => Box::pin(ready(Answered::Undelivered { sentence })),
+                    None => Box::pin(site.perform(&intent.request)),
+                };
+            (intent.undertaking, intent.request_id, answer)
+        })
+        .collect();
+    let mut written = Ok(());
+    while !asking.is_empty() {
+        let (id, request_id, answer) = first_answer(&mut asking).await;
+        let event = Event::Answered { request_id, answer };
+        let noted = store.note(site.now(), &[Entry::Progress { id, event }]);
+        written = written.and(noted);
+    }
+    written
+}
+
+/// The entries that record the intents, and the requests with their numbers.
+fn intend(
+    cleared: &[Cleared],
+    because: &BTreeMap<Move, String>,
+    ledger: &Ledger,
+    now: Moment,
+) -> (Vec<Entry>, Vec<Intent>) {
+    let mut entries = Vec::new();
+    let mut intents = Vec::new();
+    let mut begun: BTreeMap<&Move, UndertakingId> = BTreeMap::new();
+    let mut last_undertaking = ledger.last_undertaking;
+    let mut last_request = ledger.last_request;
+    for one in cleared {
+        let purpose = one.purpose();
+        let open = ledger.undertaking(purpose).map(|undertaking| undertaking.id);
+        let id = open.or_else(|| begun.get(purpose).copied()).unwrap_or_else(|| {
+            last_undertaking += 1;
+            begun.insert(purpose, last_undertaking);
+            let because = because.get(purpose).cloned().unwrap_or_default();
+            let id = last_undertaking;
+            entries.push(Entry::Begun { id, purpose: purpose.clone(), because });
+            id
+        });
+        last_request += 1;
+        let (request_id, request) = (last_request, one.request().clone());
+        let by_configured_votes = one.by_configured_votes();
+        let event = Event::Intended {
+            request_id,
+            request: request.clone(),
+            at: now.civil,
+            by_configured_votes,
+        };
+        entries.push(Entry::Progress { id, event });
+        intents.push(Intent { undertaking: id, request_id, request });
+    }
+    (entries, intents)
+}
+
+/// Waits for the next answer and removes it from `asking`.
+async fn first_answer(asking: &mut Vec<Asking<'_>>) -> (UndertakingId, RequestId, Answered) {
+    poll_fn(|context| {
+        for place in 0..asking.len() {
+            if let Poll::Ready(answer) = asking[place].2.as_mut().poll(context) {
+                let (id, request_id, _over) = asking.remove(place);
+                return Poll::Ready((id, request_id, answer));
+            }
+        }
+        Poll::Pending
+    })
+    .await
+}

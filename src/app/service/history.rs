@@ -1,0 +1,161 @@
+//! Past entries: the history, the search in it, and the timeline, read from the journal on disk
+//! without the service and without its lock.
+//!
+//! **Does not know:** how they are drawn.
+
+use std::path::Path;
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use spot_model::HostName;
+use crate::journal::{Fault, Filter, Journal, Kept};
+use spot_planner::ledger::Entry;
+use spot_model::request::{Answered, Request};
+use spot_planner::status::{EntryKind, EntryShown, Past, Trouble, Who};
+use spot_model::undertaking::{Event, UndertakingId};
+
+/// An entry as shown in the history, to subscribers and in the log.
+pub fn shown_entry(kept: &Kept) -> EntryShown {
+    let own = Who::from(kept.entry.who());
+    let who = match (&own, &kept.entry, &kept.guest, &kept.host) {
+        // The answer to a request names no host itself; the journal knows which one it concerns.
+        (Who::Spot, Entry::Progress { .. }, Some(guest), _) => format!("guest {guest}").into(),
+        (Who::Spot, Entry::Progress { .. }, None, Some(host)) => host.as_str().into(),
+        _ => own,
+    };
+    EntryShown {
+        seq: kept.seq,
+        at: kept.at,
+        who,
+        kind: kept.kind.as_str().into(),
+        sentence: kept.entry.to_string(),
+        host: kept.host.clone(),
+        guest: kept.guest,
+        moved: match &kept.entry {
+            Entry::GuestMoved { from, to, .. } | Entry::GuestMovedAway { from, to, .. } => {
+                Some([from.clone(), to.clone()])
+            }
+            _ => None,
+        },
+        undertaking: match kept.entry {
+            Entry::Begun { id, .. } | Entry::Progress { id, .. } => Some(id),
+            _ => None,
+        },
+        begins: match &kept.entry {
+            Entry::Begun { purpose, .. } => Some(purpose.clone()),
+            _ => None,
+        },
+        packets: matches!(&kept.entry, Entry::Progress { event, .. } if is_packets(event)),
+    }
+}
+
+fn is_packets(event: &Event) -> bool {
+    match event {
+        Event::Intended { request: Request::Wake { by, .. }, .. } => {
+            by.as_ref().is_none_or(|step| !step.switches())
+        }
+        Event::Answered { answer: Answered::Sent { packets, .. }, .. } => *packets > 0,
+        _ => false,
+    }
+}
+
+/// The newest entries, of one host or of all.
+pub fn history(
+    journal: &Path,
+    host: Option<&HostName>,
+    since: Option<Timestamp>,
+    limit: Option<u32>,
+) -> Result<Vec<EntryShown>, Trouble> {
+    let filter = Filter { host: host.cloned(), since, limit, ..Filter::default() };
+    Ok(read(&open(journal)?, &filter)?.iter().map(shown_entry).collect())
+}
+
+fn open(journal: &Path) -> Result<Journal, Trouble> {
+    Journal::read_only(journal).map_err(|fault| troubled(&fault))
+}
+
+fn read(journal: &Journal, filter: &Filter) -> Result<Vec<Kept>, Trouble> {
+    journal.history(filter).map_err(|fault| troubled(&fault))
+}
+
+fn troubled(fault: &Fault) -> Trouble {
+    Trouble { sentence: fault.sentence(), remedy: fault.remedy() }
+}
+
+/// The criteria of a search in past entries.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Search {
+    pub host: Option<HostName>,
+    pub undertaking: Option<UndertakingId>,
+    /// All must occur in the sentence or its subject, regardless of case.
+    pub words: Vec<String>,
+    /// Only entries older than this one.
+    pub before: Option<u64>,
+    /// The maximum number of results.
+    pub limit: usize,
+}
+
+/// The results of a search, the newest first.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Found {
+    pub entries: Vec<EntryShown>,
+    /// Where to continue, if there may be more.
+    pub before: Option<u64>,
+    /// How far back the search looked, if not through the whole journal.
+    pub looked_to: Option<Timestamp>,
+}
+
+/// The entries read at once, and the number of such reads in one search; a caller can continue from
+/// there.
+const SEARCHED_AT_ONCE: u32 = 1_000;
+const SEARCHES: usize = 10;
+
+/// Searches past entries, the newest first.
+pub fn search(journal: &Path, wanted: &Search) -> Result<Found, Trouble> {
+    let journal = open(journal)?;
+    let words: Vec<String> = wanted.words.iter().map(|word| word.to_lowercase()).collect();
+    let fits = |shown: &EntryShown| {
+        let text = format!("{} {}", shown.who, shown.sentence).to_lowercase();
+        words.iter().all(|word| text.contains(word))
+    };
+    let mut found = Found { before: wanted.before, ..Found::default() };
+    for _ in 0..SEARCHES {
+        let filter = Filter {
+            host: wanted.host.clone(),
+            undertaking: wanted.undertaking,
+            before: found.before,
+            limit: Some(SEARCHED_AT_ONCE),
+            ..Filter::default()
+        };
+        let kept = read(&journal, &filter)?;
+        for one in kept.iter().rev() {
+            if found.entries.len() == wanted.limit {
+                return Ok(found);
+            }
+            (found.before, found.looked_to) = (Some(one.seq), Some(one.at));
+            found.entries.extend(Some(shown_entry(one)).filter(fits));
+        }
+        if kept.len() < SEARCHED_AT_ONCE as usize {
+            (found.before, found.looked_to) = (None, None);
+            return Ok(found);
+        }
+    }
+    Ok(found)
+}
+
+/// What happened to every host since `from`, for the timeline.
+pub fn past(journal: &Path, from: Timestamp) -> Result<Past, Trouble> {
+    past_of(EntryKind::OF_TIMELINE, journal, from)
+}
+
+/// How long the longest backup since `from` took, if there was one.
+pub fn backup_took(journal: &Path, from: Timestamp) -> Option<Duration> {
+    past_of(EntryKind::OF_BACKUPS, journal, from).ok()?.backup
+}
+
+fn past_of(kinds: &'static [EntryKind], journal: &Path, from: Timestamp) -> Result<Past, Trouble> {
+    let filter = Filter { since: Some(from), kinds, ..Filter::default() };
+    let kept = read(&open(journal)?, &filter)?;
+    Ok(Past::of(from, kept.iter().map(|kept| (kept.at, &kept.entry))))
+}

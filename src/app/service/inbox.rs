@@ -1,0 +1,210 @@
+//! Commands and their results: an [`Ask`] is either refused with a remedy or turned into entries.
+//!
+//! The command line, the page and the tests all use the same commands. A command does not contain
+//! the user's name: the socket gets it from the kernel, so no user can act as another.
+//!
+//! **Does not know:** whether a command can be carried out; the plan and the gate decide that.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use spot_model::{HostName, Knock, Vmid};
+use spot_policy::Policy;
+use crate::io::policy_source::Commit;
+use spot_planner::status::{Effect, PlanShown};
+use spot_messages::Text;
+
+/// A command from a person or program.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "want", rename_all = "snake_case", deny_unknown_fields)]
+pub enum Ask {
+    /// Keeps hosts on until `until`, for so many seconds, or for as long as the host's policy says.
+    Up {
+        #[serde(default)]
+        hosts: Vec<HostName>,
+        /// This guest should run, on the first host it prefers.
+        #[serde(default)]
+        guest: Option<GuestRef>,
+        /// The lease begins then, and `for_seconds` counts from there.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        from: Option<Timestamp>,
+        #[serde(default)]
+        until: Option<Timestamp>,
+        #[serde(default)]
+        for_seconds: Option<u64>,
+        #[serde(default)]
+        because: Option<String>,
+        /// Without the guests that belong there.
+        #[serde(default, skip_serializing_if = "is_default")]
+        alone: bool,
+    },
+    /// Keeps hosts off until `until`, for so many seconds, or until the next window opens.
+    Down {
+        hosts: Vec<HostName>,
+        #[serde(default)]
+        until: Option<Timestamp>,
+        #[serde(default)]
+        for_seconds: Option<u64>,
+        /// Leases of other users remain in force, and no confirmation is needed.
+        #[serde(default, skip_serializing_if = "is_default")]
+        leave_others: bool,
+    },
+    /// Restores what the last `Down` took away, as long as its host is still on.
+    Undo {
+        host: HostName,
+    },
+    /// Drains a host and keeps it on until the drain ends.
+    Empty {
+        host: HostName,
+        #[serde(default, skip_serializing_if = "is_default")]
+        leave_others: bool,
+    },
+    /// Ends its drain, and nothing else.
+    Undrain {
+        host: HostName,
+    },
+    /// Ends a drain; if there is none, the pause, the test wake and the user's own leases.
+    Release {
+        host: HostName,
+    },
+    Freeze {
+        host: HostName,
+    },
+    Thaw {
+        host: HostName,
+    },
+    /// One supervised power-off and wake.
+    Prove {
+        host: HostName,
+    },
+    /// Shows what a command would do now, without doing or journaling anything.
+    Preview {
+        of: Box<Ask>,
+    },
+}
+
+/// A guest by its number, or by its name in PVE.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(untagged)]
+pub enum GuestRef {
+    Number(Vmid),
+    Name(String),
+}
+
+impl From<Vmid> for GuestRef {
+    fn from(vmid: Vmid) -> GuestRef {
+        GuestRef::Number(vmid)
+    }
+}
+
+impl Ask {
+    /// The same command without the parts that need a confirmation.
+    pub fn leaving_others(mut self) -> Option<Ask> {
+        match &mut self {
+            Ask::Down { leave_others, .. } | Ask::Empty { leave_others, .. } => {
+                *leave_others = true;
+                Some(self)
+            }
+            Ask::Up { .. }
+            | Ask::Undo { .. }
+            | Ask::Undrain { .. }
+            | Ask::Release { .. }
+            | Ask::Freeze { .. }
+            | Ask::Thaw { .. }
+            | Ask::Prove { .. }
+            | Ask::Preview { .. } => None,
+        }
+    }
+}
+
+impl Ask {
+    /// The hosts that it empties, or would empty.
+    pub fn empties(&self) -> &[HostName] {
+        match self {
+            Ask::Down { hosts, .. } => hosts,
+            Ask::Empty { host, .. } | Ask::Prove { host } => std::slice::from_ref(host),
+            Ask::Preview { of } => of.empties(),
+            Ask::Up { .. }
+            | Ask::Undo { .. }
+            | Ask::Undrain { .. }
+            | Ask::Release { .. }
+            | Ask::Freeze { .. }
+            | Ask::Thaw { .. } => &[],
+        }
+    }
+}
+
+fn is_default(flag: &bool) -> bool {
+    !flag
+}
+
+/// The service's reply to an [`Ask`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "said", rename_all = "snake_case")]
+pub enum Asked {
+    /// Journaled; one sentence for each host, and one for each further thing worth knowing.
+    Taken {
+        sentences: Vec<Text>,
+        /// The commands in the status that show how far it is; none if it took effect at once.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        follow: Vec<String>,
+    },
+    Refused {
+        sentence: String,
+        remedy: Text,
+    },
+    /// Others have leases for the host, or this is a dry run: repeat the command with a
+    /// confirmation.
+    Confirm {
+        sentence: String,
+    },
+    /// The reply to an [`Ask::Preview`]: the sentences, the effects on the guests of each host that
+    /// would go off or be drained, and the resulting plan.
+    Shown {
+        sentences: Vec<Text>,
+        /// The sentences that name other users who need the host.
+        #[serde(default)]
+        others: Vec<Text>,
+        #[serde(default)]
+        effects: Vec<Effect>,
+        plan: Box<PlanShown>,
+    },
+}
+
+/// An [`Ask`] with its user, whether it is confirmed, and where the reply goes.
+#[derive(Debug)]
+pub struct Asking {
+    pub ask: Ask,
+    /// The name of the user, from the kernel.
+    pub by: String,
+    /// Whether the user has confirmed it.
+    pub confirmed: bool,
+    /// Dropped without a reply if the client has disconnected.
+    pub answer: Option<tokio::sync::oneshot::Sender<Asked>>,
+}
+
+/// News from a source of policies.
+#[derive(Clone, Debug)]
+pub enum PolicyNews {
+    /// A valid policy, and the commit (or the fingerprint of a folder) it came from.
+    Valid { policy: Box<Policy>, commit: Commit },
+    /// The last valid policy from before a restart, in force until its source answers.
+    Remembered { policy: Box<Policy>, commit: Commit },
+    /// A newer policy is invalid, or the source cannot be read: the last valid policy stays in
+    /// force.
+    Refused { sentence: String },
+}
+
+/// Everything that arrived since the last turn, taken at the beginning of a turn.
+#[derive(Debug, Default)]
+pub struct Inbox {
+    pub asks: Vec<Asking>,
+    /// One in each turn: each is journaled separately.
+    pub policy: Option<PolicyNews>,
+    /// Doors with new requests.
+    pub visits: BTreeSet<String>,
+    /// Magic packets that were received.
+    pub knocks: Vec<Knock>,
+}

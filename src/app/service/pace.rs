@@ -1,0 +1,123 @@
+//! What the next look asks, and how soon it is due.
+//!
+//! **Does not know:** what the answers are for.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::Service;
+use super::sleeps::Sleeps;
+use spot_model::{HostName, Observation, Question};
+use spot_planner::ledger::HostRecord;
+use spot_planner::plan::{HostState, Plan};
+use spot_planner::detect;
+use spot_model::request::{Move, Request};
+use spot_backend::Site;
+use spot_model::undertaking::InFlight;
+
+/// The interval of turns while requests are in flight, answers are missing, or a host is coming up
+/// or going down.
+pub(super) const LIVELY: Duration = Duration::from_secs(2);
+/// The interval while an undertaking is open that needs only time, or while the journal cannot be
+/// written.
+pub(super) const PATIENT: Duration = Duration::from_secs(15);
+/// The interval while nothing is in progress.
+pub(super) const QUIET: Duration = Duration::from_secs(30);
+/// The shortest interval, however soon the plan changes. (Only a question that was not asked yet
+/// is asked at once.)
+const SOONEST: Duration = Duration::from_millis(500);
+/// An answer older than this is awaited when it is requested again.
+const OLD_ANSWER: Duration = Duration::from_secs(300);
+
+impl<S: Site> Service<S> {
+    /// Keeps the questions for the next look, and returns whether a new one is urgent.
+    pub(super) fn ask(
+        &mut self,
+        plan: &Plan,
+        more: BTreeSet<Question>,
+        seen: &Observation,
+    ) -> bool {
+        let mut questions = plan.questions.clone();
+        questions.extend(more);
+        let anew = questions.iter().any(|question| self.is_new(question, seen));
+        questions.extend(detect::questions(self.store.ledger(), seen));
+        self.questions = questions;
+        anew
+    }
+
+    /// Whether a question was neither asked in this turn nor answered a moment ago. Whether a host
+    /// that is off is up is never urgent.
+    fn is_new(&self, question: &Question, seen: &Observation) -> bool {
+        let answered = seen.answers.get(question);
+        let lately = answered.is_some_and(|known| seen.turn_began.since(known.asked) < LIVELY);
+        let is_new = !lately && !self.questions.contains(question);
+        is_new && !self.can_wait(question, seen) && !matches!(question, Question::Up(_))
+    }
+
+    /// While guests are on their way, the configuration of the next ones can wait. A guest that is
+    /// to be started cannot. Requests in flight decide by themselves how soon their tasks are read.
+    fn can_wait(&self, question: &Question, seen: &Observation) -> bool {
+        match question {
+            Question::Guest(guest) => {
+                let runs = seen.guests.get(guest).is_some_and(|guest| guest.status.may_run());
+                runs && self.store.ledger().in_flight().next().is_some()
+            }
+            Question::Task(_) | Question::TaskProgress(_) | Question::Power(_) => true,
+            _ => false,
+        }
+    }
+
+    pub(super) fn pace(&self, plan: &Plan, seen: &Observation, waiting: bool) -> Duration {
+        let ledger = self.store.ledger();
+        let open = || ledger.undertakings.values().filter(|one| one.open());
+        let confirms = |record: &HostRecord| record.answering.is_some() && record.ready.is_none();
+        let boots =
+            |(host, state): (&HostName, &HostState)| state.passes() && confirms(ledger.host(host));
+        let waking =
+            open().any(|one| matches!(one.purpose, Move::Wake(_))) || plan.states.iter().any(boots);
+        let in_flight = ledger.in_flight().any(|(_, _, asked)| !is_watched(asked, seen));
+        // A question that could not be answered is not urgent.
+        let grown_old = |question: &Question| match seen.answers.get(question) {
+            Some(known) => known.answer.is_ok() && seen.turn_began.since(known.asked) > OLD_ANSWER,
+            None => true,
+        };
+        let unanswered =
+            self.questions.iter().any(|one| grown_old(one) && !self.can_wait(one, seen));
+        let refused = Sleeps::fresh(ledger, seen.at.civil);
+        if waiting || waking || in_flight || unanswered || refused {
+            return LIVELY;
+        }
+        if open().next().is_some() || plan.states.values().any(|state| state.passes()) {
+            PATIENT
+        } else {
+            QUIET
+        }
+    }
+
+    /// The time until the next turn at the latest.
+    pub(super) fn until_next(&self, plan: &Plan, pace: Duration, now: Timestamp) -> Duration {
+        if pace.is_zero() {
+            return pace;
+        }
+        let edge = plan.revisit_at.into_iter().chain(self.commands.next()).min();
+        let edge = edge.map(|at| at.duration_since(now));
+        let edge =
+            edge.map(|left| if left.is_negative() { Duration::ZERO } else { left.unsigned_abs() });
+        edge.map_or(pace, |edge| edge.min(pace)).max(SOONEST)
+    }
+}
+
+/// Whether a turn can wait for the end of a request's task, which the site reports by itself from
+/// the moment it was accepted. The last guest of a host is watched closely, because a power-off may
+/// follow, and so is a start.
+fn is_watched(asked: &InFlight, seen: &Observation) -> bool {
+    let Request::Migrate { from, .. } = &asked.request else { return false };
+    let Some(upid) = asked.upid() else { return false };
+    let runs = match seen.answers.get(&Question::Task(upid.clone())) {
+        Some(known) => known.task_runs(),
+        None => asked.asked >= seen.turn_began.civil,
+    };
+    runs && seen.guests_on(from).filter(|(_, guest)| guest.status.may_run()).count() > 1
+}

@@ -1,0 +1,89 @@
+//! Signals of `spot.yaml` as last read: their readers note them, and each turn takes them.
+//!
+//! A reading triggers a turn only if it makes a condition true, or brings new periods of a list. So
+//! a signal costs no turn while nothing follows from it, however often its value changes.
+//!
+//! **Does not know:** how a signal is read, what follows from it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use jiff::Timestamp;
+use tokio::sync::Notify;
+
+use spot_model::{Reading, Signal, Values};
+use spot_policy::{Condition, Policy};
+
+#[derive(Clone, Debug, Default)]
+pub struct Signals(Arc<Shared>);
+
+#[derive(Debug, Default)]
+struct Shared {
+    known: Mutex<Known>,
+    notify: Notify,
+}
+
+#[derive(Debug, Default)]
+struct Known {
+    signals: BTreeMap<String, Signal>,
+    /// Conditions that do not count yet.
+    awaited: BTreeSet<Condition>,
+}
+
+impl Signals {
+    /// Sets the signals that `spot.yaml` names.
+    pub fn name<'n>(&self, names: impl IntoIterator<Item = &'n String>) {
+        let blank = names.into_iter().map(|name| (name.clone(), Signal::default()));
+        self.known().signals.extend(blank);
+    }
+
+    /// Marks a signal as read from a UPS.
+    pub fn of_ups(&self, name: &str) {
+        self.known().signals.entry(name.to_owned()).or_default().ups = true;
+    }
+
+    pub fn note(&self, name: &str, reading: Reading<impl Into<Values>>) {
+        let mut known = self.known();
+        let Some(signal) = known.signals.get_mut(name) else { return };
+        let value = |signal: &Signal| signal.last.as_ref().map(|(value, _)| value.clone());
+        let (before, ended) = (value(signal), signal.list.last().copied());
+        signal.take(reading);
+        if signal.list.last() != ended.as_ref() {
+            return self.0.notify.notify_one();
+        }
+        let Some(now) = value(signal).filter(|now| before.as_ref() != Some(now)) else { return };
+        let begins = |one: &Condition| one.signal == name && one.holds(&now) == Some(true);
+        if known.awaited.iter().any(begins) {
+            self.0.notify.notify_one();
+        }
+    }
+
+    /// The present signals. One that only the policy names counts as unreadable.
+    pub(super) fn seen(&self, policy: Option<&Policy>, now: Timestamp) -> BTreeMap<String, Signal> {
+        let mut known = self.known();
+        let fault = || Some(("spot.yaml does not name it".to_owned(), now));
+        let unnamed = || Signal { fault: fault(), ..Signal::default() };
+        for condition in policy.into_iter().flat_map(Policy::conditions) {
+            let signal = known.signals.entry(condition.signal.clone()).or_insert_with(unnamed);
+            signal.delay = signal.delay.max(condition.lasts.unwrap_or_default());
+        }
+        let rules = policy.into_iter().flat_map(Policy::rules);
+        for name in rules.filter_map(|rule| rule.cheapest.as_ref()) {
+            known.signals.entry(name.clone()).or_insert_with(unnamed);
+        }
+        known.signals.values_mut().for_each(|signal| signal.advance(now));
+        known.signals.clone()
+    }
+
+    pub(super) fn wait_for(&self, awaited: BTreeSet<Condition>) {
+        self.known().awaited = awaited;
+    }
+
+    pub(super) async fn notified(&self) {
+        self.0.notify.notified().await;
+    }
+
+    fn known(&self) -> MutexGuard<'_, Known> {
+        self.0.known.lock().expect("no code panics while it holds them")
+    }
+}

@@ -1,0 +1,95 @@
+//! What ends a host's way off before it is off: a refusal of the safety check, or 20 minutes of
+//! waiting.
+//!
+//! Either leaves one record in the journal, with its cause and when the next try begins: a refusal
+//! that rests on the members' reports stands for a while, because each report runs dozens of
+//! commands on its host. A person's command, or a change of what the refusal rests on, comes
+//! sooner. What was refused at once is simply judged again in the next turn.
+//!
+//! **Does not know:** how the safety check decides.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::block_log;
+use spot_model::{HostName, Observation};
+use spot_gate::Ruling;
+use spot_planner::ledger::{Declined, Entry, Ledger};
+use spot_planner::plan::Plan;
+use spot_planner::plan::grounds;
+use spot_planner::reasons::{Blocked, blocked};
+use spot_model::request::{Move, Request};
+use spot_messages::{BlockCode, about, advice};
+
+/// The HA manager's watchdog alone can delay a power-off by ten minutes.
+const PATIENCE: Duration = Duration::from_secs(1200);
+/// For this long after a refusal its cause may be removed at any moment, and its host goes off soon
+/// after that.
+const RESOLVED_WITHIN: Duration = Duration::from_secs(900);
+
+#[derive(Default)]
+pub(super) struct Sleeps {
+    /// Since when each host has only been waiting.
+    waits: BTreeMap<HostName, Timestamp>,
+}
+
+impl Sleeps {
+    /// Takes the hosts off their course whose way off ends in this turn, and returns their records.
+    pub fn judge(
+        &mut self,
+        plan: &mut Plan,
+        ruling: &Ruling,
+        (seen, ledger): (&Observation, &Ledger),
+        now: Timestamp,
+    ) -> Vec<Entry> {
+        let mut waits = std::mem::take(&mut plan.waits);
+        let mut ended: BTreeMap<HostName, Blocked> = BTreeMap::new();
+        for refusal in &ruling.refusals {
+            let Request::PowerOff { host } = &refusal.request else { continue };
+            let blocked = block_log::blocked(refusal);
+            let why = if refusal.waiting { contradicted(blocked) } else { blocked };
+            let ends = !refusal.waiting && refusal.costly;
+            if ends { &mut ended } else { &mut waits }.insert(host.clone(), why);
+        }
+        // An answer that is missing or read anew in between ends no waiting.
+        let asks = |host: &HostName| !seen.whole() || plan.awaits(&Move::Rest(host.clone()));
+        self.waits.retain(|host, _| waits.contains_key(host) || asks(host));
+        for (host, blocked) in waits {
+            let since = *self.waits.entry(host.clone()).or_insert(now);
+            let down = ledger.stopped_for_power_off(&host).is_some();
+            let in_vain = || blocked!("rest_in_vain", host, why = blocked.sentence);
+            if now >= since + PATIENCE && (down || blocked.code == BlockCode::Evidence) {
+                ended.insert(host.clone(), if down { in_vain() } else { blocked });
+            }
+        }
+        self.waits.retain(|host, _| !ended.contains_key(host));
+        let end = |(host, blocked): (HostName, Blocked)| {
+            plan.courses.sleeping.remove(&host);
+            // Guests that start again would change what the refusal rests on.
+            let alone = ledger.stopped_for_power_off(&host).is_none();
+            let declined = Declined {
+                code: blocked.code,
+                why: blocked.sentence,
+                remedy: blocked.remedy,
+                rests_on: alone.then(|| grounds(&host, seen, ledger)),
+                ..Declined::after(ledger.host(&host).declined.as_ref(), now)
+            };
+            Entry::SleepDeclined { host, declined }
+        };
+        ended.into_iter().map(end).collect()
+    }
+
+    /// Whether a host was refused so recently that the cause may be removed at any moment.
+    pub fn fresh(ledger: &Ledger, now: Timestamp) -> bool {
+        let mut declined = ledger.hosts.values().filter_map(|record| record.declined.as_ref());
+        declined.any(|declined| now < declined.since + RESOLVED_WITHIN)
+    }
+}
+
+/// What is wrong if the needed answers never match the observation.
+fn contradicted(refused: Blocked) -> Blocked {
+    let (sentence, remedy) = advice!(REFUSALS, "never_fits", length = about(PATIENCE));
+    Blocked { code: BlockCode::Evidence, sentence, remedy: remedy.into(), ..refused }
+}

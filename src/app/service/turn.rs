@@ -1,0 +1,221 @@
+//! The steps of a turn: what was observed, what follows from it, and what is
+//! requested.
+//!
+//! They have the order of [`Service::turn`]. Each step journals its result before the next one uses
+//! it; the first write that fails ends the turn.
+//!
+//! **Does not know:** how a turn begins or is shown.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::bounds::bounds;
+use super::pace::{LIVELY, PATIENT, QUIET};
+use super::{Service, block_log, timekeeping};
+use spot_model::{Moment, Observation, Question};
+use crate::service::execute;
+use spot_gate::{Cleared, Ruling};
+use crate::journal::Fault;
+use spot_planner::ledger::Entry;
+use spot_planner::plan::{self, Plan};
+use spot_policy::Policy;
+use spot_policy::votes::{NeverOff, Votes, never_off};
+use spot_planner::reasons::{Blocked, blocked};
+use spot_planner::detect;
+use spot_model::request::{Move, Request};
+use spot_backend::Site;
+
+/// After a clock fault longer than this, ends that were announced before it no longer apply.
+const SHORT_ABSENCE: Duration = Duration::from_secs(600);
+
+/// The plan of a turn, and how soon the next one is due.
+#[derive(Default)]
+pub(super) struct TurnResult {
+    pub plan: Plan,
+    /// The number of requests sent.
+    pub asked: usize,
+    /// The time until the next look.
+    pub pace: Duration,
+}
+
+impl<S: Site> Service<S> {
+    /// From the observation to the requests: take the news, plan, check, write down, carry out.
+    pub(super) async fn conclude(&mut self, seen: &Observation) -> Result<TurnResult, Fault> {
+        let now = self.site.now();
+        if !self.trusts_the_clock(seen, now)? {
+            return self.wait_for_the_clock(seen, now);
+        }
+        let changed = self.take_the_news(seen, now)?;
+        let Some(policy) = self.policy.as_ref().map(|in_force| in_force.policy.clone()) else {
+            return Ok(self.wait_for_a_policy(seen));
+        };
+        let mut plan = self.plan(&policy, seen, now)?;
+        let ruling = self.check(&policy, &plan, seen, now);
+        self.write_down(&policy, &mut plan, &ruling, seen, now)?;
+        let waiting = ruling.refusals.iter().any(|refusal| refusal.waiting);
+        let asked = self.carry_out(&mut plan, ruling.cleared).await?;
+        plan.restate(seen, self.store.ledger(), now.civil);
+        let anew = self.ask(&plan, ruling.questions, seen);
+        let pace = self.pace(&plan, seen, waiting);
+        // Work in progress waits for answers that have not been requested yet.
+        let at_once = anew && (pace == LIVELY || changed || asked > 0);
+        Ok(TurnResult { plan, asked, pace: if at_once { Duration::ZERO } else { pace } })
+    }
+
+    fn trusts_the_clock(&mut self, seen: &Observation, now: Moment) -> Result<bool, Fault> {
+        let clock = timekeeping::look(seen, &self.settings.here, self.store.ledger());
+        if clock.entry == Some(Entry::ClockSettled) {
+            self.announce_anew(now.civil);
+        }
+        self.store.note(now, clock.entry.as_slice())?;
+        Ok(clock.sound)
+    }
+
+    /// Journals what has changed since the last look, and returns whether anything has.
+    fn take_the_news(&mut self, seen: &Observation, now: Moment) -> Result<bool, Fault> {
+        self.store.live(now.civil)?;
+        let policy = self.policy.as_ref().map(|in_force| &*in_force.policy);
+        let news = detect::news(policy, self.store.ledger(), seen, now.civil, &mut self.before.ends);
+        self.store.note(seen.at, &news)?;
+        self.take_hours();
+        Ok(!news.is_empty())
+    }
+
+    fn wait_for_a_policy(&mut self, seen: &Observation) -> TurnResult {
+        self.questions = detect::questions(self.store.ledger(), seen);
+        TurnResult { pace: QUIET, ..TurnResult::default() }
+    }
+
+    /// Opens doors and plans. The blocks that only the service knows are added.
+    fn plan(
+        &mut self,
+        policy: &Arc<Policy>,
+        seen: &Observation,
+        now: Moment,
+    ) -> Result<Plan, Fault> {
+        let closed = self.open_doors(seen, now)?;
+        let mut plan = plan::plan(policy, seen, self.store.ledger(), now, &self.before);
+        let deaf = self.listen_error.borrow().as_ref().map(|why| blocked!("knock_deaf", why));
+        plan.blocked.extend(
+            closed.values().cloned().chain(self.never_off_together(policy, now)).chain(deaf),
+        );
+        plan.closed_doors = closed;
+        self.signals.wait_for(std::mem::take(&mut plan.awaited));
+        if *self.watched_macs.borrow() != plan.watched_macs {
+            self.watched_macs.send_replace(plan.watched_macs.clone());
+        }
+        Ok(plan)
+    }
+
+    /// Has the gate judge every planned request, together with everything in flight.
+    fn check(&self, policy: &Policy, plan: &Plan, seen: &Observation, now: Moment) -> Ruling {
+        let ledger = self.store.ledger();
+        let planned = plan.moves.iter().flat_map(|one| {
+            one.requests.iter().map(|request| (one.purpose.clone(), request.clone()))
+        });
+        let requests: Vec<(Move, Request)> = planned.collect();
+        let under_way: Vec<_> = ledger.undertakings.values().collect();
+        spot_gate::check(
+            &requests,
+            &under_way,
+            seen,
+            &bounds(policy, seen, ledger, &self.settings, now.civil),
+        )
+    }
+
+    /// Journals what the plan and the safety check have decided.
+    fn write_down(
+        &mut self,
+        policy: &Policy,
+        plan: &mut Plan,
+        ruling: &Ruling,
+        seen: &Observation,
+        now: Moment,
+    ) -> Result<(), Fault> {
+        self.before.ends.clone_from(&plan.ends);
+        self.before.pool.clone_from(&plan.pool);
+        let ledger = self.store.ledger();
+        let declined = self.sleeps.judge(plan, ruling, (seen, ledger), now.civil);
+        plan.blocked.extend(block_log::refusals(plan, &ruling.refusals, ledger, now.civil));
+        let mut entries = std::mem::take(&mut plan.entries);
+        entries.extend(declined);
+        entries.extend(self.energy.count(
+            (policy, plan),
+            (seen, ledger),
+            self.settings.price.as_ref(),
+            now,
+        ));
+        entries.extend(block_log::changes(plan, &ruling.refusals, ledger, seen.whole(), now.civil));
+        self.store.note(now, &entries)
+    }
+
+    /// Sends the cleared requests, and returns how many there were.
+    async fn carry_out(&mut self, plan: &mut Plan, cleared: Vec<Cleared>) -> Result<usize, Fault> {
+        let because: BTreeMap<Move, String> =
+            plan.moves.iter().map(|one| (one.purpose.clone(), one.because.clone())).collect();
+        let asked = cleared.len();
+        execute::advance(cleared, &because, &mut self.store, &self.site).await?;
+        // In a dry run, and if the gate refuses them, packets do not shorten the interval.
+        if let Some(at) = plan.next_packets.filter(|_| asked > 0) {
+            plan.revisit(at);
+        }
+        Ok(asked)
+    }
+
+    /// Hosts that the policy allows to be off together but the votes never do. The search covers
+    /// months of windows, so it runs only when the policy or the votes change.
+    fn never_off_together(&mut self, policy: &Arc<Policy>, now: Moment) -> Vec<Blocked> {
+        let ledger = self.store.ledger();
+        // If the QDevice was never checked it may exist, and nothing is reported on a guess.
+        let (Some((_, hosts)), Some((_, device, _))) = (&ledger.votes, ledger.device) else {
+            return Vec::new();
+        };
+        let votes = Votes { hosts: hosts.clone(), device };
+        let known = self.never_off_together.as_ref();
+        if known.is_none_or(|(at, for_votes, _)| !Arc::ptr_eq(at, policy) || *for_votes != votes) {
+            let found = never_off(policy, &votes, now.civil);
+            let sentences = found.iter().map(NeverOff::sentence).collect();
+            self.never_off_together = Some((policy.clone(), votes, sentences));
+        }
+        let sentences = self.never_off_together.iter().flat_map(|(_, _, sentences)| sentences);
+        let blocked = |sentence: &String| blocked!("never_together", sentence);
+        sentences.map(blocked).collect()
+    }
+
+    pub(super) fn policy(&self) -> Option<&Policy> {
+        self.policy.as_ref().map(|in_force| &*in_force.policy)
+    }
+
+    /// Ends that were announced before a long clock fault no longer apply.
+    fn announce_anew(&mut self, now: Timestamp) {
+        let wrong = self.store.ledger().clock_stepped.map(|since| now.duration_since(since));
+        if wrong.is_some_and(|wrong| wrong.unsigned_abs() > SHORT_ABSENCE) {
+            for ends in self.before.ends.values_mut() {
+                (ends.at, ends.notice) = (None, None);
+            }
+        }
+    }
+
+    /// With a wrong clock nothing is decided or learned; the other machines are asked for their
+    /// time.
+    fn wait_for_the_clock(&mut self, seen: &Observation, now: Moment) -> Result<TurnResult, Fault> {
+        let unsure = Plan { blocked: vec![blocked!("clock_unsure")], ..Plan::default() };
+        let ledger = self.store.ledger();
+        let told = block_log::changes(&unsure, &[], ledger, false, now.civil);
+        self.store.note(now, &told)?;
+        self.questions = seen.members().into_iter().map(Question::Readiness).collect();
+        let concluded = self.display_only(seen);
+        Ok(TurnResult { plan: Plan { blocked: unsure.blocked, ..concluded.plan }, ..concluded })
+    }
+
+    /// The plan for display only, while the journal cannot be written.
+    pub(super) fn display_only(&self, seen: &Observation) -> TurnResult {
+        let ledger = self.store.ledger();
+        let plan = |policy| plan::plan(policy, seen, ledger, self.site.now(), &self.before);
+        let plan = self.policy().map(plan);
+        TurnResult { plan: plan.unwrap_or_default(), asked: 0, pace: PATIENT }
+    }
+}

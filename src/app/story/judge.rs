@@ -1,0 +1,179 @@
+//! Compares the outcome of a story with its expectations, never the sentences.
+//!
+//! **Does not know:** how the outcome came about.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use super::expect::{Count, Expectation, State, Subject};
+use super::format::Story;
+use super::record::Record;
+use super::truth::Row;
+use spot_model::request::Request;
+use spot_sim::Phase;
+use spot_sim::guests::Run;
+
+/// One expectation and its violations.
+#[derive(Clone, Debug)]
+pub struct Verdict {
+    pub expected: String,
+    /// Empty if it is met.
+    pub but: Vec<String>,
+}
+
+/// Applies to every story.
+const ALWAYS: &str =
+    "always: no guest lost or flapping, no quorum taken, nothing asked of a host that vanished";
+
+/// The verdict on each expectation, in the story's order, and at the end on the rules for all
+/// stories.
+pub fn judge(story: &Story, record: &Record) -> Vec<Verdict> {
+    let verdict = |expects: &Expectation| Verdict {
+        expected: expects.shown(&story.times),
+        but: record.against(expects, story),
+    };
+    let mut verdicts: Vec<Verdict> = story.expects.iter().map(verdict).collect();
+    let mut but = record.tally.promises_broken.clone();
+    if record.tally.guests_lost > 0 {
+        but.push(format!("guests lost: {}", record.tally.guests_lost));
+    }
+    verdicts.push(Verdict { expected: ALWAYS.into(), but });
+    verdicts
+}
+
+impl Record {
+    fn against(&self, expects: &Expectation, story: &Story) -> Vec<String> {
+        let Expectation { from, until, states, told, or_told, at_most, of } = expects;
+        let mut but = Vec::new();
+        for state in states {
+            if *or_told && self.is_told(&state.subject(), *from) {
+                continue;
+            }
+            let rows = self.truth.during(*from, *until);
+            if let Some(row) = rows.iter().find(|row| !holds(state, row)) {
+                let when = story.times.shown(row.at.max(*from));
+                but.push(format!("{when} {}", then(&state.subject(), row)));
+            }
+        }
+        for subject in told.iter().filter(|subject| !self.is_told(subject, *from)) {
+            but.push(format!("nothing is told of {subject}"));
+        }
+        for (count, most) in at_most {
+            let counted = self.count(*count, of, *from, *until);
+            if counted > *most {
+                but.push(format!("{counted} {count}"));
+            }
+        }
+        but
+    }
+
+    /// Whether the status, or a notice sent by then, showed the owner that something about it is
+    /// blocked or wrong.
+    fn is_told(&self, subject: &Subject, at: Duration) -> bool {
+        let subject = subject.to_string();
+        let shown = self.shown.iter().rfind(|(since, _)| *since <= at);
+        let mut notices = self.notices.iter().filter(|(sent, _)| *sent <= at);
+        shown.is_some_and(|(_, about)| about.contains(&subject))
+            || notices.any(|(_, about)| about.contains(&subject))
+    }
+
+    fn count(&self, what: Count, of: &BTreeSet<Subject>, from: Duration, until: Duration) -> u64 {
+        let within = |at: Duration| from <= at && at <= until;
+        let asked = |counts: fn(&Request) -> Option<Subject>| {
+            let asked = self.asked.iter().filter(|(at, _)| within(*at));
+            let subject = asked.filter_map(|(_, request)| counts(request));
+            subject.filter(|subject| of.is_empty() || of.contains(subject)).count()
+        };
+        let counted = match what {
+            Count::Moves => asked(moves),
+            Count::Shutdowns => asked(shuts_down),
+            Count::Starts => asked(starts),
+            Count::Notices => {
+                let of: Vec<String> = of.iter().map(Subject::to_string).collect();
+                let meant = |about: &BTreeSet<String>| {
+                    of.is_empty() || of.iter().any(|subject| about.contains(subject))
+                };
+                self.notices.iter().filter(|(at, about)| within(*at) && meant(about)).count()
+            }
+            Count::SecondsWithoutQuorum => {
+                let rows = self.truth.during(from, until);
+                let then = |row: Option<&Row>| row.map_or(0, |row| row.without_quorum.as_secs());
+                return then(rows.last()) - then(rows.first());
+            }
+        };
+        counted as u64
+    }
+}
+
+fn moves(request: &Request) -> Option<Subject> {
+    match request {
+        Request::Migrate { guest, .. } => Some(Subject::Guest(*guest)),
+        Request::Wake { .. }
+        | Request::Hibernate { .. }
+        | Request::ShutDownGuest { .. }
+        | Request::StartGuest { .. }
+        | Request::PowerOff { .. } => None,
+    }
+}
+
+fn starts(request: &Request) -> Option<Subject> {
+    let Request::StartGuest { guest, .. } = request else { return None };
+    Some(Subject::Guest(*guest))
+}
+
+fn shuts_down(request: &Request) -> Option<Subject> {
+    match request {
+        Request::ShutDownGuest { guest, .. } => Some(Subject::Guest(*guest)),
+        Request::PowerOff { host } => Some(Subject::Host(host.clone())),
+        Request::Wake { .. }
+        | Request::Migrate { .. }
+        | Request::Hibernate { .. }
+        | Request::StartGuest { .. } => None,
+    }
+}
+
+fn holds(state: &State, row: &Row) -> bool {
+    let phase = |name| row.hosts.iter().find(|(host, _)| host == name).map(|(_, phase)| *phase);
+    let guest = |vmid| row.guests.iter().find(|guest| guest.vmid == vmid);
+    let runs = |vmid| guest(vmid).filter(|guest| guest.run == Run::Running);
+    match state {
+        State::On(host) => phase(host).is_some_and(Phase::in_cluster),
+        State::Off(host) => phase(host) == Some(Phase::Off),
+        State::Running(vmid, on) => {
+            runs(*vmid).is_some_and(|guest| on.as_ref().is_none_or(|host| guest.host == *host))
+        }
+        State::Stopped(vmid) => runs(*vmid).is_none(),
+        State::Saved(vmid) => {
+            guest(*vmid).is_some_and(|guest| guest.run == Run::Stopped && guest.hibernated)
+        }
+    }
+}
+
+/// The actual state, for the report of a failed expectation.
+fn then(subject: &Subject, row: &Row) -> String {
+    match subject {
+        Subject::Host(name) => {
+            let phase = row.hosts.iter().find(|(host, _)| host == name).map(|(_, phase)| phase);
+            let phase = phase.map_or("gone", |phase| word(*phase));
+            format!("{name} is {phase}")
+        }
+        Subject::Guest(vmid) => match row.guests.iter().find(|guest| guest.vmid == *vmid) {
+            Some(guest) => {
+                let saved = if guest.hibernated { " (saved)" } else { "" };
+                format!("{vmid} is {}{saved} on {}", guest.run.word(), guest.host)
+            }
+            None => format!("{vmid} is gone"),
+        },
+    }
+}
+
+fn word(phase: Phase) -> &'static str {
+    match phase {
+        Phase::Off => "off",
+        Phase::Firmware | Phase::Kernel => "starting",
+        Phase::Joined | Phase::Up => "on",
+        Phase::Stopping | Phase::Closing | Phase::Unmounting => "shutting down",
+        Phase::Hung => "stuck in its shutdown",
+        Phase::Dead => "crashed",
+    }
+}

@@ -1,0 +1,465 @@
+//! Plays the events of a [`Home`]: the simulated cluster in memory, the real client and service,
+//! and a clock that leaps from one deadline to the next.
+//!
+//! The [`Hooks`] observe the run: they receive every call, request and turn, and can stop the
+//! service in the middle of a turn, as a crash would.
+//!
+//! **Does not know:** the expected outcome.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use tokio::sync::oneshot;
+
+use super::machines::beside;
+use super::truth::Truth;
+use spot_model::{HostName, Knock, Moment, Observation, Question, Reading, Values};
+use spot_model::{Here, Mode};
+use crate::journal::{Journal, JournalStore};
+use spot_planner::ledger::Entry;
+use crate::io::machines::Beside;
+use spot_policy::Policy;
+use spot_pve::{Endpoint, Endpoints, Live};
+use spot_model::request::{Answered, Request};
+use crate::service::{Ask, Asked, Asking, Inbox, PolicyNews, Service, Settings, TurnReport};
+use spot_sim::{LeapClock, MemoryLink, MemoryTransport, MemoryWaker, Shared, World};
+use spot_backend::{Call, Clock, Fault, Reply, Site, Transport};
+
+/// systemd restarts a service that crashed in the middle of a turn after this time.
+const STARTED_AGAIN_AFTER: Duration = Duration::from_secs(5);
+/// No run needs more turns per hour; one that does is in an endless loop.
+const TURNS_AN_HOUR_AT_MOST: usize = 3_000;
+
+/// The sender of wake-up packets: a phone.
+const SENDER: &str = "192.168.1.40";
+
+/// If the service waits this long after a turn, nothing was in progress.
+const QUIET: Duration = Duration::from_secs(29);
+/// After this long without an event, further turns would find nothing new.
+const CALM: Duration = Duration::from_secs(300);
+
+/// The input of a run: a simulated cluster, its policy, and the requests to the service.
+pub struct Home {
+    pub name: String,
+    pub world: World,
+    /// The journal's entries before the first start of the service.
+    pub standing: Vec<Entry>,
+    pub policy: PolicyNews,
+    pub mode: Mode,
+    pub here: Here,
+    /// Doors of `spot.yaml`, by name.
+    pub doors: BTreeMap<String, spot_model::Door>,
+    /// Signals of `spot.yaml`: the value of each source, `None` if it cannot be read.
+    pub signals: BTreeMap<String, Option<Values>>,
+    pub lasts: Duration,
+    /// In order of time.
+    pub events: Vec<(Duration, Event)>,
+    /// Records the state of the simulated cluster, if the caller needs it.
+    pub truth: Option<Arc<Mutex<Truth>>>,
+}
+
+/// An event that affects the service.
+#[derive(Clone)]
+pub enum Event {
+    Asked {
+        ask: Ask,
+        by: String,
+        confirmed: bool,
+    },
+    /// One request at the door with this name.
+    Visit(String),
+    /// The value of a signal from now on; `None` if it cannot be read.
+    Signal(String, Option<Values>),
+    /// The service is killed, and started again after this time.
+    Down {
+        lasting: Duration,
+    },
+    /// The owner pushes another policy.
+    Policy(PolicyNews),
+    /// Any other change to the stage.
+    Else(Rc<dyn Fn(&Stage)>),
+}
+
+/// The simulated cluster and its clock during a run.
+pub struct Stage {
+    pub world: Shared,
+    pub clock: LeapClock,
+    pub start: Timestamp,
+}
+
+/// Observes the service's calls and turns, and can interfere with them.
+pub trait Hooks: 'static {
+    /// Opens the journal for the next start of the service.
+    fn journal(&self, before: Option<JournalStore>) -> JournalStore {
+        match before {
+            Some(store) => store.reopened(),
+            None => Journal::in_memory("home", "story"),
+        }
+        .expect("memory takes a journal")
+    }
+
+    /// Called before each API call.
+    fn sends(&self, _call: &Call) {}
+
+    /// Called for each request; `asked` sends it and returns the answer.
+    fn asks(
+        &self,
+        _request: &Request,
+        asked: impl Future<Output = Answered>,
+    ) -> impl Future<Output = Answered> {
+        asked
+    }
+
+    /// Completes when the service must stop in the middle of its turn.
+    fn stops(&self) -> impl Future<Output = ()> {
+        std::future::pending()
+    }
+
+    /// How far apart turns may be while nothing happens; `None` keeps the service's own interval.
+    fn turn_interval(&self) -> Option<Duration> {
+        None
+    }
+
+    /// Called before each turn, with the requests that it will handle.
+    fn begins(&self, _stage: &Stage, _asks: &[Asking]) {}
+
+    /// Called with the answer to each request.
+    fn says(&self, _stage: &Stage, _by: &str, _ask: &Ask, _said: &Asked) {}
+
+    /// Called after each turn. Returns when the run ends, which is `lasts` by default.
+    fn turned(&self, _stage: &Stage, _turn: &Turn<'_>, lasts: Duration) -> Duration {
+        lasts
+    }
+}
+
+/// A completed turn, as [`Hooks::turned`] gets it.
+pub struct Turn<'t> {
+    /// When it began.
+    pub at: Duration,
+    pub report: &'t TurnReport,
+    pub store: &'t JournalStore,
+    /// Whether further events follow.
+    pub more_to_come: bool,
+}
+
+/// Runs the future on this thread, with no other task beside it.
+pub fn alone<T>(played: impl Future<Output = T>) -> T {
+    let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
+    tokio::task::LocalSet::new().block_on(&runtime, played)
+}
+
+/// Plays `home` to the end.
+pub async fn play<K: Hooks>(home: Home, hooks: &Rc<K>) -> Stage {
+    let Home { name, world, standing, policy, mode, here, doors, signals, lasts, .. } = home;
+    let (mut events, truth) = (home.events, home.truth);
+    let stage = Stage::new(world, truth);
+    let settings = Settings { cluster: "home".into(), mode, here, price: None };
+    events.reverse();
+    let (stirred, changes) = (Duration::ZERO, 0);
+    let (in_force, open) = (None, BTreeSet::new());
+    let mut played = Played {
+        name,
+        settings,
+        doors,
+        signals,
+        policy,
+        in_force,
+        open,
+        lasts,
+        events,
+        stirred,
+        changes,
+    };
+    stage.world().has_news();
+    let mut store = hooks.journal(None);
+    store.note(stage.clock.now(), &standing).expect("the journal takes what stands");
+    while let Some((until, before)) = played.live(&stage, hooks, store).await {
+        drop(stage.clock.rest_until(until, stage.clock.working()).await);
+        store = hooks.journal(Some(before));
+    }
+    stage
+}
+
+/// The rest of a run.
+struct Played {
+    name: String,
+    settings: Settings,
+    doors: BTreeMap<String, spot_model::Door>,
+    signals: BTreeMap<String, Option<Values>>,
+    policy: PolicyNews,
+    /// The last valid policy, and the windows that were open in the last turn.
+    in_force: Option<Box<Policy>>,
+    open: BTreeSet<(HostName, Timestamp)>,
+    lasts: Duration,
+    /// In reverse order: the next event is the last item.
+    events: Vec<(Duration, Event)>,
+    /// When something last happened, and the simulated cluster's event counter at that time.
+    stirred: Duration,
+    changes: u64,
+}
+
+/// A request that waits for its answer.
+struct Waiting {
+    by: String,
+    ask: Ask,
+    answer: oneshot::Receiver<Asked>,
+}
+
+impl Played {
+    /// Runs the service until it stops. Returns when it starts again, and its journal; `None` at
+    /// the end of the run.
+    async fn live<K: Hooks>(
+        &mut self,
+        stage: &Stage,
+        hooks: &Rc<K>,
+        store: JournalStore,
+    ) -> Option<(Duration, JournalStore)> {
+        let mut service = Service::new(stage.site(hooks), store, self.settings.clone());
+        service.set_doors(&self.doors);
+        let readings = service.signals();
+        readings.name(self.signals.keys());
+        let mut inbox = Inbox { policy: Some(self.policy.clone()), ..Inbox::default() };
+        let mut waiting: Vec<Waiting> = Vec::new();
+        // Packets sent while the service was down are lost.
+        drop(stage.world().heard());
+        let hours = usize::try_from(self.lasts.as_secs() / 3600 + 1).expect("some hours");
+        for _ in 0..hours * TURNS_AN_HOUR_AT_MOST {
+            let at = stage.clock.now().monotonic;
+            let mut has_news = self.windows_change(stage.clock.now().civil);
+            while let Some((_, event)) = self.events.pop_if(|(after, _)| *after <= at) {
+                has_news = true;
+                match event {
+                    Event::Asked { ask, by, confirmed } => {
+                        let (said, answer) = oneshot::channel();
+                        waiting.push(Waiting { by: by.clone(), ask: ask.clone(), answer });
+                        inbox.asks.push(Asking { ask, by, confirmed, answer: Some(said) });
+                    }
+                    Event::Signal(name, value) => drop(self.signals.insert(name, value)),
+                    Event::Visit(door) => drop(inbox.visits.insert(door)),
+                    Event::Policy(news) => {
+                        self.policy = news.clone();
+                        inbox.policy = Some(news);
+                    }
+                    Event::Down { lasting } => {
+                        let mut store = service.into_parts().1;
+                        // The skipped quiet turns would have recorded that the service was alive.
+                        store.live(stage.clock.now().civil).expect("memory can be written");
+                        return Some((at + lasting, store));
+                    }
+                    Event::Else(act) => act(stage),
+                }
+            }
+            // The simulated cluster cannot see them.
+            if has_news {
+                stage.world().has_news();
+            }
+            inbox.knocks = stage.heard();
+            for (name, value) in &self.signals {
+                let value = value.clone().ok_or_else(|| "the source does not answer".to_owned());
+                readings.note(name, Reading { at: stage.clock.now().civil, value });
+            }
+            hooks.begins(stage, &inbox.asks);
+            let report = tokio::select! {
+                biased;
+                () = hooks.stops() => None,
+                report = service.turn(std::mem::take(&mut inbox)) => Some(report),
+            };
+            let Some(report) = report else {
+                let again = stage.clock.now().monotonic + STARTED_AGAIN_AFTER;
+                return Some((again, service.into_parts().1));
+            };
+            waiting.retain_mut(|one| match one.answer.try_recv() {
+                Ok(said) => {
+                    hooks.says(stage, &one.by, &one.ask, &said);
+                    false
+                }
+                Err(oneshot::error::TryRecvError::Empty) => true,
+                Err(oneshot::error::TryRecvError::Closed) => false,
+            });
+            let more_to_come = !self.events.is_empty();
+            let turn = Turn { at, report: &report, store: service.store(), more_to_come };
+            self.lasts = hooks.turned(stage, &turn, self.lasts);
+            if at >= self.lasts {
+                return None;
+            }
+            self.rest(stage, service.site(), &report, hooks.turn_interval()).await;
+        }
+        panic!("{} goes round in a circle", self.name);
+    }
+
+    /// Whether a window of the policy in force has opened or closed since the last turn.
+    fn windows_change(&mut self, now: Timestamp) -> bool {
+        if let PolicyNews::Valid { policy, .. } | PolicyNews::Remembered { policy, .. } =
+            &self.policy
+            && self.in_force.as_ref().is_none_or(|known| known != policy)
+        {
+            self.in_force = Some(policy.clone());
+        }
+        let Some(policy) = &self.in_force else { return false };
+        let open = policy.hosts().keys().flat_map(|host| {
+            let open = policy.scheduled(host, now, &[]);
+            open.map(move |window| (host.clone(), window.opening.opens))
+        });
+        let rules = policy.guest_rules().iter().filter_map(|rule| rule.window_at(now).0);
+        let open = open.chain(rules.map(|window| (HostName::from(""), window.opens))).collect();
+        std::mem::replace(&mut self.open, open) != self.open
+    }
+
+    /// Waits until the next turn is due. With `turn_interval` it also skips turns that would repeat
+    /// the last one: nothing has happened for long, and no work is due.
+    async fn rest(
+        &mut self,
+        stage: &Stage,
+        site: &impl Site,
+        report: &TurnReport,
+        turn_interval: Option<Duration>,
+    ) {
+        let began = stage.clock.now();
+        let next = self.events.last().map_or(self.lasts, |(after, _)| *after).min(self.lasts);
+        let wait = |until: Duration| {
+            let now = stage.clock.now();
+            site.wait_until(now.plus(until.saturating_sub(now.monotonic)))
+        };
+        let until = report.revisit.monotonic.min(next);
+        // Turns with work in progress are not skipped: after a leap, every answer would be
+        // outdated.
+        let planned = !report.picture.plan.moves.is_empty();
+        if planned || !report.entries.is_empty() || until < began.monotonic + QUIET {
+            self.stirred = began.monotonic;
+        }
+        wait(until).await;
+        let Some(stride) = turn_interval else { return };
+        let edge = report.picture.plan.revisit_at.map(|edge| edge.duration_since(began.civil));
+        let edge = edge.map_or(stride, |left| Duration::try_from(left).unwrap_or_default());
+        let latest = (began.monotonic + edge.min(stride)).min(next);
+        loop {
+            let (now, changes) = (stage.clock.now().monotonic, stage.world().changes());
+            if std::mem::replace(&mut self.changes, changes) != changes {
+                self.stirred = now;
+            }
+            if now < self.stirred + CALM || now + QUIET > latest {
+                return;
+            }
+            wait(now + QUIET).await;
+            // An answer has arrived that the next turn needs.
+            if stage.clock.now().monotonic < now + QUIET {
+                return;
+            }
+        }
+    }
+}
+
+impl Stage {
+    /// A stage whose clock advances the simulated cluster.
+    fn new(world: World, truth: Option<Arc<Mutex<Truth>>>) -> Stage {
+        let start = world.now();
+        let clock = LeapClock::new(start);
+        let Some(truth) = truth else {
+            return Stage { world: world.share(&clock), clock, start };
+        };
+        let world = Arc::new(Mutex::new(world));
+        let moved = world.clone();
+        clock.on_leap(move |at| {
+            let mut world = moved.lock().expect("no code panics while it holds the world");
+            let mut truth = truth.lock().expect("no code panics while it holds the truth");
+            truth.look(&world, start);
+            // One event at a time, because a state may change twice on the way.
+            while let Some(next) = world.next_event_at().filter(|next| *next < at) {
+                world.advance_to(next);
+                truth.look(&world, start);
+            }
+            world.advance_to(at);
+            truth.look(&world, start);
+            world.wall()
+        });
+        Stage { world, clock, start }
+    }
+
+    pub fn world(&self) -> MutexGuard<'_, World> {
+        self.world.lock().expect("nothing is played on after a panic")
+    }
+
+    /// Wake-up packets sent since the last turn.
+    fn heard(&self) -> Vec<Knock> {
+        let at = self.clock.now().civil;
+        let knock = |mac| Knock { mac, from: SENDER.into(), from_here: false, at };
+        self.world().heard().into_iter().map(knock).collect()
+    }
+
+    /// The API addresses: every host has its own.
+    pub fn endpoints(&self) -> Endpoints {
+        let world = self.world();
+        let endpoint = |host: &spot_sim::power::Host| {
+            let endpoint = Endpoint { node: host.node.clone(), addressed: true, fixed: true };
+            (host.name.clone(), endpoint)
+        };
+        let hosts: BTreeMap<HostName, Endpoint> = world.hosts().map(endpoint).collect();
+        let prefer = hosts.keys().next().cloned().into_iter().collect();
+        let token = world.first_token().expect("a world has a token").0.to_owned();
+        Endpoints { hosts, prefer, token }
+    }
+
+    /// Access to the simulated cluster that the hooks do not observe.
+    pub fn transport(&self) -> MemoryTransport<LeapClock> {
+        MemoryTransport::new(self.world.clone(), self.clock.clone())
+    }
+
+    pub fn waker(&self) -> MemoryWaker {
+        MemoryWaker::new(self.world.clone())
+    }
+
+    fn site<K: Hooks>(&self, hooks: &Rc<K>) -> ObservedSite<K> {
+        let transport = ObservedTransport { below: self.transport(), hooks: hooks.clone() };
+        let live = Live::new(transport, self.waker(), self.clock.clone(), self.endpoints());
+        ObservedSite { live: beside(live, &self.world), hooks: hooks.clone() }
+    }
+}
+
+/// The service's access to the simulated cluster, observed by the hooks.
+struct ObservedSite<K> {
+    live: Beside<Live<ObservedTransport<K>, MemoryWaker, LeapClock>, MemoryLink>,
+    hooks: Rc<K>,
+}
+
+impl<K: Hooks> Site for ObservedSite<K> {
+    fn now(&self) -> Moment {
+        self.live.now()
+    }
+
+    async fn wait_until(&self, at: Moment) {
+        self.live.wait_until(at).await;
+    }
+
+    fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>) {
+        self.live.name_nodes(nodes);
+    }
+
+    async fn observe(&mut self, questions: &[Question]) -> Observation {
+        self.live.observe(questions).await
+    }
+
+    async fn perform(&self, request: &Request) -> Answered {
+        self.hooks.asks(request, self.live.perform(request)).await
+    }
+}
+
+struct ObservedTransport<K> {
+    below: MemoryTransport<LeapClock>,
+    hooks: Rc<K>,
+}
+
+impl<K> Clone for ObservedTransport<K> {
+    fn clone(&self) -> ObservedTransport<K> {
+        ObservedTransport { below: self.below.clone(), hooks: self.hooks.clone() }
+    }
+}
+
+impl<K: Hooks> Transport for ObservedTransport<K> {
+    async fn send(&self, call: Call) -> Result<Reply, Fault> {
+        self.hooks.sends(&call);
+        self.below.send(call).await
+    }
+}

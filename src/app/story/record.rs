@@ -1,0 +1,192 @@
+//! Records a story while it is played: the journal's lines, the answers to requests, the requests
+//! of `spot`, and what its owner could read in the status and in notices.
+//!
+//! **Does not know:** whether the outcome is right.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
+use std::rc::Rc;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use jiff::tz::TimeZone;
+
+use super::format::Story;
+use super::play::{self, Home, Hooks, Stage, Turn};
+use super::truth::Truth;
+use crate::journal::{JournalStore, Kept};
+use crate::notify::{Outbox, Severity};
+use spot_model::request::{Answered, Request};
+use crate::service::{Ask, Asked, Asking, shown_entry};
+use spot_sim::{LoggedEvent, Tally};
+use spot_backend::{Call, Clock};
+use spot_planner::status::{EntryShown, HoldShown, ReasonShown, Status};
+
+/// The interval of turns while nothing happens: ten times as long as in real use, with the same
+/// outcome in every story.
+pub const STRIDE: Duration = Duration::from_secs(300);
+
+/// One line of the log, with its true time.
+#[derive(Clone, Debug)]
+pub struct Line {
+    pub at: Duration,
+    /// `None` for an event in the home.
+    pub entry: Option<EntryShown>,
+    pub who: String,
+    pub what: String,
+}
+
+/// The result of playing a story.
+pub struct Record {
+    /// In order of time.
+    pub lines: Vec<Line>,
+    pub tally: Tally,
+    pub(super) truth: Truth,
+    /// Requests to the cluster, and when they were sent.
+    pub(super) asked: Vec<(Duration, Request)>,
+    /// The hosts and guests that the status showed as blocked or wrong, from each time on.
+    pub(super) shown: Vec<(Duration, BTreeSet<String>)>,
+    /// Notices of severity warning or higher, with the hosts and guests that they concern.
+    pub(super) notices: Vec<(Duration, BTreeSet<String>)>,
+}
+
+/// Plays the story once.
+pub async fn record(story: &Story) -> Record {
+    record_beside(story, &Rc::new(NoHooks)).await.0
+}
+
+/// The same with a further observer.
+pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Record, Stage) {
+    let notes = Rc::new(Notes {
+        other: other.clone(),
+        outbox: RefCell::new(Outbox::for_all(Severity::Warning, TimeZone::UTC)),
+        lines: RefCell::default(),
+        asked: RefCell::default(),
+        shown: RefCell::default(),
+        notices: RefCell::default(),
+        now: Cell::default(),
+    });
+    let truth = Arc::new(Mutex::new(Truth::default()));
+    let home = Home { truth: Some(truth.clone()), ..story.home() };
+    let stage = play::play(home, &notes).await;
+    let events = |one: &LoggedEvent| Line {
+        at: Duration::try_from(one.at.duration_since(stage.start)).unwrap_or_default(),
+        entry: None,
+        who: one.who.clone(),
+        what: one.what.clone(),
+    };
+    let mut lines: Vec<Line> = stage.world().story().iter().map(events).collect();
+    lines.extend(notes.lines.take());
+    lines.sort_by_key(|line| line.at);
+    let truth = std::mem::take(&mut *truth.lock().expect("nothing is played any more"));
+    let record = Record {
+        lines,
+        tally: stage.world().tally(),
+        truth,
+        asked: notes.asked.take(),
+        shown: notes.shown.take(),
+        notices: notes.notices.take(),
+    };
+    (record, stage)
+}
+
+/// Observes nothing, and so allows quiet turns to be skipped.
+struct NoHooks;
+
+impl Hooks for NoHooks {
+    fn turn_interval(&self) -> Option<Duration> {
+        Some(STRIDE)
+    }
+}
+
+struct Notes<K> {
+    /// The further observer.
+    other: Rc<K>,
+    outbox: RefCell<Outbox>,
+    lines: RefCell<Vec<Line>>,
+    asked: RefCell<Vec<(Duration, Request)>>,
+    shown: RefCell<Vec<(Duration, BTreeSet<String>)>>,
+    notices: RefCell<Vec<(Duration, BTreeSet<String>)>>,
+    /// When the current turn began.
+    now: Cell<Duration>,
+}
+
+impl<K: Hooks> Hooks for Notes<K> {
+    fn journal(&self, before: Option<JournalStore>) -> JournalStore {
+        self.other.journal(before)
+    }
+
+    fn turn_interval(&self) -> Option<Duration> {
+        self.other.turn_interval()
+    }
+
+    fn sends(&self, call: &Call) {
+        self.other.sends(call);
+    }
+
+    async fn asks(&self, request: &Request, asked: impl Future<Output = Answered>) -> Answered {
+        let leaves = async {
+            self.asked.borrow_mut().push((self.now.get(), request.clone()));
+            asked.await
+        };
+        self.other.asks(request, leaves).await
+    }
+
+    async fn stops(&self) {
+        self.other.stops().await;
+    }
+
+    fn begins(&self, stage: &Stage, asks: &[Asking]) {
+        self.now.set(stage.clock.now().monotonic);
+        self.other.begins(stage, asks);
+    }
+
+    fn says(&self, stage: &Stage, by: &str, ask: &Ask, said: &Asked) {
+        self.other.says(stage, by, ask, said);
+        let said = match said {
+            Asked::Taken { .. } | Asked::Shown { .. } => return,
+            Asked::Refused { sentence, remedy } => format!("refused: {sentence}; {remedy}"),
+            Asked::Confirm { sentence } => format!("not confirmed: {sentence}"),
+        };
+        let wanted = serde_json::to_value(ask).expect("an ask has a form");
+        let wanted = wanted["want"].as_str().unwrap_or_default();
+        let what = format!("`{wanted}` {said}");
+        let at = self.now.get();
+        self.lines.borrow_mut().push(Line { at, entry: None, who: by.to_owned(), what });
+    }
+
+    fn turned(&self, stage: &Stage, turn: &Turn<'_>, lasts: Duration) -> Duration {
+        let line = |kept: &Kept| {
+            let entry = shown_entry(kept);
+            let (who, what) = (entry.who.to_string(), entry.sentence.clone());
+            Line { at: kept.monotonic, entry: Some(entry), who, what }
+        };
+        self.lines.borrow_mut().extend(turn.report.entries.iter().map(line));
+        let status = turn.report.status();
+        let about = problems(status);
+        let mut shown = self.shown.borrow_mut();
+        if shown.last().is_none_or(|(_, last)| *last != about) {
+            shown.push((turn.at, about));
+        }
+        let told = self.outbox.borrow_mut().contents(status).into_iter().filter(|one| !one.over);
+        self.notices.borrow_mut().extend(told.map(|one| (turn.at, one.about)));
+        self.other.turned(stage, turn, lasts)
+    }
+}
+
+/// The hosts and guests that `spot status` shows as blocked or wrong.
+fn problems(status: &Status) -> BTreeSet<String> {
+    let mut about = BTreeSet::new();
+    let mut blocked = |hold: &HoldShown| {
+        about.extend(hold.host.iter().map(ToString::to_string));
+        about.extend(hold.guest.iter().map(ToString::to_string));
+    };
+    status.holds.iter().for_each(&mut blocked);
+    for host in &status.hosts {
+        host.holds.iter().for_each(&mut blocked);
+    }
+    let strange = |reason: &ReasonShown| !reason.code.ordinary();
+    let strange = status.hosts.iter().filter(|host| host.reasons.iter().any(strange));
+    about.extend(strange.map(|host| host.name.to_string()));
+    about
+}

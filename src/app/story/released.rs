@@ -1,0 +1,152 @@
+//! Reopens the journal that release 0.1.0 left (`tests/journal-2`) beside its policy and cluster:
+//! every lease, pause, drain, freeze and door must still be in force.
+//!
+//! **Does not know:** how the journal keeps them; its own tests do.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+use std::time::Duration;
+
+use serde::Serialize;
+
+use super::play::{self, Home, Hooks, Stage, Turn};
+use spot_model::{Behind, Door, Vmid};
+use spot_model::{Here, Mode};
+use crate::journal::{Journal, JournalStore};
+use spot_planner::ledger::Ledger;
+use spot_policy::text::{self, PolicyFile};
+use crate::service::PolicyNews;
+use spot_sim::World;
+use spot_planner::status::Status;
+
+/// What was in force when the journal ended, and must be again.
+const IN_FORCE: [&str; 30] = [
+    "host1 is awake: always_on",
+    "host2 is awake: lease_awake",
+    "host2 awake for anna until 2030-12-01T12:00:00Z: a long render",
+    "host2 awake for ben until 2030-11-01T12:00:00Z",
+    "host3 is awake: lease_awake",
+    "host3 awake for anna until 2030-10-01T12:00:00Z, guest 203",
+    "host4 is resting: lease_rest",
+    "host4 rest for ben until 2030-09-01T12:00:00Z",
+    "host5 is awake: emptying",
+    "host5 is drained",
+    "host6 is awake: frozen",
+    "host6 is frozen",
+    "host7 is resting: nothing",
+    "host8 is awake: knock",
+    "host8 awake for 127.0.0.1 until 2030-11-03T06:05:14.83966245Z, guest 208: games",
+    "host9 is awake: door",
+    "host10 is awake: signal",
+    "host11 is awake: pressure",
+    "host12 is awake: window",
+    "host13 is resting: nothing",
+    "host14 is resting: shut_by_hand",
+    "guest 204 will be started again: shut_down",
+    "guest 215 will be started again: hibernated",
+    "door chat is open: guest 209 on host9",
+    "ledger: host2 has 2 leases",
+    "ledger: host4 pauses for ben",
+    "ledger: host5 is drained",
+    "ledger: host6 is frozen",
+    "ledger: guest 204 should run",
+    "ledger: guest 215 should run",
+];
+
+/// Opens the journal, and keeps the last status and ledger.
+struct Reopened {
+    journal: PathBuf,
+    last: RefCell<Option<(Status, Ledger)>>,
+}
+
+impl Hooks for Reopened {
+    fn journal(&self, _before: Option<JournalStore>) -> JournalStore {
+        Journal::open(&self.journal, "home", "outside").expect("the journal opens")
+    }
+
+    fn turned(&self, _stage: &Stage, turn: &Turn<'_>, lasts: Duration) -> Duration {
+        let last = (turn.report.status().clone(), turn.store.ledger().clone());
+        *self.last.borrow_mut() = Some(last);
+        lasts
+    }
+}
+
+#[test]
+fn what_the_released_version_left_in_force_is_in_force_again() {
+    let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/journal-2");
+    let read = |name: &str| std::fs::read_to_string(kept.join(name)).unwrap();
+    let folder = tempfile::tempdir().unwrap();
+    let journal = folder.path().join("journal.db");
+    std::fs::write(&journal, std::fs::read(kept.join("journal.db")).unwrap()).unwrap();
+    let file = PolicyFile { name: "policy.yaml".into(), text: read("policy.yaml") };
+    let policy = Box::new(text::read(&[file]).policy.unwrap());
+    let door = Door::new(Behind::Guest(Vmid(209)), Duration::from_secs(24 * 3600));
+    let home = Home {
+        name: "home".into(),
+        world: World::read(&read("world.yaml")).unwrap(),
+        standing: Vec::new(),
+        policy: PolicyNews::Valid { policy, commit: "policy.yaml".into() },
+        mode: Mode::Act,
+        here: Here::Outside,
+        doors: BTreeMap::from([("chat".to_owned(), door)]),
+        signals: BTreeMap::from([("builds".to_owned(), Some("1".to_owned().into()))]),
+        lasts: Duration::from_secs(60),
+        events: Vec::new(),
+        truth: None,
+    };
+    let reopened = Rc::new(Reopened { journal, last: RefCell::default() });
+    drop(super::alone(play::play(home, &reopened)));
+    let (status, ledger) = reopened.last.take().unwrap();
+    let found = in_force(&status, &ledger);
+    let lost: Vec<&str> = IN_FORCE.into_iter().filter(|line| !found.contains(*line)).collect();
+    assert!(lost.is_empty(), "lost: {lost:#?}\nfound: {found:#?}");
+}
+
+fn word(value: &impl Serialize) -> String {
+    serde_json::to_value(value).unwrap().as_str().unwrap_or_default().to_owned()
+}
+
+/// Everything in force, one line each.
+fn in_force(status: &Status, ledger: &Ledger) -> BTreeSet<String> {
+    let mut lines = BTreeSet::new();
+    for host in &status.hosts {
+        let (name, state) = (&host.name, &host.state);
+        lines.extend(host.reasons.iter().map(|one| format!("{name} is {state}: {}", one.code)));
+        lines.extend(host.frozen.then(|| format!("{name} is frozen")));
+        lines.extend(host.emptying.then(|| format!("{name} is drained")));
+        for lease in host.leases.iter().chain(&host.lease) {
+            let until = lease.until.map_or("none".into(), |until| until.to_string());
+            let guest = lease.guest.map_or(String::new(), |guest| format!(", guest {guest}"));
+            let because = lease.because.as_ref().map_or(String::new(), |why| format!(": {why}"));
+            let wants = word(&lease.wants);
+            lines.insert(format!("{name} {wants} for {} until {until}{guest}{because}", lease.by));
+        }
+        let record = ledger.host(name);
+        let leases = record.leases.len();
+        lines.insert(format!("ledger: {name} has {leases} leases"));
+        lines.extend(
+            record
+                .pause
+                .iter()
+                .map(|one| format!("ledger: {name} pauses for {}", String::from(one.by.clone()))),
+        );
+        lines.extend(record.drained().map(|_| format!("ledger: {name} is drained")));
+        lines.extend(record.frozen().map(|_| format!("ledger: {name} is frozen")));
+    }
+    for guest in &status.guests {
+        let vmid = guest.vmid;
+        let again = guest.put_away.as_ref().map(|away| word(&away.how));
+        lines.extend(again.map(|how| format!("guest {vmid} will be started again: {how}")));
+    }
+    for door in &status.doors {
+        let (guest, host) = (door.guest.map(|it| it.to_string()), door.host.as_ref());
+        let to =
+            format!("guest {} on {}", guest.unwrap_or_default(), host.map_or("", |it| it.as_str()));
+        lines.insert(format!("door {} is {}: {to}", door.name, word(&door.state)));
+    }
+    let waiting = ledger.guests.iter().filter(|(_, record)| record.should_run());
+    lines.extend(waiting.map(|(vmid, _)| format!("ledger: guest {vmid} should run")));
+    lines
+}

@@ -1,0 +1,75 @@
+//! Faulty stories are refused with the place of the fault, and a small one is played to its end.
+
+use super::*;
+use spot_policy::text::PolicyFile;
+
+/// The example in the documentation.
+fn example() -> String {
+    let source = include_str!("../story.rs");
+    let lines = source.lines().skip_while(|line| *line != "//! ```yaml").skip(1);
+    let lines = lines.take_while(|line| *line != "//! ```");
+    lines.map(|line| line.trim_start_matches("//! ").to_owned() + "\n").collect()
+}
+
+fn read(text: &str) -> Reading {
+    Story::read(&PolicyFile { name: "a/story.yaml".into(), text: text.into() }, &no_bundles)
+}
+
+#[test]
+fn the_documented_story_is_valid() {
+    let reading = read(&example());
+    assert_eq!(reading.faults, []);
+    let story = reading.story.expect("no fault refuses it");
+    assert_eq!(story.name, "story");
+    assert_eq!(story.head, ["The comment at the top tells the story."]);
+    let expected: Vec<String> = story.expects.iter().map(|one| one.shown(&story.times)).collect();
+    assert_eq!(
+        expected,
+        [
+            "Mon 08:15: host2 on, 130 running on host2",
+            "Mon 23:00 to Tue 07:45: host2 off, 130 stopped",
+            "Tue 08:15: 130 running, or told",
+            "Mon 07:30 to Tue 09:00: at most 0 moves of 130, at most 3 shutdowns of 130, at most 1 \
+             notices of 130, at most 0 seconds without quorum of 130",
+        ]
+    );
+}
+
+/// Each row: the line to change, its faulty version, where the fault is reported, a part of the
+/// text.
+#[test]
+fn an_error_in_a_story_has_its_place_and_remedy() {
+    for (right, wrong, at, says) in [
+        ("press: host2 ", "prress: host2", "prress", "did you mean `press`?"),
+        ("press: host2 ", "press: hots2", "hots2", "did you mean `host2`?"),
+        ("press: host2 ", "stop_guest: 131", "131", "there are 100, 101, 102, 130"),
+        ("press: host2 ", "signal: { jobs: 3 }", "jobs", "`settings: { signals: { jobs: 0 } }`"),
+        ("home: reference", "home: refrence", "refrence", "the path of a bundle"),
+        ("ends: Tue 09:00", "ends: Tue 9", "Tue 9", "`Mon 07:30`"),
+        ("ends: Tue 09:00", "finishes: Tue 09:00", "finishes", "the keys here are"),
+        ("by: anna, because", "who: anna, because", "{ at: \"Mon 20:00\"", "one thing"),
+        ("off: [host2]", "of: [host2], offf: [host2]", "offf", "did you mean `off`?"),
+        ("or: told", "or: tell", "tell", "`told`"),
+        ("{ at: \"Tue 08:15\", running", "{ at: \"Wed 08:15\", running", "Wed 08:15", "`ends`"),
+        ("tier: medium", "tier: medum", "medum", "did you mean `medium`?"),
+        ("memory_mib", "memory_mib", "", ""),
+    ] {
+        let text = example().replacen(right, wrong, 1);
+        let faults = read(&text).faults;
+        let Some(fault) = faults.first() else {
+            assert!(at.is_empty(), "{wrong} is accepted");
+            continue;
+        };
+        assert!(text[fault.span.clone()].contains(at), "{wrong}: {fault:?}");
+        assert!(fault.help.contains(says), "{wrong}: {fault:?}");
+    }
+}
+
+#[test]
+fn a_story_is_judged_by_the_state_of_the_cluster() {
+    let story = read(&example()).story.expect("no fault refuses it");
+    let record = alone(record(&story));
+    let verdicts = judge(&story, &record);
+    let held: Vec<bool> = verdicts.iter().map(|verdict| verdict.but.is_empty()).collect();
+    assert_eq!(held, [true, true, true, true, true], "{verdicts:#?}");
+}

@@ -1,0 +1,73 @@
+//! The state of the simulated cluster during a story: one row for each change.
+//!
+//! **Does not know:** what `spot` has observed, or the expected state.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use spot_model::{HostName, Vmid};
+use spot_sim::guests::Run;
+use spot_sim::{Phase, World};
+
+/// The state from `at` on.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Row {
+    /// Since the start of the story.
+    pub at: Duration,
+    pub hosts: Vec<(HostName, Phase)>,
+    pub guests: Vec<GuestThen>,
+    /// How long the cluster had been without quorum by then.
+    pub without_quorum: Duration,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct GuestThen {
+    pub vmid: Vmid,
+    pub host: HostName,
+    pub run: Run,
+    pub hibernated: bool,
+}
+
+/// All rows, oldest first.
+#[derive(Default)]
+pub struct Truth(Vec<Row>);
+
+impl Truth {
+    /// Adds a row if the state has changed.
+    pub(super) fn look(&mut self, world: &World, start: Timestamp) {
+        let without_quorum = world.without_quorum();
+        let phases = || {
+            let machines = world.machines().map(|machine| (&machine.name, machine.phase));
+            world.hosts().map(|host| (&host.name, host.phase)).chain(machines)
+        };
+        if let Some(last) = self.0.last() {
+            let hosts = last.hosts.iter().map(|(name, phase)| (name, *phase));
+            let hosts = hosts.eq(phases());
+            let guests = last.guests.iter().map(|it| (it.vmid, &it.host, it.run, it.hibernated));
+            let now = world.guests().map(|it| (it.vmid, &it.host, it.run, it.hibernated));
+            if hosts && guests.eq(now) && last.without_quorum == without_quorum {
+                return;
+            }
+        }
+        let guest = |guest: &spot_sim::guests::Guest| GuestThen {
+            vmid: guest.vmid,
+            host: guest.host.clone(),
+            run: guest.run,
+            hibernated: guest.hibernated,
+        };
+        self.0.push(Row {
+            at: Duration::try_from(world.now().duration_since(start)).unwrap_or_default(),
+            hosts: phases().map(|(name, phase)| (name.clone(), phase)).collect(),
+            guests: world.guests().map(guest).collect(),
+            without_quorum,
+        });
+    }
+
+    /// The state at `from`, and every change until `until`.
+    pub fn during(&self, from: Duration, until: Duration) -> &[Row] {
+        let first = self.0.partition_point(|row| row.at <= from).saturating_sub(1);
+        let end = self.0.partition_point(|row| row.at <= until);
+        &self.0[first..end.max(first)]
+    }
+}

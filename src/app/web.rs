@@ -1,0 +1,388 @@
+//! The web page: the state of the cluster, the reasons, what is in progress and what comes next.
+//!
+//! The service serves it on its single thread, from the status of the last turn and the journal.
+//! All HTML and SVG is rendered here; without JavaScript only live updates are missing. The page
+//! loads nothing from other servers, and its headers forbid the browser to do so.
+//!
+//! All requests are untrusted. Connections, sizes and times are limited, and the templates escape
+//! names. Requests under a foreign host name are refused, because a foreign site could read the
+//! page through its visitors (DNS rebinding). Every action needs the owner's password.
+//!
+//! **Does not know:** what a request to `spot` leads to, where the data comes from, `spot.yaml`.
+
+mod ask;
+mod assets;
+mod buttons;
+mod card;
+mod door;
+mod doors;
+mod energy;
+mod events;
+mod forward;
+mod guard;
+mod headline;
+mod history;
+mod hooks;
+mod host;
+mod login;
+mod metrics;
+mod monitors;
+mod now;
+mod overview;
+mod page;
+mod probe;
+mod socket;
+mod tables;
+mod timeline;
+mod under_way;
+
+use std::net::{IpAddr, SocketAddr};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+use std::time::Duration;
+
+use axum::Router;
+use axum::extract::{DefaultBodyLimit, FromRequestParts, Request, State};
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
+use axum::middleware::{self, Next};
+use axum::response::{IntoResponse, Response};
+use axum::routing::{get, post};
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::sync::{Semaphore, mpsc, watch};
+
+use crate::service::{Asking, Found, Search};
+use spot_planner::status::{Past, Picture, Trouble};
+
+pub use doors::Doors;
+pub use forward::listen as listen_at_doors;
+pub use guard::Password;
+use guard::{Guard, Session};
+pub use hooks::Pushes;
+pub use metrics::{Counting, Counts};
+pub use socket::{bind, bound};
+
+/// The time limit of an answer; requests to `spot` wait for a turn.
+const ANSWER_WITHIN: Duration = Duration::from_secs(60);
+/// The size limit of forms; a push has a limit of its own.
+const FORM_BYTES: usize = 16 * 1024;
+/// How many open pages get live updates.
+const FOLLOWERS: usize = 32;
+/// How many requests at doors wait at once; further ones get their answer at once. One client alone
+/// cannot wait so often that the page is closed to everybody behind the same proxy.
+const WAITERS: usize = 32;
+/// How many journal reads run at once; further ones wait without using a thread.
+const READS: usize = 2;
+
+/// Searches past entries. It may take long, so it never runs on the service's own thread.
+pub type Searching = Arc<dyn Fn(&Search) -> Result<Found, Trouble> + Send + Sync>;
+/// Reads what happened since an instant; likewise.
+pub type Remembering = Arc<dyn Fn(Timestamp) -> Result<Past, Trouble> + Send + Sync>;
+
+/// The data that the page gets from the service.
+#[derive(Clone)]
+pub struct Feed {
+    pub mailbox: mpsc::Sender<Asking>,
+    pub pictures: watch::Receiver<Arc<Picture>>,
+    pub search: Searching,
+    pub past: Remembering,
+    /// Metrics that are not part of the status.
+    pub counting: Counting,
+}
+
+/// The page's settings.
+#[derive(Clone, Debug)]
+pub struct Settings {
+    /// Without a password the page is read-only.
+    pub password: Option<Password>,
+    /// Host names under which the page may be called, beside addresses and names without a dot.
+    pub names: Vec<String>,
+    /// The whole page requires a login.
+    pub private: bool,
+    /// Reverse proxies whose `X-Forwarded-For` is trusted.
+    pub proxies: Vec<IpAddr>,
+    /// The time zone for all times on the page.
+    pub zone: TimeZone,
+}
+
+/// The page, shared by all its connections.
+#[derive(Clone)]
+pub struct Web(Arc<Shared>);
+
+struct Shared {
+    feed: Feed,
+    settings: Settings,
+    guard: Mutex<Guard>,
+    /// Failed attempts of scripts are counted separately. A metrics client with an old password
+    /// must not lock the owner out, and one with the right password must not reset the count of
+    /// failed logins.
+    bearers: Mutex<Guard>,
+    /// The history as it was read for the last status.
+    past: Mutex<Option<(Timestamp, Arc<Past>)>>,
+    /// Slots for pages with live updates.
+    followers: Arc<Semaphore>,
+    /// Slots for requests that wait at a door.
+    waiters: Arc<Semaphore>,
+    clients: socket::Clients,
+    /// Slots for journal reads.
+    reads: Arc<Semaphore>,
+    pushes: OnceLock<Pushes>,
+    doors: OnceLock<Doors>,
+    watch: monitors::Watch,
+}
+
+/// The address of a connection's client.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Peer(pub IpAddr);
+
+/// The headers of a client that may read. Scripts have no session: if the page is private, they
+/// send the password with every request.
+struct Reader(HeaderMap);
+
+impl FromRequestParts<Web> for Reader {
+    type Rejection = Response;
+
+    async fn from_request_parts(parts: &mut Parts, web: &Web) -> Result<Reader, Response> {
+        let bearer = |Peer(from): &Peer| web.has_password(&parts.headers, *from);
+        if web.may_read(&parts.headers) || parts.extensions.get().is_some_and(bearer) {
+            return Ok(Reader(parts.headers.clone()));
+        }
+        Err(guard::unauthorised("the page is private: give its password as bearer\n"))
+    }
+}
+
+impl Web {
+    pub fn new(feed: Feed, settings: Settings) -> Web {
+        let followers = Arc::new(Semaphore::new(FOLLOWERS));
+        Web(Arc::new(Shared {
+            feed,
+            settings,
+            guard: Mutex::default(),
+            bearers: Mutex::default(),
+            past: Mutex::default(),
+            followers,
+            waiters: Arc::new(Semaphore::new(WAITERS)),
+            clients: socket::Clients::default(),
+            reads: Arc::new(Semaphore::new(READS)),
+            pushes: OnceLock::new(),
+            doors: OnceLock::new(),
+            watch: monitors::Watch::default(),
+        }))
+    }
+
+    /// Adds the webhook for pushes to the policies' repository.
+    pub fn hearing(self, pushes: Pushes) -> Web {
+        // The first call counts.
+        let _named = self.0.pushes.set(pushes);
+        self
+    }
+
+    /// Adds the doors of `spot.yaml`.
+    pub fn with_doors(self, doors: Doors) -> Web {
+        let _named = self.0.doors.set(doors);
+        self
+    }
+
+    fn doors(&self) -> Option<&Doors> {
+        self.0.doors.get()
+    }
+
+    fn pushes(&self) -> Option<&Pushes> {
+        self.0.pushes.get()
+    }
+
+    /// Serves browsers until dropped. Each connection has its own task and cannot delay a turn.
+    pub async fn serve(self, listener: tokio::net::TcpListener) {
+        let mut pictures = self.0.feed.pictures.clone();
+        let watch = async {
+            while pictures.changed().await.is_ok() {
+                self.0.watch.take(&pictures.borrow_and_update().status);
+            }
+        };
+        tokio::join!(watch, socket::serve(listener, &self));
+    }
+
+    /// Serves one browser over an existing connection.
+    pub async fn serve_connection(
+        self,
+        line: impl AsyncRead + AsyncWrite + Unpin + 'static,
+        from: IpAddr,
+    ) {
+        socket::serve_connection(line, self.router(), from).await;
+    }
+
+    /// The status of the last turn.
+    fn picture(&self) -> Arc<Picture> {
+        self.0.feed.pictures.borrow().clone()
+    }
+
+    /// The history of the week before `at`, read once for each status.
+    async fn past(&self, at: Timestamp) -> Result<Arc<Past>, Trouble> {
+        let kept = || self.0.past.lock().expect("no code panics while it holds the past");
+        if let Some((known, past)) = &*kept()
+            && *known == at
+        {
+            return Ok(past.clone());
+        }
+        let read = self.0.feed.past.clone();
+        let from = timeline::days_before(at, page::DAYS);
+        let past = Arc::new(self.on_thread(move || read(from)).await?);
+        *kept() = Some((at, past.clone()));
+        Ok(past)
+    }
+
+    async fn search(&self, wanted: Search) -> Result<Found, Trouble> {
+        let search = self.0.feed.search.clone();
+        self.on_thread(move || search(&wanted)).await
+    }
+
+    /// Reads the disk on another thread, because the service's own thread must never wait for a
+    /// page.
+    async fn on_thread<T: Send + 'static>(
+        &self,
+        read: impl FnOnce() -> Result<T, Trouble> + Send + 'static,
+    ) -> Result<T, Trouble> {
+        let place = self.0.reads.clone().acquire_owned().await.expect("it is never closed");
+        let reading = tokio::task::spawn_blocking(move || {
+            // Held until the read ends, even if the request was cancelled.
+            let _place = place;
+            read()
+        });
+        reading.await.expect("reading the journal does not panic")
+    }
+
+    fn guard(&self) -> MutexGuard<'_, Guard> {
+        self.0.guard.lock().expect("no code panics while it holds the guard")
+    }
+
+    /// The session of a logged-in user.
+    fn session(&self, headers: &HeaderMap) -> Option<Session> {
+        self.0.settings.password.as_ref()?;
+        self.guard().session(headers, guard::now())
+    }
+
+    fn may_read(&self, headers: &HeaderMap) -> bool {
+        !self.0.settings.private || self.session(headers).is_some()
+    }
+
+    fn has_password(&self, headers: &HeaderMap, from: IpAddr) -> bool {
+        let given = headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
+        let given = given.and_then(|value| value.strip_prefix("Bearer "));
+        let (Some(given), Some(password)) = (given, &self.0.settings.password) else {
+            return false;
+        };
+        let mut bearers = self.0.bearers.lock().expect("no code panics while it holds the guard");
+        bearers.judge(password, given, from, guard::now()).is_ok()
+    }
+
+    fn router(&self) -> Router {
+        // Policy pushes and metrics have their own authentication, so they also work if the page is
+        // read-only.
+        let pushed = DefaultBodyLimit::max(hooks::PUSH_BYTES);
+        Router::new()
+            .route("/", get(overview::page))
+            .route("/events", get(events::follow))
+            .route("/metrics", get(metrics::metrics))
+            .route("/hooks/policies", post(hooks::policies).layer(pushed))
+            .route("/host/{name}", get(host::page))
+            .route("/undertaking/{id}", get(history::undertaking))
+            .route("/history", get(history::page))
+            .merge(ask::routes())
+            .merge(login::routes())
+            .merge(monitors::routes())
+            .merge(assets::routes())
+            .fallback(page::unknown)
+            .layer(DefaultBodyLimit::max(FORM_BYTES))
+            .layer(middleware::from_fn_with_state(self.clone(), only_by_our_name))
+            .layer(middleware::from_fn(in_time))
+            .layer(middleware::from_fn(strictly))
+            // Doors have their own tokens, are called under foreign host names, and may wait long.
+            .route("/door/{name}", get(door::ask).post(door::ask))
+            .layer(middleware::from_fn_with_state(self.clone(), resolve_client))
+            .with_state(self.clone())
+    }
+}
+
+/// Security headers for every answer: the browser may only display it.
+async fn strictly(request: Request, next: Next) -> Response {
+    const HEADERS: [(HeaderName, &str); 6] = [
+        (
+            header::CONTENT_SECURITY_POLICY,
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; \
+             connect-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'",
+        ),
+        (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
+        (header::X_FRAME_OPTIONS, "DENY"),
+        // `no-referrer` would also remove the origin from forms, which is checked.
+        (header::REFERRER_POLICY, "same-origin"),
+        (HeaderName::from_static("cross-origin-opener-policy"), "same-origin"),
+        (HeaderName::from_static("cross-origin-resource-policy"), "same-origin"),
+    ];
+    let mut response = next.run(request).await;
+    let headers = response.headers_mut();
+    for (name, value) in HEADERS {
+        headers.insert(name, HeaderValue::from_static(value));
+    }
+    headers.entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("no-store"));
+    response
+}
+
+/// Cancels slow answers. The endless event stream is not affected, because its answer starts at
+/// once.
+async fn in_time(request: Request, next: Next) -> Response {
+    match tokio::time::timeout(ANSWER_WITHIN, next.run(request)).await {
+        Ok(response) => response,
+        Err(_late) => (StatusCode::SERVICE_UNAVAILABLE, "too slow; try again\n").into_response(),
+    }
+}
+
+/// Behind a trusted proxy the client is the one that the proxy names: its failed logins and its
+/// requests count apart from those of others.
+async fn resolve_client(State(web): State<Web>, mut request: Request, next: Next) -> Response {
+    let proxies = &web.0.settings.proxies;
+    let from = request.extensions().get::<Peer>().map(|Peer(from)| *from);
+    let Some(proxy) = from.filter(|from| guard::trusted(proxies, *from)) else {
+        return next.run(request).await;
+    };
+    let client = guard::asks_for(request.headers(), proxy, proxies).unwrap_or(proxy);
+    let Some(_slot) = web.0.clients.admit(client) else {
+        let later = [(header::RETRY_AFTER, "5"), (header::CONNECTION, "close")];
+        let sentence = "too many requests of yours are under way; try again\n";
+        return (StatusCode::SERVICE_UNAVAILABLE, later, sentence).into_response();
+    };
+    request.extensions_mut().insert(Peer(client));
+    next.run(request).await
+}
+
+/// Refuses foreign host names that resolve to this address: such a site could read the page through
+/// its visitors' browsers (DNS rebinding). Signed pushes, and monitors with the password, are
+/// exempt. No other property distinguishes a script from a browser: over plain HTTP a browser need
+/// not send its origin, and it may run on this machine.
+async fn only_by_our_name(State(web): State<Web>, request: Request, next: Next) -> Response {
+    let host = request.headers().get(header::HOST).and_then(|value| value.to_str().ok());
+    if host.is_some_and(|host| guard::is_ours(host, &web.0.settings.names))
+        || is_trusted_machine(&web, &request)
+    {
+        return next.run(request).await;
+    }
+    page::unknown_host_name(host)
+}
+
+fn is_trusted_machine(web: &Web, request: &Request) -> bool {
+    match (request.uri().path(), request.extensions().get()) {
+        ("/hooks/policies", _) => true,
+        (path, Some(Peer(from))) if path == "/metrics" || monitors::serves(path) => {
+            web.has_password(request.headers(), *from)
+        }
+        (_, _) => false,
+    }
+}
+
+/// The URL of an address, for the log.
+pub fn shown(address: SocketAddr) -> String {
+    format!("http://{address}/")
+}
+
+#[cfg(test)]
+mod tests;

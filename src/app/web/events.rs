@@ -1,0 +1,60 @@
+//! `GET /events`: notifies open pages of a new status.
+//!
+//! The event carries no data: the page fetches itself again and replaces the parts that differ.
+//! Live updates and a fresh page are therefore always equal, and a browser that was offline misses
+//! nothing.
+//!
+//! **Does not know:** what the page shows.
+
+use std::convert::Infallible;
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::extract::State;
+use axum::http::{HeaderMap, StatusCode};
+use axum::response::sse::{Event, KeepAlive, Sse};
+use axum::response::{IntoResponse, Response};
+use futures_util::stream;
+use tokio::sync::{OwnedSemaphorePermit, watch};
+
+use super::{Web, guard};
+use spot_planner::status::Picture;
+
+/// A comment at this interval keeps proxies from closing the connection, and detects closed pages.
+const ALIVE_EVERY: Duration = Duration::from_secs(15);
+
+pub(super) async fn follow(State(web): State<Web>, headers: HeaderMap) -> Response {
+    if !web.may_read(&headers) {
+        return guard::unauthorised("log in first\n");
+    }
+    let Ok(place) = web.0.followers.clone().try_acquire_owned() else {
+        return (StatusCode::SERVICE_UNAVAILABLE, "too many pages are open\n").into_response();
+    };
+    let mut pictures = web.0.feed.pictures.clone();
+    // The first event is sent at once, because a reconnecting page may have missed some.
+    pictures.mark_changed();
+    let alive = KeepAlive::new().interval(ALIVE_EVERY);
+    let following = Following { web, headers, pictures, _place: place };
+    // nginx would otherwise buffer the stream.
+    let unheld = [("x-accel-buffering", "no")];
+    (unheld, Sse::new(stream::unfold(following, turn)).keep_alive(alive)).into_response()
+}
+
+/// One page with live updates.
+struct Following {
+    web: Web,
+    /// Checked again at every turn, because the session may have ended.
+    headers: HeaderMap,
+    pictures: watch::Receiver<Arc<Picture>>,
+    _place: OwnedSemaphorePermit,
+}
+
+/// Waits for the next turn; `None` when the service stops or the session has ended.
+async fn turn(mut one: Following) -> Option<(Result<Event, Infallible>, Following)> {
+    one.pictures.changed().await.ok()?;
+    if !one.web.may_read(&one.headers) {
+        return None;
+    }
+    let at = one.pictures.borrow_and_update().status.at;
+    Some((Ok(Event::default().event("turn").data(at.to_string())), one))
+}

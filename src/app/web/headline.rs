@@ -1,0 +1,113 @@
+//! The state of the whole home in one sentence, and the next change.
+//!
+//! **Does not know:** the reasons; the cards show them.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use maud::{Markup, html};
+
+use super::buttons::turning_off;
+use super::page::Sheet;
+use spot_planner::ledger::Wants;
+use spot_planner::status::{HostShown, ModeCode, StateCode, Status, WindowShown, plain};
+use spot_messages::{list, phrase};
+
+/// More hosts than this are counted in place of being named.
+const NAMED: usize = 3;
+
+/// States that take precedence over all others.
+const PRESSING: [StateCode; 3] = [StateCode::Lost, StateCode::Starting, StateCode::ShuttingDown];
+
+pub(super) fn headline(sheet: &Sheet<'_>, windows: &[WindowShown]) -> Markup {
+    let status = sheet.status();
+    html! {
+        header.headline id="headline" data-live {
+            h1 { (whole(status)) }
+            p {
+                @if status.mode != ModeCode::Act { (phrase!(PAGE, "dry")) " " }
+                @match status.holds.len() {
+                    0 => {},
+                    1 => "1 action is blocked. ",
+                    many => { (many) " actions are blocked. " }
+                }
+                @if let Some((at, what)) = next(status, windows) {
+                    "Next: " (what) " at " (sheet.when(at)) "."
+                }
+            }
+        }
+    }
+}
+
+/// The most urgent state; if there is none, which hosts are on.
+pub(super) fn whole(status: &Status) -> String {
+    if status.trouble.is_some() {
+        return phrase!(PAGE, "trouble");
+    }
+    match status.quorate {
+        Some(true) => {}
+        Some(false) => return phrase!(PAGE, "quorum/lost"),
+        None => return phrase!(PAGE, "quorum/unseen"),
+    }
+    let of = |state: &StateCode| -> Vec<&HostShown> {
+        status.hosts.iter().filter(|host| host.state == *state).collect()
+    };
+    let are = |hosts: &[&HostShown], state: &str| {
+        let verb = if hosts.len() == 1 { "is" } else { "are" };
+        format!("{} {verb} {state}", named(hosts))
+    };
+    let pressing = PRESSING.map(|state| (of(&state), state));
+    if let Some((hosts, state)) = pressing.into_iter().find(|(hosts, _)| !hosts.is_empty()) {
+        return are(&hosts, state.word());
+    }
+    let going = status.hosts.iter().filter(|host| turning_off(status, host).is_some());
+    let going: Vec<&HostShown> = going.collect();
+    if !going.is_empty() {
+        return are(&going, &phrase!(PAGE, "turning_off"));
+    }
+    let (on, off, all) = (of(&StateCode::On), of(&StateCode::Off), status.hosts.len());
+    match (on.len(), off.len()) {
+        (2, 0) if all == 2 => phrase!(PAGE, "on/both"),
+        (many, 0) if many == all && many > 1 => phrase!(PAGE, "on/all", all),
+        (1.., 1..) if on.len() + off.len() == all && on.len() <= NAMED && off.len() <= NAMED => {
+            format!("{}, {}", are(&on, StateCode::On.word()), are(&off, StateCode::Off.word()))
+        }
+        (1, _) => phrase!(PAGE, "on/one", all),
+        (many, _) => phrase!(PAGE, "on/some", on = many, all),
+    }
+}
+
+/// `host1, host2 and host3`, or their number.
+fn named(hosts: &[&HostShown]) -> String {
+    let names: Vec<String> = hosts.iter().map(|host| plain(host.name.as_str())).collect();
+    if names.len() <= NAMED { list(names) } else { format!("{} hosts", names.len()) }
+}
+
+/// The next change that depends only on the time.
+pub(super) fn next(status: &Status, windows: &[WindowShown]) -> Option<(Timestamp, String)> {
+    let mut ahead: BTreeMap<(Timestamp, bool), Vec<&HostShown>> = BTreeMap::new();
+    for host in status.hosts.iter().filter(|host| host.switchable()) {
+        if host.desired == Some(Wants::Awake) {
+            // The host may power off when its last reason ends …
+            let end = host.reasons_end();
+            // … unless the next window opens by then, including one for which the host is already
+            // on.
+            let its = || windows.iter().filter(|one| one.host == host.name);
+            let end = its().fold(end, |end, one| match (end, one.closes) {
+                (Some(end), closes) if one.opens <= end => closes.map(|closes| closes.max(end)),
+                (end, _) => end,
+            });
+            if let Some(end) = end.filter(|_| host.state != StateCode::Lost && host.proven) {
+                ahead.entry((end, false)).or_default().push(host);
+            }
+        } else {
+            let opens = |one: &&WindowShown| one.host == host.name && one.opens > status.at;
+            if let Some(window) = windows.iter().find(opens) {
+                ahead.entry((window.opens, true)).or_default().push(host);
+            }
+        }
+    }
+    let ((at, on), hosts) = ahead.into_iter().find(|((at, _), _)| *at > status.at)?;
+    let would = if status.mode == ModeCode::Act { "" } else { " would be" };
+    Some((at, format!("{}{would} {}", named(&hosts), if on { "on" } else { "off" })))
+}

@@ -1,0 +1,156 @@
+//! Login and logout.
+//!
+//! **Does not know:** what a user may do afterwards.
+
+use axum::extract::{Form, State};
+use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
+use axum::response::{IntoResponse, Redirect, Response};
+use axum::routing::{get, post};
+use axum::{Extension, Router};
+use maud::html;
+use serde::Deserialize;
+
+use super::guard::{self, LoginRefusal};
+use super::{Peer, Web, page};
+use spot_messages::{advice, phrase};
+
+pub(super) fn routes() -> Router<Web> {
+    Router::new().route("/login", get(show).post(log_in)).route("/logout", post(log_out))
+}
+
+#[derive(Deserialize)]
+struct Given {
+    #[serde(default)]
+    name: String,
+    #[serde(default)]
+    password: String,
+    /// The page to return to, kept over failed attempts.
+    #[serde(default)]
+    to: String,
+}
+
+async fn show(State(web): State<Web>, headers: HeaderMap) -> Response {
+    match (&web.0.settings.password, web.session(&headers)) {
+        (None, _) => read_only(),
+        (Some(_), Some(_)) => Redirect::to("/").into_response(),
+        (Some(_), None) => form(None, ""),
+    }
+}
+
+async fn log_in(
+    State(web): State<Web>,
+    Extension(Peer(from)): Extension<Peer>,
+    headers: HeaderMap,
+    Form(given): Form<Given>,
+) -> Response {
+    let Some(password) = &web.0.settings.password else { return read_only() };
+    if !guard::came_from_us(&headers) {
+        return invalid_form();
+    }
+    let judged = web.guard().judge(password, &given.password, from, guard::now());
+    let to = own_path(&given.to).unwrap_or_else(|| left(&headers));
+    match judged {
+        Ok(()) => {
+            let cookie = web.guard().begin(&given.name, guard::now());
+            with_cookie(Redirect::to(to).into_response(), &cookie, &headers)
+        }
+        Err(kept) => {
+            let (status, why) = match kept {
+                LoginRefusal::Wrong => {
+                    tracing::warn!("{from} gave a wrong password to the page");
+                    (StatusCode::FORBIDDEN, phrase!(PAGE, "wrong_password"))
+                }
+                LoginRefusal::Waits(wait) => {
+                    let seconds = wait.as_secs() + 1;
+                    tracing::warn!(
+                        "{from} may not log in to the page for {seconds} s, after wrong passwords"
+                    );
+                    let why = phrase!(PAGE, "wrong_password/wait", seconds);
+                    (StatusCode::TOO_MANY_REQUESTS, why)
+                }
+            };
+            (status, form(Some(&why), to)).into_response()
+        }
+    }
+}
+
+/// The page that the user came from; the login returns there.
+fn left(headers: &HeaderMap) -> &str {
+    let from = headers.get(header::REFERER).and_then(|value| value.to_str().ok());
+    let rest = from.and_then(|from| from.split_once("://")).map(|(_, rest)| rest);
+    let path = rest.and_then(|rest| Some(&rest[rest.find('/')?..]));
+    path.and_then(own_path).filter(|path| !path.starts_with("/login")).unwrap_or("/")
+}
+
+/// `//example.org` leads to another site, and browsers treat `\` as `/`.
+fn own_path(text: &str) -> Option<&str> {
+    let own = text.starts_with('/') && !text.starts_with("//") && !text.contains('\\');
+    own.then_some(text)
+}
+
+#[derive(Deserialize)]
+struct Leaving {
+    #[serde(default)]
+    form: String,
+}
+
+async fn log_out(
+    State(web): State<Web>,
+    headers: HeaderMap,
+    Form(leaving): Form<Leaving>,
+) -> Response {
+    match web.session(&headers) {
+        Some(session) if guard::came_from_us(&headers) && session.has_token(&leaving.form) => {
+            web.guard().end(&session);
+            with_cookie(Redirect::to("/").into_response(), "", &headers)
+        }
+        Some(_) => invalid_form(),
+        None => Redirect::to("/").into_response(),
+    }
+}
+
+fn with_cookie(mut response: Response, cookie: &str, headers: &HeaderMap) -> Response {
+    let cookie = guard::set_cookie(cookie, headers);
+    let cookie = HeaderValue::from_str(&cookie).expect("letters, digits and signs");
+    response.headers_mut().insert(header::SET_COOKIE, cookie);
+    response
+}
+
+/// The login form.
+fn form(why: Option<&str>, to: &str) -> Response {
+    let body = html! {
+        section.card {
+            h1 { "Log in to spot" }
+            @if let Some(why) = why { p.note role="alert" { (why) } }
+            form.fields method="post" action="/login" {
+                input type="hidden" name="to" value=(to);
+                label for="name" { "Your name" }
+                input id="name" name="name" type="text" maxlength="40" autocomplete="username"
+                    aria-describedby="name-note";
+                p.small id="name-note" { "Shown in the history, next to what you do." }
+                label for="password" { "Password" }
+                input id="password" name="password" type="password" required
+                    autocomplete="current-password" aria-describedby="password-note";
+                p.small id="password-note" { "It is set in spot.yaml: " code { "page: { password: … }" } }
+                button.primary type="submit" { "Log in" }
+            }
+        }
+    };
+    page::alone("Log in · spot", &body)
+}
+
+/// The login form in place of a page that requires it.
+pub(super) fn first(why: Option<&str>) -> Response {
+    guard::unauthorised(form(why, ""))
+}
+
+/// Without a password the page is read-only.
+pub(super) fn read_only() -> Response {
+    let (why, so) = advice!(PAGE, "read_only");
+    page::refusal(StatusCode::FORBIDDEN, &why, &so)
+}
+
+pub(super) fn invalid_form() -> Response {
+    let (why, so) = advice!(PAGE, "strange_form");
+    page::refusal(StatusCode::FORBIDDEN, &why, &so)
+}

@@ -1,0 +1,439 @@
+//! `GET /metrics`: the content of the page as metrics for Prometheus and compatible tools.
+//!
+//! They are computed from the last status at each request, so they are as current as the page.
+//! Unknown values have no sample: they appear as a gap in a graph, not as zero. Counters start at
+//! zero with the service (`status::Tally`).
+//!
+//! The number of series is limited by the cluster's hosts and the program's own codes: guests,
+//! sentences and old commits never become labels.
+//!
+//! **Does not know:** the monitoring system.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::Arc;
+
+use axum::extract::State;
+use axum::http::{StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use jiff::Timestamp;
+use prometheus_client::collector::Collector;
+use prometheus_client::encoding::{
+    DescriptorEncoder, EncodeCounterValue, EncodeGaugeValue, NoLabelSet, prometheus_text, text,
+};
+use prometheus_client::metrics::MetricType;
+use prometheus_client::metrics::exemplar::Exemplar;
+use prometheus_client::registry::Registry;
+
+use super::{Reader, Web};
+use spot_model::HostName;
+use spot_planner::ledger::Wants;
+use spot_planner::status::{HostShown, Picture, PurposeCode, Savings, Spread, StateCode, Status, Tally, plain};
+
+/// A PVE cluster has 32 hosts at most; hosts beyond this limit have no metrics of their own.
+const HOSTS: usize = 128;
+/// In the order of their names.
+const PURPOSES: [PurposeCode; 4] =
+    [PurposeCode::Empty, PurposeCode::Place, PurposeCode::Rest, PurposeCode::Wake];
+const OPEN_METRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
+const JOULES_A_WATT_HOUR: u64 = 3_600;
+
+/// Counters that do not belong to a turn, so they are not part of the status.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Counts {
+    /// API requests by endpoint and outcome.
+    pub calls: BTreeMap<(String, &'static str), u64>,
+    /// Notices by channel and outcome.
+    pub notices: BTreeMap<(&'static str, &'static str), u64>,
+    /// Lines of the log that nobody read in time.
+    pub dropped_lines: u64,
+}
+
+/// Reads these counters.
+pub type Counting = Arc<dyn Fn() -> Counts + Send + Sync>;
+
+pub(super) async fn metrics(State(web): State<Web>, Reader(headers): Reader) -> Response {
+    let accepted = headers.get(header::ACCEPT).and_then(|value| value.to_str().ok());
+    let form = if accepted.is_some_and(|all| all.contains("application/openmetrics-text")) {
+        Form::OpenMetrics
+    } else {
+        Form::Prometheus
+    };
+    let counts = (web.0.feed.counting)();
+    match exposition(web.picture(), counts, form) {
+        Ok(text) => ([(header::CONTENT_TYPE, form.content_type())], text).into_response(),
+        // Writing to a string fails only if one of our metrics is malformed.
+        Err(fmt::Error) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
+    }
+}
+
+/// The output format.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Form {
+    OpenMetrics,
+    /// Prometheus' older text format, which `curl` and `promtool` read.
+    Prometheus,
+}
+
+impl Form {
+    fn content_type(self) -> &'static str {
+        match self {
+            Form::OpenMetrics => OPEN_METRICS,
+            Form::Prometheus => prometheus_text::CONTENT_TYPE,
+        }
+    }
+}
+
+fn exposition(picture: Arc<Picture>, counts: Counts, form: Form) -> Result<String, fmt::Error> {
+    let mut registry = Registry::with_prefix("spot");
+    registry.register_collector(Box::new(Scrape { picture, counts }));
+    let mut text = String::new();
+    match form {
+        Form::OpenMetrics => text::encode(&mut text, &registry)?,
+        Form::Prometheus => prometheus_text::encode(&mut text, &registry)?,
+    }
+    Ok(text)
+}
+
+#[derive(Debug)]
+struct Scrape {
+    picture: Arc<Picture>,
+    counts: Counts,
+}
+
+impl Collector for Scrape {
+    fn encode(&self, encoder: DescriptorEncoder<'_>) -> fmt::Result {
+        let mut sheet = Sheet(encoder);
+        let Picture { status, tally, .. } = &*self.picture;
+        service(&mut sheet, status)?;
+        cluster(&mut sheet, status)?;
+        hosts(&mut sheet, &status.hosts)?;
+        savings(&mut sheet, status)?;
+        energy(&mut sheet, status)?;
+        happened(&mut sheet, tally)?;
+        powered(&mut sheet, tally)?;
+        let dropped = [([("", ""); 0], self.counts.dropped_lines)];
+        let help = "Lines of the log that were dropped because nobody read it";
+        sheet.counters("log_lines_dropped", help, dropped.into_iter())?;
+        sheet.counters(
+            "api_requests",
+            "Requests to PVE's API",
+            self.counts.calls.iter().map(|((endpoint, outcome), count)| {
+                ([("endpoint", plain(endpoint)), ("outcome", (*outcome).to_owned())], *count)
+            }),
+        )?;
+        sheet.counters(
+            "notices",
+            "Notices by way and what became of them",
+            self.counts.notices.iter().map(|((way, outcome), count)| {
+                ([("way", (*way).to_owned()), ("outcome", (*outcome).to_owned())], *count)
+            }),
+        )
+    }
+}
+
+/// Metrics of the service itself.
+fn service(sheet: &mut Sheet<'_>, status: &Status) -> fmt::Result {
+    sheet.info(
+        "service",
+        "The service, its mode and its cluster",
+        [
+            ("version", env!("CARGO_PKG_VERSION").to_owned()),
+            ("mode", plain(status.mode.as_str())),
+            ("cluster", status.cluster.as_deref().map(plain).unwrap_or_default()),
+        ],
+    )?;
+    let at = seconds(status.at);
+    sheet.gauge("last_turn_timestamp_seconds", "When the last turn looked", at)?;
+    let trouble = u64::from(status.trouble.is_some());
+    sheet.gauge("trouble", "Whether the service does not act although it runs", trouble)?;
+    sheet.gauge("gaps", "What could not be seen in the last turn", status.gaps.len())?;
+    let policy = &status.policy;
+    if let Some(commit) = &policy.commit {
+        let commit = plain(commit);
+        sheet.info("policy", "The policy in force", [("commit", commit)])?;
+    }
+    if let Some(age) = policy.age {
+        let help = "How long the policy has been in force in this run";
+        sheet.gauge("policy_age_seconds", help, age)?;
+    }
+    let refused = u64::from(policy.refused.is_some());
+    sheet.gauge("policy_refused", "Whether a newer policy was refused", refused)?;
+    // Only a repository can be unreachable; a missing folder is a fault.
+    if policy.reached.is_some() || policy.unreached.is_some() {
+        let unreached = u64::from(policy.unreached.is_some());
+        let help = "Whether the policies' repository cannot be reached";
+        sheet.gauge("policy_unreached", help, unreached)?;
+    }
+    if let Some(reached) = policy.reached {
+        let help = "When the policies' repository was last reached";
+        sheet.gauge("policy_reached_timestamp_seconds", help, seconds(reached))?;
+    }
+    Ok(())
+}
+
+/// Votes, undertakings, and what is blocked.
+fn cluster(sheet: &mut Sheet<'_>, status: &Status) -> fmt::Result {
+    if let Some(quorate) = status.quorate {
+        sheet.gauge("quorate", "Whether the cluster is quorate", u64::from(quorate))?;
+    }
+    let votes = &status.votes;
+    for (name, help, count) in [
+        ("votes_present", "Votes that are cast now", votes.present),
+        ("votes_expected", "Votes with every host present", votes.expected),
+        ("votes_needed", "Votes needed for quorum", votes.needed),
+    ] {
+        if let Some(count) = count {
+            sheet.gauge(name, help, count)?;
+        }
+    }
+    if let Some(spare) = votes.spare {
+        sheet.gauge("votes_spare", "Votes above the majority; below zero without quorum", spare)?;
+    }
+    let purposes = PURPOSES.into_iter().map(|code| {
+        let count = status.undertakings.iter().filter(|one| one.purpose.code() == code).count();
+        ([("purpose", code.to_string())], count)
+    });
+    sheet.gauges("undertakings", "Moves under way, by purpose", purposes)?;
+    let mut holds: BTreeMap<&str, u64> = BTreeMap::new();
+    for hold in &status.holds {
+        *holds.entry(hold.code.as_str()).or_default() += 1;
+    }
+    let holds = holds.iter().map(|(code, count)| ([("code", *code)], *count));
+    sheet.gauges("holds", "Wanted things that are held, by why", holds)?;
+    let leases = [Wants::Awake, Wants::Rest].map(|wants| {
+        let of = |host: &&HostShown| host.lease.as_ref().is_some_and(|one| one.wants == wants);
+        ([("wants", wants.to_string())], status.hosts.iter().filter(of).count())
+    });
+    sheet.gauges("leases", "Leases in force, by what they want", leases.into_iter())
+}
+
+/// Metrics of each host.
+fn hosts(sheet: &mut Sheet<'_>, hosts: &[HostShown]) -> fmt::Result {
+    let count = |state: &StateCode| hosts.iter().filter(|host| host.state == *state).count();
+    let counts = StateCode::KNOWN.iter().map(|state| ([("state", state.as_str())], count(state)));
+    sheet.gauges("hosts", "Hosts, by state", counts)?;
+    let shown = || hosts.iter().take(HOSTS);
+    let states = shown().flat_map(|host| {
+        StateCode::KNOWN.iter().map(|state| {
+            let is = u64::from(host.state == *state);
+            ([("host", name(host)), ("state", state.to_string())], is)
+        })
+    });
+    sheet.gauges("host_state", "1 for the state a host is in, 0 for the others", states)?;
+    // A host that `spot` leaves alone has no sample.
+    let wanted = shown().filter_map(|host| {
+        let desired = host.desired?;
+        Some(([("host", name(host))], u64::from(desired == Wants::Awake)))
+    });
+    sheet.gauges(
+        "host_desired_awake",
+        "1 if the host should be on, 0 if it should be off",
+        wanted,
+    )?;
+    type Flag = fn(&HostShown) -> bool;
+    let flags: [(&str, &str, Flag); 3] = [
+        ("host_proven", "Whether a host is proven to wake by packet", |host| host.proven),
+        ("host_frozen", "Whether a host is left as it is", |host| host.frozen),
+        ("host_emptying", "Whether a host is kept empty", |host| host.emptying),
+    ];
+    for (metric, help, flag) in flags {
+        let samples = shown().map(|host| ([("host", name(host))], u64::from(flag(host))));
+        sheet.gauges(metric, help, samples)?;
+    }
+    let guests = shown().map(|host| ([("host", name(host))], host.guests.len()));
+    sheet.gauges("host_guests", "Guests that use a host", guests)?;
+    let since = shown().filter_map(|host| Some(([("host", name(host))], seconds(host.since?))));
+    sheet.gauges("host_since_timestamp_seconds", "Since when a host is where it is", since)
+}
+
+/// Savings. They are gauges, because after a crash the sums fall back to the last stored values.
+fn savings(sheet: &mut Sheet<'_>, status: &Status) -> fmt::Result {
+    let hosts = || status.hosts.iter().take(HOSTS);
+    let asleep = hosts().filter_map(|host| {
+        let seconds = host.savings.total.asleep_seconds?;
+        Some(([("host", name(host))], seconds))
+    });
+    sheet.gauges("host_asleep_seconds", "Time a host was seen at rest", asleep)?;
+    let joules = hosts().filter_map(|host| {
+        let watt_hours = host.savings.total.kwh?.0;
+        Some(([("host", name(host))], watt_hours * JOULES_A_WATT_HOUR))
+    });
+    let help = "Energy a host would have drawn idle while it was at rest";
+    sheet.gauges("host_saved_energy_joules", help, joules)?;
+    let Savings { total, currency, .. } = &status.savings;
+    let money = total.money.zip(currency.as_ref());
+    let money = money.map(|(money, unit)| ([("currency", plain(unit))], money.number()));
+    sheet.gauges("saved_money", "What that energy costs today", money.into_iter())
+}
+
+/// What hosts draw now, and have used in the present month. The label `estimated` is `true` for a
+/// figure that was not measured.
+fn energy(sheet: &mut Sheet<'_>, status: &Status) -> fmt::Result {
+    let labels = |host: &HostName, estimated: bool| {
+        [("host", plain(host.as_str())), ("estimated", estimated.to_string())]
+    };
+    let watts = status
+        .hosts
+        .iter()
+        .take(HOSTS)
+        .filter_map(|host| Some((labels(&host.name, !host.usage.measured), host.usage.watts?)));
+    sheet.gauges("host_power_watts", "What a host draws now", watts)?;
+    let month =
+        || status.energy.latest(0).filter_map(|one| Some((one.host.as_ref()?, one))).take(HOSTS);
+    let used =
+        month().map(|(host, one)| (labels(host, one.estimated), one.kwh.0 * JOULES_A_WATT_HOUR));
+    sheet.gauges("host_month_energy_joules", "Energy a host has used this month", used)?;
+    let cost =
+        month().filter_map(|(host, one)| Some((labels(host, one.estimated), one.money?.number())));
+    sheet.gauges("host_month_money", "What that energy has cost", cost)?;
+    let saved =
+        month().map(|(host, one)| (labels(host, true), one.saved_kwh.0 * JOULES_A_WATT_HOUR));
+    sheet.gauges(
+        "host_month_saved_energy_joules",
+        "Energy its sleep has saved this month",
+        saved,
+    )?;
+    let saved =
+        month().filter_map(|(host, one)| Some((labels(host, true), one.saved_money?.number())));
+    sheet.gauges("host_month_saved_money", "What that energy would have cost", saved)
+}
+
+/// Counters since the service started.
+fn happened(sheet: &mut Sheet<'_>, tally: &Tally) -> fmt::Result {
+    sheet.histogram("turn_duration_seconds", "How long turns take", &tally.turns)?;
+    for (name, help, count) in [
+        ("magic_packets", "Magic packets sent", tally.packets),
+        ("guests_moved", "Guests moved from one host to another", tally.guests_moved),
+        ("guests_moved_bytes", "Bytes carried by moves, as their logs say", tally.bytes_moved),
+        ("guests_brought_back", "Guests stopped by spot that run again", tally.brought_back),
+        ("policies_taken", "Policies that came into force", tally.policies_taken),
+        ("policies_refused", "Policies that were refused", tally.policies_refused),
+    ] {
+        sheet.counters(name, help, [([("", ""); 0], count)].into_iter())?;
+    }
+    let moves = "How long moves of guests take, as their logs say";
+    sheet.histogram("guest_move_duration_seconds", moves, &tally.moved)?;
+    let put_away = tally.put_away.iter().map(|(how, count)| ([("how", *how)], *count));
+    sheet.counters(
+        "guests_put_away",
+        "Guests stopped by spot so that a host could power off",
+        put_away,
+    )?;
+    let requests = tally.requests.iter().map(|(what, count)| ([("request", *what)], *count));
+    sheet.counters("requests", "Requests asked of the world", requests)?;
+    let outcomes = tally
+        .outcomes
+        .iter()
+        .map(|((what, outcome), count)| ([("request", *what), ("outcome", *outcome)], *count));
+    sheet.counters("request_outcomes", "What became of requests", outcomes)?;
+    let refusals =
+        tally.refusals.iter().map(|(clause, count)| ([("clause", plain(clause))], *count));
+    sheet.counters("refusals", "Requests that the gate refused, by clause", refusals)
+}
+
+/// Wakes and shutdowns of each host since the service started.
+fn powered(sheet: &mut Sheet<'_>, tally: &Tally) -> fmt::Result {
+    let hosts = || tally.hosts.iter().take(HOSTS);
+    let label = |name: &HostName| [("host", plain(name.as_str()))];
+    let wakes = hosts().map(|(name, one)| (label(name), one.wakes));
+    sheet.counters("wakes", "Wakes begun", wakes)?;
+    let failed = hosts().map(|(name, one)| (label(name), one.failed_wakes));
+    sheet.counters("wakes_failed", "Wakes after which a host was not ready in time", failed)?;
+    let left = hosts().flat_map(|(name, one)| {
+        let host = plain(name.as_str());
+        let left = one.left.iter();
+        left.map(move |(how, count)| ([("host", host.clone()), ("how", (*how).to_owned())], *count))
+    });
+    sheet.counters("host_leavings", "Times a host left, by how", left)?;
+    let woke = "From the first packet until a host could take guests";
+    let spreads = hosts().map(|(name, one)| (label(name), &one.woke));
+    sheet.histograms("wake_duration_seconds", woke, spreads)?;
+    let stopped = "From the power-off until a host was gone";
+    let spreads = hosts().map(|(name, one)| (label(name), &one.stopped));
+    sheet.histograms("stop_duration_seconds", stopped, spreads)
+}
+
+fn name(host: &HostShown) -> String {
+    plain(host.name.as_str())
+}
+
+fn seconds(at: Timestamp) -> i64 {
+    at.as_second()
+}
+
+type Labels<V, const N: usize> = [(&'static str, V); N];
+
+/// Writes metric families.
+struct Sheet<'a>(DescriptorEncoder<'a>);
+
+impl Sheet<'_> {
+    fn info<const N: usize>(
+        &mut self,
+        name: &str,
+        help: &str,
+        labels: Labels<String, N>,
+    ) -> fmt::Result {
+        self.0.encode_descriptor(name, help, None, MetricType::Info)?.encode_info(&labels)
+    }
+
+    fn gauge(&mut self, name: &str, help: &str, value: impl EncodeGaugeValue) -> fmt::Result {
+        self.0.encode_descriptor(name, help, None, MetricType::Gauge)?.encode_gauge(&value)
+    }
+
+    fn gauges<L: AsRef<str>, V: EncodeGaugeValue, const N: usize>(
+        &mut self,
+        name: &str,
+        help: &str,
+        samples: impl Iterator<Item = (Labels<L, N>, V)>,
+    ) -> fmt::Result {
+        let mut family = self.0.encode_descriptor(name, help, None, MetricType::Gauge)?;
+        for (labels, value) in samples {
+            let labels = labels.each_ref().map(|(key, label)| (*key, label.as_ref()));
+            family.encode_family(&labels)?.encode_gauge(&value)?;
+        }
+        Ok(())
+    }
+
+    fn counters<L: AsRef<str>, V: EncodeCounterValue, const N: usize>(
+        &mut self,
+        name: &str,
+        help: &str,
+        samples: impl Iterator<Item = (Labels<L, N>, V)>,
+    ) -> fmt::Result {
+        let none: Option<&Exemplar<NoLabelSet, f64>> = None;
+        let mut family = self.0.encode_descriptor(name, help, None, MetricType::Counter)?;
+        for (labels, value) in samples {
+            let labels = labels.each_ref().map(|(key, label)| (*key, label.as_ref()));
+            family.encode_family(&labels)?.encode_counter(&value, none)?;
+        }
+        Ok(())
+    }
+
+    fn histogram(&mut self, name: &str, help: &str, spread: &Spread) -> fmt::Result {
+        let bare: Labels<&str, 0> = [];
+        self.histograms(name, help, [(bare, spread)].into_iter())
+    }
+
+    fn histograms<'s, L: AsRef<str>, const N: usize>(
+        &mut self,
+        name: &str,
+        help: &str,
+        samples: impl Iterator<Item = (Labels<L, N>, &'s Spread)>,
+    ) -> fmt::Result {
+        let mut family = self.0.encode_descriptor(name, help, None, MetricType::Histogram)?;
+        for (labels, Spread { buckets, sum, count }) in samples {
+            let labels = labels.each_ref().map(|(key, label)| (*key, label.as_ref()));
+            family.encode_family(&labels)?.encode_histogram::<NoLabelSet>(
+                sum.as_secs_f64(),
+                *count,
+                buckets,
+                None,
+            )?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests;

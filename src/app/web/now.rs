@@ -1,0 +1,106 @@
+//! What is in progress or blocked, and what comes next.
+//!
+//! If every host has a card, the cards show what concerns a single host, and this part only the
+//! rest. In clusters with too many hosts for cards, this part shows everything and groups similar
+//! items.
+//!
+//! **Does not know:** the progress of an undertaking.
+
+use std::collections::BTreeMap;
+
+use maud::{Markup, html};
+
+use super::page::{CARDS, Sheet};
+use super::under_way;
+use spot_planner::status::{HoldShown, ModeCode, MoveShown, Past, UndertakingShown, plain};
+
+/// How many items of a kind are visible before the group is opened.
+const OF_A_KIND: usize = 1;
+/// How many undertakings and moves are shown.
+const SHOWN: usize = 12;
+
+pub(super) fn now(sheet: &Sheet<'_>, past: &Past) -> Markup {
+    let status = sheet.status();
+    let carded = status.hosts.len() <= CARDS;
+    let told = |hold: &&HoldShown| {
+        carded
+            && hold.host.as_ref().is_some_and(|at| status.hosts.iter().any(|one| one.name == *at))
+    };
+    let holds: Vec<&HoldShown> = status.holds.iter().filter(|hold| !told(hold)).collect();
+    let open: Vec<&UndertakingShown> = status.undertakings.iter().filter(|_| !carded).collect();
+    let begun =
+        |planned: &&MoveShown| status.undertakings.iter().any(|one| one.purpose == planned.purpose);
+    let planned: Vec<&MoveShown> =
+        sheet.picture.plan.moves.iter().filter(|planned| !begun(planned)).collect();
+    html! {
+        // Always present, so that live updates can fill it.
+        div.pair id="present" data-live {
+            @if !open.is_empty() {
+                section.card aria-labelledby="under-way-title" {
+                    h2 id="under-way-title" { "In progress" }
+                    ul.plain {
+                        @for one in open.iter().take(SHOWN) { (under_way::row(sheet, one, past)) }
+                    }
+                    (more(open.len()))
+                }
+            }
+            @if !planned.is_empty() {
+                section.card aria-labelledby="next-title" {
+                    h2 id="next-title" {
+                        @if status.mode == ModeCode::Act { "Next" }
+                        @else { "Next, if this were no dry run" }
+                    }
+                    ul.plain {
+                        @for one in planned.iter().take(SHOWN) {
+                            li.move { (sheet.purpose(&one.purpose)) ": " (sheet.words(&one.because)) }
+                        }
+                    }
+                    (more(planned.len()))
+                }
+            }
+            @if !holds.is_empty() {
+                section.card aria-labelledby="blocked-title" {
+                    h2 id="blocked-title" {
+                        @if carded { "Blocked for the whole cluster " } @else { "Blocked " }
+                        span.count { (holds.len()) }
+                    }
+                    (blocked(sheet, &holds))
+                }
+            }
+            @if !status.forecasts.is_empty() {
+                section.card aria-labelledby="forecasts-title" {
+                    h2 id="forecasts-title" { "Guests that cannot migrate" }
+                    ul.plain {
+                        @for one in &status.forecasts {
+                            li.forecast { (sheet.words(&one.sentence)) }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn more(all: usize) -> Markup {
+    html! { @if all > SHOWN { p.small { "and " (all - SHOWN) " more" } } }
+}
+
+/// The first item of each kind, with the others collapsed behind it.
+fn blocked(sheet: &Sheet<'_>, holds: &[&HoldShown]) -> Markup {
+    let mut kinds: BTreeMap<_, Vec<&HoldShown>> = BTreeMap::new();
+    for hold in holds {
+        kinds.entry(&hold.code).or_default().push(hold);
+    }
+    html! {
+        @for (code, holds) in &kinds {
+            @let (first, more) = holds.split_at(OF_A_KIND.min(holds.len()));
+            ul.plain { @for hold in first { (sheet.hold(hold)) } }
+            @if !more.is_empty() {
+                details.more id={ "held-" (plain(code.as_str())) } {
+                    summary { (more.len()) " more like this" }
+                    ul.plain { @for hold in more { (sheet.hold(hold)) } }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,266 @@
+//! `GET /`: the whole home at a glance. The most important parts come first: hosts and their
+//! buttons, then what is blocked, then figures and the timeline.
+//!
+//! **Does not know:** how the card of a host is rendered.
+
+use std::time::Duration;
+
+use axum::extract::State;
+use axum::http::HeaderMap;
+use axum::response::Response;
+use maud::{Markup, html};
+
+use super::headline::headline;
+use super::page::{CARDS, DAYS, Sheet, percent};
+use super::{Web, card, login, now, tables, timeline};
+use spot_planner::status::{Agenda, HereCode, HostShown, Savings, Spared, StateCode, Status, Trouble, Votes, WindowShown, about, plain};
+use spot_messages::phrase;
+
+/// Shorter times are not shown as savings.
+const HOUR: Duration = Duration::from_secs(3600);
+
+pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response {
+    if !web.may_read(&headers) {
+        return login::first(None);
+    }
+    draw(&web, &headers).await
+}
+
+async fn draw(web: &Web, headers: &HeaderMap) -> Response {
+    let sheet = Sheet::new(web, headers);
+    let (past, trouble) = match web.past(sheet.status().at).await {
+        Ok(past) => (past, None),
+        Err(trouble) => (Default::default(), Some(trouble)),
+    };
+    let windows = windows(&sheet);
+    let status = sheet.status();
+    // Hosts that can be switched come first.
+    let mut hosts: Vec<&HostShown> = status.hosts.iter().collect();
+    hosts.sort_by_key(|host| host.always_on());
+    let body = html! {
+        (headline(&sheet, &windows))
+        (alarms(&sheet, trouble.as_ref()))
+        (sheet.visitor())
+        section id="hosts" data-live aria-labelledby="hosts-title" {
+            h2.unseen id="hosts-title" { "Hosts" }
+            @match hosts.len() {
+                0 => p.card.empty { (phrase!(PAGE, "no_hosts")) },
+                1..=CARDS => div.hosts {
+                    @for shown in hosts { (card::card(&sheet, shown, &past, &windows)) }
+                },
+                _ => ul.many {
+                    @for shown in hosts { (card::briefly(&sheet, shown, &windows)) }
+                }
+            }
+        }
+        (now::now(&sheet, &past))
+        (warnings(&sheet))
+        (figures(&sheet))
+        (timeline::draw(&sheet, &past, &windows))
+        div.pair {
+            (tables::coming(&sheet, &windows))
+            (tables::guests(&sheet))
+        }
+        (super::energy::energy(sheet.status()))
+        (foot(&sheet))
+    };
+    sheet.draw("Overview", "/", &body)
+}
+
+/// All windows of a week back and ahead, by the current policy.
+pub(super) fn windows(sheet: &Sheet<'_>) -> Vec<WindowShown> {
+    let Some(policy) = &sheet.picture.policy else { return Vec::new() };
+    let at = sheet.status().at;
+    let from = timeline::days_before(at, DAYS);
+    Agenda::of(policy, &sheet.picture.backups, None, from, 2 * DAYS)
+        .with_booked(&sheet.status().booked)
+        .windows
+}
+
+/// Faults that stop everything, shown above the hosts.
+fn alarms(sheet: &Sheet<'_>, unread: Option<&Trouble>) -> Markup {
+    let status = sheet.status();
+    html! {
+        div.notes id="alarms" data-live {
+            @if status.quorate == Some(false) {
+                p.note.bad role="alert" { (phrase!(PAGE, "no_quorum")) }
+            }
+            @for trouble in status.trouble.iter().chain(unread) {
+                p.note.bad role="alert" {
+                    strong { (sheet.words(&trouble.sentence)) ". " } (sheet.words(&trouble.remedy))
+                }
+            }
+        }
+    }
+}
+
+/// Faults that can wait.
+fn warnings(sheet: &Sheet<'_>) -> Markup {
+    let status = sheet.status();
+    html! {
+        div.notes id="notes" data-live {
+            @if let Some(refused) = &status.policy.refused {
+                p.note.warn {
+                    strong { (phrase!(PAGE, "refused")) " " }
+                    (sheet.words(refused))
+                }
+            }
+            @if let Some(unreached) = &status.policy.unreached {
+                p.note.warn {
+                    strong { (phrase!(PAGE, "unreached")) " " }
+                    (sheet.words(unreached))
+                }
+            }
+            @if let Some(weaker) = &status.evidence_weaker { p.note.warn { (sheet.words(weaker)) } }
+            @if status.here.is_none() {
+                p.note.warn {
+                    "spot does not know which host it runs on, so it powers off none: set "
+                    code { "here:" } " in spot.yaml."
+                }
+            }
+            @if !status.gaps.is_empty() {
+                details.note.warn id="gaps" {
+                    summary {
+                        @match status.gaps.as_slice() {
+                            [one] => (sheet.say(one)),
+                            many => (phrase!(PAGE, "gaps", many = many.len())),
+                        }
+                    }
+                    ul { @for gap in &status.gaps { li { (sheet.say(gap)) } } }
+                }
+            }
+        }
+    }
+}
+
+/// Tiles for quorum, power and savings.
+fn figures(sheet: &Sheet<'_>) -> Markup {
+    let status = sheet.status();
+    let watts: Vec<u64> = status.hosts.iter().filter_map(|host| host.usage.watts).collect();
+    html! {
+        section.summary id="summary" data-live aria-label="Figures" {
+            (quorum(status))
+            @if !watts.is_empty() {
+                div.tile {
+                    span.figure.word { "≈ " (watts.iter().sum::<u64>()) " W" }
+                    span.label {
+                        "power now"
+                        @if watts.len() < status.hosts.len() {
+                            " of " (watts.len()) " of " (status.hosts.len()) " hosts"
+                        }
+                    }
+                }
+            }
+            (saved(sheet, &status.savings))
+        }
+    }
+}
+
+/// The savings of hosts that were off; the longest known period comes first.
+fn saved(sheet: &Sheet<'_>, savings: &Savings) -> Markup {
+    let currency = savings.currency.as_deref().unwrap_or_default();
+    let energy = |spared: &Spared| {
+        let kwh = spared.kwh.map(|kwh| format!("{:.1} kWh", kwh.number()));
+        let money = spared.money.map(|money| format!("{:.2} {}", money.number(), plain(currency)));
+        [kwh, money].into_iter().flatten().collect::<Vec<_>>().join(" · ")
+    };
+    let (total, week) = (energy(&savings.total), energy(&savings.week));
+    let off = savings.total.asleep_seconds.map(Duration::from_secs).filter(|off| *off >= HOUR);
+    html! {
+        div.tile {
+            @if let Some(off) = off {
+                span.figure.word { @if total.is_empty() { (about(off)) " off" } @else { (total) " saved" } }
+                span.label {
+                    @if !total.is_empty() { (about(off)) " off " }
+                    @if let Some(since) = savings.since {
+                        "since " (sheet.local.at(since).strftime("%-d %b").to_string())
+                    }
+                }
+                @if !week.is_empty() && savings.week != savings.total { span.label { "last 7 days: " (week) } }
+            } @else {
+                span.figure.word { "Nothing saved yet" }
+                span.label { (phrase!(PAGE, "saved/nothing")) }
+            }
+        }
+    }
+}
+
+/// The votes as cells, with a line at the majority.
+fn quorum(status: &Status) -> Markup {
+    let (word, bad) = match status.quorate {
+        Some(true) => ("Quorate", false),
+        Some(false) => ("No quorum", true),
+        None => ("Quorum unknown", true),
+    };
+    let Votes { expected: Some(expected), present: Some(present), needed: Some(needed), .. } =
+        status.votes
+    else {
+        return html! {
+            div.tile {
+                span.figure.word.bad-text[bad] { (word) }
+                span.label { (phrase!(PAGE, "votes/unknown")) }
+            }
+        };
+    };
+    let said = format!("{present} of {expected} votes, {needed} needed");
+    // Clusters have a handful of votes; hundreds of cells would be unreadable.
+    let (cells, width) = (expected.clamp(1, 64), 100.0 / f64::from(expected.clamp(1, 64)));
+    html! {
+        div.tile.wide {
+            span.figure.word.bad-text[bad] { (word) }
+            svg.votes role="img" aria-label=(said) width="100%" height="20" {
+                title { (said) }
+                @for cell in 0..cells {
+                    rect.cast[cell < present].spare[cell < present && cell >= needed]
+                        x=(percent(f64::from(cell) * width + 0.5)) y="4"
+                        width=(percent(width - 1.0)) height="12" rx="3" {}
+                }
+                line.majority x1=(percent(f64::from(needed.min(cells)) * width))
+                    x2=(percent(f64::from(needed.min(cells)) * width)) y1="0" y2="20" {}
+            }
+            span.label { (said) @if let Some(spare) = spare(status) { " · " (spare) } }
+        }
+    }
+}
+
+/// How many votes the quorum can lose. Zero is normal while all other hosts are off, because `spot`
+/// keeps the needed ones on; it becomes a danger once one of them is lost.
+fn spare(status: &Status) -> Option<String> {
+    let lost = status.hosts.iter().any(|host| host.state == StateCode::Lost);
+    Some(match status.votes.spare? {
+        0 if lost => phrase!(PAGE, "votes/edge"),
+        0 => phrase!(PAGE, "votes/kept"),
+        spare @ 1.. => format!("{spare} to spare"),
+        short => format!("{} short", -short),
+    })
+}
+
+fn foot(sheet: &Sheet<'_>) -> Markup {
+    let status = sheet.status();
+    let age = status.policy.age.map(Duration::from_secs).map(about);
+    html! {
+        footer id="foot" data-live {
+            @match &status.policy.commit {
+                Some(commit) => {
+                    span { "Policy " code { (plain(&commit.chars().take(12).collect::<String>())) }
+                        @if let Some(subject) = &status.policy.subject { " " (plain(subject)) }
+                        @if let Some(author) = &status.policy.author { " by " (plain(author)) }
+                        @if let Some(taken) = status.policy.taken { ", in force since " (sheet.when(taken)) }
+                        @else if let Some(age) = age { ", in force for " (age) } }
+                },
+                None => span { "No policy is in force" }
+            }
+            span { "Updated " time datetime=(status.at.to_string()) { (sheet.local.stamp(status.at)) }
+                " " (sheet.local.at(status.at).strftime("%Z").to_string()) }
+            @match &status.here {
+                None => {},
+                Some(HereCode::Outside) => span { "spot runs outside the cluster" },
+                Some(here) => span { "spot runs on " (plain(here.as_str())) }
+            }
+            span { "spot " (env!("CARGO_PKG_VERSION")) }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

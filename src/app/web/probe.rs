@@ -1,0 +1,85 @@
+//! `answers:` of a door: whether the service behind it responds yet.
+//!
+//! It is asked only while a client waits, and only until its first answer after each start: a
+//! service that is busy later must not close its door.
+//!
+//! **Does not know:** whether its host or guest is on.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use tokio::net::TcpStream;
+use tokio::sync::Mutex;
+use tokio::time::{Instant, timeout};
+
+use super::guard;
+use spot_model::door::Answers;
+
+/// The service is in the same network, so a later answer is none.
+const WITHIN: Duration = Duration::from_secs(3);
+/// A failure counts for all clients for this long.
+pub(super) const AGAIN_AFTER: Duration = Duration::from_millis(500);
+
+#[derive(Debug)]
+pub(super) struct Probe {
+    what: Answers,
+    answered: AtomicBool,
+    /// The last failure. Its lock lets only one client ask at a time.
+    failed: Mutex<Option<(Instant, String)>>,
+}
+
+impl Probe {
+    pub(super) fn new(what: Answers) -> Probe {
+        Probe { what, answered: AtomicBool::new(false), failed: Mutex::default() }
+    }
+
+    /// Its host or guest is not on, so the service has to answer anew.
+    pub(super) fn forget(&self) {
+        self.answered.store(false, Ordering::Relaxed);
+    }
+
+    /// Why it does not answer; `None` if it does.
+    pub(super) async fn silence(&self) -> Option<String> {
+        let mut failed = self.failed.lock().await;
+        if self.answered.load(Ordering::Relaxed) {
+            return None;
+        }
+        if failed.as_ref().is_none_or(|(at, _)| guard::now() >= *at + AGAIN_AFTER) {
+            let asked = match &self.what {
+                Answers::Port(address) => connect(address).await.map(drop),
+                Answers::Url(url) => get(url).await,
+            };
+            self.answered.store(asked.is_ok(), Ordering::Relaxed);
+            *failed = asked.err().map(|why| (guard::now(), why));
+        }
+        failed.as_ref().map(|(_, why)| why.clone())
+    }
+}
+
+/// Connects to `HOST:PORT`, or says why that failed.
+pub(super) async fn connect(address: &str) -> Result<TcpStream, String> {
+    match timeout(WITHIN, TcpStream::connect(address)).await {
+        Ok(connected) => connected.map_err(|fault| fault.to_string()),
+        Err(late) => Err(late.to_string()),
+    }
+}
+
+/// A login page or a 401 is an answer; a service that still loads says 503. Errors omit the URL,
+/// because visitors read them.
+async fn get(url: &str) -> Result<(), String> {
+    let cause = |fault: reqwest::Error| {
+        let fault = fault.without_url();
+        let first: &dyn std::error::Error = &fault;
+        std::iter::successors(Some(first), |one| one.source()).last().unwrap_or(first).to_string()
+    };
+    // An error means that a provider is already installed.
+    let _ = rustls::crypto::ring::default_provider().install_default();
+    let client = reqwest::Client::builder()
+        .redirect(reqwest::redirect::Policy::none())
+        .no_proxy()
+        .timeout(WITHIN);
+    // Without TLS it also works on a machine that has no certificates of authorities.
+    let client = if url.starts_with("http://") { client.tls_certs_only([]) } else { client };
+    let status = client.build().map_err(cause)?.get(url).send().await.map_err(cause)?.status();
+    if status.is_server_error() { Err(status.to_string()) } else { Ok(()) }
+}

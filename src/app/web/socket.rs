@@ -1,0 +1,232 @@
+//! The page's socket, and limits on the number and slowness of connections.
+//!
+//! **Does not know:** what is requested or answered.
+
+use std::collections::BTreeMap;
+use std::net::{IpAddr, SocketAddr};
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
+
+use axum::{Extension, Router};
+use hyper::server::conn::http1;
+use hyper_util::rt::{TokioIo, TokioTimer};
+use hyper_util::service::TowerToHyperService;
+use nix::sys::socket::setsockopt;
+use nix::sys::socket::sockopt::TcpUserTimeout;
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::Semaphore;
+
+use super::{Peer, Web, guard};
+use spot_planner::status::Trouble;
+
+/// The most connections; a browser opens up to six.
+const CONNECTIONS: usize = 128;
+/// The most connections of one client, or requests at once if it comes through a trusted proxy. An
+/// unknown proxy for a whole home is one client.
+const AT_ONCE: usize = 48;
+/// The time limit for a request's header, including the next request on an open connection.
+const HEAD_WITHIN: Duration = Duration::from_secs(30);
+/// The size limit of a request's header and of the read buffer.
+const HEAD_BYTES: usize = 32 * 1024;
+const HEADERS: usize = 64;
+/// A client that accepts no data for this long is disconnected, so that it frees its slot.
+const TAKES_WITHIN: Duration = Duration::from_secs(60);
+
+/// The pause before the next attempt to bind an unavailable address.
+const AGAIN_AFTER: Duration = Duration::from_secs(30);
+
+/// Opens the page's socket.
+pub async fn bind(listen: SocketAddr) -> Result<TcpListener, Trouble> {
+    TcpListener::bind(listen).await.map_err(|fault| unbound(listen, &fault))
+}
+
+fn unbound(listen: SocketAddr, fault: &std::io::Error) -> Trouble {
+    Trouble {
+        sentence: format!("the page cannot listen at {listen}: {fault}"),
+        remedy: "give another address as `page: { listen: … }` in spot.yaml, or stop what listens \
+                 there"
+            .into(),
+    }
+}
+
+/// Binds the page's socket once the address is available; the service works without it until then.
+pub async fn bound(listen: SocketAddr) -> TcpListener {
+    let refused = |fault| {
+        let Trouble { sentence, remedy } = unbound(listen, &fault);
+        format!("{sentence}; {remedy}")
+    };
+    let listener = once_available(listen, refused).await;
+    tracing::info!("the page is at {}", super::shown(listener.local_addr().unwrap_or(listen)));
+    listener
+}
+
+/// Tries until the address can be bound; the log has the first failure, as `refused` words it.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "an address of this machine is real, whatever the clock of the cluster says"
+)]
+pub(super) async fn once_available(
+    listen: SocketAddr,
+    refused: impl Fn(std::io::Error) -> String,
+) -> TcpListener {
+    let mut told = false;
+    loop {
+        match TcpListener::bind(listen).await {
+            Ok(listener) => return listener,
+            Err(fault) if !told => {
+                tracing::error!("{}; it is tried again", refused(fault));
+                told = true;
+            }
+            Err(_) => {}
+        }
+        tokio::time::sleep(AGAIN_AFTER).await;
+    }
+}
+
+/// Answers connections until dropped. Must be called inside a `LocalSet`.
+pub(super) async fn serve(listener: TcpListener, web: &Web) {
+    let places = Arc::new(Semaphore::new(CONNECTIONS));
+    let router = web.router();
+    loop {
+        // If all slots are taken, new connections wait in the listener's queue.
+        let place = places.clone().acquire_owned().await.expect("it is never closed");
+        match listener.accept().await {
+            Ok((stream, from)) => {
+                let from = from.ip();
+                // A trusted proxy has many clients, so their requests are counted instead.
+                let proxy = guard::trusted(&web.0.settings.proxies, from);
+                let client = (!proxy).then(|| web.0.clients.admit(from));
+                if matches!(client, Some(None)) {
+                    continue;
+                }
+                let router = router.clone();
+                // Sends small answers at once.
+                let _only_slower = stream.set_nodelay(true);
+                let _held_longer = let_go_after(&stream, TAKES_WITHIN);
+                tokio::task::spawn_local(async move {
+                    serve_connection(stream, router, from).await;
+                    drop((place, client));
+                });
+            }
+            // No file descriptors are left, for example; closed connections free some.
+            Err(_) => pause().await,
+        }
+    }
+}
+
+/// The connections and requests of each client that are under way.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Clients(Arc<Mutex<BTreeMap<IpAddr, Client>>>);
+
+#[derive(Debug, Default)]
+struct Client {
+    count: usize,
+    /// Whether the log says that it reached its limit.
+    told: bool,
+}
+
+/// Counts for a client until it is dropped.
+#[derive(Debug)]
+pub(super) struct Slot {
+    client: IpAddr,
+    all: Clients,
+}
+
+impl Clients {
+    /// `None` if the client has reached its limit: one that opens connections and never reads must
+    /// not use up all of them.
+    pub(super) fn admit(&self, client: IpAddr) -> Option<Slot> {
+        let client = client.to_canonical();
+        let mut all = self.all();
+        let known = all.entry(client).or_default();
+        if known.count >= AT_ONCE {
+            if !std::mem::replace(&mut known.told, true) {
+                tracing::warn!(
+                    "{client} has {AT_ONCE} connections to the page, and further ones are refused; \
+                     if it is a proxy, add `proxies: {client}` under `page:` in spot.yaml"
+                );
+            }
+            return None;
+        }
+        known.count += 1;
+        Some(Slot { client, all: self.clone() })
+    }
+
+    fn all(&self) -> MutexGuard<'_, BTreeMap<IpAddr, Client>> {
+        self.0.lock().expect("no code panics while it counts")
+    }
+}
+
+impl Drop for Slot {
+    fn drop(&mut self) {
+        let mut all = self.all.all();
+        if let Some(known) = all.get_mut(&self.client) {
+            known.count -= 1;
+            if known.count == 0 {
+                all.remove(&self.client);
+            }
+        }
+    }
+}
+
+/// Serves one connection until it ends.
+pub(super) async fn serve_connection(
+    line: impl AsyncRead + AsyncWrite + Unpin + 'static,
+    router: Router,
+    from: IpAddr,
+) {
+    let router = router.layer(Extension(Peer(from)));
+    let serving = http1::Builder::new()
+        .timer(TokioTimer::new())
+        .header_read_timeout(HEAD_WITHIN)
+        .max_buf_size(HEAD_BYTES)
+        .max_headers(HEADERS)
+        .serve_connection(TokioIo::new(line), TowerToHyperService::new(router));
+    // An error here means that the client has disconnected.
+    let _left = serving.await;
+}
+
+/// The kernel closes the connection if the client accepts no data for `patience`.
+fn let_go_after(stream: &TcpStream, patience: Duration) -> nix::Result<()> {
+    let milliseconds = u32::try_from(patience.as_millis()).expect("a minute or so");
+    setsockopt(stream, TcpUserTimeout, &milliseconds)
+}
+
+/// The shortest pause before the next attempt to accept or to make a connection.
+#[expect(clippy::disallowed_methods, reason = "sockets are real; no clock of a site is waited for")]
+pub(super) async fn pause() {
+    tokio::time::sleep(Duration::from_millis(200)).await;
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::io::AsyncWriteExt;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_client_that_does_not_read_is_disconnected() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let peer = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
+        let (mut stream, _) = listener.accept().await.unwrap();
+        let_go_after(&stream, Duration::from_millis(300)).unwrap();
+        let endless = async { while stream.write_all(&[0; 65_536]).await.is_ok() {} };
+        tokio::time::timeout(Duration::from_secs(30), endless).await.expect("it is over");
+        drop(peer);
+    }
+
+    #[test]
+    fn one_client_cannot_use_all_connections() {
+        let all = Clients::default();
+        let (one, other) = ("192.0.2.1".parse().unwrap(), "192.0.2.2".parse().unwrap());
+        let mut there: Vec<Slot> = std::iter::from_fn(|| all.admit(one)).collect();
+        assert_eq!(there.len(), AT_ONCE);
+        assert!(all.admit("::ffff:192.0.2.1".parse().unwrap()).is_none(), "it is the same one");
+        assert!(all.admit(other).is_some(), "another one is still let in");
+        there.pop();
+        assert!(all.admit(one).is_some(), "who leaves makes room");
+        there.clear();
+        assert!(all.all().is_empty(), "closed connections are forgotten");
+    }
+}

@@ -1,0 +1,179 @@
+//! Coming windows and guests as tables: the timeline in words, and where each guest runs.
+//!
+//! **Does not know:** what `spot` does about them.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use maud::{Markup, html};
+
+use super::buttons::start_anyway;
+use super::page::{Sheet, encoded, host_path};
+use spot_model::HostName;
+use spot_planner::ledger::StopCause;
+use spot_planner::status::{GuestShown, OtherwiseCode, WindowShown, plain};
+use spot_messages::phrase;
+
+/// How many windows the list beside the timeline shows.
+const COMING: usize = 12;
+/// How many hosts of one window are named.
+const HOSTS: usize = 4;
+/// With more guests than this, each host has a collapsed list of its own.
+const GUESTS: usize = 24;
+
+/// The coming windows; hosts that share a window share a row.
+pub(super) fn coming(sheet: &Sheet<'_>, windows: &[WindowShown]) -> Markup {
+    let now = sheet.status().at;
+    let mut rows: Vec<(&WindowShown, Vec<&HostName>)> = Vec::new();
+    for one in windows.iter().filter(|one| one.closes.is_none_or(|closes| closes > now)) {
+        let alike = |(other, _): &&mut (&WindowShown, Vec<&HostName>)| {
+            (&other.policy, other.opens, other.closes) == (&one.policy, one.opens, one.closes)
+        };
+        // Windows are ordered by opening, so a matching row is near the end.
+        let together = rows.iter_mut().rev().take_while(|(other, _)| other.opens == one.opens);
+        match together.into_iter().find(alike) {
+            Some((_, hosts)) => hosts.push(&one.host),
+            None => rows.push((one, vec![&one.host])),
+        }
+    }
+    html! {
+        section.card id="coming" data-live aria-labelledby="coming-title" {
+            h2 id="coming-title" { "Next windows" }
+            @if rows.is_empty() { p.empty { "No policy has a window in the next 7 days." } } @else {
+                div.scroll tabindex="0" role="region" aria-label="Next windows" { table {
+                    thead { tr { th scope="col" { "When" } th scope="col" { "Hosts" }
+                        th scope="col" { "Policy" } } }
+                    tbody { @for (one, hosts) in rows.iter().take(COMING) {
+                        tr.open[one.opens <= now] {
+                            td { (stretch(sheet, one, now)) }
+                            td {
+                                @for (place, host) in hosts.iter().take(HOSTS).enumerate() {
+                                    @if place > 0 { ", " }
+                                    a href=(host_path(host)) { (plain(host.as_str())) }
+                                }
+                                @if hosts.len() > HOSTS { " and " (hosts.len() - HOSTS) " more" }
+                            }
+                            td { (plain(&one.named())) }
+                        }
+                    } }
+                } }
+            }
+            @for door in &sheet.status().doors {
+                p.small {
+                    (sheet.say(&door.describe())) "."
+                    @if let Some(address) = start_anyway(door).filter(|_| sheet.may_ask()) {
+                        " It stays closed now. "
+                        a href=(address) { (phrase!(PAGE, "start_anyway")) }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// `open until 18:00`, `Tue 08:00 – 18:00`, `Sat 09:00 – Sun 23:00`
+fn stretch(sheet: &Sheet<'_>, one: &WindowShown, now: Timestamp) -> Markup {
+    let local = &sheet.local;
+    let until = one.closes.map(|closes| {
+        let same_day = local.at(closes).date() == local.at(one.opens).date();
+        let clock = || local.at(closes).strftime("%H:%M").to_string();
+        if same_day { clock() } else { local.when(closes) }
+    });
+    html! {
+        @if one.opens <= now {
+            "open" @if let Some(until) = &until { " until " (until) }
+        } @else {
+            (sheet.when(one.opens)) @if let Some(until) = &until { " – " (until) }
+        }
+    }
+}
+
+pub(super) fn guests(sheet: &Sheet<'_>) -> Markup {
+    let guests = &sheet.status().guests;
+    let mut homes: BTreeMap<&HostName, Vec<&GuestShown>> = BTreeMap::new();
+    for guest in guests {
+        homes.entry(&guest.host).or_default().push(guest);
+    }
+    html! {
+        section.card id="guests" data-live aria-labelledby="guests-title" {
+            h2 id="guests-title" { "Guests" }
+            @if guests.is_empty() {
+                p.empty { "No guest runs." }
+            } @else if guests.len() <= GUESTS {
+                (table(sheet, &guests.iter().collect::<Vec<_>>(), "Guests"))
+            } @else {
+                div.homes {
+                    @for (host, guests) in &homes {
+                        @let name = plain(host.as_str());
+                        details id={ "guests-of-" (encoded(host.as_str())) } {
+                            summary { (name) " " span.dim { (guests.len()) } }
+                            (table(sheet, guests, &format!("Guests on {name}")))
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn table(sheet: &Sheet<'_>, guests: &[&GuestShown], label: &str) -> Markup {
+    html! {
+        div.scroll tabindex="0" role="region" aria-label=(label) { table {
+            thead { tr { th scope="col" { "Guest" } th scope="col" { "Host" }
+                th scope="col" { "State" } th scope="col" { "Preferred hosts" } } }
+            tbody { @for guest in guests { (row(sheet, guest)) } }
+        } }
+    }
+}
+
+fn row(sheet: &Sheet<'_>, guest: &GuestShown) -> Markup {
+    let state = match &guest.put_away {
+        Some(away) => {
+            let how = match away.how {
+                StopCause::Hibernated => "hibernated by spot",
+                StopCause::ShutDown => "stopped by spot",
+                StopCause::ByPolicy => "shut down by its policy",
+                StopCause::Died => "stopped during a migration",
+                StopCause::WithHost => "stopped with its host",
+            };
+            let host = sheet.status().hosts.iter().find(|host| host.name == guest.host);
+            let frozen = host.is_some_and(|host| host.frozen);
+            html! { (how) " " (sheet.when(away.since)) ", will be started again" @if frozen { " after spot unfreeze" } }
+        }
+        None => html! {
+            (plain(guest.status.as_str()))
+            @if let Some(since) = guest.left_off { " manually " (sheet.when(since)) }
+        },
+    };
+    html! { tr {
+        td {
+            span.vmid { (guest.vmid.to_string()) } " "
+            (plain(guest.name.as_deref().unwrap_or_default())) " " span.kind { (guest.kind.to_string()) }
+        }
+        td { a href=(host_path(&guest.host)) { (plain(guest.host.as_str())) } }
+        td {
+            (state)
+            @if let Some(asked) = &guest.asked { ", will run on " (plain(asked.host.as_str())) }
+        }
+        td { (goes_to(guest)) }
+    } }
+}
+
+/// Where the guest's rule places it: on the first of these hosts that is on.
+fn goes_to(guest: &GuestShown) -> String {
+    let Some(rule) = &guest.rule else { return "any host".into() };
+    let otherwise = match rule.otherwise {
+        OtherwiseCode::Migrate => "any other host",
+        OtherwiseCode::Hibernate => "hibernates",
+        OtherwiseCode::ShutDown => "shuts down",
+        _ => "keeps its host on",
+    };
+    if rule.pinned {
+        return format!("never moves, {otherwise}");
+    }
+    let hosts: Vec<&str> = rule.prefer.iter().map(|host| host.as_str()).collect();
+    if hosts.is_empty() {
+        return otherwise.into();
+    }
+    plain(&format!("{}, else {otherwise}", hosts.join(", ")))
+}

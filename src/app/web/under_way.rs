@@ -1,0 +1,99 @@
+//! What is in progress, and how far: hosts that start or are drained, and guests that migrate.
+//!
+//! **Does not know:** why it began.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use maud::{Markup, html};
+
+use super::page::{Sheet, counted};
+use spot_planner::status::past::Departure;
+use spot_planner::status::{CarriedShown, HostShown, Past, PurposeCode, UndertakingShown, WakeShown, about, plain};
+
+pub(super) fn row(sheet: &Sheet<'_>, one: &UndertakingShown, past: &Past) -> Markup {
+    let host = sheet.status().hosts.iter().find(|host| host.name == one.host);
+    html! {
+        li.move {
+            p {
+                a href={ "/undertaking/" (one.id) } { (sheet.purpose(&one.purpose)) }
+                span.dim { " since " (sheet.when(one.since)) }
+            }
+            @if let Some(host) = host {
+                @if one.purpose.code() == PurposeCode::Wake && let Some(wake) = &host.wake {
+                    (starting(sheet, host, wake))
+                }
+                @if one.purpose.code() == PurposeCode::Empty { (draining(one, host, past)) }
+            }
+            @for request in &one.requests { p.small { (sheet.say(request)) } }
+            @for far in &one.carried { (moving(far)) }
+        }
+    }
+}
+
+/// The stages of a wake that can be observed: packets, API, ready.
+fn starting(sheet: &Sheet<'_>, host: &HostShown, wake: &WakeShown) -> Markup {
+    let elapsed = seconds_between(wake.since, sheet.status().at);
+    let stage = |done: bool, name: &str| {
+        html! {
+            li.done[done] { span aria-hidden="true" { @if done { "✓" } @else { "·" } } " " (name) }
+        }
+    };
+    // If `spot` has never seen the host start, the bar uses the wake's time limit.
+    let limit = wake.until.map(|until| seconds_between(wake.since, until));
+    let whole = wake.usual_seconds.or(limit).unwrap_or(elapsed).max(1);
+    html! {
+        div.progress {
+            progress value=(elapsed.min(whole)) max=(whole)
+                aria-label={ "Starting " (plain(host.name.as_str())) } {}
+            p.small {
+                "starting for " (about(Duration::from_secs(elapsed)))
+                @match (wake.usual_seconds, wake.until) {
+                    (Some(usual), _) => { "; usually ready after " (about(Duration::from_secs(usual))) },
+                    (None, Some(until)) => { "; gives up at " (sheet.when(until)) },
+                    (None, None) => {}
+                }
+            }
+            ol.stages {
+                @let wake_rounds = usize::try_from(wake.wake_rounds).unwrap_or(usize::MAX);
+                (stage(wake.wake_rounds > 0, &format!("{} sent", counted(wake_rounds, "wake-up packet"))))
+                (stage(host.answering.is_some(), "API answers"))
+                (stage(host.ready.is_some(), "ready"))
+            }
+        }
+    }
+}
+
+/// How many guests have left since the drain began, out of those and the remaining ones.
+fn draining(one: &UndertakingShown, host: &HostShown, past: &Past) -> Markup {
+    let since = |left: &&Departure| left.host == one.host && left.at >= one.since;
+    let gone: Vec<_> = past.departures.iter().filter(since).collect();
+    let all = gone.len() + host.guests.len();
+    let pace = gone.iter().rev().find_map(|left| left.pace);
+    html! {
+        @if all > 0 {
+            div.progress {
+                progress value=(gone.len()) max=(all) aria-label={ "Draining " (plain(one.host.as_str())) } {}
+                p.small {
+                    (gone.len()) " of " (counted(all, "guest")) " gone"
+                    @if let Some(pace) = pace { ", the last at " (pace / 1_000_000) " MB/s" }
+                }
+            }
+        }
+    }
+}
+
+/// The progress of a migration, by PVE's own log.
+fn moving(far: &CarriedShown) -> Markup {
+    html! {
+        div.progress {
+            progress.guest value=(far.bytes.min(far.of_bytes)) max=(far.of_bytes.max(1))
+                aria-label={ "Migrating guest " (far.guest.to_string()) } {}
+            p.small { "guest " (far.guest.to_string()) ": " (far.describe()) }
+        }
+    }
+}
+
+fn seconds_between(from: Timestamp, to: Timestamp) -> u64 {
+    u64::try_from(to.duration_since(from).as_secs()).unwrap_or(0)
+}

@@ -1,0 +1,292 @@
+//! The only interface to the outside: [`Site`] for decisions and actions, [`Clock`] and
+//! [`Transport`] for the PVE client.
+//!
+//! Data crosses it, not calls: facts come in as an [`Observation`], requests go out as a
+//! [`Request`]. One implementation is real (`pve`), one is simulated (`simulated`), and callers
+//! cannot tell them apart. `perform` sends a request and never waits for its effect, which is
+//! observed later.
+//!
+//! **Does not know:** PVE, policies, the gate.
+
+pub mod connection_error;
+pub mod link;
+
+use std::collections::BTreeMap;
+use std::future::Future;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::request::{Answered, Request};
+use spot_model::{HostName, Moment, Observation, Question};
+
+/// A cluster that can be observed and given requests.
+pub trait Site {
+    fn now(&self) -> Moment;
+
+    /// When the machine that `spot` runs on booted, if known.
+    fn booted(&self) -> Option<Timestamp> {
+        None
+    }
+
+    /// Sleeps until `at`, by its monotonic time, or until slow answers have come that were asked
+    /// for: then a turn can go on.
+    fn wait_until(&self, at: Moment) -> impl Future<Output = ()>;
+
+    /// One quiet look (at most 3 API requests), with the answers to `questions` that have arrived.
+    ///
+    /// Returns within 5 s and never fails: what is late or missing is a gap. Slow answers are
+    /// collected in the background and are part of a later observation.
+    fn observe(&mut self, questions: &[Question]) -> impl Future<Output = Observation>;
+
+    /// Sets the cluster's own node name for each host of the policies.
+    fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>);
+
+    /// Sends one request; after 10 s at most the answer is ambiguous.
+    fn perform(&self, request: &Request) -> impl Future<Output = Answered>;
+}
+
+/// The source of time. Only the user interfaces ask the operating system directly.
+///
+/// In the demo and in tests time *jumps*: it stands still while any task works and jumps to the
+/// next deadline when all tasks wait. So a working task holds a [`Working`], and releases it only
+/// with [`Clock::rest_until`] or when it ends.
+pub trait Clock: Clone + 'static {
+    fn now(&self) -> Moment;
+
+    /// Declares that a task is working, so that time does not jump.
+    fn working(&self) -> Working;
+
+    /// Releases `working` until the monotonic time `at`, then takes it again.
+    fn rest_until(&self, at: Duration, working: Working) -> impl Future<Output = Working>;
+
+    /// Whether the wall clock is synchronised.
+    fn state(&self) -> spot_model::ClockState;
+
+    /// When this machine booted, if known.
+    fn booted(&self) -> Option<Timestamp> {
+        None
+    }
+}
+
+/// Marks a task as working until it is dropped. It can be sent along with a result, so that time
+/// does not jump before the result is read.
+#[derive(Default)]
+pub struct Working(Option<Box<dyn FnOnce() + Send>>);
+
+impl Working {
+    /// For clocks that do not jump.
+    pub fn untracked() -> Working {
+        Working(None)
+    }
+
+    /// `over` is called once, when the work ends.
+    pub fn tracked(over: impl FnOnce() + Send + 'static) -> Working {
+        Working(Some(Box::new(over)))
+    }
+}
+
+impl Drop for Working {
+    fn drop(&mut self) {
+        if let Some(over) = self.0.take() {
+            over();
+        }
+    }
+}
+
+impl std::fmt::Debug for Working {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(if self.0.is_some() { "Working" } else { "Working(untracked)" })
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Method {
+    Get,
+    Post,
+    Put,
+    Delete,
+}
+
+impl Method {
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Method::Get => "GET",
+            Method::Post => "POST",
+            Method::Put => "PUT",
+            Method::Delete => "DELETE",
+        }
+    }
+}
+
+/// One API call, independent of the transport.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Call {
+    /// The host whose address is used; PVE may forward the call to the node in the path.
+    pub to: HostName,
+    pub method: Method,
+    /// Without `/api2/json`: `/nodes/pve3/status`.
+    pub path: String,
+    /// The query of a GET or DELETE, the form of a POST or PUT.
+    pub params: Vec<(String, String)>,
+    /// The timeout of the call, at most 45 s.
+    pub limit: Duration,
+}
+
+/// The reply, uninterpreted.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Reply {
+    pub status: u16,
+    /// PVE up to 8.3 names errors only here.
+    pub reason: String,
+    /// The time on the host that replied.
+    pub date: Option<jiff::Timestamp>,
+    pub body: Vec<u8>,
+}
+
+/// Why no reply came.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Fault {
+    /// Never delivered: refused, no route, name unknown. Nothing was done.
+    #[error("{0}")]
+    Unreached(String),
+    /// The certificate is not the expected one. Nothing was sent.
+    #[error("{0}")]
+    Untrusted(String),
+    /// Sent, but without a complete reply: it may have been carried out.
+    #[error("{0}")]
+    Lost(String),
+}
+
+/// Carries API calls: over TLS to real hosts, or in memory to simulated ones.
+pub trait Transport: Clone + 'static {
+    fn send(&self, call: Call) -> impl Future<Output = Result<Reply, Fault>>;
+}
+
+/// Sends magic packets: by sockets, or to the simulated cluster.
+pub trait Waker: Clone + 'static {
+    /// Whether packets may go only to named addresses; then no relay may send any for `spot`
+    /// either.
+    fn confined(&self) -> bool {
+        false
+    }
+
+    /// Sends one packet by every way. Returns the number of packets and the interfaces used, or why
+    /// none could be sent.
+    fn send_wake_packets(
+        &self,
+        ways: &[spot_model::Way],
+    ) -> impl Future<Output = Result<(u32, Vec<String>), String>>;
+}
+
+/// How long a synchronised clock counts as such …
+const CLOCK_STATE_HOLDS: Duration = Duration::from_secs(300);
+/// … and an unsynchronised one: a machine that has just booted will soon contact its time servers.
+const CLOCK_ASKED_AGAIN: Duration = Duration::from_secs(20);
+/// `timedatectl` starts a service over D-Bus; without one it may hang.
+const CLOCK_STATE_LIMIT: Duration = Duration::from_secs(10);
+
+/// The real time. Whether it is synchronised is asked of systemd in the background, so that no task
+/// waits.
+#[derive(Clone, Debug)]
+pub struct RealClock {
+    began: tokio::time::Instant,
+    /// `None` with `clock: trust`.
+    asked: Option<std::sync::Arc<std::sync::Mutex<ClockAsked>>>,
+}
+
+#[derive(Debug)]
+struct ClockAsked {
+    state: spot_model::ClockState,
+    /// When it was last asked; `None` before the first time.
+    at: Option<tokio::time::Instant>,
+}
+
+impl RealClock {
+    /// `trusted`: the owner states that the clock is right (`clock: trust`).
+    #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
+    pub fn new(trusted: bool) -> RealClock {
+        let asked = ClockAsked { state: spot_model::ClockState::Unknown, at: None };
+        RealClock {
+            began: tokio::time::Instant::now(),
+            asked: (!trusted).then(|| std::sync::Arc::new(std::sync::Mutex::new(asked))),
+        }
+    }
+
+    /// Asks now and waits for the answer, before anything depends on it.
+    #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
+    pub async fn ask_state(&self) -> spot_model::ClockState {
+        let Some(asked) = &self.asked else {
+            return spot_model::ClockState::Synchronised;
+        };
+        let state = synchronised().await;
+        let mut asked = asked.lock().expect("nothing panics while it holds this");
+        *asked = ClockAsked { state, at: Some(tokio::time::Instant::now()) };
+        state
+    }
+}
+
+/// The answer of systemd; anything but a plain yes or no counts as unknown.
+async fn synchronised() -> spot_model::ClockState {
+    use spot_model::ClockState;
+    let mut command = tokio::process::Command::new("timedatectl");
+    command
+        .args(["show", "--property=NTPSynchronized", "--value"])
+        .stdin(std::process::Stdio::null())
+        .kill_on_drop(true);
+    match tokio::time::timeout(CLOCK_STATE_LIMIT, command.output()).await {
+        Ok(Ok(output)) if output.status.success() => match output.stdout.trim_ascii() {
+            b"yes" => ClockState::Synchronised,
+            b"no" => ClockState::Unsynchronised,
+            _ => ClockState::Unknown,
+        },
+        Ok(Ok(_) | Err(_)) | Err(_) => ClockState::Unknown,
+    }
+}
+
+impl Clock for RealClock {
+    fn booted(&self) -> Option<Timestamp> {
+        let text = std::fs::read_to_string("/proc/uptime").ok()?;
+        let seconds: f64 = text.split_whitespace().next()?.parse().ok()?;
+        self.now().civil.checked_sub(Duration::try_from_secs_f64(seconds).ok()?).ok()
+    }
+
+    #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
+    fn now(&self) -> Moment {
+        Moment { civil: jiff::Timestamp::now(), monotonic: self.began.elapsed() }
+    }
+
+    fn working(&self) -> Working {
+        Working::untracked()
+    }
+
+    async fn rest_until(&self, at: Duration, working: Working) -> Working {
+        tokio::time::sleep_until(self.began + at).await;
+        working
+    }
+
+    #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
+    fn state(&self) -> spot_model::ClockState {
+        let Some(shared) = &self.asked else {
+            return spot_model::ClockState::Vouched;
+        };
+        let mut asked = shared.lock().expect("nothing panics while it holds this");
+        let holds = match asked.state {
+            spot_model::ClockState::Synchronised | spot_model::ClockState::Vouched => {
+                CLOCK_STATE_HOLDS
+            }
+            spot_model::ClockState::Unsynchronised | spot_model::ClockState::Unknown => {
+                CLOCK_ASKED_AGAIN
+            }
+        };
+        let due = asked.at.is_none_or(|at| at.elapsed() >= holds);
+        if due && let Ok(runtime) = tokio::runtime::Handle::try_current() {
+            asked.at = Some(tokio::time::Instant::now());
+            let shared = shared.clone();
+            runtime.spawn(async move {
+                let state = synchronised().await;
+                shared.lock().expect("nothing panics while it holds this").state = state;
+            });
+        }
+        asked.state
+    }
+}

@@ -1,0 +1,484 @@
+//! The safety check. Every request passes here before it is sent, and only this module can make a
+//! [`Cleared`].
+//!
+//! The gate is a table of named [`CLAUSES`]. Each one looks at one danger. It refuses with a
+//! sentence and a remedy, asks for what it needs to know, or has no objection. A request is cleared
+//! only if no clause for its kind objects. The plan may be wrong, may follow a bad policy, or may
+//! use outdated data, so the gate relies on none of it. It judges the present observation against
+//! [`Bounds`], which separate code builds, together with every power-off in progress.
+//!
+//! A power-off requires: fresh evidence from every member, in one ring, all quorate; enough votes
+//! without the host; the host's own lists showing no running guest; proof that `spot` sees every
+//! guest; and, in the same turn as the request, a last look by every remaining member. Anything
+//! unknown is a refusal. What remains is the time between that last look and the power-off: a crash
+//! in that interval cannot be ruled out without fencing.
+//!
+//! **Does not know:** policy, plan, ledger, money, time of day. No reason of the plan can override
+//! it.
+
+// A new enum variant must be decided explicitly here, so wildcard arms are forbidden.
+#![warn(clippy::wildcard_enum_match_arm)]
+
+mod ahead;
+mod clauses;
+#[cfg(any(test, feature = "test-support"))]
+pub mod test_support;
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use self::ahead::against_its_power_off;
+pub use self::ahead::{Outlook, against_all, outlook, stays};
+use spot_model::{EvidenceKind, Here, Mode, HostName, Moment, Observation, Question, Vmid};
+use spot_model::request::{Move, Request};
+use spot_model::undertaking::Undertaking;
+use spot_messages::Text;
+
+/// The guest in which the QDevice's server runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum QnetdIn {
+    None,
+    Guest(Vmid),
+    /// Its votes are needed now, and no policy says where it runs.
+    Any,
+    /// No policy says where it runs, and its votes are not needed unless a host leaves.
+    Undeclared,
+}
+
+/// What the gate may rely on in addition to the observation: plain data, built by code that shares
+/// nothing with the plan.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Bounds {
+    pub mode: Mode,
+    /// Votes to keep above the bare majority.
+    pub spare: u32,
+    pub evidence: EvidenceKind,
+    /// Hosts that may be powered off now.
+    pub may_power_off: BTreeSet<HostName>,
+    /// Guests that may be shut down.
+    pub may_stop_guests: BTreeSet<Vmid>,
+    /// VMs that may be hibernated.
+    pub may_hibernate_guests: BTreeSet<Vmid>,
+    /// Containers that may migrate by a restart.
+    pub may_restart_guests: BTreeSet<Vmid>,
+    /// Guests that may be started: stopped by `spot`, stopped with their host, or asked for.
+    pub may_start_guests: BTreeSet<Vmid>,
+    /// Hosts that are never powered off: those of tier low, and those that no policy names.
+    pub never: BTreeSet<HostName>,
+    pub frozen: BTreeSet<HostName>,
+    /// Drained hosts, which their owner may be about to switch off.
+    pub emptied: BTreeSet<HostName>,
+    /// Hosts whose policy allows a power-off to interrupt tasks or backups, or to leave locked
+    /// guests behind.
+    pub tasks_ignored: BTreeSet<HostName>,
+    pub backups_ignored: BTreeSet<HostName>,
+    pub locks_ignored: BTreeSet<HostName>,
+    /// Hosts and guests that a person's command concerns: in a dry run, only these are touched.
+    pub commanded: BTreeSet<HostName>,
+    pub commanded_guests: BTreeSet<Vmid>,
+    pub here: Here,
+    /// Hosts on which the QDevice's server runs, according to the policy.
+    pub qnetd_on: BTreeSet<HostName>,
+    /// The guest in which it runs; this guest is not stopped.
+    pub qnetd_in: QnetdIn,
+    /// Hosts that are off after an orderly shutdown.
+    pub known_off: BTreeSet<HostName>,
+    /// When a guest last left each host at the request of `spot`: an older list of the host's
+    /// guests still contains it.
+    pub last_left: BTreeMap<HostName, Timestamp>,
+    /// The configured votes of the QDevice, 0 without one; `None` if no report has been read yet.
+    /// Used only if the evidence is `configured`.
+    pub device_votes: Option<u32>,
+    /// When corosync.conf last changed.
+    pub config_changed_at: Option<Timestamp>,
+    /// The clock is synchronised, and most other machines have the same time.
+    pub clock_sound: bool,
+    /// What each machine beside the cluster may be in use for.
+    pub machines: BTreeMap<HostName, MachineUses>,
+}
+
+/// What the policy says that a machine is used for.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct MachineUses {
+    /// Storages that it serves to guests.
+    pub storages: BTreeSet<String>,
+    /// Storages on it that backups are written to.
+    pub backups: BTreeSet<String>,
+    /// The checks of its `busy_while`.
+    pub checks: Vec<String>,
+}
+
+/// How long a request may be sent after the observation it is based on. The observation itself
+/// takes up to 5 s; only a disk or a machine that stalls can use up the rest.
+const CLEARANCE_LASTS: Duration = Duration::from_secs(15);
+
+/// A request that may be sent now. Made only by [`check`].
+#[derive(Clone, Debug, PartialEq)]
+pub struct Cleared {
+    purpose: Move,
+    request: Request,
+    by_configured_votes: bool,
+    /// When the observation it is based on began.
+    looked: Moment,
+}
+
+impl Cleared {
+    pub fn purpose(&self) -> &Move {
+        &self.purpose
+    }
+
+    pub fn request(&self) -> &Request {
+        &self.request
+    }
+
+    /// Whether this is a power-off whose quorum was judged by the weaker evidence; every record of
+    /// it says so.
+    pub fn by_configured_votes(&self) -> bool {
+        self.by_configured_votes
+    }
+
+    /// Why the request may no longer be sent, if it waited too long and the cluster may have
+    /// changed. A wake never expires, because it does no harm.
+    pub fn outlived(&self, now: Moment) -> Option<String> {
+        // If the machine was suspended in the meantime, only the wall clock shows it.
+        let asleep = now.civil.duration_since(self.looked.civil).try_into().unwrap_or_default();
+        let age = now.since(self.looked).max(asleep);
+        let late = age > CLEARANCE_LASTS && Kind::of(&self.request) != Kind::Wake;
+        late.then(|| {
+            let seconds = age.as_secs();
+            format!(
+                "{seconds} s passed since the last look, while the disk or this machine stood still"
+            )
+        })
+    }
+}
+
+/// Why a request may not be sent now.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Refusal {
+    pub purpose: Move,
+    pub request: Request,
+    /// The name of the clause that refused.
+    pub clause: &'static str,
+    /// The code of its finding, if it has one (`expected_lowered`); otherwise the clause's name.
+    pub code: &'static str,
+    pub sentence: String,
+    pub remedy: Text,
+    /// When it ends by itself, if known.
+    pub until: Option<Timestamp>,
+    /// It only waits for missing answers, which is not worth reporting.
+    pub waiting: bool,
+    /// It is based on answers that are expensive to get: repeating them at once would burden the
+    /// hosts.
+    pub costly: bool,
+}
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Ruling {
+    pub cleared: Vec<Cleared>,
+    pub refusals: Vec<Refusal>,
+    /// What must be known before a refusal can become a clearance.
+    pub questions: BTreeSet<Question>,
+}
+
+/// The result of a clause.
+#[derive(Clone, Debug, PartialEq)]
+enum Finding {
+    Content,
+    Refuse {
+        /// The code of the finding, if the clause has several.
+        code: Option<&'static str>,
+        /// When the objection ends by itself, if known.
+        until: Option<Timestamp>,
+        sentence: String,
+        remedy: Text,
+    },
+    /// Not known yet; with a sentence if it was asked and could not be answered.
+    Ask {
+        questions: BTreeSet<Question>,
+        sentence: Option<String>,
+    },
+}
+
+/// When a clause is checked. A later stage is checked only if the earlier ones have no objection.
+/// So expensive questions are asked only for a request that could be cleared, and the last look
+/// really is the last.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Stage {
+    /// With the present observation and the bounds alone.
+    AtOnce,
+    /// With the members' own reports, at most 60 s old.
+    OnEvidence,
+    /// With answers requested in this same turn.
+    LastLook,
+}
+
+const STAGES: [Stage; 3] = [Stage::AtOnce, Stage::OnEvidence, Stage::LastLook];
+
+/// Kinds of requests, for the table of clauses.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Kind {
+    Wake,
+    Migrate,
+    /// Hibernate or shut down a guest.
+    StopGuest,
+    StartGuest,
+    PowerOff,
+    /// Shut down a machine beside the cluster.
+    MachineOff,
+    /// Switch a socket off, during a wake.
+    Cut,
+}
+
+impl Kind {
+    fn of(request: &Request) -> Kind {
+        match request {
+            Request::Wake { by: Some(step), .. } if step.cut => Kind::Cut,
+            Request::Wake { .. } => Kind::Wake,
+            Request::Migrate { .. } => Kind::Migrate,
+            Request::Hibernate { .. } | Request::ShutDownGuest { .. } => Kind::StopGuest,
+            Request::StartGuest { .. } => Kind::StartGuest,
+            Request::PowerOff { .. } => Kind::PowerOff,
+        }
+    }
+
+    fn among(request: &Request, seen: &Observation) -> Kind {
+        let (kind, machine) = (Kind::of(request), seen.is_machine(request.hosts()[0]));
+        if kind == Kind::PowerOff && machine { Kind::MachineOff } else { kind }
+    }
+}
+
+/// A request, with everything by which it is judged.
+struct Case<'a> {
+    purpose: &'a Move,
+    request: &'a Request,
+    under_way: &'a [&'a Undertaking],
+    /// Requests cleared earlier in this same turn.
+    cleared: &'a [Cleared],
+    seen: &'a Observation,
+    bounds: &'a Bounds,
+}
+
+/// What a clause about a power-off concerns, for the checks in [`ahead`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Topic {
+    /// Whether votes can be counted and trusted. This does not depend on the host that leaves.
+    Counting,
+    /// Whether enough votes remain without the hosts that leave.
+    Staying,
+    /// The host itself, whatever its guests do.
+    Host,
+    /// Running tasks. Once a drain has begun, its own are among them.
+    Tasks,
+    /// What ends with a drain or by itself, and what is checked only in the turn of the request.
+    Passing,
+}
+
+struct Clause {
+    name: &'static str,
+    concerns: &'static [Kind],
+    stage: Stage,
+    topic: Topic,
+    judge: fn(&Case<'_>) -> Finding,
+}
+
+const ALL: &[Kind] = &[
+    Kind::Wake,
+    Kind::Cut,
+    Kind::Migrate,
+    Kind::StopGuest,
+    Kind::StartGuest,
+    Kind::PowerOff,
+    Kind::MachineOff,
+];
+const GUESTS: &[Kind] = &[Kind::Migrate, Kind::StopGuest, Kind::StartGuest];
+const BUT_WAKE: &[Kind] =
+    &[Kind::Migrate, Kind::StopGuest, Kind::StartGuest, Kind::PowerOff, Kind::MachineOff];
+const STOPS: &[Kind] = &[Kind::StopGuest, Kind::PowerOff, Kind::MachineOff];
+const MIGRATE: &[Kind] = &[Kind::Migrate];
+const INTERRUPTS: &[Kind] = &[Kind::Migrate, Kind::StopGuest];
+const START_GUEST: &[Kind] = &[Kind::StartGuest];
+const WAKE: &[Kind] = &[Kind::Wake, Kind::Cut];
+const CUT: &[Kind] = &[Kind::Cut];
+const MACHINE_OFF: &[Kind] = &[Kind::MachineOff];
+const ANY_OFF: &[Kind] = &[Kind::PowerOff, Kind::MachineOff];
+const POWER_OFF: &[Kind] = &[Kind::PowerOff];
+
+/// The name of a clause is stored in the journal and in the metrics, so it never changes.
+macro_rules! clause {
+    ($name:ident, $concerns:expr, $stage:ident) => {
+        clause!($name, $concerns, $stage, Passing)
+    };
+    ($name:ident, $concerns:expr, $stage:ident, $topic:ident) => {
+        Clause {
+            name: stringify!($name),
+            concerns: $concerns,
+            stage: Stage::$stage,
+            topic: Topic::$topic,
+            judge: clauses::$name,
+        }
+    };
+}
+
+/// Every possible objection to a request, in the order in which they are reported.
+const CLAUSES: &[Clause] = &[
+    // Is any request allowed here?
+    clause!(known_host, ALL, AtOnce, Host),
+    clause!(frozen, ALL, AtOnce, Host),
+    clause!(rehearsal, ALL, AtOnce),
+    clause!(whole_look, BUT_WAKE, AtOnce),
+    clause!(quorate_now, BUT_WAKE, AtOnce, Counting),
+    clause!(clock, STOPS, AtOnce, Host),
+    // Wakes.
+    clause!(absent, WAKE, AtOnce),
+    clause!(proven_off, CUT, AtOnce),
+    // Guests.
+    clause!(guest_free, GUESTS, AtOnce),
+    clause!(guest_as_said, GUESTS, AtOnce),
+    clause!(hosts_up, GUESTS, AtOnce),
+    clause!(may_stop_guest, INTERRUPTS, AtOnce),
+    clause!(own_guest, INTERRUPTS, AtOnce),
+    clause!(device_guest, INTERRUPTS, AtOnce),
+    clause!(no_ha_stop, INTERRUPTS, AtOnce),
+    clause!(live_only_for_vms, MIGRATE, AtOnce),
+    clause!(may_start_guest, START_GUEST, AtOnce),
+    // Power-offs: may this host be powered off?
+    clause!(never_low, ANY_OFF, AtOnce, Host),
+    clause!(not_here, ANY_OFF, AtOnce, Host),
+    clause!(may_rest, ANY_OFF, AtOnce, Host),
+    clause!(every_address, POWER_OFF, AtOnce, Host),
+    clause!(one_at_a_time, ANY_OFF, AtOnce),
+    // Is the host in use?
+    clause!(nothing_in_flight, POWER_OFF, AtOnce),
+    clause!(no_task, POWER_OFF, AtOnce, Tasks),
+    clause!(no_lock, POWER_OFF, AtOnce),
+    clause!(nobody_arrives, POWER_OFF, AtOnce),
+    clause!(no_guest_runs, POWER_OFF, AtOnce),
+    clause!(config_settled, POWER_OFF, AtOnce, Host),
+    clause!(sees_every_guest, POWER_OFF, OnEvidence, Host),
+    // Does the cluster keep its quorum?
+    clause!(evidence, POWER_OFF, OnEvidence, Counting),
+    clause!(same_view, POWER_OFF, OnEvidence, Counting),
+    clause!(every_member_quorate, POWER_OFF, OnEvidence, Counting),
+    clause!(configured_agrees, POWER_OFF, OnEvidence, Counting),
+    clause!(votes, POWER_OFF, OnEvidence, Staying),
+    clause!(can_return, POWER_OFF, OnEvidence, Counting),
+    clause!(no_hidden_guest, POWER_OFF, OnEvidence, Host),
+    clause!(no_running_guest, POWER_OFF, OnEvidence),
+    // The last look, in the turn of the request.
+    clause!(empty_itself, POWER_OFF, LastLook),
+    clause!(survivors_agree, POWER_OFF, LastLook),
+    clause!(device_still_votes, POWER_OFF, LastLook),
+    // Machines beside the cluster: is this one in use?
+    clause!(machine_answers, MACHINE_OFF, AtOnce),
+    clause!(no_backup_to_it, MACHINE_OFF, AtOnce),
+    clause!(no_device_server, MACHINE_OFF, OnEvidence),
+    clause!(storage_unused, MACHINE_OFF, OnEvidence),
+    clause!(nobody_uses_it, MACHINE_OFF, OnEvidence),
+    clause!(no_own_task, MACHINE_OFF, LastLook),
+];
+
+/// Judges each request by the observation, together with everything in progress.
+pub fn check(
+    requests: &[(Move, Request)],
+    under_way: &[&Undertaking],
+    seen: &Observation,
+    bounds: &Bounds,
+) -> Ruling {
+    check_by(&|_| true, requests, under_way, seen, bounds)
+}
+
+/// [`check`] with some of the clauses, for tests that show what each clause prevents.
+fn check_by(
+    applies: &dyn Fn(&Clause) -> bool,
+    requests: &[(Move, Request)],
+    under_way: &[&Undertaking],
+    seen: &Observation,
+    bounds: &Bounds,
+) -> Ruling {
+    let mut ruling = Ruling::default();
+    for (purpose, request) in requests {
+        let case = Case { purpose, request, under_way, cleared: &ruling.cleared, seen, bounds };
+        let against = against_its_power_off(&case, Stage::AtOnce)
+            .or_else(|| judge(applies, &case))
+            .or_else(|| against_its_power_off(&case, Stage::OnEvidence));
+        match against {
+            Some(Against { refusal, questions }) => {
+                // All requests of a drain are refused with the power-off that it is for.
+                if !ruling.refusals.contains(&refusal) {
+                    ruling.refusals.push(refusal);
+                }
+                ruling.questions.extend(questions);
+            }
+            None => {
+                let by_configured_votes = bounds.evidence == EvidenceKind::Configured
+                    && Kind::among(request, seen) == Kind::PowerOff;
+                let (purpose, request) = (purpose.clone(), request.clone());
+                let looked = seen.at;
+                ruling.cleared.push(Cleared { purpose, request, by_configured_votes, looked });
+            }
+        }
+    }
+    ruling
+}
+
+/// The objection to a request, and what must be known before it can be lifted.
+struct Against {
+    refusal: Refusal,
+    questions: BTreeSet<Question>,
+}
+
+/// Checks the clauses stage by stage. The first refusal ends it; the questions of one stage are
+/// asked together.
+fn judge(applies: &dyn Fn(&Clause) -> bool, case: &Case<'_>) -> Option<Against> {
+    let kind = Kind::among(case.request, case.seen);
+    for stage in STAGES {
+        let refusal =
+            |clause: &Clause, code: Option<_>, until, sentence, remedy, waiting| Refusal {
+                purpose: case.purpose.clone(),
+                request: case.request.clone(),
+                clause: clause.name,
+                code: code.unwrap_or(clause.name),
+                sentence,
+                remedy,
+                until,
+                waiting,
+                costly: stage != Stage::AtOnce,
+            };
+        let concerned = |clause: &&Clause| {
+            clause.stage == stage && clause.concerns.contains(&kind) && applies(clause)
+        };
+        let mut questions = BTreeSet::new();
+        let mut asking: Option<(&Clause, Option<String>)> = None;
+        for clause in CLAUSES.iter().filter(concerned) {
+            match (clause.judge)(case) {
+                Finding::Content => {}
+                Finding::Refuse { code, until, sentence, remedy } => {
+                    let refusal = refusal(clause, code, until, sentence, remedy, false);
+                    return Some(Against { refusal, questions: BTreeSet::new() });
+                }
+                Finding::Ask { questions: more, sentence } => {
+                    questions.extend(more);
+                    // A clause that has a sentence takes precedence.
+                    if asking.as_ref().is_none_or(|(_, told)| told.is_none() && sentence.is_some())
+                    {
+                        asking = Some((clause, sentence));
+                    }
+                }
+            }
+        }
+        if let Some((clause, told)) = asking {
+            let waiting = told.is_none();
+            let sentence =
+                told.unwrap_or_else(|| "it waits for answers that are on their way".into());
+            let remedy = "spot asks again and continues when it has the answers".into();
+            let refusal = refusal(clause, None, None, sentence, remedy, waiting);
+            return Some(Against { refusal, questions });
+        }
+    }
+    None
+}

@@ -1,0 +1,560 @@
+//! Types for what is observed of a cluster: an [`Observation`], its [`Gap`]s, and the [`Question`]s
+//! that go beyond the quiet look.
+//!
+//! Facts are plain data, stamped with the time they were requested. Missing data is a [`Gap`],
+//! never a zero or an absence, and decisions treat a gap as a reason to wait.
+//!
+//! **Does not know:** policies, the format of PVE's replies, the current time.
+
+pub mod backup;
+pub mod door;
+pub mod guest;
+pub mod guests;
+pub mod host;
+pub mod host_services;
+mod hours;
+pub mod knock;
+pub mod machine;
+pub mod processor;
+pub mod quorum;
+pub mod request;
+pub mod rights;
+mod settings;
+pub mod signal;
+pub mod task;
+#[warn(clippy::wildcard_enum_match_arm)]
+pub mod undertaking;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::{Deref, DerefMut};
+use std::sync::Arc;
+use std::time::Duration;
+
+use jiff::{SignedDuration, Timestamp};
+use serde::{Deserialize, Serialize};
+
+pub use backup::{BackupJob, BackupRun, BackupStage, Whose};
+pub use door::{Behind, Door};
+pub use guest::{
+    Device, GuestFacts, GuestKind, GuestSeen, LiveGuest, LocalVolume, RunState, Traffic, Vmid,
+    VolumeKind,
+};
+pub use guests::Guests;
+pub use host::{Cpu, HostName, HostSeen, Mac, Memory, Readiness, Reported, Tier, Way};
+pub use host_services::{
+    CephSeen, HaMoveBack, HaPlace, HaStatus, ReplicationSeen, Replications, StorageConfig,
+};
+pub use hours::Hours;
+pub use knock::Knock;
+pub use machine::{MachineSeen, PACKET, PowerSeen, WayKind, WaySeen};
+pub use processor::CpuModel;
+pub use quorum::{CorosyncConf, Evidence};
+pub use settings::{EvidenceKind, Here, Mode};
+pub use signal::{Period, Reading, SIGNAL_COUNTS_ON, Signal, Values};
+pub use task::{SHUTDOWN_AT_MOST, TaskSeen, What, Who, shutdown_began, shutting_down};
+
+/// Clocks of the hosts and of `spot` may differ by this much.
+pub const CLOCK_SKEW: Duration = Duration::from_secs(90);
+/// The age of PVE's figures at most, while their host reports.
+pub const REPORTED_WITHIN: Duration = Duration::from_secs(15);
+
+/// One instant on two clocks.
+///
+/// Time limits within one run use `monotonic` (time since the process, or the simulated cluster,
+/// started). Only `civil` is valid across a restart. If the two diverge, the clock was changed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Moment {
+    /// The wall clock.
+    pub civil: Timestamp,
+    /// Time since this run started; never adjusted.
+    pub monotonic: Duration,
+}
+
+impl Moment {
+    /// This moment plus `later`, on both clocks.
+    pub fn plus(self, later: Duration) -> Moment {
+        Moment { civil: self.civil + later, monotonic: self.monotonic + later }
+    }
+
+    /// The monotonic time since `earlier`; zero if it lies in the future.
+    pub fn since(self, earlier: Moment) -> Duration {
+        self.monotonic.saturating_sub(earlier.monotonic)
+    }
+}
+
+/// Whether the wall clock can be trusted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ClockState {
+    /// The owner states that the clock is right.
+    Vouched,
+    Synchronised,
+    Unsynchronised,
+    Unknown,
+}
+
+/// One storage on one host, from `/cluster/resources`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StorageSeen {
+    pub host: HostName,
+    pub name: String,
+    /// `dir`, `zfspool`, `nfs`, …
+    pub kind: Option<String>,
+    pub shared: bool,
+    pub available: bool,
+    pub free_bytes: Option<u64>,
+}
+
+/// The three requests of a quiet look.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Part {
+    Status,
+    Resources,
+    Tasks,
+}
+
+impl Part {
+    /// Its name in a [`Gap`].
+    pub fn name(self) -> &'static str {
+        match self {
+            Part::Status => "cluster status",
+            Part::Resources => "resources",
+            Part::Tasks => "tasks",
+        }
+    }
+}
+
+/// Data that could not be read, and why. Displayed as one sentence.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Gap {
+    /// What is missing: `cluster status`, `resources`, `evidence of host2`, …
+    pub what: String,
+    /// The reason, in one clause: `host1 refused the connection`.
+    pub why: String,
+}
+
+impl std::fmt::Display for Gap {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "could not see {}: {}", self.what, self.why)
+    }
+}
+
+/// Data that decisions need beyond the quiet look.
+///
+/// Asked with the next observation. A slow answer arrives with a later one, stamped with the time
+/// its request began.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Question {
+    /// Runtime evidence of one member, from its own `/nodes/{n}/report` (6 to 11 s on real
+    /// servers).
+    Evidence(HostName),
+    /// The guests on the host, read from the host itself.
+    LiveGuests(HostName),
+    /// The host's own `/cluster/status`: which members it sees, and whether it is quorate. Quick;
+    /// decisions use it only if it was asked in the same turn.
+    Membership(HostName),
+    /// The host's own connection to the QDevice's server (`/cluster/config/qdevice`). Quick;
+    /// decisions use it only if it was asked in the same turn.
+    Device(HostName),
+    /// Does a host that is not a member answer at its own address?
+    Up(HostName),
+    /// Is the host's API up, does it see quorum, are its storages active?
+    Readiness(HostName),
+    /// The permissions of `spot`'s token, by path (`/access/permissions`).
+    Permissions,
+    /// Votes and version of corosync.conf (`/cluster/config/nodes` and `/cluster/config/totem`).
+    ConfiguredVotes,
+    /// PVE's backup jobs with their next runs (`/cluster/backup`).
+    BackupJobs,
+    /// The address that PVE itself uses to wake a host (`/nodes/{n}/config`).
+    WakeAddress(HostName),
+    /// Configuration and migration preconditions of a guest.
+    Guest(Vmid),
+    /// Every replication job, read from every member.
+    Replications,
+    /// The HA manager's status, and the shutdown policy.
+    HaStatus,
+    /// Ceph's daemons on a host, and whether Ceph can do without them.
+    Ceph(HostName),
+    /// The configured storages.
+    Storages,
+    /// A check from `spot.yaml`: is this host in use?
+    Check { host: HostName, check: String },
+    /// The tasks that run on a machine beside the cluster, by its own list.
+    MachineTasks(HostName),
+    /// What the BMC or the meter of this way shows.
+    Power(String),
+    /// The status of a task, read from the host in its UPID.
+    Task(String),
+    /// The cause in a failed task's log. A migration's exit status says only that it was aborted.
+    TaskReason(String),
+    /// The progress of a running migration, from the newest line of its log.
+    TaskProgress(String),
+    /// A host's tasks for one guest since an instant, to find out whether a request with a lost
+    /// reply was carried out.
+    Tasks { host: HostName, guest: Option<Vmid>, since: Timestamp },
+}
+
+/// An answer to a [`Question`].
+#[derive(Clone, Debug, PartialEq)]
+pub enum Answer {
+    Evidence(Shared<Evidence>),
+    LiveGuests(BTreeMap<Vmid, LiveGuest>),
+    Membership(Membership),
+    Device(DeviceLink),
+    Up(bool),
+    Readiness(Readiness),
+    Permissions(Permissions),
+    ConfiguredVotes(ConfiguredVotes),
+    BackupJobs(Vec<BackupJob>),
+    /// `None`: PVE has no address for this host.
+    WakeAddress(Option<Mac>),
+    Guest(Shared<GuestFacts>),
+    Replications(Replications),
+    HaStatus(Box<HaStatus>),
+    Ceph(CephSeen),
+    Storages(BTreeMap<String, StorageConfig>),
+    /// Whether the host is busy.
+    Check(bool),
+    MachineTasks(Vec<String>),
+    Power(PowerSeen),
+    Task(Option<TaskSeen>),
+    /// `None`: the log names no cause.
+    TaskReason(Option<String>),
+    /// `None`: the log shows no progress yet.
+    TaskProgress(Option<Carried>),
+    Tasks(Vec<TaskSeen>),
+}
+
+/// An answer, or the reason why there is none, with the time the request began.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Stamped {
+    pub asked: Moment,
+    pub answer: Result<Answer, Gap>,
+}
+
+impl Stamped {
+    /// Whether it says that a task is still running.
+    pub fn task_runs(&self) -> bool {
+        matches!(&self.answer, Ok(Answer::Task(Some(task))) if task.running())
+    }
+}
+
+/// Every observation gets a copy of what was seen, which seldom changes and may be large. So copies
+/// share their data until one of them is modified.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct Shared<T>(Arc<T>);
+
+/// The latest answer to every question.
+pub type Answers = Shared<BTreeMap<Question, Stamped>>;
+
+impl<T> From<T> for Shared<T> {
+    fn from(data: T) -> Shared<T> {
+        Shared(Arc::new(data))
+    }
+}
+
+impl<T> Deref for Shared<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.0
+    }
+}
+
+impl<T: Clone> DerefMut for Shared<T> {
+    fn deref_mut(&mut self) -> &mut T {
+        Arc::make_mut(&mut self.0)
+    }
+}
+
+impl<'a, T> IntoIterator for &'a Shared<T>
+where
+    &'a T: IntoIterator,
+{
+    type Item = <&'a T as IntoIterator>::Item;
+    type IntoIter = <&'a T as IntoIterator>::IntoIter;
+
+    fn into_iter(self) -> Self::IntoIter {
+        (&*self.0).into_iter()
+    }
+}
+
+/// The amount of data a migration has transferred, from its log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Carried {
+    pub bytes: u64,
+    /// The total: of the memory, or of the disk that is being copied.
+    pub of_bytes: u64,
+    pub bytes_a_second: Option<u64>,
+}
+
+/// The votes in the file corosync.conf, which corosync may not have loaded yet.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ConfiguredVotes {
+    pub hosts: BTreeMap<HostName, u32>,
+    /// The version in the file; [`Observation::config_version`] is the active one.
+    pub config_version: u64,
+}
+
+/// The cluster as one member sees it (`/cluster/status`, never forwarded by PVE).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Membership {
+    pub quorate: bool,
+    /// The `config_version` that its corosync has loaded.
+    pub config_version: Option<u64>,
+    /// Every configured host; true = online in this host's view.
+    pub members: BTreeMap<HostName, bool>,
+}
+
+/// The state of one host's connection to the QDevice's server.
+///
+/// No other quick answer shows the QDevice's votes. A cluster whose QDevice has just died has the
+/// same members and the same quorum until a host leaves.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum DeviceLink {
+    Connected,
+    /// The reason as corosync-qdevice gives it: `Connect failed`.
+    NotConnected(String),
+    /// No QDevice is configured, or its daemon is not running there; PVE's reply is the same.
+    NoDaemon,
+}
+
+/// Permissions of `spot`'s token: path → privilege → whether it applies to deeper paths (`GET
+/// /access/permissions`). A listed privilege is granted, and the value is PVE's propagate flag.
+///
+/// A deeper entry *replaces* inherited ones (`pve-access-control`, `AccessControl.pm#roles`). Paths
+/// without any privilege are not listed, so hidden guests show up only in a host's report.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Permissions {
+    /// `user@realm!name`: the token.
+    pub token: String,
+    pub by_path: BTreeMap<String, BTreeMap<String, bool>>,
+}
+
+impl Permissions {
+    /// Whether `privilege` holds on `path`: the deepest listed ancestor decides.
+    pub fn allow(&self, path: &str, privilege: &str) -> bool {
+        if let Some(privileges) = self.by_path.get(path) {
+            return privileges.contains_key(privilege);
+        }
+        let mut at = path;
+        while at != "/" {
+            at = match at.rfind('/') {
+                Some(0) | None => "/",
+                Some(end) => &at[..end],
+            };
+            if let Some(privileges) = self.by_path.get(at) {
+                return privileges.get(privilege) == Some(&true);
+            }
+        }
+        false
+    }
+
+    /// Paths with guests where `VM.Audit` is missing, so that guests may be hidden.
+    pub fn blind_spots(&self) -> Vec<String> {
+        let deeper = self.by_path.keys().filter(|path| path.starts_with("/vms/"));
+        let blind = |path: &&str| !self.allow(path, "VM.Audit");
+        // A grant on /vms that does not propagate shows no guest at all.
+        let below = if self.allow("/vms/0", "VM.Audit") { None } else { Some("/vms") };
+        below
+            .into_iter()
+            .chain(deeper.map(String::as_str).filter(blind))
+            .map(str::to_owned)
+            .collect()
+    }
+}
+
+/// Everything observed of the cluster in one look.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Observation {
+    /// When this look began.
+    pub at: Moment,
+    /// When the turn began; later than `at` if it uses an earlier look that was late.
+    pub turn_began: Moment,
+    pub clock: ClockState,
+    /// How far each host's clock is ahead of the local one, by its latest reply.
+    pub clocks: BTreeMap<HostName, SignedDuration>,
+    /// The cluster's name, if it was read.
+    pub cluster: Option<String>,
+    /// The host that was asked; this is its view.
+    pub seen_from: Option<HostName>,
+    /// Whether that host is quorate; `None` is a gap (and never "standalone").
+    pub quorate: Option<bool>,
+    pub config_version: Option<u64>,
+    /// Every host that is configured in `spot.yaml` or listed by PVE.
+    pub hosts: BTreeMap<HostName, HostSeen>,
+    /// Those of them that are machines beside the cluster.
+    pub machines: BTreeMap<HostName, MachineSeen>,
+    /// The ways of `spot.yaml`, by name.
+    pub ways: BTreeMap<String, WaySeen>,
+    /// Hosts in the HA manager's maintenance mode, as PVE lists them (8.3 and later).
+    pub in_maintenance: BTreeSet<HostName>,
+    /// Every guest that `spot`'s token can see.
+    pub guests: Shared<Guests>,
+    pub storages: Shared<Vec<StorageSeen>>,
+    /// Running and recent tasks; empty with a gap named `tasks` if they could not be read.
+    pub tasks: Shared<Vec<TaskSeen>>,
+    /// The latest answer to every question, until it expires.
+    pub answers: Answers,
+    /// Signals of `spot.yaml`, by name.
+    pub signals: BTreeMap<String, Signal>,
+    /// Doors of `spot.yaml` by the holder of their leases, with the time of the last request.
+    pub doors: BTreeMap<String, Door>,
+    pub gaps: Vec<Gap>,
+}
+
+impl Observation {
+    /// An observation without any data.
+    pub fn blank(at: Moment) -> Observation {
+        Observation {
+            at,
+            turn_began: at,
+            clock: ClockState::Unknown,
+            clocks: BTreeMap::new(),
+            cluster: None,
+            seen_from: None,
+            quorate: None,
+            config_version: None,
+            hosts: BTreeMap::new(),
+            machines: BTreeMap::new(),
+            ways: BTreeMap::new(),
+            in_maintenance: BTreeSet::new(),
+            guests: Shared::default(),
+            storages: Shared::default(),
+            tasks: Shared::default(),
+            answers: Answers::default(),
+            signals: BTreeMap::new(),
+            doors: BTreeMap::new(),
+            gaps: Vec::new(),
+        }
+    }
+
+    /// Whether the wall clock can be trusted. If its synchronisation is unknown, it is enough that
+    /// other machines can be compared with it. The comparison itself is made elsewhere.
+    pub fn clock_sound(&self) -> bool {
+        match self.clock {
+            ClockState::Vouched | ClockState::Synchronised => true,
+            ClockState::Unsynchronised => false,
+            ClockState::Unknown => self.clocks.len() > 1,
+        }
+    }
+
+    /// Whether the quiet look was complete: status, resources and tasks were all read.
+    pub fn whole(&self) -> bool {
+        self.quorate.is_some() && self.saw(Part::Resources) && self.saw(Part::Tasks)
+    }
+
+    /// Whether this part of the quiet look was read.
+    pub fn saw(&self, part: Part) -> bool {
+        !self.gaps.iter().any(|gap| gap.what == part.name())
+    }
+
+    /// The last known configuration of a guest, whatever its age.
+    pub fn guest_facts(&self, guest: Vmid) -> Option<&GuestFacts> {
+        match &self.answers.get(&Question::Guest(guest))?.answer {
+            Ok(Answer::Guest(facts)) => Some(facts),
+            Ok(_) | Err(_) => None,
+        }
+    }
+
+    /// The last known rights of the API token, whatever their age.
+    pub fn permissions(&self) -> Option<&Permissions> {
+        match &self.answers.get(&Question::Permissions)?.answer {
+            Ok(Answer::Permissions(permissions)) => Some(permissions),
+            Ok(_) | Err(_) => None,
+        }
+    }
+
+    /// Whether `host` is a machine beside the cluster.
+    pub fn is_machine(&self, host: &HostName) -> bool {
+        self.machines.contains_key(host)
+    }
+
+    /// Whether PVE lists `host`, or `spot.yaml` names it as a machine.
+    pub fn knows(&self, host: &HostName) -> bool {
+        self.is_machine(host) || self.hosts.get(host).is_some_and(|look| look.listed)
+    }
+
+    /// What a way shows, if it was read at most `age` ago.
+    pub fn power(&self, way: &str, age: Duration) -> Option<&PowerSeen> {
+        let Answer::Power(power) = self.answer(&Question::Power(way.to_owned()), age)? else {
+            return None;
+        };
+        Some(power)
+    }
+
+    /// Whether `host` is a member of the cluster in this view, or a machine that serves.
+    pub fn is_member(&self, host: &HostName) -> bool {
+        self.hosts.get(host).is_some_and(|look| look.member == Some(true))
+    }
+
+    /// The last task that starts a guest or has started it, if it began after `since`.
+    pub fn start_of(&self, guest: Vmid, since: Option<Timestamp>) -> Option<&TaskSeen> {
+        let starts =
+            self.tasks.iter().filter(|it| it.guest == Some(guest) && it.what == What::Start);
+        let starts = starts.filter(|it| Some(it.started) > since && it.succeeded() != Some(false));
+        starts.max_by_key(|task| task.started)
+    }
+
+    /// Whether `host` is known not to be one.
+    pub fn is_absent(&self, host: &HostName) -> bool {
+        self.hosts.get(host).is_some_and(|look| look.member == Some(false))
+    }
+
+    /// Whether a storage is active. Until its host's first report PVE has no status of it; the
+    /// host's own API confirmed its storages when it came up.
+    pub fn is_active(&self, storage: &StorageSeen) -> bool {
+        let host = self.hosts.get(&storage.host);
+        storage.available || host.is_none_or(|look| look.reported != Reported::Online)
+    }
+
+    /// Members of the cluster in this view; machines are none.
+    pub fn members(&self) -> BTreeSet<HostName> {
+        let present = |(name, seen): (&HostName, &HostSeen)| {
+            (seen.member == Some(true) && !self.is_machine(name)).then(|| name.clone())
+        };
+        self.hosts.iter().filter_map(present).collect()
+    }
+
+    /// The answer to `question`, if there is one and its request began at most `age` ago.
+    pub fn answer(&self, question: &Question, age: Duration) -> Option<&Answer> {
+        let stamped = self.answers.get(question)?;
+        let fresh = self.turn_began.since(stamped.asked) <= age;
+        stamped.answer.as_ref().ok().filter(|_| fresh)
+    }
+
+    /// The latest answer to `question`, however old.
+    pub fn last(&self, question: &Question) -> Option<&Answer> {
+        self.answer(question, Duration::MAX)
+    }
+
+    /// Why the latest request for `question` got no answer.
+    pub fn gap(&self, question: &Question) -> Option<&Gap> {
+        self.answers.get(question)?.answer.as_ref().err()
+    }
+
+    /// How long ago `question` was asked.
+    pub fn age(&self, question: &Question) -> Option<Duration> {
+        Some(self.turn_began.since(self.answers.get(question)?.asked))
+    }
+
+    /// What `host` has said of itself, if it was asked at `since` or later, and when that was.
+    pub fn readiness(
+        &self,
+        host: &HostName,
+        since: Option<Timestamp>,
+    ) -> Option<(Timestamp, &Readiness)> {
+        let Stamped { asked, answer } = self.answers.get(&Question::Readiness(host.clone()))?;
+        let Ok(Answer::Readiness(readiness)) = answer else { return None };
+        (Some(asked.civil) >= since).then_some((asked.civil, readiness))
+    }
+
+    /// Guests on `host`, running or not, as `/cluster/resources` places them.
+    pub fn guests_on<'a>(
+        &'a self,
+        host: &HostName,
+    ) -> impl Iterator<Item = (&'a Vmid, &'a GuestSeen)> + use<'a> {
+        self.guests.on(host)
+    }
+}

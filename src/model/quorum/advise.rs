@@ -1,0 +1,484 @@
+//! Recommends the smallest change to corosync.conf with which every set of hosts that policies
+//! leave on stays quorate. If the cluster survives more failures when hosts that are sometimes off
+//! have no vote, that is recommended.
+//!
+//! A QDevice is preferred where its failure costs nothing: in even clusters of one vote per host,
+//! with ffsplit and one vote. Otherwise votes are changed, for as few hosts as possible and with
+//! the smallest sum. In an odd cluster a QDevice uses `lms`, whose votes are expected even while it
+//! is dead, so it is offered only as an alternative, with its cost. Every recommendation is checked
+//! with the model first.
+//!
+//! **Does not know:** how to apply a change; it never does.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use spot_messages::{list, phrase, row};
+
+use super::conf::{Algorithm, Conf, DeviceSection, Id};
+use super::model::Model;
+use super::votes;
+use crate::HostName;
+
+#[cfg(test)]
+mod tests;
+
+/// Up to this number of hosts, more than the most likely votes are tried.
+const MOST_PAIRED: usize = 8;
+
+/// The cluster that the recommendation is for.
+#[derive(Clone, Debug)]
+pub struct Home {
+    pub conf: Conf,
+    /// Sets of hosts that the policies leave on together.
+    pub awake: BTreeSet<BTreeSet<HostName>>,
+    /// Votes to keep above the bare majority.
+    pub spare: u32,
+    /// Whether several hosts share a storage.
+    pub shared_storage: bool,
+    /// The host or guest of this cluster on which the QDevice's server runs.
+    pub server_inside: Option<String>,
+    /// The address of its server, from corosync.conf.
+    pub server: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Change {
+    /// The changed votes.
+    pub votes: BTreeMap<HostName, u32>,
+    /// The device section, if it changes.
+    pub device: Option<DeviceSection>,
+    pub sentence: String,
+    /// The cost of a dead QDevice.
+    pub cost: Option<String>,
+    pub conf: Conf,
+}
+
+/// One step of a change, with the resulting corosync.conf.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ChangeStep {
+    pub how: How,
+    pub conf: Conf,
+}
+
+/// How a step changes corosync.conf.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum How {
+    ByHand,
+    /// `pvecm qdevice remove`
+    Remove,
+    /// `pvecm qdevice setup`. PVE does not support a QDevice with an odd number of hosts and
+    /// requires `--force` for it.
+    SetUp {
+        forced: bool,
+    },
+}
+
+/// The steps from one corosync.conf to another, in an order that keeps the cluster quorate while
+/// every host is up.
+///
+/// PVE sets up a QDevice with its own command, which creates the certificates and writes the device
+/// section, and refuses if there is one already. So that section is never written by hand, and only
+/// what PVE omits is corrected afterwards. An old device is removed first, because while it is dead
+/// its votes would outweigh hosts of one vote each.
+pub fn change_steps(from: &Conf, to: &Conf) -> Vec<ChangeStep> {
+    let manually = |conf: &Conf| ChangeStep { how: How::ByHand, conf: conf.clone() };
+    if from.device == to.device || to.device.is_none() {
+        return vec![manually(to)];
+    }
+    let mut change_steps = Vec::new();
+    let mut now = from.clone();
+    if now.device.take().is_some() {
+        change_steps.push(ChangeStep { how: How::Remove, conf: now.clone() });
+    }
+    let without = Conf { device: None, ..to.clone() };
+    if now != without {
+        change_steps.push(manually(&without));
+    }
+    let forced = !to.nodes.len().is_multiple_of(2);
+    let written = if forced {
+        DeviceSection { algorithm: Algorithm::Lms, votes: None }
+    } else {
+        DeviceSection { algorithm: Algorithm::Ffsplit, votes: Some(1) }
+    };
+    let set_up = Conf { device: Some(written), ..without };
+    let complete = set_up == *to;
+    change_steps.push(ChangeStep { how: How::SetUp { forced }, conf: set_up });
+    if !complete {
+        change_steps.push(manually(to));
+    }
+    change_steps
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Remedy {
+    Nothing,
+    Change(Box<Change>),
+    Impossible(String),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Warning {
+    pub code: &'static str,
+    pub sentence: String,
+}
+
+#[derive(Clone, Debug)]
+pub struct Advice {
+    /// The smallest sets of hosts left on.
+    pub awake: Vec<BTreeSet<HostName>>,
+    /// Those of them that lose the quorum today; with `spare`, those that would not keep it.
+    pub failing: Vec<BTreeSet<HostName>>,
+    pub failing_with_spare: Vec<BTreeSet<HostName>>,
+    pub without_spare: Remedy,
+    pub with_spare: Remedy,
+    /// An alternative, if there is one worth mentioning.
+    pub other: Option<Change>,
+    pub warnings: Vec<Warning>,
+}
+
+/// The cluster as it is judged: without `two_node`, with which both parts of a split go on. The
+/// gate never relies on it either, and no recommended file has it.
+fn without_two_node(home: &Home) -> Home {
+    let mut sound = home.clone();
+    sound.conf.quorum.two_node = None;
+    sound
+}
+
+/// Whether `two_node` must go even if the votes are good: among more than two hosts, or beside a
+/// QDevice, with which corosync does not start.
+fn stray_two_node(conf: &Conf) -> bool {
+    conf.quorum.two_node() && (conf.nodes.len() != 2 || conf.device.is_some())
+}
+
+pub fn advise(given: &Home) -> Advice {
+    let home = &without_two_node(given);
+    let smallest = |set: &&BTreeSet<HostName>| {
+        !home.awake.iter().any(|other| other.is_subset(set) && other != *set)
+    };
+    let awake: Vec<BTreeSet<HostName>> = home.awake.iter().filter(smallest).cloned().collect();
+    let failing = |spare| -> Vec<_> {
+        awake.iter().filter(|set| !keeps(&home.conf, set, spare)).cloned().collect()
+    };
+    let remedy = |spare| match more_robust(home, &awake, spare, remedy(&home.conf, &awake, spare)) {
+        Remedy::Nothing if stray_two_node(&given.conf) => Remedy::Change(Box::new(Change {
+            votes: BTreeMap::new(),
+            device: None,
+            sentence: phrase!(QUORUM, "advice/two_node"),
+            cost: None,
+            conf: home.conf.clone(),
+        })),
+        found => found,
+    };
+    let without_spare = remedy(0);
+    let with_spare = match home.spare {
+        0 => without_spare.clone(),
+        spare => remedy(spare),
+    };
+    let other = other_way(&home.conf, &awake, home.spare, &with_spare);
+    let mut warnings = warnings(&given.conf, home);
+    if let Remedy::Change(change) = &with_spare {
+        for warning in self::warnings(&change.conf, home) {
+            if !warnings.contains(&warning) {
+                warnings.push(warning);
+            }
+        }
+    }
+    Advice {
+        failing: failing(0),
+        failing_with_spare: failing(home.spare),
+        awake,
+        without_spare,
+        with_spare,
+        other,
+        warnings,
+    }
+}
+
+/// Whether these hosts stay quorate, with `spare`, when all the others go off.
+fn keeps(conf: &Conf, awake: &BTreeSet<HostName>, spare: u32) -> bool {
+    let ids = |hosts: &dyn Fn(&HostName) -> bool| -> BTreeSet<Id> {
+        conf.nodes.iter().filter(|(_, node)| hosts(&node.name)).map(|(id, _)| *id).collect()
+    };
+    let mut model = Model::new(conf.clone());
+    model.set_up(&ids(&|_| true));
+    model.set_up(&ids(&|host| awake.contains(host)));
+    let views = model.views();
+    !views.is_empty()
+        && views.values().all(|view| {
+            view.quorate && u64::from(view.total) >= u64::from(view.quorum) + u64::from(spare)
+        })
+}
+
+fn remedy(conf: &Conf, awake: &[BTreeSet<HostName>], spare: u32) -> Remedy {
+    let all = |conf: &Conf| awake.iter().all(|set| keeps(conf, set, spare));
+    if all(conf) {
+        return Remedy::Nothing;
+    }
+    if awake.iter().any(BTreeSet::is_empty) {
+        return Remedy::Impossible(phrase!(QUORUM, "advice/all_off"));
+    }
+    let even = with_device(conf, Algorithm::Ffsplit);
+    if conf.nodes.len().is_multiple_of(2) && all(&even.conf) {
+        return Remedy::Change(even.into());
+    }
+    if let Some(change) = by_votes(conf, awake, spare).filter(|change| all(&change.conf)) {
+        return Remedy::Change(change.into());
+    }
+    let last = with_device(conf, Algorithm::Lms);
+    if all(&last.conf) {
+        return Remedy::Change(last.into());
+    }
+    Remedy::Impossible(phrase!(QUORUM, "advice/impossible", votes = votes(spare)))
+}
+
+/// The remedy found, unless it is better to give hosts that are sometimes off no vote. That is the
+/// case if the cluster then survives more failures and none becomes critical that was not before.
+fn more_robust(home: &Home, awake: &[BTreeSet<HostName>], spare: u32, found: Remedy) -> Remedy {
+    let conf = &home.conf;
+    let fatal = match &found {
+        Remedy::Nothing => fatal(conf, home),
+        Remedy::Change(change) => fatal(&change.conf, home),
+        Remedy::Impossible(_) => return found,
+    };
+    if conf.device.is_some() || fatal.is_empty() {
+        return found;
+    }
+    let sleeps = |id: &&Id| !awake.iter().all(|set| set.contains(&conf.nodes[*id].name));
+    let sleepers: Vec<Id> = conf.nodes.keys().filter(sleeps).copied().collect();
+    let singly = if conf.nodes.len() <= MOST_PAIRED { sleepers.as_slice() } else { &[] };
+    let some = singly.iter().map(|id| vec![*id]).chain([sleepers.clone()]);
+    let tried = some.filter_map(|silent| {
+        let mut changed = conf.clone();
+        changed.quorum.expected_votes = None;
+        let silenced = changed.nodes.iter_mut().filter(|(id, _)| silent.contains(id));
+        silenced.for_each(|(_, node)| node.votes = 0);
+        let left = self::fatal(&changed, home);
+        let better = left.is_subset(&fatal) && left != fatal;
+        let keeps = better && awake.iter().all(|set| keeps(&changed, set, spare));
+        keeps.then_some((left.len(), changed))
+    });
+    let Some((left, changed)) = tried.min_by_key(|(left, _)| *left) else { return found };
+    let votes = differing(conf, &changed);
+    let shape: Vec<String> = changed.nodes.values().map(|node| node.votes.to_string()).collect();
+    let (hosts, shape) = (list(votes.keys()), shape.join("/"));
+    let sentence = if left == 0 {
+        phrase!(QUORUM, "advice/sturdier", hosts, shape)
+    } else {
+        phrase!(QUORUM, "advice/sturdier/partly", hosts, shape)
+    };
+    Remedy::Change(Box::new(Change { sentence, votes, device: None, cost: None, conf: changed }))
+}
+
+/// Hosts whose failure would end the quorum of the others, each with the set of hosts that were on.
+fn fatal(conf: &Conf, home: &Home) -> BTreeSet<(BTreeSet<HostName>, Id)> {
+    let all: BTreeSet<HostName> = conf.nodes.values().map(|node| node.name.clone()).collect();
+    let ids = |set: &BTreeSet<HostName>| -> BTreeSet<Id> {
+        conf.nodes.iter().filter(|(_, node)| set.contains(&node.name)).map(|(id, _)| *id).collect()
+    };
+    let mut fatal = BTreeSet::new();
+    for set in home.awake.iter().chain([&all]) {
+        for id in ids(set) {
+            let mut model = Model::new(conf.clone());
+            model.set_up(&ids(&all));
+            model.set_up(&ids(set));
+            model.crash(&BTreeSet::from([id]));
+            if model.views().values().any(|view| !view.quorate) {
+                fatal.insert((set.clone(), id));
+            }
+        }
+    }
+    fatal
+}
+
+/// One vote per host and a QDevice.
+fn with_device(conf: &Conf, algorithm: Algorithm) -> Change {
+    let hosts = u32::try_from(conf.nodes.len()).unwrap_or(u32::MAX);
+    let votes_of_device = match algorithm {
+        Algorithm::Ffsplit => 1,
+        Algorithm::Lms => hosts.saturating_sub(1).max(1),
+    };
+    let mut changed = conf.clone();
+    for node in changed.nodes.values_mut() {
+        node.votes = 1;
+    }
+    let device = DeviceSection { algorithm, votes: Some(votes_of_device) };
+    changed.device = Some(device);
+    changed.quorum.expected_votes = None;
+    // Options that corosync rejects or ignores with a QDevice.
+    changed.quorum.two_node = None;
+    changed.quorum.last_man_standing = None;
+    changed.quorum.auto_tie_breaker = None;
+    changed.quorum.allow_downscale = None;
+    let name = match algorithm {
+        Algorithm::Ffsplit => "ffsplit",
+        Algorithm::Lms => "lms",
+    };
+    let expected = hosts + votes_of_device;
+    let needed = expected / 2 + 1;
+    let cost = match algorithm {
+        Algorithm::Ffsplit => phrase!(QUORUM, "advice/ffsplit_cost", needed, hosts),
+        Algorithm::Lms => phrase!(QUORUM, "advice/lms_cost", needed, expected, hosts),
+    };
+    let votes = votes(votes_of_device);
+    Change {
+        votes: differing(conf, &changed),
+        device: (conf.device != Some(device)).then_some(device),
+        sentence: phrase!(QUORUM, "advice/device", algorithm = name, votes),
+        cost: Some(cost),
+        conf: changed,
+    }
+}
+
+fn differing(from: &Conf, to: &Conf) -> BTreeMap<HostName, u32> {
+    let changed = to.nodes.iter().filter(|(id, node)| from.votes_of(**id) != Some(node.votes));
+    changed.map(|(_, node)| (node.name.clone(), node.votes)).collect()
+}
+
+/// Changes the votes of as few hosts as possible, with the smallest sum; without a QDevice.
+fn by_votes(conf: &Conf, awake: &[BTreeSet<HostName>], spare: u32) -> Option<Change> {
+    if conf.device.is_some() {
+        return None;
+    }
+    let base: Vec<u32> = conf.nodes.values().map(|node| node.votes).collect();
+    let masks: Vec<Vec<bool>> = awake
+        .iter()
+        .map(|set| conf.nodes.values().map(|node| set.contains(&node.name)).collect())
+        .collect();
+    let enough = |votes: &[u32]| {
+        let all: u32 = votes.iter().sum();
+        masks.iter().all(|mask| {
+            let mine: u32 = votes.iter().zip(mask).filter(|(_, on)| **on).map(|(v, _)| v).sum();
+            u64::from(mine) >= u64::from(all / 2 + 1) + u64::from(spare)
+        })
+    };
+    let most = base.iter().sum::<u32>().saturating_add(2).saturating_add(spare.saturating_mul(2));
+    let most = most.min(MOST_TRIED);
+    let mut best: Option<(u32, Vec<u32>)> = None;
+    let consider = |votes: &[u32], best: &mut Option<(u32, Vec<u32>)>| {
+        let sum: u32 = votes.iter().sum();
+        if best.as_ref().is_none_or(|(least, _)| sum < *least) && enough(votes) {
+            *best = Some((sum, votes.to_vec()));
+        }
+    };
+    for at in 0..base.len() {
+        let mut tried = base.clone();
+        for votes in 1..=most {
+            tried[at] = votes;
+            consider(&tried, &mut best);
+        }
+    }
+    if best.is_none() && base.len() <= MOST_PAIRED {
+        for one in 0..base.len() {
+            for other in one + 1..base.len() {
+                let mut tried = base.clone();
+                for a in 1..=most.min(MOST_TRIED_PAIRED) {
+                    for b in 1..=most.min(MOST_TRIED_PAIRED) {
+                        (tried[one], tried[other]) = (a, b);
+                        consider(&tried, &mut best);
+                    }
+                }
+            }
+        }
+    }
+    // Otherwise start over: one vote for each host, and as many as needed for one of them.
+    if best.is_none() {
+        for at in 0..base.len() {
+            let mut tried = vec![1; base.len()];
+            for votes in 1..=most {
+                tried[at] = votes;
+                consider(&tried, &mut best);
+            }
+        }
+    }
+    let (_, found) = best?;
+    let mut changed = conf.clone();
+    for (node, votes) in changed.nodes.values_mut().zip(&found) {
+        node.votes = *votes;
+    }
+    changed.quorum.expected_votes = None;
+    let differing = differing(conf, &changed);
+    let told: Vec<String> =
+        differing.iter().map(|(host, count)| format!("{} for {host}", votes(*count))).collect();
+    let shape: Vec<String> = found.iter().map(ToString::to_string).collect();
+    Some(Change {
+        votes: differing,
+        device: None,
+        sentence: format!("{} (votes {})", told.join(", "), shape.join("/")),
+        cost: None,
+        conf: changed,
+    })
+}
+
+/// The maximum votes tried for one host; corosync stores the quorum in eight bits.
+const MOST_TRIED: u32 = 120;
+const MOST_TRIED_PAIRED: u32 = 24;
+
+/// The alternative: a QDevice instead of uneven votes, with its cost, or votes instead of a
+/// QDevice.
+fn other_way(
+    conf: &Conf,
+    awake: &[BTreeSet<HostName>],
+    spare: u32,
+    chosen: &Remedy,
+) -> Option<Change> {
+    let uneven = |conf: &Conf| conf.nodes.values().any(|node| node.votes != 1);
+    let all = |change: &Change| awake.iter().all(|set| keeps(&change.conf, set, spare));
+    let device = || {
+        let algorithm =
+            if conf.nodes.len().is_multiple_of(2) { Algorithm::Ffsplit } else { Algorithm::Lms };
+        Some(with_device(conf, algorithm)).filter(all)
+    };
+    match chosen {
+        Remedy::Nothing if conf.device.is_none() && uneven(conf) => device(),
+        Remedy::Change(change) if change.device.is_none() => device(),
+        Remedy::Change(_) => by_votes(conf, awake, spare).filter(all),
+        Remedy::Nothing | Remedy::Impossible(_) => None,
+    }
+}
+
+/// Risks of this file.
+fn warnings(conf: &Conf, home: &Home) -> Vec<Warning> {
+    let mut found = Vec::new();
+    let mut warn = |(code, sentence, remedy)| {
+        found.push(Warning { code, sentence: format!("{sentence}; {remedy}") });
+    };
+    let uneven = conf.nodes.values().any(|node| node.votes != 1);
+    let hosts = conf.nodes.len();
+    // A host without a vote never continues alone.
+    if conf.nodes.values().any(|node| node.votes > 1) && home.shared_storage {
+        warn(row!(QUORUM, "uneven-votes-shared-storage"));
+    }
+    if let Some(device) = &conf.device {
+        match device.algorithm {
+            Algorithm::Lms if hosts % 2 == 1 || uneven => warn(row!(QUORUM, "odd-lms")),
+            Algorithm::Ffsplit if uneven => warn(row!(QUORUM, "uneven-ffsplit")),
+            Algorithm::Ffsplit | Algorithm::Lms => {}
+        }
+        if device.votes.is_none() {
+            warn(row!(QUORUM, "device-votes-unset"));
+        }
+        if let Some(place) = &home.server_inside {
+            warn(row!(QUORUM, "qnetd-inside", place));
+        } else if let Some(server) = &home.server {
+            warn(row!(QUORUM, "qnetd-unseen", server));
+        }
+    }
+    let quorum = &conf.quorum;
+    if quorum.two_node() {
+        warn(if hosts == 2 {
+            row!(QUORUM, "two-node")
+        } else {
+            row!(QUORUM, "two-node/among", hosts)
+        });
+    }
+    if quorum.wait_for_all.is_some_and(|on| on > 0) {
+        warn(row!(QUORUM, "wait-for-all"));
+    }
+    if quorum.allow_downscale() {
+        warn(row!(QUORUM, "allow-downscale"));
+    }
+    if quorum.last_man_standing() && uneven {
+        warn(row!(QUORUM, "last-man-standing"));
+    }
+    found
+}

@@ -1,0 +1,399 @@
+//! An [`Undertaking`]: a move that has begun, with its purpose and its requests in flight. It never
+//! contains future steps; those are planned anew each turn.
+//!
+//! A single total function, [`Undertaking::after`], is used both live and in replay: folding the
+//! journal's events restores exactly what was in progress when the power failed. An event that
+//! cannot follow is an [`OutOfOrder`] error, never ignored.
+//!
+//! **Does not know:** that a disk exists, what happens next, the reasons behind it.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use spot_messages::entry;
+
+use crate::Way;
+use crate::request::{Answered, Move, Request, WakeStep};
+
+/// The number of an undertaking, unique in one journal and never reused.
+pub type UndertakingId = u64;
+/// The number of a request, unique in one journal and never reused.
+pub type RequestId = u64;
+
+/// The stage of an undertaking.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Stage {
+    /// In progress.
+    Open,
+    /// Its purpose was seen to be reached.
+    Done,
+    /// It timed out or became impossible.
+    Failed,
+    /// The plan no longer wants it.
+    Dropped,
+}
+
+/// The outcome of a request, as *observed*.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "became", rename_all = "snake_case")]
+pub enum Outcome {
+    /// Its effect was observed.
+    Effective,
+    /// It ended without its effect; the sentence is PVE's own, if there is one.
+    Failed { sentence: String },
+    /// A host that it needed went off before it had ended.
+    HostLeft { sentence: String },
+    /// It was looked up and never began, so it may be repeated.
+    NeverBegan,
+    /// Its time limit passed without a clear sign.
+    Overdue,
+}
+
+/// A request whose outcome has not been observed yet.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct InFlight {
+    pub request: Request,
+    pub asked: Timestamp,
+    /// `None` between intent and answer; after a crash this means that it must be looked up.
+    pub answered: Option<Answered>,
+}
+
+impl InFlight {
+    /// Its task, if PVE has named one.
+    pub fn upid(&self) -> Option<&String> {
+        let Some(Answered::Accepted { task }) = &self.answered else { return None };
+        task.as_ref()
+    }
+
+    /// Whether it is known not to have been carried out.
+    pub fn was_refused(&self) -> bool {
+        matches!(self.answered, Some(Answered::Undelivered { .. } | Answered::Refused { .. }))
+    }
+}
+
+/// An event of an undertaking.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "event", rename_all = "snake_case")]
+pub enum Event {
+    /// Written before the request is sent.
+    Intended {
+        request_id: RequestId,
+        request: Request,
+        at: Timestamp,
+        /// A power-off whose quorum was judged only by configured votes, the weaker evidence that
+        /// the policy allows.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        by_configured_votes: bool,
+    },
+    /// Written after the answer.
+    Answered { request_id: RequestId, answer: Answered },
+    /// Written when the outcome was observed.
+    Settled { request_id: RequestId, outcome: Outcome },
+    /// The purpose was reached, given up, or is no longer wanted.
+    Ended { stage: Stage, because: String },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Undertaking {
+    pub id: UndertakingId,
+    pub purpose: Move,
+    pub since: Timestamp,
+    pub stage: Stage,
+    pub in_flight: BTreeMap<RequestId, InFlight>,
+    /// How often wake-up packets were sent, and when last.
+    #[serde(rename = "volleys")]
+    pub wake_rounds: u32,
+    #[serde(rename = "last_volley")]
+    pub last_wake_round: Option<Timestamp>,
+    /// The fingerprint of the wake settings with which packets were really sent; a test wake proves
+    /// these.
+    #[serde(default)]
+    pub print: Option<String>,
+    /// The policy changed in the meantime and packets were sent with different wake settings, so it
+    /// is unknown which of them woke the host.
+    #[serde(default)]
+    pub mixed: bool,
+    /// Why the last packets were not sent, if they were not.
+    #[serde(default)]
+    pub unsent: Option<String>,
+    /// Which ways failed while others sent: the one that matters may be among them.
+    #[serde(default)]
+    pub partly: Option<String>,
+    /// The ways that were tried, if the policy names them; the present one last.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub ways: Vec<WayTry>,
+}
+
+/// The turn of one way in a wake.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WayTry {
+    pub way: String,
+    pub since: Timestamp,
+    pub rounds: u32,
+    /// The rounds that are known to have had no effect.
+    pub undelivered: u32,
+    /// When it first took the request to switch on, since its socket was last switched off.
+    pub taken: Option<Timestamp>,
+    /// When its socket was to be switched off.
+    pub cut: Option<Timestamp>,
+}
+
+impl WayTry {
+    /// Whether its socket may be off, and has to be switched on again.
+    pub fn is_cut(&self) -> bool {
+        self.cut.is_some() && self.taken.is_none()
+    }
+
+    fn intend(ways: &mut Vec<WayTry>, step: &WakeStep, at: Timestamp) {
+        let (way, since) = (step.way.clone(), at);
+        let first = WayTry { way, since, rounds: 0, undelivered: 0, taken: None, cut: None };
+        let mut tried = ways.pop_if(|last| last.way == step.way).unwrap_or(first);
+        tried.rounds += 1;
+        if step.cut {
+            (tried.cut, tried.taken) = (Some(at), None);
+        }
+        ways.push(tried);
+    }
+
+    fn answer(&mut self, step: &WakeStep, asked: Timestamp, answer: &Answered) {
+        match answer {
+            Answered::Sent { .. } | Answered::Accepted { .. } if !step.cut => {
+                self.taken.get_or_insert(asked);
+            }
+            Answered::Refused { .. } | Answered::Undelivered { .. } => self.undelivered += 1,
+            Answered::Sent { .. } | Answered::Accepted { .. } | Answered::Ambiguous { .. } => {}
+        }
+    }
+}
+
+/// An event that cannot follow: the journal is damaged, or `spot` has a bug.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("undertaking {id} ({stage:?}) cannot take the event {event}")]
+pub struct OutOfOrder {
+    pub id: UndertakingId,
+    pub stage: Stage,
+    pub event: &'static str,
+}
+
+impl Undertaking {
+    pub fn begun(id: UndertakingId, purpose: Move, since: Timestamp) -> Undertaking {
+        Undertaking {
+            id,
+            purpose,
+            since,
+            stage: Stage::Open,
+            in_flight: BTreeMap::new(),
+            wake_rounds: 0,
+            last_wake_round: None,
+            print: None,
+            mixed: false,
+            unsent: None,
+            partly: None,
+            ways: Vec::new(),
+        }
+    }
+
+    pub fn open(&self) -> bool {
+        self.stage == Stage::Open
+    }
+
+    /// The undertaking after `event`.
+    ///
+    /// An ended undertaking still accepts answers and outcomes of its requests in flight, because
+    /// PVE finishes what it has accepted. It accepts no new intent and no second end.
+    pub fn after(mut self, event: &Event) -> Result<Undertaking, OutOfOrder> {
+        let out_of_order = |name| Err(OutOfOrder { id: self.id, stage: self.stage, event: name });
+        match event {
+            Event::Intended { request_id, request, at, by_configured_votes: _ } => {
+                if self.stage != Stage::Open || self.in_flight.contains_key(request_id) {
+                    return out_of_order("intended");
+                }
+                // Packets have no outcome of their own: the host is seen, or it is not.
+                if let Request::Wake { by, .. } = request {
+                    if let Some(step) = by {
+                        WayTry::intend(&mut self.ways, step, *at);
+                    }
+                    self.wake_rounds += 1;
+                    self.last_wake_round = Some(*at);
+                }
+                let asked = InFlight { request: request.clone(), asked: *at, answered: None };
+                self.in_flight.insert(*request_id, asked);
+            }
+            Event::Answered { request_id, answer } => match self.in_flight.get_mut(request_id) {
+                // Packets are done once they are sent.
+                Some(InFlight { request: Request::Wake { ways, by, .. }, asked, .. }) => {
+                    if let Some((step, tried)) = by.as_ref().zip(self.ways.last_mut()) {
+                        tried.answer(step, *asked, answer);
+                    }
+                    match answer {
+                        Answered::Sent { .. } | Answered::Accepted { .. } => {
+                            let print = by
+                                .as_ref()
+                                .map_or_else(|| Way::print(ways), |step| step.print.clone());
+                            self.mixed |= self.print.as_ref().is_some_and(|known| *known != print);
+                            self.print = Some(print);
+                            self.unsent = None;
+                            self.partly = None;
+                            if let Answered::Sent { but, .. } = answer
+                                && !but.is_empty()
+                            {
+                                self.partly = Some(but.join("; "));
+                            }
+                        }
+                        Answered::Refused { sentence }
+                        | Answered::Undelivered { sentence }
+                        | Answered::Ambiguous { sentence } => {
+                            self.unsent = Some(sentence.clone());
+                        }
+                    }
+                    self.in_flight.remove(request_id);
+                }
+                Some(asked) if asked.answered.is_none() => asked.answered = Some(answer.clone()),
+                Some(_) | None => return out_of_order("answered"),
+            },
+            Event::Settled { request_id, .. } => {
+                if self.in_flight.remove(request_id).is_none() {
+                    return out_of_order("settled");
+                }
+            }
+            Event::Ended { stage, .. } => match (self.stage, stage) {
+                (Stage::Open, Stage::Done | Stage::Failed | Stage::Dropped) => self.stage = *stage,
+                (Stage::Open, Stage::Open) | (Stage::Done | Stage::Failed | Stage::Dropped, _) => {
+                    return out_of_order("ended");
+                }
+            },
+        }
+        Ok(self)
+    }
+}
+
+impl fmt::Display for Event {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&match self {
+            Event::Intended { request, by_configured_votes: false, .. } => {
+                entry!("intended", request)
+            }
+            Event::Intended { request, by_configured_votes: true, .. } => {
+                entry!("intended/configured", request)
+            }
+            Event::Answered { answer, .. } => entry!("answered", answer),
+            Event::Settled { outcome, .. } => match outcome {
+                Outcome::Effective => entry!("settled/effective"),
+                Outcome::Failed { sentence } | Outcome::HostLeft { sentence } => {
+                    entry!("settled/failed", why = sentence)
+                }
+                Outcome::NeverBegan => entry!("settled/never_began"),
+                Outcome::Overdue => entry!("settled/overdue"),
+            },
+            Event::Ended { stage, because } => match stage {
+                Stage::Done | Stage::Open => entry!("ended/done", because),
+                Stage::Failed => entry!("ended/failed", because),
+                Stage::Dropped => entry!("ended/dropped", because),
+            },
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::HostName;
+
+    fn at() -> Timestamp {
+        Timestamp::UNIX_EPOCH
+    }
+
+    fn power_off() -> Request {
+        Request::PowerOff { host: HostName::from("host3") }
+    }
+
+    fn events() -> [(&'static str, Event); 4] {
+        [
+            (
+                "intended",
+                Event::Intended {
+                    request_id: 1,
+                    request: power_off(),
+                    at: at(),
+                    by_configured_votes: false,
+                },
+            ),
+            (
+                "answered",
+                Event::Answered { request_id: 1, answer: Answered::Accepted { task: None } },
+            ),
+            ("settled", Event::Settled { request_id: 1, outcome: Outcome::Effective }),
+            ("ended", Event::Ended { stage: Stage::Done, because: "seen".into() }),
+        ]
+    }
+
+    /// Every combination of (stage, in flight?, answered?) with every event: which ones are in
+    /// order.
+    #[test]
+    fn every_pair_of_stage_and_event_is_defined() {
+        let mut table = String::new();
+        for stage in [Stage::Open, Stage::Done, Stage::Failed, Stage::Dropped] {
+            for (state, asked) in
+                [("nothing", None), ("asked", Some(false)), ("answered", Some(true))]
+            {
+                let mut before = Undertaking::begun(7, Move::Rest("host3".into()), at());
+                before.stage = stage;
+                if let Some(answered) = asked {
+                    let answered = answered.then_some(Answered::Accepted { task: None });
+                    before
+                        .in_flight
+                        .insert(1, InFlight { request: power_off(), asked: at(), answered });
+                }
+                let taken: Vec<&str> = events()
+                    .iter()
+                    .filter(|(_, event)| before.clone().after(event).is_ok())
+                    .map(|(name, _)| *name)
+                    .collect();
+                table += &format!("{stage:?} {state}: {}\n", taken.join(" "));
+            }
+        }
+        assert_eq!(
+            table,
+            "Open nothing: intended ended\nOpen asked: answered settled ended\n\
+             Open answered: settled ended\n\
+             Done nothing: \nDone asked: answered settled\nDone answered: settled\n\
+             Failed nothing: \nFailed asked: answered settled\nFailed answered: settled\n\
+             Dropped nothing: \nDropped asked: answered settled\nDropped answered: settled\n"
+        );
+    }
+
+    #[test]
+    fn rounds_of_packets_are_counted() {
+        let wake = Request::Wake { host: "host3".into(), ways: vec![], by: None };
+        let one = Undertaking::begun(1, Move::Wake("host3".into()), at())
+            .after(&Event::Intended {
+                request_id: 1,
+                request: wake,
+                at: at(),
+                by_configured_votes: false,
+            })
+            .unwrap();
+        assert_eq!((one.wake_rounds, one.last_wake_round), (1, Some(at())));
+    }
+
+    #[test]
+    fn packets_with_other_wake_settings_prove_none() {
+        let send = |wake: Undertaking, request_id, mac: &str| {
+            let (mac, relay) = (mac.parse().unwrap(), None);
+            let way = Way { mac, broadcast: None, interface: None, password: None, relay };
+            let request = Request::Wake { host: "host3".into(), ways: vec![way], by: None };
+            let (at, by_configured_votes) = (at(), false);
+            let answer = Answered::Sent { packets: 1, by: vec![], but: vec![] };
+            let asked = Event::Intended { request_id, request, at, by_configured_votes };
+            let sent = Event::Answered { request_id, answer };
+            wake.after(&asked).unwrap().after(&sent).unwrap()
+        };
+        let wake = Undertaking::begun(1, Move::Wake("host3".into()), at());
+        let wake = send(send(wake, 1, "a8:a1:59:00:00:03"), 2, "a8:a1:59:00:00:03");
+        assert!(!wake.mixed);
+        assert!(send(wake, 3, "a8:a1:59:00:00:30").mixed);
+    }
+}

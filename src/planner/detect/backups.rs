@@ -1,0 +1,59 @@
+//! Changes of PVE's backup jobs, and backups that began or ended.
+//!
+//! **Does not know:** which hosts they keep on.
+
+use super::Changes;
+use spot_model::{Answer, HostName, Part, Question, TaskSeen, What};
+use crate::ledger::Entry;
+use spot_messages::cause;
+
+impl Changes<'_> {
+    pub(super) fn backups(&mut self) {
+        if let Some(Answer::BackupJobs(jobs)) = self.seen.last(&Question::BackupJobs) {
+            let known = &self.ledger.backups;
+            if known.watched.is_none() || known.jobs != *jobs {
+                self.note(Entry::BackupJobs { jobs: jobs.clone() });
+            }
+        }
+        if self.ledger.backups.watched.is_none() || !self.seen.saw(Part::Tasks) {
+            return;
+        }
+        // PVE's task list of a host that is gone no longer changes.
+        let there = |host: &HostName| self.seen.is_member(host);
+        let backups: Vec<&TaskSeen> =
+            self.seen.tasks.iter().filter(|task| task.what == What::Backup).collect();
+        let mut entries = Vec::new();
+        for (upid, backup) in &self.ledger.backups.running {
+            let task = backups.iter().find(|task| task.upid == *upid);
+            let how = match task.map(|task| &task.ended) {
+                _ if !there(&backup.host) => cause!("backup/host_gone"),
+                None => cause!("backup/unlisted"),
+                Some(Some(how)) => how.clone(),
+                Some(None) => continue,
+            };
+            let host = backup.host.clone();
+            entries.push(Entry::BackupOver { host, upid: upid.clone(), how });
+        }
+        for task in backups {
+            let backups = &self.ledger.backups;
+            let news = !backups.running.contains_key(&task.upid)
+                && match &task.ended {
+                    None => there(&task.host),
+                    Some(_) => backups.unseen(task),
+                };
+            let storages = backups.storages_of(task);
+            if !news || storages.is_empty() {
+                continue;
+            }
+            let (host, upid) = (task.host.clone(), task.upid.clone());
+            let (started, over) = (task.started, (host.clone(), upid.clone()));
+            entries.push(Entry::BackupBegan { host, upid, started, storages });
+            if let (Some(how), (host, upid)) = (task.ended.clone(), over) {
+                entries.push(Entry::BackupOver { host, upid, how });
+            }
+        }
+        for entry in entries {
+            self.note(entry);
+        }
+    }
+}

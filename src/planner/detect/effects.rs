@@ -1,0 +1,231 @@
+//! What follows from an entry for hosts, pauses, leases and guests, judged once as it is written.
+//!
+//! Entries of versions that stored no effects are judged here, too. A rule that changes must keep
+//! what they meant; the journals in `tests/` check that.
+//!
+//! **Does not know:** the observation; the entry already says who did what.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::links::paces;
+use spot_model::{HostName, Vmid};
+use crate::ledger::{
+    Arrival, BY_HAND, Effect, Entry, Lease, LeaseOrigin, Leaving, Ledger, Off, Pause,
+    RunningBackup, StopCause, Tried, Wants,
+};
+use spot_model::request::{Answered, Migration, Request};
+use spot_model::undertaking::{Event, InFlight, OutOfOrder, Outcome};
+
+/// A host that was off for less has only been interrupted. What a host does this close to a wake-up
+/// packet or an outage, it does because of that.
+pub const TEN_MINUTES: Duration = Duration::from_secs(600);
+/// A service that ran for less has observed almost nothing.
+const WATCHES_AFTER: Duration = Duration::from_secs(60);
+
+pub(super) fn near(one: Timestamp, other: Timestamp) -> bool {
+    one.duration_since(other).unsigned_abs() <= TEN_MINUTES
+}
+
+/// Applies an entry with its effects, and returns these.
+pub fn take(ledger: &mut Ledger, at: Timestamp, entry: &Entry) -> Result<Vec<Effect>, OutOfOrder> {
+    let effects = effects(ledger, at, entry);
+    ledger.write(at, entry, &effects).map(|()| effects)
+}
+
+#[expect(clippy::wildcard_enum_match_arm, reason = "all others change only what they name")]
+fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
+    match entry {
+        Entry::Started { alive, .. } => {
+            let last = ledger.noted_at.max(*alive);
+            let watched = ledger.started.is_none_or(|began| last > Some(began + WATCHES_AFTER));
+            watched.then_some(Effect::Watched(last)).into_iter().collect()
+        }
+        Entry::HostLeft { host, leaving, config_version, began, gone, .. } => {
+            let off = Off {
+                at: began.or(*gone).unwrap_or(at),
+                by: *leaving,
+                gone: Some(at).filter(|_| gone.is_none()),
+                in_order: *leaving == Leaving::Vanished && began.is_some(),
+            };
+            left(ledger, host, off, *config_version)
+        }
+        Entry::HostUp { host, booted, how, until } => {
+            let since = if *how == Arrival::Found { at } else { *booted };
+            let lease = until.map(|until| switched_on(ledger, host, *how, (since, until)));
+            came(ledger, host, *how, *booted).into_iter().chain(lease).collect()
+        }
+        Entry::WakeServed { host, expected_seconds, took_seconds, .. } => {
+            let error = took_seconds.cast_signed().saturating_sub_unsigned(*expected_seconds);
+            // A guest that was delayed for hours says nothing about the next wake.
+            vec![Effect::Late(host.clone(), error.min(expected_seconds.cast_signed()))]
+        }
+        Entry::BackupBegan { host, started, storages, .. } => {
+            let backup =
+                RunningBackup { host: host.clone(), started: *started, storages: storages.clone() };
+            ledger
+                .backups
+                .runs_of(&backup)
+                .into_iter()
+                .map(|(job, at)| Effect::Begun(job, at))
+                .collect()
+        }
+        Entry::PowerWasOut { from, until } => outage(ledger, *from, *until),
+        Entry::LeaseGranted { host, wants: Wants::Awake, .. } => {
+            entry.lease(at).map(|lease| granted(ledger, host, lease)).into_iter().collect()
+        }
+        Entry::GuestMoved { guest, from, to, bytes, seconds, beside } => {
+            let paces = bytes.zip(*seconds).map(|it| paces(ledger, [from, to], it, *beside));
+            [moved(ledger, *guest, from, to), paces.unwrap_or_default()].concat()
+        }
+        Entry::GuestMovedAway { guest, from, to } => moved(ledger, *guest, from, to),
+        Entry::GuestParked { host, how: StopCause::Died, .. } => vec![Effect::Deadly(host.clone())],
+        Entry::GuestLeftPaused { guest, host } => {
+            let failed = Effect::Failed(*guest, Tried::Arrival, None, Some(host.clone()));
+            vec![Effect::Deadly(host.clone()), failed]
+        }
+        Entry::Progress { id, event: Event::Settled { request_id, outcome } } => {
+            let asked = ledger.undertakings.get(id).and_then(|one| one.in_flight.get(request_id));
+            asked.and_then(|asked| settled(at, asked, outcome)).unwrap_or_default()
+        }
+        _others => Vec::new(),
+    }
+}
+
+/// The guests that ran on a host stop with it, and a manual shutdown pauses its schedule.
+fn left(ledger: &Ledger, host: &HostName, off: Off, version: Option<u64>) -> Vec<Effect> {
+    let record = ledger.host(host);
+    let ran = ledger.guests.iter().filter(|(_, one)| one.runs().is_some_and(|it| it.host == *host));
+    let ran = ran.map(|(guest, _)| *guest).collect();
+    let mut effects = vec![Effect::WentDown(host.clone(), off.at, ran)];
+    // A host rejected for an old corosync.conf still has that version.
+    if record.ready.is_some() || record.config_version_at_leave.is_none() {
+        effects.push(Effect::LeftWith(host.clone(), version));
+    }
+    let off = match record.off {
+        // Until it has reported how it came up, it counts as still off.
+        Some(_) if record.member && off.by == Leaving::Vanished => return effects,
+        // The same leave, now judged by the majority.
+        Some(known) if !record.member => Off { at: known.at, ..off },
+        Some(_) | None => off,
+    };
+    effects.push(Effect::Off(host.clone(), off));
+    if off.is_manual() && record.pause.as_ref().is_none_or(Pause::is_manual) {
+        effects.push(Effect::Pause(host.clone(), Some(Pause::manual(off.at))));
+    }
+    effects
+}
+
+/// The pause of a manual shutdown ends with the power button, but not with a wake by `spot` or a
+/// crash after that.
+fn came(ledger: &Ledger, host: &HostName, how: Arrival, booted: Timestamp) -> Vec<Effect> {
+    let record = ledger.host(host);
+    let shut = record.off.is_some_and(|off| off.is_manual()) && how != Arrival::Called;
+    let resumes = shut || matches!(how, Arrival::ByHand | Arrival::CameBack);
+    let anew = how != Arrival::Break || record.came.is_none();
+    let came = anew.then(|| Effect::Came(host.clone(), booted, how == Arrival::Called));
+    resumed(ledger, host).filter(|_| resumes).into_iter().chain(came).collect()
+}
+
+fn resumed(ledger: &Ledger, host: &HostName) -> Option<Effect> {
+    let manual = ledger.host(host).pause.as_ref().is_some_and(Pause::is_manual);
+    manual.then(|| Effect::Pause(host.clone(), None))
+}
+
+/// A host that was switched on manually has one lease for that, which a reboot prolongs.
+fn switched_on(
+    ledger: &Ledger,
+    host: &HostName,
+    how: Arrival,
+    (since, until): (Timestamp, Timestamp),
+) -> Effect {
+    let origin = match how {
+        Arrival::Found => LeaseOrigin::Found,
+        Arrival::CameBack => LeaseOrigin::CameBack,
+        Arrival::Called | Arrival::Break | Arrival::PowerBack | Arrival::ByHand => {
+            LeaseOrigin::Button
+        }
+    };
+    let (mut leases, by, until) = (ledger.host(host).leases.clone(), BY_HAND.into(), Some(until));
+    match leases.iter_mut().find(|lease| lease.origin.is_manual()) {
+        Some(lease) => lease.until = until,
+        None => leases.push(Lease { by, origin, since, until, alone: true, ..Lease::default() }),
+    }
+    Effect::Leases(host.clone(), leases)
+}
+
+/// Nobody meant the shutdowns at the beginning of an outage, nor the boots at its end.
+fn outage(ledger: &Ledger, from: Timestamp, until: Timestamp) -> Vec<Effect> {
+    let mut effects = Vec::new();
+    for (host, record) in &ledger.hosts {
+        if let Some(off) = record.off.filter(|off| off.is_manual() && near(off.at, from)) {
+            let lost = Off { by: Leaving::Vanished, in_order: false, ..off };
+            effects.push(Effect::Off(host.clone(), lost));
+            effects.extend(resumed(ledger, host));
+        }
+        let meant = |lease: &Lease| !lease.origin.is_manual() || !near(lease.since, until);
+        if !record.leases.iter().all(meant) {
+            let leases = record.leases.iter().filter(|one| meant(one)).cloned().collect();
+            effects.push(Effect::Leases(host.clone(), leases));
+        }
+    }
+    effects
+}
+
+/// A new lease shortens no other. Of its holder's earlier ones, only the last to end is kept beside
+/// it, unless a manual shutdown has ended that.
+fn granted(ledger: &Ledger, host: &HostName, mut new: Lease) -> Effect {
+    let record = ledger.host(host);
+    let manual = |one: &&Lease| one.origin.is_manual() && one.origin == new.origin;
+    new.since = record.leases.iter().find(manual).map_or(new.since, |one| one.since);
+    let theirs = |one: &Lease| (&one.by, one.origin, one.guest) == (&new.by, new.origin, new.guest);
+    let end = |one: &Lease| one.until.unwrap_or(Timestamp::MAX);
+    let shut = record.off.filter(Off::is_manual).map(|off| off.at);
+    let longer = |one: &&Lease| theirs(one) && Some(one.since) > shut && end(one) > end(&new);
+    let longest = record.leases.iter().filter(longer).max_by_key(|one| end(one));
+    let kept = record.leases.iter().filter(|one| !theirs(one) || Some(*one) == longest);
+    Effect::Leases(host.clone(), kept.chain([&new]).cloned().collect())
+}
+
+/// A guest that was started manually keeps the host on to which it has moved.
+fn moved(ledger: &Ledger, guest: Vmid, from: &HostName, to: &HostName) -> Vec<Effect> {
+    let its = |one: &Lease| one.origin == LeaseOrigin::Start && one.guest == Some(guest);
+    let (its, others): (Vec<_>, _) = ledger.host(from).leases.iter().cloned().partition(its);
+    if its.is_empty() {
+        return Vec::new();
+    }
+    let there = [ledger.host(to).leases.clone(), its].concat();
+    vec![Effect::Leases(from.clone(), others), Effect::Leases(to.clone(), there)]
+}
+
+/// What the outcome of a request says about its guest.
+fn settled(at: Timestamp, asked: &InFlight, outcome: &Outcome) -> Option<Vec<Effect>> {
+    let guest = asked.request.guest()?;
+    // Each further try of these is an outage, unless the request never got as far as the guest.
+    let (tried, to, reached) = match &asked.request {
+        Request::Hibernate { .. } => (Some(Tried::Hibernate), None, true),
+        Request::ShutDownGuest { timeout_seconds, .. } => {
+            let ignored = at >= asked.asked + Duration::from_secs((*timeout_seconds).into());
+            (Some(Tried::Stop), None, ignored)
+        }
+        Request::Migrate { to, how: Migration::Restart, .. } => {
+            let refused = matches!(asked.answered, Some(Answered::Refused { .. }));
+            (Some(Tried::Restart), Some(to.clone()), !refused)
+        }
+        Request::Migrate { .. }
+        | Request::StartGuest { .. }
+        | Request::Wake { .. }
+        | Request::PowerOff { .. } => (None, None, false),
+    };
+    let because = match outcome {
+        Outcome::Effective => return Some(vec![Effect::Succeeded(guest, tried?)]),
+        // A guest has not failed because its host lost power.
+        Outcome::NeverBegan | Outcome::HostLeft { .. } => return None,
+        Outcome::Failed { sentence } => Some(sentence.clone()),
+        Outcome::Overdue => None,
+    };
+    let any = Effect::Failed(guest, Tried::Guest, because.clone(), None);
+    let this = tried.filter(|_| reached).map(|tried| Effect::Failed(guest, tried, because, to));
+    Some([any].into_iter().chain(this).collect())
+}

@@ -1,0 +1,495 @@
+//! Guests that start, stop and move: the last thing that happened to each of them.
+//!
+//! PVE does not say why a guest stopped, but its tasks do if there are any: those of `spot`, of a
+//! person, or of a host that shuts down. A guest that stopped without a task was shut down from
+//! inside, or died.
+//!
+//! **Does not know:** how the outcome of a request is seen, which guests should run.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::outcome::{broke, gone};
+use super::{Changes, whole_seconds};
+use spot_model::{Answer, CLOCK_SKEW, GuestKind, GuestSeen, HostName, Observation, Question, REPORTED_WITHIN, RunState, TaskSeen, Vmid, What, Who, shutting_down};
+use crate::ledger::{Entry, GuestRecord, GuestState, Last, Ledger, StopCause, Tried};
+use crate::reasons::{Facts, Guest, timed};
+use spot_model::request::{Migration, Move, Request};
+use spot_model::undertaking::InFlight;
+use spot_messages::cause;
+
+/// A guest whose shutdown timed out may still stop by itself within this time.
+const STOPS_LATE: Duration = Duration::from_secs(3600);
+/// A guest that was just started or stopped may show its old state for this long.
+const SETTLES: Duration = Duration::from_secs(30);
+/// A host that came up has reported its guests by then.
+const FIRST_REPORT: Duration = Duration::from_secs(60);
+/// Guests that the HA manager moves along with one of ours arrive within this time.
+const ALONG_WITHIN: Duration = Duration::from_secs(900);
+
+impl Changes<'_> {
+    pub(super) fn guests(&mut self) {
+        let failed = |(host, record): (&HostName, &crate::ledger::HostRecord)| {
+            Some((host.clone(), record.failure(Tried::Arrival)?.at))
+        };
+        let deadly: Vec<_> = self.ledger.hosts.iter().filter_map(failed).collect();
+        for (host, died) in deadly {
+            self.survived(&host, died);
+        }
+        let deleted = |task: &TaskSeen| {
+            let over = task.what == What::Delete && task.succeeded() == Some(true);
+            task.guest.filter(|_| over).map(|guest| (guest, task.started))
+        };
+        let deleted: Vec<_> = self.seen.tasks.iter().filter_map(deleted).collect();
+        for (guest, at) in deleted {
+            if self.ledger.guest(guest).last.as_ref().is_some_and(|last| last.at < at) {
+                self.note(Entry::GuestGone { guest });
+            }
+        }
+        for (guest, look) in &self.seen.guests {
+            if !look.template {
+                self.guest(*guest, look);
+            }
+        }
+    }
+
+    fn guest(&mut self, guest: Vmid, look: &GuestSeen) {
+        if another(self.ledger.guest(guest), look) {
+            self.note(Entry::GuestGone { guest });
+        }
+        self.moved_away(guest, look).into_iter().for_each(|entry| self.note(entry));
+        self.turned(guest, look).into_iter().for_each(|entry| self.note(entry));
+        let known = self.ledger.guests.get(&guest);
+        if let Some(record) = known
+            && (look.name.is_some() && look.name != record.name
+                || look.memory_bytes.is_some() && look.memory_bytes != record.memory_bytes)
+            && let name @ Some(_) = look.name.clone().or(record.name.clone())
+        {
+            let memory_bytes = look.memory_bytes.or(record.memory_bytes);
+            self.note(Entry::GuestKnown { guest, name, memory_bytes });
+        }
+    }
+
+    /// Whether it started or stopped.
+    fn turned(&self, guest: Vmid, look: &GuestSeen) -> Option<Entry> {
+        let record = self.ledger.guest(guest);
+        let last = record.last.as_ref();
+        let ran = record.runs().is_some();
+        let up_since = look.up_since(self.at);
+        let settled = last.is_none_or(|last| self.at >= last.at + SETTLES);
+        // A guest that `spot` has just migrated may still show as stopped.
+        let placed = record.placed.as_ref();
+        let moved_lately = placed.is_some_and(|placed| self.at < placed.at + SETTLES);
+        match &look.status {
+            RunState::Running
+                if !ran && self.decided(&look.host) && runs(&self.ledger, self.seen, look) =>
+            {
+                // PVE starts a stopped VM for its backup, paused, and stops it again.
+                let backup = look.locked_by_backup();
+                let anew =
+                    last.zip(up_since).is_some_and(|(last, up)| up + REPORTED_WITHIN > last.at);
+                if backup || !(settled || anew) {
+                    return None;
+                }
+                let (by_others, why) = self.started(guest, last);
+                let host = Some(look.host.clone());
+                Some(Entry::GuestBack { guest, why, by_others, host })
+            }
+            RunState::Stopped
+                if ran
+                    && settled
+                    && !moved_lately
+                    && self.seen.is_member(&look.host)
+                    && !self.ledger.at_work_on(guest) =>
+            {
+                self.stopped(guest, look, last?)
+            }
+            RunState::Stopped => self.meanwhile(guest, &look.host),
+            RunState::Running | RunState::Unknown | RunState::Other(_) => None,
+        }
+    }
+
+    /// Whether it is decided how this host came up; who started its guests depends on that.
+    fn decided(&self, host: &HostName) -> bool {
+        let record = self.ledger.host(host);
+        let addressed = self.seen.hosts.get(host).is_some_and(|look| look.addressed);
+        !record.undecided() || !addressed
+    }
+
+    /// Whether a person or another program did this. What a host does to its guests while it boots
+    /// or shuts down is nobody's wish.
+    fn by_person(&self, task: &TaskSeen) -> bool {
+        task.by_others() && !self.ledger.tasks.may_be_ours(task)
+    }
+
+    /// Whether it was started manually, and the sentence that reports it.
+    fn started(&self, guest: Vmid, last: Option<&Last>) -> (bool, String) {
+        if self.ledger.at_work_on(guest) {
+            // A guest that is seen for the first time may have run before.
+            return (false, last.map_or(String::new(), |_| cause!("started/spot")));
+        }
+        let task = self
+            .of_guest(guest, |what| what == What::Start)
+            .filter(|task| last.is_none_or(|last| task.started + CLOCK_SKEW >= last.at))
+            .max_by_key(|task| task.started);
+        match task {
+            Some(task) if self.by_person(task) => {
+                (true, cause!("started/by_hand", label = task.label))
+            }
+            // PVE starts it at boot, whoever switched the host on.
+            Some(task) if task.who == Who::System => (false, cause!("started/host")),
+            Some(_) | None => (false, String::new()),
+        }
+    }
+
+    /// Why it stopped, which decides whether it is started again; `None` until that can be told.
+    fn stopped(&self, guest: Vmid, look: &GuestSeen, last: &Last) -> Option<Entry> {
+        let (kind, host) = (look.kind, look.host.clone());
+        let off = |why: String| Entry::GuestLeftAlone { guest, why };
+        let again = |how: StopCause| {
+            let beside = self.ran_beside(guest, &host);
+            Entry::GuestParked { guest, kind, host: host.clone(), how, beside }
+        };
+        let stops = |what: What| matches!(what, What::Stop | What::Hibernate);
+        // A task that failed, such as a shutdown that the guest ignored, stopped nothing.
+        let task = self
+            .of_guest(guest, stops)
+            .filter(|task| task.started + REPORTED_WITHIN >= last.at)
+            .filter(|task| task.succeeded() != Some(false))
+            .max_by_key(|task| task.started);
+        let moved =
+            self.of_guest(guest, |what| what == What::Migrate).map(|task| task.started).max();
+        let up_since = self.ledger.host(&host).booted;
+        let with_host = || {
+            let since = self.ledger.guest(guest).arrived().map_or(last.at, |at| at.max(last.at));
+            let stopall = self.bulk_stop(&host, since..=self.at);
+            shutting_down(&self.seen.tasks, &host, up_since, self.at)
+                || stopall.is_some_and(|stopall| self.rebooted_after(stopall))
+        };
+        let lately = |tried: Tried, within: Duration| {
+            let failure = self.ledger.guest(guest).failures.get(&tried);
+            failure.is_some_and(|failure| self.at < failure.at + within)
+        };
+        let reported = self.seen.hosts.get(&host).is_some_and(|look| look.uptime_seconds.is_some());
+        Some(match task {
+            Some(task) if task.who == Who::System => again(StopCause::WithHost),
+            Some(task) if self.ledger.tasks.may_be_ours(task) => {
+                again(self.stopped_for(guest, &host, None))
+            }
+            Some(task) if task.by_others() && !with_host() => {
+                off(cause!("shut/task", label = task.label))
+            }
+            _ if with_host() => again(StopCause::WithHost),
+            _ if look.locked_by_migration() => again(self.died(&host, moved.unwrap_or(last.at))),
+            _ if lately(Tried::Stop, STOPS_LATE) || lately(Tried::Restart, STOPS_LATE) => {
+                again(self.stopped_for(guest, &host, None))
+            }
+            // A host without a report may have lost power and booted between two looks.
+            _ if !reported => return None,
+            Some(_) | None => off(cause!("shut/inside")),
+        })
+    }
+
+    /// What became of a VM that stopped as it arrived on `host`: it died of that only if the host
+    /// has stayed up since.
+    fn died(&self, host: &HostName, since: Timestamp) -> StopCause {
+        let fell = self.ledger.host(host).since > Some(since);
+        if fell { StopCause::WithHost } else { StopCause::Died }
+    }
+
+    /// A guest that was to be started again, but was started and stopped manually while `spot` was
+    /// not looking, or stopped with all guests of a host that stays on.
+    fn meanwhile(&self, guest: Vmid, host: &HostName) -> Option<Entry> {
+        let (last, how) = self.ledger.guest(guest).stopped()?;
+        if how == StopCause::WithHost
+            && let Some(label) = self.stopped_in_bulk(host, last.at)
+        {
+            return Some(Entry::GuestLeftAlone { guest, why: cause!("shut/task", label) });
+        }
+        let task =
+            self.of_guest(guest, |what| matches!(what, What::Start | What::Stop)).find(|task| {
+                let over = task.ended_at.is_some_and(|ended| ended + SETTLES < self.at);
+                let done = task.succeeded() == Some(true);
+                done && over && task.started > last.at && self.by_person(task)
+            })?;
+        let why = cause!("shut/again", label = task.label);
+        Some(Entry::GuestLeftAlone { guest, why })
+    }
+
+    /// The task that stopped all guests of `host` by then, if no shutdown of the host followed.
+    fn stopped_in_bulk(&self, host: &HostName, by: Timestamp) -> Option<&String> {
+        let up_since = self.ledger.host(host).booted.filter(|booted| *booted < by)?;
+        let stays = self.seen.is_member(host)
+            && self.decided(host)
+            && !shutting_down(&self.seen.tasks, host, Some(up_since), self.at);
+        let bulk = self.bulk_stop(host, up_since..=by).filter(|_| stays)?;
+        (!self.rebooted_after(bulk)).then_some(&bulk.label)
+    }
+
+    fn bulk_stop(
+        &self,
+        host: &HostName,
+        within: std::ops::RangeInclusive<Timestamp>,
+    ) -> Option<&TaskSeen> {
+        let bulk = |task: &&TaskSeen| task.host == *host && task.what == What::StopAll;
+        self.seen.tasks.iter().filter(bulk).find(|task| within.contains(&task.started))
+    }
+
+    /// Whether a host has rebooted since it stopped all its guests, which no look may have seen.
+    fn rebooted_after(&self, stopall: &TaskSeen) -> bool {
+        let look = self.seen.hosts.get(&stopall.host);
+        let booted = look.and_then(|look| look.up_since(self.at));
+        let starts = |task: &TaskSeen| {
+            task.host == stopall.host
+                && task.what == What::StartAll
+                && task.started > stopall.started
+        };
+        booted > Some(stopall.started) || self.seen.tasks.iter().any(starts)
+    }
+
+    /// Guests that were stopped manually before their host went down: they did not stop with it.
+    pub(super) fn stopped_before(&mut self, host: &HostName) {
+        let is_manual = |(guest, record): (&Vmid, &GuestRecord)| {
+            let last = record.runs().filter(|last| last.host == *host)?;
+            let turns = self.of_guest(*guest, |what| matches!(what, What::Start | What::Stop));
+            let latest = turns
+                .filter(|task| task.started > last.at && task.succeeded() == Some(true))
+                .max_by_key(|task| task.started);
+            let task = latest.filter(|task| task.what == What::Stop && self.by_person(task))?;
+            // PVE still showed it as running.
+            let shown = self.seen.guests.get(guest).is_none_or(|look| look.host == *host);
+            shown.then(|| (*guest, cause!("shut/task", label = task.label)))
+        };
+        let stopped: Vec<_> = self.ledger.guests.iter().filter_map(is_manual).collect();
+        for (guest, why) in stopped {
+            self.note(Entry::GuestLeftAlone { guest, why });
+        }
+    }
+
+    fn of_guest(
+        &self,
+        guest: Vmid,
+        what: impl Fn(What) -> bool,
+    ) -> impl Iterator<Item = &TaskSeen> {
+        self.seen.tasks.iter().filter(move |task| task.guest == Some(guest) && what(task.what))
+    }
+
+    /// The guests that ran on `host` together with this one. If a guest stopped earlier that had
+    /// run with all that are left, its list is used; otherwise it is those that run there or are
+    /// being stopped.
+    fn ran_beside(&self, guest: Vmid, host: &HostName) -> BTreeSet<Vmid> {
+        let runs = self.seen.guests_on(host).filter(|(_, look)| look.status.may_run());
+        let runs: BTreeSet<Vmid> = runs.map(|(other, _)| *other).collect();
+        let before = self.ledger.guests.iter().filter_map(|(other, record)| {
+            let last = record.last.as_ref().filter(|last| last.host == *host)?;
+            let GuestState::Stopped { beside, .. } = &last.what else { return None };
+            let knows = |one: &Vmid| one == other || beside.contains(one);
+            (knows(&guest) && runs.iter().all(knows)).then_some((*other, last.at, beside))
+        });
+        let mut beside = match before.min_by_key(|(_, at, _)| *at) {
+            Some((first, _, beside)) => beside.iter().copied().chain([first]).collect(),
+            None => {
+                let here = |request: &&Request| request.hosts().contains(&host);
+                let stops = self.ledger.requested().filter(here).filter_map(Request::guest);
+                runs.into_iter().chain(stops).collect::<BTreeSet<Vmid>>()
+            }
+        };
+        beside.remove(&guest);
+        beside
+    }
+
+    /// It is on another host, but `spot` did not request that.
+    fn moved_away(&self, guest: Vmid, look: &GuestSeen) -> Option<Entry> {
+        let record = self.ledger.guest(guest);
+        let last = record.last.as_ref().map(|last| &last.host);
+        let known = last.or(record.home.as_ref().map(|home| &home.host))?;
+        // A guest that was just created has no name yet, and may be another one of that number.
+        let unnamed = look.name.is_none() && record.name.is_some();
+        let there = look.host == *known;
+        if there || unnamed || look.lock.is_some() || self.ledger.at_work_on(guest) {
+            return None;
+        }
+        let (from, to) = (known.clone(), look.host.clone());
+        // The HA manager moves partners along with a guest that `spot` migrated.
+        let mut placed = self.ledger.guests.values().filter_map(|other| other.placed.as_ref());
+        let along = look.ha.is_some()
+            && placed.any(|other| {
+                other.from == from && other.to == to && self.at < other.at + ALONG_WITHIN
+            });
+        let (bytes, seconds, beside) = (None, None, 0);
+        Some(if along {
+            Entry::GuestMoved { guest, from, to, bytes, seconds, beside }
+        } else {
+            Entry::GuestMovedAway { guest, from, to }
+        })
+    }
+
+    /// A VM that runs on after a live migration to a host where another had died, even if `spot`
+    /// did not request that migration.
+    fn survived(&mut self, host: &HostName, died: Timestamp) {
+        let guest = self.seen.tasks.iter().find_map(|task| {
+            let guest = task.guest.filter(|_| task.moves() && !task.ha && task.started > died)?;
+            let look = self.seen.guests.get(&guest).filter(|look| look.host == *host)?;
+            let runs = look.lock.is_none() && runs(&self.ledger, self.seen, look);
+            (task.succeeded() == Some(true) && runs && look.kind == GuestKind::Vm).then_some(guest)
+        });
+        if let Some(guest) = guest {
+            self.note(Entry::GuestSurvived { guest, host: host.clone() });
+        }
+    }
+
+    fn note_stopped(&mut self, guest: Vmid, kind: GuestKind, host: HostName, how: StopCause) {
+        let beside = self.ran_beside(guest, &host);
+        self.note(Entry::GuestParked { guest, kind, host, how, beside });
+    }
+
+    /// Whether it had been stopped manually when `spot` requested that, while PVE still showed it
+    /// as running.
+    fn was_stopped(&self, guest: Vmid, asked: Timestamp) -> bool {
+        self.of_guest(guest, |what| what == What::Stop).any(|task| {
+            let ended = task.ended_at.filter(|_| task.succeeded() == Some(true));
+            let before =
+                ended.is_some_and(|ended| ended <= asked && ended + REPORTED_WITHIN >= asked);
+            before && self.by_person(task)
+        })
+    }
+
+    /// A container that was stopped by a migration of `spot` and not started again is left to
+    /// `spot` to start. So is a VM that died on arrival, as its task shows.
+    pub(super) fn left_stopped(&mut self, asked: &InFlight) {
+        let Request::Migrate { guest, kind, from, to, how, .. } = &asked.request else { return };
+        let shown = self.seen.guests.get(guest).filter(|look| look.host == *to);
+        let paused = shown.is_some_and(|look| matches!(look.status, RunState::Other(_)));
+        let moved = || {
+            let (from, to, bytes, seconds, beside) = (from.clone(), to.clone(), None, None, 0);
+            Entry::GuestMoved { guest: *guest, from, to, bytes, seconds, beside }
+        };
+        if paused && *how == Migration::Live && broke(self.sight(asked)).is_some() {
+            self.note(moved());
+            return self.note(Entry::GuestLeftPaused { guest: *guest, host: to.clone() });
+        }
+        let there = shown.is_some_and(|look| {
+            // For guests on a host that has left, PVE shows the last report.
+            let stopped = look.status == RunState::Stopped || gone(to, &self.ledger, self.seen);
+            look.lock.is_none() && stopped
+        });
+        let by_us = match how {
+            Migration::Restart => true,
+            Migration::Live => broke(self.sight(asked)).is_some(),
+            Migration::Offline => false,
+        };
+        if there && by_us {
+            self.note(moved());
+            let how = match how {
+                Migration::Live => self.died(to, asked.asked),
+                Migration::Restart | Migration::Offline => StopCause::ShutDown,
+            };
+            self.note_stopped(*guest, *kind, to.clone(), how);
+        }
+    }
+
+    /// Bytes that a migration transferred: memory if it was live, and the disks that went along.
+    fn carried(&self, vmid: Vmid, to: &HostName, how: Migration, local_disks: bool) -> Option<u64> {
+        let (seen, record) = (self.seen.guests.get(&vmid)?, self.ledger.guest(vmid));
+        let memory = match how {
+            Migration::Live => Guest { vmid, seen, record, rule: None }.memory(self.at)?,
+            Migration::Restart | Migration::Offline => 0,
+        };
+        let disks =
+            || Some(self.seen.guest_facts(vmid)?.copied_volumes([to]).values().sum::<u64>());
+        Some(memory + if local_disks { disks()? } else { 0 })
+    }
+
+    /// Whether `spot` stopped a guest for the power-off of its host. Its `purpose` is unknown if
+    /// the request was not seen to succeed.
+    fn stopped_for(&self, guest: Vmid, host: &HostName, purpose: Option<&Move>) -> StopCause {
+        let down = |policy| {
+            let facts = Facts::new(policy, self.seen, &self.ledger, self.at);
+            facts
+                .guest(guest)
+                .is_some_and(|it| it.preemptible() || timed::down(&facts, it).is_some())
+        };
+        match purpose {
+            Some(Move::Empty(emptied)) if emptied == host => StopCause::ShutDown,
+            None if !self.policy.is_some_and(down) => StopCause::ShutDown,
+            Some(_) | None => StopCause::ByPolicy,
+        }
+    }
+
+    /// Applies a successful request to its guest.
+    pub(super) fn effect(&mut self, purpose: &Move, asked: &InFlight) {
+        match &asked.request {
+            Request::Migrate { guest, from, to, how, local_disks, .. } => {
+                let bytes = self.carried(*guest, to, *how, *local_disks);
+                let seconds = task_seconds(asked, self.seen);
+                let beside = beside(&self.ledger, [from, to]);
+                let (guest, from, to) = (*guest, from.clone(), to.clone());
+                self.note(Entry::GuestMoved { guest, from, to, bytes, seconds, beside });
+            }
+            Request::Hibernate { guest, host } => {
+                self.note_stopped(*guest, GuestKind::Vm, host.clone(), StopCause::Hibernated);
+            }
+            Request::ShutDownGuest { guest, .. } if self.was_stopped(*guest, asked.asked) => {
+                let (guest, why) = (*guest, cause!("shut/just_before"));
+                self.note(Entry::GuestLeftAlone { guest, why });
+            }
+            Request::ShutDownGuest { guest, kind, host, .. } => {
+                let how = self.stopped_for(*guest, host, Some(purpose));
+                self.note_stopped(*guest, *kind, host.clone(), how);
+            }
+            Request::StartGuest { guest, host, .. } => {
+                if self.ledger.guest(*guest).runs().is_none() {
+                    let (guest, host, why) = (*guest, Some(host.clone()), cause!("started/spot"));
+                    self.note(Entry::GuestBack { guest, why, by_others: false, host });
+                }
+            }
+            Request::Wake { .. } | Request::PowerOff { .. } => {}
+        }
+    }
+}
+
+/// Whether the number belongs to another guest now. (A new name alone is a rename.)
+fn another(record: &GuestRecord, look: &GuestSeen) -> bool {
+    let renamed = look.name.is_some() && record.name.is_some() && look.name != record.name;
+    let size = look.memory_bytes.zip(record.memory_bytes);
+    let resized = size.is_some_and(|(is, was)| is != was);
+    let moved = record.stopped().is_some_and(|(last, _)| last.host != look.host);
+    record.kind.is_some_and(|kind| kind != look.kind) || renamed && (resized || moved)
+}
+
+/// The duration of a request's task, by its own host's clock.
+fn task_seconds(asked: &InFlight, seen: &Observation) -> Option<u64> {
+    let upid = asked.upid()?;
+    let listed = seen.tasks.iter().find(|task| task.upid == *upid);
+    let told = match seen.last(&Question::Task(upid.clone())) {
+        Some(Answer::Task(task)) => task.as_ref(),
+        Some(_) | None => None,
+    };
+    let over = [listed, told].into_iter().flatten().find(|task| task.ended_at.is_some())?;
+    // An HA task only passes the request on.
+    let moved = over.moves() && !over.ha;
+    moved.then(|| whole_seconds(over.ended_at.unwrap_or(over.started), over.started))
+}
+
+/// Other migrations by `spot` from or to either host.
+fn beside(ledger: &Ledger, hosts: [&HostName; 2]) -> u32 {
+    let shares = |request: &&Request| {
+        request.migrates() && request.hosts().iter().any(|host| hosts.contains(host))
+    };
+    u32::try_from(ledger.requested().filter(shares).count()).unwrap_or(u32::MAX)
+}
+
+/// Whether a guest that PVE shows as running does run. PVE shows the last report of a lost host for
+/// five minutes, and that of a host that came back until it reports again.
+fn runs(ledger: &Ledger, seen: &Observation, look: &GuestSeen) -> bool {
+    let up = seen.is_member(&look.host);
+    let began = look.up_since(seen.at.civil);
+    let old_report = ledger.hosts.get(&look.host).is_some_and(|record| {
+        record.since.is_some_and(|came| {
+            seen.at.civil < came + FIRST_REPORT && began.is_none_or(|began| began < came)
+        })
+    });
+    look.status == RunState::Running && up && !old_report
+}

@@ -1,0 +1,94 @@
+//! What a migration says about the speed of its hosts' links.
+//!
+//! A faster result replaces the known speed at once; a slower one lowers it gradually, because
+//! other traffic may have slowed a single migration. Of two hosts, the slower one gets the result.
+//!
+//! **Does not know:** what the speed is used for.
+
+use spot_model::HostName;
+use crate::ledger::learned::OVERHEAD_SECONDS;
+use crate::ledger::{Effect, Ledger};
+
+/// The weight of a slower result, in tenths.
+const SLOWER_COUNTS: u64 = 3;
+/// Smaller transfers say nothing about a link.
+const LEAST_SAMPLE_BYTES: u64 = 256 << 20;
+
+/// The speeds after a migration of `bytes` that took `seconds`, concurrently with `beside` others.
+pub(super) fn paces(
+    ledger: &Ledger,
+    hosts: [&HostName; 2],
+    (bytes, seconds): (u64, u64),
+    beside: u32,
+) -> Vec<Effect> {
+    let travelled = seconds.saturating_sub(OVERHEAD_SECONDS).max(1);
+    let sample = bytes.saturating_mul(u64::from(beside) + 1) / travelled;
+    let slowest = hosts.iter().filter_map(|host| ledger.host(host).link_pace).min();
+    let learned = |host: &HostName| match ledger.host(host).link_pace.filter(|it| *it > sample) {
+        None => sample,
+        Some(pace) if Some(pace) == slowest => {
+            (pace * (10 - SLOWER_COUNTS) + sample * SLOWER_COUNTS) / 10
+        }
+        // The other host is the slower one, so this says nothing about this host.
+        Some(pace) => pace,
+    };
+    let hosts = hosts.into_iter().filter(|_| bytes >= LEAST_SAMPLE_BYTES);
+    hosts.map(|host| Effect::Pace(host.clone(), learned(host))).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const MIB: u64 = 1 << 20;
+
+    fn learn(ledger: &mut Ledger, from: &str, to: &str, mib_per_second: u64) {
+        let bytes = 100 * mib_per_second * MIB;
+        migrated(ledger, (from, to), bytes, 0);
+    }
+
+    fn migrated(ledger: &mut Ledger, (from, to): (&str, &str), bytes: u64, beside: u32) {
+        let (guest, from, to) = (spot_model::Vmid(100), from.into(), to.into());
+        let (bytes, seconds) = (Some(bytes), Some(100 + OVERHEAD_SECONDS));
+        let entry = crate::ledger::Entry::GuestMoved { guest, from, to, bytes, seconds, beside };
+        crate::detect::take(ledger, jiff::Timestamp::UNIX_EPOCH, &entry).unwrap();
+    }
+
+    fn pace(ledger: &Ledger, from: &str, to: &str) -> Option<u64> {
+        let known = [from, to].map(|host| ledger.host(&host.into()).link_pace);
+        known.into_iter().flatten().min().map(|pace| pace / MIB)
+    }
+
+    #[test]
+    fn the_slower_host_determines_the_speed() {
+        let mut ledger = Ledger::default();
+        assert_eq!(pace(&ledger, "a", "b"), None);
+        learn(&mut ledger, "a", "b", 100);
+        assert_eq!(pace(&ledger, "a", "c"), Some(100), "what is not known is not slower");
+        learn(&mut ledger, "a", "c", 1000);
+        assert_eq!((pace(&ledger, "a", "c"), pace(&ledger, "a", "b")), (Some(1000), Some(100)));
+        learn(&mut ledger, "a", "b", 100);
+        assert_eq!(pace(&ledger, "a", "c"), Some(1000), "b held it up, not a");
+    }
+
+    #[test]
+    fn a_slow_migration_lowers_the_speed_gradually_and_a_fast_one_raises_it_at_once() {
+        let mut ledger = Ledger::default();
+        learn(&mut ledger, "a", "b", 100);
+        learn(&mut ledger, "a", "b", 50);
+        assert_eq!(pace(&ledger, "a", "b"), Some(85));
+        for _ in 0..20 {
+            learn(&mut ledger, "a", "b", 50);
+        }
+        assert_eq!(pace(&ledger, "a", "b"), Some(50));
+        learn(&mut ledger, "a", "b", 110);
+        assert_eq!(pace(&ledger, "a", "b"), Some(110));
+    }
+
+    #[test]
+    fn a_migration_that_shared_the_link_does_not_lower_the_speed() {
+        let mut ledger = Ledger::default();
+        migrated(&mut ledger, ("a", "b"), 5000 * MIB, 1);
+        assert_eq!(pace(&ledger, "a", "b"), Some(100));
+    }
+}

@@ -1,0 +1,417 @@
+//! The outcome of a request, judged only by observing its effect.
+//!
+//! A task's OK alone does not prove success: HA tasks end with `OK` although nothing has happened
+//! yet, and a guest appears on its target before its lock is released. If an answer was lost, its
+//! task is looked up before the request counts as never begun.
+//!
+//! **Does not know:** what an outcome means for the host or guest concerned.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::{STOP_BEGINS_WITHIN, lookup};
+use spot_model::{Answer, CLOCK_SKEW, GuestSeen, HostName, Observation, Part, Question, REPORTED_WITHIN, RunState, TaskSeen, Vmid, What};
+use crate::ledger::Ledger;
+use spot_model::request::{Answered, Migration, Request};
+use spot_model::undertaking::{InFlight, Outcome};
+use spot_messages::cause;
+
+/// PVE forwards requests with a limit of 30 s. Only after that can a lost request count as never
+/// begun.
+const LOOK_UP_AFTER: Duration = Duration::from_secs(35);
+/// How long the effect of a successful task may take: the HA manager works in rounds of 10 s and
+/// starts the real migration only then.
+const EFFECT_WITHIN: Duration = Duration::from_secs(600);
+/// A migration's lock is released with its task (recorded: within 0.1 s).
+const RELEASED_WITHIN: Duration = Duration::from_secs(5);
+/// The HA manager's task only passes the request on; its migration begins and ends later.
+const RELEASED_BY_HA_WITHIN: Duration = Duration::from_secs(300);
+/// A host that has left for less than this may have lost only a corosync token, so its requests
+/// stay in flight.
+const GONE_FOR: Duration = Duration::from_secs(60);
+
+/// A request in flight, and what its outcome is judged by.
+#[derive(Clone, Copy)]
+pub(super) struct Sight<'a> {
+    pub asked: &'a InFlight,
+    pub ledger: &'a Ledger,
+    pub seen: &'a Observation,
+}
+
+fn failed(sentence: String) -> Option<Outcome> {
+    Some(Outcome::Failed { sentence })
+}
+
+/// A host went off meanwhile, which is no failure of the guest.
+fn lost(sentence: String) -> Option<Outcome> {
+    Some(Outcome::HostLeft { sentence })
+}
+
+/// The outcome of a request, once it can be seen.
+pub(super) fn outcome(sight: Sight<'_>) -> Option<Outcome> {
+    match &sight.asked.answered {
+        Some(Answered::Refused { sentence }) => return failed(sentence.clone()),
+        Some(Answered::Undelivered { .. }) => return Some(Outcome::NeverBegan),
+        Some(Answered::Accepted { .. } | Answered::Sent { .. } | Answered::Ambiguous { .. })
+        | None => {}
+    }
+    match &sight.asked.request {
+        // Wake-up packets of an earlier run: sent or not, they are over.
+        Request::Wake { .. } => Some(Outcome::NeverBegan),
+        Request::PowerOff { host } => power_off_outcome(sight, host),
+        Request::Migrate { guest, from, to, .. } => migrate_outcome(sight, *guest, from, to),
+        Request::Hibernate { guest, host } | Request::ShutDownGuest { guest, host, .. } => {
+            guest_outcome(sight, *guest, host, false)
+        }
+        Request::StartGuest { guest, host, .. } => guest_outcome(sight, *guest, host, true),
+    }
+}
+
+fn power_off_outcome(sight: Sight<'_>, host: &HostName) -> Option<Outcome> {
+    let Sight { asked, ledger, seen } = sight;
+    let record = ledger.host(host);
+    if !record.member {
+        // Without quorum the host may be up on the other side of a partition, so the power-off
+        // stays in flight until the majority has seen it leave.
+        return (seen.quorate == Some(true) || seen.is_machine(host)).then_some(Outcome::Effective);
+    }
+    // The host came up again after the request, so that power-off is over.
+    if record.since.is_some_and(|since| since > asked.asked) {
+        return Some(Outcome::Effective);
+    }
+    // A power-off in progress shows as a `stopall` task; one that ended long ago belonged to
+    // something else.
+    let stopall = seen.tasks.iter().any(|task| {
+        let lately = task.started >= seen.at.civil - STOP_BEGINS_WITHIN;
+        task.host == *host
+            && task.what == What::StopAll
+            && task.started >= asked.asked - CLOCK_SKEW
+            && (task.running() || lately)
+    });
+    if seen.at.civil < asked.asked + STOP_BEGINS_WITHIN || stopall {
+        return None;
+    }
+    // After ten minutes its API still answers and no stop is visible: the request was not carried
+    // out.
+    let answers = seen.readiness(host, Some(asked.asked + STOP_BEGINS_WITHIN))?.1.api;
+    // A program that ends with an error may have shut its machine down, but this one has not.
+    if let Some(Answered::Ambiguous { sentence }) = &asked.answered
+        && seen.is_machine(host)
+    {
+        return failed(sentence.clone()).filter(|_| answers);
+    }
+    answers.then(|| without_effect(asked, cause!("outcome/host_ignores", host)))
+}
+
+/// PVE accepted the request, so it has failed; any other never began.
+fn without_effect(asked: &InFlight, sentence: String) -> Outcome {
+    if matches!(&asked.answered, Some(Answered::Accepted { .. })) {
+        Outcome::Failed { sentence }
+    } else {
+        Outcome::NeverBegan
+    }
+}
+
+/// Whether a host has been gone long enough that nothing runs on it any more.
+pub(super) fn gone(host: &HostName, ledger: &Ledger, seen: &Observation) -> bool {
+    let since = ledger.host(host).since;
+    seen.is_absent(host) && since.is_none_or(|left| seen.at.civil >= left + GONE_FOR)
+}
+
+/// The state of the task behind a request.
+enum TaskState {
+    Running,
+    Ended {
+        ok: bool,
+        text: String,
+        /// As reported by PVE, if it was.
+        ended_at: Option<Timestamp>,
+    },
+    /// It was looked up late enough, and does not exist.
+    Absent,
+    /// Not known yet.
+    Unknown,
+}
+
+fn task_of(Sight { asked, seen, .. }: Sight<'_>, host: &HostName) -> TaskState {
+    let Some(upid) = asked.upid() else {
+        return lost_task(asked, host, seen);
+    };
+    let listed = seen.tasks.iter().find(|task| task.upid == *upid);
+    let looked_up = match seen.answers.get(&Question::Task(upid.clone())).map(|one| &one.answer) {
+        Some(Ok(Answer::Task(task))) => Some(task.as_ref()),
+        Some(Ok(_) | Err(_)) | None => None,
+    };
+    match (listed, looked_up) {
+        (Some(task), _) if !task.running() => ended(task),
+        (_, Some(Some(task))) => ended(task),
+        (Some(_), None) => TaskState::Running,
+        (Some(_) | None, Some(None)) => TaskState::Absent,
+        (None, None) => TaskState::Unknown,
+    }
+}
+
+/// The task of a request, if that is a migration.
+fn migration(sight: Sight<'_>) -> Option<TaskState> {
+    let Request::Migrate { from, .. } = &sight.asked.request else { return None };
+    Some(task_of(sight, from))
+}
+
+fn ended(task: &TaskSeen) -> TaskState {
+    match (&task.ended, task.succeeded()) {
+        (Some(text), Some(ok)) => {
+            TaskState::Ended { ok, text: text.clone(), ended_at: task.ended_at }
+        }
+        (None, _) | (_, None) => TaskState::Running,
+    }
+}
+
+/// The task of a request whose answer was lost: the newest of its kind for its guest since then.
+fn lost_task(asked: &InFlight, host: &HostName, seen: &Observation) -> TaskState {
+    let (what, guest) = (asked.request.task(), asked.request.guest());
+    let looked_up = seen.answers.get(&lookup(asked, host));
+    let answered = looked_up.and_then(|stamped| match &stamped.answer {
+        Ok(Answer::Tasks(tasks)) => Some((stamped.asked.civil, tasks)),
+        Ok(_) | Err(_) => None,
+    });
+    let candidates = answered.iter().flat_map(|(_, tasks)| tasks.iter()).chain(&seen.tasks);
+    // Tasks of the HA manager run on the host that got the request, all others on the guest's own
+    // host.
+    let there = |task: &TaskSeen| task.host == *host || task.ha;
+    let found = candidates
+        .filter(|task| Some(task.what) == what && task.guest == guest && there(task))
+        .filter(|task| task.started >= asked.asked - CLOCK_SKEW)
+        .max_by_key(|task| (task.started, task.ended.is_some()));
+    match (found, answered) {
+        (Some(task), _) => ended(task),
+        (None, Some((at, _))) if at >= asked.asked + LOOK_UP_AFTER => TaskState::Absent,
+        (None, Some(_)) | (None, None) => TaskState::Unknown,
+    }
+}
+
+fn migrate_outcome(
+    sight: Sight<'_>,
+    guest: Vmid,
+    from: &HostName,
+    to: &HostName,
+) -> Option<Outcome> {
+    let Sight { asked, ledger, seen } = sight;
+    if !seen.saw(Part::Resources) {
+        return None;
+    }
+    let Some(look) = seen.guests.get(&guest) else {
+        return failed(cause!("outcome/guest_gone", guest));
+    };
+    let task = &task_of(sight, from);
+    let source_gone = gone(from, ledger, seen);
+    // It counts as arrived only when it is on the target, unlocked, and its task has ended: PVE
+    // shows the new node seconds before the guest has arrived (recorded).
+    if look.host == *to {
+        let over = match task {
+            TaskState::Ended { .. } | TaskState::Absent => true,
+            TaskState::Running | TaskState::Unknown => source_gone,
+        };
+        if let Some(sentence) = left_locked(sight, guest, look, task) {
+            return failed(sentence);
+        }
+        if look.lock.is_some() || !over {
+            return None;
+        }
+        if gone(to, ledger, seen) {
+            return Some(arrived_and_left(guest, to, task));
+        }
+        return arrived(sight, guest, to, look);
+    }
+    let elsewhere = look.host != *from;
+    match task {
+        _ if source_gone => lost(cause!("outcome/source_gone", from, guest)),
+        _ if elsewhere && look.lock.is_none() => {
+            failed(cause!("outcome/moved_by_others", guest, host = look.host))
+        }
+        // While it is locked the migration is not over, unless the lock was left behind.
+        TaskState::Ended { .. } if look.locked_by_migration() => {
+            left_locked(sight, guest, look, task).and_then(failed)
+        }
+        TaskState::Ended { ok: false, text, ended_at, .. } => {
+            reasoned(sight, text, *ended_at).and_then(failed)
+        }
+        TaskState::Ended { ok: true, .. } if moved_on(sight, guest, to) => Some(Outcome::Effective),
+        TaskState::Ended { ok: true, ended_at, .. } => {
+            let waited = seen.at.civil >= over_since(asked, *ended_at) + EFFECT_WITHIN;
+            failed(cause!("outcome/not_moved", guest)).filter(|_| waited)
+        }
+        TaskState::Absent => (!look.locked_by_migration())
+            .then(|| without_effect(asked, cause!("outcome/task_gone"))),
+        TaskState::Running | TaskState::Unknown => None,
+    }
+}
+
+/// When a task ended, but never before its request: its host's clock may be far behind.
+fn over_since(asked: &InFlight, ended_at: Option<Timestamp>) -> Timestamp {
+    ended_at.map_or(asked.asked, |ended| ended.max(asked.asked))
+}
+
+/// Whether it had arrived and was immediately moved on, for example by the HA manager.
+fn moved_on(Sight { asked, seen, .. }: Sight<'_>, guest: Vmid, from: &HostName) -> bool {
+    seen.tasks.iter().any(|task| {
+        task.host == *from
+            && task.guest == Some(guest)
+            && task.moves()
+            && !task.ha
+            && task.started > asked.asked
+            && task.succeeded() == Some(true)
+    })
+}
+
+/// The task of a migration that failed without naming a cause; its log has it.
+pub(super) fn silent(sight: Sight<'_>) -> Option<String> {
+    let TaskState::Ended { ok: false, text, .. } = migration(sight)? else { return None };
+    sight.asked.upid().filter(|_| SILENT.contains(&text.as_str())).cloned()
+}
+
+/// Task results that name no cause.
+const SILENT: [&str; 2] = ["migration aborted", "migration problems"];
+/// How long to wait for its log.
+const REASON_WITHIN: Duration = Duration::from_secs(60);
+
+/// A task's result with the cause from its log; `None` while that is being read.
+fn reasoned(sight: Sight<'_>, text: &str, ended_at: Option<Timestamp>) -> Option<String> {
+    let Sight { asked, seen, .. } = sight;
+    let Some(upid) = silent(sight) else { return Some(text.to_owned()) };
+    match seen.answers.get(&Question::TaskReason(upid)).map(|one| &one.answer) {
+        Some(Ok(Answer::TaskReason(Some(reason)))) => Some(format!("{text}: {reason}")),
+        Some(Ok(_) | Err(_)) => Some(text.to_owned()),
+        None => {
+            let late = seen.at.civil >= over_since(asked, ended_at) + REASON_WITHIN;
+            late.then(|| text.to_owned())
+        }
+    }
+}
+
+/// A lock that stays behind when its task has ended can be removed only by the owner. The guest's
+/// own host tells whether it is still there.
+fn left_locked(
+    sight: Sight<'_>,
+    guest: Vmid,
+    look: &GuestSeen,
+    task: &TaskState,
+) -> Option<String> {
+    let Sight { asked, seen, .. } = sight;
+    let TaskState::Ended { text, ended_at: Some(ended), .. } = task else { return None };
+    let live = Question::LiveGuests(look.host.clone());
+    let Some(Answer::LiveGuests(guests)) = seen.answer(&live, Duration::ZERO) else { return None };
+    let locked = guests.get(&guest).is_some_and(|live| live.lock.as_deref() == Some("migrate"));
+    let moves = |task: &TaskSeen| task.running() && task.moves() && task.guest == Some(guest);
+    let still = seen.tasks.iter().any(moves);
+    let within = if look.ha.is_some() { RELEASED_BY_HA_WITHIN } else { RELEASED_WITHIN };
+    let late = seen.at.civil >= over_since(asked, Some(*ended)) + within;
+    (locked && !still && late).then(|| cause!("outcome/left_locked", text, guest))
+}
+
+/// Whether the task of a request has ended.
+pub(super) fn over(sight: Sight<'_>) -> bool {
+    matches!(task_of(sight, sight.asked.request.hosts()[0]), TaskState::Ended { .. })
+}
+
+/// Whether only the target itself can tell if a guest runs: a container was stopped for its
+/// migration, and a VM whose task failed may have died on arrival. PVE's report may be older than
+/// that.
+pub(super) fn target_knows(sight: Sight<'_>) -> bool {
+    let request = &sight.asked.request;
+    matches!(request, Request::Migrate { how: Migration::Restart, .. }) || broke(sight).is_some()
+}
+
+/// When a migration's task failed, wherever its guest is now.
+pub(super) fn broke(sight: Sight<'_>) -> Option<Timestamp> {
+    let TaskState::Ended { ok: false, ended_at, .. } = migration(sight)? else { return None };
+    Some(ended_at.unwrap_or(sight.asked.asked))
+}
+
+/// The HA manager starts a migrated container in one of its next rounds.
+fn to_be_started(Sight { asked, seen, .. }: Sight<'_>, guest: Vmid, look: &GuestSeen) -> bool {
+    let its = |task: &&TaskSeen| task.moves() && task.guest == Some(guest);
+    let moved = seen.tasks.iter().filter(its).filter_map(|task| task.ended_at).max();
+    look.ha.is_some() && seen.at.civil < moved.unwrap_or(asked.asked) + EFFECT_WITHIN
+}
+
+/// The outcome for a guest whose target has left since. Only its task can tell, because a migration
+/// ends OK after the guest was started there.
+fn arrived_and_left(guest: Vmid, to: &HostName, task: &TaskState) -> Outcome {
+    match matches!(task, TaskState::Ended { ok: true, .. }) {
+        true => Outcome::Effective,
+        false => Outcome::HostLeft { sentence: cause!("outcome/target_left", to, guest) },
+    }
+}
+
+/// The outcome for a guest on its target: success if it runs as before. PVE's report is up to 10 s
+/// old, so only the target's own list can prove that it has stopped.
+fn arrived(sight: Sight<'_>, guest: Vmid, to: &HostName, look: &GuestSeen) -> Option<Outcome> {
+    let Sight { asked, seen, .. } = sight;
+    let ran = matches!(&asked.request, Request::Migrate { how, .. } if *how != Migration::Offline);
+    let itself = target_knows(sight);
+    if !itself && (!ran || look.status.may_run() && look.status != RunState::Unknown) {
+        return Some(Outcome::Effective);
+    }
+    // Answers from before the end of its task may describe the guest on its way.
+    seen.answer(&Question::LiveGuests(to.clone()), Duration::ZERO)?;
+    if !ran {
+        return Some(Outcome::Effective);
+    }
+    // If PVE could not resume the guest there, it is paused. The host's list calls that running;
+    // PVE's report shows it a moment later.
+    let broke = broke(sight).filter(|_| look.status.may_run());
+    if broke.is_some_and(|ended| seen.at.civil < ended + REPORTED_WITHIN) {
+        return None;
+    }
+    let how = match &look.status {
+        RunState::Other(_) if broke.is_some() => format!("is {}", look.status),
+        RunState::Running | RunState::Other(_) => return Some(Outcome::Effective),
+        RunState::Unknown => return None,
+        RunState::Stopped if to_be_started(sight, guest, look) => return None,
+        RunState::Stopped => "does not run".into(),
+    };
+    failed(cause!("outcome/arrived_so", guest, to, how))
+}
+
+/// The outcome of a start, a shutdown or a hibernation: whether the guest is seen running or not.
+fn guest_outcome(
+    sight: Sight<'_>,
+    guest: Vmid,
+    host: &HostName,
+    should_run: bool,
+) -> Option<Outcome> {
+    let Sight { asked, ledger, seen } = sight;
+    if !seen.saw(Part::Resources) {
+        return None;
+    }
+    let Some(look) = seen.guests.get(&guest) else {
+        return failed(cause!("outcome/guest_gone", guest));
+    };
+    if gone(host, ledger, seen) {
+        return lost(cause!("outcome/host_left", host, guest));
+    }
+    let known = look.status != RunState::Unknown;
+    let runs = look.status.may_run() && known;
+    let starts = |task: &TaskSeen| task.guest == Some(guest) && task.what == What::Start;
+    match task_of(sight, host) {
+        TaskState::Running | TaskState::Unknown => None,
+        TaskState::Ended { .. } if runs == should_run && known => Some(Outcome::Effective),
+        TaskState::Ended { ok: false, text, .. } => failed(text),
+        // It has stopped, and was started again manually at once. Its uptime cannot show that: a
+        // report of its last run may be seconds old.
+        TaskState::Ended { ok: true, ended_at: Some(ended_at), .. }
+            if !should_run
+                && seen.tasks.iter().any(|task| starts(task) && task.started >= ended_at) =>
+        {
+            Some(Outcome::Effective)
+        }
+        TaskState::Ended { ok: true, ended_at, .. } => {
+            let waited = seen.at.civil >= over_since(asked, ended_at) + EFFECT_WITHIN;
+            let state = if should_run { "does not run" } else { "still runs" };
+            failed(cause!("outcome/no_change", guest, state)).filter(|_| waited)
+        }
+        TaskState::Absent if runs == should_run => Some(Outcome::Effective),
+        TaskState::Absent => Some(Outcome::NeverBegan),
+    }
+}

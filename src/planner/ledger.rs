@@ -1,0 +1,346 @@
+//! What `spot` remembers: events as [`Entry`]s, and the state they result in, the [`Ledger`].
+//!
+//! The journal on disk is a sequence of entries. The ledger is their fold, and `spot` remembers
+//! nothing else, so that "since", "already reported" and the last start or stop of every host and
+//! guest survive a restart. An entry is a fact in the past tense with its own time. `reasons::news`
+//! judges what happened and makes the entries.
+//!
+//! **Does not know:** that a disk exists, what time it is, what the policies say.
+
+mod apply;
+pub mod backups;
+mod claims;
+mod conditions;
+mod declined;
+mod doors;
+mod effect;
+mod energy;
+mod entry;
+mod failure;
+mod guest;
+mod host;
+pub mod known;
+pub mod learned;
+mod lease;
+mod off_times;
+pub mod old;
+mod spells;
+mod tell;
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::LazyLock;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use spot_model::{HostName, Hours, Shared, Vmid};
+use spot_model::request::{Move, Request};
+use spot_model::undertaking::{RequestId, Undertaking, UndertakingId};
+use spot_messages::{BlockCode, Text};
+
+pub use backups::{Backups, RunningBackup};
+pub use claims::LeaseTally;
+pub use conditions::{Conditions, Counting};
+pub use declined::Declined;
+pub use doors::InUse;
+pub use effect::Effect;
+pub use energy::{Drawn, Energy, Used};
+pub use entry::{Arrival, Entry, Leaving, StopCause, Wants};
+pub use failure::{Failure, Tried};
+pub use guest::{GuestRecord, GuestState, Home, Last};
+pub use host::{
+    BY_HAND, Ended, HALF_AN_HOUR, HostHold, HostRecord, Mark, Off, Pause, PausedBy, Presence,
+    WayTried,
+};
+pub use learned::{Expected, LastMigration};
+pub use lease::{Lease, LeaseOrigin};
+pub use off_times::OffTimes;
+
+/// The number of measured durations kept per host and kind.
+pub const SAMPLES: usize = 20;
+
+/// Votes by the configuration: for planning and display.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct VoteCount {
+    pub expected: u32,
+    pub present: u32,
+    pub needed: u32,
+}
+
+/// The key of a reported block.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct BlockKey {
+    pub code: BlockCode,
+    pub host: Option<HostName>,
+    pub guest: Option<Vmid>,
+}
+
+impl BlockKey {
+    /// That of a refused request.
+    pub fn of(code: BlockCode, request: &Request) -> BlockKey {
+        BlockKey { code, host: Some(request.hosts()[0].clone()), guest: request.guest() }
+    }
+}
+
+/// Since when something has been blocked, and when and how it was last reported.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Standing {
+    pub since: Timestamp,
+    pub told: Timestamp,
+    pub sentence: String,
+    /// It is a refusal of the safety check.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub refused: bool,
+    /// The remedy of a refusal, and its end if that is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub advice: Option<(Text, Option<Timestamp>)>,
+}
+
+/// The origin of the policy in force.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PolicyRecord {
+    pub author: Option<String>,
+    pub subject: Option<String>,
+    pub committed: Option<Timestamp>,
+    /// When it came into force.
+    pub taken: Timestamp,
+    /// What it changed when it came into force.
+    #[serde(default)]
+    pub changes: Vec<String>,
+}
+
+/// The state that all entries result in.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Ledger {
+    /// Time of the newest entry.
+    pub noted_at: Option<Timestamp>,
+    pub hosts: BTreeMap<HostName, HostRecord>,
+    #[serde(with = "pairs")]
+    pub guests: Shared<BTreeMap<Vmid, GuestRecord>>,
+    /// Hosts with a test wake in progress, and since when.
+    pub proving: BTreeMap<HostName, Timestamp>,
+    /// When the power last returned after an outage.
+    pub power_back: Option<Timestamp>,
+    /// The safety check's own count of leases.
+    pub claims: LeaseTally,
+    pub in_use: InUse,
+    pub conditions: Conditions,
+    /// The hours chosen for policies with `cheapest:`, those of the last week included.
+    pub hours: Vec<Hours>,
+    /// Open undertakings, and ended ones that still have requests in flight.
+    #[serde(with = "pairs")]
+    pub undertakings: Shared<BTreeMap<UndertakingId, Undertaking>>,
+    pub last_undertaking: UndertakingId,
+    pub last_request: RequestId,
+    pub config_version: Option<u64>,
+    /// When config_version last changed; `None` if never since the journal began.
+    pub config_changed: Option<Timestamp>,
+    /// Configured votes by host, with the config_version they were read at.
+    pub votes: Option<(u64, BTreeMap<HostName, u32>)>,
+    /// The votes of the QDevice and whether it casts them, with the config_version they were read
+    /// at.
+    pub device: Option<(u64, u32, bool)>,
+    pub backups: Backups,
+    /// Tasks that belong to `spot`, or were reported as another `spot`'s.
+    pub tasks: known::Tasks,
+    /// When another `spot` was last seen using the same API token, and what it did.
+    pub stranger: Option<(Timestamp, String)>,
+    /// Since when the wall clock has been reported as wrong.
+    pub clock_stepped: Option<Timestamp>,
+    /// Reported blocks that still apply.
+    #[serde(with = "pairs")]
+    pub blocked: Shared<BTreeMap<BlockKey, Standing>>,
+    /// From when until when the cluster was last reported as not seen.
+    pub was_unseen: Option<(Timestamp, Timestamp)>,
+    /// The commit of the policy in force.
+    pub policy: Option<String>,
+    /// Its other details.
+    pub policy_record: Option<PolicyRecord>,
+    /// Why a newer policy was refused, as reported.
+    pub policy_refused: Option<String>,
+    /// Since when the source of policies has been reported as unreachable.
+    pub policies_unreached: Option<Timestamp>,
+    pub term: u64,
+    /// When a service last started.
+    pub started: Option<Timestamp>,
+    /// The time of the last entry before that: until then at least, another service was running.
+    pub noted_before: Option<Timestamp>,
+    /// Whether a service is running: started, and not stopped since.
+    pub watched: bool,
+}
+
+/// Maps with other keys than strings, stored as lists of pairs, because JSON allows only strings as
+/// keys. Copies share them: the ledger is copied before every entry, and most entries change none.
+mod pairs {
+    use std::collections::BTreeMap;
+
+    use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+    use spot_model::Shared;
+
+    pub fn serialize<K: Serialize, V: Serialize, S: Serializer>(
+        map: &BTreeMap<K, V>,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(map)
+    }
+
+    pub fn deserialize<'de, K, V, D>(deserializer: D) -> Result<Shared<BTreeMap<K, V>>, D::Error>
+    where
+        K: Deserialize<'de> + Ord,
+        V: Deserialize<'de>,
+        D: Deserializer<'de>,
+    {
+        let pairs = Vec::<(K, V)>::deserialize(deserializer)?;
+        Ok(pairs.into_iter().collect::<BTreeMap<K, V>>().into())
+    }
+}
+
+/// The records of a host and of a guest that were never seen.
+static NEVER_SEEN: LazyLock<(HostRecord, GuestRecord)> = LazyLock::new(Default::default);
+
+impl Ledger {
+    /// What is remembered of a host; an empty record for one that was never seen.
+    pub fn host(&self, host: &HostName) -> &HostRecord {
+        self.hosts.get(host).unwrap_or(&NEVER_SEEN.0)
+    }
+
+    /// The same for a guest.
+    pub fn guest(&self, guest: Vmid) -> &GuestRecord {
+        self.guests.get(&guest).unwrap_or(&NEVER_SEEN.1)
+    }
+
+    /// When a guest last left each host because `spot` migrated or stopped it.
+    pub fn last_left(&self) -> BTreeMap<HostName, Timestamp> {
+        let mut last: BTreeMap<HostName, Timestamp> = BTreeMap::new();
+        for record in self.guests.values() {
+            let moved = record.placed.as_ref().map(|placed| (&placed.from, placed.at));
+            let parked = record.stopped().map(|(last, _)| (&last.host, last.at));
+            for (host, at) in moved.into_iter().chain(parked) {
+                last.entry(host.clone()).and_modify(|known| *known = at.max(*known)).or_insert(at);
+            }
+        }
+        last
+    }
+
+    /// Hosts that a person has drained.
+    pub fn drained(&self) -> impl Iterator<Item = &HostName> {
+        self.set_aside(HostHold::Drained)
+    }
+
+    pub fn frozen(&self) -> impl Iterator<Item = &HostName> {
+        self.set_aside(HostHold::Frozen)
+    }
+
+    fn set_aside(&self, how: HostHold) -> impl Iterator<Item = &HostName> {
+        let marked =
+            move |record: &HostRecord| record.mark.as_ref().is_some_and(|it| it.what == how);
+        self.hosts.iter().filter(move |(_, record)| marked(record)).map(|(host, _)| host)
+    }
+
+    /// The open undertaking with this purpose.
+    pub fn undertaking(&self, purpose: &Move) -> Option<&Undertaking> {
+        self.undertakings.values().find(|one| one.open() && one.purpose == *purpose)
+    }
+
+    /// The open wake of `host`.
+    pub fn waking(&self, host: &HostName) -> Option<&Undertaking> {
+        self.undertaking(&Move::Wake(host.clone()))
+    }
+
+    /// Whether guests are leaving `host`.
+    pub fn emptying(&self, host: &HostName) -> bool {
+        self.undertaking(&Move::Empty(host.clone())).is_some()
+    }
+
+    /// Every lease with its host, whether or not it still counts.
+    pub fn leases(&self) -> impl Iterator<Item = (&HostName, &Lease)> {
+        self.hosts.iter().flat_map(|(host, it)| it.leases.iter().map(move |lease| (host, lease)))
+    }
+
+    pub fn door_lease(&self, door: &str) -> Option<(&HostName, &Lease)> {
+        self.leases().find(|(_, lease)| lease.origin == LeaseOrigin::Door && lease.by == door)
+    }
+
+    /// When the policy in force came into force.
+    pub fn policy_taken(&self) -> Option<Timestamp> {
+        self.policy_record.as_ref().map(|record| record.taken)
+    }
+
+    /// Since when the cluster has been reported as not seen.
+    pub fn unseen_since(&self) -> Option<Timestamp> {
+        let unseen = self.blocked.iter().find(|(key, _)| key.code == BlockCode::Unseen);
+        unseen.map(|(_, standing)| standing.since)
+    }
+
+    /// The refusals of the safety check that have not been lifted.
+    pub fn refused(&self) -> impl Iterator<Item = &BlockKey> {
+        self.blocked.iter().filter(|(_, standing)| standing.refused).map(|(key, _)| key)
+    }
+
+    /// What last happened to a guest since its host came up. `spot` moves a stopped guest only to
+    /// start it, so what was before that does not count either.
+    pub fn since_boot(&self, guest: Vmid) -> Option<&Last> {
+        let record = self.guest(guest);
+        let moved = record.placed.as_ref().map(|placed| placed.at);
+        let last = record.last.as_ref()?;
+        let host = self.host(&last.host);
+        Some(last).filter(|last| Some(last.at) >= host.came.max(host.booted).max(moved))
+    }
+
+    /// Every request in flight, including those of ended undertakings.
+    pub fn in_flight(
+        &self,
+    ) -> impl Iterator<Item = (&Undertaking, RequestId, &spot_model::undertaking::InFlight)> {
+        self.undertakings
+            .values()
+            .flat_map(|one| one.in_flight.iter().map(move |(id, asked)| (one, *id, asked)))
+    }
+
+    /// The same without their undertakings.
+    pub fn requested(&self) -> impl Iterator<Item = &Request> {
+        self.in_flight().map(|(_, _, asked)| &asked.request)
+    }
+
+    /// Votes as far as known for planning; the gate does not use them. With `hopeful`, the QDevice
+    /// counts as voting, whatever was last seen of it.
+    pub fn vote_count(&self, members: &BTreeSet<HostName>, hopeful: bool) -> Option<VoteCount> {
+        let (_, votes) = self.votes.as_ref()?;
+        let (device, cast) = self.device.map_or((0, false), |(_, votes, cast)| (votes, cast));
+        let expected = votes.values().sum::<u32>() + device;
+        let held: u32 =
+            votes.iter().filter(|(host, _)| members.contains(*host)).map(|(_, votes)| votes).sum();
+        let present = held + if cast || hopeful { device } else { 0 };
+        Some(VoteCount { expected, present, needed: expected / 2 + 1 })
+    }
+
+    /// Whether a request of `spot` for `guest` is in flight; then the guest's lock belongs to
+    /// `spot` too.
+    pub fn at_work_on(&self, guest: Vmid) -> bool {
+        self.requested().any(|request| request.guest() == Some(guest))
+    }
+
+    /// When a guest was last stopped for the power-off of `host`, if it is still down: since the
+    /// host came up, or since that power-off was last declined.
+    pub fn stopped_for_power_off(&self, host: &HostName) -> Option<Timestamp> {
+        let record = self.host(host);
+        let since = record.came.max(record.declined.as_ref().map(|declined| declined.since));
+        let down = self.guests.values().filter_map(GuestRecord::stopped);
+        let down = down.filter(|(last, how)| {
+            last.host == *host && !matches!(how, StopCause::WithHost | StopCause::ByPolicy)
+        });
+        down.map(|(last, _)| last.at).filter(|at| Some(*at) > since).max()
+    }
+
+    /// Hosts with an open power-off: requested, and still members.
+    pub fn stopping(&self) -> BTreeSet<HostName> {
+        let stop = |request: &Request| {
+            let Request::PowerOff { host } = request else { return None };
+            Some(host.clone())
+        };
+        self.requested().filter_map(stop).collect()
+    }
+}

@@ -1,0 +1,298 @@
+//! The fold: the only place where the ledger changes. It writes what entries and effects name.
+//!
+//! The state results from one entry after the other, so that the fold of a snapshot and the entries
+//! after it equals the fold of all entries.
+//!
+//! **Does not know:** why anything was recorded.
+
+use jiff::Timestamp;
+
+use super::effect::Effect;
+use super::entry::{Entry, StopCause};
+use super::failure::Tried;
+use super::guest::{GuestRecord, GuestState, Home};
+use super::host::HostRecord;
+use super::learned::{LastMigration, keep};
+use super::lease::{Lease, LeaseOrigin};
+use super::off_times::RECENT;
+use super::{BlockKey, Ledger, PolicyRecord, RunningBackup, Standing};
+use spot_model::{HostName, Hours, Vmid};
+use spot_model::request::{Answered, Request};
+use spot_model::undertaking::{Event, OutOfOrder, Stage, Undertaking, UndertakingId};
+use spot_messages::BlockCode;
+
+impl Ledger {
+    pub(super) fn host_mut(&mut self, host: &HostName) -> &mut HostRecord {
+        self.hosts.entry(host.clone()).or_default()
+    }
+
+    pub(super) fn guest_mut(&mut self, guest: Vmid) -> &mut GuestRecord {
+        self.guests.entry(guest).or_default()
+    }
+
+    /// Applies one more entry, and the effects that it was judged to have.
+    pub fn write(
+        &mut self,
+        at: Timestamp,
+        entry: &Entry,
+        effects: &[Effect],
+    ) -> Result<(), OutOfOrder> {
+        let last = self.noted_at.replace(at);
+        self.claims.take(entry);
+        self.in_use.take(at, entry);
+        self.conditions.take(at, entry);
+        match entry {
+            Entry::Started { term, alive, .. } => {
+                self.started = Some(at);
+                self.term = (*term).max(self.term);
+                self.backups.unwatched();
+                self.interrupt_off_time(last.max(*alive));
+                self.watched = true;
+            }
+            Entry::Stopped => self.watched = false,
+            Entry::LeaseGranted { host, .. }
+            | Entry::LeaseEnded { host, .. }
+            | Entry::LeaseBooked { host, .. }
+            | Entry::BookingEnded { host, .. }
+            | Entry::ScheduleResumed { host, .. }
+            | Entry::EmptyingAsked { host, .. }
+            | Entry::EmptyingReleased { host, .. }
+            | Entry::Frozen { host, .. }
+            | Entry::Thawed { host, .. }
+            | Entry::HostCame { host, .. }
+            | Entry::HostUp { host, .. }
+            | Entry::HostLeft { host, .. }
+            | Entry::HostProcessor { host, .. }
+            | Entry::HostAnswered { host, .. }
+            | Entry::HostReady { host, .. }
+            | Entry::PoolNeeds { host }
+            | Entry::PoolSpares { host, .. }
+            | Entry::WakeEstimated { host, .. }
+            | Entry::WakeServed { host, .. }
+            | Entry::WakeProven { host, .. }
+            | Entry::WayTried { host, .. }
+            | Entry::WakeVouched { host, .. }
+            | Entry::WakeUnproven { host, .. }
+            | Entry::WakeFailed { host, .. }
+            | Entry::StopFailed { host, .. }
+            | Entry::SleepDeclined { host, .. } => self.host_mut(host).take(at, entry),
+            Entry::DoorQuiet { door, .. } => {
+                let its = |lease: &Lease| lease.origin == LeaseOrigin::Door && lease.by == *door;
+                self.hosts.values_mut().for_each(|record| record.leases.retain(|one| !its(one)));
+            }
+            // Applied by `conditions`, and by its effects.
+            Entry::SignalTurned { .. } | Entry::GuestLeftPaused { .. } => {}
+            Entry::HoursChosen { hours } => {
+                let other =
+                    |one: &Hours| (&one.policy, one.window) != (&hours.policy, hours.window);
+                self.hours.retain(|one| other(one) && at < one.until + RECENT);
+                self.hours.push(hours.clone());
+            }
+            Entry::ProofAsked { host, .. } => drop(self.proving.insert(host.clone(), at)),
+            Entry::ProofEnded { host, .. } => drop(self.proving.remove(host)),
+            Entry::PowerWasOut { until, .. } => self.power_back = Some(*until),
+            Entry::GuestMoved { guest, from, to, .. } => {
+                let record = self.moved(*guest, to);
+                record.placed = Some(LastMigration { from: from.clone(), to: to.clone(), at });
+                record.failures.remove(&Tried::Guest);
+            }
+            Entry::GuestMovedAway { guest, to, .. } => {
+                let record = self.moved(*guest, to);
+                record.home = Some(Home { host: to.clone(), since: Some(at) });
+                record.placed = None;
+            }
+            Entry::GuestSurvived { host, .. } => {
+                self.host_mut(host).failures.remove(&Tried::Arrival);
+            }
+            Entry::GuestParked { guest, kind, host, how, beside } => {
+                let record = self.guest_mut(*guest);
+                record.kind = Some(*kind);
+                let what = GuestState::Stopped { how: *how, beside: beside.clone() };
+                record.happened(at, host, what);
+            }
+            Entry::GuestBack { guest, host, by_others, .. } => {
+                let record = self.guest_mut(*guest);
+                record.started_manually = *by_others;
+                let known = record.last.as_ref().map(|last| last.host.clone());
+                if let Some(host) = host.clone().or(known) {
+                    record.home.get_or_insert(Home { host: host.clone(), since: None });
+                    record.happened(at, &host, GuestState::Runs);
+                }
+            }
+            Entry::GuestLeftAlone { guest, .. } => {
+                let record = self.guest_mut(*guest);
+                if let Some(host) = record.last.as_ref().map(|last| last.host.clone()) {
+                    record.happened(at, &host, GuestState::Off);
+                }
+            }
+            Entry::GuestGone { guest } => {
+                self.guests.remove(guest);
+                let its = |lease: &Lease| lease.guest == Some(*guest);
+                self.hosts.values_mut().for_each(|record| record.leases.retain(|one| !its(one)));
+            }
+            Entry::GuestKnown { guest, name, memory_bytes } => {
+                let record = self.guest_mut(*guest);
+                record.name = name.clone();
+                record.memory_bytes = *memory_bytes;
+            }
+            Entry::GuestCards { guest, macs } => self.guest_mut(*guest).macs.clone_from(macs),
+            Entry::ConfigVersion { version } => {
+                // The age of a version is unknown when it is first seen, so it counts as changed
+                // now.
+                if self.config_version != Some(*version) {
+                    self.config_changed = Some(at);
+                }
+                self.config_version = Some(*version);
+            }
+            Entry::VotesSeen { version, votes } => self.votes = Some((*version, votes.clone())),
+            Entry::DeviceSeen { version, votes, cast } => {
+                self.device = Some((*version, *votes, *cast));
+            }
+            Entry::BackupJobs { jobs } => self.backups.listed(at, jobs),
+            Entry::BackupBegan { host, upid, started, storages } => {
+                let (host, storages) = (host.clone(), storages.clone());
+                let backup = RunningBackup { host, started: *started, storages };
+                self.backups.running.insert(upid.clone(), backup);
+            }
+            Entry::BackupOver { upid, .. } => drop(self.backups.running.remove(upid)),
+            Entry::ClockStepped { .. } => {
+                self.clock_stepped = Some(at);
+                self.interrupt_off_time(last);
+            }
+            Entry::EnergyCounted { month, used } => {
+                used.iter().for_each(|(host, used)| self.host_mut(host).energy.add(month, used));
+            }
+            Entry::ClockSettled => self.clock_stepped = None,
+            Entry::StrangerSeen { upid, what } => {
+                self.tasks.learn(at, upid);
+                self.stranger = Some((at, what.clone()));
+            }
+            Entry::Begun { id, purpose, .. } => {
+                self.last_undertaking = self.last_undertaking.max(*id);
+                self.undertakings.insert(*id, Undertaking::begun(*id, purpose.clone(), at));
+            }
+            Entry::Progress { id, event } => self.progress(at, *id, event)?,
+            Entry::Held { code, host, guest, sentence, .. } => {
+                let key = BlockKey { code: code.clone(), host: host.clone(), guest: *guest };
+                self.note_blocked(at, key, sentence);
+            }
+            Entry::HoldLifted { code, host, guest, .. } => {
+                let key = BlockKey { code: code.clone(), host: host.clone(), guest: *guest };
+                if let Some(standing) =
+                    self.blocked.remove(&key).filter(|_| *code == BlockCode::Unseen)
+                {
+                    self.was_unseen = Some((standing.since, at));
+                }
+            }
+            // Refusals have their own report; until lifted, they stand like any other block.
+            Entry::Refused { request, clause, sentence, advice } => {
+                let standing =
+                    self.note_blocked(at, BlockKey::of(clause.clone(), request), sentence);
+                (standing.refused, standing.advice) = (true, advice.clone());
+            }
+            Entry::PolicyTaken { commit, author, subject, committed, changes, .. } => {
+                self.policy = Some(commit.clone());
+                self.policy_refused = None;
+                self.policy_record = Some(PolicyRecord {
+                    author: author.clone(),
+                    subject: subject.clone(),
+                    committed: *committed,
+                    taken: at,
+                    changes: changes.clone(),
+                });
+            }
+            Entry::PolicyRefused { sentence } => self.policy_refused = Some(sentence.clone()),
+            Entry::PoliciesUnreached { .. } => self.policies_unreached = Some(at),
+            Entry::PoliciesReached => self.policies_unreached = None,
+            Entry::RestInVain { .. } => {}
+            // Translated by `old`; only the history still has them.
+            Entry::LeaseFollowed { .. }
+            | Entry::GuestAsked { .. }
+            | Entry::GuestAskOver { .. }
+            | Entry::HostWanted { .. }
+            | Entry::GuestStartedLate { .. }
+            | Entry::GuestUnlisted { .. } => {}
+        }
+        effects.iter().for_each(|effect| self.apply(at, effect.clone()));
+        self.count_off_time(at);
+        Ok(())
+    }
+
+    fn apply(&mut self, at: Timestamp, effect: Effect) {
+        match effect {
+            Effect::Off(host, off) => self.host_mut(&host).off = Some(off),
+            Effect::Came(host, came, woken) => {
+                let record = self.host_mut(&host);
+                (record.came, record.woken) = (Some(came), woken);
+            }
+            Effect::Pause(host, pause) => self.host_mut(&host).pause = pause,
+            Effect::Leases(host, leases) => self.host_mut(&host).leases = leases,
+            Effect::LeftWith(host, version) => {
+                self.host_mut(&host).config_version_at_leave = version;
+            }
+            Effect::Pace(host, pace) => self.host_mut(&host).link_pace = Some(pace),
+            Effect::Late(host, by) => keep(&mut self.host_mut(&host).estimate_errors, by),
+            Effect::WentDown(host, at, guests) => {
+                for guest in &guests {
+                    let mut beside = guests.clone();
+                    beside.remove(guest);
+                    let what = GuestState::Stopped { how: StopCause::WithHost, beside };
+                    self.guest_mut(*guest).happened(at, &host, what);
+                }
+            }
+            Effect::Deadly(host) => self.host_mut(&host).failed(at, Tried::Arrival, None),
+            Effect::Failed(guest, tried, because, to) => {
+                self.guest_mut(guest).failed(at, tried, because, to);
+            }
+            Effect::Succeeded(guest, tried) => drop(self.guest_mut(guest).failures.remove(&tried)),
+            Effect::Begun(job, due) => self.backups.begun(&job, due),
+            Effect::Watched(until) => self.noted_before = until,
+        }
+    }
+
+    fn moved(&mut self, guest: Vmid, to: &HostName) -> &mut GuestRecord {
+        let record = self.guest_mut(guest);
+        if let Some(last) = &mut record.last {
+            last.host = to.clone();
+        }
+        record
+    }
+
+    fn note_blocked(&mut self, at: Timestamp, key: BlockKey, sentence: &str) -> &mut Standing {
+        let standing =
+            self.blocked.entry(key).or_insert(Standing { since: at, ..Standing::default() });
+        (standing.told, standing.sentence) = (at, sentence.into());
+        standing
+    }
+
+    fn progress(
+        &mut self,
+        at: Timestamp,
+        id: UndertakingId,
+        event: &Event,
+    ) -> Result<(), OutOfOrder> {
+        let Some(before) = self.undertakings.remove(&id) else {
+            return Err(OutOfOrder { id, stage: Stage::Dropped, event: "progress" });
+        };
+        self.tasks.follow(at, &before, event);
+        match event {
+            Event::Intended { request_id, .. } => {
+                self.last_request = self.last_request.max(*request_id);
+            }
+            Event::Answered { request_id, answer: Answered::Sent { .. } } => {
+                if let Some(Request::Wake { host, .. }) =
+                    before.in_flight.get(request_id).map(|asked| &asked.request)
+                {
+                    self.host_mut(host).called = Some(at);
+                }
+            }
+            Event::Answered { .. } | Event::Settled { .. } | Event::Ended { .. } => {}
+        }
+        let after = before.after(event)?;
+        // It is kept while open, or while its requests are in flight.
+        if after.open() || !after.in_flight.is_empty() {
+            self.undertakings.insert(id, after);
+        }
+        Ok(())
+    }
+}

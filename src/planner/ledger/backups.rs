@@ -1,0 +1,256 @@
+//! PVE's backup jobs: when they are due, and which of their runs are in progress.
+//!
+//! PVE's job list gives a job's next run but not the previous one; its task list shows running
+//! backups but not their storage. So every announced due time is kept for a while, and a backup
+//! counts for the storages whose jobs were due when it began. A backup that began before the
+//! service did counts for all storages, because a host that stays on unnecessarily is the lesser
+//! harm.
+//!
+//! What cannot be read changes nothing here: an open window stays as last known.
+//!
+//! **Does not know:** policies, how early a host must be on.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use spot_model::{BackupJob, BackupRun, BackupStage, CLOCK_SKEW, HostName, TaskSeen};
+
+/// PVE's scheduler runs once a minute and staggers jobs with the same start time.
+const LATE_AT_MOST: Duration = Duration::from_secs(10 * 60);
+/// After one host has begun a job, the others follow within this time: each runs the job for its
+/// own guests with its own scheduler.
+const ALL_BEGUN_WITHIN: Duration = Duration::from_secs(3 * 60);
+/// A running backup is matched by its start time; the longest take a day or two.
+const KEPT: Duration = Duration::from_secs(3 * 24 * 3600);
+/// More than any cluster announces in that time; the oldest are dropped first.
+const SLOTS_AT_MOST: usize = 2_000;
+
+/// PVE's backups since the service has been watching.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Backups {
+    pub jobs: Vec<BackupJob>,
+    /// Since when this run of the service has watched the jobs and their tasks.
+    pub watched: Option<Timestamp>,
+    /// Every announced run, until it is long past.
+    slots: Vec<Slot>,
+    /// Running backups, by UPID.
+    pub running: BTreeMap<String, RunningBackup>,
+}
+
+/// A time at which a job was to begin.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct Slot {
+    job: String,
+    storage: String,
+    node: Option<HostName>,
+    at: Timestamp,
+    /// A backup has begun for it.
+    begun: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RunningBackup {
+    pub host: HostName,
+    pub started: Timestamp,
+    pub storages: BTreeSet<String>,
+}
+
+impl Slot {
+    fn fits(&self, host: &HostName, started: Timestamp) -> bool {
+        let here = self.node.as_ref().is_none_or(|node| node == host);
+        here && self.at <= started + CLOCK_SKEW && started <= self.at + LATE_AT_MOST
+    }
+}
+
+impl Backups {
+    /// The service restarted, so nothing was observed in between.
+    pub(super) fn unwatched(&mut self) {
+        self.watched = None;
+    }
+
+    /// Takes PVE's job list, as read at `now`.
+    pub(super) fn listed(&mut self, now: Timestamp, jobs: &[BackupJob]) {
+        self.watched.get_or_insert(now);
+        self.jobs = jobs.to_vec();
+        // A future run that is no longer announced was cancelled or postponed.
+        self.slots.retain(|slot| slot.at <= now && slot.at + KEPT > now);
+        for job in jobs {
+            let (Some(storage), Some(at)) = (&job.storage, job.next_run) else { continue };
+            if !self.slots.iter().any(|slot| slot.job == job.id && slot.at == at) {
+                self.slots.push(Slot {
+                    job: job.id.clone(),
+                    storage: storage.clone(),
+                    node: job.node.clone(),
+                    at,
+                    begun: false,
+                });
+            }
+        }
+        self.slots.sort_by_key(|slot| slot.at);
+        let many = self.slots.len().saturating_sub(SLOTS_AT_MOST);
+        self.slots.drain(..many);
+    }
+
+    /// The runs to which a backup belongs, by job and time.
+    pub fn runs_of(&self, backup: &RunningBackup) -> Vec<(String, Timestamp)> {
+        let its = |slot: &&Slot| {
+            backup.storages.contains(&slot.storage) && slot.fits(&backup.host, backup.started)
+        };
+        self.slots.iter().filter(its).map(|slot| (slot.job.clone(), slot.at)).collect()
+    }
+
+    pub(super) fn begun(&mut self, job: &str, at: Timestamp) {
+        self.slots.iter_mut().for_each(|slot| slot.begun |= slot.job == job && slot.at == at);
+    }
+
+    /// The storages for which a backup counts; none if no job was due.
+    pub fn storages_of(&self, task: &TaskSeen) -> BTreeSet<String> {
+        if self.watched.is_some_and(|watched| task.started < watched) {
+            return self.jobs.iter().filter_map(|job| job.storage.clone()).collect();
+        }
+        let slots = self.slots.iter().filter(|slot| slot.fits(&task.host, task.started));
+        slots.map(|slot| slot.storage.clone()).collect()
+    }
+
+    /// Whether a finished backup is the first sign of its run.
+    pub fn unseen(&self, task: &TaskSeen) -> bool {
+        let watched = self.watched.is_some_and(|watched| task.started >= watched);
+        let fits = |slot: &Slot| !slot.begun && slot.fits(&task.host, task.started);
+        watched && self.slots.iter().any(fits)
+    }
+
+    /// Jobs that are due and that PVE's scheduler may not have begun yet.
+    pub fn awaited(&self, now: Timestamp) -> impl Iterator<Item = (&BackupJob, Timestamp)> {
+        let due = self
+            .slots
+            .iter()
+            .filter(move |slot| slot.at <= now && now < slot.at + ALL_BEGUN_WITHIN);
+        due.filter_map(|slot| {
+            let job = self.jobs.iter().find(|job| job.id == slot.job && job.enabled)?;
+            Some((job, slot.at))
+        })
+    }
+
+    /// Every run that is due or in progress, as the policies' windows need them.
+    pub fn runs(&self, now: Timestamp) -> Vec<BackupRun> {
+        let waits = |slot: &&Slot| !slot.begun || now < slot.at + ALL_BEGUN_WITHIN;
+        let due = self.slots.iter().filter(waits).map(|slot| BackupRun {
+            storage: slot.storage.clone(),
+            stage: BackupStage::Due(slot.at),
+        });
+        let running = self.running.values().flat_map(|backup| {
+            backup.storages.iter().map(|storage| {
+                // It counts from its due time, so that its window does not seem to open again.
+                let due = self.slots.iter().filter(|slot| {
+                    slot.storage == *storage && slot.fits(&backup.host, backup.started)
+                });
+                let since = due.map(|slot| slot.at).min().unwrap_or(backup.started);
+                let stage = BackupStage::Running { since: since.min(backup.started) };
+                BackupRun { storage: storage.clone(), stage }
+            })
+        });
+        due.chain(running).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use spot_model::Whose;
+
+    fn at(time: &str) -> Timestamp {
+        format!("2026-11-24T{time}:00Z").parse().expect("an instant")
+    }
+
+    fn job(id: &str, storage: &str, next: &str) -> BackupJob {
+        BackupJob {
+            repeats: false,
+            id: id.into(),
+            storage: Some(storage.into()),
+            schedule: String::new(),
+            node: None,
+            enabled: true,
+            next_run: Some(at(next)),
+            whose: Whose::default(),
+        }
+    }
+
+    fn backup(started: &str) -> TaskSeen {
+        TaskSeen {
+            upid: format!("UPID:{started}"),
+            host: "host1".into(),
+            who: spot_model::Who::Person,
+            what: spot_model::What::Backup,
+            guest: None,
+            ha: false,
+            label: String::new(),
+            started: at(started),
+            ended: None,
+            ended_at: None,
+        }
+    }
+
+    fn watched() -> Backups {
+        let mut backups = Backups::default();
+        backups.listed(at("00:00"), &[job("a", "pbs", "02:00"), job("b", "nas", "04:00")]);
+        backups
+    }
+
+    /// For example `pbs due 02:00`, `pbs runs 02:00`.
+    fn describe(backups: &Backups, now: &str) -> Vec<String> {
+        let time = |at: Timestamp| at.strftime("%H:%M").to_string();
+        let tell = |run: BackupRun| match run.stage {
+            BackupStage::Due(at) => format!("{} due {}", run.storage, time(at)),
+            BackupStage::Running { since } => format!("{} runs {}", run.storage, time(since)),
+            BackupStage::Ended { .. } => format!("{} is over", run.storage),
+        };
+        backups.runs(at(now)).into_iter().map(tell).collect()
+    }
+
+    #[test]
+    fn a_backup_counts_for_the_storages_of_its_due_jobs() {
+        let backups = watched();
+        for (started, storages) in
+            [("02:01", &["pbs"][..]), ("01:50", &[]), ("02:11", &[]), ("04:10", &["nas"])]
+        {
+            let found: Vec<String> = backups.storages_of(&backup(started)).into_iter().collect();
+            assert_eq!(found, storages, "{started}");
+        }
+        let mut anew = backups;
+        anew.unwatched();
+        anew.listed(at("03:00"), &[job("a", "pbs", "12:00"), job("b", "nas", "04:00")]);
+        let both: BTreeSet<String> = ["nas".to_owned(), "pbs".to_owned()].into();
+        assert_eq!(anew.storages_of(&backup("02:40")), both, "it began while spot was stopped");
+    }
+
+    #[test]
+    fn a_run_is_due_until_it_begins_and_runs_until_it_ends() {
+        let mut backups = watched();
+        assert_eq!(describe(&backups, "01:00"), ["pbs due 02:00", "nas due 04:00"]);
+        let task = backup("02:01");
+        let (host, storages) = (task.host.clone(), backups.storages_of(&task));
+        let running = RunningBackup { host, started: task.started, storages };
+        backups.runs_of(&running).iter().for_each(|(job, at)| backups.begun(job, *at));
+        backups.running.insert(task.upid.clone(), running);
+        // The other hosts may begin a little later.
+        assert_eq!(
+            describe(&backups, "02:02"),
+            ["pbs due 02:00", "nas due 04:00", "pbs runs 02:00"]
+        );
+        // PVE's list already shows tomorrow's run; the running backup is remembered.
+        backups.listed(at("02:05"), &[job("a", "pbs", "23:00"), job("b", "nas", "04:00")]);
+        assert_eq!(
+            describe(&backups, "03:00"),
+            ["nas due 04:00", "pbs due 23:00", "pbs runs 02:00"]
+        );
+        backups.running.clear();
+        assert_eq!(describe(&backups, "03:30"), ["nas due 04:00", "pbs due 23:00"]);
+        // A postponed or deleted job is no longer due.
+        backups.listed(at("03:40"), &[job("a", "pbs", "22:00")]);
+        assert_eq!(describe(&backups, "03:45"), ["pbs due 22:00"]);
+    }
+}

@@ -1,0 +1,34 @@
+//! The record of a power-off that was refused, or that waited in vain.
+//!
+//! **Does not know:** what was refused.
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use super::failure::{Failure, Tried};
+use spot_messages::{BlockCode, Text};
+
+/// Why a host that nothing needs stayed on the last time, and when the next try begins.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Declined {
+    pub since: Timestamp,
+    pub again: Timestamp,
+    /// How often in a row.
+    pub times: u32,
+    pub code: BlockCode,
+    pub why: String,
+    pub remedy: Text,
+    /// The fingerprint of what a refusal rests on; a change ends it sooner.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rests_on: Option<u64>,
+}
+
+impl Declined {
+    /// The first, or one more after `before`, without its cause.
+    pub fn after(before: Option<&Declined>, now: Timestamp) -> Declined {
+        let times = before.map_or(0, |before| before.times).saturating_add(1);
+        let failure = Failure { times, at: now, because: None, to: None };
+        let again = failure.until(Tried::Drain);
+        Declined { since: now, again, times, ..Declined::default() }
+    }
+}

@@ -1,0 +1,579 @@
+//! One event, as an [`Entry`], with the sentence that reports it.
+//!
+//! The journal keeps entries for years. So they are facts in the past tense, and a newer `spot` may
+//! add fields but never renames them.
+//!
+//! **Does not know:** the state that entries result in.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+use serde::{Deserialize, Deserializer, Serialize};
+
+use super::declined::Declined;
+use super::lease::{Lease, LeaseOrigin};
+use spot_model::{BackupJob, CpuModel, GuestKind, HostName, Hours, Mac, Vmid};
+use spot_model::request::{Move, Request};
+use spot_model::undertaking::{Event, UndertakingId};
+use spot_messages::{BlockCode, ModeCode, Text};
+
+/// What a lease or a pause asks for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Wants {
+    Awake,
+    /// The schedule of the host is paused.
+    Rest,
+}
+
+impl std::fmt::Display for Wants {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(match self {
+            Wants::Awake => "awake",
+            Wants::Rest => "rest",
+        })
+    }
+}
+
+/// How a host left the cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Leaving {
+    /// `spot` powered it off.
+    Ours,
+    /// A person or another program shut it down, as its tasks show.
+    Others,
+    /// The same while a UPS on battery rests the host: nobody meant it to be off.
+    OnBattery,
+    /// It was off before the first look.
+    BeforeFirstLook,
+    /// It was lost: a crash, a power cut, a cable.
+    Vanished,
+}
+
+/// How a host came up.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Arrival {
+    /// It was on at the very first look.
+    Found,
+    Called,
+    /// A reboot, or a short power cut.
+    Break,
+    /// With an always-on host, after an outage.
+    PowerBack,
+    ByHand,
+    /// Within ten minutes of a power-off by `spot`, and without a wake-up packet.
+    CameBack,
+}
+
+/// How a guest stopped that `spot` will start again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum StopCause {
+    Hibernated,
+    ShutDown,
+    /// It did not survive its migration.
+    Died,
+    /// By the clock, or while a `rest_when` holds for it.
+    ByPolicy,
+    WithHost,
+}
+
+/// One event, serialised into the journal: a variant may gain optional fields and is never renamed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "entry", rename_all = "snake_case")]
+pub enum Entry {
+    /// The service opened the journal.
+    Started {
+        version: String,
+        mode: ModeCode,
+        holder: String,
+        term: u64,
+        /// Until when the previous service was certainly running, if that was after its last entry.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        alive: Option<Timestamp>,
+    },
+    Stopped,
+
+    // Commands.
+    LeaseGranted {
+        host: HostName,
+        wants: Wants,
+        until: Option<Timestamp>,
+        because: Option<String>,
+        by: String,
+        /// The only guest that comes along.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        guest: Option<Vmid>,
+        #[serde(rename = "claim", default, skip_serializing_if = "is_default")]
+        origin: LeaseOrigin,
+        /// No guest comes along.
+        #[serde(default, skip_serializing_if = "is_default")]
+        alone: bool,
+        /// When the next window opens, for a pause that lasts until then.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        opens: Option<Timestamp>,
+    },
+    /// A lease that begins later.
+    LeaseBooked {
+        host: HostName,
+        lease: Lease,
+    },
+    /// It has begun, or will not.
+    BookingEnded {
+        host: HostName,
+        by: String,
+        from: Timestamp,
+        guest: Option<Vmid>,
+        why: String,
+    },
+    /// Ends one lease; with neither `by` nor `guest`, all leases of the host and the pause of its
+    /// schedule.
+    LeaseEnded {
+        host: HostName,
+        why: String,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        by: Option<String>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        guest: Option<Vmid>,
+        /// Who ended it, if not its holder.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        ended_by: Option<String>,
+    },
+    /// A door had no request for its `idle`, which ends its lease.
+    DoorQuiet {
+        door: String,
+        /// Its `idle`; `None`: spot.yaml no longer has such a door.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        seconds: Option<u64>,
+        /// The host that the door kept on until then.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        host: Option<HostName>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        guest: Option<Vmid>,
+        /// A UPS on battery rests its host.
+        #[serde(default, skip_serializing_if = "is_default")]
+        battery: bool,
+    },
+    /// `spot down` has ended: the schedule applies again.
+    ScheduleResumed {
+        host: HostName,
+        why: String,
+    },
+    /// Only in journals of schema 1.
+    LeaseFollowed {
+        guest: Vmid,
+        from: HostName,
+        to: HostName,
+    },
+    /// Only in journals of schema 1; now a lease for a guest.
+    GuestAsked {
+        guest: Vmid,
+        kind: GuestKind,
+        name: Option<String>,
+        host: HostName,
+        until: Timestamp,
+        by: String,
+    },
+    /// Only in journals of schema 1.
+    GuestAskOver {
+        guest: Vmid,
+        why: String,
+    },
+    EmptyingAsked {
+        host: HostName,
+        by: String,
+    },
+    EmptyingReleased {
+        host: HostName,
+        by: String,
+    },
+    Frozen {
+        host: HostName,
+        by: String,
+    },
+    Thawed {
+        host: HostName,
+        by: String,
+    },
+    /// `spot test-wake`: one supervised power-off and wake.
+    ProofAsked {
+        host: HostName,
+        by: String,
+    },
+    ProofEnded {
+        host: HostName,
+        why: String,
+    },
+
+    // Observations.
+    HostCame {
+        host: HostName,
+        first_look: bool,
+        /// According to its last report the host never stopped, and only its membership was
+        /// interrupted. The report may be old: the host's own next answer decides.
+        #[serde(default)]
+        same_boot: bool,
+    },
+    /// A host whose policy names its ways is up after a wake: by this way, or although it failed.
+    WayTried {
+        host: HostName,
+        way: String,
+        woke: bool,
+    },
+    /// What the hosts have used since the last entry of this kind.
+    EnergyCounted {
+        month: String,
+        used: BTreeMap<HostName, super::energy::Used>,
+    },
+    /// When and how the host came up; decided once.
+    HostUp {
+        host: HostName,
+        booted: Timestamp,
+        how: Arrival,
+        /// Until when it stays on because it was switched on manually.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        until: Option<Timestamp>,
+    },
+    /// An always-on host was without power, so what other hosts did around that time was not
+    /// intended.
+    PowerWasOut {
+        from: Timestamp,
+        until: Timestamp,
+    },
+    /// Its API answered once, and it saw quorum.
+    HostAnswered {
+        host: HostName,
+        uptime_seconds: u64,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        processor: Option<CpuModel>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        memory_bytes: Option<u64>,
+    },
+    /// The processor of a host that answered before `spot` recorded processors.
+    HostProcessor {
+        host: HostName,
+        processor: CpuModel,
+    },
+    /// The same again a moment later: it may take guests.
+    HostReady {
+        host: HostName,
+        boot_seconds: Option<u64>,
+    },
+    HostLeft {
+        /// When its shutdown began, if a person or another program started it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        began: Option<Timestamp>,
+        /// When it was last seen, if it left unobserved.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        gone: Option<Timestamp>,
+        host: HostName,
+        leaving: Leaving,
+        config_version: Option<u64>,
+        seconds: Option<u64>,
+    },
+    /// A wake ahead of a window has begun, with this estimate.
+    WakeEstimated {
+        host: HostName,
+        policy: String,
+        opens: Timestamp,
+        boot_seconds: u64,
+        guests: u32,
+        move_seconds: u64,
+    },
+    /// All expected guests have arrived: how long it took, and how long was expected.
+    WakeServed {
+        host: HostName,
+        opens: Timestamp,
+        expected_seconds: u64,
+        took_seconds: u64,
+    },
+    /// Guests have no room without this host.
+    PoolNeeds {
+        host: HostName,
+    },
+    /// They have had room elsewhere since then.
+    PoolSpares {
+        host: HostName,
+        since: Timestamp,
+    },
+    /// Only in journals of schema 1.
+    HostWanted {
+        host: HostName,
+        because: String,
+        /// The reason was a window, whatever happened to a lease.
+        #[serde(default)]
+        window: bool,
+    },
+    /// The host was silent before the first wake-up packet and booted after it.
+    WakeProven {
+        host: HostName,
+        print: String,
+    },
+    WakeUnproven {
+        host: HostName,
+        why: String,
+    },
+    /// The policy states that the host wakes, with these wake settings.
+    WakeVouched {
+        host: HostName,
+        print: String,
+    },
+    WakeFailed {
+        host: HostName,
+        attempts: u32,
+    },
+    GuestMoved {
+        guest: Vmid,
+        from: HostName,
+        to: HostName,
+        /// The bytes its task transferred, its duration by its own log, and the number of
+        /// concurrent migrations.
+        #[serde(default)]
+        bytes: Option<u64>,
+        #[serde(default)]
+        seconds: Option<u64>,
+        #[serde(default)]
+        beside: u32,
+    },
+    /// A VM migrated live to a host where an earlier one had died.
+    GuestSurvived {
+        guest: Vmid,
+        host: HostName,
+    },
+    /// Only in journals of schema 1; now a lease.
+    GuestStartedLate {
+        guest: Vmid,
+        host: HostName,
+        #[serde(default)]
+        started: Option<Timestamp>,
+    },
+    /// After a live migration by `spot`, PVE could not resume the VM.
+    GuestLeftPaused {
+        guest: Vmid,
+        host: HostName,
+    },
+    /// A person, a program or the HA manager moved it.
+    GuestMovedAway {
+        guest: Vmid,
+        from: HostName,
+        to: HostName,
+    },
+    /// It stopped and will be started again.
+    GuestParked {
+        guest: Vmid,
+        kind: GuestKind,
+        host: HostName,
+        how: StopCause,
+        /// The guests that ran on its host together with it.
+        #[serde(default)]
+        beside: BTreeSet<Vmid>,
+    },
+    /// It runs.
+    GuestBack {
+        guest: Vmid,
+        #[serde(deserialize_with = "more_than_it_runs")]
+        why: String,
+        /// A person or a program started it.
+        #[serde(default, skip_serializing_if = "is_default")]
+        by_others: bool,
+        /// Where; empty in journals of schema 1.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        host: Option<HostName>,
+    },
+    /// It was shut down or died, and stays off until it is started manually.
+    GuestLeftAlone {
+        guest: Vmid,
+        why: String,
+    },
+    /// It was deleted, or its number belongs to another guest now.
+    GuestGone {
+        guest: Vmid,
+    },
+    /// Only in journals of schema 1.
+    GuestUnlisted {
+        guest: Vmid,
+    },
+    /// Facts that PVE forgets 5 minutes after the guest's host went off.
+    GuestKnown {
+        guest: Vmid,
+        name: Option<String>,
+        memory_bytes: Option<u64>,
+    },
+    /// The network cards of a guest that magic packets may start. PVE does not report them while
+    /// its host is off.
+    GuestCards {
+        guest: Vmid,
+        macs: BTreeSet<Mac>,
+    },
+    /// A condition on a signal counts from now on, or no longer.
+    SignalTurned {
+        condition: String,
+        counts: bool,
+        reading: String,
+    },
+    /// The hours that a policy takes in one of its windows, in place of any chosen before.
+    HoursChosen {
+        hours: Hours,
+    },
+    ConfigVersion {
+        version: u64,
+    },
+    /// Configured votes by host, as of that config_version.
+    VotesSeen {
+        version: u64,
+        votes: BTreeMap<HostName, u32>,
+    },
+    /// The QDevice: its configured votes, and whether it casts them now. 0 votes: there is no
+    /// QDevice.
+    DeviceSeen {
+        version: u64,
+        votes: u32,
+        cast: bool,
+    },
+    /// PVE's backup jobs, with the next run of each.
+    BackupJobs {
+        jobs: Vec<BackupJob>,
+    },
+    /// A backup began; it counts for these storages.
+    BackupBegan {
+        host: HostName,
+        upid: String,
+        started: Timestamp,
+        storages: BTreeSet<String>,
+    },
+    /// The backup ended, or its host is gone.
+    BackupOver {
+        host: HostName,
+        upid: String,
+        how: String,
+    },
+    /// A power-off by `spot` had no effect.
+    StopFailed {
+        host: HostName,
+        sentence: String,
+    },
+    /// A host that nothing needs stays on for now: the safety check refused its power-off, or it
+    /// waited for too long. Guests that were stopped for it are started again.
+    SleepDeclined {
+        host: HostName,
+        #[serde(flatten)]
+        declined: Declined,
+    },
+    /// Only in journals from before there was `SleepDeclined`.
+    RestInVain {
+        host: HostName,
+        why: String,
+    },
+    /// The clock is not synchronised, or most other machines have another time.
+    ClockStepped {
+        seconds: i64,
+    },
+    ClockSettled,
+
+    /// Another program uses the API token of `spot`.
+    StrangerSeen {
+        upid: String,
+        what: String,
+    },
+
+    // Undertakings.
+    Begun {
+        id: UndertakingId,
+        purpose: Move,
+        because: String,
+    },
+    Progress {
+        id: UndertakingId,
+        event: Event,
+    },
+
+    // Blocks and refusals; reported once, when they change.
+    Held {
+        code: BlockCode,
+        host: Option<HostName>,
+        guest: Option<Vmid>,
+        sentence: String,
+        /// Reported again, because it has been blocked for this long.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        for_seconds: Option<u64>,
+    },
+    HoldLifted {
+        code: BlockCode,
+        host: Option<HostName>,
+        guest: Option<Vmid>,
+        /// As last reported; empty in older entries.
+        #[serde(default, skip_serializing_if = "String::is_empty")]
+        sentence: String,
+    },
+    Refused {
+        request: Request,
+        clause: BlockCode,
+        sentence: String,
+        /// Its remedy, and its end if that is known.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        advice: Option<(Text, Option<Timestamp>)>,
+    },
+
+    // Policies.
+    /// Another policy is in force from now on.
+    PolicyTaken {
+        commit: String,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        author: Option<String>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        subject: Option<String>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        committed: Option<Timestamp>,
+        /// The commit previously in force is no longer part of its branch.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        rewritten: bool,
+        /// The changes, one sentence each; empty if no policy was in force before.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        changes: Vec<String>,
+    },
+    PolicyRefused {
+        sentence: String,
+    },
+    /// The source of policies has not answered for a while; the policy in force stays.
+    PoliciesUnreached {
+        sentence: String,
+    },
+    /// The source answers again.
+    PoliciesReached,
+}
+
+/// Older journals say `it runs`, which the sentence says anyway.
+fn more_than_it_runs<'de, D: Deserializer<'de>>(from: D) -> Result<String, D::Error> {
+    let why = String::deserialize(from)?;
+    Ok(if why == "it runs" { String::new() } else { why })
+}
+
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
+impl Entry {
+    /// The lease that it grants, if it is written at `since`.
+    pub fn lease(&self, since: Timestamp) -> Option<Lease> {
+        let Entry::LeaseGranted { until, because, by, guest, origin, alone, .. } = self.clone()
+        else {
+            return None;
+        };
+        Some(Lease { by, origin, since, until, because, guest, alone })
+    }
+
+    /// Keeps `host` off, whatever its schedule. Without an end of its own, the pause lasts until
+    /// the next window `opens`.
+    pub fn pause(
+        host: &HostName,
+        by: impl Into<String>,
+        until: Option<Timestamp>,
+        opens: Option<Timestamp>,
+    ) -> Entry {
+        let (host, by, wants) = (host.clone(), by.into(), Wants::Rest);
+        let (because, guest, origin, alone) = Default::default();
+        Entry::LeaseGranted { host, wants, until, because, by, guest, origin, alone, opens }
+    }
+}

@@ -1,0 +1,97 @@
+//! Failures: what failed, how often in a row, and how long the next try waits.
+//!
+//! One type and one table for everything that is retried, so that all pauses follow the same rule.
+//!
+//! **Does not know:** what is tried.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use spot_model::HostName;
+
+const MINUTE: Duration = Duration::from_secs(60);
+const HOUR: Duration = Duration::from_secs(3600);
+const DAY: Duration = Duration::from_secs(24 * 3600);
+
+/// What was tried.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Tried {
+    /// To wake a host.
+    Wake,
+    /// To power it off.
+    PowerOff,
+    /// To switch it off because nothing needs it: it was refused, or waited in vain.
+    Drain,
+    /// To migrate a VM live to this host: the last one died.
+    Arrival,
+    /// Any request for this guest.
+    Guest,
+    /// To stop this guest: it ignored the shutdown request.
+    Stop,
+    /// To hibernate this guest; meanwhile the alternative of its rule applies.
+    Hibernate,
+    /// To migrate this container by a restart, which is an outage each time.
+    Restart,
+}
+
+/// The first pause, the factor for each further one, and the longest.
+const PAUSES: [(Tried, Duration, u32, Duration); 8] = [
+    (Tried::Wake, MINUTE.saturating_mul(5), 2, MINUTE.saturating_mul(30)),
+    (Tried::PowerOff, MINUTE.saturating_mul(10), 1, MINUTE.saturating_mul(10)),
+    (Tried::Drain, MINUTE.saturating_mul(5), 2, MINUTE.saturating_mul(30)),
+    (Tried::Arrival, HOUR, 24, DAY.saturating_mul(28)),
+    (Tried::Guest, MINUTE, 4, HOUR),
+    (Tried::Stop, DAY, 1, DAY),
+    (Tried::Hibernate, MINUTE.saturating_mul(30), 2, HOUR),
+    (Tried::Restart, DAY, 1, DAY),
+];
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Failure {
+    /// The number of failures in a row.
+    pub times: u32,
+    pub at: Timestamp,
+    pub because: Option<String>,
+    /// The target of a guest, if it matters.
+    #[serde(default)]
+    pub to: Option<HostName>,
+}
+
+impl Failure {
+    /// The first failure, or one more.
+    pub fn again(before: Option<&Failure>, at: Timestamp, because: Option<String>) -> Failure {
+        let times = before.map_or(0, |before| before.times).saturating_add(1);
+        Failure { times, at, because, to: None }
+    }
+
+    pub fn pause(&self, tried: Tried) -> Duration {
+        let row = PAUSES.iter().find(|(of, ..)| *of == tried);
+        let (_, first, by, longest) = row.expect("every try has its row");
+        let further = self.times.saturating_sub(1);
+        first.saturating_mul(by.saturating_pow(further)).min(*longest)
+    }
+
+    /// When the next try may begin.
+    pub fn until(&self, tried: Tried) -> Timestamp {
+        self.at.checked_add(self.pause(tried)).unwrap_or(Timestamp::MAX)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn retry_intervals_grow_to_a_maximum() {
+        let after = |tried, times| {
+            let failure = Failure { times, at: Timestamp::UNIX_EPOCH, because: None, to: None };
+            failure.pause(tried).as_secs() / 60
+        };
+        assert_eq!([1, 2, 3, 4, 99].map(|times| after(Tried::Wake, times)), [5, 10, 20, 30, 30]);
+        assert_eq!([1, 2, 9].map(|times| after(Tried::Guest, times)), [1, 4, 60]);
+        assert_eq!([1, 9].map(|times| after(Tried::PowerOff, times)), [10, 10]);
+    }
+}

@@ -1,0 +1,119 @@
+//! The record of a guest: the last thing that happened to it, and where it belongs.
+//!
+//! A guest that ran when its host went down, or that `spot` stopped, is started again. A guest that
+//! stopped in any other way stays off until it is started manually. So the last start or stop of
+//! every guest is kept, whether `spot` caused it or not.
+//!
+//! **Does not know:** where a guest should run.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use super::entry::StopCause;
+use super::failure::{Failure, Tried};
+use super::learned::LastMigration;
+use spot_model::{GuestKind, HostName, Mac, Vmid};
+
+/// The last thing that happened to a guest.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Last {
+    pub at: Timestamp,
+    pub host: HostName,
+    pub what: GuestState,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum GuestState {
+    Runs,
+    /// With its host, or by `spot`: it will be started again.
+    Stopped {
+        how: StopCause,
+        /// The guests that ran there together with it: there is room for all of them.
+        #[serde(default)]
+        beside: BTreeSet<Vmid>,
+    },
+    /// Shut down by a person, another program or from inside, or it died: it stays off.
+    Off,
+}
+
+/// Where a person or another program last put a guest.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Home {
+    pub host: HostName,
+    /// `None`: it was there when first seen.
+    pub since: Option<Timestamp>,
+}
+
+/// What is remembered of a guest.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct GuestRecord {
+    /// Kept because PVE forgets it 5 minutes after the guest's host went off.
+    pub name: Option<String>,
+    pub kind: Option<GuestKind>,
+    pub memory_bytes: Option<u64>,
+    /// Its network cards, if magic packets may start the guest.
+    pub macs: BTreeSet<Mac>,
+    /// `None`: it was never seen to run.
+    pub last: Option<Last>,
+    /// Its last start was by a person or another program.
+    pub started_manually: bool,
+    pub home: Option<Home>,
+    /// Its last migration by `spot`, unless it has been moved since.
+    pub placed: Option<LastMigration>,
+    pub failures: BTreeMap<Tried, Failure>,
+}
+
+impl GuestRecord {
+    /// Whether it ran until its host went down or `spot` stopped it.
+    pub fn should_run(&self) -> bool {
+        self.stopped().is_some()
+    }
+
+    /// How it stopped, if it will be started again.
+    pub fn stopped(&self) -> Option<(&Last, StopCause)> {
+        let last = self.last.as_ref()?;
+        match &last.what {
+            GuestState::Stopped { how, .. } => Some((last, *how)),
+            GuestState::Runs | GuestState::Off => None,
+        }
+    }
+
+    /// When it last arrived on its host, whoever moved it.
+    pub fn arrived(&self) -> Option<Timestamp> {
+        let moved = self.placed.as_ref().map(|placed| placed.at);
+        moved.max(self.home.as_ref().and_then(|home| home.since))
+    }
+
+    /// When it was shut down manually, if that was the last thing and not before `since`.
+    pub fn shut_since(&self, since: Timestamp) -> Option<Timestamp> {
+        let last = self.last.as_ref().filter(|last| last.what == GuestState::Off)?;
+        Some(last.at).filter(|at| *at >= since)
+    }
+
+    pub fn runs(&self) -> Option<&Last> {
+        self.last.as_ref().filter(|last| last.what == GuestState::Runs)
+    }
+
+    pub(super) fn failed(
+        &mut self,
+        at: Timestamp,
+        tried: Tried,
+        because: Option<String>,
+        to: Option<HostName>,
+    ) {
+        let before = self.failures.get(&tried).filter(|before| before.to == to);
+        let failure = Failure { to, ..Failure::again(before, at, because) };
+        self.failures.insert(tried, failure);
+    }
+
+    /// It started or stopped, so earlier failures no longer count.
+    pub(super) fn happened(&mut self, at: Timestamp, host: &HostName, what: GuestState) {
+        self.last = Some(Last { at, host: host.clone(), what });
+        self.failures.remove(&Tried::Guest);
+        self.failures.remove(&Tried::Arrival);
+    }
+}

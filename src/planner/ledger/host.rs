@@ -1,0 +1,423 @@
+//! The record of a host, and how it changes.
+//!
+//! Five facts decide about a host: when it came up, when and how it went off, its leases, whether
+//! its schedule is paused, and whether a person has drained or frozen it. The rest is the progress
+//! of its present boot, and facts that PVE forgets.
+//!
+//! **Does not know:** policies; `reasons` decides what follows from a change.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use super::declined::Declined;
+use super::energy::Energy;
+use super::entry::{Entry, Leaving, Wants};
+use super::failure::{Failure, Tried};
+use super::learned::{Expected, keep};
+use super::lease::Lease;
+use super::off_times::OffTimes;
+use super::spells::Spells;
+use spot_model::{CpuModel, HostName};
+
+/// Only a lease longer than this brings the host's guests along.
+pub const HALF_AN_HOUR: Duration = Duration::from_secs(1800);
+/// The holder of the lease of a host that was switched on manually.
+pub const BY_HAND: &str = "by hand";
+/// Who paused the schedule of a host that was idle.
+const IDLE: &str = "its idleness";
+
+/// The last known state of a host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+pub enum Presence {
+    #[default]
+    Unseen,
+    On,
+    /// Off after an orderly shutdown.
+    Off,
+    /// It left the cluster without a shutdown.
+    Lost,
+}
+
+/// When and how a host went off.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Off {
+    pub at: Timestamp,
+    pub by: Leaving,
+    /// When it had left the cluster; with guests that stop slowly that is minutes later.
+    #[serde(default)]
+    pub gone: Option<Timestamp>,
+    /// It was shut down manually while the cluster lost its quorum. It counts as lost until the
+    /// majority has seen it leave.
+    #[serde(default)]
+    pub in_order: bool,
+}
+
+impl Off {
+    /// Whether a person or another program shut it down.
+    pub fn is_manual(&self) -> bool {
+        self.by == Leaving::Others || self.in_order
+    }
+
+    /// Whether nobody meant it to be off: it was lost, or a UPS shut it down.
+    pub fn is_unwanted(&self) -> bool {
+        matches!(self.by, Leaving::Vanished | Leaving::OnBattery) && !self.in_order
+    }
+
+    /// When it had left, before it `booted`; a leave noticed later gives no such time.
+    pub fn gone(&self, booted: Timestamp) -> Timestamp {
+        self.gone.filter(|gone| *gone <= booted).unwrap_or(self.at)
+    }
+}
+
+impl Lease {
+    /// The entry that grants this lease.
+    pub fn granted(self, host: &HostName) -> Entry {
+        let Lease { by, origin, since: _, until, because, guest, alone } = self;
+        let (host, wants, opens) = (host.clone(), Wants::Awake, None);
+        Entry::LeaseGranted { host, wants, until, because, by, guest, origin, alone, opens }
+    }
+
+    /// The entry that ends this lease; `ended_by` is set if a user other than its holder ended it.
+    pub fn ended(&self, host: &HostName, why: String, ended_by: Option<String>) -> Entry {
+        let (host, by, guest) = (host.clone(), Some(self.by.clone()), self.guest);
+        Entry::LeaseEnded { host, why, by, guest, ended_by }
+    }
+
+    /// The entry that ends it as a booking.
+    pub fn unbooked(&self, host: &HostName, why: String) -> Entry {
+        Entry::BookingEnded {
+            host: host.clone(),
+            by: self.by.clone(),
+            from: self.since,
+            guest: self.guest,
+            why,
+        }
+    }
+
+    /// Whether the guests that belong on the host come along.
+    pub fn brings_guests(&self) -> bool {
+        let long = self.until.is_none_or(|until| until > self.since + HALF_AN_HOUR);
+        self.origin.asked() && self.guest.is_none() && !self.alone && long
+    }
+}
+
+/// A lease that another person or program ended, so that its holder can be notified.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Ended {
+    pub at: Timestamp,
+    pub by: String,
+    pub ended_by: String,
+}
+
+/// `spot down`: the schedule of the host does not apply.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Pause {
+    pub by: PausedBy,
+    pub since: Timestamp,
+    /// `None`: until its next window opens.
+    pub until: Option<Timestamp>,
+}
+
+/// The journal and the JSON have it in the place of a user's name.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "String", into = "String")]
+pub enum PausedBy {
+    /// `spot down` of this user.
+    Command(String),
+    /// It was shut down manually.
+    Shutdown,
+    Idleness,
+}
+
+impl From<String> for PausedBy {
+    fn from(by: String) -> PausedBy {
+        match by.as_str() {
+            BY_HAND => PausedBy::Shutdown,
+            IDLE => PausedBy::Idleness,
+            _user => PausedBy::Command(by),
+        }
+    }
+}
+
+impl From<PausedBy> for String {
+    fn from(by: PausedBy) -> String {
+        match by {
+            PausedBy::Command(user) => user,
+            PausedBy::Shutdown => BY_HAND.into(),
+            PausedBy::Idleness => IDLE.into(),
+        }
+    }
+}
+
+impl Pause {
+    /// The pause of a manual shutdown.
+    pub fn manual(since: Timestamp) -> Pause {
+        Pause { by: PausedBy::Shutdown, since, until: None }
+    }
+
+    pub fn is_manual(&self) -> bool {
+        self.by == PausedBy::Shutdown
+    }
+
+    pub fn asked(&self) -> bool {
+        matches!(self.by, PausedBy::Command(_))
+    }
+}
+
+/// A host that its owner has set aside.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Mark {
+    pub what: HostHold,
+    pub by: String,
+    pub since: Timestamp,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum HostHold {
+    /// Its guests leave, and none enters.
+    Drained,
+    /// Left exactly as it is.
+    Frozen,
+}
+
+/// When a way was last tried, and whether it woke its host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WayTried {
+    pub at: Timestamp,
+    pub woke: bool,
+}
+
+/// What is remembered of a host.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HostRecord {
+    /// When it came up; a short interruption does not count.
+    pub came: Option<Timestamp>,
+    /// `None` while it is on. It stays set until the host has reported when it booted.
+    pub off: Option<Off>,
+    pub leases: Vec<Lease>,
+    /// Leases that begin later.
+    pub bookings: Vec<Lease>,
+    /// Leases that others ended, as of the last time that happened.
+    pub ended: Vec<Ended>,
+    pub pause: Option<Pause>,
+    pub mark: Option<Mark>,
+    /// Whether it is a member of the cluster, and since when that has been so.
+    pub member: bool,
+    pub since: Option<Timestamp>,
+    /// When it was first seen ready since then, and when a second answer confirmed it.
+    pub answering: Option<Timestamp>,
+    pub ready: Option<Timestamp>,
+    /// When it booted, by the uptime it reported itself.
+    pub booted: Option<Timestamp>,
+    /// When the last wake-up packet was sent.
+    pub called: Option<Timestamp>,
+    /// The fingerprint of the wake settings with which it was seen to wake.
+    pub proof: Option<String>,
+    pub proven_at: Option<Timestamp>,
+    pub unproven_because: Option<String>,
+    pub failures: BTreeMap<Tried, Failure>,
+    /// The last refusal to switch it off, since it came up.
+    pub declined: Option<Declined>,
+    /// corosync's config_version when it left.
+    pub config_version_at_leave: Option<u64>,
+    /// Seconds from the first wake-up packet to ready, and from the power-off by `spot` to leaving;
+    /// the newest last.
+    pub boots: VecDeque<u64>,
+    pub shutdowns: VecDeque<u64>,
+    pub processor: Option<CpuModel>,
+    pub memory_bytes: Option<u64>,
+    /// When the pool needed it.
+    pub spells: Spells,
+    /// The measured speed of its migrations, in bytes per second.
+    pub link_pace: Option<u64>,
+    /// The current wake ahead of a window.
+    pub expected: Option<Expected>,
+    /// By how many seconds wakes took longer than estimated, negative if shorter; the newest last.
+    pub estimate_errors: VecDeque<i64>,
+    /// How long it was seen off.
+    #[serde(rename = "rests")]
+    pub off_times: OffTimes,
+    /// Whether it is on because `spot` woke it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub woken: bool,
+    /// The ways that its policy names, as far as they were tried.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub ways: BTreeMap<String, WayTried>,
+    #[serde(skip_serializing_if = "Energy::is_empty")]
+    pub energy: Energy,
+}
+
+impl HostRecord {
+    pub fn presence(&self) -> Presence {
+        match (self.since, self.member, self.off) {
+            (None, _, _) => Presence::Unseen,
+            (Some(_), true, _) => Presence::On,
+            (Some(_), false, Some(Off { by: Leaving::Vanished, .. })) => Presence::Lost,
+            (Some(_), false, _) => Presence::Off,
+        }
+    }
+
+    /// Whether it is still to be decided how it came up, once it is up.
+    pub fn undecided(&self) -> bool {
+        self.off.is_some() || self.came.is_none()
+    }
+
+    /// When a person paused its schedule with `spot down`.
+    pub fn down_since(&self) -> Option<Timestamp> {
+        self.pause.as_ref().filter(|pause| pause.asked()).map(|pause| pause.since)
+    }
+
+    pub fn drained(&self) -> Option<&Mark> {
+        self.mark.as_ref().filter(|mark| mark.what == HostHold::Drained)
+    }
+
+    pub fn frozen(&self) -> Option<&Mark> {
+        self.mark.as_ref().filter(|mark| mark.what == HostHold::Frozen)
+    }
+
+    pub fn failure(&self, tried: Tried) -> Option<&Failure> {
+        self.failures.get(&tried)
+    }
+
+    /// Whether it was seen to wake with the settings of this fingerprint. The policy's word that it
+    /// wakes (`vouched`) counts only until a wake was tried.
+    pub fn proven(&self, print: &str, vouched: bool) -> bool {
+        self.proof.as_ref().map_or(vouched && self.unproven_because.is_none(), |it| it == print)
+    }
+
+    /// The expected boot time, on the safe side: the longest of the kept samples.
+    pub fn boot_seconds(&self) -> Option<u64> {
+        self.boots.iter().copied().max()
+    }
+
+    /// How much longer than estimated its latest wakes took; the next estimate adds this.
+    pub fn late_seconds(&self) -> u64 {
+        /// The number of latest estimates considered.
+        const HEEDED: usize = 5;
+        let latest = self.estimate_errors.iter().rev().take(HEEDED);
+        latest.copied().max().map_or(0, |worst| u64::try_from(worst).unwrap_or(0))
+    }
+
+    /// Applies the entries that concern this host alone.
+    #[expect(
+        clippy::wildcard_enum_match_arm,
+        reason = "the fold names every entry, and sends these"
+    )]
+    pub(super) fn take(&mut self, at: Timestamp, entry: &Entry) {
+        match entry {
+            Entry::LeaseGranted { wants: Wants::Rest, until, by, .. } => {
+                self.pause = Some(Pause { by: by.clone().into(), since: at, until: *until });
+            }
+            Entry::LeaseGranted { .. } => self.leases.extend(entry.lease(at)),
+            Entry::HostCame { same_boot, .. } => {
+                (self.member, self.since) = (true, Some(at));
+                (self.answering, self.ready) = (None, None);
+                if !same_boot {
+                    self.booted = None;
+                    self.spells.came(at);
+                }
+            }
+            Entry::HostUp { .. } => self.off = None,
+            Entry::HostLeft { seconds, .. } => {
+                (self.member, self.since) = (false, Some(at));
+                (self.answering, self.ready, self.expected, self.declined) = Default::default();
+                self.failures.remove(&Tried::PowerOff);
+                seconds.iter().for_each(|seconds| keep(&mut self.shutdowns, *seconds));
+            }
+            Entry::LeaseEnded { by: None, guest: None, .. } => {
+                self.leases.clear();
+                self.pause = None;
+            }
+            Entry::LeaseEnded { by, guest, ended_by, .. } => {
+                let its = |lease: &Lease| {
+                    by.as_ref().is_none_or(|by| lease.by == *by) && lease.guest == *guest
+                };
+                let asked = self.leases.iter().find(|one| its(one) && one.origin.asked());
+                if let Some((lease, ended_by)) = asked.zip(ended_by.clone()) {
+                    self.ended.retain(|one| one.at == at);
+                    self.ended.push(Ended { at, by: lease.by.clone(), ended_by });
+                }
+                self.leases.retain(|lease| !its(lease));
+            }
+            Entry::LeaseBooked { lease, .. } => self.bookings.push(lease.clone()),
+            Entry::BookingEnded { by, from, guest, .. } => {
+                self.bookings.retain(|one| (&one.by, one.since, one.guest) != (by, *from, *guest));
+            }
+            Entry::ScheduleResumed { .. } => self.pause = None,
+            Entry::EmptyingAsked { by, .. } => self.set_aside(at, HostHold::Drained, by),
+            Entry::Frozen { by, .. } => self.set_aside(at, HostHold::Frozen, by),
+            Entry::EmptyingReleased { .. } => {
+                drop(self.mark.take_if(|it| it.what == HostHold::Drained))
+            }
+            Entry::Thawed { .. } => drop(self.mark.take_if(|it| it.what == HostHold::Frozen)),
+            Entry::HostProcessor { processor, .. } => self.processor = Some(processor.clone()),
+            Entry::HostAnswered { uptime_seconds, processor, memory_bytes, .. } => {
+                self.memory_bytes = memory_bytes.or(self.memory_bytes);
+                self.processor = processor.clone().or(self.processor.take());
+                self.answering = Some(at);
+                let uptime = i64::try_from(*uptime_seconds).unwrap_or(i64::MAX);
+                self.booted = at.checked_sub(jiff::SignedDuration::from_secs(uptime)).ok();
+            }
+            Entry::HostReady { boot_seconds, .. } => {
+                self.ready = Some(at);
+                self.failures.remove(&Tried::Wake);
+                if let Some(seconds) = boot_seconds {
+                    keep(&mut self.boots, *seconds);
+                }
+            }
+            Entry::PoolNeeds { .. } => self.spells.begin(at),
+            Entry::PoolSpares { since, .. } => self.spells.end(*since),
+            Entry::WakeEstimated { policy, opens, boot_seconds, guests, move_seconds, .. } => {
+                self.expected = Some(Expected {
+                    policy: policy.clone(),
+                    opens: *opens,
+                    began: at,
+                    boot_seconds: *boot_seconds,
+                    guests: *guests,
+                    move_seconds: *move_seconds,
+                    served: false,
+                });
+            }
+            Entry::WakeServed { .. } => self.expected.iter_mut().for_each(|it| it.served = true),
+            Entry::WakeProven { print, .. } | Entry::WakeVouched { print, .. } => {
+                self.proof = Some(print.clone());
+                self.unproven_because = None;
+                if matches!(entry, Entry::WakeProven { .. }) {
+                    self.proven_at = Some(at);
+                }
+            }
+            Entry::WayTried { way, woke, .. } => {
+                self.ways.insert(way.clone(), WayTried { at, woke: *woke });
+            }
+            Entry::WakeUnproven { why, .. } => {
+                self.proof = None;
+                self.unproven_because = Some(why.clone());
+            }
+            Entry::WakeFailed { attempts, .. } => {
+                let failure = Failure { times: *attempts, at, because: None, to: None };
+                self.failures.insert(Tried::Wake, failure);
+                // With pauses between attempts, this duration says nothing about the next wake.
+                self.expected = None;
+            }
+            Entry::StopFailed { sentence, .. } => {
+                self.failed(at, Tried::PowerOff, Some(sentence.clone()));
+            }
+            Entry::SleepDeclined { declined, .. } => self.declined = Some(declined.clone()),
+            other => debug_assert!(false, "{other:?} is not about one host alone"),
+        }
+    }
+
+    fn set_aside(&mut self, since: Timestamp, what: HostHold, by: &str) {
+        self.mark = Some(Mark { what, by: by.to_owned(), since });
+    }
+
+    pub(super) fn failed(&mut self, at: Timestamp, tried: Tried, because: Option<String>) {
+        let failure = Failure::again(self.failures.get(&tried), at, because);
+        self.failures.insert(tried, failure);
+    }
+}

@@ -1,0 +1,66 @@
+//! Learned speeds and durations: how fast guests migrate, and how long a wake really took.
+//!
+//! Estimates keep their errors, and only delays are added to the next one: a host that is ready
+//! early costs minutes, one that is late misses its window.
+//!
+//! **Does not know:** reasons, when anything is due.
+
+use std::collections::VecDeque;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use super::SAMPLES;
+use spot_model::HostName;
+
+/// The time a migration takes in addition to its transfer: the target process starts, locks are
+/// taken and released (recorded).
+pub const OVERHEAD_SECONDS: u64 = 6;
+
+/// The last migration of a guest by `spot`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LastMigration {
+    pub from: HostName,
+    pub to: HostName,
+    pub at: Timestamp,
+}
+
+/// A wake ahead of a window, as planned when it began.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Expected {
+    pub policy: String,
+    /// When the window opens.
+    pub opens: Timestamp,
+    pub began: Timestamp,
+    pub boot_seconds: u64,
+    pub guests: u32,
+    pub move_seconds: u64,
+    /// All expected guests have arrived.
+    #[serde(default)]
+    pub served: bool,
+}
+
+impl Expected {
+    pub fn seconds(&self) -> u64 {
+        self.boot_seconds.saturating_add(self.move_seconds)
+    }
+}
+
+/// Keeps the newest samples.
+pub(super) fn keep<T>(samples: &mut VecDeque<T>, sample: T) {
+    samples.push_back(sample);
+    while samples.len() > SAMPLES {
+        samples.pop_front();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn only_delays_are_added_to_the_next_estimate() {
+        let mut record = super::super::HostRecord::default();
+        assert_eq!(record.late_seconds(), 0);
+        record.estimate_errors.extend([400, -30, -60, 45, -10, 20]);
+        assert_eq!(record.late_seconds(), 45, "the 400 was too long ago");
+    }
+}

@@ -1,0 +1,64 @@
+//! A lease, and where it comes from.
+//!
+//! **Does not know:** whether it counts.
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use spot_model::Vmid;
+
+/// A lease: the reason of a person or program for a host to be on.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Lease {
+    pub by: String,
+    #[serde(rename = "claim")]
+    pub origin: LeaseOrigin,
+    pub since: Timestamp,
+    pub until: Option<Timestamp>,
+    pub because: Option<String>,
+    /// The only guest that comes along.
+    pub guest: Option<Vmid>,
+    /// No guest comes along.
+    #[serde(default)]
+    pub alone: bool,
+}
+
+/// The origin of a lease.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum LeaseOrigin {
+    /// A person or a program asked for it.
+    #[default]
+    Asked,
+    /// The same without an end: the lease ends as soon as its host is idle.
+    AskedOpen,
+    /// A magic packet asked for it.
+    Knock,
+    /// The host was switched on manually.
+    Button,
+    /// The host was on when `spot` first looked; a person may be using it.
+    Found,
+    /// The host came up again right after `spot` had powered it off: manually, or by itself.
+    CameBack,
+    /// A guest was started manually.
+    Start,
+    /// Requests at a door of `spot.yaml`: the lease has no end of its own.
+    Door,
+}
+
+impl LeaseOrigin {
+    /// Whether the host was switched on manually, or counts as such.
+    pub fn is_manual(self) -> bool {
+        matches!(self, LeaseOrigin::Button | LeaseOrigin::Found | LeaseOrigin::CameBack)
+    }
+
+    /// Whether the lease was given without an end, so that it ends as soon as its host is idle.
+    pub fn open(self) -> bool {
+        matches!(self, LeaseOrigin::AskedOpen | LeaseOrigin::Knock | LeaseOrigin::Start)
+    }
+
+    /// Whether a person or program asked for it, by a command or a magic packet.
+    pub fn asked(self) -> bool {
+        matches!(self, LeaseOrigin::Asked | LeaseOrigin::AskedOpen | LeaseOrigin::Knock)
+    }
+}

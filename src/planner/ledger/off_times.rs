@@ -1,0 +1,306 @@
+//! How long hosts were seen off: the time in which they saved electricity.
+//!
+//! Only time that `spot` observed counts. A lost host may still consume power, so it counts
+//! nothing. Neither does time in which no service was running or the cluster could not be seen. So
+//! the figure is never too high.
+//!
+//! Durations are summed in whole seconds, so that a snapshot and the entries after it give the same
+//! total as all entries.
+//!
+//! **Does not know:** watts, money.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use super::{HALF_AN_HOUR, Ledger, Presence};
+
+/// Single periods are kept for this long; of older ones only the sum.
+pub(super) const RECENT: Duration = Duration::from_secs(7 * 24 * 3600);
+/// With a `min_on` of 15 minutes, a host cannot be off more often than this in a week. Beyond it,
+/// the oldest periods drop out of the week's figure, but not out of the total.
+const STRETCHES: usize = 672;
+
+/// The time one host was off.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct OffTimes {
+    /// Since when it has been counted at all.
+    pub counted_since: Option<Timestamp>,
+    /// Since when it has been seen off without interruption.
+    since: Option<Timestamp>,
+    /// Periods that are over, the newest last.
+    recent: VecDeque<(Timestamp, Timestamp)>,
+    /// Seconds of all periods that are over.
+    seconds: u64,
+}
+
+impl OffTimes {
+    /// Seconds off since counting began, until `now`.
+    pub fn seconds(&self, now: Timestamp) -> u64 {
+        self.seconds + self.since.map_or(0, |since| seconds_between(since, now))
+    }
+
+    /// Seconds off within `stretch` before `now`; `stretch` is at most [`RECENT`].
+    pub fn seconds_within(&self, stretch: Duration, now: Timestamp) -> u64 {
+        let begin = now.checked_sub(stretch).unwrap_or(Timestamp::MIN);
+        let open = self.since.map(|since| (since, now));
+        let stretches = self.recent.iter().copied().chain(open);
+        stretches.map(|(from, to)| seconds_between(from.max(begin), to.min(now))).sum()
+    }
+
+    /// When it came on again, as far back as single periods are kept. A host that is off on both
+    /// sides of a short gap did not come on: `spot` was restarted.
+    pub fn ends(&self) -> impl Iterator<Item = Timestamp> {
+        let begins = self.recent.iter().map(|(from, _)| *from).chain(self.since).skip(1);
+        let next = begins.map(Some).chain([None]);
+        let ends = self.recent.iter().map(|(_, to)| *to).zip(next);
+        ends.filter(|(to, next)| next.is_none_or(|next| *to + HALF_AN_HOUR <= next))
+            .map(|(to, _)| to)
+    }
+
+    fn count(&mut self, at: Timestamp, off: bool) {
+        match (self.since, off) {
+            (None, true) => self.since = Some(at),
+            (Some(_), false) => self.end(at),
+            (None, false) | (Some(_), true) => {}
+        }
+    }
+
+    fn end(&mut self, at: Timestamp) {
+        let Some(since) = self.since.take().filter(|since| *since < at) else { return };
+        self.seconds += seconds_between(since, at);
+        self.recent.push_back((since, at));
+        let old = at.checked_sub(RECENT).unwrap_or(Timestamp::MIN);
+        while self.recent.front().is_some_and(|(_, to)| *to < old) || self.recent.len() > STRETCHES
+        {
+            self.recent.pop_front();
+        }
+    }
+}
+
+impl Ledger {
+    /// Begins and ends periods according to the entry just applied.
+    pub(super) fn count_off_time(&mut self, at: Timestamp) {
+        let seen = self.watched && self.unseen_since().is_none();
+        for record in self.hosts.values_mut() {
+            let presence = record.presence();
+            let off = match presence {
+                Presence::Off => seen,
+                Presence::On | Presence::Lost | Presence::Unseen => false,
+            };
+            if presence != Presence::Unseen && self.watched {
+                record.off_times.counted_since.get_or_insert(at);
+            }
+            record.off_times.count(at, off);
+        }
+    }
+
+    /// After `last` nothing is known: no service was running, or the clock stepped.
+    pub(super) fn interrupt_off_time(&mut self, last: Option<Timestamp>) {
+        for record in self.hosts.values_mut() {
+            match last {
+                Some(last) => record.off_times.end(last),
+                None => record.off_times.since = None,
+            }
+        }
+    }
+}
+
+fn seconds_between(from: Timestamp, to: Timestamp) -> u64 {
+    u64::try_from(to.duration_since(from).as_secs()).unwrap_or(0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ledger::{Entry, Leaving};
+    use spot_messages::BlockCode;
+
+    const DAY: Duration = Duration::from_secs(24 * 3600);
+
+    fn at(seconds: u64) -> Timestamp {
+        Timestamp::UNIX_EPOCH + Duration::from_secs(1_000_000 + seconds)
+    }
+
+    fn started() -> Entry {
+        let (version, mode, holder) = ("1".into(), "act".into(), "host1".into());
+        Entry::Started { version, mode, holder, term: 1, alive: None }
+    }
+
+    fn left(leaving: Leaving) -> Entry {
+        Entry::HostLeft {
+            host: "host3".into(),
+            leaving,
+            config_version: None,
+            seconds: None,
+            began: None,
+            gone: None,
+        }
+    }
+
+    fn came() -> Entry {
+        Entry::HostCame { host: "host3".into(), first_look: false, same_boot: false }
+    }
+
+    fn unseen() -> Entry {
+        let (code, sentence) = (BlockCode::Unseen, String::new());
+        Entry::Held { code, host: None, guest: None, sentence, for_seconds: None }
+    }
+
+    fn seen() -> Entry {
+        let (code, sentence) = (BlockCode::Unseen, String::new());
+        Entry::HoldLifted { code, host: None, guest: None, sentence }
+    }
+
+    fn after(entries: &[(u64, Entry)]) -> Ledger {
+        let mut ledger = Ledger::default();
+        for (seconds, entry) in entries {
+            crate::detect::take(&mut ledger, at(*seconds), entry).unwrap();
+        }
+        ledger
+    }
+
+    fn rested(entries: &[(u64, Entry)], now: u64) -> u64 {
+        after(entries).host(&"host3".into()).off_times.seconds(at(now))
+    }
+
+    #[test]
+    fn off_time_runs_from_the_shutdown_to_the_return() {
+        let story = [(0, started()), (10, came()), (100, left(Leaving::Ours)), (400, came())];
+        assert_eq!(rested(&story[..2], 90), 0);
+        assert_eq!(rested(&story[..3], 250), 150, "it goes on");
+        assert_eq!(rested(&story, 9_000), 300, "it is over");
+        let others = [(0, started()), (100, left(Leaving::Others))];
+        assert_eq!(rested(&others, 200), 100);
+        let before = [(0, started()), (100, left(Leaving::BeforeFirstLook))];
+        assert_eq!(rested(&before, 200), 100);
+    }
+
+    #[test]
+    fn a_lost_host_has_no_off_time() {
+        let story = [(0, started()), (10, came()), (100, left(Leaving::Vanished))];
+        assert_eq!(rested(&story, 9_000), 0);
+    }
+
+    #[test]
+    fn unobserved_time_does_not_count() {
+        let stopped = [
+            (0, started()),
+            (100, left(Leaving::Ours)),
+            (200, Entry::Stopped),
+            (5_000, started()),
+            (5_050, came()),
+        ];
+        assert_eq!(rested(&stopped[..3], 4_000), 100, "stopped");
+        assert_eq!(rested(&stopped, 9_000), 150);
+        // The service was killed: it saw the host off until its last entry, and nothing after that
+        // is known.
+        let noted = Entry::ConfigVersion { version: 7 };
+        let killed = [
+            (0, started()),
+            (100, left(Leaving::Ours)),
+            (160, noted),
+            (5_000, started()),
+            (5_010, came()),
+        ];
+        assert_eq!(rested(&killed, 9_000), 70);
+    }
+
+    #[test]
+    fn time_without_an_observation_of_the_cluster_does_not_count() {
+        let story = [
+            (0, started()),
+            (100, left(Leaving::Ours)),
+            (200, unseen()),
+            (900, seen()),
+            (950, came()),
+        ];
+        assert_eq!(rested(&story, 9_000), 150);
+        // A start in the middle of it does not begin a period either.
+        let again = [story[0].clone(), story[1].clone(), story[2].clone(), (300, started())];
+        assert_eq!(rested(&again, 800), 100);
+    }
+
+    #[test]
+    fn a_clock_step_adds_no_off_time() {
+        let stepped = |seconds| Entry::ClockStepped { seconds };
+        let forward = [
+            (0, started()),
+            (100, left(Leaving::Ours)),
+            (90_000, stepped(89_000)),
+            (90_050, came()),
+        ];
+        assert_eq!(rested(&forward, 99_000), 50);
+        let back = [
+            (90_000, started()),
+            (90_100, left(Leaving::Ours)),
+            (1_000, stepped(-89_000)),
+            (1_050, came()),
+        ];
+        assert_eq!(rested(&back, 99_000), 50);
+        // The clock has lost its time: it starts in the past and is corrected a moment later.
+        let asleep = [
+            (90_000, started()),
+            (90_100, left(Leaving::Ours)),
+            (90_200, Entry::Stopped),
+            (1_000, started()),
+            (100_015, stepped(99_000)),
+            (100_050, came()),
+        ];
+        assert_eq!(rested(&asleep, 110_000), 100 + 35);
+    }
+
+    #[test]
+    fn the_last_day_and_week_are_clipped() {
+        let day = DAY.as_secs();
+        let mut story = vec![(0, started())];
+        for n in 0..20 {
+            story.push((n * day, left(Leaving::Ours)));
+            story.push((n * day + day / 2, came()));
+        }
+        let off_times = after(&story).host(&"host3".into()).off_times.clone();
+        let now = at(20 * day);
+        assert_eq!(off_times.seconds_within(DAY, now), day / 2);
+        assert_eq!(off_times.seconds_within(RECENT, now), 7 * day / 2);
+        assert_eq!(off_times.seconds(now), 20 * day / 2);
+        let midway = at(19 * day + day / 4);
+        assert_eq!(
+            off_times.seconds_within(DAY / 4, midway),
+            day / 4,
+            "what came later does not count"
+        );
+        assert!(off_times.recent.len() < 10, "{:?}", off_times.recent);
+    }
+
+    /// fold(snapshot + tail) = fold(all), wherever the snapshot was taken.
+    #[test]
+    fn a_snapshot_plus_the_remaining_entries_equals_the_full_replay() {
+        let story = [
+            (0, started()),
+            (100, left(Leaving::Ours)),
+            (200, unseen()),
+            (900, seen()),
+            (950, came()),
+            (1_000, left(Leaving::Others)),
+            (1_100, Entry::Stopped),
+            (2_000, started()),
+            (2_050, Entry::ClockStepped { seconds: 10 }),
+            (2_060, Entry::ClockSettled),
+            (2_400, came()),
+        ];
+        let whole = after(&story);
+        for cut in 0..=story.len() {
+            let (before, tail) = story.split_at(cut);
+            let snapshot = serde_json::to_string(&after(before)).unwrap();
+            let mut ledger: Ledger = serde_json::from_str(&snapshot).unwrap();
+            for (seconds, entry) in tail {
+                crate::detect::take(&mut ledger, at(*seconds), entry).unwrap();
+            }
+            assert_eq!(ledger, whole, "cut at {cut}");
+        }
+        assert_eq!(whole.host(&"host3".into()).off_times.seconds(at(3_000)), 100 + 50 + 100 + 350);
+    }
+}

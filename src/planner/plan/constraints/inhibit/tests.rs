@@ -1,0 +1,316 @@
+//! Each inhibitor once: what it reports, what releases it, that its own switch disables it, and
+//! that it applies when it cannot be read.
+//!
+//! **Does not know:** how anything is found out in a cluster.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use super::*;
+use spot_model::{CephSeen, GuestFacts, GuestKind, GuestSeen, HaStatus, HostSeen, Moment, Observation, ReplicationSeen, Replications, RunState, Stamped, StorageConfig, What, Who, Whose};
+use crate::ledger::{Entry, Ledger};
+use crate::plan::PreviousTurn;
+use spot_policy::Policy;
+use spot_policy::text::{PolicyFile, read};
+
+fn now() -> Moment {
+    let civil = "2026-11-23T20:00:00Z".parse().unwrap();
+    Moment { civil, monotonic: Duration::from_secs(100_000) }
+}
+
+/// host2 provides services to others if `more` says so.
+fn policy(more: &str) -> Policy {
+    let text = format!(
+        "timezone: UTC\nhosts:\n  host1: {{ tier: low }}\n  \
+         host2: {{ tier: medium, mac: 'a8:a1:59:00:00:02'{more} }}\n"
+    );
+    read(&[PolicyFile { name: "home.yaml".into(), text }]).policy.unwrap()
+}
+
+fn guest(host: &str) -> GuestSeen {
+    GuestSeen::plain(GuestKind::Vm, host.into(), RunState::Running)
+}
+
+fn answer(seen: &mut Observation, question: Question, answer: Answer) {
+    seen.answers.insert(question, Stamped { asked: now(), answer: Ok(answer) });
+}
+
+/// Guest 101 runs on host1 and 201 on host2; no inhibitor applies.
+fn quiet() -> Observation {
+    let mut seen = Observation::blank(now());
+    seen.quorate = Some(true);
+    for host in ["host1", "host2"] {
+        let look = HostSeen::plain(host, Some(true));
+        seen.hosts.insert(host.into(), look);
+    }
+    *seen.guests = [(Vmid(101), guest("host1")), (Vmid(201), guest("host2"))].into();
+    for vmid in [Vmid(101), Vmid(201)] {
+        answer(&mut seen, Question::Guest(vmid), Answer::Guest(GuestFacts::default().into()));
+    }
+    let check = Question::Check { host: "host2".into(), check: "games".into() };
+    answer(&mut seen, check, Answer::Check(false));
+    answer(&mut seen, Question::BackupJobs, Answer::BackupJobs(vec![]));
+    answer(&mut seen, Question::Replications, Answer::Replications(Replications::default()));
+    answer(&mut seen, Question::Ceph("host2".into()), Answer::Ceph(CephSeen::default()));
+    answer(&mut seen, Question::HaStatus, Answer::HaStatus(Box::default()));
+    answer(&mut seen, Question::Storages, Answer::Storages(BTreeMap::new()));
+    seen
+}
+
+fn task(host: &str, kind: &str, id: &str) -> TaskSeen {
+    TaskSeen {
+        upid: format!("UPID:{host}:{kind}"),
+        host: host.into(),
+        who: Who::Person,
+        what: if kind == "vzdump" { What::Backup } else { What::Other },
+        guest: id.parse().ok().map(Vmid),
+        ha: false,
+        label: format!("{kind} of eva@pve"),
+        started: now().civil,
+        ended: None,
+        ended_at: None,
+    }
+}
+
+fn due(guest: u32, storage: &str) -> Answer {
+    Answer::BackupJobs(vec![BackupJob {
+        repeats: false,
+        id: "nightly".into(),
+        storage: Some(storage.into()),
+        schedule: "20:20".into(),
+        node: None,
+        enabled: true,
+        next_run: Some(now().civil + Duration::from_secs(1200)),
+        whose: Whose::Only([Vmid(guest)].into()),
+    }])
+}
+
+/// The codes of what keeps host2 on; empty if nothing does, `None` while answers are missing.
+fn said(more: &str, seen: &Observation, empty: bool) -> Option<Vec<String>> {
+    let (policy, ledger) = (policy(more), Ledger::default());
+    let before = PreviousTurn::default();
+    let scene = crate::plan::scene(&policy, seen, &ledger, now().civil, &before);
+    let host = "host2".into();
+    let settings = policy.host(&host).unwrap();
+    let objections = inhibitors(&scene, &host, settings, empty);
+    let blocked: Vec<&Blocked> = objections.iter().filter_map(Not::blocked).collect();
+    assert!(blocked.iter().all(|one| !one.remedy.is_empty()), "{blocked:?}");
+    let codes = blocked.iter().map(|one| one.code.to_string()).collect();
+    (objections.is_empty() || !blocked.is_empty()).then_some(codes)
+}
+
+const SERVES: &str = ", serves: [{ storage: media, busy_when: guests }]";
+const BACKS_UP: &str = ", serves: [{ storage: pbs, busy_when: backups }]";
+
+/// What keeps host2 on, with the key that switches it off, if there is one.
+fn cases() -> Vec<(&'static str, &'static str, Observation, bool)> {
+    let with = |change: &dyn Fn(&mut Observation)| {
+        let mut seen = quiet();
+        change(&mut seen);
+        seen
+    };
+    let ha = |change: &dyn Fn(&mut HaStatus)| {
+        let mut status = HaStatus::default();
+        change(&mut status);
+        with(&|seen| {
+            answer(seen, Question::HaStatus, Answer::HaStatus(Box::new(status.clone())));
+        })
+    };
+    let ceph = |needed: Option<&str>| {
+        let needed = needed.map(|words| ("osd.2".to_owned(), words.to_owned()));
+        let seen = CephSeen { daemons: vec!["osd.2".into()], noout: false, needed };
+        with(&|look| answer(look, Question::Ceph("host2".into()), Answer::Ceph(seen.clone())))
+    };
+    let replicated = Answer::Replications(Replications {
+        jobs: vec![ReplicationSeen {
+            guest: Vmid(101),
+            from: "host1".into(),
+            to: "host2".into(),
+            running: true,
+            disabled: false,
+            error: None,
+        }],
+        ..Replications::default()
+    });
+    let enabled = StorageConfig { kind: "nfs".into(), disabled: false, hosts: None };
+    let uses =
+        spot_model::GuestFacts { storages: ["media".to_owned()].into(), ..Default::default() };
+    vec![
+        ("backups", "", with(&|seen| seen.tasks.push(task("host2", "vzdump", "201"))), false),
+        ("backups", "", with(&|seen| answer(seen, Question::BackupJobs, due(201, "pbs"))), false),
+        (
+            "replication",
+            "",
+            with(&|seen| answer(seen, Question::Replications, replicated.clone())),
+            false,
+        ),
+        ("tasks", "", with(&|seen| seen.tasks.push(task("host2", "imgcopy", ""))), false),
+        (
+            "locks",
+            "",
+            with(&|seen| {
+                seen.guests.get_mut(&Vmid(201)).unwrap().lock = Some("snapshot".into());
+            }),
+            false,
+        ),
+        (
+            "stay_tag",
+            "",
+            with(&|seen| {
+                seen.guests.get_mut(&Vmid(201)).unwrap().tags =
+                    BTreeSet::from([STAY_TAG.to_owned()]).into();
+            }),
+            false,
+        ),
+        ("ceph", "", ceph(Some("1 PG would go inactive")), false),
+        ("ceph", "", ceph(None), false),
+        (
+            "ha",
+            "",
+            ha(&|status| {
+                let service = ("host2".into(), "started".to_owned());
+                status.services.insert("ct:300".into(), service);
+            }),
+            true,
+        ),
+        (
+            "ha",
+            "",
+            ha(&|status| {
+                status.agents.insert("host2".into(), "active".into());
+            }),
+            true,
+        ),
+        (
+            "ha",
+            "",
+            with(&|seen| {
+                seen.in_maintenance.insert("host2".into());
+            }),
+            false,
+        ),
+        (
+            "",
+            SERVES,
+            with(&|seen| {
+                answer(seen, Question::Guest(Vmid(101)), Answer::Guest(uses.clone().into()));
+            }),
+            true,
+        ),
+        (
+            "",
+            SERVES,
+            with(&|seen| {
+                let storages = [("media".to_owned(), enabled.clone())].into();
+                answer(seen, Question::Storages, Answer::Storages(storages));
+            }),
+            true,
+        ),
+        ("", BACKS_UP, with(&|seen| seen.tasks.push(task("host1", "vzdump", ""))), true),
+        ("", BACKS_UP, with(&|seen| answer(seen, Question::BackupJobs, due(101, "pbs"))), true),
+        ("", ", serves: [{ qnetd: true }]", quiet(), true),
+        (
+            "",
+            ", busy_while: [games]",
+            with(&|seen| {
+                let check = Question::Check { host: "host2".into(), check: "games".into() };
+                answer(seen, check, Answer::Check(true));
+            }),
+            true,
+        ),
+    ]
+}
+
+#[test]
+fn every_inhibitor_has_its_own_code() {
+    let codes = cases().into_iter().map(|(_, more, seen, empty)| said(more, &seen, empty));
+    let codes: Vec<String> = codes.map(|codes| codes.expect("it is known").remove(0)).collect();
+    let expected = [
+        "backup_running",
+        "backup_soon",
+        "replication_running",
+        "task_running",
+        "guest_locked",
+        "spot_stay",
+        "ceph",
+        "ceph",
+        "ha",
+        "ha",
+        "maintenance",
+        "serves_guests",
+        "storage_mounted",
+        "serves_backups",
+        "serves_backups",
+        "serves_qnetd",
+        "busy_while",
+    ];
+    assert_eq!(codes, expected);
+}
+
+#[test]
+fn each_inhibitor_is_disabled_only_by_its_own_key() {
+    for (key, more, seen, empty) in cases() {
+        for (name, _) in Inhibitor::ALL {
+            let off = format!("{more}, inhibit: {{ {name}: false }}");
+            let held = said(&off, &seen, empty) != Some(vec![]);
+            assert_eq!(held, *name != key, "{name}: {:?}", said(&off, &seen, empty));
+        }
+    }
+}
+
+#[test]
+fn work_on_other_hosts_blocks_no_power_off() {
+    assert_eq!(said("", &quiet(), false), Some(vec![]));
+    let mut seen = quiet();
+    answer(&mut seen, Question::BackupJobs, due(101, "pbs"));
+    assert_eq!(said("", &seen, false), Some(vec![]), "a backup of a guest on host1");
+    seen.tasks.push(task("host1", "imgcopy", ""));
+    assert_eq!(said("", &seen, false), Some(vec![]), "a task on host1");
+}
+
+/// While an old answer is being renewed, a block that was reported neither ends nor begins anew.
+#[test]
+fn a_reported_block_stands_until_the_new_answer() {
+    let mut seen = quiet();
+    let config = StorageConfig { kind: "nfs".into(), disabled: false, hosts: None };
+    answer(&mut seen, Question::Storages, Answer::Storages([("media".to_owned(), config)].into()));
+    let (policy, before) = (policy(SERVES), PreviousTurn::default());
+    let later = Moment { monotonic: now().monotonic + Duration::from_secs(540), ..now() };
+    seen.turn_began = later;
+    let code = "storage_mounted";
+    let reported = Entry::Held {
+        code: code.into(),
+        host: Some("host2".into()),
+        guest: None,
+        sentence: "it is mounted".into(),
+        for_seconds: None,
+    };
+    let mut ledger = Ledger::default();
+    for expected in [false, true] {
+        {
+            let scene = crate::plan::scene(&policy, &seen, &ledger, now().civil, &before);
+            let said = mounted(&scene, &"host2".into(), "media");
+            assert_eq!(matches!(said, Err(Not::Never(one)) if one.code.as_str() == code), expected);
+            assert!(scene.noted().0.contains(&Question::Storages));
+        }
+        crate::detect::take(&mut ledger, now().civil, &reported).unwrap();
+    }
+}
+
+#[test]
+fn unreadable_data_counts_as_active() {
+    let serves = format!("{SERVES}, busy_while: [games]");
+    let questions: Vec<Question> = quiet().answers.keys().cloned().collect();
+    let mut unread = Vec::new();
+    for question in questions.iter().filter(|one| **one != Question::Guest(Vmid(201))) {
+        let mut seen = quiet();
+        let gap = spot_model::Gap { what: "it".into(), why: "no answer".into() };
+        seen.answers.insert(question.clone(), Stamped { asked: now(), answer: Err(gap) });
+        let told = said(&serves, &seen, false);
+        assert!(told.as_ref().is_some_and(|told| !told.is_empty()), "{question:?}: {told:?}");
+        unread.push(told);
+        seen.answers.remove(question);
+        assert_eq!(said(&serves, &seen, false), None, "{question:?}");
+    }
+    assert_eq!(unread.len(), 7);
+}

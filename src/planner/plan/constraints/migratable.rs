@@ -1,0 +1,281 @@
+//! Whether and how a guest can migrate: its obstacles, each with its cause and remedy, and the
+//! storages and replicas that a target needs.
+//!
+//! PVE accepts most migrations that cannot work and fails them in the task. So everything known
+//! beforehand is checked here: the guest's configuration, PVE's precondition call and the observed
+//! storages. PVE checks again.
+//!
+//! **Does not know:** where a guest should run, whether it fits there.
+
+use std::time::Duration;
+
+use super::processor;
+use super::rules::{asked_since, may_try_again, waits};
+use crate::plan::scene::Scene;
+use spot_model::{Answer, GuestFacts, GuestKind, HaMoveBack, HaStatus, HostName, Observation, Question, REPORTED_WITHIN, RunState, Stamped, Vmid};
+use crate::ledger::Tried;
+use spot_policy::{LocalDisks, Qnetd, Serves};
+use crate::reasons::obstacle::{has_disks, local_disks, may_restart, way};
+use crate::reasons::{Blocked, Guest, May, Not, blocked};
+use spot_model::request::Migration;
+use spot_messages::cause;
+
+/// A guest's configuration is valid for planning up to this age. (PVE checks again.)
+const FACTS_AGE: Duration = Duration::from_secs(300);
+/// From this age on it is read again, so that a plan never has to wait for an expired answer.
+const FACTS_RENEWED: Duration = Duration::from_secs(200);
+/// Storage types whose volumes PVE can copy between hosts.
+const COPIED: [&str; 5] = ["dir", "btrfs", "zfspool", "lvm", "lvmthin"];
+/// Of these, the types that also copy the snapshots of a container.
+const WITH_SNAPSHOTS: [&str; 2] = ["btrfs", "zfspool"];
+
+/// How a guest can leave its host, given its configuration and its rule, and whether its local
+/// disks are copied along.
+pub fn migratable(scene: &Scene<'_>, guest: Guest<'_>) -> May<(Migration, bool)> {
+    let runs = guest.status.may_run();
+    // The configuration would not change these, so it is not asked for.
+    if runs && guest.kind == GuestKind::Ct {
+        device_allows_stop(scene, guest.vmid, None)?;
+    }
+    may_restart(guest, runs)?;
+    let facts = facts(scene, guest).ok_or(Not::Asked)?;
+    let way = way(guest, runs, facts)?;
+    copied(scene.seen, guest, facts).map(|()| way)
+}
+
+/// No guest stops that may serve the QDevice while the remaining hosts need its votes. `leaving`:
+/// the host to be powered off.
+pub fn device_allows_stop(scene: &Scene<'_>, guest: Vmid, leaving: Option<&HostName>) -> May {
+    let on_host = || scene.policy.hosts().values().any(|host| host.serves.contains(&Serves::Qnetd));
+    let needed = |device: u32| {
+        let mut stay = &scene.seen.members() - &scene.ledger.stopping();
+        stay.retain(|host| Some(host) != leaving);
+        let count = scene.ledger.vote_count(&stay, false);
+        count.is_some_and(|count| count.present.saturating_sub(device) < count.needed)
+    };
+    match (scene.policy.quorum().qnetd, scene.ledger.device) {
+        (Some(Qnetd::Guest(it)), _) if it == guest => {
+            blocked!("obstacle/qnetd").guest(guest).bound()
+        }
+        (None, Some((_, device, true))) if !on_host() && needed(device) => {
+            blocked!("obstacle/qnetd_maybe").guest(guest).bound()
+        }
+        (Some(_) | None, _) => Ok(()),
+    }
+}
+
+/// Whether PVE can copy every local volume of a guest. It copies those of a container with
+/// snapshots only from ZFS and Btrfs, and notices that only after it has stopped the container
+/// (`PVE::LXC::Migrate`).
+fn copied(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts) -> May {
+    let snapshots = guest.kind == GuestKind::Ct && facts.snapshots;
+    for volume in &facts.local {
+        let storage = seen.storages.iter().find(|it| Some(it.name.as_str()) == volume.storage());
+        let Some(kind) = storage.and_then(|it| it.kind.as_deref()) else { continue };
+        let (guest, volume) = (guest.vmid, &volume.name);
+        if !COPIED.contains(&kind) {
+            return blocked!("obstacle/storage", guest, volume, kind).bound();
+        } else if snapshots && !WITH_SNAPSHOTS.contains(&kind) {
+            return blocked!("obstacle/snapshots", guest, volume).bound();
+        }
+    }
+    Ok(())
+}
+
+/// Whether a guest may go to `target`, judged by its configuration and the storages there. (A
+/// target that is off is never tried: PVE accepts that migration and fails it later.)
+fn fits_there(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts, target: &HostName) -> May {
+    if let Some(why) = facts.barred.get(target) {
+        return Err(Not::never(cause!("pve_refuses/why", target, why)));
+    }
+    if facts.allowed.as_ref().is_some_and(|allowed| !allowed.contains(target)) {
+        return Err(Not::never(cause!("pve_refuses", target)));
+    }
+    if has_disks(facts)
+        && local_disks(guest) == LocalDisks::Replicated
+        && !facts.replicated_to.contains(target)
+    {
+        return Err(Not::never(cause!("not_replicated", target)));
+    }
+    // PVE's precondition call ignores a container's storages, and whether a storage is active.
+
+    for name in &facts.storages {
+        let mut listed = seen.storages.iter().filter(|one| one.name == *name).peekable();
+        if listed.peek().is_none() {
+            continue;
+        }
+        match listed.find(|one| one.host == *target) {
+            None => return Err(Not::never(cause!("no_storage", name, target))),
+            Some(storage) if !seen.is_active(storage) => {
+                return Err(Not::yet(cause!("storage_inactive", name, target)));
+            }
+            Some(_) => {}
+        }
+    }
+    Ok(())
+}
+
+/// The maximum age of its view, and the age at which it is read again.
+const MANAGER_AGE: Duration = Duration::from_secs(60);
+const MANAGER_RENEWED: Duration = Duration::from_secs(20);
+
+/// The HA manager's view. The HA manager silently drops a request to move a guest to a host that it
+/// does not see online, so its view is checked first.
+fn manager<'a>(scene: &Scene<'a>) -> May<&'a HaStatus> {
+    let question = Question::HaStatus;
+    if scene.seen.answer(&question, MANAGER_RENEWED).is_none() {
+        scene.ask(question.clone());
+    }
+    let known = scene.seen.answers.get(&question);
+    match known.filter(|one| scene.seen.turn_began.since(one.asked) <= scene.oldest(MANAGER_AGE)) {
+        Some(Stamped { answer: Ok(Answer::HaStatus(status)), .. }) => Ok(status),
+        Some(Stamped { answer: Err(gap), .. }) => Err(Not::yet(gap.to_string())),
+        Some(_) | None => Err(Not::Asked),
+    }
+}
+
+/// Whether the HA manager would leave a guest on `target`.
+fn left_by_ha(status: &HaStatus, guest: Guest<'_>, target: &HostName) -> May {
+    if let Some(mode) = status.disarmed_mode() {
+        return blocked!("obstacle/disarmed", mode).guest(guest.vmid).bound();
+    }
+    let back = status.moved_back_by_ha(guest.kind, guest.vmid, target);
+    back.map_or(Ok(()), |back| moved_back(guest.vmid, &back).bound())
+}
+
+/// The obstacle of a guest that the HA manager would move away again.
+fn moved_back(vmid: Vmid, back: &HaMoveBack) -> Blocked {
+    let (name, not_to) = (&back.place.name, &back.not_to);
+    if let Some(word) = &back.place.unknown {
+        return blocked!("obstacle/unknown_rule", guest = vmid, name, word);
+    }
+    let (by, mend) = match (back.to.is_some(), back.place.by_group) {
+        (true, true) => ("group", cause!("remedy/group_failback", name)),
+        (true, false) => ("rule", cause!("remedy/failback", vmid)),
+        (false, true) => ("group", cause!("remedy/group_nodes", not_to, name)),
+        (false, false) if back.place.avoids => ("rule", cause!("remedy/rule_avoids", not_to, name)),
+        (false, false) => ("rule", cause!("remedy/rule_nodes", not_to, name)),
+    };
+    let obstacle = match &back.to {
+        Some(to) => blocked!("obstacle/taken_back", not_to, to, by, name, mend),
+        None => blocked!("obstacle/kept_away", not_to, by, name, mend),
+    };
+    obstacle.guest(vmid)
+}
+
+/// Whether the HA manager can move a guest to `target` now.
+fn seen_by_manager(status: &HaStatus, target: &HostName) -> May {
+    match status.hosts.get(target).map(String::as_str) {
+        _ if status.ignores() => Ok(()),
+        Some("online") => Ok(()),
+        Some("maintenance") => Err(Not::yet(cause!("ha_maintenance", target))),
+        Some(_) | None => Err(Not::yet(cause!("ha_unseen", target))),
+    }
+}
+
+/// Whether the HA manager, the guest itself and its target allow that it goes there now.
+pub fn may_go(scene: &Scene<'_>, guest: Guest<'_>, how: Migration, target: &HostName) -> May {
+    let status = guest.ha.as_ref().map(|_| manager(scene)).transpose()?;
+    status.map_or(Ok(()), |status| left_by_ha(status, guest, target))?;
+    may_enter(scene, guest, how, target)?;
+    status.map_or(Ok(()), |status| seen_by_manager(status, target))
+}
+
+/// The lasting obstacle that keeps a guest from migrating to `target`, as far as known.
+pub fn never_goes(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> Option<Not> {
+    let way = may_try_again(scene, guest.vmid, target).and_then(|()| migratable(scene, guest));
+    way.and_then(|(how, _)| may_go(scene, guest, how, target)).err().filter(Not::lasts)
+}
+
+pub fn may_ever_go(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> bool {
+    !guest.pinned() && never_goes(scene, guest, target).is_none()
+}
+
+/// [`may_go`] without the HA manager. An unknown configuration counts as no obstacle; for a live
+/// migration the processors are compared too.
+fn may_enter(scene: &Scene<'_>, guest: Guest<'_>, how: Migration, target: &HostName) -> May {
+    let vmid = guest.vmid;
+    may_arrive(scene, vmid, how, target)?;
+    // PVE starts no VM with more processors than its host has, and a live migration starts it there
+    // (`MAX 4 vcpus allowed per VM on this node`).
+    if let Some((own, host)) = guest.cpu.zip(scene.seen.hosts.get(target).and_then(|it| it.cpu))
+        && guest.kind == GuestKind::Vm
+        && own.cores > host.cores
+    {
+        let (has, needs) = (host.cores, own.cores);
+        return Err(Not::never(cause!("too_few_processors", target, has, needs)));
+    }
+    let answer = scene.seen.answer(&Question::Guest(vmid), scene.oldest(FACTS_AGE));
+    let Some(Answer::Guest(facts)) = answer else {
+        return Ok(());
+    };
+    if facts.replicating {
+        scene.ask_facts(vmid);
+        return Err(Not::yet(cause!("replicating")));
+    }
+    fits_there(scene.seen, guest, facts, target)?;
+    if how != Migration::Live {
+        return Ok(());
+    }
+    // PVE migrates a replicated VM live only to its replication targets.
+    if !facts.replication_targets.is_empty() && !facts.replication_targets.contains(target) {
+        return Err(Not::never(cause!("replicated_elsewhere", target)));
+    }
+    continues_on(scene, guest, facts, target)
+}
+
+/// After a VM has died in its live migration to a host, no other is sent there for a while unless a
+/// person asks for it: the cause (another QEMU or kernel) is likely still there.
+pub fn may_arrive(scene: &Scene<'_>, vmid: Vmid, how: Migration, target: &HostName) -> May {
+    let died = scene.ledger.host(target).failure(Tried::Arrival);
+    let died = died.filter(|died| how == Migration::Live && !asked_since(scene, vmid, died.at));
+    let died = died.filter(|died| scene.before(died.until(Tried::Arrival)));
+    died.map_or(Ok(()), |_| Err(Not::yet(cause!("arrival_failed", target, vmid))))
+}
+
+/// Whether a running VM can continue on the processor of `target`. If one of the two is unknown, it
+/// is asked for and the guest waits.
+fn continues_on(scene: &Scene<'_>, guest: Guest<'_>, facts: &GuestFacts, target: &HostName) -> May {
+    if !processor::matters(facts) {
+        return Ok(());
+    }
+    let here = &guest.host;
+    let known = |host: &HostName| scene.ledger.host(host).processor.as_ref();
+    let (Some(from), Some(to)) = (known(here), known(target)) else {
+        let unseen = if known(here).is_none() { here } else { target };
+        scene.ask(Question::Readiness(unseen.clone()));
+        return Err(Not::yet(cause!("processor_unread", unseen)));
+    };
+    let Some(processor) = processor::unlike(facts, from, to, target) else { return Ok(()) };
+    blocked!("obstacle/processor", guest = guest.vmid, processor).bound()
+}
+
+/// Why the configuration of a guest is not known: it is being read, or could not be.
+pub fn unread(scene: &Scene<'_>, guest: Guest<'_>) -> Not {
+    let gap = scene.seen.gap(&Question::Guest(guest.vmid));
+    gap.map_or(Not::Asked, |why| Not::Yet(waits(guest.vmid, &guest.host, why)))
+}
+
+/// A guest's configuration, if known; if it is missing or old, it is asked for.
+pub fn facts<'a>(scene: &Scene<'a>, guest: Guest<'_>) -> Option<&'a GuestFacts> {
+    let question = Question::Guest(guest.vmid);
+    if scene.seen.answer(&question, FACTS_RENEWED).is_none() {
+        scene.ask_facts(guest.vmid);
+    }
+    // Changes of the configuration apply from the next start on.
+    let uptime = guest.uptime_seconds.filter(|_| guest.status == RunState::Running);
+    let started_since = scene.seen.age(&question).zip(uptime).is_some_and(|(age, uptime)| {
+        age > scene.oldest(Duration::from_secs(uptime) + REPORTED_WITHIN)
+    });
+    let seen: &'a Observation = scene.seen;
+    let Some(Answer::Guest(facts)) = seen.answer(&question, scene.oldest(FACTS_AGE)) else {
+        return None;
+    };
+    let here = facts.on.as_ref().is_none_or(|on| *on == guest.host);
+    if started_since || !here {
+        // The guest has migrated or restarted since.
+        scene.ask_facts(guest.vmid);
+        return None;
+    }
+    Some(facts)
+}

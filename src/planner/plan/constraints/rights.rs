@@ -1,0 +1,83 @@
+//! Rights that the API token lacks are reported before they block anything.
+//!
+//! A missing right shows late: PVE refuses a hibernation only when it is requested, and objects
+//! that the token may not see are simply absent from its answers. So the rights are read once, and
+//! again while something is wrong.
+//!
+//! **Does not know:** how rights are granted.
+
+use std::time::Duration;
+
+use crate::plan::scene::Scene;
+use spot_model::rights::{Home, Missing, only_looks};
+use spot_model::{Question, Tier};
+use crate::reasons::{Blocked, blocked};
+
+/// Rights rarely change, and one request a day costs nothing.
+const AGAIN: Duration = Duration::from_secs(24 * 3600);
+/// The missing rights are probably being granted, or the data of the cluster was incomplete.
+const AGAIN_WHEN_AMISS: Duration = Duration::from_secs(300);
+
+/// Each missing right. The rights are read when due.
+pub fn missing(scene: &Scene<'_>) -> Vec<Blocked> {
+    let permissions = scene.seen.permissions();
+    let missing = permissions.map(|permissions| home(scene).missing(permissions));
+    let amiss = missing.as_ref().is_none_or(|missing| !missing.is_empty()) || !scene.seen.whole();
+    let again = if amiss { AGAIN_WHEN_AMISS } else { AGAIN };
+    if scene.seen.quorate.is_some() {
+        scene.ask_every(Question::Permissions, again);
+    }
+    let blind = missing.iter().flatten().any(|one: &Missing| only_looks(one.privilege));
+    if permissions.is_some_and(|ours| ours.read_only()) && !blind {
+        return vec![blocked!("right_missing/read_only", hosts = home(scene).sleepers.join(" "))];
+    }
+    let token = permissions.map(|permissions| permissions.token.as_str()).unwrap_or_default();
+    let told = missing.into_iter().flatten().map(|one| {
+        let grant = one.grant(token);
+        blocked!(
+            "right_missing",
+            privilege = one.privilege,
+            path = one.path,
+            what = one.what_for,
+            grant
+        )
+    });
+    told.collect()
+}
+
+/// A pool named by a rule whose members PVE does not show to the API token: its guests would match
+/// another rule.
+pub fn hidden_pool<'a>(scene: &Scene<'a>) -> Option<&'a str> {
+    let mut named =
+        scene.policy.guest_rules().iter().filter_map(|rule| rule.matches.pool.as_deref());
+    named.find(|pool| !shows_pool(scene, pool))
+}
+
+/// Whether PVE shows the members of `pool` to the API token, judged by its rights or by a guest
+/// shown in it.
+pub fn shows_pool(scene: &Scene<'_>, pool: &str) -> bool {
+    let shown = || scene.seen.guests.values().any(|guest| guest.pool.as_deref() == Some(pool));
+    match scene.seen.permissions() {
+        Some(ours) => ours.allow(&format!("/pool/{pool}"), "Pool.Audit"),
+        None => shown(),
+    }
+}
+
+/// The features in use that need rights, as far as observed.
+fn home(scene: &Scene<'_>) -> Home {
+    let mut home = Home::default();
+    for (host, look) in scene.seen.hosts.iter().filter(|(_, look)| look.listed) {
+        match scene.policy.host(host).map(|settings| settings.tier) {
+            Some(Tier::Medium | Tier::High) => home.sleepers.push(look.node.clone()),
+            Some(Tier::Low) | None => home.always_on.push(look.node.clone()),
+        }
+    }
+    if scene.policy.guest_rules().iter().any(|rule| rule.otherwise.hibernates()) {
+        let names = scene.seen.storages.iter().map(|storage| storage.name.clone());
+        let mut names: Vec<String> = names.collect();
+        names.sort();
+        names.dedup();
+        home.states = Some(names);
+    }
+    home
+}

@@ -1,0 +1,105 @@
+//! What the policy and the ledger say about one guest: its rule, where it belongs, and what keeps
+//! it where it is for a while.
+//!
+//! **Does not know:** the capacity of hosts, how a guest moves.
+
+use jiff::Timestamp;
+
+use crate::plan::scene::Scene;
+use spot_model::{HostName, Tier, Vmid};
+use crate::ledger::{Failure, Tried};
+use spot_policy::{Otherwise, Policy};
+use crate::reasons::{Blocked, Facts, Guest, May, blocked, for_guest};
+use spot_messages::{about, cause};
+
+/// Where a guest may go when its host sleeps: the hosts that it prefers, with their rank, then, if
+/// its rule allows it or it has none, any other, the cheapest tier first.
+pub fn refuges<'a>(
+    policy: &'a Policy,
+    guest: Guest<'a>,
+) -> impl Iterator<Item = (&'a HostName, u32)> {
+    let preferred = guest.rule.map_or(&[][..], |rule| &rule.prefer);
+    let any = guest.rule.is_none_or(|rule| rule.otherwise == Otherwise::Migrate);
+    let tiers = [Tier::Low, Tier::Medium, Tier::High].into_iter().filter(move |_| any);
+    let others = tiers.flat_map(move |tier| {
+        let hosts = policy.hosts().iter().filter(move |(_, host)| host.tier == tier);
+        hosts.map(|(name, _)| name).filter(move |name| !preferred.contains(name))
+    });
+    let last = u32::try_from(preferred.len()).unwrap_or(u32::MAX);
+    let all = preferred.iter().zip(0..).chain(others.map(move |name| (name, last)));
+    all.filter(move |(host, _)| **host != guest.host)
+}
+
+pub fn waits(guest: Vmid, host: &HostName, why: impl std::fmt::Display) -> Blocked {
+    blocked!("guest_waits", guest, why).host(host)
+}
+
+/// Whether no lock is in the way.
+pub fn unlocked(guest: Guest<'_>, lock: Option<&str>) -> May {
+    lock.map_or(Ok(()), |lock| locked(guest, lock).yet())
+}
+
+pub fn locked(guest: Guest<'_>, lock: &str) -> Blocked {
+    let unlock = guest.kind.unlock(guest.vmid, &guest.host);
+    blocked!("guest_locked", host = guest.host, guest = guest.vmid, lock, unlock)
+}
+
+/// A guest whose last request failed waits, longer after each failure.
+pub fn backoff(scene: &Scene<'_>, guest: Vmid, host: &HostName) -> May {
+    let Some(failed) = failed(scene, guest, Tried::Guest) else { return Ok(()) };
+    scene.not_before(failed.until(Tried::Guest), || {
+        let pause = about(failed.pause(Tried::Guest));
+        let because = failed.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
+        let times = failed.times;
+        let times = if times == 1 { String::new() } else { format!(" {times} times in a row") };
+        waits(guest, host, cause!("failed", times, because, pause))
+    })
+}
+
+/// A failure of a guest, unless a lease for it is newer.
+fn failed<'a>(scene: &Scene<'a>, guest: Vmid, tried: Tried) -> Option<&'a Failure> {
+    scene.ledger.guest(guest).failures.get(&tried).filter(|it| !asked_since(scene, guest, it.at))
+}
+
+/// Whether a person has asked for this guest since then.
+pub fn asked_since(facts: &Facts<'_>, guest: Vmid, since: Timestamp) -> bool {
+    for_guest(facts, guest).any(|lease| lease.since >= since)
+}
+
+/// Whether a command has sent a host off, or to a test of its wake-up, since then: what failed or
+/// was refused before is tried again.
+pub fn sent_off_since(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> bool {
+    let asked = facts.ledger.host(host).down_since();
+    asked.max(facts.ledger.proving.get(host).copied()).is_some_and(|asked| asked >= since)
+}
+
+/// A guest that could not be stopped, and when that is tried again: a person's command tries at
+/// once. One that ignored its shutdown for the whole time will do so again, so it waits until the
+/// next window closes.
+pub fn could_not_stop<'a>(
+    scene: &Scene<'a>,
+    guest: Guest<'a>,
+    tried: Tried,
+) -> Option<(&'a Failure, Timestamp)> {
+    let (failed, host) = (guest.record.failures.get(&tried)?, &guest.host);
+    let closes = || {
+        let open = scene.policy.opening(host, failed.at, &scene.backups);
+        let next = || scene.policy.next_opening(host, failed.at, &scene.backups);
+        open.or_else(next).and_then(|(_, opening)| opening.closes)
+    };
+    let closes = if tried == Tried::Stop { closes() } else { None };
+    let until = closes.unwrap_or_else(|| failed.until(tried));
+    let stands = !sent_off_since(scene, host, failed.at) && scene.before(until);
+    stands.then_some((failed, until))
+}
+
+/// A container that was stopped to migrate to `host` and did not start there is brought back and
+/// stays where it runs for a while: each further try is an outage.
+pub fn may_try_again(scene: &Scene<'_>, guest: Vmid, host: &HostName) -> May {
+    let there = |it: &&Failure| {
+        it.to.as_ref().is_none_or(|to| to == host) && scene.before(it.until(Tried::Restart))
+    };
+    let Some(failed) = failed(scene, guest, Tried::Restart).filter(there) else { return Ok(()) };
+    let why = cause!("restart_failed", host, times = failed.times);
+    waits(guest, host, why).until(failed.until(Tried::Restart)).never()
+}

@@ -1,0 +1,10 @@
+//! The stages that move, start and stop guests.
+
+pub(super) mod drain;
+pub(super) mod pacing;
+pub(super) mod place;
+pub(super) mod preempt;
+pub(super) mod start;
+pub(super) mod stopping;
+pub(super) mod timed;
+pub mod transfers;

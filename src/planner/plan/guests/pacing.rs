@@ -1,0 +1,165 @@
+//! Pacing: which of the planned migrations begin in this turn.
+//!
+//! Draining and placing plan every migration they want. Here all of them are checked once against
+//! the limits of every host and put in the order that finishes first. Drains go before placements,
+//! and placements follow the policy's order of rules. What does not begin now is planned again in
+//! the next turn.
+//!
+//! **Does not know:** why a guest moves.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use crate::plan::constraints::affinity::beside;
+use crate::plan::placement::capacity::local_bytes;
+use crate::plan::constraints::migratable::{may_go, migratable};
+use crate::plan::scene::{PlannedMove, Scene};
+use super::stopping::stop_seconds;
+use super::transfers::{Link, Network, Transfer};
+use spot_model::{HostName, Vmid};
+use crate::ledger::learned::OVERHEAD_SECONDS;
+use crate::reasons::{Facts, Guest, May};
+use spot_model::request::{Migration, Move, Request};
+
+/// The assumed speed of an unmeasured link: gigabit, as in most homes.
+const UNMEASURED_BYTES_PER_SECOND: u64 = 110 << 20;
+/// The end of a migration is seen some seconds later.
+const SEEN_LATER: Duration = Duration::from_secs(4);
+/// The progress of a running transfer is not known, so at least this part of it counts as left.
+const LEFT_AT_LEAST: f64 = 0.05;
+
+/// The bandwidth of one migration, so that all migrations that may run at once stay within the
+/// owner's limit.
+pub fn bandwidth(facts: &Facts<'_>) -> Option<u64> {
+    let migrations = facts.policy.migrations();
+    migrations.bandwidth.map(|bytes| bytes / u64::from(migrations.per_host.max(1)))
+}
+
+/// The request to migrate a guest.
+pub fn migration(
+    scene: &Scene<'_>,
+    guest: Guest<'_>,
+    to: &HostName,
+    (how, local_disks): (Migration, bool),
+) -> Request {
+    Request::Migrate {
+        guest: guest.vmid,
+        kind: guest.kind,
+        from: guest.host.clone(),
+        to: to.clone(),
+        how,
+        local_disks,
+        bandwidth: bandwidth(scene),
+        timeout_seconds: stop_seconds(scene, guest.vmid, how),
+    }
+}
+
+/// What a host can send and receive, as far as measured.
+pub fn link(facts: &Facts<'_>, host: &HostName) -> Link {
+    let pace = facts.ledger.host(host).link_pace.unwrap_or(UNMEASURED_BYTES_PER_SECOND);
+    let most = facts.policy.migrations().bandwidth.unwrap_or(u64::MAX);
+    let at_once = facts.policy.migrations().per_host;
+    Link { bytes_per_second: pace.min(most) as f64, at_once }
+}
+
+/// The time a migration takes in addition to its transfer.
+pub fn overhead() -> Duration {
+    Duration::from_secs(OVERHEAD_SECONDS) + SEEN_LATER
+}
+
+/// Bytes that a migration transfers, as far as known.
+pub fn volume(
+    scene: &Scene<'_>,
+    guest: Vmid,
+    to: &HostName,
+    how: Migration,
+    local_disks: bool,
+) -> u64 {
+    let memory = match how {
+        Migration::Live => scene.guest(guest).map_or(0, |guest| {
+            let all = beside(scene, guest).into_iter().chain([guest]);
+            all.filter_map(|one| scene.memory(one)).sum()
+        }),
+        // The guest is stopped, so only its disks are transferred.
+        Migration::Restart | Migration::Offline => 0,
+    };
+    let disks: u64 = if local_disks { local_bytes(scene, guest, [to]).values().sum() } else { 0 };
+    memory.saturating_add(disks)
+}
+
+/// The request that takes a guest to `target`, if it may go there now.
+pub fn migrate(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> May<Request> {
+    let (how, local_disks) = migratable(scene, guest)?;
+    may_go(scene, guest, how, target)?;
+    Ok(migration(scene, guest, target, (how, local_disks)))
+}
+
+/// Keeps, of all planned migrations, those that begin now, and returns when all will have ended.
+pub fn begin(scene: &Scene<'_>, moves: &mut [PlannedMove]) -> Option<Timestamp> {
+    let planned = moves.iter().flat_map(|planned| &planned.requests);
+    let all = planned.chain(scene.ledger.requested()).filter(|request| request.migrates());
+    let hosts: Vec<HostName> =
+        all.flat_map(Request::hosts).collect::<BTreeSet<_>>().into_iter().cloned().collect();
+    if hosts.is_empty() {
+        return None;
+    }
+    let numbers: BTreeMap<&HostName, usize> =
+        hosts.iter().enumerate().map(|(number, host)| (host, number)).collect();
+    let links: Vec<Link> = hosts.iter().map(|host| link(scene, host)).collect();
+    let transfer = |request: &Request, class: u32| {
+        let Request::Migrate { guest, from, to, how, local_disks, .. } = request else {
+            return None;
+        };
+        let bytes = volume(scene, *guest, to, *how, *local_disks) as f64;
+        Some(Transfer { from: numbers[from], to: numbers[to], bytes, class })
+    };
+    let (mut waiting, mut where_from) = (Vec::new(), Vec::new());
+    for (index, planned) in moves.iter().enumerate() {
+        let class = class(scene, &planned.purpose);
+        for (at, request) in planned.requests.iter().enumerate() {
+            if let Some(transfer) = transfer(request, class) {
+                waiting.push(transfer);
+                where_from.push((index, at));
+            }
+        }
+    }
+    let running: Vec<Transfer> = scene
+        .ledger
+        .in_flight()
+        .filter_map(|(_, _, asked)| {
+            let mut transfer = transfer(&asked.request, 0)?;
+            let (from, to) = (links[transfer.from], links[transfer.to]);
+            let since = scene.now.duration_since(asked.asked).as_secs_f64().max(0.0);
+            let pace = from.bytes_per_second.min(to.bytes_per_second);
+            transfer.bytes = (transfer.bytes - since * pace).max(transfer.bytes * LEFT_AT_LEAST);
+            Some(transfer)
+        })
+        .collect();
+    let each = bandwidth(scene).map(|bytes| bytes as f64);
+    let network = Network { links: &links, each, overhead: overhead() };
+    let schedule = network.schedule(&waiting, &running);
+    let now: BTreeSet<(usize, usize)> =
+        schedule.begin.into_iter().map(|index| where_from[index]).collect();
+    for (index, planned) in moves.iter_mut().enumerate() {
+        let mut at = 0;
+        planned.requests.retain(|request| {
+            at += 1;
+            !request.migrates() || now.contains(&(index, at - 1))
+        });
+    }
+    scene.now.checked_add(schedule.lasts).ok()
+}
+
+/// Drains first, then the guests of the first rule, of the second …
+fn class(scene: &Scene<'_>, purpose: &Move) -> u32 {
+    match purpose {
+        Move::Empty(_) | Move::Wake(_) | Move::Rest(_) | Move::Stop(..) => 0,
+        Move::Place(guest, _) => {
+            let rule = scene.guest(*guest).and_then(|guest| guest.rule);
+            let number = rule.map_or(usize::MAX, |rule| scene.policy.rule_number(rule));
+            u32::try_from(number.saturating_add(1)).unwrap_or(u32::MAX)
+        }
+    }
+}

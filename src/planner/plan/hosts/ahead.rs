@@ -1,0 +1,319 @@
+//! Wakes ahead of a window: how early a wake begins so that all guests are there when the window
+//! opens.
+//!
+//! The lead is learned: the slowest of the latest boots, plus the transfer time of the guests at
+//! the measured speed of their links, plus the delay of the last estimates. A host whose boot was
+//! never measured is woken five minutes ahead. The estimate is fixed once the
+//! first packet is sent: as guests arrive fewer are left to move, and a shrinking lead would cancel
+//! the wake.
+//!
+//! **Does not know:** other reasons for the host to be on, whether quiet hours forbid its wake.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use crate::plan::guests::pacing::{bandwidth, link, overhead};
+use crate::plan::scene::{Filling, PlannedMove, Scene};
+use crate::plan::guests::start::startall_runs;
+use crate::plan::guests::transfers::{Link, Network, Transfer};
+use spot_model::{GuestKind, HostName, RunState, Tier};
+use crate::ledger::{Entry, Expected, HALF_AN_HOUR, HostRecord};
+use spot_policy::{Ahead, Host, Scheduled};
+use crate::reasons::obstacle::may_restart;
+use crate::reasons::storage::servers;
+use crate::reasons::{Facts, Guest, Source};
+use spot_model::request::{Move, Request};
+use spot_messages::reason;
+
+/// How early a host is woken whose boot was never measured.
+const FIRST_BOOT: Duration = Duration::from_secs(300);
+/// Windows that open later than this are ignored for now.
+const LOOKS_AHEAD: Duration = Duration::from_secs(12 * 3600);
+/// A wake begins at most this long before its window.
+const LONGEST_LEAD: Duration = Duration::from_secs(4 * 3600);
+/// Time to start the guests that `spot` stopped there.
+const STARTS_TAKE: Duration = Duration::from_secs(20);
+/// Time for a container to stop and start when it migrates by a restart.
+const RESTART_TAKES: Duration = Duration::from_secs(30);
+
+/// The planned wake ahead of a window.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Estimate {
+    pub policy: String,
+    /// When the window opens and all guests are there.
+    pub opens: Timestamp,
+    pub boot_seconds: u64,
+    pub guests: u32,
+    pub move_seconds: u64,
+    /// The delay of the last estimates.
+    pub late_seconds: u64,
+    /// When the wake began, if it has.
+    pub begun: Option<Timestamp>,
+    /// The end of the quiet hours in force at that time.
+    pub quiet_until: Option<Timestamp>,
+}
+
+impl Estimate {
+    pub fn wakes_at(&self) -> Timestamp {
+        self.begun.or_else(|| self.opens.checked_sub(self.lead()).ok()).unwrap_or(self.opens)
+    }
+
+    fn lead(&self) -> Duration {
+        let seconds = self.boot_seconds + self.move_seconds + self.late_seconds;
+        Duration::from_secs(seconds).min(LONGEST_LEAD)
+    }
+}
+
+/// How long before a window each host is woken.
+pub fn leads(
+    facts: &Facts<'_>,
+    fillings: &BTreeMap<HostName, Filling>,
+) -> BTreeMap<HostName, Duration> {
+    let hosts = facts.policy.hosts().iter();
+    hosts.map(|(host, settings)| (host.clone(), lead(facts, host, settings, fillings))).collect()
+}
+
+fn lead(
+    facts: &Facts<'_>,
+    host: &HostName,
+    settings: &Host,
+    fillings: &BTreeMap<HostName, Filling>,
+) -> Duration {
+    let record = facts.ledger.host(host);
+    // Once the wake has begun, its estimate is fixed.
+    let began = expected(facts, host).filter(|expected| expected.opens > facts.now);
+    let began = began.map(|expected| expected.opens.duration_since(expected.began).unsigned_abs());
+    let lead = match settings.ahead {
+        Ahead::By(lead) => lead,
+        Ahead::Auto => {
+            let filling = fillings.get(host).map_or(0, |filling| filling.seconds);
+            let more = Duration::from_secs(filling + record.late_seconds());
+            (storage_boots_in(facts, host) + boots_in(record, settings) + more).min(LONGEST_LEAD)
+        }
+    };
+    lead.max(began.unwrap_or_default())
+}
+
+/// The expected boot time of the machines that are woken before `host`, for its storages.
+fn storage_boots_in(facts: &Facts<'_>, host: &HostName) -> Duration {
+    let boots = |machine: &HostName| {
+        let settings = facts.policy.host(machine).filter(|it| it.tier != Tier::Low)?;
+        let record = facts.ledger.host(machine);
+        // Its first boot is measured while `host` waits; a shrinking lead would cancel the wake.
+        let lately =
+            record.member && record.since.is_some_and(|since| facts.now < since + HALF_AN_HOUR);
+        Some(boots_in(record, settings).max(if lately { FIRST_BOOT } else { Duration::ZERO }))
+    };
+    servers(facts, host).filter_map(boots).max().unwrap_or_default()
+}
+
+/// The expected boot time of a host.
+fn boots_in(record: &HostRecord, settings: &Host) -> Duration {
+    let known = record.boot_seconds().map(Duration::from_secs);
+    known.unwrap_or(FIRST_BOOT).min(settings.boot_within)
+}
+
+/// The estimate of a wake that has begun. It stays until the window opens, even if the host is
+/// ready earlier.
+fn expected<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a Expected> {
+    let expected = facts.ledger.hosts.get(host)?.expected.as_ref()?;
+    (!expected.served || facts.now < expected.opens).then_some(expected)
+}
+
+/// The estimate for the next window of every host that is woken for it.
+pub fn estimates(scene: &Scene<'_>) -> BTreeMap<HostName, Estimate> {
+    let one = |(host, settings): (&HostName, &Host)| {
+        Some((host.clone(), estimate(scene, host, settings)?))
+    };
+    scene.policy.hosts().iter().filter_map(one).collect()
+}
+
+fn estimate(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Option<Estimate> {
+    let record = scene.ledger.hosts.get(host)?;
+    if let Some(expected) = expected(scene, host) {
+        return Some(Estimate {
+            policy: expected.policy.clone(),
+            opens: expected.opens,
+            boot_seconds: expected.boot_seconds,
+            guests: expected.guests,
+            move_seconds: expected.move_seconds,
+            late_seconds: 0,
+            begun: Some(expected.began),
+            quiet_until: None,
+        });
+    }
+
+    if settings.ahead != Ahead::Auto || settings.tier == Tier::Low || !scene.seen.is_absent(host) {
+        return None;
+    }
+    let boot = boots_in(record, settings);
+    let window = scene.next_opening(host).map(|it| (it.opening.opens, it.policy.to_owned()));
+    let booked = record.bookings.iter().map(|it| (it.since, reason!("booked", by = it.by)));
+    let (opens, policy) = booked.chain(window).min()?;
+    let filling = scene.filling(host);
+    let mut estimate = Estimate {
+        policy,
+        opens,
+        boot_seconds: boot.as_secs(),
+        guests: filling.guests,
+        move_seconds: filling.seconds,
+        late_seconds: record.late_seconds(),
+        begun: None,
+        quiet_until: None,
+    };
+    let quiet = scene.policy.quiet_now(host, estimate.wakes_at());
+    estimate.quiet_until = quiet.and_then(|quiet| quiet.closes);
+    Some(estimate)
+}
+
+/// Journal entries for learning: a wake that began ahead of a window by an estimate, and one whose
+/// guests have all arrived.
+pub fn entries(scene: &Scene<'_>, moves: &[PlannedMove]) -> Vec<Entry> {
+    let mut entries = Vec::new();
+    for (host, settings) in scene.policy.hosts() {
+        let record = scene.ledger.host(host);
+        // Guests wait for the host's first memory report before they move, and for PVE's own starts
+        // before they start.
+        let filled = || {
+            let starts = startall_runs(scene, host);
+            record.ready.is_some()
+                && !scene.unmeasured(host)
+                && !filling(scene, moves, host)
+                && !starts
+        };
+        match expected(scene, host) {
+            Some(expected) if !expected.served && filled() => {
+                let took = scene.now.duration_since(expected.began).as_secs();
+                entries.push(Entry::WakeServed {
+                    host: host.clone(),
+                    opens: expected.opens,
+                    expected_seconds: expected.seconds(),
+                    took_seconds: u64::try_from(took).unwrap_or(0),
+                });
+            }
+            Some(_) => {}
+            None => entries.extend(beginning(scene, host, settings)),
+        }
+    }
+    entries
+}
+
+/// Whether a guest is on its way to the host, or waits for its turn.
+pub fn filling(scene: &Scene<'_>, moves: &[PlannedMove], host: &HostName) -> bool {
+    let placed = |purpose: &Move| matches!(purpose, Move::Place(_, to) if to == host);
+    let planned = moves.iter().any(|planned| placed(&planned.purpose));
+
+    planned || scene.ledger.requested().filter_map(Request::brings).any(|(_, to)| to == host)
+}
+
+fn beginning(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Option<Entry> {
+    let record = scene.ledger.host(host);
+    let called = scene.ledger.waking(host);
+    let called = called.is_some_and(|wake| wake.print.is_some());
+    let reasons = scene.reasons(host);
+    let early = !reasons.is_empty() && reasons.iter().all(|one| one.source == Source::Ahead);
+    if record.member || !called || !early {
+        return None;
+    }
+    let Estimate { policy, opens, boot_seconds, guests, move_seconds, late_seconds, .. } =
+        estimate(scene, host, settings)?;
+    let (host, move_seconds) = (host.clone(), move_seconds + late_seconds);
+    Some(Entry::WakeEstimated { host, policy, opens, boot_seconds, guests, move_seconds })
+}
+
+/// How many guests will move to each sleeping host whose window opens soon, and how long that
+/// takes.
+pub fn fillings(scene: &Facts<'_>) -> BTreeMap<HostName, Filling> {
+    let soon: BTreeSet<&HostName> = scene
+        .policy
+        .hosts()
+        .iter()
+        .filter(|(host, settings)| settings.tier != Tier::Low && opens_soon(scene, host))
+        .map(|(host, _)| host)
+        .collect();
+    if soon.is_empty() {
+        return BTreeMap::new();
+    }
+    let mut coming: BTreeMap<&HostName, Vec<Guest<'_>>> = BTreeMap::new();
+    for guest in scene.guests() {
+        if let Some(to) = goes_to(scene, &soon, guest) {
+            coming.entry(to).or_default().push(guest);
+        }
+    }
+    let mut parked: BTreeMap<&HostName, (u32, Duration)> = BTreeMap::new();
+    for (vmid, record) in &scene.ledger.guests {
+        if let Some((last, _)) = record.stopped() {
+            let (guests, delays) = parked.entry(&last.host).or_default();
+            let facts = scene.seen.guest_facts(*vmid);
+            let delay = facts.and_then(|facts| facts.startup_seconds).unwrap_or(0);
+            *guests += 1;
+            *delays += Duration::from_secs(delay.into());
+        }
+    }
+    let filling = |host: &HostName| {
+        let guests = coming.get(host).map(Vec::as_slice).unwrap_or_default();
+        let (put_away, delays) = parked.get(host).copied().unwrap_or_default();
+        let starts = if put_away > 0 { STARTS_TAKE + delays } else { Duration::ZERO };
+        Filling {
+            guests: u32::try_from(guests.len()).unwrap_or(u32::MAX).saturating_add(put_away),
+            seconds: (moves_take(scene, host, guests) + starts).as_secs(),
+        }
+    };
+    soon.into_iter().map(|host| (host.clone(), filling(host))).collect()
+}
+
+fn opens_soon(scene: &Facts<'_>, host: &HostName) -> bool {
+    let next = || scene.next_opening(host);
+    // A window for backups brings no guests.
+    let soon = |one: &Scheduled<'_>| one.opening.opens <= scene.now + LOOKS_AHEAD;
+    scene.seen.is_absent(host) && next().is_some_and(|one| !one.for_backups && soon(&one))
+}
+
+/// The sleeping host to which a running guest will move, unless a better one is on.
+fn goes_to<'a>(
+    scene: &Facts<'a>,
+    soon: &BTreeSet<&'a HostName>,
+    guest: Guest<'a>,
+) -> Option<&'a HostName> {
+    if guest.status != RunState::Running || guest.pinned() || may_restart(guest, true).is_err() {
+        return None;
+    }
+    let wanted = |host: &HostName| scene.is_low(host) || !scene.open(host).is_empty();
+    for host in guest.preferred_hosts() {
+        if let Some(host) = soon.get(host) {
+            return Some(*host);
+        }
+        if *host == guest.host || wanted(host) {
+            return None;
+        }
+    }
+    None
+}
+
+/// How long it takes until all of them have arrived.
+fn moves_take(scene: &Facts<'_>, target: &HostName, guests: &[Guest<'_>]) -> Duration {
+    let from: BTreeSet<&HostName> = guests.iter().map(|guest| &guest.host).collect();
+    let sources: Vec<&HostName> = from.into_iter().collect();
+    let mut links: Vec<Link> = sources.iter().map(|host| link(scene, host)).collect();
+    links.push(link(scene, target));
+    let mut restarts = Duration::ZERO;
+    let mut transfers = Vec::new();
+    for guest in guests {
+        let bytes = match guest.kind {
+            GuestKind::Vm => scene.memory(*guest).unwrap_or(0),
+            GuestKind::Ct => {
+                restarts += RESTART_TAKES;
+                0
+            }
+        };
+        let from = sources.binary_search(&&guest.host).expect("every source was collected");
+        let to = sources.len();
+        transfers.push(Transfer { from, to, bytes: bytes as f64, class: 0 });
+    }
+    let each = bandwidth(scene).map(|bytes| bytes as f64);
+    let at_once = scene.policy.migrations().per_host.max(1);
+    Network { links: &links, each, overhead: overhead() }.schedule(&transfers, &[]).lasts
+        + restarts / at_once
+}

@@ -1,0 +1,8 @@
+//! Where guests fit, and which hosts must be on to carry them.
+
+pub mod assignment;
+pub(super) mod capacity;
+pub(super) mod demand;
+pub(super) mod fate;
+pub(super) mod pool;
+pub(super) mod relief;

@@ -1,0 +1,254 @@
+//! Forecasts: which guests will not migrate when their host goes to sleep, or when the host they
+//! prefer wakes, and what happens to them instead.
+//!
+//! A guest's configuration is read shortly before a window opens or closes on its host or on the
+//! one it prefers, and kept. Until then it costs no requests; `spot check --live` reads them all.
+//!
+//! **Does not know:** what becomes of a guest, which `fate` decides; when anything will happen.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use crate::plan::placement::fate::{Departure, bound, otherwise};
+use crate::plan::constraints::rules::refuges;
+use crate::plan::scene::{Scene, Sight};
+use spot_model::{GuestKind, HostName, Question, RunState, Stamped, Tier, Vmid};
+use spot_policy::Policy;
+use crate::reasons::{Guest, Not};
+use spot_messages::cause;
+
+/// This long before a window opens or closes, the facts of its guests are read …
+const BEFORE_AN_EDGE: Duration = Duration::from_secs(1800);
+/// … unless they are younger than this.
+const YOUNG: Duration = Duration::from_secs(5400);
+
+/// A guest that will not migrate, and what happens to it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Forecast {
+    pub guest: Vmid,
+    pub kind: GuestKind,
+    pub host: HostName,
+    /// A predicate: `has a PCI device (hostpci0)`.
+    pub why: String,
+    /// What happens to it, with the host's name.
+    pub then: String,
+    /// Whether it will not run while its host sleeps.
+    pub stops: bool,
+}
+
+impl Forecast {
+    /// `vm 201 has a PCI device (hostpci0): it will be shut down, not migrated`.
+    pub fn sentence(&self) -> String {
+        format!("{} {} {}: {}", self.kind, self.guest, self.why, self.then)
+    }
+}
+
+/// The forecast for a guest that has a reason to migrate some day and cannot.
+pub fn foresee(scene: &Scene<'_>, guest: Guest<'_>) -> Option<Forecast> {
+    if !may_have_to_move(scene.policy, guest) {
+        return None;
+    }
+    let (host, sleeps) = (guest.host.clone(), sleeps(scene.policy, &guest.host));
+    let (why, fate) = scene.by(Sight::Unasked, || {
+        Some((bound(scene, guest, targets(scene.policy, guest, sleeps))?, otherwise(scene, guest)))
+    })?;
+    let restarted = guest.ha.is_some() && guest.rule.is_some_and(|it| it.otherwise.shuts_down());
+    let (then, stops) = match fate {
+        _ if !sleeps => (cause!("then/stays", host), false),
+        Ok(Departure::Hibernate) => (cause!("then/hibernated"), true),
+        Ok(_) => (cause!("then/shut_down"), true),
+        Err(Not::Asked | Not::Yet(_)) => (cause!("then/unknown"), true),
+        Err(_) if restarted => (cause!("then/keeps_on_ha", host), false),
+        Err(_) => (cause!("then/keeps_on", host), false),
+    };
+    Some(Forecast { guest: guest.vmid, kind: guest.kind, host, why, then, stops })
+}
+
+/// The hosts it may have to migrate to: any refuge if its own host sleeps, else only better ones.
+fn targets<'a>(
+    policy: &'a Policy,
+    guest: Guest<'a>,
+    sleeps: bool,
+) -> impl Iterator<Item = &'a HostName> {
+    let preferred = guest.rule.map_or(&[][..], |rule| &rule.prefer);
+    let better = preferred.iter().take_while(|host| **host != guest.host).count();
+    let hosts = refuges(policy, guest).zip(0..);
+    hosts.filter(move |(_, at)| sleeps || *at < better).map(|((host, _), _)| host)
+}
+
+/// Every guest that will not migrate. Missing facts are asked for.
+pub(crate) fn look_ahead(scene: &Scene<'_>) -> Vec<Forecast> {
+    let mut forecasts = Vec::new();
+    // Without quorum no guest migrates, and PVE does not list possible targets.
+    let quorum = scene.seen.quorate != Some(false);
+    let young = |one: &Stamped| scene.seen.turn_began.since(one.asked) < YOUNG;
+    let manager = scene.seen.answers.get(&Question::HaStatus);
+    let hosts = scene.policy.hosts().keys();
+    let near: BTreeSet<&HostName> = hosts.filter(|host| edge_is_near(scene, host)).collect();
+    for guest in scene.guests() {
+        let up = scene.seen.is_member(&guest.host);
+        if guest.status == RunState::Stopped || !up || !may_have_to_move(scene.policy, guest) {
+            continue;
+        }
+        let known = guest.facts(scene.seen);
+        // PVE reports nothing about a locked guest.
+        let matters = quorum
+            && guest.lock.is_none()
+            && (may_sleep(scene, &guest.host) || prefers_another_host(guest));
+        let first = guest.rule.and_then(|rule| rule.prefer.first());
+        let near = matters
+            && (near.contains(&guest.host) || first.is_some_and(|first| near.contains(first)));
+        if near {
+            let answered = |one: &&Stamped| young(one) && (known.is_some() || one.answer.is_err());
+            let stamped = scene.seen.answers.get(&Question::Guest(guest.vmid));
+            if stamped.filter(answered).is_none() {
+                scene.ask_facts(guest.vmid);
+            }
+        }
+        let due = matters && manager.is_none() || near && !manager.is_some_and(young);
+        if guest.ha.is_some() && due {
+            scene.ask(Question::HaStatus);
+        }
+        forecasts.extend(foresee(scene, guest));
+    }
+    forecasts
+}
+
+fn may_sleep(scene: &Scene<'_>, host: &HostName) -> bool {
+    let frozen = scene.left_alone(host);
+    !frozen && sleeps(scene.policy, host)
+}
+
+/// Whether its host may sleep some day, or another one is better for it.
+fn may_have_to_move(policy: &Policy, guest: Guest<'_>) -> bool {
+    !guest.template && (sleeps(policy, &guest.host) || prefers_another_host(guest))
+}
+
+fn sleeps(policy: &Policy, host: &HostName) -> bool {
+    policy.host(host).is_some_and(|host| host.tier != Tier::Low)
+}
+
+fn prefers_another_host(guest: Guest<'_>) -> bool {
+    let first = guest.rule.and_then(|rule| rule.prefer.first());
+    !guest.pinned() && first.is_some_and(|first| *first != guest.host)
+}
+
+/// Whether a window opens or closes soon, or a lease ends.
+fn edge_is_near(scene: &Scene<'_>, host: &HostName) -> bool {
+    let near = |at: jiff::Timestamp| at > scene.now && at <= scene.now + BEFORE_AN_EDGE;
+    let opens = scene.next_opening(host).map(|one| one.opening.opens);
+    let ends = scene.case(host).and_then(|case| case.until());
+    [opens, ends].into_iter().flatten().any(near)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use spot_model::{Answer, Device, GuestFacts, GuestSeen, LocalVolume, Moment, Observation, VolumeKind};
+    use spot_policy::text::{PolicyFile, read};
+
+    const POLICY: &str = r#"
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: "a8:a1:59:00:00:02" }
+  host3: { tier: high, mac: "a8:a1:59:00:00:03" }
+guests:
+  - { match: { tag: pinned }, pinned: true }
+  - { match: { tag: render }, prefer: [host3], otherwise: shutdown }
+  - { match: { tag: game }, prefer: [host3], otherwise: { hibernate: { else: keep-awake } } }
+  - { match: { tag: desktop }, prefer: [host3, host1], otherwise: keep-awake }
+"#;
+
+    /// The forecast for a guest with this tag on this host; empty if it will migrate.
+    fn said(tag: &str, kind: GuestKind, host: &str, ha: bool, facts: &GuestFacts) -> String {
+        let reading = read(&[PolicyFile { name: "home.yaml".into(), text: POLICY.into() }]);
+        let policy = reading.policy.unwrap();
+        let guest = GuestSeen {
+            tags: BTreeSet::from([tag.to_owned()]).into(),
+            ha: ha.then(|| "started".into()),
+            ..GuestSeen::plain(kind, host.into(), RunState::Running)
+        };
+        let asked = Moment { civil: jiff::Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO };
+        let mut seen = Observation::blank(asked);
+        seen.guests.insert(Vmid(201), guest);
+        let answer = Ok(Answer::Guest(facts.clone().into()));
+        seen.answers.insert(Question::Guest(Vmid(201)), Stamped { asked, answer });
+        let found =
+            crate::plan::glance(&policy, &seen, |scene| foresee(scene, scene.guest(Vmid(201))?));
+        found.map_or("it moves".into(), |forecast| forecast.sentence())
+    }
+
+    #[test]
+    fn the_forecast_names_guests_that_will_not_migrate() {
+        let plain = GuestFacts::default();
+        let pci = GuestFacts {
+            devices: vec![Device { key: "hostpci0".into(), mapped: false, holds: true }],
+            ..GuestFacts::default()
+        };
+        let disk = GuestFacts {
+            local: vec![LocalVolume {
+                name: "local-zfs:vm-201-disk-0".into(),
+                kind: VolumeKind::Disk,
+                replicated: true,
+                linked: false,
+                bytes: None,
+            }],
+            ..GuestFacts::default()
+        };
+        let no_storage = |host: &str| (HostName::from(host), "it has no storage fast".to_owned());
+        let kept = GuestFacts {
+            barred: [no_storage("host1"), no_storage("host3")].into(),
+            ..GuestFacts::default()
+        };
+        let kept_from_one =
+            GuestFacts { barred: [no_storage("host1")].into(), ..GuestFacts::default() };
+        let replicated = GuestFacts {
+            replication_targets: [HostName::from("host2")].into(),
+            ..GuestFacts::default()
+        };
+        let (vm, ct) = (GuestKind::Vm, GuestKind::Ct);
+        let table = [
+            said("desktop", vm, "host3", false, &plain),
+            said("desktop", vm, "host3", false, &disk),
+            said("render", vm, "host3", false, &pci),
+            said("render", vm, "host3", false, &plain),
+            said("render", vm, "host3", true, &plain),
+            said("game", vm, "host3", false, &plain),
+            said("game", vm, "host3", false, &pci),
+            said("pinned", vm, "host2", false, &plain),
+            said("none", ct, "host2", false, &plain),
+            said("none", vm, "host2", false, &plain),
+            said("desktop", vm, "host1", false, &pci),
+            said("none", vm, "host1", false, &pci),
+            said("none", vm, "host2", false, &kept),
+            said("desktop", vm, "host3", false, &kept_from_one),
+            said("desktop", vm, "host1", true, &plain),
+            said("desktop", vm, "host3", false, &replicated),
+        ];
+        assert_eq!(table.join("\n"), SAID);
+    }
+
+    const SAID: &str = "\
+it moves
+vm 201 has a local disk without replication (local-zfs:vm-201-disk-0): it keeps host3 on while it \
+runs
+vm 201 has a PCI device (hostpci0): it will be shut down, not migrated
+vm 201 has no other host by its rule: it will be shut down, not migrated
+vm 201 has no other host by its rule: it keeps host3 on while it runs, because the HA manager \
+would restart it
+vm 201 has no other host by its rule: it will be hibernated, not migrated
+vm 201 has a PCI device (hostpci0): it keeps host3 on while it runs
+vm 201 is pinned: it keeps host2 on while it runs
+ct 201 is a container, and its rule does not allow a restart: it keeps host2 on while it runs
+it moves
+vm 201 has a PCI device (hostpci0): it stays on host1
+it moves
+vm 201 cannot run elsewhere (PVE does not let it go to host1: it has no storage fast; PVE does not \
+let it go to host3: it has no storage fast): it keeps host2 on while it runs
+vm 201 cannot run elsewhere (PVE does not let it go to host1: it has no storage fast): it keeps \
+host3 on while it runs
+it moves
+vm 201 cannot run elsewhere (it is running and not replicated to host1): it keeps host3 on while \
+it runs";
+}

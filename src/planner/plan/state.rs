@@ -1,0 +1,232 @@
+//! Where each host stands between on and off: one value, read by everything that shows a host.
+//!
+//! Most of it follows from the observation and the ledger. The plan adds only what it has
+//! decided for hosts that are on, as [`Courses`].
+//!
+//! **Does not know:** its reasons to be on.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use spot_model::{Answer, HostName, Observation, Question, shutting_down};
+use crate::ledger::{Ledger, Presence};
+use spot_model::request::Request;
+use spot_messages::{StageCode, StateCode};
+
+/// A host that joined this recently and is not ready yet is still coming up.
+const BOOTS_WITHIN: Duration = Duration::from_secs(900);
+/// Guests that arrive later than this after their host was ready come for a new reason.
+const SETTLES_WITHIN: Duration = Duration::from_secs(1800);
+/// How long an answer on whether a host is up is valid.
+const UP_FOR: Duration = Duration::from_secs(90);
+
+/// What a plan has decided for hosts that are on.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Courses {
+    /// They are on their way off.
+    pub sleeping: BTreeSet<HostName>,
+    /// Guests are on their way to them.
+    pub filling: BTreeSet<HostName>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum HostState {
+    /// A member of the cluster.
+    On,
+    /// Nothing needs it, and `spot` is switching it off.
+    Sleeping(Sleep),
+    /// A person or another program is shutting it down.
+    ShutByOthers,
+    /// Off after an orderly shutdown.
+    Off,
+    /// `spot` wakes it, or it is up and not ready yet.
+    Waking(Wake),
+    /// It left the cluster without a shutdown.
+    Lost,
+    Unknown,
+}
+
+/// How far a host is on its way off. While it only waits it keeps its stage, and guests that were
+/// stopped for it stay down.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Sleep {
+    /// Whether it may go off is judged before any guest is touched.
+    Checking,
+    /// Its guests leave.
+    Draining,
+    /// It is empty, and judged again.
+    Confirming,
+    /// The power-off was requested.
+    PoweringOff,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Wake {
+    /// Packets are being sent.
+    Calling,
+    /// It is up, and not ready yet.
+    Booting,
+    /// It is ready, and its guests are on their way.
+    Settling,
+}
+
+impl HostState {
+    /// Its name in JSON.
+    pub fn code(self) -> StateCode {
+        match self {
+            HostState::Sleeping(Sleep::PoweringOff) | HostState::ShutByOthers => {
+                StateCode::ShuttingDown
+            }
+            HostState::Waking(Wake::Calling | Wake::Booting) => StateCode::Starting,
+            HostState::On | HostState::Waking(Wake::Settling) | HostState::Sleeping(_) => {
+                StateCode::On
+            }
+            HostState::Off => StateCode::Off,
+            HostState::Lost => StateCode::Lost,
+            HostState::Unknown => StateCode::Unknown,
+        }
+    }
+
+    /// Its stage in JSON, more exactly than its name.
+    pub fn stage(self) -> StageCode {
+        match self {
+            HostState::On => StageCode::On,
+            HostState::Sleeping(Sleep::Checking) => StageCode::Checking,
+            HostState::Sleeping(Sleep::Draining) => StageCode::Draining,
+            HostState::Sleeping(Sleep::Confirming) => StageCode::Confirming,
+            HostState::Sleeping(Sleep::PoweringOff) => StageCode::PoweringOff,
+            HostState::ShutByOthers => StageCode::ShutByOthers,
+            HostState::Off => StageCode::Off,
+            HostState::Waking(Wake::Calling) => StageCode::Calling,
+            HostState::Waking(Wake::Booting) => StageCode::Booting,
+            HostState::Waking(Wake::Settling) => StageCode::Settling,
+            HostState::Lost => StageCode::Lost,
+            HostState::Unknown => StageCode::Unknown,
+        }
+    }
+
+    /// Whether guests can run, start and arrive there.
+    pub fn serves(self) -> bool {
+        self.code() == StateCode::On
+    }
+
+    /// Whether it is coming up or going down at this moment.
+    pub fn passes(self) -> bool {
+        self.code().passes()
+    }
+}
+
+/// By the journal alone, while nothing is observed.
+impl From<Presence> for HostState {
+    fn from(presence: Presence) -> HostState {
+        match presence {
+            Presence::On => HostState::On,
+            Presence::Off => HostState::Off,
+            Presence::Lost => HostState::Lost,
+            Presence::Unseen => HostState::Unknown,
+        }
+    }
+}
+
+impl Courses {
+    pub fn states<'h>(
+        &self,
+        hosts: impl Iterator<Item = &'h HostName>,
+        seen: &Observation,
+        ledger: &Ledger,
+        now: Timestamp,
+    ) -> BTreeMap<HostName, HostState> {
+        hosts.map(|host| (host.clone(), self.state(host, seen, ledger, now))).collect()
+    }
+
+    fn state(
+        &self,
+        host: &HostName,
+        seen: &Observation,
+        ledger: &Ledger,
+        now: Timestamp,
+    ) -> HostState {
+        let (record, look) = (ledger.host(host), seen.hosts.get(host));
+        let Some(member) = look.and_then(|look| look.member) else { return HostState::Unknown };
+        let stopping = ledger.stopping().contains(host);
+        if !member {
+            let called = ledger.waking(host).is_some_and(|wake| wake.wake_rounds > 0);
+            return match record.presence() {
+                _ if is_outside(seen, host) => HostState::Waking(Wake::Booting),
+                _ if called => HostState::Waking(Wake::Calling),
+                Presence::Lost => HostState::Lost,
+                // The journal does not know how it left. Only a power-off by `spot` is certain.
+                Presence::On if !stopping => HostState::Lost,
+                Presence::Off | Presence::On | Presence::Unseen => HostState::Off,
+            };
+        }
+        let young = record.since.is_none_or(|since| now < since + BOOTS_WITHIN)
+            && look.and_then(|look| look.uptime_seconds) <= Some(BOOTS_WITHIN.as_secs());
+        let settles = record.ready.is_some_and(|ready| now < ready + SETTLES_WITHIN);
+        // PVE lists a guest at its target before it has arrived.
+        let leaves = |it: &Request| it.guest().is_some() && it.hosts()[0] == host;
+        let empty = || {
+            !ledger.requested().any(leaves)
+                && !seen.guests_on(host).any(|(_, guest)| !guest.template && guest.status.may_run())
+        };
+        match self.sleeping.contains(host) {
+            _ if stopping => HostState::Sleeping(Sleep::PoweringOff),
+            _ if shutting_down(&seen.tasks, host, record.booted.or(record.since), now) => {
+                HostState::ShutByOthers
+            }
+            _ if young && record.ready.is_none() => HostState::Waking(Wake::Booting),
+            true if empty() => HostState::Sleeping(Sleep::Confirming),
+            true if under_way(ledger, host) => HostState::Sleeping(Sleep::Draining),
+            true => HostState::Sleeping(Sleep::Checking),
+            false if settles && self.filling.contains(host) => HostState::Waking(Wake::Settling),
+            false => HostState::On,
+        }
+    }
+}
+
+/// Whether guests leave a host for its power-off, or were stopped for it and are still down.
+pub fn under_way(ledger: &Ledger, host: &HostName) -> bool {
+    ledger.emptying(host) || ledger.stopped_for_power_off(host).is_some()
+}
+
+/// Whether a host is on but not a member: its own API answers, and the others do not see it.
+pub fn is_outside(seen: &Observation, host: &HostName) -> bool {
+    seen.is_absent(host)
+        && seen.answer(&Question::Up(host.clone()), UP_FOR) == Some(&Answer::Up(true))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use spot_model::{HostSeen, Moment, Vmid};
+    use crate::ledger::Entry;
+    use spot_model::request::Move;
+    use spot_model::undertaking::{Event, Outcome};
+
+    #[test]
+    fn a_host_is_empty_only_when_the_request_for_its_last_guest_has_ended() {
+        let (host, at) = (HostName::from("host3"), Timestamp::UNIX_EPOCH);
+        let mut seen = Observation::blank(Moment { civil: at, monotonic: Duration::ZERO });
+        seen.hosts.insert(host.clone(), HostSeen::plain("host3", Some(true)));
+        let courses = Courses { sleeping: [host.clone()].into(), ..Courses::default() };
+        let mut ledger = Ledger::default();
+        let mut after = |entry| {
+            ledger.write(at, &entry, &[]).unwrap();
+            courses.state(&host, &seen, &ledger, at)
+        };
+        after(Entry::HostReady { host: host.clone(), boot_seconds: None });
+        after(Entry::Begun { id: 1, purpose: Move::Empty(host.clone()), because: String::new() });
+        let request = Request::Hibernate { guest: Vmid(202), host: host.clone() };
+        for (event, stage) in [
+            (
+                Event::Intended { request_id: 1, request, at, by_configured_votes: false },
+                Sleep::Draining,
+            ),
+            (Event::Settled { request_id: 1, outcome: Outcome::Effective }, Sleep::Confirming),
+        ] {
+            assert_eq!(after(Entry::Progress { id: 1, event }), HostState::Sleeping(stage));
+        }
+    }
+}

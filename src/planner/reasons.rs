@@ -1,0 +1,81 @@
+//! Reasons: why each host is on. A host is on while there is a reason for it, and off when there is
+//! none.
+//!
+//! Each source of reasons is one small file with one function. All reasons add up, and none
+//! overrides another. If the last reason of a host ends earlier than announced, the host stays on
+//! for another half hour, which is reported.
+//!
+//! **Does not know:** where guests run, requests, the conditions for a power-off.
+
+mod blocked;
+pub(crate) mod booking;
+pub mod cheapest;
+pub(crate) mod desired;
+pub mod door;
+pub(crate) mod facts;
+pub mod idle;
+pub mod knock;
+pub(crate) mod lease;
+pub mod obstacle;
+pub mod outage;
+mod reason;
+pub mod schedule;
+pub mod signal;
+pub mod storage;
+pub mod timed;
+pub mod unwoken;
+pub mod votes;
+pub mod watts;
+pub mod ways;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use spot_model::HostName;
+use spot_messages::coded;
+
+pub use blocked::{Blocked, May, Not};
+pub use crate::blocked;
+pub use desired::{AnnouncedEnd, Desired, ReasonText, Work, end_now};
+pub use facts::{Facts, Guest};
+pub use lease::{for_guest, in_force, standing};
+pub use reason::{Brings, Carries, Reason, Source, Urgency};
+pub use schedule::{Paused, paused};
+pub use votes::QuorumHosts;
+
+type Reasons = fn(&Facts<'_>, &HostName) -> Vec<Reason>;
+
+/// The sources, in the order in which their reasons are shown.
+const SOURCES: &[Reasons] =
+    &[always_on, schedule::reasons, signal::reasons, lease::reasons, booking::reasons];
+
+/// The state of every host in the policy and in the cluster. `before` holds the last known ends of
+/// their reasons; the updated ends are returned.
+pub fn desires(
+    facts: &Facts<'_>,
+    before: &BTreeMap<HostName, AnnouncedEnd>,
+) -> (BTreeMap<HostName, Desired>, BTreeMap<HostName, AnnouncedEnd>, QuorumHosts) {
+    let quorum_hosts = votes::quorum_hosts(facts);
+    let hosts: BTreeSet<&HostName> =
+        facts.policy.hosts().keys().chain(facts.seen.hosts.keys()).collect();
+    let (mut desired, mut ends) = (BTreeMap::new(), BTreeMap::new());
+    for host in hosts {
+        let mut case = Desired { leases: lease::in_force(facts, host), ..Desired::of(facts, host) };
+        if facts.policy.host(host).is_some() && !case.off_by_command {
+            case.reasons = SOURCES.iter().flat_map(|source| source(facts, host)).collect();
+            case.reasons.extend(quorum_hosts.reason(facts, host));
+            let known = before.get(host).copied();
+            let work = idle::work(facts, host, known.and_then(|known| known.work));
+            case.reasons.extend(idle::reason(facts, host, work));
+            let end = case.extend_early_end(facts, host, known);
+            ends.insert(host.clone(), AnnouncedEnd { work, ..end });
+        }
+        desired.insert(host.clone(), case);
+    }
+    (desired, ends, quorum_hosts)
+}
+
+fn always_on(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
+    let since = facts.ledger.host(host).came.unwrap_or(facts.now);
+    let reason = Reason::new(Source::AlwaysOn, coded!(REASONS, "always_on"), since);
+    Vec::from_iter(facts.is_low(host).then_some(Reason { guests: Brings::All, ..reason }))
+}

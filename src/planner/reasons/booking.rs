@@ -1,0 +1,55 @@
+//! Leases that begin later. Until then each is like a window: its host is woken in time, and a
+//! pause ends with it. Then it becomes an ordinary lease.
+//!
+//! **Does not know:** who may ask.
+
+use super::facts::Facts;
+use super::reason::{Brings, Reason, Source};
+use super::{outage, schedule};
+use spot_model::HostName;
+use crate::ledger::{Entry, Lease};
+use spot_messages::{cause, coded, reason};
+
+pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
+    let bookings = &facts.ledger.host(host).bookings;
+    let Some(settings) = facts.policy.host(host).filter(|_| !bookings.is_empty()) else {
+        return Vec::new();
+    };
+    // A host that a person has sent off does not wait for it, and is woken again in time.
+    let soon = match schedule::paused(facts, host) {
+        Some(_) => facts.lead(host),
+        None => schedule::soon(facts, host, settings),
+    };
+    let coming = bookings.iter().filter(|one| one.since <= facts.now + soon);
+    let reason = |booked: &Lease| {
+        let said = coded!(REASONS, "ahead/lease", by = booked.by);
+        // A guest that is asked for starts with the lease itself.
+        let guests = if booked.brings_guests() { Brings::All } else { Brings::None };
+        Reason { until: booked.until, guests, ..Reason::new(Source::Use, said, booked.since) }
+    };
+    coming.filter(|one| outage::suspension(facts, host, one).is_none()).map(reason).collect()
+}
+
+/// The bookings whose time has come.
+pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
+    let mut entries = Vec::new();
+    for (host, record) in &facts.ledger.hosts {
+        for booked in record.bookings.iter().filter(|one| one.since <= facts.now) {
+            let lasts = booked.until.is_none_or(|until| facts.now < until);
+            // As a lease it would count as a command given in the outage.
+            if lasts && outage::shut_down(facts, host).is_some() {
+                continue;
+            }
+            // Its case may be open.
+            let drained = record.drained().is_some() && !record.member;
+            let why = match (lasts, drained) {
+                (true, false) => reason!("over/begins"),
+                (true, true) => cause!("drained", host),
+                (false, _) => reason!("over/time"),
+            };
+            entries.push(booked.unbooked(host, why));
+            entries.extend((lasts && !drained).then(|| booked.clone().granted(host)));
+        }
+    }
+    entries
+}

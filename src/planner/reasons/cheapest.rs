@@ -1,0 +1,151 @@
+//! The cheapest hours of each window, by a signal's list of prices.
+//!
+//! They are chosen as soon as the list covers them, and anew when cheaper ones appear. The choice
+//! is journaled: hours that have begun never move, whatever a later list or a restart brings.
+//!
+//! **Does not know:** where prices come from.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::blocked::{Blocked};
+use crate::blocked;
+use super::facts::Facts;
+use spot_model::{HostName, Hours, Period};
+use crate::ledger::Entry;
+use spot_policy::Rule;
+use spot_policy::calendar::Opening;
+
+/// Hours count as begun this early, because their host is being woken.
+const WAKES_WITHIN: Duration = Duration::from_mins(10);
+/// Missing prices are reported this long before the hours begin.
+const TOLD_BEFORE: Duration = Duration::from_hours(2);
+/// Means that differ by less are equal but for rounding.
+const EQUAL: f64 = 1e-9;
+
+/// The hours that are chosen now.
+pub(crate) fn chosen(facts: &Facts<'_>) -> Vec<Entry> {
+    let rules = facts.policy.rules().iter().filter(|rule| rule.cheapest.is_some());
+    let windows = rules.flat_map(|rule| windows(facts, rule).map(move |window| (rule, window)));
+    let hours = windows.filter_map(|(rule, window)| choose(facts, rule, window));
+    hours.map(|hours| Entry::HoursChosen { hours }).collect()
+}
+
+/// Policies of `host` whose hours begin soon, or have begun, without prices.
+pub fn unpriced(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
+    let unpriced = |rule: &Rule| {
+        let signal = rule.cheapest.as_ref().filter(|_| rule.hosts.contains(host))?;
+        let mut chosen = windows(facts, rule).filter_map(|window| rule.chosen(window));
+        let near =
+            |hours: &&Hours| hours.from <= facts.now + TOLD_BEFORE && facts.now < hours.until;
+        let hours = chosen.find(near).filter(|hours| hours.price.is_none())?;
+        let from = format!("{:.0}", hours.from);
+        Some(blocked!("no_prices", policy = rule.name, signal, from).host(host))
+    };
+    facts.policy.rules().iter().filter_map(unpriced).collect()
+}
+
+fn windows(facts: &Facts<'_>, rule: &Rule) -> impl Iterator<Item = Opening> + use<> {
+    let (open, next) = rule.window_at(facts.now);
+    open.into_iter().chain(next)
+}
+
+/// Other hours than those that stand, if there is a reason.
+fn choose(facts: &Facts<'_>, rule: &Rule, window: Opening) -> Option<Hours> {
+    let (needs, signal) = (rule.needs(window)?, facts.seen.signals.get(rule.cheapest.as_ref()?)?);
+    let stands = rule.chosen(window);
+    let unread = signal.last.is_none() && signal.fault.is_none() && signal.listed.is_none();
+    if unread || stands.is_some_and(|hours| hours.from <= facts.now + WAKES_WITHIN) {
+        return None;
+    }
+    let hours = |from: Timestamp, price: Option<f64>| Hours {
+        policy: rule.name.clone(),
+        window: window.opens,
+        from,
+        until: from + needs,
+        price: price.map(|price| ((price * 1e4).round() / 1e4).to_string()),
+    };
+    let earliest = window.opens.max(facts.now);
+    let Some((from, price)) = cheapest(&signal.list, earliest, window.closes?, needs) else {
+        // Until it matters, a list may still come.
+        let matters = stands.is_none() && window.opens <= facts.now + TOLD_BEFORE;
+        return matters.then(|| hours(window.opens, None));
+    };
+    let priced = stands.filter(|hours| hours.price.is_some());
+    // After a restart the list may no longer cover what was chosen.
+    let as_good =
+        |hours: &Hours| mean(&signal.list, hours.from, needs).is_none_or(|it| it <= price + EQUAL);
+    (!priced.is_some_and(as_good)).then(|| hours(from, Some(price)))
+}
+
+/// The beginning and the mean price of the cheapest piece of this length; among equals the first.
+/// Such a piece begins or ends at an edge of the list or of the window.
+fn cheapest(
+    list: &[Period],
+    earliest: Timestamp,
+    closes: Timestamp,
+    needs: Duration,
+) -> Option<(Timestamp, f64)> {
+    let edges =
+        list.iter().flat_map(|period| [period.from, period.until]).chain([earliest, closes]);
+    let mut starts: Vec<Timestamp> =
+        edges.flat_map(|edge| [Some(edge), edge.checked_sub(needs).ok()]).flatten().collect();
+    starts.retain(|from| earliest <= *from && *from + needs <= closes);
+    starts.sort_unstable();
+    starts.dedup();
+    let priced = starts.into_iter().filter_map(|from| Some((from, mean(list, from, needs)?)));
+    priced.reduce(|best, one| if one.1 < best.1 - EQUAL { one } else { best })
+}
+
+/// `None` unless the list covers the whole time.
+fn mean(list: &[Period], from: Timestamp, length: Duration) -> Option<f64> {
+    let (mut covered, mut sum) = (Duration::ZERO, 0.0);
+    for period in list {
+        let part = period.until.min(from + length).duration_since(period.from.max(from));
+        let Ok(part) = Duration::try_from(part) else { continue };
+        covered += part;
+        sum += period.value * part.as_secs_f64();
+    }
+    (covered == length).then(|| sum / length.as_secs_f64())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(minutes: u64) -> Timestamp {
+        Timestamp::UNIX_EPOCH + Duration::from_mins(minutes)
+    }
+
+    #[test]
+    fn no_minute_begins_a_cheaper_piece() {
+        let mut random = fastrand::Rng::with_seed(1);
+        for _ in 0..200 {
+            let by_minute: Vec<f64> =
+                (0..12).flat_map(|_| [f64::from(random.i8(-3..9)); 15]).collect();
+            let period = |quarter: u64| Period {
+                from: at(quarter * 15),
+                until: at(quarter * 15 + 15),
+                value: by_minute[usize::try_from(quarter).unwrap() * 15],
+            };
+            let list: Vec<Period> = (0..12).map(period).collect();
+            let (opens, length, closes) =
+                (random.usize(..40), random.usize(1..100), random.usize(140..180));
+            let sum = |from: &usize| by_minute[*from..from + length].iter().sum::<f64>() as i64;
+            let first = (opens..=closes - length).min_by_key(sum).unwrap();
+            let minutes = Duration::from_mins(length as u64);
+            let found = cheapest(&list, at(opens as u64), at(closes as u64), minutes).unwrap();
+            assert_eq!(found.0, at(first as u64), "{length} min in {opens}..{closes} of {list:?}");
+        }
+    }
+
+    #[test]
+    fn a_gap_in_the_list_is_not_taken_for_cheap() {
+        let period = |from, until, value| Period { from: at(from), until: at(until), value };
+        let list = [period(0, 30, 1.0), period(60, 120, 5.0)];
+        let hour = Duration::from_hours(1);
+        assert_eq!(cheapest(&list, at(0), at(240), hour), Some((at(60), 5.0)));
+        assert_eq!(cheapest(&list, at(0), at(100), hour), None);
+    }
+}

@@ -1,0 +1,89 @@
+//! Doors: hosts that are on because of HTTP requests for them or for one of their guests.
+//!
+//! Each request renews the lease of its door without an entry in the journal. So the lease has no
+//! end there. It ends when there was no request for the door's `idle`, or when its guest has been
+//! shut down for that long.
+//!
+//! **Does not know:** who may send requests.
+
+use jiff::Timestamp;
+
+use super::facts::Facts;
+use super::outage;
+use spot_model::{Behind, Door};
+use crate::ledger::{Entry, Lease};
+use spot_messages::{about, coded};
+
+/// When a door's lease ends if there are no further requests.
+pub(super) fn end(facts: &Facts<'_>, lease: &Lease) -> Timestamp {
+    let Some(door) = facts.seen.doors.get(&lease.by) else { return lease.since };
+    let quiet = door.in_use_until().unwrap_or(lease.since);
+    let shut = lease.guest.and_then(|guest| facts.ledger.guest(guest).shut_since(lease.since));
+    shut.map_or(quiet, |shut| quiet.min(shut + door.idle))
+}
+
+pub(super) fn coded(facts: &Facts<'_>, lease: &Lease) -> (&'static str, String) {
+    let idle = facts.seen.doors.get(&lease.by).map(|door| door.idle).unwrap_or_default();
+    let door = Door::name(&lease.by);
+    coded!(REASONS, "door", door, since = format!("{:.0}", lease.since), idle = about(idle))
+}
+
+/// Doors that were in use and have had no request for long enough, or lead elsewhere by now, or
+/// whose host would empty the battery of the UPS.
+pub fn quiet(facts: &Facts<'_>) -> Vec<Entry> {
+    let over = |name: &String| {
+        let held = facts.ledger.door_lease(name);
+        let leads = |door: &&Door| {
+            held.is_none_or(|(host, lease)| match &door.behind {
+                Behind::Guest(guest) => lease.guest == Some(*guest),
+                Behind::Host(name) => lease.guest.is_none() && host == name,
+            })
+        };
+        let door = facts.seen.doors.get(name).filter(leads);
+        let until = door.and_then(Door::in_use_until);
+        let battery = held.is_some_and(|(host, lease)| {
+            let guest = lease.guest.and_then(|guest| facts.guest(guest));
+            outage::of(facts, host, guest).is_some()
+        });
+        let over = battery || until.is_none_or(|until| until <= facts.now);
+        over.then(|| Entry::DoorQuiet {
+            battery,
+            door: name.clone(),
+            seconds: door.map(|door| door.idle.as_secs()),
+            host: held.map(|(host, _)| host.clone()),
+            guest: held.and_then(|(_, lease)| lease.guest),
+        })
+    };
+    facts.ledger.in_use.doors().filter_map(over).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+    use spot_model::{Moment, Observation, Vmid};
+    use crate::ledger::LeaseOrigin;
+    use crate::ledger::Ledger;
+    use spot_policy::text::{PolicyFile, read};
+
+    #[test]
+    fn a_door_that_leads_elsewhere_now_no_longer_keeps_its_old_guest() {
+        let now = Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO };
+        let text = "timezone: UTC\nhosts:\n  host1: { tier: low }\n".to_owned();
+        let policy = read(&[PolicyFile { name: "home.yaml".into(), text }]).policy.unwrap();
+        let (by, origin) = (Door::holder("games"), LeaseOrigin::Door);
+        let lease = Lease { by: by.clone(), origin, guest: Some(Vmid(200)), ..Lease::default() };
+        let mut ledger = Ledger::default();
+        crate::detect::take(&mut ledger, now.civil, &lease.granted(&"host1".into()))
+            .unwrap();
+        for (guest, ends) in [(200, false), (201, true)] {
+            let mut door = Door::new(Behind::Guest(Vmid(guest)), Duration::from_secs(1_200));
+            door.asked = Some(now.civil);
+            let mut seen = Observation::blank(now);
+            seen.doors.insert(by.clone(), door);
+            let over = quiet(&Facts::new(&policy, &seen, &ledger, now.civil));
+            assert_eq!(!over.is_empty(), ends, "guest {guest}: {over:?}");
+        }
+    }
+}

@@ -1,0 +1,250 @@
+//! The input of all reasons: policy, observation, ledger and time.
+//!
+//! **Does not know:** what follows.
+
+use std::collections::BTreeMap;
+use std::ops::Deref;
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use spot_model::{BackupRun, GuestFacts, GuestSeen, HostName, Observation, RunState, Tier, Vmid};
+use crate::ledger::{Counting, GuestRecord, Ledger};
+use spot_policy::{Condition, GuestRule, GuestTraits, Host, Policy, Rule, Scheduled};
+use spot_model::request::Move;
+
+/// A guest that has just started takes up its memory within this time.
+const GROWS: Duration = Duration::from_secs(300);
+
+pub struct Facts<'a> {
+    pub policy: &'a Policy,
+    pub seen: &'a Observation,
+    pub ledger: &'a Ledger,
+    pub now: Timestamp,
+    /// PVE's backups that are due or running.
+    pub backups: Vec<BackupRun>,
+    /// How early each host is woken for a window.
+    pub leads: BTreeMap<HostName, Duration>,
+    /// The open and the next windows of each host in the policy, kept because they are read many
+    /// times.
+    windows: BTreeMap<&'a HostName, Windows<'a>>,
+    /// Every guest but templates, with its rule; found once, because every stage goes through them.
+    guests: Vec<Guest<'a>>,
+}
+
+/// A guest as last seen, with its history and the rule that governs it.
+#[derive(Clone, Copy)]
+pub struct Guest<'a> {
+    pub vmid: Vmid,
+    pub seen: &'a GuestSeen,
+    pub record: &'a GuestRecord,
+    pub rule: Option<&'a GuestRule>,
+}
+
+impl<'a> Guest<'a> {
+    /// Its configuration, if it was read on its present host.
+    pub fn facts(self, seen: &Observation) -> Option<&GuestFacts> {
+        let here = |facts: &&GuestFacts| facts.on.as_ref().is_none_or(|on| *on == self.seen.host);
+        seen.guest_facts(self.vmid).filter(here)
+    }
+
+    /// The hosts it prefers, the best first, by its rule. Without a rule that is where it was last
+    /// put by a person or another program.
+    pub fn preferred_hosts(self) -> &'a [HostName] {
+        let ruled = self.rule.map_or(&[][..], |rule| &rule.prefer);
+        let home = self.record.home.as_ref();
+        let home = home.map_or(&[][..], |home| std::slice::from_ref(&home.host));
+        if ruled.is_empty() { home } else { ruled }
+    }
+
+    /// What rules match.
+    pub fn traits(self) -> GuestTraits<'a> {
+        GuestTraits::of(self.vmid, self.seen, || self.record.name.as_deref())
+    }
+
+    /// Whether it has windows of its own.
+    pub fn clocked(self) -> bool {
+        self.rule.is_some_and(|rule| !rule.run.is_empty())
+    }
+
+    /// Whether it is stopped, and a window of its own will start it.
+    pub fn awaits_window(self) -> bool {
+        self.clocked() && self.lies()
+    }
+
+    pub fn pinned(self) -> bool {
+        self.rule.is_some_and(|rule| rule.pinned)
+    }
+
+    /// The group whose guests run on different hosts.
+    pub fn apart(self) -> Option<&'a String> {
+        self.rule.and_then(|rule| rule.apart.as_ref())
+    }
+
+    /// Whether it runs and needs room for that. A preemptible guest is asked to finish instead. If
+    /// PVE reports nothing of it, its last start or stop counts.
+    pub fn needs_room(self) -> bool {
+        let known = self.status != RunState::Unknown || self.record.runs().is_some();
+        known && self.status.may_run() && !self.preemptible()
+    }
+
+    /// How much memory it needs on a host: what it uses, or its configured size while its use is
+    /// still to come.
+    pub fn memory(self, now: Timestamp) -> Option<u64> {
+        let lately = self.record.runs().is_some_and(|last| now < last.at + GROWS);
+        let used = self.used_bytes.filter(|_| self.status.may_run() && !lately);
+        used.or(self.memory_bytes).or(self.record.memory_bytes)
+    }
+
+    pub fn preemptible(self) -> bool {
+        self.rule.is_some_and(|rule| rule.preemptible)
+    }
+}
+
+impl Deref for Guest<'_> {
+    type Target = GuestSeen;
+
+    fn deref(&self) -> &GuestSeen {
+        self.seen
+    }
+}
+
+struct Windows<'a> {
+    open: Vec<Scheduled<'a>>,
+    next: Vec<Scheduled<'a>>,
+}
+
+impl<'a> Facts<'a> {
+    pub fn new(
+        policy: &'a Policy,
+        seen: &'a Observation,
+        ledger: &'a Ledger,
+        now: Timestamp,
+    ) -> Facts<'a> {
+        let backups = ledger.backups.runs(now);
+        let windows = |host: &'a HostName| {
+            let open = policy.scheduled(host, now, &backups).collect();
+            (host, Windows { open, next: policy.to_open(host, now, &backups).collect() })
+        };
+        let windows = policy.hosts().keys().map(windows).collect();
+        let matcher = policy.matcher();
+        let ruled = |(vmid, seen): (&Vmid, &'a GuestSeen)| {
+            let record = ledger.guest(*vmid);
+            // A name that PVE has forgotten comes from the ledger.
+            let traits = GuestTraits::of(*vmid, seen, || record.name.as_deref());
+            Guest { vmid: *vmid, seen, record, rule: matcher.rule(&traits) }
+        };
+        let guests = seen.guests.iter().filter(|(_, look)| !look.template).map(ruled).collect();
+        let leads = BTreeMap::new();
+        Facts { policy, seen, ledger, now, backups, leads, windows, guests }
+    }
+
+    /// The windows of `host` that are open now.
+    pub fn open(&self, host: &HostName) -> &[Scheduled<'a>] {
+        self.windows.get(host).map_or(&[], |windows| &windows.open)
+    }
+
+    /// The next window of each policy for this host.
+    pub fn next(&self, host: &HostName) -> &[Scheduled<'a>] {
+        self.windows.get(host).map_or(&[], |windows| &windows.next)
+    }
+
+    /// The window that opens first.
+    pub fn next_opening(&self, host: &HostName) -> Option<Scheduled<'a>> {
+        self.next(host).iter().min_by_key(|one| one.opening.opens).copied()
+    }
+
+    /// The `rest_when:` that pauses the schedule of `host` now.
+    pub fn rested(&self, host: &HostName) -> Option<(&'a Rule, &'a Condition, &'a Counting)> {
+        let (ledger, mut resting) = (self.ledger, self.policy.resting(host));
+        resting
+            .find_map(|(rule, rest)| Some((rule, &rest.is, ledger.conditions.counting(&rest.is)?)))
+    }
+
+    /// Whether `host` is being emptied or powered off.
+    pub fn leaves(&self, host: &HostName) -> bool {
+        self.ledger.emptying(host) || self.ledger.undertaking(&Move::Rest(host.clone())).is_some()
+    }
+
+    pub fn lead(&self, host: &HostName) -> Duration {
+        self.leads.get(host).copied().unwrap_or_default()
+    }
+
+    pub fn tier(&self, host: &HostName) -> Option<Tier> {
+        self.policy.host(host).map(|settings| settings.tier)
+    }
+
+    pub fn is_low(&self, host: &HostName) -> bool {
+        self.tier(host) == Some(Tier::Low)
+    }
+
+    /// Whether `host` is known to wake with its present settings.
+    pub fn proven(&self, host: &HostName) -> bool {
+        let proven = |it: &Host| self.ledger.host(host).proven(&it.wake_print(), it.wake.proven);
+        self.policy.host(host).is_some_and(proven)
+    }
+
+    /// What a host draws while it is on, if known.
+    pub fn watts(&self, host: &HostName) -> Option<f64> {
+        super::watts::while_on(self.policy.host(host)?, self.ledger.host(host))
+    }
+
+    pub fn guests(&self) -> impl Iterator<Item = Guest<'a>> {
+        self.guests.iter().copied()
+    }
+
+    pub fn guests_on(&self, host: &HostName) -> impl Iterator<Item = Guest<'a>> {
+        self.seen.guests_on(host).filter_map(|(vmid, _)| self.guest(*vmid))
+    }
+
+    /// The guests on `host` that run, or may.
+    pub fn running_on(&self, host: &HostName) -> impl Iterator<Item = Guest<'a>> {
+        self.guests_on(host).filter(|guest| guest.status.may_run())
+    }
+
+    /// Whether no guest runs on `host`.
+    pub fn empty(&self, host: &HostName) -> bool {
+        self.running_on(host).next().is_none()
+    }
+
+    pub fn guest(&self, vmid: Vmid) -> Option<Guest<'a>> {
+        let at = self.guests.binary_search_by_key(&vmid, |guest| guest.vmid).ok()?;
+        Some(self.guests[at])
+    }
+
+    pub fn memory(&self, guest: Guest<'_>) -> Option<u64> {
+        guest.memory(self.now)
+    }
+
+    /// What the preemptible guests on `host` use: bytes of memory, and thousandths of a core. The
+    /// host's own figures may count one before PVE shows it running.
+    pub fn preemptible_use(
+        &self,
+        host: &HostName,
+        counts: impl Fn(Guest<'a>) -> bool,
+    ) -> (u64, u64) {
+        // There may be thousands of guests, and this function is called for each host.
+        if !self.policy.guest_rules().iter().any(|rule| rule.preemptible) {
+            return (0, 0);
+        }
+        let starts =
+            |vmid: Vmid| self.ledger.undertaking(&Move::Place(vmid, host.clone())).is_some();
+        let batch = self.guests_on(host).filter(|guest| guest.preemptible() && counts(*guest));
+        let batch = batch.filter(|guest| guest.status.may_run() || starts(guest.vmid));
+        batch.fold((0, 0), |(bytes, cores), guest| {
+            let used = guest.cpu.map_or(0, |cpu| cpu.used_millicores);
+            (bytes + guest.used_bytes.or(guest.memory_bytes).unwrap_or(0), cores + used)
+        })
+    }
+
+    /// Whether the power button of this host is ignored.
+    pub fn enforced(&self, host: &HostName) -> bool {
+        self.policy.host(host).is_some_and(|settings| settings.enforce)
+    }
+
+    /// When it was shut down manually, if it has been off since.
+    pub fn shut_down_manually(&self, host: &HostName) -> Option<Timestamp> {
+        let off = self.ledger.host(host).off.filter(|off| off.is_manual())?;
+        (!self.enforced(host)).then_some(off.at)
+    }
+}

@@ -1,0 +1,114 @@
+//! Use of a host, if its policy has `idle:`: its processors, and the traffic of its guests.
+//!
+//! A host stays on while it or one of its guests is in use. Once it has been idle for long enough
+//! it sleeps early: its windows and leases end, except leases with an explicit end. The figures
+//! come from the observation that every turn makes anyway.
+//!
+//! **Does not know:** tasks, consoles, users in front of a screen.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::desired::{AnnouncedEnd, Work};
+use super::facts::{Facts, Guest};
+use super::lease::{ended, standing};
+use super::reason::{Brings, Reason, Source};
+use super::schedule::{self, paused};
+use spot_model::{Cpu, HostName, Tier};
+use crate::ledger::{Entry, Lease, PausedBy};
+use spot_policy::Idle;
+use spot_messages::{about, coded, reason};
+
+/// A host that has just come up is busy with its own start.
+const COMES_UP: Duration = Duration::from_secs(300);
+/// A guest whose network cards and disks carry this much is in use, whatever its processors do: a
+/// backup, a copy, a film. An idle one writes its logs.
+const IN_USE_BYTES_PER_SECOND: u64 = 1_000_000;
+
+/// Whether `host` is in use, if its policy defines that.
+pub(super) fn work(facts: &Facts<'_>, host: &HostName, before: Option<Work>) -> Option<Work> {
+    let idle = rule(facts, host)?;
+    // A drain loads the processors too, so the last result stands.
+    if facts.leaves(host) {
+        return before;
+    }
+    let up = facts.ledger.host(host).ready?;
+    let busy = facts.now >= up + COMES_UP && busy(facts, host, idle.below_percent);
+    match before {
+        _ if busy => Some(Work::Now),
+        Some(Work::Now) => Some(Work::Until(facts.now)),
+        Some(Work::Until(_)) | None => before,
+    }
+}
+
+/// The host stays on while it is in use, and until it counts as idle.
+pub(super) fn reason(facts: &Facts<'_>, host: &HostName, work: Option<Work>) -> Option<Reason> {
+    let (idle, work) = rule(facts, host).zip(work)?;
+    // `spot down` switches the host off even while it is in use.
+    let down = paused(facts, host).is_some_and(|paused| paused.asked())
+        || super::outage::suspends(facts, host);
+    let until = match work {
+        Work::Now => None,
+        Work::Until(idle_since) => Some(idle_since + idle.lasts),
+    };
+    let since = facts.ledger.host(host).came.unwrap_or(facts.now);
+    let reason = Reason { until, ..Reason::new(Source::Use, coded!(REASONS, "at_work"), since) };
+    (!down && until.is_none_or(|until| facts.now < until)).then_some(reason)
+}
+
+/// The leases and windows that end because their host is idle.
+pub fn over(facts: &Facts<'_>, before: &BTreeMap<HostName, AnnouncedEnd>) -> Vec<Entry> {
+    let hosts = facts.policy.hosts().keys();
+    hosts.flat_map(|host| over_on(facts, host, before.get(host))).collect()
+}
+
+fn over_on(facts: &Facts<'_>, host: &HostName, before: Option<&AnnouncedEnd>) -> Vec<Entry> {
+    let record = facts.ledger.host(host);
+    let aside = record.mark.is_some() || facts.seen.in_maintenance.contains(host);
+    let Some((idle, ready)) = rule(facts, host).zip(record.ready).filter(|_| !aside) else {
+        return Vec::new();
+    };
+    let idle_since = match work(facts, host, before.and_then(|before| before.work)) {
+        Some(Work::Now) => return Vec::new(),
+        Some(Work::Until(idle_since)) => Some(idle_since),
+        None => None,
+    };
+    // Use before the service started is unknown, so the idle time counts from then.
+    let since = idle_since.max(facts.ledger.started).max(Some(ready)).unwrap_or(ready);
+    let long = |from: Timestamp| from.max(since) + idle.lasts <= facts.now;
+    let ends = |lease: &Lease| lease.origin.open() && long(lease.since);
+    let leases: Vec<&Lease> = standing(facts, host).collect();
+    let why = reason!("over/idle", host, idle = about(idle.lasts));
+    let leases = ended(&leases, &ends).map(|lease| lease.ended(host, why.clone(), None));
+    let windows = schedule::reasons(facts, host);
+    let idle_in =
+        |one: &Reason| one.source == Source::Window && one.guests == Brings::All && long(one.since);
+    let pause = (!windows.is_empty() && windows.iter().all(idle_in))
+        .then(|| Entry::pause(host, PausedBy::Idleness, None, None));
+    leases.chain(pause).collect()
+}
+
+fn rule(facts: &Facts<'_>, host: &HostName) -> Option<Idle> {
+    let settings = facts.policy.host(host).filter(|settings| settings.tier != Tier::Low)?;
+    settings.idle.filter(|_| facts.seen.is_member(host) && !facts.seen.is_machine(host))
+}
+
+/// Whether the host or one of its guests uses at least this share of its own processors, or a guest
+/// carries much data. An unknown load of the host counts as use.
+fn busy(facts: &Facts<'_>, host: &HostName, percent: u32) -> bool {
+    let uses =
+        |cpu: Cpu| cpu.used_millicores * 100 >= u64::from(cpu.cores) * 1000 * u64::from(percent);
+    let own = facts.seen.hosts.get(host).and_then(|look| look.cpu);
+    // Preemptible guests do not keep a host on.
+    let batch = facts.preemptible_use(host, |_| true).1;
+    let own =
+        own.map(|cpu| Cpu { used_millicores: cpu.used_millicores.saturating_sub(batch), ..cpu });
+    let carries = |guest: Guest<'_>| {
+        let rate = guest.traffic.and_then(|traffic| traffic.bytes_per_second);
+        rate.is_some_and(|rate| rate >= IN_USE_BYTES_PER_SECOND)
+    };
+    let mut guests = facts.guests_on(host).filter(|guest| !guest.preemptible());
+    own.is_none_or(uses) || guests.any(|guest| guest.cpu.is_some_and(uses) || carries(guest))
+}

@@ -1,0 +1,72 @@
+//! Magic packets from other senders: which guest or host they are for.
+//!
+//! The network card of a sleeping host receives them itself. A guest that is off has no card, so
+//! `spot` listens for it and treats each packet as a lease. This applies only to guests and hosts
+//! whose policy has `knock: true`.
+//!
+//! **Does not know:** how packets are received.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use super::facts::{Facts, Guest};
+use spot_model::{HostName, Mac, Question, Tier, Vmid};
+use crate::ledger::Entry;
+
+/// The network cards of a guest may change, so they are read again after this time.
+const READ_AGAIN: Duration = Duration::from_secs(3600);
+
+/// The target of a packet.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Called {
+    Guest(Vmid),
+    Host(HostName),
+}
+
+/// Every address that is listened for.
+pub fn watched_macs(facts: &Facts<'_>) -> BTreeMap<Mac, Called> {
+    let sleeps = facts.policy.hosts().iter().filter(|(_, host)| host.tier != Tier::Low);
+    let hosts = sleeps.filter(|(_, host)| host.knock).flat_map(|(name, host)| {
+        host.macs.iter().map(move |mac| (*mac, Called::Host(name.clone())))
+    });
+    let guests = guests(facts).flat_map(|guest| {
+        let read = facts.seen.guest_facts(guest.vmid).map(|read| &read.macs);
+        let macs = read.unwrap_or(&guest.record.macs);
+        macs.iter().map(move |mac| (*mac, Called::Guest(guest.vmid)))
+    });
+    guests.chain(hosts).collect()
+}
+
+/// Guests whose configuration must be read to learn their network cards.
+pub fn unread(facts: &Facts<'_>) -> Vec<Vmid> {
+    let old =
+        |guest: &Vmid| facts.seen.age(&Question::Guest(*guest)).is_none_or(|it| it >= READ_AGAIN);
+    let there = guests(facts).filter(|guest| facts.seen.is_member(&guest.host));
+    there.map(|guest| guest.vmid).filter(old).collect()
+}
+
+/// Guests whose network cards are unknown: their hosts have not been on since `knock: true` was
+/// set.
+pub fn unknown<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = (Vmid, &'a HostName)> + 'a {
+    let unknown =
+        |guest: &Guest<'_>| guest.record.macs.is_empty() && !facts.seen.is_member(&guest.host);
+    guests(facts).filter(unknown).map(|guest| (guest.vmid, &guest.seen.host))
+}
+
+/// The network cards that were read. They are journaled, because PVE does not report them while the
+/// host is off.
+pub fn learned(facts: &Facts<'_>) -> Vec<Entry> {
+    let read = |guest: Guest<'_>| {
+        let (guest, read) = (guest.vmid, facts.seen.guest_facts(guest.vmid)?);
+        let news = !read.macs.is_empty() && facts.ledger.guest(guest).macs != read.macs;
+        news.then(|| Entry::GuestCards { guest, macs: read.macs.clone() })
+    };
+    guests(facts).filter_map(read).collect()
+}
+
+/// Guests that a packet may start, by their rule.
+fn guests<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Guest<'a>> {
+    let any = facts.policy.guest_rules().iter().any(|rule| rule.knock);
+    let all = any.then(|| facts.guests()).into_iter().flatten();
+    all.filter(|guest| guest.rule.is_some_and(|rule| rule.knock))
+}

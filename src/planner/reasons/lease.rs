@@ -1,0 +1,124 @@
+//! Leases: hosts that people or programs asked for, that were switched on manually, or on which a
+//! guest was started manually.
+//!
+//! **Does not know:** who may ask.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::door;
+use super::facts::{Facts, Guest};
+use super::outage;
+use super::reason::{Brings, Reason, Source};
+use spot_model::{HostName, Vmid};
+use crate::ledger::{Lease, LeaseOrigin, StopCause};
+use spot_policy::STAYS_AFTER_GUEST;
+use spot_messages::{about, coded};
+
+pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
+    let proving =
+        |asked: &Timestamp| Reason::new(Source::Proving, coded!(REASONS, "proving"), *asked);
+    let proving = facts.ledger.proving.get(host).map(proving);
+    counting(facts, host).map(|lease| reason(facts, lease)).chain(proving).collect()
+}
+
+/// The leases that keep `host` on. A suspended one goes on after the outage, until its own end.
+pub(crate) fn counting<'a>(
+    facts: &'a Facts<'_>,
+    host: &HostName,
+) -> impl Iterator<Item = &'a Lease> {
+    standing(facts, host).filter(|lease| outage::suspension(facts, host, lease).is_none())
+}
+
+/// The leases of `host` that are in force.
+pub fn standing<'a>(facts: &'a Facts<'_>, host: &HostName) -> impl Iterator<Item = &'a Lease> {
+    let stands = move |lease: &&Lease| !is_over(facts, lease) && !is_shut(facts, host, lease);
+    facts.ledger.host(host).leases.iter().filter(stands)
+}
+
+/// The same with the ends that count, which may be earlier than those granted.
+pub fn in_force(facts: &Facts<'_>, host: &HostName) -> Vec<Lease> {
+    standing(facts, host).map(|lease| Lease { until: end(facts, lease), ..lease.clone() }).collect()
+}
+
+/// The leases in force for `guest`, on any host.
+pub fn for_guest<'a>(facts: &'a Facts<'_>, guest: Vmid) -> impl Iterator<Item = &'a Lease> {
+    let all = facts.ledger.hosts.keys().flat_map(|host| standing(facts, host));
+    all.filter(move |lease| lease.guest == Some(guest))
+}
+
+/// One entry ends all leases of a holder for the same guest: the last of them, if all are `over`.
+pub(crate) fn ended<'a>(
+    leases: &[&'a Lease],
+    over: &dyn Fn(&Lease) -> bool,
+) -> impl Iterator<Item = &'a Lease> + use<'a> {
+    let mut ended: BTreeMap<_, _> = leases.iter().map(|it| ((&it.by, it.guest), *it)).collect();
+    for goes_on in leases.iter().filter(|lease| !over(lease)) {
+        ended.remove(&(&goes_on.by, goes_on.guest));
+    }
+    ended.into_values()
+}
+
+/// Whether its time is over, or that of its guest.
+pub(crate) fn is_over(facts: &Facts<'_>, lease: &Lease) -> bool {
+    end(facts, lease).is_some_and(|end| end <= facts.now)
+}
+
+/// Whether a manual shutdown of its host has ended it.
+pub(crate) fn is_shut(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> bool {
+    facts.shut_down_manually(host).is_some_and(|shut| lease.since <= shut)
+}
+
+fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
+    let by = &lease.by;
+    let because = lease.because.as_ref().map_or(String::new(), |it| format!(" ({it})"));
+    let said = match (lease.origin, lease.guest) {
+        (LeaseOrigin::Asked | LeaseOrigin::AskedOpen, Some(guest)) => {
+            coded!(REASONS, "lease_awake/guest", by, guest, because)
+        }
+        (LeaseOrigin::Asked | LeaseOrigin::AskedOpen, None) => {
+            coded!(REASONS, "lease_awake", by, because)
+        }
+        (LeaseOrigin::Knock, Some(guest)) => {
+            let idle = about(stays_after(facts, guest));
+            coded!(REASONS, "knock/guest", by, guest, called = because, idle)
+        }
+        (LeaseOrigin::Knock, None) => coded!(REASONS, "knock", by),
+        (LeaseOrigin::Start, Some(guest)) => coded!(REASONS, "guest_by_hand", guest),
+        (LeaseOrigin::Start, None) | (LeaseOrigin::Button, _) => coded!(REASONS, "by_hand"),
+        (LeaseOrigin::Found, _) => coded!(REASONS, "found_on"),
+        (LeaseOrigin::CameBack, _) => coded!(REASONS, "came_back"),
+        (LeaseOrigin::Door, _) => door::coded(facts, lease),
+    };
+    let source = if lease.origin.asked() { Source::Lease { by: by.clone() } } else { Source::Use };
+    let guests = match lease.guest {
+        Some(guest) => Brings::Only(guest),
+        None if lease.brings_guests() => Brings::All,
+        None => Brings::None,
+    };
+    Reason { until: end(facts, lease), guests, ..Reason::new(source, said, lease.since) }
+}
+
+/// How long the host of `guest` stays on for it after it was shut down.
+pub fn stays_after(facts: &Facts<'_>, guest: Vmid) -> Duration {
+    let rule = facts.guest(guest).and_then(|guest| guest.rule);
+    rule.map_or(STAYS_AFTER_GUEST, |rule| rule.idle)
+}
+
+/// A lease for a guest ends half an hour after the guest was shut down, or after the time in its
+/// rule.
+pub fn end(facts: &Facts<'_>, lease: &Lease) -> Option<Timestamp> {
+    if lease.origin == LeaseOrigin::Door {
+        return Some(door::end(facts, lease));
+    }
+    let Some(guest) = lease.guest else { return lease.until };
+    let record = facts.ledger.guest(guest);
+    let by_clock = record.stopped().filter(|(last, how)| {
+        let clocked = facts.guest(guest).is_some_and(Guest::clocked);
+        *how == StopCause::ByPolicy && last.at >= lease.since && clocked
+    });
+    let shut = record.shut_since(lease.since).or(by_clock.map(|(last, _)| last.at));
+    shut.map(|shut| shut + stays_after(facts, guest)).into_iter().chain(lease.until).min()
+}

@@ -1,0 +1,76 @@
+//! An outage: a `rest_when` holds on a UPS's signal, or overrides leases.
+//!
+//! Dear power only pauses schedules. In an outage doors, knocks and batch work wake nothing either,
+//! and a person is asked first.
+//!
+//! **Does not know:** how a host or a guest is stopped.
+
+use jiff::Timestamp;
+
+use super::facts::{Facts, Guest};
+use spot_model::{HostName, Observation};
+use crate::ledger::{Lease, LeaseOrigin, Leaving, Ledger};
+use spot_policy::{Condition, Policy, RestWhen, Rule};
+
+/// The gravest outage that holds for a host or a guest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Outage<'a> {
+    pub policy: &'a str,
+    pub condition: &'a Condition,
+    pub over_leases: bool,
+}
+
+/// The outage that holds for `host`, or for a guest that is to run there.
+pub fn of<'a>(facts: &Facts<'a>, host: &HostName, guest: Option<Guest<'_>>) -> Option<Outage<'a>> {
+    let outage = |(rule, rest): (&'a Rule, &'a RestWhen)| {
+        let reading = &facts.ledger.conditions.counting(&rest.is)?.reading;
+        let (policy, over_leases) = (rule.name.as_str(), rest.over_leases);
+        let outage = Outage { policy, condition: &rest.is, over_leases };
+        (over_leases || of_ups(facts.seen, &rest.is, reading)).then_some(outage)
+    };
+    let guests = guest.into_iter().flat_map(|guest| facts.policy.resting_guest(guest.traits()));
+    let all = facts.policy.resting(host).chain(guests);
+    all.filter_map(outage).max_by_key(|outage| outage.over_leases)
+}
+
+/// Whether the leases of `host` are suspended.
+pub fn suspends(facts: &Facts<'_>, host: &HostName) -> bool {
+    of(facts, host, None).is_some_and(|outage| outage.over_leases)
+}
+
+/// The outage that suspends one lease: that of its host, or of the guest that it asks for. A guest
+/// that was started manually goes on.
+pub fn suspension<'a>(facts: &Facts<'a>, host: &HostName, lease: &Lease) -> Option<Outage<'a>> {
+    let guest = lease.guest.filter(|_| lease.origin != LeaseOrigin::Start);
+    of(facts, host, guest.and_then(|it| facts.guest(it))).filter(|outage| outage.over_leases)
+}
+
+/// `battery` from a NUT server, `On Battery` from Home Assistant.
+pub(super) fn on_battery(reading: &str) -> bool {
+    reading.to_lowercase().contains("battery")
+}
+
+fn of_ups(seen: &Observation, condition: &Condition, reading: &str) -> bool {
+    on_battery(reading) || seen.signals.get(&condition.signal).is_some_and(|signal| signal.ups)
+}
+
+/// When the UPS's client shut `host` down, as long as that outage lasts.
+pub(super) fn shut_down(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
+    let off = facts.ledger.host(host).off.filter(|off| off.by == Leaving::OnBattery)?;
+    mains_fail(facts.policy, facts.ledger, facts.seen, host).then_some(off.at)
+}
+
+/// Whether the UPS of `host` reports an outage by its last reading, however short that may be.
+pub(crate) fn mains_fail(
+    policy: &Policy,
+    ledger: &Ledger,
+    seen: &Observation,
+    host: &HostName,
+) -> bool {
+    policy.resting(host).any(|(_, RestWhen { is, .. })| {
+        let last = seen.signals.get(&is.signal).and_then(|signal| signal.last.as_ref());
+        let counted = || ledger.conditions.counting(is).map(|verdict| &verdict.reading);
+        let reading = last.map(|(reading, _)| reading).or_else(counted);
+        reading.is_some_and(|it| is.holds(it) == Some(true) && of_ups(seen, is, it))
+    })
+}

@@ -1,0 +1,159 @@
+//! The schedule of a host: the windows of its policies, and what pauses them.
+//!
+//! **Does not know:** how a window is written.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::facts::{Facts, Guest};
+use super::reason::{Brings, Reason, Source};
+use spot_model::{HostName, Tier};
+use crate::ledger::{HALF_AN_HOUR, PausedBy};
+use spot_policy::calendar::Opening;
+use spot_policy::{Host, Rule, Scheduled};
+use spot_messages::coded;
+
+/// A host that was shut down manually stays off for at most this long.
+const LEFT_OFF: Duration = Duration::from_secs(12 * 3600);
+/// The assumed duration of a shutdown and of a boot until they have been measured.
+const STOP_TAKES: u64 = 120;
+const BOOT_TAKES: u64 = 180;
+
+/// A pause: the schedule of a host does not apply now.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Paused {
+    pub by: PausedBy,
+    pub until: Option<Timestamp>,
+}
+
+impl Paused {
+    /// By a person's command.
+    pub fn asked(&self) -> bool {
+        matches!(self.by, PausedBy::Command(_))
+    }
+}
+
+pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
+    let settings = facts.policy.host(host).filter(|settings| settings.tier != Tier::Low);
+    let follows = paused(facts, host).is_none() && facts.rested(host).is_none();
+    let Some(settings) = settings.filter(|_| follows) else { return Vec::new() };
+    let soon = facts.now + soon(facts, host, settings);
+    let coming = facts.next(host).iter().filter(|one| one.opening.opens <= soon);
+    let all = facts.open(host).iter().chain(coming);
+    let reasons = |one: &Scheduled<'_>| {
+        let guests =
+            if one.for_backups { serving(facts, host, one.policy) } else { vec![Brings::All] };
+        let window = window(facts, one.policy, one.opening);
+        guests.into_iter().map(move |guests| Reason { guests, ..window.clone() })
+    };
+    // A window whose `when:` holds already is prepared like any other.
+    let prepared = signalled(facts, host).filter_map(|(rule, _, (_, next))| {
+        Some(window(facts, &rule.name, next.filter(|next| next.opens <= soon)?))
+    });
+    all.flat_map(reasons).chain(prepared).collect()
+}
+
+fn window(facts: &Facts<'_>, policy: &str, opening: Opening) -> Reason {
+    let (source, said) = match opening.opens <= facts.now {
+        true => (Source::Window, coded!(REASONS, "window", policy)),
+        false => (Source::Ahead, coded!(REASONS, "ahead", policy)),
+    };
+    Reason {
+        until: opening.closes,
+        guests: Brings::All,
+        ..Reason::new(source, said, opening.opens)
+    }
+}
+
+/// The rules of `host` whose `when:` counts, since when, and their open and their next window.
+fn signalled<'a>(
+    facts: &'a Facts<'_>,
+    host: &HostName,
+) -> impl Iterator<Item = (&'a Rule, Timestamp, (Option<Opening>, Option<Opening>))> {
+    let rules = facts.policy.rules().iter().filter(move |rule| rule.hosts.contains(host));
+    rules.filter_map(move |rule| {
+        let verdict = facts.ledger.conditions.counting(rule.when.as_ref()?)?;
+        Some((rule, verdict.since, rule.open_at(facts.now)))
+    })
+}
+
+/// When the next windows of `host` open, by the present signals.
+pub fn openings<'a>(facts: &'a Facts<'_>, host: &'a HostName) -> impl Iterator<Item = Timestamp> {
+    let certain = facts.next(host).iter().map(|one| one.opening.opens);
+    let booked = facts.ledger.host(host).bookings.iter().map(|booked| booked.since);
+    certain
+        .chain(booked)
+        .chain(signalled(facts, host).filter_map(|(_, _, (_, next))| Some(next?.opens)))
+}
+
+/// When a signal last became a reason for `host`, if one is.
+fn counts_since(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
+    let since = |(rule, since, (open, _)): (&Rule, Timestamp, (Option<Opening>, _))| {
+        if rule.run.is_empty() { Some(since) } else { Some(since.max(open?.opens)) }
+    };
+    signalled(facts, host).filter_map(since).max()
+}
+
+/// The guests that provide the storage of a policy's backups.
+fn serving(facts: &Facts<'_>, host: &HostName, policy: &str) -> Vec<Brings> {
+    let mut jobs = facts.policy.backups(host).filter(|(name, _)| *name == policy);
+    let storage = jobs.next().map(|(_, jobs)| &jobs.storage);
+    let serves = |guest: &Guest<'_>| {
+        let served = guest.rule.and_then(|rule| rule.serves.as_ref());
+        served.is_some() && served == storage && super::timed::should_run(facts, *guest)
+    };
+    let here = facts.guests().filter(|guest| guest.preferred_hosts().contains(host));
+    let guests: Vec<Brings> = here.filter(serves).map(|one| Brings::Only(one.vmid)).collect();
+    if guests.is_empty() { vec![Brings::None] } else { guests }
+}
+
+/// A window that opens within this time counts from now. For a host that is on, a power-off is not
+/// worth it if it would be off for less than half an hour or its `min_off`.
+pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &Host) -> Duration {
+    let record = facts.ledger.host(host);
+    if !record.member {
+        return facts.lead(host);
+    }
+    let stop = record.shutdowns.iter().max().copied().unwrap_or(STOP_TAKES);
+    let boot = record.boot_seconds().unwrap_or(BOOT_TAKES);
+    let rest = Duration::from_secs(stop + boot) + settings.min_off;
+    rest.max(HALF_AN_HOUR).max(facts.lead(host))
+}
+
+/// Whether a person or a signal keeps `host` off. An idle host is woken for new work.
+pub fn kept_off(facts: &Facts<'_>, host: &HostName) -> bool {
+    let manually = |paused: Paused| paused.by != PausedBy::Idleness;
+    facts.rested(host).is_some() || paused(facts, host).is_some_and(manually)
+}
+
+/// Whether the schedule of a host is paused, by `spot down` or by a manual shutdown. Without an end
+/// of its own, the pause lasts until the next window opens; one that opens within half an hour
+/// counts as open already.
+pub fn paused(facts: &Facts<'_>, host: &HostName) -> Option<Paused> {
+    let pause = facts.ledger.host(host).pause.as_ref()?;
+    let manually = pause.is_manual();
+    // A shutdown by hand during another pause counts, too.
+    let shut = manually || facts.shut_down_manually(host).is_some_and(|at| at > pause.since);
+    let taken = facts.ledger.policy_taken();
+    // Windows of a newer policy that lie before it came into force never opened.
+    let after = (pause.since + HALF_AN_HOUR).max(taken.unwrap_or(pause.since));
+    let next = facts.policy.next_opening(host, after, &facts.backups);
+    let booked = facts.ledger.host(host).bookings.iter().map(|booked| booked.since);
+    // A lease that begins later is an exception to `spot down`, and ends only a manual pause.
+    let opens =
+        next.map(|(_, next)| next.opens).into_iter().chain(booked.filter(|_| manually)).min();
+    let opens = opens.and_then(|opens| opens.checked_sub(facts.lead(host)).ok());
+    let at_most = pause.since + LEFT_OFF;
+    let until = if manually {
+        Some(opens.map_or(at_most, |opens| opens.min(at_most)))
+    } else {
+        // A signal that becomes a reason ends a pause as a window does that opens.
+        let signalled = counts_since(facts, host).filter(|at| !shut && *at > pause.since);
+        // A host that is on only to help others has no next window.
+        let helps = facts.policy.helps(host).next().map(|_| at_most);
+        pause.until.or(signalled).or(opens).or(helps)
+    };
+    let holds = until.is_none_or(|until| facts.now < until) && !(manually && facts.enforced(host));
+    holds.then(|| Paused { by: if shut { PausedBy::Shutdown } else { pause.by.clone() }, until })
+}

@@ -1,0 +1,146 @@
+//! Signals: hosts that are on, or whose schedule is paused, because of a value from outside the
+//! cluster.
+//!
+//! A condition counts from the first reading that fulfils it until it has not been fulfilled for a
+//! quarter of an hour. So a value that flips keeps a host on and does not switch it on and off.
+//! Only a UPS on battery must first stay so for longer than its self-test takes. A signal that
+//! cannot be read changes nothing.
+//!
+//! **Does not know:** where a signal is read.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::blocked::{Blocked};
+use crate::blocked;
+use super::facts::Facts;
+use super::outage::on_battery;
+use super::reason::{Brings, Reason, Source};
+use super::schedule::kept_off;
+use spot_model::{HostName, SIGNAL_COUNTS_ON, Signal};
+use crate::ledger::{Counting, Entry};
+use spot_policy::{Condition, Rule};
+use spot_messages::{about, coded};
+
+/// A source may be restarted; after this long without a reading it is reported.
+const UNREAD_FOR: Duration = Duration::from_secs(300);
+/// A UPS that tests itself is on battery for up to a minute, and no host goes off because of that.
+const SELF_TEST: Duration = Duration::from_secs(90);
+
+pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
+    if kept_off(facts, host) {
+        return Vec::new();
+    }
+    let wanted = facts.policy.signalled(host, facts.now).filter_map(|one| {
+        let verdict = facts.ledger.conditions.counting(one.condition)?;
+        let (reading, ago, holds) = describe(facts, one.condition, verdict);
+        let (policy, signal, ago) = (&one.rule.name, &one.condition.signal, about(ago));
+        let said = match holds {
+            true => coded!(REASONS, "signal", signal, reading, ago, policy),
+            false => coded!(REASONS, "signal/was", signal, reading, ago, policy),
+        };
+        let reason = Reason::new(Source::Signal { holds }, said, verdict.since);
+        Some(Reason { until: one.closes, guests: Brings::All, ..reason })
+    });
+    wanted.collect()
+}
+
+/// Why the schedule of a host is paused by a signal, if it is.
+pub(super) fn rested(facts: &Facts<'_>, host: &HostName) -> Option<(&'static str, String)> {
+    let (Rule { name: policy, .. }, condition, verdict) = facts.rested(host)?;
+    let (reading, ago, holds) = describe(facts, condition, verdict);
+    let (signal, ago) = (&condition.signal, about(ago));
+    Some(if holds {
+        coded!(REASONS, "rested", signal, reading, ago, policy)
+    } else {
+        coded!(REASONS, "rested/was", signal, reading, ago, policy)
+    })
+}
+
+/// The value because of which a condition counts, how long ago that was read or ended, and whether
+/// it is still the present one.
+fn describe(
+    facts: &Facts<'_>,
+    condition: &Condition,
+    verdict: &Counting,
+) -> (String, Duration, bool) {
+    let signal = facts.seen.signals.get(&condition.signal);
+    let ago = |at: Timestamp| facts.now.duration_since(at).unsigned_abs();
+    let Some((last, at)) = signal.and_then(|signal| signal.last.as_ref()) else {
+        return (verdict.reading.clone(), ago(verdict.since), true);
+    };
+    if condition.holds(last) != Some(false) {
+        return (last.clone(), ago(*at), true);
+    }
+    match signal.and_then(|signal| held(condition, signal)) {
+        Some((reading, until)) => (reading.clone(), ago(until), false),
+        None => (verdict.reading.clone(), ago(verdict.since), false),
+    }
+}
+
+/// The last of the earlier values that fulfilled a condition, and until when.
+fn held<'a>(condition: &Condition, signal: &'a Signal) -> Option<(&'a String, Timestamp)> {
+    let known = signal.before.iter().filter(|(value, _)| !value.is_empty());
+    let held = known.filter(|(value, _)| condition.holds(value) == Some(true));
+    held.map(|(value, until)| (value, *until)).max_by_key(|(_, until)| *until)
+}
+
+/// Conditions that begin or cease to count now.
+pub fn turned(facts: &Facts<'_>) -> Vec<Entry> {
+    let turned = turning(facts).into_iter().filter(|(at, _)| *at <= facts.now);
+    turned.map(|(_, entry)| entry).collect()
+}
+
+/// Conditions whose last reading differs from what counts, and when they turn if it stays so.
+pub fn turning(facts: &Facts<'_>) -> Vec<(Timestamp, Entry)> {
+    let conditions: BTreeSet<&Condition> = facts.policy.conditions().collect();
+    let turning = |condition: &Condition| {
+        let signal = facts.seen.signals.get(&condition.signal)?;
+        let (reading, _) = signal.last.as_ref()?;
+        let holds = condition.holds(reading)?;
+        let waits = match (holds, condition.lasts) {
+            (true, Some(lasts)) => lasts,
+            (true, None) if on_battery(reading) => SELF_TEST,
+            (true, None) => Duration::ZERO,
+            (false, _) => SIGNAL_COUNTS_ON,
+        };
+        let other = |value: &str| value.is_empty() || condition.holds(value) != Some(holds);
+        let others = signal.before.iter().filter(|(value, _)| other(value));
+        let since = others.map(|(_, until)| *until).max();
+        let entry = Entry::SignalTurned {
+            condition: condition.to_string(),
+            counts: holds,
+            reading: reading.clone(),
+        };
+        let turns = holds != facts.ledger.conditions.counting(condition).is_some();
+        // A value that cannot be read any more stops nothing that runs.
+        (turns && !(holds && signal.fault.is_some()))
+            .then(|| (since.map_or(facts.now, |since| since + waits), entry))
+    };
+    conditions.into_iter().filter_map(turning).collect()
+}
+
+/// Conditions that do not count yet. A reading that fulfils one of them triggers a turn at once.
+pub fn awaited(facts: &Facts<'_>) -> BTreeSet<Condition> {
+    let idle = |one: &&Condition| facts.ledger.conditions.counting(one).is_none();
+    facts.policy.conditions().filter(idle).cloned().collect()
+}
+
+/// Signals in the policies of a host that cannot be read, or whose value cannot be compared.
+pub fn unread(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
+    let rules = facts.policy.rules().iter().filter(|rule| rule.hosts.contains(host));
+    let unread = |condition: &Condition| {
+        let signal = facts.seen.signals.get(&condition.signal)?;
+        let signalled = &condition.signal;
+        if let Some((why, since)) = &signal.fault {
+            let long = *since + UNREAD_FOR <= facts.now;
+            return long.then(|| blocked!("signal_unread", host, signal = signalled, why));
+        }
+        let (reading, _) = signal.last.as_ref()?;
+        let odd = condition.holds(reading).is_none();
+        odd.then(|| blocked!("signal_unread/odd", host, signal = signalled, reading, condition))
+    };
+    rules.flat_map(Rule::conditions).filter_map(unread).collect()
+}

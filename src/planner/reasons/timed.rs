@@ -1,0 +1,86 @@
+//! Guests that a policy stops and starts itself: by the clock (`run:` of their rule), or while a
+//! `rest_when` holds for them.
+//!
+//! What a person starts meanwhile goes on: until the next window ends, or through the outage.
+//!
+//! **Does not know:** how and where a guest is started or stopped.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::facts::{Facts, Guest};
+use super::lease::for_guest;
+use spot_model::HostName;
+use crate::ledger::LeaseOrigin;
+use spot_messages::reason;
+
+/// A guest that is first seen this soon after a policy came into force ran before it.
+const RAN_BEFORE: Duration = Duration::from_mins(2);
+
+/// Why a guest is to be down now, if it is.
+pub fn down(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
+    rested(facts, guest).or_else(|| closed(facts, guest))
+}
+
+/// Whether a stopped guest is to be started: it ran until its host went down or `spot` stopped it,
+/// or a window of its own has opened since it stopped.
+pub fn should_run(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    let opened = || {
+        let open = guest.rule.filter(|_| guest.clocked())?.window_at(facts.now).0?;
+        let last = guest.record.last.as_ref();
+        last.is_none_or(|last| last.at < open.opens).then_some(())
+    };
+
+    (guest.record.should_run() || opened().is_some() && guest.record.runs().is_none())
+        && down(facts, guest).is_none()
+}
+
+/// The memory of the guests on `host` that wait to be started in their windows.
+pub fn waiting_bytes(facts: &Facts<'_>, host: &HostName) -> u64 {
+    if facts.policy.guest_rules().iter().all(|rule| rule.run.is_empty()) {
+        return 0;
+    }
+    let guests = facts.guests_on(host).filter(|guest| guest.awaits_window());
+    guests.filter(|guest| should_run(facts, *guest)).filter_map(|guest| facts.memory(guest)).sum()
+}
+
+/// When the windows of guests next open or close.
+pub fn edges<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Timestamp> + 'a {
+    let rules = facts.policy.guest_rules().iter().filter(|rule| !rule.run.is_empty());
+    rules.filter_map(|rule| {
+        let (open, next) = rule.window_at(facts.now);
+        open.and_then(|open| open.closes).or(next.map(|next| next.opens))
+    })
+}
+
+fn rested(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
+    facts.policy.resting_guest(guest.traits()).find_map(|(rule, rest)| {
+        let since = facts.ledger.conditions.counting(&rest.is)?.since;
+        let started = guest.record.runs().filter(|_| guest.record.started_manually);
+        let exempt = started.is_some_and(|last| last.at >= since)
+            || !rest.over_leases && asked(facts, guest);
+        (!exempt).then(|| reason!("timed/rested", policy = rule.name, condition = rest.is))
+    })
+}
+
+fn closed(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
+    let rule =
+        guest.rule.filter(|rule| guest.clocked() && rule.window_at(facts.now).0.is_none())?;
+    let taken = facts.ledger.policy_taken().map(|taken| taken + RAN_BEFORE);
+    let theirs = |at: &Timestamp| guest.record.started_manually || Some(*at) < taken;
+    let started = guest.record.runs().map(|last| last.at).filter(theirs);
+    let goes_on = started.is_some_and(|started| {
+        let (open, next) = rule.window_at(started);
+        open.or(next).and_then(|window| window.closes).is_none_or(|closes| facts.now < closes)
+    });
+    // It has just started, and it is not known yet by whom.
+    let runs = guest.status.may_run() && facts.seen.is_member(&guest.host);
+    let unknown = runs && guest.record.runs().is_none();
+    (!goes_on && !unknown && !asked(facts, guest)).then(|| reason!("timed/closed"))
+}
+
+/// Whether a lease for the guest stands: of a person, a magic packet or a door.
+fn asked(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    for_guest(facts, guest.vmid).any(|lease| lease.origin != LeaseOrigin::Start)
+}

@@ -1,0 +1,522 @@
+//! The status published after each turn, which the command line, the web page and the metrics show.
+//!
+//! All of them read one document, so they show the same sentences. Its JSON is a stable interface
+//! for scripts: `version` is 1, instants are RFC 3339 in UTC, durations are whole seconds, and
+//! unknown values are `null`, never 0. Fields may be added, never renamed.
+//!
+//! **Does not know:** how it is displayed, or how a plan is made.
+
+mod agenda;
+mod commands;
+mod doors;
+mod effect;
+mod energy;
+mod guests;
+mod hosts;
+mod local;
+mod night;
+pub mod past;
+mod plain;
+mod savings;
+mod tally;
+mod under_way;
+mod usage;
+mod votes;
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use spot_model::{BackupRun, HostName, Moment, Observation, Vmid};
+use spot_model::{Here, Mode};
+use crate::ledger::Ledger;
+use crate::plan::Plan;
+use spot_policy::Policy;
+pub use spot_policy::preview::NOTHING;
+use crate::reasons::{Blocked, ReasonText};
+use spot_model::request::Move;
+use spot_model::undertaking::UndertakingId;
+pub use spot_messages::ModeCode;
+use spot_messages::{BlockCode, ReasonCode, Text, codes, ends_by, text};
+pub use spot_messages::{EntryKind, Purpose, PurposeCode, StageCode, StateCode, about};
+
+pub use agenda::{Agenda, QuietShown, WindowShown};
+pub use commands::{CommandShown, CommandState, CommandWant};
+use doors::doors;
+pub use doors::{DoorShown, DoorState};
+pub use effect::{Effect, GuestEffect, OutcomeCode};
+pub use energy::{EnergyShown, MonthShown};
+use guests::guests;
+pub use guests::{
+    ForecastShown, GuestAskedShown, GuestRuleShown, GuestShown, OtherwiseCode, PutAwayShown,
+    RunCode,
+};
+use hosts::View;
+pub use hosts::{AheadShown, HostShown, LeaseShown, WakeShown};
+pub use local::{GuestNames, Local, guest_names, with_names};
+pub use night::CarrierShown;
+pub use past::Past;
+pub use plain::{needs_escape, plain};
+pub use savings::{Price, Savings, Spared, Thousandths};
+pub use tally::{Powered, Spread, Tally};
+use under_way::undertakings;
+pub use under_way::{CarriedShown, UndertakingShown};
+pub use usage::{Drawing, Usage, drawing};
+pub use votes::{EvidenceCode, Votes};
+use votes::{evidence_word, votes, weaker};
+
+/// The version of every document in this module.
+pub const VERSION: u32 = 1;
+
+codes! {
+    /// Where `spot` runs; `Other` is a host's name or `guest 105`.
+    HereCode { Outside "outside" }
+}
+
+codes! {
+    /// The subject of a journal entry; `Other` is a host's name or `guest 201`.
+    Who { Spot "spot" }
+}
+
+/// The state after a turn.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Status {
+    pub version: u32,
+    pub cluster: Option<String>,
+    pub at: Timestamp,
+    pub mode: ModeCode,
+    pub policy: PolicyShown,
+    pub quorate: Option<bool>,
+    pub votes: Votes,
+    /// How the safety check counts votes.
+    pub evidence: Option<EvidenceCode>,
+    /// The weakness of this evidence; null with `runtime`.
+    #[serde(default)]
+    pub evidence_weaker: Option<String>,
+    /// Null if unknown.
+    pub here: Option<HereCode>,
+    pub hosts: Vec<HostShown>,
+    /// Guests that run, and those that `spot` stopped or was asked to start; all others are left
+    /// out.
+    #[serde(default)]
+    pub guests: Vec<GuestShown>,
+    /// Doors of `spot.yaml`; absent where there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub doors: Vec<DoorShown>,
+    /// Leases that begin later; absent where there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub booked: Vec<WindowShown>,
+    pub undertakings: Vec<UndertakingShown>,
+    /// What people and programs asked for: commands that still count, and those that ended in the
+    /// last ten minutes. Null until the service has made its first plan.
+    #[serde(default)]
+    pub commands: Option<Vec<CommandShown>>,
+    pub holds: Vec<HoldShown>,
+    /// Guests that cannot migrate when a window opens or closes, and what will happen to them.
+    #[serde(default)]
+    pub forecasts: Vec<ForecastShown>,
+    /// The hosts that stay on for guests when all windows and leases have ended.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub night: Vec<CarrierShown>,
+    /// What all hosts together have saved by being off.
+    #[serde(default)]
+    pub savings: Savings,
+    /// What the hosts have used, by month; absent if no host has `watts`.
+    #[serde(default, skip_serializing_if = "EnergyShown::is_empty")]
+    pub energy: EnergyShown,
+    /// What could not be observed, one sentence each.
+    pub gaps: Vec<String>,
+    /// Why the running service does not act (its disk is full, …).
+    pub trouble: Option<Trouble>,
+}
+
+/// A fault of the service itself, and its remedy.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Trouble {
+    pub sentence: String,
+    pub remedy: String,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PolicyShown {
+    pub commit: Option<String>,
+    /// Seconds since it came into force, if that was after the service started.
+    pub age: Option<u64>,
+    /// Why a newer one was refused.
+    pub refused: Option<String>,
+    /// The author of its commit; null for a folder.
+    #[serde(default)]
+    pub author: Option<String>,
+    #[serde(default)]
+    pub subject: Option<String>,
+    #[serde(default)]
+    pub committed: Option<Timestamp>,
+    /// Since when it has been in force, including earlier runs of the service.
+    #[serde(default)]
+    pub taken: Option<Timestamp>,
+    /// What it changed when it came into force, one sentence each.
+    #[serde(default)]
+    pub changes: Vec<String>,
+    /// When its repository was last reached since the service started; null for a folder.
+    #[serde(default)]
+    pub reached: Option<Timestamp>,
+    /// Why its repository cannot be reached now.
+    #[serde(default)]
+    pub unreached: Option<String>,
+}
+
+impl PolicyShown {
+    /// The policy in force, as the journal recorded it.
+    pub fn remembered(ledger: &Ledger) -> PolicyShown {
+        let record = ledger.policy_record.as_ref();
+        PolicyShown {
+            commit: ledger.policy.clone(),
+            age: None,
+            refused: ledger.policy_refused.clone(),
+            author: record.and_then(|record| record.author.clone()),
+            subject: record.and_then(|record| record.subject.clone()),
+            committed: record.and_then(|record| record.committed),
+            taken: record.map(|record| record.taken),
+            changes: record.map(|record| record.changes.clone()).unwrap_or_default(),
+            reached: None,
+            unreached: None,
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReasonShown {
+    pub code: ReasonCode,
+    pub sentence: String,
+    #[serde(default)]
+    pub since: Option<Timestamp>,
+    pub until: Option<Timestamp>,
+    /// What ends it, mostly a command.
+    #[serde(default)]
+    pub remedy: Text,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HoldShown {
+    pub code: BlockCode,
+    pub host: Option<HostName>,
+    pub guest: Option<Vmid>,
+    pub sentence: String,
+    pub remedy: Text,
+    pub until: Option<Timestamp>,
+}
+
+/// `spot plan`: the moves of the last turn, and what blocks the others.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PlanShown {
+    pub version: u32,
+    pub cluster: Option<String>,
+    pub at: Timestamp,
+    pub mode: ModeCode,
+    pub moves: Vec<MoveShown>,
+    /// Wakes planned for the next windows.
+    pub ahead: Vec<AheadShown>,
+    pub holds: Vec<HoldShown>,
+    #[serde(default)]
+    pub forecasts: Vec<ForecastShown>,
+    /// The hosts that stay on for guests when all windows and leases have ended.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub night: Vec<CarrierShown>,
+    pub revisit_at: Option<Timestamp>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MoveShown {
+    pub purpose: Purpose,
+    pub host: HostName,
+    pub because: String,
+    /// The next requests, one sentence each; empty while requests are in progress.
+    pub requests: Vec<String>,
+}
+
+/// `spot why HOST`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Why {
+    pub version: u32,
+    pub cluster: Option<String>,
+    pub at: Timestamp,
+    pub mode: ModeCode,
+    pub host: HostShown,
+    /// What is in progress for it.
+    pub undertakings: Vec<UndertakingShown>,
+    /// What is blocked in the whole cluster, which affects this host too.
+    pub holds: Vec<HoldShown>,
+    /// What would change its state, one sentence each.
+    pub changes: Vec<Text>,
+    /// The next window for it; `null` if there is none or no policy is known.
+    #[serde(default)]
+    pub next_window: Option<WindowShown>,
+    /// Set if it stays on for guests when all windows and leases have ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub night: Option<CarrierShown>,
+}
+
+/// The service's own state, which observation, ledger and plan do not contain.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ServiceState {
+    pub cluster: String,
+    pub mode: Mode,
+    pub here: Here,
+    pub policy: PolicyShown,
+    pub price: Option<Price>,
+    pub trouble: Option<Trouble>,
+}
+
+impl Status {
+    /// The status after a turn. `plan` already contains the requests that the safety check refused.
+    pub fn of(
+        policy: Option<&Policy>,
+        seen: &Observation,
+        ledger: &Ledger,
+        plan: &Plan,
+        service_state: &ServiceState,
+    ) -> Status {
+        let names: BTreeSet<&HostName> = seen
+            .hosts
+            .keys()
+            .chain(plan.desired.keys())
+            .chain(policy.into_iter().flat_map(|policy| policy.hosts().keys()))
+            .collect();
+        let price = service_state.price.as_ref();
+        let view = View { policy, seen, ledger, plan, price };
+        let mut hosts: Vec<HostShown> = names.into_iter().map(|name| view.host(name)).collect();
+        hosts.sort_by(|a, b| {
+            (a.tier.is_none(), a.tier, &a.name).cmp(&(b.tier.is_none(), b.tier, &b.name))
+        });
+        let savings = Savings::together(hosts.iter().map(|host| &host.savings));
+        Status {
+            version: VERSION,
+            cluster: seen.cluster.clone().or_else(|| Some(service_state.cluster.clone())),
+            at: seen.at.civil,
+            mode: mode_word(service_state.mode),
+            policy: service_state.policy.clone(),
+            quorate: seen.quorate,
+            votes: votes(seen, ledger),
+            evidence: policy.map(|policy| evidence_word(policy.quorum().evidence)),
+            evidence_weaker: policy.and_then(|policy| weaker(policy.quorum().evidence)),
+            here: here_word(&service_state.here),
+            hosts,
+            guests: guests(policy, seen, (ledger, plan)),
+            doors: doors(seen, ledger, plan),
+            booked: booked(ledger),
+            undertakings: undertakings(ledger, seen),
+            commands: None,
+            holds: plan.blocked.iter().map(HoldShown::from).collect(),
+            forecasts: plan.forecasts.iter().map(ForecastShown::from).collect(),
+            night: plan.pool.night.iter().map(CarrierShown::from).collect(),
+            savings,
+            energy: EnergyShown::of(ledger, None, price.map(|price| price.currency.clone())),
+            gaps: seen.gaps.iter().map(ToString::to_string).collect(),
+            trouble: service_state.trouble.clone(),
+        }
+    }
+
+    /// Energy and money as a table, for the newest month and so many `before` it.
+    pub fn energy_rows(&self, before: usize) -> Vec<[String; 5]> {
+        let host = |name: &HostName| self.hosts.iter().find(|host| host.name == *name);
+        self.energy.rows(|name| host(name).map(|host| &host.usage), before)
+    }
+
+    /// The details of one host; `None` if it is unknown.
+    pub fn why(&self, host: &HostName) -> Option<Why> {
+        let shown = self.hosts.iter().find(|shown| shown.name == *host)?;
+        let about = |undertaking: &&UndertakingShown| undertaking.host == *host;
+        let everywhere = |hold: &&HoldShown| hold.host.is_none() && hold.guest.is_none();
+        let released = shown.holds.iter().map(|hold| hold.remedy.clone());
+        Some(Why {
+            version: VERSION,
+            cluster: self.cluster.clone(),
+            at: self.at,
+            mode: self.mode.clone(),
+            host: shown.clone(),
+            undertakings: self.undertakings.iter().filter(about).cloned().collect(),
+            holds: self.holds.iter().filter(everywhere).cloned().collect(),
+            changes: released.chain(shown.ends()).collect(),
+            next_window: None,
+            night: self.night.iter().find(|one| one.host == *host).cloned(),
+        })
+    }
+}
+
+impl PlanShown {
+    pub fn of(plan: &Plan, status: &Status) -> PlanShown {
+        let moves = plan.moves.iter().map(|planned| MoveShown {
+            purpose: Purpose(planned.purpose.to_string()),
+            host: planned.purpose.host().clone(),
+            because: planned.because.clone(),
+            requests: planned.requests.iter().map(ToString::to_string).collect(),
+        });
+        PlanShown {
+            version: VERSION,
+            cluster: status.cluster.clone(),
+            at: status.at,
+            mode: status.mode.clone(),
+            moves: moves.collect(),
+            ahead: status.hosts.iter().filter_map(|host| host.ahead.clone()).collect(),
+            holds: status.holds.clone(),
+            forecasts: status.forecasts.clone(),
+            night: status.night.clone(),
+            revisit_at: plan.revisit_at,
+        }
+    }
+}
+
+impl ReasonShown {
+    fn of(host: &HostName, ReasonText { code, sentence, since, until }: ReasonText) -> ReasonShown {
+        ReasonShown { remedy: ends_by(&code, host), code, sentence, since, until }
+    }
+
+    /// Whether it speaks for the host being off.
+    pub fn keeps_off(&self) -> bool {
+        self.code.keeps_off()
+    }
+
+    /// When it ends by itself, and what ends it sooner.
+    fn end(&self) -> Option<Text> {
+        let (why, remedy) = (&self.sentence, &self.remedy);
+        match (self.until, remedy.is_empty()) {
+            (Some(until), true) => Some(text!(COMMANDS, "ends/at", until, why)),
+            (Some(until), false) => Some(text!(COMMANDS, "ends/sooner", until, why, remedy)),
+            (None, false) => Some(text!(COMMANDS, "ends", why, remedy)),
+            (None, true) => None,
+        }
+    }
+}
+
+impl From<&Blocked> for HoldShown {
+    fn from(blocked: &Blocked) -> HoldShown {
+        HoldShown {
+            code: blocked.code.clone(),
+            host: blocked.host.clone(),
+            guest: blocked.guest,
+            sentence: blocked.sentence.clone(),
+            remedy: blocked.remedy.clone(),
+            until: blocked.until,
+        }
+    }
+}
+
+/// The leases that begin later, the first one first.
+pub fn booked(ledger: &Ledger) -> Vec<WindowShown> {
+    let hosts = ledger.hosts.iter();
+    let all =
+        hosts.flat_map(|(host, it)| it.bookings.iter().map(|one| WindowShown::booked(host, one)));
+    let mut all: Vec<WindowShown> = all.collect();
+    all.sort_by_key(|one| one.opens);
+    all
+}
+
+pub fn mode_word(mode: Mode) -> ModeCode {
+    match mode {
+        Mode::DryRun => ModeCode::DryRun,
+        Mode::Act => ModeCode::Act,
+    }
+}
+
+pub fn here_word(here: &Here) -> Option<HereCode> {
+    match here {
+        Here::Host(host) => Some(host.as_str().into()),
+        Here::Guest(guest) => Some(format!("guest {guest}").into()),
+        Here::Outside => Some(HereCode::Outside),
+        Here::Unknown => None,
+    }
+}
+
+/// The state before the first observation.
+impl ServiceState {
+    pub fn new(cluster: &str, mode: Mode, here: Here) -> ServiceState {
+        let policy = PolicyShown::default();
+        ServiceState { cluster: cluster.into(), mode, here, policy, price: None, trouble: None }
+    }
+
+    pub fn blank_status(&self, at: Moment) -> Status {
+        let plan = Plan::default();
+        Status::of(None, &Observation::blank(at), &Ledger::default(), &plan, self)
+    }
+}
+
+/// Everything published after a turn.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Picture {
+    pub status: Status,
+    pub plan: PlanShown,
+    /// The policy in force and PVE's backup runs, for the agenda.
+    pub policy: Option<std::sync::Arc<Policy>>,
+    pub backups: Vec<BackupRun>,
+    /// Counts since the service started.
+    pub tally: Tally,
+}
+
+impl Picture {
+    /// Before the first plan.
+    pub fn unplanned(status: Status) -> Picture {
+        let plan = PlanShown::of(&Plan::default(), &status);
+        Picture { status, plan, policy: None, backups: Vec::new(), tally: Tally::default() }
+    }
+
+    /// The details of one host, including its next window; `None` if it is unknown.
+    pub fn why(&self, host: &HostName) -> Option<Why> {
+        let policy = self.policy.as_deref();
+        let next = policy
+            .and_then(|policy| WindowShown::next(policy, host, self.status.at, &self.backups));
+        let booked = self.status.booked.iter().find(|one| one.host == *host).cloned();
+        let next = next.into_iter().chain(booked).min_by_key(|one| one.opens);
+        Some(Why { next_window: next, ..self.status.why(host)? })
+    }
+}
+
+/// One journal entry as it is shown and streamed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EntryShown {
+    pub seq: u64,
+    pub at: Timestamp,
+    pub who: Who,
+    pub kind: EntryKind,
+    pub sentence: String,
+    pub host: Option<HostName>,
+    pub guest: Option<Vmid>,
+    /// The host that its guest has left, and the one it has reached.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub moved: Option<[HostName; 2]>,
+    /// The undertaking that it belongs to.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub undertaking: Option<UndertakingId>,
+    /// The move that begins with it. Like `packets`, it is known only in the service's process.
+    #[serde(skip)]
+    pub begins: Option<Move>,
+    /// It is a round of wake-up packets, or the answer to one.
+    #[serde(skip)]
+    pub packets: bool,
+}
+
+impl EntryShown {
+    /// One line: the sentence, preceded by its subject if the sentence does not name it.
+    pub fn describe(&self) -> String {
+        let EntryShown { who, sentence, .. } = self;
+        let named = *who == Who::Spot || sentence.contains(who.as_str());
+        if named { sentence.clone() } else { format!("{who}: {sentence}") }
+    }
+}
+
+/// `spot history`, oldest entry first.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct History {
+    pub version: u32,
+    pub cluster: Option<String>,
+    pub entries: Vec<EntryShown>,
+}
+
+#[cfg(any(test, feature = "test-support"))]
+impl Status {
+    /// Of an armed service outside the cluster `home`, before its first observation.
+    pub fn blank(civil: Timestamp) -> Status {
+        let at = Moment { civil, monotonic: std::time::Duration::ZERO };
+        ServiceState::new("home", Mode::Act, Here::Outside).blank_status(at)
+    }
+}

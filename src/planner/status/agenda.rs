@@ -1,0 +1,466 @@
+//! The coming windows, as the command line and the web page show them.
+//!
+//! Windows appear as the owner wrote them: quiet hours delay a wake but remove no window. Their
+//! times are never clipped to the requested period. Windows of one host and policy that overlap or
+//! touch are shown as one.
+//!
+//! **Does not know:** the state of the cluster.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use super::{CarrierShown, DoorShown, VERSION};
+use spot_model::{BackupRun, HostName, Hours, Tier};
+use crate::ledger::Lease;
+use spot_policy::calendar::Opening;
+use spot_policy::preview::guests_matching;
+use spot_policy::{ForBackups, GuestRule, Host, Policy, Rule, stretches};
+use spot_messages::{about, reason};
+
+/// The longest agenda in days, which is also how far windows are computed.
+const DAYS: u32 = 400;
+/// The longest list; a longer one would fill the memory of a small host.
+const WINDOWS: usize = 100_000;
+
+/// `spot agenda`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Agenda {
+    pub version: u32,
+    pub cluster: Option<String>,
+    pub at: Timestamp,
+    pub days: u32,
+    pub windows: Vec<WindowShown>,
+    /// How long the backups took for which windows without an end open; left out if unknown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backup_seconds: Option<u64>,
+    /// Hosts and guests that start on request.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub doors: Vec<DoorShown>,
+    /// Where the list ends early because it has reached its maximum length; it contains every
+    /// window that opens before that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cut_at: Option<Timestamp>,
+    /// What wakes hosts outside their windows, or powers them off before the end.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub on_demand: Vec<OnDemandShown>,
+    /// The hosts that stay on for guests when all windows and leases have ended.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub night: Vec<CarrierShown>,
+}
+
+/// One such rule for one host.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OnDemandShown {
+    pub host: HostName,
+    pub sentence: String,
+}
+
+impl OnDemandShown {
+    fn all(policy: &Policy) -> Vec<OnDemandShown> {
+        let of_host = |(name, host): (&HostName, &Host)| {
+            let knock = host.knock.then(|| reason!("demand/knock"));
+            let first = |rule: &&GuestRule| rule.knock && rule.prefer.first() == Some(name);
+            let guests =
+                policy.guest_rules().iter().filter(first).map(|rule| {
+                    reason!("demand/knock_guest", guests = guests_matching(&rule.matches))
+                });
+            let idle = host.idle.map(|idle| {
+                let (below, lasts) = (idle.below_percent, about(idle.lasts));
+                reason!("demand/idle", below, lasts)
+            });
+            let signals = policy.rules().iter().filter(|rule| rule.hosts.contains(name));
+            let signals = signals.flat_map(|rule| {
+                let policy = &rule.name;
+                let when = rule.when.iter().map(move |condition| match rule.run.as_slice() {
+                    [] => reason!("demand/signal", policy, condition),
+                    _ => reason!("demand/signal_window", policy, condition),
+                });
+                let rests = rule.rest_when.iter();
+                let rests = rests.map(|rest| match rest.over_leases {
+                    true => reason!("demand/suspends", policy, condition = rest.is),
+                    false => reason!("demand/rests", policy, condition = rest.is),
+                });
+                when.chain(rests).collect::<Vec<_>>()
+            });
+            let batch = policy.guest_rules().iter().filter(|rule| rule.preemptible);
+            let batch = batch
+                .filter(|rule| rule.prefer.contains(name))
+                .map(|rule| reason!("demand/preemptible", guests = guests_matching(&rule.matches)));
+            let pressure = policy.helps(name).map(|full| {
+                let hosts: Vec<&str> = full.hosts.iter().map(HostName::as_str).collect();
+                reason!("demand/pressure", hosts = hosts.join(" and "), limits = full.limits())
+            });
+            let others = batch.chain(pressure).chain(idle).chain(signals);
+            let sentences = knock.into_iter().chain(guests).chain(others);
+            let shown = |sentence| OnDemandShown { host: name.clone(), sentence };
+            sentences.map(shown).collect::<Vec<_>>()
+        };
+        let sleeps = policy.hosts().iter().filter(|(_, host)| host.tier != Tier::Low);
+        sleeps.flat_map(of_host).collect()
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WindowShown {
+    pub host: HostName,
+    pub policy: String,
+    pub opens: Timestamp,
+    /// `null` if unknown.
+    pub closes: Option<Timestamp>,
+    /// For a policy with `cheapest:`: the mean price of these hours, or that they may still move.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cheapest: Option<String>,
+}
+
+/// How long a backup is assumed to take until one has been observed.
+const AN_HOUR: Duration = Duration::from_secs(3600);
+const A_DAY: Duration = Duration::from_secs(24 * 3600);
+
+impl WindowShown {
+    /// What opens it, with the price of its hours.
+    pub fn named(&self) -> String {
+        let price = self.cheapest.as_ref().map_or(String::new(), |price| format!(" ({price})"));
+        format!("{}{price}", self.policy)
+    }
+
+    /// A lease that begins later.
+    pub(super) fn booked(host: &HostName, lease: &Lease) -> WindowShown {
+        let (host, policy) = (host.clone(), reason!("booked", by = lease.by));
+        WindowShown { host, policy, opens: lease.since, closes: lease.until, cheapest: None }
+    }
+
+    /// Where its drawing ends. A window that ends with its backups has no known end: it is drawn as
+    /// long as these took before, and at least until `now` if it is open. One that has been open
+    /// for longer than any backup takes never closes.
+    pub fn drawn_until(&self, backup: Option<Duration>, now: Timestamp) -> Timestamp {
+        let usual = || match self.opens + A_DAY < now {
+            true => Timestamp::MAX,
+            false => (self.opens + backup.unwrap_or(AN_HOUR)).max(now),
+        };
+        self.closes.unwrap_or_else(usual)
+    }
+
+    /// The next window for `host` under any policy.
+    pub fn next(
+        policy: &Policy,
+        host: &HostName,
+        after: Timestamp,
+        backups: &[BackupRun],
+    ) -> Option<WindowShown> {
+        let (name, Opening { opens, closes }) = policy.next_opening(host, after, backups)?;
+        Some(WindowShown {
+            host: host.clone(),
+            policy: name.to_owned(),
+            opens,
+            closes,
+            cheapest: None,
+        })
+    }
+}
+
+/// A period in which no policy wakes a host.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct QuietShown {
+    pub host: HostName,
+    pub from: Timestamp,
+    /// `None` if unknown.
+    pub until: Option<Timestamp>,
+}
+
+impl QuietShown {
+    /// The quiet hours of all hosts that end after `from` and begin within `days`.
+    pub fn between(policy: &Policy, from: Timestamp, days: u32) -> Vec<QuietShown> {
+        let length = Duration::from_secs(u64::from(days.min(DAYS)) * 24 * 3600);
+        let end = from.checked_add(length).unwrap_or(Timestamp::MAX);
+        let of_host = |(name, host): (&HostName, &Host)| {
+            let stretches = stretches::between(&host.quiet, from, end).take(WINDOWS);
+            let shown = |one: Opening| QuietShown {
+                host: name.clone(),
+                from: one.opens,
+                until: one.closes,
+            };
+            stretches.map(shown).collect::<Vec<_>>()
+        };
+        policy.hosts().iter().flat_map(of_host).collect()
+    }
+}
+
+impl Agenda {
+    /// The same with the leases that begin later.
+    pub fn with_booked(mut self, booked: &[WindowShown]) -> Agenda {
+        let end = self.at + A_DAY * self.days;
+        let within = |one: &&WindowShown| one.opens < end && one.closes > Some(self.at);
+        self.windows.extend(booked.iter().filter(within).cloned());
+        self.windows.sort_by_key(|one| one.opens);
+        self
+    }
+
+    /// Every window that closes after `from` and opens within `days` times 24 hours, ordered by
+    /// opening, host and policy.
+    ///
+    /// `backups` holds the next known run of each PVE job. It opens a window of `for_backups`,
+    /// whose end is unknown.
+    pub fn of(
+        policy: &Policy,
+        backups: &[BackupRun],
+        cluster: Option<String>,
+        from: Timestamp,
+        days: u32,
+    ) -> Agenda {
+        let days = days.min(DAYS);
+        let end = from
+            .checked_add(Duration::from_secs(u64::from(days) * 24 * 3600))
+            .unwrap_or(Timestamp::MAX);
+        let mut list = List { windows: Vec::new(), end, most: WINDOWS };
+        for rule in policy.rules().iter().filter(|rule| rule.when.is_none()) {
+            let jobs =
+                rule.for_backups.iter().flat_map(|jobs| for_backups(jobs, backups, from, end));
+            // One more than fits, which gives the time at which the list ends.
+            let run = stretches::between(&rule.run, from, list.end).take(list.most + 1);
+            for one in joined(run.collect(), jobs.collect()) {
+                let shown = rule.hosts.iter().map(|host| shown(rule, host, one));
+                list.windows.extend(shown.filter(|one| one.closes.is_none_or(|end| from < end)));
+            }
+            list.cut();
+        }
+        let cut_at = (list.end < end).then_some(list.end);
+        let (windows, doors, on_demand) = (list.windows, Vec::new(), OnDemandShown::all(policy));
+        Agenda {
+            version: VERSION,
+            cluster,
+            at: from,
+            days,
+            windows,
+            backup_seconds: None,
+            doors,
+            cut_at,
+            on_demand,
+            night: Vec::new(),
+        }
+    }
+}
+
+/// The windows found so far, ordered by opening, host and policy.
+struct List {
+    windows: Vec<WindowShown>,
+    /// Windows that open from then on are left out.
+    end: Timestamp,
+    most: usize,
+}
+
+impl List {
+    /// Sorts the list, and shortens it if it is too long.
+    fn cut(&mut self) {
+        let order = |a: &WindowShown, b: &WindowShown| {
+            (a.opens, &a.host, &a.policy).cmp(&(b.opens, &b.host, &b.policy))
+        };
+        self.windows.sort_by(order);
+        if let Some(beyond) = self.windows.get(self.most) {
+            self.end = beyond.opens;
+        }
+        let end = self.end;
+        self.windows.retain(|one| one.opens < end);
+    }
+}
+
+fn shown(rule: &Rule, host: &HostName, window: Opening) -> WindowShown {
+    let cheapest = rule.needs(window).map(|_| match rule.chosen(window) {
+        Some(Hours { price: Some(price), .. }) => reason!("cheapest", price),
+        Some(_) | None => reason!("cheapest/unknown"),
+    });
+    let Opening { opens, closes } = rule.within(window);
+    WindowShown { host: host.clone(), policy: rule.name.clone(), opens, closes, cheapest }
+}
+
+/// The windows of `for_backups`, the one open at `from` first.
+fn for_backups(
+    jobs: &ForBackups,
+    backups: &[BackupRun],
+    from: Timestamp,
+    end: Timestamp,
+) -> Vec<Opening> {
+    let mut found: Vec<Opening> = jobs.open_at(backups, from).into_iter().collect();
+    let mut after = from;
+    while let Some(next) = jobs.next_after(backups, after).filter(|next| next.opens < end) {
+        found.push(next);
+        after = next.opens;
+    }
+    found
+}
+
+/// Merges the windows and backup runs of one policy that overlap or touch. A run with an unknown
+/// end does not extend to a later window.
+fn joined(mut windows: Vec<Opening>, backups: Vec<Opening>) -> Vec<Opening> {
+    for backup in backups {
+        let meets = |one: &&mut Opening| {
+            let reaches = one.closes.is_none_or(|closes| backup.opens <= closes);
+            let reached = backup.closes.is_some_and(|closes| one.opens <= closes);
+            (one.opens <= backup.opens && reaches) || (backup.opens <= one.opens && reached)
+        };
+        match windows.iter_mut().find(meets) {
+            Some(one) => {
+                one.opens = one.opens.min(backup.opens);
+                one.closes = one.closes.zip(backup.closes).map(|(one, other)| one.max(other));
+            }
+            None => windows.push(backup),
+        }
+    }
+    windows
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use spot_policy::calendar::Window;
+    use jiff::SignedDuration;
+
+    fn describe(windows: &[(&str, &str)], from: &str, hours: i64) -> String {
+        let windows: Vec<Window> = windows
+            .iter()
+            .map(|(from, until)| Window::parse(from, until, "UTC").expect("a window"))
+            .collect();
+        let from: Timestamp = from.parse().expect("an instant");
+        let tell = |one: &Opening| {
+            let closes = one.closes.map_or("?".into(), |at| at.strftime("%dT%H:%M").to_string());
+            format!("{}-{closes}", one.opens.strftime("%dT%H:%M"))
+        };
+        let found = stretches::between(&windows, from, from + SignedDuration::from_hours(hours));
+        found.map(|one| tell(&one)).collect::<Vec<_>>().join(" ")
+    }
+
+    #[test]
+    fn overlapping_or_adjacent_windows_are_merged() {
+        let windows =
+            [("0 6 * * *", "3h"), ("0 8 * * *", "4h"), ("0 12 * * *", "1h"), ("0 20 * * *", "1h")];
+        assert_eq!(
+            describe(&windows, "2026-11-23T10:00:00Z", 24),
+            "23T06:00-23T13:00 23T20:00-23T21:00 24T06:00-24T13:00"
+        );
+    }
+
+    #[test]
+    fn a_window_that_ends_at_the_start_of_the_period_is_excluded() {
+        let windows = [("0 6 * * *", "3h")];
+        assert_eq!(describe(&windows, "2026-11-23T09:00:00Z", 21), "");
+        assert_eq!(
+            describe(&windows, "2026-11-23T08:59:59Z", 22),
+            "23T06:00-23T09:00 24T06:00-24T09:00"
+        );
+    }
+
+    #[test]
+    fn a_policy_without_windows_has_no_agenda() {
+        assert_eq!(describe(&[], "2026-11-23T09:00:00Z", 24), "");
+    }
+
+    const HOME: &str = r#"
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: "a8:a1:59:00:00:02", quiet: [{ from: "0 19 * * *", for: 2h }] }
+  host3: { tier: high, mac: "a8:a1:59:00:00:03" }
+policies:
+  - { name: z-late, hosts: [host3, host2], run: [{ from: "0 20 * * *", for: 1h }] }
+  - { name: a-late, hosts: [host3], run: [{ from: "0 20 * * *", for: 2h }] }
+  - name: nightly
+    hosts: [host2]
+    run: [{ from: "0 2 * * *", for: 1h }]
+    for_backups: { storage: pbs, before: 10m }
+"#;
+
+    fn shown_windows(backups: &[BackupRun], from: &str, days: u32) -> Vec<String> {
+        let policy = spot_policy::text::must_read(HOME);
+        let from = from.parse().expect("an instant");
+        let agenda = Agenda::of(&policy, backups, None, from, days);
+        let time = |at: Timestamp| at.strftime("%dT%H:%M").to_string();
+        let tell = |one: &WindowShown| {
+            let closes = one.closes.map_or("?".into(), time);
+            format!("{} {} {}-{closes}", one.host, one.policy, time(one.opens))
+        };
+        agenda.windows.iter().map(tell).collect()
+    }
+
+    #[test]
+    fn a_truncated_list_is_complete_up_to_its_end() {
+        let window = |host: &str, minute: i64| {
+            let opens: Timestamp = "2026-11-23T00:00:00Z".parse().expect("an instant");
+            let opens = opens + SignedDuration::from_mins(minute);
+            WindowShown {
+                host: host.into(),
+                policy: "p".into(),
+                opens,
+                closes: None,
+                cheapest: None,
+            }
+        };
+        let end = window("z", 60).opens;
+        let minutes = |list: &List| -> Vec<i64> {
+            let begin = window("z", 0).opens;
+            list.windows.iter().map(|one| one.opens.duration_since(begin).as_mins()).collect()
+        };
+        let windows = [4, 0, 2].map(|minute| window("a", minute)).to_vec();
+        let mut list = List { windows, end, most: 3 };
+        list.cut();
+        assert_eq!((minutes(&list), list.end), (vec![0, 2, 4], end), "it fits");
+        list.windows.extend([1, 2, 3].map(|minute| window("b", minute)));
+        list.cut();
+        // Windows that open at the same time are either all shown or all left out.
+        assert_eq!((minutes(&list), list.end), (vec![0, 1], window("z", 2).opens));
+    }
+
+    #[test]
+    fn omitted_windows_are_mentioned() {
+        let dense = HOME.replace("0 2 * * *\", for: 1h", "*/4 * * * * *\", for: 1s");
+        let policy = spot_policy::text::must_read(&dense);
+        let from: Timestamp = "2026-11-23T00:00:00Z".parse().expect("an instant");
+        let agenda = Agenda::of(&policy, &[], None, from, 7);
+        assert!(agenda.windows.len() <= WINDOWS);
+        let cut = agenda.cut_at.expect("seven days have 151,200 of them");
+        assert!(agenda.windows.iter().all(|one| one.opens < cut));
+        assert!(cut.duration_since(from) > SignedDuration::from_hours(24 * 4), "{cut}");
+    }
+
+    fn due(storage: &str, at: &str) -> BackupRun {
+        let stage = spot_model::BackupStage::Due(at.parse().expect("an instant"));
+        BackupRun { storage: storage.into(), stage }
+    }
+
+    #[test]
+    fn windows_are_sorted_and_quiet_hours_remove_none() {
+        // During the last windows, and up to the opening of the next ones.
+        assert_eq!(
+            shown_windows(&[], "2026-11-23T20:30:00Z", 1),
+            [
+                "host2 z-late 23T20:00-23T21:00",
+                "host3 a-late 23T20:00-23T22:00",
+                "host3 z-late 23T20:00-23T21:00",
+                "host2 nightly 24T02:00-24T03:00",
+                "host2 z-late 24T20:00-24T21:00",
+                "host3 a-late 24T20:00-24T22:00",
+                "host3 z-late 24T20:00-24T21:00",
+            ]
+        );
+        assert_eq!(shown_windows(&[], "2026-11-22T22:00:00Z", 1).len(), 4, "a-late is over");
+    }
+
+    #[test]
+    fn a_backup_opens_a_window_with_an_unknown_end() {
+        let nightly = |backups: &[BackupRun]| -> Vec<String> {
+            let shown = shown_windows(backups, "2026-11-23T21:00:00Z", 1);
+            shown.into_iter().filter(|one| one.contains("nightly")).collect()
+        };
+        let apart = [due("pbs", "2026-11-24T01:30:00Z"), due("nas", "2026-11-24T05:00:00Z")];
+        assert_eq!(
+            nightly(&apart),
+            ["host2 nightly 24T01:20-?", "host2 nightly 24T02:00-24T03:00"]
+        );
+        let inside = [due("pbs", "2026-11-24T02:30:00Z")];
+        assert_eq!(nightly(&inside), ["host2 nightly 24T02:00-?"]);
+        let touching = [due("pbs", "2026-11-24T03:10:00Z")];
+        assert_eq!(nightly(&touching), ["host2 nightly 24T02:00-?"]);
+        let beyond = [due("pbs", "2026-11-25T05:00:00Z")];
+        assert_eq!(nightly(&beyond), ["host2 nightly 24T02:00-24T03:00"]);
+    }
+}

@@ -1,0 +1,76 @@
+//! A command as all interfaces show it: who asked for what, since when, how far it is, and how it
+//! ended.
+//!
+//! **Does not know:** how that is judged.
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use spot_model::{HostName, Vmid};
+use spot_messages::{BlockCode, Text};
+
+/// A command for one host, or for one guest on it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CommandShown {
+    /// Names it in the reply to the command.
+    pub id: String,
+    pub want: CommandWant,
+    /// `null`: not known any more, after a restart of the service.
+    pub by: Option<String>,
+    pub host: HostName,
+    /// The guest that should run there.
+    pub guest: Option<Vmid>,
+    pub since: Timestamp,
+    pub state: CommandState,
+    /// Since when it has been in this state.
+    pub at: Timestamp,
+    /// How far it is, or how it ended.
+    pub sentence: String,
+    /// What helps, if it does not go on by itself.
+    pub remedy: Text,
+    /// When it goes on, if that is known.
+    pub until: Option<Timestamp>,
+    /// The code of the block that it waits for.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hold: Option<BlockCode>,
+    /// It is a `down` that can still be undone.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub undoable: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum CommandWant {
+    Up,
+    Down,
+    Drain,
+    TestWake,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum CommandState {
+    UnderWay,
+    Done,
+    /// Something prevents it; the service does it as soon as nothing does.
+    Refused,
+    /// It has taken too long; the service continues.
+    Late,
+    /// A person ended or replaced it, or its time was over, before it was done.
+    Cancelled,
+}
+
+impl CommandShown {
+    /// The same in another state, since `at` unless it was in this state already.
+    pub fn now(mut self, at: Timestamp, state: CommandState, sentence: String) -> CommandShown {
+        if self.state != state {
+            (self.state, self.at) = (state, at);
+        }
+        CommandShown { sentence, remedy: Text::default(), until: None, hold: None, ..self }
+    }
+
+    /// Whether it no longer changes.
+    pub fn over(&self) -> bool {
+        matches!(self.state, CommandState::Done | CommandState::Cancelled)
+    }
+}

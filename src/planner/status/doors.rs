@@ -1,0 +1,165 @@
+//! Doors as all interfaces show them, and as a waiting visitor sees them.
+//!
+//! **Does not know:** tokens, HTTP.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use spot_model::{Behind, Door, GuestSeen, HostName, Observation, RunState, Vmid};
+use crate::ledger::{GuestState, Ledger};
+use crate::plan::Plan;
+use crate::reasons::Blocked;
+use spot_messages::{BlockCode, about, reason};
+
+/// Default times for booting a host and starting a guest, used until they have been measured.
+const BOOT_TAKES: u64 = 180;
+const START_TAKES: u64 = 10;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DoorShown {
+    pub name: String,
+    /// `open`: its host or guest is on, whether or not the service in `answers:` responds yet;
+    /// `opening`, `closed`, or `refused` with a `hold` that gives the reason.
+    pub state: DoorState,
+    /// The guest that it starts.
+    pub guest: Option<Vmid>,
+    /// The host on which the guest runs or will run, if known.
+    pub host: Option<HostName>,
+    pub idle_seconds: u64,
+    /// The last request; `null` if there was none since the service started.
+    pub asked: Option<Timestamp>,
+    /// How long it keeps its host on without further requests.
+    pub until: Option<Timestamp>,
+    /// The expected time until it is open, based on earlier boots.
+    pub ready_in_seconds: u64,
+    /// Why it is not open yet, if something blocks it.
+    pub why: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum DoorState {
+    Open,
+    Opening,
+    Closed,
+    Refused,
+}
+
+impl DoorShown {
+    fn of(
+        holder: &str,
+        door: &Door,
+        seen: &Observation,
+        ledger: &Ledger,
+        plan: &Plan,
+    ) -> DoorShown {
+        let guest = door.guest().and_then(|guest| seen.guests.get(&guest));
+        let leases = ledger.door_lease(holder);
+        let host = match (&door.behind, leases) {
+            (Behind::Host(host), _) => Some(host),
+            (Behind::Guest(_), Some((host, _))) => Some(host),
+            (Behind::Guest(_), None) => guest.map(|guest| &guest.host),
+        };
+        let on = match &door.behind {
+            Behind::Host(host) => plan.state(host).serves() && ledger.host(host).ready.is_some(),
+            Behind::Guest(vmid) => guest.is_some_and(|guest| {
+                seen.is_member(&guest.host) && runs(*vmid, guest, seen, ledger)
+            }),
+        };
+        let boots = host.is_some_and(|host| ledger.host(host).ready.is_none());
+        let concerns = |one: &&Blocked| match one.guest {
+            Some(guest) => door.guest() == Some(guest),
+            None => one.host.is_some() && one.host.as_ref() == host && boots,
+        };
+        let refused = plan.closed_doors.get(holder);
+        let mut blocked = plan.blocked.iter().filter(|one| one.code != BlockCode::Door);
+        let state = match (on, refused, leases) {
+            (true, _, _) => DoorState::Open,
+            (false, Some(_), _) => DoorState::Refused,
+            (false, None, Some(_)) => DoorState::Opening,
+            (false, None, None) => DoorState::Closed,
+        };
+        let waits = state == DoorState::Opening;
+        let why = refused.or_else(|| blocked.find(concerns).filter(|_| waits));
+        DoorShown {
+            name: Door::name(holder).to_owned(),
+            state,
+            guest: door.guest(),
+            host: host.cloned(),
+            idle_seconds: door.idle.as_secs(),
+            asked: door.asked,
+            until: leases.and_then(|_| door.in_use_until()),
+            ready_in_seconds: match (on, host) {
+                (true, _) => 0,
+                (false, Some(host)) => takes(door, host, ledger, seen.at.civil),
+                (false, None) => BOOT_TAKES,
+            },
+            why: why.filter(|_| !on).map(|one| one.sentence.clone()),
+        }
+    }
+}
+
+impl DoorShown {
+    /// Its description in the agenda.
+    pub fn describe(&self) -> String {
+        let host = self.host.as_ref().map_or(String::new(), |host| host.to_string());
+        let (door, idle) = (&self.name, about(Duration::from_secs(self.idle_seconds)));
+        match self.guest {
+            Some(guest) => reason!("door/guest", host, door, guest, idle),
+            None => reason!("door/host", host, door, idle),
+        }
+    }
+}
+
+/// PVE lists a guest as stopped for up to ten seconds after its start, but the task ends at once.
+fn runs(vmid: Vmid, guest: &GuestSeen, seen: &Observation, ledger: &Ledger) -> bool {
+    let last = ledger.guests.get(&vmid).and_then(|record| record.last.as_ref());
+    let start = seen.start_of(vmid, last.map(|last| last.at));
+    let started = start.is_some_and(|task| !task.running());
+    let runs = last.is_some_and(|last| last.what == GuestState::Runs);
+    runs || started || last.is_none() && guest.status == RunState::Running
+}
+
+/// The remaining time of a boot, by the slowest recent one, and of the guest's start.
+fn takes(door: &Door, host: &HostName, ledger: &Ledger, now: Timestamp) -> u64 {
+    let record = ledger.host(host);
+    let start = if door.guest().is_some() { START_TAKES } else { 0 };
+    if record.ready.is_some() {
+        return start;
+    }
+    let boot = Duration::from_secs(record.boot_seconds().unwrap_or(BOOT_TAKES));
+    let begun = ledger.waking(host).map(|one| one.since);
+    let since = begun.map_or(Duration::ZERO, |since| now.duration_since(since).unsigned_abs());
+    boot.saturating_sub(since).as_secs() + start
+}
+
+pub(super) fn doors(seen: &Observation, ledger: &Ledger, plan: &Plan) -> Vec<DoorShown> {
+    let shown = |(holder, door): (&String, &Door)| DoorShown::of(holder, door, seen, ledger, plan);
+    seen.doors.iter().map(shown).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use spot_model::{HostSeen, Moment};
+    use crate::plan::{HostState, Sleep};
+
+    #[test]
+    fn a_door_is_not_open_while_its_host_shuts_down() {
+        let (host, now) = (HostName::from("host3"), Timestamp::UNIX_EPOCH);
+        let mut seen = Observation::blank(Moment { civil: now, monotonic: Duration::ZERO });
+        seen.hosts.insert(host.clone(), HostSeen::plain("host3", Some(true)));
+        let mut ledger = Ledger::default();
+        ledger.hosts.entry(host.clone()).or_default().ready = Some(now);
+        let door = Door { behind: Behind::Host(host.clone()), idle: Duration::ZERO, asked: None };
+        for (stage, expected) in
+            [(Sleep::Confirming, DoorState::Open), (Sleep::PoweringOff, DoorState::Closed)]
+        {
+            let states = [(host.clone(), HostState::Sleeping(stage))].into();
+            let plan = Plan { states, ..Plan::default() };
+            assert_eq!(DoorShown::of("door web", &door, &seen, &ledger, &plan).state, expected);
+        }
+    }
+}

@@ -1,0 +1,172 @@
+//! Guests as all interfaces show them: where they run, where their rule places them, what `spot`
+//! did to them, and which cannot migrate.
+//!
+//! **Does not know:** how they are displayed.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use spot_model::{GuestKind, GuestSeen, HostName, Observation, Vmid};
+use crate::ledger::{GuestRecord, GuestState, Lease, LeaseOrigin, Ledger, StopCause};
+use crate::plan::{Forecast, Plan};
+use spot_policy::{GuestRule, GuestTraits, Otherwise, Policy};
+use spot_messages::codes;
+
+codes! {
+    /// PVE's status of a guest; `Other` is `stopped`, `paused`, …
+    RunCode { Running "running" }
+}
+
+codes! {
+    /// What becomes of a guest while none of its preferred hosts is on.
+    OtherwiseCode {
+        Migrate "migrate"
+        Hibernate "hibernate"
+        ShutDown "shutdown"
+        KeepAwake "keep-awake"
+    }
+}
+
+/// A guest that runs, or that `spot` stopped.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GuestShown {
+    pub vmid: Vmid,
+    pub kind: GuestKind,
+    /// The name in PVE, or the last known one.
+    pub name: Option<String>,
+    pub host: HostName,
+    pub status: RunCode,
+    pub put_away: Option<PutAwayShown>,
+    /// When a person, a program or the guest itself stopped it: it stays off.
+    #[serde(default)]
+    pub left_off: Option<Timestamp>,
+    /// Requested by its owner, and not yet seen running there.
+    #[serde(default)]
+    pub asked: Option<GuestAskedShown>,
+    /// Where its rule places it; `null` without a rule or policy.
+    #[serde(default)]
+    pub rule: Option<GuestRuleShown>,
+}
+
+/// `spot up --guest`: where the guest should run, until when, and who asked.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GuestAskedShown {
+    pub host: HostName,
+    pub until: Timestamp,
+    pub by: String,
+}
+
+/// The placement rule that matches a guest.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GuestRuleShown {
+    /// The guest runs on the first of these that is on, has a reason to be on, and is ready.
+    pub prefer: Vec<HostName>,
+    pub otherwise: OtherwiseCode,
+    pub pinned: bool,
+}
+
+impl From<&GuestRule> for GuestRuleShown {
+    fn from(rule: &GuestRule) -> GuestRuleShown {
+        let otherwise = match rule.otherwise {
+            Otherwise::Migrate => OtherwiseCode::Migrate,
+            Otherwise::Hibernate { .. } => OtherwiseCode::Hibernate,
+            Otherwise::ShutDown => OtherwiseCode::ShutDown,
+            Otherwise::KeepAwake => OtherwiseCode::KeepAwake,
+        };
+        GuestRuleShown { prefer: rule.prefer.clone(), otherwise, pinned: rule.pinned }
+    }
+}
+
+/// What `spot` did to a guest to power its host off; it is undone when the host is back.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PutAwayShown {
+    pub how: StopCause,
+    pub since: Timestamp,
+}
+
+impl PutAwayShown {
+    pub fn of(record: &GuestRecord) -> Option<PutAwayShown> {
+        let (last, how) = record.stopped()?;
+        Some(PutAwayShown { how, since: last.at })
+    }
+}
+
+impl GuestAskedShown {
+    /// The last lease for `guest` to end.
+    pub fn of<'a>(
+        leases: impl Iterator<Item = (&'a HostName, &'a Lease)>,
+        guest: Vmid,
+    ) -> Option<GuestAskedShown> {
+        let its = leases
+            .filter(|(_, lease)| lease.guest == Some(guest) && lease.origin != LeaseOrigin::Door);
+        let its = its.filter_map(|(host, lease)| Some((lease.until?, host, &lease.by)));
+        let (until, host, by) = its.max_by_key(|(until, ..)| *until)?;
+        Some(GuestAskedShown { host: host.clone(), until, by: by.clone() })
+    }
+}
+
+/// A guest that cannot migrate, and what will happen to it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ForecastShown {
+    pub guest: Vmid,
+    pub host: HostName,
+    /// `has a PCI device (hostpci0)`
+    pub why: String,
+    /// `it will be shut down, not migrated`
+    pub then: String,
+    /// Both in one sentence.
+    pub sentence: String,
+}
+
+impl From<&Forecast> for ForecastShown {
+    fn from(forecast: &Forecast) -> ForecastShown {
+        ForecastShown {
+            guest: forecast.guest,
+            host: forecast.host.clone(),
+            why: forecast.why.clone(),
+            then: forecast.then.clone(),
+            sentence: forecast.sentence(),
+        }
+    }
+}
+
+pub(super) fn guests(
+    policy: Option<&Policy>,
+    seen: &Observation,
+    (ledger, plan): (&Ledger, &Plan),
+) -> Vec<GuestShown> {
+    let leases = || {
+        plan.desired.iter().flat_map(|(host, case)| case.leases.iter().map(move |it| (host, it)))
+    };
+    let asked_for: BTreeSet<Vmid> = leases().filter_map(|(_, lease)| lease.guest).collect();
+    let matcher = policy.map(Policy::matcher);
+    let shown = |(vmid, guest): (&Vmid, &GuestSeen)| {
+        let record = ledger.guests.get(vmid);
+        let put_away = record.and_then(PutAwayShown::of);
+        let uses = !guest.template && guest.status.may_run();
+        let last = record.and_then(|record| record.last.as_ref());
+        let left_off =
+            last.filter(|last| last.what == GuestState::Off && !uses).map(|last| last.at);
+        let there = |asked: &GuestAskedShown| uses && asked.host == guest.host;
+        let asked = asked_for.get(vmid).and_then(|vmid| GuestAskedShown::of(leases(), *vmid));
+        let asked = asked.filter(|asked| !there(asked));
+        (uses || put_away.is_some() || asked.is_some() || left_off.is_some()).then(|| {
+            let traits = GuestTraits::of(*vmid, guest, || record?.name.as_deref());
+            let rule = matcher.as_ref().and_then(|matcher| matcher.rule(&traits));
+            GuestShown {
+                vmid: *vmid,
+                kind: guest.kind,
+                host: guest.host.clone(),
+                status: guest.status.word().into(),
+                put_away,
+                left_off,
+                asked,
+                rule: rule.map(GuestRuleShown::from),
+                name: traits.name.map(str::to_owned),
+            }
+        })
+    };
+    seen.guests.iter().filter_map(shown).collect()
+}

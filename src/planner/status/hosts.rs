@@ -1,0 +1,286 @@
+//! One host as all interfaces show it: its state, the reasons and their end, and the progress of a
+//! wake.
+//!
+//! **Does not know:** how it is displayed.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use super::{HoldShown, Price, ReasonShown, Savings, UndertakingShown, Usage, drawing};
+use spot_model::{HostName, Observation, Tier, Vmid};
+use crate::ledger::{Ended, HostRecord, Lease, Ledger, Wants};
+use crate::plan::Plan;
+use spot_policy::Policy;
+use crate::reasons::{Blocked, watts};
+use spot_messages::{PurposeCode, ReasonCode, StageCode, StateCode, Text, phrase, takes};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HostShown {
+    pub name: HostName,
+    /// The name of its PVE node; `null` for a machine beside the cluster.
+    pub node: Option<String>,
+    /// `null` if no policy names it.
+    pub tier: Option<Tier>,
+    pub state: StateCode,
+    #[serde(default)]
+    pub stage: StageCode,
+    /// `null` if the host is left alone.
+    pub desired: Option<Wants>,
+    pub since: Option<Timestamp>,
+    pub reasons: Vec<ReasonShown>,
+    pub holds: Vec<HoldShown>,
+    /// The last lease to end, otherwise the pause of its schedule as `wants: rest`.
+    pub lease: Option<LeaseShown>,
+    /// All leases.
+    #[serde(default)]
+    pub leases: Vec<LeaseShown>,
+    /// When the first lease begins that was booked for later.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub booked: Option<Timestamp>,
+    /// The last leases that other people ended.
+    #[serde(default)]
+    pub ended: Vec<Ended>,
+    /// Guests that run on it.
+    pub guests: Vec<Vmid>,
+    pub frozen: bool,
+    pub emptying: bool,
+    pub proving: bool,
+    /// A test wake succeeded, or the policy says that it wakes.
+    pub proven: bool,
+    /// Since when its API has answered and reported quorum.
+    pub answering: Option<Timestamp>,
+    /// Since when it can take guests.
+    pub ready: Option<Timestamp>,
+    /// The wake in progress.
+    pub wake: Option<WakeShown>,
+    /// The wake planned for its next window.
+    pub ahead: Option<AheadShown>,
+    /// What it has saved by being off.
+    #[serde(default)]
+    pub savings: Savings,
+    /// Its load and approximate power draw.
+    #[serde(default)]
+    pub usage: Usage,
+}
+
+/// How early a host is woken for its next window, and why.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AheadShown {
+    pub host: HostName,
+    pub policy: String,
+    pub wakes_at: Timestamp,
+    pub serves_at: Timestamp,
+    pub boot_seconds: u64,
+    /// How many guests will move to it.
+    pub guests: u32,
+    pub move_seconds: u64,
+    /// Added because recent wakes were later than estimated.
+    pub late_seconds: u64,
+    pub sentence: String,
+}
+
+impl HostShown {
+    /// Whether `spot` never switches it on or off.
+    pub fn always_on(&self) -> bool {
+        self.tier == Some(Tier::Low)
+    }
+
+    /// Whether the policy allows it to be off.
+    pub fn may_sleep(&self) -> bool {
+        matches!(self.tier, Some(Tier::Medium | Tier::High))
+    }
+
+    /// Whether it may be switched on or off now.
+    pub fn switchable(&self) -> bool {
+        self.may_sleep() && !self.frozen
+    }
+
+    /// Whether it is still on although it should be off: its reasons then say why it goes off.
+    pub fn should_be_off(&self) -> bool {
+        self.state == StateCode::On && self.desired == Some(Wants::Rest)
+    }
+
+    /// Since when it has been in its state. The field `since` is when it last joined or left the
+    /// cluster, which for a starting host is when it went off.
+    pub fn state_since(&self, undertakings: &[UndertakingShown]) -> Option<Timestamp> {
+        let purpose = match self.state {
+            StateCode::Starting => PurposeCode::Wake,
+            StateCode::ShuttingDown => PurposeCode::Rest,
+            _ => return self.since,
+        };
+        let its = |one: &&UndertakingShown| one.host == self.name && one.purpose.code() == purpose;
+        // A host that spot did not wake is first seen when it joins.
+        let joined = self.since.filter(|_| self.stage == StageCode::Booting);
+        undertakings.iter().find(its).map(|one| one.since).or(joined)
+    }
+
+    /// When the last of its reasons ends; `None` if one has no end.
+    pub fn reasons_end(&self) -> Option<Timestamp> {
+        let ends: Option<Vec<Timestamp>> = self.reasons.iter().map(|one| one.until).collect();
+        ends?.into_iter().max()
+    }
+
+    /// How each reason ends. For a frozen host, only the end of its freeze has an effect.
+    pub fn ends(&self) -> impl Iterator<Item = Text> {
+        let counts = |reason: &&ReasonShown| !self.frozen || reason.code == ReasonCode::Frozen;
+        self.reasons.iter().filter(counts).filter_map(ReasonShown::end)
+    }
+}
+
+impl AheadShown {
+    fn of(host: &HostName, estimate: &crate::plan::hosts::ahead::Estimate) -> AheadShown {
+        let (wakes_at, serves_at) = (estimate.wakes_at(), estimate.opens);
+        let mut takes = takes(estimate.boot_seconds, estimate.guests, estimate.move_seconds);
+        if estimate.late_seconds > 0 {
+            let late = estimate.late_seconds;
+            takes = phrase!(PAGE, "ahead/late", takes, late);
+        }
+        let (wakes, ready) = (wakes_at, serves_at);
+        let sentence = match (estimate.quiet_until, estimate.begun) {
+            (Some(until), _) => phrase!(PAGE, "ahead/quiet", until, wakes, ready, takes),
+            (None, Some(_)) => phrase!(PAGE, "ahead/begun", wakes, ready, takes),
+            (None, None) => phrase!(PAGE, "ahead", wakes, ready, takes),
+        };
+        AheadShown {
+            host: host.clone(),
+            policy: estimate.policy.clone(),
+            wakes_at,
+            serves_at,
+            boot_seconds: estimate.boot_seconds,
+            guests: estimate.guests,
+            move_seconds: estimate.move_seconds,
+            late_seconds: estimate.late_seconds,
+            sentence,
+        }
+    }
+}
+
+/// The progress of a wake, as far as it can be known before the host appears.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WakeShown {
+    pub since: Timestamp,
+    #[serde(rename = "volleys")]
+    pub wake_rounds: u32,
+    #[serde(rename = "last_volley")]
+    pub last_wake_round: Option<Timestamp>,
+    /// When the wake counts as failed.
+    pub until: Option<Timestamp>,
+    /// The slowest of the measured boots.
+    pub usual_seconds: Option<u64>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LeaseShown {
+    pub wants: Wants,
+    pub until: Option<Timestamp>,
+    pub because: Option<String>,
+    pub by: String,
+    /// The guest that the lease is for.
+    #[serde(default)]
+    pub guest: Option<Vmid>,
+}
+
+impl LeaseShown {
+    /// Those of `leases` that were asked for, the last to end first, followed by the pause.
+    pub fn all(leases: &[Lease], record: &HostRecord) -> Vec<LeaseShown> {
+        let mut leases: Vec<&Lease> = leases.iter().filter(|one| one.origin.asked()).collect();
+        leases.sort_by_key(|lease| std::cmp::Reverse(lease.until.unwrap_or(Timestamp::MAX)));
+        let lease = |lease: &Lease| LeaseShown {
+            wants: Wants::Awake,
+            until: lease.until,
+            because: lease.because.clone(),
+            by: lease.by.clone(),
+            guest: lease.guest,
+        };
+        // For a host that is off because somebody shut it down, its reasons say so.
+        let pause = record.pause.iter().filter(|pause| record.member || !pause.is_manual());
+        let pause = pause.map(|pause| LeaseShown {
+            wants: Wants::Rest,
+            until: pause.until,
+            because: None,
+            by: pause.by.clone().into(),
+            guest: None,
+        });
+        leases.into_iter().map(lease).chain(pause).collect()
+    }
+}
+
+pub(super) struct View<'a> {
+    pub(super) policy: Option<&'a Policy>,
+    pub(super) seen: &'a Observation,
+    pub(super) ledger: &'a Ledger,
+    pub(super) plan: &'a Plan,
+    pub(super) price: Option<&'a Price>,
+}
+
+impl View<'_> {
+    pub(super) fn host(&self, name: &HostName) -> HostShown {
+        let described = self.policy.and_then(|policy| policy.host(name));
+        let look = self.seen.hosts.get(name);
+        let record = self.ledger.host(name);
+        let case = self.plan.desired.get(name);
+        let node = look.map(|look| look.node.clone());
+        let leases = self.plan.desired.get(name).map_or(&record.leases, |case| &case.leases);
+        let leases = LeaseShown::all(leases, record);
+        let state = self.plan.state(name);
+        let watts = described.and_then(|host| watts::figures(host, record));
+        let drawing =
+            described.and_then(|host| drawing(name, state, host, (self.seen, self.ledger)));
+        let concerns = |blocked: &&Blocked| blocked.host.as_ref() == Some(name);
+        let uses = |guest: &spot_model::GuestSeen| !guest.template && guest.status.may_run();
+        HostShown {
+            name: name.clone(),
+            node: node
+                .or_else(|| described.map(|host| host.node.clone()))
+                .filter(|_| !self.seen.is_machine(name)),
+            tier: described.map(|host| host.tier),
+            state: state.code(),
+            stage: state.stage(),
+            desired: case.and_then(|case| case.wants(record)),
+            since: record.since,
+            reasons: case
+                .iter()
+                .flat_map(|case| case.texts())
+                .map(|text| ReasonShown::of(name, text))
+                .collect(),
+            holds: self.plan.blocked.iter().filter(concerns).map(HoldShown::from).collect(),
+            lease: leases.first().cloned(),
+            leases,
+            ended: record.ended.clone(),
+            guests: self
+                .seen
+                .guests_on(name)
+                .filter(|(_, guest)| uses(guest))
+                .map(|(vmid, _)| *vmid)
+                .collect(),
+            booked: record.bookings.iter().map(|lease| lease.since).min(),
+            frozen: record.frozen().is_some(),
+            emptying: record.drained().is_some(),
+            proving: self.ledger.proving.contains_key(name),
+            proven: described
+                .is_some_and(|host| record.proven(&host.wake_print(), host.wake.proven)),
+            answering: record.answering,
+            ready: record.ready,
+            wake: self.wake(name, described.map(|host| host.boot_within)),
+            ahead: self.plan.ahead.get(name).map(|estimate| AheadShown::of(name, estimate)),
+            savings: Savings::of(&record.off_times, watts.as_ref(), self.price, self.seen.at.civil),
+            usage: Usage::of(look, drawing),
+        }
+    }
+
+    fn wake(&self, name: &HostName, boot_within: Option<Duration>) -> Option<WakeShown> {
+        let purpose = spot_model::request::Move::Wake(name.clone());
+        let undertaking = self.ledger.undertaking(&purpose)?;
+        Some(WakeShown {
+            since: undertaking.since,
+            wake_rounds: undertaking.wake_rounds,
+            last_wake_round: undertaking.last_wake_round,
+            until: boot_within.map(|limit| {
+                undertaking.ways.last().map_or(undertaking.since, |tried| tried.since) + limit
+            }),
+            usual_seconds: self.ledger.host(name).boot_seconds(),
+        })
+    }
+}

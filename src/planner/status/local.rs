@@ -1,0 +1,133 @@
+//! Times and guests as the owner reads them: local time, and names in place of numbers.
+//!
+//! **Does not know:** where they are shown.
+
+use std::collections::BTreeMap;
+
+use jiff::tz::TimeZone;
+use jiff::{Timestamp, Zoned};
+
+use super::{Status, plain};
+use spot_model::Vmid;
+
+/// The names of guests, without those that several guests share.
+pub type GuestNames = BTreeMap<Vmid, String>;
+
+impl Status {
+    pub fn guest_names(&self) -> GuestNames {
+        guest_names(self.guests.iter().map(|guest| (guest.vmid, guest.name.as_deref())))
+    }
+}
+
+/// The names with control characters escaped.
+pub fn guest_names<'a>(guests: impl Iterator<Item = (Vmid, Option<&'a str>)>) -> GuestNames {
+    let mut by_name: BTreeMap<String, Vec<Vmid>> = BTreeMap::new();
+    for (vmid, name) in guests {
+        if let Some(name) = name.filter(|name| !name.is_empty()) {
+            by_name.entry(plain(name)).or_default().push(vmid);
+        }
+    }
+    let alone = |(name, guests): (String, Vec<Vmid>)| match guests[..] {
+        [one] => Some((one, name)),
+        _ => None,
+    };
+    by_name.into_iter().filter_map(alone).collect()
+}
+
+/// Turns `guest 201 moved` into `guest desktop moved`; command options keep the number.
+pub fn with_names(text: &str, names: &GuestNames) -> String {
+    let mut out = String::with_capacity(text.len());
+    let mut rest = text;
+    while let Some(at) = rest.find(|c: char| c.is_ascii_digit()) {
+        let (before, from) = rest.split_at(at);
+        let end = from.find(|c: char| !c.is_ascii_digit()).unwrap_or(from.len());
+        let (number, after) = from.split_at(end);
+        out += before;
+        let noun = [" guest ", " vm ", " ct "]
+            .iter()
+            .any(|noun| out.ends_with(noun) || out == noun.trim_start());
+        let name = number.parse().ok().and_then(|number| names.get(&Vmid(number)));
+        let name = name.filter(|_| noun);
+        out += name.map_or(number, String::as_str);
+        // `guest 201 (desktop)` already has the name, which is shown once.
+        let again = name.and_then(|name| after.strip_prefix(&format!(" ({name})")));
+        rest = again.unwrap_or(after);
+    }
+    out + rest
+}
+
+/// The current time and the time zone; times close to now are shown shorter.
+#[derive(Clone, Debug)]
+pub struct Local {
+    pub now: Timestamp,
+    pub zone: TimeZone,
+}
+
+impl Local {
+    pub fn at(&self, at: Timestamp) -> Zoned {
+        at.to_zoned(self.zone.clone())
+    }
+
+    /// `10:15` today, `Tue 10:15` within a week, `Sun 29 Nov 23:00` within a year, otherwise with
+    /// the date.
+    pub fn when(&self, at: Timestamp) -> String {
+        let (then, now) = (self.at(at), self.at(self.now));
+        if then.date() == now.date() {
+            return then.strftime("%H:%M").to_string();
+        }
+        let days = (then.timestamp().as_second() - now.timestamp().as_second()).abs() / 86_400;
+        let form = match days {
+            0..6 => "%a %H:%M",
+            6..300 => "%a %-d %b %H:%M",
+            _ => "%Y-%m-%d %H:%M",
+        };
+        then.strftime(form).to_string()
+    }
+
+    /// `2026-11-23 10:15:04`
+    pub fn stamp(&self, at: Timestamp) -> String {
+        self.at(at).strftime("%Y-%m-%d %H:%M:%S").to_string()
+    }
+
+    /// Replaces every instant in `text` (RFC 3339, UTC) with the local time.
+    pub fn localised(&self, text: &str) -> String {
+        let part = |c: char| c.is_ascii_digit() || matches!(c, '-' | ':' | '.' | 'T' | 'Z');
+        let mut out = String::with_capacity(text.len());
+        let mut rest = text;
+        while let Some(start) = rest.find(part) {
+            let (before, from) = rest.split_at(start);
+            let end = from.find(|c| !part(c)).unwrap_or(from.len());
+            let (word, after) = from.split_at(end);
+            let bare = word.trim_end_matches(['.', ':', '-']);
+            out += before;
+            match bare.parse() {
+                Ok(at) => out += &format!("{}{}", self.when(at), &word[bare.len()..]),
+                Err(_) => out += word,
+            }
+            rest = after;
+        }
+        out + rest
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_guest_without_a_unique_name_is_shown_by_number() {
+        let guests = [(101, "nas"), (201, "desk\u{1b}"), (202, "twin"), (203, "twin"), (204, "")];
+        let names = guest_names(guests.iter().map(|(vmid, name)| (Vmid(*vmid), Some(*name))));
+        for (text, shown) in [
+            ("guest 101 moved host1 → host2", "guest nas moved host1 → host2"),
+            ("blocked: guest 201 waits", "blocked: guest desk\\u{1b} waits"),
+            ("migrate vm 101 from host1", "migrate vm nas from host1"),
+            ("guest 202 and guest 204 run", "guest 202 and guest 204 run"),
+            ("spot up --guest 101; qm unlock 101", "spot up --guest 101; qm unlock 101"),
+            ("started guest 101 (nas) there", "started guest nas there"),
+            ("started guest 101 (web) there", "started guest nas (web) there"),
+        ] {
+            assert_eq!(with_names(text, &names), shown);
+        }
+    }
+}

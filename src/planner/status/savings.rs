@@ -1,0 +1,220 @@
+//! What powering off has saved: hours, energy and money.
+//!
+//! A host that is off draws its `watts: off` in place of its `idle`; the difference is saved. The
+//! figures use the current watts and price. They are low estimates: only observed periods count
+//! (`ledger::off_times`), and the host is assumed to have been idle. Unknown values are `null`: no
+//! energy without `watts`, no money without a price.
+//!
+//! **Does not know:** when a host was off, or why.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use crate::ledger::OffTimes;
+use spot_policy::Watts;
+
+const DAY: Duration = Duration::from_secs(24 * 3600);
+const WEEK: Duration = Duration::from_secs(7 * 24 * 3600);
+
+/// The price of a kilowatt-hour, from `spot.yaml`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Price {
+    /// Millionths of the currency's unit.
+    pub per_kwh_millionths: u64,
+    /// The currency as it is displayed: `EUR`, `€`.
+    pub currency: String,
+}
+
+/// A decimal number with three places, exact; a plain number in JSON.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Thousandths(pub u64);
+
+impl Thousandths {
+    #[expect(clippy::cast_precision_loss, reason = "savings stay below 2^53 watt-hours")]
+    pub fn number(self) -> f64 {
+        self.0 as f64 / 1_000.0
+    }
+}
+
+impl Serialize for Thousandths {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_f64(self.number())
+    }
+}
+
+impl<'de> Deserialize<'de> for Thousandths {
+    #[expect(
+        clippy::cast_possible_truncation,
+        clippy::cast_sign_loss,
+        reason = "a cast saturates, and nothing below zero was ever written"
+    )]
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Thousandths, D::Error> {
+        Ok(Thousandths((f64::deserialize(deserializer)? * 1_000.0).round() as u64))
+    }
+}
+
+/// The savings of one period.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Spared {
+    pub asleep_seconds: Option<u64>,
+    pub kwh: Option<Thousandths>,
+    /// In the currency of `spot.yaml`.
+    pub money: Option<Thousandths>,
+}
+
+/// The savings of one host, or of all hosts with known figures.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Savings {
+    /// The start of `total`, and of the other periods if it is later.
+    pub since: Option<Timestamp>,
+    /// The last 24 hours.
+    pub day: Spared,
+    /// The last seven times 24 hours.
+    pub week: Spared,
+    pub total: Spared,
+    /// The currency of `money`; `null` without a price.
+    pub currency: Option<String>,
+}
+
+impl Savings {
+    pub(super) fn of(
+        off_times: &OffTimes,
+        watts: Option<&Watts>,
+        price: Option<&Price>,
+        now: Timestamp,
+    ) -> Savings {
+        let spared = |seconds: u64| Spared::of(seconds, watts, price);
+        let Some(since) = off_times.counted_since else { return Savings::default() };
+        Savings {
+            since: Some(since),
+            day: spared(off_times.seconds_within(DAY, now)),
+            week: spared(off_times.seconds_within(WEEK, now)),
+            total: spared(off_times.seconds(now)),
+            currency: price.map(|price| price.currency.clone()),
+        }
+    }
+
+    pub(super) fn together<'a>(hosts: impl Iterator<Item = &'a Savings>) -> Savings {
+        let mut sum = Savings::default();
+        for one in hosts {
+            sum.since = sum.since.into_iter().chain(one.since).min();
+            sum.day.add(one.day);
+            sum.week.add(one.week);
+            sum.total.add(one.total);
+            sum.currency = sum.currency.or_else(|| one.currency.clone());
+        }
+        sum
+    }
+}
+
+impl Spared {
+    #[expect(
+        clippy::cast_possible_truncation,
+        clippy::cast_sign_loss,
+        clippy::cast_precision_loss,
+        reason = "watts are within 0 and some thousands, and `off` is never above `idle`"
+    )]
+    fn of(seconds: u64, watts: Option<&Watts>, price: Option<&Price>) -> Spared {
+        let watt_hours =
+            watts.map(|watts| ((watts.idle - watts.off) * seconds as f64 / 3_600.0) as u64);
+        // Thousandths of a kWh times millionths of a unit, in thousandths of a unit.
+        let money = watt_hours.zip(price).map(|(watt_hours, price)| {
+            watt_hours.saturating_mul(price.per_kwh_millionths) / 1_000_000
+        });
+        Spared {
+            asleep_seconds: Some(seconds),
+            kwh: watt_hours.map(Thousandths),
+            money: money.map(Thousandths),
+        }
+    }
+
+    fn add(&mut self, other: Spared) {
+        let sum = |one: Option<u64>, other: Option<u64>| match (one, other) {
+            (None, None) => None,
+            (one, other) => Some(one.unwrap_or(0) + other.unwrap_or(0)),
+        };
+        let exact = |value: Option<Thousandths>| value.map(|Thousandths(value)| value);
+        self.asleep_seconds = sum(self.asleep_seconds, other.asleep_seconds);
+        self.kwh = sum(exact(self.kwh), exact(other.kwh)).map(Thousandths);
+        self.money = sum(exact(self.money), exact(other.money)).map(Thousandths);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ledger::{Entry, Leaving, Ledger};
+
+    const HOST3: Watts = Watts { off: 2.0, idle: 48.0, busy: 210.0 };
+
+    fn at(hours: u64) -> Timestamp {
+        Timestamp::UNIX_EPOCH + Duration::from_secs(hours * 3_600)
+    }
+
+    /// Off for 30 hours, 24 of them within the last day.
+    fn off_times() -> OffTimes {
+        let (version, mode, holder) = Default::default();
+        let left = Entry::HostLeft {
+            host: "host3".into(),
+            leaving: Leaving::Ours,
+            config_version: None,
+            seconds: None,
+            began: None,
+            gone: None,
+        };
+        let mut ledger = Ledger::default();
+        crate::detect::take(
+            &mut ledger,
+            at(70),
+            &Entry::Started { version, mode, holder, term: 1, alive: None },
+        )
+        .unwrap();
+        crate::detect::take(&mut ledger, at(100), &left).unwrap();
+        ledger.host(&"host3".into()).off_times.clone()
+    }
+
+    fn euros() -> Price {
+        Price { per_kwh_millionths: 321_500, currency: "EUR".into() }
+    }
+
+    #[test]
+    fn off_hours_are_converted_to_energy_and_money() {
+        let savings = Savings::of(&off_times(), Some(&HOST3), Some(&euros()), at(130));
+        assert_eq!(
+            serde_json::to_value(&savings).unwrap(),
+            serde_json::json!({
+                "since": "1970-01-05T04:00:00Z",
+                // 24 h × 46 W, at 0.3215 a kWh.
+                "day": { "asleep_seconds": 86_400, "kwh": 1.104, "money": 0.354 },
+                "week": { "asleep_seconds": 108_000, "kwh": 1.38, "money": 0.443 },
+                "total": { "asleep_seconds": 108_000, "kwh": 1.38, "money": 0.443 },
+                "currency": "EUR",
+            })
+        );
+        let text = serde_json::to_string(&savings).unwrap();
+        assert_eq!(serde_json::from_str::<Savings>(&text).unwrap(), savings);
+    }
+
+    #[test]
+    fn unknown_values_are_null_and_not_zero() {
+        let bare = Savings::of(&off_times(), None, Some(&euros()), at(130)).total;
+        assert_eq!((bare.asleep_seconds, bare.kwh, bare.money), (Some(108_000), None, None));
+        let free = Savings::of(&off_times(), Some(&HOST3), None, at(130)).total;
+        assert_eq!((free.kwh, free.money), (Some(Thousandths(1_380)), None));
+        let unseen = Savings::of(&OffTimes::default(), Some(&HOST3), Some(&euros()), at(130));
+        assert_eq!(unseen, Savings::default());
+    }
+
+    #[test]
+    fn the_total_is_the_sum_of_the_known_values() {
+        let one = Savings::of(&off_times(), Some(&HOST3), Some(&euros()), at(130));
+        let bare = Savings::of(&off_times(), None, None, at(130));
+        let sum = Savings::together([&bare, &one, &Savings::default()].into_iter());
+        assert_eq!(sum.total.asleep_seconds, Some(216_000));
+        assert_eq!((sum.total.kwh, sum.total.money), (one.total.kwh, one.total.money));
+        assert_eq!((sum.currency.as_deref(), sum.since), (Some("EUR"), one.since));
+        assert_eq!(Savings::together([&bare].into_iter()).total.kwh, None);
+    }
+}

@@ -1,0 +1,112 @@
+//! The load and approximate power draw of a host, from API answers that are read anyway.
+//!
+//! The power draw is measured, or lies between `idle` and `busy` of the policy's `watts`, depending
+//! on the CPU load.
+//!
+//! **Does not know:** how it is displayed.
+
+use serde::{Deserialize, Serialize};
+
+use spot_model::{HostName, HostSeen, Observation, Question};
+use crate::ledger::Ledger;
+use crate::plan::{HostState, MEASURED_FOR};
+use spot_policy::{Host, Watts};
+use crate::reasons::watts::figures;
+
+/// Unknown values are `null`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Usage {
+    pub cpu_percent: Option<u64>,
+    pub memory_used_bytes: Option<u64>,
+    pub memory_total_bytes: Option<u64>,
+    pub watts: Option<u64>,
+    /// Whether a socket or BMC has measured them; otherwise they are estimated.
+    #[serde(default)]
+    pub measured: bool,
+}
+
+/// What a host draws now.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Drawing {
+    pub watts: f64,
+    pub measured: bool,
+}
+
+/// The figure of its meter, else the estimate.
+#[expect(clippy::cast_precision_loss, reason = "watts are within 0 and some thousands")]
+pub fn drawing(
+    host: &HostName,
+    state: HostState,
+    settings: &Host,
+    (seen, ledger): (&Observation, &Ledger),
+) -> Option<Drawing> {
+    let record = ledger.host(host);
+    // A figure from before it went on or off says nothing about now.
+    let current = |way: &&String| {
+        let stamped = seen.answers.get(&Question::Power((*way).clone()));
+        stamped.is_some_and(|one| Some(one.asked.civil) >= record.since)
+    };
+    let power =
+        settings.watts.from.as_ref().filter(current).and_then(|way| seen.power(way, MEASURED_FOR));
+    if let Some(milliwatts) = power.and_then(|power| power.milliwatts) {
+        return Some(Drawing { watts: milliwatts as f64 / 1_000.0, measured: true });
+    }
+    let load = Usage::of(seen.hosts.get(host), None).cpu_percent.unwrap_or(0);
+    let watts = draws(state, &figures(settings, record)?, load)?;
+    Some(Drawing { watts, measured: false })
+}
+
+impl Usage {
+    #[expect(
+        clippy::cast_possible_truncation,
+        clippy::cast_sign_loss,
+        reason = "watts are within 0 and some thousands"
+    )]
+    pub(super) fn of(look: Option<&HostSeen>, drawing: Option<Drawing>) -> Usage {
+        let up = look.filter(|look| look.member == Some(true));
+        let memory = up.and_then(|look| look.memory);
+        let cpu = up.and_then(|look| look.cpu).filter(|cpu| cpu.cores > 0);
+        let percent = cpu.map(|cpu| (cpu.used_millicores / u64::from(cpu.cores) / 10).min(100));
+        Usage {
+            cpu_percent: percent,
+            memory_used_bytes: memory.map(|memory| memory.used_bytes),
+            memory_total_bytes: memory.map(|memory| memory.total_bytes),
+            watts: drawing.map(|drawing| drawing.watts.round() as u64),
+            measured: drawing.is_some_and(|drawing| drawing.measured),
+        }
+    }
+}
+
+/// The draw of a lost host is unknown: it may be running or off.
+#[expect(clippy::cast_precision_loss, reason = "a percentage is small")]
+fn draws(state: HostState, watts: &Watts, cpu_percent: u64) -> Option<f64> {
+    let on = watts.idle + (watts.busy - watts.idle) * cpu_percent as f64 / 100.0;
+    match state {
+        HostState::On | HostState::Waking(_) | HostState::Sleeping(_) | HostState::ShutByOthers => {
+            Some(on)
+        }
+        HostState::Off => Some(watts.off),
+        HostState::Lost | HostState::Unknown => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::plan::Wake;
+
+    #[test]
+    fn power_consumption_follows_state_and_load() {
+        let watts = Watts { off: 2.0, idle: 40.0, busy: 140.0 };
+        for (state, percent, draws_watts) in [
+            (HostState::On, 0, Some(40.0)),
+            (HostState::On, 25, Some(65.0)),
+            (HostState::Waking(Wake::Booting), 0, Some(40.0)),
+            (HostState::Off, 0, Some(2.0)),
+            (HostState::Lost, 0, None),
+            (HostState::Unknown, 0, None),
+        ] {
+            assert_eq!(draws(state, &watts, percent), draws_watts, "{state:?} at {percent} %");
+        }
+    }
+}

@@ -1,0 +1,94 @@
+//! The current votes, and how reliable they are.
+//!
+//! **Does not know:** whether a host may be powered off; the safety check uses its own evidence.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use spot_model::{Answer, Observation, Question};
+use spot_model::EvidenceKind;
+use crate::ledger::{Ledger, VoteCount};
+use spot_policy::EvidencePolicy;
+use spot_messages::{codes, phrase};
+
+/// Older runtime votes are ignored; the configured ones are then shown and marked as such.
+const RUNTIME_VOTES_WITHIN: Duration = Duration::from_secs(60);
+
+codes! {
+    /// Where votes come from: the members' own count, or the weaker corosync.conf.
+    EvidenceCode { Runtime "runtime" Configured "configured" }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Votes {
+    pub expected: Option<u32>,
+    pub present: Option<u32>,
+    pub needed: Option<u32>,
+    /// How many votes exceed the majority; negative without quorum.
+    pub spare: Option<i64>,
+    pub source: Option<EvidenceCode>,
+}
+
+/// The votes as the members count them, otherwise the configured ones, otherwise unknown.
+pub(super) fn votes(seen: &Observation, ledger: &Ledger) -> Votes {
+    runtime_votes(seen).or_else(|| configured_votes(seen, ledger)).unwrap_or_default()
+}
+
+/// Uses the newest answer of any member; members of one ring agree.
+fn runtime_votes(seen: &Observation) -> Option<Votes> {
+    let newest = seen
+        .answers
+        .iter()
+        .filter(|(_, stamped)| seen.at.since(stamped.asked) <= RUNTIME_VOTES_WITHIN)
+        .filter_map(|(question, stamped)| match (question, &stamped.answer) {
+            (Question::Evidence(host), Ok(Answer::Evidence(evidence))) => {
+                let member = seen.is_member(host);
+                member.then_some((stamped.asked.monotonic, evidence))
+            }
+            _ => None,
+        })
+        .max_by_key(|(asked, _)| *asked)?
+        .1;
+    // A host has joined or left since the answer, so it no longer describes the current members.
+    if newest.members.keys().cloned().collect::<BTreeSet<_>>() != seen.members() {
+        return None;
+    }
+    Some(Votes {
+        expected: Some(newest.expected),
+        present: Some(newest.total),
+        needed: Some(newest.quorum),
+        spare: Some(i64::from(newest.total) - i64::from(newest.quorum)),
+        source: Some(EvidenceCode::Runtime),
+    })
+}
+
+/// Computed from corosync.conf and the members, as recorded in the ledger.
+fn configured_votes(seen: &Observation, ledger: &Ledger) -> Option<Votes> {
+    seen.quorate?;
+    let VoteCount { expected, present, needed } = ledger.vote_count(&seen.members(), false)?;
+    Some(Votes {
+        expected: Some(expected),
+        present: Some(present),
+        needed: Some(needed),
+        spare: Some(i64::from(present) - i64::from(needed)),
+        source: Some(EvidenceCode::Configured),
+    })
+}
+
+pub(super) fn evidence_word(evidence: EvidencePolicy) -> EvidenceCode {
+    match EvidenceKind::from(evidence) {
+        EvidenceKind::Runtime => EvidenceCode::Runtime,
+        EvidenceKind::Configured => EvidenceCode::Configured,
+    }
+}
+
+/// A sentence shown wherever the configured evidence weakens the safety check.
+pub(super) fn weaker(evidence: EvidencePolicy) -> Option<String> {
+    match EvidenceKind::from(evidence) {
+        EvidenceKind::Runtime => None,
+        EvidenceKind::Configured => Some(phrase!(PAGE, "evidence/configured")),
+    }
+}
+

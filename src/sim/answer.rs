@@ -1,0 +1,495 @@
+//! PVE's API over the simulated world: one pure function from a request to an answer.
+//!
+//! It imitates PVE 8.4 and 9.2 as recorded, not as documented: the order of the checks (credential,
+//! path, right, forwarding, parameters), the exact texts, empty bodies, strings in place of
+//! numbers, and the time each answer takes. The version of the executing host decides; what older
+//! releases lack was read in PVE's sources (`versions`).
+//!
+//! The submodules: `cluster` for `/cluster`, `/access` and `/version`, `node` for `/nodes/{n}`,
+//! `guest` for the calls on one guest, `report` for the text of `/nodes/{n}/report`.
+//!
+//! **Does not know:** sockets, clocks; `takes` says how long an answer takes.
+
+mod cluster;
+mod guest;
+mod host_services;
+mod node;
+mod past;
+mod report;
+mod versions;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use serde::Serialize;
+use serde_json::{Map, Value, json};
+use spot_model::HostName;
+
+use super::power::{ApiState, TOO_RECENT_TO_SEE};
+use super::rights::Token;
+use super::script::Wrong;
+use super::tally::Promise;
+use super::world::World;
+
+/// PVE delays the answer to a refused credential by this long.
+const REFUSED_CREDENTIAL: Duration = Duration::from_secs(3);
+/// How long a host takes to answer for itself.
+const AT_ONCE: Duration = Duration::from_millis(20);
+/// What forwarding adds to that.
+const FORWARDED: Duration = Duration::from_millis(30);
+/// PVE's proxy gives up on a silent host after this long.
+const PROXY_PATIENCE: Duration = Duration::from_secs(30);
+/// The kernel gives up finding a host on the wire (recorded: about 3 s).
+pub(crate) const NO_ROUTE_AFTER: Duration = Duration::from_millis(3_070);
+/// Longer than any caller waits.
+pub(crate) const NEVER: Duration = Duration::from_secs(600);
+
+/// One API request as a host receives it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ApiRequest {
+    /// `GET`, `POST`, `PUT`, `DELETE`, or a method that PVE refuses.
+    pub method: String,
+    /// Without `/api2/json`.
+    pub path: String,
+    pub query: Vec<(String, String)>,
+    pub form: Vec<(String, String)>,
+    /// The `Authorization` header.
+    pub authorization: Option<String>,
+}
+
+/// The answer to one request, and how long it takes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ApiResponse {
+    pub status: u16,
+    pub reason: String,
+    /// `None`: the body is empty and has no content type.
+    pub content_type: Option<&'static str>,
+    pub body: Vec<u8>,
+    pub takes: Duration,
+    /// The connection ends after `takes`, without an answer.
+    pub lost: bool,
+    /// The name of the token, if it is known; never its secret.
+    pub token: Option<String>,
+}
+
+impl ApiResponse {
+    /// PVE closes the connection after every error.
+    pub fn closes(&self) -> bool {
+        self.status >= 400
+    }
+}
+
+/// The result of a successful call. A list of a thousand guests is written at once, without a tree
+/// of values in between.
+pub(crate) struct Good {
+    /// The body up to the end of its `data`.
+    body: Vec<u8>,
+    pub total: Option<usize>,
+    pub takes: Duration,
+}
+
+impl Good {
+    fn of(data: &impl Serialize) -> Good {
+        let mut body = br#"{"data":"#.to_vec();
+        serde_json::to_writer(&mut body, data).expect("JSON that was made here can be written");
+        Good { body, total: None, takes: Duration::ZERO }
+    }
+}
+
+impl From<Value> for Good {
+    fn from(data: Value) -> Good {
+        Good::of(&data)
+    }
+}
+
+/// Why a call fails.
+#[derive(Debug)]
+pub(crate) enum Refusal {
+    Credential(String),
+    /// 403, with path and privilege.
+    Right(String, &'static str),
+    /// 400, by parameter.
+    Parameters(BTreeMap<String, String>),
+    /// 500, PVE's status for everything else.
+    Failed(String),
+    /// 501.
+    NotThere,
+    /// 595 to 599, from forwarding.
+    Forwarding(u16, &'static str, Duration),
+}
+
+pub(crate) fn bad(parameter: &str, text: impl Into<String>) -> Refusal {
+    Refusal::Parameters(BTreeMap::from([(parameter.to_owned(), text.into())]))
+}
+
+pub(crate) fn failed(text: impl Into<String>) -> Refusal {
+    Refusal::Failed(text.into())
+}
+
+/// One request while it is answered.
+pub(crate) struct Asking<'a> {
+    pub world: &'a mut World,
+    /// The host that received the request.
+    pub asked: HostName,
+    /// The host that executes it.
+    pub at: HostName,
+    pub token: Token,
+    pub method: String,
+    pub path: String,
+    pub params: BTreeMap<String, String>,
+}
+
+type Answer = Result<Good, Refusal>;
+
+impl Asking<'_> {
+    /// Checks a privilege and answers 403 without it; comes before all other checks.
+    pub(crate) fn need(&self, path: &str, privilege: &'static str) -> Result<(), Refusal> {
+        if self.world.allows(&self.token, path, privilege) {
+            return Ok(());
+        }
+        Err(Refusal::Right(path.to_owned(), privilege))
+    }
+
+    pub(crate) fn may(&self, path: &str, privilege: &str) -> bool {
+        self.world.allows(&self.token, path, privilege)
+    }
+
+    /// Whether this PVE is of version 9 or later.
+    pub(crate) fn nine(&self) -> bool {
+        self.since((9, 0))
+    }
+
+    /// Whether this PVE is of that release or a later one.
+    pub(crate) fn since(&self, release: (u32, u32)) -> bool {
+        self.world.hosts[&self.at].release() >= release
+    }
+
+    /// Refuses parameters that the call does not have, and requires the `required` ones.
+    pub(crate) fn takes_only(&self, known: &[&str], required: &[&str]) -> Result<(), Refusal> {
+        let mut errors = BTreeMap::new();
+        let takes = |name: &str| known.contains(&name) && self.since(versions::learned(name));
+        for name in self.params.keys().filter(|name| !takes(name)) {
+            let text = "property is not defined in schema and the schema does not allow \
+                        additional properties";
+            errors.insert(name.clone(), text.to_owned());
+        }
+        for name in required.iter().filter(|name| !self.params.contains_key(**name)) {
+            errors.insert((*name).to_owned(), "property is missing and it is not optional".into());
+        }
+        if errors.is_empty() { Ok(()) } else { Err(Refusal::Parameters(errors)) }
+    }
+
+    /// A boolean parameter: exactly `0` or `1` in a form.
+    pub(crate) fn flag(&self, name: &str) -> Result<bool, Refusal> {
+        match self.params.get(name).map(String::as_str) {
+            None | Some("0" | "false") => Ok(false),
+            Some("1" | "true") => Ok(true),
+            Some(other) => Err(bad(name, format!("type check ('boolean') failed - got '{other}'"))),
+        }
+    }
+
+    pub(crate) fn number(&self, name: &str) -> Result<Option<u64>, Refusal> {
+        let Some(text) = self.params.get(name) else {
+            return Ok(None);
+        };
+        let wrong = || bad(name, format!("type check ('integer') failed - got '{text}'"));
+        text.parse().map(Some).map_err(|_| wrong())
+    }
+
+    /// One of the allowed words; otherwise PVE's error, which lists them.
+    pub(crate) fn word(&self, name: &str, words: &[&str]) -> Result<Option<String>, Refusal> {
+        match self.params.get(name) {
+            None => Ok(None),
+            Some(text) if words.contains(&text.as_str()) => Ok(Some(text.clone())),
+            Some(text) => {
+                let all = words.join(", ");
+                Err(bad(
+                    name,
+                    format!("value '{text}' does not have a value in the enumeration '{all}'"),
+                ))
+            }
+        }
+    }
+
+    /// Changes to the cluster's files need quorum on the executing host.
+    pub(crate) fn need_quorum(&self) -> Result<(), Refusal> {
+        if self.world.quorate(&self.at) {
+            return Ok(());
+        }
+        Err(failed("cluster not ready - no quorum?"))
+    }
+
+    /// Forwards to the host called `node`, which PVE does before it checks parameters.
+    pub(crate) fn forward(&mut self, node: &str) -> Result<Duration, Refusal> {
+        if node == "localhost" {
+            return Ok(Duration::ZERO);
+        }
+        let Some(target) = self.world.by_node(node).map(|host| host.name.clone()) else {
+            let why = format!("failed to get address info for: {node}: Name or service not known");
+            return Err(failed(format!("hostname lookup '{node}' failed - {why}")));
+        };
+        if target == self.asked {
+            return Ok(Duration::ZERO);
+        }
+        self.world.count_request_to_missing(&target, &self.method, &self.path);
+        let cut_apart = self.world.hosts[&target].phase.in_cluster()
+            && !self.world.sees(&self.asked, &target)
+            && self.world.view(&target).is_some();
+        match self.world.api_state(&target) {
+            _ if cut_apart => Err(Refusal::Forwarding(595, "No route to host", NO_ROUTE_AFTER)),
+            ApiState::Answers => {
+                self.at = target;
+                Ok(FORWARDED)
+            }
+            ApiState::Refuses => Err(Refusal::Forwarding(595, "Connection refused", FORWARDED)),
+            ApiState::Silent => {
+                Err(Refusal::Forwarding(596, "Connection timed out", PROXY_PATIENCE))
+            }
+            ApiState::NoRoute => Err(Refusal::Forwarding(595, "No route to host", NO_ROUTE_AFTER)),
+        }
+    }
+
+    /// Counts a guest that is migrated to, or started on, a host that is not running.
+    pub(crate) fn count_move_to_absent(&mut self, target: &HostName, what: &str) {
+        let host = &self.world.hosts[target];
+        if host.phase.in_cluster() {
+            return;
+        }
+        let long = TOO_RECENT_TO_SEE.try_into().expect("seconds");
+        let seen = host.vanished_at.is_none_or(|at| self.world.now().duration_since(at) > long);
+        let text = format!("{what} onto {target}, which is not there");
+        if seen { self.world.broken(Promise::Missing, text) } else { self.world.count_fault(text) }
+    }
+}
+
+impl World {
+    /// A request to a lost host breaks a safety rule once the other hosts have noticed the loss.
+    pub(crate) fn count_request_to_missing(&mut self, target: &HostName, method: &str, path: &str) {
+        let Some(at) = self.hosts.get(target).and_then(|host| host.vanished_at) else {
+            return;
+        };
+        let long = TOO_RECENT_TO_SEE.try_into().expect("seconds");
+        if method != "GET" && self.now().duration_since(at) > long {
+            let what = format!("{method} {path} was asked of {target}, which is missing");
+            self.broken(Promise::Missing, what);
+        }
+    }
+}
+
+/// Answers one request that was sent to the address of `asked`.
+pub fn answer(world: &mut World, asked: &HostName, request: &ApiRequest) -> ApiResponse {
+    let wrong = take_fault(world, asked, request);
+    match wrong {
+        None => plain(world, asked, request),
+        Some(Wrong::Status(status)) => refused_by_fault(status),
+        Some(Wrong::Reason(reason)) => ApiResponse {
+            status: 500,
+            reason,
+            content_type: Some("application/json;charset=UTF-8"),
+            body: br#"{"data":null}"#.to_vec(),
+            lost: false,
+            takes: AT_ONCE,
+            ..lost()
+        },
+        Some(Wrong::Hang) => lost(),
+        Some(Wrong::ActThenTimeOut) => {
+            let done = plain(world, asked, request);
+            ApiResponse { token: done.token, ..lost() }
+        }
+        Some(Wrong::Empty) => ApiResponse { body: Vec::new(), ..plain(world, asked, request) },
+        Some(Wrong::Half) => {
+            let mut whole = plain(world, asked, request);
+            whole.body.truncate(whole.body.len() / 2);
+            whole
+        }
+        Some(Wrong::Types) => {
+            let mut whole = plain(world, asked, request);
+            if let Ok(body) = serde_json::from_slice::<Value>(&whole.body) {
+                whole.body = bytes(&turned(body));
+            }
+            whole
+        }
+    }
+}
+
+fn take_fault(world: &mut World, asked: &HostName, request: &ApiRequest) -> Option<Wrong> {
+    let hit = world.answer_faults.iter_mut().find(|fault| {
+        fault.times > 0
+            && fault.host.as_ref().is_none_or(|host| host == asked)
+            && fault.path.as_ref().is_none_or(|part| request.path.contains(part.as_str()))
+            && fault.method.as_ref().is_none_or(|method| *method == request.method)
+    })?;
+    hit.times -= 1;
+    let how = hit.how.clone();
+    world.flapping.new_reason();
+    world.answer_faults.retain(|fault| fault.times > 0);
+    Some(how)
+}
+
+fn lost() -> ApiResponse {
+    ApiResponse {
+        status: 0,
+        reason: String::new(),
+        content_type: None,
+        body: Vec::new(),
+        takes: NEVER,
+        lost: true,
+        token: None,
+    }
+}
+
+fn refused_by_fault(status: u16) -> ApiResponse {
+    let refusal = match status {
+        401 => Refusal::Credential("Authentication failed!".into()),
+        595 => Refusal::Forwarding(595, "Connection refused", FORWARDED),
+        596 => Refusal::Forwarding(596, "Connection timed out", PROXY_PATIENCE),
+        597..=599 => Refusal::Forwarding(status, "Connection reset by peer", FORWARDED),
+        _ => failed("got timeout"),
+    };
+    written(Err(refusal), None, "", versions::NOW)
+}
+
+/// Swaps the JSON types: numbers become strings, strings become lists.
+fn turned(value: Value) -> Value {
+    match value {
+        Value::Number(number) => Value::String(number.to_string()),
+        Value::String(text) => Value::Array(vec![Value::String(text)]),
+        Value::Array(values) => Value::Array(values.into_iter().map(turned).collect()),
+        Value::Object(fields) => {
+            Value::Object(fields.into_iter().map(|(key, value)| (key, turned(value))).collect())
+        }
+        Value::Null | Value::Bool(_) => Value::Bool(true),
+    }
+}
+
+/// The answer without injected faults.
+fn plain(world: &mut World, asked: &HostName, request: &ApiRequest) -> ApiResponse {
+    let call = format!("{} {}", request.method, request.path);
+    if !matches!(request.method.as_str(), "GET" | "POST" | "PUT" | "DELETE") {
+        return ApiResponse {
+            status: 501,
+            reason: format!("method '{}' not available", request.method),
+            content_type: None,
+            body: Vec::new(),
+            takes: AT_ONCE,
+            lost: false,
+            token: None,
+        };
+    }
+    let here = world.hosts[asked].release();
+    let token = match recognise(world, here, request.authorization.as_deref()) {
+        Ok(token) => token,
+        Err(refusal) => return written(Err(refusal), None, &call, here),
+    };
+    let id = token.id.clone();
+    let params = request.form.iter().chain(&request.query).cloned().collect();
+    let asking = Asking {
+        world,
+        asked: asked.clone(),
+        at: asked.clone(),
+        token,
+        method: request.method.clone(),
+        path: request.path.clone(),
+        params,
+    };
+    let answer = route(asking);
+    let mut response = written(answer, Some(id), &call, here);
+    // PVE's proxy gives up on a slow host, which still carries out the request.
+    let forwarded = request.path.strip_prefix("/nodes/").is_some_and(|rest| {
+        let node = rest.split('/').next().unwrap_or_default();
+        world.by_node(node).is_some_and(|host| host.name != *asked)
+    });
+    if forwarded && response.takes > PROXY_PATIENCE {
+        let given_up = Refusal::Forwarding(596, "Connection timed out", PROXY_PATIENCE);
+        response = written(Err(given_up), response.token, &call, here);
+    }
+    response
+}
+
+/// Reads the token from the header, as PVE does.
+fn recognise(world: &World, here: (u32, u32), header: Option<&str>) -> Result<Token, Refusal> {
+    let Some(rest) = header.and_then(|header| header.strip_prefix("PVEAPIToken")) else {
+        return Err(Refusal::Credential("No ticket".into()));
+    };
+    let failed = Refusal::Credential("Authentication failed!".into());
+    let Some(value) = rest.strip_prefix(['=', ' ']) else {
+        return Err(failed);
+    };
+    let Some((id, secret)) = value.split_once('=') else {
+        return Err(failed);
+    };
+    match world.tokens.get(id) {
+        Some(token) if token.secret == secret && !token.expired => Ok(token.clone()),
+        Some(_) | None if here >= versions::ONE_REFUSAL => Err(failed),
+        known => Err(Refusal::Credential(versions::refused_token(id, known.map(|t| t.expired)))),
+    }
+}
+
+fn route(mut asking: Asking) -> Answer {
+    let path = asking.path.clone();
+    let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
+    let method = asking.method.clone();
+    match (method.as_str(), parts.as_slice()) {
+        (_, ["nodes", node, rest @ ..]) => node::route(asking, &method, node, rest),
+        ("GET", ["version"]) => {
+            asking.takes_only(&[], &[])?;
+            Ok(node::version(&asking).into())
+        }
+        ("GET", ["nodes"]) => {
+            asking.takes_only(&[], &[])?;
+            Ok(cluster::nodes(&asking).into())
+        }
+        ("GET", ["storage"]) => host_services::storages(&asking),
+        ("GET", ["pools"]) => host_services::pools(&asking),
+        ("GET", ["pools", pool]) => host_services::pool(&asking, pool),
+        ("GET", ["access", "permissions"]) => cluster::permissions(&asking),
+        (_, ["cluster", rest @ ..]) => cluster::route(&mut asking, &method, rest),
+        _ => Err(Refusal::NotThere),
+    }
+}
+
+fn bytes(body: &impl Serialize) -> Vec<u8> {
+    serde_json::to_vec(body).expect("JSON that was made here can be written")
+}
+
+/// Writes the answer the way the PVE version of the asked host does.
+fn written(answer: Answer, token: Option<String>, call: &str, here: (u32, u32)) -> ApiResponse {
+    const JSON: Option<&str> = Some("application/json;charset=UTF-8");
+    let error = |status: u16, text: &str, errors: Option<&BTreeMap<String, String>>, end: &str| {
+        let first = text.lines().next().unwrap_or_default().to_owned();
+        let mut body = Map::new();
+        body.insert("data".into(), Value::Null);
+        if here >= versions::MESSAGES {
+            body.insert("message".into(), Value::String(format!("{text}{end}")));
+        }
+        if let Some(errors) = errors {
+            body.insert("errors".into(), json!(errors));
+        }
+        (status, first, JSON, bytes(&Value::Object(body)), AT_ONCE)
+    };
+    let (status, reason, content_type, body, takes) = match answer {
+        Ok(good) => {
+            let mut body = good.body;
+            if let Some(total) = good.total {
+                body.extend(format!(r#","total":{total}"#).bytes());
+            }
+            body.push(b'}');
+            (200, "OK".into(), JSON, body, AT_ONCE + good.takes)
+        }
+        Err(Refusal::Credential(text)) => {
+            (401, text.to_owned(), None, Vec::new(), REFUSED_CREDENTIAL)
+        }
+        Err(Refusal::Right(path, privilege)) => {
+            error(403, &format!("Permission check failed ({path}, {privilege})"), None, "\n")
+        }
+        Err(Refusal::Parameters(errors)) => {
+            error(400, "Parameter verification failed.", Some(&errors), "\n")
+        }
+        Err(Refusal::Failed(text)) => error(500, &text, None, "\n"),
+        Err(Refusal::NotThere) => error(501, &format!("Method '{call}' not implemented"), None, ""),
+        Err(Refusal::Forwarding(status, text, takes)) => {
+            (status, text.to_owned(), None, Vec::new(), takes)
+        }
+    };
+    ApiResponse { status, reason, content_type, body, takes, lost: false, token }
+}

@@ -1,0 +1,179 @@
+//! The APIs of simulated machines, BMCs and sockets, and a [`Link`] to them in memory.
+//!
+//! A backup server answers like a Proxmox Backup Server, a BMC speaks Redfish, and a socket has the
+//! commands of Tasmota. Any other machine answers at `/` and shuts down at `/poweroff`. All accept
+//! the secret of the cluster's first token, as token or password.
+//!
+//! **Does not know:** TLS and HTTP; `server` does.
+
+use std::time::Duration;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use serde_json::{Value, json};
+use spot_model::HostName;
+use spot_backend::Fault;
+use spot_backend::link::{Link, Program, Ran, WebCall, WebReply};
+
+use super::file::WayFile;
+use super::power::Phase;
+use super::world::{Shared, World};
+
+/// The ID of the token that a backup server accepts, and the user of a BMC.
+pub const PBS_TOKEN: &str = "spot@pbs!spot";
+pub const BMC_USER: &str = "spot";
+
+const SYSTEM: &str = "/redfish/v1/Systems/1";
+const RESET: &str = "/redfish/v1/Systems/1/Actions/ComputerSystem.Reset";
+const CHASSIS: &str = "/redfish/v1/Chassis/1";
+const POWER: &str = "/redfish/v1/Chassis/1/Power";
+
+/// A request to a machine, BMC or socket.
+pub struct DeviceRequest<'a> {
+    pub method: &'a str,
+    /// With its query.
+    pub path: &'a str,
+    pub authorization: Option<&'a str>,
+    pub body: &'a str,
+}
+
+type Said = (u16, Value);
+
+impl World {
+    /// The names of all machines and ways.
+    pub fn devices(&self) -> Vec<String> {
+        let machines = self.machines().map(|machine| machine.name.to_string());
+        machines.chain(self.ways().keys().cloned()).collect()
+    }
+
+    pub(crate) fn device_answers(&self, device: &str) -> bool {
+        match self.ways().get(device) {
+            Some(WayFile::Redfish(host)) => self.has_power(host),
+            Some(WayFile::Plug(host)) => !self.beside.powerless.contains(host),
+            None => self.machines().any(|it| it.name.as_str() == device && it.answers(self.now)),
+        }
+    }
+
+    /// `None` if nothing answers there.
+    pub(crate) fn answer_device(
+        &mut self,
+        device: &str,
+        request: &DeviceRequest<'_>,
+    ) -> Option<Said> {
+        if !self.device_answers(device) {
+            return None;
+        }
+        let secret = self.first_token().map(|(_, secret)| secret).unwrap_or_default();
+        let basic = format!("Basic {}", STANDARD.encode(format!("{BMC_USER}:{secret}")));
+        let token = format!("PBSAPIToken {PBS_TOKEN}:{secret}");
+        let (name, by) = (HostName::from(device), request.authorization.unwrap_or_default());
+        let said = match self.ways().get(device).cloned() {
+            Some(WayFile::Redfish(host)) if by == basic => self.redfish(&host, request),
+            Some(WayFile::Plug(host)) => self.tasmota(&host, request),
+            None if !self.beside.machines[&name].is_pbs() => self.plain(&name, request),
+            None if by == token => self.pbs(&name, request),
+            Some(WayFile::Redfish(_)) | None => Some((401, Value::Null)),
+        };
+        Some(said.unwrap_or((404, Value::Null)))
+    }
+
+    fn plain(&mut self, name: &HostName, request: &DeviceRequest<'_>) -> Option<Said> {
+        match (request.method, request.path) {
+            ("GET", "/") => {}
+            ("POST", "/poweroff") => self.ask_machine_off(name),
+            _ => return None,
+        }
+        Some((200, json!({})))
+    }
+
+    fn pbs(&mut self, name: &HostName, request: &DeviceRequest<'_>) -> Option<Said> {
+        let (path, query) = request.path.split_once('?').unwrap_or((request.path, ""));
+        let machine = &self.beside.machines[name];
+        let data = match (request.method, path.strip_prefix("/api2/json")?) {
+            ("GET", "/nodes/localhost/status") => {
+                json!({ "uptime": self.now.duration_since(machine.booted_at).as_secs() })
+            }
+            ("POST", "/nodes/localhost/status") if request.body == "command=shutdown" => {
+                self.ask_machine_off(name);
+                Value::Null
+            }
+            ("GET", "/nodes/localhost/tasks") => {
+                let task = |(kind, since): (&str, jiff::Timestamp)| json!({ "worker_type": kind, "worker_id": "store", "starttime": since.as_second() });
+                machine.running(self.now).map(task).collect()
+            }
+            ("GET", "/access/permissions") => {
+                json!({ query.strip_prefix("path=")?: { "Sys.Audit": true, "Sys.PowerManagement": true } })
+            }
+            _ => return None,
+        };
+        Some((200, json!({ "data": data })))
+    }
+
+    fn redfish(&mut self, host: &HostName, request: &DeviceRequest<'_>) -> Option<Said> {
+        let off = self.phase(host) == Some(Phase::Off);
+        let body = match (request.method, request.path) {
+            ("GET", "/redfish/v1/Systems") => json!({ "Members": [{ "@odata.id": SYSTEM }] }),
+            ("GET", SYSTEM) => json!({
+                "PowerState": if off { "Off" } else { "On" },
+                "Actions": { "#ComputerSystem.Reset": { "target": RESET } },
+                "Links": { "Chassis": [{ "@odata.id": CHASSIS }] },
+            }),
+            ("GET", CHASSIS) => json!({ "Power": { "@odata.id": POWER } }),
+            ("GET", POWER) => {
+                json!({ "PowerControl": [{ "PowerConsumedWatts": self.watts(host) }] })
+            }
+            ("POST", RESET) => {
+                let reset: Value = serde_json::from_str(request.body).unwrap_or_default();
+                if reset["ResetType"] != "On" || !off {
+                    return Some((409, Value::Null));
+                }
+                self.tally.wakes += 1;
+                self.switch_on(host, "its BMC");
+                json!({})
+            }
+            _ => return None,
+        };
+        Some((200, body))
+    }
+
+    fn tasmota(&mut self, host: &HostName, request: &DeviceRequest<'_>) -> Option<Said> {
+        let body = match request.path.strip_prefix("/cm?cmnd=")? {
+            command @ ("Power%20On" | "Power%20Off") => {
+                let on = command.ends_with("On");
+                self.switch_socket(host, on);
+                json!({ "POWER": if on { "ON" } else { "OFF" } })
+            }
+            "Status%208" => json!({ "StatusSNS": { "ENERGY": { "Power": self.watts(host) } } }),
+            _ => json!({ "Command": "Unknown" }),
+        };
+        Some((200, body))
+    }
+}
+
+/// Passes calls to the simulated machines, BMCs and sockets by their names; they answer at once.
+#[derive(Clone)]
+pub struct MemoryLink(pub Shared);
+
+impl Link for MemoryLink {
+    async fn connect(&self, address: &str, _limit: Duration) -> Result<(), Fault> {
+        let world = self.0.lock().expect("no code panics while it holds the world");
+        let answers = world.device_answers(address.split(':').next().unwrap_or(address));
+        answers.then_some(()).ok_or_else(|| Fault::Unreached(format!("{address} does not answer")))
+    }
+
+    async fn fetch(&self, call: WebCall) -> Result<WebReply, Fault> {
+        let path = call.url.match_indices('/').nth(2).map_or("/", |(at, _)| &call.url[at..]);
+        let (method, authorization) = (call.method.as_str(), call.authorization.as_deref());
+        let body = call.body.as_deref().unwrap_or_default();
+        let mut world = self.0.lock().expect("no code panics while it holds the world");
+        let said =
+            world.answer_device(&call.to, &DeviceRequest { method, path, authorization, body });
+        let (status, body) =
+            said.ok_or_else(|| Fault::Unreached(format!("{} does not answer", call.to)))?;
+        Ok(WebReply { status, body: body.to_string() })
+    }
+
+    async fn run(&self, _program: Program) -> Result<Ran, Fault> {
+        Err(Fault::Unreached("the simulation runs no programs".into()))
+    }
+}

@@ -1,0 +1,589 @@
+//! The world file as people write it: read and checked here, turned into a `World` elsewhere.
+//!
+//! Everything except the hosts' names is optional; the defaults are those of an ordinary home.
+//! Unknown keys are refused, because a misspelt fault would make a test pass without testing
+//! anything.
+//!
+//! **Does not know:** how the simulated cluster behaves.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use spot_model::{GuestKind, HostName, Mac, Vmid};
+use spot_yaml::reader::complaint;
+
+use super::script::Scripted;
+
+/// No machine boots or shuts down faster than this.
+pub const LEAST_BOOT_SECONDS: u32 = 5;
+pub const LEAST_SHUTDOWN_SECONDS: u32 = 14;
+
+/// Worlds larger than this are refused: PVE itself supports no larger cluster.
+const HOSTS_AT_MOST: usize = 32;
+
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct WorldFile {
+    #[serde(default = "default_cluster")]
+    pub cluster: String,
+    #[serde(default = "default_start")]
+    pub start: Timestamp,
+    #[serde(default)]
+    pub seed: u64,
+    pub hosts: Vec<HostFile>,
+    #[serde(default)]
+    pub machines: Vec<MachineFile>,
+    /// The names of BMCs and sockets in `spot.yaml`; by default `bmc-HOST` and `plug-HOST`.
+    #[serde(default)]
+    pub ways: BTreeMap<String, WayFile>,
+    #[serde(default)]
+    pub storages: Vec<StorageFile>,
+    #[serde(default)]
+    pub guests: Vec<GuestFile>,
+    #[serde(default)]
+    pub qdevice: Option<DeviceFile>,
+    #[serde(default)]
+    pub wait_for_all: bool,
+    #[serde(default = "default_config_version")]
+    pub config_version: u64,
+    #[serde(default)]
+    pub tokens: Vec<TokenFile>,
+    /// `ha: shutdown_policy` of the datacenter's options.
+    #[serde(default)]
+    pub shutdown_policy: Option<String>,
+    /// `ha-manager crm-command disarm-ha freeze`: the HA manager carries out no requests.
+    #[serde(default)]
+    pub ha_disarmed: bool,
+    /// Ceph's flag `noout`.
+    #[serde(default)]
+    pub noout: bool,
+    /// The time zone of the hosts, which backup schedules use; UTC by default.
+    #[serde(default)]
+    pub timezone: Option<String>,
+    /// Entries of `/cluster/backup`, returned as they are except for `lasts`; the jobs run.
+    #[serde(default)]
+    pub backups: Vec<serde_json::Map<String, serde_json::Value>>,
+    /// Speed of a migration.
+    #[serde(default = "default_link")]
+    pub link_megabytes_per_second: u64,
+    #[serde(default)]
+    pub script: Vec<Scripted>,
+}
+
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct HostFile {
+    pub name: HostName,
+    /// PVE's name for it, if different.
+    #[serde(default)]
+    pub node: Option<String>,
+    #[serde(default = "one")]
+    pub votes: u32,
+    #[serde(default)]
+    pub mac: Option<Mac>,
+    #[serde(default)]
+    pub address: Option<String>,
+    #[serde(default = "default_version")]
+    pub version: String,
+    #[serde(default = "default_host_memory")]
+    pub memory_gib: u64,
+    #[serde(default = "default_host_cores")]
+    pub cores: u32,
+    /// From power-on to cluster membership.
+    #[serde(default = "default_boot")]
+    pub boot_seconds: u32,
+    /// From membership to an API that answers (recorded: 7 to 14).
+    #[serde(default = "default_api")]
+    pub api_seconds: u32,
+    /// From the shutdown request to power-off, without guests.
+    #[serde(default = "default_shutdown")]
+    pub shutdown_seconds: u32,
+    #[serde(default = "default_report")]
+    pub report_seconds: u32,
+    /// SecureOn: packets without these six bytes at their end are ignored.
+    #[serde(default)]
+    pub wol_password: Option<String>,
+    /// A power-off of it breaks a safety rule.
+    #[serde(default)]
+    pub always_on: bool,
+    /// Boots by itself when power returns.
+    #[serde(default)]
+    pub starts_with_power: bool,
+    #[serde(default)]
+    pub state: Power,
+    /// Its processor; by default the same on all hosts.
+    #[serde(default)]
+    pub processor: ProcessorFile,
+    /// Its Ceph daemons: `mon`, or the number of an OSD.
+    #[serde(default)]
+    pub ceph: Vec<String>,
+    /// PVE's `wakeonlan` property; by default the MAC address, `""` for none.
+    #[serde(default)]
+    pub wakeonlan: Option<String>,
+    /// It has a BMC that speaks Redfish.
+    #[serde(default)]
+    pub bmc: bool,
+    /// It is behind a switched socket with a meter, and starts when that is switched on.
+    #[serde(default)]
+    pub plug: bool,
+}
+
+/// A machine beside the cluster.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct MachineFile {
+    pub name: HostName,
+    #[serde(default)]
+    pub kind: MachineKind,
+    #[serde(default)]
+    pub state: Power,
+    #[serde(default)]
+    pub mac: Option<Mac>,
+    /// From power-on until it serves.
+    #[serde(default = "default_boot")]
+    pub boot_seconds: u32,
+    #[serde(default = "default_shutdown")]
+    pub shutdown_seconds: u32,
+    #[serde(default)]
+    pub starts_with_power: bool,
+    #[serde(default)]
+    pub bmc: bool,
+    #[serde(default)]
+    pub plug: bool,
+    /// The own jobs of a backup server: `{ id: garbage_collection, schedule: daily, lasts: 20m }`.
+    #[serde(default)]
+    pub jobs: Vec<serde_json::Map<String, serde_json::Value>>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum MachineKind {
+    /// A NAS or a PC: it answers at a URL, and another one shuts it down.
+    #[default]
+    #[serde(alias = "nas", alias = "pc")]
+    Plain,
+    /// It answers like a Proxmox Backup Server.
+    Pbs,
+}
+
+/// The BMC or the socket of a host or machine.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum WayFile {
+    Redfish(HostName),
+    Plug(HostName),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ProcessorFile {
+    #[serde(default = "default_model")]
+    pub model: String,
+    #[serde(default = "default_vendor")]
+    pub vendor: String,
+    #[serde(default = "default_flags")]
+    pub flags: String,
+}
+
+impl Default for ProcessorFile {
+    fn default() -> ProcessorFile {
+        let (model, vendor, flags) = (default_model(), default_vendor(), default_flags());
+        ProcessorFile { model, vendor, flags }
+    }
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Power {
+    #[default]
+    On,
+    Off,
+}
+
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct StorageFile {
+    pub name: String,
+    #[serde(default)]
+    pub shared: bool,
+    #[serde(default = "default_storage_kind")]
+    pub kind: String,
+    #[serde(default = "default_content")]
+    pub content: String,
+    /// The hosts that have it; all by default.
+    #[serde(default)]
+    pub hosts: Option<BTreeSet<HostName>>,
+    /// Disabled by the owner (`pvesm set NAME --disable 1`).
+    #[serde(default)]
+    pub disabled: bool,
+    /// This host serves it: the storage is inactive everywhere while the host is off.
+    #[serde(default)]
+    pub served_by: Option<HostName>,
+}
+
+#[derive(Clone, Debug, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct GuestFile {
+    pub vmid: Vmid,
+    pub kind: GuestKind,
+    #[serde(default)]
+    pub name: Option<String>,
+    pub host: HostName,
+    #[serde(default)]
+    pub state: GuestState,
+    #[serde(default = "default_guest_memory")]
+    pub memory_mib: u64,
+    #[serde(default = "one")]
+    pub cores: u32,
+    #[serde(default)]
+    pub disks: Option<Vec<DiskFile>>,
+    #[serde(default)]
+    pub onboot: bool,
+    #[serde(default)]
+    pub startup: StartupFile,
+    #[serde(default)]
+    pub tags: BTreeSet<String>,
+    #[serde(default)]
+    pub pool: Option<String>,
+    #[serde(default)]
+    pub lock: Option<String>,
+    /// PCI addresses passed through.
+    #[serde(default)]
+    pub hostpci: Vec<String>,
+    /// More lines of its configuration, as PVE writes them: `ide2: "local:iso/x.iso,media=cdrom"`.
+    #[serde(default)]
+    pub config: BTreeMap<String, String>,
+    /// Hosts that have a replica of its local disks.
+    #[serde(default)]
+    pub replicated_to: BTreeSet<HostName>,
+    /// Hosts that have what it needs to start (a bridge, a mount); all by default.
+    #[serde(default)]
+    pub starts_on: Option<BTreeSet<HostName>>,
+    /// Ignores a shutdown request.
+    #[serde(default)]
+    pub deaf: bool,
+    /// How long its shutdown takes.
+    #[serde(default = "default_guest_shutdown")]
+    pub shutdown_seconds: u32,
+    /// The state requested from the HA manager, if that manages the guest.
+    #[serde(default)]
+    pub ha: Option<String>,
+    /// Guests that the HA manager keeps on the same host (PVE 9: positive affinity).
+    #[serde(default)]
+    pub ha_with: BTreeSet<Vmid>,
+    /// Guests that it keeps on other hosts (negative affinity).
+    #[serde(default)]
+    pub ha_apart: BTreeSet<Vmid>,
+    /// The hosts it prefers (node affinity); a higher number is a stronger preference.
+    #[serde(default)]
+    pub ha_likes: BTreeMap<HostName, u32>,
+    /// It may run only on those hosts.
+    #[serde(default)]
+    pub ha_strict: bool,
+    /// The HA manager does not move it back to them.
+    #[serde(default)]
+    pub ha_stays: bool,
+    /// It avoids those hosts instead (PVE 9.2: `affinity: negative`).
+    #[serde(default)]
+    pub ha_avoids: bool,
+    #[serde(default)]
+    pub protection: bool,
+    #[serde(default)]
+    pub template: bool,
+    /// No token may see it.
+    #[serde(default)]
+    pub hidden: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum GuestState {
+    #[default]
+    Running,
+    Stopped,
+    Paused,
+    Hibernated,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct DiskFile {
+    pub storage: String,
+    #[serde(default = "default_disk")]
+    pub gib: u64,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct StartupFile {
+    #[serde(default)]
+    pub order: Option<u32>,
+    #[serde(default)]
+    pub up: Option<u32>,
+    #[serde(default)]
+    pub down: Option<u32>,
+}
+
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DeviceFile {
+    pub algorithm: DeviceKind,
+    #[serde(default)]
+    pub votes: Option<u32>,
+    /// Address of its server.
+    #[serde(default = "default_qnetd")]
+    pub server: String,
+    /// The server runs on this host and fails with it.
+    #[serde(default)]
+    pub server_on: Option<HostName>,
+    /// The server runs in this guest and fails with it.
+    #[serde(default)]
+    pub server_in: Option<Vmid>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum DeviceKind {
+    Ffsplit,
+    Lms,
+}
+
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TokenFile {
+    /// `user@realm!name`.
+    pub id: String,
+    pub secret: String,
+    #[serde(default)]
+    pub rights: RightsFile,
+    /// The rights of the token's user, if the token itself has fewer (`--privsep 1`).
+    #[serde(default)]
+    pub user_rights: Option<RightsFile>,
+    /// PVE refuses it like an unknown token.
+    #[serde(default)]
+    pub expired: bool,
+}
+
+/// `full`, `suffices` (the minimum that `spot` needs), or privileges by path.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum RightsFile {
+    #[default]
+    Full,
+    Suffices,
+    /// The minimum without access to pools.
+    Poolless,
+    /// path → privileges; an entry on a deeper path replaces the inherited ones.
+    By(BTreeMap<String, Vec<String>>),
+}
+
+fn default_cluster() -> String {
+    "homelab".into()
+}
+
+fn default_start() -> Timestamp {
+    // A Monday morning in winter, well before the first window opens.
+    "2026-01-05T05:00:00Z".parse().expect("an instant")
+}
+
+fn default_config_version() -> u64 {
+    5
+}
+
+fn default_link() -> u64 {
+    110
+}
+
+fn default_version() -> String {
+    "8.4.21".into()
+}
+
+fn default_host_memory() -> u64 {
+    32
+}
+
+fn default_host_cores() -> u32 {
+    8
+}
+
+fn default_model() -> String {
+    "Example CPU".into()
+}
+
+fn default_vendor() -> String {
+    "AuthenticAMD".into()
+}
+
+fn default_flags() -> String {
+    "fpu vme de pse tsc msr".into()
+}
+
+fn default_boot() -> u32 {
+    75
+}
+
+fn default_api() -> u32 {
+    10
+}
+
+fn default_shutdown() -> u32 {
+    40
+}
+
+fn default_report() -> u32 {
+    8
+}
+
+fn default_storage_kind() -> String {
+    "dir".into()
+}
+
+fn default_content() -> String {
+    "images,rootdir".into()
+}
+
+fn default_guest_memory() -> u64 {
+    2048
+}
+
+fn default_guest_shutdown() -> u32 {
+    15
+}
+
+fn default_disk() -> u64 {
+    8
+}
+
+fn default_qnetd() -> String {
+    "10.0.0.9".into()
+}
+
+fn one() -> u32 {
+    1
+}
+
+impl WorldFile {
+    /// Reads a world file. The error is one sentence that includes the place.
+    pub fn read(text: &str) -> Result<WorldFile, String> {
+        let yaml: serde_yaml::Value = serde_yaml::from_str(text)
+            .map_err(|error| complaint(text).unwrap_or_else(|| error.to_string()))
+            .map_err(|why| format!("the world is not YAML: {why}"))?;
+        if yaml.is_null() {
+            return Err("the world is empty: give it at least one host under `hosts:`".into());
+        }
+        // Converted to JSON first, in which an enum is written as `key: value` rather than `!Tag`.
+        let json: serde_json::Value = serde_json::to_value(yaml)
+            .map_err(|error| format!("the world uses YAML that has no plain form: {error}"))?;
+        let file: WorldFile = serde_path_to_error::deserialize(json)
+            .map_err(|error| format!("the world's `{}`: {}", error.path(), error.inner()))?;
+        file.checked()
+    }
+
+    /// Every BMC and socket.
+    pub fn switches(&self) -> Vec<WayFile> {
+        let hosts = self.hosts.iter().map(|it| (&it.name, it.bmc, it.plug));
+        let all = hosts.chain(self.machines.iter().map(|it| (&it.name, it.bmc, it.plug)));
+        let its = |(name, bmc, plug): (&HostName, bool, bool)| {
+            [bmc.then(|| WayFile::Redfish(name.clone())), plug.then(|| WayFile::Plug(name.clone()))]
+        };
+        all.flat_map(its).flatten().collect()
+    }
+
+    /// Checks that every name refers to something that exists, and that names are unique.
+    fn checked(self) -> Result<WorldFile, String> {
+        if self.hosts.is_empty() {
+            return Err("the world has no hosts: give it at least one under `hosts:`".into());
+        }
+        if self.hosts.len() > HOSTS_AT_MOST {
+            let many = self.hosts.len();
+            return Err(format!("the world has {many} hosts; {HOSTS_AT_MOST} is the limit"));
+        }
+        let mut names = BTreeSet::new();
+        let mut nodes = BTreeSet::new();
+        for host in &self.hosts {
+            if !names.insert(&host.name) {
+                return Err(format!("two hosts are called `{}`", host.name));
+            }
+            if !nodes.insert(host.node.clone().unwrap_or_else(|| host.name.to_string())) {
+                return Err(format!("two hosts have the node name of `{}`", host.name));
+            }
+            if host.boot_seconds < LEAST_BOOT_SECONDS
+                || host.shutdown_seconds < LEAST_SHUTDOWN_SECONDS
+            {
+                return Err(format!(
+                    "`{}` is faster than any machine: give boot_seconds {LEAST_BOOT_SECONDS} or \
+                     more and shutdown_seconds {LEAST_SHUTDOWN_SECONDS} or more",
+                    host.name
+                ));
+            }
+        }
+        let mut machines = BTreeSet::new();
+        for MachineFile { name, .. } in &self.machines {
+            if names.contains(name) || !machines.insert(name) {
+                return Err(format!("`machines`: two hosts or machines are called `{name}`"));
+            }
+        }
+        let switches = self.switches();
+        if let Some((name, _)) = self.ways.iter().find(|(_, way)| !switches.contains(way)) {
+            return Err(format!(
+                "`ways`: give the host of `{name}` its `bmc: true` or `plug: true`"
+            ));
+        }
+        let known = |host: &HostName, what: &str| {
+            if names.contains(host) {
+                Ok(())
+            } else {
+                Err(format!("{what} names `{host}`, which is not under `hosts:`"))
+            }
+        };
+        let storages: BTreeSet<&str> = self.storages.iter().map(|s| s.name.as_str()).collect();
+        for storage in &self.storages {
+            let what = format!("storage `{}`", storage.name);
+            let server = storage.served_by.iter().filter(|server| !machines.contains(server));
+            for host in storage.hosts.iter().flatten().chain(server) {
+                known(host, &what)?;
+            }
+        }
+        let mut vmids = BTreeSet::new();
+        for guest in &self.guests {
+            let what = format!("guest {}", guest.vmid);
+            known(&guest.host, &what)?;
+            if !vmids.insert(guest.vmid) {
+                return Err(format!("two guests have the number {}", guest.vmid));
+            }
+            if guest.vmid.0 < 100 {
+                return Err(format!("{what}: PVE's numbers begin at 100"));
+            }
+            let paused = matches!(guest.state, GuestState::Paused | GuestState::Hibernated);
+            if guest.kind == GuestKind::Ct && paused {
+                return Err(format!("{what}: a container can be running or stopped"));
+            }
+            for disk in guest.disks.iter().flatten() {
+                if !storages.contains(disk.storage.as_str()) {
+                    return Err(format!(
+                        "{what} has a disk on `{}`, which is not under `storages:`",
+                        disk.storage
+                    ));
+                }
+            }
+        }
+        if let Some(device) = &self.qdevice {
+            if let Some(host) = &device.server_on {
+                known(host, "qdevice.server_on")?;
+            }
+            if let Some(guest) = device.server_in.filter(|guest| !vmids.contains(guest)) {
+                return Err(format!("qdevice.server_in names {guest}, which is no guest here"));
+            }
+        }
+        for scripted in &self.script {
+            let hosts = scripted.event.hosts().into_iter();
+            for host in
+                hosts.filter(|host| !scripted.event.takes_machines() || !machines.contains(host))
+            {
+                known(host, "the script")?;
+            }
+        }
+        Ok(self)
+    }
+}

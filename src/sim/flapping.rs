@@ -1,0 +1,172 @@
+//! Finds guests that flap: started or stopped again, or moved to and fro, without a new reason.
+//!
+//! Every request of an API token for a guest is kept until something happens that may justify
+//! another one: an event in the home, a host that comes or goes, quorum lost or regained, a failed
+//! task. The same request twice without any of that breaks a safety rule. A failure that repeats
+//! itself within minutes is no new reason.
+//!
+//! The simulated cluster cannot see commands, windows and signals. A caller that can reports them
+//! (`World::has_news`); without such a caller only requests within a minute are compared.
+//!
+//! **Does not know:** whether a reason is a good one.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::{HostName, Vmid};
+
+/// Requests further apart than this have nothing to do with each other …
+const TOGETHER: Duration = Duration::from_secs(3600);
+/// … or than this, if nobody reports commands and windows.
+const AT_ONCE: Duration = Duration::from_secs(60);
+/// The same failure within this time is no new reason.
+const SAME_FAILURE: Duration = Duration::from_secs(600);
+
+/// What a token requested for a guest.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Act {
+    Start,
+    Stop,
+    Move { from: HostName, to: HostName },
+}
+
+impl fmt::Display for Act {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Act::Start => f.write_str("to start"),
+            Act::Stop => f.write_str("to stop"),
+            Act::Move { from, to } => write!(f, "to move from {from} to {to}"),
+        }
+    }
+}
+
+/// The requests since the last new reason.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Flapping {
+    acts: BTreeMap<Vmid, Vec<(Timestamp, Act)>>,
+    /// Guests already reported.
+    told: BTreeSet<Vmid>,
+    /// When each kind of task last failed for a guest.
+    failures: BTreeMap<(String, Option<Vmid>), Timestamp>,
+    /// A caller reports what the simulated cluster cannot see.
+    pub informed: bool,
+}
+
+impl Flapping {
+    /// Something has happened that may justify new requests.
+    pub fn new_reason(&mut self) {
+        self.acts.clear();
+        self.told.clear();
+    }
+
+    /// A task of this kind has failed. A failed start interrupts nobody, so it may be repeated.
+    pub fn failed(&mut self, now: Timestamp, kind: String, guest: Option<Vmid>) {
+        if kind.ends_with("start")
+            && let Some(acts) = guest.and_then(|guest| self.acts.get_mut(&guest))
+        {
+            acts.retain(|(_, act)| *act != Act::Start);
+        }
+        let last = self.failures.insert((kind, guest), now);
+        if last.is_none_or(|last| last + SAME_FAILURE < now) {
+            self.new_reason();
+        }
+    }
+
+    /// Adds a request. Returns a sentence if the guest flaps, once for each guest.
+    pub fn count(&mut self, now: Timestamp, guest: Vmid, act: Act) -> Option<String> {
+        let span = if self.informed { TOGETHER } else { AT_ONCE };
+        let acts = self.acts.entry(guest).or_default();
+        acts.retain(|(at, _)| *at + span > now);
+        let before = acts.iter().rfind(|(_, one)| *one == act).map(|(at, _)| *at);
+        acts.push((now, act.clone()));
+        let (before, again) = (before?.strftime("%H:%M:%S"), now.strftime("%H:%M:%S"));
+        self.told.insert(guest).then(|| {
+            format!("guest {guest} was asked {act} at {before} and at {again} for no new reason")
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::answer::{ApiRequest, answer};
+    use crate::rights::{DEFAULT_SECRET, DEFAULT_TOKEN};
+    use crate::{Event, Promise, Scripted, World};
+
+    const WORLD: &str = "
+hosts: [{ name: a, votes: 3 }, { name: b }]
+storages: [{ name: s, shared: true }]
+guests:
+  - { vmid: 100, kind: vm, host: b, disks: [{ storage: s }] }
+  - { vmid: 101, kind: vm, host: b, ha: started, disks: [{ storage: s }] }
+";
+
+    /// A request for a guest, and its parameters.
+    type Call = (&'static str, &'static [(&'static str, &'static str)]);
+
+    const STOP: Call = ("b/qemu/100/status/shutdown", &[]);
+    const START: Call = ("b/qemu/100/status/start", &[]);
+    const GO: Call = ("b/qemu/100/migrate", &[("target", "a"), ("online", "1")]);
+    const BACK: Call = ("a/qemu/100/migrate", &[("target", "b"), ("online", "1")]);
+    const STOP_MANAGED: Call = ("b/qemu/101/status/shutdown", &[]);
+    const START_MANAGED: Call = ("b/qemu/101/status/start", &[]);
+    const HIBERNATE: Call = ("b/qemu/100/status/suspend", &[("todisk", "1")]);
+    /// Not a request: something happens in the home.
+    const EVENT: Call = ("", &[]);
+
+    /// Sends the requests 90 s apart, and returns whether a guest flapped after each.
+    fn flaps(world: &mut World, calls: &[Call]) -> Vec<bool> {
+        let mut found = Vec::new();
+        for (path, form) in calls {
+            if path.is_empty() {
+                world.add_script(vec![Scripted::after(Duration::ZERO, Event::Noout(true))]);
+            } else {
+                let form = form.iter().map(|(name, value)| ((*name).into(), (*value).into()));
+                let request = ApiRequest {
+                    method: "POST".into(),
+                    path: format!("/nodes/{path}"),
+                    query: vec![],
+                    form: form.collect(),
+                    authorization: Some(format!("PVEAPIToken={DEFAULT_TOKEN}={DEFAULT_SECRET}")),
+                };
+                let said = answer(world, &"a".into(), &request);
+                assert_eq!(said.status, 200, "{path}: {said:?}");
+            }
+            world.advance_to(world.now() + Duration::from_secs(90));
+            found.push(world.tally().broken.contains_key(&Promise::Flapping));
+        }
+        found
+    }
+
+    #[test]
+    fn the_same_request_again_needs_a_new_reason() {
+        for (calls, expected) in [
+            (&[STOP, START, STOP, START][..], &[false, false, true, true][..]),
+            (&[STOP, STOP], &[false, true]),
+            (&[GO, BACK, GO], &[false, false, true]),
+            (&[STOP_MANAGED, START_MANAGED, STOP_MANAGED], &[false, false, true]),
+            (&[STOP, START, EVENT, STOP, START], &[false; 5]),
+        ] {
+            let mut world = World::read(WORLD).unwrap();
+            world.has_news();
+            assert_eq!(flaps(&mut world, calls), expected, "{calls:?}");
+            let told = &world.tally().promises_broken;
+            assert!(told.len() < 2, "each guest is reported once: {told:?}");
+        }
+        let mut world = World::read(WORLD).unwrap();
+        assert_eq!(flaps(&mut world, &[STOP, START, STOP]), [false; 3], "commands are not seen");
+    }
+
+    /// A failure explains one more try, not one after the other.
+    #[test]
+    fn a_failure_that_repeats_itself_is_no_new_reason() {
+        let mut world = World::read(WORLD).unwrap();
+        world.has_news();
+        for expected in [false, false, true] {
+            world.apply_event(&Event::HibernationFails(Vmid(100)));
+            assert_eq!(flaps(&mut world, &[HIBERNATE]), [expected]);
+        }
+    }
+}

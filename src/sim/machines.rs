@@ -1,0 +1,405 @@
+//! Machines beside the simulated cluster, and the BMCs and sockets of machines and hosts.
+//!
+//! A backup server begins its own overdue jobs at the first full minute after its start, as PBS
+//! does. Shutting a machine down at work, and switching off the socket of anything that runs,
+//! break a safety rule.
+//!
+//! **Does not know:** their APIs (`devices`), who asks them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use spot_model::HostName;
+
+use super::file::{MachineFile, MachineKind, Power, WayFile, WorldFile};
+use super::guests::Run;
+use super::jobs::Job;
+use super::power::{Phase, TOO_RECENT_TO_SEE};
+use super::script::Event;
+use super::tally::Promise;
+use super::world::{Due, World};
+
+/// What anything draws while it is off and has power, and while it is on.
+const WATTS_OFF: f64 = 1.5;
+const WATTS_ON: f64 = 60.0;
+
+/// Everything that is no part of the cluster.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Beside {
+    pub machines: BTreeMap<HostName, Machine>,
+    pub ways: BTreeMap<String, WayFile>,
+    /// Hosts and machines whose socket is switched off …
+    pub switched_off: BTreeSet<HostName>,
+    /// … and those without power at their wall outlet.
+    pub powerless: BTreeSet<HostName>,
+}
+
+#[derive(Clone, Debug)]
+pub struct Machine {
+    pub name: HostName,
+    /// `Up` while it serves.
+    pub phase: Phase,
+    pub(crate) file: MachineFile,
+    /// Counts boots; steps queued for an earlier one are dropped.
+    boot: u64,
+    pub(crate) booted_at: Timestamp,
+    /// Each with its kind, its start and its end.
+    tasks: Vec<(String, Timestamp, Timestamp)>,
+    /// Its own jobs, and when each last began.
+    jobs: Vec<(Job, Timestamp)>,
+    packets_to_lose: u32,
+    slower_by: Duration,
+    no_boot: bool,
+    hangs: bool,
+    reboots: bool,
+    silent_until: Option<Timestamp>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum MachineStage {
+    Serves,
+    Scheduler,
+    PowerGone,
+}
+
+impl Machine {
+    pub fn is_pbs(&self) -> bool {
+        self.file.kind == MachineKind::Pbs
+    }
+
+    pub(crate) fn answers(&self, now: Timestamp) -> bool {
+        self.phase == Phase::Up && self.silent_until.is_none_or(|until| until <= now)
+    }
+
+    /// The kinds of its running tasks, and when each began.
+    pub(crate) fn running(&self, now: Timestamp) -> impl Iterator<Item = (&str, Timestamp)> {
+        let running = self.tasks.iter().filter(move |(_, _, until)| now < *until);
+        running.map(|(kind, since, _)| (kind.as_str(), *since))
+    }
+}
+
+impl Beside {
+    pub fn read(file: &WorldFile, zone: &TimeZone) -> Result<Beside, String> {
+        let mut beside = Beside { ways: file.ways.clone(), ..Beside::default() };
+        for way in file.switches().into_iter().filter(|way| !file.ways.values().any(|it| it == way))
+        {
+            let name = match &way {
+                WayFile::Redfish(host) => format!("bmc-{host}"),
+                WayFile::Plug(host) => format!("plug-{host}"),
+            };
+            beside.ways.insert(name, way);
+        }
+        for machine in &file.machines {
+            let jobs = machine.jobs.iter().zip(1..);
+            let jobs = jobs.map(|(job, nth)| Ok((Job::read(job.clone(), nth, zone)?, file.start)));
+            let machine = Machine {
+                name: machine.name.clone(),
+                phase: if machine.state == Power::On { Phase::Up } else { Phase::Off },
+                file: machine.clone(),
+                boot: 0,
+                booted_at: file.start - Duration::from_secs(86_400),
+                tasks: Vec::new(),
+                jobs: jobs.collect::<Result<_, String>>()?,
+                packets_to_lose: 0,
+                slower_by: Duration::ZERO,
+                no_boot: false,
+                hangs: false,
+                reboots: false,
+                silent_until: None,
+            };
+            beside.machines.insert(machine.name.clone(), machine);
+        }
+        Ok(beside)
+    }
+}
+
+impl World {
+    pub(crate) fn set_beside(&mut self, beside: Beside) {
+        self.beside = beside;
+        let on = self.machines().filter(|machine| machine.phase == Phase::Up);
+        for name in on.map(|machine| machine.name.clone()).collect::<Vec<_>>() {
+            self.await_jobs(&name);
+        }
+    }
+
+    pub fn machines(&self) -> impl Iterator<Item = &Machine> {
+        self.beside.machines.values()
+    }
+
+    /// Its BMCs and sockets, by their names in `spot.yaml`.
+    pub fn ways(&self) -> &BTreeMap<String, WayFile> {
+        &self.beside.ways
+    }
+
+    /// The state of a host or machine.
+    pub fn phase(&self, name: &HostName) -> Option<Phase> {
+        let machine = || self.beside.machines.get(name).map(|machine| machine.phase);
+        self.hosts.get(name).map(|host| host.phase).or_else(machine)
+    }
+
+    /// The address of a host; a machine goes by its name.
+    pub(crate) fn address<'a>(&'a self, name: &'a HostName) -> &'a str {
+        self.hosts.get(name).map_or(name.as_str(), |host| &host.address)
+    }
+
+    fn machine(&mut self, name: &HostName) -> &mut Machine {
+        self.beside.machines.get_mut(name).expect("names of machines are checked before")
+    }
+
+    pub(crate) fn has_power(&self, name: &HostName) -> bool {
+        !self.beside.switched_off.contains(name) && !self.beside.powerless.contains(name)
+    }
+
+    pub(crate) fn watts(&self, name: &HostName) -> f64 {
+        match self.phase(name).is_some_and(Phase::draws_power) {
+            true => WATTS_ON,
+            false if self.has_power(name) => WATTS_OFF,
+            false => 0.0,
+        }
+    }
+
+    /// Starts a host or machine that is off and has power.
+    pub(crate) fn switch_on(&mut self, name: &HostName, by: &str) {
+        if self.phase(name) != Some(Phase::Off) || !self.has_power(name) {
+            return;
+        }
+        self.tell(name.as_str(), format!("is switched on by {by}"));
+        if self.hosts.contains_key(name) {
+            return self.power_on(name);
+        }
+        let now = self.now;
+        let machine = self.machine(name);
+        let takes = Duration::from_secs(machine.file.boot_seconds.into());
+        let takes = takes + std::mem::take(&mut machine.slower_by);
+        (machine.phase, machine.booted_at) = (Phase::Firmware, now + takes / 3);
+        machine.boot += 1;
+        if !std::mem::take(&mut machine.no_boot) {
+            self.stage_after(name, takes, MachineStage::Serves);
+        }
+    }
+
+    pub(crate) fn switch_socket(&mut self, name: &HostName, on: bool) {
+        let changes = match on {
+            true => self.beside.switched_off.remove(name),
+            false => self.beside.switched_off.insert(name.clone()),
+        };
+        if !changes {
+            return;
+        }
+        self.changes += 1;
+        if let Some(host) = self.hosts.get_mut(name) {
+            host.mains = on;
+        }
+        if on {
+            self.tally.wakes += 1;
+            return self.switch_on(name, "its socket");
+        }
+        self.tell(name.as_str(), "its socket is switched off");
+        if self.phase(name) != Some(Phase::Off) {
+            self.broken(
+                Promise::Guests,
+                format!("the socket of {name} was switched off while it ran"),
+            );
+            match self.hosts.contains_key(name) {
+                true => self.vanish(name, Phase::Off),
+                false => self.machine_stops(name, Phase::Off),
+            }
+        }
+    }
+
+    fn stage_after(&mut self, name: &HostName, after: Duration, stage: MachineStage) {
+        let boot = self.machine(name).boot;
+        self.after(after, Due::Machine(name.clone(), boot, stage));
+    }
+
+    /// Queues the scheduler for the first full minute at which a job is due.
+    fn await_jobs(&mut self, name: &HostName) {
+        let now = self.now;
+        let next =
+            self.machine(name).jobs.iter().filter_map(|(job, last)| job.next_run(*last)).min();
+        if let Some(next) = next {
+            let minute = (now.as_second() / 60 + 1) * 60;
+            let seconds = next.as_second().max(minute) - now.as_second();
+            self.stage_after(
+                name,
+                Duration::from_secs(seconds.unsigned_abs()),
+                MachineStage::Scheduler,
+            );
+        }
+    }
+
+    pub(crate) fn machine_stage(&mut self, name: &HostName, boot: u64, stage: MachineStage) {
+        let now = self.now;
+        let machine = self.machine(name);
+        if machine.boot != boot {
+            return;
+        }
+        match stage {
+            MachineStage::Serves => {
+                machine.phase = Phase::Up;
+                self.tell(name.as_str(), "serves");
+                self.flapping.new_reason();
+                self.await_jobs(name);
+            }
+            MachineStage::Scheduler => {
+                let mut begun = Vec::new();
+                for (job, last) in &mut machine.jobs {
+                    if job.next_run(*last).is_some_and(|next| next <= now) {
+                        *last = now;
+                        begun.push((job.text("id").unwrap_or_default().to_owned(), job.lasts));
+                    }
+                }
+                begun.iter().for_each(|(kind, lasts)| self.machine_works(name, kind, *lasts));
+                self.await_jobs(name);
+            }
+            MachineStage::PowerGone => {
+                let reboots = std::mem::take(&mut machine.reboots);
+                self.machine_stops(name, Phase::Off);
+                self.tell(name.as_str(), "is off");
+                if reboots {
+                    self.switch_on(name, "its reboot");
+                }
+            }
+        }
+    }
+
+    /// Begins a task, if `name` is a machine that is up.
+    pub(crate) fn machine_works(&mut self, name: &HostName, kind: &str, lasts: Duration) {
+        let now = self.now;
+        let up = self.beside.machines.get_mut(name).filter(|machine| machine.phase == Phase::Up);
+        let Some(machine) = up else { return };
+        machine.tasks.retain(|(_, _, until)| now < *until);
+        machine.tasks.push((kind.to_owned(), now, now + lasts));
+        self.tell(name.as_str(), format!("begins a task: {kind}"));
+    }
+
+    fn machine_stops(&mut self, name: &HostName, into: Phase) {
+        let machine = self.machine(name);
+        (machine.phase, machine.boot) = (into, machine.boot + 1);
+        machine.tasks.clear();
+    }
+
+    fn shut_down_machine(&mut self, name: &HostName) {
+        let machine = self.machine(name);
+        let takes = Duration::from_secs(machine.file.shutdown_seconds.into());
+        if std::mem::take(&mut machine.hangs) {
+            return self.machine_stops(name, Phase::Hung);
+        }
+        self.machine_stops(name, Phase::Unmounting);
+        self.stage_after(name, takes, MachineStage::PowerGone);
+    }
+
+    /// A shutdown that was requested over the network.
+    pub(crate) fn ask_machine_off(&mut self, name: &HostName) {
+        let (now, machine) = (self.now, &self.beside.machines[name]);
+        let long = |since: Timestamp| since + TOO_RECENT_TO_SEE < now;
+        // Only a backup server shows its tasks; PVE shows the backups to any machine.
+        let shown = |kind: &str| machine.is_pbs() || kind == "backup";
+        let task = machine.running(now).find(|(kind, since)| shown(kind) && long(*since));
+        let its = |storage: &String| {
+            self.storages.get(storage).is_some_and(|it| it.file.served_by.as_ref() == Some(name))
+        };
+        let mut guests =
+            self.guests.values().filter(|guest| guest.run != Run::Stopped && long(guest.since));
+        let guest = guests.find(|guest| guest.disks.iter().any(|disk| its(&disk.storage)));
+        let harm = task.map(|(kind, _)| format!("its task {kind} ran"));
+        let harm = harm.or(guest.map(|guest| format!("guest {} used its storage", guest.vmid)));
+        if let Some(harm) = harm {
+            self.broken(Promise::Guests, format!("{name} was asked to power off while {harm}"));
+        }
+        self.tally.power_offs += 1;
+        self.changes += 1;
+        self.tell(name.as_str(), "shuts down");
+        self.shut_down_machine(name);
+    }
+
+    /// The machines that a frame wakes.
+    pub(crate) fn machines_hear(&mut self, frame: &[u8]) -> Vec<HostName> {
+        let meant = |machine: &&Machine| {
+            let magic = machine.file.mac.map(|mac| [&[0xff; 6][..], &mac.0.repeat(16)].concat());
+            magic.is_some_and(|magic| frame.windows(magic.len()).any(|window| window == magic))
+        };
+        let mut woken: Vec<HostName> =
+            self.machines().filter(meant).map(|it| it.name.clone()).collect();
+        woken.retain(|name| {
+            let machine = self.machine(name);
+            let lost = machine.packets_to_lose > 0;
+            machine.packets_to_lose = machine.packets_to_lose.saturating_sub(1);
+            let wakes = !lost && machine.phase == Phase::Off && self.has_power(name);
+            if wakes {
+                self.tally.wakes += 1;
+                self.switch_on(name, "a magic packet");
+            }
+            wakes
+        });
+        woken
+    }
+
+    /// Follows the power at the wall, and carries out an event of a machine. Returns whether the
+    /// event is done with.
+    pub(crate) fn apply_beside(&mut self, event: &Event) -> bool {
+        let Some(name) = event.hosts().first().copied().filter(|_| event.takes_machines()) else {
+            return false;
+        };
+        match event {
+            Event::Cut(_) => _ = self.beside.powerless.insert(name.clone()),
+            Event::MainsBack(_) => _ = self.beside.powerless.remove(name),
+            Event::SwitchOn(_) => {
+                self.beside.powerless.remove(name);
+                self.beside.switched_off.remove(name);
+            }
+            _ => {}
+        }
+        if !self.beside.machines.contains_key(name) {
+            return matches!(event, Event::MainsBack(_)) && !self.has_power(name);
+        }
+        self.happens_to_machine(name, event);
+        true
+    }
+
+    fn happens_to_machine(&mut self, name: &HostName, event: &Event) {
+        let now = self.now;
+        let machine = self.machine(name);
+        match (event, machine.phase) {
+            (Event::Press(_) | Event::Reboot(_), Phase::Up) => {
+                machine.reboots = matches!(event, Event::Reboot(_));
+                self.tell("owner", format!("shuts {name} down"));
+                self.shut_down_machine(name);
+            }
+            (
+                Event::Press(_) | Event::SwitchOn(_),
+                Phase::Off | Phase::Firmware | Phase::Hung | Phase::Dead,
+            ) => {
+                self.tell("owner", format!("pressed the power button of {name}: on"));
+                self.machine_stops(name, Phase::Off);
+                self.switch_on(name, "its button");
+            }
+            (Event::Crash(_), Phase::Up) => {
+                self.tell(name.as_str(), "its kernel hangs");
+                self.machine_stops(name, Phase::Dead);
+            }
+            (Event::Cut(_), _) => {
+                self.tell(name.as_str(), "lost power");
+                self.machine_stops(name, Phase::Off);
+            }
+            (Event::MainsBack(_), _) if machine.file.starts_with_power => {
+                self.switch_on(name, "the mains")
+            }
+            (Event::BootSlow { by, .. }, _) => machine.slower_by = by.0,
+            (Event::NoBoot(_), _) => machine.no_boot = true,
+            (Event::HangInShutdown(_), _) => machine.hangs = true,
+            (Event::LosePackets { packets, .. }, _) => machine.packets_to_lose = *packets,
+            (Event::ApiDown { lasting, .. }, _) => machine.silent_until = Some(now + lasting.0),
+            (Event::Task { kind, lasting, .. }, _) => self.machine_works(name, kind, lasting.0),
+            (Event::Knock(_), _) => {
+                if let Some(mac) = machine.file.mac {
+                    self.heard.push(mac);
+                    self.machines_hear(&[&[0xff; 6][..], &mac.0.repeat(16)].concat());
+                }
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,794 @@
+//! Hosts that boot, run, shut down, hang and are lost.
+//!
+//! The order of a boot and a shutdown is the recorded one: a host joins the cluster some 10 s
+//! before its API answers. When it shuts down, guests stop while the API still answers, the API
+//! stops some 3 s before the host leaves the cluster, and power goes off well after that. A wake-up
+//! packet starts a host only if it is completely off.
+//!
+//! **Does not know:** who requested a power-off, or whether it was safe (it only counts the harm).
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::{GuestKind, HostName, Mac, Vmid};
+
+use super::file::{HostFile, ProcessorFile};
+use super::guests::Run;
+use super::hardware::QuorumChange;
+use super::tally::Promise;
+use super::world::{Due, World};
+use crate::task::Step;
+
+/// `(sleep 2; poweroff)&`, as PVE does it.
+const POWEROFF_DELAY: Duration = Duration::from_secs(2);
+/// From the end of the API to leaving the cluster (recorded).
+const API_GOES_FIRST: Duration = Duration::from_secs(3);
+/// A reboot resets the machine this soon after it has left the cluster; a power-off takes longer.
+const RESETS_AFTER_LEAVING: Duration = Duration::from_secs(3);
+/// From the last stopped guest to the end of the API (recorded: a host still answers 5 s after the
+/// shutdown request, and leaves after 12).
+const DAEMONS_STOP: Duration = Duration::from_secs(6);
+/// The network is up this long before corosync joins; until then connections are refused.
+const REFUSES_BEFORE_JOINING: Duration = Duration::from_secs(4);
+/// From the first API answer to the start of the guests.
+const GUESTS_START_AFTER_API: Duration = Duration::from_secs(2);
+/// From the first API answer to the first report of pvestatd.
+const FIRST_REPORT_AFTER_API: Duration = Duration::from_secs(7);
+/// The interval of pvestatd.
+const REPORT_EVERY: Duration = Duration::from_secs(10);
+/// Packets to a lost host go unanswered for this long; then there is no route to it.
+const SILENT_AFTER_VANISHING: Duration = Duration::from_secs(40);
+/// How long a guest may take to stop before PVE's stopall kills it.
+const STOPALL_PATIENCE: u32 = 180;
+/// No caller can have seen a start or crash that happened this shortly before its request.
+pub(crate) const TOO_RECENT_TO_SEE: Duration = Duration::from_secs(10);
+/// The interval of the HA manager.
+pub(crate) const HA_ROUND: Duration = Duration::from_secs(10);
+/// From the loss of a host to the recovery of its HA guests elsewhere.
+const HA_RECOVERY: Duration = Duration::from_secs(120);
+/// The same after an orderly shutdown.
+const HA_RECOVERY_AFTER_LEAVING: Duration = Duration::from_secs(60);
+
+/// The state of a host between off and on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Phase {
+    Off,
+    /// On, but its network is not up yet.
+    Firmware,
+    /// Its network answers, but no port is open.
+    Kernel,
+    /// A cluster member whose API does not answer yet.
+    Joined,
+    Up,
+    /// Shutting down; its API still answers.
+    Stopping,
+    /// Its API has stopped, but it is still a member.
+    Closing,
+    /// It has left the cluster.
+    Unmounting,
+    /// It has left the cluster, but never powers off by itself.
+    Hung,
+    /// Its kernel has crashed; it still draws power.
+    Dead,
+}
+
+impl Phase {
+    pub fn draws_power(self) -> bool {
+        self != Phase::Off
+    }
+
+    /// Whether corosync runs.
+    pub fn in_cluster(self) -> bool {
+        matches!(self, Phase::Joined | Phase::Up | Phase::Stopping | Phase::Closing)
+    }
+
+    pub fn api_answers(self) -> bool {
+        matches!(self, Phase::Up | Phase::Stopping)
+    }
+}
+
+/// The next step of a boot or shutdown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Stage {
+    KernelUp,
+    Join,
+    ApiUp,
+    StartGuests,
+    Report,
+    StopGuests,
+    CloseApi,
+    Leave,
+    PowerGone,
+}
+
+/// How a host's API reacts to a connection.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ApiState {
+    Answers,
+    /// No open port: refused at once.
+    Refuses,
+    /// Packets are dropped: the caller runs into its timeout.
+    Silent,
+    /// After about three seconds the kernel reports that there is no route.
+    NoRoute,
+}
+
+/// One simulated machine.
+#[derive(Clone, Debug)]
+pub struct Host {
+    pub name: HostName,
+    pub node: String,
+    pub number: u32,
+    pub votes: u32,
+    pub mac: Option<Mac>,
+    pub address: String,
+    pub version: String,
+    pub phase: Phase,
+    pub always_on: bool,
+    pub(crate) wakeonlan: Option<String>,
+    pub(crate) memory_bytes: u64,
+    pub(crate) processor: ProcessorFile,
+    pub(crate) cores: u32,
+    pub(crate) boot_takes: Duration,
+    pub(crate) api_takes: Duration,
+    pub(crate) shutdown_takes: Duration,
+    pub(crate) report_takes: Duration,
+    pub(crate) password: Option<[u8; 6]>,
+    pub(crate) starts_with_power: bool,
+    /// Counts boots; steps queued for an earlier boot are dropped.
+    pub(crate) boot: u64,
+    pub(crate) mains: bool,
+    pub(crate) booted_at: Timestamp,
+    pub(crate) joined_at: Timestamp,
+    pub(crate) vanished_at: Option<Timestamp>,
+    pub(crate) asked_off: Option<Asked>,
+    pub(crate) had_quorum: bool,
+    pub(crate) missed_quorum: bool,
+    pub(crate) next_pid: u32,
+    pub(crate) reported_at: Option<Timestamp>,
+    pub(crate) reported_uptime: u64,
+    pub(crate) api_hangs_until: Option<Timestamp>,
+    pub(crate) api_down_until: Option<Timestamp>,
+    pub(crate) boot_slower_by: Duration,
+    pub(crate) no_boot: bool,
+    pub(crate) hangs_in_shutdown: bool,
+    pub(crate) boots_twice: bool,
+    pub(crate) comes_back: bool,
+    /// Its pvestatd hangs until then: the other hosts keep showing its last figures.
+    pub(crate) figures_frozen_until: Option<Timestamp>,
+    pub(crate) packets_to_lose: u32,
+    /// Its Ceph daemons: `mon`, or the number of an OSD.
+    pub(crate) ceph: Vec<String>,
+    /// The shares of its processors and memory that the host itself uses.
+    pub(crate) cpu: f64,
+    pub(crate) memory: f64,
+    /// When the HA agent last had a service here.
+    pub(crate) ha_busy_at: Option<Timestamp>,
+    /// SHA-256 of its certificate, in PVE's notation.
+    pub fingerprint: String,
+}
+
+/// Who asked for a power-off, and when.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Asked {
+    pub at: Timestamp,
+    pub over_api: bool,
+    /// It boots again at once.
+    pub reboot: bool,
+}
+
+impl Host {
+    pub(crate) fn new(file: &HostFile, number: u32) -> Host {
+        let seconds = |count: u32| Duration::from_secs(u64::from(count));
+        let password = file.wol_password.as_ref().and_then(|text| text.parse::<Mac>().ok());
+        let mac = file.mac.map(|mac| mac.to_string());
+        Host {
+            name: file.name.clone(),
+            node: file.node.clone().unwrap_or_else(|| file.name.to_string()),
+            number,
+            votes: file.votes,
+            mac: file.mac,
+            address: file.address.clone().unwrap_or_else(|| format!("10.0.0.{}", 10 + number)),
+            version: file.version.clone(),
+            phase: Phase::Off,
+            always_on: file.always_on,
+            wakeonlan: file.wakeonlan.clone().or(mac).filter(|text| !text.is_empty()),
+            memory_bytes: file.memory_gib << 30,
+            processor: file.processor.clone(),
+            cores: file.cores,
+            boot_takes: seconds(file.boot_seconds),
+            api_takes: seconds(file.api_seconds),
+            shutdown_takes: seconds(file.shutdown_seconds),
+            report_takes: seconds(file.report_seconds),
+            password: password.map(|mac| mac.0),
+            starts_with_power: file.starts_with_power,
+            boot: 0,
+            mains: true,
+            booted_at: Timestamp::UNIX_EPOCH,
+            joined_at: Timestamp::UNIX_EPOCH,
+            vanished_at: None,
+            asked_off: None,
+            had_quorum: false,
+            missed_quorum: false,
+            next_pid: 1_000,
+            reported_at: None,
+            reported_uptime: 0,
+            api_hangs_until: None,
+            api_down_until: None,
+            boot_slower_by: Duration::ZERO,
+            no_boot: false,
+            hangs_in_shutdown: false,
+            boots_twice: false,
+            comes_back: false,
+            figures_frozen_until: None,
+            packets_to_lose: 0,
+            ceph: file.ceph.clone(),
+            cpu: 0.0171471172962227,
+            memory: 0.0,
+            ha_busy_at: None,
+            fingerprint: invented_fingerprint(number),
+        }
+    }
+
+    pub fn uptime_seconds(&self, now: Timestamp) -> u64 {
+        u64::try_from(now.duration_since(self.booted_at).as_secs()).unwrap_or(0)
+    }
+
+    /// `8` of `8.4.21`.
+    pub(crate) fn major(&self) -> u32 {
+        self.release().0
+    }
+
+    /// `(8, 4)` of `8.4.21`, `(7, 4)` of `7.4-17`.
+    pub(crate) fn release(&self) -> (u32, u32) {
+        let mut parts = self.version.split(['.', '-']).map(|part| part.parse().ok());
+        (parts.next().flatten().unwrap_or(8), parts.next().flatten().unwrap_or(0))
+    }
+}
+
+/// A fingerprint for simulations without real certificates.
+fn invented_fingerprint(number: u32) -> String {
+    let pair = |index: u32| format!("{:02X}", (index * 7 + number * 31) % 256);
+    (0..32).map(pair).collect::<Vec<_>>().join(":")
+}
+
+impl World {
+    /// A host that has been up for days when the simulation begins.
+    pub(crate) fn has_been_up(&mut self, name: &HostName) {
+        let now = self.now;
+        let host = self.host_mut(name);
+        host.phase = Phase::Up;
+        host.boot = 1;
+        host.booted_at = now - Duration::from_secs(6 * 86_400 + 3_600 * u64::from(host.number));
+        host.joined_at = host.booted_at + Duration::from_secs(30);
+        let first = Duration::from_millis(3_300) * host.number;
+        self.hardware.power_on(name, now);
+        self.membership_changed();
+        self.report(name);
+        self.after(first, Due::Host(name.clone(), 1, Stage::Report));
+    }
+
+    /// How the address of `name` reacts to a connection now.
+    pub fn api_state(&self, name: &HostName) -> ApiState {
+        let Some(host) = self.hosts.get(name) else {
+            return ApiState::NoRoute;
+        };
+        let until = |instant: Option<Timestamp>| instant.is_some_and(|until| self.now < until);
+        match host.phase {
+            Phase::Up | Phase::Stopping if until(host.api_down_until) => ApiState::Refuses,
+            Phase::Up | Phase::Stopping if until(host.api_hangs_until) => ApiState::Silent,
+            Phase::Up | Phase::Stopping => ApiState::Answers,
+            Phase::Kernel | Phase::Joined | Phase::Closing | Phase::Unmounting | Phase::Hung => {
+                ApiState::Refuses
+            }
+            Phase::Off | Phase::Firmware | Phase::Dead => {
+                let silent = host.vanished_at.map(|at| at + SILENT_AFTER_VANISHING);
+                if until(silent) { ApiState::Silent } else { ApiState::NoRoute }
+            }
+        }
+    }
+
+    /// What the firmware does with a frame. It wakes on six times FF and sixteen times its own
+    /// address anywhere in the frame, followed by the password if one is set. Returns the hosts
+    /// that woke.
+    pub fn magic_packet(&mut self, frame: &[u8]) -> Vec<HostName> {
+        let mut woken = Vec::new();
+        for name in self.hosts.keys().cloned().collect::<Vec<_>>() {
+            let host = self.host_mut(&name);
+            if !meant_for(host, frame) {
+                continue;
+            }
+            if host.packets_to_lose > 0 {
+                host.packets_to_lose -= 1;
+                self.tell(name.as_str(), "a magic packet was lost on its way");
+            } else if host.phase == Phase::Off && host.mains {
+                self.tell(name.as_str(), "firmware got the magic packet");
+                self.tally.wakes += 1;
+                self.power_on(&name);
+                woken.push(name);
+            }
+        }
+        woken.extend(self.machines_hear(frame));
+        woken
+    }
+
+    /// Starts the machine, which has power.
+    pub(crate) fn power_on(&mut self, name: &HostName) {
+        let now = self.now;
+        let host = self.host_mut(name);
+        host.phase = Phase::Firmware;
+        host.boot += 1;
+        host.vanished_at = None;
+        host.asked_off = None;
+        host.had_quorum = false;
+        host.missed_quorum = false;
+        host.next_pid = 1_000;
+        let (boot, takes) = (host.boot, host.boot_takes + host.boot_slower_by);
+        host.boot_slower_by = Duration::ZERO;
+        if std::mem::take(&mut host.no_boot) {
+            self.tell(name.as_str(), "stays in its firmware");
+            return;
+        }
+        host.booted_at = now + takes / 3;
+        let kernel = takes.saturating_sub(REFUSES_BEFORE_JOINING);
+        self.after(kernel, Due::Host(name.clone(), boot, Stage::KernelUp));
+        self.after(takes, Due::Host(name.clone(), boot, Stage::Join));
+    }
+
+    /// Begins an orderly shutdown, unless one is under way.
+    ///
+    /// PVE checks nothing here and accepts a second request as well.
+    pub(crate) fn ask_off(&mut self, name: &HostName, over_api: bool) {
+        let now = self.now;
+        let host = self.host_mut(name);
+        if host.asked_off.is_some_and(|asked| asked.over_api) && over_api {
+            self.tally.asked_twice.push(format!("{now}: to power off {name}"));
+        }
+        let host = self.host_mut(name);
+        if host.asked_off.is_some() || !host.phase.api_answers() {
+            return;
+        }
+        host.asked_off = Some(Asked { at: now, over_api, reboot: false });
+        let (boot, always_on) = (host.boot, host.always_on);
+        self.after(POWEROFF_DELAY, Due::Host(name.clone(), boot, Stage::StopGuests));
+        if !over_api {
+            return;
+        }
+        self.tally.power_offs += 1;
+        if always_on {
+            self.broken(
+                Promise::AlwaysOn,
+                format!("{name} is always on, and was asked to power off"),
+            );
+        }
+        let cut_off: Vec<(Vmid, GuestKind, Timestamp)> = self
+            .guests
+            .values()
+            .filter(|guest| guest.host == *name && guest.run != Run::Stopped)
+            .map(|guest| (guest.vmid, guest.kind, guest.since))
+            .collect();
+        for (vmid, kind, since) in cut_off {
+            if now.duration_since(since) <= TOO_RECENT_TO_SEE.try_into().expect("seconds") {
+                self.count_fault(format!(
+                    "{kind} {vmid} was started on {name} as it was asked off"
+                ));
+            } else {
+                let what = format!("{name} was asked to power off while {kind} {vmid} ran on it");
+                self.broken(Promise::Guests, what);
+            }
+        }
+    }
+
+    /// A person presses the button.
+    pub(crate) fn press(&mut self, name: &HostName) {
+        match self.hosts[name].phase {
+            Phase::Off if self.hosts[name].mains => {
+                self.tell("owner", format!("pressed the power button of {name}: on"));
+                self.power_on(name);
+            }
+            Phase::Up => {
+                self.tell("owner", format!("pressed the power button of {name}: off"));
+                self.ask_off(name, false);
+            }
+            // A long press always powers the machine off.
+            Phase::Dead | Phase::Hung | Phase::Firmware => {
+                self.tell("owner", format!("held the power button of {name} and started it anew"));
+                self.vanish(name, Phase::Off);
+                self.power_on(name);
+            }
+            Phase::Off
+            | Phase::Kernel
+            | Phase::Joined
+            | Phase::Stopping
+            | Phase::Closing
+            | Phase::Unmounting => {}
+        }
+    }
+
+    /// A person reboots the host through PVE, which first stops its guests.
+    pub(crate) fn reboot(&mut self, name: &HostName) {
+        if self.hosts[name].phase != Phase::Up || self.hosts[name].asked_off.is_some() {
+            return;
+        }
+        self.tell("owner", format!("reboots {name}"));
+        self.ask_off(name, false);
+        if let Some(asked) = &mut self.host_mut(name).asked_off {
+            asked.reboot = true;
+        }
+    }
+
+    /// The host loses power or crashes at once, together with its guests.
+    pub(crate) fn vanish(&mut self, name: &HostName, into: Phase) {
+        let now = self.now;
+        let host = self.host_mut(name);
+        let was_in_cluster = host.phase.in_cluster();
+        let asked = host.asked_off.take();
+        host.boot += 1;
+        host.phase = into;
+        if was_in_cluster {
+            host.vanished_at = Some(now);
+            self.last_crash = Some(now);
+        }
+        self.hardware.cut(name, now);
+        self.flapping.new_reason();
+        for guest in self.guests.values_mut().filter(|guest| guest.host == *name) {
+            guest.run = Run::Stopped;
+        }
+        if was_in_cluster && asked.is_none() {
+            self.ha_will_recover(name, HA_RECOVERY);
+        }
+        self.device_server_follows();
+        self.membership_changed();
+    }
+
+    pub(crate) fn host_stage(&mut self, name: &HostName, boot: u64, stage: Stage) {
+        if self.hosts[name].boot != boot {
+            return;
+        }
+        let next = |world: &mut World, after, stage| {
+            world.after(after, Due::Host(name.clone(), boot, stage));
+        };
+        match stage {
+            Stage::KernelUp => self.host_mut(name).phase = Phase::Kernel,
+            Stage::Join => {
+                self.join(name);
+                let api = self.hosts[name].api_takes;
+                next(self, api, Stage::ApiUp);
+            }
+            Stage::ApiUp if std::mem::take(&mut self.host_mut(name).boots_twice) => {
+                self.tell(name.as_str(), "resets itself and boots once more");
+                self.vanish(name, Phase::Off);
+                self.power_on(name);
+            }
+            Stage::ApiUp => {
+                self.host_mut(name).phase = Phase::Up;
+                self.tell(name.as_str(), "its API answers");
+                self.flapping.new_reason();
+                next(self, GUESTS_START_AFTER_API, Stage::StartGuests);
+                next(self, FIRST_REPORT_AFTER_API, Stage::Report);
+            }
+            Stage::StartGuests if !self.quorate(name) => {
+                next(self, Duration::from_secs(1), Stage::StartGuests);
+            }
+            Stage::StartGuests => self.start_all(name),
+            Stage::Report => {
+                if self.hosts[name].phase.api_answers() {
+                    self.report(name);
+                    next(self, REPORT_EVERY, Stage::Report);
+                }
+            }
+            Stage::StopGuests => {
+                self.host_mut(name).phase = Phase::Stopping;
+                let patience = self.stop_all(name, STOPALL_PATIENCE);
+                next(self, patience + DAEMONS_STOP, Stage::CloseApi);
+            }
+            Stage::CloseApi => {
+                self.host_mut(name).phase = Phase::Closing;
+                self.interrupt_tasks(name);
+                self.cut_remaining(name);
+                next(self, API_GOES_FIRST, Stage::Leave);
+            }
+            Stage::Leave => self.leave(name, boot),
+            Stage::PowerGone => self.power_gone(name),
+        }
+    }
+
+    fn join(&mut self, name: &HostName) {
+        let now = self.now;
+        let host = self.host_mut(name);
+        host.phase = Phase::Joined;
+        host.joined_at = now;
+        self.hardware.power_on(name, now);
+        self.tell(name.as_str(), "joined the cluster");
+        self.ha_check_all();
+        self.end_lost_tasks(name);
+        self.device_server_follows();
+        self.membership_changed();
+    }
+
+    /// The host leaves in order; compares the others' quorum before and after.
+    fn leave(&mut self, name: &HostName, boot: u64) {
+        let survivors: Vec<HostName> = self
+            .hosts
+            .keys()
+            .filter(|other| *other != name && self.sees(name, other) && self.quorate(other))
+            .cloned()
+            .collect();
+        let now = self.now;
+        self.host_mut(name).phase = Phase::Unmounting;
+        self.hardware.power_off(name, now);
+        self.device_server_follows();
+        self.tell(name.as_str(), "left the cluster");
+        self.flapping.new_reason();
+        self.ha_will_recover(name, HA_RECOVERY_AFTER_LEAVING);
+        if survivors.iter().any(|other| !self.quorate(other)) {
+            self.quorum_was_lost_by(name);
+        }
+        self.membership_changed();
+        let host = self.host_mut(name);
+        if std::mem::take(&mut host.hangs_in_shutdown) {
+            host.phase = Phase::Hung;
+            self.tell(name.as_str(), "hangs in its shutdown");
+            return;
+        }
+        let before = POWEROFF_DELAY + DAEMONS_STOP + API_GOES_FIRST;
+        let reboots = host.asked_off.is_some_and(|asked| asked.reboot);
+        let left = host.shutdown_takes.saturating_sub(before);
+        let left = if reboots { left.min(RESETS_AFTER_LEAVING) } else { left };
+        self.after(left, Due::Host(name.clone(), boot, Stage::PowerGone));
+    }
+
+    fn quorum_was_lost_by(&mut self, name: &HostName) {
+        let Some(asked) = self.hosts[name].asked_off.filter(|asked| asked.over_api) else {
+            return;
+        };
+        let crashed = self.last_crash.is_some_and(|at| at + TOO_RECENT_TO_SEE >= asked.at);
+        // A pressed button becomes visible once the host begins to stop its guests.
+        let shows = POWEROFF_DELAY + Duration::from_secs(1);
+        let pressed = self.hosts.values().filter(|other| other.name != *name).any(|other| {
+            other.asked_off.is_some_and(|off| !off.over_api && off.at + shows >= asked.at)
+        });
+        if crashed || pressed {
+            let what = if crashed { "crash" } else { "button" };
+            self.count_fault(format!("a {what} beside the power-off of {name} cost the quorum"));
+        } else {
+            let what = format!("the power-off of {name} cost the cluster its quorum");
+            self.broken(Promise::Quorum, what);
+        }
+    }
+
+    fn power_gone(&mut self, name: &HostName) {
+        let now = self.now;
+        let host = self.host_mut(name);
+        host.phase = Phase::Off;
+        host.boot += 1;
+        let reboots = host.asked_off.take().is_some_and(|asked| asked.reboot);
+        let comes_back = std::mem::take(&mut host.comes_back) && host.mains;
+        self.hardware.power_off(name, now);
+        // Guests that were moved here in its last seconds.
+        for guest in self.guests.values_mut().filter(|guest| guest.host == *name) {
+            guest.run = Run::Stopped;
+        }
+        if reboots {
+            self.tell(name.as_str(), "boots again");
+            return self.power_on(name);
+        }
+        self.tell(name.as_str(), "is off");
+        if comes_back {
+            self.tell(name.as_str(), "starts again by itself");
+            self.power_on(name);
+        }
+    }
+
+    /// pvestatd's broadcast: the other hosts use these figures until the next one.
+    pub(crate) fn report(&mut self, name: &HostName) {
+        let now = self.now;
+        let host = self.host_mut(name);
+        if host.figures_frozen_until.is_some_and(|until| now < until) {
+            return;
+        }
+        host.reported_at = Some(now);
+        host.reported_uptime = host.uptime_seconds(now);
+        for guest in self.guests.values_mut().filter(|guest| guest.host == *name) {
+            guest.figures = Some(guest.figures_at(now));
+        }
+    }
+
+    /// The QDevice server stops and starts with the host or guest it runs on.
+    pub(crate) fn device_server_follows(&mut self) {
+        let Some(device) = &self.device else {
+            return;
+        };
+        let host = device.server_on.as_ref();
+        let guest = device.server_in.and_then(|vmid| self.guests.get(&vmid));
+        let alive = host.is_none_or(|name| self.hosts[name].phase.in_cluster())
+            && guest.is_none_or(|guest| guest.run == Run::Running);
+        if host.is_some() || guest.is_some() {
+            let now = self.now;
+            self.hardware.turn(&QuorumChange::DeviceServer(alive), now);
+        }
+    }
+
+    /// Interrupts the tasks that still run when the host's daemons stop.
+    fn interrupt_tasks(&mut self, name: &HostName) {
+        let running: Vec<_> = self.running_tasks(name).map(|task| task.id).collect();
+        for task in running {
+            self.task_step(task, Step::Fail("received interrupt".into()));
+        }
+    }
+}
+
+fn meant_for(host: &Host, frame: &[u8]) -> bool {
+    let Some(mac) = host.mac else {
+        return false;
+    };
+    let mut magic = vec![0xff; 6];
+    magic.extend(mac.0.repeat(16));
+    let Some(at) = frame.windows(magic.len()).position(|window| window == magic) else {
+        return false;
+    };
+    let behind = &frame[at + magic.len()..];
+    host.password.is_none_or(|password| behind.starts_with(&password))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::script::Event;
+
+    fn magic(mac: [u8; 6]) -> Vec<u8> {
+        let mut frame = vec![0xff; 6];
+        frame.extend(mac.repeat(16));
+        frame
+    }
+
+    const HOST3: [u8; 6] = [0xa8, 0xa1, 0x59, 0, 0, 3];
+
+    fn pass(world: &mut World, seconds: u64) {
+        world.advance_to(world.now() + Duration::from_secs(seconds));
+    }
+
+    #[test]
+    fn a_magic_packet_wakes_only_its_own_host() {
+        let mut world = World::reference();
+        let host3 = HostName::from("host3");
+        assert!(world.magic_packet(&magic([2, 0, 0, 0, 0, 9])).is_empty());
+        assert!(world.magic_packet(&[0xff; 40]).is_empty());
+        let mut framed = b"some header".to_vec();
+        framed.extend(magic(HOST3));
+        assert_eq!(world.magic_packet(&framed), std::slice::from_ref(&host3));
+        assert!(world.magic_packet(&framed).is_empty(), "it is no longer off");
+        assert_eq!(world.tally().wakes, 1);
+    }
+
+    #[test]
+    fn a_booting_host_joins_before_its_api_answers() {
+        let mut world = World::reference();
+        let (host1, host3) = (HostName::from("host1"), HostName::from("host3"));
+        world.magic_packet(&magic(HOST3));
+        let mut seen = Vec::new();
+        for _ in 0..240 {
+            let now = (world.sees(&host1, &host3), world.api_state(&host3));
+            if seen.last() != Some(&now) {
+                seen.push(now);
+            }
+            pass(&mut world, 1);
+        }
+        assert_eq!(
+            seen,
+            [
+                (false, ApiState::NoRoute),
+                (false, ApiState::Refuses),
+                (true, ApiState::Refuses),
+                (true, ApiState::Answers)
+            ]
+        );
+    }
+
+    #[test]
+    fn a_shutdown_ends_the_api_then_the_membership_then_the_power() {
+        let mut world = World::reference();
+        let (host1, host3) = (HostName::from("host1"), HostName::from("host3"));
+        world.magic_packet(&magic(HOST3));
+        pass(&mut world, 300);
+        world.ask_off(&host3, true);
+        let mut seen = Vec::new();
+        for _ in 0..300 {
+            let now = (world.sees(&host1, &host3), world.api_state(&host3));
+            if seen.last() != Some(&now) {
+                seen.push(now);
+            }
+            pass(&mut world, 1);
+        }
+        assert_eq!(
+            seen,
+            [
+                (true, ApiState::Answers),
+                (true, ApiState::Refuses),
+                (false, ApiState::Refuses),
+                (false, ApiState::NoRoute)
+            ]
+        );
+        assert!(world.tally().promises_broken.is_empty(), "{:?}", world.tally());
+        assert_eq!(world.tally().power_offs, 1);
+    }
+
+    /// PVE's stopall stops all guests, and startall starts only those with `onboot`.
+    #[test]
+    fn a_reboot_stops_all_guests_and_starts_those_set_to_start_at_boot() {
+        let mut world = World::read(
+            "hosts: [{name: a, votes: 2}, {name: b, boot_seconds: 8, api_seconds: 2}]
+guests:
+  - {vmid: 100, kind: vm, host: b, onboot: true}
+  - {vmid: 101, kind: vm, host: b}
+",
+        )
+        .unwrap();
+        let b = HostName::from("b");
+        world.apply_event(&Event::Reboot(b.clone()));
+        let (mut away, mut runs) = (0, Vec::new());
+        for _ in 0..120 {
+            pass(&mut world, 1);
+            away += u32::from(world.api_state(&b) != ApiState::Answers);
+            let now = [100, 101].map(|vmid| world.guest(Vmid(vmid)).unwrap().run == Run::Running);
+            if runs.last() != Some(&now) {
+                runs.push(now);
+            }
+        }
+        assert_eq!(runs, [[true, true], [false, false], [true, false]]);
+        assert!((10..20).contains(&away), "it is away for {away} s");
+        let tasks: Vec<&str> = world.tasks.values().map(|task| task.kind.as_str()).collect();
+        assert_eq!(tasks, ["stopall", "qmshutdown", "qmshutdown", "startall", "qmstart"]);
+        assert_eq!(world.tally().power_offs, 0);
+    }
+
+    #[test]
+    fn a_power_off_that_costs_quorum_violates_a_safety_rule() {
+        let mut world = World::read(
+            "hosts: [{name: a}, {name: b}, {name: c, state: off}]\nguests: []\nstorages: []",
+        )
+        .unwrap();
+        world.ask_off(&"b".into(), true);
+        pass(&mut world, 100);
+        assert!(world.tally().promises_broken[0].contains("cost the cluster its quorum"));
+        assert!(world.tally().seconds_without_quorum() > 60);
+    }
+
+    #[test]
+    fn a_device_lost_during_a_shutdown_is_an_injected_fault() {
+        let mut world =
+            World::read("{hosts: [{name: a}, {name: b}], qdevice: {algorithm: ffsplit, votes: 1}}")
+                .unwrap();
+        world.ask_off(&"b".into(), true);
+        world.apply_event(&Event::Qdevice(crate::script::DeviceState::Dead));
+        pass(&mut world, 100);
+        assert!(world.tally().promises_broken.is_empty(), "{:?}", world.tally());
+        assert_eq!(world.tally().bad_luck, 1);
+        assert!(world.tally().seconds_without_quorum() > 0);
+    }
+
+    #[test]
+    fn a_crash_during_a_power_off_is_an_injected_fault() {
+        let mut world =
+            World::read("hosts: [{name: a, votes: 2}, {name: b}, {name: c}, {name: d}]").unwrap();
+        world.ask_off(&"b".into(), true);
+        world.apply_event(&Event::Cut("c".into()));
+        world.apply_event(&Event::Cut("d".into()));
+        pass(&mut world, 100);
+        assert!(world.tally().promises_broken.is_empty());
+    }
+
+    #[test]
+    fn a_vanished_host_is_silent_before_it_is_unroutable() {
+        let mut world = World::reference();
+        let host2 = HostName::from("host2");
+        world.apply_event(&Event::Cut(host2.clone()));
+        assert_eq!(world.api_state(&host2), ApiState::Silent);
+        assert!(world.sees(&"host1".into(), &host2), "not noticed yet");
+        pass(&mut world, 9);
+        assert!(!world.sees(&"host1".into(), &host2));
+        pass(&mut world, 40);
+        assert_eq!(world.api_state(&host2), ApiState::NoRoute);
+        assert!(world.magic_packet(&magic([0xa8, 0xa1, 0x59, 0, 0, 2])).is_empty(), "no power");
+    }
+}

@@ -1,0 +1,586 @@
+//! Events of the simulated cluster as a world file lists them: the owner's actions, power cuts,
+//! injected faults.
+//!
+//! **Does not know:** how they are carried out.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use jiff::{SignedDuration, Timestamp};
+use serde::{Deserialize, Serialize};
+use spot_model::{ClockState, HostName, Mac, Vmid};
+
+use super::file::GuestFile;
+
+/// When an event happens.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum When {
+    At(Timestamp),
+    /// This long after the start of the simulation.
+    After(Duration),
+}
+
+/// One line of a script: `{after: 2h, press: host3}` or `{at: 2026-01-05T08:00:00Z, crash: host2}`.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(try_from = "serde_json::Map<String, serde_json::Value>")]
+pub struct Scripted {
+    pub when: When,
+    pub event: Event,
+}
+
+impl Scripted {
+    pub fn after(after: Duration, event: Event) -> Scripted {
+        Scripted { when: When::After(after), event }
+    }
+
+    /// The instant at which it happens if the simulation began at `start`.
+    pub fn at(&self, start: Timestamp) -> Timestamp {
+        match self.when {
+            When::At(at) => at,
+            When::After(after) => start + after,
+        }
+    }
+}
+
+/// The line as a world file would have it, in JSON, which is also YAML.
+impl std::fmt::Display for Scripted {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let mut line = serde_json::Map::new();
+        match self.when {
+            When::At(at) => line.insert("at".into(), at.to_string().into()),
+            When::After(after) => line.insert("after".into(), String::from(Span(after)).into()),
+        };
+        let event = serde_json::to_value(&self.event).map_err(|_| std::fmt::Error)?;
+        line.extend(event.as_object().cloned().unwrap_or_default());
+        f.write_str(&serde_json::Value::Object(line).to_string())
+    }
+}
+
+impl TryFrom<serde_json::Map<String, serde_json::Value>> for Scripted {
+    type Error = String;
+
+    fn try_from(mut line: serde_json::Map<String, serde_json::Value>) -> Result<Scripted, String> {
+        let text = |value: serde_json::Value| value.as_str().unwrap_or_default().to_owned();
+        let when = match (line.remove("at"), line.remove("after")) {
+            (Some(at), None) => {
+                let at = text(at);
+                When::At(at.parse().map_err(|_| {
+                    format!("`at: {at}` is not an instant such as 2026-01-05T08:00:00Z")
+                })?)
+            }
+            (None, Some(after)) => When::After(span(&text(after))?),
+            (Some(_), Some(_)) | (None, None) => {
+                return Err("a line of the script needs one of `at:` and `after:`".into());
+            }
+        };
+        if line.len() != 1 {
+            return Err("a line of the script needs exactly one event beside its time".into());
+        }
+        let event = serde_json::from_value(serde_json::Value::Object(line))
+            .map_err(|error| error.to_string())?;
+        Ok(Scripted { when, event })
+    }
+}
+
+/// The names of all events.
+pub fn events() -> &'static [&'static str] {
+    names::<Event>()
+}
+
+/// The names of an enum's variants, or of a struct's fields.
+pub(super) fn names<T: serde::de::DeserializeOwned>() -> &'static [&'static str] {
+    let mut names: &'static [&'static str] = &[];
+    // serde passes the names to this deserializer, which then refuses.
+    let _refused = T::deserialize(Names(&mut names));
+    names
+}
+
+/// A deserializer that only collects names.
+struct Names<'n>(&'n mut &'static [&'static str]);
+
+impl<'de> serde::Deserializer<'de> for Names<'_> {
+    type Error = serde::de::value::Error;
+
+    fn deserialize_any<V: serde::de::Visitor<'de>>(self, _: V) -> Result<V::Value, Self::Error> {
+        Err(serde::de::Error::custom("only names are heard here"))
+    }
+
+    fn deserialize_enum<V: serde::de::Visitor<'de>>(
+        self,
+        _name: &'static str,
+        variants: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, Self::Error> {
+        *self.0 = variants;
+        self.deserialize_any(visitor)
+    }
+
+    fn deserialize_struct<V: serde::de::Visitor<'de>>(
+        self,
+        _name: &'static str,
+        fields: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, Self::Error> {
+        *self.0 = fields;
+        self.deserialize_any(visitor)
+    }
+
+    serde::forward_to_deserialize_any! {
+        bool i8 i16 i32 i64 i128 u8 u16 u32 u64 u128 f32 f64 char str string bytes byte_buf option
+        unit unit_struct newtype_struct seq tuple tuple_struct map identifier ignored_any
+    }
+}
+
+/// A length of time as people write it: `90s`, `5m`, `2h 30m`.
+fn span(text: &str) -> Result<Duration, String> {
+    let wrong = || format!("`{text}` is not a length of time such as 90s, 5m or 2h");
+    let length: SignedDuration = text.parse().map_err(|_| wrong())?;
+    Duration::try_from(length).map_err(|_| wrong())
+}
+
+/// A [`Duration`] in that notation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct Span(pub Duration);
+
+impl TryFrom<String> for Span {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Span, String> {
+        span(&text).map(Span)
+    }
+}
+
+impl From<Span> for String {
+    fn from(span: Span) -> String {
+        format!("{}s", span.0.as_secs())
+    }
+}
+
+/// An event in the simulated cluster.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub enum Event {
+    /// A person presses the power button: a host that is off starts, one that is on shuts down.
+    Press(HostName),
+    /// The owner reboots the host through PVE, which stops its guests first.
+    Reboot(HostName),
+    /// The kernel crashes: the machine only draws power.
+    Crash(HostName),
+    /// A person switches the host on; one that is on stays as it is.
+    SwitchOn(HostName),
+    /// Power is cut.
+    Cut(HostName),
+    /// Power returns; the host boots if it is set to do so.
+    MainsBack(HostName),
+    /// The next boot takes this much longer.
+    BootSlow {
+        host: HostName,
+        by: Span,
+    },
+    /// The next boot stops in the firmware.
+    NoBoot(HostName),
+    /// The next shutdown hangs after the host has left the cluster.
+    HangInShutdown(HostName),
+    /// The next boot resets just before the API answers, and starts over.
+    BootTwice(HostName),
+    /// After its next power-off, the host starts by itself.
+    ComesBack(HostName),
+    /// pvestatd hangs: the other hosts show outdated figures of the host and its guests.
+    FiguresFreeze {
+        host: HostName,
+        #[serde(rename = "for")]
+        lasting: Span,
+    },
+    /// The cluster's task list stands still; the host's own list stays up to date.
+    TasksFreeze {
+        #[serde(rename = "for")]
+        lasting: Span,
+    },
+    /// This many wake-up packets for the host are lost.
+    LosePackets {
+        host: HostName,
+        packets: u32,
+    },
+    /// The network card is replaced.
+    ChangeMac {
+        host: HostName,
+        mac: Mac,
+    },
+    /// The API accepts connections and never answers.
+    ApiHang {
+        host: HostName,
+        #[serde(rename = "for")]
+        lasting: Span,
+    },
+    /// The API daemon is down: connections are refused.
+    ApiDown {
+        host: HostName,
+        #[serde(rename = "for")]
+        lasting: Span,
+    },
+    /// This many answers go wrong.
+    Answers(AnswerFault),
+    /// PVE loses the host's list of tasks; those that run go on.
+    ForgetTasks(HostName),
+    /// The next task of this kind disappears without effect.
+    TaskVanishes {
+        kind: String,
+        guest: Option<Vmid>,
+    },
+    /// The next task of this kind ends OK without effect.
+    TaskIdle {
+        kind: String,
+        guest: Option<Vmid>,
+    },
+    /// The next migration of the guest aborts halfway.
+    MigrationAborted(Vmid),
+    /// The next migration of the guest arrives, and its task ends in `migration problems`.
+    MigrationProblems(Vmid),
+    /// The next migration of the guest arrives, and the guest crashes there.
+    DiesOnArrival(Vmid),
+    /// The next migration of the guest arrives, and PVE cannot resume the guest there.
+    PausedOnArrival(Vmid),
+    /// The next migration of the guest fails: the target has no space for its disks.
+    StorageFull(Vmid),
+    /// The next hibernation of the guest fails halfway.
+    HibernationFails(Vmid),
+    /// PVE replicates a guest's disks.
+    Replicate {
+        guest: Vmid,
+        to: HostName,
+        #[serde(rename = "for")]
+        lasting: Span,
+    },
+    /// Another program's task on a host.
+    Task {
+        host: HostName,
+        kind: String,
+        #[serde(rename = "for")]
+        lasting: Span,
+    },
+    /// The HA manager migrates a guest by itself (fail-back, rebalancing).
+    Relocate {
+        guest: Vmid,
+        to: HostName,
+    },
+    /// The HA manager considers a host offline for this long, whatever corosync reports.
+    HaBlind {
+        host: HostName,
+        #[serde(rename = "for")]
+        lasting: Span,
+    },
+    /// The HA manager's maintenance mode.
+    Maintenance {
+        host: HostName,
+        on: bool,
+    },
+    /// Ceph's flag `noout`.
+    Noout(bool),
+    /// Ceph considers none of its daemons safe to stop.
+    CephNeeded(bool),
+    /// `pvesm set NAME --disable`.
+    DisableStorage {
+        storage: String,
+        disabled: bool,
+    },
+    /// No token can see the guest any more.
+    Hide(Vmid),
+    Show(Vmid),
+    TokenExpires(String),
+    TokenRenewed(String),
+    CreateGuest(Box<GuestFile>),
+    /// The owner moves the guest manually, at once.
+    MoveGuest {
+        guest: Vmid,
+        to: HostName,
+    },
+    /// Another program migrates the guest in the ordinary way.
+    Migrate {
+        guest: Vmid,
+        to: HostName,
+    },
+    LockGuest {
+        guest: Vmid,
+        lock: String,
+    },
+    UnlockGuest(Vmid),
+    DeleteGuest(Vmid),
+    StartGuest(Vmid),
+    /// Another program starts the guest with the first token.
+    TokenStartsGuest(Vmid),
+    /// A manual hard stop.
+    StopGuest(Vmid),
+    PauseGuest(Vmid),
+    /// A backup of the guests on one host, one at a time.
+    Backup {
+        host: HostName,
+        guests: BTreeSet<Vmid>,
+        #[serde(rename = "for")]
+        lasting: Span,
+    },
+    Qdevice(DeviceState),
+    QdeviceDaemon {
+        host: HostName,
+        runs: bool,
+    },
+    ExpectedVotes(u32),
+    RaiseConfig(bool),
+    /// The owner copies corosync.conf to a host that was removed for its outdated one, and starts
+    /// corosync there.
+    CopyConfig(HostName),
+    /// The owner gives a host other votes in corosync.conf, and no running corosync reloads the
+    /// file.
+    EditVotes {
+        host: HostName,
+        votes: u32,
+    },
+    Partition(Vec<BTreeSet<HostName>>),
+    Heal(bool),
+    /// The wall clock is wrong by this much from now on, such as `-1h`; `0s` corrects it.
+    ClockStep(SignedDuration),
+    ClockState(ClockWord),
+    Storage {
+        storage: String,
+        active: bool,
+    },
+    /// A wake-up packet for a network card of this guest or host.
+    Knock(Subject),
+    /// The load of a guest, or of a host itself, from now on.
+    Load(Load),
+}
+
+/// The number of a guest, or the name of a host.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(untagged)]
+pub enum Subject {
+    Guest(Vmid),
+    Host(HostName),
+}
+
+#[derive(Clone, Debug, Default, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct Load {
+    #[serde(default)]
+    pub host: Option<HostName>,
+    #[serde(default)]
+    pub guest: Option<Vmid>,
+    /// The share of its processors.
+    #[serde(default)]
+    pub cpu: Option<Share>,
+    /// The share of a host's memory, or of the memory that a guest was given.
+    #[serde(default)]
+    pub memory: Option<Share>,
+    /// What the guest's network cards and disks carry.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub network: Option<Rate>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub disk: Option<Rate>,
+}
+
+/// `40 MB/s`, in bytes per second.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct Rate(pub u64);
+
+impl TryFrom<String> for Rate {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Rate, String> {
+        let units = [("kB/s", 1_000), ("MB/s", 1_000_000), ("GB/s", 1_000_000_000)];
+        let read = |(unit, bytes): (&str, u64)| {
+            let number: u64 = text.trim().strip_suffix(unit)?.trim().parse().ok()?;
+            number.checked_mul(bytes)
+        };
+        let rate = units.into_iter().find_map(read);
+        rate.map(Rate).ok_or(format!("`{text}` is no rate: write `40 MB/s`"))
+    }
+}
+
+impl From<Rate> for String {
+    fn from(Rate(bytes): Rate) -> String {
+        format!("{} kB/s", bytes / 1_000)
+    }
+}
+
+/// `60%`, as a fraction of one.
+#[derive(Clone, Copy, Debug, PartialEq, Deserialize, Serialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct Share(pub f64);
+
+impl TryFrom<String> for Share {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Share, String> {
+        let percent = text.trim().strip_suffix('%').and_then(|number| number.trim().parse().ok());
+        let whole = percent.filter(|percent: &f64| (0.0..=100.0).contains(percent));
+        whole
+            .map(|percent| Share(percent / 100.0))
+            .ok_or(format!("`{text}` is no share: write `60%`"))
+    }
+}
+
+impl From<Share> for String {
+    fn from(Share(share): Share) -> String {
+        format!("{}%", share * 100.0)
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum DeviceState {
+    Alive,
+    Dead,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum ClockWord {
+    Synchronised,
+    Unsynchronised,
+    Unknown,
+}
+
+impl From<ClockWord> for ClockState {
+    fn from(word: ClockWord) -> ClockState {
+        match word {
+            ClockWord::Synchronised => ClockState::Synchronised,
+            ClockWord::Unsynchronised => ClockState::Unsynchronised,
+            ClockWord::Unknown => ClockState::Unknown,
+        }
+    }
+}
+
+/// Which answers go wrong, how often, and how.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct AnswerFault {
+    /// The host that is asked; any by default.
+    #[serde(default)]
+    pub host: Option<HostName>,
+    /// A part of the path; any by default.
+    #[serde(default)]
+    pub path: Option<String>,
+    /// `GET`, `POST`, …; any by default.
+    #[serde(default)]
+    pub method: Option<String>,
+    #[serde(default = "once")]
+    pub times: u32,
+    pub how: Wrong,
+}
+
+fn once() -> u32 {
+    1
+}
+
+/// How an answer goes wrong.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Wrong {
+    /// This status with an empty body, as from PVE's proxy; the request is not carried out.
+    Status(u16),
+    /// 200 without a body.
+    Empty,
+    /// The body is truncated.
+    Half,
+    /// Strings in place of numbers, and the other way round.
+    Types,
+    /// 500 with this text in the status line and an empty body, as older PVE reports most errors.
+    Reason(String),
+    /// The request is carried out, but its answer comes after every timeout.
+    ActThenTimeOut,
+    /// The request is neither carried out nor answered.
+    Hang,
+}
+
+impl Event {
+    /// Whether it can happen to a machine beside the cluster, too.
+    pub fn takes_machines(&self) -> bool {
+        matches!(
+            self,
+            Event::Press(_)
+                | Event::Reboot(_)
+                | Event::Crash(_)
+                | Event::SwitchOn(_)
+                | Event::Cut(_)
+                | Event::MainsBack(_)
+                | Event::BootSlow { .. }
+                | Event::NoBoot(_)
+                | Event::HangInShutdown(_)
+                | Event::LosePackets { .. }
+                | Event::ApiDown { .. }
+                | Event::Task { .. }
+                | Event::Knock(Subject::Host(_))
+        )
+    }
+
+    /// Every host that it names, so that a misspelt name is refused when the file is read.
+    pub fn hosts(&self) -> Vec<&HostName> {
+        match self {
+            Event::Press(host)
+            | Event::Reboot(host)
+            | Event::Crash(host)
+            | Event::ForgetTasks(host)
+            | Event::SwitchOn(host)
+            | Event::CopyConfig(host)
+            | Event::Cut(host)
+            | Event::MainsBack(host)
+            | Event::NoBoot(host)
+            | Event::HangInShutdown(host)
+            | Event::BootTwice(host)
+            | Event::ComesBack(host)
+            | Event::FiguresFreeze { host, .. }
+            | Event::Migrate { to: host, .. }
+            | Event::BootSlow { host, .. }
+            | Event::LosePackets { host, .. }
+            | Event::ChangeMac { host, .. }
+            | Event::ApiHang { host, .. }
+            | Event::ApiDown { host, .. }
+            | Event::MoveGuest { to: host, .. }
+            | Event::Replicate { to: host, .. }
+            | Event::Relocate { to: host, .. }
+            | Event::Task { host, .. }
+            | Event::HaBlind { host, .. }
+            | Event::Maintenance { host, .. }
+            | Event::Backup { host, .. }
+            | Event::EditVotes { host, .. }
+            | Event::Knock(Subject::Host(host))
+            | Event::QdeviceDaemon { host, .. } => vec![host],
+            Event::Load(load) => load.host.iter().collect(),
+            Event::CreateGuest(guest) => vec![&guest.host],
+            Event::Answers(fault) => fault.host.iter().collect(),
+            Event::Partition(groups) => groups.iter().flatten().collect(),
+            Event::Knock(Subject::Guest(_))
+            | Event::TaskVanishes { .. }
+            | Event::TaskIdle { .. }
+            | Event::MigrationAborted(_)
+            | Event::MigrationProblems(_)
+            | Event::DiesOnArrival(_)
+            | Event::PausedOnArrival(_)
+            | Event::StorageFull(_)
+            | Event::HibernationFails(_)
+            | Event::Noout(_)
+            | Event::CephNeeded(_)
+            | Event::DisableStorage { .. }
+            | Event::Hide(_)
+            | Event::Show(_)
+            | Event::TokenExpires(_)
+            | Event::TokenRenewed(_)
+            | Event::TasksFreeze { .. }
+            | Event::LockGuest { .. }
+            | Event::UnlockGuest(_)
+            | Event::DeleteGuest(_)
+            | Event::StartGuest(_)
+            | Event::TokenStartsGuest(_)
+            | Event::StopGuest(_)
+            | Event::PauseGuest(_)
+            | Event::Qdevice(_)
+            | Event::ExpectedVotes(_)
+            | Event::RaiseConfig(_)
+            | Event::Heal(_)
+            | Event::ClockStep(_)
+            | Event::ClockState(_)
+            | Event::Storage { .. } => Vec::new(),
+        }
+    }
+}

@@ -1,0 +1,453 @@
+//! The simulated cluster on real sockets: TLS and HTTP/1 with one address per host, and a listener
+//! for real wake-up packets.
+//!
+//! Each host's port behaves like that of a real machine. It refuses connections while the host is
+//! off or its API is down, does not answer just after a crash, and drops open connections when the
+//! API stops. HTTP follows PVE: errors carry their text as the reason phrase and close the
+//! connection. Idle connections are closed after 5 s, all others after 100 requests. Chunked bodies
+//! are refused, and so are bodies on GET and DELETE. The hosts' certificates come from one CA, as
+//! in PVE.
+//!
+//! Socket timeouts use real time, answers use simulated time.
+//!
+//! **Does not know:** what the API answers.
+
+mod devices;
+mod wire;
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::time::Duration;
+
+use http_body_util::Full;
+use hyper::body::{Bytes, Incoming};
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper::{Request, Response};
+use hyper_util::rt::{TokioIo, TokioTimer};
+use spot_model::HostName;
+use tokio::net::{TcpListener, TcpSocket, TcpStream, UdpSocket};
+use tokio::sync::watch;
+use tokio::task::JoinHandle;
+use tokio_rustls::TlsAcceptor;
+use tokio_rustls::rustls::ServerConfig;
+use tokio_rustls::rustls::crypto::ring::default_provider;
+use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
+
+use super::answer::{ApiRequest, ApiResponse, answer};
+use super::clock::Passing;
+use super::memory::{Log, RequestLine};
+use super::power::ApiState;
+use super::world::{Shared, World};
+
+/// PVE closes a connection that is idle for this long.
+const IDLE: Duration = Duration::from_secs(5);
+/// PVE serves this many requests on one connection.
+const REQUESTS_PER_CONNECTION: u32 = 100;
+/// Connections that wait to be accepted.
+const BACKLOG: u32 = 256;
+/// How long a connection to a silent host stays open, in simulated time; PVE's proxy waits no
+/// longer.
+const SILENCE: Duration = Duration::from_secs(30);
+/// Binding a port again may fail until the old listener is gone.
+const BIND_ATTEMPTS: u32 = 50;
+const BIND_PAUSE: Duration = Duration::from_millis(20);
+/// How often the simulated cluster advances without requests if its clock runs by itself, in real
+/// time.
+const LOOK_AFTER: Duration = Duration::from_millis(100);
+
+/// A simulated cluster on its sockets. Dropping it stops the server.
+pub struct Serving {
+    /// `https://127.0.0.1:18006` by host.
+    pub urls: BTreeMap<HostName, String>,
+    /// SHA-256 of each host's certificate, as PVE writes it.
+    pub fingerprints: BTreeMap<HostName, String>,
+    /// The URL and the fingerprint of each machine, BMC and socket, by its name.
+    pub devices: BTreeMap<String, (String, String)>,
+    /// The certificate of the cluster's own CA, in PEM.
+    pub ca_pem: String,
+    /// The address that receives wake-up packets.
+    pub magic: SocketAddr,
+    /// Name and secret of the first token.
+    pub token: (String, String),
+    tasks: Vec<JoinHandle<()>>,
+}
+
+impl Drop for Serving {
+    fn drop(&mut self) {
+        for task in &self.tasks {
+            task.abort();
+        }
+    }
+}
+
+/// State that all connections share.
+struct ServerState<C> {
+    world: Shared,
+    clock: C,
+    log: Option<Log>,
+}
+
+impl<C: Passing> ServerState<C> {
+    /// Advances the simulated cluster to the clock's time, then calls `act`.
+    fn with_world<R>(&self, act: impl FnOnce(&mut World) -> R) -> R {
+        let now = self.clock.now().monotonic;
+        let mut world = self.world.lock().expect("no code panics while it holds the world");
+        let at = world.start() + now;
+        world.advance_to(at);
+        act(&mut world)
+    }
+}
+
+/// Serves `world` at `listen` (its first host; the others on the next ports, or on any free ones if
+/// the port is 0) and receives wake-up packets at `magic`. Must be called inside a `LocalSet`.
+pub async fn serve<C: Passing>(
+    world: Shared,
+    listen: SocketAddr,
+    magic: SocketAddr,
+    clock: C,
+    log: Option<Log>,
+) -> Result<Serving, String> {
+    let rooms = Rc::new(ServerState { world, clock, log });
+    let hosts: Vec<(HostName, String)> =
+        rooms.with_world(|world| world.hosts().map(|h| (h.name.clone(), h.node.clone())).collect());
+    let papers = Certificates::issue(&hosts)?;
+    let udp = UdpSocket::bind(magic)
+        .await
+        .map_err(|error| format!("cannot listen for magic packets at {magic}: {error}"))?;
+    let magic = udp.local_addr().map_err(|error| error.to_string())?;
+    let mut serving = Serving {
+        urls: BTreeMap::new(),
+        devices: BTreeMap::new(),
+        fingerprints: papers.fingerprints.clone(),
+        ca_pem: papers.ca_pem.clone(),
+        magic,
+        token: rooms
+            .with_world(|world| {
+                world.first_token().map(|(id, secret)| (id.to_owned(), secret.to_owned()))
+            })
+            .unwrap_or_default(),
+        tasks: Vec::new(),
+    };
+    let mut doors = BTreeMap::new();
+    for ((name, _), nth) in hosts.iter().zip(0u16..) {
+        let mut at = listen;
+        if listen.port() != 0 {
+            let port = listen.port().checked_add(nth);
+            at.set_port(port.ok_or_else(|| format!("there is no port for {name} above {listen}"))?);
+        }
+        let socket =
+            reserve(at).map_err(|error| format!("cannot listen at {at} for {name}: {error}"))?;
+        let at = socket.local_addr().map_err(|error| error.to_string())?;
+        serving.urls.insert(name.clone(), format!("https://{at}"));
+        let api_state = rooms.with_world(|world| world.api_state(name));
+        let (tell, told) = watch::channel(api_state);
+        doors.insert(name.clone(), tell);
+        let port = Port { name: name.clone(), at, rooms: rooms.clone(), api_state: told };
+        let tls = papers.acceptor(name)?;
+        // Bound before this function returns, because the caller may use the addresses at once.
+        let held = if shut_out(api_state) {
+            Held::Reserved(socket)
+        } else {
+            Held::Open(socket.listen(BACKLOG).map_err(|error| error.to_string())?)
+        };
+        serving.tasks.push(tokio::task::spawn_local(port.keep(held, tls)));
+    }
+    let names = rooms.with_world(|world| world.devices());
+    let named: Vec<_> = names.iter().map(|name| (HostName::new(name), name.clone())).collect();
+    let own_papers = Certificates::issue(&named)?;
+    for ((key, name), nth) in named.into_iter().zip(hosts.len()..) {
+        let port = u16::try_from(usize::from(listen.port()) + nth).ok();
+        let port = if listen.port() == 0 { Some(0) } else { port };
+        let at = SocketAddr::new(
+            listen.ip(),
+            port.ok_or(format!("there is no port for {name} above {listen}"))?,
+        );
+        let listener = TcpListener::bind(at).await;
+        let listener =
+            listener.map_err(|error| format!("cannot listen at {at} for {name}: {error}"))?;
+        let url = format!("https://{}", listener.local_addr().map_err(|error| error.to_string())?);
+        serving.devices.insert(name.clone(), (url, own_papers.fingerprints[&key].clone()));
+        let device =
+            devices::Device { name, rooms: rooms.clone(), tls: own_papers.acceptor(&key)? };
+        serving.tasks.push(tokio::task::spawn_local(device.listen(listener)));
+    }
+    let (fingerprints, authority) = (papers.fingerprints, papers.ca_pem);
+    rooms.with_world(move |world| {
+        world.set_certificates(&fingerprints, &authority);
+        world.watch(move |world| {
+            for (name, tell) in &doors {
+                let api_state = world.api_state(name);
+                tell.send_if_modified(|old| std::mem::replace(old, api_state) != api_state);
+            }
+        });
+    });
+    serving.tasks.push(tokio::task::spawn_local(receive(rooms.clone(), udp)));
+    serving.tasks.push(tokio::task::spawn_local(look_after(rooms)));
+    Ok(serving)
+}
+
+/// Binds without listening: this reserves the port, and connections are refused.
+fn reserve(at: SocketAddr) -> std::io::Result<TcpSocket> {
+    let socket = if at.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
+    socket.set_reuseaddr(true)?;
+    socket.bind(at)?;
+    Ok(socket)
+}
+
+/// Passes wake-up packets from the network to the simulated cluster.
+async fn receive<C: Passing>(rooms: Rc<ServerState<C>>, udp: UdpSocket) {
+    let mut frame = [0; 2_048];
+    loop {
+        if let Ok((length, _)) = udp.recv_from(&mut frame).await {
+            rooms.with_world(|world| world.magic_packet(&frame[..length]));
+        }
+    }
+}
+
+/// Advances the simulated cluster regularly while its clock runs by itself.
+async fn look_after<C: Passing>(rooms: Rc<ServerState<C>>) {
+    let mut ticks = tokio::time::interval(LOOK_AFTER);
+    loop {
+        ticks.tick().await;
+        rooms.with_world(|_| {});
+    }
+}
+
+/// Whether a connection is refused at once.
+fn shut_out(api_state: ApiState) -> bool {
+    match api_state {
+        ApiState::Refuses | ApiState::NoRoute => true,
+        ApiState::Answers | ApiState::Silent => false,
+    }
+}
+
+/// A reserved port, listening or not.
+enum Held {
+    Reserved(TcpSocket),
+    Open(TcpListener),
+}
+
+/// One host's address.
+struct Port<C> {
+    name: HostName,
+    at: SocketAddr,
+    rooms: Rc<ServerState<C>>,
+    api_state: watch::Receiver<ApiState>,
+}
+
+impl<C: Passing> Port<C> {
+    /// Listens exactly while the host's API would; never returns by itself.
+    async fn keep(mut self, held: Held, tls: TlsAcceptor) {
+        let mut held = Some(held);
+        loop {
+            let api_state = *self.api_state.borrow_and_update();
+            let now = match held.take() {
+                Some(held) => held,
+                None => match self.bind_again().await {
+                    Some(socket) => Held::Reserved(socket),
+                    None => return,
+                },
+            };
+            held = match (shut_out(api_state), now) {
+                (true, Held::Reserved(socket)) => {
+                    if self.api_state.changed().await.is_err() {
+                        return;
+                    }
+                    Some(Held::Reserved(socket))
+                }
+                // The listener is dropped, and the port is bound again without listening.
+                (true, Held::Open(_)) => None,
+                (false, Held::Reserved(socket)) => socket.listen(BACKLOG).ok().map(Held::Open),
+                (false, Held::Open(listener)) => {
+                    self.receive(&listener, &tls).await;
+                    Some(Held::Open(listener))
+                }
+            };
+        }
+    }
+
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "sockets are real, and so is the time the kernel keeps an address"
+    )]
+    async fn bind_again(&self) -> Option<TcpSocket> {
+        for _ in 0..BIND_ATTEMPTS {
+            if let Ok(socket) = reserve(self.at) {
+                return Some(socket);
+            }
+            tokio::time::sleep(BIND_PAUSE).await;
+        }
+        None
+    }
+
+    /// Accepts connections until the API stops.
+    async fn receive(&mut self, listener: &TcpListener, tls: &TlsAcceptor) {
+        loop {
+            tokio::select! {
+                changed = self.api_state.changed() => {
+                    let shut = shut_out(*self.api_state.borrow());
+                    if changed.is_err() || shut {
+                        return;
+                    }
+                }
+                taken = listener.accept() => {
+                    let Ok((stream, _)) = taken else { continue };
+                    let caller = Connection {
+                        name: self.name.clone(),
+                        rooms: self.rooms.clone(),
+                        api_state: self.api_state.clone(),
+                        served: Arc::new(AtomicU32::new(0)),
+                    };
+                    tokio::task::spawn_local(caller.serve_connection(stream, tls.clone()));
+                }
+            }
+        }
+    }
+}
+
+/// One connection.
+struct Connection<C> {
+    name: HostName,
+    rooms: Rc<ServerState<C>>,
+    api_state: watch::Receiver<ApiState>,
+    served: Arc<AtomicU32>,
+}
+
+impl<C: Passing> Connection<C> {
+    async fn serve_connection(self, stream: TcpStream, tls: TlsAcceptor) {
+        let _ = stream.set_nodelay(true);
+        let silent =
+            || self.rooms.with_world(|world| world.api_state(&self.name)) == ApiState::Silent;
+        if silent() {
+            return self.be_silent().await;
+        }
+        let Ok(Ok(stream)) = tokio::time::timeout(IDLE, tls.accept(stream)).await else {
+            return;
+        };
+        let mut api_state = self.api_state.clone();
+        let visit = Rc::new(self);
+        let service = service_fn(move |request| {
+            let visit = visit.clone();
+            async move { visit.serve(request).await }
+        });
+        let connection = http1::Builder::new()
+            .timer(TokioTimer::new())
+            .header_read_timeout(IDLE)
+            .max_headers(64)
+            .serve_connection(TokioIo::new(stream), service);
+        tokio::select! {
+            // Such an error is the caller's: it disconnected or did not speak HTTP.
+            _ = connection => {}
+            // A stopped API drops its open connections.
+            () = shut(&mut api_state) => {}
+        }
+    }
+
+    async fn be_silent(&self) {
+        let until = self.rooms.clock.now().monotonic + SILENCE;
+        self.rooms.clock.pass_until(until).await;
+    }
+
+    /// One request; an error ends the connection without an answer.
+    async fn serve(&self, request: Request<Incoming>) -> Result<Response<Full<Bytes>>, Silenced> {
+        let count = self.served.fetch_add(1, Ordering::Relaxed) + 1;
+        let request = match wire::read(request).await {
+            Ok(request) => request,
+            Err(refusal) => return Ok(wire::refused(refusal)),
+        };
+        let began = self.rooms.clock.now().monotonic;
+        let met = self.rooms.with_world(|world| match world.api_state(&self.name) {
+            ApiState::Answers => Some((answer(world, &self.name, &request), world.now())),
+            ApiState::Refuses | ApiState::Silent | ApiState::NoRoute => None,
+        });
+        let Some((response, at)) = met else {
+            self.be_silent().await;
+            return Err(Silenced);
+        };
+        self.write_down(&request, &response, at);
+        let takes = if response.lost { SILENCE } else { response.takes };
+        self.rooms.clock.pass_until(began + takes).await;
+        if response.lost {
+            return Err(Silenced);
+        }
+        let last = count >= REQUESTS_PER_CONNECTION;
+        let now = self.rooms.with_world(|world| world.now());
+        Ok(wire::dated(wire::written(response, last), now))
+    }
+
+    fn write_down(&self, request: &ApiRequest, response: &ApiResponse, at: jiff::Timestamp) {
+        if let Some(log) = &self.rooms.log {
+            log(&RequestLine::new(request, response, at));
+        }
+    }
+}
+
+/// Returns once the API refuses connections; a silent host keeps the open ones.
+async fn shut(api_state: &mut watch::Receiver<ApiState>) {
+    // The sender lives as long as the simulated cluster: an error means that the server has
+    // stopped.
+    let _ = api_state.wait_for(|state| shut_out(*state)).await;
+}
+
+/// The connection ends without an answer.
+#[derive(Debug, thiserror::Error)]
+#[error("the host went silent")]
+struct Silenced;
+
+/// Certificates of the simulated hosts, issued by their own CA.
+struct Certificates {
+    ca_pem: String,
+    fingerprints: BTreeMap<HostName, String>,
+    keys: BTreeMap<HostName, (CertificateDer<'static>, Vec<u8>)>,
+}
+
+impl Certificates {
+    fn issue(hosts: &[(HostName, String)]) -> Result<Certificates, String> {
+        let wrong = |error: rcgen::Error| format!("cannot make certificates: {error}");
+        let ca_key = rcgen::KeyPair::generate().map_err(wrong)?;
+        let mut ca = rcgen::CertificateParams::new(Vec::new()).map_err(wrong)?;
+        ca.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
+        ca.distinguished_name.push(rcgen::DnType::CommonName, "Simulated Cluster CA");
+        let ca_pem = ca.self_signed(&ca_key).map_err(wrong)?.pem();
+        let issuer = rcgen::Issuer::new(ca, ca_key);
+        let mut papers =
+            Certificates { ca_pem, fingerprints: BTreeMap::new(), keys: BTreeMap::new() };
+        for (name, node) in hosts {
+            let names = vec!["127.0.0.1".into(), "::1".into(), "localhost".into(), node.clone()];
+            let mut params = rcgen::CertificateParams::new(names).map_err(wrong)?;
+            params.distinguished_name.push(rcgen::DnType::CommonName, node.as_str());
+            let key = rcgen::KeyPair::generate().map_err(wrong)?;
+            let certificate = params.signed_by(&key, &issuer).map_err(wrong)?;
+            let der = certificate.der().clone();
+            papers.fingerprints.insert(name.clone(), fingerprint(&der));
+            papers.keys.insert(name.clone(), (der, key.serialize_der()));
+        }
+        Ok(papers)
+    }
+
+    fn acceptor(&self, name: &HostName) -> Result<TlsAcceptor, String> {
+        let (certificate, key) = &self.keys[name];
+        let key = PrivateKeyDer::Pkcs8(PrivatePkcs8KeyDer::from(key.clone()));
+        let config = ServerConfig::builder_with_provider(Arc::new(default_provider()))
+            .with_safe_default_protocol_versions()
+            .and_then(|builder| {
+                builder.with_no_client_auth().with_single_cert(vec![certificate.clone()], key)
+            })
+            .map_err(|error| format!("cannot serve TLS for {name}: {error}"))?;
+        Ok(TlsAcceptor::from(Arc::new(config)))
+    }
+}
+
+/// SHA-256, upper-case pairs with colons.
+fn fingerprint(der: &CertificateDer) -> String {
+    let digest = ring::digest::digest(&ring::digest::SHA256, der);
+    let pairs: Vec<String> = digest.as_ref().iter().map(|byte| format!("{byte:02X}")).collect();
+    pairs.join(":")
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,521 @@
+//! The simulated cluster itself: a deterministic state machine with its own time.
+//!
+//! All future events are in one queue, ordered by time; [`World::advance_to`] carries them out in
+//! that order. It makes no system calls, and all randomness comes from the seed, so the same file,
+//! script and requests give the same result.
+//!
+//! The parts are separate files: `hardware` (membership and votes), `power` (hosts that boot and
+//! shut down), `guests` (VMs and containers), `task` (PVE's tasks), `rights` (tokens), `answer`
+//! (the API).
+//!
+//! **Does not know:** HTTP, policies, its observers.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use spot_model::{ClockState, HostName, Mac, Vmid};
+
+use super::clock::Wall;
+use super::file::{DeviceFile, DeviceKind, HostFile, Power, StorageFile, WorldFile};
+use super::flapping::{Act, Flapping};
+use super::guests::{Guest, Run};
+use super::hardware::{Arithmetic, Device, Hardware, View};
+use super::jobs::Job;
+use super::machines::{Beside, MachineStage};
+use super::power::{Host, Phase, Stage};
+use super::rights::Token;
+use super::script::{AnswerFault, Event, Scripted};
+use super::tally::{LoggedEvent, Promise, Tally};
+use super::task::{Step, Task, TaskId};
+
+/// PVE keeps a broadcast figure for five minutes (`status.c`).
+pub(crate) const FIGURES_KEPT: Duration = Duration::from_secs(300);
+
+/// A simulated cluster shared between servers, a clock and a test.
+pub type Shared = Arc<Mutex<World>>;
+
+/// A simulated cluster.
+#[derive(Clone)]
+pub struct World {
+    pub(crate) cluster: String,
+    pub(crate) start: Timestamp,
+    pub(crate) now: Timestamp,
+    /// A counter that orders events of one instant and makes secrets and digests differ.
+    pub(crate) sequence: u64,
+    pub(crate) due: BTreeMap<(Timestamp, u64), Due>,
+    pub(crate) hardware: Box<dyn Hardware>,
+    pub(crate) hosts: BTreeMap<HostName, Host>,
+    pub(crate) beside: Beside,
+    pub(crate) guests: BTreeMap<Vmid, Guest>,
+    pub(crate) storages: BTreeMap<String, Storage>,
+    pub(crate) tasks: BTreeMap<TaskId, Task>,
+    pub(crate) tokens: BTreeMap<String, Token>,
+    pub(crate) device: Option<DeviceFile>,
+    pub(crate) wait_for_all: bool,
+    pub(crate) backups: Vec<Job>,
+    pub(crate) link_bytes_per_second: u64,
+    /// Replications in progress: guest, target.
+    pub(crate) replicating: BTreeMap<Vmid, HostName>,
+    pub(crate) shutdown_policy: Option<String>,
+    pub(crate) ha_disarmed: bool,
+    /// Hosts in the HA manager's maintenance mode.
+    pub(crate) in_maintenance: BTreeSet<HostName>,
+    /// Hosts that the HA manager considers offline, and until when.
+    pub(crate) ha_blind: BTreeMap<HostName, Timestamp>,
+    pub(crate) noout: bool,
+    /// Ceph considers none of its daemons safe to stop.
+    pub(crate) ceph_needed: bool,
+    pub(crate) answer_faults: Vec<AnswerFault>,
+    pub(crate) task_faults: Vec<TaskFault>,
+    /// Until the second instant, the task lists show the state of the first.
+    pub(crate) tasks_frozen: Option<(Timestamp, Timestamp)>,
+    pub(crate) wall: Wall,
+    pub(crate) tally: Tally,
+    pub(crate) flapping: Flapping,
+    pub(crate) story: Vec<LoggedEvent>,
+    /// Counts events, except the regular reports of the hosts.
+    pub(crate) changes: u64,
+    /// When a host or the QDevice was last lost: no caller could foresee harm within seconds of
+    /// that.
+    pub(crate) last_crash: Option<Timestamp>,
+    /// Network cards for which wake-up packets were sent, until a caller takes the list.
+    pub(crate) heard: Vec<Mac>,
+    /// The certificate of the cluster's CA in PEM, if the cluster is served on sockets.
+    pub(crate) authority: Option<String>,
+    /// Called after time has passed; the server then opens and closes its ports.
+    watcher: Option<Watcher>,
+}
+
+type Watcher = Arc<dyn Fn(&World) + Send + Sync>;
+
+/// An event in the queue.
+#[derive(Clone, Debug)]
+pub(crate) enum Due {
+    Host(HostName, u64, Stage),
+    Machine(HostName, u64, MachineStage),
+    Task(TaskId, Step),
+    Script(Box<Event>),
+    /// The HA manager checks a guest.
+    HaRound(Vmid),
+    /// A backup job starts.
+    Backup(usize),
+    /// A replication ends.
+    Replicated(Vmid),
+    /// Another program's task ends.
+    Ends(TaskId),
+}
+
+/// A storage and its current state.
+#[derive(Clone, Debug)]
+pub(crate) struct Storage {
+    pub file: StorageFile,
+    pub active: bool,
+}
+
+/// An injected fault for the next task of this kind.
+#[derive(Clone, Debug)]
+pub(crate) struct TaskFault {
+    pub kind: String,
+    pub guest: Option<Vmid>,
+    pub failure: super::task::InjectedFailure,
+}
+
+impl World {
+    /// Reads a world file (see [`crate`]). The error is one sentence that includes the
+    /// place.
+    pub fn read(text: &str) -> Result<World, String> {
+        let mut file = WorldFile::read(text)?;
+        let entries = std::mem::take(&mut file.backups);
+        let zone = match &file.timezone {
+            None => TimeZone::UTC,
+            Some(name) => TimeZone::get(name)
+                .map_err(|_| format!("`timezone: {name}` is no time zone such as Europe/Berlin"))?,
+        };
+        let jobs = entries.into_iter().zip(1..).map(|(entry, at)| Job::read(entry, at, &zone));
+        let backups = jobs.collect::<Result<_, String>>()?;
+        let beside = Beside::read(&file, &zone)?;
+        let mut world = World::new(file);
+        world.set_beside(beside);
+        world.backups = backups;
+        world.schedule_backups();
+        Ok(world)
+    }
+
+    /// The reference home: three hosts with 3, 1 and 1 votes and a handful of guests.
+    pub fn reference() -> World {
+        World::read(super::REFERENCE).expect("the reference world is tested")
+    }
+
+    fn new(file: WorldFile) -> World {
+        let hosts: BTreeMap<HostName, Host> = file
+            .hosts
+            .iter()
+            .zip(1..)
+            .map(|(host, number)| (host.name.clone(), Host::new(host, number)))
+            .collect();
+        let votes: Vec<(HostName, u32, u32)> =
+            hosts.values().map(|host| (host.name.clone(), host.number, host.votes)).collect();
+        let device = file.qdevice.as_ref().map(|device| Device {
+            ffsplit: device.algorithm == DeviceKind::Ffsplit,
+            votes: device.votes,
+            server_alive: true,
+        });
+        let hardware = Arithmetic::new(&votes, device, file.wait_for_all, file.config_version);
+        let storage =
+            |file: &StorageFile| (file.name.clone(), Storage { file: file.clone(), active: true });
+        let mut world = World {
+            cluster: file.cluster,
+            start: file.start,
+            now: file.start,
+            sequence: file.seed.wrapping_mul(1_000),
+            due: BTreeMap::new(),
+            hardware: Box::new(hardware),
+            hosts,
+            beside: Beside::default(),
+            guests: BTreeMap::new(),
+            storages: file.storages.iter().map(storage).collect(),
+            tasks: BTreeMap::new(),
+            tokens: Token::all(&file.tokens),
+            device: file.qdevice,
+            wait_for_all: file.wait_for_all,
+            backups: Vec::new(),
+            link_bytes_per_second: file.link_megabytes_per_second.max(1) * 1_000_000,
+            replicating: BTreeMap::new(),
+            shutdown_policy: file.shutdown_policy,
+            ha_disarmed: file.ha_disarmed,
+            in_maintenance: BTreeSet::new(),
+            ha_blind: BTreeMap::new(),
+            noout: file.noout,
+            ceph_needed: false,
+            answer_faults: Vec::new(),
+            task_faults: Vec::new(),
+            tasks_frozen: None,
+            wall: Wall::default(),
+            tally: Tally::default(),
+            flapping: Flapping::default(),
+            story: Vec::new(),
+            changes: 0,
+            heard: Vec::new(),
+            last_crash: None,
+            authority: None,
+            watcher: None,
+        };
+        for guest in &file.guests {
+            world.put_guest(guest);
+        }
+        for host in &file.hosts {
+            world.set_running(host);
+        }
+        world.add_script(file.script);
+        world
+    }
+
+    /// Puts a host into the state that it has had for a long time when the simulation begins.
+    fn set_running(&mut self, file: &HostFile) {
+        match file.state {
+            Power::On => self.has_been_up(&file.name),
+            Power::Off => {
+                for guest in self.guests.values_mut().filter(|guest| guest.host == file.name) {
+                    guest.run = Run::Stopped;
+                }
+            }
+        }
+    }
+
+    /// Adds lines to the script; those in the past happen at once.
+    pub fn add_script(&mut self, script: Vec<Scripted>) {
+        for line in script {
+            let at = line.at(self.start).max(self.now);
+            self.at(at, Due::Script(Box::new(line.event)));
+        }
+    }
+
+    pub fn now(&self) -> Timestamp {
+        self.now
+    }
+
+    pub fn start(&self) -> Timestamp {
+        self.start
+    }
+
+    pub fn cluster(&self) -> &str {
+        &self.cluster
+    }
+
+    /// The counts so far.
+    pub fn tally(&self) -> Tally {
+        self.tally.clone()
+    }
+
+    /// How long a running part of the cluster has been without the quorum that it had before.
+    pub fn without_quorum(&self) -> Duration {
+        self.tally.without_quorum
+    }
+
+    /// The log so far, oldest line first.
+    pub fn story(&self) -> &[LoggedEvent] {
+        &self.story
+    }
+
+    pub fn hosts(&self) -> impl Iterator<Item = &Host> {
+        self.hosts.values()
+    }
+
+    pub fn guests(&self) -> impl Iterator<Item = &Guest> {
+        self.guests.values()
+    }
+
+    /// Guests that crashed in a migration.
+    pub fn died(&self) -> impl Iterator<Item = Vmid> {
+        self.guests.values().filter(|guest| guest.died).map(|guest| guest.vmid)
+    }
+
+    /// Guests that were shut down with their host and have not been started since.
+    pub fn went_with_host(&self) -> impl Iterator<Item = Vmid> {
+        self.guests.values().filter(|guest| guest.went_with_host).map(|guest| guest.vmid)
+    }
+
+    /// What corosync reports on `host`.
+    pub fn view(&self, host: &HostName) -> Option<View> {
+        self.hardware.view(host)
+    }
+
+    /// Replaces the implementation of power and membership; every host must be off.
+    pub fn over(mut self, hardware: Box<dyn Hardware>) -> World {
+        assert!(
+            self.hosts.values().all(|host| host.phase == Phase::Off),
+            "membership cannot change hands while hosts run"
+        );
+        self.hardware = hardware;
+        self
+    }
+
+    /// The wall clock of the host on which `spot` runs.
+    pub fn wall(&self) -> Wall {
+        self.wall
+    }
+
+    /// When the next event happens.
+    pub fn next_event_at(&self) -> Option<Timestamp> {
+        let queued = self.due.keys().next().map(|(at, _)| *at);
+        [queued, self.hardware.next_change_at()].into_iter().flatten().min()
+    }
+
+    /// Carries out all events up to and including `to`; does nothing if `to` is in the past.
+    pub fn advance_to(&mut self, to: Timestamp) {
+        while let Some(next) = self.next_event_at().filter(|next| *next <= to) {
+            self.pass(next);
+            if self.hardware.next_change_at().is_some_and(|at| at <= next) {
+                self.hardware.advance_to(next);
+                self.changes += 1;
+                self.membership_changed();
+            } else if let Some((_, due)) = self.due.pop_first() {
+                self.happen(due);
+            }
+        }
+        self.pass(to);
+        if let Some(watcher) = self.watcher.clone() {
+            watcher(self);
+        }
+    }
+
+    /// Has `watcher` called whenever time has passed.
+    pub fn watch(&mut self, watcher: impl Fn(&World) + Send + Sync + 'static) {
+        self.watcher = Some(Arc::new(watcher));
+    }
+
+    /// Sets the hosts' certificate fingerprints and the cluster's CA certificate (PEM).
+    pub fn set_certificates(&mut self, fingerprints: &BTreeMap<HostName, String>, authority: &str) {
+        self.authority = Some(authority.to_owned());
+        for (name, fingerprint) in fingerprints {
+            if let Some(host) = self.hosts.get_mut(name) {
+                host.fingerprint.clone_from(fingerprint);
+            }
+        }
+    }
+
+    /// Network cards for which wake-up packets were sent since the last call.
+    pub fn heard(&mut self) -> Vec<Mac> {
+        std::mem::take(&mut self.heard)
+    }
+
+    /// While this number stays the same, only time has passed.
+    pub fn changes(&self) -> u64 {
+        self.changes
+    }
+
+    fn happen(&mut self, due: Due) {
+        self.changes += u64::from(!matches!(due, Due::Host(_, _, Stage::Report)));
+        let others =
+            matches!(due, Due::Script(_) | Due::Backup(_) | Due::Replicated(_) | Due::Ends(_));
+        match due {
+            Due::Host(host, boot, stage) => self.host_stage(&host, boot, stage),
+            Due::Machine(name, boot, stage) => self.machine_stage(&name, boot, stage),
+            Due::Task(task, step) => self.task_step(task, step),
+            Due::Script(event) => self.apply_event(&event),
+            Due::HaRound(guest) => self.ha_round(guest),
+            Due::Replicated(guest) => {
+                self.replicating.remove(&guest);
+            }
+            Due::Ends(task) => self.end_if_running(task),
+            Due::Backup(job) => self.run_backup(job),
+        }
+        if others {
+            self.flapping.new_reason();
+        }
+    }
+
+    /// Advances the time and updates the counts that depend on it.
+    fn pass(&mut self, to: Timestamp) {
+        // Many things happen at the same instant.
+        let passed = Duration::try_from(to.duration_since(self.now)).unwrap_or_default();
+        if passed.is_zero() {
+            return;
+        }
+        for host in self.hosts.values().filter(|host| host.phase.draws_power()) {
+            *self.tally.awake.entry(host.name.clone()).or_default() += passed;
+        }
+        for machine in self.beside.machines.values().filter(|it| it.phase.draws_power()) {
+            *self.tally.awake.entry(machine.name.clone()).or_default() += passed;
+        }
+        if self.quorum_is_missed() {
+            self.tally.without_quorum += passed;
+        }
+        self.now = to;
+    }
+
+    /// Whether a running host has lost the quorum that it had.
+    fn quorum_is_missed(&self) -> bool {
+        let missed = |host: &Host| {
+            let (hardware, name) = (&self.hardware, &host.name);
+            host.had_quorum && !hardware.quorate(name) && hardware.view(name).is_some()
+        };
+        self.hosts.values().any(missed)
+    }
+
+    /// Must be called after every change of membership or votes.
+    pub(crate) fn membership_changed(&mut self) {
+        for name in self.hosts.keys().cloned().collect::<Vec<_>>() {
+            let quorate = self.quorate(&name);
+            let host = self.host_mut(&name);
+            if host.had_quorum && !quorate && host.phase.in_cluster() && !host.missed_quorum {
+                host.missed_quorum = true;
+                self.tell(name.as_str(), "lost quorum");
+                self.flapping.new_reason();
+            } else if quorate {
+                let returned = std::mem::take(&mut host.missed_quorum);
+                host.had_quorum = true;
+                if returned {
+                    self.tell(name.as_str(), "has quorum again");
+                    self.flapping.new_reason();
+                }
+            }
+        }
+    }
+
+    /// Whether `host` itself sees a quorate cluster.
+    pub fn quorate(&self, host: &HostName) -> bool {
+        self.hardware.quorate(host)
+    }
+
+    /// Whether `by` lists `seen` as a member.
+    pub fn sees(&self, by: &HostName, seen: &HostName) -> bool {
+        self.hardware.sees(by, seen)
+    }
+
+    pub fn host(&self, name: &HostName) -> Option<&Host> {
+        self.hosts.get(name)
+    }
+
+    /// The host that PVE calls `node`.
+    pub fn by_node(&self, node: &str) -> Option<&Host> {
+        self.hosts.values().find(|host| host.node == node)
+    }
+
+    pub fn guest(&self, vmid: Vmid) -> Option<&Guest> {
+        self.guests.get(&vmid)
+    }
+
+    pub(crate) fn host_mut(&mut self, name: &HostName) -> &mut Host {
+        self.hosts.get_mut(name).expect("names of hosts are checked when the world is read")
+    }
+
+    pub(crate) fn at(&mut self, at: Timestamp, due: Due) {
+        self.sequence += 1;
+        self.due.insert((at, self.sequence), due);
+    }
+
+    pub(crate) fn after(&mut self, after: Duration, due: Due) {
+        self.at(self.now + after, due);
+    }
+
+    pub(crate) fn tell(&mut self, who: impl Into<String>, what: impl Into<String>) {
+        let happening = LoggedEvent { at: self.now, who: who.into(), what: what.into() };
+        self.story.push(happening);
+    }
+
+    /// Counts a broken safety rule and logs it.
+    pub(crate) fn broken(&mut self, promise: Promise, what: String) {
+        *self.tally.broken.entry(promise).or_default() += 1;
+        self.tell("promise", format!("broken: {what}"));
+        self.tally.promises_broken.push(format!("{}: {what}", self.now));
+    }
+
+    /// Something has happened outside of the cluster that may justify new requests: a command, the
+    /// edge of a window, another policy or signal.
+    pub fn has_news(&mut self) {
+        self.flapping.informed = true;
+        self.flapping.new_reason();
+    }
+
+    /// Compares a request for a guest with the earlier ones.
+    pub(crate) fn count_act(&mut self, guest: Vmid, act: Act) {
+        if let Some(flaps) = self.flapping.count(self.now, guest, act) {
+            self.broken(Promise::Flapping, flaps);
+        }
+    }
+
+    pub(crate) fn count_fault(&mut self, what: String) {
+        self.tell("bad luck", what);
+        self.tally.bad_luck += 1;
+    }
+
+    pub(crate) fn set_clock(&mut self, state: ClockState) {
+        self.wall.state = state;
+    }
+
+    /// Whether `storage` can be used on `host` now.
+    pub(crate) fn storage_active(&self, storage: &Storage, host: &HostName) -> bool {
+        let there = storage.file.hosts.as_ref().is_none_or(|hosts| hosts.contains(host));
+        let served = storage
+            .file
+            .served_by
+            .as_ref()
+            .is_none_or(|server| self.phase(server).is_some_and(Phase::in_cluster));
+        there && storage.active && !storage.file.disabled && served
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_reference_home_is_quorate_with_host3_off() {
+        let world = World::reference();
+        assert!(world.quorate(&"host1".into()));
+        let host3 = world.host(&"host3".into()).expect("host3");
+        assert_eq!(host3.phase, Phase::Off);
+    }
+
+    #[test]
+    fn a_clock_set_back_changes_nothing() {
+        let mut world = World::reference();
+        let now = world.now();
+        world.advance_to(now - Duration::from_secs(60));
+        assert_eq!(world.now(), now);
+    }
+}
