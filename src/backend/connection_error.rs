@@ -3,8 +3,6 @@
 //!
 //! The outer parts of an error chain only repeat the request, and TLS names its causes for
 //! programmers.
-//!
-//! **Does not know:** who was asked, and for what.
 
 use std::error::Error;
 

@@ -2,8 +2,6 @@
 //!
 //! One implementation is real (`machines`), one is simulated (`simulated`). Calls carry
 //! credentials, so none of them can be printed.
-//!
-//! **Does not know:** what a call means.
 
 use std::future::Future;
 use std::time::Duration;

@@ -3,8 +3,6 @@
 //! PVE decides when a job runs and reports it (`next-run`); the schedule is kept only for display.
 //! PVE does not list the storage that a running backup writes to, so a run is identified by its
 //! start time.
-//!
-//! **Does not know:** which hosts must be on for them.
 
 use std::collections::BTreeSet;
 

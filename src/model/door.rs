@@ -1,6 +1,4 @@
 //! A door: a guest or a host that is on while requests or connections for it arrive.
-//!
-//! **Does not know:** who sends the requests, and by which program.
 
 use std::net::SocketAddr;
 use std::time::Duration;

@@ -1,6 +1,4 @@
 //! Types for guests: a VM or container, its observed state, and its configuration.
-//!
-//! **Does not know:** where a guest ought to run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

@@ -2,8 +2,6 @@
 //!
 //! Every host is asked for its guests several times in a turn, which would otherwise search
 //! through all guests of the cluster each time.
-//!
-//! **Does not know:** who asks.
 
 use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};

@@ -1,6 +1,4 @@
 //! Types for hosts: name, tier, hardware address, and observed state.
-//!
-//! **Does not know:** whether a host ought to be on.
 
 use std::fmt;
 use std::net::Ipv4Addr;
@@ -203,7 +201,7 @@ pub enum Reported {
     Unknown,
 }
 
-/// One host in the quiet look.
+/// One host in the basic poll.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HostSeen {
     /// PVE's node name.

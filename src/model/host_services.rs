@@ -1,7 +1,5 @@
 //! Types for services that may need a host without any guest on it: replication, the HA manager,
 //! Ceph, storages that other hosts mount.
-//!
-//! **Does not know:** whether any of them is a reason to wait.
 
 use std::collections::{BTreeMap, BTreeSet};
 

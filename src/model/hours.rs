@@ -1,6 +1,4 @@
 //! The hours that were chosen within one window of a policy with `cheapest:`.
-//!
-//! **Does not know:** how they are chosen.
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,4 @@
 //! A magic packet received from another sender.
-//!
-//! **Does not know:** which host it is meant to wake.
 
 use jiff::Timestamp;
 

@@ -1,5 +1,5 @@
 //! Types for what is observed of a cluster: an [`Observation`], its [`Gap`]s, and the [`Question`]s
-//! that go beyond the quiet look.
+//! that go beyond the basic poll.
 //!
 //! Facts are plain data, stamped with the time they were requested. Missing data is a [`Gap`],
 //! never a zero or an absence, and decisions treat a gap as a reason to wait.
@@ -104,7 +104,7 @@ pub struct StorageSeen {
     pub free_bytes: Option<u64>,
 }
 
-/// The three requests of a quiet look.
+/// The three requests of a basic poll.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
     Status,
@@ -138,7 +138,7 @@ impl std::fmt::Display for Gap {
     }
 }
 
-/// Data that decisions need beyond the quiet look.
+/// Data that decisions need beyond the basic poll.
 ///
 /// Asked with the next observation. A slow answer arrives with a later one, stamped with the time
 /// its request began.
@@ -440,12 +440,12 @@ impl Observation {
         }
     }
 
-    /// Whether the quiet look was complete: status, resources and tasks were all read.
+    /// Whether the basic poll was complete: status, resources and tasks were all read.
     pub fn whole(&self) -> bool {
         self.quorate.is_some() && self.saw(Part::Resources) && self.saw(Part::Tasks)
     }
 
-    /// Whether this part of the quiet look was read.
+    /// Whether this part of the basic poll was read.
     pub fn saw(&self, part: Part) -> bool {
         !self.gaps.iter().any(|gap| gap.what == part.name())
     }
@@ -476,7 +476,7 @@ impl Observation {
         self.is_machine(host) || self.hosts.get(host).is_some_and(|look| look.listed)
     }
 
-    /// What a way shows, if it was read at most `age` ago.
+    /// The reading of the BMC or meter named `way`, if it was read at most `age` ago.
     pub fn power(&self, way: &str, age: Duration) -> Option<&PowerSeen> {
         let Answer::Power(power) = self.answer(&Question::Power(way.to_owned()), age)? else {
             return None;
@@ -484,7 +484,7 @@ impl Observation {
         Some(power)
     }
 
-    /// Whether `host` is a member of the cluster in this view, or a machine that serves.
+    /// Whether `host` is a member of the cluster in this view, or a machine that is up.
     pub fn is_member(&self, host: &HostName) -> bool {
         self.hosts.get(host).is_some_and(|look| look.member == Some(true))
     }
@@ -497,7 +497,7 @@ impl Observation {
         starts.max_by_key(|task| task.started)
     }
 
-    /// Whether `host` is known not to be one.
+    /// Whether `host` is known not to be a member.
     pub fn is_absent(&self, host: &HostName) -> bool {
         self.hosts.get(host).is_some_and(|look| look.member == Some(false))
     }
@@ -509,7 +509,7 @@ impl Observation {
         storage.available || host.is_none_or(|look| look.reported != Reported::Online)
     }
 
-    /// Members of the cluster in this view; machines are none.
+    /// Members of the cluster in this view. Machines beside the cluster are not included.
     pub fn members(&self) -> BTreeSet<HostName> {
         let present = |(name, seen): (&HostName, &HostSeen)| {
             (seen.member == Some(true) && !self.is_machine(name)).then(|| name.clone())
@@ -539,7 +539,8 @@ impl Observation {
         Some(self.turn_began.since(self.answers.get(question)?.asked))
     }
 
-    /// What `host` has said of itself, if it was asked at `since` or later, and when that was.
+    /// The readiness that `host` reported and the time of the request, unless that is before
+    /// `since`.
     pub fn readiness(
         &self,
         host: &HostName,

@@ -3,8 +3,6 @@
 //! A machine is one of [`Observation::hosts`](super::Observation::hosts): it counts as a member
 //! while it serves, so reasons, states and commands treat it like a host. It has no votes and no
 //! guests, and PVE does not list it.
-//!
-//! **Does not know:** how any of them is reached.
 
 use std::time::Duration;
 
@@ -46,7 +44,7 @@ pub enum WayKind {
     Meter,
 }
 
-/// What a BMC or a meter shows.
+/// The latest reading of a BMC or a power meter.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct PowerSeen {
     pub milliwatts: Option<u64>,

@@ -2,8 +2,6 @@
 //!
 //! PVE reports the model and the flags of `/proc/cpuinfo`, and since version 9 also the vendor
 //! (recorded).
-//!
-//! **Does not know:** which guest can run on which CPU.
 
 use std::collections::BTreeSet;
 use std::fmt;

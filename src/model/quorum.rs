@@ -7,8 +7,6 @@
 //! lowers the quorum (last_man_standing, auto_tie_breaker, two_node, allow_downscale) is ever
 //! relied on. The values and rules come from measurements of corosync 3.1.7's votequorum,
 //! `votequorum(5)` and `corosync.conf(5)`.
-//!
-//! **Does not know:** how a report is fetched or parsed, and why a host is to be powered off.
 
 pub mod disorder;
 
@@ -135,7 +133,7 @@ impl Tally {
     }
 }
 
-/// What is said of a `file` whose version is not active, and what helps.
+/// The message and the remedy for a `file` whose version corosync has not loaded.
 pub fn not_taken_over(file: &str, written: u64, runs: u64) -> (String, String) {
     advice!(QUORUM, "not_taken_over", file, written, runs)
 }

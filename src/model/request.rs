@@ -2,8 +2,6 @@
 //!
 //! A request is plain data and contains everything its sender needs (a wake includes its
 //! addresses), so that the sender never reads a policy.
-//!
-//! **Does not know:** why something is requested, or whether it is allowed.
 
 use std::fmt;
 
@@ -12,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::What;
 use crate::{GuestKind, HostName, PACKET, Vmid, Way};
 
-/// A purpose: a state to be reached.
+/// A state that the plan wants to reach. It may take several requests to get there.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Move {

@@ -7,8 +7,6 @@
 //!
 //! Hosts that are always on get no `Sys.PowerMgmt`, so PVE refuses to power them off even if `spot`
 //! fails. Hibernation has roles of its own, because most clusters do without it.
-//!
-//! **Does not know:** policies; the caller passes the hosts that may be powered off.
 
 use std::collections::BTreeMap;
 

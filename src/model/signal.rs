@@ -3,8 +3,6 @@
 //!
 //! If it cannot be read, the last value stays in force. A source may also give a list with times;
 //! the value is then that of the period in force.
-//!
-//! **Does not know:** where it is read, or what follows from it.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

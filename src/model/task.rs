@@ -2,8 +2,6 @@
 //!
 //! PVE's task types such as `qmshutdown` are translated once, where its replies are parsed
 //! (`pve::tasks`); no other code compares them.
-//!
-//! **Does not know:** PVE's spelling of anything.
 
 use jiff::{SignedDuration, Timestamp};
 

@@ -4,8 +4,6 @@
 //! A single total function, [`Undertaking::after`], is used both live and in replay: folding the
 //! journal's events restores exactly what was in progress when the power failed. An event that
 //! cannot follow is an [`OutOfOrder`] error, never ignored.
-//!
-//! **Does not know:** that a disk exists, what happens next, the reasons behind it.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -127,7 +125,7 @@ pub struct Undertaking {
     pub ways: Vec<WayTry>,
 }
 
-/// The turn of one way in a wake.
+/// The attempt to wake a host by one of the ways that its policy names.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WayTry {
     pub way: String,
@@ -135,7 +133,7 @@ pub struct WayTry {
     pub rounds: u32,
     /// The rounds that are known to have had no effect.
     pub undelivered: u32,
-    /// When it first took the request to switch on, since its socket was last switched off.
+    /// When the device first accepted a request to switch on. Reset when its socket is cut.
     pub taken: Option<Timestamp>,
     /// When its socket was to be switched off.
     pub cut: Option<Timestamp>,

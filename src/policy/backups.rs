@@ -4,8 +4,6 @@
 //! describe these windows; the runs are passed in as data. A window opens `before` ahead of the due
 //! time and closes when the run has ended, however long it takes. If a run does not start when due,
 //! the window stays open for a while and then closes.
-//!
-//! **Does not know:** how the runs are determined.
 
 use std::time::Duration;
 

@@ -11,8 +11,6 @@
 //! calculated with civil times, and only the edges are converted. `from` and `to` are paired as
 //! civil times too: a window with both edges in a spring gap does not open that day, instead of
 //! staying open until the next.
-//!
-//! **Does not know:** what time it is, which host a window is for.
 
 mod judging;
 mod runs;

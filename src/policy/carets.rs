@@ -1,7 +1,5 @@
 //! Formats faults for people: the place, the line with carets under the faulty text, and the
 //! remedy.
-//!
-//! **Does not know:** how faults are found.
 
 use annotate_snippets::{AnnotationKind, Group, Level, Origin, Renderer, Snippet};
 

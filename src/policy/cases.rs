@@ -1,8 +1,6 @@
 //! Policies for tests: a valid one, one with every key, and lists of errors and warnings.
 //!
 //! They are shared, because the reader and the schema are tested against the same mistakes.
-//!
-//! **Does not know:** which tests use them.
 
 /// A valid policy; each test adds or changes one thing.
 pub(crate) const SOUND: &str = r#"timezone: Europe/Berlin

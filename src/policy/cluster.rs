@@ -1,6 +1,5 @@
-//! The sections that concern the whole cluster and stand in one file only: `quorum`, `migrations`.
-//!
-//! **Does not know:** the hosts of the cluster, or their votes.
+//! The sections that concern the whole cluster and may appear in only one file: `quorum` and
+//! `migrations`.
 
 use serde_json::json;
 

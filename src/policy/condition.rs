@@ -2,8 +2,6 @@
 //!
 //! Only a single comparison is supported. Calculations belong in the signal's source, which has a
 //! language for them.
-//!
-//! **Does not know:** which signals exist, or their values.
 
 use std::fmt;
 use std::time::Duration;

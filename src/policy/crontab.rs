@@ -7,8 +7,6 @@
 //! date and ignores time zones, so clock changes cannot affect it.
 //!
 //! Beyond crontab, `Sat#1` is the first Saturday of a month, and a date is a set of one time.
-//!
-//! **Does not know:** time zones, windows, what time it is.
 
 mod date;
 mod nth;

@@ -3,8 +3,6 @@
 //!
 //! None of it is accepted; the error names the syntax and the expression to write instead. The
 //! caller must check that the suggestion is valid.
-//!
-//! **Does not know:** the rules for cron expressions.
 
 use spot_yaml::reader::nearest;
 use spot_yaml::yaml::brief;

@@ -1,8 +1,6 @@
 //! Caches the state of one rule's windows for each period between two of their edges. Without the
 //! cache every turn would calculate it for every host, and adjacent windows take thousands of
 //! steps.
-//!
-//! **Does not know:** which hosts the rule names.
 
 use std::sync::Mutex;
 

@@ -1,7 +1,5 @@
 //! What holds for a whole file or policy while its keys are read: the time zone and the exceptions
 //! of its windows. Also the places of values that must be compared with those of other files.
-//!
-//! **Does not know:** which hosts exist.
 
 use jiff::tz::TimeZone;
 use spot_model::{HostName, Mac};

@@ -1,6 +1,4 @@
 //! The `guests` section of a policy file: where guests run.
-//!
-//! **Does not know:** which guests and hosts exist.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -3,8 +3,6 @@
 //! A faulty host is still returned, with defaults for the faulty values. The checks across files
 //! need its name; otherwise one mistake would cause many errors. The errors themselves prevent a
 //! `Policy`.
-//!
-//! **Does not know:** the contents of other files.
 
 use std::collections::BTreeSet;
 use std::net::Ipv4Addr;

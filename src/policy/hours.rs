@@ -1,7 +1,5 @@
 //! The part of each window that a policy with `cheapest:` takes. Until hours are chosen, it is the
 //! beginning of the window.
-//!
-//! **Does not know:** prices.
 
 use std::time::Duration;
 

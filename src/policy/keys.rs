@@ -3,8 +3,6 @@
 //! [`section!`] turns such rows into a struct. From the same rows follow its reader, the schema for
 //! editors, what a support bundle keeps, the sentences about a changed policy, and the tables of
 //! `policies/README.md`.
-//!
-//! **Does not know:** which keys there are, or which of them contradict each other.
 
 use serde_json::{Map, Value, json};
 use spot_yaml::reader::{At, Fields, Reader};

@@ -198,7 +198,7 @@ impl Policy {
         rules.filter_map(|rule| Some((rule, rule.rest_when.as_ref()?)))
     }
 
-    /// The same for a guest.
+    /// The `rest_when` conditions of all rules for a guest.
     pub fn resting_guest(
         &self,
         guest: GuestTraits<'_>,
@@ -248,7 +248,7 @@ impl Policy {
         self.guests.iter().find(|rule| rule.matches.applies(guest))
     }
 
-    /// The same for many guests.
+    /// An index that finds the rules of many guests quickly.
     pub fn matcher(&self) -> Matcher<'_> {
         Matcher::new(&self.guests)
     }

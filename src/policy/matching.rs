@@ -1,7 +1,5 @@
 //! The rule of each guest, found without comparing every guest with every rule: there may be
 //! thousands of both.
-//!
-//! **Does not know:** what a rule says about its guests.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

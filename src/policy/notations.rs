@@ -1,6 +1,4 @@
 //! Notations that several sections of a policy share.
-//!
-//! **Does not know:** the keys, which hosts exist.
 
 use std::time::Duration;
 

@@ -5,8 +5,6 @@
 //! not look ahead and never rejects a policy for it, because a policy accepted yesterday must still
 //! be valid after a restart today. Everything else is a warning: the policy is valid, but probably
 //! not what was meant.
-//!
-//! **Does not know:** what time it is; the caller passes the start.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -1,7 +1,5 @@
 //! Notations as an editor checks them: patterns for single values, and definitions that the schema
 //! refers to by name.
-//!
-//! **Does not know:** the keys of a policy.
 
 use serde_json::{Value, json};
 

@@ -1,6 +1,4 @@
 //! The `when_full` section of a policy: hosts that are on while others have no room left.
-//!
-//! **Does not know:** how full any host is.
 
 use std::time::Duration;
 

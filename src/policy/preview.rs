@@ -4,8 +4,6 @@
 //! Windows are compared by when they open in the coming week. So another notation for the same
 //! times changes nothing, while an exception next Thursday does. Later changes are only mentioned
 //! briefly. Everything else is compared by value.
-//!
-//! **Does not know:** what is running now, whether PVE's backup jobs will open a window.
 
 mod guests;
 mod windows;

@@ -1,6 +1,4 @@
 //! `rest_when` of a policy: a condition alone, or with a delay and what it overrides.
-//!
-//! **Does not know:** whether the condition holds.
 
 use std::time::Duration;
 

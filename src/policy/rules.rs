@@ -1,6 +1,4 @@
 //! The `policies` section of a file: named rules with their windows and exceptions.
-//!
-//! **Does not know:** which hosts exist; names are checked after all files have been read.
 
 use std::time::Duration;
 

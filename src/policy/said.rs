@@ -1,6 +1,4 @@
 //! Values of a policy in sentences: what changed, and what applies by default.
-//!
-//! **Does not know:** the sentences.
 
 use std::net::Ipv4Addr;
 use std::time::Duration;

@@ -1,6 +1,4 @@
 //! Single values that occur only in policies: excepted dates, guest numbers.
-//!
-//! **Does not know:** YAML, or the key of a value.
 
 use jiff::civil::Date;
 use spot_model::Vmid;

@@ -5,8 +5,6 @@
 //! authoritative. The schema may miss errors (it cannot check calendar dates) and may demand plain
 //! notations where the reader is lenient, but it never suggests anything that the reader rejects.
 //! Tests keep the two consistent, and the tables of `policies/README.md` equal to the rows.
-//!
-//! **Does not know:** other files, which hosts exist, the effect of any value.
 
 use serde_json::{Value, json};
 

@@ -1,7 +1,5 @@
 //! Combines several windows: the periods in which at least one is open, with overlapping or
 //! adjacent ones merged.
-//!
-//! **Does not know:** which rule or host the windows belong to.
 
 use jiff::civil::date;
 use jiff::tz::TimeZone;

@@ -3,8 +3,6 @@
 //! Each file is parsed separately into a draft. Then all drafts are checked together, because names
 //! must be unique across files, and a rule may refer to a host in another file. Parsing continues
 //! after a fault, so that the owner can fix all mistakes in one go.
-//!
-//! **Does not know:** the origin of the text, except its file name.
 
 #[cfg(test)]
 mod tests;

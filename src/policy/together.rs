@@ -1,7 +1,5 @@
 //! Checks across all files: duplicate and unknown names, hosts that need no window, rules that
 //! never match.
-//!
-//! **Does not know:** how a single file is parsed.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -3,8 +3,6 @@
 //! Such a policy is valid, and the gate simply keeps one of the hosts on. But the owner expects
 //! them to be off, and would look for the cause elsewhere. Only configured votes are known here, so
 //! this is a warning in advance, never a permission: the gate checks every power-off.
-//!
-//! **Does not know:** which hosts are members now, how many votes are cast.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,6 +1,4 @@
 //! Windows as written in a policy: those of policies, and the quiet hours of hosts.
-//!
-//! **Does not know:** when a window is open.
 
 use std::time::Duration;
 

@@ -1,6 +1,4 @@
 //! Time zones, from the rules bundled with the program.
-//!
-//! **Does not know:** windows.
 
 use std::sync::LazyLock;
 

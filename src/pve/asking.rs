@@ -3,8 +3,6 @@
 //!
 //! A host's own state is read at its own address; for a host without an address the answer says so.
 //! Anything doubtful becomes a [`Gap`] with a reason, never a default value.
-//!
-//! **Does not know:** when a question is asked, how long an answer is kept.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
@@ -29,16 +27,17 @@ const FAILS_WITHIN: Duration = Duration::from_secs(10);
 /// Tolerated clock difference when a host's boot time is compared with its tasks.
 const CLOCK_SLACK: Duration = Duration::from_secs(60);
 
-/// API access for one job: holds the job's [`Working`] and keeps to the lanes.
+/// API access for one background job. It holds the job's [`Working`], so that a simulated clock
+/// does not jump while the job runs, and it respects the limit on concurrent reads per host.
 pub struct Asking<'a, T, C> {
     core: &'a Core<T, C>,
     working: Option<Working>,
-    /// Hosts whose last failure may pass.
+    /// Hosts whose last failure was transient, so that a retry may succeed.
     unreached: BTreeSet<HostName>,
 }
 
-/// Whether a failed answer is asked for once more before it counts. The others are asked again in
-/// the next turn anyway: what a host that comes up is doing, and what becomes of a task.
+/// Whether a question is retried once before it counts as failed. Questions about a booting host
+/// or about a task are not retried, because they are asked again in the next turn anyway.
 fn counts_at_once(question: &Question) -> bool {
     match question {
         Question::Up(_)
@@ -138,7 +137,7 @@ impl<'a, T: Transport, C: Clock> Asking<'a, T, C> {
         Stamped { asked: self.now(), answer: self.answer(question).await }
     }
 
-    /// Runs `call` in a lane of `host`.
+    /// Runs `call` as soon as the limit on concurrent reads at `host` allows it.
     pub async fn at<R>(
         &mut self,
         host: &HostName,

@@ -4,8 +4,6 @@
 //! error up to 8.3), a `message`, or named parameters. Here each becomes one sentence with its
 //! remedy. For a request that changes something, the outcome says whether it *may have been carried
 //! out*: refused, never delivered, or ambiguous and to be looked up.
-//!
-//! **Does not know:** when to ask what, how long answers are kept, policies.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -2,8 +2,6 @@
 //!
 //! An endpoint is the path without names (`/nodes/{node}/qemu/{vmid}/status/current`), so there are
 //! only a few dozen, however many guests there are.
-//!
-//! **Does not know:** what a call is for.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};

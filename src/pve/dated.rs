@@ -1,6 +1,4 @@
 //! Reads the hosts' clocks from the `Date` header that PVE's web server adds to every reply.
-//!
-//! **Does not know:** which of the clocks is right.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;

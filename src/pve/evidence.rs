@@ -8,8 +8,6 @@
 //!
 //! Guest descriptions are part of the same text and may imitate a heading. So a heading counts only
 //! inside its own section, and a duplicate makes the report unreadable.
-//!
-//! **Does not know:** what follows from the figures, and when they were asked for.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -429,7 +427,7 @@ fn corosync_conf(text: &str) -> Result<(CorosyncConf, BTreeMap<u32, String>), St
     Ok((conf, ids))
 }
 
-/// The same for any corosync.conf, in which lines that PVE always writes may be missing.
+/// Parses any corosync.conf, even one that lacks lines that PVE always writes.
 pub fn corosync_file(text: &str) -> Result<(CorosyncConf, BTreeMap<u32, String>), String> {
     let root = nested(text)?;
     let mut conf = CorosyncConf { text: text.to_owned(), ..CorosyncConf::default() };

@@ -4,11 +4,9 @@
 //! and a slow storage must not occupy them all. Requests that change something bypass the limit, so
 //! that a power-off never waits behind a report.
 //!
-//! A waiting task gives up its [`Working`], and the task that leaves passes on a new one with its
-//! place. So on a clock that jumps, time passes while a lane is full, but never between leaving and
-//! entering.
-//!
-//! **Does not know:** what is read.
+//! A waiting task gives up its [`Working`], and a task that finishes its read hands a new one
+//! to the next task together with its permit. So a simulated clock can advance while tasks wait for
+//! a permit, but never between the end of one read and the start of the next.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
@@ -31,14 +29,14 @@ struct Lane {
     waiting: VecDeque<oneshot::Sender<Working>>,
 }
 
-/// A place in a lane, passed on when dropped.
+/// The permit for one read at a host. When it is dropped, the next waiting task gets it.
 pub struct Place<'a, C: Clock> {
     lanes: &'a RefCell<Lanes>,
     clock: &'a C,
     host: HostName,
 }
 
-/// Waits for a place at `host`. Returns the caller's guard, or the one passed on with the place.
+/// Waits for a permit at `host`. Returns the caller's guard, or the one that came with the permit.
 pub async fn enter<'a, C: Clock>(
     lanes: &'a RefCell<Lanes>,
     clock: &'a C,

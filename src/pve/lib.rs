@@ -1,21 +1,21 @@
 //! The live [`Site`]: observes and controls a cluster through PVE's API, and wakes hosts by magic
 //! packets.
 //!
-//! A read that fails is repeated once, a few seconds later, and only then counts as failed. So what
-//! judges an answer needs no patience of its own.
+//! A read that fails is repeated once, a few seconds later, and only then counts as failed. So the
+//! code that uses an answer needs no retry logic.
 //!
-//! Slow answers never hold up a turn. Looks and questions run as background jobs. Each job writes
-//! its result to a board, stamped with the time its request began. [`Live::observe`] starts the
-//! jobs, waits at most 5 s for the quick ones and copies the board. A late result is a gap now and
+//! Slow answers never hold up a turn. Polls and questions run as background jobs. Each job writes
+//! its result to a cache, stamped with the time its request began. [`Live::observe`] starts the
+//! jobs, waits at most 5 s for the quick ones and copies the cache. A late result is a gap now and
 //! part of a later observation. A report (6 to 11 s) always arrives that way.
 //!
-//! The quiet look asks *one* host, the first that answers, so it costs 3 requests whatever the
+//! The basic poll asks *one* host, the first that answers, so it costs 3 requests whatever the
 //! cluster's size. A host's own state (guests, quorum, readiness) is read at that host's own
 //! address, because a PVE node that forwards a request applies a timeout and answers from caches.
 //!
 //! Jobs run on the caller's thread (`spawn_local`), so run a [`Live`] inside a
-//! `tokio::task::LocalSet`. On a clock that jumps, the site's owner counts as working except while
-//! it waits inside one of the site's methods. The site holds the [`Working`] for it.
+//! `tokio::task::LocalSet`. On a simulated clock, the caller counts as working except while it
+//! waits inside one of the backend's methods. The backend holds the [`Working`] for the caller.
 //!
 //! **Does not know:** policies, plans, the gate, the ledger.
 
@@ -79,7 +79,7 @@ const GUESTS_KEPT: Duration = Duration::from_secs(24 * 3600);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Endpoints {
     pub hosts: BTreeMap<HostName, Endpoint>,
-    /// The hosts that the quiet look asks first; the others follow by name.
+    /// The hosts that the basic poll asks first; the others follow by name.
     pub prefer: Vec<HostName>,
     /// `user@realm!name`: the API token's ID.
     pub token: String,
@@ -206,12 +206,12 @@ struct Board {
     /// Questions with a running job.
     pending: BTreeSet<Question>,
     /// Those of them that failed once and are asked once more. No turn waits for them: the last
-    /// answer stands until then.
+    /// answer remains valid until then.
     failed_once: BTreeSet<Question>,
     /// Questions answered since the last observation. They are not asked again until a caller has
     /// seen the answer.
     unshown: BTreeSet<Question>,
-    /// Tasks that began lately or that the last observation found running. Their end wakes a
+    /// Tasks that began recently or that the last observation found running. Their end wakes a
     /// waiting caller.
     watched: BTreeSet<Question>,
     looking: bool,
@@ -221,7 +221,7 @@ struct Board {
     /// Notified when a job ends, if a caller waits. The job's guard is sent along, so that time
     /// cannot jump before the result is read.
     listener: Option<mpsc::UnboundedSender<Working>>,
-    /// Hosts that did not answer the quiet look, each with the monotonic time of the next attempt.
+    /// Hosts that did not answer the basic poll, each with the monotonic time of the next attempt.
     avoid: BTreeMap<HostName, Duration>,
     /// From the last look that saw them: nodes listed in corosync.conf, and members online.
     listed: Option<BTreeSet<String>>,
@@ -398,7 +398,7 @@ impl<T: Transport, W: Waker, C: Clock> Live<T, W, C> {
         self.core.board.borrow_mut().listener = None;
     }
 
-    /// The board as an observation. `late` lists the quick questions that were not answered in
+    /// The cache as an observation. `late` lists the quick questions that were not answered in
     /// time.
     fn observation(&self, began: Moment, late: &[&Question]) -> Observation {
         {
@@ -611,7 +611,8 @@ impl<T: Transport, W: Waker, C: Clock> Site for Live<T, W, C> {
     }
 }
 
-/// The owner's wait: releases its guard, and takes one again however the wait ends.
+/// A wait of the backend's caller. It releases the caller's guard so that simulated time can pass,
+/// and takes a new guard when the wait ends or is cancelled.
 struct Wait<'a, C: Clock> {
     turn: &'a RefCell<Option<Working>>,
     clock: &'a C,

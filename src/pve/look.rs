@@ -1,10 +1,8 @@
-//! The quiet look: three requests to one host, combined into an [`Observation`].
+//! The basic poll: three requests to one host, combined into an [`Observation`].
 //!
 //! A host that does not answer is skipped and then avoided for a while, so that the look stays at
 //! three requests while the preferred host is off. It is tried again when the others see it online.
 //! A host that answers without quorum may be partitioned, so another one is asked as well.
-//!
-//! **Does not know:** questions beyond the quiet look.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -18,13 +16,13 @@ use super::tasks::TaskList;
 use super::wire::{ClusterStatus, GuestResource, NodeResource, Resources, StorageResource};
 use super::{Board, Endpoints};
 
-/// How long the quiet look skips a host that did not answer.
+/// How long the basic poll skips a host that did not answer.
 const AVOID_FOR: Duration = Duration::from_secs(300);
 
 /// Until the first report after a boot, what a host says of its memory is used for this long.
 const SAID_ITSELF: Duration = Duration::from_secs(30);
 
-/// The result of a quiet look.
+/// The result of a basic poll.
 pub struct Look {
     pub began: Moment,
     /// Whether an observation has included it. A look that was late for its own turn waits for the
@@ -170,7 +168,7 @@ impl Look {
         self.nodes = resources.nodes;
     }
 
-    /// Stores on the board what later looks and questions need.
+    /// Stores in the cache what later polls and questions need.
     pub fn remember(&self, board: &mut Board, endpoints: &Endpoints) {
         if let Some(host) = &self.from {
             board.avoid.remove(host);

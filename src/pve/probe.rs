@@ -3,8 +3,6 @@
 //! `spot init` shows the fingerprint for confirmation, and `spot doctor` reports the certificate's
 //! age. The connection ends with the handshake, so no request and no token is sent. The handshake's
 //! signatures are still verified; otherwise anyone could present a copied certificate.
-//!
-//! **Does not know:** what the right certificate would be.
 
 use std::fmt;
 use std::sync::{Arc, Mutex};

@@ -5,8 +5,6 @@
 //! PVE takes the hardware address from the cluster's files, where the owner must have set it
 //! (`pvenode config set --wakeonlan`), and sends one packet. A relay therefore only adds to
 //! `spot`'s own packets. If it fails, the wake continues and the answer says so.
-//!
-//! **Does not know:** how often a wake is tried, which sockets `spot`'s own packets use.
 
 use std::collections::BTreeSet;
 

@@ -3,8 +3,6 @@
 //!
 //! Each reading is one call at one host's own address. It is parsed leniently, and a failure is
 //! described in one clause. No power-off is based on anything here.
-//!
-//! **Does not know:** policies, what is good or bad about what it reads.
 
 use std::collections::{BTreeMap, BTreeSet};
 

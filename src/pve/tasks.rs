@@ -2,8 +2,6 @@
 //!
 //! A UPID contains the node that runs the task, its start time and its type. So a task can be dated
 //! and looked up at the right host without a search.
-//!
-//! **Does not know:** why a task was started, or what follows from its end.
 
 use jiff::Timestamp;
 use spot_model::{Carried, HostName, Shared, TaskSeen, Vmid, What, Who};

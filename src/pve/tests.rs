@@ -1,6 +1,4 @@
 //! The live site with replies recorded from real servers, on a clock that jumps.
-//!
-//! **Does not know:** the effects of requests; there are none here.
 
 use jiff::Timestamp;
 use spot_model::{Answer, ClockState, Reported, RunState, Way};

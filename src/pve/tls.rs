@@ -7,8 +7,6 @@
 //!
 //! The token's secret is sent in one header, marked as sensitive, and appears in no error, log line
 //! or `Debug` output.
-//!
-//! **Does not know:** what the calls mean.
 
 use std::collections::BTreeMap;
 use std::error::Error;

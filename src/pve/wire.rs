@@ -5,8 +5,6 @@
 //! missing. Fields that decisions depend on (the members, each guest's node) are required, and
 //! their absence is an error, never a default. The common parts are here; the modules below are
 //! grouped by subject.
-//!
-//! **Does not know:** the owner's names of hosts, requests, how bytes are fetched.
 
 mod cluster;
 mod guest;

@@ -7,8 +7,6 @@
 //!
 //! The submodules: `cluster` for `/cluster`, `/access` and `/version`, `node` for `/nodes/{n}`,
 //! `guest` for the calls on one guest, `report` for the text of `/nodes/{n}/report`.
-//!
-//! **Does not know:** sockets, clocks; `takes` says how long an answer takes.
 
 mod cluster;
 mod guest;

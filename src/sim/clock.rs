@@ -12,8 +12,6 @@
 //! Concurrent calls need a `Working` each; under a shared one they all end with the slowest.
 //!
 //! tokio's paused time does not fit: it jumps while sockets still carry bytes.
-//!
-//! **Does not know:** what happens in the simulated cluster; a hook tells the cluster the time.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;

@@ -3,8 +3,6 @@
 //! A backup server answers like a Proxmox Backup Server, a BMC speaks Redfish, and a socket has the
 //! commands of Tasmota. Any other machine answers at `/` and shuts down at `/poweroff`. All accept
 //! the secret of the cluster's first token, as token or password.
-//!
-//! **Does not know:** TLS and HTTP; `server` does.
 
 use std::time::Duration;
 

@@ -1,8 +1,6 @@
 //! Carries out the events of a script: the owner's actions, power cuts, injected faults.
 //!
 //! One `match` covers every event, so the compiler demands a decision for a new one.
-//!
-//! **Does not know:** when an event happens (`script`), or what follows from it.
 
 use spot_model::{GuestKind, HostName, Vmid};
 

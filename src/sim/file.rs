@@ -3,8 +3,6 @@
 //! Everything except the hosts' names is optional; the defaults are those of an ordinary home.
 //! Unknown keys are refused, because a misspelt fault would make a test pass without testing
 //! anything.
-//!
-//! **Does not know:** how the simulated cluster behaves.
 
 use std::collections::{BTreeMap, BTreeSet};
 

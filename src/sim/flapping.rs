@@ -7,8 +7,6 @@
 //!
 //! The simulated cluster cannot see commands, windows and signals. A caller that can reports them
 //! (`World::has_news`); without such a caller only requests within a minute are compared.
-//!
-//! **Does not know:** whether a reason is a good one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

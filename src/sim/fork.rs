@@ -3,8 +3,6 @@
 //!
 //! Two clusters with the same text have the same future. The text leaves out pure counters (boots,
 //! tasks, rings, order of arrival) and the log and counts so far.
-//!
-//! **Does not know:** what is searched.
 
 use std::collections::BTreeMap;
 

@@ -4,8 +4,6 @@
 //! A guest belongs to the host whose folder holds its config, as in PVE: that changes at once and
 //! survives the loss of the host. Only its host knows whether the guest runs; the other hosts use
 //! the last broadcast.
-//!
-//! **Does not know:** HTTP, or on which host a guest should run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -9,9 +9,6 @@
 //! The count, per host and partition: V = votes of the members, plus the device's if it votes for
 //! this host; E = the highest expected votes of any member, which only ever rises; Q = E/2 + 1;
 //! quorate when V ≥ Q. With wait_for_all a host is not quorate until it has seen all hosts once.
-//!
-//! **Does not know:** booting, guests, the API, two_node and the other options that PVE never
-//! writes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -5,8 +5,6 @@
 //! job. A job fails at once if its storage is unavailable, as in PVE. Schedules are calendar events
 //! as PVE's web interface offers them (`02:30`, `mon..fri 22:00`, `sat 18:15`, `*/2:00`, `daily`),
 //! read in the time zone of the hosts; dates in them are not supported.
-//!
-//! **Does not know:** retention, or `repeat-missed`.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

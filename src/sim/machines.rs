@@ -3,8 +3,6 @@
 //! A backup server begins its own overdue jobs at the first full minute after its start, as PBS
 //! does. Shutting a machine down at work, and switching off the socket of anything that runs,
 //! break a safety rule.
-//!
-//! **Does not know:** their APIs (`devices`), who asks them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -3,8 +3,6 @@
 //! The real client runs over it unchanged. A call takes as long as its answer takes on the
 //! simulated clock. A call that exceeds its timeout fails, although PVE may still carry it out. A
 //! host whose API does not listen refuses the connection.
-//!
-//! **Does not know:** TLS and HTTP; `server` does.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

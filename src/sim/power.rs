@@ -4,8 +4,6 @@
 //! before its API answers. When it shuts down, guests stop while the API still answers, the API
 //! stops some 3 s before the host leaves the cluster, and power goes off well after that. A wake-up
 //! packet starts a host only if it is completely off.
-//!
-//! **Does not know:** who requested a power-off, or whether it was safe (it only counts the harm).
 
 use std::time::Duration;
 

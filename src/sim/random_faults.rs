@@ -3,8 +3,6 @@
 //! Every fault is limited in number or time, or followed by its repair: a cluster that stays broken
 //! would only show that `spot` can wait. Permanent changes by an owner (guests created, moved or
 //! deleted, votes edited) are rare.
-//!
-//! **Does not know:** how the events are carried out, or how `spot` reacts.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -2,8 +2,6 @@
 //!
 //! The rules are PVE's: a right holds on a path and below it. An entry on a deeper path *replaces*
 //! the inherited ones. A token with rights of its own has the intersection of those and its user's.
-//!
-//! **Does not know:** which call needs which right.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -1,7 +1,5 @@
 //! Events of the simulated cluster as a world file lists them: the owner's actions, power cuts,
 //! injected faults.
-//!
-//! **Does not know:** how they are carried out.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -9,8 +9,6 @@
 //! in PVE.
 //!
 //! Socket timeouts use real time, answers use simulated time.
-//!
-//! **Does not know:** what the API answers.
 
 mod devices;
 mod wire;

@@ -3,8 +3,6 @@
 //! Texts and times follow the recordings. A migration locks its guest 0.9 s after the request. The
 //! guest changes hosts while locked, and lock and task end together some seconds later. A task
 //! whose host loses power never writes its last line; the host ends it at its next boot.
-//!
-//! **Does not know:** HTTP, rights.
 
 use std::sync::OnceLock;
 use std::time::Duration;

@@ -7,8 +7,6 @@
 //! The parts are separate files: `hardware` (membership and votes), `power` (hosts that boot and
 //! shut down), `guests` (VMs and containers), `task` (PVE's tasks), `rights` (tokens), `answer`
 //! (the API).
-//!
-//! **Does not know:** HTTP, policies, its observers.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};

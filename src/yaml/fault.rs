@@ -1,6 +1,4 @@
 //! A fault in a file, with its place.
-//!
-//! **Does not know:** what kind of file it is.
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Severity {

@@ -5,8 +5,6 @@
 //! node has its position ([`yaml`]). The tree is then read key by key ([`reader`]), so that all
 //! faults are reported at once, each with its place and a remedy. Alternative notations are
 //! accepted here, for all files alike.
-//!
-//! **Does not know:** the purpose of a file, or its keys.
 
 pub mod fault;
 mod lookalikes;

@@ -3,8 +3,6 @@
 //!
 //! A copied character like this is invisible to the owner, so a fault caused by one names the
 //! character instead of its consequence.
-//!
-//! **Does not know:** whether anything is wrong; in a name, such a character may be intended.
 
 use std::ops::Range;
 

@@ -3,8 +3,6 @@
 //! A [`Reader`] never stops at a fault. It records the fault and returns `None`, and the caller
 //! continues with the next key, so that one run of `spot check` shows everything. A value that was
 //! already rejected is skipped silently.
-//!
-//! **Does not know:** the meaning of any key.
 
 use std::ops::Range;
 use std::time::Duration;

@@ -2,8 +2,6 @@
 //!
 //! Each function is pure and handles one text, so it can be fuzzed and tested alone. Each error
 //! says what is wrong and what to write.
-//!
-//! **Does not know:** YAML, or the key of a value.
 
 use std::time::Duration;
 

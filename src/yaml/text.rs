@@ -2,8 +2,6 @@
 //!
 //! Accepts UTF-8 with or without a byte order mark, and UTF-16 with one; Windows writes both.
 //! Legacy code pages cannot be identified reliably, so they are rejected.
-//!
-//! **Does not know:** the meaning of the text.
 
 /// The position of the first invalid bytes, counted from 1, in characters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,8 +6,6 @@
 //! Anchors, aliases, tags and merge keys are rejected, because they make a policy harder to read.
 //! (Stories may contain aliases, because programs write stories too.) Scalars remain text, and
 //! their type depends on the key, so `no` for Norway never becomes `false`.
-//!
-//! **Does not know:** which keys exist.
 
 mod syntax_errors;
 

@@ -7,8 +7,6 @@
 //! the smallest sum. In an odd cluster a QDevice uses `lms`, whose votes are expected even while it
 //! is dead, so it is offered only as an alternative, with its cost. Every recommendation is checked
 //! with the model first.
-//!
-//! **Does not know:** how to apply a change; it never does.
 
 use std::collections::{BTreeMap, BTreeSet};
 

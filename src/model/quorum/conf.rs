@@ -2,8 +2,6 @@
 //!
 //! The keys are those of `corosync.conf(5)`, `votequorum(5)` and `corosync-qdevice(8)`.
 //! Contradictions that make corosync exit with status 20 were measured.
-//!
-//! **Does not know:** addresses, and which hosts are running.
 
 use std::collections::BTreeMap;
 

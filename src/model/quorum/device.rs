@@ -5,8 +5,6 @@
 //! disconnects is still counted in the decision about its own departure. `lms` decides for one host
 //! at a time, when that host's ring or quorum changes, and remembers its last answer. Based on
 //! `corosync-qnetd(8)`, `corosync-qdevice(8)` and measurements.
-//!
-//! **Does not know:** what the votes are worth to a member.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,8 +1,6 @@
 //! A change of corosync.conf as a unified diff with a higher `config_version`.
 //!
 //! Only the changed lines are touched: comments, blanks and unknown keys stay as they are.
-//!
-//! **Does not know:** whether the change is wise.
 
 use std::collections::BTreeMap;
 

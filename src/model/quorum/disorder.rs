@@ -5,8 +5,6 @@
 //! not active yet, a QDevice does not vote, or the cluster waits for all hosts. Each such state has
 //! a code, a sentence and a command that fixes it, so that a refused power-off, `spot doctor` and
 //! `spot quorum` report the same thing. The symptoms were measured on corosync 3.1.7.
-//!
-//! **Does not know:** whether any host is to be powered off, and whether the votes would suffice.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

@@ -4,8 +4,6 @@
 //! The model simulates the reported configuration from a cold boot to the present members. Its
 //! predictions are used only if every value then equals the reported one. Otherwise (lowered
 //! expected votes, an edit not reloaded, a hanging daemon) nothing is predicted.
-//!
-//! **Does not know:** whether a predicted step is allowed.
 
 use std::collections::{BTreeMap, BTreeSet};
 

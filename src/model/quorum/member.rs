@@ -5,8 +5,6 @@
 //! of one partition may disagree. Hence there is one [`Member`] per instance, updated by the
 //! messages that members exchange when a ring forms. Based on `votequorum(5)` and measurements of
 //! corosync 3.1.7; PVE 8 and 9 have the same rules.
-//!
-//! **Does not know:** which members communicate, the decisions of a QDevice's server.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

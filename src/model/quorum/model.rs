@@ -19,8 +19,6 @@
 //!   is quorate by itself never asks;
 //! - which host a QDevice makes quorate first when hosts join one that had lost the quorum, for the
 //!   same reason. In 7 of 10 cases it is not the lowest one, as in this model.
-//!
-//! **Does not know:** policies, files, how long real corosync takes to notice a change.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

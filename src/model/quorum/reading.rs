@@ -1,7 +1,5 @@
 //! Parses a what-if file. Unknown keys and hosts that are not among the nodes are errors; each
 //! error has its line, its path and a correction.
-//!
-//! **Does not know:** what the answers will be.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -3,8 +3,6 @@
 //!
 //! Ten hosts have 1023 sets, the most that is worth listing. With more hosts only the smallest
 //! forbidden sets are listed, because every larger set that contains one is forbidden too.
-//!
-//! **Does not know:** the rule by which a set is forbidden.
 
 use std::collections::BTreeSet;
 

@@ -4,8 +4,6 @@
 //! `nodes`, `quorum` and `qdevice` use the keys of corosync.conf; `history` lists manual actions
 //! and failures. All hosts are off at first. The answers are the settled views just before the next
 //! step, so they can be compared with the output of `corosync-quorumtool`.
-//!
-//! **Does not know:** any real cluster.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

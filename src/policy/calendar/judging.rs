@@ -4,8 +4,6 @@
 //! in a look ahead from a given day: exceptions that leave no date, clock changes. They are
 //! reported to the caller that looks ahead, and a running service never rejects a window for them,
 //! because a policy that is valid today must still be valid after a restart tomorrow.
-//!
-//! **Does not know:** what day it is, which hosts a window is for.
 
 use std::time::Duration;
 

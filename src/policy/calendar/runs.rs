@@ -1,7 +1,5 @@
 //! Joins overlapping or adjacent openings of one window into runs, and finds the start and end of a
 //! run.
-//!
-//! **Does not know:** the purpose of a window.
 
 use jiff::civil::{Date, DateTime};
 use jiff::{Timestamp, ToSpan};

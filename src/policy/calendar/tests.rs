@@ -1,6 +1,4 @@
 //! Tests of the calendar, including clock changes.
-//!
-//! **Does not know:** cron expressions beyond those used here.
 
 mod oracle;
 

@@ -1,6 +1,4 @@
 //! A date with its time in place of a cron expression: `2026-12-24 18:00`.
-//!
-//! **Does not know:** time zones, whether the date is past.
 
 use jiff::civil::{Date, DateTime, Time};
 use spot_yaml::yaml::brief;

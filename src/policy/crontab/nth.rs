@@ -1,7 +1,5 @@
 //! Days of the week by their place in the month: `Sat#1` is the first Saturday, `Fri#L` the last
 //! Friday. The `cron` crate knows neither.
-//!
-//! **Does not know:** the other fields of an expression.
 
 use jiff::civil::Date;
 

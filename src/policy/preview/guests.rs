@@ -1,6 +1,4 @@
 //! Describes changes in the rules for guests, which are compared by the guests they match.
-//!
-//! **Does not know:** which guests exist.
 
 use std::fmt::Write;
 

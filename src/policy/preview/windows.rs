@@ -1,7 +1,5 @@
 //! Describes changes in the times at which hosts are on: in detail for the coming week, and whether
 //! anything changes later.
-//!
-//! **Does not know:** the other settings of a policy.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

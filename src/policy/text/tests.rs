@@ -1,6 +1,4 @@
 //! Policies as people write them, and the resulting messages.
-//!
-//! **Does not know:** how a text is parsed.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

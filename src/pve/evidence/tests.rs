@@ -1,7 +1,5 @@
 //! Reports of real servers are parsed to the values they show; a defective report is an error,
 //! never a figure.
-//!
-//! **Does not know:** where reports come from.
 
 mod disorders;
 mod mutations;

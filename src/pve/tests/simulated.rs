@@ -1,6 +1,4 @@
 //! The live site with the simulated cluster, where requests take effect.
-//!
-//! **Does not know:** why requests are made, and whether they are allowed.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

@@ -1,7 +1,5 @@
 //! Reports corrupted in transit by the in-memory transport. Each becomes a gap that names its host
 //! and the reason, and none becomes evidence.
-//!
-//! **Does not know:** how the gate treats a gap; its own tests cover that.
 
 use std::time::Duration;
 

@@ -1,7 +1,5 @@
 //! The transport against small TLS servers on loopback that reply, fail and close connections as
 //! PVE's do.
-//!
-//! **Does not know:** PVE's API; arbitrary bytes are enough here.
 
 use std::cell::RefCell;
 use std::net::SocketAddr;

@@ -2,8 +2,6 @@
 //! configured storages.
 //!
 //! Power-offs depend on the list of members, so it is required, and its absence is an error.
-//!
-//! **Does not know:** the state of a single host.
 
 use std::collections::{BTreeMap, BTreeSet};
 

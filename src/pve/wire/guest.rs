@@ -1,7 +1,5 @@
 //! Replies of a host about its guests: the list, configurations, migration preconditions,
 //! replication.
-//!
-//! **Does not know:** where a guest ought to be.
 
 use std::collections::BTreeMap;
 

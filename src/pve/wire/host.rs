@@ -1,7 +1,5 @@
 //! Replies about a single host: uptime, CPU, missing storages, its address for waking, its Ceph
 //! daemons.
-//!
-//! **Does not know:** the cluster.
 
 use serde::Deserialize;
 use spot_model::{CpuModel, Mac, Memory};

@@ -1,7 +1,5 @@
 //! `GET /cluster/resources`: hosts, guests and storages in one reply, the main part of the quiet
 //! look.
-//!
-//! **Does not know:** which values are stale; the look compares them with the membership.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,6 +1,4 @@
 //! PVE's tasks: lists, the status of one task, its log.
-//!
-//! **Does not know:** the format of a UPID; `pve::tasks` parses it.
 
 use std::borrow::Cow;
 

@@ -1,6 +1,4 @@
 //! PVE's JSON in the variants that occur in practice.
-//!
-//! **Does not know:** complete replies; the site's tests read those.
 
 use super::*;
 

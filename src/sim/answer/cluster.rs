@@ -1,6 +1,4 @@
 //! `/cluster`, `/nodes` itself and `/access`: the asked host's own view, never forwarded.
-//!
-//! **Does not know:** what a single host or guest reports about itself.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};

@@ -3,8 +3,6 @@
 //!
 //! The order of the checks is recorded: right, forwarding, parameters, guest. Most failures occur
 //! in the task; only what PVE refuses at once is refused here.
-//!
-//! **Does not know:** how a task proceeds (`task`).
 
 use std::time::Duration;
 

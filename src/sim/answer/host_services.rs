@@ -2,8 +2,6 @@
 //!
 //! Replication and Ceph were not recorded: their answers follow PVE's source (`pve-manager`,
 //! `pve-guest-common`), including the answers of a host without them.
-//!
-//! **Does not know:** which host can be powered off.
 
 use std::collections::BTreeSet;
 

@@ -1,6 +1,4 @@
 //! `/nodes/{n}`: what a host reports about itself; requests for other hosts are forwarded.
-//!
-//! **Does not know:** guests; their calls are passed on.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

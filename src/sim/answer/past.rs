@@ -1,8 +1,6 @@
 //! `rrddata`: the recent load of a host or guest.
 //!
 //! No history is kept: every sample shows the current load.
-//!
-//! **Does not know:** which token may ask.
 
 use serde_json::{Value, json};
 

@@ -3,8 +3,6 @@
 //! Sections and lines stand where a real report has them, and the columns match where `spot` parses
 //! them: `qm list`, `pct list`, the addresses, `pvecm nodes`, `pvecm status`, corosync.conf. The
 //! rest of each section is left out.
-//!
-//! **Does not know:** which token may read it.
 
 use std::fmt::Write;
 

@@ -3,9 +3,6 @@
 //! Releases 8.4 and 9.2 were recorded; the others are taken from PVE's own history (`git log` of
 //! its packages). PVE answers an unknown parameter with 400, so a client of a cluster with mixed
 //! releases must know since when each parameter exists.
-//!
-//! **Does not know:** the client. Differences in output between 8 and 9 are handled where it is
-//! written.
 
 /// A release: `(8, 4)`.
 type Release = (u32, u32);

@@ -1,6 +1,4 @@
 //! Simulated machines, BMCs and sockets on real ports. One that is off closes every connection.
-//!
-//! **Does not know:** what they answer.
 
 use std::rc::Rc;
 

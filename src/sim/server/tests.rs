@@ -1,6 +1,4 @@
 //! Tests the server from outside, with a plain TLS client that counts bytes and connections itself.
-//!
-//! **Does not know:** the client in `spot`.
 
 use std::sync::Mutex;
 

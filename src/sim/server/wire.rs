@@ -1,6 +1,4 @@
 //! HTTP as PVE's server implements it: which requests it refuses, and how it writes an answer.
-//!
-//! **Does not know:** the API; requests refused here never reach it.
 
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::body::{Body, Bytes, Incoming};

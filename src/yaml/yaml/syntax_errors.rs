@@ -2,8 +2,6 @@
 //!
 //! A parser notices a mistake late: an unclosed bracket at the next line's colon, a tab after it.
 //! The owner looks at the reported place, so the actual place is searched for in the text.
-//!
-//! **Does not know:** what was parsed before.
 
 use std::ops::Range;
 

@@ -4,8 +4,6 @@
 //! The values are those of corosync 3.1.7 and corosync-qdevice 3.0.3 in the state that each line
 //! names; the layout follows the recorded reports. In the comments E is the expected votes, V the
 //! votes counted and Q the quorum.
-//!
-//! **Does not know:** what a power-off would do in that state.
 
 use spot_model::quorum::disorder::{Disorder, recognise};
 

@@ -2,8 +2,6 @@
 //!
 //! If such a report can still be parsed, it must not claim more votes, a smaller majority or a
 //! quorum that does not exist, unless the other members' reports or corosync.conf contradict it.
-//!
-//! **Does not know:** how likely each corruption is.
 
 use spot_model::quorum::disorder::{About, recognise};
 
