@@ -4,8 +4,6 @@
 //! expectation). If a command could not do its work it returns an error, which is printed here,
 //! once, with its causes. So scripts can distinguish "the cluster says no" (1) from "could not ask"
 //! (2). A closed output pipe counts as success, because its reader has read enough.
-//!
-//! **Does not know:** how any command does its work.
 
 mod agenda;
 mod alone;

@@ -6,8 +6,6 @@
 //! reported at once with their line and remedy, and nothing is guessed. Secrets are read from
 //! files, the environment or systemd's credentials, and never appear in the text, in an error or in
 //! `Debug` output.
-//!
-//! **Does not know:** policies, what is running.
 
 pub mod address;
 mod page;
@@ -72,7 +70,7 @@ pub struct Config {
     pub signals: BTreeMap<String, signals::Source>,
     /// The price of a kilowatt-hour.
     pub price: Option<Price>,
-    /// The signal that replaces its figure, if it changes with the hour.
+    /// The signal that supplies the price instead, if the price changes by the hour.
     pub price_signal: Option<String>,
     /// Machines beside the cluster, and the ways to switch something on.
     pub beside: Setup,

@@ -7,8 +7,6 @@
 //! All requests are untrusted. Connections, sizes and times are limited, and the templates escape
 //! names. Requests under a foreign host name are refused, because a foreign site could read the
 //! page through its visitors (DNS rebinding). Every action needs the owner's password.
-//!
-//! **Does not know:** what a request to `spot` leads to, where the data comes from, `spot.yaml`.
 
 mod ask;
 mod assets;
@@ -173,7 +171,7 @@ impl Web {
 
     /// Adds the webhook for pushes to the policies' repository.
     pub fn hearing(self, pushes: Pushes) -> Web {
-        // The first call counts.
+        // If a webhook is set already, it stays.
         let _named = self.0.pushes.set(pushes);
         self
     }

@@ -4,8 +4,6 @@
 //! The service returns it for the policy in force, including PVE's backup jobs. With `--policies`
 //! the files are read here, so that a change can be checked before it is committed; this needs
 //! neither cluster nor service.
-//!
-//! **Does not know:** what the cluster is doing.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -4,8 +4,6 @@
 //! They always run in mode `dry-run`, whatever `spot.yaml` says, so that only this command is
 //! carried out and no other host changes its state. The output says that no service will end the
 //! lease.
-//!
-//! **Does not know:** how a turn works.
 
 use tokio::sync::{mpsc, oneshot};
 

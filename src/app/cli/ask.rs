@@ -93,7 +93,7 @@ pub async fn perform(cli: &Cli, config: &Config, ask: Ask, wait: bool) -> anyhow
     }
 }
 
-/// The result of a command.
+/// The service's reply to a command, after any confirmation.
 pub struct Agreed {
     pub asked: Asked,
     /// It was done only in part: leases of others keep the host on.
@@ -127,7 +127,8 @@ pub async fn agree(
                 if !agreed("").await? {
                     return Ok(unconfirmed());
                 }
-                // Whoever came to need the host while the question stood has not been agreed to.
+                // Someone may have started to need the host while the prompt was open. The user has
+                // not agreed to that, so a changed preview is confirmed again.
                 match preview(&ask, &put).await? {
                     Some(now) if now.concerns() != shown.concerns() => {
                         output::remark(&phrase!(COMMANDS, "meanwhile"));
@@ -184,7 +185,8 @@ impl Shown {
         !self.others.is_empty() || self.effects.iter().any(matters)
     }
 
-    /// Whom it affects, and how; times in the sentences change all the time.
+    /// The users and guests that are affected, for comparing two previews. The other sentences are
+    /// left out, because the times in them keep changing.
     fn concerns(&self) -> (&[Text], Vec<&GuestEffect>) {
         (&self.others, self.effects.iter().flat_map(|effect| &effect.guests).collect())
     }
@@ -273,7 +275,8 @@ async fn confirmed(sentence: &str) -> anyhow::Result<bool> {
     agreed(&format!("{sentence} ")).await
 }
 
-/// Asks, and lets everything else go on: without a service, the turns run in this process.
+/// Asks a yes-or-no question. The answer is read on another thread, because without a service the
+/// turns run in this process and must not be blocked.
 async fn agreed(sentence: &str) -> anyhow::Result<bool> {
     let mut err = std::io::stderr();
     write!(err, "{sentence}Go on? [y/N] ")?;

@@ -14,8 +14,6 @@
 //! a world file: hosts with PVE's versions, votes, guests, storages as last seen); `standing`
 //! (leases, test wakes, stopped guests, failures); `status`, `ledger` and `entries` (the newest of
 //! the journal) for reading. Fields may be added, never renamed.
-//!
-//! **Does not know:** what was wrong.
 
 mod scene;
 mod shapes;
@@ -83,7 +81,7 @@ struct Standing {
     frozen: Vec<HostName>,
     emptying: Vec<HostName>,
     proven: Vec<HostName>,
-    /// Hosts that are on and whose arrival is decided.
+    /// Hosts that are on, and for which `spot` has already decided how they came to be on.
     ours: Vec<HostName>,
     awake: Vec<HostName>,
     #[serde(default)]

@@ -1,8 +1,6 @@
 //! Commands in sentences, adapted so that they work when copied. A remedy without the user's
 //! `--config` would fail or concern another cluster. One that names systemd's unit does not help if
 //! `spot run` was started manually or in a container.
-//!
-//! **Does not know:** what the sentences are about.
 
 use std::path::Path;
 use std::sync::OnceLock;

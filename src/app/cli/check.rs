@@ -1,7 +1,5 @@
 //! `spot check`: all errors of the policies at once, for people, scripts and CI; with `--live`,
 //! also a comparison with the cluster.
-//!
-//! **Does not know:** what makes a policy valid.
 
 mod cluster;
 pub mod signals;

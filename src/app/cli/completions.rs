@@ -4,8 +4,6 @@
 //! a host (their value is called `HOST`). The names come from `spot host-names` at each completion,
 //! because they may change. That command gets them from the service or, without one, from the
 //! files. It is quick and prints no errors, because it runs whenever the user presses TAB.
-//!
-//! **Does not know:** what a host's name is used for.
 
 use std::collections::BTreeSet;
 use std::path::Path;

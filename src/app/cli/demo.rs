@@ -4,8 +4,6 @@
 //! run`: it talks TLS to a server on loopback and wakes hosts by real magic packets. The simulated
 //! cluster counts the outcomes independently. Time jumps, so that a day takes seconds. The demo
 //! cannot reach the owner's network, because packets go only to the simulated listener.
-//!
-//! **Does not know:** how the cluster or the service works.
 
 mod page;
 mod stories;
@@ -107,7 +105,8 @@ pub async fn demo(args: &DemoArgs) -> anyhow::Result<Exit> {
         .map_err(anyhow::Error::msg)?;
     let site = site(&policy, &serving, clock.clone())?;
     let site = crate::story::beside(site, &world);
-    // A page that nobody has asked for is left out where it cannot be served.
+    // Without `--page` the web page is optional: if its journal folder cannot be created, the demo
+    // runs without it.
     let folder = match args.page {
         Some(_) => Some(page::JournalFolder::new()?),
         None if args.json => None,

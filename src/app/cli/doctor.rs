@@ -4,8 +4,6 @@
 //! than its owner expects. It reports the result, how it was found, and the command that fixes a
 //! problem. What could not be checked is reported too and is no error, because a host that is off
 //! cannot be asked. It only reads.
-//!
-//! **Does not know:** the purpose of any host.
 
 /// A result, or the description of a check, by its row: `told!("rights/all")`.
 macro_rules! told {

@@ -6,8 +6,6 @@
 //! advance; without a terminal, a missing answer ends the command with the name of the flag. The
 //! token is sent only after a person (or `--fingerprint`) has confirmed the certificate, and
 //! `--yes` does not confirm it.
-//!
-//! **Does not know:** how the service uses the written files.
 
 mod finding;
 mod questions;

@@ -1,7 +1,5 @@
 //! Builds the real cluster from `spot.yaml` and the policies, for every command that contacts it
 //! directly: `run`, `quorum`, `doctor`, and commands without a running service.
-//!
-//! **Does not know:** what is done with it.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -87,7 +85,7 @@ pub async fn look<C: Clock>(
     seen
 }
 
-/// The same, with the number of its calls.
+/// Builds the backend for the configured cluster, and also returns the counters of its API calls.
 pub fn counted<C: Clock>(
     config: &Config,
     policy: Option<&Policy>,

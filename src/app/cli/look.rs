@@ -1,7 +1,5 @@
 //! The commands that only read: from the service over its socket, or from its journal if no service
 //! runs. The output then says so, with the journal's age.
-//!
-//! **Does not know:** how a status is made or displayed.
 
 use std::time::Duration;
 

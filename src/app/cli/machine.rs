@@ -4,8 +4,6 @@
 //! `here` in spot.yaml prevents that, but it may be wrong, or outdated after `spot` was moved. If
 //! this machine has the address or network card of a host, `spot` runs there. If not, nothing is
 //! certain, because a container has a network of its own.
-//!
-//! **Does not know:** what must not be powered off there; the gate does.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};

@@ -1,7 +1,5 @@
 //! The grammar with an example for each command and the meaning of its exit code, for `--help` and
 //! the manual pages. For a mistyped command, the error suggests the name shown by `--help`.
-//!
-//! **Does not know:** what any command does.
 
 use std::ffi::OsString;
 use std::path::Path;
@@ -146,7 +144,7 @@ pub fn proposing(mut error: clap::Error) -> clap::Error {
     let typed = error.get(ContextKind::InvalidSubcommand).map(ToString::to_string);
     let word = typed.as_deref().unwrap_or_default();
     let known = MEANT.iter().find(|(other, _)| *other == word).map(|(_, meant)| *meant);
-    // clap does not propose it.
+    // clap suggests neither the words in `MEANT` nor `help`, so they are added here.
     if let Some(meant) = known.or_else(|| nearest(word, ["help"].into_iter())) {
         let meant = ContextValue::Strings(vec![meant.to_owned()]);
         error.insert(ContextKind::SuggestedSubcommand, meant);

@@ -1,7 +1,5 @@
 //! `spot notify`: sends a test notification by every channel in `notices:`, so that problems show
 //! before they matter.
-//!
-//! **Does not know:** what notifications are about.
 
 use super::{Exit, live, output};
 use crate::config::Config;

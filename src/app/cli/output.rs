@@ -3,8 +3,6 @@
 //! Names from the cluster may contain anything, so every text passes [`plain`] before it is
 //! printed: a guest called `\x1b[2J` must not clear the screen. Colours are used only on a terminal
 //! and not with `NO_COLOR`, and no information depends on them.
-//!
-//! **Does not know:** what is printed.
 
 use std::io::{IsTerminal, Write};
 use std::sync::OnceLock;

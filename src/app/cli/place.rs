@@ -2,8 +2,6 @@
 //! present folder, in the user's configuration folder, or in `/etc/spot`.
 //!
 //! A file of another user in a shared folder is ignored, because it may name commands to run.
-//!
-//! **Does not know:** its content.
 
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};

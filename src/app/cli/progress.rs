@@ -26,7 +26,7 @@ impl Progress {
         Progress { follow, known: BTreeMap::new() }
     }
 
-    /// What the service newly says of them, one line each.
+    /// Reads the next status, and returns a line for each followed command that has news.
     pub fn take(&mut self, status: &Status) -> Vec<String> {
         let mut lines = Vec::new();
         // A service that has just started does not know yet how far they are.
@@ -34,7 +34,8 @@ impl Progress {
         for id in std::mem::take(&mut self.follow) {
             let before = self.known.get(&id);
             let told = told.iter().find(|one| one.id == id).cloned();
-            // Without any report it was over as soon as it had begun.
+            // A command that the service no longer lists has ended. If it was never listed, it
+            // ended at once and there is nothing to print.
             let one = told.or_else(|| before.cloned().map(|one| over(one, status.at)));
             let Some(one) = one else { continue };
             let news = before.is_none_or(|before| before.sentence != one.sentence);
@@ -46,7 +47,7 @@ impl Progress {
         lines
     }
 
-    /// The line of an entry, if it concerns them.
+    /// The line for a journal entry, if the entry concerns one of the followed commands.
     pub fn entry(&self, entry: &EntryShown) -> Option<String> {
         let named = |host: &HostName| {
             entry.host.iter().chain(entry.moved.iter().flatten()).any(|it| it == host)
@@ -69,7 +70,7 @@ impl Progress {
         goes_on.map(one).collect::<Vec<_>>().join(" · ")
     }
 
-    /// Those that were not done, once none is under way any more.
+    /// The commands that were not carried out; `None` while any command is still under way.
     pub fn undone(&self) -> Option<Vec<&CommandShown>> {
         let all: Option<Vec<&CommandShown>> =
             self.follow.iter().map(|id| self.known.get(id)).collect();

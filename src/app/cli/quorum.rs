@@ -6,8 +6,6 @@
 //! and bounds. The state of absent hosts comes from the journal, if there is one. Without reports
 //! the configured votes are shown and labelled as such, because they are weaker evidence. It only
 //! reads, and before a real power-off the gate checks many more clauses.
-//!
-//! **Does not know:** which hosts should be off.
 
 mod advice;
 mod overview;

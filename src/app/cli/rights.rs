@@ -2,8 +2,6 @@
 //! any host.
 //!
 //! `deploy/rights.sh` prints them; it needs only a shell.
-//!
-//! **Does not know:** which rights those are.
 
 use std::process::{Command, Stdio};
 

@@ -3,8 +3,6 @@
 //! Every error at the start is reported in one sentence and ends the program, because the owner is
 //! still watching. Only the page's address may become available later, as after a power cut. Later,
 //! an invalid policy is refused and the last valid one stays in force.
-//!
-//! **Does not know:** what a turn does.
 
 mod dead_man;
 mod handover;

@@ -1,6 +1,4 @@
 //! `spot schema`: the JSON Schema with which an editor completes and checks policy files.
-//!
-//! **Does not know:** what the schema contains.
 
 use super::{Exit, output};
 use spot_policy::schema;

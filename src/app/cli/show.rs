@@ -1,6 +1,4 @@
 //! Status, plan and why for people, with the most important information at the top.
-//!
-//! **Does not know:** where the documents come from.
 
 use jiff::Timestamp;
 

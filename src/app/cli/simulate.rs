@@ -2,8 +2,6 @@
 //!
 //! It prints everything that a client needs: addresses, fingerprints, the token, and a complete
 //! `spot.yaml`.
-//!
-//! **Does not know:** how the cluster behaves.
 
 use std::io::Write;
 use std::path::Path;

@@ -1,7 +1,5 @@
 //! Values typed on the command line: durations, times, host names; each with one sentence for wrong
 //! input.
-//!
-//! **Does not know:** which hosts exist.
 
 use std::time::Duration;
 

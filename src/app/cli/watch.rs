@@ -4,8 +4,6 @@
 //! status overwrites the last one without clearing the screen, to avoid flicker, and lines that do
 //! not fit are counted. `q` ends it. Elsewhere the statuses are printed as plain text, each only if
 //! it contains news.
-//!
-//! **Does not know:** how a status is drawn.
 
 use std::io::{IsTerminal, Read};
 use std::sync::Arc;

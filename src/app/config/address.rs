@@ -1,7 +1,5 @@
 //! Accepts addresses in common notations: copied from a browser, without a port, IPv6 without
 //! brackets.
-//!
-//! **Does not know:** whether a server answers there.
 
 use std::net::{Ipv6Addr, SocketAddr};
 

@@ -1,6 +1,4 @@
 //! The settings of the web page and of its doors.
-//!
-//! **Does not know:** how they are read or served.
 
 use std::net::{IpAddr, SocketAddr};
 

@@ -3,8 +3,6 @@
 //! The file is read key by key, with the same reader as policies. Each key has its own function,
 //! which reports a fault with its remedy and continues, so that the owner can fix everything in one
 //! go.
-//!
-//! **Does not know:** how the values are used.
 
 mod doors;
 mod machines;

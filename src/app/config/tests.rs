@@ -1,6 +1,4 @@
 //! `spot.yaml` is either valid, or rejected as a whole with every fault at its line.
-//!
-//! **Does not know:** how the settings are used.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;

@@ -42,7 +42,8 @@ impl Want {
         let for_seconds = given.hours.parse().ok().map(|hours: u64| hours.saturating_mul(3600));
         let because = (!given.because.trim().is_empty()).then(|| given.because.clone());
         match self {
-            // Only what the door is for, and for as long as one request would have kept it on.
+            // Starting a refused door anyway starts only the door's guest or host, for as long as
+            // one request would have kept it on.
             Want::Up if let Some(door) = given.door(sheet) => Ask::Up {
                 hosts: door.guest.is_none().then_some(host).into_iter().collect(),
                 guest: door.guest.map(Into::into),
@@ -106,7 +107,7 @@ impl Given {
         sheet.local.zone.to_timestamp(self.from.parse().ok()?).ok()
     }
 
-    /// A beginning that was typed and is no time to come must not be taken for "now".
+    /// Refuses a start time that is not a valid future time, so that it is not taken for "now".
     fn mistimed(&self, sheet: &Sheet<'_>) -> Option<Response> {
         let later = self.begins(sheet).is_some_and(|at| at > sheet.status().at);
         let (why, so) = advice!(PAGE, "mistimed");

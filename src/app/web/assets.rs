@@ -1,6 +1,4 @@
 //! The static files of the page, compiled into the binary: style, script, icon.
-//!
-//! **Does not know:** what the page shows.
 
 use axum::Router;
 use axum::http::{HeaderMap, StatusCode, header};

@@ -1,6 +1,4 @@
 //! The buttons of a host: their names and addresses, and the commands that they stand for.
-//!
-//! **Does not know:** what a button leads to, how a page is drawn.
 
 use spot_planner::ledger::Wants;
 use spot_planner::status::{CommandShown, CommandWant, DoorShown, DoorState, HostShown, StateCode, Status};
@@ -90,7 +88,7 @@ impl Want {
             Want::Prove => switchable && on && !host.proven && !host.proving,
             Want::Freeze => host.tier.is_some() && !host.frozen,
             Want::Thaw => host.frozen,
-            // It is only ever the main button.
+            // Undo is offered only as the main button, never in the list of actions.
             Want::Undo => false,
         }
     }
@@ -135,7 +133,8 @@ pub(super) fn turning_off<'s>(status: &'s Status, host: &HostShown) -> Option<&'
 pub(super) fn offered(offer: &Offer, hosts: &[HostShown]) -> Option<(String, String)> {
     let host = hosts.iter().find(|host| host.name.as_str() == offer.host)?;
     let (label, _) = match offer.verb.into() {
-        // Sentences offer it for the time when the host is off.
+        // Messages offer `up` for when the host is off, so the label ignores the host's present
+        // state.
         Want::Up => advice!(PAGE, "up"),
         want => want.words(host),
     };

@@ -1,6 +1,4 @@
 //! A host as a card: its state, the reasons, its load, and its main button.
-//!
-//! **Does not know:** what the button leads to.
 
 use maud::{Markup, html};
 

@@ -4,8 +4,6 @@
 //! The answer is 200 once that is on, and its service answers if the door names one. Until then it
 //! is 503 with `Retry-After` and a small page that reloads itself. With `?page` it is always 503: a
 //! proxy shows that page until the service behind it answers too.
-//!
-//! **Does not know:** what a door starts, or when.
 
 use std::time::Duration;
 
@@ -68,7 +66,8 @@ pub(super) async fn ask(
     let standing = doors.wait_for(&name, until, has_slot).await;
     let mut answer = answer(&web, doors, &name, &standing, &headers, asked.page.is_some());
     if !wait.is_zero() && answer.status() != StatusCode::OK {
-        // It comes back later, and must not keep others out until then.
+        // The client will retry later. Its connection is closed so that it does not occupy a slot
+        // until then.
         answer.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
     }
     answer
@@ -115,7 +114,8 @@ fn answer(
     let refused = door.filter(|door| door.state == DoorState::Refused);
     let status = if open { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
     let seconds = match (refused, door) {
-        // An earlier request would keep the door closed for longer.
+        // The client is told to retry only after the idle time, because an earlier request would
+        // keep the refused door closed for longer.
         (Some(door), _) => door.idle_seconds,
         (None, door) => door.map_or(0, |door| door.ready_in_seconds).max(COMES_BACK_SECONDS),
     };

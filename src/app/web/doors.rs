@@ -1,7 +1,5 @@
 //! The doors of `spot.yaml`, and the wait of a client for one of them: the same for a request over
 //! HTTP and for a connection that is held.
-//!
-//! **Does not know:** what a door starts, or what the client is told.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -24,7 +22,7 @@ const RINGS_EVERY: Duration = Duration::from_secs(3);
 
 #[derive(Clone)]
 pub struct Doors {
-    /// Of the doors that can be asked for over HTTP.
+    /// The tokens of the doors that have an HTTP route, by the door's name.
     pub(super) tokens: BTreeMap<String, Password>,
     /// Where visitors reach the page, if that is known.
     pub(super) page_url: Option<String>,
@@ -37,7 +35,7 @@ pub struct Doors {
 pub(super) struct Standing {
     /// `None` before the first turn.
     pub shown: Option<DoorShown>,
-    /// It is open, and this is why its service does not count as answering.
+    /// Set if the door is open but the service behind it does not answer yet; says why.
     pub silence: Option<String>,
 }
 

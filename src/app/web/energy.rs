@@ -1,6 +1,4 @@
 //! Energy and money by month, as a table.
-//!
-//! **Does not know:** how they are counted.
 
 use maud::{Markup, html};
 

@@ -3,8 +3,6 @@
 //! The event carries no data: the page fetches itself again and replaces the parts that differ.
 //! Live updates and a fresh page are therefore always equal, and a browser that was offline misses
 //! nothing.
-//!
-//! **Does not know:** what the page shows.
 
 use std::convert::Infallible;
 use std::sync::Arc;

@@ -82,7 +82,7 @@ async fn pass(doors: &Doors, door: &str, mut client: TcpStream, to: &str) -> Res
     tune(&client);
     let mut early = Vec::new();
     let mut service = tokio::select! {
-        // Even a client that leaves at once has asked.
+        // The door is asked first, so that even a client that disconnects at once wakes the host.
         biased;
         service = reach(doors, door, to) => service?,
         () = leaves(&mut client, &mut early) => return Ok(()),

@@ -1,6 +1,4 @@
 //! The state of the whole home in one sentence, and the next change.
-//!
-//! **Does not know:** the reasons; the cards show them.
 
 use std::collections::BTreeMap;
 

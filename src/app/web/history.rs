@@ -1,6 +1,4 @@
 //! `GET /history` with search and pages, and `GET /undertaking/N`: what happened, when, and why.
-//!
-//! **Does not know:** how entries are created.
 
 use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
@@ -175,7 +173,8 @@ pub(super) fn list(sheet: &Sheet<'_>, found: &Result<Found, Trouble>, folded: bo
                 @for run in day.chunk_by(|(one, _), (other, _)| step(one) && step(other)) {
                     @let (oldest, times) = run[run.len() - 1];
                     @if step(oldest) {
-                        // The oldest entry names it, so that it stays open while newer ones arrive.
+                        // The element's id comes from the oldest entry, so that it stays expanded
+                        // while newer entries arrive.
                         li.steps { details id={ "steps-" (oldest.seq) } {
                             summary { (counted(run.len(), "step")) }
                             ol.entries { @for (one, times) in run { (row(sheet, one, *times)) } }

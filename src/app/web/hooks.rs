@@ -3,8 +3,6 @@
 //! The push's signature authenticates it, so this also works if the page is read-only. The content
 //! of the push is ignored; a call can only trigger a fetch of the branch. All calls count towards a
 //! limit, valid or not. A push refused by that limit is fetched a few minutes later anyway.
-//!
-//! **Does not know:** where policies come from, how they are fetched.
 
 use std::collections::VecDeque;
 use std::fmt;

@@ -1,6 +1,4 @@
 //! `GET /host/NAME`: all details of one host, and all actions on it.
-//!
-//! **Does not know:** what an action leads to.
 
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode};

@@ -1,6 +1,4 @@
 //! Login and logout.
-//!
-//! **Does not know:** what a user may do afterwards.
 
 use axum::extract::{Form, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};

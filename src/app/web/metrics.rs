@@ -6,8 +6,6 @@
 //!
 //! The number of series is limited by the cluster's hosts and the program's own codes: guests,
 //! sentences and old commits never become labels.
-//!
-//! **Does not know:** the monitoring system.
 
 use std::collections::BTreeMap;
 use std::fmt;

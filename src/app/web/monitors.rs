@@ -2,8 +2,6 @@
 //! is off on purpose from a lost one.
 //!
 //! They say how things stand now. A monitor has delays of its own, so none is added here.
-//!
-//! **Does not know:** who is notified, and when.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
@@ -100,7 +98,8 @@ impl Watched {
         held.map(|hold| hold.sentence.clone()).or_else(|| match &host.state {
             StateCode::Lost => Some(phrase!(COMMANDS, "missing", host = name)),
             StateCode::Unknown => Some(phrase!(COMMANDS, "step/unseen", host = name)),
-            // Another attempt is no recovery yet: the monitor would report each one.
+            // A host in transition keeps its previous fault. Otherwise the monitor would report a
+            // recovery at every new attempt.
             state if state.passes() => self.faults.get(name).cloned(),
             _ => None,
         })

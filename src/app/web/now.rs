@@ -3,8 +3,6 @@
 //! If every host has a card, the cards show what concerns a single host, and this part only the
 //! rest. In clusters with too many hosts for cards, this part shows everything and groups similar
 //! items.
-//!
-//! **Does not know:** the progress of an undertaking.
 
 use std::collections::BTreeMap;
 

@@ -1,7 +1,5 @@
 //! `GET /`: the whole home at a glance. The most important parts come first: hosts and their
 //! buttons, then what is blocked, then figures and the timeline.
-//!
-//! **Does not know:** how the card of a host is rendered.
 
 use std::time::Duration;
 

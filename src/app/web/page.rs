@@ -1,6 +1,4 @@
 //! The layout of every page: header, navigation, footer; and pages that consist of one sentence.
-//!
-//! **Does not know:** the content.
 
 use std::sync::Arc;
 

@@ -2,8 +2,6 @@
 //!
 //! It is asked only while a client waits, and only until its first answer after each start: a
 //! service that is busy later must not close its door.
-//!
-//! **Does not know:** whether its host or guest is on.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -33,7 +31,7 @@ impl Probe {
         Probe { what, answered: AtomicBool::new(false), failed: Mutex::default() }
     }
 
-    /// Its host or guest is not on, so the service has to answer anew.
+    /// Forgets that the service has answered. Called when its host or guest is not on.
     pub(super) fn forget(&self) {
         self.answered.store(false, Ordering::Relaxed);
     }

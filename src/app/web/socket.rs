@@ -1,6 +1,4 @@
 //! The page's socket, and limits on the number and slowness of connections.
-//!
-//! **Does not know:** what is requested or answered.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};

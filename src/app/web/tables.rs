@@ -1,6 +1,4 @@
 //! Coming windows and guests as tables: the timeline in words, and where each guest runs.
-//!
-//! **Does not know:** what `spot` does about them.
 
 use std::collections::BTreeMap;
 

@@ -1,7 +1,5 @@
 //! The page over real sockets, without a browser: strangers can do little, and hostile names have
 //! no effect.
-//!
-//! **Does not know:** the layout; tests/browser.rs checks that.
 
 use std::time::Duration;
 

@@ -6,8 +6,6 @@
 //! while its text does not.
 //!
 //! Past windows are those of the *current* policy; the actual states are drawn above them.
-//!
-//! **Does not know:** who else reads the history.
 
 use jiff::{SignedDuration, Timestamp, ToSpan};
 use maud::{Markup, html};

@@ -1,6 +1,4 @@
 //! What is in progress, and how far: hosts that start or are drained, and guests that migrate.
-//!
-//! **Does not know:** why it began.
 
 use std::time::Duration;
 

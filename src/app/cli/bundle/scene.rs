@@ -1,7 +1,5 @@
 //! The cluster of a bundle: the simulated cluster that is closest to the observed one, and the
 //! state that the observation does not contain.
-//!
-//! **Does not know:** how names are replaced, the format of a bundle's file.
 
 use std::collections::{BTreeMap, BTreeSet};
 

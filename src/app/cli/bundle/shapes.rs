@@ -3,8 +3,6 @@
 //! A shape defines each field of a document, and fields without a shape are left out. A text is
 //! accepted only in a few forms that cannot hold a secret: a name (which is replaced), a time, a
 //! schedule, a keyword of `spot`.
-//!
-//! **Does not know:** where documents come from.
 
 use std::collections::BTreeMap;
 

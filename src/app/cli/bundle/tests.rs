@@ -1,6 +1,4 @@
 //! A bundle contains none of the planted secrets, and its home can be played.
-//!
-//! **Does not know:** how a replay continues.
 
 use std::collections::BTreeSet;
 

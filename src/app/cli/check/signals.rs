@@ -1,7 +1,5 @@
 //! Compares the signals of the policies with those of `spot.yaml`: a missing name, or a comparison
 //! that no value of its source can fulfil.
-//!
-//! **Does not know:** the present value of a signal.
 
 use std::collections::BTreeMap;
 

@@ -3,8 +3,6 @@
 //!
 //! `check --live` shows them at their place. `doctor` reports the jobs, and checks network cards
 //! itself.
-//!
-//! **Does not know:** which of the two is right.
 
 use std::collections::{BTreeMap, BTreeSet};
 

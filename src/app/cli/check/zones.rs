@@ -3,8 +3,6 @@
 //! `spot` uses its bundled rules (see `policy::zones`), so that a policy means the same on every
 //! machine. If the system's rules differ, the owner would see a window open at the wrong time by
 //! the wall clock, so this is reported in advance.
-//!
-//! **Does not know:** which of the two is right.
 
 use jiff::Timestamp;
 use jiff::tz::TimeZoneDatabase;

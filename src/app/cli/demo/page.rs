@@ -2,8 +2,6 @@
 //! be watched.
 //!
 //! Viewers may also send commands, because nothing real can break. So the password is printed.
-//!
-//! **Does not know:** what is played.
 
 use std::io::ErrorKind;
 use std::net::SocketAddr;

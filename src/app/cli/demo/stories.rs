@@ -1,6 +1,4 @@
 //! `spot demo --story`: plays story files and reports whether each expectation holds.
-//!
-//! **Does not know:** how a story is played or judged.
 
 use std::path::{Path, PathBuf};
 

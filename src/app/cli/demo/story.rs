@@ -2,8 +2,6 @@
 //! cluster. The full log has one line for each; by default only outcomes are printed.
 //!
 //! Wake-up packets are reported once for each wake, because repeated ones contain no news.
-//!
-//! **Does not know:** what will happen next.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -168,7 +166,8 @@ impl Story {
             let before = |one: &&LoggedEvent| until.is_none_or(|until| one.at < until);
             world.story()[self.told..].iter().take_while(before).cloned().collect()
         };
-        // Guests appear and go only by the owner's hand. JSON has no names in its sentences.
+        // Only the simulated owner creates and removes guests, so their names are refreshed after
+        // the owner's events. JSON output does not use the names.
         if !self.lines.json && news.iter().any(|one| one.who == OWNER) {
             self.name_guests();
         }
@@ -192,7 +191,8 @@ impl Lines {
     }
 
     fn matters(&self, who: &str, entry: Option<&EntryShown>) -> bool {
-        // Why a host is woken or drained. The other undertakings show in their results.
+        // The start of a wake or a drain is printed, because it says why. Of other undertakings
+        // only the outcome is printed.
         let matters = |entry: &EntryShown| {
             matches!(entry.begins, Some(Move::Wake(_) | Move::Empty(_)))
                 || EntryKind::OUTCOMES.contains(&entry.kind)

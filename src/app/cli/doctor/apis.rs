@@ -1,7 +1,5 @@
 //! The API of each host: address, certificate and its expiry, token, version, clock; and whether
 //! policies, spot.yaml and the cluster name the same hosts.
-//!
-//! **Does not know:** what the token may do.
 
 use std::time::Duration;
 

@@ -1,7 +1,5 @@
 //! Whether policies that wait for PVE's backup jobs will ever open: a job must write to their
 //! storage, and the token must be allowed to see it.
-//!
-//! **Does not know:** when a job runs.
 
 use super::{Checks, State, Visit, answer};
 use crate::cli::check::warnings;

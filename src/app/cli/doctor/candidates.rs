@@ -1,7 +1,5 @@
 //! Servers of PVE's storages that could sleep as machines, with the lines that `spot.yaml` and a
 //! policy need for them. `spot init` and `spot doctor` offer them.
-//!
-//! **Does not know:** whether such a server can be woken, or does other work too.
 
 use spot_model::HostName;
 use spot_pve::{Survey, TlsTransport};

@@ -1,7 +1,5 @@
 //! Whether `spot` runs where spot.yaml says, judged by the addresses and network cards of this
 //! machine, of the hosts and of their guests.
-//!
-//! **Does not know:** what must not be powered off there.
 
 use super::{Checks, Visit};
 use crate::cli::machine::Machine;

@@ -1,6 +1,4 @@
 //! Doors of `spot.yaml`: whether their guests or hosts exist.
-//!
-//! **Does not know:** how a door is opened.
 
 use super::{Checks, Visit};
 use spot_model::{Behind, Part};

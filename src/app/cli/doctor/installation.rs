@@ -1,6 +1,4 @@
 //! The state of this machine: `spot.yaml`, policies, journal, the service, the clock.
-//!
-//! **Does not know:** the cluster.
 
 use super::super::output::plain;
 use super::super::{check, live, look};

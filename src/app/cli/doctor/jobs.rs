@@ -1,8 +1,5 @@
 //! PVE's own functions that a sleeping host would miss or disturb: high availability, replication,
 //! backups, and storages served by a host that may sleep.
-//!
-//! **Does not know:** whether such a job is running now; the plan checks that before every
-//! power-off.
 
 use jiff::Timestamp;
 

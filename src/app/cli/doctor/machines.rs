@@ -1,7 +1,5 @@
 //! Machines beside the cluster, and ways: whether each answers, may be shut down and was seen to
 //! wake; and which servers of storages could be machines. Nothing is switched.
-//!
-//! **Does not know:** whether a way belongs to the host that names it; a test wake shows that.
 
 use std::path::Path;
 

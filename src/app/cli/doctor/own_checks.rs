@@ -1,8 +1,6 @@
 //! The present results of the owner's own checks for each host that may be powered off. A check
 //! without a clear result keeps its host on forever, and one with a wrong result lets it be powered
 //! off while in use.
-//!
-//! **Does not know:** whether a host is really in use.
 
 use super::{Checks, Visit};
 use crate::io::checks;

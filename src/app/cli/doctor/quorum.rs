@@ -1,7 +1,5 @@
 //! The votes: the members' own view of them, what the policies require, the QDevice, and unequal
 //! votes with shared storage.
-//!
-//! **Does not know:** which power-offs the gate would clear.
 
 use std::collections::{BTreeMap, BTreeSet};
 

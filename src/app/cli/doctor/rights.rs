@@ -4,8 +4,6 @@
 //! The commands must be correct whatever created the account and its roles. A missing role of
 //! `spot` is created with everything needed on its path, because an entry there replaces inherited
 //! rights. So an account that has other rights as well gets no entry at all: it would lose them.
-//!
-//! **Does not know:** which right is needed for what; that is in `cluster::rights`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -99,7 +97,8 @@ fn missing(
 ) {
     let home = home(visit);
     let mut by_path: BTreeMap<String, Vec<Missing>> = BTreeMap::new();
-    // In a dry run that is intended, and only the rights to look are needed.
+    // A read-only token is intended in a dry run, so only the privileges for reading are required
+    // then.
     let looks = permissions.read_only() && visit.config.mode == Mode::DryRun;
     let needed = |one: &Missing| !looks || only_looks(one.privilege);
     for one in home.missing(permissions).into_iter().filter(needed) {

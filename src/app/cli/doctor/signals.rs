@@ -1,6 +1,4 @@
 //! Signals of `spot.yaml`, each read once, and signals that only a policy names.
-//!
-//! **Does not know:** what follows from a value.
 
 use super::{Checks, State, Visit};
 use crate::cli::check::signals::{doubt, no_list};
@@ -26,7 +24,7 @@ pub(super) async fn signals(visit: &Visit<'_>, checks: &mut Checks) {
             continue;
         };
         let mut conditions = visit.policy.into_iter().flat_map(Policy::conditions);
-        // One that can never hold is reported below.
+        // A condition that can never hold is left out here, because it is reported below.
         let odd = |one: &&Condition| {
             one.signal == *name
                 && one.holds(value).is_none()

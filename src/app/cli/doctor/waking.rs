@@ -4,8 +4,6 @@
 //!
 //! PVE does not report whether a card has Wake-on-LAN enabled. So the command is shown unless the
 //! host was seen to wake.
-//!
-//! **Does not know:** how packets are sent.
 
 use crate::cli::live;
 use spot_model::{HostName, Mac};
@@ -85,7 +83,8 @@ async fn address(visit: &Visit<'_>, name: &HostName, host: &Host, checks: &mut C
     let wrong = host.macs.iter().find(|mac| !has(**mac));
     let property = visit.survey.wake_property(name, node).await.ok().flatten();
     let theirs = property.map(|property| property.mac).filter(|mac| !host.macs.contains(mac));
-    // If one of the two is none of the host's cards, it must not be recommended for the other.
+    // The policy and PVE each name a MAC address. One that belongs to none of the host's network
+    // cards must not be recommended as a replacement for the other.
     match (theirs, nics) {
         (Some(theirs), Some(nics)) if !has(theirs) => {
             by.warning(told!(

@@ -3,8 +3,6 @@
 //!
 //! After the first certificate is confirmed, the cluster provides the fingerprints of all other
 //! hosts. An address is accepted only if it shows the expected certificate.
-//!
-//! **Does not know:** the owner's answers.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Display};

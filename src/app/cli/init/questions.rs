@@ -3,8 +3,6 @@
 //! At a terminal, every question without a flag is asked, and Enter accepts the proposal. Without a
 //! terminal `--yes` accepts the proposals; all remaining questions are reported at once, by the
 //! names of their flags.
-//!
-//! **Does not know:** what the answers are for.
 
 use std::io::{BufRead, IsTerminal, Write};
 

@@ -1,7 +1,5 @@
 //! The files that `spot init` writes: `spot.yaml`, the token's secret and a first policy, with
 //! comments that explain how to change them.
-//!
-//! **Does not know:** where the answers came from.
 
 use std::fmt::Write as _;
 use std::io::Write as _;

@@ -3,8 +3,6 @@
 //!
 //! With `--what-if FILE` the advice is for the nodes of that file, and no cluster is needed.
 //! Otherwise the members are asked for their reports.
-//!
-//! **Does not know:** how the advice is found.
 
 use std::collections::BTreeSet;
 use std::path::Path;

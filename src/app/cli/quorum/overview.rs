@@ -1,6 +1,4 @@
 //! The output of `spot quorum` on a terminal: a short table, then the irregularities.
-//!
-//! **Does not know:** how any of it was found.
 
 use super::super::output::{Sheet, Style, plain, table};
 use super::{Document, Off};

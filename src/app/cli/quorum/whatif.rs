@@ -1,7 +1,5 @@
 //! `spot quorum --what-if FILE`: the members' view, step by step, in a hypothetical cluster. It
 //! needs no configuration, no service and no cluster.
-//!
-//! **Does not know:** how votes are counted.
 
 use std::io::Read;
 use std::path::Path;

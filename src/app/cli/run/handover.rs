@@ -5,8 +5,6 @@
 //!
 //! The folder's owner could replace a folder by a link in the meantime. So every folder is kept
 //! open while the owner of its entries is changed, and no link is followed.
-//!
-//! **Does not know:** the purpose of the files.
 
 use std::fs::{File, OpenOptions};
 use std::os::fd::AsRawFd;

@@ -1,6 +1,4 @@
 //! Listens for magic packets while the policy in force has `knock: true` anywhere.
-//!
-//! **Does not know:** which guest or host they are for.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

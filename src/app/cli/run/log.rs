@@ -4,8 +4,6 @@
 //! are queued, and written by a thread that lives only as long as there are any. While
 //! [`WAITING`] lines wait, further ones are dropped; the log says how many once it is read again,
 //! and the metrics at once.
-//!
-//! **Does not know:** what is logged.
 
 use std::collections::VecDeque;
 use std::fs::File;
@@ -120,7 +118,8 @@ impl Write for Log {
         if !queue.writing {
             let log = self.clone();
             let thread = std::thread::Builder::new().name("log".into());
-            // Without a thread the lines wait for the next one.
+            // If the thread cannot be started, the lines stay queued and the next write tries
+            // again.
             queue.writing = thread.spawn(move || log.write_out()).is_ok();
         }
         Ok(line.len())

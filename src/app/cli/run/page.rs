@@ -1,6 +1,4 @@
 //! Serves the web page and its doors beside the service.
-//!
-//! **Does not know:** what the page shows.
 
 use std::path::PathBuf;
 use std::sync::Arc;

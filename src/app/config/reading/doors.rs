@@ -1,6 +1,4 @@
 //! The key `doors`: guests and hosts that are on while requests or connections arrive.
-//!
-//! **Does not know:** how a door is served.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -126,7 +124,7 @@ impl Reader<'_> {
             if text.contains("://") {
                 return web_address(text).map(|uri| Answers::Url(uri.to_string()));
             }
-            // A port alone is one of the machine that connections go to.
+            // A bare port refers to the machine that the door forwards connections to.
             let host = forward.and_then(|forward| forward.to.rsplit_once(':'));
             let beside = || host_and_port(&format!("{}:{text}", host?.0));
             host_and_port(text).or_else(beside).map(Answers::Port)

@@ -1,6 +1,4 @@
 //! The key `home_assistant`: the MQTT broker that receives the cluster's state.
-//!
-//! **Does not know:** what is published.
 
 use super::{At, Reader, SECRET_PLACES};
 use crate::home_assistant::Settings;

@@ -1,6 +1,4 @@
 //! The keys `machines` and `ways`: what is beside the cluster, and how it is reached.
-//!
-//! **Does not know:** how any of it is asked.
 
 use super::{At, Entries, Reader, SECRET_PLACES, plain_name};
 use spot_model::{HostName, PACKET};

@@ -1,6 +1,4 @@
 //! The key `notices`: who is notified, how, of which events, and when not.
-//!
-//! **Does not know:** which events there are.
 
 use super::home_assistant::name_and_port;
 use super::{At, Entries, Reader, SECRET_PLACES};

@@ -1,6 +1,4 @@
 //! The key `page`: the address of the web page, and who may do more than read.
-//!
-//! **Does not know:** what the page shows.
 
 use std::net::{IpAddr, SocketAddr};
 

@@ -1,6 +1,4 @@
 //! The key `policies`: a folder, or a branch of a git repository.
-//!
-//! **Does not know:** how git is run.
 
 use std::path::PathBuf;
 use std::time::Duration;

@@ -1,6 +1,4 @@
 //! The key `signals`: external values that policies use, and their sources.
-//!
-//! **Does not know:** how a source is read.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -1,7 +1,5 @@
 //! The text of the overview, read from the rendered page: each phrase answers a question of the
 //! owner.
-//!
-//! **Does not know:** the layout; tests/browser.rs checks that.
 
 use std::sync::Arc;
 
