@@ -3,8 +3,6 @@
 //!
 //! The same clauses answer that judge a power-off, so nothing is promised here that the gate would
 //! refuse for the same reason. Nothing here clears a request.
-//!
-//! **Does not know:** why it is asked.
 
 use std::collections::BTreeSet;
 
@@ -24,7 +22,7 @@ pub(super) fn against_its_power_off(case: &Case<'_>, stage: Stage) -> Option<Aga
     let Move::Empty(host) = case.purpose else { return None };
     let drain = |one: &&Undertaking| one.open() && one.purpose == *case.purpose;
     let begun = case.under_way.iter().copied().any(|one| drain(&one));
-    // A drained host stays on.
+    // A host that a person drains stays on afterwards, so there is no power-off to check.
     if case.bounds.emptied.contains(host) || begun && !case.request.stops_guest() {
         return None;
     }

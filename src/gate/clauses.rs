@@ -443,8 +443,8 @@ fn older_than_its_emptying(case: &Case<'_>) -> bool {
     asked.zip(case.bounds.last_left.get(host)).is_some_and(|(asked, left)| asked <= *left)
 }
 
-/// So does a guest that runs according to the host's own report, whatever the rest of the cluster
-/// shows.
+/// A guest that runs according to the host's own report prevents the power-off, whatever the rest
+/// of the cluster shows.
 pub(super) fn no_running_guest(case: &Case<'_>) -> Finding {
     let host = case.host();
     // A list that cannot be read is refused by the previous clause.

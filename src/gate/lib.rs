@@ -408,7 +408,8 @@ fn check_by(
             .or_else(|| against_its_power_off(&case, Stage::OnEvidence));
         match against {
             Some(Against { refusal, questions }) => {
-                // All requests of a drain are refused with the power-off that it is for.
+                // Every request of a drain gets the same refusal, that of the power-off. It is
+                // recorded once.
                 if !ruling.refusals.contains(&refusal) {
                     ruling.refusals.push(refusal);
                 }

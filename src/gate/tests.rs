@@ -4,8 +4,6 @@
 //! In the reference home all hosts are up and host3 may be powered off; that case is cleared. For
 //! each clause there are worlds, built by one change, in which it alone refuses. A clause without
 //! such a world, or one that is not needed in it, fails here.
-//!
-//! **Does not know:** the plan.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -5,8 +5,6 @@
 //! nothing. A request that was sent is *settled* only here, by observing its effect. A task's OK
 //! alone does not prove success: HA tasks end with `OK` although nothing has happened yet, and a
 //! guest appears on its target before its lock is released.
-//!
-//! **Does not know:** whether a change was wanted.
 
 mod arrival;
 mod backups;
@@ -63,7 +61,8 @@ pub fn news(
     end_now(ends, &idle, now);
     let follows = [
         signal::turned(facts),
-        // Ends come first: one entry ends all leases of a holder, also one just granted.
+        // Endings are written first, because one entry ends all leases of a holder and would also
+        // end one that was just granted.
         ending::over(facts),
         arrival::follows(facts, &noticed),
         ending::goes_on(facts),

@@ -78,7 +78,7 @@ pub struct BlockKey {
 }
 
 impl BlockKey {
-    /// That of a refused request.
+    /// The key under which a refusal of `request` is reported.
     pub fn of(code: BlockCode, request: &Request) -> BlockKey {
         BlockKey { code, host: Some(request.hosts()[0].clone()), guest: request.guest() }
     }
@@ -208,7 +208,7 @@ impl Ledger {
         self.hosts.get(host).unwrap_or(&NEVER_SEEN.0)
     }
 
-    /// The same for a guest.
+    /// What is remembered of a guest; an empty record for one that was never seen.
     pub fn guest(&self, guest: Vmid) -> &GuestRecord {
         self.guests.get(&guest).unwrap_or(&NEVER_SEEN.1)
     }
@@ -300,7 +300,7 @@ impl Ledger {
             .flat_map(|one| one.in_flight.iter().map(move |(id, asked)| (one, *id, asked)))
     }
 
-    /// The same without their undertakings.
+    /// Every request in flight, without the undertaking that it belongs to.
     pub fn requested(&self) -> impl Iterator<Item = &Request> {
         self.in_flight().map(|(_, _, asked)| &asked.request)
     }

@@ -180,7 +180,7 @@ pub fn outcomes(
     outcome::outcomes(&scene, host)
 }
 
-/// Judges by one look alone, for commands that have no journal.
+/// Runs `judge` on a single observation, for commands that have no journal.
 pub fn glance<T>(policy: &Policy, seen: &Observation, judge: impl FnOnce(&Scene<'_>) -> T) -> T {
     let mut ledger = Ledger::default();
     for host in seen.hosts.keys() {

@@ -4,8 +4,6 @@
 //! Each source of reasons is one small file with one function. All reasons add up, and none
 //! overrides another. If the last reason of a host ends earlier than announced, the host stays on
 //! for another half hour, which is reported.
-//!
-//! **Does not know:** where guests run, requests, the conditions for a power-off.
 
 mod blocked;
 pub(crate) mod booking;

@@ -3,8 +3,6 @@
 //! All of them read one document, so they show the same sentences. Its JSON is a stable interface
 //! for scripts: `version` is 1, instants are RFC 3339 in UTC, durations are whole seconds, and
 //! unknown values are `null`, never 0. Fields may be added, never renamed.
-//!
-//! **Does not know:** how it is displayed, or how a plan is made.
 
 mod agenda;
 mod commands;
@@ -454,7 +452,7 @@ pub struct Picture {
 }
 
 impl Picture {
-    /// Before the first plan.
+    /// What is published before the first plan exists.
     pub fn unplanned(status: Status) -> Picture {
         let plan = PlanShown::of(&Plan::default(), &status);
         Picture { status, plan, policy: None, backups: Vec::new(), tally: Tally::default() }
@@ -514,7 +512,7 @@ pub struct History {
 
 #[cfg(any(test, feature = "test-support"))]
 impl Status {
-    /// Of an armed service outside the cluster `home`, before its first observation.
+    /// The status of an armed service outside the cluster `home`, before its first observation.
     pub fn blank(civil: Timestamp) -> Status {
         let at = Moment { civil, monotonic: std::time::Duration::ZERO };
         ServiceState::new("home", Mode::Act, Here::Outside).blank_status(at)

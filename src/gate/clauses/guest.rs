@@ -2,8 +2,6 @@
 //!
 //! A guest is touched only on the host and in the state that the request names, and only as its
 //! rule allows. The guest in which `spot` itself runs is never interrupted.
-//!
-//! **Does not know:** why a guest is to move, whether the target has room for it.
 
 use std::collections::BTreeSet;
 

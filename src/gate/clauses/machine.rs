@@ -2,8 +2,6 @@
 //!
 //! A machine has no votes and no guests, so its check is small: nobody uses it, nothing that it
 //! serves is in use, and no task of its own runs. What cannot be read keeps it on.
-//!
-//! **Does not know:** why a machine should go off, how it is reached.
 
 use std::time::Duration;
 

@@ -4,8 +4,6 @@
 //! observation; or it comes from corosync.conf, if the policy says so. The votes that remain after
 //! the power-off must be a majority plus the policy's `spare`, and every remaining member is asked
 //! once more in the turn of the request.
-//!
-//! **Does not know:** the guests of the host.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -454,7 +452,7 @@ pub(in crate) fn device_still_votes(case: &Case<'_>) -> Finding {
         let known = case.seen.answers.get(&question).filter(|stamped| is_fresh(case.seen, stamped));
         match known.map(|stamped| &stamped.answer) {
             Some(Ok(Answer::Up(true))) => return refuse!("qnetd/outside", host),
-            // One that cannot be asked is not known to be up.
+            // A host that cannot be asked is not known to be up.
             Some(Ok(_) | Err(_)) => {}
             None => _ = questions.insert(question),
         }

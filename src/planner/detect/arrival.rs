@@ -4,8 +4,6 @@
 //! The first that applies: `spot` woke it; it was off for ten minutes at most, which is a reboot or
 //! a short interruption; the power returned after an outage; otherwise it was switched on manually,
 //! and stays on for its `lease:`. A guest that is started manually also keeps its host on.
-//!
-//! **Does not know:** how a boot is seen.
 
 use std::time::Duration;
 
@@ -25,7 +23,8 @@ const AT_WORK: Duration = Duration::from_secs(24 * 3600);
 /// Entries that follow from those just noticed, which the ledger already contains.
 pub(super) fn follows(facts: &Facts<'_>, noticed: &[Entry]) -> Vec<Entry> {
     let mut entries = Vec::new();
-    // An always-on host comes first: its outage explains the others.
+    // Always-on hosts are judged first: if one of them lost power, that explains why the others
+    // booted.
     let always_on = |host: &&HostName| {
         let lost = |off: Off| off.by == Leaving::Vanished && !off.is_manual();
         let lost = facts.ledger.host(host).off.is_some_and(lost);

@@ -1,6 +1,4 @@
 //! Changes of PVE's backup jobs, and backups that began or ended.
-//!
-//! **Does not know:** which hosts they keep on.
 
 use super::Changes;
 use spot_model::{Answer, HostName, Part, Question, TaskSeen, What};

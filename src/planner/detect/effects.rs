@@ -104,9 +104,10 @@ fn left(ledger: &Ledger, host: &HostName, off: Off, version: Option<u64>) -> Vec
         effects.push(Effect::LeftWith(host.clone(), version));
     }
     let off = match record.off {
-        // Until it has reported how it came up, it counts as still off.
+        // Until the host has reported how it came up, it counts as still off.
         Some(_) if record.member && off.by == Leaving::Vanished => return effects,
-        // The same leave, now judged by the majority.
+        // This leave is already recorded, and a quorate cluster has now shown its cause. The
+        // original time is kept.
         Some(known) if !record.member => Off { at: known.at, ..off },
         Some(_) | None => off,
     };
@@ -202,7 +203,8 @@ fn moved(ledger: &Ledger, guest: Vmid, from: &HostName, to: &HostName) -> Vec<Ef
 /// What the outcome of a request says about its guest.
 fn settled(at: Timestamp, asked: &InFlight, outcome: &Outcome) -> Option<Vec<Effect>> {
     let guest = asked.request.guest()?;
-    // Each further try of these is an outage, unless the request never got as far as the guest.
+    // These failures are counted separately, because every retry interrupts the guest, unless the
+    // request never reached it.
     let (tried, to, reached) = match &asked.request {
         Request::Hibernate { .. } => (Some(Tried::Hibernate), None, true),
         Request::ShutDownGuest { timeout_seconds, .. } => {
@@ -220,7 +222,7 @@ fn settled(at: Timestamp, asked: &InFlight, outcome: &Outcome) -> Option<Vec<Eff
     };
     let because = match outcome {
         Outcome::Effective => return Some(vec![Effect::Succeeded(guest, tried?)]),
-        // A guest has not failed because its host lost power.
+        // If the request never began or the host went down, that is not a failure of the guest.
         Outcome::NeverBegan | Outcome::HostLeft { .. } => return None,
         Outcome::Failed { sentence } => Some(sentence.clone()),
         Outcome::Overdue => None,

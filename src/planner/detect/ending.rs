@@ -1,8 +1,6 @@
 //! Leases, pauses of a schedule and test wakes that have ended, or go on.
 //!
 //! They are derived anew in every turn from the ledger, so a missed turn has no effect.
-//!
-//! **Does not know:** what a lease leads to.
 
 use std::time::Duration;
 
@@ -87,7 +85,8 @@ pub(super) fn over(facts: &Facts<'_>) -> Vec<Entry> {
             };
             lease.ended(host, why, (!expired(lease)).then(|| BY_HAND.to_owned()))
         }));
-        // The power button of other hosts counts for nothing.
+        // A manual shutdown pauses the schedule only of a host that is in the policy without
+        // `enforce`.
         let heeded = facts.policy.host(host).is_some_and(|settings| !settings.enforce);
         let pause = record.pause.as_ref().filter(|pause| heeded || !pause.is_manual());
         if pause.is_some() && paused(facts, host).is_none() {

@@ -3,8 +3,6 @@
 //! PVE does not say why a guest stopped, but its tasks do if there are any: those of `spot`, of a
 //! person, or of a host that shuts down. A guest that stopped without a task was shut down from
 //! inside, or died.
-//!
-//! **Does not know:** how the outcome of a request is seen, which guests should run.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -3,8 +3,6 @@
 //! Membership alone is not enough: a host is ready when its own API has confirmed it twice. How a
 //! host left decides whether it counts as off or lost. How it came up is decided when it has
 //! reported its boot time (`arrival`).
-//!
-//! **Does not know:** whether the change was wanted.
 
 use std::time::Duration;
 
@@ -52,7 +50,8 @@ impl Changes<'_> {
                 self.came(host, false, may_be_same_boot(record));
             }
             (Some(false), Presence::On | Presence::Unseen) => self.left(host, None),
-            // It left in order while there was no quorum, which only the majority can tell.
+            // The host may have shut down in order while there was no quorum. Only a quorate
+            // cluster can tell, so its leave is judged again now.
             (Some(false), Presence::Lost) if self.quorate() => {
                 let ours = self.stopping(host);
                 let shut = record.off.filter(|off| !ours && off.in_order);
@@ -114,7 +113,8 @@ impl Changes<'_> {
             // Only the majority can tell an orderly leave; until then the host counts as lost.
             _ if !self.quorate() && !machine => Leaving::Vanished,
             (_, Some(_)) => Leaving::Ours,
-            // What a UPS does, nobody meant.
+            // A shutdown on battery is the work of the UPS, so it does not count as a manual
+            // shutdown.
             (_, None) if began.is_some() && self.on_battery(host) => Leaving::OnBattery,
             (_, None) if began.is_some() => Leaving::Others,
             (_, None) => Leaving::Vanished,
@@ -173,7 +173,7 @@ impl Changes<'_> {
         let unwatched = self.first_look() || back.is_some();
         let age = if unwatched { UNWATCHED_AT_MOST } else { SHUTDOWN_AT_MOST };
         let up_since = record.booted.or(record.since);
-        // Tasks since its return were not the last before it left.
+        // Tasks that started after the host came back say nothing about how it left.
         let before = |task: &&TaskSeen| back.is_none_or(|back| task.started + BOOT_MARGIN < back);
         let tasks: Vec<TaskSeen> = self.seen.tasks.iter().filter(before).cloned().collect();
         shutdown_began(&tasks, host, up_since, self.at, age)

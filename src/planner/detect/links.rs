@@ -2,8 +2,6 @@
 //!
 //! A faster result replaces the known speed at once; a slower one lowers it gradually, because
 //! other traffic may have slowed a single migration. Of two hosts, the slower one gets the result.
-//!
-//! **Does not know:** what the speed is used for.
 
 use spot_model::HostName;
 use crate::ledger::learned::OVERHEAD_SECONDS;

@@ -3,8 +3,6 @@
 //! A task's OK alone does not prove success: HA tasks end with `OK` although nothing has happened
 //! yet, and a guest appears on its target before its lock is released. If an answer was lost, its
 //! task is looked up before the request counts as never begun.
-//!
-//! **Does not know:** what an outcome means for the host or guest concerned.
 
 use std::time::Duration;
 
@@ -57,7 +55,8 @@ pub(super) fn outcome(sight: Sight<'_>) -> Option<Outcome> {
         | None => {}
     }
     match &sight.asked.request {
-        // Wake-up packets of an earlier run: sent or not, they are over.
+        // These packets belong to an earlier run of the service. Whether or not they were sent,
+        // there is nothing to wait for.
         Request::Wake { .. } => Some(Outcome::NeverBegan),
         Request::PowerOff { host } => power_off_outcome(sight, host),
         Request::Migrate { guest, from, to, .. } => migrate_outcome(sight, *guest, from, to),

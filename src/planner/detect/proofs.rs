@@ -1,6 +1,4 @@
 //! Whether a host is known to wake: what proves it, and what voids the proof.
-//!
-//! **Does not know:** how a host is woken.
 
 use std::time::Duration;
 
@@ -28,7 +26,8 @@ pub(super) fn woke(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Vec
     let by_first = wake.and_then(|wake| {
         let silent = record.off.is_none_or(|off| off.at + SILENT_FOR <= wake.since);
         let turn = wake.ways.last().map(|tried| tried.taken.unwrap_or(tried.since));
-        // Most machines do not tell when they booted; it counts from when they serve.
+        // Most machines do not report when they booted. The time at which they first answer is used
+        // instead, so they get their whole boot time.
         let slow = facts.policy.host(host).filter(|_| facts.seen.is_machine(host));
         let within = slow.map_or(STARTS_WITHIN, |settings| settings.boot_within);
         let after =

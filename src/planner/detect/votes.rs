@@ -1,6 +1,4 @@
 //! Changes of corosync.conf, and whether the QDevice votes.
-//!
-//! **Does not know:** which hosts the votes keep on.
 
 use super::Changes;
 use spot_model::quorum::disorder::written_device_votes;

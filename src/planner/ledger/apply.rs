@@ -2,8 +2,6 @@
 //!
 //! The state results from one entry after the other, so that the fold of a snapshot and the entries
 //! after it equals the fold of all entries.
-//!
-//! **Does not know:** why anything was recorded.
 
 use jiff::Timestamp;
 
@@ -80,7 +78,8 @@ impl Ledger {
                 let its = |lease: &Lease| lease.origin == LeaseOrigin::Door && lease.by == *door;
                 self.hosts.values_mut().for_each(|record| record.leases.retain(|one| !its(one)));
             }
-            // Applied by `conditions`, and by its effects.
+            // Nothing to do here: `conditions` applies the first entry, and the effects of the
+            // second apply it.
             Entry::SignalTurned { .. } | Entry::GuestLeftPaused { .. } => {}
             Entry::HoursChosen { hours } => {
                 let other =
@@ -184,7 +183,8 @@ impl Ledger {
                     self.was_unseen = Some((standing.since, at));
                 }
             }
-            // Refusals have their own report; until lifted, they stand like any other block.
+            // A refusal has an entry of its own, but is recorded like any other block until it is
+            // lifted.
             Entry::Refused { request, clause, sentence, advice } => {
                 let standing =
                     self.note_blocked(at, BlockKey::of(clause.clone(), request), sentence);
@@ -205,7 +205,8 @@ impl Ledger {
             Entry::PoliciesUnreached { .. } => self.policies_unreached = Some(at),
             Entry::PoliciesReached => self.policies_unreached = None,
             Entry::RestInVain { .. } => {}
-            // Translated by `old`; only the history still has them.
+            // These entries of schema 1 are translated when they are read, and appear only in the
+            // history.
             Entry::LeaseFollowed { .. }
             | Entry::GuestAsked { .. }
             | Entry::GuestAskOver { .. }
@@ -289,7 +290,7 @@ impl Ledger {
             Event::Answered { .. } | Event::Settled { .. } | Event::Ended { .. } => {}
         }
         let after = before.after(event)?;
-        // It is kept while open, or while its requests are in flight.
+        // An undertaking is kept while it is open or has requests in flight.
         if after.open() || !after.in_flight.is_empty() {
             self.undertakings.insert(id, after);
         }

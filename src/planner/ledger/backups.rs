@@ -7,8 +7,6 @@
 //! harm.
 //!
 //! What cannot be read changes nothing here: an open window stays as last known.
-//!
-//! **Does not know:** policies, how early a host must be on.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -144,7 +142,8 @@ impl Backups {
         });
         let running = self.running.values().flat_map(|backup| {
             backup.storages.iter().map(|storage| {
-                // It counts from its due time, so that its window does not seem to open again.
+                // A running backup counts from the time it was due. Otherwise its window would seem
+                // to open a second time when the task starts.
                 let due = self.slots.iter().filter(|slot| {
                     slot.storage == *storage && slot.fits(&backup.host, backup.started)
                 });

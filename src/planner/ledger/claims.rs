@@ -74,7 +74,7 @@ impl LeaseTally {
                 claims.remove(&key(door, *guest));
             }
         }
-        // A guest that was started manually keeps the host on to which it has moved.
+        // When a manually started guest moves, its claim moves with it and keeps the new host on.
         if let Entry::GuestMoved { guest, from, to, .. }
         | Entry::GuestMovedAway { guest, from, to, .. } = entry
             && let Some(claims) = self.0.get_mut(from)

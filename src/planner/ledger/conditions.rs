@@ -1,7 +1,5 @@
 //! Conditions on signals: which of them count, as last recorded. The record survives a restart and
 //! a source that cannot be read.
-//!
-//! **Does not know:** which conditions policies have.
 
 use std::collections::BTreeMap;
 use std::fmt::Display;

@@ -1,6 +1,4 @@
 //! The record of a power-off that was refused, or that waited in vain.
-//!
-//! **Does not know:** what was refused.
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};

@@ -2,8 +2,6 @@
 //! that door do not renew it.
 //!
 //! The time of the last request is not journaled, because each request would be an entry.
-//!
-//! **Does not know:** where a door leads, how long it stays open.
 
 use std::collections::BTreeMap;
 

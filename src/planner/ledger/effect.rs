@@ -1,7 +1,5 @@
 //! What an entry changes beyond what it says itself. Effects are journaled with their entry, so a
 //! rule that changes later does not change the past.
-//!
-//! **Does not know:** why an entry has them; `reasons::news` judges that.
 
 use std::collections::BTreeSet;
 

@@ -2,8 +2,6 @@
 //!
 //! Only time that `spot` watched counts. All sums are whole numbers, so that a snapshot and the
 //! entries after it give the same totals as all entries.
-//!
-//! **Does not know:** how power is measured or estimated, prices.
 
 use std::collections::BTreeMap;
 

@@ -2,8 +2,6 @@
 //!
 //! The journal keeps entries for years. So they are facts in the past tense, and a newer `spot` may
 //! add fields but never renames them.
-//!
-//! **Does not know:** the state that entries result in.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,8 +1,6 @@
 //! Failures: what failed, how often in a row, and how long the next try waits.
 //!
 //! One type and one table for everything that is retried, so that all pauses follow the same rule.
-//!
-//! **Does not know:** what is tried.
 
 use std::time::Duration;
 

@@ -3,8 +3,6 @@
 //! A guest that ran when its host went down, or that `spot` stopped, is started again. A guest that
 //! stopped in any other way stays off until it is started manually. So the last start or stop of
 //! every guest is kept, whether `spot` caused it or not.
-//!
-//! **Does not know:** where a guest should run.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -3,8 +3,6 @@
 //! Five facts decide about a host: when it came up, when and how it went off, its leases, whether
 //! its schedule is paused, and whether a person has drained or frozen it. The rest is the progress
 //! of its present boot, and facts that PVE forgets.
-//!
-//! **Does not know:** policies; `reasons` decides what follows from a change.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;

@@ -4,8 +4,6 @@
 //! other one shows as tasks of the same API token that this one did not request. A task belongs to
 //! this one if its UPID is in an answer of PVE; while an answer is missing, any task for the same
 //! guest may belong to it.
-//!
-//! **Does not know:** what follows from another `spot`.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -2,8 +2,6 @@
 //!
 //! Estimates keep their errors, and only delays are added to the next one: a host that is ready
 //! early costs minutes, one that is late misses its window.
-//!
-//! **Does not know:** reasons, when anything is due.
 
 use std::collections::VecDeque;
 

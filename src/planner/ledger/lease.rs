@@ -1,6 +1,4 @@
 //! A lease, and where it comes from.
-//!
-//! **Does not know:** whether it counts.
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};

@@ -6,8 +6,6 @@
 //!
 //! Durations are summed in whole seconds, so that a snapshot and the entries after it give the same
 //! total as all entries.
-//!
-//! **Does not know:** watts, money.
 
 use std::collections::VecDeque;
 use std::time::Duration;

@@ -6,8 +6,6 @@
 //! These journals do not say how a guest stopped unless `spot` had stopped it. Such a guest stays
 //! off, and `spot status` names it. They also do not say how a host that is on came up; this is
 //! decided when it next answers.
-//!
-//! **Does not know:** how a journal is stored.
 
 use std::collections::{BTreeMap, BTreeSet};
 

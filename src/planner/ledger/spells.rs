@@ -1,7 +1,5 @@
 //! When a host was on for the pool, because guests had no room elsewhere. From these periods follow
 //! its starts of a day, and how long room usually lasts.
-//!
-//! **Does not know:** whether guests have room.
 
 use std::collections::VecDeque;
 use std::time::Duration;

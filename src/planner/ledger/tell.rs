@@ -1,6 +1,4 @@
 //! Entries as sentences: the row of `words` that reports each of them, and the values it contains.
-//!
-//! **Does not know:** the texts.
 
 use std::fmt;
 use std::time::Duration;

@@ -1,6 +1,4 @@
 //! The fold of entries, and the changes noticed of hosts and guests.
-//!
-//! **Does not know:** the journal on disk, policies.
 
 use std::time::Duration;
 

@@ -2,8 +2,6 @@
 //!
 //! A scene also collects the questions whose answers a stage lacks, and the next time at which a
 //! stage would decide differently, so that no stage has to pass them on.
-//!
-//! **Does not know:** what is planned.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -209,7 +207,7 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Judges by another sight.
+    /// Runs `judge` with the given demand on the age of answers, then restores the previous one.
     pub fn by<T>(&self, sight: Sight, judge: impl FnOnce() -> T) -> T {
         let before = self.sight.replace(sight);
         let judged = judge();
@@ -231,7 +229,7 @@ impl<'a> Scene<'a> {
         ahead
     }
 
-    /// Not before `until`; the plan is made again then.
+    /// Blocks with `why` while `until` is in the future, and schedules a new plan for that time.
     pub fn not_before(&self, until: Timestamp, why: impl FnOnce() -> Blocked) -> May {
         if self.before(until) { why().until(until).yet() } else { Ok(()) }
     }

@@ -2,8 +2,6 @@
 //!
 //! Most of it follows from the observation and the ledger. The plan adds only what it has
 //! decided for hosts that are on, as [`Courses`].
-//!
-//! **Does not know:** its reasons to be on.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

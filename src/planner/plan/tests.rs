@@ -1,7 +1,5 @@
 //! Properties of every plan, over generated worlds: it is total, it changes nothing that must be
 //! left alone, and everything wanted but not done has a block with its cause.
-//!
-//! **Does not know:** the gate; a plan may contain requests that the gate refuses.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

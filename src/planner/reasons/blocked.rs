@@ -1,6 +1,4 @@
 //! Why a wanted action is blocked, and the answer to "may I?".
-//!
-//! **Does not know:** when any of it holds.
 
 use jiff::Timestamp;
 

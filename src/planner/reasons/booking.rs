@@ -1,7 +1,5 @@
 //! Leases that begin later. Until then each is like a window: its host is woken in time, and a
 //! pause ends with it. Then it becomes an ordinary lease.
-//!
-//! **Does not know:** who may ask.
 
 use super::facts::Facts;
 use super::reason::{Brings, Reason, Source};
@@ -15,7 +13,8 @@ pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let Some(settings) = facts.policy.host(host).filter(|_| !bookings.is_empty()) else {
         return Vec::new();
     };
-    // A host that a person has sent off does not wait for it, and is woken again in time.
+    // A host whose schedule is paused does not stay on to wait for the booking. It is woken again
+    // in time.
     let soon = match schedule::paused(facts, host) {
         Some(_) => facts.lead(host),
         None => schedule::soon(facts, host, settings),
@@ -36,11 +35,12 @@ pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
     for (host, record) in &facts.ledger.hosts {
         for booked in record.bookings.iter().filter(|one| one.since <= facts.now) {
             let lasts = booked.until.is_none_or(|until| facts.now < until);
-            // As a lease it would count as a command given in the outage.
+            // The booking does not begin while a UPS has shut the host down: the new lease would
+            // count as a command given during the outage, and wake the host.
             if lasts && outage::shut_down(facts, host).is_some() {
                 continue;
             }
-            // Its case may be open.
+            // A drained host that is off may be open for repair, so a booking must not wake it.
             let drained = record.drained().is_some() && !record.member;
             let why = match (lasts, drained) {
                 (true, false) => reason!("over/begins"),

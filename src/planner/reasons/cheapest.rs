@@ -2,8 +2,6 @@
 //!
 //! They are chosen as soon as the list covers them, and anew when cheaper ones appear. The choice
 //! is journaled: hours that have begun never move, whatever a later list or a restart brings.
-//!
-//! **Does not know:** where prices come from.
 
 use std::time::Duration;
 
@@ -68,7 +66,8 @@ fn choose(facts: &Facts<'_>, rule: &Rule, window: Opening) -> Option<Hours> {
     };
     let earliest = window.opens.max(facts.now);
     let Some((from, price)) = cheapest(&signal.list, earliest, window.closes?, needs) else {
-        // Until it matters, a list may still come.
+        // A list of prices may still arrive, so hours without prices are chosen only shortly before
+        // the window opens.
         let matters = stands.is_none() && window.opens <= facts.now + TOLD_BEFORE;
         return matters.then(|| hours(window.opens, None));
     };

@@ -1,6 +1,4 @@
 //! The result for one host: its reasons, and what else decides about it.
-//!
-//! **Does not know:** where the reasons come from.
 
 use std::collections::BTreeMap;
 

@@ -3,8 +3,6 @@
 //! Each request renews the lease of its door without an entry in the journal. So the lease has no
 //! end there. It ends when there was no request for the door's `idle`, or when its guest has been
 //! shut down for that long.
-//!
-//! **Does not know:** who may send requests.
 
 use jiff::Timestamp;
 

@@ -1,6 +1,4 @@
 //! The input of all reasons: policy, observation, ledger and time.
-//!
-//! **Does not know:** what follows.
 
 use std::collections::BTreeMap;
 use std::ops::Deref;

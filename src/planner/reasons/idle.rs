@@ -3,8 +3,6 @@
 //! A host stays on while it or one of its guests is in use. Once it has been idle for long enough
 //! it sleeps early: its windows and leases end, except leases with an explicit end. The figures
 //! come from the observation that every turn makes anyway.
-//!
-//! **Does not know:** tasks, consoles, users in front of a screen.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -30,7 +28,7 @@ const IN_USE_BYTES_PER_SECOND: u64 = 1_000_000;
 /// Whether `host` is in use, if its policy defines that.
 pub(super) fn work(facts: &Facts<'_>, host: &HostName, before: Option<Work>) -> Option<Work> {
     let idle = rule(facts, host)?;
-    // A drain loads the processors too, so the last result stands.
+    // A drain itself loads the processors, so the previous result is kept while guests leave.
     if facts.leaves(host) {
         return before;
     }

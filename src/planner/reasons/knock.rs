@@ -3,8 +3,6 @@
 //! The network card of a sleeping host receives them itself. A guest that is off has no card, so
 //! `spot` listens for it and treats each packet as a lease. This applies only to guests and hosts
 //! whose policy has `knock: true`.
-//!
-//! **Does not know:** how packets are received.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

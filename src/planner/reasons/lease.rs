@@ -1,7 +1,5 @@
 //! Leases: hosts that people or programs asked for, that were switched on manually, or on which a
 //! guest was started manually.
-//!
-//! **Does not know:** who may ask.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -38,7 +36,8 @@ pub fn standing<'a>(facts: &'a Facts<'_>, host: &HostName) -> impl Iterator<Item
     facts.ledger.host(host).leases.iter().filter(stands)
 }
 
-/// The same with the ends that count, which may be earlier than those granted.
+/// The leases of `host` that are in force, each with its effective end, which may be earlier than
+/// the one granted.
 pub fn in_force(facts: &Facts<'_>, host: &HostName) -> Vec<Lease> {
     standing(facts, host).map(|lease| Lease { until: end(facts, lease), ..lease.clone() }).collect()
 }

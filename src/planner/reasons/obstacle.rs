@@ -1,8 +1,6 @@
 //! The obstacles that keep a guest on its host by its own rule and configuration.
 //!
 //! Every obstacle is a predicate of its guest: `has a PCI device (hostpci0)`.
-//!
-//! **Does not know:** other hosts, their storages, what PVE's HA manager says.
 
 use super::blocked::{Blocked, May};
 use crate::blocked;

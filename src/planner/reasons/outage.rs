@@ -2,8 +2,6 @@
 //!
 //! Dear power only pauses schedules. In an outage doors, knocks and batch work wake nothing either,
 //! and a person is asked first.
-//!
-//! **Does not know:** how a host or a guest is stopped.
 
 use jiff::Timestamp;
 

@@ -1,6 +1,4 @@
 //! One reason for a host to be on, and the table of how its source is treated.
-//!
-//! **Does not know:** whether it applies.
 
 use jiff::Timestamp;
 

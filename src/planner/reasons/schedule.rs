@@ -1,6 +1,4 @@
 //! The schedule of a host: the windows of its policies, and what pauses them.
-//!
-//! **Does not know:** how a window is written.
 
 use std::time::Duration;
 
@@ -28,7 +26,7 @@ pub struct Paused {
 }
 
 impl Paused {
-    /// By a person's command.
+    /// Whether a person's command paused the schedule.
     pub fn asked(&self) -> bool {
         matches!(self.by, PausedBy::Command(_))
     }
@@ -136,7 +134,7 @@ pub fn paused(facts: &Facts<'_>, host: &HostName) -> Option<Paused> {
     // A shutdown by hand during another pause counts, too.
     let shut = manually || facts.shut_down_manually(host).is_some_and(|at| at > pause.since);
     let taken = facts.ledger.policy_taken();
-    // Windows of a newer policy that lie before it came into force never opened.
+    // Windows of a new policy count only from the time at which that policy came into force.
     let after = (pause.since + HALF_AN_HOUR).max(taken.unwrap_or(pause.since));
     let next = facts.policy.next_opening(host, after, &facts.backups);
     let booked = facts.ledger.host(host).bookings.iter().map(|booked| booked.since);
@@ -148,7 +146,8 @@ pub fn paused(facts: &Facts<'_>, host: &HostName) -> Option<Paused> {
     let until = if manually {
         Some(opens.map_or(at_most, |opens| opens.min(at_most)))
     } else {
-        // A signal that becomes a reason ends a pause as a window does that opens.
+        // A signal that becomes a reason to be on ends the pause, just as the opening of a window
+        // does.
         let signalled = counts_since(facts, host).filter(|at| !shut && *at > pause.since);
         // A host that is on only to help others has no next window.
         let helps = facts.policy.helps(host).next().map(|_| at_most);

@@ -5,8 +5,6 @@
 //! quarter of an hour. So a value that flips keeps a host on and does not switch it on and off.
 //! Only a UPS on battery must first stay so for longer than its self-test takes. A signal that
 //! cannot be read changes nothing.
-//!
-//! **Does not know:** where a signal is read.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -115,7 +113,8 @@ pub fn turning(facts: &Facts<'_>) -> Vec<(Timestamp, Entry)> {
             reading: reading.clone(),
         };
         let turns = holds != facts.ledger.conditions.counting(condition).is_some();
-        // A value that cannot be read any more stops nothing that runs.
+        // While a signal cannot be read, a condition that counts goes on counting, so nothing is
+        // stopped.
         (turns && !(holds && signal.fault.is_some()))
             .then(|| (since.map_or(facts.now, |since| since + waits), entry))
     };

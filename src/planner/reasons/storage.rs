@@ -7,8 +7,6 @@
 //!
 //! A host of the cluster is only woken for such guests. Once they run, the inhibitors keep it on,
 //! so that it takes no guests for a reason which ends when they have moved.
-//!
-//! **Does not know:** whether the server may go off; the inhibitors and the gate judge that.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -67,7 +65,8 @@ pub fn reasons(
     if reasons.is_empty() || outage::suspends(facts, server) {
         return Vec::new();
     }
-    // A need that begins during a pause ends it for the server, as a window does that opens.
+    // If the storage becomes needed during a pause of its server, that ends the pause, just as the
+    // opening of a window does.
     let pause = facts.ledger.host(server).pause.as_ref();
     if let Some(pause) = pause.filter(|_| paused(facts, server).is_some()) {
         reasons.retain(|reason| pause.until.is_none() && reason.since > pause.since);

@@ -2,8 +2,6 @@
 //! `rest_when` holds for them.
 //!
 //! What a person starts meanwhile goes on: until the next window ends, or through the outage.
-//!
-//! **Does not know:** how and where a guest is started or stopped.
 
 use std::time::Duration;
 

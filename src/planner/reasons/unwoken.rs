@@ -1,6 +1,4 @@
 //! Why a host that is off is left off, although it has reasons to be on.
-//!
-//! **Does not know:** whether a wake would succeed, or what it has to wait for.
 
 use super::facts::Facts;
 use super::reason::{Reason, Urgency};
@@ -12,7 +10,7 @@ pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> May {
     if facts.ledger.host(host).drained().is_some_and(|drained| !asked_after(drained.since)) {
         return blocked!("off_while_emptied", host).never();
     }
-    // Its UPS's client found the battery too low, and older reasons know nothing of that.
+    // The UPS client shut the host down on low battery. Only a request made after that may wake it.
     if outage::shut_down(facts, host).is_some_and(|at| !asked_after(at)) {
         return blocked!("off_on_battery", host).yet();
     }

@@ -37,7 +37,8 @@ impl QuorumHosts {
     pub(super) fn reason(&self, facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
         let record = facts.ledger.host(host);
         (self.hosts.contains(host) && !facts.is_low(host)).then(|| {
-            // It stands in for the last of those before it that went off or was drained.
+            // This host replaces the vote of a cheaper host: the one that last went off or was
+            // drained.
             let place = |host: &HostName| (facts.tier(host), host.clone());
             let others = facts.policy.hosts().keys().filter(|other| place(other) < place(host));
             let left = others.filter_map(|other| {

@@ -1,6 +1,4 @@
 //! What a host draws: its measured averages, else the figures of its policy.
-//!
-//! **Does not know:** what it draws at this moment.
 
 use crate::ledger::HostRecord;
 use spot_policy::{Host, Watts};

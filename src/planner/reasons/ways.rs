@@ -1,6 +1,4 @@
 //! The ways that can switch a host on, and which of them a test wake has yet to try.
-//!
-//! **Does not know:** when the next way gets its turn.
 
 use super::facts::Facts;
 use spot_model::{HostName, PACKET, WayKind};

@@ -3,8 +3,6 @@
 //! Windows appear as the owner wrote them: quiet hours delay a wake but remove no window. Their
 //! times are never clipped to the requested period. Windows of one host and policy that overlap or
 //! touch are shown as one.
-//!
-//! **Does not know:** the state of the cluster.
 
 use std::time::Duration;
 
@@ -188,7 +186,7 @@ impl QuietShown {
 }
 
 impl Agenda {
-    /// The same with the leases that begin later.
+    /// Adds the leases that begin later.
     pub fn with_booked(mut self, booked: &[WindowShown]) -> Agenda {
         let end = self.at + A_DAY * self.days;
         let within = |one: &&WindowShown| one.opens < end && one.closes > Some(self.at);

@@ -1,7 +1,5 @@
 //! A command as all interfaces show it: who asked for what, since when, how far it is, and how it
 //! ended.
-//!
-//! **Does not know:** how that is judged.
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -61,7 +59,7 @@ pub enum CommandState {
 }
 
 impl CommandShown {
-    /// The same in another state, since `at` unless it was in this state already.
+    /// This command in `state`. Its time becomes `at`, unless it was in that state already.
     pub fn now(mut self, at: Timestamp, state: CommandState, sentence: String) -> CommandShown {
         if self.state != state {
             (self.state, self.at) = (state, at);

@@ -1,6 +1,4 @@
 //! Doors as all interfaces show them, and as a waiting visitor sees them.
-//!
-//! **Does not know:** tokens, HTTP.
 
 use std::time::Duration;
 

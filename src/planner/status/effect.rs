@@ -3,8 +3,6 @@
 //! The command line and the web page work alike. They send an `Ask::Preview` to the service and
 //! get one [`Effect`] per host in `Asked::Shown`. They show [`Effect::sentences`], and ask for
 //! confirmation if [`Effect::interrupts`].
-//!
-//! **Does not know:** how it is shown, or who confirms it.
 
 use std::collections::BTreeMap;
 

@@ -1,8 +1,6 @@
 //! Energy and money by month: what each host has used, and what its sleep has saved.
 //!
 //! A figure is estimated if any part of it was not measured. What was saved is always an estimate.
-//!
-//! **Does not know:** how power is measured.
 
 use std::collections::BTreeMap;
 

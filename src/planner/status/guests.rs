@@ -1,7 +1,5 @@
 //! Guests as all interfaces show them: where they run, where their rule places them, what `spot`
 //! did to them, and which cannot migrate.
-//!
-//! **Does not know:** how they are displayed.
 
 use std::collections::BTreeSet;
 

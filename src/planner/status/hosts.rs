@@ -1,7 +1,5 @@
 //! One host as all interfaces show it: its state, the reasons and their end, and the progress of a
 //! wake.
-//!
-//! **Does not know:** how it is displayed.
 
 use std::time::Duration;
 

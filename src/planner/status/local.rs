@@ -1,6 +1,4 @@
 //! Times and guests as the owner reads them: local time, and names in place of numbers.
-//!
-//! **Does not know:** where they are shown.
 
 use std::collections::BTreeMap;
 

@@ -1,6 +1,4 @@
 //! The hosts that stay on for guests when all windows and leases have ended.
-//!
-//! **Does not know:** how they are chosen.
 
 use serde::{Deserialize, Serialize};
 

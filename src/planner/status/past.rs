@@ -2,8 +2,6 @@
 //!
 //! It is read from the journal's entries and shows only what was observed. The first entry reveals
 //! the state before it (a host that left had been on); otherwise that state is unknown.
-//!
-//! **Does not know:** how it is displayed, or where the entries are stored.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

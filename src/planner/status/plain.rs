@@ -1,6 +1,4 @@
 //! Escapes text from outside so that it is safe in a terminal and on a page.
-//!
-//! **Does not know:** the source of the text.
 
 /// The text with every control character and direction mark escaped.
 pub fn plain(text: &str) -> String {

@@ -4,8 +4,6 @@
 //! figures use the current watts and price. They are low estimates: only observed periods count
 //! (`ledger::off_times`), and the host is assumed to have been idle. Unknown values are `null`: no
 //! energy without `watts`, no money without a price.
-//!
-//! **Does not know:** when a host was off, or why.
 
 use std::time::Duration;
 

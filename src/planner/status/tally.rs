@@ -3,8 +3,6 @@
 //! They are computed from journal entries, so that a dashboard and the history agree. All counters
 //! start at zero with the service, as monitoring systems expect; values that must survive a restart
 //! belong to the ledger.
-//!
-//! **Does not know:** who reads them, or their names in the metrics.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

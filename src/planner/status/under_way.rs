@@ -1,6 +1,4 @@
 //! What is in progress, and how far the migrations of guests have come.
-//!
-//! **Does not know:** why it began, or what follows.
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};

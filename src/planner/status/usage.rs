@@ -2,8 +2,6 @@
 //!
 //! The power draw is measured, or lies between `idle` and `busy` of the policy's `watts`, depending
 //! on the CPU load.
-//!
-//! **Does not know:** how it is displayed.
 
 use serde::{Deserialize, Serialize};
 

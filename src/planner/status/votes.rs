@@ -1,6 +1,4 @@
 //! The current votes, and how reliable they are.
-//!
-//! **Does not know:** whether a host may be powered off; the safety check uses its own evidence.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -3,8 +3,6 @@
 //!
 //! So they are placed as one, a single request moves them all, and the others get no request of
 //! their own: that would separate them, and the HA manager would move them back.
-//!
-//! **Does not know:** where they go.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -29,14 +27,14 @@ pub fn kept_together<'a>(scene: &Scene<'a>, guest: Guest<'_>) -> Vec<Guest<'a>> 
     partners.filter(|partner| partner.status.may_run()).collect()
 }
 
-/// Those of them that are not at `target` yet.
+/// The running guests that move with `guest` and are not at `target` yet.
 pub fn along<'a>(scene: &Scene<'a>, guest: Guest<'_>, target: &HostName) -> Vec<Guest<'a>> {
     let mut along = kept_together(scene, guest);
     along.retain(|partner| partner.host != *target);
     along
 }
 
-/// Those of them on the same host.
+/// The running guests that move with `guest` and are on the same host.
 pub fn beside<'a>(scene: &Scene<'a>, guest: Guest<'_>) -> Vec<Guest<'a>> {
     let mut beside = kept_together(scene, guest);
     beside.retain(|partner| partner.host == guest.host);

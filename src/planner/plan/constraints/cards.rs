@@ -1,6 +1,4 @@
 //! PCI cards, which only one running guest can have.
-//!
-//! **Does not know:** how a guest that gives way is stopped.
 
 use super::inhibit::inhibitors;
 use crate::plan::scene::Scene;

@@ -3,8 +3,6 @@
 //! Each one is active by default, can be switched off under `inhibit:`, counts as active when it
 //! cannot be read, and has its own sentence and code. They are checked when a host is about to be
 //! drained or powered off, and rarely while one of them applies; otherwise they cost no requests.
-//!
-//! **Does not know:** what the gate would say about the same host.
 
 #[cfg(test)]
 mod tests;
@@ -53,7 +51,7 @@ pub fn inhibitors(scene: &Scene<'_>, host: &HostName, settings: &Host, empty: bo
     let mut check = |inhibitor, applies: bool, check: &dyn Fn() -> May| {
         all.extend((applies && !settings.uninhibited.contains(&inhibitor)).then(check));
     };
-    // The inhibitors are PVE's matters; a machine has only its own tasks.
+    // Most inhibitors concern PVE only. For a machine, only its own tasks are checked.
     let (pve, lists_tasks) = (machine.is_none(), machine.is_some_and(|it| it.lists_tasks));
 
     check(Inhibitor::Tasks, lists_tasks, &|| machine_tasks(scene, host));
@@ -95,8 +93,8 @@ fn asked(
     if age > good_for {
         scene.ask(question);
     }
-    // A finding that was reported stands until the new answer is there; otherwise it would seem to
-    // come and go.
+    // A block that was already reported stays until the new answer arrives. Otherwise it would be
+    // lifted and reported again each time.
     let reported =
         |not: &Not| not.blocked().is_some_and(|it| scene.ledger.blocked.contains_key(&it.key()));
     // An outdated finding is not reported: the question is asked again first.

@@ -1,8 +1,6 @@
 //! The load of a host, measured against the limits of `when_full:`.
 //!
 //! The figures come from the observation that every turn makes anyway.
-//!
-//! **Does not know:** what is done about a full host.
 
 use spot_model::HostName;
 use spot_policy::WhenFull;

@@ -1,7 +1,5 @@
 //! What the plan does differently for machines beside the cluster: what keeps one on, and which
 //! hosts wait for it.
-//!
-//! **Does not know:** how a machine is reached; everything that it shares with hosts.
 
 use std::time::Duration;
 

@@ -4,8 +4,6 @@
 //! PVE accepts most migrations that cannot work and fails them in the task. So everything known
 //! beforehand is checked here: the guest's configuration, PVE's precondition call and the observed
 //! storages. PVE checks again.
-//!
-//! **Does not know:** where a guest should run, whether it fits there.
 
 use std::time::Duration;
 
@@ -33,7 +31,8 @@ const WITH_SNAPSHOTS: [&str; 2] = ["btrfs", "zfspool"];
 /// disks are copied along.
 pub fn migratable(scene: &Scene<'_>, guest: Guest<'_>) -> May<(Migration, bool)> {
     let runs = guest.status.may_run();
-    // The configuration would not change these, so it is not asked for.
+    // These obstacles do not depend on the guest's configuration, so they are checked before it is
+    // read.
     if runs && guest.kind == GuestKind::Ct {
         device_allows_stop(scene, guest.vmid, None)?;
     }

@@ -12,8 +12,6 @@
 //! type for mixed clusters (pve-docs `qm.adoc`, *CPU Type* and *Online Migration*). So a model of
 //! one vendor does not migrate to the other, but a virtual type may: homes with a frugal Intel host
 //! and a powerful AMD host depend on it. `spot check --live` says that this is not guaranteed.
-//!
-//! **Does not know:** how processors are read, whether anything moves.
 
 use spot_model::processor::{CpuModel, Maker};
 use spot_model::{GuestFacts, HostName};

@@ -3,8 +3,6 @@
 //! A missing right shows late: PVE refuses a hibernation only when it is requested, and objects
 //! that the token may not see are simply absent from its answers. So the rights are read once, and
 //! again while something is wrong.
-//!
-//! **Does not know:** how rights are granted.
 
 use std::time::Duration;
 

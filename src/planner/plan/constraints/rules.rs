@@ -1,7 +1,5 @@
 //! What the policy and the ledger say about one guest: its rule, where it belongs, and what keeps
 //! it where it is for a while.
-//!
-//! **Does not know:** the capacity of hosts, how a guest moves.
 
 use jiff::Timestamp;
 

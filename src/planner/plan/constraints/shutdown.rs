@@ -1,7 +1,5 @@
 //! Whether a guest can be shut down while its host stays on: by the clock, in an outage, or to make
 //! room for another one.
-//!
-//! **Does not know:** why it is to stop.
 
 use super::migratable::device_allows_stop;
 use super::rules::{backoff, could_not_stop, unlocked};

@@ -3,8 +3,6 @@
 //! The outcome of *every* guest is decided before the first one moves: a drain that cannot finish
 //! is not begun, and the guests that cannot leave are reported. Nothing is forced: a guest that
 //! does not stop keeps its host on.
-//!
-//! **Does not know:** why the host is drained.
 
 use crate::plan::constraints::affinity::kept_together;
 use crate::plan::placement::capacity::Promised;
@@ -29,7 +27,7 @@ pub struct Drain {
 }
 
 impl Drain {
-    /// As one undertaking.
+    /// Turns this step into the planned move of one drain undertaking.
     pub fn planned(self, host: &HostName, because: &str) -> StageOutput {
         let moving = |requests| StageOutput::moving(Move::Empty(host.clone()), because, requests);
         StageOutput::objections(&self.objections).and(self.requests.map(moving).unwrap_or_default())
@@ -48,7 +46,7 @@ pub fn drain(scene: &Scene<'_>, promised: &mut Promised, host: &HostName) -> Dra
         let here = |request: &Request| request.guest().is_some() && request.hosts().contains(&host);
         scene.ledger.requested().any(here).then(Vec::new)
     } else if objections.is_empty() {
-        // The missing answer might be that one of them stays.
+        // An answer that is still missing might show that a guest cannot leave.
         let undecided =
             |(guest, fate): &Fate<'_>| fate.is_err() && !scene.ledger.at_work_on(guest.vmid);
         Some(if fates.iter().any(undecided) { vec![] } else { next(scene, host, &fates) })

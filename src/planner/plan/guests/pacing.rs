@@ -4,8 +4,6 @@
 //! the limits of every host and put in the order that finishes first. Drains go before placements,
 //! and placements follow the policy's order of rules. What does not begin now is planned again in
 //! the next turn.
-//!
-//! **Does not know:** why a guest moves.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

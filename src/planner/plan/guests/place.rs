@@ -4,8 +4,6 @@
 //! A guest that was moved manually stays there until a better host has a newer reason. A guest
 //! without a rule belongs where it was last put manually. Memory is a hard limit with a reserve;
 //! capacity promised earlier in the same turn counts as taken.
-//!
-//! **Does not know:** why a host is on, how a guest is moved or started.
 
 use std::collections::BTreeMap;
 
@@ -63,7 +61,7 @@ pub fn place(scene: &Scene<'_>, promised: &mut Promised) -> StageOutput {
         } else if let Some(one) =
             start::wanted(scene, guest).filter(|one| one.asked || !guest.preemptible())
         {
-            // Where it cannot go, it does not wait: it starts where it is.
+            // A guest does not wait for a host that it cannot migrate to. It starts where it is.
             let takes = |host: &HostName| {
                 let deadly = may_arrive(scene, vmid, Migration::Live, host).is_err();
                 let died = guest.record.stopped().is_some_and(|(_, how)| how == StopCause::Died);
@@ -135,7 +133,7 @@ fn preference<'a>(
         .map(|(rank, host)| (host.clone(), rank))
         .collect();
     let first = better.first()?;
-    // No guest moves twice: an even better host that is coming up is waited for.
+    // If an even better host is coming up, the guest waits for it, so that it does not move twice.
     let mut liked_more = ranked().filter(|(rank, _)| *rank < first.1);
     if liked_more.any(|(_, host)| scene.coming(host) && news(host)) {
         return None;
@@ -147,7 +145,7 @@ fn preference<'a>(
 fn unsettles(scene: &Scene<'_>, promised: &Promised, guest: Guest<'_>, to: &HostName) -> bool {
     let mut brings = scene.reasons(to).iter().filter(|reason| reason.brings(guest.vmid));
     let helps = brings.all(|reason| matches!(reason.source, Source::Pressure { .. }));
-    // The return of a guest must not wake a helper.
+    // A guest does not return if that would fill the host and so wake a helper host.
     let fills = || {
         let limited = scene.is_low(to) && scene.policy.limits(to).next().is_some();
         let within = || promised.clone().within_limits(Some(Margin::NONE));
@@ -301,7 +299,7 @@ fn carry(
             *ahead += 1;
             StageOutput::moving(purpose, because, requests)
         }
-        // Wanted, and waiting for an answer or its turn.
+        // The move is wanted, but waits for an answer or for its turn.
         Err(Not::Asked) => StageOutput::moving(purpose, because, vec![]),
         Err(Not::Bound(why)) => StageOutput::blocked(cannot_come(vmid, &target, &why)),
         Err(Not::Yet(why) | Not::Never(why)) => {

@@ -4,8 +4,6 @@
 //! cards that they need. When another guest needs the room they are asked to finish, by a shutdown
 //! that takes as long as their own `startup: down=` says. A guest that ends by itself is done until
 //! its host boots again.
-//!
-//! **Does not know:** how a host is drained, which also asks them to finish.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

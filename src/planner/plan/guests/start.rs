@@ -5,8 +5,6 @@
 //! They start in PVE's own order (`startup: order=,up=`): one order number after the other, with
 //! each guest's delay before the next. PVE's own start of `onboot` guests goes first, because ours
 //! would only run into its locks. A guest that a person asked for does not wait for its turn.
-//!
-//! **Does not know:** why a host is on.
 
 use std::time::Duration;
 
@@ -74,12 +72,13 @@ pub fn wanted<'a>(scene: &Scene<'_>, guest: Guest<'a>) -> Option<Waiting<'a>> {
     let this_boot = last.is_some_and(|last| Some(last.at) >= scene.ledger.host(host).came);
     let gave_way = how == Some(StopCause::ByPolicy) && cards::left_over(scene, guest);
     let stopped_here = (with_host || this_boot || guest.clocked()) && !gave_way;
-    // Stopped for a move that failed: it keeps its host on.
+    // A guest that was stopped for a migration that failed is started again, and so keeps its host
+    // on.
     let moved_in_vain = record.failures.get(&Tried::Restart).is_some_and(|failed| {
         let elsewhere = failed.to.as_ref().is_some_and(|to| to != host);
         elsewhere && scene.now < failed.until(Tried::Restart)
     });
-    // On a host that stays on, what was stopped there runs again.
+    // If the host stays on, the guests that were stopped there are started again.
     let starts = case.wanted() && case.brings_guests()
         || (!scene.leaving(host) || moved_in_vain) && stopped_here;
     let open = scene.open_to_guests(host);
@@ -179,7 +178,8 @@ pub fn start(
     for one in waiting {
         let vmid = one.guest.vmid;
         let place = Move::Place(vmid, host.clone());
-        // Its configuration says when its turn is and what it needs.
+        // The guest's configuration must be read first: it has the start order and the devices that
+        // the guest needs.
         if !read(scene, vmid, host) || !cards::known(scene, vmid, host) || begun(scene, one.guest) {
             part.add(StageOutput::moving(place, cause!("step/reads"), vec![]));
             continue;

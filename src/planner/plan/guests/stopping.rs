@@ -3,8 +3,6 @@
 //! They stop in PVE's reverse start order, so that none loses a guest it depends on. No guest is
 //! stopped by force. A guest that ignored its last shutdown request is asked first: if it does so
 //! again, the others have not been stopped for nothing.
-//!
-//! **Does not know:** which guests are stopped, and why.
 
 use crate::plan::placement::fate::{Departure, Fate};
 use crate::plan::scene::Scene;
@@ -68,7 +66,7 @@ fn shutdown_seconds(scene: &Scene<'_>, vmid: Vmid) -> u32 {
     told.unwrap_or(SHUTDOWN_SECONDS)
 }
 
-/// The same for a guest that stops only to migrate.
+/// How long a guest may take to stop if it stops only to migrate.
 pub fn stop_seconds(scene: &Scene<'_>, vmid: Vmid, how: Migration) -> Option<u32> {
     match how {
         Migration::Restart => Some(shutdown_seconds(scene, vmid).min(LONGEST_STOP_SECONDS)),

@@ -1,6 +1,4 @@
 //! Shuts down the guests that a policy wants down now, in PVE's reverse start order.
-//!
-//! **Does not know:** why they are to be down, or when they run again.
 
 use std::collections::BTreeSet;
 
@@ -27,12 +25,12 @@ pub fn stop(scene: &Scene<'_>) -> (StageOutput, BTreeSet<Vmid>) {
             Err(not) => part.add(StageOutput::objections([&not])),
         }
     }
-    // Their configurations say when their turn is, and how long they may take.
+    // The configurations are needed first: they have the shutdown order and the timeouts.
     let asked = |(guest, _): &&(Guest<'_>, String)| {
         facts(scene, *guest).is_none() && unread(scene, *guest) == Not::Asked
     };
     let read = going.iter().filter(asked).count() == 0;
-    // One that the safety check has refused holds up no other.
+    // A guest whose shutdown the safety check has refused does not delay the others.
     let refused: BTreeSet<Vmid> = scene.ledger.refused().filter_map(|key| key.guest).collect();
     let next = going.iter().filter(|(guest, _)| !refused.contains(&guest.vmid));
     let turn = next.map(|(guest, _)| startup_order(scene, guest.vmid)).max();

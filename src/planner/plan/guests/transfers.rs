@@ -6,8 +6,6 @@
 //! first. Whether full links get further transfers is simulated both ways, and the one that ends
 //! first is started. It applies to this turn only: the next turn plans the rest again from what it
 //! observes.
-//!
-//! **Does not know:** why guests move, hosts by name, what time it is.
 
 use std::time::Duration;
 
@@ -75,7 +73,7 @@ impl Network<'_> {
     /// bytes).
     pub fn schedule(&self, waiting: &[Transfer], running: &[Transfer]) -> Schedule {
         let begun: Vec<Running> = running.iter().map(|one| self.run(*one)).collect();
-        // No order ends sooner than its busiest host.
+        // A lower bound: no order of transfers can end before the busiest host has finished.
         let least = self.loads(&self.queue(waiting), &begun).into_iter().fold(0.0, f64::max);
         let (seconds, begin) = if waiting.len() > TRIED {
             let picked = self.pick(&mut self.queue(waiting), &begun, false);

@@ -6,8 +6,6 @@
 //! never measured is woken five minutes ahead. The estimate is fixed once the
 //! first packet is sent: as guests arrive fewer are left to move, and a shrinking lead would cancel
 //! the wake.
-//!
-//! **Does not know:** other reasons for the host to be on, whether quiet hours forbid its wake.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -101,7 +99,8 @@ fn storage_boots_in(facts: &Facts<'_>, host: &HostName) -> Duration {
     let boots = |machine: &HostName| {
         let settings = facts.policy.host(machine).filter(|it| it.tier != Tier::Low)?;
         let record = facts.ledger.host(machine);
-        // Its first boot is measured while `host` waits; a shrinking lead would cancel the wake.
+        // The first boot of another host may be measured while `host` waits for it. The lead time
+        // must not shrink then, because that would cancel the wake.
         let lately =
             record.member && record.since.is_some_and(|since| facts.now < since + HALF_AN_HOUR);
         Some(boots_in(record, settings).max(if lately { FIRST_BOOT } else { Duration::ZERO }))

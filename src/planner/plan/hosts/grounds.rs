@@ -4,8 +4,6 @@
 //! Reports are expensive, so a refusal based on them stands for a while without new ones. It ends
 //! sooner when its cause may be gone: another host joined, the hidden guest is visible, its task
 //! has ended.
-//!
-//! **Does not know:** how the gate decides.
 
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -31,7 +29,8 @@ struct Grounds<'a> {
     blind: bool,
 }
 
-/// Their fingerprint, by which a change shows.
+/// A hash of the observed facts behind a refused power-off of `host`. When it changes, the
+/// power-off is worth trying again.
 pub fn grounds(host: &HostName, seen: &Observation, ledger: &Ledger) -> u64 {
     let there = |task: &&TaskSeen| task.host == *host && task.guest.is_some();
     let guests = seen.guests_on(host);

@@ -139,10 +139,10 @@ fn one(
         let drain = drain.planned(host, &because);
         return (StageOutput::moving(rest, because, vec![]).and(drain), Step::Goes);
     }
-    // A pause explains a power-off only at its beginning.
+    // A pause is named as the cause of a power-off only during its first half hour.
     let paused = scene.ledger.host(host).pause.as_ref();
     let explains = paused.is_none_or(|pause| scene.now < pause.since + HALF_AN_HOUR);
-    // A drain alone switches nothing off.
+    // A drain alone switches nothing off, so it is not named as the cause.
     let told =
         Desired { drained: None, ..case.clone() }.texts().into_iter().next().filter(|_| explains);
     let because = told.map_or_else(|| reason!("nothing"), |told| told.sentence);

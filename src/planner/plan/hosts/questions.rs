@@ -1,7 +1,5 @@
 //! Questions asked regardless of the plan: votes, PVE's backup jobs, the progress of hosts that are
 //! coming up.
-//!
-//! **Does not know:** what follows from the answers.
 
 use std::time::Duration;
 

@@ -2,8 +2,6 @@
 //!
 //! Packets are sent at 0, 1, 5, 15 and 30 s and then every 30 s, until the host is seen or its
 //! `boot_within` has passed. After each failed wake the pause grows.
-//!
-//! **Does not know:** how a packet is sent.
 
 use jiff::Timestamp;
 
@@ -154,7 +152,7 @@ fn call(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) -> 
     let requests = match (next, open) {
         (Next::Send(request), _) => vec![request],
         (Next::Wait, _) => vec![],
-        // None of its ways is in spot.yaml, which is reported by itself.
+        // None of the host's ways is defined in spot.yaml. That is reported elsewhere.
         (Next::Spent, None) => return StageOutput::default(),
         (Next::Spent, Some(open)) => {
             let limit = about(settings.boot_within);
@@ -191,8 +189,8 @@ fn call(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) -> 
 fn packets(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Next {
     let send = || Next::Send(Request::Wake { host: host.clone(), ways: settings.ways(), by: None });
     let Some(open) = scene.ledger.waking(host) else { return send() };
-    // Both time and packets count: after a forward step of the clock the host has not had time to
-    // boot yet.
+    // A wake fails only after enough time and enough packets. Time alone would fail it too early if
+    // the clock steps forward.
     let packets = settings.boot_within.as_secs() / EVERY.as_secs() / 2;
     if scene.now >= open.since + settings.boot_within && u64::from(open.wake_rounds) >= packets {
         return Next::Spent;
@@ -207,7 +205,7 @@ fn may_wake(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired)
         return blocked!("no_mac", host).never();
     }
     unwoken::may_wake(scene, host, &case.reasons)?;
-    // A lost host is called at once, and may have lost its power together with its storage.
+    // A lost host is woken at once, and may have lost its power together with its storage.
     let calling = scene.ledger.waking(host).is_some();
     if !calling || record.off.is_some_and(|off| off.is_unwanted()) {
         storage_first(scene, host, case)?;

@@ -1,7 +1,5 @@
 //! Blocks that are reported regardless of the plan: hosts that are unknown, lost or cannot rejoin,
 //! guests locked by a failed migration, missing votes.
-//!
-//! **Does not know:** how any of these are resolved.
 
 use std::time::Duration;
 

@@ -3,8 +3,6 @@
 //! Each way has the host's `boot_within`. The next one gets its turn sooner if this one cannot be
 //! reached, or if a BMC or meter still shows the host off after a minute. A socket that is on
 //! already starts nothing: once the host is proven off, it is switched off and on again.
-//!
-//! **Does not know:** how a way is asked, why the host is woken.
 
 use std::time::Duration;
 
@@ -82,7 +80,8 @@ pub fn next(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Next {
     let may_cut = now.cut.is_none() && kind == Some(WayKind::Socket) && sees_off(&&&now.way);
     let failed = unreached || in_vain && !off.is_empty() && !may_cut;
     let over = !scene.before(now.cut.unwrap_or(now.since) + settings.boot_within);
-    // A socket that was switched off is asked until it is on again.
+    // A socket that was switched off is never given up: the request is repeated until it is on
+    // again.
     if !now.is_cut() && (over || failed && following.is_some()) {
         return pass_on();
     }

@@ -12,8 +12,6 @@
 //!
 //! Memory and space that a leaving guest will free are not counted until it has left; the next turn
 //! sees them.
-//!
-//! **Does not know:** hosts by name, policies, how a guest moves.
 
 mod search;
 #[cfg(test)]

@@ -4,8 +4,6 @@
 //! No guest moves before all guests of the set have a place. Capacity counts as taken if it was
 //! promised earlier in the turn, or if a guest arrived so recently that the host's own figures do
 //! not show it yet.
-//!
-//! **Does not know:** why these guests need a place, what happens to those that find none.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -72,7 +70,8 @@ impl Promised {
         promised
     }
 
-    /// The same, where a host has room only below its limits; `None`: up to its reserve.
+    /// With a `margin`, a host has room only that far below its `when_full:` limits. With `None` it
+    /// can be filled up to its reserve.
     pub fn within_limits(self, margin: Option<Margin>) -> Promised {
         Promised { margin, ..self }
     }
@@ -457,7 +456,8 @@ fn sentences(
         for lack in short.lacks.iter().filter(|lack| lack.workload == *index) {
             let host = &names[lack.room];
             parts.push(match &lack.what {
-                // The need is named, not what is lacking: that changes with every report.
+                // The message names the memory that the guest needs. The amount that is missing
+                // would change with every report.
                 Missing::Memory { .. } => {
                     let mib = workloads[*index].memory_bytes.div_ceil(1 << 20);
                     let cached = if has_zfs(scene, host) { CACHE_COUNTS } else { "" };

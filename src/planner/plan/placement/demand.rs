@@ -1,6 +1,4 @@
 //! What guests need and hosts offer, worked out once, so that many sets of hosts can be tried.
-//!
-//! **Does not know:** where the figures come from, which sets are worth trying.
 
 use std::collections::BTreeSet;
 
@@ -39,7 +37,7 @@ impl Demand {
         }
     }
 
-    /// Why they do not.
+    /// What the `open` hosts lack to take the guests that leave.
     pub fn lack(&self, leaves: impl Fn(usize) -> bool, open: &BTreeSet<&HostName>) -> Lack {
         let (needed, free) = self.memory(&leaves, &self.open(open));
         let (indexes, workloads) = self.workloads(leaves, open);
@@ -48,7 +46,8 @@ impl Demand {
         for lack in &short.lacks {
             rooms.extend((!rooms.contains(&lack.room)).then_some(lack.room));
         }
-        // Memory helps if it is what the first of these hosts lacks for each of them.
+        // More memory helps only if memory is what the first of these hosts lacks for every guest
+        // that is left over.
         let memory = |workload: &usize| {
             let mut lacks = short.lacks.iter().filter(|lack| lack.workload == *workload);
             lacks.any(|it| it.room == rooms[0] && matches!(it.what, Missing::Memory { .. }))
@@ -89,7 +88,8 @@ impl Demand {
             let open = |place: &Place| matches!(place, Place::Room(room) if open[*room]);
             let places: Vec<Place> = match leaves(index) {
                 true => workload.choices.iter().map(|choice| choice.place).filter(open).collect(),
-                // A guest that stays keeps others of its group away.
+                // A guest that stays matters only if it has an `apart` group: it keeps the others
+                // of that group off its host.
                 false => vec![workload.apart.as_ref().map(|_| Place::Stay(*home))?],
             };
             let workload = Workload {

@@ -1,6 +1,4 @@
 //! What becomes of each guest when its host sleeps: it migrates, is stopped, or keeps the host on.
-//!
-//! **Does not know:** when the host is drained, and which guest goes first.
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -68,7 +66,7 @@ pub fn reachable<'a>(
 pub fn stuck(scene: &Scene<'_>, host: &HostName) -> Option<Vmid> {
     let hosts = |guest| refuges(scene.policy, guest).map(|(other, _)| other);
     let stays = || scene.guests_on(host).filter(|one| one.needs_room() && !may_stop(scene, *one));
-    // What a rule decides alone costs no request.
+    // The rules are checked first, because that needs no request to PVE.
     let by_rule = stays().find(|guest| guest.pinned() || hosts(*guest).next().is_none());
     let by_any = || stays().find(|guest| bound(scene, *guest, hosts(*guest)).is_some());
     by_rule.or_else(by_any).map(|guest| guest.vmid)
@@ -240,8 +238,8 @@ fn settle(scene: &Scene<'_>, promised: &mut Promised, departures: &mut [Fate<'_>
     }
 }
 
-/// Of guests that the HA manager keeps together, the first looks for a host for all: one that each
-/// of them may use, and if possible one where a partner runs already.
+/// Guests that the HA manager keeps together need one common target. The first of them chooses for
+/// all: a host that each may use, preferably one where a partner already runs.
 fn bundle(scene: &Scene<'_>, departures: &mut [Fate<'_>]) {
     for first in 0..departures.len() {
         let (guest, Ok(Departure::Unassigned { hosts, .. })) = &departures[first] else { continue };
@@ -392,7 +390,8 @@ fn destinations(
         }
         match may_try_again(scene, guest.vmid, host).and_then(|()| may_go(scene, guest, how, host))
         {
-            // Guests are gathered first where a host is on for a reason of its own.
+            // Hosts that are on for a reason of their own are preferred to those that only stay on
+            // for guests.
             Ok(()) => {
                 let any = !guest.preferred_hosts().contains(host) && scene.stays.contains(host);
                 open.push((host.clone(), rank.saturating_add(any.into())));

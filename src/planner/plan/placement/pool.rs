@@ -3,8 +3,6 @@
 //! One question a turn: beside the hosts that are on for reasons of their own, which further ones
 //! carry the guests that fit nowhere else? The answer is a reason for each of them. Drains, returns
 //! and relief follow from it as from any other reason.
-//!
-//! **Does not know:** where each guest goes; the drain decides that, on fresh data.
 
 mod calm;
 mod cheapest;
@@ -63,7 +61,7 @@ pub fn pool(scene: &mut Scene<'_>, before: &Pool) -> (Pool, StageOutput) {
         let last = before.watches.get(host);
         let choice = &pool.choice;
         let need = match last {
-            // Missing data changes nothing.
+            // While figures are missing, the previous result is kept.
             Some(last) if !measured => last.need,
             None if overflow::inherited(scene, host) => Some(Need::Room),
             None if !measured => scene.ledger.host(host).spells.open().map(|_| Need::Full),
@@ -146,7 +144,7 @@ fn free(scene: &Scene<'_>) -> BTreeSet<HostName> {
 /// Why the pool needs `host` at this moment, if it does.
 fn need(scene: &Scene<'_>, choice: &Choice, host: &HostName) -> Option<Need> {
     let needed = scene.ledger.host(host).spells.open().is_some();
-    // A host with a reason of its own is the pool's only when that has ended.
+    // The pool takes over a host that has a reason of its own only when that reason has ended.
     let carries = choice.carriers.contains_key(host) && (needed || !scene.wanted(host));
     let carries = carries.then_some(Need::Room);
     overflow::need(scene, host).or(carries)

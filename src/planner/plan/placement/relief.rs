@@ -2,8 +2,6 @@
 //!
 //! Guests that prefer the helper go there anyway. If that is not enough, others follow one by one,
 //! the smallest that suffices first. They return when the helper goes, and not before.
-//!
-//! **Does not know:** when a host helps, how a guest is moved.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -3,8 +3,6 @@
 //!
 //! A guest's configuration is read shortly before a window opens or closes on its host or on the
 //! one it prefers, and kept. Until then it costs no requests; `spot check --live` reads them all.
-//!
-//! **Does not know:** what becomes of a guest, which `fate` decides; when anything will happen.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -3,8 +3,6 @@
 //!
 //! Each host that is on backs up its own guests; PVE silently skips the guests of all others. A
 //! guest that migrates before its host sleeps is backed up on its new host.
-//!
-//! **Does not know:** leases; only the schedule says when a host is off.
 
 use std::collections::BTreeMap;
 

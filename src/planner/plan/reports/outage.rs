@@ -1,6 +1,4 @@
 //! What the owner is told in an outage: whose leases are suspended, and what keeps a host on.
-//!
-//! **Does not know:** what an outage stops.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +8,7 @@ use crate::reasons::outage::{self, Outage};
 use crate::reasons::{Blocked, blocked, standing};
 use spot_messages::list;
 
-/// `known`: the blocks of the other stages.
+/// The blocks to report during an outage. `known` has the blocks of the other stages.
 pub fn tell(scene: &Scene<'_>, known: &[Blocked]) -> Vec<Blocked> {
     let mut told = Vec::new();
     for host in scene.policy.hosts().keys().filter(|host| !scene.left_alone(host)) {

@@ -2,8 +2,6 @@
 //! command.
 //!
 //! It uses the decisions of the drain itself, so the preview shows what will happen.
-//!
-//! **Does not know:** whether the host may go off.
 
 use std::collections::BTreeMap;
 

@@ -1,7 +1,5 @@
 //! Guests that should run but do not, ten minutes after their host was ready: each is reported with
 //! its remedy.
-//!
-//! **Does not know:** how a guest is started; other stages report what prevents it.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -19,7 +17,7 @@ const STARTS_WITHIN: Duration = Duration::from_secs(600);
 /// A host with a reason to be on should be ready within this time.
 const READY_WITHIN: Duration = Duration::from_secs(900);
 
-/// `known` has the blocks already reported and the moves already planned.
+/// The blocks for overdue guests. `known` has the blocks and moves of the other stages.
 pub fn tell(scene: &Scene<'_>, known: &StageOutput) -> Vec<Blocked> {
     let told = known.blocked.iter().filter_map(|one| one.guest);
     let begun = known.moves.iter().filter_map(|one| one.purpose.guest());

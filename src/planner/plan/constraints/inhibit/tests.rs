@@ -1,7 +1,5 @@
 //! Each inhibitor once: what it reports, what releases it, that its own switch disables it, and
 //! that it applies when it cannot be read.
-//!
-//! **Does not know:** how anything is found out in a cluster.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -3,8 +3,6 @@
 //! The draft is nearly always final: when every workload has its cheapest choice, nothing can be
 //! better. A search is needed only where capacity is tight, and each of its parts has a step limit,
 //! so that it cannot delay a turn.
-//!
-//! **Does not know:** what rooms and workloads stand for.
 
 use super::{Cost, Draft, Place, Room, Shortfall, Workload, bare_price};
 

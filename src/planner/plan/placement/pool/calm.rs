@@ -3,8 +3,6 @@
 //!
 //! How long room lasts is learned for each time of day, from the last two weeks. A host is started
 //! for the pool at most `starts_a_day` times.
-//!
-//! **Does not know:** whether there is room.
 
 use std::time::Duration;
 
@@ -69,7 +67,8 @@ pub struct Verdict {
     pub blocked: Option<Blocked>,
 }
 
-/// `replaced`: another host has begun to carry guests since this one did.
+/// Decides whether `host` is on for the pool. `replaced` says that another host has begun to carry
+/// guests since this one did.
 pub fn judge(scene: &Scene<'_>, host: &HostName, watch: Watch, replaced: bool) -> Verdict {
     match watch.need {
         Some(need) => needed(scene, host, need, watch.since),
@@ -110,7 +109,7 @@ fn spared(scene: &Scene<'_>, host: &HostName, since: Timestamp, replaced: bool) 
     let stays = is_on(scene, host) && !kept_off(scene, host) && (helps || !replaced);
     let until = Some(gathers_at(scene, host, room)).filter(|until| stays && scene.before(*until));
     let over = spell.until.is_none() && (until.is_none() || !scene.before(room + SETTLES));
-    // A host that has been off since is on for something else.
+    // If the host has been off since that period, it is now on for another reason.
     let since = spell.from;
     let until = until.filter(|_| spell.until.is_none() || stayed(scene, host));
     Verdict {
@@ -127,7 +126,8 @@ fn gathers_at(scene: &Scene<'_>, host: &HostName, room: Timestamp) -> Timestamp 
         return room + SETTLES;
     }
     let usual = scene.ledger.host(host).spells.usual_break(room);
-    // After its last start of a day it cannot come back before the next one.
+    // A host that has used its last start of the day could not be woken again, so it counts as
+    // needed until the day ends.
     let (began, ends) = day(scene, room);
     let needed = if starts_left(scene, host, began) { room + WORTH_IT } else { ends };
     match usual {

@@ -1,6 +1,4 @@
 //! The cheapest set of hosts that is enough.
-//!
-//! **Does not know:** what a host costs, or what is enough.
 
 /// Up to this many hosts, every set is tried.
 const ALL_SETS: usize = 6;
@@ -15,7 +13,8 @@ pub fn cheapest(costs: &[u64], enough: impl Fn(&[bool]) -> bool) -> Vec<bool> {
         sets.sort_by_key(|set| cost(costs, set));
         return sets.into_iter().find(|set| enough(set)).unwrap_or_else(|| vec![true; hosts]);
     }
-    // The cheapest are added until it is enough; then those go that are not needed after all.
+    // Add the cheapest hosts until the set is enough, then remove those that turn out not to be
+    // needed.
     let mut set = vec![false; hosts];
     let mut taken = 0;
     while taken < hosts && !enough(&set) {

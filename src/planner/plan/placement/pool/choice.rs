@@ -2,8 +2,6 @@
 //!
 //! Hosts that are on are chosen first. One that is off replaces them only if that is clearly
 //! cheaper and will last.
-//!
-//! **Does not know:** how long a host is waited for, or kept.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -74,7 +72,8 @@ pub struct Question<'s, 'a> {
 }
 
 impl<'s, 'a> Question<'s, 'a> {
-    /// `runs`: whether a guest that runs now will still run.
+    /// Collects the hosts and guests to choose for. `runs` says whether a guest that runs now will
+    /// still run.
     pub fn new(
         scene: &'s Scene<'a>,
         stays: impl Fn(&HostName) -> bool,
@@ -132,7 +131,8 @@ impl<'s, 'a> Question<'s, 'a> {
                 candidates.push(reachable(scene, guest, &open));
             }
         }
-        // What would fill a host at once would only wake its helper again.
+        // Hosts are filled only to a margin below their limits. Otherwise they would be full at
+        // once and wake their helper again.
         let on = options.iter().filter(|host| scene.seen.is_member(host));
         let margins = on.filter_map(|host| margin(scene, host));
         let promised = Promised::in_flight(scene).within_limits(margins.max());
@@ -161,7 +161,7 @@ impl<'s, 'a> Question<'s, 'a> {
     pub fn exchange(&self, on: &[bool]) -> Option<Vec<bool>> {
         let taken = self.options.iter().zip(on).filter(|(_, taken)| **taken);
         let mut taken = taken.map(|(host, _)| *host).peekable();
-        // What a person has sent off, or a signal, is no reason to wake another host.
+        // If a person or a signal keeps one of these hosts off, no other host is woken in exchange.
         if taken.peek().is_none() || taken.any(|host| !takes(self.scene, host)) {
             return None;
         }
@@ -178,7 +178,8 @@ impl<'s, 'a> Question<'s, 'a> {
                 let soon = openings(scene, host).any(|opens| opens < scene.now + EXCHANGE_LASTS);
                 let Some(settings) = scene.policy.host(host) else { return false };
                 let by = |sight| scene.by(sight, || inhibitors(scene, host, settings, false));
-                // What is known to keep it on is not read again so soon.
+                // The cached answers are checked first, so that a known inhibitor is not read again
+                // every time.
                 let clear = || {
                     by(Sight::Last).iter().all(|not| *not == Not::Asked)
                         && by(Sight::Fresh).is_empty()

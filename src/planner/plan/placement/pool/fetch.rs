@@ -1,7 +1,5 @@
 //! Stopped guests that should run again, and lie on a host that is off: `spot` had stopped them, or
 //! the host was lost. It is woken for them once: they start or move, and it sleeps again.
-//!
-//! **Does not know:** how a guest is fetched.
 
 use jiff::Timestamp;
 

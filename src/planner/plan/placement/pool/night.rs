@@ -2,8 +2,6 @@
 //! ended, and what would let one more sleep.
 //!
 //! It is the pool's own choice, made for the guests as they are now.
-//!
-//! **Does not know:** when that will be.
 
 use super::choice::Question;
 use spot_model::HostName;

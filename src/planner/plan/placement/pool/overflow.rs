@@ -1,6 +1,4 @@
 //! Hosts that help: they are on while other hosts are full, if a policy has `when_full:`.
-//!
-//! **Does not know:** which guests move, or for how long a host must be full.
 
 use std::collections::BTreeSet;
 
