@@ -17,8 +17,6 @@
 //! Every input gets a sentence as its answer and never causes a panic. All lengths, numbers and
 //! waits are limited. A connection that is silent for a minute is closed, and sooner if others need
 //! its place: a client that waits for a person opens a new one afterwards.
-//!
-//! **Does not know:** what a request leads to. The service decides at its next turn.
 
 mod client;
 mod server;

@@ -10,8 +10,6 @@
 //! most once a minute, and never delays a turn.
 //!
 //! TLS is not supported: the broker is in the home network, and its password is sent unencrypted.
-//!
-//! **Does not know:** what a request leads to.
 
 mod discovery;
 

@@ -10,7 +10,7 @@
 //! After a failed write it is unknown whether the data reached the disk, so the ledger is read
 //! again from disk before anything more is written.
 //!
-//! **Does not know:** what entries mean; the ledger interprets them.
+//! The journal must not interpret entries; only the ledger does.
 
 mod fault;
 mod history;

@@ -11,8 +11,6 @@
 //! and end the pause between retries.
 //!
 //! URLs and tokens never appear in the log: the name of an ntfy topic is often its only protection.
-//!
-//! **Does not know:** the reasons behind an alert; its sentences contain them.
 
 mod alerts;
 mod outbox;

@@ -1,5 +1,5 @@
-//! The service: one turn after another, each of which takes the inbox, observes, notices, plans,
-//! checks, acts and publishes.
+//! The service runs one turn after another. Each turn takes the inbox, observes the cluster,
+//! detects changes, plans, runs the safety check, sends requests and publishes the status.
 //!
 //! A turn does not depend on *what changed*. It looks at everything and plans afresh, so a restart
 //! or a missed message needs no code of its own. Commands enter only here, and each becomes a
@@ -8,8 +8,8 @@
 //! While the journal cannot be written, nothing is requested: `spot` reports that, keeps observing
 //! and tries again.
 //!
-//! **Does not know:** PVE, sockets, files. It is generic over [`Site`], which also provides the
-//! time.
+//! The service must not use PVE, sockets or the system clock directly. It is generic over [`Site`],
+//! which also provides the time, so that it runs unchanged against a simulated cluster.
 
 mod block_log;
 mod bounds;
@@ -87,7 +87,6 @@ impl TurnReport {
     }
 }
 
-/// The policy in force.
 struct InForce {
     policy: Arc<Policy>,
     commit: String,
@@ -100,25 +99,25 @@ pub struct Service<S: Site> {
     store: JournalStore,
     settings: Settings,
     policy: Option<InForce>,
-    /// Policy news that could not be journaled yet, the oldest first.
+    /// Policy updates that could not be journaled yet, the oldest first.
     news: VecDeque<PolicyNews>,
     /// The state of the source of policies, if it can be unreachable.
     source: Option<watch::Receiver<Reach>>,
-    /// How often it was reached, and when last.
+    /// How often the source of policies has been reached, and when it was last reached.
     reached: (u64, Option<Timestamp>),
     before: PreviousTurn,
     /// Doors of `spot.yaml`, by the holders of their leases.
     doors: BTreeMap<String, Door>,
     signals: Signals,
-    /// The open questions of the last plan and gate.
+    /// What the last plan and safety check still need to know; the next observation reads it.
     questions: BTreeSet<Question>,
     /// The last observation, by which commands are judged.
     seen: Option<Observation>,
     sleeps: sleeps::Sleeps,
     energy: energy::Counter,
     commands: commands::Progress,
-    /// Hosts of a policy that the votes never allow to be off together, as found for this policy
-    /// and these votes.
+    /// The hosts that the quorum never allows to be off together, cached with the policy and the
+    /// votes for which they were computed.
     never_off_together: Option<(Arc<Policy>, Votes, Vec<String>)>,
     /// Replies sent only after this turn is published, so that the status read next already
     /// contains the command's effect and no outdated block.
@@ -205,7 +204,7 @@ impl<S: Site> Service<S> {
         self.listen_error.clone()
     }
 
-    /// The picture published after each turn.
+    /// Subscribes to the state that is published after each turn.
     pub fn pictures(&self) -> watch::Receiver<Arc<Picture>> {
         self.pictures.subscribe()
     }

@@ -38,8 +38,6 @@
 //!   - { at: "Tue 08:15", running: [130], or: told }
 //!   - { at_most: { moves: 0, shutdowns: 3, notices: 1, seconds_without_quorum: 0 }, of: [130] }
 //! ```
-//!
-//! **Does not know:** how the service decides.
 
 mod expect;
 mod format;

@@ -1,6 +1,4 @@
 //! The client of the control socket.
-//!
-//! **Does not know:** how an answer is printed.
 
 use std::io::ErrorKind;
 use std::path::Path;

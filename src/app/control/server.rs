@@ -1,7 +1,4 @@
 //! The server of the control socket.
-//!
-//! **Does not know:** the internals of the service: it sends requests to the mailbox and reads the
-//! published status.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -130,7 +127,8 @@ fn file_of(path: &Path) -> Option<(u64, u64)> {
 #[derive(Clone, Default)]
 struct Silent(Arc<Mutex<Queue>>);
 
-/// The number of the last connection, and by number how each one is told to leave.
+/// The number of the newest connection and, for each idle connection, the channel that tells it to
+/// close.
 #[derive(Default)]
 struct Queue {
     last: u64,
@@ -161,7 +159,7 @@ impl Silent {
         line
     }
 
-    /// Whether a connection gives way.
+    /// Closes the connection that has been idle longest, and returns whether there was one.
     fn give_way(&self) -> bool {
         // Dropping the sender wakes the connection.
         self.queue().waiting.pop_first().is_some()

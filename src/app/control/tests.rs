@@ -1,6 +1,4 @@
 //! The control socket, tested with real sockets in a temporary folder and a stub of the service.
-//!
-//! **Does not know:** how the service handles a request.
 
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;

@@ -3,8 +3,6 @@
 //! The cluster is one device. Each host is a switch, or a binary sensor if it cannot be switched.
 //! Its reasons, blocked actions and savings are attributes. Unknown values are shown as unknown,
 //! never as off.
-//!
-//! **Does not know:** brokers.
 
 use std::collections::BTreeMap;
 

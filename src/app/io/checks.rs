@@ -7,8 +7,6 @@
 //! A command means yes by exit code 0 and no by 1; a URL means yes by status 200 and no by 204. A
 //! 404 is no answer, because a mistyped URL returns it too, and the host would be powered off while
 //! in use.
-//!
-//! **Does not know:** which host needs which check, or what follows from an answer.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

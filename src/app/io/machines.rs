@@ -4,8 +4,6 @@
 //! for those that answered last time: one that is off answers by a timeout. A machine counts as off
 //! when it has been silent for half a minute, so a lost packet or a restarted service is no
 //! shutdown. BMCs are slow, and no turn waits for their readings.
-//!
-//! **Does not know:** policies, why anything is switched.
 
 mod link;
 mod pbs;
@@ -48,7 +46,7 @@ const FORGET_AFTER: Duration = Duration::from_secs(600);
 /// How `ssh` ends when the other side closes the connection, as a machine does that shuts down.
 const CONNECTION_CLOSED: i32 = 255;
 
-/// What one look at a machine has found.
+/// The result of probing a machine once.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Found {
     /// With the seconds since its boot, if it tells them.
@@ -66,7 +64,7 @@ struct Known {
     /// When it booted or else first served, as long as it counts as on.
     up: Option<(Moment, u64)>,
     silent_since: Option<Moment>,
-    /// `None` before its first answer, and while a stranger answers.
+    /// `None` before its first answer, and while the answers may come from a different machine.
     serves: Option<bool>,
     fault: Option<String>,
 }
@@ -129,7 +127,7 @@ impl Board {
     }
 }
 
-/// The cluster of `site`, and what is beside it.
+/// Wraps `site` and adds the machines outside the cluster, with their BMCs and sockets.
 pub struct Beside<S, L> {
     site: S,
     setup: Rc<Setup>,

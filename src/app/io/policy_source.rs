@@ -4,8 +4,6 @@
 //! come from one state and are checked together. An invalid state is reported once and replaces
 //! nothing. The last valid policy is stored in the state folder, so `spot` can restart despite a
 //! broken commit or an unreachable repository.
-//!
-//! **Does not know:** what a policy says, who uses it, what time it is.
 
 mod branch;
 mod folder;

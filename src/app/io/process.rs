@@ -3,8 +3,6 @@
 //! Processes that a script or `git` starts (`ssh`, `index-pack`, the other end of a pipe) are not
 //! children of `spot`. If only the program itself were killed they would remain, more at every try,
 //! until no new process or thread could be started.
-//!
-//! **Does not know:** what is run, why it is ended.
 
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;

@@ -1,8 +1,6 @@
 //! Reads the signals of `spot.yaml` regularly, over HTTP or from a NUT server.
 //!
 //! Each signal is read by its own task, and turns never wait for it.
-//!
-//! **Does not know:** which policy uses a signal, or what follows from its value.
 
 mod http;
 mod limits;

@@ -11,8 +11,6 @@
 //! host with fifty guests has a hundred further interfaces, none of which leads to another host.
 //!
 //! A sent packet does not prove that the host woke; later observations show that.
-//!
-//! **Does not know:** whose addresses these are, how often to send, where passwords are stored.
 
 pub mod listener;
 mod raw;

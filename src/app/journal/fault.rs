@@ -1,6 +1,4 @@
 //! What can be wrong with the journal, each with its sentence and its remedy.
-//!
-//! **Does not know:** how the service reacts (it requests nothing until the fault is resolved).
 
 use std::fmt;
 

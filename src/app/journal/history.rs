@@ -1,6 +1,4 @@
 //! Past entries, read by their host, time or kind.
-//!
-//! **Does not know:** how they are shown.
 
 use std::time::Duration;
 

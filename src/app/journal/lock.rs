@@ -1,7 +1,5 @@
 //! The lock file beside the journal: one writer at a time. The kernel releases it however a process
 //! ends.
-//!
-//! **Does not know:** what is in the journal.
 
 use std::fs::{File, OpenOptions, TryLockError};
 use std::io::{Read, Seek, SeekFrom, Write};

@@ -1,6 +1,4 @@
 //! From the entries on disk to the ledger.
-//!
-//! **Does not know:** how entries are written.
 
 use super::{Fault, Journal, instant};
 use spot_planner::ledger::{Effect, Entry, Ledger, old};

@@ -1,6 +1,4 @@
 //! The tables of the journal: created, recognised, checked, and converted from schema 1.
-//!
-//! **Does not know:** what entries mean.
 
 use jiff::Timestamp;
 use rusqlite::params;

@@ -1,6 +1,4 @@
 //! What the journal guarantees, tested on real files.
-//!
-//! **Does not know:** who reads a journal, and why.
 
 use std::fs;
 

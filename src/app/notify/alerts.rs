@@ -4,8 +4,6 @@
 //! A blocked action becomes an alert only if waiting does not solve it. Blocks that end by
 //! themselves or are intended (quiet hours, `min_on`, a frozen host) are never sent; other blocks
 //! are sent after a day.
-//!
-//! **Does not know:** who is notified, or what was sent before.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -6,8 +6,6 @@
 //! the last of them is over. An alert that disappears for less than [`SETTLED`] is not over. One
 //! that is over before it was due is never sent. One that returns after it was over is sent again,
 //! even while the rest of its first incident continues.
-//!
-//! **Does not know:** how a notice is delivered.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

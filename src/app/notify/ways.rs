@@ -2,8 +2,6 @@
 //!
 //! All use TLS verified against the system's CAs, unless the owner's URL begins with `http://` or
 //! mail has `tls: none`. Permanent refusals (a wrong token) are distinguished from missing answers.
-//!
-//! **Does not know:** what a notice is about, or how often it was tried.
 
 use std::borrow::Cow;
 use std::time::Duration;

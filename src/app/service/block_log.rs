@@ -4,8 +4,6 @@
 //! A block that comes and goes would fill the journal and hide what matters. So no block counts as
 //! lifted while the observation is incomplete, while the gate only waits for new answers about the
 //! same request, or while the plan waits for answers about the same host or guest.
-//!
-//! **Does not know:** what a block means.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -29,9 +27,10 @@ pub(super) fn blocked(refusal: &Refusal) -> Blocked {
     Blocked { code, host, guest, until: refusal.until, sentence, remedy }
 }
 
-/// The refusals that stand: those of this turn, and reported ones while the plan waits for answers
-/// about their move. One that ended a host's way off also stands until the safety check has its
-/// answers; any other is passed by then.
+/// The refusals that currently apply: those of this turn, and those reported earlier while the plan
+/// waits for answers about the same move. A refusal that made the service abandon a power-off also
+/// applies until the safety check has its answers. Any other is dropped once the request reaches
+/// the safety check again.
 pub(super) fn refusals(
     plan: &Plan,
     refusals: &[Refusal],

@@ -3,7 +3,7 @@
 //! This answers the same questions as the plan but shares no code with it: the same mistake would
 //! have to be made in two places before a host that should run is powered off.
 //!
-//! **Does not know:** the plan.
+//! The bounds must never be derived from the plan: the gate uses them as a second opinion on it.
 
 use std::collections::BTreeSet;
 
@@ -150,7 +150,7 @@ fn may_power_off(
 ) -> BTreeSet<HostName> {
     let backups = ledger.backups.runs(now);
     let jobs = seen.answers.get(&Question::BackupJobs);
-    // A job without a next run may begin at any time.
+    // A backup job whose next run is unknown may begin at any time.
     let jobs_known = |wanted: &ForBackups| match jobs.map(|one| &one.answer) {
         Some(Ok(Answer::BackupJobs(jobs))) => {
             !jobs.iter().any(|job| job.untimed() && job.storage.as_ref() == Some(&wanted.storage))
@@ -176,7 +176,8 @@ fn may_power_off(
         let rested = policy.resting(name).any(|(_, rest)| counts(&rest.is));
         let wanted = policy.opening(name, now, &backups).is_some()
             || policy.signalled(name, now).any(|one| counts(one.condition));
-        // Nothing tells whether such a machine is in use, unless `spot` itself had the use for it.
+        // There is no way to see whether such a machine is in use. It may go off only if `spot`
+        // woke it, or on a user's command.
         let blind = seen.machines.get(name).is_some_and(|machine| !machine.lists_tasks)
             && host.busy_while.is_empty();
         let since_boot = down.iter().any(|pause| Some(pause.since) >= record.came);

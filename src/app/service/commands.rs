@@ -3,8 +3,6 @@
 //! Everything that can be judged at once is judged here: unknown, `low` and frozen hosts,
 //! impossible times. The plan and the gate decide whether it *works*, and report that turn by turn.
 //! A command for several hosts is accepted for all of them or for none.
-//!
-//! **Does not know:** sockets, how sentences are printed.
 
 /// The answer to a command that cannot be carried out: `refused!("own_host", host)`.
 macro_rules! refused {
@@ -112,7 +110,7 @@ struct LeaseRequest<'a> {
     origin: LeaseOrigin,
     /// When it begins, if that is later.
     from: Option<Timestamp>,
-    /// Its user accepts that it uses the battery in an outage.
+    /// The user has accepted that the host runs on battery during a power outage.
     confirmed: bool,
 }
 
@@ -425,8 +423,8 @@ impl CommandContext<'_> {
     }
 }
 
-/// What is read anew for a command that empties hosts: its user may just have removed what kept
-/// guests there.
+/// The questions to ask again for a command that drains hosts, because the user may just have
+/// removed what kept a guest from leaving.
 pub(super) fn read_anew(ask: &Ask, seen: &Observation) -> BTreeSet<Question> {
     let hosts = ask.empties();
     let on = |guest: &Vmid| seen.guests.get(guest).is_some_and(|one| hosts.contains(&one.host));

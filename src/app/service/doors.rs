@@ -2,8 +2,6 @@
 //!
 //! The server notes each request in [`Visits`] and wakes the loop only if something must be done.
 //! While a door is open, its requests cost no turn and no entry.
-//!
-//! **Does not know:** tokens, HTTP.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};

@@ -2,8 +2,6 @@
 //!
 //! What a host draws in one turn counts until the next, at the price of that moment. A crash loses
 //! what was not journaled yet, so the sums are never too high.
-//!
-//! **Does not know:** how power is measured or estimated.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

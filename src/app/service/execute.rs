@@ -6,7 +6,8 @@
 //! carried out and is looked up. The answers of one turn are awaited together, and each is
 //! journaled as it arrives.
 //!
-//! **Does not know:** policy, plan. It chooses nothing: it accepts only what the gate has cleared.
+//! This module must not know the policy or the plan. It chooses nothing, and accepts only requests
+//! that the gate has cleared.
 
 #[cfg(test)]
 mod tests;

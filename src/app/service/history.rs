@@ -1,7 +1,5 @@
 //! Past entries: the history, the search in it, and the timeline, read from the journal on disk
 //! without the service and without its lock.
-//!
-//! **Does not know:** how they are drawn.
 
 use std::path::Path;
 use std::time::Duration;

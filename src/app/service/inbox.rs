@@ -2,8 +2,6 @@
 //!
 //! The command line, the page and the tests all use the same commands. A command does not contain
 //! the user's name: the socket gets it from the kernel, so no user can act as another.
-//!
-//! **Does not know:** whether a command can be carried out; the plan and the gate decide that.
 
 use std::collections::BTreeSet;
 

@@ -1,7 +1,5 @@
 //! What a turn takes in before it observes: the start of the service, policies, commands and magic
 //! packets. Each is journaled before it has any effect.
-//!
-//! **Does not know:** how a command is judged or carried out.
 
 use std::time::Duration;
 
@@ -18,10 +16,11 @@ use spot_backend::Site;
 use spot_planner::status::{Effect, PlanShown, Status, mode_word};
 use spot_messages::advice;
 
-/// Policy news kept while the journal cannot be written; only the newest matter.
+/// How many policy updates are kept while the journal cannot be written; only the newest matter.
 const NEWS_AT_MOST: usize = 8;
-/// What ended in an absence shorter than this had been announced half an hour before. The last sign
-/// of the previous service may be some minutes older than its end.
+/// If the service was down for less than this, any window that ended meanwhile had already been
+/// announced, half an hour ahead. The extra minutes allow for the last heartbeat of the previous
+/// service being older than its end.
 const ANNOUNCED: Duration = Duration::from_secs(36 * 60);
 
 impl<S: Site> Service<S> {
@@ -46,7 +45,7 @@ impl<S: Site> Service<S> {
     fn start(&mut self) -> Result<(), Fault> {
         self.store.refresh()?;
         if !self.started {
-            // A restart delays nothing that was announced.
+            // A power-off that was announced before the restart is not announced and delayed again.
             let (now, ledger) = (self.site.now().civil, self.store.ledger());
             let taken = ledger.policy_taken();
             let alive = self.store.alive();

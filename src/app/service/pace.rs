@@ -1,6 +1,4 @@
-//! What the next look asks, and how soon it is due.
-//!
-//! **Does not know:** what the answers are for.
+//! What the next observation reads, and how soon it is due.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -32,7 +30,7 @@ const SOONEST: Duration = Duration::from_millis(500);
 const OLD_ANSWER: Duration = Duration::from_secs(300);
 
 impl<S: Site> Service<S> {
-    /// Keeps the questions for the next look, and returns whether a new one is urgent.
+    /// Stores the questions for the next observation, and returns whether a new one is urgent.
     pub(super) fn ask(
         &mut self,
         plan: &Plan,
@@ -47,8 +45,8 @@ impl<S: Site> Service<S> {
         anew
     }
 
-    /// Whether a question was neither asked in this turn nor answered a moment ago. Whether a host
-    /// that is off is up is never urgent.
+    /// Whether a question is urgent because it was neither asked in this turn nor answered a moment
+    /// ago. The question whether a powered-off host has come up is never urgent.
     fn is_new(&self, question: &Question, seen: &Observation) -> bool {
         let answered = seen.answers.get(question);
         let lately = answered.is_some_and(|known| seen.turn_began.since(known.asked) < LIVELY);
@@ -56,8 +54,9 @@ impl<S: Site> Service<S> {
         is_new && !self.can_wait(question, seen) && !matches!(question, Question::Up(_))
     }
 
-    /// While guests are on their way, the configuration of the next ones can wait. A guest that is
-    /// to be started cannot. Requests in flight decide by themselves how soon their tasks are read.
+    /// Whether a question can wait for the next regular turn. While requests are in flight, the
+    /// configuration of a running guest can wait, but not that of a guest that is to be started.
+    /// Questions about tasks can always wait, because the requests in flight set that interval.
     fn can_wait(&self, question: &Question, seen: &Observation) -> bool {
         match question {
             Question::Guest(guest) => {
@@ -109,9 +108,9 @@ impl<S: Site> Service<S> {
     }
 }
 
-/// Whether a turn can wait for the end of a request's task, which the site reports by itself from
-/// the moment it was accepted. The last guest of a host is watched closely, because a power-off may
-/// follow, and so is a start.
+/// Whether the backend reports the end of this request's task by itself, so that the service need
+/// not poll for it. This holds only for migrations, and not for the last guest of a host, because a
+/// power-off may follow it at once.
 fn is_watched(asked: &InFlight, seen: &Observation) -> bool {
     let Request::Migrate { from, .. } = &asked.request else { return false };
     let Some(upid) = asked.upid() else { return false };

@@ -1,6 +1,4 @@
 //! News of policies: which one is in force, and whether their source can be reached.
-//!
-//! **Does not know:** how policies are fetched or read.
 
 use std::collections::BTreeMap;
 

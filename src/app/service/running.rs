@@ -3,8 +3,6 @@
 //! Between turns it waits for the first of these: a command, a policy, or the next planned time.
 //! What arrives during a turn waits for the next one, which then begins at once. On a stop signal
 //! it finishes the current turn without new requests, which takes 10 s at most.
-//!
-//! **Does not know:** what a turn does.
 
 use std::pin::Pin;
 use std::sync::Arc;

@@ -2,8 +2,6 @@
 //!
 //! A reading triggers a turn only if it makes a condition true, or brings new periods of a list. So
 //! a signal costs no turn while nothing follows from it, however often its value changes.
-//!
-//! **Does not know:** how a signal is read, what follows from it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};

@@ -1,12 +1,10 @@
-//! What ends a host's way off before it is off: a refusal of the safety check, or 20 minutes of
-//! waiting.
+//! Abandons a host's power-off when the safety check refuses it, or after 20 minutes of waiting.
 //!
-//! Either leaves one record in the journal, with its cause and when the next try begins: a refusal
-//! that rests on the members' reports stands for a while, because each report runs dozens of
-//! commands on its host. A person's command, or a change of what the refusal rests on, comes
-//! sooner. What was refused at once is simply judged again in the next turn.
-//!
-//! **Does not know:** how the safety check decides.
+//! Either case leaves one record in the journal, with the cause and the time of the next attempt. A
+//! refusal that is based on the members' reports is not checked again for a while, because each
+//! report runs dozens of commands on its host. A user's command, or a change in the facts behind
+//! the refusal, starts the next attempt sooner. A refusal that needed no reports is simply checked
+//! again in the next turn.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -23,10 +21,10 @@ use spot_planner::reasons::{Blocked, blocked};
 use spot_model::request::{Move, Request};
 use spot_messages::{BlockCode, about, advice};
 
-/// The HA manager's watchdog alone can delay a power-off by ten minutes.
+/// How long a power-off may wait. The HA manager's watchdog alone can delay it by ten minutes.
 const PATIENCE: Duration = Duration::from_secs(1200);
-/// For this long after a refusal its cause may be removed at any moment, and its host goes off soon
-/// after that.
+/// For this long after a refusal, the owner is likely to be removing its cause, and the host should
+/// go off soon after that.
 const RESOLVED_WITHIN: Duration = Duration::from_secs(900);
 
 #[derive(Default)]
@@ -36,7 +34,8 @@ pub(super) struct Sleeps {
 }
 
 impl Sleeps {
-    /// Takes the hosts off their course whose way off ends in this turn, and returns their records.
+    /// Removes from the plan every power-off that is abandoned in this turn, and returns the
+    /// entries that record it.
     pub fn judge(
         &mut self,
         plan: &mut Plan,
@@ -53,7 +52,7 @@ impl Sleeps {
             let ends = !refusal.waiting && refusal.costly;
             if ends { &mut ended } else { &mut waits }.insert(host.clone(), why);
         }
-        // An answer that is missing or read anew in between ends no waiting.
+        // The waiting time keeps counting while an answer is missing or is being read again.
         let asks = |host: &HostName| !seen.whole() || plan.awaits(&Move::Rest(host.clone()));
         self.waits.retain(|host, _| waits.contains_key(host) || asks(host));
         for (host, blocked) in waits {
@@ -67,7 +66,8 @@ impl Sleeps {
         self.waits.retain(|host, _| !ended.contains_key(host));
         let end = |(host, blocked): (HostName, Blocked)| {
             plan.courses.sleeping.remove(&host);
-            // Guests that start again would change what the refusal rests on.
+            // If guests were stopped, no facts are recorded: starting them again would change those
+            // facts and trigger a new attempt at once.
             let alone = ledger.stopped_for_power_off(&host).is_none();
             let declined = Declined {
                 code: blocked.code,
@@ -88,7 +88,7 @@ impl Sleeps {
     }
 }
 
-/// What is wrong if the needed answers never match the observation.
+/// The block to report if the answers that the safety check needs never match the observation.
 fn contradicted(refused: Blocked) -> Blocked {
     let (sentence, remedy) = advice!(REFUSALS, "never_fits", length = about(PATIENCE));
     Blocked { code: BlockCode::Evidence, sentence, remedy: remedy.into(), ..refused }

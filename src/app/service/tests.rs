@@ -1,8 +1,6 @@
 //! The service's own guarantees, on a minimal site: how it treats commands, what is written before
 //! what is sent, and what happens while nothing can be written. Whole stories are played on the
 //! simulated cluster.
-//!
-//! **Does not know:** PVE, how real hosts behave.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;

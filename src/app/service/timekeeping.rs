@@ -3,8 +3,6 @@
 //!
 //! A wrong clock would open and close windows at the wrong time and give every entry a wrong date.
 //! So nothing is decided and nothing learned until it agrees again.
-//!
-//! **Does not know:** how a clock is synchronised.
 
 use std::time::Duration;
 
@@ -18,7 +16,7 @@ use spot_planner::ledger::{Entry, Ledger};
 /// adjusted slowly for a while after its boot.
 const APART: Duration = Duration::from_secs(120);
 
-/// The result of a look at the clock.
+/// The result of checking the wall clock.
 pub(super) struct ClockTrust {
     pub sound: bool,
     pub entry: Option<Entry>,

@@ -3,8 +3,6 @@
 //!
 //! They have the order of [`Service::turn`]. Each step journals its result before the next one uses
 //! it; the first write that fails ends the turn.
-//!
-//! **Does not know:** how a turn begins or is shown.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -37,12 +35,13 @@ pub(super) struct TurnResult {
     pub plan: Plan,
     /// The number of requests sent.
     pub asked: usize,
-    /// The time until the next look.
+    /// The time until the next observation.
     pub pace: Duration,
 }
 
 impl<S: Site> Service<S> {
-    /// From the observation to the requests: take the news, plan, check, write down, carry out.
+    /// The part of a turn after the observation: detects changes, plans, runs the safety check,
+    /// journals the decisions and sends the requests.
     pub(super) async fn conclude(&mut self, seen: &Observation) -> Result<TurnResult, Fault> {
         let now = self.site.now();
         if !self.trusts_the_clock(seen, now)? {
@@ -74,7 +73,7 @@ impl<S: Site> Service<S> {
         Ok(clock.sound)
     }
 
-    /// Journals what has changed since the last look, and returns whether anything has.
+    /// Journals what has changed since the last observation, and returns whether anything has.
     fn take_the_news(&mut self, seen: &Observation, now: Moment) -> Result<bool, Fault> {
         self.store.live(now.civil)?;
         let policy = self.policy.as_ref().map(|in_force| &*in_force.policy);
@@ -158,7 +157,8 @@ impl<S: Site> Service<S> {
             plan.moves.iter().map(|one| (one.purpose.clone(), one.because.clone())).collect();
         let asked = cleared.len();
         execute::advance(cleared, &because, &mut self.store, &self.site).await?;
-        // In a dry run, and if the gate refuses them, packets do not shorten the interval.
+        // Wake-up packets that are not sent, in a dry run or after a refusal, do not shorten the
+        // interval between turns.
         if let Some(at) = plan.next_packets.filter(|_| asked > 0) {
             plan.revisit(at);
         }

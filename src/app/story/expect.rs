@@ -1,6 +1,4 @@
 //! The expectations of a story: one [`Expectation`] for each item under `expect:`.
-//!
-//! **Does not know:** whether they are met.
 
 use std::collections::BTreeSet;
 use std::fmt;

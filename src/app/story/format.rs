@@ -3,8 +3,6 @@
 //! A home starts as one of the shapes that ship with the program, or as the bundle of a real one;
 //! the file lists only the differences. The policy is read by the reader of policy files, so its
 //! faults have the same text, with the line in the story.
-//!
-//! **Does not know:** how a story is played.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;

@@ -1,6 +1,4 @@
 //! Compares the outcome of a story with its expectations, never the sentences.
-//!
-//! **Does not know:** how the outcome came about.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

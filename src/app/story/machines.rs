@@ -1,6 +1,4 @@
 //! The `machines` and `ways` of a `spot.yaml` that fits a simulated home, reached in memory.
-//!
-//! **Does not know:** what happens to them.
 
 use crate::io::machines::{Beside, Login, Machine, Off, Probe, Setup, Switch, Url, Way};
 use spot_pve::Secret;

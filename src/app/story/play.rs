@@ -3,8 +3,6 @@
 //!
 //! The [`Hooks`] observe the run: they receive every call, request and turn, and can stop the
 //! service in the middle of a turn, as a crash would.
-//!
-//! **Does not know:** the expected outcome.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -183,7 +181,7 @@ pub async fn play<K: Hooks>(home: Home, hooks: &Rc<K>) -> Stage {
     stage
 }
 
-/// The rest of a run.
+/// The state of a run in progress, with the events that are still to come.
 struct Played {
     name: String,
     settings: Settings,

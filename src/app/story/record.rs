@@ -1,7 +1,5 @@
 //! Records a story while it is played: the journal's lines, the answers to requests, the requests
 //! of `spot`, and what its owner could read in the status and in notices.
-//!
-//! **Does not know:** whether the outcome is right.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;

@@ -1,7 +1,5 @@
 //! Reopens the journal that release 0.1.0 left (`tests/journal-2`) beside its policy and cluster:
 //! every lease, pause, drain, freeze and door must still be in force.
-//!
-//! **Does not know:** how the journal keeps them; its own tests do.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

@@ -2,8 +2,6 @@
 //!
 //! Every story begins in the week of 5 January 2026 and lasts less than seven days. A weekday and a
 //! time therefore mean exactly one moment, and daylight saving time never begins or ends.
-//!
-//! **Does not know:** what happens then.
 
 use std::time::Duration;
 

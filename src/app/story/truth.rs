@@ -1,6 +1,4 @@
 //! The state of the simulated cluster during a story: one row for each change.
-//!
-//! **Does not know:** what `spot` has observed, or the expected state.
 
 use std::time::Duration;
 

@@ -3,8 +3,6 @@
 //! A certificate is one of the `pins` of its machine or way, or is verified by the system's CAs;
 //! nothing switches that off. Redirects and proxies are not followed, because their target would
 //! get the credentials. No error contains a URL.
-//!
-//! **Does not know:** what a call means.
 
 use std::collections::BTreeMap;
 use std::process::Stdio;

@@ -3,8 +3,6 @@
 //! Paths and rights are those of `proxmox-backup` (`src/api2/node/status.rs`, `node/tasks.rs`,
 //! `access/mod.rs`). Backups, restores, garbage collection, prune, verify, sync and tape jobs and
 //! open shells are all tasks there.
-//!
-//! **Does not know:** when the server may go off.
 
 use std::time::Duration;
 

@@ -2,8 +2,6 @@
 //!
 //! Names are those of DMTF's schemas `ComputerSystem`, `Chassis`, `Power` and `EnvironmentMetrics`.
 //! The only reset that is ever requested is `On`.
-//!
-//! **Does not know:** when the machine should be on.
 
 use std::time::Duration;
 

@@ -1,6 +1,4 @@
 //! What `spot.yaml` says under `machines` and `ways`.
-//!
-//! **Does not know:** how it is written there, or how any of it is asked.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

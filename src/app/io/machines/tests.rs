@@ -1,6 +1,4 @@
 //! What a row of answers, or of readings, is taken to mean.
-//!
-//! **Does not know:** real machines; `tests/machines.rs` has those.
 
 use super::*;
 

@@ -2,8 +2,6 @@
 //!
 //! IPMI is spoken by `ipmitool`, which gets the password in its environment. No way ever forces a
 //! machine off: a socket is switched off only if it, or its BMC, shows the machine off just then.
-//!
-//! **Does not know:** when a way gets its turn, for how long a machine has been off.
 
 use std::time::Duration;
 
@@ -16,7 +14,7 @@ use spot_backend::link::{Link, Program, Ran};
 const SOCKET_LIMIT: Duration = Duration::from_secs(5);
 const IPMI_LIMIT: Duration = Duration::from_secs(10);
 
-/// What a way shows at one moment.
+/// One reading of a BMC, socket or meter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reading {
     /// Whether its machine is off; `None` if the way cannot tell.

@@ -1,8 +1,6 @@
 //! What the answers of machines, BMCs and sockets to an HTTP request mean.
 //!
 //! No sentence quotes a URL or a body: either may contain a key.
-//!
-//! **Does not know:** who is asked for what.
 
 use serde_json::Value;
 

@@ -9,8 +9,6 @@
 //! a notice, because owners amend and force-push. With `verify: signed` the server is not trusted,
 //! so the new commit must also be younger than the one in use. Otherwise the server could bring
 //! back an old commit with a valid signature.
-//!
-//! **Does not know:** what a policy says, what time it is.
 
 mod mirror;
 mod tree;

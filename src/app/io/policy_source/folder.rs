@@ -4,8 +4,6 @@
 //! deployment tools replace files, folders and links in many ways, but a hash of the contents
 //! detects them all. A change counts only if two polls in a row see the same contents, because the
 //! first half of a file that is being written may be a valid policy.
-//!
-//! **Does not know:** what a policy says, how the result is used.
 
 use std::fs::{self, File};
 use std::io::Read;

@@ -4,8 +4,6 @@
 //! replacing files needs code of its own. The kernel reports only changes that this machine writes
 //! to its own disks. Links, `/etc/pve` and network folders therefore count as changed at every
 //! poll.
-//!
-//! **Does not know:** what a policy is.
 
 use std::fs;
 use std::os::unix::fs::MetadataExt;

@@ -5,8 +5,6 @@
 //! beside, synced, renamed). It is used only for the source that it came from: another source in
 //! `spot.yaml` means other policies. Once signers are configured, policies stored without a
 //! signature are ignored.
-//!
-//! **Does not know:** whether the policies are still valid.
 
 use std::fs::{self, File};
 use std::io::{Read, Write};

@@ -3,8 +3,6 @@
 //!
 //! Their owner may expect them to count, so each gets a warning. Backup files of editors and of
 //! `spot init` are excepted.
-//!
-//! **Does not know:** whether they are valid.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

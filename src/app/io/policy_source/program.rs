@@ -4,8 +4,6 @@
 //! worse. But many settings influence it, so it runs without prompts, hooks, editor, pager or
 //! background processes, and only with the transport of the owner's URL. It has its own process
 //! group, which is killed as a whole at a limit, because `ssh` and `index-pack` are its children.
-//!
-//! **Does not know:** policies, or the purpose of a command.
 
 use std::ffi::{OsStr, OsString};
 use std::fs;

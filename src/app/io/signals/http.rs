@@ -1,7 +1,5 @@
 //! Reads a value from an HTTP API: Prometheus, Home Assistant, a CI, an electricity tariff, a smart
 //! plug.
-//!
-//! **Does not know:** what the value means.
 
 use serde_json::Value;
 

@@ -2,8 +2,6 @@
 //!
 //! A limit counts every request of this machine, so all signals of one server share it, and it also
 //! holds for failed reads and for a short `every`.
-//!
-//! **Does not know:** what is read.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;

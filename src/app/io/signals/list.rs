@@ -2,8 +2,6 @@
 //!
 //! Providers write such a list in three ways: as rows, as one column for each field, or as an
 //! object whose keys are the times. The answer shows which it is, so nobody has to say.
-//!
-//! **Does not know:** where the answer comes from, what its values mean.
 
 use std::collections::BTreeMap;
 

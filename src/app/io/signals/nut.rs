@@ -1,7 +1,5 @@
 //! Reads a variable of a UPS from a NUT server (`upsd`): one line for the request, one for the
 //! answer.
-//!
-//! **Does not know:** which UPS powers which host.
 
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;

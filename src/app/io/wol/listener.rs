@@ -5,8 +5,6 @@
 //! Frames are captured at every port of a bridge, because the bridge would forward a frame for a
 //! guest that is off past this machine. A kernel filter drops all other traffic. Packets for other
 //! cards are ignored.
-//!
-//! **Does not know:** whose cards these are, what a packet triggers.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;

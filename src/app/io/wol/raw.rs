@@ -8,8 +8,6 @@
 //!
 //! The destination address of such a send is the interface. The kernel's list of interfaces
 //! contains it in that form, so it is not built by hand.
-//!
-//! **Does not know:** which interfaces to use.
 
 use std::io;
 use std::os::fd::{AsRawFd, OwnedFd};

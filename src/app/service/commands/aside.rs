@@ -1,6 +1,4 @@
-//! Commands that set a host aside, and end that: `drain` and `freeze`.
-//!
-//! **Does not know:** whether its guests can leave.
+//! The commands `drain` and `freeze`, and those that end them.
 
 use std::collections::BTreeSet;
 

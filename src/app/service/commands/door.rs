@@ -4,8 +4,6 @@
 //! If a user shut down the host or guest, or ended its lease, while the door was in use, further
 //! requests do not undo that. The door must first have been idle. A host that was shut down
 //! manually stays off for as long as its schedule is paused.
-//!
-//! **Does not know:** who sends the requests, whether the host will wake.
 
 use jiff::Timestamp;
 
@@ -142,7 +140,8 @@ impl CommandContext<'_> {
         }
     }
 
-    /// The leases of people. With one the host starts anyway, so the door waits for it.
+    /// The leases that users asked for. With such a lease the host starts anyway, so the door waits
+    /// for it.
     fn asked_for(&self, host: &HostName) -> impl Iterator<Item = Lease> {
         self.standing(host).into_iter().filter(|lease| lease.origin.asked())
     }

@@ -4,8 +4,6 @@
 //! host. A guest that cannot migrate in its present state also runs on its present host: a
 //! hibernated guest resumes where its memory is, a guest on a host that is off cannot leave it, and
 //! a guest that uses a device of its host stays there. The reply says which applies, and why.
-//!
-//! **Does not know:** whether the host will wake, whether the guest will fit there.
 
 use super::{Accepted, CommandContext, LeaseRequest};
 use spot_model::{GuestFacts, GuestSeen, HostName, RunState, Vmid};

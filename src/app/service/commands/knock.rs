@@ -1,6 +1,4 @@
 //! A magic packet acts like `spot up` for the guest or host with that network card.
-//!
-//! **Does not know:** how packets are received.
 
 use std::time::Duration;
 

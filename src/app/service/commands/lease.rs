@@ -1,6 +1,4 @@
 //! `spot up`: a lease, now or later.
-//!
-//! **Does not know:** whether the host will wake.
 
 use std::time::Duration;
 
@@ -139,7 +137,8 @@ impl CommandContext<'_> {
         }
         let until = lease.until.map_or(String::new(), |until| format!("{until:.0}"));
         let (record, from) = (self.ledger.host(name), format!("{:.0}", lease.since));
-        // A release would end these first.
+        // `spot release` would end the pause or the user's current lease before this one, so the
+        // reply differs.
         let first = record.pause.is_some() || record.leases.iter().any(|one| one.by == lease.by);
         let said = match first {
             true => reply!("up/later/too", host = name, from, until),

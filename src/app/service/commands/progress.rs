@@ -1,10 +1,9 @@
-//! How far each command is, and how it ended: judged here alone, once a turn, for every interface.
+//! The progress and the result of each command. They are computed only here, once per turn, so that
+//! all interfaces show the same.
 //!
 //! The ledger already has each command that counts, as a lease, a pause, a drain or a test wake. So
 //! commands are derived from it and not journaled twice, and a restart of the service forgets only
 //! how ended ones had ended.
-//!
-//! **Does not know:** who is told, how a command is carried out.
 
 mod step;
 
@@ -24,25 +23,26 @@ use spot_planner::status::{CommandShown, CommandState, CommandWant, HostShown};
 use spot_model::undertaking::InFlight;
 use spot_messages::{BlockCode, Text, about, ends_by, list, phrase, remedied, text};
 
-/// If nothing is in progress any more, the next look is due this soon: moves that needed the room
-/// of others are planned only then.
+/// When nothing is in progress any more, the next turn is due this soon, because moves that had to
+/// wait for others to free capacity are planned only then.
 const LOOKS_AGAIN: Duration = Duration::from_millis(500);
 /// An ended command is shown for this long.
 const SHOWN_FOR: Duration = Duration::from_secs(600);
 /// While a command waits for a host, the cluster is read this often: PVE reports nothing by itself.
 const WATCHES_EVERY: Duration = Duration::from_secs(1);
-/// After this time nobody is waiting in front of it, and the usual intervals apply.
+/// After this time the user is probably no longer watching, and the usual intervals apply.
 const WATCHES_FOR: Duration = Duration::from_secs(900);
-/// What a command has had read anew is known after this time at the latest.
+/// Data that is read again because of a command has arrived after this time at the latest.
 const READ_WITHIN: Duration = Duration::from_secs(5);
-/// Any other block that lasts this long with nothing in progress is a refusal, not a pause …
+/// A temporary block that lasts this long with nothing in progress counts as a refusal.
 const PAUSES_FOR: Duration = Duration::from_secs(90);
-/// … unless it ends by itself within this time.
+/// A block with a known end within this time does not count as a refusal; the command waits.
 const WAITS_FOR: Duration = Duration::from_secs(900);
 /// Longer than any drain, shutdown and boot together should take.
 const LONGEST: Duration = Duration::from_secs(4 * 3600);
 
-/// The name of a lease as a command; all other commands exist once for each host.
+/// The command id of a lease. A host can have several leases, but only one command of each other
+/// kind.
 pub(super) fn up_id(host: &HostName, guest: Option<Vmid>, by: &str) -> String {
     match guest {
         Some(guest) => format!("up {guest} {by}"),
@@ -74,7 +74,7 @@ pub(in crate::service) struct Progress {
     pub downs: Downs,
 }
 
-/// A turn, as far as it shows the progress of commands.
+/// The data of a turn from which the progress of commands is computed.
 pub(in crate::service) struct Turn<'a> {
     pub plan: &'a Plan,
     pub ledger: &'a Ledger,
@@ -91,10 +91,10 @@ impl Progress {
         self.next
     }
 
-    /// All commands that stand or have just ended; `None` as long as nothing has been planned.
+    /// All commands that are active or have just ended; `None` before the first plan.
     pub fn judge(&mut self, turn: &Turn<'_>) -> Option<Vec<CommandShown>> {
         self.next = None;
-        // A turn without a plan shows nothing new, and no end either.
+        // A turn without a plan neither advances nor ends any command.
         if !turn.plan.desired.is_empty() {
             let before = self.known.take().unwrap_or_default();
             let busy = turn.busy();
@@ -152,7 +152,8 @@ impl Progress {
                     if !lasts {
                         self.look_at(lasts_from);
                     }
-                    // The time of the next try is no end.
+                    // If the action is retried, `until` is the time of the next attempt and not the
+                    // end of the block.
                     let again = blocked.code.tried_again() || turn.declined(&one, blocked);
                     let until = blocked.until.filter(|_| !again);
                     until.into_iter().for_each(|until| self.look_at(until));
@@ -175,7 +176,7 @@ impl Progress {
             let late = phrase!(COMMANDS, "missed/late", host = one.host, longest = about(LONGEST));
             return one.now(turn.now, CommandState::Late, late);
         }
-        // The end of a migration begins a turn by itself.
+        // A migration needs no polling, because its end triggers a turn.
         let migrates = turn.requests(&one.host).any(|asked| asked.request.migrates());
         if !migrates && turn.now < one.since + WATCHES_FOR {
             self.look_at(turn.seen.at.civil + WATCHES_EVERY);
@@ -185,15 +186,15 @@ impl Progress {
     }
 }
 
-/// What a command was for has been reached.
+/// The goal of a command has been reached.
 struct Reached {
     sentence: String,
-    /// Nothing can follow that would belong to it.
+    /// The command is complete at once, because no further move can belong to it.
     at_once: bool,
 }
 
 impl Turn<'_> {
-    /// Every command that counts now, by its id, not judged yet.
+    /// Every active command by its id, before its progress is computed.
     fn standing(&self) -> BTreeMap<String, CommandShown> {
         let command = |id, want, by: Option<&str>, host: &HostName, guest, since| CommandShown {
             id,
@@ -299,7 +300,7 @@ impl Turn<'_> {
                 (state.serves() && guests.is_empty() && !needed)
                     .then(|| (phrase!(COMMANDS, "reached/empty", host), false))?
             }
-            // It ends by an entry of its own.
+            // A test wake ends with a journal entry of its own.
             (CommandWant::TestWake, _) => return None,
         };
         Some(Reached { sentence, at_once })
@@ -346,7 +347,7 @@ impl Turn<'_> {
         declined.is_some_and(|it| it.code == blocked.code && it.since >= one.since)
     }
 
-    /// What the command waits for, and from when on it waits in vain.
+    /// The block that the command waits for, and the time from which that block counts as lasting.
     fn blocked(&self, one: &CommandShown, calm: bool) -> Option<(&Blocked, Timestamp)> {
         if let Some(failing) =
             self.its_blocks(one).find(|blocked| blocked.code == BlockCode::WakeFailing)
@@ -363,7 +364,8 @@ impl Turn<'_> {
             return Some((blocked, self.now));
         }
         if blocked.code.lasts() && self.ledger.undertakings.is_empty() {
-            // Its user may just have removed what kept the guest there.
+            // The user may just have removed what kept the guest there, so the verdict waits until
+            // the guest's configuration has been read again.
             let known = blocked.guest.and_then(|it| self.seen.answers.get(&Question::Guest(it)));
             let stale = known.is_some_and(|known| known.asked.civil < one.since);
             let read = if stale { READ_WITHIN } else { Duration::ZERO };
@@ -383,7 +385,7 @@ impl Turn<'_> {
         lasts: bool,
     ) -> CommandShown {
         let until = until.filter(|until| *until > self.now);
-        // Nobody needs the host of a test wake.
+        // No user is waiting for the host of a test wake, so it may wait for any known end.
         let patient = one.want == CommandWant::TestWake;
         let soon = until.is_some_and(|until| patient || until <= self.now + WAITS_FOR);
         let state = match lasts && !soon {
@@ -403,7 +405,7 @@ impl Turn<'_> {
         CommandShown { remedy, until, ..one.clone().now(self.now, state, sentence) }
     }
 
-    /// How a command ended that no longer stands, by the entry that ended it.
+    /// The result of a command that is no longer active, taken from the entry that ended it.
     fn ended(&self, one: CommandShown) -> CommandShown {
         let host = &one.host;
         let proven = self.ledger.host(host).proven_at.is_some_and(|proven| proven >= one.since);

@@ -2,8 +2,6 @@
 //!
 //! What it took away is kept in memory: an undo is offered only for the minutes in which a host is
 //! on its way off, and after a restart in these its user keeps the host on with a new lease.
-//!
-//! **Does not know:** where an undo is offered.
 
 use std::collections::BTreeMap;
 
@@ -32,7 +30,8 @@ impl Downs {
         self.0.extend(more.0);
     }
 
-    /// The one whose pause stands, if its host has been on ever since.
+    /// The `down` that can be undone: its pause is still in force, and the host has stayed on
+    /// since.
     pub(super) fn undoable(&self, host: &HostName, ledger: &Ledger) -> Option<&Taken> {
         let (taken, record) = (self.0.get(host)?, ledger.host(host));
         let stands = record.pause.as_ref().is_some_and(|it| it.asked() && it.since <= taken.at);
@@ -41,7 +40,8 @@ impl Downs {
 }
 
 impl CommandContext<'_> {
-    /// What a `down` takes away that ends these leases.
+    /// Records what a `down` removes (these leases and the present pause), so that it can be
+    /// undone.
     pub(super) fn taken(&self, name: &HostName, leases: Vec<Lease>) -> Downs {
         let at = self.now.civil;
         let taken = match self.downs.undoable(name, self.ledger) {

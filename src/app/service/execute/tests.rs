@@ -1,6 +1,4 @@
 //! What is sent and what is not if time passes between the gate's clearance and the request.
-//!
-//! **Does not know:** how the journal is written.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;

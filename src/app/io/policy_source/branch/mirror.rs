@@ -1,7 +1,5 @@
 //! The bare repository of a branch in the state folder: fetched, queried, and recreated if it is
 //! damaged or too large.
-//!
-//! **Does not know:** what is in a commit, whether it is valid.
 
 use std::ffi::{OsStr, OsString};
 use std::fs;

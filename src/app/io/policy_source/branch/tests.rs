@@ -2,8 +2,6 @@
 //!
 //! All repositories are real ones in temporary folders, used with the real git and without a
 //! network.
-//!
-//! **Does not know:** how the result is used.
 
 use std::os::unix::fs::symlink;
 use std::process::Command;

@@ -1,6 +1,4 @@
 //! Reads the policies of a commit blob by blob from its tree.
-//!
-//! **Does not know:** what a policy says, which commit is read.
 
 use std::path::{Path, PathBuf};
 

@@ -1,6 +1,4 @@
 //! The step at which a command is, and when that is expected to end.
-//!
-//! **Does not know:** whether the command is done or refused.
 
 use std::time::Duration;
 
@@ -24,8 +22,9 @@ const STOP_TAKES: Duration = Duration::from_secs(30);
 const WRITTEN_A_SECOND: u64 = 100 << 20;
 
 impl Turn<'_> {
-    /// What is being done for a command. The end that was `told` stands while the estimate is
-    /// within a minute of it, so that a step is one line.
+    /// What is being done for a command. The end time that was `told` before is kept while the new
+    /// estimate is within a minute of it, so that the command line does not print the same step
+    /// again.
     pub(super) fn step(&self, one: &CommandShown, told: &mut Timestamp) -> String {
         let host = &one.host;
 
@@ -83,7 +82,8 @@ impl Turn<'_> {
         asked.checked_add(takes).ok()
     }
 
-    /// A step of a wake, with when it usually ends or, once that has passed, is given up.
+    /// A step of a wake, with the time at which it usually ends. Once that has passed, the time at
+    /// which it is given up is shown instead.
     fn of_wake(&self, host: &HostName, step: String) -> String {
         let shown = self.hosts.iter().find(|shown| shown.name == *host);
         let Some(wake) = shown.and_then(|shown| shown.wake.as_ref()) else { return step };
