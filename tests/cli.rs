@@ -444,18 +444,18 @@ fn without_the_service_the_journal_is_shown_with_its_age() {
 
 #[test]
 fn without_the_service_a_lease_that_a_manual_shutdown_ended_is_not_shown() {
-    use spot_planner::ledger::{Entry, Lease, Leaving};
+    use spot_planner::ledger::{Entry, Lease, LeaveCause};
     let home = Home::new();
     fs::create_dir(home.path("state")).expect("made");
     let journal = spot::journal::Journal::open(&home.path("state/journal.db"), "homelab", "test");
     let mut journal = journal.expect("a new journal");
     let lease = |host: &str| Lease { by: "anna".into(), ..Lease::default() }.granted(&host.into());
     let (began, gone, config_version, seconds) = Default::default();
-    let (host, leaving) = ("host3".into(), Leaving::Others);
+    let (host, leaving) = ("host3".into(), LeaveCause::ByOthers);
     let shut = Entry::HostLeft { began, gone, host, leaving, config_version, seconds };
     let civil = START.parse().expect("a time");
     let at = spot_model::Moment { civil, monotonic: std::time::Duration::ZERO };
-    journal.note(at, &[lease("host2"), lease("host3"), shut]).expect("written");
+    journal.record(at, &[lease("host2"), lease("host3"), shut]).expect("written");
     drop(journal);
     let holder = |host| home.json(&["why", host, "--json"])["host"]["lease"]["by"].clone();
     assert_eq!([holder("host2"), holder("host3")], ["anna".into(), Value::Null]);

@@ -37,10 +37,9 @@ mod walk;
 use std::process::ExitCode;
 use std::sync::{Arc, Mutex};
 
-use libtest_mimic::{Arguments, Failed, Trial};
-
 use agreement::Figures;
 use cluster::{Cluster, Step};
+use libtest_mimic::{Arguments, Failed, Trial};
 
 /// How many clusters the default run tests, and with how many steps each.
 const CLUSTERS: u64 = 6;

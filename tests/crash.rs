@@ -37,10 +37,9 @@ mod story;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use libtest_mimic::{Arguments, Failed, Trial};
-
 use files::File;
 use home::{Halt, Played, Stop};
+use libtest_mimic::{Arguments, Failed, Trial};
 
 /// How many storms are tested, and at how many of their requests each is stopped.
 const STORMS: u64 = 8;

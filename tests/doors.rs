@@ -24,13 +24,13 @@ use std::time::{Duration, Instant};
 
 use running::Running;
 use serde_json::Value;
-use spot::journal::Kept;
-use spot_planner::ledger::Entry;
-use spot_policy::text::PolicyFile;
+use spot::journal::StoredEntry;
+use spot::story::play::{CompletedTurn, Hooks, Simulation, play};
+use spot::story::{Story, block_on_local, no_bundles};
 use spot_backend::Clock;
+use spot_planner::ledger::Entry;
 use spot_planner::status::DoorState;
-use spot::story::play::{Hooks, Stage, Turn, play};
-use spot::story::{Story, alone, no_bundles};
+use spot_policy::text::PolicyFile;
 use tempfile::TempDir;
 
 /// Longer than any step takes, even on a busy machine.
@@ -430,7 +430,7 @@ struct Waiting {
 }
 
 impl Hooks for Waiting {
-    fn turned(&self, stage: &Stage, turn: &Turn<'_>, lasts: Duration) -> Duration {
+    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
         let since = |asked: Duration| Some(stage.clock.now().monotonic.saturating_sub(asked));
         let door = &turn.report.status().doors[0];
         let first = |cell: &Cell<Option<Duration>>, now: bool| {
@@ -442,7 +442,7 @@ impl Hooks for Waiting {
             self.asked.set(Some(turn.at));
         }
         // Only host3 starts after the request.
-        let ready = |kept: &Kept| matches!(kept.entry, Entry::HostReady { .. });
+        let ready = |kept: &StoredEntry| matches!(kept.entry, Entry::HostReady { .. });
         first(&self.ready, turn.report.entries.iter().any(ready));
         first(&self.open, door.state == DoorState::Open);
         lasts
@@ -457,7 +457,7 @@ fn the_first_response_comes_three_seconds_after_boot_and_start() {
     let reading = Story::read(&file, &no_bundles);
     let story = reading.story.unwrap_or_else(|| panic!("{:?}", reading.faults));
     let waiting = Rc::new(Waiting::default());
-    let _stage = alone(play(story.home(), &waiting));
+    let _stage = block_on_local(play(story.home(), &waiting));
     let (ready, open) = (waiting.ready.get().expect("ready"), waiting.open.get().expect("open"));
     println!("host ready after {ready:?}, door open after {open:?}");
     assert!(open <= ready + STARTS + Duration::from_secs(3), "{ready:?} {open:?}");

@@ -22,16 +22,15 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Condvar, Mutex};
 use std::time::{Duration, Instant};
 
+use day::{Day, State};
 use libtest_mimic::{Arguments, Failed, Trial};
 use serde_json::json;
+use spot::service::Command;
 use spot_model::Vmid;
 use spot_planner::ledger::Ledger;
 use spot_policy::text::{self, PolicyFile};
-use spot::service::Ask;
 use spot_sim::script::{AnswerFault, Span, When, Wrong};
 use spot_sim::{Event, Scripted, World};
-
-use day::{Day, State};
 
 /// The most decision points; `SPOT_EXHAUSTIVE_POINTS` overrides it.
 const POINTS: usize = 8;
@@ -92,9 +91,9 @@ fn faults() -> Vec<(Event, Option<(Duration, Event)>)> {
     ]
 }
 
-fn commands() -> Vec<Ask> {
+fn commands() -> Vec<Command> {
     let for_seconds = Some(600);
-    let up = |host: &str| Ask::Up {
+    let up = |host: &str| Command::Up {
         from: None,
         hosts: vec![host.into()],
         guest: None,
@@ -103,7 +102,7 @@ fn commands() -> Vec<Ask> {
         because: None,
         alone: false,
     };
-    let down = |host: &str| Ask::Down {
+    let down = |host: &str| Command::Down {
         hosts: vec![host.into()],
         until: None,
         for_seconds,
@@ -114,8 +113,8 @@ fn commands() -> Vec<Ask> {
         up("host3"),
         down("host2"),
         down("host3"),
-        Ask::Empty { host: "host3".into(), leave_others: true },
-        Ask::Freeze { host: "host2".into() },
+        Command::Drain { host: "host3".into(), leave_others: true },
+        Command::Freeze { host: "host2".into() },
     ]
 }
 
@@ -228,7 +227,7 @@ fn walk(day: &Day, points: &[Duration], search: &Mutex<Search>, turn: &Condvar) 
 }
 
 /// Every combination at this point: nothing, a fault, a command, or both.
-fn branches(path: &Path) -> Vec<(Path, Option<Ask>)> {
+fn branches(path: &Path) -> Vec<(Path, Option<Command>)> {
     let mut worlds = vec![path.clone()];
     if path.fault.is_none() {
         let before = path.state.world.state();
@@ -247,7 +246,7 @@ fn branches(path: &Path) -> Vec<(Path, Option<Ask>)> {
             worlds.push(struck);
         }
     }
-    let mut all: Vec<(Path, Option<Ask>)> =
+    let mut all: Vec<(Path, Option<Command>)> =
         worlds.iter().map(|world| (world.clone(), None)).collect();
     if path.command.is_none() {
         for world in worlds {
@@ -261,7 +260,13 @@ fn branches(path: &Path) -> Vec<(Path, Option<Ask>)> {
 }
 
 /// Continues to the next point, or to the end of the day.
-fn follow(day: &Day, points: &[Duration], path: Path, ask: Option<&Ask>, search: &Mutex<Search>) {
+fn follow(
+    day: &Day,
+    points: &[Duration],
+    path: Path,
+    ask: Option<&Command>,
+    search: &Mutex<Search>,
+) {
     let last = path.point + 1 == points.len();
     let next = path.point + 1;
     // A command at the last point is sent before the calm phase begins.

@@ -24,18 +24,15 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use home::{Home, Life};
 use jiff::civil::{Date, date};
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Span, Timestamp};
 use libtest_mimic::{Arguments, Failed, Trial};
 use serde_json::{Value, json};
-use spot_model::HostName;
-use spot_model::{Here, Mode};
-use spot_sim::Event;
+use spot_model::{Here, HostName, Mode};
 use spot_sim::script::When;
-use spot_sim::{FaultScope, Scripted, World, draw_faults};
-
-use home::{Home, Life};
+use spot_sim::{Event, FaultScope, Scripted, World, draw_faults};
 
 /// The number of days in the default run.
 const DAYS: u32 = 4;

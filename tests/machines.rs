@@ -14,15 +14,17 @@ use std::rc::Rc;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use spot_model::{HostName, Moment, Observation, Question};
 use spot::config::Config;
-use spot::io::machines::{Beside, Found, RealLink, Setup, look, read, switch_on};
-use spot_policy::text::PolicyFile;
-use spot_model::request::{Answered, Request, WakeStep};
-use spot_backend::Site;
+use spot::io::machines::{
+    MachinesConfig, ProbeResult, RealLink, WithMachines, probe_machine, read, switch_on,
+};
+use spot::story::play::{CompletedTurn, Hooks, Simulation, play};
+use spot::story::{STRIDE, Story, block_on_local, no_bundles};
+use spot_backend::Backend;
+use spot_model::request::{Request, RequestResult, WakeStep};
+use spot_model::{HostName, Moment, Observation, Question};
 use spot_planner::status::Status;
-use spot::story::play::{Hooks, Stage, Turn, play};
-use spot::story::{STRIDE, Story, alone, no_bundles};
+use spot_policy::text::PolicyFile;
 use tempfile::TempDir;
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
@@ -40,7 +42,7 @@ impl Hooks for Last {
         Some(STRIDE)
     }
 
-    fn turned(&self, _stage: &Stage, turn: &Turn<'_>, lasts: Duration) -> Duration {
+    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
         self.status.replace(Some(turn.report.status().clone()));
         for kept in &turn.report.entries {
             if let spot_planner::ledger::Entry::WayTried { way, woke: true, .. } = &kept.entry {
@@ -52,14 +54,14 @@ impl Hooks for Last {
 }
 
 /// Plays a story of `tests/stories`, with one text replaced, for so long.
-fn played(name: &str, (old, new): (&str, &str), lasts: Duration) -> (Stage, Rc<Last>) {
+fn played(name: &str, (old, new): (&str, &str), lasts: Duration) -> (Simulation, Rc<Last>) {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/stories/{name}.yaml"));
     let text = fs::read_to_string(file).expect("the story exists").replace(old, new);
     let reading = Story::read(&PolicyFile { name: name.into(), text }, &no_bundles);
     let mut home = reading.story.unwrap_or_else(|| panic!("{:?}", reading.faults)).home();
     home.lasts = lasts;
     let last = Rc::new(Last::default());
-    (alone(play(home, &last)), last)
+    (block_on_local(play(home, &last)), last)
 }
 
 #[test]
@@ -135,7 +137,7 @@ fn write(folder: &TempDir, name: &str, text: &str, mode: u32) -> String {
 }
 
 /// Reads these lines as part of a `spot.yaml`, beside the files `password` and `wrong`.
-fn setup(lines: &str) -> (Setup, RealLink) {
+fn setup(lines: &str) -> (MachinesConfig, RealLink) {
     let folder = TempDir::new().expect("a folder");
     write(&folder, "password", PASSWORD, 0o600);
     write(&folder, "wrong", "guess", 0o600);
@@ -150,7 +152,7 @@ fn setup(lines: &str) -> (Setup, RealLink) {
 }
 
 /// Waits until a way shows its machine off, or on.
-async fn shows(link: &RealLink, setup: &Setup, way: &str, off: bool) {
+async fn shows(link: &RealLink, setup: &MachinesConfig, way: &str, off: bool) {
     let (mut ticks, mut last) = (tokio::time::interval(Duration::from_millis(250)), None);
     for _ in 0..240 {
         ticks.tick().await;
@@ -191,7 +193,7 @@ async fn redfish_switches_on_a_system_of_sushy() {
     shows(&link, &setup, "bmc", true).await;
     let guessed = switch_on(&link, &setup, "guessed").await;
     assert!(
-        matches!(&guessed, Err(Answered::Undelivered { sentence }) if sentence.contains("401")),
+        matches!(&guessed, Err(RequestResult::Undelivered { sentence }) if sentence.contains("401")),
         "{guessed:?}"
     );
     assert_eq!(switch_on(&link, &setup, "bmc").await, Ok(()));
@@ -232,7 +234,10 @@ async fn ipmitool_switches_on_the_chassis_of_openipmi() {
     let (setup, link) =
         setup(&format!("ways: {{ bmc: {}, guessed: {} }}", way("password"), way("wrong")));
     shows(&link, &setup, "bmc", true).await;
-    assert!(matches!(switch_on(&link, &setup, "guessed").await, Err(Answered::Undelivered { .. })));
+    assert!(matches!(
+        switch_on(&link, &setup, "guessed").await,
+        Err(RequestResult::Undelivered { .. })
+    ));
     assert_eq!(fs::read_to_string(&power).expect("it is there"), "0\n");
     assert_eq!(switch_on(&link, &setup, "bmc").await, Ok(()));
     assert_eq!(fs::read_to_string(&power).expect("it is there"), "1\n");
@@ -274,7 +279,7 @@ fn stand_in() -> StandIn {
 /// A cluster that is asked nothing here.
 struct NoCluster;
 
-impl Site for NoCluster {
+impl Backend for NoCluster {
     fn now(&self) -> Moment {
         Moment { civil: jiff::Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO }
     }
@@ -287,7 +292,7 @@ impl Site for NoCluster {
 
     fn name_nodes(&mut self, _nodes: &std::collections::BTreeMap<HostName, String>) {}
 
-    async fn perform(&self, request: &Request) -> Answered {
+    async fn perform(&self, request: &Request) -> RequestResult {
         panic!("the cluster was asked to {request}")
     }
 }
@@ -314,8 +319,8 @@ async fn a_socket_is_switched_off_only_while_its_meter_shows_the_machine_off() {
             "ways: {{ plug: {{ {}, off_below: 4 }} }}",
             way.replace("URL", &socket.url)
         ));
-        let site = Beside::new(NoCluster, setup, link);
-        let by = Some(WakeStep { way: "plug".into(), cut: true, print: String::new() });
+        let backend = WithMachines::new(NoCluster, setup, link);
+        let by = Some(WakeStep { way: "plug".into(), cut: true, fingerprint: String::new() });
         let cut = Request::Wake { host: "host3".into(), ways: Vec::new(), by };
         for (watts, switched) in [
             ("48.5", false),
@@ -326,7 +331,7 @@ async fn a_socket_is_switched_off_only_while_its_meter_shows_the_machine_off() {
             ("\"1.2\"", true),
         ] {
             *socket.answer.lock().unwrap() = answer.replace("WATTS", watts);
-            let sent = matches!(site.perform(&cut).await, Answered::Sent { .. });
+            let sent = matches!(backend.perform(&cut).await, RequestResult::Sent { .. });
             let heard = socket.heard.lock().unwrap().clone();
             assert_eq!(
                 (sent, heard.iter().any(|line| line == off)),
@@ -349,15 +354,15 @@ async fn a_machine_is_seen_at_its_port_and_shut_down_by_a_program_without_a_shel
     let (setup, link) =
         setup(&format!("machines: {{ {}, {}, {} }}", machine(0), machine(1), machine(255)));
     let (name, first) = setup.machines.first_key_value().expect("three machines");
-    assert_eq!(look(&link, name, first).await, Found::Serves(None));
+    assert_eq!(probe_machine(&link, name, first).await, ProbeResult::Serves(None));
     drop(port);
-    assert!(matches!(look(&link, name, first).await, Found::Silent(_)));
-    let site = Beside::new(NoCluster, setup, link);
-    let off = async |name: &str| site.perform(&Request::PowerOff { host: name.into() }).await;
-    assert_eq!(off("m0").await, Answered::Accepted { task: None });
+    assert!(matches!(probe_machine(&link, name, first).await, ProbeResult::Silent(_)));
+    let backend = WithMachines::new(NoCluster, setup, link);
+    let off = async |name: &str| backend.perform(&Request::PowerOff { host: name.into() }).await;
+    assert_eq!(off("m0").await, RequestResult::Accepted { task: None });
     assert_eq!(
         off("m1").await,
-        Answered::Refused { sentence: format!("{ssh} ended with 1: m1: $(id); x") }
+        RequestResult::Refused { sentence: format!("{ssh} ended with 1: m1: $(id); x") }
     );
-    assert!(matches!(off("m255").await, Answered::Ambiguous { .. }));
+    assert!(matches!(off("m255").await, RequestResult::Ambiguous { .. }));
 }

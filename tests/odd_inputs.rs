@@ -201,7 +201,7 @@ fn a_corrupted_journal_opens_or_names_the_damage() {
             monotonic: std::time::Duration::ZERO,
         };
         // The rows of a corpus may contradict each other; the accepted ones form a journal.
-        let _unfit = store.note(now, std::slice::from_ref(entry));
+        let _unfit = store.record(now, std::slice::from_ref(entry));
     }
     drop(store);
     let whole = std::fs::read(&path).expect("the journal");

@@ -21,10 +21,10 @@ use std::process::Command;
 use jiff::Timestamp;
 use nix::unistd::Uid;
 use running::Running;
-use spot_model::Values;
 use spot::config::Config;
+use spot::story::{Story, block_on_local, judge, no_bundles, record};
+use spot_model::SignalValues;
 use spot_policy::text::PolicyFile;
-use spot::story::{Story, alone, judge, no_bundles, record};
 use tempfile::TempDir;
 
 const MANUAL: &str = include_str!("../deploy/outage.md");
@@ -125,8 +125,8 @@ impl Ups {
         let read = |name: &str| match runtime
             .block_on(spot::io::signals::read(&signals[name], Timestamp::UNIX_EPOCH))
         {
-            Ok(Values::One(value)) => Some(value),
-            Ok(Values::List(_)) | Err(_) => None,
+            Ok(SignalValues::One(value)) => Some(value),
+            Ok(SignalValues::List(_)) | Err(_) => None,
         };
         let both = || read("charge").filter(|it| *it == charge.to_string()).zip(read("mains"));
         let (charge, mains) = (0..10_000).find_map(|_| both()).expect("the charge arrives");
@@ -232,7 +232,7 @@ fn upsmon_ends_what_spot_has_left_on_and_all_returns_with_the_mains() {
     let text = STORY.replace("FIRST", &first).replace("EVENTS", &events.join("\n"));
     let reading = Story::read(&PolicyFile { name: "outage.yaml".into(), text }, &no_bundles);
     let story = reading.story.unwrap_or_else(|| panic!("{:?}", reading.faults));
-    let record = alone(record(&story));
+    let record = block_on_local(record(&story));
     for verdict in judge(&story, &record) {
         assert!(verdict.but.is_empty(), "{}: {:?}", verdict.expected, verdict.but);
     }

@@ -7,10 +7,10 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use spot::io::policy_source::read_folder;
 use spot_model::HostName;
 use spot_policy::schema::schema;
 use spot_policy::votes::{Votes, never_off};
-use spot::io::policy_source::read_folder;
 
 /// The policies, and the simulated cluster for each.
 const HOMES: [(&str, &str); 9] = [

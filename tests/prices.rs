@@ -11,8 +11,8 @@ use std::process::Command;
 
 use jiff::{Timestamp, ToSpan};
 use serde_json::{Value, json};
-use spot_model::Values;
 use spot::config::Config;
+use spot_model::SignalValues;
 use tempfile::TempDir;
 
 const MANUAL: &str = include_str!("../deploy/prices.md");
@@ -86,7 +86,9 @@ fn read(heading: &str, server: SocketAddr) -> Result<String, String> {
     let source = config.signals.values().next().expect("one signal");
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let read = spot::io::signals::read(source, NOW.parse().expect("an instant"));
-    let Values::List(list) = runtime.expect("a runtime").block_on(read)? else { panic!("no list") };
+    let SignalValues::List(list) = runtime.expect("a runtime").block_on(read)? else {
+        panic!("no list")
+    };
     let clock = |at: Timestamp| at.strftime("%H:%M").to_string();
     let said = list.iter().map(|it| format!("{}-{} {}", clock(it.from), clock(it.until), it.value));
     Ok(said.collect::<Vec<_>>().join(", "))

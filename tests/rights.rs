@@ -21,13 +21,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use home::Played;
 use libtest_mimic::{Arguments, Failed, Trial};
 use serde_json::{Value, json};
-use spot_model::rights::Home;
+use spot_model::rights::RightsScope;
 use spot_model::{Here, Mode};
 use spot_sim::World;
-
-use home::Played;
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
 /// Includes wakes, migrations, hibernation and a power-off: long enough to notice any missing
@@ -58,8 +57,8 @@ fn main() {
     libtest_mimic::run(&arguments, trials).exit();
 }
 
-fn home() -> Home {
-    Home {
+fn home() -> RightsScope {
+    RightsScope {
         sleepers: vec!["host2".into(), "host3".into()],
         always_on: vec!["host1".into()],
         states: Some(vec!["nas".into()]),

@@ -11,9 +11,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 use spot::config::Config;
-use spot_policy::Policy;
-use spot_policy::text::{Fault, PolicyFile, Reading, Severity, read};
 use spot::io::policy_source::read_folder;
+use spot_policy::Policy;
+use spot_policy::text::{Diagnostic, ParsedPolicy, PolicyFile, Severity, read};
 
 /// The tables below replace parts of this text.
 const HOME: &str = r#"timezone: Europe/Berlin
@@ -127,17 +127,17 @@ fn written(old: &str, new: &str) -> String {
     }
 }
 
-fn reading(text: String) -> Reading {
+fn reading(text: String) -> ParsedPolicy {
     read(&[PolicyFile { name: "home.yaml".into(), text }])
 }
 
 fn policy(text: String) -> Policy {
-    let Reading { policy, faults, .. } = reading(text.clone());
+    let ParsedPolicy { policy, faults, .. } = reading(text.clone());
     assert_eq!(faults, [], "{text}");
     policy.expect("nothing is wrong with it")
 }
 
-fn said(fault: &Fault) -> String {
+fn said(fault: &Diagnostic) -> String {
     format!("{}; {}", fault.message, fault.help)
 }
 
@@ -154,7 +154,7 @@ fn unambiguous_notations_are_accepted() {
 #[test]
 fn ambiguous_notations_keep_their_meaning_with_a_warning() {
     for (old, new, says) in DOUBTED {
-        let Reading { policy, faults, .. } = reading(written(old, new));
+        let ParsedPolicy { policy, faults, .. } = reading(written(old, new));
         let [fault] = &faults[..] else { panic!("{new}: {faults:?}") };
         assert!(policy.is_some() && fault.severity == Severity::Warning, "{new}: {fault:?}");
         assert!(said(fault).contains(says), "{new}: {}", said(fault));
@@ -164,7 +164,7 @@ fn ambiguous_notations_keep_their_meaning_with_a_warning() {
 #[test]
 fn invalid_notations_are_refused_with_the_right_cause() {
     for (old, new, path, says) in REFUSED {
-        let Reading { policy, faults, .. } = reading(written(old, new));
+        let ParsedPolicy { policy, faults, .. } = reading(written(old, new));
         let [fault] = &faults[..] else { panic!("{new}: {faults:?}") };
         assert!(policy.is_none() && fault.path == *path, "{new}: {fault:?}");
         assert!(said(fault).contains(says), "{new}: {}", said(fault));

@@ -8,10 +8,9 @@
 #[path = "stage/files.rs"]
 mod files;
 
-use libtest_mimic::{Arguments, Failed, Trial};
-use spot::story::{alone, judge, record};
-
 use files::File;
+use libtest_mimic::{Arguments, Failed, Trial};
+use spot::story::{block_on_local, judge, record};
 
 fn main() {
     let arguments = Arguments::from_args();
@@ -28,7 +27,7 @@ fn main() {
 
 fn ends_as_it_should(file: &File) -> Result<(), Failed> {
     let story = file.read()?;
-    let record = alone(record(&story));
+    let record = block_on_local(record(&story));
     let failed = files::failed(&judge(&story, &record));
     match (failed.is_empty(), file.pending) {
         (true, false) | (false, true) => Ok(()),

@@ -28,9 +28,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
-use libtest_mimic::{Arguments, Failed, Trial};
-
 use home::Played;
+use libtest_mimic::{Arguments, Failed, Trial};
 use storm::{Drawn, Row};
 
 /// How many seeds the default run plays.

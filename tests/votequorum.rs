@@ -5,13 +5,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use spot_model::HostName;
-use spot_model::quorum::conf::{Algorithm, Conf, DeviceSection, Id, NodeConf, QuorumConf};
-use spot_model::quorum::foresight::{self, Failure, Foresight};
+use spot_model::quorum::conf::{Algorithm, Conf, DeviceSection, NodeConf, NodeId, QuorumConf};
+use spot_model::quorum::foresight::{self, CalibratedModel, NextFailure};
 use spot_model::quorum::member::{Flags, Member};
-use spot_model::quorum::model::{Model, View};
-use spot_model::quorum::{CorosyncConf, DeviceAlgorithm, DeviceConf, Evidence, MemberVotes, Tally, tally};
+use spot_model::quorum::model::{MemberReport, Model};
+use spot_model::quorum::{
+    CorosyncConf, DeviceAlgorithm, DeviceConf, Evidence, MemberVotes, VoteTally, tally,
+};
 
-fn host(id: Id) -> HostName {
+fn host(id: NodeId) -> HostName {
     HostName::new(format!("n{id}"))
 }
 
@@ -66,14 +68,14 @@ fn evidence(model: &Model, member: &Member) -> Evidence {
     }
 }
 
-fn tallied(model: &Model, stops: &BTreeSet<Id>) -> Tally {
+fn tallied(model: &Model, stops: &BTreeSet<NodeId>) -> VoteTally {
     let all: BTreeMap<HostName, Evidence> =
         model.members().map(|(id, member)| (host(id), evidence(model, member))).collect();
     let views = all.iter().map(|(host, one)| (host.clone(), one)).collect();
     tally(&views, &stops.iter().map(|id| host(*id)).collect(), false, true)
 }
 
-fn of_mask(mask: u32, among: &BTreeSet<Id>) -> BTreeSet<Id> {
+fn of_mask(mask: u32, among: &BTreeSet<NodeId>) -> BTreeSet<NodeId> {
     among.iter().copied().filter(|id| mask >> (id - 1) & 1 == 1).collect()
 }
 
@@ -108,7 +110,7 @@ fn judge(model: &Model, told: &str, count: &mut Count) {
         {
             continue;
         }
-        let stay: BTreeSet<Id> = up.difference(&stops).copied().collect();
+        let stay: BTreeSet<NodeId> = up.difference(&stops).copied().collect();
         let mut ends = [model.clone(), model.clone(), model.clone(), model.clone()];
         ends[0].set_up(&stay);
         ends[1].crash(&stops);
@@ -144,7 +146,7 @@ fn judge(model: &Model, told: &str, count: &mut Count) {
 
 /// Every set of running hosts in this cluster, reached in two ways.
 fn judge_cluster(conf: &Conf, server: bool, count: &mut Count) {
-    let all: BTreeSet<Id> = conf.nodes.keys().copied().collect();
+    let all: BTreeSet<NodeId> = conf.nodes.keys().copied().collect();
     let told = |way: &str| {
         let votes: Vec<u32> = conf.nodes.values().map(|node| node.votes).collect();
         format!("{votes:?} {:?} {:?} server {server} {way}", conf.quorum, conf.device)
@@ -244,14 +246,15 @@ fn no_quorum_option_makes_a_safe_stop_lose_quorum() {
 }
 
 /// The partitions of the running hosts, as their members report them.
-fn rings(model: &Model) -> BTreeSet<BTreeSet<Id>> {
+fn rings(model: &Model) -> BTreeSet<BTreeSet<NodeId>> {
     model.members().map(|(_, member)| member.ring().clone()).collect()
 }
 
 /// Applies one random event to the cluster.
 fn random_event(model: &mut Model, random: &mut fastrand::Rng) {
-    let all: Vec<Id> = model.conf().nodes.keys().copied().collect();
-    let mut some = || -> BTreeSet<Id> { all.iter().copied().filter(|_| random.bool()).collect() };
+    let all: Vec<NodeId> = model.conf().nodes.keys().copied().collect();
+    let mut some =
+        || -> BTreeSet<NodeId> { all.iter().copied().filter(|_| random.bool()).collect() };
     let (one, other) = (some(), some());
     match random.u32(0..6) {
         0 | 1 => {
@@ -289,7 +292,7 @@ fn votes_are_counted_once_and_only_one_partition_is_quorate() {
             let before = model.views();
             random_event(&mut model, &mut random);
             let told = format!("seed {seed}, step {step}: {votes:?} {device:?}");
-            let own = |id: &Id| votes[*id as usize - 1];
+            let own = |id: &NodeId| votes[*id as usize - 1];
             let mut counted = 0;
             for ring in rings(&model) {
                 let sum: u32 = ring.iter().map(own).sum();
@@ -327,18 +330,21 @@ fn votes_are_counted_once_and_only_one_partition_is_quorate() {
 
 #[test]
 fn the_effect_of_one_more_failure_is_derived_from_the_members_reports() {
-    let foretold = |votes: &[u32], device: Option<DeviceSection>, off: &[Id], stops: &[Id]| {
-        let mut model = Model::new(conf(votes, &QuorumConf::default(), device));
-        let all = model.conf().nodes.keys().copied().collect();
-        model.set_up(&all);
-        model.set_up(&all.difference(&off.iter().copied().collect()).copied().collect());
-        let shown: BTreeMap<HostName, Evidence> =
-            model.members().map(|(id, member)| (host(id), evidence(&model, member))).collect();
-        let views = shown.iter().map(|(host, one)| (host.clone(), one)).collect();
-        let now = Foresight::of(&views, HostName::clone).expect("the model shows the same");
-        now.without(&stops.iter().map(|id| host(*id)).collect()).lost_with()
-    };
-    let hosts = |ids: &[Id]| ids.iter().map(|id| Failure::Host(host(*id))).collect::<Vec<_>>();
+    let foretold =
+        |votes: &[u32], device: Option<DeviceSection>, off: &[NodeId], stops: &[NodeId]| {
+            let mut model = Model::new(conf(votes, &QuorumConf::default(), device));
+            let all = model.conf().nodes.keys().copied().collect();
+            model.set_up(&all);
+            model.set_up(&all.difference(&off.iter().copied().collect()).copied().collect());
+            let shown: BTreeMap<HostName, Evidence> =
+                model.members().map(|(id, member)| (host(id), evidence(&model, member))).collect();
+            let views = shown.iter().map(|(host, one)| (host.clone(), one)).collect();
+            let now =
+                CalibratedModel::of(&views, HostName::clone).expect("the model shows the same");
+            now.without(&stops.iter().map(|id| host(*id)).collect()).lost_with()
+        };
+    let hosts =
+        |ids: &[NodeId]| ids.iter().map(|id| NextFailure::Host(host(*id))).collect::<Vec<_>>();
     assert_eq!(foretold(&[3, 1, 1], None, &[], &[]), hosts(&[1]));
     assert_eq!(foretold(&[1, 1, 1], None, &[], &[]), hosts(&[]));
     assert_eq!(foretold(&[1, 1, 1], None, &[], &[3]), hosts(&[1, 2]));
@@ -347,7 +353,7 @@ fn the_effect_of_one_more_failure_is_derived_from_the_members_reports() {
     assert_eq!(foretold(&[1, 1], half, &[], &[]), hosts(&[]));
     assert_eq!(
         foretold(&[1, 1], half, &[], &[2]),
-        [Failure::Host(host(1)), Failure::QDevice],
+        [NextFailure::Host(host(1)), NextFailure::QDevice],
         "the last one is lost with itself"
     );
 }
@@ -359,9 +365,9 @@ fn the_effect_of_one_more_failure_is_derived_from_the_members_reports() {
 fn with_lms_and_wait_for_all_a_rejoining_host_may_wait_depending_on_message_order() {
     let quorum = QuorumConf { wait_for_all: Some(1), ..QuorumConf::default() };
     let lms = Some(DeviceSection { algorithm: Algorithm::Lms, votes: Some(8) });
-    let rejoined = |joiner: Id, away: Id| {
+    let rejoined = |joiner: NodeId, away: NodeId| {
         let mut model = Model::new(conf(&[5, 1, 1, 1, 1], &quorum, lms));
-        let all: BTreeSet<Id> = model.conf().nodes.keys().copied().collect();
+        let all: BTreeSet<NodeId> = model.conf().nodes.keys().copied().collect();
         model.set_up(&all);
         let most = all.iter().copied().filter(|id| *id != away).collect();
         model.partition(&[most, BTreeSet::from([away])]);
@@ -369,7 +375,7 @@ fn with_lms_and_wait_for_all_a_rejoining_host_may_wait_depending_on_message_orde
         model.set_up(&all);
         model.views()[&joiner]
     };
-    let figures = |view: View| (view.expected, view.total, view.quorum, view.quorate);
+    let figures = |view: MemberReport| (view.expected, view.total, view.quorum, view.quorate);
     assert_eq!(figures(rejoined(3, 5)), (17, 16, 9, true), "it hears n4 and n1 after itself");
     assert_eq!(figures(rejoined(1, 5)), (17, 16, 9, false), "it hears itself last");
 }
@@ -388,7 +394,7 @@ fn the_forecast_uses_the_node_ids_of_the_file() {
         ..CorosyncConf::default()
     };
     let known = foresight::conf(&shown).expect("all of it is known");
-    let names: Vec<(Id, &str)> =
+    let names: Vec<(NodeId, &str)> =
         known.nodes.iter().map(|(id, node)| (*id, node.name.as_str())).collect();
     assert_eq!(names, [(2, "cellar"), (7, "attic")]);
     let mut model = Model::new(known);

@@ -22,11 +22,10 @@ mod wires;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use libtest_mimic::{Arguments, Failed, Trial};
-use spot_model::{HostName, Way};
-use spot_sim::World;
-
 use knocks::{GAMES, Home, LLM, OTHER};
+use libtest_mimic::{Arguments, Failed, Trial};
+use spot_model::{HostName, WolTarget};
+use spot_sim::World;
 use wires::{SLEEPER, TestNetwork, done, ways};
 
 /// The first argument of this program when it runs inside a machine.
@@ -104,8 +103,8 @@ fn missing() -> Option<String> {
 }
 
 /// The sleeping host as a policy describes it.
-fn way() -> Way {
-    Way {
+fn way() -> WolTarget {
+    WolTarget {
         mac: SLEEPER.parse().expect("an address"),
         broadcast: None,
         interface: None,
@@ -115,7 +114,7 @@ fn way() -> Way {
 }
 
 /// Sends `spot`'s own round of packets from `home`; returns its output.
-fn send_wake_packets(network: &TestNetwork, way: &Way) -> Result<String, Failed> {
+fn send_wake_packets(network: &TestNetwork, way: &WolTarget) -> Result<String, Failed> {
     network.says("home", &["volley", &serde_json::to_string(&[way])?])
 }
 
@@ -192,7 +191,7 @@ fn any_port_will_do() -> Result<(), Failed> {
 
 fn a_password_follows_the_addresses() -> Result<(), Failed> {
     let network = TestNetwork::new()?;
-    let way = Way { password: Some("wol".into()), ..way() };
+    let way = WolTarget { password: Some("wol".into()), ..way() };
     let listener = network.listen("sleeper", "eno1")?;
     send_wake_packets(&network, &way)?;
     let heard = network.heard(listener, "p-sleeper")?;
@@ -356,7 +355,7 @@ fn a_router_forwards_only_when_told() -> Result<(), Failed> {
     network.ip("router", "link set wan up")?;
     network.ip("home", "route add default via 10.99.0.1 dev up0")?;
     network.run("router", "sysctl -qw net.ipv4.ip_forward=1")?;
-    let far = Way { broadcast: Some([10, 77, 0, 255].into()), ..way() };
+    let far = WolTarget { broadcast: Some([10, 77, 0, 255].into()), ..way() };
     let arrived =
         |network: &TestNetwork| arriving(network, || send_wake_packets(network, &far).map(drop));
     let (said, lost) = datagram(&network, &["10.77.0.255:9"])?;
@@ -425,7 +424,7 @@ fn a_bare_bridge_sends_frames() -> Result<(), Failed> {
     let network = TestNetwork::wired()?;
     let said = send_wake_packets(&network, &way())?;
     same(&said.as_str(), &"none: no network interface is up that packets could leave by")?;
-    let named = Way { interface: Some("vmbr0".into()), ..way() };
+    let named = WolTarget { interface: Some("vmbr0".into()), ..way() };
     let arrived = arriving(&network, || send_wake_packets(&network, &named).map(drop))?;
     same(&arrived, &WHOLE[..2].iter().map(|way| (*way).to_owned()).collect())
 }
@@ -437,7 +436,7 @@ fn every_interface_unless_one_is_named() -> Result<(), Failed> {
         same(&send_wake_packets(&network, &way())?.as_str(), &"12 by vmbr0, vmbr1")
     })?;
     same(&all.len(), &WHOLE.len())?;
-    let named = Way { interface: Some("vmbr0".into()), ..way() };
+    let named = WolTarget { interface: Some("vmbr0".into()), ..way() };
     let one = leaving_elsewhere(&network, || {
         same(&send_wake_packets(&network, &named)?.as_str(), &"6 by vmbr0")
     })?;
@@ -475,7 +474,7 @@ fn an_interface_that_is_down_is_named() -> Result<(), Failed> {
     let network = TestNetwork::new()?;
     network.ip("home", "link add vmbr9 type bridge")?;
     for name in ["vmbr9", "eno7"] {
-        let wrong = Way { interface: Some(name.into()), ..way() };
+        let wrong = WolTarget { interface: Some(name.into()), ..way() };
         let expected =
             format!("none: no packet could be sent (the interface {name} is not there, or not up)");
         same(&send_wake_packets(&network, &wrong)?, &expected)?;
@@ -486,8 +485,11 @@ fn an_interface_that_is_down_is_named() -> Result<(), Failed> {
 fn with_wake_only_nothing_leaves_loopback() -> Result<(), Failed> {
     let mut network = TestNetwork::new()?;
     second_network(&mut network)?;
-    let way =
-        Way { broadcast: Some([10, 77, 0, 255].into()), interface: Some("vmbr0".into()), ..way() };
+    let way = WolTarget {
+        broadcast: Some([10, 77, 0, 255].into()),
+        interface: Some("vmbr0".into()),
+        ..way()
+    };
     let json = serde_json::to_string(&[way])?;
     let elsewhere = network.listen("elsewhere", "out")?;
     let arrived = arriving(&network, || {

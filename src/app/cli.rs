@@ -6,30 +6,30 @@
 //! (2). A closed output pipe counts as success, because its reader has read enough.
 
 mod agenda;
-mod alone;
-mod ask;
 mod bundle;
-mod called;
 mod check;
+mod command;
 mod completions;
+mod config_path;
+mod connect;
 mod demo;
 mod doctor;
+mod hints;
 mod init;
-mod live;
-mod look;
-mod machine;
+mod local_machine;
 mod manual;
 mod notify;
 mod output;
-mod place;
+mod parse;
 mod progress;
+mod query;
 mod quorum;
 mod rights;
 mod run;
 mod schema;
 mod show;
 mod simulate;
-mod typed;
+mod standalone;
 mod watch;
 
 use std::path::PathBuf;
@@ -37,12 +37,12 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::{Args, FromArgMatches, Parser, Subcommand};
+use config_path::ConfigPath;
 use jiff::Timestamp;
-
-use spot_model::HostName;
-use crate::service::{Ask, GuestRef};
 use output::OutputError;
-use place::Place;
+use spot_model::HostName;
+
+use crate::service::{Command, GuestRef};
 
 /// Switches the hosts of a Proxmox VE cluster on when they are needed, and off when they are not
 #[derive(Debug, Parser)]
@@ -53,18 +53,18 @@ pub struct Cli {
     pub config: Option<PathBuf>,
     /// Where that is
     #[arg(skip)]
-    place: Place,
+    place: ConfigPath,
     /// Answer yes to every question
     #[arg(long, short, global = true)]
     pub yes: bool,
     #[command(subcommand)]
-    pub command: Command,
+    pub command: CliCommand,
 }
 
 #[derive(Debug, Subcommand)]
-pub enum Command {
+pub enum CliCommand {
     #[command(flatten)]
-    Reaching(Reaching),
+    Cluster(ClusterCommand),
     /// Show the coming windows of every host
     Agenda(AgendaArgs),
     /// Check policy files, for pre-commit hooks and CI
@@ -98,7 +98,7 @@ pub enum Command {
 
 /// The commands that need `spot.yaml` to reach the service, its journal or the cluster.
 #[derive(Debug, Subcommand)]
-pub enum Reaching {
+pub enum ClusterCommand {
     /// Show hosts, guests and what is under way
     Status(StatusArgs),
     /// Explain why a host is on or off, and what would change that
@@ -110,28 +110,28 @@ pub enum Reaching {
     #[command(visible_aliases = ["sleep", "off"])]
     Down(DownArgs),
     /// End your lease, a pause or a drain of a host
-    Release(OneHost),
+    Release(HostArgs),
     /// Move all guests off a host, keep it on and let no guest enter
     #[command(alias = "empty")]
-    Drain(AwaitedHost),
+    Drain(HostWaitArgs),
     /// End the drain of a host; its guests may return
-    Undrain(OneHost),
+    Undrain(HostArgs),
     /// Leave a host and its guests exactly as they are
-    Freeze(OneHost),
+    Freeze(HostArgs),
     /// End the freeze of a host
     #[command(alias = "thaw")]
-    Unfreeze(OneHost),
+    Unfreeze(HostArgs),
     /// Power a host off and wake it once, to see that it wakes by packet
     #[command(alias = "prove")]
-    TestWake(AwaitedHost),
+    TestWake(HostWaitArgs),
     /// Show what spot does next, and what is blocked
-    Plan(Look),
+    Plan(OutputArgs),
     /// Show what happened, when and why
     History(HistoryArgs),
     /// Show the votes, and which hosts may be off together
     Quorum(QuorumArgs),
     /// Check the installation, and say how to fix what is wrong
-    Doctor(Look),
+    Doctor(OutputArgs),
     /// Send a test notification by every configured way
     Notify,
     /// Run the service
@@ -141,18 +141,18 @@ pub enum Reaching {
 #[derive(Debug, Args)]
 pub struct RunArgs {
     /// Start the clock at START and run it SPEED times as fast: for simulated clusters only
-    #[arg(long, hide = true, value_name = "START@SPEED", value_parser = typed::clock)]
-    pub clock: Option<typed::FastClock>,
+    #[arg(long, hide = true, value_name = "START@SPEED", value_parser = parse::clock)]
+    pub clock: Option<parse::FastClock>,
 }
 
 #[derive(Debug, Args)]
 #[command(group(clap::ArgGroup::new("whom").required(true).args(["hosts", "guest"])))]
 pub struct UpArgs {
     /// Hosts, as their policy names them
-    #[arg(value_name = "HOST", value_parser = typed::host)]
+    #[arg(value_name = "HOST", value_parser = parse::host)]
     pub hosts: Vec<HostName>,
     /// Run this guest, named by number or name, on the first host that its rule prefers
-    #[arg(long, value_name = "GUEST", value_parser = typed::guest)]
+    #[arg(long, value_name = "GUEST", value_parser = parse::guest)]
     pub guest: Option<GuestRef>,
     /// Begin later, woken in time: 18:00, 2026-11-24 07:30, or an RFC 3339 instant
     #[arg(long, value_name = "TIME")]
@@ -173,7 +173,7 @@ pub struct UpArgs {
 #[derive(Debug, Args)]
 pub struct DownArgs {
     /// Hosts, as their policy names them
-    #[arg(value_name = "HOST", required = true, value_parser = typed::host)]
+    #[arg(value_name = "HOST", required = true, value_parser = parse::host)]
     pub hosts: Vec<HostName>,
     #[command(flatten)]
     pub lease: LeaseArgs,
@@ -186,7 +186,7 @@ pub struct DownArgs {
 pub struct LeaseArgs {
     /// How long, such as 90m or 4h30m
     #[arg(long = "for", value_name = "DURATION", conflicts_with = "until")]
-    #[arg(value_parser = typed::duration, allow_hyphen_values = true)]
+    #[arg(value_parser = parse::duration, allow_hyphen_values = true)]
     pub length: Option<Duration>,
     /// The end: 18:00, 2026-11-24 07:30, or an RFC 3339 instant
     #[arg(long, value_name = "TIME")]
@@ -194,17 +194,17 @@ pub struct LeaseArgs {
 }
 
 #[derive(Debug, Args)]
-pub struct OneHost {
+pub struct HostArgs {
     /// A host, as its policy names it
-    #[arg(value_name = "HOST", value_parser = typed::host)]
+    #[arg(value_name = "HOST", value_parser = parse::host)]
     pub host: HostName,
 }
 
 /// One host, and whether the command waits until it is done.
 #[derive(Debug, Args)]
-pub struct AwaitedHost {
+pub struct HostWaitArgs {
     /// A host, as its policy names it
-    #[arg(value_name = "HOST", value_parser = typed::host)]
+    #[arg(value_name = "HOST", value_parser = parse::host)]
     pub host: HostName,
     /// Return at once; the service carries on
     #[arg(long)]
@@ -212,7 +212,7 @@ pub struct AwaitedHost {
 }
 
 #[derive(Clone, Copy, Debug, Args)]
-pub struct Look {
+pub struct OutputArgs {
     /// Print JSON
     #[arg(long)]
     pub json: bool,
@@ -224,16 +224,16 @@ pub struct StatusArgs {
     #[arg(long)]
     pub watch: bool,
     #[command(flatten)]
-    pub look: Look,
+    pub look: OutputArgs,
 }
 
 #[derive(Debug, Args)]
 pub struct WhyArgs {
     /// A host, as its policy names it
-    #[arg(value_name = "HOST", value_parser = typed::host)]
+    #[arg(value_name = "HOST", value_parser = parse::host)]
     pub host: HostName,
     #[command(flatten)]
-    pub look: Look,
+    pub look: OutputArgs,
 }
 
 #[derive(Debug, Args)]
@@ -242,20 +242,20 @@ pub struct AgendaArgs {
     #[arg(long, value_name = "DIR")]
     pub policies: Option<PathBuf>,
     /// The start: an RFC 3339 instant, or a date [and time]; now if not given
-    #[arg(long, value_name = "INSTANT", value_parser = typed::start, allow_hyphen_values = true)]
-    pub from: Option<typed::Start>,
+    #[arg(long, value_name = "INSTANT", value_parser = parse::start, allow_hyphen_values = true)]
+    pub from: Option<parse::StartTime>,
     /// Number of days
     #[arg(long, value_name = "N", default_value_t = 7)]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=400))]
     pub days: u16,
     #[command(flatten)]
-    pub look: Look,
+    pub look: OutputArgs,
 }
 
 #[derive(Debug, Args)]
 pub struct QuorumArgs {
     /// Check whether the cluster keeps its quorum with these hosts off; exit code 1 if not
-    #[arg(long, value_name = "HOST,…", value_delimiter = ',', value_parser = typed::host)]
+    #[arg(long, value_name = "HOST,…", value_delimiter = ',', value_parser = parse::host)]
     pub off: Vec<HostName>,
     /// Compute the votes of the cluster described in FILE, step by step (- for stdin)
     #[arg(long, value_name = "FILE", conflicts_with = "off", long_help = quorum::WHAT_IF)]
@@ -268,7 +268,7 @@ pub struct QuorumArgs {
     #[arg(long, value_name = "DIR", requires = "advise")]
     pub policies: Option<PathBuf>,
     #[command(flatten)]
-    pub look: Look,
+    pub look: OutputArgs,
 }
 
 #[derive(Debug, Args)]
@@ -277,7 +277,7 @@ pub struct CheckArgs {
     #[arg(value_name = "PATH")]
     pub path: Option<PathBuf>,
     #[arg(long, value_enum, default_value = "human")]
-    pub format: check::Format,
+    pub format: check::CheckFormat,
     /// Compare with the cluster too: names, addresses, votes, guests that no rule matches
     #[arg(long)]
     pub live: bool,
@@ -286,7 +286,7 @@ pub struct CheckArgs {
 #[derive(Debug, Args)]
 pub struct HistoryArgs {
     /// Show only entries about this host
-    #[arg(long, value_name = "HOST", value_parser = typed::host)]
+    #[arg(long, value_name = "HOST", value_parser = parse::host)]
     pub host: Option<HostName>,
     /// Maximum number of lines, the newest last
     #[arg(long, value_name = "N", default_value_t = 200)]
@@ -299,7 +299,7 @@ pub struct HistoryArgs {
     #[arg(long, requires = "bundle")]
     pub names: bool,
     #[command(flatten)]
-    pub look: Look,
+    pub look: OutputArgs,
 }
 
 #[derive(Debug, Args)]
@@ -350,7 +350,7 @@ pub struct SimulateArgs {
     #[arg(long, value_name = "ADDR")]
     pub magic: std::net::SocketAddr,
     /// Speed, as a multiple of real time
-    #[arg(long, value_name = "N", default_value_t = 1.0, value_parser = typed::speed)]
+    #[arg(long, value_name = "N", default_value_t = 1.0, value_parser = parse::speed)]
     pub speed: f64,
     /// Inject random faults, using this seed
     #[arg(long, value_name = "N")]
@@ -373,19 +373,20 @@ pub enum Exit {
 }
 
 /// For usage errors, and for anything that prevents a command from doing its work.
-const COULD_NOT: u8 = 2;
+const EXIT_ERROR: u8 = 2;
 
 pub fn main() -> ExitCode {
-    let matches = manual::grammar().try_get_matches_from(manual::typed(std::env::args_os()));
+    let matches =
+        manual::grammar().try_get_matches_from(manual::normalise_args(std::env::args_os()));
     let cli = matches.and_then(|matches| Cli::from_arg_matches(&matches));
-    let mut cli = cli.unwrap_or_else(|error| manual::proposing(error).exit());
+    let mut cli = cli.unwrap_or_else(|error| manual::with_visible_suggestions(error).exit());
     let named = cli.config.take();
     cli.place = match cli.command {
-        Command::Init(_) => Place::to_write(named),
-        _ => Place::to_read(named),
+        CliCommand::Init(_) => ConfigPath::to_write(named),
+        _ => ConfigPath::to_read(named),
     };
-    called::by(&cli.place.path, cli.place.named);
-    match perform(&cli) {
+    hints::init(&cli.place.path, cli.place.named);
+    match dispatch(&cli) {
         Ok(Exit::Yes) => ExitCode::SUCCESS,
         Ok(Exit::No) => ExitCode::FAILURE,
         Err(error) if matches!(error.downcast_ref(), Some(OutputError::Closed)) => {
@@ -394,98 +395,104 @@ pub fn main() -> ExitCode {
         Err(error) => {
             let said = format!("{error:#}");
             let lines: Vec<String> = said.lines().map(output::plain).collect();
-            let said = output::readable(&called::typed(&lines.join("\n")));
+            let said = output::readable(&hints::adapt_commands(&lines.join("\n")));
             // If standard error is closed as well, the error cannot be reported.
             let _ =
                 std::io::Write::write_fmt(&mut std::io::stderr(), format_args!("spot: {said}\n"));
-            ExitCode::from(COULD_NOT)
+            ExitCode::from(EXIT_ERROR)
         }
     }
 }
 
-/// The wall clock, for commands that end at once. Longer ones take their time from a site.
+/// The wall clock, for commands that end at once. Longer ones take their time from a backend.
 #[expect(clippy::disallowed_methods, reason = "commands that end at once have no site to ask")]
 fn now() -> Timestamp {
     Timestamp::now()
 }
 
-fn perform(cli: &Cli) -> anyhow::Result<Exit> {
+fn dispatch(cli: &Cli) -> anyhow::Result<Exit> {
     match &cli.command {
-        Command::Check(args) => in_time(check::check(&cli.place, args)),
-        Command::Agenda(args) => in_time(agenda::agenda(&cli.place, args)),
-        Command::Demo(args) => in_time(demo::demo(args)),
-        Command::Simulate(args) => in_time(simulate::simulate(args)),
-        Command::Init(args) => in_time(init::init(cli, args)),
-        Command::Completions { shell } => completions::completions(&mut manual::grammar(), *shell),
-        Command::Man { to } => manual::pages(to.as_deref()),
-        Command::HostNames => in_time(completions::host_names(&cli.place.path)),
-        Command::Rights(args) => rights::rights(args),
-        Command::Schema => schema::schema(),
-        Command::Reaching(Reaching::Quorum(args)) if quorum::needs_no_cluster(args) => {
+        CliCommand::Check(args) => block_on(check::check(&cli.place, args)),
+        CliCommand::Agenda(args) => block_on(agenda::agenda(&cli.place, args)),
+        CliCommand::Demo(args) => block_on(demo::demo(args)),
+        CliCommand::Simulate(args) => block_on(simulate::simulate(args)),
+        CliCommand::Init(args) => block_on(init::init(cli, args)),
+        CliCommand::Completions { shell } => {
+            completions::completions(&mut manual::grammar(), *shell)
+        }
+        CliCommand::Man { to } => manual::pages(to.as_deref()),
+        CliCommand::HostNames => block_on(completions::host_names(&cli.place.path)),
+        CliCommand::Rights(args) => rights::rights(args),
+        CliCommand::Schema => schema::schema(),
+        CliCommand::Cluster(ClusterCommand::Quorum(args)) if quorum::needs_no_cluster(args) => {
             quorum::from_file(&cli.place, args)
         }
-        Command::Reaching(command) => in_time(reach(cli, command)),
+        CliCommand::Cluster(command) => block_on(dispatch_with_config(cli, command)),
     }
 }
 
 /// Runs asynchronous work on one thread.
-fn in_time<T>(work: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
+fn block_on<T>(work: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     tokio::task::LocalSet::new().block_on(&runtime, work)
 }
 
-async fn reach(cli: &Cli, command: &Reaching) -> anyhow::Result<Exit> {
+async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Result<Exit> {
     let place = &cli.place.path;
-    cli.place.tell();
+    cli.place.print_if_unusual();
     let config = &match command {
         // These commands use the service's socket, so they need no secret of the cluster.
-        Reaching::Status(_)
-        | Reaching::Plan(_)
-        | Reaching::Why(_)
-        | Reaching::History(HistoryArgs { bundle: None, .. })
-        | Reaching::Up(_)
-        | Reaching::Down(_)
-        | Reaching::Drain(_)
-        | Reaching::Undrain(_)
-        | Reaching::Release(_)
-        | Reaching::Freeze(_)
-        | Reaching::Unfreeze(_)
-        | Reaching::TestWake(_) => live::config_without_secrets(place)?,
-        Reaching::History(_)
-        | Reaching::Run(_)
-        | Reaching::Quorum(_)
-        | Reaching::Doctor(_)
-        | Reaching::Notify => live::config(place)?,
+        ClusterCommand::Status(_)
+        | ClusterCommand::Plan(_)
+        | ClusterCommand::Why(_)
+        | ClusterCommand::History(HistoryArgs { bundle: None, .. })
+        | ClusterCommand::Up(_)
+        | ClusterCommand::Down(_)
+        | ClusterCommand::Drain(_)
+        | ClusterCommand::Undrain(_)
+        | ClusterCommand::Release(_)
+        | ClusterCommand::Freeze(_)
+        | ClusterCommand::Unfreeze(_)
+        | ClusterCommand::TestWake(_) => connect::read_config_without_secrets(place)?,
+        ClusterCommand::History(_)
+        | ClusterCommand::Run(_)
+        | ClusterCommand::Quorum(_)
+        | ClusterCommand::Doctor(_)
+        | ClusterCommand::Notify => connect::read_config(place)?,
     };
-    check::zone(config).into_iter().for_each(output::show_in);
-    let ask = |ask, wait| ask::perform(cli, config, ask, wait);
+    check::zone(config).into_iter().for_each(output::set_time_zone);
+    let ask = |ask, wait| command::execute(cli, config, ask, wait);
     match command {
-        Reaching::Status(args) => look::status(config, args).await,
-        Reaching::Plan(args) => look::plan(config, *args).await,
-        Reaching::Why(args) => look::why(config, args).await,
-        Reaching::History(HistoryArgs { bundle: Some(place), names, .. }) => {
+        ClusterCommand::Status(args) => query::status(config, args).await,
+        ClusterCommand::Plan(args) => query::plan(config, *args).await,
+        ClusterCommand::Why(args) => query::why(config, args).await,
+        ClusterCommand::History(HistoryArgs { bundle: Some(place), names, .. }) => {
             bundle::write(config, place, *names).await
         }
-        Reaching::History(args) => look::history(config, args).await,
-        Reaching::Up(args) => ask(ask::up(config, args)?, !args.no_wait).await,
-        Reaching::Down(args) => ask(ask::down(config, args)?, !args.no_wait).await,
-        Reaching::Drain(AwaitedHost { host, no_wait }) => {
-            ask(Ask::Empty { host: host.clone(), leave_others: false }, !no_wait).await
+        ClusterCommand::History(args) => query::history(config, args).await,
+        ClusterCommand::Up(args) => ask(command::up(config, args)?, !args.no_wait).await,
+        ClusterCommand::Down(args) => ask(command::down(config, args)?, !args.no_wait).await,
+        ClusterCommand::Drain(HostWaitArgs { host, no_wait }) => {
+            ask(Command::Drain { host: host.clone(), leave_others: false }, !no_wait).await
         }
-        Reaching::TestWake(AwaitedHost { host, no_wait }) => {
-            ask(Ask::Prove { host: host.clone() }, !no_wait).await
+        ClusterCommand::TestWake(HostWaitArgs { host, no_wait }) => {
+            ask(Command::TestWake { host: host.clone() }, !no_wait).await
         }
-        Reaching::Undrain(OneHost { host }) => {
-            ask(Ask::Undrain { host: host.clone() }, false).await
+        ClusterCommand::Undrain(HostArgs { host }) => {
+            ask(Command::Undrain { host: host.clone() }, false).await
         }
-        Reaching::Release(OneHost { host }) => {
-            ask(Ask::Release { host: host.clone() }, false).await
+        ClusterCommand::Release(HostArgs { host }) => {
+            ask(Command::Release { host: host.clone() }, false).await
         }
-        Reaching::Freeze(OneHost { host }) => ask(Ask::Freeze { host: host.clone() }, false).await,
-        Reaching::Unfreeze(OneHost { host }) => ask(Ask::Thaw { host: host.clone() }, false).await,
-        Reaching::Notify => notify::notify(config).await,
-        Reaching::Doctor(form) => doctor::doctor(config, *form).await,
-        Reaching::Quorum(args) => quorum::quorum(config, args).await,
-        Reaching::Run(args) => run::run(place, config, args).await,
+        ClusterCommand::Freeze(HostArgs { host }) => {
+            ask(Command::Freeze { host: host.clone() }, false).await
+        }
+        ClusterCommand::Unfreeze(HostArgs { host }) => {
+            ask(Command::Unfreeze { host: host.clone() }, false).await
+        }
+        ClusterCommand::Notify => notify::notify(config).await,
+        ClusterCommand::Doctor(form) => doctor::doctor(config, *form).await,
+        ClusterCommand::Quorum(args) => quorum::quorum(config, args).await,
+        ClusterCommand::Run(args) => run::run(place, config, args).await,
     }
 }

@@ -18,20 +18,20 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use crate::home_assistant;
-use crate::io::checks::{Asks, Check};
-use spot_model::HostName;
-use spot_model::{Here, Mode};
-use crate::io::machines::Setup;
-use crate::notify::Way;
-use spot_pve::{Access, Endpoint, Endpoints, Secret};
-use spot_yaml::fault::Fault;
-use spot_yaml::text::{HELP, decoded};
-use crate::io::signals;
-use crate::io::policy_source::Origin;
-use spot_planner::status::Price;
 pub use page::*;
-use reading::Reader;
+use reading::ConfigReader;
+use spot_model::{Here, HostName, Mode};
+use spot_planner::status::Price;
+use spot_pve::{Access, Endpoint, Endpoints, Secret};
+use spot_yaml::diagnostic::Diagnostic;
+use spot_yaml::text::{HELP, decoded};
+
+use crate::home_assistant;
+use crate::io::checks::{BusyCheck, CheckMethod};
+use crate::io::machines::MachinesConfig;
+use crate::io::policy_source::PolicyOrigin;
+use crate::io::signals;
+use crate::notify::Channel;
 
 /// The default path of `spot.yaml`.
 pub const DEFAULT_FILE: &str = "/etc/spot/spot.yaml";
@@ -57,29 +57,29 @@ pub struct Config {
     /// If not empty, magic packets are sent only to these addresses.
     pub wake_only: Vec<SocketAddr>,
     /// A folder, or a branch of a git repository.
-    pub policies: Origin,
+    pub policies: PolicyOrigin,
     /// The secret that signs push webhooks (`POST /hooks/policies`).
     pub hook: Option<Secret>,
     /// The owner states that the wall clock is right.
     pub clock_trusted: bool,
     /// The web page, if it is enabled.
-    pub page: Option<Page>,
+    pub page: Option<PageConfig>,
     /// Guests and hosts that are on while requests for them arrive at the page's address, by name.
-    pub doors: BTreeMap<String, Doorway>,
+    pub doors: BTreeMap<String, DoorConfig>,
     /// The sources of signals, by name.
-    pub signals: BTreeMap<String, signals::Source>,
+    pub signals: BTreeMap<String, signals::SignalSource>,
     /// The price of a kilowatt-hour.
     pub price: Option<Price>,
     /// The signal that supplies the price instead, if the price changes by the hour.
     pub price_signal: Option<String>,
     /// Machines beside the cluster, and the ways to switch something on.
-    pub beside: Setup,
+    pub beside: MachinesConfig,
     /// Commands and URLs that `busy_while` may name.
-    pub checks: BTreeMap<String, Check>,
+    pub checks: BTreeMap<String, BusyCheck>,
     /// The recipients of notifications, and the ways to reach them.
-    pub notices: Vec<Way>,
+    pub notices: Vec<Channel>,
     /// The MQTT broker through which Home Assistant shows and switches hosts.
-    pub home_assistant: Option<home_assistant::Settings>,
+    pub home_assistant: Option<home_assistant::MqttSettings>,
     /// The external monitor that is pinged after each turn and alerts if `spot` stops.
     pub dead_man: Option<DeadMan>,
     /// The folder beside `spot.yaml` that holds credentials without systemd.
@@ -128,7 +128,7 @@ impl Config {
     fn read_by(path: &Path, secretless: bool) -> Result<Config, Vec<String>> {
         let text = text_of(path).map_err(|why| vec![why])?;
         let folder = path.parent().unwrap_or(Path::new("")).to_owned();
-        let mut reader = Reader::new(&text, folder, secretless);
+        let mut reader = ConfigReader::new(&text, folder, secretless);
         let config = reader.config();
         let faults = reader.faults();
         match config {
@@ -170,7 +170,7 @@ pub fn bare_token<'t>(text: &'t str, id: &str) -> &'t str {
 }
 
 /// `spot.yaml:4: mode: `on` is not known here; write `rehearse` or `act``
-fn describe(path: &Path, Fault { line, path: key, message, help, .. }: &Fault) -> String {
+fn describe(path: &Path, Diagnostic { line, path: key, message, help, .. }: &Diagnostic) -> String {
     let said = match (key.as_str(), help.as_str()) {
         (_, "") => message.clone(),
         ("", help) => format!("{message}; {help}"),

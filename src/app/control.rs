@@ -21,15 +21,14 @@
 mod client;
 mod server;
 
+pub use client::{ControlClient, Subscription};
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-
+pub use server::{ControlServer, bind};
 use spot_model::HostName;
-use crate::service::{Ask, Asked};
-use spot_planner::status::{EntryShown, Status, Trouble};
+use spot_planner::status::{EntryView, ServiceTrouble, Status};
 
-pub use client::{Client, Following};
-pub use server::{Control, bind};
+use crate::service::{Command, CommandReply};
 
 /// The protocol's version; a request with another one is refused.
 pub const VERSION: u32 = 1;
@@ -40,10 +39,10 @@ const PEERS: usize = 32;
 
 /// A message from a peer.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Sent {
+pub struct ClientEnvelope {
     pub v: u32,
     #[serde(flatten)]
-    pub what: Operation,
+    pub what: ClientMessage,
     /// The user has confirmed the request: needed in dry-run mode, and to end leases of others.
     #[serde(default)]
     pub confirmed: bool,
@@ -51,16 +50,18 @@ pub struct Sent {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Operation {
-    Ask(Ask),
-    Look(Look),
+pub enum ClientMessage {
+    #[serde(rename = "ask")]
+    Command(Command),
+    #[serde(rename = "look")]
+    Query(Query),
     Follow(bool),
 }
 
 /// The documents that a peer can read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "at", rename_all = "snake_case")]
-pub enum Look {
+pub enum Query {
     Status,
     Plan,
     /// Why a restart is needed to use the current spot.yaml; null if it is not.
@@ -86,27 +87,29 @@ pub enum Look {
 
 /// A message from the service.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Reply {
+pub struct ServerEnvelope {
     pub v: u32,
     #[serde(flatten)]
-    pub what: Said,
+    pub what: ServerMessage,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Said {
-    Answered(Asked),
-    Seen(serde_json::Value),
+pub enum ServerMessage {
+    #[serde(rename = "answered")]
+    CommandReply(CommandReply),
+    #[serde(rename = "seen")]
+    QueryResult(serde_json::Value),
     Status(Box<Status>),
-    Entry(EntryShown),
-    Error(Trouble),
+    Entry(EntryView),
+    Error(ServiceTrouble),
 }
 
 /// A message to a follower.
 #[derive(Clone, Debug, PartialEq)]
-pub enum News {
+pub enum FeedEvent {
     Status(Box<Status>),
-    Entry(EntryShown),
+    Entry(EntryView),
 }
 
 /// Why a request got no answer.
@@ -129,14 +132,14 @@ pub enum ControlError {
     #[error("the service closed the connection")]
     Closed,
     #[error("the service did not answer in time")]
-    Late,
+    TimedOut,
     #[error("talking to the service over its socket")]
     Broken(#[source] std::io::Error),
     #[error("the service answered something this version does not understand: {0}")]
-    Strange(String),
+    Unexpected(String),
     /// The service refused the request and gave a reason.
     #[error("{}", .0.sentence)]
-    Said(Trouble),
+    Refused(ServiceTrouble),
 }
 
 impl ControlError {
@@ -147,13 +150,13 @@ impl ControlError {
             ControlError::Forbidden { .. } => {
                 "run the command as root, or as a member of the socket's group".into()
             }
-            ControlError::Closed | ControlError::Late | ControlError::Broken(_) => {
+            ControlError::Closed | ControlError::TimedOut | ControlError::Broken(_) => {
                 "look at the service: journalctl -u spot".into()
             }
-            ControlError::Strange(_) => {
+            ControlError::Unexpected(_) => {
                 "the command and the service are of different versions: restart the service".into()
             }
-            ControlError::Said(trouble) => trouble.remedy.clone(),
+            ControlError::Refused(trouble) => trouble.remedy.clone(),
         }
     }
 }

@@ -18,13 +18,13 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use discovery::{HOSTS, Topics};
 use rumqttc::{AsyncClient, Event, EventLoop, LastWill, MqttOptions, Packet, Publish, QoS};
+use spot_planner::status::{Published, Status, plain};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
 
-use crate::service::{Ask, Asked, Asking};
-use spot_planner::status::{Picture, Status, plain};
-use discovery::{HOSTS, Names};
+use crate::service::{Command, CommandReply, Submission};
 
 /// The pause after each failed attempt; the last one repeats.
 const AGAIN_AFTER: [u64; 6] = [1, 2, 5, 15, 30, 60];
@@ -41,7 +41,7 @@ const BY: &str = "home assistant";
 
 /// The connection to Home Assistant, as configured.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Settings {
+pub struct MqttSettings {
     pub broker: String,
     pub port: u16,
     /// User and password.
@@ -52,39 +52,39 @@ pub struct Settings {
     pub switches: bool,
 }
 
-impl fmt::Debug for Settings {
+impl fmt::Debug for MqttSettings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Settings { broker, port, discovery, switches, .. } = self;
+        let MqttSettings { broker, port, discovery, switches, .. } = self;
         write!(f, "Settings({broker}:{port}, {discovery}, switches: {switches})")
     }
 }
 
 /// An event from the task that holds the connection.
-enum News {
+enum MqttEvent {
     Connected,
-    Came(Publish),
+    Received(Publish),
     Lost,
 }
 
 /// Publishes the status and handles commands until the service ends. The current status is skipped,
 /// because it precedes the first turn and contains no observation.
-pub fn assist(
-    settings: Settings,
+pub fn serve(
+    settings: MqttSettings,
     cluster: String,
-    mailbox: mpsc::Sender<Asking>,
-    mut pictures: watch::Receiver<Arc<Picture>>,
+    mailbox: mpsc::Sender<Submission>,
+    mut pictures: watch::Receiver<Arc<Published>>,
 ) -> impl Future<Output = ()> {
     pictures.mark_unchanged();
     run(settings, cluster, mailbox, pictures)
 }
 
 async fn run(
-    settings: Settings,
+    settings: MqttSettings,
     cluster: String,
-    mailbox: mpsc::Sender<Asking>,
-    mut pictures: watch::Receiver<Arc<Picture>>,
+    mailbox: mpsc::Sender<Submission>,
+    mut pictures: watch::Receiver<Arc<Published>>,
 ) {
-    let names = Names::of(&cluster, &settings.discovery);
+    let names = Topics::of(&cluster, &settings.discovery);
     let mut options = MqttOptions::new(names.client(), &settings.broker, settings.port);
     options.set_keep_alive(KEEP_ALIVE);
     options.set_max_packet_size(LARGEST_BYTES, LARGEST_BYTES);
@@ -97,23 +97,29 @@ async fn run(
     // Dropped with this future; otherwise the broker would not send the last will.
     let mut beside = JoinSet::new();
     beside.spawn_local(poll_connection(connection, reports));
-    let mut publisher =
-        Publisher { settings, names, client, mailbox, told: BTreeMap::new(), connected: false };
+    let mut publisher = Publisher {
+        settings,
+        names,
+        client,
+        mailbox,
+        published: BTreeMap::new(),
+        connected: false,
+    };
     let mut seen = false;
     loop {
         tokio::select! {
             report = news.recv() => match report {
-                Some(News::Connected) => {
+                Some(MqttEvent::Connected) => {
                     publisher.publish_all();
                     if seen {
                         publisher.show(&pictures.borrow().status);
                     }
                 }
-                Some(News::Came(message)) => {
+                Some(MqttEvent::Received(message)) => {
                     let picture = pictures.borrow().clone();
                     publisher.receive(&message, seen.then_some(&picture.status)).await;
                 }
-                Some(News::Lost) => publisher.connected = false,
+                Some(MqttEvent::Lost) => publisher.connected = false,
                 None => return,
             },
             changed = pictures.changed() => {
@@ -129,7 +135,7 @@ async fn run(
 
 /// Keeps the connection open. It runs in its own task, because it must never be cancelled in the
 /// middle of a packet.
-async fn poll_connection(mut connection: EventLoop, reports: mpsc::Sender<News>) {
+async fn poll_connection(mut connection: EventLoop, reports: mpsc::Sender<MqttEvent>) {
     let mut again = AGAIN_AFTER.iter();
     let mut heard = None;
     let mut since = None;
@@ -140,9 +146,9 @@ async fn poll_connection(mut connection: EventLoop, reports: mpsc::Sender<News>)
                     tracing::info!("Home Assistant's broker hears us");
                 }
                 (heard, since) = (Some(true), Some(now()));
-                Some(News::Connected)
+                Some(MqttEvent::Connected)
             }
-            Ok(Event::Incoming(Packet::Publish(message))) => Some(News::Came(message)),
+            Ok(Event::Incoming(Packet::Publish(message))) => Some(MqttEvent::Received(message)),
             Ok(_) => None,
             Err(why) => {
                 if heard != Some(false) {
@@ -155,10 +161,10 @@ async fn poll_connection(mut connection: EventLoop, reports: mpsc::Sender<News>)
                 if lasted.is_some_and(|lasted| lasted >= STEADY) {
                     again = AGAIN_AFTER.iter();
                 }
-                Some(News::Lost)
+                Some(MqttEvent::Lost)
             }
         };
-        let lost = matches!(report, Some(News::Lost));
+        let lost = matches!(report, Some(MqttEvent::Lost));
         if let Some(report) = report
             && reports.send(report).await.is_err()
         {
@@ -181,12 +187,12 @@ fn now() -> Instant {
 }
 
 struct Publisher {
-    settings: Settings,
-    names: Names,
+    settings: MqttSettings,
+    names: Topics,
     client: AsyncClient,
-    mailbox: mpsc::Sender<Asking>,
+    mailbox: mpsc::Sender<Submission>,
     /// The last known content of each topic.
-    told: BTreeMap<String, String>,
+    published: BTreeMap<String, String>,
     connected: bool,
 }
 
@@ -194,14 +200,14 @@ impl Publisher {
     /// Handles a new connection: everything is published again.
     fn publish_all(&mut self) {
         self.connected = true;
-        self.told.clear();
+        self.published.clear();
         // The broker first returns our retained announcements, including those of removed hosts.
         for topic in [self.names.announcements(), self.names.commands()] {
             if self.client.try_subscribe(topic, QoS::AtLeastOnce).is_err() {
                 tracing::warn!("Home Assistant's switches cannot be heard now");
             }
         }
-        self.tell(self.names.online(), "online".into());
+        self.publish_if_changed(self.names.online(), "online".into());
     }
 
     fn show(&mut self, status: &Status) {
@@ -210,37 +216,37 @@ impl Publisher {
         }
         let messages = self.names.messages(status, self.settings.switches);
         let gone: Vec<String> = self
-            .told
+            .published
             .keys()
             .filter(|topic| self.names.is_announcement(topic) && !messages.contains_key(*topic))
             .cloned()
             .collect();
         for topic in gone {
-            self.tell(topic.clone(), String::new());
-            self.told.remove(&topic);
+            self.publish_if_changed(topic.clone(), String::new());
+            self.published.remove(&topic);
         }
         for (topic, payload) in messages {
-            self.tell(topic, payload);
+            self.publish_if_changed(topic, payload);
         }
     }
 
     /// Publishes a change; a message that does not fit into the queue follows after the next turn.
-    fn tell(&mut self, topic: String, payload: String) {
-        if self.told.get(&topic) == Some(&payload) {
+    fn publish_if_changed(&mut self, topic: String, payload: String) {
+        if self.published.get(&topic) == Some(&payload) {
             return;
         }
         let sent = self.client.try_publish(&topic, QoS::AtLeastOnce, true, payload.as_bytes());
         if sent.is_ok() {
-            self.told.insert(topic, payload);
+            self.published.insert(topic, payload);
         }
     }
 
     async fn receive(&mut self, message: &Publish, status: Option<&Status>) {
         if self.names.is_announcement(&message.topic) {
             // Retained by an earlier run: whatever is outdated is removed later.
-            if message.retain && !message.payload.is_empty() && self.told.len() < QUEUE {
+            if message.retain && !message.payload.is_empty() && self.published.len() < QUEUE {
                 let payload = String::from_utf8_lossy(&message.payload).into_owned();
-                self.told.entry(message.topic.clone()).or_insert(payload);
+                self.published.entry(message.topic.clone()).or_insert(payload);
                 if let Some(status) = status {
                     self.show(status);
                 }
@@ -251,7 +257,7 @@ impl Publisher {
             return;
         }
         let Some(status) = status else { return };
-        let named = |host: &&spot_planner::status::HostShown| {
+        let named = |host: &&spot_planner::status::HostView| {
             self.names.command(&host.name) == message.topic && host.may_sleep()
         };
         let Some(host) = status.hosts.iter().find(named) else { return };
@@ -260,7 +266,7 @@ impl Publisher {
         let ask = match message.payload.as_ref() {
             b"ON" => {
                 let because = Some("switched on in Home Assistant".to_owned());
-                Ask::Up {
+                Command::Up {
                     hosts,
                     guest: None,
                     from: None,
@@ -271,38 +277,41 @@ impl Publisher {
                 }
             }
             // A scene that switches everything off must not end the maintenance of a drained host.
-            b"OFF" if host.emptying => {
+            b"OFF" if host.draining => {
                 let name = &host.name;
                 let answer = format!("refused: {name} is drained until spot undrain {name}");
                 tracing::info!("{BY}: {}", plain(&answer));
-                return self.tell(self.names.answer(name), answer);
+                return self.publish_if_changed(self.names.answer(name), answer);
             }
             // A message cannot confirm that the leases of other people end.
-            b"OFF" => Ask::Down { hosts, until, for_seconds, leave_others: true },
+            b"OFF" => Command::Down { hosts, until, for_seconds, leave_others: true },
             _ => return,
         };
         let topic = self.names.answer(&host.name);
-        let answer = self.ask(ask).await;
+        let answer = self.submit(ask).await;
         tracing::info!("{BY}: {}", plain(&answer));
-        self.tell(topic, answer);
+        self.publish_if_changed(topic, answer);
     }
 
     /// Sends a request to the shared inbox and returns the answer as one sentence.
-    async fn ask(&self, ask: Ask) -> String {
+    async fn submit(&self, ask: Command) -> String {
         let (answer, answered) = oneshot::channel();
-        let asking = Asking { ask, by: BY.into(), confirmed: false, answer: Some(answer) };
+        let asking =
+            Submission { command: ask, by: BY.into(), confirmed: false, reply_to: Some(answer) };
         if self.mailbox.try_send(asking).is_err() {
             return "too many requests at once; try again".into();
         }
         // The answer comes within a turn.
         match answered.await {
-            Ok(Asked::Taken { sentences, .. }) => sentences.join("; "),
-            Ok(Asked::Refused { sentence, remedy }) => format!("refused: {sentence}; {remedy}"),
-            Ok(Asked::Confirm { sentence }) => {
+            Ok(CommandReply::Accepted { sentences, .. }) => sentences.join("; "),
+            Ok(CommandReply::Refused { sentence, remedy }) => {
+                format!("refused: {sentence}; {remedy}")
+            }
+            Ok(CommandReply::Confirm { sentence }) => {
                 format!("not done without a yes: {sentence}; ask on the command line")
             }
             // Only previews get this answer, and none is requested here.
-            Ok(Asked::Shown { sentences, .. }) => sentences.join("; "),
+            Ok(CommandReply::Preview { sentences, .. }) => sentences.join("; "),
             Err(_gone) => "the service is stopping".into(),
         }
     }

@@ -12,7 +12,7 @@
 //!
 //! The journal must not interpret entries; only the ledger does.
 
-mod fault;
+mod error;
 mod history;
 mod lock;
 mod replay;
@@ -22,20 +22,18 @@ use std::fs::File;
 use std::path::Path;
 use std::time::Duration;
 
+pub use error::JournalError;
+pub use history::HistoryFilter;
 use jiff::Timestamp;
+pub use lock::held;
+use lock::{lock, was_here};
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
 use rusqlite::{Connection, OpenFlags, OptionalExtension, params};
-
+use spot_model::undertaking::UndertakingEvent;
 use spot_model::{HostName, Moment, Vmid};
-use spot_planner::ledger::{Entry, Ledger};
 use spot_planner::detect;
-use spot_model::undertaking::Event;
-
-pub use fault::Fault;
-pub use history::Filter;
-pub use lock::held;
-use lock::{lock, was_here};
+use spot_planner::ledger::{Entry, Ledger};
 
 /// When a service was last running: one row, because a power cut that takes `spot` down leaves no
 /// entry.
@@ -74,7 +72,7 @@ impl Authority {
 
 /// An entry with its position in the journal.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Kept {
+pub struct StoredEntry {
     pub seq: u64,
     pub at: Timestamp,
     /// The monotonic time within its term.
@@ -109,15 +107,16 @@ pub struct JournalStore {
     /// When this service or the previous one was last known to be running.
     alive: Option<Timestamp>,
     /// Entries that have not been fetched yet.
-    fresh: Vec<Kept>,
+    fresh: Vec<StoredEntry>,
 }
 
 impl Journal {
     /// Opens the journal at `path` for writing, or names the process that has it open.
-    pub fn open(path: &Path, cluster: &str, holder: &str) -> Result<JournalStore, Fault> {
+    pub fn open(path: &Path, cluster: &str, holder: &str) -> Result<JournalStore, JournalError> {
         let place = path.display().to_string();
         if let Some(folder) = path.parent() {
-            std::fs::create_dir_all(folder).map_err(|fault| Fault::unwritable(&place, &fault))?;
+            std::fs::create_dir_all(folder)
+                .map_err(|fault| JournalError::unwritable(&place, &fault))?;
         }
         let gone = was_here(path) && std::fs::metadata(path).map_or(0, |file| file.len()) == 0;
         let lock = lock(path)?;
@@ -127,19 +126,20 @@ impl Journal {
                 "the journal {place} is gone or empty, and a new one begins: leases, freezes and proofs of waking are forgotten, and guests that spot had stopped stay stopped until you start them; to keep them, stop spot and restore the old journal"
             );
         }
-        let connection = Connection::open(path).map_err(|fault| Fault::of(&place, fault))?;
+        let connection = Connection::open(path).map_err(|fault| JournalError::of(&place, fault))?;
         let (lock, cluster) = (Some(lock), cluster.to_owned());
         let mut journal = Journal { connection, lock, place, file: None, cluster };
         journal.prepare()?;
-        journal.sound()?;
+        journal.check_integrity()?;
         journal.file = file_of(path);
         journal.acquire(holder)
     }
 
     /// A journal in memory, for the demo and for tests.
-    pub fn in_memory(cluster: &str, holder: &str) -> Result<JournalStore, Fault> {
+    pub fn in_memory(cluster: &str, holder: &str) -> Result<JournalStore, JournalError> {
         let place = "memory".to_owned();
-        let connection = Connection::open_in_memory().map_err(|fault| Fault::of(&place, fault))?;
+        let connection =
+            Connection::open_in_memory().map_err(|fault| JournalError::of(&place, fault))?;
         let cluster = cluster.to_owned();
         let journal = Journal { connection, lock: None, place, file: None, cluster };
         journal.prepare()?;
@@ -151,7 +151,7 @@ impl Journal {
         ledger: Ledger,
         cluster: &str,
         holder: &str,
-    ) -> Result<JournalStore, Fault> {
+    ) -> Result<JournalStore, JournalError> {
         let mut store = Journal::in_memory(cluster, holder)?;
         let at = ledger.noted_at.unwrap_or(Timestamp::UNIX_EPOCH);
         store.journal.snapshot(0, at, &ledger)?;
@@ -161,18 +161,18 @@ impl Journal {
     }
 
     /// Opens the journal for reading only: without a lock and without changes.
-    pub fn read_only(path: &Path) -> Result<Journal, Fault> {
+    pub fn read_only(path: &Path) -> Result<Journal, JournalError> {
         let place = path.display().to_string();
         // The file is not opened here: closing it would release all locks of this process on it,
         // including SQLite's.
         match access(path, AccessFlags::R_OK) {
-            Err(Errno::ENOENT) => return Err(Fault::Absent { place }),
-            Err(Errno::EACCES) => return Err(Fault::Closed { place }),
+            Err(Errno::ENOENT) => return Err(JournalError::Absent { place }),
+            Err(Errno::EACCES) => return Err(JournalError::Closed { place }),
             Ok(()) | Err(_) => {}
         }
         let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_NO_MUTEX;
-        let connection =
-            Connection::open_with_flags(path, flags).map_err(|fault| Fault::of(&place, fault))?;
+        let connection = Connection::open_with_flags(path, flags)
+            .map_err(|fault| JournalError::of(&place, fault))?;
         let cluster = String::new();
         let mut journal = Journal { connection, lock: None, place, file: None, cluster };
         journal.connection.busy_timeout(BUSY).map_err(|fault| journal.fault(fault))?;
@@ -193,25 +193,25 @@ impl Journal {
         (!self.cluster.is_empty()).then_some(self.cluster.as_str())
     }
 
-    fn fault(&self, fault: rusqlite::Error) -> Fault {
-        Fault::of(&self.place, fault)
+    fn fault(&self, fault: rusqlite::Error) -> JournalError {
+        JournalError::of(&self.place, fault)
     }
 
     /// If the file was moved or deleted while open, everything written to it would be lost.
-    fn still_there(&self) -> Result<(), Fault> {
+    fn still_there(&self) -> Result<(), JournalError> {
         let Some(opened) = self.file else { return Ok(()) };
         match file_of(Path::new(&self.place)) {
             Some(found) if found == opened => Ok(()),
-            Some(_) | None => Err(Fault::Gone { place: self.place.clone() }),
+            Some(_) | None => Err(JournalError::Gone { place: self.place.clone() }),
         }
     }
 
-    fn number(&self, query: &str) -> Result<i64, Fault> {
+    fn number(&self, query: &str) -> Result<i64, JournalError> {
         let mut asked = self.connection.prepare_cached(query).map_err(|fault| self.fault(fault))?;
         asked.query_row([], |row| row.get(0)).map_err(|fault| self.fault(fault))
     }
 
-    fn acquire(self, holder: &str) -> Result<JournalStore, Fault> {
+    fn acquire(self, holder: &str) -> Result<JournalStore, JournalError> {
         let ledger = self.replay()?;
         let authority = Authority { holder: holder.to_owned(), term: ledger.term + 1 };
         self.connection.execute_batch(ALIVE).map_err(|fault| self.fault(fault))?;
@@ -232,7 +232,7 @@ impl Journal {
         query: &str,
         parameters: impl rusqlite::Params,
         read: impl FnMut(&rusqlite::Row<'_>) -> rusqlite::Result<T>,
-    ) -> Result<Vec<T>, Fault> {
+    ) -> Result<Vec<T>, JournalError> {
         let collect = || -> rusqlite::Result<Vec<T>> {
             let mut statement = self.connection.prepare_cached(query)?;
             statement.query_map(parameters, read)?.collect()
@@ -246,8 +246,8 @@ impl Journal {
         self.connection.pragma_update(None, "query_only", !writable).expect("memory always obeys");
     }
 
-    fn damaged(&self, why: String) -> Fault {
-        Fault::Damaged { place: self.place.clone(), why }
+    fn damaged(&self, why: String) -> JournalError {
+        JournalError::Damaged { place: self.place.clone(), why }
     }
 
     /// Appends all of `drafts` or none; returns them with their numbers.
@@ -255,8 +255,8 @@ impl Journal {
         &mut self,
         authority: &Authority,
         now: Moment,
-        drafts: &[Draft],
-    ) -> Result<Vec<Kept>, Fault> {
+        drafts: &[PendingEntry],
+    ) -> Result<Vec<StoredEntry>, JournalError> {
         let at = nanoseconds(now.civil);
         let monotonic = i64::try_from(now.monotonic.as_millis()).unwrap_or(i64::MAX);
         let cluster = self.cluster.clone();
@@ -281,7 +281,7 @@ impl Journal {
                         draft.guest.map(|guest| guest.0),
                         draft.json.to_string(),
                     ])?;
-                    kept.push(Kept {
+                    kept.push(StoredEntry {
                         seq: u64::try_from(seq).unwrap_or(0),
                         at: now.civil,
                         monotonic: now.monotonic,
@@ -296,12 +296,12 @@ impl Journal {
             }
             transaction.commit()
         };
-        write().map_err(|fault| Fault::of(&self.place, fault))?;
+        write().map_err(|fault| JournalError::of(&self.place, fault))?;
         Ok(kept)
     }
 
     /// Writes a snapshot and deletes entries beyond the limits of age and number.
-    fn snapshot(&mut self, seq: u64, now: Timestamp, ledger: &Ledger) -> Result<(), Fault> {
+    fn snapshot(&mut self, seq: u64, now: Timestamp, ledger: &Ledger) -> Result<(), JournalError> {
         let text = serde_json::to_string(ledger).expect("a ledger is always JSON");
         let keep_since = nanoseconds(now - KEEP);
         let mut write = || -> rusqlite::Result<()> {
@@ -327,7 +327,7 @@ impl Journal {
             )?;
             transaction.commit()
         };
-        write().map_err(|fault| Fault::of(&self.place, fault))
+        write().map_err(|fault| JournalError::of(&self.place, fault))
     }
 }
 
@@ -348,7 +348,7 @@ impl JournalStore {
     ///
     /// If this fails, the caller must not act on them, nor on anything it derived from the previous
     /// ledger.
-    pub fn note(&mut self, now: Moment, entries: &[Entry]) -> Result<(), Fault> {
+    pub fn record(&mut self, now: Moment, entries: &[Entry]) -> Result<(), JournalError> {
         // Most steps of most turns have no entries, and then the disk need not be checked.
         if self.stale || !entries.is_empty() {
             self.refresh()?;
@@ -359,8 +359,8 @@ impl JournalStore {
         let mut ledger = self.ledger.clone();
         let mut drafts = Vec::with_capacity(entries.len());
         for entry in entries {
-            let mut draft = Draft::of(entry, &ledger);
-            let effects = detect::take(&mut ledger, now.civil, entry);
+            let mut draft = PendingEntry::of(entry, &ledger);
+            let effects = detect::apply(&mut ledger, now.civil, entry);
             let effects = effects.map_err(|fault| self.journal.damaged(fault.to_string()))?;
             draft.json["effects"] = serde_json::json!(effects);
             drafts.push(draft);
@@ -388,13 +388,13 @@ impl JournalStore {
     }
 
     /// Until when a service was certainly running.
-    pub fn alive(&self) -> Option<Timestamp> {
+    pub fn last_alive(&self) -> Option<Timestamp> {
         self.alive.max(self.ledger.noted_at)
     }
 
     /// Records every few minutes that the service is running.
-    pub fn live(&mut self, now: Timestamp) -> Result<(), Fault> {
-        if self.alive().is_some_and(|alive| alive <= now && now < alive + ALIVE_EVERY) {
+    pub fn heartbeat(&mut self, now: Timestamp) -> Result<(), JournalError> {
+        if self.last_alive().is_some_and(|alive| alive <= now && now < alive + ALIVE_EVERY) {
             return Ok(());
         }
         self.refresh()?;
@@ -410,7 +410,7 @@ impl JournalStore {
     }
 
     /// Reads the ledger from disk again after a failed write.
-    pub fn refresh(&mut self) -> Result<(), Fault> {
+    pub fn refresh(&mut self) -> Result<(), JournalError> {
         self.journal.still_there()?;
         if self.stale {
             self.ledger = self.journal.replay()?;
@@ -419,24 +419,24 @@ impl JournalStore {
         Ok(())
     }
 
-    fn last_seq(&self) -> Result<u64, Fault> {
+    fn last_seq(&self) -> Result<u64, JournalError> {
         let last = self.journal.number("SELECT coalesce(max(seq), 0) FROM entries")?;
         Ok(u64::try_from(last).unwrap_or(0))
     }
 
     /// Returns what was journaled since the last call.
-    pub fn fresh(&mut self) -> Vec<Kept> {
+    pub fn take_new_entries(&mut self) -> Vec<StoredEntry> {
         std::mem::take(&mut self.fresh)
     }
 
     /// Closes the journal and opens it again, as after a restart.
-    pub fn reopened(self) -> Result<JournalStore, Fault> {
+    pub fn reopened(self) -> Result<JournalStore, JournalError> {
         self.journal.acquire(&self.authority.holder)
     }
 }
 
 /// An entry to be written, with its host and guest.
-struct Draft {
+struct PendingEntry {
     kind: String,
     host: Option<HostName>,
     guest: Option<Vmid>,
@@ -444,8 +444,8 @@ struct Draft {
     entry: Entry,
 }
 
-impl Draft {
-    fn of(entry: &Entry, ledger: &Ledger) -> Draft {
+impl PendingEntry {
+    fn of(entry: &Entry, ledger: &Ledger) -> PendingEntry {
         let json = serde_json::to_value(entry).expect("an entry is always JSON");
         let word = |key: &str| json.get(key).and_then(|value| value.as_str());
         let own_host = word("host").or(word("to")).map(HostName::from);
@@ -455,24 +455,27 @@ impl Draft {
             Entry::Begun { purpose, .. } => (Some(purpose.host().clone()), None),
             Entry::Refused { request, .. } => (Some(request.hosts()[0].clone()), request.guest()),
             Entry::Progress { id, event } => match (event, ledger.undertakings.get(id)) {
-                (Event::Intended { request, .. }, _) => {
+                (UndertakingEvent::Intended { request, .. }, _) => {
                     (Some(request.hosts()[0].clone()), request.guest())
                 }
                 (
-                    Event::Answered { request_id, .. } | Event::Settled { request_id, .. },
+                    UndertakingEvent::Answered { request_id, .. }
+                    | UndertakingEvent::Settled { request_id, .. },
                     Some(one),
                 ) => {
                     let asked = one.in_flight.get(request_id);
                     let guest = asked.and_then(|asked| asked.request.guest());
                     (Some(one.purpose.host().clone()), guest)
                 }
-                (Event::Ended { .. }, Some(one)) => (Some(one.purpose.host().clone()), None),
+                (UndertakingEvent::Ended { .. }, Some(one)) => {
+                    (Some(one.purpose.host().clone()), None)
+                }
                 (_, None) => (None, None),
             },
             _ => (own_host, own_guest),
         };
         let kind = word("entry").expect("every entry names its kind").to_owned();
-        Draft { kind, host, guest, json, entry: entry.clone() }
+        PendingEntry { kind, host, guest, json, entry: entry.clone() }
     }
 }
 

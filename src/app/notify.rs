@@ -14,22 +14,21 @@
 
 mod alerts;
 mod outbox;
-mod ways;
+mod providers;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+pub use alerts::{AlertKind, KINDS, SEVERITIES, Severity};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+pub use outbox::{NoticeContent, Outbox, QuietHours};
+use providers::SendError;
+pub use providers::{Mail, MailTls, Provider, send_test};
+use spot_planner::status::{LocalClock, Published, plain};
 use tokio::sync::{mpsc, watch};
-
-use spot_planner::status::{Local, Picture, plain};
-pub use alerts::{KINDS, Kind, SEVERITIES, Severity};
-pub use outbox::{NoticeContent, Outbox, Quiet};
-use ways::SendError;
-pub use ways::{How, Mail, Tls, send_test};
 
 /// The queue of each channel; as many again can arrive while a notice is retried.
 const QUEUE: usize = 64;
@@ -54,14 +53,14 @@ impl fmt::Debug for Token {
 
 /// One channel, and the notices that it gets.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Way {
-    pub how: How,
+pub struct Channel {
+    pub provider: Provider,
     /// Less severe alerts are not sent.
     pub severity: Severity,
     /// Only alerts of these kinds; all, if empty.
-    pub only: Vec<Kind>,
+    pub only: Vec<AlertKind>,
     /// During these hours only urgent alerts are sent, the others afterwards.
-    pub quiet: Option<Quiet>,
+    pub quiet: Option<QuietHours>,
 }
 
 /// A message to the owner about one or more alerts.
@@ -94,10 +93,10 @@ impl NoticeCounts {
 
 /// Sends notices after each turn until the service ends. The current status is skipped, because it
 /// precedes the first turn and contains no observation.
-pub fn tell(
-    ways: Vec<Way>,
+pub fn send_notices(
+    ways: Vec<Channel>,
     here: TimeZone,
-    mut pictures: watch::Receiver<Arc<Picture>>,
+    mut pictures: watch::Receiver<Arc<Published>>,
     told: NoticeCounts,
 ) -> impl Future<Output = ()> {
     pictures.mark_unchanged();
@@ -105,17 +104,17 @@ pub fn tell(
 }
 
 async fn run(
-    ways: Vec<Way>,
+    ways: Vec<Channel>,
     here: TimeZone,
-    mut pictures: watch::Receiver<Arc<Picture>>,
+    mut pictures: watch::Receiver<Arc<Published>>,
     told: NoticeCounts,
 ) {
     let mut desks: Vec<(Outbox, mpsc::Sender<Notice>, &'static str, usize)> = Vec::new();
     for way in ways {
         let (queue, waiting) = mpsc::channel(QUEUE);
-        let name = way.how.name();
+        let name = way.provider.name();
         desks.push((Outbox::new(&way, here.clone()), queue, name, 0));
-        tokio::task::spawn_local(deliver(way.how, waiting, told.clone(), &AGAIN_AFTER));
+        tokio::task::spawn_local(deliver(way.provider, waiting, told.clone(), &AGAIN_AFTER));
     }
     while pictures.changed().await.is_ok() {
         let picture = pictures.borrow_and_update().clone();
@@ -140,27 +139,27 @@ async fn run(
 }
 
 /// A notice, and its number of failed attempts.
-struct Waiting {
+struct QueuedNotice {
     notice: Notice,
     failures: usize,
 }
 
 /// Sends notices one at a time, urgent ones first, each until it is delivered or dropped.
 async fn deliver(
-    how: How,
+    how: Provider,
     mut arriving: mpsc::Receiver<Notice>,
     told: NoticeCounts,
     again_after: &[u64],
 ) {
     let name = how.name();
     let mut heard = true;
-    let mut waiting: VecDeque<Waiting> = VecDeque::new();
+    let mut waiting: VecDeque<QueuedNotice> = VecDeque::new();
     loop {
         let urgent = waiting.iter().position(|one| one.notice.severity == Severity::Urgent);
         let place = urgent.unwrap_or(0);
         let Some(one) = waiting.get_mut(place) else {
             let Some(notice) = arriving.recv().await else { return };
-            waiting.push_back(Waiting { notice, failures: 0 });
+            waiting.push_back(QueuedNotice { notice, failures: 0 });
             continue;
         };
         let sent = match tokio::time::timeout(LIMIT, how.send(&one.notice)).await {
@@ -190,7 +189,7 @@ async fn deliver(
                 }
                 heard = false;
                 told.count(name, "tried_again");
-                rest(Duration::from_secs(*seconds), &mut arriving, &mut waiting).await;
+                back_off(Duration::from_secs(*seconds), &mut arriving, &mut waiting).await;
             }
             None => {
                 tracing::error!("a notice by {name} is given up: {}", plain(&why));
@@ -203,16 +202,16 @@ async fn deliver(
 
 /// Waits, and accepts new notices meanwhile. An urgent one ends the pause and resets the attempts
 /// of all urgent notices, so that it does not inherit the long pause of an older one.
-async fn rest(
+async fn back_off(
     length: Duration,
     arriving: &mut mpsc::Receiver<Notice>,
-    waiting: &mut VecDeque<Waiting>,
+    waiting: &mut VecDeque<QueuedNotice>,
 ) {
     let urgent = async {
         while waiting.len() < QUEUE {
             let Some(notice) = arriving.recv().await else { break };
             let severity = notice.severity;
-            waiting.push_back(Waiting { notice, failures: 0 });
+            waiting.push_back(QueuedNotice { notice, failures: 0 });
             if severity == Severity::Urgent {
                 let urgent = waiting.iter_mut().filter(|one| one.notice.severity == severity);
                 urgent.for_each(|one| one.failures = 0);
@@ -225,7 +224,7 @@ async fn rest(
 }
 
 /// Formats a notice.
-fn notice(cluster: &str, local: &Local, content: &NoticeContent) -> Notice {
+fn notice(cluster: &str, local: &LocalClock, content: &NoticeContent) -> Notice {
     let first = content.sentences.first().map_or("", |(sentence, _)| sentence.as_str());
     let more = match content.sentences.len() {
         0 | 1 => String::new(),

@@ -8,7 +8,7 @@
 //! While the journal cannot be written, nothing is requested: `spot` reports that, keeps observing
 //! and tries again.
 //!
-//! The service must not use PVE, sockets or the system clock directly. It is generic over [`Site`],
+//! The service must not use PVE, sockets or the system clock directly. It is generic over [`Backend`],
 //! which also provides the time, so that it runs unchanged against a simulated cluster.
 
 mod block_log;
@@ -22,9 +22,9 @@ mod inbox;
 mod intake;
 mod pace;
 mod policies;
-mod running;
+mod power_off_watch;
+mod run_loop;
 mod signals;
-mod sleeps;
 mod timekeeping;
 mod turn;
 
@@ -32,35 +32,35 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+pub use bounds::bounds;
+pub use doors::DoorVisits;
+pub use history::{HistorySearch, SearchResults, backup_took, entry_view, history, past, search};
+pub use inbox::{Command, CommandReply, GuestRef, Inbox, PolicyUpdate, Submission};
 use jiff::Timestamp;
-use tokio::sync::{broadcast, oneshot, watch};
-
-use spot_model::{Door, Mac, Moment, Observation, Question};
-use spot_model::{Here, Mode};
-use crate::journal::{JournalStore, Kept};
+pub use run_loop::{InboxReceivers, hangups, terminated};
+pub use signals::Signals;
+use spot_backend::Backend;
+use spot_messages::cause;
+use spot_model::{Door, Here, Mac, Mode, Moment, Observation, Question};
 use spot_planner::plan::PreviousTurn;
+pub use spot_planner::reasons::knock::KnockTarget;
+use spot_planner::status::{
+    Counters, EntryView, PlanView, PolicyView, Price, Published, ServiceState, ServiceTrouble,
+    Status, plain,
+};
 use spot_policy::Policy;
 use spot_policy::votes::Votes;
+use tokio::sync::{broadcast, oneshot, watch};
 
-pub use spot_planner::reasons::knock::Called;
-use spot_backend::Site;
-use crate::io::policy_source::Reach;
-use spot_planner::status::{EntryShown, Picture, PlanShown, PolicyShown, Price, ServiceState, Status, Tally, Trouble, plain};
-use spot_messages::cause;
-
-pub use bounds::bounds;
-pub use doors::Visits;
-pub use history::{Found, Search, backup_took, history, past, search, shown_entry};
-pub use inbox::{Ask, Asked, Asking, GuestRef, Inbox, PolicyNews};
-pub use running::{Channels, hangups, terminated};
-pub use signals::Signals;
+use crate::io::policy_source::Reachability;
+use crate::journal::{JournalStore, StoredEntry};
 
 /// Subscribers that fall this far behind miss entries (the history has them).
 const FOLLOWERS_KEEP: usize = 1_024;
 
 /// Settings from `spot.yaml`.
 #[derive(Clone, Debug)]
-pub struct Settings {
+pub struct ServiceSettings {
     /// The cluster's name, part of every entry and document.
     pub cluster: String,
     pub mode: Mode,
@@ -73,106 +73,106 @@ pub struct Settings {
 #[derive(Clone, Debug)]
 pub struct TurnReport {
     /// The entries journaled in this turn, in order.
-    pub entries: Vec<Kept>,
-    pub picture: Arc<Picture>,
+    pub entries: Vec<StoredEntry>,
+    pub published: Arc<Published>,
     /// The number of requests sent.
-    pub asked: usize,
+    pub requests_sent: usize,
     /// When the next turn is due at the latest.
     pub revisit: Moment,
 }
 
 impl TurnReport {
     pub fn status(&self) -> &Status {
-        &self.picture.status
+        &self.published.status
     }
 }
 
-struct InForce {
+struct ActivePolicy {
     policy: Arc<Policy>,
     commit: String,
     since: Moment,
 }
 
-/// The service: a site, the journal, a policy, and the state that one turn passes to the next.
-pub struct Service<S: Site> {
-    site: S,
+/// The service: a backend, the journal, a policy, and the state that one turn passes to the next.
+pub struct Service<S: Backend> {
+    backend: S,
     store: JournalStore,
-    settings: Settings,
-    policy: Option<InForce>,
+    settings: ServiceSettings,
+    policy: Option<ActivePolicy>,
     /// Policy updates that could not be journaled yet, the oldest first.
-    news: VecDeque<PolicyNews>,
+    policy_updates: VecDeque<PolicyUpdate>,
     /// The state of the source of policies, if it can be unreachable.
-    source: Option<watch::Receiver<Reach>>,
+    source: Option<watch::Receiver<Reachability>>,
     /// How often the source of policies has been reached, and when it was last reached.
     reached: (u64, Option<Timestamp>),
-    before: PreviousTurn,
+    previous_turn: PreviousTurn,
     /// Doors of `spot.yaml`, by the holders of their leases.
     doors: BTreeMap<String, Door>,
     signals: Signals,
     /// What the last plan and safety check still need to know; the next observation reads it.
     questions: BTreeSet<Question>,
     /// The last observation, by which commands are judged.
-    seen: Option<Observation>,
-    sleeps: sleeps::Sleeps,
-    energy: energy::Counter,
-    commands: commands::Progress,
+    last_observation: Option<Observation>,
+    power_off_watch: power_off_watch::PowerOffWatch,
+    energy: energy::EnergyCounter,
+    commands: commands::ProgressTracker,
     /// The hosts that the quorum never allows to be off together, cached with the policy and the
     /// votes for which they were computed.
     never_off_together: Option<(Arc<Policy>, Votes, Vec<String>)>,
     /// Replies sent only after this turn is published, so that the status read next already
     /// contains the command's effect and no outdated block.
-    answers: Vec<(oneshot::Sender<Asked>, Asked)>,
+    pending_replies: Vec<(oneshot::Sender<CommandReply>, CommandReply)>,
     /// The addresses that magic packets are listened for.
-    watched_macs: watch::Sender<BTreeMap<Mac, Called>>,
+    watched_macs: watch::Sender<BTreeMap<Mac, KnockTarget>>,
     /// Why magic packets cannot be received, if so.
     listen_error: watch::Sender<Option<String>>,
     started: bool,
-    trouble: Option<Trouble>,
+    trouble: Option<ServiceTrouble>,
     halting: Arc<AtomicBool>,
-    tally: Tally,
-    pictures: watch::Sender<Arc<Picture>>,
-    entries: broadcast::Sender<EntryShown>,
+    tally: Counters,
+    published: watch::Sender<Arc<Published>>,
+    entries: broadcast::Sender<EntryView>,
 }
 
-impl<S: Site> Service<S> {
+impl<S: Backend> Service<S> {
     /// Nothing is observed or requested before the first turn.
-    pub fn new(site: S, store: JournalStore, settings: Settings) -> Service<S> {
+    pub fn new(backend: S, store: JournalStore, settings: ServiceSettings) -> Service<S> {
         let service_state = ServiceState {
             price: settings.price.clone(),
             ..ServiceState::new(&settings.cluster, settings.mode, settings.here.clone())
         };
-        let picture = Picture::unplanned(service_state.blank_status(site.now()));
+        let picture = Published::unplanned(service_state.blank_status(backend.now()));
         Service {
-            site,
+            backend,
             store,
             settings,
             policy: None,
-            news: VecDeque::new(),
+            policy_updates: VecDeque::new(),
             source: None,
             reached: (0, None),
-            before: PreviousTurn::default(),
+            previous_turn: PreviousTurn::default(),
             doors: BTreeMap::new(),
             signals: Signals::default(),
             questions: BTreeSet::new(),
-            seen: None,
-            sleeps: sleeps::Sleeps::default(),
-            energy: energy::Counter::default(),
-            commands: commands::Progress::default(),
+            last_observation: None,
+            power_off_watch: power_off_watch::PowerOffWatch::default(),
+            energy: energy::EnergyCounter::default(),
+            commands: commands::ProgressTracker::default(),
             never_off_together: None,
-            answers: Vec::new(),
+            pending_replies: Vec::new(),
             watched_macs: watch::Sender::default(),
             listen_error: watch::Sender::default(),
             started: false,
             trouble: None,
             halting: Arc::new(AtomicBool::new(false)),
-            tally: Tally::default(),
-            pictures: watch::Sender::new(Arc::new(picture)),
+            tally: Counters::default(),
+            published: watch::Sender::new(Arc::new(picture)),
             entries: broadcast::Sender::new(FOLLOWERS_KEEP),
         }
     }
 
     /// Follows the state of the source of policies, and reports its changes.
-    pub fn hear_of_source(&mut self, reach: watch::Receiver<Reach>) {
+    pub fn watch_policy_source(&mut self, reach: watch::Receiver<Reachability>) {
         self.source = Some(reach);
     }
 
@@ -181,8 +181,8 @@ impl<S: Site> Service<S> {
         self.energy.price_signal = signal;
     }
 
-    pub fn site(&self) -> &S {
-        &self.site
+    pub fn backend(&self) -> &S {
+        &self.backend
     }
 
     pub fn store(&self) -> &JournalStore {
@@ -190,7 +190,7 @@ impl<S: Site> Service<S> {
     }
 
     /// The addresses that magic packets are listened for.
-    pub fn watched_macs(&self) -> watch::Receiver<BTreeMap<Mac, Called>> {
+    pub fn watched_macs(&self) -> watch::Receiver<BTreeMap<Mac, KnockTarget>> {
         self.watched_macs.subscribe()
     }
 
@@ -205,32 +205,32 @@ impl<S: Site> Service<S> {
     }
 
     /// Subscribes to the state that is published after each turn.
-    pub fn pictures(&self) -> watch::Receiver<Arc<Picture>> {
-        self.pictures.subscribe()
+    pub fn published(&self) -> watch::Receiver<Arc<Published>> {
+        self.published.subscribe()
     }
 
     /// Every entry as it is journaled, for subscribers.
-    pub fn entries(&self) -> broadcast::Sender<EntryShown> {
+    pub fn entries(&self) -> broadcast::Sender<EntryView> {
         self.entries.clone()
     }
 
-    /// Stops without cleaning up, as a crash would; returns the site and the journal.
+    /// Stops without cleaning up, as a crash would; returns the backend and the journal.
     pub fn into_parts(self) -> (S, JournalStore) {
-        (self.site, self.store)
+        (self.backend, self.store)
     }
 
     /// Runs one turn. It never fails: problems are part of the published picture.
     pub async fn turn(&mut self, inbox: Inbox) -> TurnReport {
-        let began = self.site.now();
-        let taken = self.take_in(inbox);
+        let began = self.backend.now();
+        let taken = self.process_inbox(inbox);
         let questions: Vec<Question> = self.questions.iter().cloned().collect();
-        let mut seen = self.site.observe(&questions).await;
+        let mut seen = self.backend.observe(&questions).await;
         seen.doors.clone_from(&self.doors);
         seen.signals = self.signals.seen(self.policy(), seen.at.civil);
         let concluded = match taken {
             // While stopping, the state is published but nothing new is requested.
             Ok(()) if self.halting.load(Ordering::Relaxed) => Ok(self.display_only(&seen)),
-            Ok(()) => self.conclude(&seen).await,
+            Ok(()) => self.decide_and_act(&seen).await,
             Err(fault) => Err(fault),
         };
         let concluded = match concluded {
@@ -244,16 +244,16 @@ impl<S: Site> Service<S> {
                 if self.trouble.as_ref().is_none_or(|trouble| trouble.sentence != sentence) {
                     tracing::error!("{sentence}: {}", fault.remedy());
                 }
-                self.trouble = Some(Trouble { sentence, remedy: fault.remedy() });
+                self.trouble = Some(ServiceTrouble { sentence, remedy: fault.remedy() });
                 self.display_only(&seen)
             }
         };
-        self.tally.turned(self.site.now().since(began));
+        self.tally.record_turn(self.backend.now().since(began));
         self.publish(seen, concluded)
     }
 
-    fn without_policy(&self) -> Option<Trouble> {
-        self.policy.is_none().then(|| Trouble {
+    fn without_policy(&self) -> Option<ServiceTrouble> {
+        self.policy.is_none().then(|| ServiceTrouble {
             sentence: match &self.store.ledger().policy_refused {
                 Some(sentence) => cause!("no_policy/why", sentence),
                 None => cause!("no_policy"),
@@ -263,19 +263,19 @@ impl<S: Site> Service<S> {
     }
 
     fn service_state(&self) -> ServiceState {
-        let now = self.site.now();
+        let now = self.backend.now();
         let in_force = self.policy.as_ref();
         ServiceState {
             cluster: self.settings.cluster.clone(),
             mode: self.settings.mode,
             here: self.settings.here.clone(),
-            policy: PolicyShown {
+            policy: PolicyView {
                 commit: in_force.map(|in_force| in_force.commit.clone()),
                 age: in_force.map(|in_force| now.since(in_force.since).as_secs()),
                 refused: self.store.ledger().policy_refused.clone(),
                 reached: self.reached.1,
                 unreached: self.source.as_ref().and_then(|source| source.borrow().trouble.clone()),
-                ..in_force.map(|_| PolicyShown::remembered(self.store.ledger())).unwrap_or_default()
+                ..in_force.map(|_| PolicyView::remembered(self.store.ledger())).unwrap_or_default()
             },
             price: self.energy.price(self.settings.price.as_ref()),
             trouble: self.trouble.clone(),
@@ -283,17 +283,17 @@ impl<S: Site> Service<S> {
     }
 
     fn publish(&mut self, seen: Observation, concluded: turn::TurnResult) -> TurnReport {
-        let turn::TurnResult { plan, asked, pace } = concluded;
-        let now = self.site.now();
+        let turn::TurnResult { plan, requests_sent: asked, pace } = concluded;
+        let now = self.backend.now();
         let ledger = self.store.ledger();
         let service_state = self.service_state();
         let policy = self.policy.as_ref().map(|in_force| in_force.policy.clone());
         let mut status = Status::of(policy.as_deref(), &seen, ledger, &plan, &service_state);
         status.energy = self.energy.shown(ledger, self.settings.price.as_ref());
-        let shown = PlanShown::of(&plan, &status);
+        let shown = PlanView::of(&plan, &status);
         let backups = ledger.backups.runs(now.civil);
-        let entries = self.store.fresh();
-        status.commands = self.commands.judge(&commands::Turn {
+        let entries = self.store.take_new_entries();
+        status.commands = self.commands.update(&commands::TurnSnapshot {
             plan: &plan,
             ledger: self.store.ledger(),
             seen: &seen,
@@ -302,24 +302,24 @@ impl<S: Site> Service<S> {
             now: now.civil,
         });
         for kept in &entries {
-            self.tally.take(&kept.entry);
+            self.tally.record(&kept.entry);
         }
         let tally = self.tally.clone();
-        let picture = Arc::new(Picture { status, plan: shown, policy, backups, tally });
+        let picture = Arc::new(Published { status, plan: shown, policy, backups, tally });
         for kept in &entries {
-            let shown = shown_entry(kept);
+            let shown = entry_view(kept);
             tracing::info!("{}", plain(&shown.describe()));
             // An error only means that there are no subscribers.
             let _followers = self.entries.send(shown);
         }
-        self.pictures.send_replace(picture.clone());
-        for (answer, said) in self.answers.drain(..) {
+        self.published.send_replace(picture.clone());
+        for (answer, said) in self.pending_replies.drain(..) {
             // A client that has disconnected does not cancel its command.
             let _gone = answer.send(said);
         }
-        self.seen = Some(seen);
+        self.last_observation = Some(seen);
         let revisit = now.plus(self.until_next(&plan, pace, now.civil));
-        TurnReport { entries, picture, asked, revisit }
+        TurnReport { entries, published: picture, requests_sent: asked, revisit }
     }
 }
 

@@ -48,34 +48,32 @@ mod record;
 mod times;
 mod truth;
 
+pub use format::{BundleLoader, ParsedStory, Story};
 use jiff::Timestamp;
+pub use judge::{Verdict, judge};
+pub use machines::with_machines;
+pub use play::block_on_local;
+pub use record::{LogLine, Recording, STRIDE, record, record_beside};
 use serde_json::{Map, Value};
-
 use spot_model::Here;
 use spot_planner::ledger::Entry;
 use spot_policy::Policy;
 
-pub use format::{Bundles, Reading, Story};
-pub use judge::{Verdict, judge};
-pub use machines::beside;
-pub use play::alone;
-pub use record::{Line, Record, STRIDE, record, record_beside};
-
 /// A home read from a bundle.
-pub struct Bundled {
+pub struct BundledHome {
     /// In the format of a world file.
     pub world: Value,
     /// All its policy files merged into one.
     pub policy: Map<String, Value>,
     pub here: Here,
-    pub standing: Standing,
+    pub initial_entries: InitialEntries,
 }
 
 /// The entries of a home's journal, as if written at the given time.
-pub type Standing = Box<dyn Fn(&Policy, Timestamp) -> Vec<Entry>>;
+pub type InitialEntries = Box<dyn Fn(&Policy, Timestamp) -> Vec<Entry>>;
 
 /// For callers that cannot read bundles.
-pub fn no_bundles(_name: &str) -> Result<Bundled, String> {
+pub fn no_bundles(_name: &str) -> Result<BundledHome, String> {
     Err("no bundle can be read here".into())
 }
 

@@ -8,16 +8,16 @@
 //! names. Requests under a foreign host name are refused, because a foreign site could read the
 //! page through its visitors (DNS rebinding). Every action needs the owner's password.
 
-mod ask;
+mod actions;
 mod assets;
+mod auth;
 mod buttons;
 mod card;
-mod door;
+mod door_route;
 mod doors;
 mod energy;
 mod events;
 mod forward;
-mod guard;
 mod headline;
 mod history;
 mod hooks;
@@ -38,6 +38,8 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 
+pub use auth::Password;
+use auth::{Authenticator, Session};
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, FromRequestParts, Request, State};
 use axum::http::request::Parts;
@@ -45,21 +47,18 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::middleware::{self, Next};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
+pub use doors::Doors;
+pub use forward::listen as listen_at_doors;
+pub use hooks::PushHook;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+pub use metrics::{CountersFn, ProcessCounters};
+pub use socket::{bind, bind_when_available};
+use spot_planner::status::{ClusterHistory, Published, ServiceTrouble};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::{Semaphore, mpsc, watch};
 
-use crate::service::{Asking, Found, Search};
-use spot_planner::status::{Past, Picture, Trouble};
-
-pub use doors::Doors;
-pub use forward::listen as listen_at_doors;
-pub use guard::Password;
-use guard::{Guard, Session};
-pub use hooks::Pushes;
-pub use metrics::{Counting, Counts};
-pub use socket::{bind, bound};
+use crate::service::{HistorySearch, SearchResults, Submission};
 
 /// The time limit of an answer; requests to `spot` wait for a turn.
 const ANSWER_WITHIN: Duration = Duration::from_secs(60);
@@ -74,24 +73,25 @@ const WAITERS: usize = 32;
 const READS: usize = 2;
 
 /// Searches past entries. It may take long, so it never runs on the service's own thread.
-pub type Searching = Arc<dyn Fn(&Search) -> Result<Found, Trouble> + Send + Sync>;
+pub type SearchFn =
+    Arc<dyn Fn(&HistorySearch) -> Result<SearchResults, ServiceTrouble> + Send + Sync>;
 /// Reads what happened since an instant; likewise.
-pub type Remembering = Arc<dyn Fn(Timestamp) -> Result<Past, Trouble> + Send + Sync>;
+pub type PastFn = Arc<dyn Fn(Timestamp) -> Result<ClusterHistory, ServiceTrouble> + Send + Sync>;
 
 /// The data that the page gets from the service.
 #[derive(Clone)]
-pub struct Feed {
-    pub mailbox: mpsc::Sender<Asking>,
-    pub pictures: watch::Receiver<Arc<Picture>>,
-    pub search: Searching,
-    pub past: Remembering,
+pub struct ServiceFeed {
+    pub mailbox: mpsc::Sender<Submission>,
+    pub published: watch::Receiver<Arc<Published>>,
+    pub search: SearchFn,
+    pub past: PastFn,
     /// Metrics that are not part of the status.
-    pub counting: Counting,
+    pub counting: CountersFn,
 }
 
 /// The page's settings.
 #[derive(Clone, Debug)]
-pub struct Settings {
+pub struct WebSettings {
     /// Without a password the page is read-only.
     pub password: Option<Password>,
     /// Host names under which the page may be called, beside addresses and names without a dot.
@@ -106,54 +106,54 @@ pub struct Settings {
 
 /// The page, shared by all its connections.
 #[derive(Clone)]
-pub struct Web(Arc<Shared>);
+pub struct Web(Arc<WebState>);
 
-struct Shared {
-    feed: Feed,
-    settings: Settings,
-    guard: Mutex<Guard>,
+struct WebState {
+    feed: ServiceFeed,
+    settings: WebSettings,
+    guard: Mutex<Authenticator>,
     /// Failed attempts of scripts are counted separately. A metrics client with an old password
     /// must not lock the owner out, and one with the right password must not reset the count of
     /// failed logins.
-    bearers: Mutex<Guard>,
+    bearers: Mutex<Authenticator>,
     /// The history as it was read for the last status.
-    past: Mutex<Option<(Timestamp, Arc<Past>)>>,
+    past: Mutex<Option<(Timestamp, Arc<ClusterHistory>)>>,
     /// Slots for pages with live updates.
     followers: Arc<Semaphore>,
     /// Slots for requests that wait at a door.
     waiters: Arc<Semaphore>,
-    clients: socket::Clients,
+    clients: socket::ClientLimits,
     /// Slots for journal reads.
     reads: Arc<Semaphore>,
-    pushes: OnceLock<Pushes>,
+    pushes: OnceLock<PushHook>,
     doors: OnceLock<Doors>,
-    watch: monitors::Watch,
+    watch: monitors::HealthTracker,
 }
 
 /// The address of a connection's client.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Peer(pub IpAddr);
+pub(crate) struct PeerAddress(pub IpAddr);
 
 /// The headers of a client that may read. Scripts have no session: if the page is private, they
 /// send the password with every request.
-struct Reader(HeaderMap);
+struct ReadAccess(HeaderMap);
 
-impl FromRequestParts<Web> for Reader {
+impl FromRequestParts<Web> for ReadAccess {
     type Rejection = Response;
 
-    async fn from_request_parts(parts: &mut Parts, web: &Web) -> Result<Reader, Response> {
-        let bearer = |Peer(from): &Peer| web.has_password(&parts.headers, *from);
+    async fn from_request_parts(parts: &mut Parts, web: &Web) -> Result<ReadAccess, Response> {
+        let bearer = |PeerAddress(from): &PeerAddress| web.has_password(&parts.headers, *from);
         if web.may_read(&parts.headers) || parts.extensions.get().is_some_and(bearer) {
-            return Ok(Reader(parts.headers.clone()));
+            return Ok(ReadAccess(parts.headers.clone()));
         }
-        Err(guard::unauthorised("the page is private: give its password as bearer\n"))
+        Err(auth::unauthorised("the page is private: give its password as bearer\n"))
     }
 }
 
 impl Web {
-    pub fn new(feed: Feed, settings: Settings) -> Web {
+    pub fn new(feed: ServiceFeed, settings: WebSettings) -> Web {
         let followers = Arc::new(Semaphore::new(FOLLOWERS));
-        Web(Arc::new(Shared {
+        Web(Arc::new(WebState {
             feed,
             settings,
             guard: Mutex::default(),
@@ -161,16 +161,16 @@ impl Web {
             past: Mutex::default(),
             followers,
             waiters: Arc::new(Semaphore::new(WAITERS)),
-            clients: socket::Clients::default(),
+            clients: socket::ClientLimits::default(),
             reads: Arc::new(Semaphore::new(READS)),
             pushes: OnceLock::new(),
             doors: OnceLock::new(),
-            watch: monitors::Watch::default(),
+            watch: monitors::HealthTracker::default(),
         }))
     }
 
     /// Adds the webhook for pushes to the policies' repository.
-    pub fn hearing(self, pushes: Pushes) -> Web {
+    pub fn with_push_hook(self, pushes: PushHook) -> Web {
         // If a webhook is set already, it stays.
         let _named = self.0.pushes.set(pushes);
         self
@@ -186,16 +186,16 @@ impl Web {
         self.0.doors.get()
     }
 
-    fn pushes(&self) -> Option<&Pushes> {
+    fn pushes(&self) -> Option<&PushHook> {
         self.0.pushes.get()
     }
 
     /// Serves browsers until dropped. Each connection has its own task and cannot delay a turn.
     pub async fn serve(self, listener: tokio::net::TcpListener) {
-        let mut pictures = self.0.feed.pictures.clone();
+        let mut pictures = self.0.feed.published.clone();
         let watch = async {
             while pictures.changed().await.is_ok() {
-                self.0.watch.take(&pictures.borrow_and_update().status);
+                self.0.watch.update(&pictures.borrow_and_update().status);
             }
         };
         tokio::join!(watch, socket::serve(listener, &self));
@@ -211,12 +211,12 @@ impl Web {
     }
 
     /// The status of the last turn.
-    fn picture(&self) -> Arc<Picture> {
-        self.0.feed.pictures.borrow().clone()
+    fn picture(&self) -> Arc<Published> {
+        self.0.feed.published.borrow().clone()
     }
 
     /// The history of the week before `at`, read once for each status.
-    async fn past(&self, at: Timestamp) -> Result<Arc<Past>, Trouble> {
+    async fn past(&self, at: Timestamp) -> Result<Arc<ClusterHistory>, ServiceTrouble> {
         let kept = || self.0.past.lock().expect("no code panics while it holds the past");
         if let Some((known, past)) = &*kept()
             && *known == at
@@ -230,7 +230,7 @@ impl Web {
         Ok(past)
     }
 
-    async fn search(&self, wanted: Search) -> Result<Found, Trouble> {
+    async fn search(&self, wanted: HistorySearch) -> Result<SearchResults, ServiceTrouble> {
         let search = self.0.feed.search.clone();
         self.on_thread(move || search(&wanted)).await
     }
@@ -239,8 +239,8 @@ impl Web {
     /// page.
     async fn on_thread<T: Send + 'static>(
         &self,
-        read: impl FnOnce() -> Result<T, Trouble> + Send + 'static,
-    ) -> Result<T, Trouble> {
+        read: impl FnOnce() -> Result<T, ServiceTrouble> + Send + 'static,
+    ) -> Result<T, ServiceTrouble> {
         let place = self.0.reads.clone().acquire_owned().await.expect("it is never closed");
         let reading = tokio::task::spawn_blocking(move || {
             // Held until the read ends, even if the request was cancelled.
@@ -250,14 +250,14 @@ impl Web {
         reading.await.expect("reading the journal does not panic")
     }
 
-    fn guard(&self) -> MutexGuard<'_, Guard> {
+    fn guard(&self) -> MutexGuard<'_, Authenticator> {
         self.0.guard.lock().expect("no code panics while it holds the guard")
     }
 
     /// The session of a logged-in user.
     fn session(&self, headers: &HeaderMap) -> Option<Session> {
         self.0.settings.password.as_ref()?;
-        self.guard().session(headers, guard::now())
+        self.guard().session(headers, auth::now())
     }
 
     fn may_read(&self, headers: &HeaderMap) -> bool {
@@ -271,7 +271,7 @@ impl Web {
             return false;
         };
         let mut bearers = self.0.bearers.lock().expect("no code panics while it holds the guard");
-        bearers.judge(password, given, from, guard::now()).is_ok()
+        bearers.check_login(password, given, from, auth::now()).is_ok()
     }
 
     fn router(&self) -> Router {
@@ -286,7 +286,7 @@ impl Web {
             .route("/host/{name}", get(host::page))
             .route("/undertaking/{id}", get(history::undertaking))
             .route("/history", get(history::page))
-            .merge(ask::routes())
+            .merge(actions::routes())
             .merge(login::routes())
             .merge(monitors::routes())
             .merge(assets::routes())
@@ -296,7 +296,7 @@ impl Web {
             .layer(middleware::from_fn(in_time))
             .layer(middleware::from_fn(strictly))
             // Doors have their own tokens, are called under foreign host names, and may wait long.
-            .route("/door/{name}", get(door::ask).post(door::ask))
+            .route("/door/{name}", get(door_route::handle).post(door_route::handle))
             .layer(middleware::from_fn_with_state(self.clone(), resolve_client))
             .with_state(self.clone())
     }
@@ -339,17 +339,17 @@ async fn in_time(request: Request, next: Next) -> Response {
 /// requests count apart from those of others.
 async fn resolve_client(State(web): State<Web>, mut request: Request, next: Next) -> Response {
     let proxies = &web.0.settings.proxies;
-    let from = request.extensions().get::<Peer>().map(|Peer(from)| *from);
-    let Some(proxy) = from.filter(|from| guard::trusted(proxies, *from)) else {
+    let from = request.extensions().get::<PeerAddress>().map(|PeerAddress(from)| *from);
+    let Some(proxy) = from.filter(|from| auth::trusted(proxies, *from)) else {
         return next.run(request).await;
     };
-    let client = guard::asks_for(request.headers(), proxy, proxies).unwrap_or(proxy);
+    let client = auth::forwarded_client(request.headers(), proxy, proxies).unwrap_or(proxy);
     let Some(_slot) = web.0.clients.admit(client) else {
         let later = [(header::RETRY_AFTER, "5"), (header::CONNECTION, "close")];
         let sentence = "too many requests of yours are under way; try again\n";
         return (StatusCode::SERVICE_UNAVAILABLE, later, sentence).into_response();
     };
-    request.extensions_mut().insert(Peer(client));
+    request.extensions_mut().insert(PeerAddress(client));
     next.run(request).await
 }
 
@@ -359,7 +359,7 @@ async fn resolve_client(State(web): State<Web>, mut request: Request, next: Next
 /// not send its origin, and it may run on this machine.
 async fn only_by_our_name(State(web): State<Web>, request: Request, next: Next) -> Response {
     let host = request.headers().get(header::HOST).and_then(|value| value.to_str().ok());
-    if host.is_some_and(|host| guard::is_ours(host, &web.0.settings.names))
+    if host.is_some_and(|host| auth::is_own_host(host, &web.0.settings.names))
         || is_trusted_machine(&web, &request)
     {
         return next.run(request).await;
@@ -370,7 +370,7 @@ async fn only_by_our_name(State(web): State<Web>, request: Request, next: Next) 
 fn is_trusted_machine(web: &Web, request: &Request) -> bool {
     match (request.uri().path(), request.extensions().get()) {
         ("/hooks/policies", _) => true,
-        (path, Some(Peer(from))) if path == "/metrics" || monitors::serves(path) => {
+        (path, Some(PeerAddress(from))) if path == "/metrics" || monitors::serves(path) => {
             web.has_password(request.headers(), *from)
         }
         (_, _) => false,
@@ -378,7 +378,7 @@ fn is_trusted_machine(web: &Web, request: &Request) -> bool {
 }
 
 /// The URL of an address, for the log.
-pub fn shown(address: SocketAddr) -> String {
+pub fn url_of(address: SocketAddr) -> String {
     format!("http://{address}/")
 }
 

@@ -1,4 +1,4 @@
-//! The only interface to the outside: [`Site`] for decisions and actions, [`Clock`] and
+//! The only interface to the outside: [`Backend`] for decisions and actions, [`Clock`] and
 //! [`Transport`] for the PVE client.
 //!
 //! Data crosses it, not calls: facts come in as an [`Observation`], requests go out as a
@@ -16,11 +16,11 @@ use std::future::Future;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::request::{Answered, Request};
+use spot_model::request::{Request, RequestResult};
 use spot_model::{HostName, Moment, Observation, Question};
 
 /// A cluster that can be observed and given requests.
-pub trait Site {
+pub trait Backend {
     fn now(&self) -> Moment;
 
     /// When the machine that `spot` runs on booted, if known.
@@ -42,22 +42,22 @@ pub trait Site {
     fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>);
 
     /// Sends one request; after 10 s at most the answer is ambiguous.
-    fn perform(&self, request: &Request) -> impl Future<Output = Answered>;
+    fn perform(&self, request: &Request) -> impl Future<Output = RequestResult>;
 }
 
 /// The source of time. Only the user interfaces ask the operating system directly.
 ///
 /// In the demo and in tests time *jumps*: it stands still while any task works and jumps to the
-/// next deadline when all tasks wait. So a working task holds a [`Working`], and releases it only
+/// next deadline when all tasks wait. So a working task holds a [`WorkGuard`], and releases it only
 /// with [`Clock::rest_until`] or when it ends.
 pub trait Clock: Clone + 'static {
     fn now(&self) -> Moment;
 
     /// Declares that a task is working, so that time does not jump.
-    fn working(&self) -> Working;
+    fn working(&self) -> WorkGuard;
 
     /// Releases `working` until the monotonic time `at`, then takes it again.
-    fn rest_until(&self, at: Duration, working: Working) -> impl Future<Output = Working>;
+    fn rest_until(&self, at: Duration, working: WorkGuard) -> impl Future<Output = WorkGuard>;
 
     /// Whether the wall clock is synchronised.
     fn state(&self) -> spot_model::ClockState;
@@ -71,21 +71,21 @@ pub trait Clock: Clone + 'static {
 /// Marks a task as working until it is dropped. It can be sent along with a result, so that time
 /// does not jump before the result is read.
 #[derive(Default)]
-pub struct Working(Option<Box<dyn FnOnce() + Send>>);
+pub struct WorkGuard(Option<Box<dyn FnOnce() + Send>>);
 
-impl Working {
+impl WorkGuard {
     /// For clocks that do not jump.
-    pub fn untracked() -> Working {
-        Working(None)
+    pub fn untracked() -> WorkGuard {
+        WorkGuard(None)
     }
 
     /// `over` is called once, when the work ends.
-    pub fn tracked(over: impl FnOnce() + Send + 'static) -> Working {
-        Working(Some(Box::new(over)))
+    pub fn tracked(over: impl FnOnce() + Send + 'static) -> WorkGuard {
+        WorkGuard(Some(Box::new(over)))
     }
 }
 
-impl Drop for Working {
+impl Drop for WorkGuard {
     fn drop(&mut self) {
         if let Some(over) = self.0.take() {
             over();
@@ -93,7 +93,7 @@ impl Drop for Working {
     }
 }
 
-impl std::fmt::Debug for Working {
+impl std::fmt::Debug for WorkGuard {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(if self.0.is_some() { "Working" } else { "Working(untracked)" })
     }
@@ -145,7 +145,7 @@ pub struct Reply {
 
 /// Why no reply came.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Fault {
+pub enum TransportError {
     /// Never delivered: refused, no route, name unknown. Nothing was done.
     #[error("{0}")]
     Unreached(String),
@@ -159,7 +159,7 @@ pub enum Fault {
 
 /// Carries API calls: over TLS to real hosts, or in memory to simulated ones.
 pub trait Transport: Clone + 'static {
-    fn send(&self, call: Call) -> impl Future<Output = Result<Reply, Fault>>;
+    fn send(&self, call: Call) -> impl Future<Output = Result<Reply, TransportError>>;
 }
 
 /// Sends magic packets: by sockets, or to the simulated cluster.
@@ -174,7 +174,7 @@ pub trait Waker: Clone + 'static {
     /// none could be sent.
     fn send_wake_packets(
         &self,
-        ways: &[spot_model::Way],
+        ways: &[spot_model::WolTarget],
     ) -> impl Future<Output = Result<(u32, Vec<String>), String>>;
 }
 
@@ -191,11 +191,11 @@ const CLOCK_STATE_LIMIT: Duration = Duration::from_secs(10);
 pub struct RealClock {
     began: tokio::time::Instant,
     /// `None` with `clock: trust`.
-    asked: Option<std::sync::Arc<std::sync::Mutex<ClockAsked>>>,
+    asked: Option<std::sync::Arc<std::sync::Mutex<CachedClockState>>>,
 }
 
 #[derive(Debug)]
-struct ClockAsked {
+struct CachedClockState {
     state: spot_model::ClockState,
     /// When it was last asked; `None` before the first time.
     at: Option<tokio::time::Instant>,
@@ -205,7 +205,7 @@ impl RealClock {
     /// `trusted`: the owner states that the clock is right (`clock: trust`).
     #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
     pub fn new(trusted: bool) -> RealClock {
-        let asked = ClockAsked { state: spot_model::ClockState::Unknown, at: None };
+        let asked = CachedClockState { state: spot_model::ClockState::Unknown, at: None };
         RealClock {
             began: tokio::time::Instant::now(),
             asked: (!trusted).then(|| std::sync::Arc::new(std::sync::Mutex::new(asked))),
@@ -220,7 +220,7 @@ impl RealClock {
         };
         let state = synchronised().await;
         let mut asked = asked.lock().expect("nothing panics while it holds this");
-        *asked = ClockAsked { state, at: Some(tokio::time::Instant::now()) };
+        *asked = CachedClockState { state, at: Some(tokio::time::Instant::now()) };
         state
     }
 }
@@ -255,11 +255,11 @@ impl Clock for RealClock {
         Moment { civil: jiff::Timestamp::now(), monotonic: self.began.elapsed() }
     }
 
-    fn working(&self) -> Working {
-        Working::untracked()
+    fn working(&self) -> WorkGuard {
+        WorkGuard::untracked()
     }
 
-    async fn rest_until(&self, at: Duration, working: Working) -> Working {
+    async fn rest_until(&self, at: Duration, working: WorkGuard) -> WorkGuard {
         tokio::time::sleep_until(self.began + at).await;
         working
     }

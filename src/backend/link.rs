@@ -6,7 +6,7 @@
 use std::future::Future;
 use std::time::Duration;
 
-use super::{Fault, Method};
+use super::{Method, TransportError};
 
 /// One HTTP request.
 pub struct WebCall {
@@ -39,7 +39,7 @@ pub struct Program {
 
 /// How a program ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Ran {
+pub struct ProgramOutput {
     pub code: Option<i32>,
     pub output: String,
     /// The last line that it wrote as an error.
@@ -47,11 +47,15 @@ pub struct Ran {
 }
 
 /// Every call ends within its limit.
-pub trait Link: Clone + 'static {
+pub trait MachineLink: Clone + 'static {
     /// Opens a TCP connection to `NAME:PORT`, and closes it.
-    fn connect(&self, address: &str, limit: Duration) -> impl Future<Output = Result<(), Fault>>;
+    fn connect(
+        &self,
+        address: &str,
+        limit: Duration,
+    ) -> impl Future<Output = Result<(), TransportError>>;
 
-    fn fetch(&self, call: WebCall) -> impl Future<Output = Result<WebReply, Fault>>;
+    fn fetch(&self, call: WebCall) -> impl Future<Output = Result<WebReply, TransportError>>;
 
-    fn run(&self, program: Program) -> impl Future<Output = Result<Ran, Fault>>;
+    fn run(&self, program: Program) -> impl Future<Output = Result<ProgramOutput, TransportError>>;
 }

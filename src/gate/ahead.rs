@@ -6,11 +6,14 @@
 
 use std::collections::BTreeSet;
 
-use super::{Against, Bounds, Case, Clause, Cleared, Refusal, Stage, Topic, clauses, judge};
-use spot_model::quorum::Tally;
-use spot_model::{HostName, Observation};
+use spot_model::quorum::VoteTally;
 use spot_model::request::{Move, Request};
 use spot_model::undertaking::Undertaking;
+use spot_model::{HostName, Observation};
+
+use super::{
+    Bounds, Clause, ClauseInput, ClauseStage, Cleared, Objection, Refusal, Topic, clauses, judge,
+};
 
 /// The objection to a request of a drain: the power-off that the drain is for would be refused.
 ///
@@ -18,27 +21,31 @@ use spot_model::undertaking::Undertaking;
 /// that before the first guest is touched, and again before each batch of guests that is stopped:
 /// the outage would be pointless if the host then stayed on. A drain that has begun goes on moving
 /// its guests. `None` clears nothing.
-pub(super) fn against_its_power_off(case: &Case<'_>, stage: Stage) -> Option<Against> {
-    let Move::Empty(host) = case.purpose else { return None };
+pub(super) fn against_its_power_off(
+    case: &ClauseInput<'_>,
+    stage: ClauseStage,
+) -> Option<Objection> {
+    let Move::Drain(host) = case.purpose else { return None };
     let drain = |one: &&Undertaking| one.open() && one.purpose == *case.purpose;
     let begun = case.under_way.iter().copied().any(|one| drain(&one));
     // A host that a person drains stays on afterwards, so there is no power-off to check.
-    if case.bounds.emptied.contains(host) || begun && !case.request.stops_guest() {
+    if case.bounds.drained.contains(host) || begun && !case.request.stops_guest() {
         return None;
     }
     // Once a drain has begun, its own tasks are among those that run.
     let applies = |clause: &Clause| {
         clause.stage == stage && (lasts(clause) || !begun && clause.topic == Topic::Tasks)
     };
-    let (purpose, request) = (Move::Rest(host.clone()), Request::PowerOff { host: host.clone() });
-    judge(&applies, &Case { purpose: &purpose, request: &request, ..*case })
+    let (purpose, request) =
+        (Move::PowerOff(host.clone()), Request::PowerOff { host: host.clone() });
+    judge(&applies, &ClauseInput { purpose: &purpose, request: &request, ..*case })
 }
 
 /// The result of the vote clauses for powering several hosts off together.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Outlook {
+pub struct QuorumOutlook {
     /// The votes that would remain; `None` if they cannot be counted.
-    pub tally: Option<Tally>,
+    pub tally: Option<VoteTally>,
     /// The first objection, which may be the votes themselves.
     pub against: Option<Refusal>,
 }
@@ -51,8 +58,8 @@ pub fn outlook(
     under_way: &[&Undertaking],
     seen: &Observation,
     bounds: &Bounds,
-) -> Option<Outlook> {
-    off_together(hosts, under_way, seen, bounds, |case| Outlook {
+) -> Option<QuorumOutlook> {
+    off_together(hosts, under_way, seen, bounds, |case| QuorumOutlook {
         tally: clauses::what_would_stay(case, clauses::counted(seen).as_ref()),
         against: judge(&about_votes, case).map(|against| against.refusal),
     })
@@ -98,7 +105,7 @@ pub fn stays<'a>(
     under_way: &'a [&'a Undertaking],
     seen: &'a Observation,
     bounds: &'a Bounds,
-) -> impl Fn(&BTreeSet<HostName>) -> Option<Tally> + 'a {
+) -> impl Fn(&BTreeSet<HostName>) -> Option<VoteTally> + 'a {
     let counted = clauses::counted(seen);
     move |hosts| {
         off_together(hosts, under_way, seen, bounds, |case| {
@@ -114,18 +121,18 @@ fn off_together<R>(
     under_way: &[&Undertaking],
     seen: &Observation,
     bounds: &Bounds,
-    look: impl FnOnce(&Case<'_>) -> R,
+    look: impl FnOnce(&ClauseInput<'_>) -> R,
 ) -> Option<R> {
     let mut hosts = hosts.iter().cloned();
     let host = hosts.next()?;
-    let (purpose, request) = (Move::Rest(host.clone()), Request::PowerOff { host });
+    let (purpose, request) = (Move::PowerOff(host.clone()), Request::PowerOff { host });
     let others = hosts.map(|host| Cleared {
-        purpose: Move::Rest(host.clone()),
+        purpose: Move::PowerOff(host.clone()),
         request: Request::PowerOff { host },
         by_configured_votes: false,
         looked: seen.at,
     });
     let cleared: Vec<Cleared> = others.collect();
     let (purpose, request) = (&purpose, &request);
-    Some(look(&Case { purpose, request, under_way, cleared: &cleared, seen, bounds }))
+    Some(look(&ClauseInput { purpose, request, under_way, cleared: &cleared, seen, bounds }))
 }

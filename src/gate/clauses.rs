@@ -10,7 +10,7 @@
 macro_rules! refuse {
     ($($row:tt)*) => {{
         let (_, sentence, remedy) = spot_messages::remedied!(REFUSALS, $($row)*);
-        $crate::Finding::Refuse { code: None, until: None, sentence, remedy }
+        $crate::ClauseResult::Refuse { code: None, until: None, sentence, remedy }
     }};
 }
 
@@ -21,6 +21,13 @@ mod quorum;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use spot_messages::advice;
+use spot_model::request::Request;
+use spot_model::{
+    Answer, GuestKind, Here, HostName, Mode, Observation, ObservedGuest, ObservedStorage, Question,
+    RunState, StampedAnswer, TaskKind, Vmid, shutting_down,
+};
+
 pub(super) use self::guest::{
     device_guest, guest_as_said, guest_free, hosts_up, live_only_for_vms, may_start_guest,
     may_stop_guest, no_ha_stop, own_guest,
@@ -29,30 +36,26 @@ pub(super) use self::machine::{
     machine_answers, no_backup_to_it, no_device_server, no_own_task, nobody_uses_it, proven_off,
     storage_unused,
 };
-use self::quorum::{Fresh, fresh_evidence, is_fresh};
+use self::quorum::{EvidenceState, fresh_evidence, is_fresh};
 pub(super) use self::quorum::{
     can_return, configured_agrees, counted, device_still_votes, every_member_quorate, evidence,
     same_view, survivors_agree, votes, what_would_stay,
 };
-use super::{Case, Finding};
-use spot_model::{Here, Mode};
-use spot_model::{Answer, GuestKind, GuestSeen, HostName, Observation, Question, RunState, Stamped, StorageSeen, Vmid, What, shutting_down};
-use spot_model::request::Request;
-use spot_messages::advice;
+use super::{ClauseInput, ClauseResult};
 
 /// For this long after a change of corosync.conf, a host that goes off may be unable to rejoin.
 const CONFIG_SETTLES_IN: Duration = Duration::from_secs(600);
 
-fn refuse_if(danger: bool, finding: impl FnOnce() -> Finding) -> Finding {
-    if danger { finding() } else { Finding::Content }
+fn refuse_if(danger: bool, finding: impl FnOnce() -> ClauseResult) -> ClauseResult {
+    if danger { finding() } else { ClauseResult::Pass }
 }
 
-fn ask(questions: impl IntoIterator<Item = Question>) -> Finding {
-    Finding::Ask { questions: questions.into_iter().collect(), sentence: None }
+fn ask(questions: impl IntoIterator<Item = Question>) -> ClauseResult {
+    ClauseResult::NeedsAnswers { questions: questions.into_iter().collect(), sentence: None }
 }
 
-fn ask_again(question: Question, sentence: String) -> Finding {
-    Finding::Ask { questions: BTreeSet::from([question]), sentence: Some(sentence) }
+fn ask_again(question: Question, sentence: String) -> ClauseResult {
+    ClauseResult::NeedsAnswers { questions: BTreeSet::from([question]), sentence: Some(sentence) }
 }
 
 fn lock_goes(kind: GuestKind, guest: Vmid, host: &HostName) -> String {
@@ -60,7 +63,7 @@ fn lock_goes(kind: GuestKind, guest: Vmid, host: &HostName) -> String {
     format!("wait until the lock is gone; if no task of guest {guest} runs any more: {unlock}")
 }
 
-impl Case<'_> {
+impl ClauseInput<'_> {
     /// The host a request concerns; for a migration, the source.
     fn host(&self) -> &HostName {
         self.request.hosts()[0]
@@ -71,7 +74,7 @@ impl Case<'_> {
         self.seen.hosts.get(host).map_or(host.as_str(), |look| look.node.as_str())
     }
 
-    fn guest(&self) -> Option<&GuestSeen> {
+    fn guest(&self) -> Option<&ObservedGuest> {
         self.request.guest().and_then(|guest| self.seen.guests.get(&guest))
     }
 
@@ -94,12 +97,12 @@ impl Case<'_> {
         let mut stops: BTreeSet<HostName> = self.stopping().into_iter().cloned().collect();
         stops.insert(self.host().clone());
         let stopall =
-            |task: &&spot_model::TaskSeen| task.what == What::StopAll && task.running();
+            |task: &&spot_model::ObservedTask| task.kind == TaskKind::StopAll && task.running();
         stops.extend(self.seen.tasks.iter().filter(stopall).map(|task| task.host.clone()));
         stops.extend(self.seen.hosts.keys().filter(|host| self.shutting_down(host)).cloned());
         // The HA manager empties this host for its owner, who may be about to switch it off.
         stops.extend(self.seen.in_maintenance.iter().cloned());
-        stops.extend(self.bounds.emptied.iter().cloned());
+        stops.extend(self.bounds.drained.iter().cloned());
         stops
     }
 
@@ -128,7 +131,7 @@ fn stopped_by(request: &Request) -> Option<&HostName> {
 
 /// `localhost` would power off the host that gets the request; a name unknown to PVE could reach
 /// any host.
-pub(super) fn known_host(case: &Case<'_>) -> Finding {
+pub(super) fn known_host(case: &ClauseInput<'_>) -> ClauseResult {
     for host in case.request.hosts() {
         let Some(look) = case.seen.hosts.get(host) else {
             return refuse!("known_host", host);
@@ -143,22 +146,22 @@ pub(super) fn known_host(case: &Case<'_>) -> Finding {
             return refuse!("known_host/unlisted", host);
         }
     }
-    Finding::Content
+    ClauseResult::Pass
 }
 
-pub(super) fn frozen(case: &Case<'_>) -> Finding {
+pub(super) fn frozen(case: &ClauseInput<'_>) -> ClauseResult {
     match case.request.hosts().into_iter().find(|host| case.bounds.frozen.contains(*host)) {
         Some(host) => refuse!("frozen", host),
-        None => Finding::Content,
+        None => ClauseResult::Pass,
     }
 }
 
-pub(super) fn rehearsal(case: &Case<'_>) -> Finding {
+pub(super) fn rehearsal(case: &ClauseInput<'_>) -> ClauseResult {
     let commanded = || {
         // A machine is woken for the host that a command names, but is not switched off for it.
         if matches!(case.request, Request::Wake { .. })
             && case.bounds.machines.get(case.host()).is_some_and(|uses| {
-                let its = |one: &&StorageSeen| uses.storages.contains(&one.name);
+                let its = |one: &&ObservedStorage| uses.storages.contains(&one.name);
                 case.seen
                     .storages
                     .iter()
@@ -181,8 +184,8 @@ pub(super) fn rehearsal(case: &Case<'_>) -> Finding {
     refuse_if(rehearse, || refuse!("rehearsal", request = case.request))
 }
 
-pub(super) fn whole_look(case: &Case<'_>) -> Finding {
-    refuse_if(!case.seen.whole(), || {
+pub(super) fn whole_look(case: &ClauseInput<'_>) -> ClauseResult {
+    refuse_if(!case.seen.is_complete(), || {
         let gap = case.seen.gaps.first().map(ToString::to_string);
         refuse!(
             "whole_look",
@@ -191,37 +194,37 @@ pub(super) fn whole_look(case: &Case<'_>) -> Finding {
     })
 }
 
-pub(super) fn quorate_now(case: &Case<'_>) -> Finding {
+pub(super) fn quorate_now(case: &ClauseInput<'_>) -> ClauseResult {
     refuse_if(case.seen.quorate == Some(false), || refuse!("quorate_now"))
 }
 
-pub(super) fn clock(case: &Case<'_>) -> Finding {
+pub(super) fn clock(case: &ClauseInput<'_>) -> ClauseResult {
     refuse_if(!case.bounds.clock_sound, || refuse!("clock"))
 }
 
 // ---- Wakes --------------------------------------------------------------------------------------
 
 /// A packet to a host that is shutting down is lost, and one to a host that is up proves nothing.
-pub(super) fn absent(case: &Case<'_>) -> Finding {
+pub(super) fn absent(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     refuse_if(case.seen.is_member(host), || refuse!("member", host))
 }
 
 // ---- Power-offs: may this host be powered off? --------------------------------------------------
 
-pub(super) fn never_low(case: &Case<'_>) -> Finding {
+pub(super) fn never_low(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     refuse_if(case.bounds.never.contains(host), || refuse!("tier_low", host))
 }
 
-pub(super) fn not_here(case: &Case<'_>) -> Finding {
+pub(super) fn not_here(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     match &case.bounds.here {
-        Here::Outside => Finding::Content,
+        Here::Outside => ClauseResult::Pass,
         Here::Host(here) => refuse_if(here == host, || refuse!("not_here", host)),
         // That guest must be seen on another host. If it is not seen, it may be on this one.
         Here::Guest(here) => match case.seen.guests.get(here) {
-            Some(guest) if guest.host != *host => Finding::Content,
+            Some(guest) if guest.host != *host => ClauseResult::Pass,
             Some(_) => refuse!("not_here/guest", here, host),
             None => refuse!("not_here/guest_unseen", here),
         },
@@ -229,33 +232,33 @@ pub(super) fn not_here(case: &Case<'_>) -> Finding {
     }
 }
 
-pub(super) fn may_rest(case: &Case<'_>) -> Finding {
+pub(super) fn may_rest(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     refuse_if(!case.bounds.may_power_off.contains(host), || refuse!("may_rest", host))
 }
 
 /// Evidence comes from every member directly; a host without an address could not be asked when it
 /// is up.
-pub(super) fn every_address(case: &Case<'_>) -> Finding {
+pub(super) fn every_address(case: &ClauseInput<'_>) -> ClauseResult {
     let missing = case.seen.hosts.iter().find(|(_, look)| look.listed && !look.addressed);
     match missing {
         Some((host, _)) => refuse!("no_address", host),
-        None => Finding::Content,
+        None => ClauseResult::Pass,
     }
 }
 
 /// After a power-off, the membership must settle before the next one is judged: two clean
 /// power-offs at the same moment can cost a full token timeout (8.6 s measured).
-pub(super) fn one_at_a_time(case: &Case<'_>) -> Finding {
+pub(super) fn one_at_a_time(case: &ClauseInput<'_>) -> ClauseResult {
     match case.stopping().into_iter().next() {
         Some(other) => refuse!("one_at_a_time", other),
-        None => Finding::Content,
+        None => ClauseResult::Pass,
     }
 }
 
 // ---- Is the host in use? ------------------------------------------------------------------------
 
-pub(super) fn nothing_in_flight(case: &Case<'_>) -> Finding {
+pub(super) fn nothing_in_flight(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     let touches = |other: &&Request| match other {
         Request::PowerOff { .. } | Request::Wake { .. } => false,
@@ -266,35 +269,35 @@ pub(super) fn nothing_in_flight(case: &Case<'_>) -> Finding {
     };
     match case.others().find(touches) {
         Some(other) => refuse!("under_way", other),
-        None => Finding::Content,
+        None => ClauseResult::Pass,
     }
 }
 
 /// A host's shutdown kills a running backup or migration, so every running task is waited for. What
 /// `spot` does here for a guest is the matter of [`nothing_in_flight`].
-pub(super) fn no_task(case: &Case<'_>) -> Finding {
+pub(super) fn no_task(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     let own = |guest: Vmid| {
         let mut others = case.others().filter(|other| other.hosts().contains(&host));
         others.any(|other| other.guest() == Some(guest))
     };
-    let ignored = |task: &&spot_model::TaskSeen| {
+    let ignored = |task: &&spot_model::ObservedTask| {
         if task.guest.is_some_and(own) {
             true
-        } else if task.what == What::Backup {
+        } else if task.kind == TaskKind::Backup {
             case.bounds.backups_ignored.contains(host)
         } else {
             case.bounds.tasks_ignored.contains(host)
         }
     };
-    let on_it = |task: &&spot_model::TaskSeen| task.host == *host && task.running();
+    let on_it = |task: &&spot_model::ObservedTask| task.host == *host && task.running();
     match case.seen.tasks.iter().filter(on_it).find(|task| !ignored(task)) {
         Some(task) => refuse!("no_task", host, label = task.label),
-        None => Finding::Content,
+        None => ClauseResult::Pass,
     }
 }
 
-pub(super) fn no_lock(case: &Case<'_>) -> Finding {
+pub(super) fn no_lock(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     let found = case
         .seen
@@ -304,13 +307,13 @@ pub(super) fn no_lock(case: &Case<'_>) -> Finding {
         Some((vmid, kind, lock)) => {
             refuse!("no_lock", vmid, host, lock, remedy = lock_goes(kind, vmid, host))
         }
-        None => Finding::Content,
+        None => ClauseResult::Pass,
     }
 }
 
 /// A guest that migrates to this host belongs to its source until the last second, as do its lock
 /// and its task. So any migrating guest may be coming here, unless `spot` moves it elsewhere.
-pub(super) fn nobody_arrives(case: &Case<'_>) -> Finding {
+pub(super) fn nobody_arrives(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     let goes_elsewhere = |vmid: &Vmid| {
         case.others().any(|other| match other {
@@ -324,15 +327,15 @@ pub(super) fn nobody_arrives(case: &Case<'_>) -> Finding {
     };
     // A guest that the HA manager was told to move gets its lock only when the migration begins,
     // some 10 s later.
-    let told = |guest: &GuestSeen| matches!(guest.ha.as_deref(), Some("migrate" | "relocate"));
-    let moving = |guest: &GuestSeen| guest.lock.as_deref() == Some("migrate") || told(guest);
+    let told = |guest: &ObservedGuest| matches!(guest.ha.as_deref(), Some("migrate" | "relocate"));
+    let moving = |guest: &ObservedGuest| guest.lock.as_deref() == Some("migrate") || told(guest);
     let arriving = case.seen.guests.iter().find(|(vmid, guest)| {
         moving(guest) && case.seen.is_member(&guest.host) && !goes_elsewhere(vmid)
     });
     match arriving {
         Some((vmid, guest)) => {
             let there = &guest.host;
-            let of_it = |task: &spot_model::TaskSeen| {
+            let of_it = |task: &spot_model::ObservedTask| {
                 task.running() && task.host == *there && task.guest == Some(*vmid)
             };
             let running = told(guest) || case.seen.tasks.iter().any(of_it);
@@ -349,9 +352,9 @@ pub(super) fn nobody_arrives(case: &Case<'_>) -> Finding {
 
 /// A container is locked only once it has stopped, up to three minutes after its migration began,
 /// and a guest hidden from the API token never shows its lock. Their tasks show both.
-fn unlocked_yet(case: &Case<'_>, goes_elsewhere: impl Fn(&Vmid) -> bool) -> Finding {
+fn unlocked_yet(case: &ClauseInput<'_>, goes_elsewhere: impl Fn(&Vmid) -> bool) -> ClauseResult {
     let host = case.host();
-    let may_come = |task: &&spot_model::TaskSeen| {
+    let may_come = |task: &&spot_model::ObservedTask| {
         let elsewhere = task.guest.is_some_and(|guest| goes_elsewhere(&guest));
         let moves = task.running() && task.moves();
         // The task list of a host that is gone no longer changes; tasks of this host are the matter
@@ -363,33 +366,33 @@ fn unlocked_yet(case: &Case<'_>, goes_elsewhere: impl Fn(&Vmid) -> bool) -> Find
             let guest = task.guest.map_or("a guest".into(), |guest| format!("guest {guest}"));
             refuse!("arriving/task", guest, from = task.host, host)
         }
-        None => Finding::Content,
+        None => ClauseResult::Pass,
     }
 }
 
-pub(super) fn no_guest_runs(case: &Case<'_>) -> Finding {
+pub(super) fn no_guest_runs(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     match case.seen.guests_on(host).find(|(_, guest)| guest.status.may_run() && !guest.template) {
         Some((vmid, guest)) => {
             refuse!("no_guest", vmid, host, status = guest.status)
         }
-        None => Finding::Content,
+        None => ClauseResult::Pass,
     }
 }
 
 /// A host that is off during a change of corosync.conf is rejected when it returns.
-pub(super) fn config_settled(case: &Case<'_>) -> Finding {
+pub(super) fn config_settled(case: &ClauseInput<'_>) -> ClauseResult {
     let settled = case.bounds.config_changed_at.map(|changed| changed + CONFIG_SETTLES_IN);
     let Some(settled) = settled.filter(|settled| case.seen.at.civil < *settled) else {
-        return Finding::Content;
+        return ClauseResult::Pass;
     };
     let (sentence, remedy) =
         advice!(REFUSALS, "config_settles", host = case.host(), at = format!("{settled:.0}"));
-    Finding::Refuse { code: None, until: Some(settled), sentence, remedy: remedy.into() }
+    ClauseResult::Refuse { code: None, until: Some(settled), sentence, remedy: remedy.into() }
 }
 
 /// An empty host proves nothing if guests can be hidden from the API token.
-pub(super) fn sees_every_guest(case: &Case<'_>) -> Finding {
+pub(super) fn sees_every_guest(case: &ClauseInput<'_>) -> ClauseResult {
     let question = Question::Permissions;
     let stamped = case.seen.answers.get(&question).filter(|one| is_fresh(case.seen, one));
     let Some(stamped) = stamped else { return ask([question]) };
@@ -404,20 +407,22 @@ pub(super) fn sees_every_guest(case: &Case<'_>) -> Finding {
             path,
             remedy = spot_model::rights::grant(&permissions.token, path, "VM.Audit")
         ),
-        None => Finding::Content,
+        None => ClauseResult::Pass,
     }
 }
 
 /// Every guest on a host by its own report, including those hidden from the API token.
-fn listed_by_itself<'a>(case: &Case<'a>) -> Result<&'a BTreeMap<Vmid, RunState>, Finding> {
+fn listed_by_itself<'a>(
+    case: &ClauseInput<'a>,
+) -> Result<&'a BTreeMap<Vmid, RunState>, ClauseResult> {
     let host = case.host();
     // This host is always asked, whatever evidence the policy chose for the votes: only its report
     // lists every guest.
     let view = match fresh_evidence(case.seen, host) {
-        Fresh::Yes(view) => view,
-        Fresh::No => return Err(ask([Question::Evidence(host.clone())])),
-        Fresh::Gap(why) => return Err(ask_again(Question::Evidence(host.clone()), why)),
-        Fresh::NotTakenOver((why, remedy)) => {
+        EvidenceState::Yes(view) => view,
+        EvidenceState::No => return Err(ask([Question::Evidence(host.clone())])),
+        EvidenceState::Gap(why) => return Err(ask_again(Question::Evidence(host.clone()), why)),
+        EvidenceState::NotTakenOver((why, remedy)) => {
             return Err(refuse!("evidence", why, remedy));
         }
     };
@@ -425,7 +430,7 @@ fn listed_by_itself<'a>(case: &Case<'a>) -> Result<&'a BTreeMap<Vmid, RunState>,
 }
 
 /// A hidden guest always prevents the power-off.
-pub(super) fn no_hidden_guest(case: &Case<'_>) -> Finding {
+pub(super) fn no_hidden_guest(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     let listed = match listed_by_itself(case) {
         Ok(listed) => listed,
@@ -433,11 +438,11 @@ pub(super) fn no_hidden_guest(case: &Case<'_>) -> Finding {
     };
     match listed.keys().find(|vmid| !case.seen.guests.contains_key(vmid)) {
         Some(vmid) => refuse!("hidden_guest", vmid, host),
-        None => Finding::Content,
+        None => ClauseResult::Pass,
     }
 }
 
-fn older_than_its_emptying(case: &Case<'_>) -> bool {
+fn older_than_its_emptying(case: &ClauseInput<'_>) -> bool {
     let host = case.host();
     let asked = case.seen.answers.get(&Question::Evidence(host.clone())).map(|one| one.asked.civil);
     asked.zip(case.bounds.last_left.get(host)).is_some_and(|(asked, left)| asked <= *left)
@@ -445,17 +450,17 @@ fn older_than_its_emptying(case: &Case<'_>) -> bool {
 
 /// A guest that runs according to the host's own report prevents the power-off, whatever the rest
 /// of the cluster shows.
-pub(super) fn no_running_guest(case: &Case<'_>) -> Finding {
+pub(super) fn no_running_guest(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     // A list that cannot be read is refused by the previous clause.
-    let Ok(listed) = listed_by_itself(case) else { return Finding::Content };
+    let Ok(listed) = listed_by_itself(case) else { return ClauseResult::Pass };
     let template = |vmid: &Vmid| case.seen.guests.get(vmid).is_some_and(|guest| guest.template);
     match listed.iter().find(|(vmid, state)| state.may_run() && !template(vmid)) {
         // The report is older than the departure of the last guest; only a newer one shows who is
         // there.
         Some(_) if older_than_its_emptying(case) => ask([Question::Evidence(host.clone())]),
         Some((vmid, _)) => refuse!("no_guest/reported", vmid, host),
-        None => Finding::Content,
+        None => ClauseResult::Pass,
     }
 }
 
@@ -463,13 +468,13 @@ pub(super) fn no_running_guest(case: &Case<'_>) -> Finding {
 
 /// The answer to a question asked in this turn, by the monotonic clock, so that a change of the
 /// wall clock has no effect.
-fn this_turn<'a>(seen: &'a Observation, question: &Question) -> Option<&'a Stamped> {
+fn this_turn<'a>(seen: &'a Observation, question: &Question) -> Option<&'a StampedAnswer> {
     let began = seen.turn_began.monotonic;
     seen.answers.get(question).filter(|stamped| stamped.asked.monotonic >= began)
 }
 
 /// The host's own live list shows no running and no locked guest.
-pub(super) fn empty_itself(case: &Case<'_>) -> Finding {
+pub(super) fn empty_itself(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     let question = Question::LiveGuests(host.clone());
     let Some(stamped) = this_turn(case.seen, &question) else { return ask([question]) };
@@ -487,6 +492,6 @@ pub(super) fn empty_itself(case: &Case<'_>) -> Finding {
     }
     match guests.iter().find(|(_, guest)| guest.status.may_run() && !guest.template) {
         Some((vmid, guest)) => refuse!("no_guest/listed", vmid, host, status = guest.status),
-        None => Finding::Content,
+        None => ClauseResult::Pass,
     }
 }

@@ -30,13 +30,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use self::ahead::against_its_power_off;
-pub use self::ahead::{Outlook, against_all, outlook, stays};
-use spot_model::{EvidenceKind, Here, Mode, HostName, Moment, Observation, Question, Vmid};
+use spot_messages::Text;
 use spot_model::request::{Move, Request};
 use spot_model::undertaking::Undertaking;
-use spot_messages::Text;
+use spot_model::{EvidenceKind, Here, HostName, Mode, Moment, Observation, Question, Vmid};
+
+use self::ahead::against_its_power_off;
+pub use self::ahead::{QuorumOutlook, against_all, outlook, stays};
 
 /// The guest in which the QDevice's server runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,7 +71,7 @@ pub struct Bounds {
     pub never: BTreeSet<HostName>,
     pub frozen: BTreeSet<HostName>,
     /// Drained hosts, which their owner may be about to switch off.
-    pub emptied: BTreeSet<HostName>,
+    pub drained: BTreeSet<HostName>,
     /// Hosts whose policy allows a power-off to interrupt tasks or backups, or to leave locked
     /// guests behind.
     pub tasks_ignored: BTreeSet<HostName>,
@@ -143,11 +143,11 @@ impl Cleared {
 
     /// Why the request may no longer be sent, if it waited too long and the cluster may have
     /// changed. A wake never expires, because it does no harm.
-    pub fn outlived(&self, now: Moment) -> Option<String> {
+    pub fn expired(&self, now: Moment) -> Option<String> {
         // If the machine was suspended in the meantime, only the wall clock shows it.
         let asleep = now.civil.duration_since(self.looked.civil).try_into().unwrap_or_default();
         let age = now.since(self.looked).max(asleep);
-        let late = age > CLEARANCE_LASTS && Kind::of(&self.request) != Kind::Wake;
+        let late = age > CLEARANCE_LASTS && RequestClass::of(&self.request) != RequestClass::Wake;
         late.then(|| {
             let seconds = age.as_secs();
             format!(
@@ -187,8 +187,8 @@ pub struct Ruling {
 
 /// The result of a clause.
 #[derive(Clone, Debug, PartialEq)]
-enum Finding {
-    Content,
+enum ClauseResult {
+    Pass,
     Refuse {
         /// The code of the finding, if the clause has several.
         code: Option<&'static str>,
@@ -198,7 +198,7 @@ enum Finding {
         remedy: Text,
     },
     /// Not known yet; with a sentence if it was asked and could not be answered.
-    Ask {
+    NeedsAnswers {
         questions: BTreeSet<Question>,
         sentence: Option<String>,
     },
@@ -208,7 +208,7 @@ enum Finding {
 /// So expensive questions are asked only for a request that could be cleared, and the last look
 /// really is the last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Stage {
+enum ClauseStage {
     /// With the present observation and the bounds alone.
     AtOnce,
     /// With the members' own reports, at most 60 s old.
@@ -217,11 +217,12 @@ enum Stage {
     LastLook,
 }
 
-const STAGES: [Stage; 3] = [Stage::AtOnce, Stage::OnEvidence, Stage::LastLook];
+const STAGES: [ClauseStage; 3] =
+    [ClauseStage::AtOnce, ClauseStage::OnEvidence, ClauseStage::LastLook];
 
 /// Kinds of requests, for the table of clauses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Kind {
+enum RequestClass {
     Wake,
     Migrate,
     /// Hibernate or shut down a guest.
@@ -234,26 +235,26 @@ enum Kind {
     Cut,
 }
 
-impl Kind {
-    fn of(request: &Request) -> Kind {
+impl RequestClass {
+    fn of(request: &Request) -> RequestClass {
         match request {
-            Request::Wake { by: Some(step), .. } if step.cut => Kind::Cut,
-            Request::Wake { .. } => Kind::Wake,
-            Request::Migrate { .. } => Kind::Migrate,
-            Request::Hibernate { .. } | Request::ShutDownGuest { .. } => Kind::StopGuest,
-            Request::StartGuest { .. } => Kind::StartGuest,
-            Request::PowerOff { .. } => Kind::PowerOff,
+            Request::Wake { by: Some(step), .. } if step.cut => RequestClass::Cut,
+            Request::Wake { .. } => RequestClass::Wake,
+            Request::Migrate { .. } => RequestClass::Migrate,
+            Request::Hibernate { .. } | Request::ShutDownGuest { .. } => RequestClass::StopGuest,
+            Request::StartGuest { .. } => RequestClass::StartGuest,
+            Request::PowerOff { .. } => RequestClass::PowerOff,
         }
     }
 
-    fn among(request: &Request, seen: &Observation) -> Kind {
-        let (kind, machine) = (Kind::of(request), seen.is_machine(request.hosts()[0]));
-        if kind == Kind::PowerOff && machine { Kind::MachineOff } else { kind }
+    fn among(request: &Request, seen: &Observation) -> RequestClass {
+        let (kind, machine) = (RequestClass::of(request), seen.is_machine(request.hosts()[0]));
+        if kind == RequestClass::PowerOff && machine { RequestClass::MachineOff } else { kind }
     }
 }
 
 /// A request, with everything by which it is judged.
-struct Case<'a> {
+struct ClauseInput<'a> {
     purpose: &'a Move,
     request: &'a Request,
     under_way: &'a [&'a Undertaking],
@@ -280,33 +281,40 @@ enum Topic {
 
 struct Clause {
     name: &'static str,
-    concerns: &'static [Kind],
-    stage: Stage,
+    concerns: &'static [RequestClass],
+    stage: ClauseStage,
     topic: Topic,
-    judge: fn(&Case<'_>) -> Finding,
+    judge: fn(&ClauseInput<'_>) -> ClauseResult,
 }
 
-const ALL: &[Kind] = &[
-    Kind::Wake,
-    Kind::Cut,
-    Kind::Migrate,
-    Kind::StopGuest,
-    Kind::StartGuest,
-    Kind::PowerOff,
-    Kind::MachineOff,
+const ALL: &[RequestClass] = &[
+    RequestClass::Wake,
+    RequestClass::Cut,
+    RequestClass::Migrate,
+    RequestClass::StopGuest,
+    RequestClass::StartGuest,
+    RequestClass::PowerOff,
+    RequestClass::MachineOff,
 ];
-const GUESTS: &[Kind] = &[Kind::Migrate, Kind::StopGuest, Kind::StartGuest];
-const BUT_WAKE: &[Kind] =
-    &[Kind::Migrate, Kind::StopGuest, Kind::StartGuest, Kind::PowerOff, Kind::MachineOff];
-const STOPS: &[Kind] = &[Kind::StopGuest, Kind::PowerOff, Kind::MachineOff];
-const MIGRATE: &[Kind] = &[Kind::Migrate];
-const INTERRUPTS: &[Kind] = &[Kind::Migrate, Kind::StopGuest];
-const START_GUEST: &[Kind] = &[Kind::StartGuest];
-const WAKE: &[Kind] = &[Kind::Wake, Kind::Cut];
-const CUT: &[Kind] = &[Kind::Cut];
-const MACHINE_OFF: &[Kind] = &[Kind::MachineOff];
-const ANY_OFF: &[Kind] = &[Kind::PowerOff, Kind::MachineOff];
-const POWER_OFF: &[Kind] = &[Kind::PowerOff];
+const GUESTS: &[RequestClass] =
+    &[RequestClass::Migrate, RequestClass::StopGuest, RequestClass::StartGuest];
+const BUT_WAKE: &[RequestClass] = &[
+    RequestClass::Migrate,
+    RequestClass::StopGuest,
+    RequestClass::StartGuest,
+    RequestClass::PowerOff,
+    RequestClass::MachineOff,
+];
+const STOPS: &[RequestClass] =
+    &[RequestClass::StopGuest, RequestClass::PowerOff, RequestClass::MachineOff];
+const MIGRATE: &[RequestClass] = &[RequestClass::Migrate];
+const INTERRUPTS: &[RequestClass] = &[RequestClass::Migrate, RequestClass::StopGuest];
+const START_GUEST: &[RequestClass] = &[RequestClass::StartGuest];
+const WAKE: &[RequestClass] = &[RequestClass::Wake, RequestClass::Cut];
+const CUT: &[RequestClass] = &[RequestClass::Cut];
+const MACHINE_OFF: &[RequestClass] = &[RequestClass::MachineOff];
+const ANY_OFF: &[RequestClass] = &[RequestClass::PowerOff, RequestClass::MachineOff];
+const POWER_OFF: &[RequestClass] = &[RequestClass::PowerOff];
 
 /// The name of a clause is stored in the journal and in the metrics, so it never changes.
 macro_rules! clause {
@@ -317,7 +325,7 @@ macro_rules! clause {
         Clause {
             name: stringify!($name),
             concerns: $concerns,
-            stage: Stage::$stage,
+            stage: ClauseStage::$stage,
             topic: Topic::$topic,
             judge: clauses::$name,
         }
@@ -402,12 +410,13 @@ fn check_by(
 ) -> Ruling {
     let mut ruling = Ruling::default();
     for (purpose, request) in requests {
-        let case = Case { purpose, request, under_way, cleared: &ruling.cleared, seen, bounds };
-        let against = against_its_power_off(&case, Stage::AtOnce)
+        let case =
+            ClauseInput { purpose, request, under_way, cleared: &ruling.cleared, seen, bounds };
+        let against = against_its_power_off(&case, ClauseStage::AtOnce)
             .or_else(|| judge(applies, &case))
-            .or_else(|| against_its_power_off(&case, Stage::OnEvidence));
+            .or_else(|| against_its_power_off(&case, ClauseStage::OnEvidence));
         match against {
-            Some(Against { refusal, questions }) => {
+            Some(Objection { refusal, questions }) => {
                 // Every request of a drain gets the same refusal, that of the power-off. It is
                 // recorded once.
                 if !ruling.refusals.contains(&refusal) {
@@ -417,7 +426,7 @@ fn check_by(
             }
             None => {
                 let by_configured_votes = bounds.evidence == EvidenceKind::Configured
-                    && Kind::among(request, seen) == Kind::PowerOff;
+                    && RequestClass::among(request, seen) == RequestClass::PowerOff;
                 let (purpose, request) = (purpose.clone(), request.clone());
                 let looked = seen.at;
                 ruling.cleared.push(Cleared { purpose, request, by_configured_votes, looked });
@@ -428,15 +437,15 @@ fn check_by(
 }
 
 /// The objection to a request, and what must be known before it can be lifted.
-struct Against {
+struct Objection {
     refusal: Refusal,
     questions: BTreeSet<Question>,
 }
 
 /// Checks the clauses stage by stage. The first refusal ends it; the questions of one stage are
 /// asked together.
-fn judge(applies: &dyn Fn(&Clause) -> bool, case: &Case<'_>) -> Option<Against> {
-    let kind = Kind::among(case.request, case.seen);
+fn judge(applies: &dyn Fn(&Clause) -> bool, case: &ClauseInput<'_>) -> Option<Objection> {
+    let kind = RequestClass::among(case.request, case.seen);
     for stage in STAGES {
         let refusal =
             |clause: &Clause, code: Option<_>, until, sentence, remedy, waiting| Refusal {
@@ -448,7 +457,7 @@ fn judge(applies: &dyn Fn(&Clause) -> bool, case: &Case<'_>) -> Option<Against> 
                 remedy,
                 until,
                 waiting,
-                costly: stage != Stage::AtOnce,
+                costly: stage != ClauseStage::AtOnce,
             };
         let concerned = |clause: &&Clause| {
             clause.stage == stage && clause.concerns.contains(&kind) && applies(clause)
@@ -457,12 +466,12 @@ fn judge(applies: &dyn Fn(&Clause) -> bool, case: &Case<'_>) -> Option<Against> 
         let mut asking: Option<(&Clause, Option<String>)> = None;
         for clause in CLAUSES.iter().filter(concerned) {
             match (clause.judge)(case) {
-                Finding::Content => {}
-                Finding::Refuse { code, until, sentence, remedy } => {
+                ClauseResult::Pass => {}
+                ClauseResult::Refuse { code, until, sentence, remedy } => {
                     let refusal = refusal(clause, code, until, sentence, remedy, false);
-                    return Some(Against { refusal, questions: BTreeSet::new() });
+                    return Some(Objection { refusal, questions: BTreeSet::new() });
                 }
-                Finding::Ask { questions: more, sentence } => {
+                ClauseResult::NeedsAnswers { questions: more, sentence } => {
                     questions.extend(more);
                     // A clause that has a sentence takes precedence.
                     if asking.as_ref().is_none_or(|(_, told)| told.is_none() && sentence.is_some())
@@ -478,7 +487,7 @@ fn judge(applies: &dyn Fn(&Clause) -> bool, case: &Case<'_>) -> Option<Against> 
                 told.unwrap_or_else(|| "it waits for answers that are on their way".into());
             let remedy = "spot asks again and continues when it has the answers".into();
             let refusal = refusal(clause, None, None, sentence, remedy, waiting);
-            return Some(Against { refusal, questions });
+            return Some(Objection { refusal, questions });
         }
     }
     None

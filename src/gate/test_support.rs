@@ -8,7 +8,11 @@ use jiff::Timestamp;
 use spot_model::quorum::MemberVotes;
 use spot_model::request::{Move, Request};
 use spot_model::undertaking::Undertaking;
-use spot_model::{Answer, CorosyncConf, DeviceLink, Evidence, EvidenceKind, GuestKind, GuestSeen, Here, HostName, HostSeen, LiveGuest, Membership, Mode, Moment, Observation, Permissions, Question, RunState, Stamped, Vmid};
+use spot_model::{
+    Answer, CorosyncConf, DeviceLink, Evidence, EvidenceKind, GuestKind, Here, HostName, LiveGuest,
+    Membership, Mode, Moment, Observation, ObservedGuest, ObservedHost, Permissions, Question,
+    RunState, StampedAnswer, Vmid,
+};
 
 use crate::{Bounds, Cleared, QnetdIn, Ruling, check_by};
 
@@ -41,13 +45,14 @@ pub(crate) fn home(request: Request) -> World {
     seen.config_version = Some(4);
     seen.seen_from = Some(host("host1"));
     for name in names {
-        let look = HostSeen { uptime_seconds: Some(4000), ..HostSeen::plain(name, Some(true)) };
+        let look =
+            ObservedHost { uptime_seconds: Some(4000), ..ObservedHost::plain(name, Some(true)) };
         seen.hosts.insert(host(name), look);
     }
-    let guest = |on: &str, status| GuestSeen::plain(GuestKind::Vm, host(on), status);
+    let guest = |on: &str, status| ObservedGuest::plain(GuestKind::Vm, host(on), status);
     seen.guests.insert(Vmid(201), guest("host2", RunState::Running));
     seen.guests.insert(Vmid(203), guest("host3", RunState::Stopped));
-    let stamp = |answer| Stamped { asked: at(NOW), answer: Ok(answer) };
+    let stamp = |answer| StampedAnswer { asked: at(NOW), answer: Ok(answer) };
     for name in names {
         let question = Question::Evidence(host(name));
         seen.answers.insert(question, stamp(Answer::Evidence(evidence().into())));
@@ -84,7 +89,7 @@ pub(crate) fn home(request: Request) -> World {
         may_start_guests: BTreeSet::from([Vmid(203)]),
         never: BTreeSet::from([host("host1")]),
         frozen: BTreeSet::new(),
-        emptied: BTreeSet::new(),
+        drained: BTreeSet::new(),
         tasks_ignored: BTreeSet::new(),
         backups_ignored: BTreeSet::new(),
         locks_ignored: BTreeSet::new(),
@@ -144,12 +149,12 @@ pub fn cleared() -> (Moment, Vec<Cleared>) {
 }
 
 impl World {
-    pub(crate) fn look(&mut self, name: &str) -> &mut HostSeen {
+    pub(crate) fn look(&mut self, name: &str) -> &mut ObservedHost {
         self.seen.hosts.get_mut(&host(name)).unwrap()
     }
 
     pub(crate) fn ruling(&self, applies: &dyn Fn(&str) -> bool) -> Ruling {
-        let requests = [(Move::Rest(host("host3")), self.request.clone())];
+        let requests = [(Move::PowerOff(host("host3")), self.request.clone())];
         let under_way: Vec<&Undertaking> = self.under_way.iter().collect();
         check_by(&|clause| applies(clause.name), &requests, &under_way, &self.seen, &self.bounds)
     }

@@ -8,27 +8,31 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-
-use crate::test_support::{NOW, World, at, evidence, home, host, power_off, wake};
-use super::{CLAUSES, MachineUses, QnetdIn, Topic, check};
-use spot_model::{EvidenceKind, Here, Mode};
 use spot_model::quorum::{DeviceAlgorithm, DeviceConf, MemberVotes};
-use spot_model::{Answer, ConfiguredVotes, DeviceLink, Evidence, Gap, GuestFacts, GuestKind, GuestSeen, HostSeen, LiveGuest, MachineSeen, Membership, Moment, Permissions, PowerSeen, Question, RunState, Stamped, StorageConfig, TaskSeen, Vmid, WayKind, WaySeen, What, Who};
 use spot_model::request::{Migration, Move, Request, WakeStep};
-use spot_model::undertaking::{Event, Undertaking};
+use spot_model::undertaking::{Undertaking, UndertakingEvent};
+use spot_model::{
+    Answer, ConfiguredVotes, DeviceLink, Evidence, EvidenceKind, Gap, GuestFacts, GuestKind, Here,
+    LiveGuest, MachineInfo, Membership, Mode, Moment, ObservedGuest, ObservedHost, ObservedPower,
+    ObservedTask, Permissions, PowerDeviceInfo, PowerDeviceKind, Question, RunState, StampedAnswer,
+    StorageConfig, TaskKind, TaskStarter, Vmid,
+};
+
+use super::{CLAUSES, MachineUses, QnetdIn, Topic, check};
+use crate::test_support::{NOW, World, at, evidence, home, host, power_off, wake};
 
 /// A running migration, requested by `spot` or not.
-fn moves(on: &str, guest: &str) -> TaskSeen {
-    TaskSeen {
+fn moves(on: &str, guest: &str) -> ObservedTask {
+    ObservedTask {
         upid: format!("UPID:{on}:9"),
         host: host(on),
-        who: Who::Person,
-        what: What::Migrate,
+        starter: TaskStarter::Person,
+        kind: TaskKind::Migrate,
         guest: guest.parse().ok().map(Vmid),
         ha: false,
         label: "vzmigrate of root@pam".into(),
         started: at(NOW - 30).civil,
-        ended: None,
+        exit_status: None,
         ended_at: None,
     }
 }
@@ -53,11 +57,14 @@ fn by_the_device() -> World {
 /// A backup server that is also the iSCSI target of host2 is to go off; nothing uses it.
 fn machine_off() -> World {
     changed(home(Request::PowerOff { host: host("filer") }), |w| {
-        let look =
-            HostSeen { listed: false, addressed: false, ..HostSeen::plain("filer", Some(true)) };
+        let look = ObservedHost {
+            listed: false,
+            addressed: false,
+            ..ObservedHost::plain("filer", Some(true))
+        };
         w.seen.hosts.insert(host("filer"), look);
         let machine =
-            MachineSeen { address: "10.0.0.20".into(), lists_tasks: true, stoppable: true };
+            MachineInfo { address: "10.0.0.20".into(), lists_tasks: true, stoppable: true };
         w.seen.machines.insert(host("filer"), machine);
         w.bounds.may_power_off.insert(host("filer"));
         let (storages, backups) = (["tank".to_owned()].into(), ["pbs".to_owned()].into());
@@ -78,13 +85,14 @@ fn users() -> Question {
 /// The socket of host3 is to be switched off; its meter has shown the host off for so long.
 fn cut(off_seconds: Option<u64>) -> World {
     changed(wake(), |w| {
-        let by = Some(WakeStep { way: "plug3".into(), cut: true, print: String::new() });
+        let by = Some(WakeStep { way: "plug3".into(), cut: true, fingerprint: String::new() });
         w.request = Request::Wake { host: host("host3"), ways: vec![], by };
         w.seen.ways.insert(
             "plug3".into(),
-            WaySeen { kind: WayKind::Socket, sees_off: true, measures: true },
+            PowerDeviceInfo { kind: PowerDeviceKind::Socket, sees_off: true, measures: true },
         );
-        let power = PowerSeen { milliwatts: None, off_for: off_seconds.map(Duration::from_secs) };
+        let power =
+            ObservedPower { milliwatts: None, off_for: off_seconds.map(Duration::from_secs) };
         w.answer(Question::Power("plug3".into()), Answer::Power(power));
     })
 }
@@ -116,7 +124,7 @@ fn dangers_beside() -> Vec<(&'static str, World)> {
             "no_backup_to_it",
             changed(machine_off(), |w| {
                 w.seen.machines.get_mut(&host("filer")).unwrap().lists_tasks = false;
-                w.seen.tasks.push(TaskSeen { what: What::Backup, ..moves("host1", "") });
+                w.seen.tasks.push(ObservedTask { kind: TaskKind::Backup, ..moves("host1", "") });
             }),
         ),
         ("no_device_server", device("10.0.0.20", QnetdIn::None)),
@@ -173,8 +181,8 @@ fn a_clearance_expires_with_its_observation() {
     let mut world = power_off();
     world.seen.at = at(NOW - 14);
     let cleared = world.ruling(&|_| true).cleared;
-    assert_eq!(cleared[0].outlived(at(NOW)), None);
-    assert!(cleared[0].outlived(at(NOW + 5)).is_some());
+    assert_eq!(cleared[0].expired(at(NOW)), None);
+    assert!(cleared[0].expired(at(NOW + 5)).is_some());
 }
 
 impl World {
@@ -187,7 +195,7 @@ impl World {
         self.answer(Question::Storages, Answer::Storages([("tank".to_owned(), tank)].into()));
     }
 
-    fn guest(&mut self, vmid: u32) -> &mut GuestSeen {
+    fn guest(&mut self, vmid: u32) -> &mut ObservedGuest {
         self.seen.guests.get_mut(&Vmid(vmid)).unwrap()
     }
 
@@ -216,11 +224,11 @@ impl World {
     }
 
     fn answer(&mut self, question: Question, answer: Answer) {
-        self.seen.answers.insert(question, Stamped { asked: at(NOW), answer: Ok(answer) });
+        self.seen.answers.insert(question, StampedAnswer { asked: at(NOW), answer: Ok(answer) });
     }
 
     fn under_way(&mut self, purpose: Move, request: Request) {
-        let event = Event::Intended {
+        let event = UndertakingEvent::Intended {
             request_id: 1,
             request,
             at: at(NOW).civil,
@@ -285,7 +293,7 @@ fn dangers() -> Vec<(&'static str, World)> {
             "guest_free",
             changed(migrate(Migration::Live), |w| {
                 let other = shut_down().request;
-                w.under_way(Move::Empty(host("host2")), other);
+                w.under_way(Move::Drain(host("host2")), other);
             }),
         ),
         ("guest_as_said", changed(migrate(Migration::Live), |w| w.guest(201).host = host("host1"))),
@@ -305,7 +313,7 @@ fn dangers() -> Vec<(&'static str, World)> {
             "hosts_up",
             changed(migrate(Migration::Live), |w| {
                 let request = Request::PowerOff { host: host("host3") };
-                w.under_way(Move::Rest(host("host3")), request);
+                w.under_way(Move::PowerOff(host("host3")), request);
             }),
         ),
         ("may_stop_guest", changed(shut_down(), |w| w.bounds.may_stop_guests.clear())),
@@ -326,7 +334,10 @@ fn dangers() -> Vec<(&'static str, World)> {
             "device_guest",
             changed(shut_down(), |w| {
                 w.bounds.qnetd_in = QnetdIn::Undeclared;
-                w.under_way(Move::Rest(host("host3")), Request::PowerOff { host: host("host3") });
+                w.under_way(
+                    Move::PowerOff(host("host3")),
+                    Request::PowerOff { host: host("host3") },
+                );
             }),
         ),
         ("no_ha_stop", changed(shut_down(), |w| w.guest(201).ha = Some("started".into()))),
@@ -358,7 +369,7 @@ fn dangers() -> Vec<(&'static str, World)> {
             "one_at_a_time",
             changed(power_off(), |w| {
                 let request = Request::PowerOff { host: host("host2") };
-                w.under_way(Move::Rest(host("host2")), request);
+                w.under_way(Move::PowerOff(host("host2")), request);
             }),
         ),
         (
@@ -371,16 +382,16 @@ fn dangers() -> Vec<(&'static str, World)> {
         (
             "no_task",
             changed(power_off(), |w| {
-                w.seen.tasks.push(TaskSeen {
+                w.seen.tasks.push(ObservedTask {
                     upid: "UPID:host3:1".into(),
                     host: host("host3"),
-                    who: Who::System,
-                    what: What::Backup,
+                    starter: TaskStarter::System,
+                    kind: TaskKind::Backup,
                     guest: None,
                     ha: false,
                     label: "vzdump of root@pam".into(),
                     started: at(NOW - 60).civil,
-                    ended: None,
+                    exit_status: None,
                     ended_at: None,
                 });
             }),
@@ -525,7 +536,7 @@ fn dangers() -> Vec<(&'static str, World)> {
             "device_still_votes",
             changed(by_the_device(), |w| {
                 w.bounds.qnetd_in = QnetdIn::Undeclared;
-                w.under_way(Move::Empty(host("host2")), shut_down().request);
+                w.under_way(Move::Drain(host("host2")), shut_down().request);
             }),
         ),
     ]
@@ -603,7 +614,7 @@ fn a_drain_begins_only_if_its_host_may_go_off() {
         let mut world = world.clone();
         world.guest(203).status = RunState::Running;
         world.bounds.may_stop_guests.insert(guest);
-        let drain = [(Move::Empty(host("host3")), stop)];
+        let drain = [(Move::Drain(host("host3")), stop)];
         let mut ruling = check(&drain, &[], &world.seen, &world.bounds);
         (ruling.refusals.pop(), ruling.questions)
     };
@@ -649,16 +660,16 @@ fn a_lock_left_by_a_failed_migration_names_the_unlock_command() {
     assert!(refusal.remedy.contains("`qm unlock 201` on host2"), "{}", refusal.remedy);
     assert!(refusal.sentence.contains("without a task"), "{}", refusal.sentence);
     // While its task runs there is nothing to unlock.
-    world.seen.tasks.push(TaskSeen {
+    world.seen.tasks.push(ObservedTask {
         upid: "UPID:host2:7".into(),
         host: host("host2"),
-        who: Who::Person,
-        what: What::Migrate,
+        starter: TaskStarter::Person,
+        kind: TaskKind::Migrate,
         guest: Some(Vmid(201)),
         ha: false,
         label: "qmigrate of root@pam".into(),
         started: at(NOW - 30).civil,
-        ended: None,
+        exit_status: None,
         ended_at: None,
     });
     let refusal = world.ruling(&|_| true).refusals.remove(0);
@@ -718,7 +729,7 @@ fn a_migrating_guest_counts_as_arriving_unless_spot_moves_it_elsewhere() {
     let (local_disks, bandwidth, timeout_seconds) = (false, None, None);
     let home =
         Request::Migrate { guest, kind, from, to, how, local_disks, bandwidth, timeout_seconds };
-    world.under_way(Move::Empty(host("host2")), home);
+    world.under_way(Move::Drain(host("host2")), home);
     assert_eq!(world.verdict(), "cleared");
 }
 
@@ -755,7 +766,7 @@ fn missing_evidence_names_its_host() {
     let mut world = power_off();
     let gap = Gap { what: "evidence of host2".into(), why: "its report stops at `pvecm`".into() };
     let question = Question::Evidence(host("host2"));
-    world.seen.answers.insert(question, Stamped { asked: at(NOW), answer: Err(gap) });
+    world.seen.answers.insert(question, StampedAnswer { asked: at(NOW), answer: Err(gap) });
     let refusal = &world.ruling(&|_| true).refusals[0];
     assert!(!refusal.waiting);
     assert!(refusal.sentence.contains("host2"), "{}", refusal.sentence);
@@ -765,11 +776,11 @@ fn missing_evidence_names_its_host() {
 fn only_one_power_off_is_cleared_per_turn() {
     let world = power_off();
     let requests = ["host2", "host3"]
-        .map(|name| (Move::Rest(host(name)), Request::PowerOff { host: host(name) }));
+        .map(|name| (Move::PowerOff(host(name)), Request::PowerOff { host: host(name) }));
     let mut seen = world.seen.clone();
     seen.guests.get_mut(&Vmid(201)).unwrap().host = host("host1");
     let live = Answer::LiveGuests(BTreeMap::new());
-    let stamped = Stamped { asked: at(NOW), answer: Ok(live) };
+    let stamped = StampedAnswer { asked: at(NOW), answer: Ok(live) };
     seen.answers.insert(Question::LiveGuests(host("host2")), stamped);
     let ruling = check(&requests, &[], &seen, &world.bounds);
     assert_eq!(ruling.cleared.len(), 1);
@@ -786,29 +797,29 @@ fn a_host_that_is_shut_down_manually_counts_as_off() {
         (view.expected, view.total, view.quorum) = (3, 3, 2);
     });
     assert_eq!(world.verdict(), "cleared");
-    world.seen.tasks.push(TaskSeen {
+    world.seen.tasks.push(ObservedTask {
         upid: "UPID:host2:1".into(),
         host: host("host2"),
-        who: Who::System,
-        what: What::StopAll,
+        starter: TaskStarter::System,
+        kind: TaskKind::StopAll,
         guest: None,
         ha: false,
         label: "stopall of root@pam".into(),
         started: at(NOW - 5).civil,
-        ended: None,
+        exit_status: None,
         ended_at: None,
     });
     assert_eq!(world.verdict(), "votes");
 
     // Without guests that task ends within a second, and the host is on for minutes after it.
     let last = world.seen.tasks.len() - 1;
-    world.seen.tasks[last].ended = Some("OK".into());
+    world.seen.tasks[last].exit_status = Some("OK".into());
     assert_eq!(world.verdict(), "votes");
     // A later task shows that the host stays on: it was the web page's bulk shutdown, or was
     // cancelled.
     let mut goes_on = world.clone();
-    let later = TaskSeen {
-        what: What::Other,
+    let later = ObservedTask {
+        kind: TaskKind::Other,
         started: at(NOW - 2).civil,
         ..world.seen.tasks[last].clone()
     };
@@ -886,17 +897,17 @@ fn in_a_dry_run_indirect_requests_for_a_commanded_host_wait() {
     assert_eq!(world.verdict(), "cleared");
 }
 
-fn task(what: What, name: &str, began: u64, ended: Option<u64>) -> TaskSeen {
-    TaskSeen {
+fn task(what: TaskKind, name: &str, began: u64, ended: Option<u64>) -> ObservedTask {
+    ObservedTask {
         upid: format!("UPID:{name}:{what:?}:{began}"),
         host: host(name),
-        who: Who::System,
-        what,
+        starter: TaskStarter::System,
+        kind: what,
         guest: None,
         ha: false,
         label: String::new(),
         started: at(began).civil,
-        ended: ended.map(|_| "OK".into()),
+        exit_status: ended.map(|_| "OK".into()),
         ended_at: ended.map(|ended| at(ended).civil),
     }
 }
@@ -907,17 +918,17 @@ fn task(what: What, name: &str, began: u64, ended: Option<u64>) -> TaskSeen {
 fn a_host_whose_shutdown_waits_for_migrations_counts_as_leaving() {
     // Three of five votes are needed, plus one to spare: host1 and host2 have four.
     let mut world = changed(power_off(), |w| w.bounds.spare = 1);
-    world.seen.tasks.push(task(What::StopAll, "host2", NOW - 1500, Some(NOW - 1499)));
+    world.seen.tasks.push(task(TaskKind::StopAll, "host2", NOW - 1500, Some(NOW - 1499)));
     assert_eq!(world.verdict(), "cleared", "hours ago, and it is still there");
-    world.seen.tasks.push(task(What::Migrate, "host2", NOW - 1400, Some(NOW - 60)));
+    world.seen.tasks.push(task(TaskKind::Migrate, "host2", NOW - 1400, Some(NOW - 60)));
     assert_eq!(world.verdict(), "votes");
     let mut world = migrate(Migration::Live);
     *world.seen.tasks = vec![
-        task(What::StopAll, "host3", NOW - 20, Some(NOW - 19)),
-        task(What::Migrate, "host3", NOW - 10, Some(NOW - 5)),
+        task(TaskKind::StopAll, "host3", NOW - 20, Some(NOW - 19)),
+        task(TaskKind::Migrate, "host3", NOW - 10, Some(NOW - 5)),
     ];
     assert_eq!(world.verdict(), "hosts_up", "no guest is sent there");
-    world.seen.tasks.push(task(What::Other, "host3", NOW - 3, None));
+    world.seen.tasks.push(task(TaskKind::Other, "host3", NOW - 3, None));
     assert_eq!(world.verdict(), "cleared", "life went on");
 }
 

@@ -178,14 +178,14 @@ impl BlockCode {
     }
 
     /// Whether it does not end by waiting while nothing is in progress.
-    pub fn lasts(&self) -> bool {
+    pub fn is_lasting(&self) -> bool {
         use BlockCode::*;
         matches!(self, VotesShort | GuestStays | NoMac | SpotStay | ServesQnetd | StorageMounted)
     }
 
     /// Whether the sentence changes with every look although the cause is the same: during an
     /// outage, each host fails to answer in different ways.
-    pub fn told_once(&self) -> bool {
+    pub fn is_reported_once(&self) -> bool {
         matches!(self, BlockCode::Unseen | BlockCode::DrainedLong | BlockCode::SignalUnread)
     }
 }

@@ -2,8 +2,9 @@
 //!
 //! **Does not know:** the fields of an entry, or its sentence.
 
-use super::codes;
 use EntryKind::*;
+
+use super::codes;
 
 codes! {
     /// The name of a journal entry.

@@ -54,7 +54,7 @@ pub use replies::ROWS as REPLIES;
 pub use sentence::fill;
 pub use service::ROWS as SERVICE;
 pub use states::{StageCode, StateCode};
-pub use text::{Offer, Text, Verb};
+pub use text::{SuggestedCommand, Text, Verb};
 
 /// A code (with a suffix after `/` if it has several sentences), a sentence, and its remedy.
 pub type Row = (&'static str, &'static str, &'static str);

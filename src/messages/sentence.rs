@@ -9,7 +9,7 @@
 use std::fmt::Display;
 
 use super::Row;
-use super::text::{Offer, Text, Value, Verb, Written};
+use super::text::{SuggestedCommand, Text, TextParts, Value, Verb};
 
 /// A row with its values, or only its sentence.
 #[macro_export]
@@ -300,18 +300,18 @@ fn bare(code: &str) -> &str {
 }
 
 fn filled(text: &str, with: &[(&str, Value<'_>)]) -> String {
-    let mut written = Written::default();
+    let mut written = TextParts::default();
     write(&mut written, text, with);
     written.text
 }
 
 pub(crate) fn offering(text: &str, with: &[(&str, Value<'_>)]) -> Text {
-    let (mut written, mut after) = (Written::default(), 0);
+    let (mut written, mut after) = (TextParts::default(), 0);
     while let Some((from, to, verb, until)) = offer(text, after) {
         write(&mut written, &text[after..from], with);
         let begins = written.text.len();
         write(&mut written, &text[from + 1..to], with);
-        let offer = Offer { verb, host: filled("{host}", with), until };
+        let offer = SuggestedCommand { verb, host: filled("{host}", with), until };
         written.offers.push((begins..written.text.len(), offer));
         after = to + 1;
     }
@@ -319,7 +319,7 @@ pub(crate) fn offering(text: &str, with: &[(&str, Value<'_>)]) -> Text {
     written.into()
 }
 
-fn write(written: &mut Written, text: &str, with: &[(&str, Value<'_>)]) {
+fn write(written: &mut TextParts, text: &str, with: &[(&str, Value<'_>)]) {
     let mut after = 0;
     while let Some((from, to)) = placeholder(text.as_bytes(), after) {
         written.text += &text[after..from - 1];
@@ -339,7 +339,7 @@ mod tests {
         let guests = text!(REPLIES, "up/drained", host = "nas");
         let until = "[spot down {host}] spot down nas";
         let said = text!(REPLIES, "up", host = "nas", length = "1 h", until, guests);
-        let undrain = Offer { verb: Verb::Undrain, host: "nas".into(), until: true };
+        let undrain = SuggestedCommand { verb: Verb::Undrain, host: "nas".into(), until: true };
         let first = format!("nas stays on for 1 h (until {until}), drained ");
         let pieces = [(&*first, None), ("until spot undrain nas", Some(&undrain)), ("", None)];
         assert_eq!(said.pieces(), pieces);

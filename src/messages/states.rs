@@ -42,7 +42,7 @@ impl StateCode {
     }
 
     /// Whether the host is coming up or going down at this moment.
-    pub fn passes(&self) -> bool {
+    pub fn is_in_transition(&self) -> bool {
         matches!(self, StateCode::Starting | StateCode::ShuttingDown)
     }
 

@@ -47,7 +47,7 @@ impl Verb {
 
 /// A command that a sentence offers.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Offer {
+pub struct SuggestedCommand {
     pub verb: Verb,
     pub host: String,
     /// It is given as an end: `[until spot undrain {host}]`.
@@ -57,21 +57,21 @@ pub struct Offer {
 /// In a box, because a block that contains it is the error of many functions.
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(from = "String", into = "String")]
-pub struct Text(Box<Written>);
+pub struct Text(Box<TextParts>);
 
 #[derive(Clone, Default)]
-pub(crate) struct Written {
+pub(crate) struct TextParts {
     pub text: String,
-    pub offers: Vec<(Range<usize>, Offer)>,
+    pub offers: Vec<(Range<usize>, SuggestedCommand)>,
 }
 
-impl Written {
+impl TextParts {
     pub fn push(&mut self, value: &Value<'_>) {
         match value {
             Value::Plain(plain) => self.text += &plain.to_string(),
             Value::Text(Text(inner)) => {
                 let at = self.text.len();
-                let moved = |(place, offer): (Range<usize>, Offer)| {
+                let moved = |(place, offer): (Range<usize>, SuggestedCommand)| {
                     (at + place.start..at + place.end, offer)
                 };
                 self.offers.extend(inner.offers.iter().cloned().map(moved));
@@ -83,7 +83,7 @@ impl Written {
 
 impl Text {
     /// Its pieces in order, as the command line shows them, each with the command that it is.
-    pub fn pieces(&self) -> Vec<(&str, Option<&Offer>)> {
+    pub fn pieces(&self) -> Vec<(&str, Option<&SuggestedCommand>)> {
         let (mut pieces, mut after) = (Vec::new(), 0);
         for (place, offer) in &self.0.offers {
             pieces.push((&self[after..place.start], None));
@@ -114,15 +114,15 @@ pub trait Plain: Display + Sized {
 
 impl<T: Display> Plain for T {}
 
-impl From<Written> for Text {
-    fn from(written: Written) -> Text {
+impl From<TextParts> for Text {
+    fn from(written: TextParts) -> Text {
         Text(Box::new(written))
     }
 }
 
 impl From<String> for Text {
     fn from(text: String) -> Text {
-        Written { text, offers: Vec::new() }.into()
+        TextParts { text, offers: Vec::new() }.into()
     }
 }
 

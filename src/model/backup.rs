@@ -25,7 +25,7 @@ pub struct BackupJob {
     /// As reported by PVE. `None` for a disabled job, and for an active one before PVE 7.1.
     pub next_run: Option<Timestamp>,
     #[serde(default)]
-    pub whose: Whose,
+    pub whose: BackupSelection,
     /// Whether PVE catches up after boot on runs that were missed while the host was off.
     #[serde(default)]
     pub repeats: bool,
@@ -41,24 +41,24 @@ impl BackupJob {
 /// Which guests a job backs up.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Whose {
+pub enum BackupSelection {
     AllBut(BTreeSet<Vmid>),
     Only(BTreeSet<Vmid>),
     Pool(String),
 }
 
-impl Default for Whose {
-    fn default() -> Whose {
-        Whose::AllBut(BTreeSet::new())
+impl Default for BackupSelection {
+    fn default() -> BackupSelection {
+        BackupSelection::AllBut(BTreeSet::new())
     }
 }
 
-impl Whose {
+impl BackupSelection {
     pub fn includes(&self, guest: Vmid, pool: Option<&str>) -> bool {
         match self {
-            Whose::AllBut(left_out) => !left_out.contains(&guest),
-            Whose::Only(named) => named.contains(&guest),
-            Whose::Pool(name) => pool == Some(name),
+            BackupSelection::AllBut(left_out) => !left_out.contains(&guest),
+            BackupSelection::Only(named) => named.contains(&guest),
+            BackupSelection::Pool(name) => pool == Some(name),
         }
     }
 }

@@ -9,14 +9,14 @@ use super::{HostName, Vmid};
 
 /// The guest or host that a door starts; no other is affected.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Behind {
+pub enum DoorTarget {
     Guest(Vmid),
     Host(HostName),
 }
 
 /// Where a door listens itself, and where it passes connections on.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Forward {
+pub struct DoorForward {
     pub listen: SocketAddr,
     /// `HOST:PORT`
     pub to: String,
@@ -24,7 +24,7 @@ pub struct Forward {
 
 /// What must respond before a door counts as open.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Answers {
+pub enum DoorCheck {
     Url(String),
     /// `HOST:PORT`
     Port(String),
@@ -32,7 +32,7 @@ pub enum Answers {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Door {
-    pub behind: Behind,
+    pub behind: DoorTarget,
     /// The door closes after this time without a request.
     pub idle: Duration,
     /// The time of the last request.
@@ -40,15 +40,15 @@ pub struct Door {
 }
 
 impl Door {
-    pub fn new(behind: Behind, idle: Duration) -> Door {
+    pub fn new(behind: DoorTarget, idle: Duration) -> Door {
         Door { behind, idle, asked: None }
     }
 
     /// The guest behind it, if it is one.
     pub fn guest(&self) -> Option<Vmid> {
         match self.behind {
-            Behind::Guest(guest) => Some(guest),
-            Behind::Host(_) => None,
+            DoorTarget::Guest(guest) => Some(guest),
+            DoorTarget::Host(_) => None,
         }
     }
 

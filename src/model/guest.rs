@@ -7,7 +7,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use super::{Cpu, HostName, Mac, Shared};
+use super::{CowArc, Cpu, HostName, Mac};
 
 /// A guest's number, unique in the cluster across VMs and containers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -108,14 +108,14 @@ impl fmt::Display for RunState {
 /// `host`, `lock` and `tags` are exact. `status` and every figure are up to 10 s old, and up to 5
 /// minutes out of date after a host has died.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct GuestSeen {
+pub struct ObservedGuest {
     pub kind: GuestKind,
     pub host: HostName,
     /// PVE drops it 5 minutes after a host went off.
     pub name: Option<String>,
     pub status: RunState,
     pub template: bool,
-    pub tags: Shared<BTreeSet<String>>,
+    pub tags: CowArc<BTreeSet<String>>,
     pub pool: Option<String>,
     /// `backup`, `migrate`, `suspended`, …
     pub lock: Option<String>,
@@ -145,16 +145,16 @@ fn busy_lock(lock: Option<&str>) -> Option<&str> {
     lock.filter(|lock| *lock != "suspended")
 }
 
-impl GuestSeen {
+impl ObservedGuest {
     /// A guest of which PVE reports nothing else.
-    pub fn plain(kind: GuestKind, host: HostName, status: RunState) -> GuestSeen {
-        GuestSeen {
+    pub fn plain(kind: GuestKind, host: HostName, status: RunState) -> ObservedGuest {
+        ObservedGuest {
             kind,
             host,
             name: None,
             status,
             template: false,
-            tags: Shared::default(),
+            tags: CowArc::default(),
             pool: None,
             lock: None,
             memory_bytes: None,
@@ -175,7 +175,7 @@ impl GuestSeen {
     }
 
     /// Whether it is stopped, and neither hibernated nor being worked on.
-    pub fn lies(&self) -> bool {
+    pub fn is_plainly_stopped(&self) -> bool {
         self.status == RunState::Stopped && self.lock.is_none()
     }
 
@@ -249,7 +249,7 @@ impl LocalVolume {
 
 /// A device of the host that a guest uses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Device {
+pub struct PassthroughDevice {
     /// `hostpci0`, `usb1`, `dev0`, …
     pub key: String,
     /// Mapped by PVE's resource mapping, so other hosts may have an equivalent device.
@@ -258,7 +258,7 @@ pub struct Device {
     pub holds: bool,
 }
 
-impl Device {
+impl PassthroughDevice {
     /// The name for messages: `a PCI device (hostpci0)`.
     pub fn described(&self) -> String {
         let kind = match self.key.trim_end_matches(|c: char| c.is_ascii_digit()) {
@@ -282,7 +282,7 @@ pub struct GuestFacts {
     /// Volumes on storages that are not shared, and mounts of host paths.
     pub local: Vec<LocalVolume>,
     /// Passed-through host devices.
-    pub devices: Vec<Device>,
+    pub devices: Vec<PassthroughDevice>,
     /// The PCI devices that only one running guest can have: addresses, with their function or as a
     /// whole, and names of mappings.
     pub cards: BTreeSet<String>,
@@ -335,8 +335,8 @@ impl GuestFacts {
 
     /// A device whose state PVE cannot save, so that the guest cannot be hibernated. (USB devices
     /// and ports are reattached.)
-    pub fn blocks_hibernation(&self) -> Option<&Device> {
-        let anew = |device: &Device| {
+    pub fn blocks_hibernation(&self) -> Option<&PassthroughDevice> {
+        let anew = |device: &PassthroughDevice| {
             let kind = device.key.trim_end_matches(|c: char| c.is_ascii_digit());
             matches!(kind, "usb" | "serial" | "parallel")
         };

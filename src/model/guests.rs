@@ -7,12 +7,12 @@ use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};
 use std::sync::OnceLock;
 
-use super::{GuestSeen, HostName, Vmid};
+use super::{HostName, ObservedGuest, Vmid};
 
 /// Every guest by its number.
 #[derive(Clone, Debug, Default)]
 pub struct Guests {
-    seen: BTreeMap<Vmid, GuestSeen>,
+    seen: BTreeMap<Vmid, ObservedGuest>,
     /// The numbers of each host's guests, once a host was asked for; made anew after every change.
     on: OnceLock<BTreeMap<HostName, Vec<Vmid>>>,
 }
@@ -22,7 +22,7 @@ impl Guests {
     pub fn on<'a>(
         &'a self,
         host: &HostName,
-    ) -> impl Iterator<Item = (&'a Vmid, &'a GuestSeen)> + use<'a> {
+    ) -> impl Iterator<Item = (&'a Vmid, &'a ObservedGuest)> + use<'a> {
         let sorted = || {
             let mut on: BTreeMap<HostName, Vec<Vmid>> = BTreeMap::new();
             for (vmid, guest) in &self.seen {
@@ -41,30 +41,30 @@ impl PartialEq for Guests {
     }
 }
 
-impl<S: Into<BTreeMap<Vmid, GuestSeen>>> From<S> for Guests {
+impl<S: Into<BTreeMap<Vmid, ObservedGuest>>> From<S> for Guests {
     fn from(seen: S) -> Guests {
         Guests { seen: seen.into(), on: OnceLock::new() }
     }
 }
 
 impl Deref for Guests {
-    type Target = BTreeMap<Vmid, GuestSeen>;
+    type Target = BTreeMap<Vmid, ObservedGuest>;
 
-    fn deref(&self) -> &BTreeMap<Vmid, GuestSeen> {
+    fn deref(&self) -> &BTreeMap<Vmid, ObservedGuest> {
         &self.seen
     }
 }
 
 impl DerefMut for Guests {
-    fn deref_mut(&mut self) -> &mut BTreeMap<Vmid, GuestSeen> {
+    fn deref_mut(&mut self) -> &mut BTreeMap<Vmid, ObservedGuest> {
         self.on = OnceLock::new();
         &mut self.seen
     }
 }
 
 impl<'a> IntoIterator for &'a Guests {
-    type Item = (&'a Vmid, &'a GuestSeen);
-    type IntoIter = std::collections::btree_map::Iter<'a, Vmid, GuestSeen>;
+    type Item = (&'a Vmid, &'a ObservedGuest);
+    type IntoIter = std::collections::btree_map::Iter<'a, Vmid, ObservedGuest>;
 
     fn into_iter(self) -> Self::IntoIter {
         self.seen.iter()

@@ -145,7 +145,7 @@ impl fmt::Debug for Mac {
 
 /// One way to send a magic packet to a host.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Way {
+pub struct WolTarget {
     pub mac: Mac,
     /// Directed broadcast address; by default that of each local interface.
     pub broadcast: Option<Ipv4Addr>,
@@ -158,11 +158,11 @@ pub struct Way {
     pub relay: Option<HostName>,
 }
 
-impl Way {
+impl WolTarget {
     /// Identifies all ways of a host. A test wake remains valid while this value stays the same.
-    pub fn print(ways: &[Way]) -> String {
+    pub fn fingerprint(ways: &[WolTarget]) -> String {
         let mut print = String::new();
-        for Way { mac, broadcast, interface, password, relay } in ways {
+        for WolTarget { mac, broadcast, interface, password, relay } in ways {
             let broadcast = broadcast.map(|address| address.to_string()).unwrap_or_default();
             let interface = interface.as_deref().unwrap_or_default();
             let password = password.as_deref().unwrap_or_default();
@@ -194,7 +194,7 @@ pub struct Cpu {
 
 /// A host's entry in `/cluster/resources`: its last broadcast, up to 5 minutes old.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reported {
+pub enum ReportedStatus {
     Online,
     Offline,
     /// A member without a broadcast yet, which is normal for 10 to 20 s after it joined.
@@ -203,7 +203,7 @@ pub enum Reported {
 
 /// One host in the basic poll.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct HostSeen {
+pub struct ObservedHost {
     /// PVE's node name.
     pub node: String,
     /// Whether it is a member in the queried host's view; `None` if that view is a gap, or if PVE
@@ -215,23 +215,23 @@ pub struct HostSeen {
     pub addressed: bool,
     /// Its IP address, as the cluster knows it.
     pub address: Option<String>,
-    pub reported: Reported,
+    pub reported: ReportedStatus,
     /// Seconds since its boot, from its last broadcast (up to 10 s late).
     pub uptime_seconds: Option<u64>,
     pub memory: Option<Memory>,
     pub cpu: Option<Cpu>,
 }
 
-impl HostSeen {
+impl ObservedHost {
     /// A host with an address, of which PVE reports no figures.
-    pub fn plain(node: &str, member: Option<bool>) -> HostSeen {
-        HostSeen {
+    pub fn plain(node: &str, member: Option<bool>) -> ObservedHost {
+        ObservedHost {
             node: node.into(),
             member,
             listed: true,
             addressed: true,
             address: None,
-            reported: Reported::Online,
+            reported: ReportedStatus::Online,
             uptime_seconds: None,
             memory: None,
             cpu: None,

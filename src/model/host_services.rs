@@ -7,7 +7,7 @@ use super::{GuestKind, HostName, Vmid};
 
 /// One replication job, as listed by the host of its guest.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ReplicationSeen {
+pub struct ObservedReplication {
     pub guest: Vmid,
     pub from: HostName,
     pub to: HostName,
@@ -20,7 +20,7 @@ pub struct ReplicationSeen {
 /// The replication jobs of all members.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Replications {
-    pub jobs: Vec<ReplicationSeen>,
+    pub jobs: Vec<ObservedReplication>,
     /// Members that could not be read, and why.
     pub unread: BTreeMap<HostName, String>,
 }
@@ -37,7 +37,7 @@ pub struct HaStatus {
     /// `conditional` by default.
     pub shutdown_policy: Option<String>,
     /// By service ID (`vm:100`): where the resource belongs, if there is a rule for it.
-    pub places: BTreeMap<String, HaPlace>,
+    pub places: BTreeMap<String, HaPlacement>,
     /// How resources are treated while HA is disarmed: `ignore` leaves them to other programs,
     /// `freeze` keeps each one as it is, whatever is requested.
     pub disarmed: Option<String>,
@@ -45,7 +45,7 @@ pub struct HaStatus {
 
 /// Where a resource belongs, by its node affinity rule or its group (PVE 8).
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct HaPlace {
+pub struct HaPlacement {
     /// The name of the rule or group.
     pub name: String,
     pub by_group: bool,
@@ -64,7 +64,7 @@ pub struct HaPlace {
 /// Why the HA manager would move a guest away from a host again.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HaMoveBack {
-    pub place: HaPlace,
+    pub place: HaPlacement,
     pub not_to: HostName,
     /// The host it would be moved to, unless `not_to` is not allowed at all.
     pub to: Option<HostName>,
@@ -139,7 +139,7 @@ impl HaStatus {
 
 /// Ceph's daemons on one host; empty if Ceph is not in use.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct CephSeen {
+pub struct ObservedCeph {
     /// `mon.host3`, `osd.2`.
     pub daemons: Vec<String>,
     /// Without this flag Ceph copies a missing disk's data elsewhere after a while.
@@ -165,7 +165,7 @@ mod tests {
     /// Where a guest that prefers host2 to host1 would be moved to from each host.
     fn taken(strict: bool, failback: bool, online: &[&str]) -> Vec<String> {
         let name = |host: &&str| HostName::from(*host);
-        let place = HaPlace {
+        let place = HaPlacement {
             name: "mail".into(),
             by_group: false,
             strict,

@@ -30,28 +30,32 @@ use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 use std::time::Duration;
 
-use jiff::{SignedDuration, Timestamp};
-use serde::{Deserialize, Serialize};
-
-pub use backup::{BackupJob, BackupRun, BackupStage, Whose};
-pub use door::{Behind, Door};
+pub use backup::{BackupJob, BackupRun, BackupSelection, BackupStage};
+pub use door::{Door, DoorTarget};
 pub use guest::{
-    Device, GuestFacts, GuestKind, GuestSeen, LiveGuest, LocalVolume, RunState, Traffic, Vmid,
-    VolumeKind,
+    GuestFacts, GuestKind, LiveGuest, LocalVolume, ObservedGuest, PassthroughDevice, RunState,
+    Traffic, Vmid, VolumeKind,
 };
 pub use guests::Guests;
-pub use host::{Cpu, HostName, HostSeen, Mac, Memory, Readiness, Reported, Tier, Way};
+pub use host::{
+    Cpu, HostName, Mac, Memory, ObservedHost, Readiness, ReportedStatus, Tier, WolTarget,
+};
 pub use host_services::{
-    CephSeen, HaMoveBack, HaPlace, HaStatus, ReplicationSeen, Replications, StorageConfig,
+    HaMoveBack, HaPlacement, HaStatus, ObservedCeph, ObservedReplication, Replications,
+    StorageConfig,
 };
 pub use hours::Hours;
+use jiff::{SignedDuration, Timestamp};
 pub use knock::Knock;
-pub use machine::{MachineSeen, PACKET, PowerSeen, WayKind, WaySeen};
+pub use machine::{MachineInfo, ObservedPower, PACKET, PowerDeviceInfo, PowerDeviceKind};
 pub use processor::CpuModel;
 pub use quorum::{CorosyncConf, Evidence};
+use serde::{Deserialize, Serialize};
 pub use settings::{EvidenceKind, Here, Mode};
-pub use signal::{Period, Reading, SIGNAL_COUNTS_ON, Signal, Values};
-pub use task::{SHUTDOWN_AT_MOST, TaskSeen, What, Who, shutdown_began, shutting_down};
+pub use signal::{Period, SIGNAL_COUNTS_ON, Signal, SignalReading, SignalValues};
+pub use task::{
+    ObservedTask, SHUTDOWN_AT_MOST, TaskKind, TaskStarter, shutdown_began, shutting_down,
+};
 
 /// Clocks of the hosts and of `spot` may differ by this much.
 pub const CLOCK_SKEW: Duration = Duration::from_secs(90);
@@ -94,7 +98,7 @@ pub enum ClockState {
 
 /// One storage on one host, from `/cluster/resources`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StorageSeen {
+pub struct ObservedStorage {
     pub host: HostName,
     pub name: String,
     /// `dir`, `zfspool`, `nfs`, …
@@ -106,19 +110,19 @@ pub struct StorageSeen {
 
 /// The three requests of a basic poll.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum ObservationPart {
     Status,
     Resources,
     Tasks,
 }
 
-impl Part {
+impl ObservationPart {
     /// Its name in a [`Gap`].
     pub fn name(self) -> &'static str {
         match self {
-            Part::Status => "cluster status",
-            Part::Resources => "resources",
-            Part::Tasks => "tasks",
+            ObservationPart::Status => "cluster status",
+            ObservationPart::Resources => "resources",
+            ObservationPart::Tasks => "tasks",
         }
     }
 }
@@ -197,7 +201,7 @@ pub enum Question {
 /// An answer to a [`Question`].
 #[derive(Clone, Debug, PartialEq)]
 pub enum Answer {
-    Evidence(Shared<Evidence>),
+    Evidence(CowArc<Evidence>),
     LiveGuests(BTreeMap<Vmid, LiveGuest>),
     Membership(Membership),
     Device(DeviceLink),
@@ -208,31 +212,31 @@ pub enum Answer {
     BackupJobs(Vec<BackupJob>),
     /// `None`: PVE has no address for this host.
     WakeAddress(Option<Mac>),
-    Guest(Shared<GuestFacts>),
+    Guest(CowArc<GuestFacts>),
     Replications(Replications),
     HaStatus(Box<HaStatus>),
-    Ceph(CephSeen),
+    Ceph(ObservedCeph),
     Storages(BTreeMap<String, StorageConfig>),
     /// Whether the host is busy.
     Check(bool),
     MachineTasks(Vec<String>),
-    Power(PowerSeen),
-    Task(Option<TaskSeen>),
+    Power(ObservedPower),
+    Task(Option<ObservedTask>),
     /// `None`: the log names no cause.
     TaskReason(Option<String>),
     /// `None`: the log shows no progress yet.
-    TaskProgress(Option<Carried>),
-    Tasks(Vec<TaskSeen>),
+    TaskProgress(Option<MigrationProgress>),
+    Tasks(Vec<ObservedTask>),
 }
 
 /// An answer, or the reason why there is none, with the time the request began.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Stamped {
+pub struct StampedAnswer {
     pub asked: Moment,
     pub answer: Result<Answer, Gap>,
 }
 
-impl Stamped {
+impl StampedAnswer {
     /// Whether it says that a task is still running.
     pub fn task_runs(&self) -> bool {
         matches!(&self.answer, Ok(Answer::Task(Some(task))) if task.running())
@@ -243,18 +247,18 @@ impl Stamped {
 /// share their data until one of them is modified.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Shared<T>(Arc<T>);
+pub struct CowArc<T>(Arc<T>);
 
 /// The latest answer to every question.
-pub type Answers = Shared<BTreeMap<Question, Stamped>>;
+pub type Answers = CowArc<BTreeMap<Question, StampedAnswer>>;
 
-impl<T> From<T> for Shared<T> {
-    fn from(data: T) -> Shared<T> {
-        Shared(Arc::new(data))
+impl<T> From<T> for CowArc<T> {
+    fn from(data: T) -> CowArc<T> {
+        CowArc(Arc::new(data))
     }
 }
 
-impl<T> Deref for Shared<T> {
+impl<T> Deref for CowArc<T> {
     type Target = T;
 
     fn deref(&self) -> &T {
@@ -262,13 +266,13 @@ impl<T> Deref for Shared<T> {
     }
 }
 
-impl<T: Clone> DerefMut for Shared<T> {
+impl<T: Clone> DerefMut for CowArc<T> {
     fn deref_mut(&mut self) -> &mut T {
         Arc::make_mut(&mut self.0)
     }
 }
 
-impl<'a, T> IntoIterator for &'a Shared<T>
+impl<'a, T> IntoIterator for &'a CowArc<T>
 where
     &'a T: IntoIterator,
 {
@@ -282,7 +286,7 @@ where
 
 /// The amount of data a migration has transferred, from its log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Carried {
+pub struct MigrationProgress {
     pub bytes: u64,
     /// The total: of the memory, or of the disk that is being copied.
     pub of_bytes: u64,
@@ -383,18 +387,18 @@ pub struct Observation {
     pub quorate: Option<bool>,
     pub config_version: Option<u64>,
     /// Every host that is configured in `spot.yaml` or listed by PVE.
-    pub hosts: BTreeMap<HostName, HostSeen>,
+    pub hosts: BTreeMap<HostName, ObservedHost>,
     /// Those of them that are machines beside the cluster.
-    pub machines: BTreeMap<HostName, MachineSeen>,
+    pub machines: BTreeMap<HostName, MachineInfo>,
     /// The ways of `spot.yaml`, by name.
-    pub ways: BTreeMap<String, WaySeen>,
+    pub ways: BTreeMap<String, PowerDeviceInfo>,
     /// Hosts in the HA manager's maintenance mode, as PVE lists them (8.3 and later).
     pub in_maintenance: BTreeSet<HostName>,
     /// Every guest that `spot`'s token can see.
-    pub guests: Shared<Guests>,
-    pub storages: Shared<Vec<StorageSeen>>,
+    pub guests: CowArc<Guests>,
+    pub storages: CowArc<Vec<ObservedStorage>>,
     /// Running and recent tasks; empty with a gap named `tasks` if they could not be read.
-    pub tasks: Shared<Vec<TaskSeen>>,
+    pub tasks: CowArc<Vec<ObservedTask>>,
     /// The latest answer to every question, until it expires.
     pub answers: Answers,
     /// Signals of `spot.yaml`, by name.
@@ -420,9 +424,9 @@ impl Observation {
             machines: BTreeMap::new(),
             ways: BTreeMap::new(),
             in_maintenance: BTreeSet::new(),
-            guests: Shared::default(),
-            storages: Shared::default(),
-            tasks: Shared::default(),
+            guests: CowArc::default(),
+            storages: CowArc::default(),
+            tasks: CowArc::default(),
             answers: Answers::default(),
             signals: BTreeMap::new(),
             doors: BTreeMap::new(),
@@ -432,7 +436,7 @@ impl Observation {
 
     /// Whether the wall clock can be trusted. If its synchronisation is unknown, it is enough that
     /// other machines can be compared with it. The comparison itself is made elsewhere.
-    pub fn clock_sound(&self) -> bool {
+    pub fn clock_is_trusted(&self) -> bool {
         match self.clock {
             ClockState::Vouched | ClockState::Synchronised => true,
             ClockState::Unsynchronised => false,
@@ -441,12 +445,14 @@ impl Observation {
     }
 
     /// Whether the basic poll was complete: status, resources and tasks were all read.
-    pub fn whole(&self) -> bool {
-        self.quorate.is_some() && self.saw(Part::Resources) && self.saw(Part::Tasks)
+    pub fn is_complete(&self) -> bool {
+        self.quorate.is_some()
+            && self.has_part(ObservationPart::Resources)
+            && self.has_part(ObservationPart::Tasks)
     }
 
     /// Whether this part of the basic poll was read.
-    pub fn saw(&self, part: Part) -> bool {
+    pub fn has_part(&self, part: ObservationPart) -> bool {
         !self.gaps.iter().any(|gap| gap.what == part.name())
     }
 
@@ -477,7 +483,7 @@ impl Observation {
     }
 
     /// The reading of the BMC or meter named `way`, if it was read at most `age` ago.
-    pub fn power(&self, way: &str, age: Duration) -> Option<&PowerSeen> {
+    pub fn power(&self, way: &str, age: Duration) -> Option<&ObservedPower> {
         let Answer::Power(power) = self.answer(&Question::Power(way.to_owned()), age)? else {
             return None;
         };
@@ -490,9 +496,9 @@ impl Observation {
     }
 
     /// The last task that starts a guest or has started it, if it began after `since`.
-    pub fn start_of(&self, guest: Vmid, since: Option<Timestamp>) -> Option<&TaskSeen> {
+    pub fn start_of(&self, guest: Vmid, since: Option<Timestamp>) -> Option<&ObservedTask> {
         let starts =
-            self.tasks.iter().filter(|it| it.guest == Some(guest) && it.what == What::Start);
+            self.tasks.iter().filter(|it| it.guest == Some(guest) && it.kind == TaskKind::Start);
         let starts = starts.filter(|it| Some(it.started) > since && it.succeeded() != Some(false));
         starts.max_by_key(|task| task.started)
     }
@@ -504,14 +510,14 @@ impl Observation {
 
     /// Whether a storage is active. Until its host's first report PVE has no status of it; the
     /// host's own API confirmed its storages when it came up.
-    pub fn is_active(&self, storage: &StorageSeen) -> bool {
+    pub fn is_active(&self, storage: &ObservedStorage) -> bool {
         let host = self.hosts.get(&storage.host);
-        storage.available || host.is_none_or(|look| look.reported != Reported::Online)
+        storage.available || host.is_none_or(|look| look.reported != ReportedStatus::Online)
     }
 
     /// Members of the cluster in this view. Machines beside the cluster are not included.
     pub fn members(&self) -> BTreeSet<HostName> {
-        let present = |(name, seen): (&HostName, &HostSeen)| {
+        let present = |(name, seen): (&HostName, &ObservedHost)| {
             (seen.member == Some(true) && !self.is_machine(name)).then(|| name.clone())
         };
         self.hosts.iter().filter_map(present).collect()
@@ -525,7 +531,7 @@ impl Observation {
     }
 
     /// The latest answer to `question`, however old.
-    pub fn last(&self, question: &Question) -> Option<&Answer> {
+    pub fn last_answer(&self, question: &Question) -> Option<&Answer> {
         self.answer(question, Duration::MAX)
     }
 
@@ -546,7 +552,8 @@ impl Observation {
         host: &HostName,
         since: Option<Timestamp>,
     ) -> Option<(Timestamp, &Readiness)> {
-        let Stamped { asked, answer } = self.answers.get(&Question::Readiness(host.clone()))?;
+        let StampedAnswer { asked, answer } =
+            self.answers.get(&Question::Readiness(host.clone()))?;
         let Ok(Answer::Readiness(readiness)) = answer else { return None };
         (Some(asked.civil) >= since).then_some((asked.civil, readiness))
     }
@@ -555,7 +562,7 @@ impl Observation {
     pub fn guests_on<'a>(
         &'a self,
         host: &HostName,
-    ) -> impl Iterator<Item = (&'a Vmid, &'a GuestSeen)> + use<'a> {
+    ) -> impl Iterator<Item = (&'a Vmid, &'a ObservedGuest)> + use<'a> {
         self.guests.on(host)
     }
 }

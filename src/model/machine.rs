@@ -13,7 +13,7 @@ pub const OFF_PROVEN_AFTER: Duration = Duration::from_secs(60);
 
 /// What `spot.yaml` says about a machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct MachineSeen {
+pub struct MachineInfo {
     /// Its name or IP address in the network, without a port.
     pub address: String,
     /// It has a list of its own tasks, as a Proxmox Backup Server does.
@@ -24,8 +24,8 @@ pub struct MachineSeen {
 
 /// What `spot.yaml` says about a way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct WaySeen {
-    pub kind: WayKind,
+pub struct PowerDeviceInfo {
+    pub kind: PowerDeviceKind,
     /// It can tell that its machine is off.
     pub sees_off: bool,
     /// It may be asked for watts.
@@ -33,7 +33,7 @@ pub struct WaySeen {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum WayKind {
+pub enum PowerDeviceKind {
     /// Redfish or IPMI: asking twice does no harm.
     Bmc,
     /// It switches the mains; the machine starts when they return.
@@ -46,13 +46,13 @@ pub enum WayKind {
 
 /// The latest reading of a BMC or a power meter.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct PowerSeen {
+pub struct ObservedPower {
     pub milliwatts: Option<u64>,
     /// For how long every reading has shown the machine off; `None` if this one does not.
     pub off_for: Option<Duration>,
 }
 
-impl PowerSeen {
+impl ObservedPower {
     pub fn proves_off(&self) -> bool {
         self.off_for >= Some(OFF_PROVEN_AFTER)
     }

@@ -23,29 +23,29 @@ pub struct CpuModel {
 
 /// The CPU's manufacturer, as far as it matters to guests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Maker {
+pub enum CpuVendor {
     Intel,
     Amd,
 }
 
-impl fmt::Display for Maker {
+impl fmt::Display for CpuVendor {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Maker::Intel => "Intel",
-            Maker::Amd => "AMD",
+            CpuVendor::Intel => "Intel",
+            CpuVendor::Amd => "AMD",
         })
     }
 }
 
 impl CpuModel {
     /// The manufacturer, taken from the model name if no vendor is reported.
-    pub fn maker(&self) -> Option<Maker> {
+    pub fn maker(&self) -> Option<CpuVendor> {
         match self.vendor.as_deref() {
-            Some("GenuineIntel") => Some(Maker::Intel),
-            Some("AuthenticAMD") => Some(Maker::Amd),
+            Some("GenuineIntel") => Some(CpuVendor::Intel),
+            Some("AuthenticAMD") => Some(CpuVendor::Amd),
             Some(_) => None,
-            None if self.model.contains("Intel") => Some(Maker::Intel),
-            None if self.model.contains("AMD") => Some(Maker::Amd),
+            None if self.model.contains("Intel") => Some(CpuVendor::Intel),
+            None if self.model.contains("AMD") => Some(CpuVendor::Amd),
             None => None,
         }
     }
@@ -63,9 +63,9 @@ mod tests {
             ..CpuModel::default()
         };
         let makers = [
-            (processor(None, "Intel(R) N100"), Some(Maker::Intel)),
-            (processor(None, "AMD Ryzen 7 5700G with Radeon Graphics"), Some(Maker::Amd)),
-            (processor(Some("AuthenticAMD"), "Example CPU"), Some(Maker::Amd)),
+            (processor(None, "Intel(R) N100"), Some(CpuVendor::Intel)),
+            (processor(None, "AMD Ryzen 7 5700G with Radeon Graphics"), Some(CpuVendor::Amd)),
+            (processor(Some("AuthenticAMD"), "Example CPU"), Some(CpuVendor::Amd)),
             (processor(Some("HygonGenuine"), "Hygon C86"), None),
             (processor(None, "Example CPU"), None),
         ];

@@ -104,7 +104,7 @@ pub struct Evidence {
 
 /// The votes that remain after a set of stops.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Tally {
+pub struct VoteTally {
     /// Votes of the remaining members, from the membership table.
     pub remaining: u32,
     /// Votes that the QDevice would still cast for them.
@@ -112,18 +112,18 @@ pub struct Tally {
     /// The highest quorum that any remaining member reports.
     pub needed: u32,
     /// Why the QDevice's votes do not count, if they could have mattered.
-    pub no_credit_because: Option<NoCredit>,
+    pub no_credit_because: Option<DeviceNotCounted>,
 }
 
 /// Why the QDevice's votes do not count.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NoCredit {
+pub struct DeviceNotCounted {
     pub sentence: String,
     /// An lms QDevice gets no credit while a host is missing that did not shut down cleanly.
     pub vanished: bool,
 }
 
-impl Tally {
+impl VoteTally {
     /// Whether the remaining hosts keep `spare` votes above the majority.
     pub fn keeps(&self, spare: u32) -> bool {
         // In 64 bits, because 32 hosts of 255 votes and a spare of u32::MAX must not overflow into
@@ -153,7 +153,7 @@ pub fn tally(
     stops: &BTreeSet<HostName>,
     server_lost: bool,
     others_left_in_order: bool,
-) -> Tally {
+) -> VoteTally {
     let survivors: BTreeSet<&HostName> =
         evidence.keys().filter(|host| !stops.contains(*host)).collect();
     let views = || survivors.iter().filter_map(|host| evidence.get(*host));
@@ -176,7 +176,7 @@ pub fn tally(
             Ok(votes) => (votes, None),
             Err(why) => (0, why),
         };
-    Tally { remaining, credit, needed, no_credit_because }
+    VoteTally { remaining, credit, needed, no_credit_because }
 }
 
 /// The quorum to require if an option makes corosync report a lower one, or 0.
@@ -200,8 +200,8 @@ fn expected_by_heads(view: &Evidence) -> Option<u32> {
     by_heads.iter().any(|flag| view.flags.contains(*flag)).then_some(heads)
 }
 
-fn no_credit(sentence: String) -> Option<NoCredit> {
-    Some(NoCredit { sentence, vanished: false })
+fn no_credit(sentence: String) -> Option<DeviceNotCounted> {
+    Some(DeviceNotCounted { sentence, vanished: false })
 }
 
 /// The QDevice votes that the remaining hosts can rely on, or why there are none (`Err(None)`: no
@@ -211,7 +211,7 @@ fn device_credit(
     survivors: &BTreeSet<&HostName>,
     server_lost: bool,
     others_left_in_order: bool,
-) -> Result<u32, Option<NoCredit>> {
+) -> Result<u32, Option<DeviceNotCounted>> {
     let Some(any) = survivors.iter().find_map(|host| evidence.get(*host)) else {
         return Err(None);
     };
@@ -258,7 +258,7 @@ fn device_credit(
         DeviceAlgorithm::Lms => {
             if !others_left_in_order {
                 let sentence = phrase!(QUORUM, "no_credit/vanished");
-                return Err(Some(NoCredit { sentence, vanished: true }));
+                return Err(Some(DeviceNotCounted { sentence, vanished: true }));
             }
             if device.votes.is_none() && !all_one {
                 return Err(no_credit(phrase!(QUORUM, "no_credit/lms")));
@@ -430,7 +430,7 @@ mod tally_tests {
 
     #[test]
     fn spare_votes_are_added_to_the_majority_without_overflow() {
-        let tally = Tally { remaining: 3, credit: 0, needed: 3, no_credit_because: None };
+        let tally = VoteTally { remaining: 3, credit: 0, needed: 3, no_credit_because: None };
         assert!(tally.keeps(0));
         assert!(!tally.keeps(1));
         assert!(!tally.keeps(u32::MAX));

@@ -7,8 +7,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::What;
-use crate::{GuestKind, HostName, PACKET, Vmid, Way};
+use crate::{GuestKind, HostName, PACKET, TaskKind, Vmid, WolTarget};
 
 /// A state that the plan wants to reach. It may take several requests to get there.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -17,9 +16,11 @@ pub enum Move {
     /// The host is on and ready.
     Wake(HostName),
     /// No guest runs on the host.
-    Empty(HostName),
+    #[serde(rename = "empty")]
+    Drain(HostName),
     /// The host is off after an orderly shutdown.
-    Rest(HostName),
+    #[serde(rename = "rest")]
+    PowerOff(HostName),
     /// The guest runs on the host.
     Place(Vmid, HostName),
     /// The guest is shut down there, because a policy wants it down.
@@ -31,8 +32,8 @@ impl Move {
     pub fn host(&self) -> &HostName {
         match self {
             Move::Wake(host)
-            | Move::Empty(host)
-            | Move::Rest(host)
+            | Move::Drain(host)
+            | Move::PowerOff(host)
             | Move::Place(_, host)
             | Move::Stop(_, host) => host,
         }
@@ -42,7 +43,7 @@ impl Move {
     pub fn guest(&self) -> Option<Vmid> {
         match self {
             Move::Place(guest, _) | Move::Stop(guest, _) => Some(*guest),
-            Move::Wake(_) | Move::Empty(_) | Move::Rest(_) => None,
+            Move::Wake(_) | Move::Drain(_) | Move::PowerOff(_) => None,
         }
     }
 }
@@ -51,8 +52,8 @@ impl fmt::Display for Move {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Move::Wake(host) => write!(f, "wake {host}"),
-            Move::Empty(host) => write!(f, "empty {host}"),
-            Move::Rest(host) => write!(f, "rest {host}"),
+            Move::Drain(host) => write!(f, "empty {host}"),
+            Move::PowerOff(host) => write!(f, "rest {host}"),
             Move::Place(guest, host) => write!(f, "place guest {guest} on {host}"),
             Move::Stop(guest, host) => write!(f, "stop guest {guest} on {host}"),
         }
@@ -80,12 +81,13 @@ pub struct WakeStep {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub cut: bool,
     /// The fingerprint of all wake settings of the host.
-    pub print: String,
+    #[serde(rename = "print")]
+    pub fingerprint: String,
 }
 
 impl WakeStep {
     /// Whether a BMC, a socket or a URL is asked, and no packet is sent.
-    pub fn switches(&self) -> bool {
+    pub fn uses_power_device(&self) -> bool {
         self.way != PACKET
     }
 }
@@ -97,7 +99,7 @@ pub enum Request {
     /// Magic packets, sent once by every way; or the step that `by` names.
     Wake {
         host: HostName,
-        ways: Vec<Way>,
+        ways: Vec<WolTarget>,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         by: Option<WakeStep>,
     },
@@ -157,7 +159,7 @@ impl Request {
     }
 
     /// The guest that it brings to a host, by a migration or a start, and that host.
-    pub fn brings(&self) -> Option<(Vmid, &HostName)> {
+    pub fn guest_and_destination(&self) -> Option<(Vmid, &HostName)> {
         match self {
             Request::Migrate { guest, to: host, .. } | Request::StartGuest { guest, host, .. } => {
                 Some((*guest, host))
@@ -167,12 +169,12 @@ impl Request {
     }
 
     /// The kind of task that PVE begins for it.
-    pub fn task(&self) -> Option<What> {
+    pub fn task(&self) -> Option<TaskKind> {
         match self {
-            Request::Migrate { .. } => Some(What::Migrate),
-            Request::Hibernate { .. } => Some(What::Hibernate),
-            Request::ShutDownGuest { .. } => Some(What::Stop),
-            Request::StartGuest { .. } => Some(What::Start),
+            Request::Migrate { .. } => Some(TaskKind::Migrate),
+            Request::Hibernate { .. } => Some(TaskKind::Hibernate),
+            Request::ShutDownGuest { .. } => Some(TaskKind::Stop),
+            Request::StartGuest { .. } => Some(TaskKind::Start),
             Request::Wake { .. } | Request::PowerOff { .. } => None,
         }
     }
@@ -200,7 +202,7 @@ impl fmt::Display for Request {
             Request::Wake { host, by: Some(WakeStep { way, cut: true, .. }), .. } => {
                 write!(f, "switch socket {way} of {host} off for a moment")
             }
-            Request::Wake { host, by: Some(step), .. } if step.switches() => {
+            Request::Wake { host, by: Some(step), .. } if step.uses_power_device() => {
                 write!(f, "switch {host} on by {}", step.way)
             }
             Request::Wake { host, .. } => write!(f, "send a wake-up packet to {host}"),
@@ -228,7 +230,7 @@ impl fmt::Display for Request {
 /// The immediate answer. Whether the request *worked* is observed later, never read from here.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "said", rename_all = "snake_case")]
-pub enum Answered {
+pub enum RequestResult {
     /// Accepted, with PVE's task if there is one.
     Accepted { task: Option<String> },
     /// The packets were handed to the kernel; nothing more is known. `but` names the ways that
@@ -248,19 +250,21 @@ pub enum Answered {
     Ambiguous { sentence: String },
 }
 
-impl fmt::Display for Answered {
+impl fmt::Display for RequestResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Answered::Accepted { .. } => f.write_str("accepted"),
-            Answered::Sent { packets: 0, by, .. } => write!(f, "accepted by {}", by.join(", ")),
-            Answered::Sent { packets, by, but } => {
+            RequestResult::Accepted { .. } => f.write_str("accepted"),
+            RequestResult::Sent { packets: 0, by, .. } => {
+                write!(f, "accepted by {}", by.join(", "))
+            }
+            RequestResult::Sent { packets, by, but } => {
                 let s = if *packets == 1 { "" } else { "s" };
                 write!(f, "{packets} packet{s} sent by {}", by.join(", "))?;
                 if but.is_empty() { Ok(()) } else { write!(f, "; but {}", but.join("; ")) }
             }
-            Answered::Refused { sentence } => write!(f, "refused: {sentence}"),
-            Answered::Undelivered { sentence } => write!(f, "not delivered: {sentence}"),
-            Answered::Ambiguous { sentence } => {
+            RequestResult::Refused { sentence } => write!(f, "refused: {sentence}"),
+            RequestResult::Undelivered { sentence } => write!(f, "not delivered: {sentence}"),
+            RequestResult::Ambiguous { sentence } => {
                 write!(f, "no clear answer ({sentence}); what became of it will be looked up")
             }
         }

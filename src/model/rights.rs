@@ -14,7 +14,7 @@ use super::Permissions;
 
 /// Where a role is granted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum On {
+pub enum GrantScope {
     /// `/`, and every path below without an entry of its own.
     Everything,
     /// `/nodes/NODE` of each host that may be powered off.
@@ -29,7 +29,7 @@ pub enum On {
 #[derive(Debug, PartialEq, Eq)]
 pub struct Role {
     pub name: &'static str,
-    pub on: On,
+    pub on: GrantScope,
     /// Each privilege with its purpose: "to …".
     pub privileges: &'static [(&'static str, &'static str)],
     /// Needed only if guests are hibernated.
@@ -44,7 +44,7 @@ const STOP_GUESTS: (&str, &str) =
 pub static ROLES: [Role; 5] = [
     Role {
         name: "SpotAudit",
-        on: On::Everything,
+        on: GrantScope::Everything,
         privileges: &[
             ("Sys.Audit", "to see hosts, votes, tasks and what each host reports of itself"),
             ("Datastore.Audit", "to see which storages a host can reach"),
@@ -54,7 +54,7 @@ pub static ROLES: [Role; 5] = [
     },
     Role {
         name: "SpotNode",
-        on: On::Sleepers,
+        on: GrantScope::Sleepers,
         privileges: &[
             ("Sys.Audit", "to see what the host reports of itself"),
             ("Sys.PowerMgmt", "to power the host off, and to wake it by a relay"),
@@ -63,13 +63,13 @@ pub static ROLES: [Role; 5] = [
     },
     Role {
         name: "SpotGuest",
-        on: On::Guests,
+        on: GrantScope::Guests,
         privileges: &[SEE_GUESTS, MOVE_GUESTS, STOP_GUESTS],
         hibernation: false,
     },
     Role {
         name: "SpotHibernate",
-        on: On::Guests,
+        on: GrantScope::Guests,
         privileges: &[
             SEE_GUESTS,
             MOVE_GUESTS,
@@ -80,7 +80,7 @@ pub static ROLES: [Role; 5] = [
     },
     Role {
         name: "SpotStore",
-        on: On::States,
+        on: GrantScope::States,
         privileges: &[
             ("Datastore.Audit", "to see which hosts can reach this storage"),
             ("Datastore.AllocateSpace", "to keep the memory of hibernated guests there"),
@@ -102,12 +102,12 @@ impl Role {
     /// The role that contains `privilege` for `path`, if nothing is known about the cluster.
     pub fn of(path: &str, privilege: &str) -> &'static Role {
         let on = match path.split('/').nth(1) {
-            Some("vms") => On::Guests,
+            Some("vms") => GrantScope::Guests,
             // It is unknown here whether the host may be powered off, and that privilege is granted
             // only explicitly.
-            Some("nodes") if privilege == "Sys.PowerMgmt" => On::Sleepers,
-            Some("storage") if privilege == "Datastore.AllocateSpace" => On::States,
-            Some(_) | None => On::Everything,
+            Some("nodes") if privilege == "Sys.PowerMgmt" => GrantScope::Sleepers,
+            Some("storage") if privilege == "Datastore.AllocateSpace" => GrantScope::States,
+            Some(_) | None => GrantScope::Everything,
         };
         let holds = |role: &&Role| role.holds(privilege);
         let fits = ROLES.iter().filter(holds).find(|role| role.on == on);
@@ -116,7 +116,7 @@ impl Role {
 }
 
 /// Whether a privilege allows only to look. PVE names all of those alike.
-pub fn only_looks(privilege: &str) -> bool {
+pub fn is_read_only(privilege: &str) -> bool {
     privilege.ends_with(".Audit")
 }
 
@@ -124,13 +124,13 @@ impl Permissions {
     /// Whether the token sees something, and PVE refuses it every change.
     pub fn read_only(&self) -> bool {
         let mut all = self.by_path.values().flat_map(BTreeMap::keys).peekable();
-        all.peek().is_some() && all.all(|privilege| only_looks(privilege))
+        all.peek().is_some() && all.all(|privilege| is_read_only(privilege))
     }
 }
 
 /// The parts of a cluster that need privileges.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Home {
+pub struct RightsScope {
     /// Node names of hosts that may be powered off, and of those that are always on.
     pub sleepers: Vec<String>,
     pub always_on: Vec<String>,
@@ -138,16 +138,18 @@ pub struct Home {
     pub states: Option<Vec<String>>,
 }
 
-impl Home {
+impl RightsScope {
     /// The roles to grant, by path.
     pub fn grants(&self) -> Vec<(String, &'static Role)> {
         let roles = ROLES.iter().filter(|role| !role.hibernation || self.states.is_some());
         let each = |role: &'static Role| -> Vec<String> {
             match role.on {
-                On::Everything => vec!["/".into()],
-                On::Guests => vec!["/vms".into()],
-                On::Sleepers => self.sleepers.iter().map(|at| format!("/nodes/{at}")).collect(),
-                On::States => {
+                GrantScope::Everything => vec!["/".into()],
+                GrantScope::Guests => vec!["/vms".into()],
+                GrantScope::Sleepers => {
+                    self.sleepers.iter().map(|at| format!("/nodes/{at}")).collect()
+                }
+                GrantScope::States => {
                     self.states.iter().flatten().map(|at| format!("/storage/{at}")).collect()
                 }
             }
@@ -156,13 +158,13 @@ impl Home {
     }
 
     /// Every missing privilege, by path.
-    pub fn missing(&self, permissions: &Permissions) -> Vec<Missing> {
-        let mut missing: BTreeMap<(String, &'static str), Missing> = BTreeMap::new();
+    pub fn missing(&self, permissions: &Permissions) -> Vec<MissingPrivilege> {
+        let mut missing: BTreeMap<(String, &'static str), MissingPrivilege> = BTreeMap::new();
         let mut need = |path: String, role: &'static Role, at: usize| {
             let (privilege, what_for) = role.privileges[at];
             if !permissions.allow(&path, privilege) {
                 // With hibernation two roles contain it; the first is the smaller one.
-                let one = Missing { path: path.clone(), privilege, what_for, role };
+                let one = MissingPrivilege { path: path.clone(), privilege, what_for, role };
                 missing.entry((path, privilege)).or_insert(one);
             }
         };
@@ -178,22 +180,22 @@ impl Home {
         for (path, role) in self.grants() {
             for (at, (privilege, _)) in role.privileges.iter().enumerate() {
                 let top = match (role.on, *privilege) {
-                    (On::Everything, "Datastore.Audit") => "/storage",
-                    (On::Everything, "Pool.Audit") => "/pool",
-                    (On::Guests, _) => "/vms",
-                    (On::Everything, _) => {
+                    (GrantScope::Everything, "Datastore.Audit") => "/storage",
+                    (GrantScope::Everything, "Pool.Audit") => "/pool",
+                    (GrantScope::Guests, _) => "/vms",
+                    (GrantScope::Everything, _) => {
                         need(path.clone(), role, at);
                         for node in &self.always_on {
                             need(format!("/nodes/{node}"), role, at);
                         }
                         continue;
                     }
-                    (On::Sleepers, _) => {
+                    (GrantScope::Sleepers, _) => {
                         need(path.clone(), role, at);
                         continue;
                     }
                     // One of the storages is enough, and write access includes seeing it.
-                    (On::States, _) => continue,
+                    (GrantScope::States, _) => continue,
                 };
                 need(top.into(), role, at);
                 below(top, privilege).into_iter().for_each(|path| need(path, role, at));
@@ -214,7 +216,7 @@ impl Home {
 
 /// A privilege that `spot`'s token lacks.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Missing {
+pub struct MissingPrivilege {
     pub path: String,
     pub privilege: &'static str,
     pub what_for: &'static str,
@@ -222,7 +224,7 @@ pub struct Missing {
     pub role: &'static Role,
 }
 
-impl Missing {
+impl MissingPrivilege {
     /// The commands that grant it to `token` (`user@realm!name`).
     pub fn grant(&self, token: &str) -> String {
         granted(self.role, token, &self.path, self.privilege)
@@ -253,8 +255,8 @@ fn granted(role: &Role, token: &str, path: &str, privilege: &str) -> String {
 mod tests {
     use super::*;
 
-    fn home() -> Home {
-        Home {
+    fn home() -> RightsScope {
+        RightsScope {
             sleepers: vec!["pve2".into(), "pve3".into()],
             always_on: vec!["pve1".into()],
             states: Some(vec!["nas".into()]),
@@ -262,7 +264,7 @@ mod tests {
     }
 
     /// The permissions that PVE shows for these grants, without the one in `without`.
-    fn shown(home: &Home, without: Option<(&str, &str)>) -> Permissions {
+    fn shown(home: &RightsScope, without: Option<(&str, &str)>) -> Permissions {
         let mut permissions = Permissions::default();
         for (path, role) in home.grants() {
             for (privilege, _) in role.privileges {
@@ -331,7 +333,7 @@ mod tests {
     /// down. No privilege needed there may be lost.
     #[test]
     fn every_suggested_role_has_all_privileges_needed_on_its_path() {
-        let always = Home { states: None, ..home() };
+        let always = RightsScope { states: None, ..home() };
         for missing in home().missing(&Permissions::default()) {
             let needed = always.grants().into_iter().filter(|(path, _)| *path == missing.path);
             for (privilege, _) in needed.flat_map(|(_, role)| role.privileges) {

@@ -19,7 +19,7 @@ const PAST_KEPT: Duration = Duration::from_secs(2 * 86_400);
 
 /// One attempt to read a signal.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Reading<T = Values> {
+pub struct SignalReading<T = SignalValues> {
     pub at: Timestamp,
     /// Or the reason why it could not be read.
     pub value: Result<T, String>,
@@ -27,15 +27,15 @@ pub struct Reading<T = Values> {
 
 /// What a source gives.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Values {
+pub enum SignalValues {
     One(String),
     /// In order and without overlaps.
     List(Vec<Period>),
 }
 
-impl From<String> for Values {
-    fn from(value: String) -> Values {
-        Values::One(value)
+impl From<String> for SignalValues {
+    fn from(value: String) -> SignalValues {
+        SignalValues::One(value)
     }
 }
 
@@ -66,15 +66,15 @@ pub struct Signal {
 }
 
 impl Signal {
-    pub fn take(&mut self, reading: Reading<impl Into<Values>>) {
+    pub fn take(&mut self, reading: SignalReading<impl Into<SignalValues>>) {
         let at = reading.at;
         self.advance(at);
         match (reading.value.map(Into::into), &mut self.listed) {
-            (Ok(Values::One(value)), _) => {
+            (Ok(SignalValues::One(value)), _) => {
                 (self.list, self.listed) = (Vec::new(), None);
                 self.set(value, at, at);
             }
-            (Ok(Values::List(list)), _) => {
+            (Ok(SignalValues::List(list)), _) => {
                 let begins = list.first().map_or(Timestamp::MAX, |first| first.from);
                 self.list.retain(|old| old.from < begins && old.until > at - PAST_KEPT);
                 self.list.iter_mut().for_each(|old| old.until = old.until.min(begins));
@@ -131,9 +131,12 @@ mod tests {
         Timestamp::UNIX_EPOCH + Duration::from_secs(60 * minute)
     }
 
-    fn list(minute: u64, periods: &[(u64, u64, f64)]) -> Reading {
+    fn list(minute: u64, periods: &[(u64, u64, f64)]) -> SignalReading {
         let period = |&(from, until, value): &_| Period { from: at(from), until: at(until), value };
-        Reading { at: at(minute), value: Ok(Values::List(periods.iter().map(period).collect())) }
+        SignalReading {
+            at: at(minute),
+            value: Ok(SignalValues::List(periods.iter().map(period).collect())),
+        }
     }
 
     #[test]
@@ -142,7 +145,7 @@ mod tests {
         signal.take(list(10, &[(0, 60, 0.3), (60, 120, 0.1)]));
         assert_eq!(signal.last, Some(("0.3".to_owned(), at(10))));
         assert_eq!(signal.next_edge(at(10)), Some(at(60)));
-        signal.take(Reading::<Values> { at: at(30), value: Err("refused".into()) });
+        signal.take(SignalReading::<SignalValues> { at: at(30), value: Err("refused".into()) });
         signal.advance(at(62));
         assert_eq!((&signal.last, &signal.fault), (&Some(("0.1".to_owned(), at(10))), &None));
         assert_eq!(signal.before, BTreeMap::from([("0.3".to_owned(), at(60))]));
@@ -158,7 +161,7 @@ mod tests {
         signal.take(list(10, &[(0, 60, 1.0), (60, 120, 2.0), (120, 180, 3.0)]));
         signal.take(list(100, &[(90, 150, 4.0)]));
         let whole = list(0, &[(0, 60, 1.0), (60, 90, 2.0), (90, 150, 4.0)]).value;
-        assert_eq!(Ok(Values::List(signal.list.clone())), whole);
+        assert_eq!(Ok(SignalValues::List(signal.list.clone())), whole);
         assert_eq!(signal.before.get("2"), Some(&at(100)));
         signal.take(list(5_000, &[(5_000, 5_060, 5.0)]));
         assert_eq!((signal.list.len(), signal.fault), (1, None));
@@ -170,7 +173,7 @@ mod tests {
         for (minute, value) in [(0, Ok("3")), (1, Err("refused")), (30, Err("late")), (40, Ok("0"))]
         {
             let value = value.map(str::to_owned).map_err(str::to_owned);
-            signal.take(Reading { at: at(minute), value });
+            signal.take(SignalReading { at: at(minute), value });
             match minute {
                 30 => {
                     assert_eq!(signal.last, Some(("3".to_owned(), at(0))));
@@ -184,7 +187,7 @@ mod tests {
                 _ => {}
             }
         }
-        signal.take(Reading { at: at(56), value: Ok("0".to_owned()) });
+        signal.take(SignalReading { at: at(56), value: Ok("0".to_owned()) });
         assert_eq!(signal.before, BTreeMap::new());
     }
 }

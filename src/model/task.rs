@@ -9,7 +9,7 @@ use super::{HostName, Vmid};
 
 /// Who started a task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Who {
+pub enum TaskStarter {
     /// `spot`'s API token, possibly used by another instance.
     Us,
     Person,
@@ -21,7 +21,7 @@ pub enum Who {
 
 /// What a task does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum What {
+pub enum TaskKind {
     Start,
     /// A shutdown or a stop of a guest.
     Stop,
@@ -40,12 +40,12 @@ pub enum What {
 /// The list of a host that is off no longer changes, so `spot` ignores running tasks of absent
 /// hosts.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct TaskSeen {
+pub struct ObservedTask {
     /// `UPID:node:…`, unchanged.
     pub upid: String,
     pub host: HostName,
-    pub who: Who,
-    pub what: What,
+    pub starter: TaskStarter,
+    pub kind: TaskKind,
     pub guest: Option<Vmid>,
     /// Only passes a request on to the HA manager, which acts later.
     pub ha: bool,
@@ -53,29 +53,29 @@ pub struct TaskSeen {
     pub label: String,
     pub started: Timestamp,
     /// `None` while it runs; then its exit status (`OK`, `WARNINGS: 2`, `migration aborted`, …).
-    pub ended: Option<String>,
+    pub exit_status: Option<String>,
     /// The end time by its host's clock.
     pub ended_at: Option<Timestamp>,
 }
 
-impl TaskSeen {
+impl ObservedTask {
     /// Whether it moves a guest to another host.
     pub fn moves(&self) -> bool {
-        self.what == What::Migrate
+        self.kind == TaskKind::Migrate
     }
 
     pub fn running(&self) -> bool {
-        self.ended.is_none()
+        self.exit_status.is_none()
     }
 
     /// PVE treats `OK` and `WARNINGS: n` as success (`pve-common`, `UPID.pm#status_is_error`).
     pub fn succeeded(&self) -> Option<bool> {
-        self.ended.as_ref().map(|text| text == "OK" || text.starts_with("WARNINGS: "))
+        self.exit_status.as_ref().map(|text| text == "OK" || text.starts_with("WARNINGS: "))
     }
 
     /// Whether a person or another program started it.
     pub fn by_others(&self) -> bool {
-        matches!(self.who, Who::Person | Who::Program)
+        matches!(self.starter, TaskStarter::Person | TaskStarter::Program)
     }
 }
 
@@ -91,7 +91,7 @@ pub const SHUTDOWN_AT_MOST: SignedDuration = SignedDuration::from_mins(15);
 /// Without running guests the task itself ends within a second, while the host may stay on for
 /// minutes.
 pub fn shutting_down(
-    tasks: &[TaskSeen],
+    tasks: &[ObservedTask],
     host: &HostName,
     up_since: Option<Timestamp>,
     now: Timestamp,
@@ -101,7 +101,7 @@ pub fn shutting_down(
 
 /// When that shutdown began, if its last sign is at most `age` old.
 pub fn shutdown_began(
-    tasks: &[TaskSeen],
+    tasks: &[ObservedTask],
     host: &HostName,
     up_since: Option<Timestamp>,
     now: Timestamp,
@@ -109,19 +109,21 @@ pub fn shutdown_began(
 ) -> Option<Timestamp> {
     let on_host = || tasks.iter().filter(|task| task.host == *host);
     let stopall = on_host()
-        .filter(|task| task.what == What::StopAll && task.who == Who::System)
+        .filter(|task| task.kind == TaskKind::StopAll && task.starter == TaskStarter::System)
         .filter(|task| up_since.is_none_or(|since| task.started >= since))
         .map(|task| task.started)
         .max()?;
-    let part_of_it = |task: &TaskSeen| match task.what {
-        What::StopAll | What::Stop => true,
-        What::Migrate => task.who != Who::Program && task.who != Who::Us,
-        What::Start
-        | What::Hibernate
-        | What::Delete
-        | What::Backup
-        | What::StartAll
-        | What::Other => false,
+    let part_of_it = |task: &ObservedTask| match task.kind {
+        TaskKind::StopAll | TaskKind::Stop => true,
+        TaskKind::Migrate => {
+            task.starter != TaskStarter::Program && task.starter != TaskStarter::Us
+        }
+        TaskKind::Start
+        | TaskKind::Hibernate
+        | TaskKind::Delete
+        | TaskKind::Backup
+        | TaskKind::StartAll
+        | TaskKind::Other => false,
     };
     // A bulk shutdown from the web interface looks the same, but other tasks follow it.
     let since = || on_host().filter(|task| task.started >= stopall);

@@ -12,8 +12,8 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::entry;
 
-use crate::Way;
-use crate::request::{Answered, Move, Request, WakeStep};
+use crate::WolTarget;
+use crate::request::{Move, Request, RequestResult, WakeStep};
 
 /// The number of an undertaking, unique in one journal and never reused.
 pub type UndertakingId = u64;
@@ -23,7 +23,7 @@ pub type RequestId = u64;
 /// The stage of an undertaking.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Stage {
+pub enum UndertakingStage {
     /// In progress.
     Open,
     /// Its purpose was seen to be reached.
@@ -54,28 +54,33 @@ pub enum Outcome {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct InFlight {
     pub request: Request,
-    pub asked: Timestamp,
+    #[serde(rename = "asked")]
+    pub requested_at: Timestamp,
     /// `None` between intent and answer; after a crash this means that it must be looked up.
-    pub answered: Option<Answered>,
+    #[serde(rename = "answered")]
+    pub result: Option<RequestResult>,
 }
 
 impl InFlight {
     /// Its task, if PVE has named one.
     pub fn upid(&self) -> Option<&String> {
-        let Some(Answered::Accepted { task }) = &self.answered else { return None };
+        let Some(RequestResult::Accepted { task }) = &self.result else { return None };
         task.as_ref()
     }
 
     /// Whether it is known not to have been carried out.
     pub fn was_refused(&self) -> bool {
-        matches!(self.answered, Some(Answered::Undelivered { .. } | Answered::Refused { .. }))
+        matches!(
+            self.result,
+            Some(RequestResult::Undelivered { .. } | RequestResult::Refused { .. })
+        )
     }
 }
 
 /// An event of an undertaking.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "event", rename_all = "snake_case")]
-pub enum Event {
+pub enum UndertakingEvent {
     /// Written before the request is sent.
     Intended {
         request_id: RequestId,
@@ -87,11 +92,11 @@ pub enum Event {
         by_configured_votes: bool,
     },
     /// Written after the answer.
-    Answered { request_id: RequestId, answer: Answered },
+    Answered { request_id: RequestId, answer: RequestResult },
     /// Written when the outcome was observed.
     Settled { request_id: RequestId, outcome: Outcome },
     /// The purpose was reached, given up, or is no longer wanted.
-    Ended { stage: Stage, because: String },
+    Ended { stage: UndertakingStage, because: String },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -99,7 +104,7 @@ pub struct Undertaking {
     pub id: UndertakingId,
     pub purpose: Move,
     pub since: Timestamp,
-    pub stage: Stage,
+    pub stage: UndertakingStage,
     pub in_flight: BTreeMap<RequestId, InFlight>,
     /// How often wake-up packets were sent, and when last.
     #[serde(rename = "volleys")]
@@ -109,60 +114,70 @@ pub struct Undertaking {
     /// The fingerprint of the wake settings with which packets were really sent; a test wake proves
     /// these.
     #[serde(default)]
-    pub print: Option<String>,
+    #[serde(rename = "print")]
+    pub fingerprint: Option<String>,
     /// The policy changed in the meantime and packets were sent with different wake settings, so it
     /// is unknown which of them woke the host.
     #[serde(default)]
-    pub mixed: bool,
+    #[serde(rename = "mixed")]
+    pub settings_changed: bool,
     /// Why the last packets were not sent, if they were not.
     #[serde(default)]
-    pub unsent: Option<String>,
+    #[serde(rename = "unsent")]
+    pub send_error: Option<String>,
     /// Which ways failed while others sent: the one that matters may be among them.
     #[serde(default)]
-    pub partly: Option<String>,
+    #[serde(rename = "partly")]
+    pub failed_ways: Option<String>,
     /// The ways that were tried, if the policy names them; the present one last.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub ways: Vec<WayTry>,
+    pub ways: Vec<WakeAttempt>,
 }
 
 /// The attempt to wake a host by one of the ways that its policy names.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WayTry {
+pub struct WakeAttempt {
     pub way: String,
     pub since: Timestamp,
     pub rounds: u32,
     /// The rounds that are known to have had no effect.
     pub undelivered: u32,
     /// When the device first accepted a request to switch on. Reset when its socket is cut.
-    pub taken: Option<Timestamp>,
+    #[serde(rename = "taken")]
+    pub accepted_at: Option<Timestamp>,
     /// When its socket was to be switched off.
     pub cut: Option<Timestamp>,
 }
 
-impl WayTry {
+impl WakeAttempt {
     /// Whether its socket may be off, and has to be switched on again.
     pub fn is_cut(&self) -> bool {
-        self.cut.is_some() && self.taken.is_none()
+        self.cut.is_some() && self.accepted_at.is_none()
     }
 
-    fn intend(ways: &mut Vec<WayTry>, step: &WakeStep, at: Timestamp) {
+    fn intend(ways: &mut Vec<WakeAttempt>, step: &WakeStep, at: Timestamp) {
         let (way, since) = (step.way.clone(), at);
-        let first = WayTry { way, since, rounds: 0, undelivered: 0, taken: None, cut: None };
+        let first =
+            WakeAttempt { way, since, rounds: 0, undelivered: 0, accepted_at: None, cut: None };
         let mut tried = ways.pop_if(|last| last.way == step.way).unwrap_or(first);
         tried.rounds += 1;
         if step.cut {
-            (tried.cut, tried.taken) = (Some(at), None);
+            (tried.cut, tried.accepted_at) = (Some(at), None);
         }
         ways.push(tried);
     }
 
-    fn answer(&mut self, step: &WakeStep, asked: Timestamp, answer: &Answered) {
+    fn answer(&mut self, step: &WakeStep, asked: Timestamp, answer: &RequestResult) {
         match answer {
-            Answered::Sent { .. } | Answered::Accepted { .. } if !step.cut => {
-                self.taken.get_or_insert(asked);
+            RequestResult::Sent { .. } | RequestResult::Accepted { .. } if !step.cut => {
+                self.accepted_at.get_or_insert(asked);
             }
-            Answered::Refused { .. } | Answered::Undelivered { .. } => self.undelivered += 1,
-            Answered::Sent { .. } | Answered::Accepted { .. } | Answered::Ambiguous { .. } => {}
+            RequestResult::Refused { .. } | RequestResult::Undelivered { .. } => {
+                self.undelivered += 1
+            }
+            RequestResult::Sent { .. }
+            | RequestResult::Accepted { .. }
+            | RequestResult::Ambiguous { .. } => {}
         }
     }
 }
@@ -172,7 +187,7 @@ impl WayTry {
 #[error("undertaking {id} ({stage:?}) cannot take the event {event}")]
 pub struct OutOfOrder {
     pub id: UndertakingId,
-    pub stage: Stage,
+    pub stage: UndertakingStage,
     pub event: &'static str,
 }
 
@@ -182,84 +197,99 @@ impl Undertaking {
             id,
             purpose,
             since,
-            stage: Stage::Open,
+            stage: UndertakingStage::Open,
             in_flight: BTreeMap::new(),
             wake_rounds: 0,
             last_wake_round: None,
-            print: None,
-            mixed: false,
-            unsent: None,
-            partly: None,
+            fingerprint: None,
+            settings_changed: false,
+            send_error: None,
+            failed_ways: None,
             ways: Vec::new(),
         }
     }
 
     pub fn open(&self) -> bool {
-        self.stage == Stage::Open
+        self.stage == UndertakingStage::Open
     }
 
     /// The undertaking after `event`.
     ///
     /// An ended undertaking still accepts answers and outcomes of its requests in flight, because
     /// PVE finishes what it has accepted. It accepts no new intent and no second end.
-    pub fn after(mut self, event: &Event) -> Result<Undertaking, OutOfOrder> {
+    pub fn after(mut self, event: &UndertakingEvent) -> Result<Undertaking, OutOfOrder> {
         let out_of_order = |name| Err(OutOfOrder { id: self.id, stage: self.stage, event: name });
         match event {
-            Event::Intended { request_id, request, at, by_configured_votes: _ } => {
-                if self.stage != Stage::Open || self.in_flight.contains_key(request_id) {
+            UndertakingEvent::Intended { request_id, request, at, by_configured_votes: _ } => {
+                if self.stage != UndertakingStage::Open || self.in_flight.contains_key(request_id) {
                     return out_of_order("intended");
                 }
                 // Packets have no outcome of their own: the host is seen, or it is not.
                 if let Request::Wake { by, .. } = request {
                     if let Some(step) = by {
-                        WayTry::intend(&mut self.ways, step, *at);
+                        WakeAttempt::intend(&mut self.ways, step, *at);
                     }
                     self.wake_rounds += 1;
                     self.last_wake_round = Some(*at);
                 }
-                let asked = InFlight { request: request.clone(), asked: *at, answered: None };
+                let asked = InFlight { request: request.clone(), requested_at: *at, result: None };
                 self.in_flight.insert(*request_id, asked);
             }
-            Event::Answered { request_id, answer } => match self.in_flight.get_mut(request_id) {
-                // Packets are done once they are sent.
-                Some(InFlight { request: Request::Wake { ways, by, .. }, asked, .. }) => {
-                    if let Some((step, tried)) = by.as_ref().zip(self.ways.last_mut()) {
-                        tried.answer(step, *asked, answer);
-                    }
-                    match answer {
-                        Answered::Sent { .. } | Answered::Accepted { .. } => {
-                            let print = by
-                                .as_ref()
-                                .map_or_else(|| Way::print(ways), |step| step.print.clone());
-                            self.mixed |= self.print.as_ref().is_some_and(|known| *known != print);
-                            self.print = Some(print);
-                            self.unsent = None;
-                            self.partly = None;
-                            if let Answered::Sent { but, .. } = answer
-                                && !but.is_empty()
-                            {
-                                self.partly = Some(but.join("; "));
+            UndertakingEvent::Answered { request_id, answer } => {
+                match self.in_flight.get_mut(request_id) {
+                    // Packets are done once they are sent.
+                    Some(InFlight {
+                        request: Request::Wake { ways, by, .. },
+                        requested_at: asked,
+                        ..
+                    }) => {
+                        if let Some((step, tried)) = by.as_ref().zip(self.ways.last_mut()) {
+                            tried.answer(step, *asked, answer);
+                        }
+                        match answer {
+                            RequestResult::Sent { .. } | RequestResult::Accepted { .. } => {
+                                let print = by.as_ref().map_or_else(
+                                    || WolTarget::fingerprint(ways),
+                                    |step| step.fingerprint.clone(),
+                                );
+                                self.settings_changed |=
+                                    self.fingerprint.as_ref().is_some_and(|known| *known != print);
+                                self.fingerprint = Some(print);
+                                self.send_error = None;
+                                self.failed_ways = None;
+                                if let RequestResult::Sent { but, .. } = answer
+                                    && !but.is_empty()
+                                {
+                                    self.failed_ways = Some(but.join("; "));
+                                }
+                            }
+                            RequestResult::Refused { sentence }
+                            | RequestResult::Undelivered { sentence }
+                            | RequestResult::Ambiguous { sentence } => {
+                                self.send_error = Some(sentence.clone());
                             }
                         }
-                        Answered::Refused { sentence }
-                        | Answered::Undelivered { sentence }
-                        | Answered::Ambiguous { sentence } => {
-                            self.unsent = Some(sentence.clone());
-                        }
+                        self.in_flight.remove(request_id);
                     }
-                    self.in_flight.remove(request_id);
+                    Some(asked) if asked.result.is_none() => asked.result = Some(answer.clone()),
+                    Some(_) | None => return out_of_order("answered"),
                 }
-                Some(asked) if asked.answered.is_none() => asked.answered = Some(answer.clone()),
-                Some(_) | None => return out_of_order("answered"),
-            },
-            Event::Settled { request_id, .. } => {
+            }
+            UndertakingEvent::Settled { request_id, .. } => {
                 if self.in_flight.remove(request_id).is_none() {
                     return out_of_order("settled");
                 }
             }
-            Event::Ended { stage, .. } => match (self.stage, stage) {
-                (Stage::Open, Stage::Done | Stage::Failed | Stage::Dropped) => self.stage = *stage,
-                (Stage::Open, Stage::Open) | (Stage::Done | Stage::Failed | Stage::Dropped, _) => {
+            UndertakingEvent::Ended { stage, .. } => match (self.stage, stage) {
+                (
+                    UndertakingStage::Open,
+                    UndertakingStage::Done | UndertakingStage::Failed | UndertakingStage::Dropped,
+                ) => self.stage = *stage,
+                (UndertakingStage::Open, UndertakingStage::Open)
+                | (
+                    UndertakingStage::Done | UndertakingStage::Failed | UndertakingStage::Dropped,
+                    _,
+                ) => {
                     return out_of_order("ended");
                 }
             },
@@ -268,17 +298,17 @@ impl Undertaking {
     }
 }
 
-impl fmt::Display for Event {
+impl fmt::Display for UndertakingEvent {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&match self {
-            Event::Intended { request, by_configured_votes: false, .. } => {
+            UndertakingEvent::Intended { request, by_configured_votes: false, .. } => {
                 entry!("intended", request)
             }
-            Event::Intended { request, by_configured_votes: true, .. } => {
+            UndertakingEvent::Intended { request, by_configured_votes: true, .. } => {
                 entry!("intended/configured", request)
             }
-            Event::Answered { answer, .. } => entry!("answered", answer),
-            Event::Settled { outcome, .. } => match outcome {
+            UndertakingEvent::Answered { answer, .. } => entry!("answered", answer),
+            UndertakingEvent::Settled { outcome, .. } => match outcome {
                 Outcome::Effective => entry!("settled/effective"),
                 Outcome::Failed { sentence } | Outcome::HostLeft { sentence } => {
                     entry!("settled/failed", why = sentence)
@@ -286,10 +316,10 @@ impl fmt::Display for Event {
                 Outcome::NeverBegan => entry!("settled/never_began"),
                 Outcome::Overdue => entry!("settled/overdue"),
             },
-            Event::Ended { stage, because } => match stage {
-                Stage::Done | Stage::Open => entry!("ended/done", because),
-                Stage::Failed => entry!("ended/failed", because),
-                Stage::Dropped => entry!("ended/dropped", because),
+            UndertakingEvent::Ended { stage, because } => match stage {
+                UndertakingStage::Done | UndertakingStage::Open => entry!("ended/done", because),
+                UndertakingStage::Failed => entry!("ended/failed", because),
+                UndertakingStage::Dropped => entry!("ended/dropped", because),
             },
         })
     }
@@ -308,11 +338,11 @@ mod tests {
         Request::PowerOff { host: HostName::from("host3") }
     }
 
-    fn events() -> [(&'static str, Event); 4] {
+    fn events() -> [(&'static str, UndertakingEvent); 4] {
         [
             (
                 "intended",
-                Event::Intended {
+                UndertakingEvent::Intended {
                     request_id: 1,
                     request: power_off(),
                     at: at(),
@@ -321,10 +351,16 @@ mod tests {
             ),
             (
                 "answered",
-                Event::Answered { request_id: 1, answer: Answered::Accepted { task: None } },
+                UndertakingEvent::Answered {
+                    request_id: 1,
+                    answer: RequestResult::Accepted { task: None },
+                },
             ),
-            ("settled", Event::Settled { request_id: 1, outcome: Outcome::Effective }),
-            ("ended", Event::Ended { stage: Stage::Done, because: "seen".into() }),
+            ("settled", UndertakingEvent::Settled { request_id: 1, outcome: Outcome::Effective }),
+            (
+                "ended",
+                UndertakingEvent::Ended { stage: UndertakingStage::Done, because: "seen".into() },
+            ),
         ]
     }
 
@@ -333,17 +369,23 @@ mod tests {
     #[test]
     fn every_pair_of_stage_and_event_is_defined() {
         let mut table = String::new();
-        for stage in [Stage::Open, Stage::Done, Stage::Failed, Stage::Dropped] {
+        for stage in [
+            UndertakingStage::Open,
+            UndertakingStage::Done,
+            UndertakingStage::Failed,
+            UndertakingStage::Dropped,
+        ] {
             for (state, asked) in
                 [("nothing", None), ("asked", Some(false)), ("answered", Some(true))]
             {
-                let mut before = Undertaking::begun(7, Move::Rest("host3".into()), at());
+                let mut before = Undertaking::begun(7, Move::PowerOff("host3".into()), at());
                 before.stage = stage;
                 if let Some(answered) = asked {
-                    let answered = answered.then_some(Answered::Accepted { task: None });
-                    before
-                        .in_flight
-                        .insert(1, InFlight { request: power_off(), asked: at(), answered });
+                    let answered = answered.then_some(RequestResult::Accepted { task: None });
+                    before.in_flight.insert(
+                        1,
+                        InFlight { request: power_off(), requested_at: at(), result: answered },
+                    );
                 }
                 let taken: Vec<&str> = events()
                     .iter()
@@ -367,7 +409,7 @@ mod tests {
     fn rounds_of_packets_are_counted() {
         let wake = Request::Wake { host: "host3".into(), ways: vec![], by: None };
         let one = Undertaking::begun(1, Move::Wake("host3".into()), at())
-            .after(&Event::Intended {
+            .after(&UndertakingEvent::Intended {
                 request_id: 1,
                 request: wake,
                 at: at(),
@@ -381,17 +423,17 @@ mod tests {
     fn packets_with_other_wake_settings_prove_none() {
         let send = |wake: Undertaking, request_id, mac: &str| {
             let (mac, relay) = (mac.parse().unwrap(), None);
-            let way = Way { mac, broadcast: None, interface: None, password: None, relay };
+            let way = WolTarget { mac, broadcast: None, interface: None, password: None, relay };
             let request = Request::Wake { host: "host3".into(), ways: vec![way], by: None };
             let (at, by_configured_votes) = (at(), false);
-            let answer = Answered::Sent { packets: 1, by: vec![], but: vec![] };
-            let asked = Event::Intended { request_id, request, at, by_configured_votes };
-            let sent = Event::Answered { request_id, answer };
+            let answer = RequestResult::Sent { packets: 1, by: vec![], but: vec![] };
+            let asked = UndertakingEvent::Intended { request_id, request, at, by_configured_votes };
+            let sent = UndertakingEvent::Answered { request_id, answer };
             wake.after(&asked).unwrap().after(&sent).unwrap()
         };
         let wake = Undertaking::begun(1, Move::Wake("host3".into()), at());
         let wake = send(send(wake, 1, "a8:a1:59:00:00:03"), 2, "a8:a1:59:00:00:03");
-        assert!(!wake.mixed);
-        assert!(send(wake, 3, "a8:a1:59:00:00:30").mixed);
+        assert!(!wake.settings_changed);
+        assert!(send(wake, 3, "a8:a1:59:00:00:30").settings_changed);
     }
 }

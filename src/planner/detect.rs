@@ -22,21 +22,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
+use spot_messages::{cause, phrase};
+use spot_model::request::{Move, Request, RequestResult};
+use spot_model::undertaking::{InFlight, Outcome, UndertakingEvent, UndertakingStage};
+use spot_model::{CLOCK_SKEW, HostName, Observation, ObservationPart, Question, RunState};
+use spot_policy::Policy;
 
 pub use self::arrival::own_outage;
-pub use self::effects::take;
+pub use self::effects::apply;
 pub use self::hosts::READY_TWICE_APART;
-use self::outcome::{Sight, outcome};
+use self::outcome::{PendingRequest, outcome};
 pub use self::proofs::{SILENT_FOR, wake_failed};
+use crate::ledger::{Entry, Ledger, known_tasks};
 use crate::reasons::desired::{AnnouncedEnd, end_now};
 use crate::reasons::facts::Facts;
 use crate::reasons::{booking, cheapest, idle, knock, signal};
-use spot_model::{CLOCK_SKEW, HostName, Observation, Part, Question, RunState};
-use crate::ledger::{Entry, Ledger, known};
-use spot_policy::Policy;
-use spot_model::request::{Answered, Move, Request};
-use spot_model::undertaking::{Event, InFlight, Outcome, Stage};
-use spot_messages::{cause, phrase};
 
 /// An empty host that has not begun to stop after this time has ignored the request.
 const STOP_BEGINS_WITHIN: Duration = Duration::from_secs(600);
@@ -47,7 +47,7 @@ const BOOT_MARGIN: Duration = Duration::from_secs(5);
 
 /// Everything that has happened since the last look, with what follows from it. The `ends` of hosts
 /// that have become idle need no notice.
-pub fn news(
+pub fn changes(
     policy: Option<&Policy>,
     ledger: &Ledger,
     seen: &Observation,
@@ -82,7 +82,7 @@ pub fn notice<'a>(
     seen: &'a Observation,
 ) -> (Vec<Entry>, Cow<'a, Ledger>) {
     let (ledger, at) = (Cow::Borrowed(ledger), seen.at.civil);
-    let mut changes = Changes { policy, ledger, seen, at, entries: vec![] };
+    let mut changes = ChangeDetector { policy, ledger, seen, at, entries: vec![] };
     // Without the cluster's status nothing can be concluded.
     if seen.quorate.is_none() {
         return (vec![], changes.ledger);
@@ -92,7 +92,7 @@ pub fn notice<'a>(
     for (host, look) in &seen.hosts {
         changes.host(host, look);
     }
-    if seen.saw(Part::Resources) {
+    if seen.has_part(ObservationPart::Resources) {
         changes.guests();
     }
     changes.backups();
@@ -106,33 +106,36 @@ pub fn notice<'a>(
 pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
     let mut questions = BTreeSet::new();
     for (_, _, asked) in ledger.in_flight() {
-        let sight = Sight { asked, ledger, seen };
+        let sight = PendingRequest { asked, ledger, seen };
         let runs_on = match &asked.request {
             Request::Migrate { from, .. } => from,
             Request::Hibernate { host, .. }
             | Request::ShutDownGuest { host, .. }
             | Request::StartGuest { host, .. } => host,
             Request::PowerOff { host } => {
-                if seen.at.civil >= asked.asked + STOP_BEGINS_WITHIN {
+                if seen.at.civil >= asked.requested_at + STOP_BEGINS_WITHIN {
                     questions.insert(Question::Readiness(host.clone()));
                 }
                 continue;
             }
             Request::Wake { .. } => continue,
         };
-        match &asked.answered {
-            Some(Answered::Accepted { task: Some(upid) }) => {
+        match &asked.result {
+            Some(RequestResult::Accepted { task: Some(upid) }) => {
                 if !seen.tasks.iter().any(|task| task.upid == *upid && !task.running()) {
                     questions.insert(Question::Task(upid.clone()));
                 }
                 questions.extend(outcome::silent(sight).map(Question::TaskReason));
                 questions.extend(progress(asked, upid, seen).filter(|_| !outcome::over(sight)));
             }
-            None | Some(Answered::Ambiguous { .. } | Answered::Accepted { task: None }) => {
+            None
+            | Some(RequestResult::Ambiguous { .. } | RequestResult::Accepted { task: None }) => {
                 questions.insert(lookup(asked, runs_on));
             }
             Some(
-                Answered::Sent { .. } | Answered::Refused { .. } | Answered::Undelivered { .. },
+                RequestResult::Sent { .. }
+                | RequestResult::Refused { .. }
+                | RequestResult::Undelivered { .. },
             ) => {}
         }
         if let Some(guest) = asked.request.guest()
@@ -165,11 +168,11 @@ fn lookup(asked: &InFlight, host: &HostName) -> Question {
     Question::Tasks {
         host: host.clone(),
         guest: asked.request.guest(),
-        since: asked.asked - CLOCK_SKEW,
+        since: asked.requested_at - CLOCK_SKEW,
     }
 }
 
-struct Changes<'a> {
+struct ChangeDetector<'a> {
     policy: Option<&'a Policy>,
     /// Copied only when something has changed, which is rare.
     ledger: Cow<'a, Ledger>,
@@ -178,23 +181,23 @@ struct Changes<'a> {
     entries: Vec<Entry>,
 }
 
-impl Changes<'_> {
+impl ChangeDetector<'_> {
     fn note(&mut self, entry: Entry) {
-        take(self.ledger.to_mut(), self.at, &entry)
+        apply(self.ledger.to_mut(), self.at, &entry)
             .expect("an entry made from this very ledger follows it");
         self.entries.push(entry);
     }
 
-    fn sight<'s>(&'s self, asked: &'s InFlight) -> Sight<'s> {
-        Sight { asked, ledger: &self.ledger, seen: self.seen }
+    fn sight<'s>(&'s self, asked: &'s InFlight) -> PendingRequest<'s> {
+        PendingRequest { asked, ledger: &self.ledger, seen: self.seen }
     }
 
     /// Tasks that another `spot` started with the same API token, each once.
     fn other_instances(&mut self) {
         for task in &self.seen.tasks {
-            if self.ledger.tasks.strange(task, self.at) {
-                let what = known::describe(task);
-                self.note(Entry::StrangerSeen { upid: task.upid.clone(), what });
+            if self.ledger.tasks.is_from_other_instance(task, self.at) {
+                let what = known_tasks::describe(task);
+                self.note(Entry::OtherInstanceSeen { upid: task.upid.clone(), what });
             }
         }
     }
@@ -214,9 +217,12 @@ impl Changes<'_> {
             if let (Request::PowerOff { host }, Outcome::Failed { sentence }) =
                 (&asked.request, &outcome)
             {
-                self.note(Entry::StopFailed { host: host.clone(), sentence: sentence.clone() });
+                self.note(Entry::PowerOffFailed { host: host.clone(), sentence: sentence.clone() });
             }
-            self.note(Entry::Progress { id, event: Event::Settled { request_id, outcome } });
+            self.note(Entry::Progress {
+                id,
+                event: UndertakingEvent::Settled { request_id, outcome },
+            });
             if effective {
                 self.effect(&purpose, &asked);
             } else {
@@ -236,7 +242,7 @@ impl Changes<'_> {
             .collect();
         for (id, purpose) in open {
             if let Some(because) = fulfilled(&purpose, &self.ledger, self.seen) {
-                let event = Event::Ended { stage: Stage::Done, because };
+                let event = UndertakingEvent::Ended { stage: UndertakingStage::Done, because };
                 self.note(Entry::Progress { id, event });
             }
         }
@@ -247,7 +253,7 @@ impl Changes<'_> {
 fn fulfilled(purpose: &Move, ledger: &Ledger, seen: &Observation) -> Option<String> {
     match purpose {
         Move::Wake(host) => ledger.host(host).ready.map(|_| cause!("done/ready", host)),
-        Move::Rest(host) => {
+        Move::PowerOff(host) => {
             let record = ledger.host(host);
             let done = match seen.is_machine(host) {
                 true => phrase!(MACHINES, "done/off", host),
@@ -255,9 +261,10 @@ fn fulfilled(purpose: &Move, ledger: &Ledger, seen: &Observation) -> Option<Stri
             };
             (record.since.is_some() && !record.member).then_some(done)
         }
-        Move::Empty(host) => {
+        Move::Drain(host) => {
             let running = seen.guests_on(host).any(|(_, guest)| guest.status.may_run());
-            (seen.saw(Part::Resources) && !running).then(|| cause!("done/empty", host))
+            (seen.has_part(ObservationPart::Resources) && !running)
+                .then(|| cause!("done/empty", host))
         }
         Move::Stop(guest, _) => {
             ledger.guest(*guest).runs().is_none().then(|| cause!("done/stopped", guest))

@@ -19,44 +19,42 @@ mod entry;
 mod failure;
 mod guest;
 mod host;
-pub mod known;
+pub mod known_tasks;
 pub mod learned;
 mod lease;
+pub mod legacy;
 mod off_times;
-pub mod old;
-mod spells;
-mod tell;
+mod on_periods;
+mod sentences;
 #[cfg(test)]
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
-use jiff::Timestamp;
-use serde::{Deserialize, Serialize};
-
-use spot_model::{HostName, Hours, Shared, Vmid};
-use spot_model::request::{Move, Request};
-use spot_model::undertaking::{RequestId, Undertaking, UndertakingId};
-use spot_messages::{BlockCode, Text};
-
 pub use backups::{Backups, RunningBackup};
 pub use claims::LeaseTally;
-pub use conditions::{Conditions, Counting};
-pub use declined::Declined;
-pub use doors::InUse;
+pub use conditions::{ConditionRecord, Conditions};
+pub use declined::DeclinedPowerOff;
+pub use doors::DoorsInUse;
 pub use effect::Effect;
-pub use energy::{Drawn, Energy, Used};
-pub use entry::{Arrival, Entry, Leaving, StopCause, Wants};
-pub use failure::{Failure, Tried};
-pub use guest::{GuestRecord, GuestState, Home, Last};
+pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};
+pub use entry::{BootCause, Entry, LeaveCause, StopCause, Wants};
+pub use failure::{AttemptKind, Failure};
+pub use guest::{GuestRecord, GuestState, Home, LastGuestEvent};
 pub use host::{
-    BY_HAND, Ended, HALF_AN_HOUR, HostHold, HostRecord, Mark, Off, Pause, PausedBy, Presence,
-    WayTried,
+    BY_HAND, EndedLease, HALF_AN_HOUR, HoldRecord, HostHold, HostRecord, OffRecord, Pause,
+    PausedBy, Presence, WayAttempt,
 };
-pub use learned::{Expected, LastMigration};
+use jiff::Timestamp;
+pub use learned::{ExpectedWake, LastMigration};
 pub use lease::{Lease, LeaseOrigin};
 pub use off_times::OffTimes;
+use serde::{Deserialize, Serialize};
+use spot_messages::{BlockCode, Text};
+use spot_model::request::{Move, Request};
+use spot_model::undertaking::{RequestId, Undertaking, UndertakingId};
+use spot_model::{CowArc, HostName, Hours, Vmid};
 
 /// The number of measured durations kept per host and kind.
 pub const SAMPLES: usize = 20;
@@ -86,9 +84,10 @@ impl BlockKey {
 
 /// Since when something has been blocked, and when and how it was last reported.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Standing {
+pub struct BlockRecord {
     pub since: Timestamp,
-    pub told: Timestamp,
+    #[serde(rename = "told")]
+    pub reported_at: Timestamp,
     pub sentence: String,
     /// It is a refusal of the safety check.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -119,20 +118,21 @@ pub struct Ledger {
     pub noted_at: Option<Timestamp>,
     pub hosts: BTreeMap<HostName, HostRecord>,
     #[serde(with = "pairs")]
-    pub guests: Shared<BTreeMap<Vmid, GuestRecord>>,
+    pub guests: CowArc<BTreeMap<Vmid, GuestRecord>>,
     /// Hosts with a test wake in progress, and since when.
-    pub proving: BTreeMap<HostName, Timestamp>,
+    #[serde(rename = "proving")]
+    pub test_wakes: BTreeMap<HostName, Timestamp>,
     /// When the power last returned after an outage.
     pub power_back: Option<Timestamp>,
     /// The safety check's own count of leases.
     pub claims: LeaseTally,
-    pub in_use: InUse,
+    pub in_use: DoorsInUse,
     pub conditions: Conditions,
     /// The hours chosen for policies with `cheapest:`, those of the last week included.
     pub hours: Vec<Hours>,
     /// Open undertakings, and ended ones that still have requests in flight.
     #[serde(with = "pairs")]
-    pub undertakings: Shared<BTreeMap<UndertakingId, Undertaking>>,
+    pub undertakings: CowArc<BTreeMap<UndertakingId, Undertaking>>,
     pub last_undertaking: UndertakingId,
     pub last_request: RequestId,
     pub config_version: Option<u64>,
@@ -145,14 +145,15 @@ pub struct Ledger {
     pub device: Option<(u64, u32, bool)>,
     pub backups: Backups,
     /// Tasks that belong to `spot`, or were reported as another `spot`'s.
-    pub tasks: known::Tasks,
+    pub tasks: known_tasks::KnownTasks,
     /// When another `spot` was last seen using the same API token, and what it did.
-    pub stranger: Option<(Timestamp, String)>,
+    #[serde(rename = "stranger")]
+    pub other_instance: Option<(Timestamp, String)>,
     /// Since when the wall clock has been reported as wrong.
     pub clock_stepped: Option<Timestamp>,
     /// Reported blocks that still apply.
     #[serde(with = "pairs")]
-    pub blocked: Shared<BTreeMap<BlockKey, Standing>>,
+    pub blocked: CowArc<BTreeMap<BlockKey, BlockRecord>>,
     /// From when until when the cluster was last reported as not seen.
     pub was_unseen: Option<(Timestamp, Timestamp)>,
     /// The commit of the policy in force.
@@ -178,8 +179,7 @@ mod pairs {
     use std::collections::BTreeMap;
 
     use serde::{Deserialize, Deserializer, Serialize, Serializer};
-
-    use spot_model::Shared;
+    use spot_model::CowArc;
 
     pub fn serialize<K: Serialize, V: Serialize, S: Serializer>(
         map: &BTreeMap<K, V>,
@@ -188,7 +188,7 @@ mod pairs {
         serializer.collect_seq(map)
     }
 
-    pub fn deserialize<'de, K, V, D>(deserializer: D) -> Result<Shared<BTreeMap<K, V>>, D::Error>
+    pub fn deserialize<'de, K, V, D>(deserializer: D) -> Result<CowArc<BTreeMap<K, V>>, D::Error>
     where
         K: Deserialize<'de> + Ord,
         V: Deserialize<'de>,
@@ -252,8 +252,8 @@ impl Ledger {
     }
 
     /// Whether guests are leaving `host`.
-    pub fn emptying(&self, host: &HostName) -> bool {
-        self.undertaking(&Move::Empty(host.clone())).is_some()
+    pub fn draining(&self, host: &HostName) -> bool {
+        self.undertaking(&Move::Drain(host.clone())).is_some()
     }
 
     /// Every lease with its host, whether or not it still counts.
@@ -266,7 +266,7 @@ impl Ledger {
     }
 
     /// When the policy in force came into force.
-    pub fn policy_taken(&self) -> Option<Timestamp> {
+    pub fn policy_in_force_since(&self) -> Option<Timestamp> {
         self.policy_record.as_ref().map(|record| record.taken)
     }
 
@@ -283,12 +283,12 @@ impl Ledger {
 
     /// What last happened to a guest since its host came up. `spot` moves a stopped guest only to
     /// start it, so what was before that does not count either.
-    pub fn since_boot(&self, guest: Vmid) -> Option<&Last> {
+    pub fn since_boot(&self, guest: Vmid) -> Option<&LastGuestEvent> {
         let record = self.guest(guest);
         let moved = record.placed.as_ref().map(|placed| placed.at);
         let last = record.last.as_ref()?;
         let host = self.host(&last.host);
-        Some(last).filter(|last| Some(last.at) >= host.came.max(host.booted).max(moved))
+        Some(last).filter(|last| Some(last.at) >= host.came_up.max(host.booted).max(moved))
     }
 
     /// Every request in flight, including those of ended undertakings.
@@ -319,7 +319,7 @@ impl Ledger {
 
     /// Whether a request of `spot` for `guest` is in flight; then the guest's lock belongs to
     /// `spot` too.
-    pub fn at_work_on(&self, guest: Vmid) -> bool {
+    pub fn has_request_for(&self, guest: Vmid) -> bool {
         self.requested().any(|request| request.guest() == Some(guest))
     }
 
@@ -327,7 +327,7 @@ impl Ledger {
     /// host came up, or since that power-off was last declined.
     pub fn stopped_for_power_off(&self, host: &HostName) -> Option<Timestamp> {
         let record = self.host(host);
-        let since = record.came.max(record.declined.as_ref().map(|declined| declined.since));
+        let since = record.came_up.max(record.declined.as_ref().map(|declined| declined.since));
         let down = self.guests.values().filter_map(GuestRecord::stopped);
         let down = down.filter(|(last, how)| {
             last.host == *host && !matches!(how, StopCause::WithHost | StopCause::ByPolicy)

@@ -7,11 +7,11 @@
 //! **Does not know:** clocks, sockets, the gate's clauses, how requests are sent.
 
 pub mod constraints;
+mod context;
 pub mod guests;
 pub mod hosts;
 pub mod placement;
 pub mod reports;
-mod scene;
 mod state;
 #[cfg(test)]
 mod tests;
@@ -19,31 +19,30 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use jiff::Timestamp;
-
-use spot_model::{HostName, Mac, Moment, Observation, Question, Vmid};
-use crate::ledger::{Entry, HALF_AN_HOUR, Ledger};
-use spot_policy::{Condition, Policy};
-use crate::reasons::knock::{Called, watched_macs};
-use crate::reasons::{AnnouncedEnd, Blocked, Desired, Facts, May, blocked, schedule, signal};
-use spot_model::request::Move;
-use spot_model::undertaking::{Stage, Undertaking};
-use spot_messages::cause;
-
-use placement::capacity::Promised;
 use constraints::rights;
+pub use context::{PlanContext, PlannedMove, StageOutput};
 use guests::{pacing, place, preempt, timed};
-use hosts::{ahead, power_off, questions, wake, warnings};
-use placement::pool;
-use reports::{forecast, outage, outcome, overdue};
-pub use reports::forecast::Forecast;
-pub use hosts::grounds::grounds;
-pub use reports::missed::missed;
-pub use reports::outcome::GuestOutcome;
-pub use placement::pool::{Carrier, Pool};
-pub use scene::{PlannedMove, Scene, StageOutput};
-pub use state::{Courses, HostState, Sleep, Wake};
+pub use hosts::refusal_facts::fingerprint;
 pub use hosts::ways::{MEASURED_FOR, unknown_ways};
+use hosts::{ahead, power_off, questions, wake, warnings};
+use jiff::Timestamp;
+use placement::capacity::Reservations;
+use placement::pool;
+pub use placement::pool::{Carrier, PoolState};
+pub use reports::forecast::Forecast;
+pub use reports::missed_backups::missed;
+pub use reports::outcome::GuestOutcome;
+use reports::{forecast, outage, outcome, overdue};
+use spot_messages::cause;
+use spot_model::request::Move;
+use spot_model::undertaking::{Undertaking, UndertakingStage};
+use spot_model::{HostName, Mac, Moment, Observation, Question, Vmid};
+use spot_policy::{Condition, Policy};
+pub use state::{HostState, PowerOffStage, Transitions, WakeStage};
+
+use crate::ledger::{Entry, HALF_AN_HOUR, Ledger};
+use crate::reasons::knock::{KnockTarget, watched_macs};
+use crate::reasons::{AnnouncedEnd, Blocked, DesiredState, Facts, May, blocked, schedule, signal};
 
 /// After the last sign of another `spot`, nothing is moved or switched off for this long.
 const STRANGER_FOR: Duration = Duration::from_secs(1800);
@@ -56,20 +55,20 @@ const ARRIVES_WITHIN: Duration = Duration::from_secs(600);
 pub struct PreviousTurn {
     /// When the last reason of each host ends, as last announced.
     pub ends: BTreeMap<HostName, AnnouncedEnd>,
-    pub pool: Pool,
+    pub pool: PoolState,
 }
 
 /// What happens next, and why the rest does not.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Plan {
     /// The reasons and blocks of each host in the policy.
-    pub desired: BTreeMap<HostName, Desired>,
-    pub courses: Courses,
-    /// What follows from them, as of [`Plan::restate`].
+    pub desired: BTreeMap<HostName, DesiredState>,
+    pub transitions: Transitions,
+    /// What follows from them, as of [`Plan::refresh_states`].
     pub states: BTreeMap<HostName, HostState>,
     pub moves: Vec<PlannedMove>,
     /// The planned wakes ahead of the next windows.
-    pub ahead: BTreeMap<HostName, ahead::Estimate>,
+    pub ahead: BTreeMap<HostName, ahead::WakeEstimate>,
     /// Journal entries that the plan itself produces.
     pub entries: Vec<Entry>,
     pub blocked: Vec<Blocked>,
@@ -90,10 +89,10 @@ pub struct Plan {
     /// Conditions that do not count yet. A reading that fulfils one begins a turn at once.
     pub awaited: BTreeSet<Condition>,
     /// The addresses that magic packets are listened for.
-    pub watched_macs: BTreeMap<Mac, Called>,
+    pub watched_macs: BTreeMap<Mac, KnockTarget>,
     /// Input for the next plan.
     pub ends: BTreeMap<HostName, AnnouncedEnd>,
-    pub pool: Pool,
+    pub pool: PoolState,
 }
 
 impl Plan {
@@ -102,8 +101,8 @@ impl Plan {
     }
 
     /// Finds where each host stands by `ledger`, which may have this turn's requests by now.
-    pub fn restate(&mut self, seen: &Observation, ledger: &Ledger, now: Timestamp) {
-        self.states = self.courses.states(self.desired.keys(), seen, ledger, now);
+    pub fn refresh_states(&mut self, seen: &Observation, ledger: &Ledger, now: Timestamp) {
+        self.states = self.transitions.states(self.desired.keys(), seen, ledger, now);
     }
 
     pub fn state(&self, host: &HostName) -> HostState {
@@ -124,44 +123,44 @@ pub fn plan(
     now: Moment,
     before: &PreviousTurn,
 ) -> Plan {
-    let mut scene = scene(policy, seen, ledger, now.civil, before);
-    let (pool, pooled) = pool::pool(&mut scene, &before.pool);
-    let mut all = questions::ask(&scene).and(warnings::tell(&scene)).and(pooled);
-    let wakes = wake::wake(&mut scene);
-    all.add(wakes.part);
+    let mut ctx = build_context(policy, seen, ledger, now.civil, before);
+    let (pool, pooled) = pool::pool(&mut ctx, &before.pool);
+    let mut all = questions::ask(&ctx).and(warnings::report(&ctx)).and(pooled);
+    let wakes = wake::wake(&mut ctx);
+    all.add(wakes.output);
     let mut plan = Plan { pool, next_packets: wakes.next, ..Plan::default() };
     // Without complete data nothing is moved or switched off. What is under way continues.
-    if let Err(not) = may_act(&scene) {
+    if let Err(not) = may_act(&ctx) {
         all.add(StageOutput::objections([&not]));
-        plan.courses.sleeping = power_off::begun(&scene);
+        plan.transitions.sleeping = power_off::begun(&ctx);
     } else {
-        let (stops, stopping) = timed::stop(&scene);
+        let (stops, stopping) = timed::stop(&ctx);
         all.add(stops);
-        scene.stopping = stopping;
-        let mut promised = Promised::in_flight(&scene);
-        let off = power_off::power_off(&scene, &mut promised);
-        all.add(off.part);
-        (plan.waits, plan.courses.sleeping) = (off.waits, off.sleeping);
-        scene.follow(&plan.courses);
-        all.add(place::place(&scene, &mut promised));
-        plan.migrated_at = pacing::begin(&scene, &mut all.moves);
-        preempt::make_room(&scene, &mut all.moves);
-        all.blocked.extend(overdue::tell(&scene, &all));
-        all.blocked.extend(outage::tell(&scene, &all.blocked));
-        plan.forecasts = forecast::look_ahead(&scene);
-        all.entries.extend(ahead::entries(&scene, &all.moves));
-        let filling = scene.desired.keys().filter(|host| ahead::filling(&scene, &all.moves, host));
-        plan.courses.filling = filling.cloned().collect();
-        all.add(unwanted(&scene, &all));
+        ctx.stopping = stopping;
+        let mut promised = Reservations::in_flight(&ctx);
+        let off = power_off::power_off(&ctx, &mut promised);
+        all.add(off.output);
+        (plan.waits, plan.transitions.sleeping) = (off.waits, off.sleeping);
+        ctx.follow(&plan.transitions);
+        all.add(place::place(&ctx, &mut promised));
+        plan.migrated_at = pacing::begin(&ctx, &mut all.moves);
+        preempt::make_room(&ctx, &mut all.moves);
+        all.blocked.extend(overdue::report(&ctx, &all));
+        all.blocked.extend(outage::report(&ctx, &all.blocked));
+        plan.forecasts = forecast::look_ahead(&ctx);
+        all.entries.extend(ahead::entries(&ctx, &all.moves));
+        let filling = ctx.desired.keys().filter(|host| ahead::filling(&ctx, &all.moves, host));
+        plan.transitions.filling = filling.cloned().collect();
+        all.add(unwanted(&ctx, &all));
     }
-    edges(&scene);
-    all.blocked.iter().filter_map(|one| one.until).for_each(|until| _ = scene.before(until));
-    plan.ahead = ahead::estimates(&scene);
-    (plan.awaited, plan.watched_macs) = (signal::awaited(&scene), watched_macs(&scene));
-    (plan.questions, plan.revisit_at) = scene.noted();
-    (plan.desired, plan.ends) = (scene.desired, scene.ends);
+    edges(&ctx);
+    all.blocked.iter().filter_map(|one| one.until).for_each(|until| _ = ctx.waits_until(until));
+    plan.ahead = ahead::estimates(&ctx);
+    (plan.awaited, plan.watched_macs) = (signal::awaited(&ctx), watched_macs(&ctx));
+    (plan.questions, plan.revisit_at) = ctx.into_questions_and_revisit();
+    (plan.desired, plan.ends) = (ctx.desired, ctx.ends);
     (plan.moves, plan.entries, plan.blocked) = (all.moves, all.entries, all.blocked);
-    plan.restate(seen, ledger, now.civil);
+    plan.refresh_states(seen, ledger, now.civil);
     plan
 }
 
@@ -174,94 +173,99 @@ pub fn outcomes(
     before: &PreviousTurn,
     host: &HostName,
 ) -> Vec<(Vmid, GuestOutcome)> {
-    let mut scene = scene(policy, seen, ledger, now.civil, before);
-    pool::pool(&mut scene, &before.pool);
-    wake::wake(&mut scene);
-    outcome::outcomes(&scene, host)
+    let mut ctx = build_context(policy, seen, ledger, now.civil, before);
+    pool::pool(&mut ctx, &before.pool);
+    wake::wake(&mut ctx);
+    outcome::outcomes(&ctx, host)
 }
 
 /// Runs `judge` on a single observation, for commands that have no journal.
-pub fn glance<T>(policy: &Policy, seen: &Observation, judge: impl FnOnce(&Scene<'_>) -> T) -> T {
+pub fn plan_without_journal<T>(
+    policy: &Policy,
+    seen: &Observation,
+    judge: impl FnOnce(&PlanContext<'_>) -> T,
+) -> T {
     let mut ledger = Ledger::default();
     for host in seen.hosts.keys() {
         let processor = seen.readiness(host, None).and_then(|(_, it)| it.processor.clone());
         ledger.hosts.entry(host.clone()).or_default().processor = processor;
     }
-    judge(&scene(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
+    judge(&build_context(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
 }
 
 /// The input of all stages.
-fn scene<'a>(
+fn build_context<'a>(
     policy: &'a Policy,
     seen: &'a Observation,
     ledger: &'a Ledger,
     now: Timestamp,
     before: &PreviousTurn,
-) -> Scene<'a> {
+) -> PlanContext<'a> {
     let mut facts = Facts::new(policy, seen, ledger, now);
     let fillings = ahead::fillings(&facts);
-    facts.leads = ahead::leads(&facts, &fillings);
-    Scene::new(facts, fillings, &before.ends)
+    facts.leads = ahead::lead_times(&facts, &fillings);
+    PlanContext::new(facts, fillings, &before.ends)
 }
 
 /// Whether anything may be moved or switched off.
-fn may_act(scene: &Scene<'_>) -> May {
-    if !scene.seen.whole() {
-        let gap = scene.seen.gaps.first();
+fn may_act(ctx: &PlanContext<'_>) -> May {
+    if !ctx.seen.is_complete() {
+        let gap = ctx.seen.gaps.first();
         let what = gap.map_or("the cluster was not seen".into(), ToString::to_string);
-        return blocked!("unseen", what).yet();
+        return blocked!("unseen", what).temporary();
     }
-    if !scene.seen.clock_sound() {
-        return blocked!("clock_unsure").yet();
+    if !ctx.seen.clock_is_trusted() {
+        return blocked!("clock_unsure").temporary();
     }
-    if let Some((at, what)) = &scene.ledger.stranger {
-        scene.not_before(*at + STRANGER_FOR, || blocked!("another_spot", what))?;
+    if let Some((at, what)) = &ctx.ledger.other_instance {
+        ctx.not_before(*at + STRANGER_FOR, || blocked!("another_spot", what))?;
     }
-    rights::hidden_pool(scene).map_or(Ok(()), |pool| blocked!("pool_hidden", pool).never())
+    rights::hidden_pool(ctx).map_or(Ok(()), |pool| blocked!("pool_hidden", pool).lasting())
 }
 
 /// Open undertakings that are no longer wanted end once they have no request in flight: a running
 /// migration is finished, never aborted.
-fn unwanted(scene: &Scene<'_>, all: &StageOutput) -> StageOutput {
-    let open = scene.ledger.undertakings.values().filter(|one| one.open());
+fn unwanted(ctx: &PlanContext<'_>, all: &StageOutput) -> StageOutput {
+    let open = ctx.ledger.undertakings.values().filter(|one| one.open());
     let over = open.filter(|one| {
         let wanted = all.moves.iter().any(|planned| planned.purpose == one.purpose)
-            || arriving(scene, &one.purpose, one.since);
+            || arriving(ctx, &one.purpose, one.since);
         let ends = |entry: &Entry| matches!(entry, Entry::Progress { id, .. } if *id == one.id);
         let ended = all.entries.iter().any(ends);
         !wanted && !ended && one.in_flight.is_empty()
     });
     let because = |purpose: &Move| {
         let about = |one: &&Blocked| {
-            let stays = matches!(purpose, Move::Empty(host) if !scene.wanted(host));
+            let stays = matches!(purpose, Move::Drain(host) if !ctx.wanted(host));
             one.host.as_ref() == Some(purpose.host()) && (one.guest == purpose.guest() || stays)
         };
         let blocked = all.blocked.iter().find(about).map(|one| one.sentence.clone());
         blocked.unwrap_or_else(|| cause!("not_needed"))
     };
-    let dropped =
-        |one: &Undertaking| StageOutput::ending(one.id, Stage::Dropped, because(&one.purpose));
+    let dropped = |one: &Undertaking| {
+        StageOutput::ending(one.id, UndertakingStage::Dropped, because(&one.purpose))
+    };
     over.map(dropped).fold(StageOutput::default(), StageOutput::and)
 }
 
 /// Whether a guest has reached its target, and only PVE's report that it runs is missing.
-fn arriving(scene: &Scene<'_>, purpose: &Move, since: Timestamp) -> bool {
+fn arriving(ctx: &PlanContext<'_>, purpose: &Move, since: Timestamp) -> bool {
     let Move::Place(guest, host) = purpose else { return false };
-    scene.guest(*guest).is_some_and(|it| it.host == *host) && scene.now < since + ARRIVES_WITHIN
+    ctx.guest(*guest).is_some_and(|it| it.host == *host) && ctx.now < since + ARRIVES_WITHIN
 }
 
 /// Notes the next times at which the plan may change by itself.
-fn edges(scene: &Scene<'_>) {
-    let mut edges: Vec<Timestamp> = signal::turning(scene).into_iter().map(|(at, _)| at).collect();
-    edges.extend(scene.seen.signals.values().filter_map(|signal| signal.next_edge(scene.now)));
-    for (host, case) in scene.desired.iter().filter(|(host, _)| !scene.is_low(host)) {
-        let lead = if scene.ledger.host(host).member { HALF_AN_HOUR } else { scene.lead(host) };
-        for opens in schedule::openings(scene, host) {
+fn edges(ctx: &PlanContext<'_>) {
+    let mut edges: Vec<Timestamp> = signal::turning(ctx).into_iter().map(|(at, _)| at).collect();
+    edges.extend(ctx.seen.signals.values().filter_map(|signal| signal.next_edge(ctx.now)));
+    for (host, case) in ctx.desired.iter().filter(|(host, _)| !ctx.is_low(host)) {
+        let lead = if ctx.ledger.host(host).member { HALF_AN_HOUR } else { ctx.lead(host) };
+        for opens in schedule::openings(ctx, host) {
             edges.extend([opens].into_iter().chain(opens.checked_sub(lead)));
         }
-        edges.extend(scene.open(host).iter().filter_map(|one| one.opening.closes));
+        edges.extend(ctx.open(host).iter().filter_map(|one| one.opening.closes));
         edges.extend(case.reasons.iter().filter_map(|reason| reason.until));
         edges.extend(case.paused.as_ref().and_then(|paused| paused.until));
     }
-    edges.into_iter().for_each(|at| _ = scene.before(at));
+    edges.into_iter().for_each(|at| _ = ctx.waits_until(at));
 }

@@ -21,24 +21,24 @@ pub mod schedule;
 pub mod signal;
 pub mod storage;
 pub mod timed;
-pub mod unwoken;
 pub mod votes;
+pub mod wake_blocks;
 pub mod watts;
 pub mod ways;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use spot_model::HostName;
-use spot_messages::coded;
-
-pub use blocked::{Blocked, May, Not};
-pub use crate::blocked;
-pub use desired::{AnnouncedEnd, Desired, ReasonText, Work, end_now};
+pub use blocked::{Blocked, Blocker, May};
+pub use desired::{Activity, AnnouncedEnd, DesiredState, ReasonText, end_now};
 pub use facts::{Facts, Guest};
-pub use lease::{for_guest, in_force, standing};
-pub use reason::{Brings, Carries, Reason, Source, Urgency};
-pub use schedule::{Paused, paused};
+pub use lease::{active, for_guest, in_force};
+pub use reason::{CarriedGuests, GuestScope, Reason, ReasonSource, Urgency};
+pub use schedule::{ActivePause, paused};
+use spot_messages::coded;
+use spot_model::HostName;
 pub use votes::QuorumHosts;
+
+pub use crate::blocked;
 
 type Reasons = fn(&Facts<'_>, &HostName) -> Vec<Reason>;
 
@@ -51,13 +51,14 @@ const SOURCES: &[Reasons] =
 pub fn desires(
     facts: &Facts<'_>,
     before: &BTreeMap<HostName, AnnouncedEnd>,
-) -> (BTreeMap<HostName, Desired>, BTreeMap<HostName, AnnouncedEnd>, QuorumHosts) {
+) -> (BTreeMap<HostName, DesiredState>, BTreeMap<HostName, AnnouncedEnd>, QuorumHosts) {
     let quorum_hosts = votes::quorum_hosts(facts);
     let hosts: BTreeSet<&HostName> =
         facts.policy.hosts().keys().chain(facts.seen.hosts.keys()).collect();
     let (mut desired, mut ends) = (BTreeMap::new(), BTreeMap::new());
     for host in hosts {
-        let mut case = Desired { leases: lease::in_force(facts, host), ..Desired::of(facts, host) };
+        let mut case =
+            DesiredState { leases: lease::in_force(facts, host), ..DesiredState::of(facts, host) };
         if facts.policy.host(host).is_some() && !case.off_by_command {
             case.reasons = SOURCES.iter().flat_map(|source| source(facts, host)).collect();
             case.reasons.extend(quorum_hosts.reason(facts, host));
@@ -73,7 +74,7 @@ pub fn desires(
 }
 
 fn always_on(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
-    let since = facts.ledger.host(host).came.unwrap_or(facts.now);
-    let reason = Reason::new(Source::AlwaysOn, coded!(REASONS, "always_on"), since);
-    Vec::from_iter(facts.is_low(host).then_some(Reason { guests: Brings::All, ..reason }))
+    let since = facts.ledger.host(host).came_up.unwrap_or(facts.now);
+    let reason = Reason::new(ReasonSource::AlwaysOn, coded!(REASONS, "always_on"), since);
+    Vec::from_iter(facts.is_low(host).then_some(Reason { guests: GuestScope::All, ..reason }))
 }

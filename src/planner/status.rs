@@ -5,64 +5,61 @@
 //! unknown values are `null`, never 0. Fields may be added, never renamed.
 
 mod agenda;
+pub mod cluster_history;
+mod command_preview;
 mod commands;
+mod counters;
 mod doors;
-mod effect;
 mod energy;
 mod guests;
 mod hosts;
 mod local;
 mod night;
-pub mod past;
 mod plain;
 mod savings;
-mod tally;
 mod under_way;
 mod usage;
 mod votes;
 
 use std::collections::BTreeSet;
 
-use jiff::Timestamp;
-use serde::{Deserialize, Serialize};
-
-use spot_model::{BackupRun, HostName, Moment, Observation, Vmid};
-use spot_model::{Here, Mode};
-use crate::ledger::Ledger;
-use crate::plan::Plan;
-use spot_policy::Policy;
-pub use spot_policy::preview::NOTHING;
-use crate::reasons::{Blocked, ReasonText};
-use spot_model::request::Move;
-use spot_model::undertaking::UndertakingId;
-pub use spot_messages::ModeCode;
-use spot_messages::{BlockCode, ReasonCode, Text, codes, ends_by, text};
-pub use spot_messages::{EntryKind, Purpose, PurposeCode, StageCode, StateCode, about};
-
-pub use agenda::{Agenda, QuietShown, WindowShown};
-pub use commands::{CommandShown, CommandState, CommandWant};
+pub use agenda::{Agenda, QuietView, WindowView};
+pub use cluster_history::ClusterHistory;
+pub use command_preview::{CommandPreview, GuestPreview, OutcomeCode};
+pub use commands::{CommandState, CommandView, CommandWant};
+pub use counters::{Counters, DurationHistogram, PowerCounters};
 use doors::doors;
-pub use doors::{DoorShown, DoorState};
-pub use effect::{Effect, GuestEffect, OutcomeCode};
-pub use energy::{EnergyShown, MonthShown};
+pub use doors::{DoorState, DoorView};
+pub use energy::{EnergyView, MonthView};
 use guests::guests;
 pub use guests::{
-    ForecastShown, GuestAskedShown, GuestRuleShown, GuestShown, OtherwiseCode, PutAwayShown,
-    RunCode,
+    ForecastView, GuestLeaseView, GuestRuleView, GuestView, OtherwiseCode, RunCode,
+    StoppedBySpotView,
 };
-use hosts::View;
-pub use hosts::{AheadShown, HostShown, LeaseShown, WakeShown};
-pub use local::{GuestNames, Local, guest_names, with_names};
-pub use night::CarrierShown;
-pub use past::Past;
+use hosts::StatusInputs;
+pub use hosts::{HostView, LeaseView, WakeAheadView, WakeView};
+use jiff::Timestamp;
+pub use local::{GuestNames, LocalClock, guest_names, with_names};
+pub use night::CarrierView;
 pub use plain::{needs_escape, plain};
-pub use savings::{Price, Savings, Spared, Thousandths};
-pub use tally::{Powered, Spread, Tally};
+pub use savings::{PeriodSavings, Price, Savings, Thousandths};
+use serde::{Deserialize, Serialize};
+use spot_messages::{BlockCode, ReasonCode, Text, codes, ends_by, text};
+pub use spot_messages::{EntryKind, ModeCode, Purpose, PurposeCode, StageCode, StateCode, about};
+use spot_model::request::Move;
+use spot_model::undertaking::UndertakingId;
+use spot_model::{BackupRun, Here, HostName, Mode, Moment, Observation, Vmid};
+use spot_policy::Policy;
+pub use spot_policy::preview::NOTHING;
 use under_way::undertakings;
-pub use under_way::{CarriedShown, UndertakingShown};
-pub use usage::{Drawing, Usage, drawing};
-pub use votes::{EvidenceCode, Votes};
+pub use under_way::{MigrationProgressView, UndertakingView};
+pub use usage::{PowerDraw, Usage, drawing};
+pub use votes::{EvidenceCode, VotesView};
 use votes::{evidence_word, votes, weaker};
+
+use crate::ledger::Ledger;
+use crate::plan::Plan;
+use crate::reasons::{Blocked, ReasonText};
 
 /// The version of every document in this module.
 pub const VERSION: u32 = 1;
@@ -84,9 +81,9 @@ pub struct Status {
     pub cluster: Option<String>,
     pub at: Timestamp,
     pub mode: ModeCode,
-    pub policy: PolicyShown,
+    pub policy: PolicyView,
     pub quorate: Option<bool>,
-    pub votes: Votes,
+    pub votes: VotesView,
     /// How the safety check counts votes.
     pub evidence: Option<EvidenceCode>,
     /// The weakness of this evidence; null with `runtime`.
@@ -94,50 +91,50 @@ pub struct Status {
     pub evidence_weaker: Option<String>,
     /// Null if unknown.
     pub here: Option<HereCode>,
-    pub hosts: Vec<HostShown>,
+    pub hosts: Vec<HostView>,
     /// Guests that run, and those that `spot` stopped or was asked to start; all others are left
     /// out.
     #[serde(default)]
-    pub guests: Vec<GuestShown>,
+    pub guests: Vec<GuestView>,
     /// Doors of `spot.yaml`; absent where there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub doors: Vec<DoorShown>,
+    pub doors: Vec<DoorView>,
     /// Leases that begin later; absent where there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub booked: Vec<WindowShown>,
-    pub undertakings: Vec<UndertakingShown>,
+    pub booked: Vec<WindowView>,
+    pub undertakings: Vec<UndertakingView>,
     /// What people and programs asked for: commands that still count, and those that ended in the
     /// last ten minutes. Null until the service has made its first plan.
     #[serde(default)]
-    pub commands: Option<Vec<CommandShown>>,
-    pub holds: Vec<HoldShown>,
+    pub commands: Option<Vec<CommandView>>,
+    pub holds: Vec<BlockView>,
     /// Guests that cannot migrate when a window opens or closes, and what will happen to them.
     #[serde(default)]
-    pub forecasts: Vec<ForecastShown>,
+    pub forecasts: Vec<ForecastView>,
     /// The hosts that stay on for guests when all windows and leases have ended.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub night: Vec<CarrierShown>,
+    pub night: Vec<CarrierView>,
     /// What all hosts together have saved by being off.
     #[serde(default)]
     pub savings: Savings,
     /// What the hosts have used, by month; absent if no host has `watts`.
-    #[serde(default, skip_serializing_if = "EnergyShown::is_empty")]
-    pub energy: EnergyShown,
+    #[serde(default, skip_serializing_if = "EnergyView::is_empty")]
+    pub energy: EnergyView,
     /// What could not be observed, one sentence each.
     pub gaps: Vec<String>,
     /// Why the running service does not act (its disk is full, …).
-    pub trouble: Option<Trouble>,
+    pub trouble: Option<ServiceTrouble>,
 }
 
 /// A fault of the service itself, and its remedy.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Trouble {
+pub struct ServiceTrouble {
     pub sentence: String,
     pub remedy: String,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PolicyShown {
+pub struct PolicyView {
     pub commit: Option<String>,
     /// Seconds since it came into force, if that was after the service started.
     pub age: Option<u64>,
@@ -164,11 +161,11 @@ pub struct PolicyShown {
     pub unreached: Option<String>,
 }
 
-impl PolicyShown {
+impl PolicyView {
     /// The policy in force, as the journal recorded it.
-    pub fn remembered(ledger: &Ledger) -> PolicyShown {
+    pub fn remembered(ledger: &Ledger) -> PolicyView {
         let record = ledger.policy_record.as_ref();
-        PolicyShown {
+        PolicyView {
             commit: ledger.policy.clone(),
             age: None,
             refused: ledger.policy_refused.clone(),
@@ -184,7 +181,7 @@ impl PolicyShown {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ReasonShown {
+pub struct ReasonView {
     pub code: ReasonCode,
     pub sentence: String,
     #[serde(default)]
@@ -196,7 +193,7 @@ pub struct ReasonShown {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HoldShown {
+pub struct BlockView {
     pub code: BlockCode,
     pub host: Option<HostName>,
     pub guest: Option<Vmid>,
@@ -207,25 +204,25 @@ pub struct HoldShown {
 
 /// `spot plan`: the moves of the last turn, and what blocks the others.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PlanShown {
+pub struct PlanView {
     pub version: u32,
     pub cluster: Option<String>,
     pub at: Timestamp,
     pub mode: ModeCode,
-    pub moves: Vec<MoveShown>,
+    pub moves: Vec<MoveView>,
     /// Wakes planned for the next windows.
-    pub ahead: Vec<AheadShown>,
-    pub holds: Vec<HoldShown>,
+    pub ahead: Vec<WakeAheadView>,
+    pub holds: Vec<BlockView>,
     #[serde(default)]
-    pub forecasts: Vec<ForecastShown>,
+    pub forecasts: Vec<ForecastView>,
     /// The hosts that stay on for guests when all windows and leases have ended.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub night: Vec<CarrierShown>,
+    pub night: Vec<CarrierView>,
     pub revisit_at: Option<Timestamp>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MoveShown {
+pub struct MoveView {
     pub purpose: Purpose,
     pub host: HostName,
     pub because: String,
@@ -235,24 +232,24 @@ pub struct MoveShown {
 
 /// `spot why HOST`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Why {
+pub struct WhyView {
     pub version: u32,
     pub cluster: Option<String>,
     pub at: Timestamp,
     pub mode: ModeCode,
-    pub host: HostShown,
+    pub host: HostView,
     /// What is in progress for it.
-    pub undertakings: Vec<UndertakingShown>,
+    pub undertakings: Vec<UndertakingView>,
     /// What is blocked in the whole cluster, which affects this host too.
-    pub holds: Vec<HoldShown>,
+    pub holds: Vec<BlockView>,
     /// What would change its state, one sentence each.
     pub changes: Vec<Text>,
     /// The next window for it; `null` if there is none or no policy is known.
     #[serde(default)]
-    pub next_window: Option<WindowShown>,
+    pub next_window: Option<WindowView>,
     /// Set if it stays on for guests when all windows and leases have ended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub night: Option<CarrierShown>,
+    pub night: Option<CarrierView>,
 }
 
 /// The service's own state, which observation, ledger and plan do not contain.
@@ -261,9 +258,9 @@ pub struct ServiceState {
     pub cluster: String,
     pub mode: Mode,
     pub here: Here,
-    pub policy: PolicyShown,
+    pub policy: PolicyView,
     pub price: Option<Price>,
-    pub trouble: Option<Trouble>,
+    pub trouble: Option<ServiceTrouble>,
 }
 
 impl Status {
@@ -282,8 +279,8 @@ impl Status {
             .chain(policy.into_iter().flat_map(|policy| policy.hosts().keys()))
             .collect();
         let price = service_state.price.as_ref();
-        let view = View { policy, seen, ledger, plan, price };
-        let mut hosts: Vec<HostShown> = names.into_iter().map(|name| view.host(name)).collect();
+        let view = StatusInputs { policy, seen, ledger, plan, price };
+        let mut hosts: Vec<HostView> = names.into_iter().map(|name| view.host(name)).collect();
         hosts.sort_by(|a, b| {
             (a.tier.is_none(), a.tier, &a.name).cmp(&(b.tier.is_none(), b.tier, &b.name))
         });
@@ -305,11 +302,11 @@ impl Status {
             booked: booked(ledger),
             undertakings: undertakings(ledger, seen),
             commands: None,
-            holds: plan.blocked.iter().map(HoldShown::from).collect(),
-            forecasts: plan.forecasts.iter().map(ForecastShown::from).collect(),
-            night: plan.pool.night.iter().map(CarrierShown::from).collect(),
+            holds: plan.blocked.iter().map(BlockView::from).collect(),
+            forecasts: plan.forecasts.iter().map(ForecastView::from).collect(),
+            night: plan.pool.night.iter().map(CarrierView::from).collect(),
             savings,
-            energy: EnergyShown::of(ledger, None, price.map(|price| price.currency.clone())),
+            energy: EnergyView::of(ledger, None, price.map(|price| price.currency.clone())),
             gaps: seen.gaps.iter().map(ToString::to_string).collect(),
             trouble: service_state.trouble.clone(),
         }
@@ -322,12 +319,12 @@ impl Status {
     }
 
     /// The details of one host; `None` if it is unknown.
-    pub fn why(&self, host: &HostName) -> Option<Why> {
+    pub fn why(&self, host: &HostName) -> Option<WhyView> {
         let shown = self.hosts.iter().find(|shown| shown.name == *host)?;
-        let about = |undertaking: &&UndertakingShown| undertaking.host == *host;
-        let everywhere = |hold: &&HoldShown| hold.host.is_none() && hold.guest.is_none();
+        let about = |undertaking: &&UndertakingView| undertaking.host == *host;
+        let everywhere = |hold: &&BlockView| hold.host.is_none() && hold.guest.is_none();
         let released = shown.holds.iter().map(|hold| hold.remedy.clone());
-        Some(Why {
+        Some(WhyView {
             version: VERSION,
             cluster: self.cluster.clone(),
             at: self.at,
@@ -342,15 +339,15 @@ impl Status {
     }
 }
 
-impl PlanShown {
-    pub fn of(plan: &Plan, status: &Status) -> PlanShown {
-        let moves = plan.moves.iter().map(|planned| MoveShown {
+impl PlanView {
+    pub fn of(plan: &Plan, status: &Status) -> PlanView {
+        let moves = plan.moves.iter().map(|planned| MoveView {
             purpose: Purpose(planned.purpose.to_string()),
             host: planned.purpose.host().clone(),
             because: planned.because.clone(),
             requests: planned.requests.iter().map(ToString::to_string).collect(),
         });
-        PlanShown {
+        PlanView {
             version: VERSION,
             cluster: status.cluster.clone(),
             at: status.at,
@@ -365,9 +362,9 @@ impl PlanShown {
     }
 }
 
-impl ReasonShown {
-    fn of(host: &HostName, ReasonText { code, sentence, since, until }: ReasonText) -> ReasonShown {
-        ReasonShown { remedy: ends_by(&code, host), code, sentence, since, until }
+impl ReasonView {
+    fn of(host: &HostName, ReasonText { code, sentence, since, until }: ReasonText) -> ReasonView {
+        ReasonView { remedy: ends_by(&code, host), code, sentence, since, until }
     }
 
     /// Whether it speaks for the host being off.
@@ -387,9 +384,9 @@ impl ReasonShown {
     }
 }
 
-impl From<&Blocked> for HoldShown {
-    fn from(blocked: &Blocked) -> HoldShown {
-        HoldShown {
+impl From<&Blocked> for BlockView {
+    fn from(blocked: &Blocked) -> BlockView {
+        BlockView {
             code: blocked.code.clone(),
             host: blocked.host.clone(),
             guest: blocked.guest,
@@ -401,11 +398,11 @@ impl From<&Blocked> for HoldShown {
 }
 
 /// The leases that begin later, the first one first.
-pub fn booked(ledger: &Ledger) -> Vec<WindowShown> {
+pub fn booked(ledger: &Ledger) -> Vec<WindowView> {
     let hosts = ledger.hosts.iter();
     let all =
-        hosts.flat_map(|(host, it)| it.bookings.iter().map(|one| WindowShown::booked(host, one)));
-    let mut all: Vec<WindowShown> = all.collect();
+        hosts.flat_map(|(host, it)| it.bookings.iter().map(|one| WindowView::booked(host, one)));
+    let mut all: Vec<WindowView> = all.collect();
     all.sort_by_key(|one| one.opens);
     all
 }
@@ -429,7 +426,7 @@ pub fn here_word(here: &Here) -> Option<HereCode> {
 /// The state before the first observation.
 impl ServiceState {
     pub fn new(cluster: &str, mode: Mode, here: Here) -> ServiceState {
-        let policy = PolicyShown::default();
+        let policy = PolicyView::default();
         ServiceState { cluster: cluster.into(), mode, here, policy, price: None, trouble: None }
     }
 
@@ -441,37 +438,37 @@ impl ServiceState {
 
 /// Everything published after a turn.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Picture {
+pub struct Published {
     pub status: Status,
-    pub plan: PlanShown,
+    pub plan: PlanView,
     /// The policy in force and PVE's backup runs, for the agenda.
     pub policy: Option<std::sync::Arc<Policy>>,
     pub backups: Vec<BackupRun>,
     /// Counts since the service started.
-    pub tally: Tally,
+    pub tally: Counters,
 }
 
-impl Picture {
+impl Published {
     /// What is published before the first plan exists.
-    pub fn unplanned(status: Status) -> Picture {
-        let plan = PlanShown::of(&Plan::default(), &status);
-        Picture { status, plan, policy: None, backups: Vec::new(), tally: Tally::default() }
+    pub fn unplanned(status: Status) -> Published {
+        let plan = PlanView::of(&Plan::default(), &status);
+        Published { status, plan, policy: None, backups: Vec::new(), tally: Counters::default() }
     }
 
     /// The details of one host, including its next window; `None` if it is unknown.
-    pub fn why(&self, host: &HostName) -> Option<Why> {
+    pub fn why(&self, host: &HostName) -> Option<WhyView> {
         let policy = self.policy.as_deref();
-        let next = policy
-            .and_then(|policy| WindowShown::next(policy, host, self.status.at, &self.backups));
+        let next =
+            policy.and_then(|policy| WindowView::next(policy, host, self.status.at, &self.backups));
         let booked = self.status.booked.iter().find(|one| one.host == *host).cloned();
         let next = next.into_iter().chain(booked).min_by_key(|one| one.opens);
-        Some(Why { next_window: next, ..self.status.why(host)? })
+        Some(WhyView { next_window: next, ..self.status.why(host)? })
     }
 }
 
 /// One journal entry as it is shown and streamed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct EntryShown {
+pub struct EntryView {
     pub seq: u64,
     pub at: Timestamp,
     pub who: Who,
@@ -493,10 +490,10 @@ pub struct EntryShown {
     pub packets: bool,
 }
 
-impl EntryShown {
+impl EntryView {
     /// One line: the sentence, preceded by its subject if the sentence does not name it.
     pub fn describe(&self) -> String {
-        let EntryShown { who, sentence, .. } = self;
+        let EntryView { who, sentence, .. } = self;
         let named = *who == Who::Spot || sentence.contains(who.as_str());
         if named { sentence.clone() } else { format!("{who}: {sentence}") }
     }
@@ -507,7 +504,7 @@ impl EntryShown {
 pub struct History {
     pub version: u32,
     pub cluster: Option<String>,
-    pub entries: Vec<EntryShown>,
+    pub entries: Vec<EntryView>,
 }
 
 #[cfg(any(test, feature = "test-support"))]

@@ -32,11 +32,11 @@ impl ForBackups {
 
     /// The periods in which runs need the host, in order, as known at `now`; overlapping or
     /// adjacent ones are combined.
-    fn stretches(&self, runs: &[BackupRun], now: Timestamp) -> Vec<Stretch> {
+    fn stretches(&self, runs: &[BackupRun], now: Timestamp) -> Vec<BackupPeriod> {
         let ours = runs.iter().filter(|run| run.storage == self.storage);
-        let mut all: Vec<Stretch> = ours.filter_map(|run| self.stretch(run, now)).collect();
+        let mut all: Vec<BackupPeriod> = ours.filter_map(|run| self.stretch(run, now)).collect();
         all.sort_by_key(|one| one.opens);
-        let mut joined: Vec<Stretch> = Vec::new();
+        let mut joined: Vec<BackupPeriod> = Vec::new();
         for one in all {
             match joined.last_mut().filter(|last| one.opens <= last.until) {
                 Some(last) => {
@@ -49,7 +49,7 @@ impl ForBackups {
         joined
     }
 
-    fn stretch(&self, run: &BackupRun, now: Timestamp) -> Option<Stretch> {
+    fn stretch(&self, run: &BackupRun, now: Timestamp) -> Option<BackupPeriod> {
         let (begins, until, closes) = match run.stage {
             BackupStage::Due(at) => (at, at.checked_add(LATE_AT_MOST).ok()?, None),
             // The run may end at any moment, so a later one has a window of its own.
@@ -60,7 +60,7 @@ impl ForBackups {
         };
         let opens = begins.checked_sub(self.before).ok()?;
         // A job that ended immediately needs no window.
-        (opens < until).then_some(Stretch { opens, until, closes })
+        (opens < until).then_some(BackupPeriod { opens, until, closes })
     }
 }
 
@@ -68,7 +68,7 @@ impl ForBackups {
 const MOMENT: Duration = Duration::from_nanos(1);
 
 /// A period in which one or more runs need the host.
-struct Stretch {
+struct BackupPeriod {
     opens: Timestamp,
     /// The host is needed at least until this time.
     until: Timestamp,
@@ -76,7 +76,7 @@ struct Stretch {
     closes: Option<Timestamp>,
 }
 
-impl Stretch {
+impl BackupPeriod {
     fn holds(&self, now: Timestamp) -> bool {
         self.opens <= now && now < self.until
     }
@@ -84,8 +84,9 @@ impl Stretch {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use proptest::prelude::*;
+
+    use super::*;
 
     fn at(time: &str) -> Timestamp {
         format!("2026-11-24T{time}:00Z").parse().unwrap()

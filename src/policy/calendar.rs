@@ -23,7 +23,7 @@ use jiff::civil::{Date, DateTime};
 use jiff::tz::{AmbiguousOffset, Offset, TimeZone};
 use jiff::{SignedDuration, Timestamp, ToSpan};
 
-use super::crontab::{CronFault, Crontab};
+use super::crontab::{CronError, Crontab};
 use super::zones::zone;
 
 /// How far ahead windows are searched, enough for every yearly one.
@@ -83,7 +83,7 @@ pub enum Until<'a> {
 
 /// The part of a window that is wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum WindowPart {
     From,
     For,
     To,
@@ -92,8 +92,8 @@ pub enum Part {
 
 /// Why a window was rejected, and what to write instead.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct WindowFault {
-    pub part: Part,
+pub struct WindowError {
+    pub part: WindowPart,
     pub message: String,
     pub help: String,
 }
@@ -129,18 +129,18 @@ impl Except {
 }
 
 impl Window {
-    pub fn new(spec: WindowSpec<'_>) -> Result<Window, WindowFault> {
+    pub fn new(spec: WindowSpec<'_>) -> Result<Window, WindowError> {
         let cron = |text: &str, part| {
-            text.parse::<Crontab>().map_err(|CronFault { message, help }| WindowFault {
+            text.parse::<Crontab>().map_err(|CronError { message, help }| WindowError {
                 part,
                 message,
                 help,
             })
         };
-        let from = cron(spec.from, Part::From)?;
+        let from = cron(spec.from, WindowPart::From)?;
         let close = match spec.until {
             Until::For(length) => Close::lasting(length, &from)?,
-            Until::To(text) => Close::To(cron(text, Part::To)?),
+            Until::To(text) => Close::To(cron(text, WindowPart::To)?),
         };
         let window = Window { from, close, except: spec.except, zone: spec.zone, needs: None };
         window.judge(&spec.until)?;
@@ -148,9 +148,9 @@ impl Window {
     }
 
     /// A window without exceptions; `until` is a duration such as `10h`, or a cron expression.
-    pub fn parse(from: &str, until: &str, zone_name: &str) -> Result<Window, WindowFault> {
-        let zone = zone(zone_name).ok_or_else(|| WindowFault {
-            part: Part::Whole,
+    pub fn parse(from: &str, until: &str, zone_name: &str) -> Result<Window, WindowError> {
+        let zone = zone(zone_name).ok_or_else(|| WindowError {
+            part: WindowPart::Whole,
             message: format!("`{zone_name}` is not a time zone"),
             help: "write an IANA name such as Europe/Berlin".into(),
         })?;
@@ -162,7 +162,7 @@ impl Window {
     }
 
     /// The same window, of which only `length` is needed each time.
-    pub fn needing(self, length: Duration) -> Result<Window, WindowFault> {
+    pub fn needing(self, length: Duration) -> Result<Window, WindowError> {
         self.judge_need(length)?;
         Ok(Window { needs: Some(length), ..self })
     }
@@ -215,10 +215,10 @@ impl Window {
 }
 
 impl Close {
-    fn lasting(length: Duration, from: &Crontab) -> Result<Close, WindowFault> {
+    fn lasting(length: Duration, from: &Crontab) -> Result<Close, WindowError> {
         if length.is_zero() || length > LONGEST_OPENING {
-            return Err(WindowFault {
-                part: Part::For,
+            return Err(WindowError {
+                part: WindowPart::For,
                 message: "a window is open for at least a second and at most 366 days".into(),
                 help: "write a duration such as `10h`".into(),
             });

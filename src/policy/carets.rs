@@ -3,22 +3,22 @@
 
 use annotate_snippets::{AnnotationKind, Group, Level, Origin, Renderer, Snippet};
 
-use super::text::{Fault, PolicyFile, Severity};
+use super::text::{Diagnostic, PolicyFile, Severity};
 
 /// Longer lines are not shown. They are unreadable, and would be copied for each of their faults.
 const LONGEST_LINE: usize = 4_096;
 
 /// All faults in the style of the Rust compiler, with a count at the end; empty without faults.
-pub fn render(faults: &[Fault], files: &[PolicyFile]) -> String {
+pub fn render(faults: &[Diagnostic], files: &[PolicyFile]) -> String {
     draw(faults, files, &Renderer::plain())
 }
 
 /// The same with colours, for a terminal.
-pub fn render_coloured(faults: &[Fault], files: &[PolicyFile]) -> String {
+pub fn render_coloured(faults: &[Diagnostic], files: &[PolicyFile]) -> String {
     draw(faults, files, &Renderer::styled())
 }
 
-fn draw(faults: &[Fault], files: &[PolicyFile], renderer: &Renderer) -> String {
+fn draw(faults: &[Diagnostic], files: &[PolicyFile], renderer: &Renderer) -> String {
     let mut text = String::new();
     for fault in faults {
         let file = files.iter().find(|file| file.name == fault.file);
@@ -47,8 +47,8 @@ fn without_controls(text: &str) -> String {
     text.chars().map(without_controls).collect()
 }
 
-fn escaped(fault: &Fault) -> Fault {
-    Fault {
+fn escaped(fault: &Diagnostic) -> Diagnostic {
+    Diagnostic {
         file: without_controls(&fault.file),
         path: without_controls(&fault.path),
         message: without_controls(&fault.message),
@@ -57,7 +57,7 @@ fn escaped(fault: &Fault) -> Fault {
     }
 }
 
-fn group<'a>(fault: &'a Fault, file: Option<&'a PolicyFile>) -> Group<'a> {
+fn group<'a>(fault: &'a Diagnostic, file: Option<&'a PolicyFile>) -> Group<'a> {
     let level = match fault.severity {
         Severity::Error => Level::ERROR,
         Severity::Warning => Level::WARNING,
@@ -87,7 +87,7 @@ fn group<'a>(fault: &'a Fault, file: Option<&'a PolicyFile>) -> Group<'a> {
 }
 
 /// The first line of the fault, and the range within it.
-fn line_of<'t>(fault: &Fault, text: &'t str) -> Option<(&'t str, std::ops::Range<usize>)> {
+fn line_of<'t>(fault: &Diagnostic, text: &'t str) -> Option<(&'t str, std::ops::Range<usize>)> {
     let before = text.get(..fault.span.start)?;
     let start = before.rfind(['\n', '\r']).map_or(0, |end| end + 1);
     let rest = &text[start..];
@@ -104,7 +104,7 @@ fn line_of<'t>(fault: &Fault, text: &'t str) -> Option<(&'t str, std::ops::Range
 }
 
 /// `2 errors and 1 warning`
-fn count(faults: &[Fault]) -> String {
+fn count(faults: &[Diagnostic]) -> String {
     let of = |severity| faults.iter().filter(|fault| fault.severity == severity).count();
     let some = |count: usize, word: &str| match count {
         0 => None,

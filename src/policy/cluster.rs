@@ -2,14 +2,13 @@
 //! `migrations`.
 
 use serde_json::json;
+use spot_model::EvidenceKind;
 
 use super::keys::{Notation, section, value};
 use super::notations::{vmid, word};
 use super::patterns::BANDWIDTH;
-use super::said::{Keyword, Said};
-use super::scalars;
-use spot_model::EvidenceKind;
-use super::{EvidencePolicy, Qnetd, Rescue};
+use super::{EvidencePolicy, Qnetd, Rescue, scalars};
+use crate::describe::{Describe, Keyword};
 
 section! {
     /// How carefully votes are kept.
@@ -61,7 +60,7 @@ impl Keyword for Rescue {
         &[("wake", Rescue::Wake), ("tell", Rescue::Tell)];
 }
 
-impl Said for Qnetd {
+impl Describe for Qnetd {
     fn said(&self) -> String {
         match self {
             Qnetd::Outside => "outside".into(),

@@ -10,8 +10,8 @@ use spot_yaml::yaml::brief;
 
 use super::keys::{Notation, value};
 use super::patterns::defined;
-use super::said::{Said, length};
-use super::scalars::{ValueFault, fault};
+use super::scalars::{ValueError, fault};
+use crate::describe::{Describe, length};
 
 pub(crate) const FORM: &str =
     "write a signal of spot.yaml, a comparison and a value: `builds > 0` or `mains = battery`";
@@ -74,7 +74,7 @@ impl fmt::Display for Condition {
     }
 }
 
-impl Said for Condition {
+impl Describe for Condition {
     const NONE: &'static str = "nothing";
 
     fn said(&self) -> String {
@@ -92,7 +92,7 @@ impl Condition {
         Condition { lasts, ..self }
     }
 
-    pub fn read(text: &str) -> Result<Condition, ValueFault> {
+    pub fn read(text: &str) -> Result<Condition, ValueError> {
         let text = text.trim();
         let named = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
         let (signal, rest) = text.split_at(text.find(|c| !named(c)).unwrap_or(text.len()));
@@ -216,7 +216,7 @@ mod tests {
             ("builds > 0 and price < 1", "more than once", "one policy for each"),
             ("0 < builds < 9", "more than once", "one policy for each"),
         ] {
-            let ValueFault { message, help: told } = Condition::read(text).unwrap_err();
+            let ValueError { message, help: told } = Condition::read(text).unwrap_err();
             assert!(message.contains(said), "{text}: {message}");
             assert!(told.contains(help), "{text}: {told}");
         }

@@ -37,28 +37,28 @@ pub struct Crontab {
 
 /// Why an expression was rejected, and what to write instead.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct CronFault {
+pub struct CronError {
     pub message: String,
     pub help: String,
 }
 
-fn fault<T>(message: impl Into<String>, help: impl Into<String>) -> Result<T, CronFault> {
-    Err(CronFault { message: message.into(), help: help.into() })
+fn fault<T>(message: impl Into<String>, help: impl Into<String>) -> Result<T, CronError> {
+    Err(CronError { message: message.into(), help: help.into() })
 }
 
 const FORMS: &str = "write five fields, `minute hour day-of-month month day-of-week`, such as \
                      `0 8 * * Mon-Fri`, or six with the seconds first";
 
 impl FromStr for Crontab {
-    type Err = CronFault;
+    type Err = CronError;
 
-    fn from_str(text: &str) -> Result<Crontab, CronFault> {
+    fn from_str(text: &str) -> Result<Crontab, CronError> {
         if let Some(date) = date::read(text) {
             return date.map(Crontab::at);
         }
         plain(text).map_err(|fault| {
             let meant = dialects::readings(text).into_iter().find(|one| plain(&one.cron).is_ok());
-            meant.map_or(fault, |dialects::Suggestion { message, cron }| CronFault {
+            meant.map_or(fault, |dialects::Suggestion { message, cron }| CronError {
                 message,
                 help: format!("write `{cron}`"),
             })
@@ -67,7 +67,7 @@ impl FromStr for Crontab {
 }
 
 /// Parses crontab's syntax only.
-fn plain(text: &str) -> Result<Crontab, CronFault> {
+fn plain(text: &str) -> Result<Crontab, CronError> {
     let fields = split(text)?;
     let [seconds, minutes, hours, days, months, weekdays] = fields;
     let (nth, weekly) = Nth::take(weekdays)?;
@@ -92,13 +92,13 @@ fn plain(text: &str) -> Result<Crontab, CronFault> {
 }
 
 /// Why the crate refuses these fields.
-fn explained(fields: [&str; 6]) -> CronFault {
+fn explained(fields: [&str; 6]) -> CronError {
     let parts = FIELDS
         .iter()
         .zip(fields)
         .flat_map(|(field, text)| text.split(',').map(move |part| field.part(part)));
     let fault = parts.filter_map(Result::err).next();
-    fault.unwrap_or_else(|| CronFault {
+    fault.unwrap_or_else(|| CronError {
         message: "not a cron expression".into(),
         help: FORMS.into(),
     })
@@ -106,7 +106,7 @@ fn explained(fields: [&str; 6]) -> CronFault {
 
 /// A warning if a valid expression may be meant differently: `?` comes from Quartz, where the days
 /// of the week are numbered from 1 for Sunday.
-pub fn doubt(text: &str) -> Option<CronFault> {
+pub fn ambiguity_warning(text: &str) -> Option<CronError> {
     let fields = split(text).ok()?;
     let [.., weekdays] = fields;
     let days: Vec<&str> = weekdays.split(',').filter_map(|part| part.split('#').next()).collect();
@@ -120,7 +120,7 @@ pub fn doubt(text: &str) -> Option<CronFault> {
     let quartz = days.split(|c: char| !c.is_ascii_digit()).all(|digits| digits != "0");
     let meant = (read >> 1 | read << 6) & 0x7f;
     let (read, meant) = (day_names(read), day_names(meant));
-    quartz.then(|| CronFault {
+    quartz.then(|| CronError {
         message: format!("`{weekdays}` is read as {read}; Quartz, which writes `?`, means {meant}"),
         help: format!("write the names of the days: {read} or {meant}"),
     })
@@ -143,7 +143,7 @@ fn is_any(field: &str) -> bool {
 }
 
 /// Six fields, seconds first; crontab's five fields get `0` seconds.
-fn split(text: &str) -> Result<[&str; 6], CronFault> {
+fn split(text: &str) -> Result<[&str; 6], CronError> {
     let fields: Vec<&str> = text.split_ascii_whitespace().collect();
     match fields[..] {
         [] => fault("an empty cron expression", FORMS),
@@ -205,7 +205,7 @@ impl Field {
     }
 
     /// `*`, `*/n`, `a`, `a-b` or `a-b/n`.
-    fn part(&self, text: &str) -> Result<(), CronFault> {
+    fn part(&self, text: &str) -> Result<(), CronError> {
         let (range, step) = match text.split_once('/') {
             Some((range, step)) => (range, Some(step)),
             None => (text, None),
@@ -242,7 +242,7 @@ impl Field {
     }
 
     /// Both ends of a range, which must be in ascending order.
-    fn ends(&self, first: &str, last: &str) -> Result<(), CronFault> {
+    fn ends(&self, first: &str, last: &str) -> Result<(), CronError> {
         let (from, mut to) = (self.number(first)?, self.number(last)?);
         // In `Sat-Sun` the range ends with Sunday as 7.
         if self.weekday() && to == 0 && from > 0 {
@@ -272,7 +272,7 @@ impl Field {
     }
 
     /// A number or a name; weekdays and months also in full.
-    fn number(&self, text: &str) -> Result<u8, CronFault> {
+    fn number(&self, text: &str) -> Result<u8, CronError> {
         if let Some(number) = digits(text) {
             if (self.first..=self.last).contains(&number) {
                 return Ok(number);
@@ -550,18 +550,19 @@ fn time(hour: i8, minute: i8, second: i8) -> Time {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use jiff::civil::{date, datetime};
     use proptest::prelude::*;
 
+    use super::*;
+
     fn read(text: &str) -> Crontab {
-        text.parse().unwrap_or_else(|fault: CronFault| panic!("{text}: {}", fault.message))
+        text.parse().unwrap_or_else(|fault: CronError| panic!("{text}: {}", fault.message))
     }
 
     fn refusal(text: &str) -> String {
         match text.parse::<Crontab>() {
             Ok(_) => panic!("`{text}` was accepted"),
-            Err(CronFault { message, help }) => format!("{message}; {help}"),
+            Err(CronError { message, help }) => format!("{message}; {help}"),
         }
     }
 
@@ -668,7 +669,7 @@ mod tests {
 
     #[test]
     fn weekday_numbers_beside_a_question_mark_may_mean_quartz() {
-        let said = |text| doubt(text).map(|fault| fault.message).unwrap_or_default();
+        let said = |text| ambiguity_warning(text).map(|fault| fault.message).unwrap_or_default();
         assert!(
             said("0 0 8 ? * 2-6")
                 .contains("read as Tue-Sat; Quartz, which writes `?`, means Mon-Fri")
@@ -681,7 +682,7 @@ mod tests {
         for text in
             ["0 0 8 ? * Mon-Fri", "0 0 8 * * 2-6", "0 0 8 1 * ?", "0 8 ? * 0-4", "0 8 ? * Sat#1"]
         {
-            assert_eq!(doubt(text), None, "{text}");
+            assert_eq!(ambiguity_warning(text), None, "{text}");
         }
     }
 

@@ -3,15 +3,15 @@
 
 use jiff::tz::TimeZone;
 use spot_model::{HostName, Mac};
-use spot_yaml::reader::{At, Place, Reader};
+use spot_yaml::reader::{Located, Position, Reader};
 use spot_yaml::yaml::brief;
 
 use super::calendar::{Except, Window};
-use super::scalars::ValueFault;
+use super::scalars::ValueError;
 use super::zones;
 
 #[derive(Default)]
-pub(crate) struct Frame {
+pub(crate) struct ParseContext {
     /// That of the file, or of the policy being read.
     pub zone: Option<TimeZone>,
     /// The missing time zone has been reported.
@@ -19,20 +19,20 @@ pub(crate) struct Frame {
     pub except: Vec<Except>,
     /// The number of windows in the file.
     pub windows: usize,
-    pub placed: Placed,
+    pub placed: LastPositions,
 }
 
 /// The values with a place that were read last.
 #[derive(Default)]
-pub(crate) struct Placed {
-    pub hosts: Vec<(HostName, Place)>,
-    pub macs: Vec<(Mac, Place)>,
-    pub windows: Vec<(Window, Place)>,
+pub(crate) struct LastPositions {
+    pub hosts: Vec<(HostName, Position)>,
+    pub macs: Vec<(Mac, Position)>,
+    pub windows: Vec<(Window, Position)>,
 }
 
-impl Frame {
+impl ParseContext {
     /// Warns at the first window that needs a time zone if none is set.
-    pub fn ask_for_zone(&mut self, reader: &mut Reader<'_>, at: &Place) {
+    pub fn ask_for_zone(&mut self, reader: &mut Reader<'_>, at: &Position) {
         if self.zone.is_none() && !std::mem::replace(&mut self.warned, true) {
             reader.warning(
                 at,
@@ -43,18 +43,19 @@ impl Frame {
     }
 }
 
-pub(super) fn zone(reader: &mut Reader<'_>, at: &At<'_>) -> Option<TimeZone> {
+pub(super) fn zone(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<TimeZone> {
     const HELP: &str = "write an IANA name such as Europe/Berlin";
     let zone = reader.value(at, HELP, |name| {
         zones::zone(name).ok_or_else(|| {
-            let help = match zones::meant(name).or_else(|| zones::nearest_to(name)) {
+            let help = match zones::likely_zone(name).or_else(|| zones::nearest_to(name)) {
                 Some(near) => format!("did you mean `{near}`?"),
                 None => HELP.into(),
             };
-            ValueFault { message: format!("`{}` is not a time zone", brief(name)), help }
+            ValueError { message: format!("`{}` is not a time zone", brief(name)), help }
         })
     })?;
-    if let Some((message, help)) = reader.word(at, HELP).and_then(|name| zones::doubt(&zone, name))
+    if let Some((message, help)) =
+        reader.word(at, HELP).and_then(|name| zones::fixed_offset_warning(&zone, name))
     {
         reader.warning(&at.place(), message, help);
     }

@@ -6,18 +6,17 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde_json::json;
 use spot_model::{GuestKind, HostName, Vmid};
-use spot_yaml::reader::{At, Fields, Place, Reader};
+use spot_yaml::reader::{Fields, Located, Position, Reader};
 use spot_yaml::yaml::{Value, brief};
 
 use super::calendar::{Opening, Window};
-use super::frame::Frame;
+use super::frame::ParseContext;
 use super::keys::{Notation, Section, section};
 use super::notations::{FLAG, HOSTS, LENGTH, STORAGE, named, vmid, word};
 use super::patterns::{defined, one_or_more, with};
-use super::said::{Keyword, Said, said};
-use super::scalars;
 use super::windows::WINDOWS;
-use super::{LocalDisks, OrElse, Otherwise};
+use super::{LocalDisks, OrElse, Otherwise, scalars};
+use crate::describe::{Describe, Keyword, said};
 
 section! {
     /// Where matching guests run, and what happens to them when none of those hosts is on.
@@ -53,7 +52,7 @@ section! {
         /// Its own windows: it is started when one opens and shut down when it closes, on whatever
         /// host is on. It wakes none.
         "run" run: Vec<Window> = WINDOWS, Vec::new();
-        + edges: super::edges::Edges;
+        + edges: crate::window_cache::WindowCache;
     }
 }
 
@@ -118,7 +117,7 @@ impl Keyword for OrElse {
 
 said!(_value => String::new(); Match, BTreeSet<Vmid>);
 
-impl Said for Otherwise {
+impl Describe for Otherwise {
     fn said(&self) -> String {
         match self {
             Otherwise::Migrate => "migrate".into(),
@@ -143,17 +142,21 @@ pub(super) fn schema() -> serde_json::Value {
 #[derive(Debug)]
 pub(crate) struct GuestDraft {
     pub rule: GuestRule,
-    pub place: Place,
-    pub prefer: Vec<(HostName, Place)>,
+    pub place: Position,
+    pub prefer: Vec<(HostName, Position)>,
 }
 
-pub(crate) fn read(reader: &mut Reader<'_>, at: &At<'_>, frame: &mut Frame) -> Vec<GuestDraft> {
+pub(crate) fn read(
+    reader: &mut Reader<'_>,
+    at: &Located<'_>,
+    frame: &mut ParseContext,
+) -> Vec<GuestDraft> {
     let help = "write a list: each rule begins with `- match: …`";
     let items = reader.list(at, help).unwrap_or_default();
     items.iter().filter_map(|item| rule(reader, item, frame)).collect()
 }
 
-fn rule(reader: &mut Reader<'_>, at: &At<'_>, frame: &mut Frame) -> Option<GuestDraft> {
+fn rule(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> Option<GuestDraft> {
     let fields = reader.fields(at, GuestRule::KEYS)?;
     frame.placed = Default::default();
     let mut rule = GuestRule::take(reader, &fields, frame);
@@ -277,7 +280,7 @@ const VMIDS: Notation<BTreeSet<Vmid>> = Notation {
         }
         let number = |text: &str| match scalars::vmid(text) {
             Err(fault) if text.contains([',', '-']) => {
-                Err(scalars::ValueFault { help: HELP.into(), ..fault })
+                Err(scalars::ValueError { help: HELP.into(), ..fault })
             }
             read => read,
         };
@@ -299,7 +302,7 @@ const OTHERWISE: Notation<Otherwise> = Notation {
     read: otherwise,
 };
 
-fn otherwise(reader: &mut Reader<'_>, at: &At<'_>, _: &mut Frame) -> Option<Otherwise> {
+fn otherwise(reader: &mut Reader<'_>, at: &Located<'_>, _: &mut ParseContext) -> Option<Otherwise> {
     const WITH_ELSE: &str =
         "write `{ hibernate: { else: keep-awake } }`: what happens where PVE refuses to hibernate";
     match &at.node.value {

@@ -9,21 +9,21 @@ use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use serde_json::{Map, json};
-use spot_model::{HostName, Mac, PACKET, Tier, Way};
-use spot_yaml::reader::{At, Fields, Place, Reader, either};
+use spot_model::{HostName, Mac, PACKET, Tier, WolTarget};
+use spot_yaml::reader::{Fields, Located, Position, Reader, either};
 use spot_yaml::yaml::{Value, brief};
 
 use super::calendar::Window;
-use super::frame::Frame;
+use super::frame::ParseContext;
 use super::keys::{Notation, Section, nested, section, value};
 use super::notations::{FLAG, LENGTH, SOME_LENGTH, STORAGE, word};
 use super::patterns::{
     ADDRESS, CREDENTIAL, SHARE, SIZE, SOME_SHARE, defined, one_or_more, text, with,
 };
-use super::said::{Keyword, Said, length, said};
-use super::scalars::{self, ValueFault};
+use super::scalars::{self, ValueError};
 use super::windows::WINDOWS;
-use super::{Ahead, BusyWhen, Inhibitor, Reserve, Serves};
+use super::{BusyWhen, Inhibitor, MemoryReserve, Serves, WakeAhead};
+use crate::describe::{Describe, Keyword, length, said};
 
 section! {
     /// The settings of one host.
@@ -47,7 +47,7 @@ section! {
         /// before a window. Commands and rescues do not wait.
         "min_off" min_off: Duration = LENGTH, Duration::from_mins(10);
         /// How early it is woken before a window: `auto` (by the boot times seen) or a duration.
-        "ahead" ahead: Ahead = AHEAD, Ahead::Auto;
+        "ahead" ahead: WakeAhead = AHEAD, WakeAhead::Auto;
         /// The time after which a wake has failed. Servers take 2 to 5 minutes.
         "boot_within" boot_within: Duration = SOME_LENGTH, Duration::from_mins(10);
         /// Windows in which its schedule does not wake it. `spot up` still does.
@@ -59,7 +59,7 @@ section! {
         /// It sleeps early when idle, and stays on while in use.
         "idle" idle: Option<Idle> = IDLE, None;
         /// Memory kept free of guests: a share such as `10 %`, or a size such as `2 GiB`.
-        "reserve" reserve: Reserve = RESERVE, Reserve::Percent(10);
+        "reserve" reserve: MemoryReserve = RESERVE, MemoryReserve::Percent(10);
         /// It is started at most this often a day for lack of room. Windows, leases and backups do
         /// not count.
         "starts_a_day" starts_a_day: u32 = STARTS, 4;
@@ -70,14 +70,14 @@ section! {
         /// What it provides to others: a storage, or the QDevice's server.
         "serves" serves: Vec<Serves> = SERVES, Vec::new();
         /// What it draws: figures for estimates, or the way of `spot.yaml` that measures it.
-        "watts" watts: Draw = WATTS, Draw::default();
+        "watts" watts: PowerModel = WATTS, PowerModel::default();
     }
 }
 
 impl Host {
     /// The host's ways of waking, as used in requests.
-    pub fn ways(&self) -> Vec<Way> {
-        let way = |mac: &Mac| Way {
+    pub fn ways(&self) -> Vec<WolTarget> {
+        let way = |mac: &Mac| WolTarget {
             mac: *mac,
             broadcast: self.wake.broadcast,
             interface: self.wake.interface.clone(),
@@ -89,9 +89,9 @@ impl Host {
 
     /// Identifies all settings that a test wake depends on; if this value changes, a new test wake
     /// is needed.
-    pub fn wake_print(&self) -> String {
+    pub fn wake_fingerprint(&self) -> String {
         let by = self.wake.by.iter().map(|way| format!("{way};"));
-        Way::print(&self.ways()) + &by.collect::<String>()
+        WolTarget::fingerprint(&self.ways()) + &by.collect::<String>()
     }
 
     /// Whether there is any way to switch it on.
@@ -173,7 +173,7 @@ pub struct Watts {
 
 /// How the power that a host draws is known.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Draw {
+pub struct PowerModel {
     pub figures: Option<Watts>,
     /// The way that measures it.
     pub from: Option<String>,
@@ -198,33 +198,33 @@ impl Keyword for BusyWhen {
         &[("guests", BusyWhen::Guests), ("backups", BusyWhen::Backups)];
 }
 
-said!(_value => String::new(); WakeHints, Draw, Vec<Serves>);
+said!(_value => String::new(); WakeHints, PowerModel, Vec<Serves>);
 
-impl Said for Ahead {
+impl Describe for WakeAhead {
     fn said(&self) -> String {
         match self {
-            Ahead::Auto => "auto".into(),
-            Ahead::By(by) => length(*by),
+            WakeAhead::Auto => "auto".into(),
+            WakeAhead::By(by) => length(*by),
         }
     }
 }
 
-impl Said for Idle {
+impl Describe for Idle {
     fn said(&self) -> String {
         format!("below {} % for {}", self.below_percent, length(self.lasts))
     }
 }
 
-impl Said for Reserve {
+impl Describe for MemoryReserve {
     fn said(&self) -> String {
         match self {
-            Reserve::Percent(percent) => format!("{percent} %"),
-            Reserve::Bytes(bytes) => format!("{} MiB", bytes >> 20),
+            MemoryReserve::Percent(percent) => format!("{percent} %"),
+            MemoryReserve::Bytes(bytes) => format!("{} MiB", bytes >> 20),
         }
     }
 }
 
-impl Said for BTreeSet<Inhibitor> {
+impl Describe for BTreeSet<Inhibitor> {
     fn said(&self) -> String {
         let keys = Inhibitor::ALL.iter().filter(|(_, one)| self.contains(one));
         keys.map(|(key, _)| (*key).to_owned()).collect::<Vec<_>>().said()
@@ -235,19 +235,28 @@ impl Said for BTreeSet<Inhibitor> {
 #[derive(Debug)]
 pub(crate) struct HostDraft {
     pub name: HostName,
-    pub place: Place,
+    pub place: Position,
     pub host: Host,
-    pub node_place: Place,
-    pub macs: Vec<(Mac, Place)>,
-    pub relay: Option<(HostName, Place)>,
+    pub node_place: Position,
+    pub macs: Vec<(Mac, Position)>,
+    pub relay: Option<(HostName, Position)>,
 }
 
-pub(crate) fn read(reader: &mut Reader<'_>, at: &At<'_>, frame: &mut Frame) -> Vec<HostDraft> {
+pub(crate) fn read(
+    reader: &mut Reader<'_>,
+    at: &Located<'_>,
+    frame: &mut ParseContext,
+) -> Vec<HostDraft> {
     let Some(names) = reader.open_fields(at) else { return Vec::new() };
     names.all().map(|(name, at)| host(reader, name, &at, frame)).collect()
 }
 
-fn host(reader: &mut Reader<'_>, name: &str, at: &At<'_>, frame: &mut Frame) -> HostDraft {
+fn host(
+    reader: &mut Reader<'_>,
+    name: &str,
+    at: &Located<'_>,
+    frame: &mut ParseContext,
+) -> HostDraft {
     if !names_a_host(name) {
         reader.refuse(
             &at.key_place(),
@@ -322,7 +331,7 @@ const NODE: Notation<String> = value!(defined("node"), NODE_HELP, |text| {
 
 const MACS: Notation<Vec<Mac>> = Notation { schema: || one_or_more(defined("mac")), read: macs };
 
-fn macs(reader: &mut Reader<'_>, at: &At<'_>, frame: &mut Frame) -> Option<Vec<Mac>> {
+fn macs(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> Option<Vec<Mac>> {
     const HELP: &str = "write it as the card's label or `ip link` shows it, such as \
                         \"a8:a1:59:00:00:03\"";
     let items = reader.list_or_one(at, HELP)?;
@@ -332,7 +341,7 @@ fn macs(reader: &mut Reader<'_>, at: &At<'_>, frame: &mut Frame) -> Option<Vec<M
     let mut macs = Vec::new();
     for item in items {
         let read = |text: &str| {
-            let fault = |message| ValueFault { message, help: HELP.into() };
+            let fault = |message| ValueError { message, help: HELP.into() };
             if text.len() > 64 {
                 Err(fault("this is not a MAC address".into()))
             } else {
@@ -374,7 +383,7 @@ const BROADCAST: Notation<Ipv4Addr> = value!(
     json!({"type": "string", "pattern": ADDRESS}),
     "write an address such as 192.168.1.255",
     |text| {
-        text.parse::<Ipv4Addr>().map_err(|_| ValueFault {
+        text.parse::<Ipv4Addr>().map_err(|_| ValueError {
             message: format!("`{}` is not an IPv4 address", brief(text)),
             help: "write the network's broadcast address, such as 192.168.1.255".into(),
         })
@@ -445,7 +454,7 @@ const CREDENTIAL_NAME: Notation<String> =
 const LEASE: Notation<Duration> = Notation {
     schema: SOME_LENGTH.schema,
     read: |reader, at, _| {
-        let lease = reader.some_time(at)?;
+        let lease = reader.positive_duration(at)?;
         if lease > LONGEST_LEASE {
             let help = "a host that should always run is of tier low";
             reader.error(&at.place(), "a lease lasts 366 days at most", help);
@@ -454,13 +463,13 @@ const LEASE: Notation<Duration> = Notation {
     },
 };
 
-const AHEAD: Notation<Ahead> = value!(
+const AHEAD: Notation<WakeAhead> = value!(
     json!({"anyOf": [{"const": "auto"}, defined("length")]}),
     "write `auto` or a duration such as `10m`",
     |text| {
         match text.to_ascii_lowercase().as_str() {
-            "auto" => Ok(Ahead::Auto),
-            _ => scalars::duration(text).map(Ahead::By),
+            "auto" => Ok(WakeAhead::Auto),
+            _ => scalars::duration(text).map(WakeAhead::By),
         }
     }
 );
@@ -488,22 +497,24 @@ const IDLE_SHARE: Notation<u32> =
         ),
     });
 
-const RESERVE: Notation<Reserve> = value!(
+const RESERVE: Notation<MemoryReserve> = value!(
     json!({"type": "string", "anyOf": [{"pattern": SHARE}, {"pattern": SIZE}]}),
     "write `10 %` or a size such as `2 GiB`",
     reserve
 );
 
 /// Parses `10 %` or `2 GiB`.
-fn reserve(text: &str) -> Result<Reserve, ValueFault> {
+fn reserve(text: &str) -> Result<MemoryReserve, ValueError> {
     match text.trim().strip_suffix('%') {
         Some(percent) => {
-            scalars::whole(percent.trim(), 0, 90).map(Reserve::Percent).map_err(|_| ValueFault {
-                message: format!("`{}` is not a share of memory", brief(text)),
-                help: "write 0 to 90 percent, such as `10 %`".into(),
+            scalars::whole(percent.trim(), 0, 90).map(MemoryReserve::Percent).map_err(|_| {
+                ValueError {
+                    message: format!("`{}` is not a share of memory", brief(text)),
+                    help: "write 0 to 90 percent, such as `10 %`".into(),
+                }
             })
         }
-        None => scalars::size(text).map(Reserve::Bytes).map_err(|why| ValueFault {
+        None => scalars::size(text).map(MemoryReserve::Bytes).map_err(|why| ValueError {
             help: "write a share or a size with its unit, such as `10 %` or `2 GiB`".into(),
             ..why
         }),
@@ -532,13 +543,13 @@ const SERVES: Notation<Vec<Serves>> = Notation {
     },
 };
 
-fn serves(reader: &mut Reader<'_>, at: &At<'_>, frame: &mut Frame) -> Option<Serves> {
+fn serves(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> Option<Serves> {
     const HELP: &str = "write `{ storage: NAME, busy_when: guests }`, or `{ qnetd: true }`";
     let fields = reader.fields(at, Served::KEYS)?;
     let served = Served::take(reader, &fields, frame);
     match (fields.given("storage"), fields.given("qnetd")) {
         (Some(_), None) => {
-            if !fields.means("busy_when") {
+            if !fields.has_or_misspells("busy_when") {
                 reader.error(&fields.place(), "the key `busy_when` is missing", HELP);
             }
             Some(Serves::Storage { name: served.storage?, busy_when: served.busy_when? })
@@ -601,7 +612,7 @@ const METER: Notation<String> = Notation {
     },
 };
 
-const WATTS: Notation<Draw> = Notation {
+const WATTS: Notation<PowerModel> = Notation {
     schema: || {
         let figures = json!(["off", "idle", "busy"]);
         let together = json!({"off": figures, "idle": figures, "busy": figures});
@@ -614,7 +625,7 @@ const WATTS: Notation<Draw> = Notation {
         let Drawn { off, idle, busy, from } = Drawn::take(reader, &fields, frame);
         let keys = ["off", "idle", "busy"];
         if fields.has("from") && !keys.iter().any(|key| fields.has(key)) {
-            return Some(Draw { figures: None, from });
+            return Some(PowerModel { figures: None, from });
         }
         for key in keys.into_iter().filter(|key| !fields.has(key)) {
             fields.need(reader, key, WATTS_HELP);
@@ -628,7 +639,7 @@ const WATTS: Notation<Draw> = Notation {
                 reader.error(&at.place(), message, "look at the two figures again");
             }
         }
-        Some(Draw { figures: Some(watts), from })
+        Some(PowerModel { figures: Some(watts), from })
     },
 };
 

@@ -5,15 +5,15 @@
 //! `policies/README.md`.
 
 use serde_json::{Map, Value, json};
-use spot_yaml::reader::{At, Fields, Reader};
+use spot_yaml::reader::{Fields, Located, Reader};
 
-use super::frame::Frame;
+use super::frame::ParseContext;
 
 /// How a value is written.
 pub(super) struct Notation<T> {
     /// For editors. A bundle keeps names only where this refers to their definition.
     pub schema: fn() -> Value,
-    pub read: fn(&mut Reader<'_>, &At<'_>, &mut Frame) -> Option<T>,
+    pub read: fn(&mut Reader<'_>, &Located<'_>, &mut ParseContext) -> Option<T>,
 }
 
 /// The keys of one mapping, as a struct.
@@ -25,20 +25,20 @@ pub(super) trait Section: Default {
 
     /// A faulty or missing value is replaced by its default, so that the checks that follow find
     /// only faults of their own. The fault itself prevents a policy.
-    fn take(reader: &mut Reader<'_>, fields: &Fields<'_>, frame: &mut Frame) -> Self;
+    fn take(reader: &mut Reader<'_>, fields: &Fields<'_>, frame: &mut ParseContext) -> Self;
 
-    fn changes(&self, after: &Self) -> Vec<Change>;
+    fn changes(&self, after: &Self) -> Vec<KeyChange>;
 }
 
-/// A key with another value than before, in the words of [`Said`](super::said::Said).
-pub(super) struct Change {
+/// A key with another value than before, in the words of [`Said`](crate::describe::Describe).
+pub(super) struct KeyChange {
     pub key: &'static str,
     pub from: String,
     pub to: String,
 }
 
 /// What a row tells an editor.
-pub(super) struct Row {
+pub(super) struct KeyInfo {
     pub key: &'static str,
     pub help: &'static str,
     pub required: bool,
@@ -47,9 +47,9 @@ pub(super) struct Row {
 }
 
 /// The schema of a mapping.
-pub(super) fn mapping(rows: impl IntoIterator<Item = Row>) -> Value {
+pub(super) fn mapping(rows: impl IntoIterator<Item = KeyInfo>) -> Value {
     let (mut keys, mut needed) = (Map::new(), Vec::new());
-    for Row { key, help, required, mut schema, default } in rows {
+    for KeyInfo { key, help, required, mut schema, default } in rows {
         schema["description"] = help.trim().into();
         if required {
             needed.push(key);
@@ -69,7 +69,7 @@ pub(super) fn find<'n>(
     fields: &Fields<'n>,
     key: &str,
     needs: &[&str],
-) -> Option<At<'n>> {
+) -> Option<Located<'n>> {
     match needs.first() {
         Some(help) => fields.need(reader, key, help),
         None => fields.get(reader, key),
@@ -79,8 +79,8 @@ pub(super) fn find<'n>(
 /// A nested mapping; `None` if anything in it is faulty.
 pub(super) fn nested<S: Section>(
     reader: &mut Reader<'_>,
-    at: &At<'_>,
-    frame: &mut Frame,
+    at: &Located<'_>,
+    frame: &mut ParseContext,
 ) -> Option<S> {
     let before = reader.errors();
     let fields = reader.fields(at, S::KEYS)?;
@@ -129,19 +129,19 @@ macro_rules! section {
 
             fn schema() -> serde_json::Value {
                 let default = $name::default();
-                $crate::keys::mapping([$($crate::keys::Row {
+                $crate::keys::mapping([$($crate::keys::KeyInfo {
                     key: $key,
                     help: concat!($($help),+),
                     required: !<[&str]>::is_empty(&[$($needs)?]),
                     schema: ($notation.schema)(),
-                    default: $crate::said::Said::said(&default.$field),
+                    default: $crate::describe::Describe::said(&default.$field),
                 }),+])
             }
 
             fn take(
                 reader: &mut spot_yaml::reader::Reader<'_>,
                 fields: &spot_yaml::reader::Fields<'_>,
-                frame: &mut $crate::frame::Frame,
+                frame: &mut $crate::frame::ParseContext,
             ) -> $name {
                 $(
                     let $field: $type =
@@ -152,12 +152,12 @@ macro_rules! section {
                 $name { $($field,)+ $($other: Default::default(),)* }
             }
 
-            fn changes(&self, after: &$name) -> Vec<$crate::keys::Change> {
+            fn changes(&self, after: &$name) -> Vec<$crate::keys::KeyChange> {
                 let mut changes = Vec::new();
                 $(if self.$field != after.$field {
-                    let said = $crate::said::Said::said;
+                    let said = $crate::describe::Describe::said;
                     let (from, to) = (said(&self.$field), said(&after.$field));
-                    changes.push($crate::keys::Change { key: $key, from, to });
+                    changes.push($crate::keys::KeyChange { key: $key, from, to });
                 })+
                 changes
             }

@@ -14,8 +14,9 @@ mod cases;
 mod cluster;
 pub mod condition;
 pub mod crontab;
+mod cross_checks;
+mod describe;
 mod dialects;
-mod edges;
 mod frame;
 mod guests;
 mod hosts;
@@ -25,17 +26,16 @@ mod matching;
 mod notations;
 mod outlook;
 mod patterns;
-mod pressure;
 pub mod preview;
-mod resting;
+mod rest_when;
 mod rules;
-mod said;
 pub mod scalars;
 pub mod schema;
 pub mod stretches;
 pub mod text;
-mod together;
 pub mod votes;
+mod when_full;
+mod window_cache;
 mod windows;
 pub mod zones;
 
@@ -44,18 +44,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use calendar::Opening;
-use jiff::Timestamp;
-use jiff::tz::TimeZone;
-use spot_model::{BackupRun, GuestKind, GuestSeen, HostName, Vmid};
-
 pub use cluster::{Migrations, QuorumPolicy};
 pub use condition::Condition;
 pub use guests::{GuestRule, Match, STAYS_AFTER_GUEST};
-pub use hosts::{Draw, Host, Idle, LONGEST_LEASE, WakeHints, Watts};
+pub use hosts::{Host, Idle, LONGEST_LEASE, PowerModel, WakeHints, Watts};
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
 pub use matching::Matcher;
-pub use pressure::WhenFull;
-pub use resting::RestWhen;
+pub use rest_when::RestWhen;
 pub use rules::{ForBackups, Rule};
+use spot_model::{BackupRun, GuestKind, HostName, ObservedGuest, Vmid};
+pub use when_full::WhenFull;
 
 /// The validated contents of all policy files.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -127,32 +126,32 @@ impl Policy {
         host: &HostName,
         now: Timestamp,
         backups: &[BackupRun],
-    ) -> impl Iterator<Item = Scheduled<'_>> {
+    ) -> impl Iterator<Item = ScheduledWindow<'_>> {
         let windows = self.certain(host).filter_map(move |rule| {
             let opening = rule.open_at(now).0?;
-            Some(Scheduled { policy: &rule.name, opening, for_backups: false })
+            Some(ScheduledWindow { policy: &rule.name, opening, for_backups: false })
         });
         let jobs = self.backups(host).filter_map(move |(policy, jobs)| {
             let opening = jobs.open_at(backups, now)?;
-            Some(Scheduled { policy, opening, for_backups: true })
+            Some(ScheduledWindow { policy, opening, for_backups: true })
         });
         windows.chain(jobs)
     }
 
     /// The next window of `host` after `after`, for each policy.
-    pub fn to_open(
+    pub fn upcoming_windows(
         &self,
         host: &HostName,
         after: Timestamp,
         backups: &[BackupRun],
-    ) -> impl Iterator<Item = Scheduled<'_>> {
+    ) -> impl Iterator<Item = ScheduledWindow<'_>> {
         let windows = self.certain(host).filter_map(move |rule| {
             let opening = rule.open_at(after).1?;
-            Some(Scheduled { policy: &rule.name, opening, for_backups: false })
+            Some(ScheduledWindow { policy: &rule.name, opening, for_backups: false })
         });
         let jobs = self.backups(host).filter_map(move |(policy, jobs)| {
             let opening = jobs.next_after(backups, after)?;
-            Some(Scheduled { policy, opening, for_backups: true })
+            Some(ScheduledWindow { policy, opening, for_backups: true })
         });
         windows.chain(jobs)
     }
@@ -164,7 +163,8 @@ impl Policy {
         after: Timestamp,
         backups: &[BackupRun],
     ) -> Option<(&str, Opening)> {
-        let next = self.to_open(host, after, backups).min_by_key(|one| one.opening.opens)?;
+        let next =
+            self.upcoming_windows(host, after, backups).min_by_key(|one| one.opening.opens)?;
         Some((next.policy, next.opening))
     }
 
@@ -180,7 +180,7 @@ impl Policy {
         &self,
         host: &HostName,
         now: Timestamp,
-    ) -> impl Iterator<Item = Signalled<'_>> {
+    ) -> impl Iterator<Item = SignalRule<'_>> {
         let rules = self.rules.iter().filter(move |rule| rule.hosts.contains(host));
         rules.filter_map(move |rule| {
             let condition = rule.when.as_ref()?;
@@ -188,18 +188,18 @@ impl Policy {
                 [] => None,
                 [_, ..] => rule.open_at(now).0?.closes,
             };
-            Some(Signalled { rule, condition, closes })
+            Some(SignalRule { rule, condition, closes })
         })
     }
 
     /// The `rest_when` conditions of all rules for `host`.
-    pub fn resting(&self, host: &HostName) -> impl Iterator<Item = (&Rule, &RestWhen)> {
+    pub fn rest_conditions(&self, host: &HostName) -> impl Iterator<Item = (&Rule, &RestWhen)> {
         let rules = self.rules.iter().filter(move |rule| rule.hosts.contains(host));
         rules.filter_map(|rule| Some((rule, rule.rest_when.as_ref()?)))
     }
 
     /// The `rest_when` conditions of all rules for a guest.
-    pub fn resting_guest(
+    pub fn guest_rest_conditions(
         &self,
         guest: GuestTraits<'_>,
     ) -> impl Iterator<Item = (&Rule, &RestWhen)> {
@@ -212,7 +212,7 @@ impl Policy {
     }
 
     /// The `when_full` settings of all rules for `host`.
-    pub fn helps(&self, host: &HostName) -> impl Iterator<Item = &WhenFull> {
+    pub fn when_full_rules(&self, host: &HostName) -> impl Iterator<Item = &WhenFull> {
         let rules = self.rules.iter().filter(move |rule| rule.hosts.contains(host));
         rules.filter_map(|rule| rule.when_full.as_ref())
     }
@@ -256,7 +256,7 @@ impl Policy {
 
 /// A window of a host, with its policy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Scheduled<'a> {
+pub struct ScheduledWindow<'a> {
     pub policy: &'a str,
     pub opening: Opening,
     /// Whether it is for PVE's backup jobs.
@@ -265,7 +265,7 @@ pub struct Scheduled<'a> {
 
 /// A rule that keeps a host on depending on a signal.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Signalled<'a> {
+pub struct SignalRule<'a> {
     pub rule: &'a Rule,
     pub condition: &'a Condition,
     /// When the rule's own window closes, if it has any.
@@ -273,14 +273,14 @@ pub struct Signalled<'a> {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Ahead {
+pub enum WakeAhead {
     /// Based on measured boot and migration times.
     Auto,
     By(Duration),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reserve {
+pub enum MemoryReserve {
     /// A percentage of the host's total memory.
     Percent(u32),
     Bytes(u64),
@@ -346,7 +346,7 @@ impl<'a> GuestTraits<'a> {
     /// The properties of a guest in PVE; `known` gives its last known name if PVE has dropped it.
     pub fn of(
         vmid: Vmid,
-        guest: &'a GuestSeen,
+        guest: &'a ObservedGuest,
         known: impl FnOnce() -> Option<&'a str>,
     ) -> GuestTraits<'a> {
         let name = guest.name.as_deref().or_else(known);

@@ -71,10 +71,10 @@ mod tests {
     use std::collections::BTreeSet;
 
     use fastrand::Rng;
+    use spot_model::GuestKind;
 
     use super::*;
     use crate::text::must_read;
-    use spot_model::GuestKind;
 
     #[test]
     fn the_first_of_all_matching_rules_applies() {

@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 use spot_model::HostName;
-use spot_yaml::reader::{At, Reader};
+use spot_yaml::reader::{Located, Reader};
 use spot_yaml::yaml::{self, brief};
 
-use super::frame::Frame;
+use super::frame::ParseContext;
 use super::keys::{Notation, Section, nested};
 use super::patterns::{defined, one_or_more};
-use super::said::Keyword;
 use super::scalars;
+use crate::describe::Keyword;
 
 pub(super) const FLAG: Notation<bool> =
     Notation { schema: || json!({"type": "boolean"}), read: |reader, at, _| reader.yes_or_no(at) };
@@ -20,8 +20,10 @@ pub(super) const LENGTH: Notation<Duration> =
     Notation { schema: || defined("length"), read: |reader, at, _| reader.duration(at) };
 
 /// Above zero.
-pub(super) const SOME_LENGTH: Notation<Duration> =
-    Notation { schema: || defined("some_length"), read: |reader, at, _| reader.some_time(at) };
+pub(super) const SOME_LENGTH: Notation<Duration> = Notation {
+    schema: || defined("some_length"),
+    read: |reader, at, _| reader.positive_duration(at),
+};
 
 pub(super) const HOSTS: Notation<Vec<HostName>> =
     Notation { schema: || one_or_more(defined("host")), read: hosts };
@@ -37,7 +39,7 @@ pub(super) const STORAGE: Notation<String> = Notation {
 /// A name in PVE, with a warning if PVE would not accept it.
 pub(super) fn named(
     reader: &mut Reader<'_>,
-    at: &At<'_>,
+    at: &Located<'_>,
     what: &str,
     signs: &str,
     help: &str,
@@ -64,7 +66,11 @@ pub(super) fn vmid() -> Value {
 }
 
 /// A list of host names without duplicates.
-fn hosts(reader: &mut Reader<'_>, at: &At<'_>, frame: &mut Frame) -> Option<Vec<HostName>> {
+fn hosts(
+    reader: &mut Reader<'_>,
+    at: &Located<'_>,
+    frame: &mut ParseContext,
+) -> Option<Vec<HostName>> {
     const HELP: &str = "write a list of hosts such as `[host3, host2]`";
     let items = reader.list_or_one(at, HELP)?;
     if items.is_empty() && matches!(at.node.value, yaml::Value::List(_)) {

@@ -10,16 +10,15 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::{HostName, Tier};
-use spot_yaml::reader::Place;
 use spot_messages::advice;
+use spot_model::{HostName, Tier};
+use spot_yaml::reader::Position;
 
 use super::calendar::{HORIZON_DAYS, Opening, Window};
 use super::guests::GuestDraft;
 use super::rules::RuleDraft;
-use super::stretches;
-use super::text::Page;
-use super::{Host, Policy};
+use super::text::ParsedFile;
+use super::{Host, Policy, stretches};
 
 /// The maximum number of openings compared with quiet hours, over all windows and hosts: five years
 /// of a typical home. Openings beyond that are not checked.
@@ -35,10 +34,10 @@ pub(super) fn end(now: Timestamp) -> Timestamp {
 }
 
 /// Looks ahead from `now`. `lost`: some file could not be read, so not all windows are known.
-pub(super) fn look(pages: &mut [Page<'_>], policy: &Policy, now: Timestamp, lost: bool) {
+pub(super) fn look(pages: &mut [ParsedFile<'_>], policy: &Policy, now: Timestamp, lost: bool) {
     let mut woken: BTreeSet<HostName> = BTreeSet::new();
     let mut left = OPENINGS_AT_MOST;
-    for Page { reader, draft, .. } in pages.iter_mut() {
+    for ParsedFile { reader, draft, .. } in pages.iter_mut() {
         for RuleDraft { rule, hosts, windows, .. } in &draft.rules {
             if rule.for_backups.is_some() || rule.when.is_some() || rule.when_full.is_some() {
                 woken.extend(rule.hosts.iter().cloned());
@@ -84,12 +83,12 @@ pub(super) fn look(pages: &mut [Page<'_>], policy: &Policy, now: Timestamp, lost
 /// A host to which this window brings no guests, because it is on for half an hour or less.
 fn short<'h>(
     window: &Window,
-    hosts: &'h [(HostName, Place)],
+    hosts: &'h [(HostName, Position)],
     policy: &Policy,
     now: Timestamp,
 ) -> Option<&'h HostName> {
     let opens = window.next_after(now)?.opens;
-    let short = |(host, _): &&(HostName, Place)| {
+    let short = |(host, _): &&(HostName, Position)| {
         // Adjacent windows count as one.
         let closes = policy.opening(host, opens, &[]).and_then(|(_, opening)| opening.closes);
         closes.is_some_and(|closes| closes <= opens + HALF_AN_HOUR)
@@ -236,14 +235,14 @@ impl QuietEffect {
 
 /// Warns if no policy ever wakes a preferred host.
 fn preferred_hosts_wake_some_day(
-    pages: &mut [Page<'_>],
+    pages: &mut [ParsedFile<'_>],
     policy: &Policy,
     woken: &BTreeSet<HostName>,
 ) {
-    for Page { reader, draft, .. } in pages {
+    for ParsedFile { reader, draft, .. } in pages {
         // Guests with `knock` are skipped, because a magic packet wakes their hosts too.
         for GuestDraft { prefer, .. } in draft.guests.iter().filter(|it| !it.rule.knock) {
-            let asleep: Vec<&(HostName, Place)> = prefer
+            let asleep: Vec<&(HostName, Position)> = prefer
                 .iter()
                 .filter(|(name, _)| {
                     let sleeps = policy.host(name);

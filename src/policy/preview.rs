@@ -11,15 +11,15 @@ mod windows;
 use std::collections::BTreeMap;
 
 use guests::guests;
-use jiff::Timestamp;
-
-use super::keys::{Change, Section};
-use super::{Host, Policy, Rule};
 pub use guests::guests_matching;
-use spot_model::HostName;
+use jiff::Timestamp;
 pub use spot_messages::NOTHING;
 use spot_messages::{POLICIES, fill, phrase};
+use spot_model::HostName;
 use windows::{dated, later, windows};
+
+use super::keys::{KeyChange, Section};
+use super::{Host, Policy, Rule};
 
 /// Longer lists are cut off, because they would not be read.
 const SENTENCES_AT_MOST: usize = 20;
@@ -48,8 +48,8 @@ pub fn preview(before: &Policy, after: &Policy, now: Timestamp) -> Vec<String> {
 
 /// Sentences about the changed keys of a section: the row for the key's new value, else the one for
 /// the key, else the one for the section. `of` is the host or policy that they belong to.
-fn told(section: &str, of: &str, changes: Vec<Change>) -> impl Iterator<Item = String> {
-    changes.into_iter().map(move |Change { key, from, to }| {
+fn told(section: &str, of: &str, changes: Vec<KeyChange>) -> impl Iterator<Item = String> {
+    changes.into_iter().map(move |KeyChange { key, from, to }| {
         let rows = [format!("{section}/{key}/{to}"), format!("{section}/{key}"), section.into()];
         let known = |row: &String| POLICIES.iter().find(|(name, ..)| name == row);
         let row = rows.iter().find_map(known).expect("each section has a row");
@@ -75,7 +75,7 @@ fn settings(name: &HostName, before: &Host, after: &Host, changes: &mut Vec<Stri
     // What wakes it is compared as a whole.
     settings.retain(|change| !["mac", "wake"].contains(&change.key));
     changes.extend(told("host", name.as_str(), settings));
-    if before.wake_print() != after.wake_print() {
+    if before.wake_fingerprint() != after.wake_fingerprint() {
         changes.push(phrase!(POLICIES, "host/wake", of = name));
     }
     let proven = before.wake.changes(&after.wake).into_iter().filter(|one| one.key == "proven");

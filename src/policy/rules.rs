@@ -5,19 +5,19 @@ use std::time::Duration;
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 use spot_model::{HostName, Hours};
-use spot_yaml::reader::{At, Fields, Place, Reader};
+use spot_yaml::reader::{Fields, Located, Position, Reader};
 
 use super::calendar::{Except, Window};
 use super::condition::{CONDITION, Condition};
-use super::frame::{self, Frame};
+use super::frame::{self, ParseContext};
 use super::keys::{Notation, Section, section, value};
 use super::notations::{HOSTS, LENGTH, STORAGE, section as mapping};
 use super::patterns::{dates, defined, one_or_more, with};
-use super::pressure::{WHEN_FULL, WhenFull};
-use super::resting::{REST_WHEN, RestWhen};
-use super::said::{Said, length};
 use super::scalars;
 use super::windows::RUN;
+use crate::describe::{Describe, length};
+use crate::rest_when::{REST_WHEN, RestWhen};
+use crate::when_full::{WHEN_FULL, WhenFull};
 
 section! {
     /// One named policy.
@@ -42,7 +42,7 @@ section! {
         "rest_when" rest_when: Option<RestWhen> = REST_WHEN, None;
         /// On while other hosts are full, and until its guests fit there again.
         "when_full" when_full: Option<WhenFull> = WHEN_FULL, None;
-        + edges: super::edges::Edges;
+        + edges: crate::window_cache::WindowCache;
         + hours: Vec<Hours>;
     }
 }
@@ -74,7 +74,7 @@ impl Rule {
     }
 }
 
-impl Said for ForBackups {
+impl Describe for ForBackups {
     fn said(&self) -> String {
         format!("{} before backups to {}", length(self.before), self.storage)
     }
@@ -84,12 +84,12 @@ impl Said for ForBackups {
 #[derive(Debug)]
 pub(crate) struct RuleDraft {
     pub rule: Rule,
-    pub name_place: Place,
-    pub hosts: Vec<(HostName, Place)>,
+    pub name_place: Position,
+    pub hosts: Vec<(HostName, Position)>,
     /// The hosts named in `when_full`.
-    pub full: Vec<(HostName, Place)>,
-    pub when: Option<Place>,
-    pub windows: Vec<(Window, Place)>,
+    pub full: Vec<(HostName, Position)>,
+    pub when: Option<Position>,
+    pub windows: Vec<(Window, Position)>,
 }
 
 /// What says when the hosts are on.
@@ -114,13 +114,17 @@ pub(super) fn schema() -> Value {
     json!({"type": "array", "items": keys})
 }
 
-pub(crate) fn read(reader: &mut Reader<'_>, at: &At<'_>, frame: &mut Frame) -> Vec<RuleDraft> {
+pub(crate) fn read(
+    reader: &mut Reader<'_>,
+    at: &Located<'_>,
+    frame: &mut ParseContext,
+) -> Vec<RuleDraft> {
     let help = "write a list: each policy begins with `- name: …`";
     let items = reader.list(at, help).unwrap_or_default();
     items.iter().filter_map(|item| rule(reader, item, frame)).collect()
 }
 
-fn rule(reader: &mut Reader<'_>, at: &At<'_>, frame: &mut Frame) -> Option<RuleDraft> {
+fn rule(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> Option<RuleDraft> {
     let fields = reader.fields(at, &keys())?;
     let times = Times::take(reader, &fields, frame);
     if fields.has("run") && !fields.has("timezone") {
@@ -148,7 +152,7 @@ fn rule(reader: &mut Reader<'_>, at: &At<'_>, frame: &mut Frame) -> Option<RuleD
         reader.error(&at.key_place(), message, "write a policy for each of them");
     }
     let when = when.map(|at| at.place());
-    if !SAYS_WHEN.into_iter().any(|key| fields.means(key)) {
+    if !SAYS_WHEN.into_iter().any(|key| fields.has_or_misspells(key)) {
         let help = "write `run: [{ from: \"0 8 * * Mon-Fri\", for: 10h }]`";
         reader.error(&fields.place(), "it is not said when the hosts are wanted", help);
     }
@@ -183,7 +187,11 @@ fn hosts_or_guests(reader: &mut Reader<'_>, fields: &Fields<'_>, rule: &Rule) {
 }
 
 /// `cheapest` and a window with both `to` and `for` need each other.
-fn cheapest_has_hours(reader: &mut Reader<'_>, fields: &Fields<'_>, windows: &[(Window, Place)]) {
+fn cheapest_has_hours(
+    reader: &mut Reader<'_>,
+    fields: &Fields<'_>,
+    windows: &[(Window, Position)],
+) {
     const HOURS: &str = "write `run: [{ from: \"0 22 * * *\", to: \"0 7 * * *\", for: 4h }]`";
     let Some(at) = fields.given("cheapest") else {
         for (_, place) in windows.iter().filter(|(window, _)| window.needs().is_some()) {

@@ -2,16 +2,15 @@
 
 use jiff::civil::Date;
 use spot_model::Vmid;
+pub use spot_yaml::scalars::*;
 use spot_yaml::yaml::brief;
 
 use super::calendar::Except;
 
-pub use spot_yaml::scalars::*;
-
 /// PVE's limits for the numbers of guests.
 pub const VMIDS: std::ops::RangeInclusive<u32> = 100..=999_999_999;
 
-pub fn vmid(text: &str) -> Result<Vmid, ValueFault> {
+pub fn vmid(text: &str) -> Result<Vmid, ValueError> {
     whole(text, *VMIDS.start(), *VMIDS.end()).map(Vmid)
 }
 
@@ -19,8 +18,8 @@ const DATE_FORM: &str =
     "write `2026-12-24`, `2026-12-24..2027-01-02`, or without a year `05-01` or `12-24..01-02`";
 
 /// A date or a range of dates, both ends with a year or both without.
-pub fn except(text: &str) -> Result<Except, ValueFault> {
-    let not_one = || ValueFault {
+pub fn except(text: &str) -> Result<Except, ValueError> {
+    let not_one = || ValueError {
         message: format!("`{}` is not a date or a range of dates", brief(text)),
         help: written_otherwise(text)
             .map_or_else(|| DATE_FORM.into(), |date| format!("write `{date}`")),
@@ -43,7 +42,7 @@ pub fn except(text: &str) -> Result<Except, ValueFault> {
             let day = |text: &str| {
                 let date =
                     format!("2028-{}", text.trim()).parse::<Date>().map_err(|_| not_one())?;
-                Ok::<_, ValueFault>((date.month(), date.day()))
+                Ok::<_, ValueError>((date.month(), date.day()))
             };
             Ok(Except::Yearly { first: day(first)?, last: day(last)? })
         }

@@ -12,19 +12,18 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_model::HostName;
-use spot_yaml::reader::{At, Place, Reader};
+pub use spot_yaml::diagnostic::{Diagnostic, Severity, SourceMark};
+use spot_yaml::reader::{Located, Position, Reader};
 use spot_yaml::yaml::{self, Tree, Value};
 
-use super::frame::{self, Frame};
+pub use super::carets::{render, render_coloured};
+use super::frame::{self, ParseContext};
 use super::guests::{self, GuestDraft};
 use super::hosts::{self, HostDraft};
 use super::keys::{Section, nested};
 use super::rules::{self, RuleDraft};
-use super::together::together;
 use super::{Migrations, Policy, QuorumPolicy};
-
-pub use super::carets::{render, render_coloured};
-pub use spot_yaml::fault::{Fault, Mark, Severity};
+use crate::cross_checks::together;
 
 /// Larger files are rejected unread, because they cannot be policies.
 pub const LARGEST_FILE_BYTES: usize = 1 << 20;
@@ -42,28 +41,28 @@ pub struct PolicyFile {
 
 /// The places of certain items in the files.
 #[derive(Clone, Debug, Default)]
-pub struct Marks {
-    pub hosts: BTreeMap<HostName, Mark>,
+pub struct SourceMarks {
+    pub hosts: BTreeMap<HostName, SourceMark>,
     /// The first address of each host that has one.
-    pub macs: BTreeMap<HostName, Mark>,
+    pub macs: BTreeMap<HostName, SourceMark>,
     /// In the order of the guest rules.
-    pub guests: Vec<Mark>,
+    pub guests: Vec<SourceMark>,
     /// By policy name.
-    pub rules: BTreeMap<String, Mark>,
-    pub zones: Vec<(TimeZone, Mark)>,
+    pub rules: BTreeMap<String, SourceMark>,
+    pub zones: Vec<(TimeZone, SourceMark)>,
 }
 
 /// The result of parsing: a policy unless there are errors, and all faults in either case.
 #[derive(Debug)]
-pub struct Reading {
+pub struct ParsedPolicy {
     pub policy: Option<Policy>,
-    pub faults: Vec<Fault>,
-    pub marks: Marks,
+    pub faults: Vec<Diagnostic>,
+    pub marks: SourceMarks,
     /// Files that were ignored so that the others could be used.
     pub left_out: Vec<String>,
 }
 
-impl Reading {
+impl ParsedPolicy {
     /// Whether there are errors; warnings alone never reject a policy.
     pub fn refused(&self) -> bool {
         self.policy.is_none()
@@ -75,29 +74,33 @@ impl Reading {
 ///
 /// The result does not depend on the current date, so a valid policy stays valid until it is
 /// changed.
-pub fn read(files: &[PolicyFile]) -> Reading {
+pub fn read(files: &[PolicyFile]) -> ParsedPolicy {
     read_despite(files, &[], None)
 }
 
 /// The same, plus warnings from a look ahead over the 400 days from `now`, which include both clock
 /// changes.
-pub fn read_from(files: &[PolicyFile], now: Timestamp) -> Reading {
+pub fn read_from(files: &[PolicyFile], now: Timestamp) -> ParsedPolicy {
     read_despite(files, &[], Some(now))
 }
 
 /// The same with some files missing. The errors in `missing` describe these files and cause the
 /// policy to be rejected, but names that the files may define are not reported as unknown. Looks
 /// ahead only if `from` is given.
-pub fn read_despite(files: &[PolicyFile], missing: &[Fault], from: Option<Timestamp>) -> Reading {
+pub fn read_despite(
+    files: &[PolicyFile],
+    missing: &[Diagnostic],
+    from: Option<Timestamp>,
+) -> ParsedPolicy {
     let lost = missing.iter().any(|fault| fault.severity == Severity::Error);
     let mut files: Vec<&PolicyFile> = files.iter().collect();
     files.sort_by(|one, other| one.name.cmp(&other.name));
-    let mut pages: Vec<Page<'_>> = files.iter().map(|file| Page::read(file)).collect();
+    let mut pages: Vec<ParsedFile<'_>> = files.iter().map(|file| ParsedFile::read(file)).collect();
     let policy = together(&mut pages, lost, from);
     let marks = marks(&pages);
-    let mut faults: Vec<Fault> = missing.to_vec();
+    let mut faults: Vec<Diagnostic> = missing.to_vec();
     if pages.is_empty() && !lost {
-        faults.push(Fault::of_file(
+        faults.push(Diagnostic::of_file(
             "policies",
             "there is no policy file here",
             "write one, such as policies/homelab.yaml; its name ends in .yaml",
@@ -109,12 +112,12 @@ pub fn read_despite(files: &[PolicyFile], missing: &[Fault], from: Option<Timest
         faults.extend(found);
     }
     let refused = faults.iter().any(|fault| fault.severity == Severity::Error);
-    Reading { policy: (!refused).then_some(policy), faults, marks, left_out: Vec::new() }
+    ParsedPolicy { policy: (!refused).then_some(policy), faults, marks, left_out: Vec::new() }
 }
 
-fn marks(pages: &[Page<'_>]) -> Marks {
-    let mut marks = Marks::default();
-    for Page { reader, draft, .. } in pages {
+fn marks(pages: &[ParsedFile<'_>]) -> SourceMarks {
+    let mut marks = SourceMarks::default();
+    for ParsedFile { reader, draft, .. } in pages {
         for host in &draft.hosts {
             marks.hosts.entry(host.name.clone()).or_insert_with(|| reader.mark(&host.place));
             if let Some((_, place)) = host.macs.first() {
@@ -138,20 +141,20 @@ fn marks(pages: &[Page<'_>]) -> Marks {
 #[doc(hidden)]
 pub fn must_read(text: &str) -> Policy {
     let files = [PolicyFile { name: "policy.yaml".into(), text: text.into() }];
-    let Reading { policy, faults, .. } = read(&files);
+    let ParsedPolicy { policy, faults, .. } = read(&files);
     policy.unwrap_or_else(|| panic!("{}", render(&faults, &files)))
 }
 
 /// One parsed file.
-pub(super) struct Page<'f> {
+pub(super) struct ParsedFile<'f> {
     pub reader: Reader<'f>,
-    pub draft: Draft,
+    pub draft: FileDraft,
     /// How much of its contents is known.
-    pub known: Known,
+    pub known: Completeness,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Known {
+pub(super) enum Completeness {
     Whole,
     /// The YAML is invalid at some point; the draft holds everything complete before it.
     Part,
@@ -160,19 +163,19 @@ pub(super) enum Known {
 
 /// The contents of one file, checked on their own.
 #[derive(Default)]
-pub(super) struct Draft {
+pub(super) struct FileDraft {
     pub hosts: Vec<HostDraft>,
     pub guests: Vec<GuestDraft>,
     pub rules: Vec<RuleDraft>,
-    pub quorum: Option<(QuorumPolicy, Place)>,
-    pub migrations: Option<(Migrations, Place)>,
+    pub quorum: Option<(QuorumPolicy, Position)>,
+    pub migrations: Option<(Migrations, Position)>,
 }
 
-impl<'f> Page<'f> {
-    fn read(file: &'f PolicyFile) -> Page<'f> {
+impl<'f> ParsedFile<'f> {
+    fn read(file: &'f PolicyFile) -> ParsedFile<'f> {
         if file.text.len() > LARGEST_FILE_BYTES {
-            let (reader, draft) = (Reader::new(&file.name, ""), Draft::default());
-            let mut page = Page { reader, draft, known: Known::Nothing };
+            let (reader, draft) = (Reader::new(&file.name, ""), FileDraft::default());
+            let mut page = ParsedFile { reader, draft, known: Completeness::Nothing };
             page.reader.faults.push(too_large(&file.name, file.text.len() as u64));
             return page;
         }
@@ -181,16 +184,16 @@ impl<'f> Page<'f> {
         reader.broken(broken);
         let known = match (&root, cut) {
             // An empty file counts as unavailable, not as a policy without contents.
-            (None, false) if is_blank(&file.text) => Known::Nothing,
-            (_, false) => Known::Whole,
-            (Some(_), true) => Known::Part,
-            (None, true) => Known::Nothing,
+            (None, false) if is_blank(&file.text) => Completeness::Nothing,
+            (_, false) => Completeness::Whole,
+            (Some(_), true) => Completeness::Part,
+            (None, true) => Completeness::Nothing,
         };
-        let mut draft = Draft::default();
+        let mut draft = FileDraft::default();
         match &root {
             Some(root) if !root.is_nothing() && (!cut || matches!(root.value, Value::Map(_))) => {
-                let at = At { node: root, path: String::new(), key: root.span.clone() };
-                draft = Draft::read(&mut reader, &at);
+                let at = Located { node: root, path: String::new(), key: root.span.clone() };
+                draft = FileDraft::read(&mut reader, &at);
             }
             Some(_) | None => {
                 if !cut {
@@ -203,7 +206,7 @@ impl<'f> Page<'f> {
             // parsed.
             reader.faults.retain(|fault| fault.severity == Severity::Error);
         }
-        Page { reader, draft, known }
+        ParsedFile { reader, draft, known }
     }
 }
 
@@ -215,7 +218,7 @@ fn is_blank(text: &str) -> bool {
 /// one. An empty file is more likely a failed copy, and its former contents must not count as
 /// deleted.
 fn report_empty(reader: &mut Reader<'_>, text: &str) {
-    let start = Place { span: 0..0, path: String::new() };
+    let start = Position { span: 0..0, path: String::new() };
     let help = "remove it, or write a policy";
     if is_blank(text) {
         reader.error(&start, "this file is empty", help)
@@ -225,18 +228,18 @@ fn report_empty(reader: &mut Reader<'_>, text: &str) {
 }
 
 /// The error for a file larger than [`LARGEST_FILE_BYTES`].
-pub fn too_large(file: &str, bytes: u64) -> Fault {
-    Fault::of_file(
+pub fn too_large(file: &str, bytes: u64) -> Diagnostic {
+    Diagnostic::of_file(
         file,
         format!("this file has {bytes} bytes and was not read: at most 1 MiB is"),
         "a policy has a few hundred lines; keep other files out of this folder",
     )
 }
 
-impl Draft {
-    fn read(reader: &mut Reader<'_>, at: &At<'_>) -> Draft {
-        let Some(fields) = reader.fields(at, SECTIONS) else { return Draft::default() };
-        let mut frame = Frame::default();
+impl FileDraft {
+    fn read(reader: &mut Reader<'_>, at: &Located<'_>) -> FileDraft {
+        let Some(fields) = reader.fields(at, SECTIONS) else { return FileDraft::default() };
+        let mut frame = ParseContext::default();
         if let Some(at) = fields.get(reader, "timezone") {
             // A faulty one is not missing too.
             frame.zone = Some(frame::zone(reader, &at).unwrap_or(TimeZone::UTC));
@@ -246,7 +249,7 @@ impl Draft {
         let rules = fields.get(reader, "policies");
         let quorum = fields.get(reader, "quorum");
         let migrations = fields.get(reader, "migrations");
-        Draft {
+        FileDraft {
             hosts: hosts.map(|at| hosts::read(reader, &at, &mut frame)).unwrap_or_default(),
             guests: guests.map(|at| guests::read(reader, &at, &mut frame)).unwrap_or_default(),
             rules: rules.map(|at| rules::read(reader, &at, &mut frame)).unwrap_or_default(),
@@ -257,6 +260,10 @@ impl Draft {
 }
 
 /// A section for the whole cluster, and its place.
-fn whole<S: Section>(reader: &mut Reader<'_>, at: &At<'_>, frame: &mut Frame) -> (S, Place) {
+fn whole<S: Section>(
+    reader: &mut Reader<'_>,
+    at: &Located<'_>,
+    frame: &mut ParseContext,
+) -> (S, Position) {
     (nested(reader, at, frame).unwrap_or_default(), at.key_place())
 }

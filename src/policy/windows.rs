@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
-use spot_yaml::reader::{At, Reader};
 use spot_messages::{about, advice};
+use spot_yaml::reader::{Located, Reader};
 
-use super::calendar::{Part, Until, Window, WindowFault, WindowSpec};
-use super::crontab::{self, CronFault};
-use super::frame::Frame;
+use super::calendar::{Until, Window, WindowError, WindowPart, WindowSpec};
+use super::crontab::{self, CronError};
+use super::frame::ParseContext;
 use super::keys::{Notation, Section, section};
 use super::notations::SOME_LENGTH;
 use super::patterns::{defined, with};
@@ -25,7 +25,7 @@ const CRON: Notation<String> = Notation {
     schema: || defined("cron"),
     read: |reader, at, _| {
         let text = reader.word(at, HELP)?.to_owned();
-        if let Some(CronFault { message, help }) = crontab::doubt(&text) {
+        if let Some(CronError { message, help }) = crontab::ambiguity_warning(&text) {
             reader.warning(&at.place(), message, help);
         }
         Some(text)
@@ -52,18 +52,18 @@ pub(super) fn schema() -> Value {
 /// Windows with one end each.
 pub(super) const WINDOWS: Notation<Vec<Window>> = Notation {
     schema: || list_of(with(defined("window"), "not", json!({"required": ["for", "to"]}))),
-    read: |reader, at, frame| windows(reader, at, frame, Both::Refused),
+    read: |reader, at, frame| windows(reader, at, frame, ForWithTo::Refused),
 };
 
 /// The windows of a policy, which may need only a part of each.
 pub(super) const RUN: Notation<Vec<Window>> = Notation {
     schema: || list_of(defined("window")),
-    read: |reader, at, frame| windows(reader, at, frame, Both::APart),
+    read: |reader, at, frame| windows(reader, at, frame, ForWithTo::APart),
 };
 
 /// What `for` beside `to` means.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Both {
+enum ForWithTo {
     Refused,
     APart,
 }
@@ -74,9 +74,9 @@ fn list_of(window: Value) -> Value {
 
 fn windows(
     reader: &mut Reader<'_>,
-    at: &At<'_>,
-    frame: &mut Frame,
-    both: Both,
+    at: &Located<'_>,
+    frame: &mut ParseContext,
+    both: ForWithTo,
 ) -> Option<Vec<Window>> {
     let items = reader.list(at, "write a list, also of one: `[{ from: …, for: … }]`")?;
     if items.is_empty() {
@@ -99,13 +99,18 @@ fn windows(
     Some(windows)
 }
 
-fn window(reader: &mut Reader<'_>, at: &At<'_>, frame: &mut Frame, both: Both) -> Option<Window> {
+fn window(
+    reader: &mut Reader<'_>,
+    at: &Located<'_>,
+    frame: &mut ParseContext,
+    both: ForWithTo,
+) -> Option<Window> {
     let fields = reader.fields(at, Written::KEYS)?;
     let Written { from, lasts, to } = Written::take(reader, &fields, frame);
     let until = match (lasts, &to) {
         (Some(length), None) => Until::For(length),
         (None, Some(to)) => Until::To(to),
-        (Some(_), Some(to)) if both == Both::APart => Until::To(to),
+        (Some(_), Some(to)) if both == ForWithTo::APart => Until::To(to),
         (Some(_), Some(_)) => {
             let message = "a window has one end: `for` or `to`, not both";
             let second = fields.given("to").map_or_else(|| at.place(), |to| to.key_place());
@@ -113,7 +118,7 @@ fn window(reader: &mut Reader<'_>, at: &At<'_>, frame: &mut Frame, both: Both) -
             return None;
         }
         (None, None) => {
-            if !fields.means("for") && !fields.means("to") {
+            if !fields.has_or_misspells("for") && !fields.has_or_misspells("to") {
                 reader.error(&fields.place(), "it is not said how the window ends", HELP);
             }
             return None;
@@ -147,12 +152,12 @@ fn window(reader: &mut Reader<'_>, at: &At<'_>, frame: &mut Frame, both: Both) -
             }
             Some(window)
         }
-        Err(WindowFault { part, message, help }) => {
+        Err(WindowError { part, message, help }) => {
             let wrong = match part {
-                Part::From => fields.given("from"),
-                Part::For => fields.given("for"),
-                Part::To => fields.given("to"),
-                Part::Whole => None,
+                WindowPart::From => fields.given("from"),
+                WindowPart::For => fields.given("for"),
+                WindowPart::To => fields.given("to"),
+                WindowPart::Whole => None,
             };
             reader.refuse(&wrong.as_ref().unwrap_or(at).place(), message, help);
             None

@@ -122,7 +122,7 @@ const COUNTRIES: &[(&str, &str)] = &[
 ];
 
 /// The zone that an abbreviation, a Windows name, a country or a city most likely means.
-pub fn meant(name: &str) -> Option<String> {
+pub fn likely_zone(name: &str) -> Option<String> {
     let name = name.trim();
     let mut known = MEANT.iter().chain(COUNTRIES);
     if let Some((_, zone)) = known.find(|(short, _)| short.eq_ignore_ascii_case(name)) {
@@ -153,7 +153,7 @@ pub fn nearest_to(name: &str) -> Option<String> {
 
 /// A warning for zones with a constant offset, with the zone that follows daylight saving time if
 /// one is likely meant: `EST`, `GMT`, `Etc/GMT-1`.
-pub fn doubt(zone: &TimeZone, name: &str) -> Option<(String, String)> {
+pub fn fixed_offset_warning(zone: &TimeZone, name: &str) -> Option<(String, String)> {
     let name = name.trim();
     let east = |sign: &str| name.to_ascii_uppercase().strip_prefix(sign)?.parse::<u8>().ok();
     let offset = match (east("ETC/GMT-"), east("ETC/GMT+")) {

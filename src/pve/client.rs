@@ -8,9 +8,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use spot_model::request::Answered;
+use spot_backend::{Call, Method, Reply, Transport, TransportError};
+use spot_model::request::RequestResult;
 use spot_model::{CpuModel, DeviceLink, HostName, Mac, Memory, rights};
-use spot_backend::{Call, Fault, Method, Reply, Transport};
 
 use super::wire;
 
@@ -27,7 +27,7 @@ pub const REQUEST_LIMIT: Duration = Duration::from_secs(10);
 
 /// Why a read failed. Its text is one clause that names the host.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Trouble {
+pub enum ReadError {
     /// Never delivered.
     #[error("{0}")]
     Unreached(String),
@@ -45,14 +45,14 @@ pub enum Trouble {
     Unreadable(String),
 }
 
-impl Trouble {
+impl ReadError {
     /// Whether the same read may work a few seconds later: the connection failed, or the host could
     /// not reach its own daemon (595 to 599) or the cluster's files (500).
-    pub fn may_pass(&self) -> bool {
+    pub fn is_transient(&self) -> bool {
         match self {
-            Trouble::Unreached(_) | Trouble::Lost(_) => true,
-            Trouble::Refused { status, .. } => matches!(status, 500 | 595..=599),
-            Trouble::Untrusted(_) | Trouble::Unreadable(_) => false,
+            ReadError::Unreached(_) | ReadError::Lost(_) => true,
+            ReadError::Refused { status, .. } => matches!(status, 500 | 595..=599),
+            ReadError::Untrusted(_) | ReadError::Unreadable(_) => false,
         }
     }
 }
@@ -78,7 +78,7 @@ impl<T: Transport> Client<T> {
         params: &[(&str, &str)],
         limit: Duration,
         parse: impl FnOnce(&[u8]) -> Result<R, String>,
-    ) -> Result<R, Trouble> {
+    ) -> Result<R, ReadError> {
         let params = params.iter().map(|(k, v)| ((*k).to_owned(), (*v).to_owned())).collect();
         self.call(Method::Get, to, path, params, limit, parse).await
     }
@@ -92,18 +92,18 @@ impl<T: Transport> Client<T> {
         params: Vec<(String, String)>,
         limit: Duration,
         parse: impl FnOnce(&[u8]) -> Result<R, String>,
-    ) -> Result<R, Trouble> {
+    ) -> Result<R, ReadError> {
         let call = Call { to: to.clone(), method, path: path.clone(), params, limit };
         let reply = self.transport.send(call).await.map_err(|fault| match fault {
-            Fault::Unreached(why) => Trouble::Unreached(why),
-            Fault::Untrusted(why) => Trouble::Untrusted(why),
-            Fault::Lost(why) => Trouble::Lost(why),
+            TransportError::Unreached(why) => ReadError::Unreached(why),
+            TransportError::Untrusted(why) => ReadError::Untrusted(why),
+            TransportError::Lost(why) => ReadError::Lost(why),
         })?;
         if reply.status != 200 {
             let sentence = refusal(to, &self.token, &path, &reply);
-            return Err(Trouble::Refused { status: reply.status, sentence });
+            return Err(ReadError::Refused { status: reply.status, sentence });
         }
-        parse(&reply.body).map_err(|why| Trouble::Unreadable(format!("{to}: {path}: {why}")))
+        parse(&reply.body).map_err(|why| ReadError::Unreadable(format!("{to}: {path}: {why}")))
     }
 
     /// A POST: accepted, refused, never delivered, or ambiguous.
@@ -112,28 +112,32 @@ impl<T: Transport> Client<T> {
         to: &HostName,
         path: String,
         params: Vec<(String, String)>,
-    ) -> Answered {
+    ) -> RequestResult {
         let limit = REQUEST_LIMIT;
         let call = Call { to: to.clone(), method: Method::Post, path: path.clone(), params, limit };
         let reply = match self.transport.send(call).await {
             Ok(reply) => reply,
-            Err(Fault::Unreached(sentence) | Fault::Untrusted(sentence)) => {
-                return Answered::Undelivered { sentence };
+            Err(TransportError::Unreached(sentence) | TransportError::Untrusted(sentence)) => {
+                return RequestResult::Undelivered { sentence };
             }
-            Err(Fault::Lost(sentence)) => return Answered::Ambiguous { sentence },
+            Err(TransportError::Lost(sentence)) => return RequestResult::Ambiguous { sentence },
         };
         match reply.status {
             200 => match wire::upid(&reply.body) {
-                Ok(task) => Answered::Accepted { task },
-                Err(why) => Answered::Ambiguous { sentence: format!("{to}: {path}: {why}") },
+                Ok(task) => RequestResult::Accepted { task },
+                Err(why) => RequestResult::Ambiguous { sentence: format!("{to}: {path}: {why}") },
             },
             // The queried node could not connect to the node that the call is for.
-            595 => Answered::Undelivered { sentence: refusal(to, &self.token, &path, &reply) },
+            595 => RequestResult::Undelivered { sentence: refusal(to, &self.token, &path, &reply) },
             // The connection broke while the call was forwarded; it may have been carried out.
-            596..=599 => Answered::Ambiguous { sentence: refusal(to, &self.token, &path, &reply) },
+            596..=599 => {
+                RequestResult::Ambiguous { sentence: refusal(to, &self.token, &path, &reply) }
+            }
             // Other 1xx and 2xx codes have no meaning here, and only a clear refusal counts as one.
-            0..=299 => Answered::Ambiguous { sentence: refusal(to, &self.token, &path, &reply) },
-            300.. => Answered::Refused { sentence: refusal(to, &self.token, &path, &reply) },
+            0..=299 => {
+                RequestResult::Ambiguous { sentence: refusal(to, &self.token, &path, &reply) }
+            }
+            300.. => RequestResult::Refused { sentence: refusal(to, &self.token, &path, &reply) },
         }
     }
 
@@ -141,16 +145,16 @@ impl<T: Transport> Client<T> {
     /// was sent to.
     ///
     /// It is safe to repeat, like any packet, and a late answer is of no use.
-    pub async fn wake_by_relay(&self, to: &HostName, node: &str) -> Result<String, Trouble> {
+    pub async fn wake_by_relay(&self, to: &HostName, node: &str) -> Result<String, ReadError> {
         let path = format!("/nodes/{node}/wakeonlan");
         self.call(Method::Post, to, path, Vec::new(), READ_LIMIT, wire::word).await
     }
 
-    pub async fn cluster_status(&self, to: &HostName) -> Result<wire::ClusterStatus, Trouble> {
+    pub async fn cluster_status(&self, to: &HostName) -> Result<wire::ClusterStatus, ReadError> {
         self.get(to, "/cluster/status".into(), &[], READ_LIMIT, wire::cluster_status).await
     }
 
-    pub async fn resources(&self, to: &HostName) -> Result<wire::Resources, Trouble> {
+    pub async fn resources(&self, to: &HostName) -> Result<wire::Resources, ReadError> {
         self.get(to, "/cluster/resources".into(), &[], READ_LIMIT, wire::resources).await
     }
 
@@ -159,30 +163,33 @@ impl<T: Transport> Client<T> {
         &self,
         to: &HostName,
         read: impl FnOnce(&[u8]) -> Result<R, String>,
-    ) -> Result<R, Trouble> {
+    ) -> Result<R, ReadError> {
         self.get(to, "/cluster/tasks".into(), &[], READ_LIMIT, read).await
     }
 
-    pub async fn configured_votes(&self, to: &HostName) -> Result<BTreeMap<String, u32>, Trouble> {
+    pub async fn configured_votes(
+        &self,
+        to: &HostName,
+    ) -> Result<BTreeMap<String, u32>, ReadError> {
         let path = "/cluster/config/nodes".into();
         self.get(to, path, &[], READ_LIMIT, wire::configured_votes).await
     }
 
     /// The version in the file corosync.conf; `/cluster/status` shows only the active one.
-    pub async fn config_version(&self, to: &HostName) -> Result<u64, Trouble> {
+    pub async fn config_version(&self, to: &HostName) -> Result<u64, ReadError> {
         self.get(to, "/cluster/config/totem".into(), &[], READ_LIMIT, wire::config_version).await
     }
 
-    pub async fn backup_jobs(&self, to: &HostName) -> Result<Vec<wire::BackupEntry>, Trouble> {
+    pub async fn backup_jobs(&self, to: &HostName) -> Result<Vec<wire::BackupEntry>, ReadError> {
         self.get(to, "/cluster/backup".into(), &[], READ_LIMIT, wire::backup_jobs).await
     }
 
-    pub async fn wake_address(&self, to: &HostName, node: &str) -> Result<Option<Mac>, Trouble> {
+    pub async fn wake_address(&self, to: &HostName, node: &str) -> Result<Option<Mac>, ReadError> {
         let path = format!("/nodes/{node}/config");
         self.get(to, path, &[("property", "wakeonlan")], READ_LIMIT, wire::wake_address).await
     }
 
-    pub async fn device_link(&self, to: &HostName) -> Result<DeviceLink, Trouble> {
+    pub async fn device_link(&self, to: &HostName) -> Result<DeviceLink, ReadError> {
         let path = "/cluster/config/qdevice".into();
         self.get(to, path, &[], READ_LIMIT, wire::device_link).await
     }
@@ -190,11 +197,11 @@ impl<T: Transport> Client<T> {
     pub async fn permissions(
         &self,
         to: &HostName,
-    ) -> Result<BTreeMap<String, BTreeMap<String, bool>>, Trouble> {
+    ) -> Result<BTreeMap<String, BTreeMap<String, bool>>, ReadError> {
         self.get(to, "/access/permissions".into(), &[], READ_LIMIT, wire::permissions).await
     }
 
-    pub async fn report(&self, to: &HostName, node: &str) -> Result<String, Trouble> {
+    pub async fn report(&self, to: &HostName, node: &str) -> Result<String, ReadError> {
         self.get(to, format!("/nodes/{node}/report"), &[], REPORT_LIMIT, wire::report).await
     }
 
@@ -203,13 +210,13 @@ impl<T: Transport> Client<T> {
         &self,
         to: &HostName,
         node: &str,
-    ) -> Result<(u64, Option<CpuModel>, Option<Memory>), Trouble> {
+    ) -> Result<(u64, Option<CpuModel>, Option<Memory>), ReadError> {
         let path = format!("/nodes/{node}/status");
         self.get(to, path, &[], READ_LIMIT, wire::node_status).await
     }
 
     /// The host's own time, in seconds since 1970.
-    pub async fn node_time(&self, to: &HostName, node: &str) -> Result<i64, Trouble> {
+    pub async fn node_time(&self, to: &HostName, node: &str) -> Result<i64, ReadError> {
         let path = format!("/nodes/{node}/time");
         self.get(to, path, &[], READ_LIMIT, wire::node_time).await
     }
@@ -218,7 +225,7 @@ impl<T: Transport> Client<T> {
         &self,
         to: &HostName,
         node: &str,
-    ) -> Result<Vec<String>, Trouble> {
+    ) -> Result<Vec<String>, ReadError> {
         let path = format!("/nodes/{node}/storage");
         // Without a content filter PVE probes every storage in turn, and a backup server that is
         // off takes 10 s.
@@ -232,7 +239,7 @@ impl<T: Transport> Client<T> {
         to: &HostName,
         node: &str,
         kind: &str,
-    ) -> Result<Vec<wire::GuestEntry>, Trouble> {
+    ) -> Result<Vec<wire::GuestEntry>, ReadError> {
         self.get(to, format!("/nodes/{node}/{kind}"), &[], READ_LIMIT, wire::guests).await
     }
 
@@ -243,7 +250,7 @@ impl<T: Transport> Client<T> {
         &self,
         to: &HostName,
         guest_path: &str,
-    ) -> Result<BTreeMap<String, String>, Trouble> {
+    ) -> Result<BTreeMap<String, String>, ReadError> {
         let path = format!("{guest_path}/config");
         self.get(to, path, &[("current", "1")], READ_LIMIT, wire::guest_config).await
     }
@@ -253,11 +260,11 @@ impl<T: Transport> Client<T> {
         &self,
         to: &HostName,
         guest_path: &str,
-    ) -> Result<Option<wire::Precondition>, Trouble> {
+    ) -> Result<Option<wire::Precondition>, ReadError> {
         let path = format!("{guest_path}/migrate");
         match self.get(to, path, &[], READ_LIMIT, wire::precondition).await {
             Ok(seen) => Ok(Some(seen)),
-            Err(Trouble::Refused { status: 501, .. }) => Ok(None),
+            Err(ReadError::Refused { status: 501, .. }) => Ok(None),
             Err(trouble) => Err(trouble),
         }
     }
@@ -268,40 +275,43 @@ impl<T: Transport> Client<T> {
         to: &HostName,
         node: &str,
         guest: Option<&str>,
-    ) -> Result<Vec<wire::Replication>, Trouble> {
+    ) -> Result<Vec<wire::Replication>, ReadError> {
         let params: Vec<(&str, &str)> = guest.map(|guest| ("guest", guest)).into_iter().collect();
         let path = format!("/nodes/{node}/replication");
         self.get(to, path, &params, READ_LIMIT, wire::replications).await
     }
 
-    pub async fn manager_status(&self, to: &HostName) -> Result<wire::HighAvailability, Trouble> {
+    pub async fn manager_status(&self, to: &HostName) -> Result<wire::HighAvailability, ReadError> {
         let path = "/cluster/ha/status/manager_status".into();
         self.get(to, path, &[], READ_LIMIT, wire::manager_status).await
     }
 
-    pub async fn ha_resources(&self, to: &HostName) -> Result<Vec<wire::HaResource>, Trouble> {
+    pub async fn ha_resources(&self, to: &HostName) -> Result<Vec<wire::HaResource>, ReadError> {
         self.get(to, "/cluster/ha/resources".into(), &[], READ_LIMIT, wire::ha_resources).await
     }
 
     /// `None` if this version of PVE has groups instead of rules (before 9.0).
-    pub async fn ha_rules(&self, to: &HostName) -> Result<Option<Vec<wire::HaAffinity>>, Trouble> {
+    pub async fn ha_rules(
+        &self,
+        to: &HostName,
+    ) -> Result<Option<Vec<wire::HaAffinity>>, ReadError> {
         let path = "/cluster/ha/rules".into();
         match self.get(to, path, &[], READ_LIMIT, wire::ha_rules).await {
             Ok(rules) => Ok(Some(rules)),
-            Err(Trouble::Refused { status: 501, .. }) => Ok(None),
+            Err(ReadError::Refused { status: 501, .. }) => Ok(None),
             Err(trouble) => Err(trouble),
         }
     }
 
-    pub async fn ha_groups(&self, to: &HostName) -> Result<Vec<wire::HaAffinity>, Trouble> {
+    pub async fn ha_groups(&self, to: &HostName) -> Result<Vec<wire::HaAffinity>, ReadError> {
         self.get(to, "/cluster/ha/groups".into(), &[], READ_LIMIT, wire::ha_groups).await
     }
 
-    pub async fn shutdown_policy(&self, to: &HostName) -> Result<Option<String>, Trouble> {
+    pub async fn shutdown_policy(&self, to: &HostName) -> Result<Option<String>, ReadError> {
         self.get(to, "/cluster/options".into(), &[], READ_LIMIT, wire::shutdown_policy).await
     }
 
-    pub async fn storages(&self, to: &HostName) -> Result<Vec<wire::StorageEntry>, Trouble> {
+    pub async fn storages(&self, to: &HostName) -> Result<Vec<wire::StorageEntry>, ReadError> {
         self.get(to, "/storage".into(), &[], READ_LIMIT, wire::storages).await
     }
 
@@ -310,14 +320,14 @@ impl<T: Transport> Client<T> {
         &self,
         to: &HostName,
         node: &str,
-    ) -> Result<Option<Vec<(String, String)>>, Trouble> {
+    ) -> Result<Option<Vec<(String, String)>>, ReadError> {
         let path = format!("/nodes/{node}/ceph/mon");
         match self.get(to, path, &[], READ_LIMIT, wire::ceph_monitors).await {
             Ok(monitors) => Ok(Some(monitors)),
             // A PVE version without the call has no Ceph. Otherwise only this text says that Ceph
             // is not installed (`pve-manager`, `Ceph/Tools.pm`).
-            Err(Trouble::Refused { status: 501, .. }) => Ok(None),
-            Err(Trouble::Refused { status: 500, sentence })
+            Err(ReadError::Refused { status: 501, .. }) => Ok(None),
+            Err(ReadError::Refused { status: 500, sentence })
                 if sentence.contains("binary not installed")
                     || sentence.contains("not initialized") =>
             {
@@ -327,12 +337,12 @@ impl<T: Transport> Client<T> {
         }
     }
 
-    pub async fn ceph_disks(&self, to: &HostName, node: &str) -> Result<Vec<u64>, Trouble> {
+    pub async fn ceph_disks(&self, to: &HostName, node: &str) -> Result<Vec<u64>, ReadError> {
         let path = format!("/nodes/{node}/ceph/osd");
         self.get(to, path, &[], READ_LIMIT, |body| wire::ceph_disks(body, node)).await
     }
 
-    pub async fn ceph_noout(&self, to: &HostName) -> Result<bool, Trouble> {
+    pub async fn ceph_noout(&self, to: &HostName) -> Result<bool, ReadError> {
         self.get(to, "/cluster/ceph/flags".into(), &[], READ_LIMIT, wire::ceph_noout).await
     }
 
@@ -343,7 +353,7 @@ impl<T: Transport> Client<T> {
         node: &str,
         service: &str,
         id: &str,
-    ) -> Result<Option<String>, Trouble> {
+    ) -> Result<Option<String>, ReadError> {
         let path = format!("/nodes/{node}/ceph/cmd-safety");
         let params = [("service", service), ("id", id), ("action", "stop")];
         self.get(to, path, &params, READ_LIMIT, wire::ceph_safety).await
@@ -355,11 +365,11 @@ impl<T: Transport> Client<T> {
         to: &HostName,
         node: &str,
         upid: &str,
-    ) -> Result<Option<wire::TaskEntry>, Trouble> {
+    ) -> Result<Option<wire::TaskEntry>, ReadError> {
         let path = format!("/nodes/{node}/tasks/{upid}/status");
         match self.get(to, path, &[], READ_LIMIT, wire::task_status).await {
             Ok(task) => Ok(Some(task)),
-            Err(Trouble::Refused { status: 400, sentence })
+            Err(ReadError::Refused { status: 400, sentence })
                 if sentence.contains("no such task") =>
             {
                 Ok(None)
@@ -375,7 +385,7 @@ impl<T: Transport> Client<T> {
         to: &HostName,
         node: &str,
         upid: &str,
-    ) -> Result<Vec<String>, Trouble> {
+    ) -> Result<Vec<String>, ReadError> {
         let path = format!("/nodes/{node}/tasks/{upid}/log");
         let first = [("limit", "1")];
         let (_, total) = self.get(to, path.clone(), &first, READ_LIMIT, wire::task_log).await?;
@@ -391,7 +401,7 @@ impl<T: Transport> Client<T> {
         to: &HostName,
         node: &str,
         filter: &[(&str, &str)],
-    ) -> Result<Vec<wire::TaskEntry>, Trouble> {
+    ) -> Result<Vec<wire::TaskEntry>, ReadError> {
         let mut params = vec![("source", "all")];
         params.extend_from_slice(filter);
         let path = format!("/nodes/{node}/tasks");
@@ -500,10 +510,10 @@ mod tests {
     }
 
     #[derive(Clone)]
-    struct Says(Result<Reply, Fault>);
+    struct Says(Result<Reply, TransportError>);
 
     impl Transport for Says {
-        async fn send(&self, _: Call) -> Result<Reply, Fault> {
+        async fn send(&self, _: Call) -> Result<Reply, TransportError> {
             self.0.clone()
         }
     }
@@ -523,19 +533,19 @@ mod tests {
             (Ok(reply(595, "Connection refused", "")), "undelivered"),
             (Ok(reply(596, "Connection timed out", "")), "ambiguous"),
             (Ok(reply(599, "Too many redirections", "")), "ambiguous"),
-            (Err(Fault::Unreached("refused".into())), "undelivered"),
-            (Err(Fault::Untrusted("other".into())), "undelivered"),
-            (Err(Fault::Lost("timed out".into())), "ambiguous"),
+            (Err(TransportError::Unreached("refused".into())), "undelivered"),
+            (Err(TransportError::Untrusted("other".into())), "undelivered"),
+            (Err(TransportError::Lost("timed out".into())), "ambiguous"),
         ];
         for (answer, meant) in cases {
             let client = Client::new(Says(answer.clone()), "spot@pve!spot".into());
             let answered = client.post(&"host1".into(), "/x".into(), Vec::new()).await;
             let got = match &answered {
-                Answered::Accepted { .. } => "accepted",
-                Answered::Sent { .. } => "sent",
-                Answered::Refused { .. } => "refused",
-                Answered::Undelivered { .. } => "undelivered",
-                Answered::Ambiguous { .. } => "ambiguous",
+                RequestResult::Accepted { .. } => "accepted",
+                RequestResult::Sent { .. } => "sent",
+                RequestResult::Refused { .. } => "refused",
+                RequestResult::Undelivered { .. } => "undelivered",
+                RequestResult::Ambiguous { .. } => "ambiguous",
             };
             assert_eq!(got, meant, "{answer:?}");
         }

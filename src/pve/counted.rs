@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use spot_backend::{Call, Fault, Reply, Transport};
+use spot_backend::{Call, Reply, Transport, TransportError};
 
 /// More endpoints than `spot` uses; any beyond are counted together.
 const ENDPOINTS: usize = 100;
@@ -14,15 +14,15 @@ const OTHER: &str = "other";
 
 /// Counts by endpoint and outcome, shared with the code that displays them.
 #[derive(Clone, Debug, Default)]
-pub struct Calls(Arc<Mutex<BTreeMap<(String, &'static str), u64>>>);
+pub struct CallCounts(Arc<Mutex<BTreeMap<(String, &'static str), u64>>>);
 
-impl Calls {
+impl CallCounts {
     /// The number of calls by endpoint and outcome.
     pub fn counts(&self) -> BTreeMap<(String, &'static str), u64> {
         self.0.lock().expect("nothing panics while it holds this").clone()
     }
 
-    fn count(&self, method: &str, path: &str, answer: &Result<Reply, Fault>) {
+    fn count(&self, method: &str, path: &str, answer: &Result<Reply, TransportError>) {
         let endpoint = format!("{method} {}", endpoint(path));
         let outcome = outcome(answer);
         let mut counts = self.0.lock().expect("nothing panics while it holds this");
@@ -36,23 +36,23 @@ impl Calls {
 
 /// A transport that counts its calls.
 #[derive(Clone, Debug)]
-pub struct Counted<T> {
+pub struct CountingTransport<T> {
     inner: T,
-    calls: Calls,
+    calls: CallCounts,
 }
 
-impl<T> Counted<T> {
-    pub fn new(inner: T) -> Counted<T> {
-        Counted { inner, calls: Calls::default() }
+impl<T> CountingTransport<T> {
+    pub fn new(inner: T) -> CountingTransport<T> {
+        CountingTransport { inner, calls: CallCounts::default() }
     }
 
-    pub fn calls(&self) -> Calls {
+    pub fn calls(&self) -> CallCounts {
         self.calls.clone()
     }
 }
 
-impl<T: Transport> Transport for Counted<T> {
-    async fn send(&self, call: Call) -> Result<Reply, Fault> {
+impl<T: Transport> Transport for CountingTransport<T> {
+    async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         let (method, path) = (call.method.as_str(), call.path.clone());
         let answer = self.inner.send(call).await;
         self.calls.count(method, &path, &answer);
@@ -60,14 +60,14 @@ impl<T: Transport> Transport for Counted<T> {
     }
 }
 
-fn outcome(answer: &Result<Reply, Fault>) -> &'static str {
+fn outcome(answer: &Result<Reply, TransportError>) -> &'static str {
     match answer {
         Ok(reply) if (200..300).contains(&reply.status) => "ok",
         Ok(reply) if reply.status < 500 => "refused",
         Ok(_) => "failed",
-        Err(Fault::Unreached(_)) => "unreached",
-        Err(Fault::Untrusted(_)) => "untrusted",
-        Err(Fault::Lost(_)) => "lost",
+        Err(TransportError::Unreached(_)) => "unreached",
+        Err(TransportError::Untrusted(_)) => "untrusted",
+        Err(TransportError::Lost(_)) => "lost",
     }
 }
 
@@ -118,9 +118,9 @@ mod tests {
 
     #[test]
     fn endpoints_beyond_the_limit_share_one_counter() {
-        let calls = Calls::default();
+        let calls = CallCounts::default();
         for n in 0..1_000 {
-            calls.count("GET", &format!("/x{n}"), &Err(Fault::Lost("late".into())));
+            calls.count("GET", &format!("/x{n}"), &Err(TransportError::Lost("late".into())));
         }
         let counts = calls.counts();
         assert_eq!(counts.len(), ENDPOINTS * 3 + 1);

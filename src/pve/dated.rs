@@ -6,17 +6,17 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
+use spot_backend::{Call, Clock, Reply, Transport, TransportError};
 use spot_model::{HostName, Moment};
-use spot_backend::{Call, Clock, Fault, Reply, Transport};
 
 /// Older readings are ignored.
 const READ_WITHIN: Duration = Duration::from_secs(24 * 3600);
 
 /// The latest date of each host, with the monotonic time at which it was read.
 #[derive(Clone, Debug, Default)]
-pub struct Dates(Rc<RefCell<BTreeMap<HostName, (Duration, Timestamp)>>>);
+pub struct HostClocks(Rc<RefCell<BTreeMap<HostName, (Duration, Timestamp)>>>);
 
-impl Dates {
+impl HostClocks {
     /// How far each host's clock is ahead of the local one.
     pub fn ahead(&self, now: Moment) -> BTreeMap<HostName, SignedDuration> {
         let dates = self.0.borrow();
@@ -31,24 +31,24 @@ impl Dates {
 
 /// A transport that records the dates of its replies.
 #[derive(Clone, Debug)]
-pub struct Dated<T, C> {
+pub struct DateRecorder<T, C> {
     inner: T,
     clock: C,
-    dates: Dates,
+    dates: HostClocks,
 }
 
-impl<T, C> Dated<T, C> {
-    pub fn new(inner: T, clock: C) -> Dated<T, C> {
-        Dated { inner, clock, dates: Dates::default() }
+impl<T, C> DateRecorder<T, C> {
+    pub fn new(inner: T, clock: C) -> DateRecorder<T, C> {
+        DateRecorder { inner, clock, dates: HostClocks::default() }
     }
 
-    pub fn dates(&self) -> Dates {
+    pub fn dates(&self) -> HostClocks {
         self.dates.clone()
     }
 }
 
-impl<T: Transport, C: Clock> Transport for Dated<T, C> {
-    async fn send(&self, call: Call) -> Result<Reply, Fault> {
+impl<T: Transport, C: Clock> Transport for DateRecorder<T, C> {
+    async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         let host = call.to.clone();
         let answer = self.inner.send(call).await;
         if let Ok(Reply { date: Some(date), .. }) = &answer {

@@ -1,11 +1,11 @@
-//! The live [`Site`]: observes and controls a cluster through PVE's API, and wakes hosts by magic
+//! The live [`Backend`]: observes and controls a cluster through PVE's API, and wakes hosts by magic
 //! packets.
 //!
 //! A read that fails is repeated once, a few seconds later, and only then counts as failed. So the
 //! code that uses an answer needs no retry logic.
 //!
 //! Slow answers never hold up a turn. Polls and questions run as background jobs. Each job writes
-//! its result to a cache, stamped with the time its request began. [`Live::observe`] starts the
+//! its result to a cache, stamped with the time its request began. [`PveBackend::observe`] starts the
 //! jobs, waits at most 5 s for the quick ones and copies the cache. A late result is a gap now and
 //! part of a later observation. A report (6 to 11 s) always arrives that way.
 //!
@@ -13,24 +13,24 @@
 //! cluster's size. A host's own state (guests, quorum, readiness) is read at that host's own
 //! address, because a PVE node that forwards a request applies a timeout and answers from caches.
 //!
-//! Jobs run on the caller's thread (`spawn_local`), so run a [`Live`] inside a
+//! Jobs run on the caller's thread (`spawn_local`), so run a [`PveBackend`] inside a
 //! `tokio::task::LocalSet`. On a simulated clock, the caller counts as working except while it
-//! waits inside one of the backend's methods. The backend holds the [`Working`] for the caller.
+//! waits inside one of the backend's methods. The backend holds the [`WorkGuard`] for the caller.
 //!
 //! **Does not know:** policies, plans, the gate, the ledger.
 
-mod asking;
 pub mod client;
 mod counted;
 mod dated;
 pub mod evidence;
-mod lanes;
-mod look;
+mod poll;
 mod probe;
-mod relay;
+mod questions;
+mod read_limiter;
 mod survey;
 pub mod tasks;
 pub mod tls;
+mod wake;
 pub mod wire;
 
 use std::cell::RefCell;
@@ -41,19 +41,23 @@ use std::rc::Rc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
-use asking::Asking;
 use client::Client;
-pub use counted::{Calls, Counted};
-use dated::{Dated, Dates};
+pub use counted::{CallCounts, CountingTransport};
+use dated::{DateRecorder, HostClocks};
 pub use evidence::corosync_file;
-use lanes::Lanes;
-use look::Look;
-pub use probe::{Shown, shown};
-use spot_model::request::{Answered, Migration, Request};
-use spot_model::{Answers, Gap, GuestKind, Guests, HostName, Moment, Observation, Question, Shared, Stamped, Vmid};
-use spot_backend::{Clock, Site, Transport, Waker, Working};
+use poll::PollResult;
+pub use probe::{PresentedCertificate, presented_certificate};
+use questions::ApiJob;
+use read_limiter::ReadLimiter;
+use spot_backend::{Backend, Clock, Transport, Waker, WorkGuard};
+use spot_model::request::{Migration, Request, RequestResult};
+use spot_model::{
+    Answers, CowArc, Gap, GuestKind, Guests, HostName, Moment, Observation, Question,
+    StampedAnswer, Vmid,
+};
 pub use survey::{
-    ClusterFound, HaOptions, JobFound, Nic, NodeFound, Reported, Survey, WakeProperty, nics_behind,
+    HaOptions, Nic, ReportFacts, Survey, SurveyedCluster, SurveyedJob, SurveyedNode, WakeProperty,
+    nics_behind,
 };
 use tasks::TaskList;
 pub use tls::{Access, ApiAddress, Fingerprint, Secret, TlsTransport, Trust, tls_config, unpinned};
@@ -145,27 +149,27 @@ impl Endpoints {
 }
 
 /// A real cluster, or any other server that speaks PVE's API.
-pub struct Live<T, W, C> {
-    core: Rc<Core<T, C>>,
+pub struct PveBackend<T, W, C> {
+    core: Rc<JobContext<T, C>>,
     waker: W,
     clock: C,
     /// The owner's guard; `None` only while the owner waits in here.
-    turn: RefCell<Option<Working>>,
-    /// Aborted when the site is dropped.
+    turn: RefCell<Option<WorkGuard>>,
+    /// Aborted when the backend is dropped.
     jobs: RefCell<JoinSet<()>>,
 }
 
 /// State shared by the jobs.
-struct Core<T, C> {
-    client: Client<Dated<T, C>>,
-    dates: Dates,
+struct JobContext<T, C> {
+    client: Client<DateRecorder<T, C>>,
+    dates: HostClocks,
     clock: C,
     endpoints: RefCell<Rc<Endpoints>>,
-    lanes: RefCell<Lanes>,
-    board: RefCell<Board>,
+    lanes: RefCell<ReadLimiter>,
+    board: RefCell<ResultCache>,
 }
 
-impl<T, C: Clock> Core<T, C> {
+impl<T, C: Clock> JobContext<T, C> {
     /// How hosts are reached now; a policy may change their node names at any turn.
     fn endpoints(&self) -> Rc<Endpoints> {
         self.endpoints.borrow().clone()
@@ -199,7 +203,7 @@ impl<T, C: Clock> Core<T, C> {
 
 /// Results of the jobs.
 #[derive(Default)]
-struct Board {
+struct ResultCache {
     answers: Answers,
     /// Incremented when hosts are renamed; a job that started under older names is discarded.
     names: u64,
@@ -217,22 +221,22 @@ struct Board {
     looking: bool,
     /// Refusals of the API token in the current look, one sentence per host.
     refused: Vec<String>,
-    look: Option<Look>,
+    look: Option<PollResult>,
     /// Notified when a job ends, if a caller waits. The job's guard is sent along, so that time
     /// cannot jump before the result is read.
-    listener: Option<mpsc::UnboundedSender<Working>>,
+    listener: Option<mpsc::UnboundedSender<WorkGuard>>,
     /// Hosts that did not answer the basic poll, each with the monotonic time of the next attempt.
     avoid: BTreeMap<HostName, Duration>,
     /// From the last look that saw them: nodes listed in corosync.conf, and members online.
     listed: Option<BTreeSet<String>>,
     online: BTreeSet<HostName>,
     /// From the last look that saw them: the guests, the shared storages, and the tasks.
-    guests: Shared<Guests>,
+    guests: CowArc<Guests>,
     shared: BTreeSet<String>,
     tasks: Option<TaskList>,
 }
 
-impl Board {
+impl ResultCache {
     /// Whether `host` recently failed to answer.
     fn avoids(&self, host: &HostName, monotonic: Duration) -> bool {
         self.avoid.get(host).is_some_and(|until| monotonic < *until)
@@ -252,7 +256,7 @@ impl Board {
     }
 
     /// Takes the result of a job that began when `names` were in force.
-    fn answer(&mut self, question: &Question, found: Stamped, names: u64) {
+    fn answer(&mut self, question: &Question, found: StampedAnswer, names: u64) {
         if self.names == names {
             self.unshown.insert(question.clone());
             self.answers.insert(question.clone(), found);
@@ -260,7 +264,7 @@ impl Board {
     }
 
     /// Notifies a waiting caller that a job has ended.
-    fn tell(&self, working: Working) {
+    fn tell(&self, working: WorkGuard) {
         if let Some(listener) = &self.listener {
             // If the listener is gone, the guard is dropped, as it should be.
             let _ = listener.send(working);
@@ -268,10 +272,10 @@ impl Board {
     }
 }
 
-impl<T: Transport, W: Waker, C: Clock> Live<T, W, C> {
-    pub fn new(transport: T, waker: W, clock: C, endpoints: Endpoints) -> Live<T, W, C> {
-        let transport = Dated::new(transport, clock.clone());
-        let core = Core {
+impl<T: Transport, W: Waker, C: Clock> PveBackend<T, W, C> {
+    pub fn new(transport: T, waker: W, clock: C, endpoints: Endpoints) -> PveBackend<T, W, C> {
+        let transport = DateRecorder::new(transport, clock.clone());
+        let core = JobContext {
             dates: transport.dates(),
             client: Client::new(transport, endpoints.token.clone()),
             clock: clock.clone(),
@@ -280,14 +284,14 @@ impl<T: Transport, W: Waker, C: Clock> Live<T, W, C> {
             board: RefCell::default(),
         };
         let turn = RefCell::new(Some(clock.working()));
-        Live { core: Rc::new(core), waker, clock, turn, jobs: RefCell::default() }
+        PveBackend { core: Rc::new(core), waker, clock, turn, jobs: RefCell::default() }
     }
 
     fn begin_look(&mut self) {
         {
             let mut board = self.core.board.borrow_mut();
             let now = self.clock.now();
-            let good = |look: &Look| {
+            let good = |look: &PollResult| {
                 now.since(look.began) < if look.shown { SAME_LOOK } else { LATE_LOOK }
             };
             if board.looking || board.look.as_ref().is_some_and(good) {
@@ -304,8 +308,8 @@ impl<T: Transport, W: Waker, C: Clock> Live<T, W, C> {
         let began = self.clock.now();
         let names = core.board.borrow().names;
         self.jobs.get_mut().spawn_local(async move {
-            let mut asking = Asking::new(&core, working);
-            let look = look::look(&mut asking, began).await;
+            let mut asking = ApiJob::new(&core, working);
+            let look = poll::look(&mut asking, began).await;
             let working = asking.end();
             let mut board = core.board.borrow_mut();
             board.looking = false;
@@ -333,8 +337,8 @@ impl<T: Transport, W: Waker, C: Clock> Live<T, W, C> {
         let asked = self.clock.now();
         let names = core.board.borrow().names;
         self.jobs.get_mut().spawn_local(async move {
-            let mut asking = Asking::new(&core, working);
-            let mut found = Stamped { asked, answer: asking.answer(&question).await };
+            let mut asking = ApiJob::new(&core, working);
+            let mut found = StampedAnswer { asked, answer: asking.answer(&question).await };
             if asking.may_pass(&question, &found) {
                 {
                     let mut board = core.board.borrow_mut();
@@ -351,7 +355,7 @@ impl<T: Transport, W: Waker, C: Clock> Live<T, W, C> {
                 let watches = found.task_runs() && board.watched.insert(question.clone());
                 board.answer(&question, found, names);
                 // Begun before the job's guard is passed on, so that time cannot jump in between.
-                let watching = watches.then(|| Asking::new(&core, core.clock.working()));
+                let watching = watches.then(|| ApiJob::new(&core, core.clock.working()));
                 board.tell(working);
                 watching
             };
@@ -368,7 +372,7 @@ impl<T: Transport, W: Waker, C: Clock> Live<T, W, C> {
         let (core, working) = (self.core.clone(), self.clock.working());
         self.jobs
             .borrow_mut()
-            .spawn_local(async move { Asking::new(&core, working).watch(task).await });
+            .spawn_local(async move { ApiJob::new(&core, working).watch(task).await });
     }
 
     /// Collects ended jobs. A panic in a job is a bug in `spot` and is raised again here.
@@ -387,7 +391,7 @@ impl<T: Transport, W: Waker, C: Clock> Live<T, W, C> {
     pub async fn answered(&self, deadline: Moment) {
         let (listener, mut ends) = mpsc::unbounded_channel();
         self.core.board.borrow_mut().listener = Some(listener);
-        let waits = |board: &Board| board.looking || !board.pending.is_empty();
+        let waits = |board: &ResultCache| board.looking || !board.pending.is_empty();
         while waits(&self.core.board.borrow()) {
             tokio::select! {
                 biased;
@@ -412,7 +416,7 @@ impl<T: Transport, W: Waker, C: Clock> Live<T, W, C> {
         let mut seen = match &board.look {
             Some(look) => look.observation(&self.core.endpoints(), &board),
             None => {
-                let late = Look::late(began, OBSERVE_LIMIT, &board.refused);
+                let late = PollResult::late(began, OBSERVE_LIMIT, &board.refused);
                 late.observation(&self.core.endpoints(), &board)
             }
         };
@@ -423,7 +427,7 @@ impl<T: Transport, W: Waker, C: Clock> Live<T, W, C> {
         for question in late {
             let seconds = OBSERVE_LIMIT.as_secs();
             let why = format!("no answer within {seconds} s");
-            seen.gaps.push(Gap { what: asking::name(question), why });
+            seen.gaps.push(Gap { what: questions::name(question), why });
         }
         seen
     }
@@ -479,7 +483,7 @@ fn after_look(question: &Question, blind: bool) -> bool {
     }
 }
 
-impl<T: Transport, W: Waker, C: Clock> Site for Live<T, W, C> {
+impl<T: Transport, W: Waker, C: Clock> Backend for PveBackend<T, W, C> {
     fn now(&self) -> Moment {
         self.clock.now()
     }
@@ -514,7 +518,7 @@ impl<T: Transport, W: Waker, C: Clock> Site for Live<T, W, C> {
         board.answers.clear();
         board.listed = None;
         board.online.clear();
-        board.guests = Shared::default();
+        board.guests = CowArc::default();
         board.tasks = None;
     }
 
@@ -528,7 +532,7 @@ impl<T: Transport, W: Waker, C: Clock> Site for Live<T, W, C> {
             let mut board = self.core.board.borrow_mut();
             board.listener = Some(listener);
             let guests = board.guests.clone();
-            let kept = |question: &Question, stamped: &Stamped| {
+            let kept = |question: &Question, stamped: &StampedAnswer| {
                 // The code that uses these answers checks their age itself.
                 let aged = matches!(
                     question,
@@ -588,7 +592,7 @@ impl<T: Transport, W: Waker, C: Clock> Site for Live<T, W, C> {
         self.observation(began, &late)
     }
 
-    async fn perform(&self, request: &Request) -> Answered {
+    async fn perform(&self, request: &Request) -> RequestResult {
         self.core.board.borrow_mut().look = None;
         match request {
             Request::Wake { host, ways, .. } => self.wake(host, ways).await,
@@ -600,12 +604,12 @@ impl<T: Transport, W: Waker, C: Clock> Site for Live<T, W, C> {
                 Ok((about, path, params)) => {
                     let to = self.core.entry_host(&about);
                     let answered = self.core.client.post(&to, path, params).await;
-                    if let Answered::Accepted { task: Some(upid) } = &answered {
+                    if let RequestResult::Accepted { task: Some(upid) } = &answered {
                         self.watch(upid);
                     }
                     answered
                 }
-                Err(sentence) => Answered::Refused { sentence },
+                Err(sentence) => RequestResult::Refused { sentence },
             },
         }
     }
@@ -614,13 +618,13 @@ impl<T: Transport, W: Waker, C: Clock> Site for Live<T, W, C> {
 /// A wait of the backend's caller. It releases the caller's guard so that simulated time can pass,
 /// and takes a new guard when the wait ends or is cancelled.
 struct Wait<'a, C: Clock> {
-    turn: &'a RefCell<Option<Working>>,
+    turn: &'a RefCell<Option<WorkGuard>>,
     clock: &'a C,
-    sleep: Pin<Box<dyn Future<Output = Working> + 'a>>,
+    sleep: Pin<Box<dyn Future<Output = WorkGuard> + 'a>>,
 }
 
 impl<'a, C: Clock> Wait<'a, C> {
-    fn until(at: Duration, turn: &'a RefCell<Option<Working>>, clock: &'a C) -> Wait<'a, C> {
+    fn until(at: Duration, turn: &'a RefCell<Option<WorkGuard>>, clock: &'a C) -> Wait<'a, C> {
         let working = turn.borrow_mut().take().unwrap_or_else(|| clock.working());
         Wait { turn, clock, sleep: Box::pin(clock.rest_until(at, working)) }
     }

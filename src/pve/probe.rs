@@ -17,14 +17,14 @@ use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 
 use super::Fingerprint;
-use super::tls::{Signatures, server_name};
+use super::tls::{SignatureVerifier, server_name};
 
 /// A LAN answers within milliseconds.
 const LIMIT: Duration = Duration::from_secs(6);
 
 /// The certificate a host presented.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Shown {
+pub struct PresentedCertificate {
     pub fingerprint: Fingerprint,
     /// The certificate itself (DER).
     pub certificate: Vec<u8>,
@@ -33,19 +33,19 @@ pub struct Shown {
 }
 
 /// The certificate presented at `url` (`https://ADDRESS:PORT`), or one clause why there was none.
-pub async fn shown(url: &str) -> Result<Shown, String> {
+pub async fn presented_certificate(url: &str) -> Result<PresentedCertificate, String> {
     match tokio::time::timeout(LIMIT, ask(url)).await {
         Ok(answer) => answer,
         Err(_) => Err(format!("{url} gave no answer within {} s", LIMIT.as_secs())),
     }
 }
 
-async fn ask(url: &str) -> Result<Shown, String> {
+async fn ask(url: &str) -> Result<PresentedCertificate, String> {
     let place = url.strip_prefix("https://").unwrap_or(url).trim_end_matches('/');
     let server = server_name(url).ok_or_else(|| format!("{url} names no host and port"))?;
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let verifier = Arc::new(RecordingVerifier {
-        signatures: Signatures(provider.clone()),
+        signatures: SignatureVerifier(provider.clone()),
         kept: Mutex::default(),
     });
     let config = rustls::ClientConfig::builder_with_provider(provider)
@@ -65,12 +65,12 @@ async fn ask(url: &str) -> Result<Shown, String> {
     let kept = verifier.kept.lock().expect("nothing panics while it holds this").take();
     let certificate = kept.ok_or_else(|| format!("{url} showed no certificate"))?;
     let (fingerprint, holds) = (Fingerprint::of(&certificate), validity(&certificate));
-    Ok(Shown { fingerprint, certificate, holds })
+    Ok(PresentedCertificate { fingerprint, certificate, holds })
 }
 
 /// Accepts and stores any certificate, verifying only that the server holds its key.
 struct RecordingVerifier {
-    signatures: Signatures,
+    signatures: SignatureVerifier,
     kept: Mutex<Option<Vec<u8>>>,
 }
 

@@ -7,10 +7,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
-use spot_model::{Evidence, HostName, Mac, Permissions};
 use spot_backend::Transport;
+use spot_model::{Evidence, HostName, Mac, Permissions};
 
-use super::client::{Client, READ_LIMIT, REPORT_LIMIT, Trouble};
+use super::client::{Client, READ_LIMIT, REPORT_LIMIT, ReadError};
 use super::wire::{self, Scalar};
 use super::{Fingerprint, evidence};
 
@@ -21,7 +21,7 @@ pub struct Survey<T> {
 
 /// One node as the queried host lists it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct NodeFound {
+pub struct SurveyedNode {
     pub node: String,
     /// Its number in corosync.conf.
     pub number: u64,
@@ -37,10 +37,10 @@ pub struct NodeFound {
 
 /// The cluster as one host sees it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ClusterFound {
+pub struct SurveyedCluster {
     pub name: Option<String>,
     pub quorate: bool,
-    pub nodes: Vec<NodeFound>,
+    pub nodes: Vec<SurveyedNode>,
 }
 
 /// One interface as `ip -details address` shows it.
@@ -59,7 +59,7 @@ pub struct Nic {
 
 /// Further facts of a host's report, beside its evidence.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Reported {
+pub struct ReportFacts {
     pub nics: Vec<Nic>,
     /// The address of each storage's server, where storage.cfg names one.
     pub servers: BTreeMap<String, String>,
@@ -85,7 +85,7 @@ pub struct HaOptions {
 
 /// A job that PVE runs on a schedule.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct JobFound {
+pub struct SurveyedJob {
     pub id: String,
     /// A systemd calendar event, as written.
     pub schedule: String,
@@ -100,14 +100,14 @@ pub struct JobFound {
     pub repeats_missed: bool,
 }
 
-type Found<R> = Result<R, String>;
+type SurveyResult<R> = Result<R, String>;
 
 impl<T: Transport> Survey<T> {
     pub fn new(transport: T, token: String) -> Survey<T> {
         Survey { client: Client::new(transport, token) }
     }
 
-    async fn data(&self, to: &HostName, path: String) -> Found<Value> {
+    async fn data(&self, to: &HostName, path: String) -> SurveyResult<Value> {
         let read = |body: &[u8]| {
             let mut whole: Value = serde_json::from_slice(body).map_err(|why| why.to_string())?;
             Ok(whole.get_mut("data").map(Value::take).unwrap_or_default())
@@ -115,7 +115,7 @@ impl<T: Transport> Survey<T> {
         self.client.get(to, path, &[], READ_LIMIT, read).await.map_err(|why| why.to_string())
     }
 
-    async fn list(&self, to: &HostName, path: &str) -> Found<Vec<Value>> {
+    async fn list(&self, to: &HostName, path: &str) -> SurveyResult<Vec<Value>> {
         match self.data(to, path.to_owned()).await? {
             Value::Array(entries) => Ok(entries),
             _ => Err(format!("{to}: {path} gave no list")),
@@ -123,22 +123,22 @@ impl<T: Transport> Survey<T> {
     }
 
     /// Every node with its address, its certificate and its votes.
-    pub async fn cluster(&self, to: &HostName) -> Found<ClusterFound> {
+    pub async fn cluster(&self, to: &HostName) -> SurveyResult<SurveyedCluster> {
         let status = self.list(to, "/cluster/status").await?;
-        let mut found = ClusterFound::default();
+        let mut found = SurveyedCluster::default();
         for entry in &status {
             match text(entry, "type").as_deref() {
                 Some("cluster") => {
                     found.name = text(entry, "name");
                     found.quorate = flag(entry, "quorate");
                 }
-                Some("node") => found.nodes.push(NodeFound {
+                Some("node") => found.nodes.push(SurveyedNode {
                     node: text(entry, "name").unwrap_or_default(),
                     number: number(entry, "nodeid").unwrap_or_default(),
                     online: flag(entry, "online"),
                     local: flag(entry, "local"),
                     address: text(entry, "ip"),
-                    ..NodeFound::default()
+                    ..SurveyedNode::default()
                 }),
                 Some(_) | None => {}
             }
@@ -162,7 +162,7 @@ impl<T: Transport> Survey<T> {
     }
 
     /// The certificate (PEM) of the cluster's CA, from the public list of the host's certificates.
-    pub async fn authority(&self, to: &HostName, node: &str) -> Found<Option<String>> {
+    pub async fn authority(&self, to: &HostName, node: &str) -> SurveyResult<Option<String>> {
         let entries = self.list(to, &format!("/nodes/{node}/certificates/info")).await?;
         let its = |entry: &&Value| {
             text(entry, "filename").is_some_and(|name| name.ends_with("pve-root-ca.pem"))
@@ -171,7 +171,7 @@ impl<T: Transport> Survey<T> {
     }
 
     /// A user's permissions; PVE shows them only to tokens that may see its accounts.
-    pub async fn rights_of(&self, to: &HostName, user: &str) -> Found<Permissions> {
+    pub async fn rights_of(&self, to: &HostName, user: &str) -> SurveyResult<Permissions> {
         let (path, asked) = ("/access/permissions".to_owned(), [("userid", user)]);
         let found = self.client.get(to, path, &asked, READ_LIMIT, wire::permissions).await;
         let by_path = found.map_err(|why| why.to_string())?;
@@ -179,7 +179,10 @@ impl<T: Transport> Survey<T> {
     }
 
     /// Storages, each with its type and the server it names.
-    pub async fn served_storages(&self, to: &HostName) -> Found<Vec<(String, String, String)>> {
+    pub async fn served_storages(
+        &self,
+        to: &HostName,
+    ) -> SurveyResult<Vec<(String, String, String)>> {
         let entries = self.list(to, "/storage").await?;
         let one = |entry: &Value| {
             let kind = text(entry, "type").unwrap_or_default();
@@ -189,7 +192,7 @@ impl<T: Transport> Survey<T> {
     }
 
     /// `9.2.11`
-    pub async fn version(&self, to: &HostName) -> Found<String> {
+    pub async fn version(&self, to: &HostName) -> SurveyResult<String> {
         let found = self.data(to, "/version".into()).await?;
         text(&found, "version").ok_or_else(|| format!("{to} does not say its version"))
     }
@@ -197,30 +200,37 @@ impl<T: Transport> Survey<T> {
     /// Whether the host rejects the API token.
     pub async fn refuses_the_token(&self, to: &HostName) -> bool {
         let asked = self.client.get(to, "/version".into(), &[], READ_LIMIT, |_| Ok(())).await;
-        matches!(asked, Err(Trouble::Refused { status: 401, .. }))
+        matches!(asked, Err(ReadError::Refused { status: 401, .. }))
     }
 
     /// The `wakeonlan` option of `node`, asked at `to`. PVE answers only while `node` is running.
-    pub async fn wake_property(&self, to: &HostName, node: &str) -> Found<Option<WakeProperty>> {
+    pub async fn wake_property(
+        &self,
+        to: &HostName,
+        node: &str,
+    ) -> SurveyResult<Option<WakeProperty>> {
         let found = self.data(to, format!("/nodes/{node}/config")).await?;
         Ok(text(&found, "wakeonlan").as_deref().and_then(wake_property))
     }
 
     /// The host's own time, in seconds since 1970.
-    pub async fn clock_seconds(&self, to: &HostName, node: &str) -> Found<u64> {
+    pub async fn clock_seconds(&self, to: &HostName, node: &str) -> SurveyResult<u64> {
         let found = self.data(to, format!("/nodes/{node}/time")).await?;
         number(&found, "time").ok_or_else(|| format!("{to} does not say its time"))
     }
 
     /// Running services of the host.
-    pub async fn services(&self, to: &HostName, node: &str) -> Found<BTreeSet<String>> {
+    pub async fn services(&self, to: &HostName, node: &str) -> SurveyResult<BTreeSet<String>> {
         let entries = self.list(to, &format!("/nodes/{node}/services")).await?;
         let runs = |entry: &Value| text(entry, "state").as_deref() == Some("running");
         Ok(entries.iter().filter(|one| runs(one)).filter_map(|one| text(one, "service")).collect())
     }
 
     /// The enabled storages that a server provides: its address, and the name and type of each.
-    pub async fn servers(&self, to: &HostName) -> Found<BTreeMap<String, Vec<(String, String)>>> {
+    pub async fn servers(
+        &self,
+        to: &HostName,
+    ) -> SurveyResult<BTreeMap<String, Vec<(String, String)>>> {
         let mut servers: BTreeMap<String, Vec<_>> = BTreeMap::new();
         for entry in self.list(to, "/storage").await? {
             let disabled = entry["disable"] == 1 || entry["disable"] == "1";
@@ -234,7 +244,7 @@ impl<T: Transport> Survey<T> {
     }
 
     /// Cluster-wide options that govern how HA treats guests.
-    pub async fn ha_options(&self, to: &HostName) -> Found<HaOptions> {
+    pub async fn ha_options(&self, to: &HostName) -> SurveyResult<HaOptions> {
         let found = self.data(to, "/cluster/options".into()).await?;
         let rebalances = part(&found, "crs", "ha-auto-rebalance");
         Ok(HaOptions {
@@ -244,21 +254,21 @@ impl<T: Transport> Survey<T> {
     }
 
     /// Guests managed by HA, by their service ID: `vm:100`.
-    pub async fn ha_services(&self, to: &HostName) -> Found<Vec<String>> {
+    pub async fn ha_services(&self, to: &HostName) -> SurveyResult<Vec<String>> {
         let entries = self.list(to, "/cluster/ha/resources").await?;
         Ok(entries.iter().filter_map(|entry| text(entry, "sid")).collect())
     }
 
-    pub async fn backup_jobs(&self, to: &HostName) -> Found<Vec<JobFound>> {
+    pub async fn backup_jobs(&self, to: &HostName) -> SurveyResult<Vec<SurveyedJob>> {
         Ok(self.list(to, "/cluster/backup").await?.iter().map(job).collect())
     }
 
-    pub async fn replications(&self, to: &HostName) -> Found<Vec<JobFound>> {
+    pub async fn replications(&self, to: &HostName) -> SurveyResult<Vec<SurveyedJob>> {
         Ok(self.list(to, "/cluster/replication").await?.iter().map(job).collect())
     }
 
     /// Hardware addresses of a guest's network cards.
-    pub async fn guest_macs(&self, to: &HostName, guest_path: &str) -> Found<Vec<Mac>> {
+    pub async fn guest_macs(&self, to: &HostName, guest_path: &str) -> SurveyResult<Vec<Mac>> {
         let path = format!("{guest_path}/config");
         let found = self.client.get(to, path, &[], READ_LIMIT, wire::guest_config).await;
         let config: BTreeMap<String, String> = found.map_err(|why| why.to_string())?;
@@ -268,7 +278,11 @@ impl<T: Transport> Survey<T> {
     }
 
     /// Guests of one node: number, API path (`/nodes/…/qemu/100`), and whether each is running.
-    pub async fn guests(&self, to: &HostName, node: &str) -> Found<Vec<(u32, String, bool)>> {
+    pub async fn guests(
+        &self,
+        to: &HostName,
+        node: &str,
+    ) -> SurveyResult<Vec<(u32, String, bool)>> {
         let mut found = Vec::new();
         for kind in ["qemu", "lxc"] {
             let entries = self.client.guests(to, node, kind).await;
@@ -287,11 +301,11 @@ impl<T: Transport> Survey<T> {
         to: &HostName,
         node: &str,
         host: impl Fn(&str) -> HostName,
-    ) -> Found<Reported> {
+    ) -> SurveyResult<ReportFacts> {
         let path = format!("/nodes/{node}/report");
         let found = self.client.get(to, path, &[], REPORT_LIMIT, wire::report).await;
         let report = found.map_err(|why| why.to_string())?;
-        Ok(Reported {
+        Ok(ReportFacts {
             nics: nics(&report),
             servers: servers(&report),
             guest_nics: guest_nics(&report),
@@ -300,8 +314,8 @@ impl<T: Transport> Survey<T> {
     }
 }
 
-impl ClusterFound {
-    fn node(&mut self, name: Option<String>) -> Option<&mut NodeFound> {
+impl SurveyedCluster {
+    fn node(&mut self, name: Option<String>) -> Option<&mut SurveyedNode> {
         let name = name?;
         self.nodes.iter_mut().find(|node| node.node == name)
     }
@@ -334,10 +348,10 @@ fn flag(entry: &Value, key: &str) -> bool {
     scalar(entry, key).and_then(|value| value.flag()).unwrap_or(false)
 }
 
-fn job(entry: &Value) -> JobFound {
+fn job(entry: &Value) -> SurveyedJob {
     let disabled = flag(entry, "disable");
     let enabled = scalar(entry, "enabled").and_then(|value| value.flag()).unwrap_or(true);
-    JobFound {
+    SurveyedJob {
         id: text(entry, "id").unwrap_or_default(),
         // PVE's default schedule for replication.
         schedule: text(entry, "schedule").unwrap_or_else(|| "*/15".into()),

@@ -4,7 +4,7 @@
 //! and looked up at the right host without a search.
 
 use jiff::Timestamp;
-use spot_model::{Carried, HostName, Shared, TaskSeen, Vmid, What, Who};
+use spot_model::{CowArc, HostName, MigrationProgress, ObservedTask, TaskKind, TaskStarter, Vmid};
 
 use super::Endpoints;
 use super::wire::{TaskEntry, tasks};
@@ -56,8 +56,8 @@ impl<'a> Upid<'a> {
 /// read again.
 #[derive(Clone)]
 pub struct TaskList {
-    body: Shared<Vec<u8>>,
-    pub tasks: Shared<Vec<TaskSeen>>,
+    body: CowArc<Vec<u8>>,
+    pub tasks: CowArc<Vec<ObservedTask>>,
 }
 
 impl TaskList {
@@ -82,66 +82,66 @@ pub fn seen(
     entry: TaskEntry,
     host: impl Fn(&str) -> HostName,
     token: &str,
-) -> Result<TaskSeen, String> {
+) -> Result<ObservedTask, String> {
     let upid = Upid::parse(&entry.upid)?;
     let user = if entry.user.is_empty() { upid.user } else { &entry.user };
     let id = if entry.id.is_empty() { upid.id } else { &entry.id };
     let what = what(upid.kind);
-    let whole_host = matches!(what, What::StartAll | What::StopAll);
-    Ok(TaskSeen {
+    let whole_host = matches!(what, TaskKind::StartAll | TaskKind::StopAll);
+    Ok(ObservedTask {
         host: host(upid.node),
-        who: match user {
-            user if user == token => Who::Us,
-            user if user.contains('!') => Who::Program,
-            "root@pam" if whole_host => Who::System,
-            _ => Who::Person,
+        starter: match user {
+            user if user == token => TaskStarter::Us,
+            user if user.contains('!') => TaskStarter::Program,
+            "root@pam" if whole_host => TaskStarter::System,
+            _ => TaskStarter::Person,
         },
-        what,
+        kind: what,
         guest: id.parse().ok().map(Vmid),
         ha: upid.kind.starts_with("ha"),
         label: format!("{} of {user}", upid.kind),
         started: upid.started,
-        ended: entry.ended,
+        exit_status: entry.ended,
         ended_at: entry.ended_at.and_then(instant),
         upid: entry.upid,
     })
 }
 
 /// Maps PVE's task types.
-fn what(kind: &str) -> What {
+fn what(kind: &str) -> TaskKind {
     match kind {
-        "qmstart" | "qmresume" | "vzstart" | "hastart" => What::Start,
-        "qmshutdown" | "qmstop" | "vzshutdown" | "vzstop" | "hastop" => What::Stop,
-        "qmsuspend" => What::Hibernate,
-        "qmigrate" | "vzmigrate" | "hamigrate" => What::Migrate,
-        "qmdestroy" | "vzdestroy" => What::Delete,
-        "vzdump" => What::Backup,
-        "startall" => What::StartAll,
-        "stopall" => What::StopAll,
-        _ => What::Other,
+        "qmstart" | "qmresume" | "vzstart" | "hastart" => TaskKind::Start,
+        "qmshutdown" | "qmstop" | "vzshutdown" | "vzstop" | "hastop" => TaskKind::Stop,
+        "qmsuspend" => TaskKind::Hibernate,
+        "qmigrate" | "vzmigrate" | "hamigrate" => TaskKind::Migrate,
+        "qmdestroy" | "vzdestroy" => TaskKind::Delete,
+        "vzdump" => TaskKind::Backup,
+        "startall" => TaskKind::StartAll,
+        "stopall" => TaskKind::StopAll,
+        _ => TaskKind::Other,
     }
 }
 
 /// Guest tasks that a host runs while it boots or shuts down belong to `root@pam`, like those of a
 /// person. They are attributed to the host-wide task that they are part of.
-fn attribute(tasks: &mut [TaskSeen]) {
-    let whole: Vec<TaskSeen> = tasks
+fn attribute(tasks: &mut [ObservedTask]) {
+    let whole: Vec<ObservedTask> = tasks
         .iter()
-        .filter(|task| task.who == Who::System && task.guest.is_none())
+        .filter(|task| task.starter == TaskStarter::System && task.guest.is_none())
         .cloned()
         .collect();
-    for task in tasks.iter_mut().filter(|task| task.who == Who::Person) {
-        let part_of = |one: &TaskSeen| {
-            let same = match one.what {
-                What::StartAll => task.what == What::Start,
-                What::StopAll => matches!(task.what, What::Stop | What::Hibernate),
+    for task in tasks.iter_mut().filter(|task| task.starter == TaskStarter::Person) {
+        let part_of = |one: &ObservedTask| {
+            let same = match one.kind {
+                TaskKind::StartAll => task.kind == TaskKind::Start,
+                TaskKind::StopAll => matches!(task.kind, TaskKind::Stop | TaskKind::Hibernate),
                 _ => false,
             };
             let within = one.ended_at.is_none_or(|ended| task.started <= ended);
             same && one.host == task.host && one.started <= task.started && within
         };
         if task.label.ends_with(" of root@pam") && whole.iter().any(part_of) {
-            task.who = Who::System;
+            task.starter = TaskStarter::System;
         }
     }
 }
@@ -171,11 +171,11 @@ pub fn reason(lines: &[String]) -> Option<String> {
 
 /// The progress of a migration, from the newest log line that shows it. PVE writes one line a
 /// second: with the speed for a VM's memory, with the elapsed time for a disk.
-pub fn progress(lines: &[String]) -> Option<Carried> {
+pub fn progress(lines: &[String]) -> Option<MigrationProgress> {
     lines.iter().rev().find_map(|line| carried(line))
 }
 
-fn carried(line: &str) -> Option<Carried> {
+fn carried(line: &str) -> Option<MigrationProgress> {
     let (_, figures) = line.split_once("transferred ")?;
     let words: Vec<&str> =
         figures.split_whitespace().map(|word| word.trim_end_matches(',')).collect();
@@ -187,7 +187,7 @@ fn carried(line: &str) -> Option<Carried> {
         let seconds: u64 = more[begins + 1..].iter().map_while(|word| length(word)).sum();
         bytes.checked_div(seconds)
     };
-    Some(Carried { bytes, of_bytes, bytes_a_second: speed.or_else(took) })
+    Some(MigrationProgress { bytes, of_bytes, bytes_a_second: speed.or_else(took) })
 }
 
 /// Converts `357.9` and `MiB` to bytes.
@@ -268,8 +268,11 @@ mod tests {
              MiB/s, VM dirties lots of memory: 1.0 GiB/s",
             "2026-11-23 04:25:38 xbzrle: send updates to 12 pages in 1.0 KiB encoded memory",
         ]);
-        let expected =
-            Carried { bytes: 1_181_116_006, of_bytes: 4 << 30, bytes_a_second: Some(418_486_681) };
+        let expected = MigrationProgress {
+            bytes: 1_181_116_006,
+            of_bytes: 4 << 30,
+            bytes_a_second: Some(418_486_681),
+        };
         assert_eq!(progress(&memory), Some(expected));
         let disk = lines(&["drive-scsi0: transferred 1.5 GiB of 32.0 GiB (4.69%) in 1m 30s"]);
         let told = progress(&disk).expect("figures");

@@ -1,14 +1,14 @@
 //! The live site with replies recorded from real servers, on a clock that jumps.
 
 use jiff::Timestamp;
-use spot_model::{Answer, ClockState, Reported, RunState, Way};
+use spot_backend::{Call, Method, Reply, TransportError};
+use spot_model::{Answer, ClockState, ReportedStatus, RunState, WolTarget};
 #[cfg(test)]
-use spot_sim::{LeapClock, Passing};
-use spot_backend::{Call, Fault, Method, Reply};
+use spot_sim::{LeapClock, SimClock};
 
 use super::*;
 
-type Answers = BTreeMap<(String, String), (Duration, Result<Reply, Fault>)>;
+type Answers = BTreeMap<(String, String), (Duration, Result<Reply, TransportError>)>;
 
 /// Replies by host and path; any other path returns 501. Every call is recorded.
 #[derive(Clone)]
@@ -21,7 +21,7 @@ struct Recorded {
 }
 
 impl Transport for Recorded {
-    async fn send(&self, call: Call) -> Result<Reply, Fault> {
+    async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         let key = (call.to.to_string(), call.path.clone());
         let (takes, answer) = self.answers.borrow().get(&key).cloned().unwrap_or_else(|| {
             let reason = format!("Method '{} {}' not implemented", call.method.as_str(), call.path);
@@ -39,7 +39,10 @@ impl Transport for Recorded {
         self.crowd.borrow_mut().get_mut(&call.to).unwrap().0 -= 1;
         if takes > call.limit {
             let seconds = call.limit.as_secs();
-            return Err(Fault::Lost(format!("{} gave no answer within {seconds} s", call.to)));
+            return Err(TransportError::Lost(format!(
+                "{} gave no answer within {seconds} s",
+                call.to
+            )));
         }
         answer
     }
@@ -50,7 +53,7 @@ impl Transport for Recorded {
 struct Mute;
 
 impl Waker for Mute {
-    async fn send_wake_packets(&self, ways: &[Way]) -> Result<(u32, Vec<String>), String> {
+    async fn send_wake_packets(&self, ways: &[WolTarget]) -> Result<(u32, Vec<String>), String> {
         Ok((ways.len() as u32, vec!["vmbr0".into()]))
     }
 }
@@ -60,7 +63,7 @@ fn file(name: &str) -> Vec<u8> {
     std::fs::read(&path).unwrap_or_else(|why| panic!("{path}: {why}"))
 }
 
-fn body(bytes: Vec<u8>) -> Result<Reply, Fault> {
+fn body(bytes: Vec<u8>) -> Result<Reply, TransportError> {
     Ok(Reply { status: 200, reason: "OK".into(), date: None, body: bytes })
 }
 
@@ -68,7 +71,7 @@ fn body(bytes: Vec<u8>) -> Result<Reply, Fault> {
 struct Fixture {
     clock: LeapClock,
     transport: Recorded,
-    site: Live<Recorded, Mute, LeapClock>,
+    backend: PveBackend<Recorded, Mute, LeapClock>,
 }
 
 const HOSTS: [(&str, &str); 3] = [("host1", "pve1"), ("host2", "pve2"), ("host3", "pve3")];
@@ -92,8 +95,8 @@ impl Fixture {
         };
         let token = "spot@pve!spot".to_owned();
         let endpoints = Endpoints { hosts, prefer: vec!["host1".into(), "host2".into()], token };
-        let site = Live::new(transport.clone(), Mute, clock.clone(), endpoints);
-        let fixture = Fixture { clock, transport, site };
+        let backend = PveBackend::new(transport.clone(), Mute, clock.clone(), endpoints);
+        let fixture = Fixture { clock, transport, backend };
         for (host, node) in HOSTS {
             fixture.says(host, "/cluster/status", status_of(node));
             fixture.says(host, "/cluster/resources", file("9.2-resources.json"));
@@ -114,7 +117,7 @@ impl Fixture {
         self.answers(host, path, 0, body(bytes));
     }
 
-    fn answers(&self, host: &str, path: &str, seconds: u64, answer: Result<Reply, Fault>) {
+    fn answers(&self, host: &str, path: &str, seconds: u64, answer: Result<Reply, TransportError>) {
         let takes = Duration::from_secs(seconds);
         let key = (host.to_owned(), path.to_owned());
         self.transport.answers.borrow_mut().insert(key, (takes, answer));
@@ -125,7 +128,7 @@ impl Fixture {
         for ((name, _), answer) in self.transport.answers.borrow_mut().iter_mut() {
             if name == host {
                 let why = format!("{host} cannot be reached: No route to host");
-                *answer = (Duration::from_secs(seconds), Err(Fault::Unreached(why)));
+                *answer = (Duration::from_secs(seconds), Err(TransportError::Unreached(why)));
             }
         }
     }
@@ -137,13 +140,13 @@ impl Fixture {
     }
 
     async fn wait(&self, seconds: u64) {
-        let at = self.site.now().plus(Duration::from_secs(seconds));
-        self.site.wait_until(at).await;
+        let at = self.backend.now().plus(Duration::from_secs(seconds));
+        self.backend.wait_until(at).await;
     }
 
     async fn observe(&mut self, questions: &[Question]) -> Observation {
         let began = self.clock.now();
-        let seen = self.site.observe(questions).await;
+        let seen = self.backend.observe(questions).await;
         assert!(self.clock.now().since(began) <= OBSERVE_LIMIT, "an observation takes 5 s at most");
         seen
     }
@@ -166,7 +169,7 @@ fn alone<F: Future>(future: F) -> F::Output {
     tokio::task::LocalSet::new().block_on(&runtime, future)
 }
 
-fn refused(status: u16, reason: &str) -> Result<Reply, Fault> {
+fn refused(status: u16, reason: &str) -> Result<Reply, TransportError> {
     Ok(Reply { status, reason: reason.into(), date: None, body: Vec::new() })
 }
 
@@ -177,14 +180,14 @@ fn the_quiet_look_takes_three_requests_to_one_host() {
         let seen = fixture.observe(&[]).await;
         let three = ["host1 /cluster/status", "host1 /cluster/resources", "host1 /cluster/tasks"];
         assert_eq!(fixture.asked(), three);
-        assert!(seen.whole() && seen.gaps.is_empty(), "{:?}", seen.gaps);
+        assert!(seen.is_complete() && seen.gaps.is_empty(), "{:?}", seen.gaps);
         assert_eq!((seen.cluster.as_deref(), seen.quorate), (Some("realtest"), Some(true)));
         assert_eq!(seen.config_version, Some(3));
         assert_eq!(seen.seen_from, Some("host1".into()));
         assert_eq!(seen.clock, ClockState::Synchronised);
         assert_eq!(seen.members().len(), 3);
         let host3 = &seen.hosts[&HostName::from("host3")];
-        assert_eq!((host3.node.as_str(), host3.reported), ("pve3", Reported::Online));
+        assert_eq!((host3.node.as_str(), host3.reported), ("pve3", ReportedStatus::Online));
         assert_eq!(host3.uptime_seconds, Some(5841));
         let web = &seen.guests[&Vmid(100)];
         assert_eq!((web.host.as_str(), &web.status), ("host1", &RunState::Running));
@@ -245,7 +248,7 @@ fn without_an_answer_everything_is_unknown_and_no_host_counts_as_absent() {
             fixture.cut(host, 1);
         }
         let seen = fixture.observe(&[]).await;
-        assert!(!seen.whole());
+        assert!(!seen.is_complete());
         let gaps: Vec<&str> = seen.gaps.iter().map(|gap| gap.what.as_str()).collect();
         assert_eq!(gaps, ["cluster status", "resources", "tasks"]);
         assert!(seen.gaps[0].why.contains("host1 cannot be reached: No route to host"));
@@ -277,7 +280,7 @@ fn a_burst_of_errors_is_a_gap_and_not_a_smaller_cluster() {
             }
             let seen = fixture.observe(&[]).await;
             assert_eq!((seen.quorate, seen.members().len()), (None, 0), "{answer:?}");
-            assert!(!seen.saw(spot_model::Part::Status));
+            assert!(!seen.has_part(spot_model::ObservationPart::Status));
         }
         // The same privilege is missing at every host, so one reply is enough.
         fixture.asked();
@@ -403,7 +406,7 @@ fn a_host_that_answers_counts_as_up() {
             fixture.clock.now().since(began) < Duration::from_secs(3),
             "the turn does not wait for it"
         );
-        fixture.site.answered(began.plus(Duration::from_secs(60))).await;
+        fixture.backend.answered(began.plus(Duration::from_secs(60))).await;
         assert_eq!(fixture.clock.now().since(began), Duration::from_secs(3));
         let seen = fixture.observe(&[]).await;
         let up = questions.map(|one| seen.answers[&one].answer.clone().unwrap());
@@ -423,7 +426,7 @@ fn a_late_answer_is_a_gap_now_and_used_later() {
             seen.gaps[0].to_string(),
             "could not see readiness of host2: no answer within 5 s"
         );
-        assert!(seen.whole(), "the look itself was whole");
+        assert!(seen.is_complete(), "the look itself was whole");
         fixture.wait(4).await;
         let seen = fixture.observe(&[]).await;
         let Ok(Answer::Readiness(ready)) = &seen.answers[&question].answer else { panic!() };
@@ -612,10 +615,10 @@ fn hosts_without_an_address_and_hosts_unknown_to_pve_are_distinguished() {
         let Err(gap) = &seen.answers[&question].answer else { panic!() };
         assert!(gap.why.contains("spot.yaml names no address for host2"));
         assert!(!fixture.asked().iter().any(|call| call.contains("report")));
-        let off = fixture.site.perform(&Request::PowerOff { host: "host2".into() }).await;
-        assert!(matches!(off, Answered::Refused { .. }), "{off:?}");
-        let off = fixture.site.perform(&Request::PowerOff { host: "pve3".into() }).await;
-        assert!(matches!(off, Answered::Refused { .. }), "{off:?}");
+        let off = fixture.backend.perform(&Request::PowerOff { host: "host2".into() }).await;
+        assert!(matches!(off, RequestResult::Refused { .. }), "{off:?}");
+        let off = fixture.backend.perform(&Request::PowerOff { host: "pve3".into() }).await;
+        assert!(matches!(off, RequestResult::Refused { .. }), "{off:?}");
         assert!(fixture.asked().is_empty(), "nothing was sent");
     });
 }
@@ -624,7 +627,7 @@ fn hosts_without_an_address_and_hosts_unknown_to_pve_are_distinguished() {
 #[test]
 fn requests_use_the_parameters_of_pve() {
     let fixture = Fixture::new();
-    let ends = fixture.site.core.endpoints();
+    let ends = fixture.backend.core.endpoints();
     let migrate = |kind, how, local_disks| Request::Migrate {
         guest: Vmid(100),
         kind,
@@ -710,8 +713,11 @@ fn a_power_off_is_never_sent_to_localhost() {
         for node in ["localhost", "LocalHost", "", "pve3/../pve1", "pve3?x"] {
             let end = Endpoint { node: node.into(), addressed: true, fixed: true };
             let fixture = Fixture::with(BTreeMap::from([("host3".into(), end)]));
-            let answered = fixture.site.perform(&Request::PowerOff { host: "host3".into() }).await;
-            let Answered::Refused { sentence } = answered else { panic!("{node}: {answered:?}") };
+            let answered =
+                fixture.backend.perform(&Request::PowerOff { host: "host3".into() }).await;
+            let RequestResult::Refused { sentence } = answered else {
+                panic!("{node}: {answered:?}")
+            };
             assert!(sentence.contains("no node's name"), "{sentence}");
             assert!(fixture.asked().is_empty());
         }
@@ -729,12 +735,12 @@ fn a_request_bypasses_the_read_limit_and_has_a_timeout_of_ten_seconds() {
         fixture.answers("host3", "/nodes/pve3/status", 0, body(br#"{"data":null}"#.to_vec()));
         let power_off = Request::PowerOff { host: "host3".into() };
         let began = fixture.clock.now();
-        let answered = fixture.site.perform(&power_off).await;
-        assert_eq!(answered, Answered::Accepted { task: None });
+        let answered = fixture.backend.perform(&power_off).await;
+        assert_eq!(answered, RequestResult::Accepted { task: None });
         assert_eq!(fixture.clock.now(), began);
         fixture.answers("host3", "/nodes/pve3/status", 60, body(br#"{"data":null}"#.to_vec()));
-        let answered = fixture.site.perform(&power_off).await;
-        assert!(matches!(answered, Answered::Ambiguous { .. }), "{answered:?}");
+        let answered = fixture.backend.perform(&power_off).await;
+        assert!(matches!(answered, RequestResult::Ambiguous { .. }), "{answered:?}");
         assert_eq!(fixture.clock.now().since(began), Duration::from_secs(10));
         let posts = fixture.transport.calls.borrow();
         let posts = posts.iter().filter(|call| call.method == Method::Post).count();

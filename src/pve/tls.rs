@@ -25,9 +25,9 @@ use rustls::crypto::CryptoProvider;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::{CertificateError, DigitallySignedStruct, OtherError, RootCertStore, SignatureScheme};
-use spot_model::HostName;
 use spot_backend::connection_error::{certificate, find};
-use spot_backend::{Call, Fault, Method, Reply, Transport};
+use spot_backend::{Call, Method, Reply, Transport, TransportError};
+use spot_model::HostName;
 
 /// A LAN answers within milliseconds. A host that is off never answers while its address is still
 /// in the kernel's neighbour table.
@@ -122,7 +122,7 @@ pub enum Trust {
 
 impl Trust {
     /// Whether `certificate` is trusted for the host at `url`.
-    pub fn believes(&self, url: &str, certificate: &[u8]) -> bool {
+    pub fn trusts(&self, url: &str, certificate: &[u8]) -> bool {
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let (Ok(verifier), Some(name)) = (verifier(self, provider), server_name(url)) else {
             return false;
@@ -165,11 +165,11 @@ impl AsRef<Access> for Access {
 /// HTTPS to every host of `spot.yaml`.
 #[derive(Clone)]
 pub struct TlsTransport {
-    addresses: Arc<BTreeMap<HostName, Line>>,
+    addresses: Arc<BTreeMap<HostName, HostConnection>>,
     authorization: HeaderValue,
 }
 
-struct Line {
+struct HostConnection {
     url: String,
     /// Reuses connections.
     reads: reqwest::Client,
@@ -198,7 +198,7 @@ impl TlsTransport {
             let reads = client(tls.clone(), usize::MAX).map_err(refused)?;
             let requests = client(tls, 0).map_err(refused)?;
             let url = address.url.trim_end_matches('/').to_owned();
-            Ok((host.clone(), Line { url, reads, requests }))
+            Ok((host.clone(), HostConnection { url, reads, requests }))
         };
         let addresses = access.addresses.iter().map(line).collect::<Result<_, String>>()?;
         Ok(TlsTransport { addresses: Arc::new(addresses), authorization })
@@ -229,7 +229,11 @@ fn verifier(
         Trust::Authority(pem) => return Ok(authority(pem, provider)?),
         Trust::Either(pins, pem) => (pins, Some(authority(pem, provider.clone())?)),
     };
-    Ok(Arc::new(Pins { pins: pins.clone(), authority, signatures: Signatures(provider) }))
+    Ok(Arc::new(PinVerifier {
+        pins: pins.clone(),
+        authority,
+        signatures: SignatureVerifier(provider),
+    }))
 }
 
 fn authority(
@@ -270,9 +274,9 @@ pub fn tls_config(trust: &Trust) -> Result<rustls::ClientConfig, String> {
 /// Verifies that the server holds the certificate's private key; otherwise anyone could present a
 /// copy. Shared by all verifiers that apply their own rules to certificates.
 #[derive(Debug)]
-pub(super) struct Signatures(pub Arc<CryptoProvider>);
+pub(super) struct SignatureVerifier(pub Arc<CryptoProvider>);
 
-impl Signatures {
+impl SignatureVerifier {
     pub(super) fn tls12(
         &self,
         message: &[u8],
@@ -300,11 +304,11 @@ impl Signatures {
 
 /// Accepts the pinned certificates, whatever their names and dates, and those that the CA issued.
 #[derive(Debug)]
-struct Pins {
+struct PinVerifier {
     pins: Vec<Fingerprint>,
     /// Certificates that it verifies are accepted as well.
     authority: Option<Arc<WebPkiServerVerifier>>,
-    signatures: Signatures,
+    signatures: SignatureVerifier,
 }
 
 /// The pinned fingerprints and the one the host presented.
@@ -323,7 +327,7 @@ impl fmt::Display for Mismatch {
 
 impl Error for Mismatch {}
 
-impl ServerCertVerifier for Pins {
+impl ServerCertVerifier for PinVerifier {
     fn verify_server_cert(
         &self,
         end_entity: &CertificateDer<'_>,
@@ -367,10 +371,10 @@ impl ServerCertVerifier for Pins {
 }
 
 impl Transport for TlsTransport {
-    async fn send(&self, call: Call) -> Result<Reply, Fault> {
+    async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         let Some(line) = self.addresses.get(&call.to) else {
             let why = format!("spot.yaml names no address for {}", call.to);
-            return Err(Fault::Unreached(why));
+            return Err(TransportError::Unreached(why));
         };
         let host = &call.to;
         match tokio::time::timeout(call.limit, self.deliver(line, &call)).await {
@@ -378,7 +382,7 @@ impl Transport for TlsTransport {
             Ok(Err(failure)) => Err(failure.fault(host, line)),
             Err(_) => {
                 let seconds = call.limit.as_secs();
-                Err(Fault::Lost(format!("{host} gave no answer within {seconds} s")))
+                Err(TransportError::Lost(format!("{host} gave no answer within {seconds} s")))
             }
         }
     }
@@ -392,7 +396,7 @@ enum Failure {
 
 impl TlsTransport {
     /// Repeats a read once if its connection breaks, and never a request that changes something.
-    async fn deliver(&self, line: &Line, call: &Call) -> Result<Reply, Failure> {
+    async fn deliver(&self, line: &HostConnection, call: &Call) -> Result<Reply, Failure> {
         let first = self.once(line, call).await;
         match (call.method, &first) {
             (Method::Get, Err(Failure::Http(why))) if !why.is_connect() && !why.is_builder() => {
@@ -402,7 +406,7 @@ impl TlsTransport {
         }
     }
 
-    async fn once(&self, line: &Line, call: &Call) -> Result<Reply, Failure> {
+    async fn once(&self, line: &HostConnection, call: &Call) -> Result<Reply, Failure> {
         let params = encoded_params(&call.params);
         let mut url = format!("{}/api2/json{}", line.url, encoded_path(&call.path));
         let in_query = matches!(call.method, Method::Get | Method::Delete);
@@ -459,38 +463,40 @@ impl TlsTransport {
 }
 
 impl Failure {
-    fn fault(self, host: &HostName, line: &Line) -> Fault {
+    fn fault(self, host: &HostName, line: &HostConnection) -> TransportError {
         let url = &line.url;
         let why = match self {
             Failure::TooLong => {
                 let limit = BODY_LIMIT_BYTES >> 20;
-                return Fault::Lost(format!("{host} answered more than {limit} MiB"));
+                return TransportError::Lost(format!("{host} answered more than {limit} MiB"));
             }
             Failure::Http(why) => why,
         };
         if let Some(mismatch) = find::<Mismatch>(&why) {
-            return Fault::Untrusted(format!(
+            return TransportError::Untrusted(format!(
                 "{host} ({url}) shows another certificate than the one pinned: {mismatch}. If its certificate was renewed, the new one belongs under its `pins` in spot.yaml (spot doctor shows the line); if not, another machine answers in its place"
             ));
         }
         if let Some(rustls::Error::InvalidCertificate(CertificateError::BadSignature)) =
             find::<rustls::Error>(&why)
         {
-            return Fault::Untrusted(format!(
+            return TransportError::Untrusted(format!(
                 "{host} ({url}) shows a certificate whose key it does not have: another machine answers in its place"
             ));
         }
         if let Some(rustls::Error::InvalidCertificate(error)) = find::<rustls::Error>(&why) {
             let why = certificate(error);
-            return Fault::Untrusted(format!(
+            return TransportError::Untrusted(format!(
                 "{host} ({url}) shows a certificate that the `ca` file does not vouch for: it {why}. If {host} has got another one, its fingerprint belongs under its `pins` in spot.yaml (spot doctor shows the line); if not, another machine answers in its place"
             ));
         }
         let told = chain(&why);
         if why.is_connect() || why.is_builder() {
-            Fault::Unreached(format!("{host} ({url}) cannot be reached: {told}"))
+            TransportError::Unreached(format!("{host} ({url}) cannot be reached: {told}"))
         } else {
-            Fault::Lost(format!("{host} ({url}) was lost before its answer was whole: {told}"))
+            TransportError::Lost(format!(
+                "{host} ({url}) was lost before its answer was whole: {told}"
+            ))
         }
     }
 }

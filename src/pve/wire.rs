@@ -17,9 +17,6 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::marker::PhantomData;
 
-use serde::de::{Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
-use serde::{Deserialize, de};
-
 pub use cluster::{
     BackupEntry, ClusterStatus, HaAffinity, HaResource, HighAvailability, NodeMember, StorageEntry,
     backup_jobs, cluster_status, config_version, configured_votes, device_link, ha_groups,
@@ -34,6 +31,8 @@ pub use host::{
     wake_address,
 };
 pub use resources::{GuestResource, NodeResource, Resources, StorageResource, resources};
+use serde::de::{Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
+use serde::{Deserialize, de};
 pub use task::{TaskEntry, task_log, task_status, tasks};
 
 /// Any JSON scalar; nested values are skipped. Text is copied only if `T` owns it.

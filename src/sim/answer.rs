@@ -26,7 +26,7 @@ use spot_model::HostName;
 use super::power::{ApiState, TOO_RECENT_TO_SEE};
 use super::rights::Token;
 use super::script::Wrong;
-use super::tally::Promise;
+use super::tally::SafetyRule;
 use super::world::World;
 
 /// PVE delays the answer to a refused credential by this long.
@@ -79,30 +79,30 @@ impl ApiResponse {
 
 /// The result of a successful call. A list of a thousand guests is written at once, without a tree
 /// of values in between.
-pub(crate) struct Good {
+pub(crate) struct ResponseData {
     /// The body up to the end of its `data`.
     body: Vec<u8>,
     pub total: Option<usize>,
     pub takes: Duration,
 }
 
-impl Good {
-    fn of(data: &impl Serialize) -> Good {
+impl ResponseData {
+    fn of(data: &impl Serialize) -> ResponseData {
         let mut body = br#"{"data":"#.to_vec();
         serde_json::to_writer(&mut body, data).expect("JSON that was made here can be written");
-        Good { body, total: None, takes: Duration::ZERO }
+        ResponseData { body, total: None, takes: Duration::ZERO }
     }
 }
 
-impl From<Value> for Good {
-    fn from(data: Value) -> Good {
-        Good::of(&data)
+impl From<Value> for ResponseData {
+    fn from(data: Value) -> ResponseData {
+        ResponseData::of(&data)
     }
 }
 
 /// Why a call fails.
 #[derive(Debug)]
-pub(crate) enum Refusal {
+pub(crate) enum ApiRefusal {
     Credential(String),
     /// 403, with path and privilege.
     Right(String, &'static str),
@@ -116,16 +116,16 @@ pub(crate) enum Refusal {
     Forwarding(u16, &'static str, Duration),
 }
 
-pub(crate) fn bad(parameter: &str, text: impl Into<String>) -> Refusal {
-    Refusal::Parameters(BTreeMap::from([(parameter.to_owned(), text.into())]))
+pub(crate) fn bad(parameter: &str, text: impl Into<String>) -> ApiRefusal {
+    ApiRefusal::Parameters(BTreeMap::from([(parameter.to_owned(), text.into())]))
 }
 
-pub(crate) fn failed(text: impl Into<String>) -> Refusal {
-    Refusal::Failed(text.into())
+pub(crate) fn failed(text: impl Into<String>) -> ApiRefusal {
+    ApiRefusal::Failed(text.into())
 }
 
 /// One request while it is answered.
-pub(crate) struct Asking<'a> {
+pub(crate) struct RequestContext<'a> {
     pub world: &'a mut World,
     /// The host that received the request.
     pub asked: HostName,
@@ -137,15 +137,15 @@ pub(crate) struct Asking<'a> {
     pub params: BTreeMap<String, String>,
 }
 
-type Answer = Result<Good, Refusal>;
+type Answer = Result<ResponseData, ApiRefusal>;
 
-impl Asking<'_> {
+impl RequestContext<'_> {
     /// Checks a privilege and answers 403 without it; comes before all other checks.
-    pub(crate) fn need(&self, path: &str, privilege: &'static str) -> Result<(), Refusal> {
+    pub(crate) fn need(&self, path: &str, privilege: &'static str) -> Result<(), ApiRefusal> {
         if self.world.allows(&self.token, path, privilege) {
             return Ok(());
         }
-        Err(Refusal::Right(path.to_owned(), privilege))
+        Err(ApiRefusal::Right(path.to_owned(), privilege))
     }
 
     pub(crate) fn may(&self, path: &str, privilege: &str) -> bool {
@@ -163,7 +163,7 @@ impl Asking<'_> {
     }
 
     /// Refuses parameters that the call does not have, and requires the `required` ones.
-    pub(crate) fn takes_only(&self, known: &[&str], required: &[&str]) -> Result<(), Refusal> {
+    pub(crate) fn takes_only(&self, known: &[&str], required: &[&str]) -> Result<(), ApiRefusal> {
         let mut errors = BTreeMap::new();
         let takes = |name: &str| known.contains(&name) && self.since(versions::learned(name));
         for name in self.params.keys().filter(|name| !takes(name)) {
@@ -174,11 +174,11 @@ impl Asking<'_> {
         for name in required.iter().filter(|name| !self.params.contains_key(**name)) {
             errors.insert((*name).to_owned(), "property is missing and it is not optional".into());
         }
-        if errors.is_empty() { Ok(()) } else { Err(Refusal::Parameters(errors)) }
+        if errors.is_empty() { Ok(()) } else { Err(ApiRefusal::Parameters(errors)) }
     }
 
     /// A boolean parameter: exactly `0` or `1` in a form.
-    pub(crate) fn flag(&self, name: &str) -> Result<bool, Refusal> {
+    pub(crate) fn flag(&self, name: &str) -> Result<bool, ApiRefusal> {
         match self.params.get(name).map(String::as_str) {
             None | Some("0" | "false") => Ok(false),
             Some("1" | "true") => Ok(true),
@@ -186,7 +186,7 @@ impl Asking<'_> {
         }
     }
 
-    pub(crate) fn number(&self, name: &str) -> Result<Option<u64>, Refusal> {
+    pub(crate) fn number(&self, name: &str) -> Result<Option<u64>, ApiRefusal> {
         let Some(text) = self.params.get(name) else {
             return Ok(None);
         };
@@ -195,7 +195,7 @@ impl Asking<'_> {
     }
 
     /// One of the allowed words; otherwise PVE's error, which lists them.
-    pub(crate) fn word(&self, name: &str, words: &[&str]) -> Result<Option<String>, Refusal> {
+    pub(crate) fn word(&self, name: &str, words: &[&str]) -> Result<Option<String>, ApiRefusal> {
         match self.params.get(name) {
             None => Ok(None),
             Some(text) if words.contains(&text.as_str()) => Ok(Some(text.clone())),
@@ -210,7 +210,7 @@ impl Asking<'_> {
     }
 
     /// Changes to the cluster's files need quorum on the executing host.
-    pub(crate) fn need_quorum(&self) -> Result<(), Refusal> {
+    pub(crate) fn need_quorum(&self) -> Result<(), ApiRefusal> {
         if self.world.quorate(&self.at) {
             return Ok(());
         }
@@ -218,7 +218,7 @@ impl Asking<'_> {
     }
 
     /// Forwards to the host called `node`, which PVE does before it checks parameters.
-    pub(crate) fn forward(&mut self, node: &str) -> Result<Duration, Refusal> {
+    pub(crate) fn forward(&mut self, node: &str) -> Result<Duration, ApiRefusal> {
         if node == "localhost" {
             return Ok(Duration::ZERO);
         }
@@ -234,16 +234,18 @@ impl Asking<'_> {
             && !self.world.sees(&self.asked, &target)
             && self.world.view(&target).is_some();
         match self.world.api_state(&target) {
-            _ if cut_apart => Err(Refusal::Forwarding(595, "No route to host", NO_ROUTE_AFTER)),
+            _ if cut_apart => Err(ApiRefusal::Forwarding(595, "No route to host", NO_ROUTE_AFTER)),
             ApiState::Answers => {
                 self.at = target;
                 Ok(FORWARDED)
             }
-            ApiState::Refuses => Err(Refusal::Forwarding(595, "Connection refused", FORWARDED)),
+            ApiState::Refuses => Err(ApiRefusal::Forwarding(595, "Connection refused", FORWARDED)),
             ApiState::Silent => {
-                Err(Refusal::Forwarding(596, "Connection timed out", PROXY_PATIENCE))
+                Err(ApiRefusal::Forwarding(596, "Connection timed out", PROXY_PATIENCE))
             }
-            ApiState::NoRoute => Err(Refusal::Forwarding(595, "No route to host", NO_ROUTE_AFTER)),
+            ApiState::NoRoute => {
+                Err(ApiRefusal::Forwarding(595, "No route to host", NO_ROUTE_AFTER))
+            }
         }
     }
 
@@ -256,7 +258,11 @@ impl Asking<'_> {
         let long = TOO_RECENT_TO_SEE.try_into().expect("seconds");
         let seen = host.vanished_at.is_none_or(|at| self.world.now().duration_since(at) > long);
         let text = format!("{what} onto {target}, which is not there");
-        if seen { self.world.broken(Promise::Missing, text) } else { self.world.count_fault(text) }
+        if seen {
+            self.world.broken(SafetyRule::Missing, text)
+        } else {
+            self.world.count_fault(text)
+        }
     }
 }
 
@@ -269,7 +275,7 @@ impl World {
         let long = TOO_RECENT_TO_SEE.try_into().expect("seconds");
         if method != "GET" && self.now().duration_since(at) > long {
             let what = format!("{method} {path} was asked of {target}, which is missing");
-            self.broken(Promise::Missing, what);
+            self.broken(SafetyRule::Missing, what);
         }
     }
 }
@@ -338,10 +344,10 @@ fn lost() -> ApiResponse {
 
 fn refused_by_fault(status: u16) -> ApiResponse {
     let refusal = match status {
-        401 => Refusal::Credential("Authentication failed!".into()),
-        595 => Refusal::Forwarding(595, "Connection refused", FORWARDED),
-        596 => Refusal::Forwarding(596, "Connection timed out", PROXY_PATIENCE),
-        597..=599 => Refusal::Forwarding(status, "Connection reset by peer", FORWARDED),
+        401 => ApiRefusal::Credential("Authentication failed!".into()),
+        595 => ApiRefusal::Forwarding(595, "Connection refused", FORWARDED),
+        596 => ApiRefusal::Forwarding(596, "Connection timed out", PROXY_PATIENCE),
+        597..=599 => ApiRefusal::Forwarding(status, "Connection reset by peer", FORWARDED),
         _ => failed("got timeout"),
     };
     written(Err(refusal), None, "", versions::NOW)
@@ -381,7 +387,7 @@ fn plain(world: &mut World, asked: &HostName, request: &ApiRequest) -> ApiRespon
     };
     let id = token.id.clone();
     let params = request.form.iter().chain(&request.query).cloned().collect();
-    let asking = Asking {
+    let asking = RequestContext {
         world,
         asked: asked.clone(),
         at: asked.clone(),
@@ -398,18 +404,18 @@ fn plain(world: &mut World, asked: &HostName, request: &ApiRequest) -> ApiRespon
         world.by_node(node).is_some_and(|host| host.name != *asked)
     });
     if forwarded && response.takes > PROXY_PATIENCE {
-        let given_up = Refusal::Forwarding(596, "Connection timed out", PROXY_PATIENCE);
+        let given_up = ApiRefusal::Forwarding(596, "Connection timed out", PROXY_PATIENCE);
         response = written(Err(given_up), response.token, &call, here);
     }
     response
 }
 
 /// Reads the token from the header, as PVE does.
-fn recognise(world: &World, here: (u32, u32), header: Option<&str>) -> Result<Token, Refusal> {
+fn recognise(world: &World, here: (u32, u32), header: Option<&str>) -> Result<Token, ApiRefusal> {
     let Some(rest) = header.and_then(|header| header.strip_prefix("PVEAPIToken")) else {
-        return Err(Refusal::Credential("No ticket".into()));
+        return Err(ApiRefusal::Credential("No ticket".into()));
     };
-    let failed = Refusal::Credential("Authentication failed!".into());
+    let failed = ApiRefusal::Credential("Authentication failed!".into());
     let Some(value) = rest.strip_prefix(['=', ' ']) else {
         return Err(failed);
     };
@@ -419,11 +425,11 @@ fn recognise(world: &World, here: (u32, u32), header: Option<&str>) -> Result<To
     match world.tokens.get(id) {
         Some(token) if token.secret == secret && !token.expired => Ok(token.clone()),
         Some(_) | None if here >= versions::ONE_REFUSAL => Err(failed),
-        known => Err(Refusal::Credential(versions::refused_token(id, known.map(|t| t.expired)))),
+        known => Err(ApiRefusal::Credential(versions::refused_token(id, known.map(|t| t.expired)))),
     }
 }
 
-fn route(mut asking: Asking) -> Answer {
+fn route(mut asking: RequestContext) -> Answer {
     let path = asking.path.clone();
     let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
     let method = asking.method.clone();
@@ -442,7 +448,7 @@ fn route(mut asking: Asking) -> Answer {
         ("GET", ["pools", pool]) => host_services::pool(&asking, pool),
         ("GET", ["access", "permissions"]) => cluster::permissions(&asking),
         (_, ["cluster", rest @ ..]) => cluster::route(&mut asking, &method, rest),
-        _ => Err(Refusal::NotThere),
+        _ => Err(ApiRefusal::NotThere),
     }
 }
 
@@ -474,18 +480,20 @@ fn written(answer: Answer, token: Option<String>, call: &str, here: (u32, u32)) 
             body.push(b'}');
             (200, "OK".into(), JSON, body, AT_ONCE + good.takes)
         }
-        Err(Refusal::Credential(text)) => {
+        Err(ApiRefusal::Credential(text)) => {
             (401, text.to_owned(), None, Vec::new(), REFUSED_CREDENTIAL)
         }
-        Err(Refusal::Right(path, privilege)) => {
+        Err(ApiRefusal::Right(path, privilege)) => {
             error(403, &format!("Permission check failed ({path}, {privilege})"), None, "\n")
         }
-        Err(Refusal::Parameters(errors)) => {
+        Err(ApiRefusal::Parameters(errors)) => {
             error(400, "Parameter verification failed.", Some(&errors), "\n")
         }
-        Err(Refusal::Failed(text)) => error(500, &text, None, "\n"),
-        Err(Refusal::NotThere) => error(501, &format!("Method '{call}' not implemented"), None, ""),
-        Err(Refusal::Forwarding(status, text, takes)) => {
+        Err(ApiRefusal::Failed(text)) => error(500, &text, None, "\n"),
+        Err(ApiRefusal::NotThere) => {
+            error(501, &format!("Method '{call}' not implemented"), None, "")
+        }
+        Err(ApiRefusal::Forwarding(status, text, takes)) => {
             (status, text.to_owned(), None, Vec::new(), takes)
         }
     };

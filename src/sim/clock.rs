@@ -3,13 +3,13 @@
 //!
 //! [`LeapClock`] stands still while any task works and jumps to the earliest deadline once all
 //! tasks wait. A simulated day therefore takes only as long as its computation, always in the same
-//! order. A task declares its work by holding a [`Working`]. A sleeper that wakes *already holds* a
+//! order. A task declares its work by holding a [`WorkGuard`]. A sleeper that wakes *already holds* a
 //! new one, so time cannot leap again before it has run.
 //!
-//! A caller that waits for an answer over a socket keeps its [`Working`], because the clock must
+//! A caller that waits for an answer over a socket keeps its [`WorkGuard`], because the clock must
 //! not leap while bytes are in transit. If the simulated server delays its answer, it sleeps *on
-//! behalf of the caller* ([`Passing::pass_until`]): its sleep cancels one `Working` until it ends.
-//! Concurrent calls need a `Working` each; under a shared one they all end with the slowest.
+//! behalf of the caller* ([`SimClock::pass_until`]): its sleep cancels one `WorkGuard` until it ends.
+//! Concurrent calls need a `WorkGuard` each; under a shared one they all end with the slowest.
 //!
 //! tokio's paused time does not fit: it jumps while sockets still carry bytes.
 
@@ -21,8 +21,8 @@ use std::task::{Context, Poll, Waker};
 use std::time::{Duration, Instant};
 
 use jiff::{SignedDuration, Timestamp};
+use spot_backend::{Clock, WorkGuard};
 use spot_model::{ClockState, Moment};
-use spot_backend::{Clock, Working};
 use tokio::sync::Notify;
 
 /// How often the runtime polls its sockets before time leaps: once to see that a datagram has
@@ -30,34 +30,34 @@ use tokio::sync::Notify;
 const TURNS_BEFORE_LEAP: usize = 3;
 
 /// A clock on which the simulated servers can let time pass on behalf of their callers.
-pub trait Passing: Clock {
+pub trait SimClock: Clock {
     /// Sleeps until the monotonic time `at` on behalf of a caller that waits for this answer.
     fn pass_until(&self, at: Duration) -> impl Future<Output = ()>;
 }
 
 /// The error of the wall clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Wall {
+pub struct WallClockError {
     /// How far it is ahead of the true time (behind, if negative).
     pub ahead: SignedDuration,
     pub state: ClockState,
 }
 
-impl Default for Wall {
-    fn default() -> Wall {
-        Wall { ahead: SignedDuration::ZERO, state: ClockState::Synchronised }
+impl Default for WallClockError {
+    fn default() -> WallClockError {
+        WallClockError { ahead: SignedDuration::ZERO, state: ClockState::Synchronised }
     }
 }
 
 /// Called before time reaches an instant, so that the simulated cluster gets there first. Returns
 /// the wall clock's error at that instant. It must not use the clock.
-type Hook = Arc<dyn Fn(Timestamp) -> Wall + Send + Sync>;
+type Hook = Arc<dyn Fn(Timestamp) -> WallClockError + Send + Sync>;
 
 /// A clock that stands still while any task works.
 #[derive(Clone)]
-pub struct LeapClock(Arc<Leaping>);
+pub struct LeapClock(Arc<LeapShared>);
 
-struct Leaping {
+struct LeapShared {
     inner: Mutex<Inner>,
     /// Set for clocks that are used with sockets: a separate task then makes time leap.
     quiet: Option<Notify>,
@@ -66,7 +66,7 @@ struct Leaping {
 struct Inner {
     start: Timestamp,
     now: Duration,
-    wall: Wall,
+    wall: WallClockError,
     /// Guards held, minus the callers on whose behalf a server sleeps.
     at_work: i64,
     next_id: u64,
@@ -93,7 +93,7 @@ impl LeapClock {
         let inner = Inner {
             start,
             now: Duration::ZERO,
-            wall: Wall::default(),
+            wall: WallClockError::default(),
             at_work: 0,
             next_id: 0,
             waiting: BTreeMap::new(),
@@ -101,11 +101,11 @@ impl LeapClock {
             hook: None,
             leaping: false,
         };
-        LeapClock(Arc::new(Leaping { inner: Mutex::new(inner), quiet }))
+        LeapClock(Arc::new(LeapShared { inner: Mutex::new(inner), quiet }))
     }
 
     /// Calls `hook` with the true instant before time reaches it.
-    pub fn on_leap(&self, hook: impl Fn(Timestamp) -> Wall + Send + Sync + 'static) {
+    pub fn on_leap(&self, hook: impl Fn(Timestamp) -> WallClockError + Send + Sync + 'static) {
         self.lock().hook = Some(Arc::new(hook));
     }
 
@@ -159,9 +159,9 @@ impl LeapClock {
         self.0.inner.lock().expect("no code panics while it holds the clock")
     }
 
-    fn counted(&self) -> Working {
+    fn counted(&self) -> WorkGuard {
         let clock = self.clone();
-        Working::tracked(move || clock.leave_work())
+        WorkGuard::tracked(move || clock.leave_work())
     }
 
     fn leave_work(&self) {
@@ -234,12 +234,12 @@ impl Clock for LeapClock {
         Moment { civil, monotonic: inner.now }
     }
 
-    fn working(&self) -> Working {
+    fn working(&self) -> WorkGuard {
         self.lock().at_work += 1;
         self.counted()
     }
 
-    async fn rest_until(&self, at: Duration, working: Working) -> Working {
+    async fn rest_until(&self, at: Duration, working: WorkGuard) -> WorkGuard {
         if at <= self.lock().now {
             return working;
         }
@@ -256,7 +256,7 @@ impl Clock for LeapClock {
     }
 }
 
-impl Passing for LeapClock {
+impl SimClock for LeapClock {
     async fn pass_until(&self, at: Duration) {
         if at <= self.lock().now {
             return;
@@ -358,11 +358,11 @@ impl Clock for ScaledClock {
         Moment { civil: self.start + monotonic, monotonic }
     }
 
-    fn working(&self) -> Working {
-        Working::untracked()
+    fn working(&self) -> WorkGuard {
+        WorkGuard::untracked()
     }
 
-    async fn rest_until(&self, at: Duration, working: Working) -> Working {
+    async fn rest_until(&self, at: Duration, working: WorkGuard) -> WorkGuard {
         self.sleep_until(at).await;
         working
     }
@@ -372,7 +372,7 @@ impl Clock for ScaledClock {
     }
 }
 
-impl Passing for ScaledClock {
+impl SimClock for ScaledClock {
     async fn pass_until(&self, at: Duration) {
         self.sleep_until(at).await;
     }
@@ -380,10 +380,12 @@ impl Passing for ScaledClock {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use std::cell::RefCell;
     use std::rc::Rc;
+
     use tokio::task::LocalSet;
+
+    use super::*;
 
     const SECOND: Duration = Duration::from_secs(1);
 
@@ -489,7 +491,10 @@ mod tests {
             let told = seen.clone();
             clock.on_leap(move |at| {
                 told.lock().unwrap().push(at.as_second());
-                Wall { ahead: SignedDuration::from_hours(-1), state: ClockState::Unsynchronised }
+                WallClockError {
+                    ahead: SignedDuration::from_hours(-1),
+                    state: ClockState::Unsynchronised,
+                }
             });
             let mut guard = clock.working();
             for at in [4, 9] {

@@ -1,4 +1,4 @@
-//! The APIs of simulated machines, BMCs and sockets, and a [`Link`] to them in memory.
+//! The APIs of simulated machines, BMCs and sockets, and a [`MachineLink`] to them in memory.
 //!
 //! A backup server answers like a Proxmox Backup Server, a BMC speaks Redfish, and a socket has the
 //! commands of Tasmota. Any other machine answers at `/` and shuts down at `/poweroff`. All accept
@@ -9,13 +9,13 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
+use spot_backend::TransportError;
+use spot_backend::link::{MachineLink, Program, ProgramOutput, WebCall, WebReply};
 use spot_model::HostName;
-use spot_backend::Fault;
-use spot_backend::link::{Link, Program, Ran, WebCall, WebReply};
 
 use super::file::WayFile;
 use super::power::Phase;
-use super::world::{Shared, World};
+use super::world::{SharedWorld, World};
 
 /// The ID of the token that a backup server accepts, and the user of a BMC.
 pub const PBS_TOKEN: &str = "spot@pbs!spot";
@@ -35,7 +35,7 @@ pub struct DeviceRequest<'a> {
     pub body: &'a str,
 }
 
-type Said = (u16, Value);
+type DeviceReply = (u16, Value);
 
 impl World {
     /// The names of all machines and ways.
@@ -57,7 +57,7 @@ impl World {
         &mut self,
         device: &str,
         request: &DeviceRequest<'_>,
-    ) -> Option<Said> {
+    ) -> Option<DeviceReply> {
         if !self.device_answers(device) {
             return None;
         }
@@ -75,7 +75,7 @@ impl World {
         Some(said.unwrap_or((404, Value::Null)))
     }
 
-    fn plain(&mut self, name: &HostName, request: &DeviceRequest<'_>) -> Option<Said> {
+    fn plain(&mut self, name: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
         match (request.method, request.path) {
             ("GET", "/") => {}
             ("POST", "/poweroff") => self.ask_machine_off(name),
@@ -84,7 +84,7 @@ impl World {
         Some((200, json!({})))
     }
 
-    fn pbs(&mut self, name: &HostName, request: &DeviceRequest<'_>) -> Option<Said> {
+    fn pbs(&mut self, name: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
         let (path, query) = request.path.split_once('?').unwrap_or((request.path, ""));
         let machine = &self.beside.machines[name];
         let data = match (request.method, path.strip_prefix("/api2/json")?) {
@@ -107,7 +107,7 @@ impl World {
         Some((200, json!({ "data": data })))
     }
 
-    fn redfish(&mut self, host: &HostName, request: &DeviceRequest<'_>) -> Option<Said> {
+    fn redfish(&mut self, host: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
         let off = self.phase(host) == Some(Phase::Off);
         let body = match (request.method, request.path) {
             ("GET", "/redfish/v1/Systems") => json!({ "Members": [{ "@odata.id": SYSTEM }] }),
@@ -134,7 +134,7 @@ impl World {
         Some((200, body))
     }
 
-    fn tasmota(&mut self, host: &HostName, request: &DeviceRequest<'_>) -> Option<Said> {
+    fn tasmota(&mut self, host: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
         let body = match request.path.strip_prefix("/cm?cmnd=")? {
             command @ ("Power%20On" | "Power%20Off") => {
                 let on = command.ends_with("On");
@@ -150,16 +150,18 @@ impl World {
 
 /// Passes calls to the simulated machines, BMCs and sockets by their names; they answer at once.
 #[derive(Clone)]
-pub struct MemoryLink(pub Shared);
+pub struct MemoryLink(pub SharedWorld);
 
-impl Link for MemoryLink {
-    async fn connect(&self, address: &str, _limit: Duration) -> Result<(), Fault> {
+impl MachineLink for MemoryLink {
+    async fn connect(&self, address: &str, _limit: Duration) -> Result<(), TransportError> {
         let world = self.0.lock().expect("no code panics while it holds the world");
         let answers = world.device_answers(address.split(':').next().unwrap_or(address));
-        answers.then_some(()).ok_or_else(|| Fault::Unreached(format!("{address} does not answer")))
+        answers
+            .then_some(())
+            .ok_or_else(|| TransportError::Unreached(format!("{address} does not answer")))
     }
 
-    async fn fetch(&self, call: WebCall) -> Result<WebReply, Fault> {
+    async fn fetch(&self, call: WebCall) -> Result<WebReply, TransportError> {
         let path = call.url.match_indices('/').nth(2).map_or("/", |(at, _)| &call.url[at..]);
         let (method, authorization) = (call.method.as_str(), call.authorization.as_deref());
         let body = call.body.as_deref().unwrap_or_default();
@@ -167,11 +169,11 @@ impl Link for MemoryLink {
         let said =
             world.answer_device(&call.to, &DeviceRequest { method, path, authorization, body });
         let (status, body) =
-            said.ok_or_else(|| Fault::Unreached(format!("{} does not answer", call.to)))?;
+            said.ok_or_else(|| TransportError::Unreached(format!("{} does not answer", call.to)))?;
         Ok(WebReply { status, body: body.to_string() })
     }
 
-    async fn run(&self, _program: Program) -> Result<Ran, Fault> {
-        Err(Fault::Unreached("the simulation runs no programs".into()))
+    async fn run(&self, _program: Program) -> Result<ProgramOutput, TransportError> {
+        Err(TransportError::Unreached("the simulation runs no programs".into()))
     }
 }

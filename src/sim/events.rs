@@ -4,12 +4,12 @@
 
 use spot_model::{GuestKind, HostName, Vmid};
 
-use super::guests::{Guest, HaRequested, Run};
+use super::guests::{Guest, GuestRunState, HaRequested};
 use super::hardware::QuorumChange;
 use super::power::Phase;
 use super::script::{DeviceState, Event, Load, Subject};
-use super::task::{Aim, Caller, InjectedFailure};
-use super::world::{Due, TaskFault, World};
+use super::task::{Caller, InjectedFailure, TaskAction};
+use super::world::{QueuedEvent, TaskFault, World};
 
 impl World {
     /// Carries out one line of the script.
@@ -105,11 +105,11 @@ impl World {
             Event::Replicate { guest, to, lasting } => {
                 self.replicating.insert(*guest, to.clone());
                 self.tell(format!("guest {guest}"), format!("is being replicated to {to}"));
-                self.after(lasting.0, Due::Replicated(*guest));
+                self.after(lasting.0, QueuedEvent::Replicated(*guest));
             }
             Event::Task { host, kind, lasting } => {
-                let task = self.begin(host, kind, None, &Caller::root(), Aim::Nothing);
-                self.after(lasting.0, Due::Ends(task));
+                let task = self.begin(host, kind, None, &Caller::root(), TaskAction::Nothing);
+                self.after(lasting.0, QueuedEvent::Ends(task));
             }
             Event::Relocate { guest, to } => {
                 self.tell("ha", format!("moves guest {guest} to {to} of its own accord"));
@@ -257,7 +257,7 @@ impl World {
                 let runs = self.hosts[&file.host].phase.in_cluster();
                 let there = self.guests.get_mut(&file.vmid).expect("just put");
                 there.since = now;
-                there.run = if runs { there.run } else { Run::Stopped };
+                there.run = if runs { there.run } else { GuestRunState::Stopped };
                 self.tell("owner", format!("created {} {} on {}", file.kind, file.vmid, file.host));
             }
             Event::Migrate { guest, to } => self.migrate_manually(*guest, to),
@@ -283,13 +283,13 @@ impl World {
                 format!("gave back the right to see guest {}", there.vmid)
             }),
             Event::StopGuest(guest) => self.manually(*guest, |there| {
-                there.run = Run::Stopped;
+                there.run = GuestRunState::Stopped;
                 there.tell_ha("stopped");
                 format!("stopped guest {}", there.vmid)
             }),
             Event::PauseGuest(guest) => self.manually(*guest, |there| {
-                if there.run == Run::Running {
-                    there.run = Run::Paused;
+                if there.run == GuestRunState::Running {
+                    there.run = GuestRunState::Paused;
                 }
                 format!("paused guest {}", there.vmid)
             }),
@@ -334,7 +334,8 @@ impl World {
 
     /// A running guest can only migrate to a host that is on and stays on.
     fn can_take(&self, guest: Vmid, to: &HostName) -> bool {
-        let running = self.guests.get(&guest).is_some_and(|there| there.run != Run::Stopped);
+        let running =
+            self.guests.get(&guest).is_some_and(|there| there.run != GuestRunState::Stopped);
         let there = &self.hosts[to];
         !running || (there.phase.api_answers() && there.asked_off.is_none())
     }
@@ -345,14 +346,14 @@ impl World {
             return;
         };
         let (from, kind, free) = (there.host.clone(), there.kind, there.lock.is_none());
-        let restart = kind == GuestKind::Ct && there.run != Run::Stopped;
+        let restart = kind == GuestKind::Ct && there.run != GuestRunState::Stopped;
         let fits = self.hosts[&from].phase.api_answers() && self.quorate(&from) && from != *to;
         if !fits || !free || there.ha.is_some() || !self.can_take(guest, to) {
             return;
         }
         self.tell("owner", format!("migrates guest {guest} to {to}"));
         let name = if kind == GuestKind::Ct { "vzmigrate" } else { "qmigrate" };
-        let aim = Aim::moved(to.clone(), 1, restart);
+        let aim = TaskAction::moved(to.clone(), 1, restart);
         self.begin(&from, name, Some(guest), &Caller::root(), aim);
     }
 
@@ -365,7 +366,7 @@ impl World {
         // If the host is off, only the config file is removed, without a task.
         if self.hosts[&host].phase.api_answers() {
             let name = if kind == GuestKind::Ct { "vzdestroy" } else { "qmdestroy" };
-            let task = self.begin(&host, name, Some(guest), &Caller::root(), Aim::Nothing);
+            let task = self.begin(&host, name, Some(guest), &Caller::root(), TaskAction::Nothing);
             self.end(task, "OK");
         }
         self.guests.remove(&guest);
@@ -466,7 +467,7 @@ guests:
             assert!(world.next_event_at().is_none_or(|next| next > world.now()), "seed {seed}");
             for guest in world.guests() {
                 let host = world.host(&guest.host).expect("a host");
-                let runs = guest.run != Run::Stopped;
+                let runs = guest.run != GuestRunState::Stopped;
                 assert!(
                     !runs || host.phase.draws_power(),
                     "seed {seed}: {} runs on nothing:\n{}",

@@ -24,18 +24,18 @@ const SAME_FAILURE: Duration = Duration::from_secs(600);
 
 /// What a token requested for a guest.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Act {
+pub(crate) enum GuestAction {
     Start,
     Stop,
     Move { from: HostName, to: HostName },
 }
 
-impl fmt::Display for Act {
+impl fmt::Display for GuestAction {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Act::Start => f.write_str("to start"),
-            Act::Stop => f.write_str("to stop"),
-            Act::Move { from, to } => write!(f, "to move from {from} to {to}"),
+            GuestAction::Start => f.write_str("to start"),
+            GuestAction::Stop => f.write_str("to stop"),
+            GuestAction::Move { from, to } => write!(f, "to move from {from} to {to}"),
         }
     }
 }
@@ -43,7 +43,7 @@ impl fmt::Display for Act {
 /// The requests since the last new reason.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Flapping {
-    acts: BTreeMap<Vmid, Vec<(Timestamp, Act)>>,
+    acts: BTreeMap<Vmid, Vec<(Timestamp, GuestAction)>>,
     /// Guests already reported.
     told: BTreeSet<Vmid>,
     /// When each kind of task last failed for a guest.
@@ -64,7 +64,7 @@ impl Flapping {
         if kind.ends_with("start")
             && let Some(acts) = guest.and_then(|guest| self.acts.get_mut(&guest))
         {
-            acts.retain(|(_, act)| *act != Act::Start);
+            acts.retain(|(_, act)| *act != GuestAction::Start);
         }
         let last = self.failures.insert((kind, guest), now);
         if last.is_none_or(|last| last + SAME_FAILURE < now) {
@@ -73,7 +73,7 @@ impl Flapping {
     }
 
     /// Adds a request. Returns a sentence if the guest flaps, once for each guest.
-    pub fn count(&mut self, now: Timestamp, guest: Vmid, act: Act) -> Option<String> {
+    pub fn count(&mut self, now: Timestamp, guest: Vmid, act: GuestAction) -> Option<String> {
         let span = if self.informed { TOGETHER } else { AT_ONCE };
         let acts = self.acts.entry(guest).or_default();
         acts.retain(|(at, _)| *at + span > now);
@@ -91,7 +91,7 @@ mod tests {
     use super::*;
     use crate::answer::{ApiRequest, answer};
     use crate::rights::{DEFAULT_SECRET, DEFAULT_TOKEN};
-    use crate::{Event, Promise, Scripted, World};
+    use crate::{Event, SafetyRule, Scripted, World};
 
     const WORLD: &str = "
 hosts: [{ name: a, votes: 3 }, { name: b }]
@@ -133,7 +133,7 @@ guests:
                 assert_eq!(said.status, 200, "{path}: {said:?}");
             }
             world.advance_to(world.now() + Duration::from_secs(90));
-            found.push(world.tally().broken.contains_key(&Promise::Flapping));
+            found.push(world.tally().broken.contains_key(&SafetyRule::Flapping));
         }
         found
     }

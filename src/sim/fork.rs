@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use super::hardware::Hardware;
 use super::power::Host;
 use super::task::{Task, TaskId};
-use super::world::{Due, World};
+use super::world::{QueuedEvent, World};
 
 impl Clone for Box<dyn Hardware> {
     fn clone(&self) -> Box<dyn Hardware> {
@@ -31,18 +31,18 @@ impl World {
             (task.upid.clone(), task.ended.clone(), task.forgotten, lively)
         };
         let tasks: Vec<_> = self.tasks.values().map(task).collect();
-        let due = |((at, _), due): (&(jiff::Timestamp, u64), &Due)| {
+        let due = |((at, _), due): (&(jiff::Timestamp, u64), &QueuedEvent)| {
             let what = match due {
                 // Steps queued for an earlier boot never run.
-                Due::Host(host, boot, _) if self.hosts[host].boot != *boot => return None,
-                Due::Host(host, _, stage) => format!("{host} {stage:?}"),
-                Due::Task(task, step) => format!("{:?} {step:?}", places.get(task)),
-                Due::Ends(task) => format!("{:?} ends", places.get(task)),
-                Due::Machine(..)
-                | Due::Script(_)
-                | Due::HaRound(_)
-                | Due::Backup(_)
-                | Due::Replicated(_) => {
+                QueuedEvent::Host(host, boot, _) if self.hosts[host].boot != *boot => return None,
+                QueuedEvent::Host(host, _, stage) => format!("{host} {stage:?}"),
+                QueuedEvent::Task(task, step) => format!("{:?} {step:?}", places.get(task)),
+                QueuedEvent::Ends(task) => format!("{:?} ends", places.get(task)),
+                QueuedEvent::Machine(..)
+                | QueuedEvent::Script(_)
+                | QueuedEvent::HaRound(_)
+                | QueuedEvent::Backup(_)
+                | QueuedEvent::Replicated(_) => {
                     format!("{due:?}")
                 }
             };

@@ -13,8 +13,8 @@ use spot_model::{GuestKind, HostName, Vmid};
 
 use super::file::{DiskFile, GuestFile, GuestState, StartupFile};
 use super::power::HA_ROUND;
-use super::task::{Aim, Caller, Step};
-use super::world::{Due, World};
+use super::task::{Caller, Step, TaskAction};
+use super::world::{QueuedEvent, World};
 
 /// How long startall waits after each guest without an `up` delay (VMs only; containers do not
 /// wait).
@@ -24,27 +24,27 @@ const ONE_START: Duration = Duration::from_secs(2);
 
 /// Whether a guest runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Run {
+pub enum GuestRunState {
     Stopped,
     Running,
     Paused,
 }
 
-impl Run {
+impl GuestRunState {
     /// The QMP state that the host broadcasts.
     pub fn word(self) -> &'static str {
         match self {
-            Run::Stopped => "stopped",
-            Run::Running => "running",
-            Run::Paused => "paused",
+            GuestRunState::Stopped => "stopped",
+            GuestRunState::Running => "running",
+            GuestRunState::Paused => "paused",
         }
     }
 
     /// The state in the host's own lists, which do not show a pause.
     pub fn live_word(self) -> &'static str {
         match self {
-            Run::Stopped => "stopped",
-            Run::Running | Run::Paused => "running",
+            GuestRunState::Stopped => "stopped",
+            GuestRunState::Running | GuestRunState::Paused => "running",
         }
     }
 }
@@ -56,7 +56,7 @@ pub struct Guest {
     pub kind: GuestKind,
     pub name: String,
     pub host: HostName,
-    pub run: Run,
+    pub run: GuestRunState,
     /// When it last started.
     pub since: Timestamp,
     pub memory_mib: u64,
@@ -140,8 +140,8 @@ impl Guest {
 
     pub fn uptime_seconds(&self, now: Timestamp) -> u64 {
         match self.run {
-            Run::Stopped => 0,
-            Run::Running | Run::Paused => {
+            GuestRunState::Stopped => 0,
+            GuestRunState::Running | GuestRunState::Paused => {
                 u64::try_from(now.duration_since(self.since).as_secs()).unwrap_or(0)
             }
         }
@@ -153,7 +153,7 @@ impl Guest {
         let last = self.figures.filter(|last| last.at >= self.since && last.uptime > 0);
         let from = last.map_or(self.since, |last| last.at);
         let passed = u64::try_from(now.duration_since(from).as_millis()).unwrap_or(0);
-        let runs = self.run != Run::Stopped;
+        let runs = self.run != GuestRunState::Stopped;
         let carried = |before: fn(&Figures) -> u64, rate: u64| {
             if runs { last.as_ref().map_or(0, before) + rate * passed / 1_000 } else { 0 }
         };
@@ -179,7 +179,7 @@ impl Guest {
     }
 
     pub(crate) fn responds_to_shutdown(&self) -> bool {
-        !self.deaf && self.run == Run::Running
+        !self.deaf && self.run == GuestRunState::Running
     }
 
     /// Whether the HA manager should keep it running on `host`.
@@ -205,9 +205,9 @@ impl World {
     /// Adds a guest in the state that its file gives.
     pub(crate) fn put_guest(&mut self, file: &GuestFile) {
         let run = match file.state {
-            GuestState::Running => Run::Running,
-            GuestState::Paused => Run::Paused,
-            GuestState::Stopped | GuestState::Hibernated => Run::Stopped,
+            GuestState::Running => GuestRunState::Running,
+            GuestState::Paused => GuestRunState::Paused,
+            GuestState::Stopped | GuestState::Hibernated => GuestRunState::Stopped,
         };
         let hibernated = file.state == GuestState::Hibernated;
         let lock = file.lock.clone().or(hibernated.then(|| "suspended".to_owned()));
@@ -222,7 +222,7 @@ impl World {
             kind: file.kind,
             name: file.name.clone().unwrap_or(default_name),
             host: file.host.clone(),
-            run: if file.template { Run::Stopped } else { run },
+            run: if file.template { GuestRunState::Stopped } else { run },
             since: self.now - Duration::from_secs(5 * 86_400),
             memory_mib: file.memory_mib,
             lock,
@@ -283,10 +283,11 @@ impl World {
         let there = self.guests.get(&guest).filter(|there| !there.hostpci.is_empty())?;
         let starts: BTreeSet<Vmid> = self
             .running_tasks(&there.host)
-            .filter(|task| task.aim == Aim::Start)
+            .filter(|task| task.aim == TaskAction::Start)
             .filter_map(|task| task.guest)
             .collect();
-        let up = |other: &&Guest| other.run != Run::Stopped || starts.contains(&other.vmid);
+        let up =
+            |other: &&Guest| other.run != GuestRunState::Stopped || starts.contains(&other.vmid);
         let others = self.guests.values().filter(|other| other.host == there.host);
         others.filter(|other| other.vmid != guest).filter(up).find_map(|other| {
             let device = there.hostpci.iter().find(|device| other.hostpci.contains(device))?;
@@ -301,7 +302,7 @@ impl World {
             Some(GuestKind::Ct) => "vzstart",
             Some(GuestKind::Vm) | None => "qmstart",
         };
-        self.begin(host, kind, Some(guest), caller, Aim::Start)
+        self.begin(host, kind, Some(guest), caller, TaskAction::Start)
     }
 
     /// PVE's startall after a boot: starts `onboot` guests in order, one at a time.
@@ -316,7 +317,7 @@ impl World {
             .guests
             .values()
             .filter(|guest| guest.host == *host && guest.onboot && !guest.template)
-            .filter(|guest| guest.run == Run::Stopped && guest.ha.is_none())
+            .filter(|guest| guest.run == GuestRunState::Stopped && guest.ha.is_none())
             .collect();
         wanted.sort_by_key(|guest| guest.place_in_order());
         let pause = |guest: &Guest| match (guest.startup.up, guest.kind) {
@@ -326,7 +327,7 @@ impl World {
         };
         let plan: Vec<(Vmid, Duration)> =
             wanted.iter().map(|guest| (guest.vmid, ONE_START + pause(guest))).collect();
-        let task = self.begin(host, "startall", None, &Caller::root(), Aim::Nothing);
+        let task = self.begin(host, "startall", None, &Caller::root(), TaskAction::Nothing);
         let mut at = Duration::from_millis(100);
         for (vmid, takes) in plan {
             self.then(task, at, Step::StartOne(vmid));
@@ -338,11 +339,11 @@ impl World {
     /// PVE's stopall: shuts the guests down in reverse order and stops those that exceed their
     /// timeout. Returns how long it will take.
     pub(crate) fn stop_all(&mut self, host: &HostName, patience_seconds: u32) -> Duration {
-        let task = self.begin(host, "stopall", None, &Caller::root(), Aim::Nothing);
+        let task = self.begin(host, "stopall", None, &Caller::root(), TaskAction::Nothing);
         let mut running: Vec<Guest> = self
             .guests
             .values()
-            .filter(|guest| guest.host == *host && guest.run != Run::Stopped)
+            .filter(|guest| guest.host == *host && guest.run != GuestRunState::Stopped)
             .cloned()
             .collect();
         running.sort_by_key(|guest| std::cmp::Reverse(guest.place_in_order()));
@@ -364,7 +365,7 @@ impl World {
                 self.count_lost(host, guest.vmid, "stopped hard by the shutdown of");
                 timeout
             };
-            let aim = Aim::ShutDown { force: true, timeout };
+            let aim = TaskAction::ShutDown { force: true, timeout };
             self.begin(host, kind, Some(guest.vmid), &Caller::root(), aim);
             self.guests.get_mut(&guest.vmid).expect("just listed").went_with_host = true;
             longest = longest.max(takes + Duration::from_millis(500));
@@ -391,12 +392,12 @@ impl World {
         let running: Vec<Vmid> = self
             .guests
             .values()
-            .filter(|guest| guest.host == *host && guest.run != Run::Stopped)
+            .filter(|guest| guest.host == *host && guest.run != GuestRunState::Stopped)
             .map(|guest| guest.vmid)
             .collect();
         for vmid in running {
             self.count_lost(host, vmid, "cut off by the shutdown of");
-            self.guests.get_mut(&vmid).expect("just listed").run = Run::Stopped;
+            self.guests.get_mut(&vmid).expect("just listed").run = GuestRunState::Stopped;
         }
     }
 
@@ -408,7 +409,7 @@ impl World {
             ha.next = Some(requested);
         }
         if let Ok(at) = Timestamp::from_second(next) {
-            self.at(at, Due::HaRound(guest));
+            self.at(at, QueuedEvent::HaRound(guest));
         }
     }
 
@@ -417,7 +418,7 @@ impl World {
         let wanted: Vec<Vmid> =
             self.guests.values().filter(|guest| guest.ha_wants(host)).map(|g| g.vmid).collect();
         for guest in wanted {
-            self.after(after, Due::HaRound(guest));
+            self.after(after, QueuedEvent::HaRound(guest));
         }
     }
 
@@ -464,18 +465,18 @@ impl World {
                 state(self, "started");
                 self.flapping.new_reason();
             }
-            Some(HaRequested::Start) if run == Run::Stopped => {
+            Some(HaRequested::Start) if run == GuestRunState::Stopped => {
                 state(self, "started");
                 self.start_for(&host, vmid, &root);
             }
-            Some(HaRequested::Stop) if run != Run::Stopped => {
+            Some(HaRequested::Stop) if run != GuestRunState::Stopped => {
                 state(self, "stopped");
                 let kind = if self.guests[&vmid].kind == GuestKind::Ct {
                     "vzshutdown"
                 } else {
                     "qmshutdown"
                 };
-                let aim = Aim::ShutDown { force: true, timeout: Duration::from_secs(60) };
+                let aim = TaskAction::ShutDown { force: true, timeout: Duration::from_secs(60) };
                 self.begin(&host, kind, Some(vmid), &root, aim);
             }
             Some(HaRequested::Start | HaRequested::Stop) | None => self.ha_goes_home(vmid),
@@ -487,14 +488,15 @@ impl World {
         let placed = |guest: &&Guest| guest.ha.is_some() && !guest.ha_likes.is_empty();
         let all: Vec<Vmid> = self.guests.values().filter(placed).map(|one| one.vmid).collect();
         for guest in all {
-            self.after(HA_ROUND, Due::HaRound(guest));
+            self.after(HA_ROUND, QueuedEvent::HaRound(guest));
         }
     }
 
     /// Migrates a running guest if a host that it prefers to its own is online.
     fn ha_goes_home(&mut self, vmid: Vmid) {
         let guest = &self.guests[&vmid];
-        if guest.run == Run::Stopped || guest.lock.is_some() || guest.ha_likes.is_empty() {
+        if guest.run == GuestRunState::Stopped || guest.lock.is_some() || guest.ha_likes.is_empty()
+        {
             return;
         }
         let avoids = guest.ha_avoids;
@@ -528,7 +530,13 @@ impl World {
             ha.state = "migrate".into();
         }
         let kind = if restart { "vzmigrate" } else { "qmigrate" };
-        self.begin(&from, kind, Some(vmid), &Caller::root(), Aim::moved(to.clone(), 0, restart));
+        self.begin(
+            &from,
+            kind,
+            Some(vmid),
+            &Caller::root(),
+            TaskAction::moved(to.clone(), 0, restart),
+        );
     }
 
     /// Moves the config of an HA guest away from a dead host and starts the guest elsewhere.

@@ -1,7 +1,7 @@
 //! Power and membership of the simulated hosts: which run corosync, which see each other, and which
 //! are quorate.
 //!
-//! [`Hardware`] is the trait that lets one test use real corosync daemons; [`Arithmetic`] is the
+//! [`Hardware`] is the trait that lets one test use real corosync daemons; [`ComputedQuorum`] is the
 //! ordinary implementation. It counts votes as measured on real corosync 3.1.7 and deliberately
 //! shares no code with the safety check: two counts from the same code would always agree and prove
 //! nothing.
@@ -25,7 +25,7 @@ const THROWN_OUT_AFTER: Duration = Duration::from_secs(3);
 
 /// What corosync reports on one host.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct View {
+pub struct CorosyncReport {
     pub quorate: bool,
     /// `1.48`: the lowest member, and a number that grows with every change.
     pub ring: String,
@@ -82,7 +82,7 @@ pub trait Hardware: Send {
     /// `host` is lost: the others notice after a while.
     fn cut(&mut self, host: &HostName, at: Timestamp);
     /// What corosync reports on `host`; `None` if it does not run.
-    fn view(&self, host: &HostName) -> Option<View>;
+    fn view(&self, host: &HostName) -> Option<CorosyncReport>;
     /// Whether `host` reports a quorate cluster.
     fn quorate(&self, host: &HostName) -> bool {
         self.view(host).is_some_and(|view| view.quorate)
@@ -103,7 +103,7 @@ pub trait Hardware: Send {
     fn file_version(&self, host: &HostName) -> u64;
     /// The output of `corosync-quorumtool` with these options on `host`, if the tool exists (`-l`
     /// is all of `pvecm nodes`, `-siH` nearly all of `pvecm status`). Otherwise the report is
-    /// written from the [`View`].
+    /// written from the [`CorosyncReport`].
     fn tool_text(&self, _host: &HostName, _options: &str) -> Option<String> {
         None
     }
@@ -119,7 +119,7 @@ pub trait Hardware: Send {
 
 /// A QDevice as configured.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Device {
+pub struct QDeviceConfig {
     pub ffsplit: bool,
     /// `None` if the file does not say.
     pub votes: Option<u32>,
@@ -128,9 +128,9 @@ pub struct Device {
 
 /// Membership and votes, computed without corosync.
 #[derive(Clone, Debug)]
-pub struct Arithmetic {
+pub struct ComputedQuorum {
     hosts: BTreeMap<HostName, Node>,
-    device: Option<Device>,
+    device: Option<QDeviceConfig>,
     wait_for_all: bool,
     /// Version of the newest file; a host that was off during the change has an older one.
     file_version: u64,
@@ -161,14 +161,14 @@ struct Node {
     members: BTreeSet<HostName>,
 }
 
-impl Arithmetic {
+impl ComputedQuorum {
     /// Hosts with their number and votes; all start off.
     pub fn new(
         hosts: &[(HostName, u32, u32)],
-        device: Option<Device>,
+        device: Option<QDeviceConfig>,
         wait_for_all: bool,
         config_version: u64,
-    ) -> Arithmetic {
+    ) -> ComputedQuorum {
         let node = |number: u32, votes: u32| Node {
             number,
             votes,
@@ -189,7 +189,7 @@ impl Arithmetic {
         };
         let hosts = hosts.iter().map(|(name, number, votes)| (name.clone(), node(*number, *votes)));
         let (hosts, file_version) = (hosts.collect(), config_version);
-        Arithmetic { hosts, device, wait_for_all, file_version, sequence: 4 }
+        ComputedQuorum { hosts, device, wait_for_all, file_version, sequence: 4 }
     }
 
     fn node(&mut self, host: &HostName) -> &mut Node {
@@ -369,7 +369,7 @@ impl Arithmetic {
     }
 }
 
-impl Hardware for Arithmetic {
+impl Hardware for ComputedQuorum {
     fn power_on(&mut self, host: &HostName, at: Timestamp) {
         self.read_file(host);
         let node = self.node(host);
@@ -396,7 +396,7 @@ impl Hardware for Arithmetic {
         }
     }
 
-    fn view(&self, host: &HostName) -> Option<View> {
+    fn view(&self, host: &HostName) -> Option<CorosyncReport> {
         let node = self.hosts.get(host).filter(|node| node.running)?;
         let cast = self.cast_for(host);
         let device_column = |name: &HostName| {
@@ -430,7 +430,7 @@ impl Hardware for Arithmetic {
             flags.push("Qdevice");
         }
         let highest = node.members.iter().map(|name| self.hosts[name].expected).max();
-        Some(View {
+        Some(CorosyncReport {
             quorate: node.quorate,
             ring: format!("{:x}.{:x}", node.ring.0, node.ring.1),
             expected: node.expected,
@@ -541,20 +541,21 @@ mod tests {
         ["host1", "host2", "host3", "host4"].map(HostName::from)
     }
 
-    fn hardware(votes: &[u32], device: Option<(bool, Option<u32>)>, wait: bool) -> Arithmetic {
+    fn hardware(votes: &[u32], device: Option<(bool, Option<u32>)>, wait: bool) -> ComputedQuorum {
         let hosts: Vec<(HostName, u32, u32)> =
             names().into_iter().zip(1..).zip(votes).map(|((n, i), v)| (n, i, *v)).collect();
-        let device = device.map(|(ffsplit, votes)| Device { ffsplit, votes, server_alive: true });
-        Arithmetic::new(&hosts, device, wait, 1)
+        let device =
+            device.map(|(ffsplit, votes)| QDeviceConfig { ffsplit, votes, server_alive: true });
+        ComputedQuorum::new(&hosts, device, wait, 1)
     }
 
-    fn all_on(hardware: &mut Arithmetic) {
+    fn all_on(hardware: &mut ComputedQuorum) {
         for name in hardware.names(|_| true) {
             hardware.power_on(&name, START);
         }
     }
 
-    fn figures(hardware: &Arithmetic, host: usize) -> (u32, u32, u32, bool) {
+    fn figures(hardware: &ComputedQuorum, host: usize) -> (u32, u32, u32, bool) {
         let view = hardware.view(&names()[host]).expect("it runs");
         (view.expected, view.total, view.quorum, view.quorate)
     }

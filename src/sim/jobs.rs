@@ -14,7 +14,7 @@ use jiff::{SignedDuration, Timestamp, ToSpan};
 use serde_json::{Map, Value, json};
 use spot_model::{HostName, Vmid};
 
-use super::world::{Due, World};
+use super::world::{QueuedEvent, World};
 
 /// How long a run takes for all guests of one host, unless the world file says (`lasts`).
 const LASTS: Duration = Duration::from_secs(1200);
@@ -123,7 +123,7 @@ impl World {
             return;
         }
         if let Some(next) = job.next_run(self.now) {
-            self.at(next + SCHEDULER_LATE, Due::Backup(index));
+            self.at(next + SCHEDULER_LATE, QueuedEvent::Backup(index));
         }
     }
 

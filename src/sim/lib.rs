@@ -93,19 +93,19 @@ pub mod task;
 pub mod world;
 
 pub use answer::{ApiRequest, ApiResponse, answer};
-pub use clock::{LeapClock, Passing, ScaledClock, Wall};
+pub use clock::{LeapClock, ScaledClock, SimClock, WallClockError};
 pub use devices::{BMC_USER, MemoryLink, PBS_TOKEN};
 pub use file::{LEAST_BOOT_SECONDS, LEAST_SHUTDOWN_SECONDS, WayFile};
-pub use hardware::{Hardware, View};
+pub use hardware::{CorosyncReport, Hardware};
 pub use jobs::understands;
 pub use machines::Machine;
 pub use memory::{Log, MemoryTransport, MemoryWaker, RequestLine};
 pub use power::{ApiState, Phase};
 pub use random_faults::{FaultScope, draw_faults, draw_machine_faults};
 pub use script::{Event, Scripted, events};
-pub use server::{Serving, serve};
-pub use tally::{LoggedEvent, Promise, Tally};
-pub use world::{Shared, World};
+pub use server::{RunningServer, serve};
+pub use tally::{LoggedEvent, SafetyRule, Tally};
+pub use world::{SharedWorld, World};
 
 /// The reference home, as a world file.
 pub const REFERENCE: &str = include_str!("reference.yaml");

@@ -12,12 +12,12 @@ use jiff::tz::TimeZone;
 use spot_model::HostName;
 
 use super::file::{MachineFile, MachineKind, Power, WayFile, WorldFile};
-use super::guests::Run;
+use super::guests::GuestRunState;
 use super::jobs::Job;
 use super::power::{Phase, TOO_RECENT_TO_SEE};
 use super::script::Event;
-use super::tally::Promise;
-use super::world::{Due, World};
+use super::tally::SafetyRule;
+use super::world::{QueuedEvent, World};
 
 /// What anything draws while it is off and has power, and while it is on.
 const WATTS_OFF: f64 = 1.5;
@@ -25,7 +25,7 @@ const WATTS_ON: f64 = 60.0;
 
 /// Everything that is no part of the cluster.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Beside {
+pub(crate) struct ExternalDevices {
     pub machines: BTreeMap<HostName, Machine>,
     pub ways: BTreeMap<String, WayFile>,
     /// Hosts and machines whose socket is switched off …
@@ -78,9 +78,9 @@ impl Machine {
     }
 }
 
-impl Beside {
-    pub fn read(file: &WorldFile, zone: &TimeZone) -> Result<Beside, String> {
-        let mut beside = Beside { ways: file.ways.clone(), ..Beside::default() };
+impl ExternalDevices {
+    pub fn read(file: &WorldFile, zone: &TimeZone) -> Result<ExternalDevices, String> {
+        let mut beside = ExternalDevices { ways: file.ways.clone(), ..ExternalDevices::default() };
         for way in file.switches().into_iter().filter(|way| !file.ways.values().any(|it| it == way))
         {
             let name = match &way {
@@ -114,7 +114,7 @@ impl Beside {
 }
 
 impl World {
-    pub(crate) fn set_beside(&mut self, beside: Beside) {
+    pub(crate) fn set_beside(&mut self, beside: ExternalDevices) {
         self.beside = beside;
         let on = self.machines().filter(|machine| machine.phase == Phase::Up);
         for name in on.map(|machine| machine.name.clone()).collect::<Vec<_>>() {
@@ -197,7 +197,7 @@ impl World {
         self.tell(name.as_str(), "its socket is switched off");
         if self.phase(name) != Some(Phase::Off) {
             self.broken(
-                Promise::Guests,
+                SafetyRule::Guests,
                 format!("the socket of {name} was switched off while it ran"),
             );
             match self.hosts.contains_key(name) {
@@ -209,7 +209,7 @@ impl World {
 
     fn stage_after(&mut self, name: &HostName, after: Duration, stage: MachineStage) {
         let boot = self.machine(name).boot;
-        self.after(after, Due::Machine(name.clone(), boot, stage));
+        self.after(after, QueuedEvent::Machine(name.clone(), boot, stage));
     }
 
     /// Queues the scheduler for the first full minute at which a job is due.
@@ -299,13 +299,15 @@ impl World {
         let its = |storage: &String| {
             self.storages.get(storage).is_some_and(|it| it.file.served_by.as_ref() == Some(name))
         };
-        let mut guests =
-            self.guests.values().filter(|guest| guest.run != Run::Stopped && long(guest.since));
+        let mut guests = self
+            .guests
+            .values()
+            .filter(|guest| guest.run != GuestRunState::Stopped && long(guest.since));
         let guest = guests.find(|guest| guest.disks.iter().any(|disk| its(&disk.storage)));
         let harm = task.map(|(kind, _)| format!("its task {kind} ran"));
         let harm = harm.or(guest.map(|guest| format!("guest {} used its storage", guest.vmid)));
         if let Some(harm) = harm {
-            self.broken(Promise::Guests, format!("{name} was asked to power off while {harm}"));
+            self.broken(SafetyRule::Guests, format!("{name} was asked to power off while {harm}"));
         }
         self.tally.power_offs += 1;
         self.changes += 1;

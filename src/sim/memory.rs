@@ -9,20 +9,20 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::Serialize;
-use spot_model::{HostName, Way};
-use spot_backend::{Call, Fault, Method, Reply, Transport, Waker};
+use spot_backend::{Call, Method, Reply, Transport, TransportError, Waker};
+use spot_model::{HostName, WolTarget};
 
 use super::answer::{ApiRequest, ApiResponse, NEVER, NO_ROUTE_AFTER, answer};
-use super::clock::{LeapClock, Passing};
+use super::clock::{LeapClock, SimClock};
 use super::power::ApiState;
-use super::world::{Shared, World};
+use super::world::{SharedWorld, World};
 
 /// A refused connection comes back within a round trip.
 const REFUSED_AFTER: Duration = Duration::from_millis(1);
 
 impl World {
     /// Advances the simulated cluster with a leaping clock, always before the clock's other users.
-    pub fn share(self, clock: &LeapClock) -> Shared {
+    pub fn share(self, clock: &LeapClock) -> SharedWorld {
         let shared = Arc::new(Mutex::new(self));
         let world = shared.clone();
         clock.on_leap(move |at| {
@@ -75,15 +75,15 @@ pub type Log = Arc<dyn Fn(&RequestLine) + Send + Sync>;
 /// Passes calls to the simulated cluster in memory.
 #[derive(Clone)]
 pub struct MemoryTransport<C> {
-    world: Shared,
+    world: SharedWorld,
     clock: C,
     authorization: Option<String>,
     log: Option<Log>,
 }
 
-impl<C: Passing> MemoryTransport<C> {
+impl<C: SimClock> MemoryTransport<C> {
     /// Uses the first token of the simulated cluster.
-    pub fn new(world: Shared, clock: C) -> MemoryTransport<C> {
+    pub fn new(world: SharedWorld, clock: C) -> MemoryTransport<C> {
         let authorization = {
             let world = world.lock().expect("no code panics while it holds the world");
             world.first_token().map(|(id, secret)| format!("PVEAPIToken={id}={secret}"))
@@ -120,26 +120,26 @@ impl<C: Passing> MemoryTransport<C> {
     }
 
     /// The answer to a call, and how long it takes, without waiting.
-    fn meet(&self, call: &Call) -> (Duration, Result<ApiResponse, Fault>) {
+    fn meet(&self, call: &Call) -> (Duration, Result<ApiResponse, TransportError>) {
         let mut world = self.world.lock().expect("no code panics while it holds the world");
         let to = &call.to;
         world.count_request_to_missing(to, call.method.as_str(), &call.path);
         match world.api_state(to) {
             ApiState::Refuses => {
-                let fault = Fault::Unreached(format!("{to} refused the connection"));
+                let fault = TransportError::Unreached(format!("{to} refused the connection"));
                 (REFUSED_AFTER, Err(fault))
             }
             ApiState::NoRoute => {
-                let fault = Fault::Unreached(format!("there is no route to {to}"));
+                let fault = TransportError::Unreached(format!("there is no route to {to}"));
                 (NO_ROUTE_AFTER, Err(fault))
             }
             // A lost host accepts no connection, so it cannot have carried out the request.
             ApiState::Silent if world.hosts[to].vanished_at.is_some() => {
-                let fault = Fault::Unreached(format!("{to} did not answer"));
+                let fault = TransportError::Unreached(format!("{to} did not answer"));
                 (NEVER, Err(fault))
             }
             ApiState::Silent => {
-                (NEVER, Err(Fault::Lost(format!("{to} took the request and was silent"))))
+                (NEVER, Err(TransportError::Lost(format!("{to} took the request and was silent"))))
             }
             ApiState::Answers => {
                 let request = self.request(call);
@@ -163,8 +163,8 @@ impl<C: Passing> MemoryTransport<C> {
     }
 }
 
-impl<C: Passing> Transport for MemoryTransport<C> {
-    async fn send(&self, call: Call) -> Result<Reply, Fault> {
+impl<C: SimClock> Transport for MemoryTransport<C> {
+    async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         let began = self.clock.now().monotonic;
         let before = self.boot_of(&call.to);
         let (takes, met) = self.meet(&call);
@@ -172,17 +172,17 @@ impl<C: Passing> Transport for MemoryTransport<C> {
         if takes > call.limit {
             let (to, limit) = (&call.to, call.limit.as_secs_f64());
             return Err(match met {
-                Err(Fault::Unreached(_)) => {
-                    Fault::Unreached(format!("{to} took no connection within {limit} s"))
+                Err(TransportError::Unreached(_)) => {
+                    TransportError::Unreached(format!("{to} took no connection within {limit} s"))
                 }
-                Ok(_) | Err(Fault::Lost(_) | Fault::Untrusted(_)) => {
-                    Fault::Lost(format!("{to} gave no answer within {limit} s"))
+                Ok(_) | Err(TransportError::Lost(_) | TransportError::Untrusted(_)) => {
+                    TransportError::Lost(format!("{to} gave no answer within {limit} s"))
                 }
             });
         }
         let response = met?;
         if self.boot_of(&call.to) != before {
-            return Err(Fault::Lost(format!("{} went away before it answered", call.to)));
+            return Err(TransportError::Lost(format!("{} went away before it answered", call.to)));
         }
         let (status, reason, body) = (response.status, response.reason, response.body);
         Ok(Reply { status, reason, date: Some(self.time()), body })
@@ -192,17 +192,17 @@ impl<C: Passing> Transport for MemoryTransport<C> {
 /// Sends wake-up packets to the simulated cluster in memory.
 #[derive(Clone)]
 pub struct MemoryWaker {
-    world: Shared,
+    world: SharedWorld,
 }
 
 impl MemoryWaker {
-    pub fn new(world: Shared) -> MemoryWaker {
+    pub fn new(world: SharedWorld) -> MemoryWaker {
         MemoryWaker { world }
     }
 }
 
 impl Waker for MemoryWaker {
-    async fn send_wake_packets(&self, ways: &[Way]) -> Result<(u32, Vec<String>), String> {
+    async fn send_wake_packets(&self, ways: &[WolTarget]) -> Result<(u32, Vec<String>), String> {
         let mut world = self.world.lock().expect("no code panics while it holds the world");
         let mut sent = 0;
         for way in ways {
@@ -223,8 +223,9 @@ impl Waker for MemoryWaker {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use spot_backend::Clock;
+
+    use super::*;
 
     fn call(to: &str, method: Method, path: &str, params: &[(&str, &str)], limit: u64) -> Call {
         Call {
@@ -236,7 +237,10 @@ mod tests {
         }
     }
 
-    fn with(world: World, test: impl AsyncFnOnce(MemoryTransport<LeapClock>, Shared, LeapClock)) {
+    fn with(
+        world: World,
+        test: impl AsyncFnOnce(MemoryTransport<LeapClock>, SharedWorld, LeapClock),
+    ) {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         runtime.block_on(async {
             let clock = LeapClock::new(world.start());
@@ -269,7 +273,7 @@ mod tests {
             let work = clock.working();
             let path = "/nodes/host1/report";
             let lost = api_state.send(call("host1", Method::Get, path, &[], 3)).await.unwrap_err();
-            assert!(matches!(lost, Fault::Lost(_)), "{lost}");
+            assert!(matches!(lost, TransportError::Lost(_)), "{lost}");
             assert_eq!(clock.now().monotonic, Duration::from_secs(3));
             drop(work);
         });
@@ -281,7 +285,7 @@ mod tests {
             let work = clock.working();
             let fault =
                 api_state.send(call("host3", Method::Get, "/version", &[], 5)).await.unwrap_err();
-            assert!(matches!(fault, Fault::Unreached(_)), "{fault}");
+            assert!(matches!(fault, TransportError::Unreached(_)), "{fault}");
             let path = "/nodes/host3/status";
             let reply = api_state.send(call("host1", Method::Get, path, &[], 5)).await.unwrap();
             assert_eq!((reply.status, reply.reason.as_str()), (595, "No route to host"));

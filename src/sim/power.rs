@@ -11,10 +11,10 @@ use jiff::Timestamp;
 use spot_model::{GuestKind, HostName, Mac, Vmid};
 
 use super::file::{HostFile, ProcessorFile};
-use super::guests::Run;
+use super::guests::GuestRunState;
 use super::hardware::QuorumChange;
-use super::tally::Promise;
-use super::world::{Due, World};
+use super::tally::SafetyRule;
+use super::world::{QueuedEvent, World};
 use crate::task::Step;
 
 /// `(sleep 2; poweroff)&`, as PVE does it.
@@ -87,7 +87,7 @@ impl Phase {
 
 /// The next step of a boot or shutdown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Stage {
+pub(crate) enum PowerStep {
     KernelUp,
     Join,
     ApiUp,
@@ -139,7 +139,7 @@ pub struct Host {
     pub(crate) booted_at: Timestamp,
     pub(crate) joined_at: Timestamp,
     pub(crate) vanished_at: Option<Timestamp>,
-    pub(crate) asked_off: Option<Asked>,
+    pub(crate) asked_off: Option<PowerOffOrigin>,
     pub(crate) had_quorum: bool,
     pub(crate) missed_quorum: bool,
     pub(crate) next_pid: u32,
@@ -168,7 +168,7 @@ pub struct Host {
 
 /// Who asked for a power-off, and when.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Asked {
+pub(crate) struct PowerOffOrigin {
     pub at: Timestamp,
     pub over_api: bool,
     /// It boots again at once.
@@ -263,7 +263,7 @@ impl World {
         self.hardware.power_on(name, now);
         self.membership_changed();
         self.report(name);
-        self.after(first, Due::Host(name.clone(), 1, Stage::Report));
+        self.after(first, QueuedEvent::Host(name.clone(), 1, PowerStep::Report));
     }
 
     /// How the address of `name` reacts to a connection now.
@@ -329,8 +329,8 @@ impl World {
         }
         host.booted_at = now + takes / 3;
         let kernel = takes.saturating_sub(REFUSES_BEFORE_JOINING);
-        self.after(kernel, Due::Host(name.clone(), boot, Stage::KernelUp));
-        self.after(takes, Due::Host(name.clone(), boot, Stage::Join));
+        self.after(kernel, QueuedEvent::Host(name.clone(), boot, PowerStep::KernelUp));
+        self.after(takes, QueuedEvent::Host(name.clone(), boot, PowerStep::Join));
     }
 
     /// Begins an orderly shutdown, unless one is under way.
@@ -346,23 +346,23 @@ impl World {
         if host.asked_off.is_some() || !host.phase.api_answers() {
             return;
         }
-        host.asked_off = Some(Asked { at: now, over_api, reboot: false });
+        host.asked_off = Some(PowerOffOrigin { at: now, over_api, reboot: false });
         let (boot, always_on) = (host.boot, host.always_on);
-        self.after(POWEROFF_DELAY, Due::Host(name.clone(), boot, Stage::StopGuests));
+        self.after(POWEROFF_DELAY, QueuedEvent::Host(name.clone(), boot, PowerStep::StopGuests));
         if !over_api {
             return;
         }
         self.tally.power_offs += 1;
         if always_on {
             self.broken(
-                Promise::AlwaysOn,
+                SafetyRule::AlwaysOn,
                 format!("{name} is always on, and was asked to power off"),
             );
         }
         let cut_off: Vec<(Vmid, GuestKind, Timestamp)> = self
             .guests
             .values()
-            .filter(|guest| guest.host == *name && guest.run != Run::Stopped)
+            .filter(|guest| guest.host == *name && guest.run != GuestRunState::Stopped)
             .map(|guest| (guest.vmid, guest.kind, guest.since))
             .collect();
         for (vmid, kind, since) in cut_off {
@@ -372,7 +372,7 @@ impl World {
                 ));
             } else {
                 let what = format!("{name} was asked to power off while {kind} {vmid} ran on it");
-                self.broken(Promise::Guests, what);
+                self.broken(SafetyRule::Guests, what);
             }
         }
     }
@@ -430,7 +430,7 @@ impl World {
         self.hardware.cut(name, now);
         self.flapping.new_reason();
         for guest in self.guests.values_mut().filter(|guest| guest.host == *name) {
-            guest.run = Run::Stopped;
+            guest.run = GuestRunState::Stopped;
         }
         if was_in_cluster && asked.is_none() {
             self.ha_will_recover(name, HA_RECOVERY);
@@ -439,55 +439,55 @@ impl World {
         self.membership_changed();
     }
 
-    pub(crate) fn host_stage(&mut self, name: &HostName, boot: u64, stage: Stage) {
+    pub(crate) fn host_stage(&mut self, name: &HostName, boot: u64, stage: PowerStep) {
         if self.hosts[name].boot != boot {
             return;
         }
         let next = |world: &mut World, after, stage| {
-            world.after(after, Due::Host(name.clone(), boot, stage));
+            world.after(after, QueuedEvent::Host(name.clone(), boot, stage));
         };
         match stage {
-            Stage::KernelUp => self.host_mut(name).phase = Phase::Kernel,
-            Stage::Join => {
+            PowerStep::KernelUp => self.host_mut(name).phase = Phase::Kernel,
+            PowerStep::Join => {
                 self.join(name);
                 let api = self.hosts[name].api_takes;
-                next(self, api, Stage::ApiUp);
+                next(self, api, PowerStep::ApiUp);
             }
-            Stage::ApiUp if std::mem::take(&mut self.host_mut(name).boots_twice) => {
+            PowerStep::ApiUp if std::mem::take(&mut self.host_mut(name).boots_twice) => {
                 self.tell(name.as_str(), "resets itself and boots once more");
                 self.vanish(name, Phase::Off);
                 self.power_on(name);
             }
-            Stage::ApiUp => {
+            PowerStep::ApiUp => {
                 self.host_mut(name).phase = Phase::Up;
                 self.tell(name.as_str(), "its API answers");
                 self.flapping.new_reason();
-                next(self, GUESTS_START_AFTER_API, Stage::StartGuests);
-                next(self, FIRST_REPORT_AFTER_API, Stage::Report);
+                next(self, GUESTS_START_AFTER_API, PowerStep::StartGuests);
+                next(self, FIRST_REPORT_AFTER_API, PowerStep::Report);
             }
-            Stage::StartGuests if !self.quorate(name) => {
-                next(self, Duration::from_secs(1), Stage::StartGuests);
+            PowerStep::StartGuests if !self.quorate(name) => {
+                next(self, Duration::from_secs(1), PowerStep::StartGuests);
             }
-            Stage::StartGuests => self.start_all(name),
-            Stage::Report => {
+            PowerStep::StartGuests => self.start_all(name),
+            PowerStep::Report => {
                 if self.hosts[name].phase.api_answers() {
                     self.report(name);
-                    next(self, REPORT_EVERY, Stage::Report);
+                    next(self, REPORT_EVERY, PowerStep::Report);
                 }
             }
-            Stage::StopGuests => {
+            PowerStep::StopGuests => {
                 self.host_mut(name).phase = Phase::Stopping;
                 let patience = self.stop_all(name, STOPALL_PATIENCE);
-                next(self, patience + DAEMONS_STOP, Stage::CloseApi);
+                next(self, patience + DAEMONS_STOP, PowerStep::CloseApi);
             }
-            Stage::CloseApi => {
+            PowerStep::CloseApi => {
                 self.host_mut(name).phase = Phase::Closing;
                 self.interrupt_tasks(name);
                 self.cut_remaining(name);
-                next(self, API_GOES_FIRST, Stage::Leave);
+                next(self, API_GOES_FIRST, PowerStep::Leave);
             }
-            Stage::Leave => self.leave(name, boot),
-            Stage::PowerGone => self.power_gone(name),
+            PowerStep::Leave => self.leave(name, boot),
+            PowerStep::PowerGone => self.power_gone(name),
         }
     }
 
@@ -533,7 +533,7 @@ impl World {
         let reboots = host.asked_off.is_some_and(|asked| asked.reboot);
         let left = host.shutdown_takes.saturating_sub(before);
         let left = if reboots { left.min(RESETS_AFTER_LEAVING) } else { left };
-        self.after(left, Due::Host(name.clone(), boot, Stage::PowerGone));
+        self.after(left, QueuedEvent::Host(name.clone(), boot, PowerStep::PowerGone));
     }
 
     fn quorum_was_lost_by(&mut self, name: &HostName) {
@@ -551,7 +551,7 @@ impl World {
             self.count_fault(format!("a {what} beside the power-off of {name} cost the quorum"));
         } else {
             let what = format!("the power-off of {name} cost the cluster its quorum");
-            self.broken(Promise::Quorum, what);
+            self.broken(SafetyRule::Quorum, what);
         }
     }
 
@@ -565,7 +565,7 @@ impl World {
         self.hardware.power_off(name, now);
         // Guests that were moved here in its last seconds.
         for guest in self.guests.values_mut().filter(|guest| guest.host == *name) {
-            guest.run = Run::Stopped;
+            guest.run = GuestRunState::Stopped;
         }
         if reboots {
             self.tell(name.as_str(), "boots again");
@@ -600,7 +600,7 @@ impl World {
         let host = device.server_on.as_ref();
         let guest = device.server_in.and_then(|vmid| self.guests.get(&vmid));
         let alive = host.is_none_or(|name| self.hosts[name].phase.in_cluster())
-            && guest.is_none_or(|guest| guest.run == Run::Running);
+            && guest.is_none_or(|guest| guest.run == GuestRunState::Running);
         if host.is_some() || guest.is_some() {
             let now = self.now;
             self.hardware.turn(&QuorumChange::DeviceServer(alive), now);
@@ -728,7 +728,8 @@ guests:
         for _ in 0..120 {
             pass(&mut world, 1);
             away += u32::from(world.api_state(&b) != ApiState::Answers);
-            let now = [100, 101].map(|vmid| world.guest(Vmid(vmid)).unwrap().run == Run::Running);
+            let now = [100, 101]
+                .map(|vmid| world.guest(Vmid(vmid)).unwrap().run == GuestRunState::Running);
             if runs.last() != Some(&now) {
                 runs.push(now);
             }

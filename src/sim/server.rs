@@ -36,10 +36,10 @@ use tokio_rustls::rustls::crypto::ring::default_provider;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
 
 use super::answer::{ApiRequest, ApiResponse, answer};
-use super::clock::Passing;
+use super::clock::SimClock;
 use super::memory::{Log, RequestLine};
 use super::power::ApiState;
-use super::world::{Shared, World};
+use super::world::{SharedWorld, World};
 
 /// PVE closes a connection that is idle for this long.
 const IDLE: Duration = Duration::from_secs(5);
@@ -58,7 +58,7 @@ const BIND_PAUSE: Duration = Duration::from_millis(20);
 const LOOK_AFTER: Duration = Duration::from_millis(100);
 
 /// A simulated cluster on its sockets. Dropping it stops the server.
-pub struct Serving {
+pub struct RunningServer {
     /// `https://127.0.0.1:18006` by host.
     pub urls: BTreeMap<HostName, String>,
     /// SHA-256 of each host's certificate, as PVE writes it.
@@ -74,7 +74,7 @@ pub struct Serving {
     tasks: Vec<JoinHandle<()>>,
 }
 
-impl Drop for Serving {
+impl Drop for RunningServer {
     fn drop(&mut self) {
         for task in &self.tasks {
             task.abort();
@@ -84,12 +84,12 @@ impl Drop for Serving {
 
 /// State that all connections share.
 struct ServerState<C> {
-    world: Shared,
+    world: SharedWorld,
     clock: C,
     log: Option<Log>,
 }
 
-impl<C: Passing> ServerState<C> {
+impl<C: SimClock> ServerState<C> {
     /// Advances the simulated cluster to the clock's time, then calls `act`.
     fn with_world<R>(&self, act: impl FnOnce(&mut World) -> R) -> R {
         let now = self.clock.now().monotonic;
@@ -102,13 +102,13 @@ impl<C: Passing> ServerState<C> {
 
 /// Serves `world` at `listen` (its first host; the others on the next ports, or on any free ones if
 /// the port is 0) and receives wake-up packets at `magic`. Must be called inside a `LocalSet`.
-pub async fn serve<C: Passing>(
-    world: Shared,
+pub async fn serve<C: SimClock>(
+    world: SharedWorld,
     listen: SocketAddr,
     magic: SocketAddr,
     clock: C,
     log: Option<Log>,
-) -> Result<Serving, String> {
+) -> Result<RunningServer, String> {
     let rooms = Rc::new(ServerState { world, clock, log });
     let hosts: Vec<(HostName, String)> =
         rooms.with_world(|world| world.hosts().map(|h| (h.name.clone(), h.node.clone())).collect());
@@ -117,7 +117,7 @@ pub async fn serve<C: Passing>(
         .await
         .map_err(|error| format!("cannot listen for magic packets at {magic}: {error}"))?;
     let magic = udp.local_addr().map_err(|error| error.to_string())?;
-    let mut serving = Serving {
+    let mut serving = RunningServer {
         urls: BTreeMap::new(),
         devices: BTreeMap::new(),
         fingerprints: papers.fingerprints.clone(),
@@ -148,9 +148,9 @@ pub async fn serve<C: Passing>(
         let tls = papers.acceptor(name)?;
         // Bound before this function returns, because the caller may use the addresses at once.
         let held = if shut_out(api_state) {
-            Held::Reserved(socket)
+            ReservedPort::Reserved(socket)
         } else {
-            Held::Open(socket.listen(BACKLOG).map_err(|error| error.to_string())?)
+            ReservedPort::Open(socket.listen(BACKLOG).map_err(|error| error.to_string())?)
         };
         serving.tasks.push(tokio::task::spawn_local(port.keep(held, tls)));
     }
@@ -170,7 +170,7 @@ pub async fn serve<C: Passing>(
         let url = format!("https://{}", listener.local_addr().map_err(|error| error.to_string())?);
         serving.devices.insert(name.clone(), (url, own_papers.fingerprints[&key].clone()));
         let device =
-            devices::Device { name, rooms: rooms.clone(), tls: own_papers.acceptor(&key)? };
+            devices::DevicePort { name, rooms: rooms.clone(), tls: own_papers.acceptor(&key)? };
         serving.tasks.push(tokio::task::spawn_local(device.listen(listener)));
     }
     let (fingerprints, authority) = (papers.fingerprints, papers.ca_pem);
@@ -197,7 +197,7 @@ fn reserve(at: SocketAddr) -> std::io::Result<TcpSocket> {
 }
 
 /// Passes wake-up packets from the network to the simulated cluster.
-async fn receive<C: Passing>(rooms: Rc<ServerState<C>>, udp: UdpSocket) {
+async fn receive<C: SimClock>(rooms: Rc<ServerState<C>>, udp: UdpSocket) {
     let mut frame = [0; 2_048];
     loop {
         if let Ok((length, _)) = udp.recv_from(&mut frame).await {
@@ -207,7 +207,7 @@ async fn receive<C: Passing>(rooms: Rc<ServerState<C>>, udp: UdpSocket) {
 }
 
 /// Advances the simulated cluster regularly while its clock runs by itself.
-async fn look_after<C: Passing>(rooms: Rc<ServerState<C>>) {
+async fn look_after<C: SimClock>(rooms: Rc<ServerState<C>>) {
     let mut ticks = tokio::time::interval(LOOK_AFTER);
     loop {
         ticks.tick().await;
@@ -224,7 +224,7 @@ fn shut_out(api_state: ApiState) -> bool {
 }
 
 /// A reserved port, listening or not.
-enum Held {
+enum ReservedPort {
     Reserved(TcpSocket),
     Open(TcpListener),
 }
@@ -237,32 +237,34 @@ struct Port<C> {
     api_state: watch::Receiver<ApiState>,
 }
 
-impl<C: Passing> Port<C> {
+impl<C: SimClock> Port<C> {
     /// Listens exactly while the host's API would; never returns by itself.
-    async fn keep(mut self, held: Held, tls: TlsAcceptor) {
+    async fn keep(mut self, held: ReservedPort, tls: TlsAcceptor) {
         let mut held = Some(held);
         loop {
             let api_state = *self.api_state.borrow_and_update();
             let now = match held.take() {
                 Some(held) => held,
                 None => match self.bind_again().await {
-                    Some(socket) => Held::Reserved(socket),
+                    Some(socket) => ReservedPort::Reserved(socket),
                     None => return,
                 },
             };
             held = match (shut_out(api_state), now) {
-                (true, Held::Reserved(socket)) => {
+                (true, ReservedPort::Reserved(socket)) => {
                     if self.api_state.changed().await.is_err() {
                         return;
                     }
-                    Some(Held::Reserved(socket))
+                    Some(ReservedPort::Reserved(socket))
                 }
                 // The listener is dropped, and the port is bound again without listening.
-                (true, Held::Open(_)) => None,
-                (false, Held::Reserved(socket)) => socket.listen(BACKLOG).ok().map(Held::Open),
-                (false, Held::Open(listener)) => {
+                (true, ReservedPort::Open(_)) => None,
+                (false, ReservedPort::Reserved(socket)) => {
+                    socket.listen(BACKLOG).ok().map(ReservedPort::Open)
+                }
+                (false, ReservedPort::Open(listener)) => {
                     self.receive(&listener, &tls).await;
-                    Some(Held::Open(listener))
+                    Some(ReservedPort::Open(listener))
                 }
             };
         }
@@ -315,7 +317,7 @@ struct Connection<C> {
     served: Arc<AtomicU32>,
 }
 
-impl<C: Passing> Connection<C> {
+impl<C: SimClock> Connection<C> {
     async fn serve_connection(self, stream: TcpStream, tls: TlsAcceptor) {
         let _ = stream.set_nodelay(true);
         let silent =

@@ -15,7 +15,7 @@ use spot_model::HostName;
 /// A safety rule of `spot` that the simulated cluster can check by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Promise {
+pub enum SafetyRule {
     /// A power-off must not cost the cluster its quorum.
     Quorum,
     /// No guest is lost or stopped hard, and no work of a machine is cut off.
@@ -58,7 +58,7 @@ pub struct Tally {
     /// One sentence each.
     pub promises_broken: Vec<String>,
     /// How often each rule was broken.
-    pub broken: BTreeMap<Promise, u32>,
+    pub broken: BTreeMap<SafetyRule, u32>,
 }
 
 impl Tally {

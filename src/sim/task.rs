@@ -11,9 +11,9 @@ use jiff::Timestamp;
 use serde_json::value::RawValue;
 use spot_model::{GuestKind, HostName, Vmid};
 
-use super::flapping::Act;
-use super::guests::{HaRequested, Run};
-use super::world::{Due, World};
+use super::flapping::GuestAction;
+use super::guests::{GuestRunState, HaRequested};
+use super::world::{QueuedEvent, World};
 
 pub(crate) type TaskId = u64;
 
@@ -75,9 +75,9 @@ pub struct Task {
     pub log: Vec<String>,
     pub(crate) boot: u64,
     pub(crate) guest: Option<Vmid>,
-    pub(crate) aim: Aim,
+    pub(crate) aim: TaskAction,
     pub(crate) failure: Option<InjectedFailure>,
-    pub(crate) copies: Option<Copies>,
+    pub(crate) copies: Option<MigrationCopy>,
     /// PVE lists it no more.
     pub(crate) forgotten: bool,
     /// Its entry in the cluster's list once it has ended, which never changes again.
@@ -86,7 +86,7 @@ pub struct Task {
 
 /// The data that a migration copies, and since when.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Copies {
+pub(crate) struct MigrationCopy {
     since: Timestamp,
     bytes: u64,
     bytes_per_second: u64,
@@ -94,7 +94,7 @@ pub(crate) struct Copies {
 
 /// What a task does.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Aim {
+pub(crate) enum TaskAction {
     /// It only starts and ends.
     Nothing,
     Migrate {
@@ -122,21 +122,28 @@ pub(crate) enum Aim {
     },
 }
 
-impl Aim {
+impl TaskAction {
     /// What it does to a guest on `from`; `None` if it neither starts, stops nor moves it.
-    fn act(&self, from: &HostName) -> Option<Act> {
+    fn act(&self, from: &HostName) -> Option<GuestAction> {
         match self {
-            Aim::Start => Some(Act::Start),
-            Aim::ShutDown { .. } | Aim::Stop | Aim::Hibernate => Some(Act::Stop),
-            Aim::Migrate { to, .. } => Some(Act::Move { from: from.clone(), to: to.clone() }),
-            Aim::Nothing | Aim::Pause | Aim::Resume | Aim::Backup { .. } => None,
+            TaskAction::Start => Some(GuestAction::Start),
+            TaskAction::ShutDown { .. } | TaskAction::Stop | TaskAction::Hibernate => {
+                Some(GuestAction::Stop)
+            }
+            TaskAction::Migrate { to, .. } => {
+                Some(GuestAction::Move { from: from.clone(), to: to.clone() })
+            }
+            TaskAction::Nothing
+            | TaskAction::Pause
+            | TaskAction::Resume
+            | TaskAction::Backup { .. } => None,
         }
     }
 
     /// A migration with the default limits.
-    pub(crate) fn moved(to: HostName, local_bytes: u64, restart: bool) -> Aim {
+    pub(crate) fn moved(to: HostName, local_bytes: u64, restart: bool) -> TaskAction {
         let patience = RESTART_PATIENCE;
-        Aim::Migrate { to, local_bytes, restart, patience, bytes_per_second: None }
+        TaskAction::Migrate { to, local_bytes, restart, patience, bytes_per_second: None }
     }
 }
 
@@ -193,7 +200,8 @@ impl Task {
 impl Task {
     /// The progress line of a migration. PVE writes one each second; only the newest is computed.
     pub(crate) fn progress(&self, now: Timestamp) -> Option<String> {
-        let Copies { since, bytes, bytes_per_second } = self.copies.filter(|_| self.running())?;
+        let MigrationCopy { since, bytes, bytes_per_second } =
+            self.copies.filter(|_| self.running())?;
         let millis = u64::try_from(now.duration_since(since).as_millis()).ok()?;
         let carried = (bytes_per_second * millis / 1_000).min(bytes);
         let (carried, bytes, speed) = (binary(carried), binary(bytes), binary(bytes_per_second));
@@ -218,7 +226,7 @@ impl World {
         kind: &str,
         guest: Option<Vmid>,
         caller: &Caller,
-        aim: Aim,
+        aim: TaskAction,
     ) -> TaskId {
         let now = self.now;
         let at_it = |task: &Task| {
@@ -289,7 +297,7 @@ impl World {
     }
 
     pub(crate) fn then(&mut self, task: TaskId, after: Duration, step: Step) {
-        self.after(after, Due::Task(task, step));
+        self.after(after, QueuedEvent::Task(task, step));
     }
 
     pub(crate) fn upid(&self, task: TaskId) -> String {
@@ -381,53 +389,59 @@ impl World {
             served.is_some_and(|storage| !self.storage_active(storage, &host))
         });
         let busy = self.is_migrating(guest);
-        let device = if aim == Aim::Start { self.device_in_use(guest) } else { None };
+        let device = if aim == TaskAction::Start { self.device_in_use(guest) } else { None };
         let locked = lock.as_ref().map(|lock| format!("{what} is locked ({lock})"));
         match aim {
-            Aim::Nothing | Aim::Backup { .. } => {}
-            Aim::Migrate { to, restart, .. } => self.begin_migration(id, guest, &to, restart),
-            Aim::Start | Aim::Stop | Aim::ShutDown { .. } if busy => {
+            TaskAction::Nothing | TaskAction::Backup { .. } => {}
+            TaskAction::Migrate { to, restart, .. } => {
+                self.begin_migration(id, guest, &to, restart)
+            }
+            TaskAction::Start | TaskAction::Stop | TaskAction::ShutDown { .. } if busy => {
                 let file = format!("/var/lock/qemu-server/lock-{guest}.conf");
                 let text = format!("can't lock file '{file}' - got timeout");
                 self.then(id, LOCK_FILE_WAIT, Step::Fail(text));
             }
-            Aim::Start if run == Run::Running && lock.is_none() => {
+            TaskAction::Start if run == GuestRunState::Running && lock.is_none() => {
                 self.then(id, SHORT, Step::Fail(format!("{what} {guest} already running")));
             }
-            Aim::Start if !able => {
+            TaskAction::Start if !able => {
                 let text = format!("startup for {what} {guest} failed");
                 self.then(id, SHORT, Step::Fail(text));
             }
-            Aim::Start if offline.is_some() => {
+            TaskAction::Start if offline.is_some() => {
                 let text = format!("storage '{}' is not online", offline.expect("just seen"));
                 self.then(id, SHORT, Step::Fail(text));
             }
-            Aim::Start if device.is_some() => {
+            TaskAction::Start if device.is_some() => {
                 self.then(id, SHORT, Step::Fail(device.expect("just seen")));
             }
-            Aim::Start if hibernated || run != Run::Stopped => self.then(id, STARTS, Step::Done),
-            Aim::Start => match locked {
+            TaskAction::Start if hibernated || run != GuestRunState::Stopped => {
+                self.then(id, STARTS, Step::Done)
+            }
+            TaskAction::Start => match locked {
                 Some(text) => self.then(id, SHORT, Step::Fail(text)),
                 None => self.then(id, STARTS, Step::Done),
             },
-            Aim::ShutDown { .. } if run == Run::Stopped => self.then(id, SHORT, Step::Done),
-            Aim::Stop if run == Run::Stopped => self.then(id, SHORT, Step::Done),
-            Aim::ShutDown { force, timeout } => match locked {
+            TaskAction::ShutDown { .. } if run == GuestRunState::Stopped => {
+                self.then(id, SHORT, Step::Done)
+            }
+            TaskAction::Stop if run == GuestRunState::Stopped => self.then(id, SHORT, Step::Done),
+            TaskAction::ShutDown { force, timeout } => match locked {
                 Some(text) => self.then(id, SHORT, Step::Fail(text)),
                 None => self.begin_shutdown(id, guest, force, timeout),
             },
-            Aim::Stop => match locked {
+            TaskAction::Stop => match locked {
                 Some(text) => self.then(id, SHORT, Step::Fail(text)),
                 None => self.then(id, Duration::from_secs(1), Step::Done),
             },
-            Aim::Pause | Aim::Resume => self.then(id, SHORT, Step::Done),
-            Aim::Hibernate => self.then(id, Duration::from_millis(300), Step::Lock),
+            TaskAction::Pause | TaskAction::Resume => self.then(id, SHORT, Step::Done),
+            TaskAction::Hibernate => self.then(id, Duration::from_millis(300), Step::Lock),
         }
     }
 
     /// A migration holds the guest's lock file from the start.
     fn is_migrating(&self, guest: Vmid) -> bool {
-        let moves = |task: &Task| matches!(task.aim, Aim::Migrate { .. });
+        let moves = |task: &Task| matches!(task.aim, TaskAction::Migrate { .. });
         self.tasks.values().any(|task| task.guest == Some(guest) && task.running() && moves(task))
     }
 
@@ -459,7 +473,7 @@ impl World {
 
     fn begin_migration(&mut self, id: TaskId, guest: Vmid, to: &HostName, restart: bool) {
         let there = &self.guests[&guest];
-        let running = there.run != Run::Stopped;
+        let running = there.run != GuestRunState::Stopped;
         let (node, address) = (self.hosts[to].node.clone(), self.hosts[to].address.clone());
         let what = there.kind_in_capitals();
         let devices: Vec<String> =
@@ -481,7 +495,7 @@ impl World {
             return self.then(id, LOCKS_AFTER, Step::Fail("migration aborted".into()));
         }
         let there = &self.guests[&guest];
-        let Aim::Migrate { local_bytes, .. } = self.tasks[&id].aim else {
+        let TaskAction::Migrate { local_bytes, .. } = self.tasks[&id].aim else {
             return;
         };
         let image = self.local_lines(there).into_iter().find_map(|(_, volume, line)| {
@@ -508,7 +522,7 @@ impl World {
         }
         if running && restart {
             let heeds = Duration::from_secs(u64::from(there.shutdown_seconds));
-            let Aim::Migrate { patience, .. } = self.tasks[&id].aim else {
+            let TaskAction::Migrate { patience, .. } = self.tasks[&id].aim else {
                 return;
             };
             // After `lxc-stop` gives up, PVE waits as long again and five seconds more.
@@ -551,7 +565,7 @@ impl World {
                 self.stamped(id, error);
                 return self.abort(id, "migration aborted");
             }
-            (Some(InjectedFailure::Aborted), Step::Done) if task.aim == Aim::Hibernate => {
+            (Some(InjectedFailure::Aborted), Step::Done) if task.aim == TaskAction::Hibernate => {
                 return self.abort(
                     id,
                     "unable to save VM state and RAM - qemu_savevm_state_complete_precopy error -5",
@@ -607,7 +621,7 @@ impl World {
         if let Some(there) = guest.and_then(|vmid| self.guests.get_mut(&vmid))
             && !self.hosts[&there.host].phase.draws_power()
         {
-            there.run = Run::Stopped;
+            there.run = GuestRunState::Stopped;
         }
     }
 
@@ -617,10 +631,10 @@ impl World {
         // A guest that was restarted since then has not received the request.
         if let Some(there) = guest.and_then(|vmid| self.guests.get_mut(&vmid))
             && there.host == host
-            && there.run == Run::Running
+            && there.run == GuestRunState::Running
             && there.since <= asked
         {
-            there.run = Run::Stopped;
+            there.run = GuestRunState::Stopped;
             let who = format!("{} {}", there.kind, there.vmid);
             self.tell(who, "shut down after all");
             self.flapping.new_reason();
@@ -638,12 +652,12 @@ impl World {
             return self.end(id, "migration aborted");
         };
         match aim {
-            Aim::Migrate { local_bytes, restart, bytes_per_second, .. } => {
+            TaskAction::Migrate { local_bytes, restart, bytes_per_second, .. } => {
                 let link = bytes_per_second.map_or(link, |limit| limit.min(link));
                 there.lock = Some("migrate".into());
-                let live = there.run != Run::Stopped && !restart;
-                if there.run != Run::Stopped && restart {
-                    there.run = Run::Stopped;
+                let live = there.run != GuestRunState::Stopped && !restart;
+                if there.run != GuestRunState::Stopped && restart {
+                    there.run = GuestRunState::Stopped;
                     there.to_start_again = true;
                 }
                 let memory = if live { there.memory_mib << 20 } else { 0 };
@@ -651,30 +665,30 @@ impl World {
                 let before = if live { OTHER_SIDE_STARTS } else { SHORT * 3 };
                 let (since, bytes) = (self.now + before, memory + local_bytes);
                 if let Some(task) = self.tasks.get_mut(&id) {
-                    task.copies = Some(Copies { since, bytes, bytes_per_second: link });
+                    task.copies = Some(MigrationCopy { since, bytes, bytes_per_second: link });
                 }
                 self.then(id, before + copying, Step::Switch);
             }
-            Aim::Hibernate => {
+            TaskAction::Hibernate => {
                 there.lock = Some("suspending".into());
                 let bytes = there.memory_mib << 20;
                 let takes = Duration::from_millis(bytes * 1_000 / HIBERNATES_BYTES_PER_SECOND);
                 self.then(id, takes + STARTS, Step::Done);
             }
-            Aim::Nothing
-            | Aim::Start
-            | Aim::ShutDown { .. }
-            | Aim::Stop
-            | Aim::Pause
-            | Aim::Resume
-            | Aim::Backup { .. } => {}
+            TaskAction::Nothing
+            | TaskAction::Start
+            | TaskAction::ShutDown { .. }
+            | TaskAction::Stop
+            | TaskAction::Pause
+            | TaskAction::Resume
+            | TaskAction::Backup { .. } => {}
         }
     }
 
     /// Moves the config to the target's folder, and with it the guest to that host.
     fn switch(&mut self, id: TaskId) {
         let task = &self.tasks[&id];
-        let (Some(guest), Aim::Migrate { to, .. }, from) =
+        let (Some(guest), TaskAction::Migrate { to, .. }, from) =
             (task.guest, task.aim.clone(), task.host.clone())
         else {
             return;
@@ -691,15 +705,18 @@ impl World {
                 there.replicated_to.insert(from.clone());
             }
             there.host = to.clone();
-            let live = there.run != Run::Stopped && !there.to_start_again;
+            let live = there.run != GuestRunState::Stopped && !there.to_start_again;
             let type_of = there.config.get("cpu").map(String::as_str).unwrap_or_default();
             let as_its_host = matches!(type_of.split(',').next(), Some("host" | "max"));
             if live && as_its_host && self.hosts[&from].processor != self.hosts[&to].processor {
                 self.crashes(id, guest);
             }
             let there = self.guests.get_mut(&guest).expect("it has just moved");
-            let settles =
-                if there.run == Run::Stopped && !there.to_start_again { SHORT } else { SETTLES };
+            let settles = if there.run == GuestRunState::Stopped && !there.to_start_again {
+                SHORT
+            } else {
+                SETTLES
+            };
             self.then(id, settles, Step::Done);
         }
     }
@@ -707,7 +724,7 @@ impl World {
     /// The guest crashes on a host with another processor; PVE does not notice and reports OK.
     fn crashes(&mut self, id: TaskId, guest: Vmid) {
         let there = self.guests.get_mut(&guest).expect("it has just moved");
-        there.run = Run::Stopped;
+        there.run = GuestRunState::Stopped;
         let who = format!("{} {guest}", there.kind);
         self.flapping.new_reason();
         self.tell(who, "crashed: it ran with its host's processor, and this is another");
@@ -721,22 +738,22 @@ impl World {
     pub(crate) fn abort(&mut self, id: TaskId, text: &str) {
         let task = &self.tasks[&id];
         let (guest, kind, aim) = (task.guest, task.kind.clone(), task.aim.clone());
-        let migrating = matches!(aim, Aim::Migrate { .. });
+        let migrating = matches!(aim, TaskAction::Migrate { .. });
         if migrating && let Some(there) = guest.and_then(|vmid| self.guests.get_mut(&vmid)) {
             if there.lock.as_deref() == Some("migrate") {
                 there.lock = None;
             }
             if std::mem::take(&mut there.to_start_again) {
-                there.run = Run::Running;
+                there.run = GuestRunState::Running;
             }
             if let Some(ha) = &mut there.ha {
                 ha.state = "started".into();
             }
         }
-        if matches!(aim, Aim::Backup { .. }) {
+        if matches!(aim, TaskAction::Backup { .. }) {
             guest.into_iter().for_each(|vmid| self.unlock(vmid, "backup"));
         }
-        if aim == Aim::Hibernate {
+        if aim == TaskAction::Hibernate {
             guest.into_iter().for_each(|vmid| self.unlock(vmid, "suspending"));
         }
         self.end(id, text);
@@ -757,7 +774,7 @@ impl World {
         {
             there.lock = None;
             if std::mem::take(&mut there.runs_for_backup) {
-                there.run = Run::Stopped;
+                there.run = GuestRunState::Stopped;
             }
         }
     }
@@ -771,16 +788,16 @@ impl World {
         let guest = task.guest.filter(|vmid| self.guests.contains_key(vmid));
         // A container that does not start on its new host stays there, stopped.
         let there = guest.and_then(|vmid| self.guests.get(&vmid));
-        let dies =
-            task.failure == Some(InjectedFailure::Dies) && matches!(aim, Aim::Migrate { .. });
+        let dies = task.failure == Some(InjectedFailure::Dies)
+            && matches!(aim, TaskAction::Migrate { .. });
         // The HA manager starts a container that it has migrated in a later round.
         let by_manager = there.is_some_and(|there| there.to_start_again && there.ha.is_some());
         let starts = there.is_none_or(|there| {
             let up = self.hosts[&there.host].phase.in_cluster();
             !there.to_start_again || by_manager || up && !dies && there.can_start_on(&there.host)
         });
-        let pauses =
-            task.failure == Some(InjectedFailure::Pauses) && matches!(aim, Aim::Migrate { .. });
+        let pauses = task.failure == Some(InjectedFailure::Pauses)
+            && matches!(aim, TaskAction::Migrate { .. });
         let problems = task.failure == Some(InjectedFailure::Problems) || dies || pauses || !starts;
         self.end(id, if problems { "migration problems" } else { "OK" });
         let Some(guest) = guest else {
@@ -790,8 +807,8 @@ impl World {
         let there = self.guests.get_mut(&guest).expect("it is there");
         let who = format!("{} {guest}", there.kind);
         match aim {
-            Aim::Nothing | Aim::Backup { .. } => {}
-            Aim::Migrate { to, restart, .. } => {
+            TaskAction::Nothing | TaskAction::Backup { .. } => {}
+            TaskAction::Migrate { to, restart, .. } => {
                 there.lock = None;
                 if there.ha.is_some()
                     && let Some(left) = self.hosts.get_mut(&from)
@@ -803,12 +820,14 @@ impl World {
                 }
                 let moved = if restart { "by a restart" } else { "live" };
                 let how = match there.run {
-                    Run::Stopped if !there.to_start_again => "stopped",
-                    Run::Stopped | Run::Running | Run::Paused => moved,
+                    GuestRunState::Stopped if !there.to_start_again => "stopped",
+                    GuestRunState::Stopped | GuestRunState::Running | GuestRunState::Paused => {
+                        moved
+                    }
                 };
                 if std::mem::take(&mut there.to_start_again) {
                     if starts && !by_manager {
-                        there.run = Run::Running;
+                        there.run = GuestRunState::Running;
                         there.since = now;
                     }
                     self.tally.restarts += 1;
@@ -817,14 +836,14 @@ impl World {
                     there.since = now;
                     self.tally.migrations += 1;
                 }
-                let died = dies && there.run != Run::Stopped;
-                let paused = pauses && !restart && there.run == Run::Running;
+                let died = dies && there.run != GuestRunState::Stopped;
+                let paused = pauses && !restart && there.run == GuestRunState::Running;
                 if paused {
-                    there.run = Run::Paused;
+                    there.run = GuestRunState::Paused;
                     self.tally.bad_luck += 1;
                 }
                 if died {
-                    (there.run, there.died) = (Run::Stopped, true);
+                    (there.run, there.died) = (GuestRunState::Stopped, true);
                     self.tally.bad_luck += 1;
                 }
                 let seconds = took / 1_000.0;
@@ -840,8 +859,8 @@ impl World {
                 }
                 self.ha_check_all();
             }
-            Aim::Start => {
-                there.run = Run::Running;
+            TaskAction::Start => {
+                there.run = GuestRunState::Running;
                 there.went_with_host = false;
                 there.since = now;
                 there.pid = there.pid.wrapping_add(17);
@@ -854,10 +873,10 @@ impl World {
                 self.device_server_follows();
                 self.membership_changed();
             }
-            Aim::ShutDown { .. } | Aim::Stop => {
-                let was = std::mem::replace(&mut there.run, Run::Stopped);
-                if was != Run::Stopped {
-                    if over_api && matches!(aim, Aim::ShutDown { .. }) {
+            TaskAction::ShutDown { .. } | TaskAction::Stop => {
+                let was = std::mem::replace(&mut there.run, GuestRunState::Stopped);
+                if was != GuestRunState::Stopped {
+                    if over_api && matches!(aim, TaskAction::ShutDown { .. }) {
                         self.tally.shutdowns += 1;
                     }
                     self.tell(who, format!("shut down on {from}"));
@@ -865,10 +884,10 @@ impl World {
                 self.device_server_follows();
                 self.membership_changed();
             }
-            Aim::Pause => there.run = Run::Paused,
-            Aim::Resume => there.run = Run::Running,
-            Aim::Hibernate => {
-                there.run = Run::Stopped;
+            TaskAction::Pause => there.run = GuestRunState::Paused,
+            TaskAction::Resume => there.run = GuestRunState::Running,
+            TaskAction::Hibernate => {
+                there.run = GuestRunState::Stopped;
                 there.hibernated = true;
                 there.lock = Some("suspended".into());
                 self.tally.hibernations += 1;
@@ -879,7 +898,8 @@ impl World {
 
     /// Continues with the next guest of a backup, or ends it.
     fn next_backup(&mut self, id: TaskId) {
-        let Some(Aim::Backup { each, left }) = self.tasks.get(&id).map(|task| task.aim.clone())
+        let Some(TaskAction::Backup { each, left }) =
+            self.tasks.get(&id).map(|task| task.aim.clone())
         else {
             return;
         };
@@ -894,22 +914,26 @@ impl World {
         if let Some(there) = self.guests.get_mut(&next).filter(|there| there.lock.is_none()) {
             there.lock = Some("backup".into());
             // vzdump starts a stopped VM itself, paused and without a task of its own.
-            if there.kind == GuestKind::Vm && there.run == Run::Stopped && !there.hibernated {
-                (there.run, there.runs_for_backup, there.since) = (Run::Paused, true, now);
+            if there.kind == GuestKind::Vm
+                && there.run == GuestRunState::Stopped
+                && !there.hibernated
+            {
+                (there.run, there.runs_for_backup, there.since) =
+                    (GuestRunState::Paused, true, now);
             }
         }
         self.log(id, format!("INFO: Starting Backup of VM {next}"));
         let task = self.tasks.get_mut(&id).expect("it runs");
         task.guest = Some(next);
-        task.aim = Aim::Backup { each, left: left.collect() };
+        task.aim = TaskAction::Backup { each, left: left.collect() };
         self.then(id, each, Step::Next);
     }
 
     /// Backs up several guests of one host, one at a time.
     pub(crate) fn back_up(&mut self, host: &HostName, guests: Vec<Vmid>, each: Duration) {
-        let id = self.begin(host, "vzdump", None, &Caller::root(), Aim::Nothing);
+        let id = self.begin(host, "vzdump", None, &Caller::root(), TaskAction::Nothing);
         let task = self.tasks.get_mut(&id).expect("just begun");
-        task.aim = Aim::Backup { each, left: guests };
+        task.aim = TaskAction::Backup { each, left: guests };
         if let [one] = task_subject(&task.aim) {
             task.subject = one.to_string();
         }
@@ -921,7 +945,7 @@ impl World {
 impl World {
     /// A backup that fails before it begins.
     pub(crate) fn backup_fails(&mut self, host: &HostName, why: &str) {
-        let id = self.begin(host, "vzdump", None, &Caller::root(), Aim::Nothing);
+        let id = self.begin(host, "vzdump", None, &Caller::root(), TaskAction::Nothing);
         self.tell(host.as_str(), format!("a backup failed: {why}"));
         self.then(id, SHORT, Step::Fail(why.to_owned()));
     }
@@ -931,16 +955,16 @@ fn guest_text(guest: Option<Vmid>) -> String {
     guest.map(|vmid| vmid.to_string()).unwrap_or_default()
 }
 
-fn task_subject(aim: &Aim) -> &[Vmid] {
+fn task_subject(aim: &TaskAction) -> &[Vmid] {
     match aim {
-        Aim::Backup { left, .. } => left,
-        Aim::Nothing
-        | Aim::Migrate { .. }
-        | Aim::Start
-        | Aim::ShutDown { .. }
-        | Aim::Stop
-        | Aim::Pause
-        | Aim::Resume
-        | Aim::Hibernate => &[],
+        TaskAction::Backup { left, .. } => left,
+        TaskAction::Nothing
+        | TaskAction::Migrate { .. }
+        | TaskAction::Start
+        | TaskAction::ShutDown { .. }
+        | TaskAction::Stop
+        | TaskAction::Pause
+        | TaskAction::Resume
+        | TaskAction::Hibernate => &[],
     }
 }

@@ -16,24 +16,24 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_model::{ClockState, HostName, Mac, Vmid};
 
-use super::clock::Wall;
+use super::clock::WallClockError;
 use super::file::{DeviceFile, DeviceKind, HostFile, Power, StorageFile, WorldFile};
-use super::flapping::{Act, Flapping};
-use super::guests::{Guest, Run};
-use super::hardware::{Arithmetic, Device, Hardware, View};
+use super::flapping::{Flapping, GuestAction};
+use super::guests::{Guest, GuestRunState};
+use super::hardware::{ComputedQuorum, CorosyncReport, Hardware, QDeviceConfig};
 use super::jobs::Job;
-use super::machines::{Beside, MachineStage};
-use super::power::{Host, Phase, Stage};
+use super::machines::{ExternalDevices, MachineStage};
+use super::power::{Host, Phase, PowerStep};
 use super::rights::Token;
 use super::script::{AnswerFault, Event, Scripted};
-use super::tally::{LoggedEvent, Promise, Tally};
+use super::tally::{LoggedEvent, SafetyRule, Tally};
 use super::task::{Step, Task, TaskId};
 
 /// PVE keeps a broadcast figure for five minutes (`status.c`).
 pub(crate) const FIGURES_KEPT: Duration = Duration::from_secs(300);
 
 /// A simulated cluster shared between servers, a clock and a test.
-pub type Shared = Arc<Mutex<World>>;
+pub type SharedWorld = Arc<Mutex<World>>;
 
 /// A simulated cluster.
 #[derive(Clone)]
@@ -43,10 +43,10 @@ pub struct World {
     pub(crate) now: Timestamp,
     /// A counter that orders events of one instant and makes secrets and digests differ.
     pub(crate) sequence: u64,
-    pub(crate) due: BTreeMap<(Timestamp, u64), Due>,
+    pub(crate) due: BTreeMap<(Timestamp, u64), QueuedEvent>,
     pub(crate) hardware: Box<dyn Hardware>,
     pub(crate) hosts: BTreeMap<HostName, Host>,
-    pub(crate) beside: Beside,
+    pub(crate) beside: ExternalDevices,
     pub(crate) guests: BTreeMap<Vmid, Guest>,
     pub(crate) storages: BTreeMap<String, Storage>,
     pub(crate) tasks: BTreeMap<TaskId, Task>,
@@ -70,7 +70,7 @@ pub struct World {
     pub(crate) task_faults: Vec<TaskFault>,
     /// Until the second instant, the task lists show the state of the first.
     pub(crate) tasks_frozen: Option<(Timestamp, Timestamp)>,
-    pub(crate) wall: Wall,
+    pub(crate) wall: WallClockError,
     pub(crate) tally: Tally,
     pub(crate) flapping: Flapping,
     pub(crate) story: Vec<LoggedEvent>,
@@ -91,8 +91,8 @@ type Watcher = Arc<dyn Fn(&World) + Send + Sync>;
 
 /// An event in the queue.
 #[derive(Clone, Debug)]
-pub(crate) enum Due {
-    Host(HostName, u64, Stage),
+pub(crate) enum QueuedEvent {
+    Host(HostName, u64, PowerStep),
     Machine(HostName, u64, MachineStage),
     Task(TaskId, Step),
     Script(Box<Event>),
@@ -134,7 +134,7 @@ impl World {
         };
         let jobs = entries.into_iter().zip(1..).map(|(entry, at)| Job::read(entry, at, &zone));
         let backups = jobs.collect::<Result<_, String>>()?;
-        let beside = Beside::read(&file, &zone)?;
+        let beside = ExternalDevices::read(&file, &zone)?;
         let mut world = World::new(file);
         world.set_beside(beside);
         world.backups = backups;
@@ -156,12 +156,12 @@ impl World {
             .collect();
         let votes: Vec<(HostName, u32, u32)> =
             hosts.values().map(|host| (host.name.clone(), host.number, host.votes)).collect();
-        let device = file.qdevice.as_ref().map(|device| Device {
+        let device = file.qdevice.as_ref().map(|device| QDeviceConfig {
             ffsplit: device.algorithm == DeviceKind::Ffsplit,
             votes: device.votes,
             server_alive: true,
         });
-        let hardware = Arithmetic::new(&votes, device, file.wait_for_all, file.config_version);
+        let hardware = ComputedQuorum::new(&votes, device, file.wait_for_all, file.config_version);
         let storage =
             |file: &StorageFile| (file.name.clone(), Storage { file: file.clone(), active: true });
         let mut world = World {
@@ -172,7 +172,7 @@ impl World {
             due: BTreeMap::new(),
             hardware: Box::new(hardware),
             hosts,
-            beside: Beside::default(),
+            beside: ExternalDevices::default(),
             guests: BTreeMap::new(),
             storages: file.storages.iter().map(storage).collect(),
             tasks: BTreeMap::new(),
@@ -191,7 +191,7 @@ impl World {
             answer_faults: Vec::new(),
             task_faults: Vec::new(),
             tasks_frozen: None,
-            wall: Wall::default(),
+            wall: WallClockError::default(),
             tally: Tally::default(),
             flapping: Flapping::default(),
             story: Vec::new(),
@@ -217,7 +217,7 @@ impl World {
             Power::On => self.has_been_up(&file.name),
             Power::Off => {
                 for guest in self.guests.values_mut().filter(|guest| guest.host == file.name) {
-                    guest.run = Run::Stopped;
+                    guest.run = GuestRunState::Stopped;
                 }
             }
         }
@@ -227,7 +227,7 @@ impl World {
     pub fn add_script(&mut self, script: Vec<Scripted>) {
         for line in script {
             let at = line.at(self.start).max(self.now);
-            self.at(at, Due::Script(Box::new(line.event)));
+            self.at(at, QueuedEvent::Script(Box::new(line.event)));
         }
     }
 
@@ -277,7 +277,7 @@ impl World {
     }
 
     /// What corosync reports on `host`.
-    pub fn view(&self, host: &HostName) -> Option<View> {
+    pub fn view(&self, host: &HostName) -> Option<CorosyncReport> {
         self.hardware.view(host)
     }
 
@@ -292,7 +292,7 @@ impl World {
     }
 
     /// The wall clock of the host on which `spot` runs.
-    pub fn wall(&self) -> Wall {
+    pub fn wall(&self) -> WallClockError {
         self.wall
     }
 
@@ -336,7 +336,7 @@ impl World {
     }
 
     /// Network cards for which wake-up packets were sent since the last call.
-    pub fn heard(&mut self) -> Vec<Mac> {
+    pub fn take_woken_macs(&mut self) -> Vec<Mac> {
         std::mem::take(&mut self.heard)
     }
 
@@ -345,21 +345,26 @@ impl World {
         self.changes
     }
 
-    fn happen(&mut self, due: Due) {
-        self.changes += u64::from(!matches!(due, Due::Host(_, _, Stage::Report)));
-        let others =
-            matches!(due, Due::Script(_) | Due::Backup(_) | Due::Replicated(_) | Due::Ends(_));
+    fn happen(&mut self, due: QueuedEvent) {
+        self.changes += u64::from(!matches!(due, QueuedEvent::Host(_, _, PowerStep::Report)));
+        let others = matches!(
+            due,
+            QueuedEvent::Script(_)
+                | QueuedEvent::Backup(_)
+                | QueuedEvent::Replicated(_)
+                | QueuedEvent::Ends(_)
+        );
         match due {
-            Due::Host(host, boot, stage) => self.host_stage(&host, boot, stage),
-            Due::Machine(name, boot, stage) => self.machine_stage(&name, boot, stage),
-            Due::Task(task, step) => self.task_step(task, step),
-            Due::Script(event) => self.apply_event(&event),
-            Due::HaRound(guest) => self.ha_round(guest),
-            Due::Replicated(guest) => {
+            QueuedEvent::Host(host, boot, stage) => self.host_stage(&host, boot, stage),
+            QueuedEvent::Machine(name, boot, stage) => self.machine_stage(&name, boot, stage),
+            QueuedEvent::Task(task, step) => self.task_step(task, step),
+            QueuedEvent::Script(event) => self.apply_event(&event),
+            QueuedEvent::HaRound(guest) => self.ha_round(guest),
+            QueuedEvent::Replicated(guest) => {
                 self.replicating.remove(&guest);
             }
-            Due::Ends(task) => self.end_if_running(task),
-            Due::Backup(job) => self.run_backup(job),
+            QueuedEvent::Ends(task) => self.end_if_running(task),
+            QueuedEvent::Backup(job) => self.run_backup(job),
         }
         if others {
             self.flapping.new_reason();
@@ -441,12 +446,12 @@ impl World {
         self.hosts.get_mut(name).expect("names of hosts are checked when the world is read")
     }
 
-    pub(crate) fn at(&mut self, at: Timestamp, due: Due) {
+    pub(crate) fn at(&mut self, at: Timestamp, due: QueuedEvent) {
         self.sequence += 1;
         self.due.insert((at, self.sequence), due);
     }
 
-    pub(crate) fn after(&mut self, after: Duration, due: Due) {
+    pub(crate) fn after(&mut self, after: Duration, due: QueuedEvent) {
         self.at(self.now + after, due);
     }
 
@@ -456,7 +461,7 @@ impl World {
     }
 
     /// Counts a broken safety rule and logs it.
-    pub(crate) fn broken(&mut self, promise: Promise, what: String) {
+    pub(crate) fn broken(&mut self, promise: SafetyRule, what: String) {
         *self.tally.broken.entry(promise).or_default() += 1;
         self.tell("promise", format!("broken: {what}"));
         self.tally.promises_broken.push(format!("{}: {what}", self.now));
@@ -470,9 +475,9 @@ impl World {
     }
 
     /// Compares a request for a guest with the earlier ones.
-    pub(crate) fn count_act(&mut self, guest: Vmid, act: Act) {
+    pub(crate) fn count_act(&mut self, guest: Vmid, act: GuestAction) {
         if let Some(flaps) = self.flapping.count(self.now, guest, act) {
-            self.broken(Promise::Flapping, flaps);
+            self.broken(SafetyRule::Flapping, flaps);
         }
     }
 

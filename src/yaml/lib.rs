@@ -6,7 +6,7 @@
 //! faults are reported at once, each with its place and a remedy. Alternative notations are
 //! accepted here, for all files alike.
 
-pub mod fault;
+pub mod diagnostic;
 mod lookalikes;
 pub mod reader;
 pub mod scalars;

@@ -9,10 +9,10 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 
-use super::fault::{Fault, Mark, Severity};
 use super::lookalikes;
-use super::scalars::{self, ValueFault};
-use super::yaml::{self, Broken, Entry, MERGE, Node, Tree, Value, brief, has_colon};
+use super::scalars::{self, ValueError};
+use super::yaml::{self, Entry, MERGE, Node, SyntaxError, Tree, Value, brief, has_colon};
+use crate::diagnostic::{Diagnostic, Severity, SourceMark};
 
 /// Shorter values are single characters or words that may be quoted in errors.
 const SHORTEST_SECRET: usize = 3;
@@ -21,7 +21,7 @@ const MOST_FAULTS: usize = 200;
 
 /// A value with its path.
 #[derive(Clone, Debug)]
-pub struct At<'n> {
+pub struct Located<'n> {
     pub node: &'n Node,
     /// `policies[0].run[0].from`
     pub path: String,
@@ -31,18 +31,18 @@ pub struct At<'n> {
 
 /// The place of a fault; stored for checks that need all files.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Place {
+pub struct Position {
     pub span: Range<usize>,
     pub path: String,
 }
 
-impl At<'_> {
-    pub fn place(&self) -> Place {
-        Place { span: self.node.span.clone(), path: self.path.clone() }
+impl Located<'_> {
+    pub fn place(&self) -> Position {
+        Position { span: self.node.span.clone(), path: self.path.clone() }
     }
 
-    pub fn key_place(&self) -> Place {
-        Place { span: self.key.clone(), path: self.path.clone() }
+    pub fn key_place(&self) -> Position {
+        Position { span: self.key.clone(), path: self.path.clone() }
     }
 }
 
@@ -54,7 +54,7 @@ pub struct Fields<'n> {
 }
 
 impl<'n> Fields<'n> {
-    pub fn get(&self, reader: &mut Reader<'_>, key: &str) -> Option<At<'n>> {
+    pub fn get(&self, reader: &mut Reader<'_>, key: &str) -> Option<Located<'n>> {
         let entry = self.entries.iter().find(|entry| entry.key == key)?;
         let at = self.at(entry);
         if entry.node.is_nothing() {
@@ -69,14 +69,14 @@ impl<'n> Fields<'n> {
     }
 
     /// A key that may have no value, because JSON writers use `null` for omitted ones.
-    pub fn given(&self, key: &str) -> Option<At<'n>> {
+    pub fn given(&self, key: &str) -> Option<Located<'n>> {
         let entry = self.entries.iter().find(|entry| entry.key == key);
         entry.filter(|entry| !entry.node.is_nothing()).map(|entry| self.at(entry))
     }
 
     /// A required key.
-    pub fn need(&self, reader: &mut Reader<'_>, key: &str, help: &str) -> Option<At<'n>> {
-        if !reader.full() && !self.means(key) {
+    pub fn need(&self, reader: &mut Reader<'_>, key: &str, help: &str) -> Option<Located<'n>> {
+        if !reader.full() && !self.has_or_misspells(key) {
             reader.error(&self.place(), format!("the key `{key}` is missing"), help);
         }
         self.get(reader, key)
@@ -89,7 +89,7 @@ impl<'n> Fields<'n> {
     /// Whether the key is present, even if misspelt. A misspelt key is reported at its own place
     /// and not as missing too. Keys that a rejected merge may contain do not count as missing
     /// either.
-    pub fn means(&self, key: &str) -> bool {
+    pub fn has_or_misspells(&self, key: &str) -> bool {
         self.entries.iter().any(|entry| {
             entry.key == key
                 || entry.key == MERGE
@@ -103,20 +103,20 @@ impl<'n> Fields<'n> {
     }
 
     /// Every entry, whatever its key.
-    pub fn all(&self) -> impl Iterator<Item = (&'n str, At<'n>)> + '_ {
+    pub fn all(&self) -> impl Iterator<Item = (&'n str, Located<'n>)> + '_ {
         let named = self.entries.iter().filter(|entry| entry.key != MERGE);
         named.map(|entry| (entry.key.as_str(), self.at(entry)))
     }
 
     /// The place of the key whose value is this mapping.
-    pub fn place(&self) -> Place {
-        Place { span: self.key.clone(), path: self.path.clone() }
+    pub fn place(&self) -> Position {
+        Position { span: self.key.clone(), path: self.path.clone() }
     }
 
-    fn at(&self, entry: &'n Entry) -> At<'n> {
+    fn at(&self, entry: &'n Entry) -> Located<'n> {
         let key = brief(&entry.key);
         let path = if self.path.is_empty() { key } else { format!("{}.{key}", self.path) };
-        At { node: &entry.node, path, key: entry.key_span.clone() }
+        Located { node: &entry.node, path, key: entry.key_span.clone() }
     }
 }
 
@@ -125,7 +125,7 @@ pub fn complaint(text: &str) -> Option<String> {
     let mut reader = Reader::new("", text);
     let tree = yaml::tree_with_aliases(reader.text());
     reader.broken(tree.broken);
-    reader.faults.first().map(Fault::in_line)
+    reader.faults.first().map(Diagnostic::in_line)
 }
 
 /// A file with the faults found so far.
@@ -137,9 +137,9 @@ pub struct Reader<'f> {
     line_starts: Vec<usize>,
     /// Whether values must not be quoted in errors, because they may be secrets.
     without_values: bool,
-    pub faults: Vec<Fault>,
+    pub faults: Vec<Diagnostic>,
     /// Every time zone in the file, with its place.
-    pub zones: Vec<(TimeZone, Place)>,
+    pub zones: Vec<(TimeZone, Position)>,
 }
 
 impl<'f> Reader<'f> {
@@ -163,7 +163,7 @@ impl<'f> Reader<'f> {
         let sound = broken.is_empty();
         self.broken(broken);
         if sound && root.is_none() {
-            let start = Place { span: 0..0, path: String::new() };
+            let start = Position { span: 0..0, path: String::new() };
             self.error(&start, "this file is empty", help);
         }
         root.filter(|_| sound)
@@ -188,7 +188,7 @@ impl<'f> Reader<'f> {
     }
 
     /// Whether this key or its value contains an error.
-    pub fn refused(&self, at: &At<'_>) -> bool {
+    pub fn refused(&self, at: &Located<'_>) -> bool {
         let (begins, ends) = (at.key.start + self.mark, at.node.span.end + self.mark);
         let mut errors = self.faults.iter().filter(|fault| fault.severity == Severity::Error);
         errors.any(|fault| begins <= fault.span.start && fault.span.start <= ends)
@@ -199,19 +199,19 @@ impl<'f> Reader<'f> {
         self.text
     }
 
-    pub fn error(&mut self, at: &Place, message: impl Into<String>, help: impl Into<String>) {
+    pub fn error(&mut self, at: &Position, message: impl Into<String>, help: impl Into<String>) {
         self.report(Severity::Error, at, message.into(), help.into());
     }
 
     /// Adds an error about a word. If the word contains a character that only looks like an ASCII
     /// one, that is reported as the cause.
-    pub fn refuse(&mut self, at: &Place, message: impl Into<String>, help: impl Into<String>) {
+    pub fn refuse(&mut self, at: &Position, message: impl Into<String>, help: impl Into<String>) {
         self.report_word(Severity::Error, at, message.into(), help.into());
     }
 
     /// Warns about a name that cannot exist in PVE, because it contains characters other than
     /// letters, digits and `signs`.
-    pub fn warn_of_name(&mut self, at: &At<'_>, what: &str, signs: &str, help: &str) {
+    pub fn warn_of_name(&mut self, at: &Located<'_>, what: &str, signs: &str, help: &str) {
         let Value::Scalar { text, .. } = &at.node.value else {
             return;
         };
@@ -223,11 +223,11 @@ impl<'f> Reader<'f> {
         }
     }
 
-    fn report_word(&mut self, severity: Severity, at: &Place, message: String, help: String) {
+    fn report_word(&mut self, severity: Severity, at: &Position, message: String, help: String) {
         match lookalikes::first(&self.text[at.span.clone()]) {
             Some((span, message, help)) => {
                 let span = at.span.start + span.start..at.span.start + span.end;
-                self.report(severity, &Place { span, path: at.path.clone() }, message, help);
+                self.report(severity, &Position { span, path: at.path.clone() }, message, help);
             }
             None => self.report(severity, at, message, help),
         }
@@ -239,8 +239,8 @@ impl<'f> Reader<'f> {
     }
 
     /// Adds the YAML syntax errors.
-    pub fn broken(&mut self, broken: Vec<Broken>) {
-        for Broken { span, path, message, mut help } in broken {
+    pub fn broken(&mut self, broken: Vec<SyntaxError>) {
+        for SyntaxError { span, path, message, mut help } in broken {
             if self.without_values && span.len() > SHORTEST_SECRET {
                 help = help.replace(&brief(&self.text[span.clone()]), "…");
             }
@@ -260,18 +260,18 @@ impl<'f> Reader<'f> {
             match odd {
                 Some((line, (odd, message, help))) => {
                     let span = line + odd.start..line + odd.end;
-                    self.error(&Place { span, path }, message, help);
+                    self.error(&Position { span, path }, message, help);
                 }
-                None => self.error(&Place { span, path }, message, help),
+                None => self.error(&Position { span, path }, message, help),
             }
         }
     }
 
-    pub fn warning(&mut self, at: &Place, message: impl Into<String>, help: impl Into<String>) {
+    pub fn warning(&mut self, at: &Position, message: impl Into<String>, help: impl Into<String>) {
         self.report(Severity::Warning, at, message.into(), help.into());
     }
 
-    fn report(&mut self, severity: Severity, at: &Place, message: String, help: String) {
+    fn report(&mut self, severity: Severity, at: &Position, message: String, help: String) {
         // Errors and warnings are counted apart: a file with many warnings is valid.
         let (message, help) = match self.count(severity) {
             0..MOST_FAULTS => (message, help),
@@ -286,13 +286,13 @@ impl<'f> Reader<'f> {
     }
 
     /// A place in the form used outside this module.
-    pub fn mark(&self, at: &Place) -> Mark {
+    pub fn mark(&self, at: &Position) -> SourceMark {
         let (line, column) = self.line_and_column(at.span.start);
         // A range over several lines is reduced to the first one.
         let end = self.line_starts.get(line).map_or(self.text.len(), |next| *next);
         let end = at.span.end.min(at.span.start.max(self.text[..end].trim_end().len()));
         let span = at.span.start + self.mark..end + self.mark;
-        Mark { file: self.file.to_owned(), line, column, path: at.path.clone(), span }
+        SourceMark { file: self.file.to_owned(), line, column, path: at.path.clone(), span }
     }
 
     /// Counted from 1, in characters.
@@ -303,7 +303,7 @@ impl<'f> Reader<'f> {
     }
 
     /// A mapping that allows only the keys in `known`.
-    pub fn fields<'n>(&mut self, at: &At<'n>, known: &[&str]) -> Option<Fields<'n>> {
+    pub fn fields<'n>(&mut self, at: &Located<'n>, known: &[&str]) -> Option<Fields<'n>> {
         if let Value::Scalar { text, .. } = &at.node.value
             && let Some((message, key, value)) = run_together(text, known)
         {
@@ -315,7 +315,7 @@ impl<'f> Reader<'f> {
         for entry in fields.entries {
             let known_here = known.contains(&entry.key.as_str()) || entry.key == MERGE;
             if !known_here && !self.full() {
-                let place = Place { span: entry.key_span.clone(), path: fields.at(entry).path };
+                let place = Position { span: entry.key_span.clone(), path: fields.at(entry).path };
                 if let Some((message, key, value)) = run_together(&entry.key, known) {
                     let help = self.apart(key, value);
                     self.refuse(&place, message, help);
@@ -338,7 +338,7 @@ impl<'f> Reader<'f> {
     }
 
     /// A mapping whose keys are chosen by the owner.
-    pub fn open_fields<'n>(&mut self, at: &At<'n>) -> Option<Fields<'n>> {
+    pub fn open_fields<'n>(&mut self, at: &Located<'n>) -> Option<Fields<'n>> {
         match &at.node.value {
             Value::Map(entries) => {
                 Some(Fields { path: at.path.clone(), key: at.key.clone(), entries })
@@ -355,7 +355,7 @@ impl<'f> Reader<'f> {
         }
     }
 
-    pub fn list<'n>(&mut self, at: &At<'n>, help: &str) -> Option<Vec<At<'n>>> {
+    pub fn list<'n>(&mut self, at: &Located<'n>, help: &str) -> Option<Vec<Located<'n>>> {
         match &at.node.value {
             Value::List(nodes) => Some(items(at, nodes)),
             Value::Refused => None,
@@ -367,7 +367,7 @@ impl<'f> Reader<'f> {
     }
 
     /// A list; a single value counts as a list of one.
-    pub fn list_or_one<'n>(&mut self, at: &At<'n>, help: &str) -> Option<Vec<At<'n>>> {
+    pub fn list_or_one<'n>(&mut self, at: &Located<'n>, help: &str) -> Option<Vec<Located<'n>>> {
         match &at.node.value {
             Value::Scalar { .. } => Some(vec![at.clone()]),
             Value::List(_) | Value::Map(_) | Value::Refused => self.list(at, help),
@@ -375,7 +375,7 @@ impl<'f> Reader<'f> {
     }
 
     /// A single, non-empty value.
-    pub fn word<'n>(&mut self, at: &At<'n>, help: &str) -> Option<&'n str> {
+    pub fn word<'n>(&mut self, at: &Located<'n>, help: &str) -> Option<&'n str> {
         match &at.node.value {
             Value::Scalar { .. } if at.node.is_nothing() => {
                 self.error(&at.key_place(), "there is no value here", help);
@@ -397,22 +397,22 @@ impl<'f> Reader<'f> {
     /// A single value, parsed by `read`.
     pub fn value<T>(
         &mut self,
-        at: &At<'_>,
+        at: &Located<'_>,
         help: &str,
-        read: impl FnOnce(&str) -> Result<T, ValueFault>,
+        read: impl FnOnce(&str) -> Result<T, ValueError>,
     ) -> Option<T> {
         let word = self.word(at, help)?;
         read(word)
-            .map_err(|ValueFault { message, help }| self.refuse(&at.place(), message, help))
+            .map_err(|ValueError { message, help }| self.refuse(&at.place(), message, help))
             .ok()
     }
 
-    pub fn duration(&mut self, at: &At<'_>) -> Option<Duration> {
+    pub fn duration(&mut self, at: &Located<'_>) -> Option<Duration> {
         self.value(at, "write a duration such as `10m`", scalars::duration)
     }
 
     /// A duration above zero.
-    pub fn some_time(&mut self, at: &At<'_>) -> Option<Duration> {
+    pub fn positive_duration(&mut self, at: &Located<'_>) -> Option<Duration> {
         let duration = self.duration(at)?;
         if duration.is_zero() {
             self.error(&at.place(), "this lasts no time at all", "write at least `1s`");
@@ -421,12 +421,12 @@ impl<'f> Reader<'f> {
         Some(duration)
     }
 
-    pub fn yes_or_no(&mut self, at: &At<'_>) -> Option<bool> {
+    pub fn yes_or_no(&mut self, at: &Located<'_>) -> Option<bool> {
         self.value(at, "write true or false", scalars::yes_or_no)
     }
 
     /// One of several keywords.
-    pub fn one_of<T: Copy>(&mut self, at: &At<'_>, words: &[(&str, T)]) -> Option<T> {
+    pub fn one_of<T: Copy>(&mut self, at: &Located<'_>, words: &[(&str, T)]) -> Option<T> {
         let names: Vec<&str> = words.iter().map(|(word, _)| *word).collect();
         let word = self.word(at, &format!("write {}", either(&names)))?;
         let plain = word.trim().to_lowercase().replace(['_', ' '], "-");
@@ -442,7 +442,7 @@ impl<'f> Reader<'f> {
         found
     }
 
-    fn wrong_kind(&mut self, at: &At<'_>, wanted: &str, help: &str) {
+    fn wrong_kind(&mut self, at: &Located<'_>, wanted: &str, help: &str) {
         let message = format!("expected {wanted}, not {}", at.node.kind());
         self.refuse(&at.place(), message, help);
     }
@@ -461,8 +461,8 @@ fn run_together<'w>(word: &'w str, known: &[&str]) -> Option<(&'static str, &'w 
     wanted.then(|| (message, key, value.trim()))
 }
 
-fn items<'n>(at: &At<'n>, nodes: &'n [Node]) -> Vec<At<'n>> {
-    let item = |(index, node): (usize, &'n Node)| At {
+fn items<'n>(at: &Located<'n>, nodes: &'n [Node]) -> Vec<Located<'n>> {
+    let item = |(index, node): (usize, &'n Node)| Located {
         node,
         path: format!("{}[{index}]", at.path),
         key: node.span.clone(),

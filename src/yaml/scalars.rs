@@ -11,13 +11,13 @@ use super::yaml::brief;
 
 /// Why a value was rejected, and what to write instead.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ValueFault {
+pub struct ValueError {
     pub message: String,
     pub help: String,
 }
 
-pub fn fault<T>(message: impl Into<String>, help: impl Into<String>) -> Result<T, ValueFault> {
-    Err(ValueFault { message: message.into(), help: help.into() })
+pub fn fault<T>(message: impl Into<String>, help: impl Into<String>) -> Result<T, ValueError> {
+    Err(ValueError { message: message.into(), help: help.into() })
 }
 
 /// The longest duration accepted in a policy: ten years. Longer ones are typing errors.
@@ -27,7 +27,7 @@ const DURATION_FORM: &str = "write a number with its unit, such as `90s`, `10m`,
 
 /// Parses `90s`, `4h30m`, `2 days`, `1.5h`, `4 Hrs`: numbers with units, larger units first, as in
 /// `jiff`. `0` needs no unit.
-pub fn duration(text: &str) -> Result<Duration, ValueFault> {
+pub fn duration(text: &str) -> Result<Duration, ValueError> {
     /// More digits than ten years in seconds.
     const MOST_DIGITS: usize = 9;
     let short = brief(text);
@@ -121,7 +121,7 @@ pub fn time_of_day(text: &str) -> Option<Time> {
 }
 
 /// Parses a boolean in any of YAML's notations, for keys that expect one.
-pub fn yes_or_no(text: &str) -> Result<bool, ValueFault> {
+pub fn yes_or_no(text: &str) -> Result<bool, ValueError> {
     match text.trim().to_lowercase().as_str() {
         "true" | "yes" | "on" => Ok(true),
         "false" | "no" | "off" => Ok(false),
@@ -130,7 +130,7 @@ pub fn yes_or_no(text: &str) -> Result<bool, ValueFault> {
 }
 
 /// A whole number within a range.
-pub fn whole(text: &str, first: u32, last: u32) -> Result<u32, ValueFault> {
+pub fn whole(text: &str, first: u32, last: u32) -> Result<u32, ValueError> {
     let digits = !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
     match text.parse::<u32>() {
         Ok(number) if digits && (first..=last).contains(&number) => Ok(number),
@@ -142,7 +142,7 @@ pub fn whole(text: &str, first: u32, last: u32) -> Result<u32, ValueFault> {
 }
 
 /// Parses a number of watts.
-pub fn watts(text: &str) -> Result<f64, ValueFault> {
+pub fn watts(text: &str) -> Result<f64, ValueError> {
     /// More than any socket supplies.
     const MOST_WATTS: f64 = 20_000.0;
     let number = text.trim().trim_end_matches(['W', 'w']).trim_end();
@@ -159,7 +159,7 @@ pub fn watts(text: &str) -> Result<f64, ValueFault> {
 const SIZE_FORM: &str = "write a number with its unit, such as `2 GiB` or `512 MiB`";
 
 /// Parses `2 GiB`, `512 MB`, `1.5 TiB`, in any case, to bytes.
-pub fn size(text: &str) -> Result<u64, ValueFault> {
+pub fn size(text: &str) -> Result<u64, ValueError> {
     let not_one = || fault(format!("`{}` is not a size", brief(text)), SIZE_FORM);
     let trimmed = text.trim();
     let (number, word) = numbered(trimmed);
@@ -208,7 +208,7 @@ fn numbered(text: &str) -> (&str, &str) {
 }
 
 /// Parses `110 MiB/s`, `1 Gbit/s`, `100 Mbps` to bytes per second.
-pub fn bandwidth(text: &str) -> Result<u64, ValueFault> {
+pub fn bandwidth(text: &str) -> Result<u64, ValueError> {
     const FORM: &str = "write bytes or bits a second, such as `110 MiB/s` or `1 Gbit/s`";
     let not_one = || fault(format!("`{}` is not a bandwidth", brief(text)), FORM);
     let trimmed = text.trim();

@@ -87,7 +87,7 @@ impl Node {
 
 /// A YAML syntax error.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Broken {
+pub struct SyntaxError {
     pub span: Range<usize>,
     /// The path to the node that contains the error: `policies[0].run`.
     pub path: String,
@@ -100,7 +100,7 @@ pub struct Broken {
 pub struct Tree {
     /// `None` for an empty text.
     pub root: Option<Node>,
-    pub broken: Vec<Broken>,
+    pub broken: Vec<SyntaxError>,
     /// Parsing stopped early: `root` contains only what was complete by then.
     pub cut: bool,
 }
@@ -138,7 +138,7 @@ fn built(text: &str, mut builder: Builder<'_>) -> Tree {
                 let at = builder.bytes.at(error.marker().index());
                 let broken = syntax_errors::explain(text, at, error.info(), builder.bracket());
                 let path = builder.path_to(broken.span.start);
-                builder.broken.push(Broken { path, ..broken });
+                builder.broken.push(SyntaxError { path, ..broken });
                 builder.keep_complete(at);
                 return Tree { cut: true, ..builder.done() };
             }
@@ -148,14 +148,14 @@ fn built(text: &str, mut builder: Builder<'_>) -> Tree {
 }
 
 /// Converts the parser's character positions to byte positions.
-struct Bytes {
+struct ByteOffsets {
     /// Empty for plain ASCII, where both are equal.
     of_char: Vec<u32>,
     length: usize,
 }
 
-impl Bytes {
-    fn of(text: &str) -> Bytes {
+impl ByteOffsets {
+    fn of(text: &str) -> ByteOffsets {
         let of_char = if text.is_ascii() {
             Vec::new()
         } else {
@@ -163,7 +163,7 @@ impl Bytes {
                 .map(|(at, _)| u32::try_from(at).expect("at most 1 MiB is read"))
                 .collect()
         };
-        Bytes { of_char, length: text.len() }
+        ByteOffsets { of_char, length: text.len() }
     }
 
     fn at(&self, index: usize) -> usize {
@@ -180,26 +180,26 @@ impl Bytes {
 }
 
 /// A list or mapping that has not ended yet.
-struct Open {
+struct OpenCollection {
     start: usize,
     anchor: usize,
     flow: bool,
-    filled: Filled,
+    filled: CollectionItems,
 }
 
-enum Filled {
+enum CollectionItems {
     List(Vec<Node>),
     Map { entries: Vec<Entry>, seen: BTreeMap<String, usize>, key: Option<(String, Range<usize>)> },
 }
 
 struct Builder<'t> {
     text: &'t str,
-    bytes: Bytes,
-    open: Vec<Open>,
+    bytes: ByteOffsets,
+    open: Vec<OpenCollection>,
     root: Option<Node>,
     documents: usize,
     nodes: usize,
-    broken: Vec<Broken>,
+    broken: Vec<SyntaxError>,
     /// The value of each anchor, if aliases are accepted.
     anchored: Option<BTreeMap<usize, Node>>,
 }
@@ -208,7 +208,7 @@ impl<'t> Builder<'t> {
     fn of(text: &'t str) -> Builder<'t> {
         Builder {
             text,
-            bytes: Bytes::of(text),
+            bytes: ByteOffsets::of(text),
             open: Vec::new(),
             root: None,
             documents: 0,
@@ -231,7 +231,12 @@ impl<'t> Builder<'t> {
         help: impl Into<String>,
     ) {
         if self.broken.len() < MOST_BROKEN {
-            self.broken.push(Broken { span, path, message: message.into(), help: help.into() });
+            self.broken.push(SyntaxError {
+                span,
+                path,
+                message: message.into(),
+                help: help.into(),
+            });
         }
     }
 
@@ -245,7 +250,7 @@ impl<'t> Builder<'t> {
     fn path_to(&self, start: usize) -> String {
         // Outside brackets, collections with the same or a deeper indent are siblings, not parents.
         let lead = syntax_errors::leads_line(self.text, start);
-        let beside = |open: &Open| {
+        let beside = |open: &OpenCollection| {
             let column = syntax_errors::column(self.text, open.start);
             !open.flow && lead.is_some_and(|lead| lead <= column)
         };
@@ -263,13 +268,13 @@ impl<'t> Builder<'t> {
         self.path_of(self.open.iter())
     }
 
-    fn path_of<'o>(&self, opens: impl Iterator<Item = &'o Open>) -> String {
+    fn path_of<'o>(&self, opens: impl Iterator<Item = &'o OpenCollection>) -> String {
         let mut path = String::new();
         for open in opens {
             match &open.filled {
-                Filled::List(nodes) => path += &format!("[{}]", nodes.len()),
-                Filled::Map { key: Some((key, _)), .. } => step(&mut path, key),
-                Filled::Map { key: None, .. } => {}
+                CollectionItems::List(nodes) => path += &format!("[{}]", nodes.len()),
+                CollectionItems::Map { key: Some((key, _)), .. } => step(&mut path, key),
+                CollectionItems::Map { key: None, .. } => {}
             }
         }
         path
@@ -294,13 +299,13 @@ impl<'t> Builder<'t> {
         let inside = self.open.len() > KEPT;
         self.open.truncate(KEPT);
         let nothing_left = match self.open.last_mut().map(|open| &mut open.filled) {
-            Some(Filled::List(nodes)) => {
+            Some(CollectionItems::List(nodes)) => {
                 if !inside {
                     nodes.pop();
                 }
                 nodes.is_empty()
             }
-            Some(Filled::Map { entries, key, .. }) => {
+            Some(CollectionItems::Map { entries, key, .. }) => {
                 if key.take().is_none() && !inside {
                     entries.pop();
                 }
@@ -311,7 +316,9 @@ impl<'t> Builder<'t> {
         if nothing_left && self.open.len() == KEPT {
             // Even the type of this section is unknown.
             self.open.pop();
-            if let Some(Open { filled: Filled::Map { key, .. }, .. }) = self.open.last_mut() {
+            if let Some(OpenCollection { filled: CollectionItems::Map { key, .. }, .. }) =
+                self.open.last_mut()
+            {
                 *key = None;
             }
         }
@@ -353,12 +360,12 @@ impl<'t> Builder<'t> {
             }
             Event::SequenceStart(anchor, tag) => {
                 self.plain_only(&range, anchor, tag.is_some());
-                self.begin(range, anchor, Filled::List(Vec::new()))
+                self.begin(range, anchor, CollectionItems::List(Vec::new()))
             }
             Event::MappingStart(anchor, tag) => {
                 self.plain_only(&range, anchor, tag.is_some());
                 let (entries, seen) = (Vec::new(), BTreeMap::new());
-                self.begin(range, anchor, Filled::Map { entries, seen, key: None })
+                self.begin(range, anchor, CollectionItems::Map { entries, seen, key: None })
             }
             Event::SequenceEnd | Event::MappingEnd => self.end(range),
         }
@@ -400,7 +407,7 @@ impl<'t> Builder<'t> {
         }
     }
 
-    fn begin(&mut self, range: Range<usize>, anchor: usize, filled: Filled) -> bool {
+    fn begin(&mut self, range: Range<usize>, anchor: usize, filled: CollectionItems) -> bool {
         if self.open.len() >= DEEPEST {
             self.refuse(
                 range,
@@ -410,7 +417,7 @@ impl<'t> Builder<'t> {
             return false;
         }
         let flow = !range.is_empty();
-        self.open.push(Open { start: range.start, anchor, flow, filled });
+        self.open.push(OpenCollection { start: range.start, anchor, flow, filled });
         true
     }
 
@@ -421,9 +428,9 @@ impl<'t> Builder<'t> {
         let inside = &self.text[open.start..stop.max(open.start)];
         let span = open.start..open.start + inside.trim_end().len();
         let value = match open.filled {
-            Filled::List(nodes) => Value::List(nodes),
-            Filled::Map { entries, .. } if open.flow => Value::Map(self.rejoined(entries)),
-            Filled::Map { entries, .. } => Value::Map(entries),
+            CollectionItems::List(nodes) => Value::List(nodes),
+            CollectionItems::Map { entries, .. } if open.flow => Value::Map(self.rejoined(entries)),
+            CollectionItems::Map { entries, .. } => Value::Map(entries),
         };
         let node = Node { span, value };
         self.name(open.anchor, &node);
@@ -477,8 +484,10 @@ impl<'t> Builder<'t> {
         }
         match self.open.last_mut() {
             None => self.root = Some(node),
-            Some(Open { filled: Filled::List(nodes), .. }) => nodes.push(node),
-            Some(Open { filled: Filled::Map { key: key @ None, .. }, .. }) => match node.value {
+            Some(OpenCollection { filled: CollectionItems::List(nodes), .. }) => nodes.push(node),
+            Some(OpenCollection {
+                filled: CollectionItems::Map { key: key @ None, .. }, ..
+            }) => match node.value {
                 Value::Scalar { text, .. } => *key = Some((text, node.span)),
                 Value::List(_) | Value::Map(_) | Value::Refused => {
                     // A rejected key was already reported, but its value still follows.
@@ -493,7 +502,9 @@ impl<'t> Builder<'t> {
                     }
                 }
             },
-            Some(Open { filled: Filled::Map { key: Some(_), .. }, .. }) => self.enter(node),
+            Some(OpenCollection { filled: CollectionItems::Map { key: Some(_), .. }, .. }) => {
+                self.enter(node)
+            }
         }
         true
     }
@@ -501,7 +512,8 @@ impl<'t> Builder<'t> {
     /// Adds a value to its key, unless the key is not allowed there.
     fn enter(&mut self, node: Node) {
         let path = self.path();
-        let Some(Open { filled: Filled::Map { entries, seen, key }, .. }) = self.open.last_mut()
+        let Some(OpenCollection { filled: CollectionItems::Map { entries, seen, key }, .. }) =
+            self.open.last_mut()
         else {
             return;
         };
@@ -567,8 +579,9 @@ mod tests {
     use super::*;
 
     fn broken(text: &str) -> Vec<(String, String)> {
-        let told =
-            |broken: Broken| (text[broken.span].to_owned(), broken.message + "; " + &broken.help);
+        let told = |broken: SyntaxError| {
+            (text[broken.span].to_owned(), broken.message + "; " + &broken.help)
+        };
         tree(text).broken.into_iter().map(told).collect()
     }
 

@@ -12,8 +12,10 @@
 use std::time::Duration;
 
 use fastrand::Rng;
-use spot_planner::plan::placement::assignment::{Choice, Place, Room, Workload, assign};
 use spot_planner::plan::guests::transfers::{Link, Network, Transfer};
+use spot_planner::plan::placement::assignment::{
+    HostCapacity, Place, PlaceOption, Workload, assign,
+};
 
 const INSTANCES: u64 = 1000;
 /// The limit for the median of our time relative to the least possible one.
@@ -88,7 +90,8 @@ fn drawn(seed: u64) -> Instance {
     let per_host = rng.usize(1..=4);
     let workloads: Vec<(usize, Workload)> = (0..guests)
         .map(|_| {
-            let choices = (leaving..hosts).map(|room| Choice { place: Place::Room(room), rank: 0 });
+            let choices =
+                (leaving..hosts).map(|room| PlaceOption { place: Place::Room(room), rank: 0 });
             let memory_bytes = [1, 1, 2, 2, 4, 4, 8, 16, 32][rng.usize(..9)] * GIB;
             let disks = match rng.u8(..6) {
                 0 => [("local".to_owned(), rng.u64(8..64) * GIB)].into(),
@@ -102,7 +105,7 @@ fn drawn(seed: u64) -> Instance {
     // The remaining hosts have 1.2 to 2 times the needed memory in total.
     let spare = rng.f64() * 0.8 + 1.2;
     let each = (needed as f64 * spare) as u64 / (hosts - leaving) as u64 + 32 * GIB;
-    let room = Room {
+    let room = HostCapacity {
         most_millicores: None,
         free_bytes: each,
         free_millicores: 0,

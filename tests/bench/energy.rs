@@ -17,12 +17,12 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use fastrand::Rng;
+use spot::service::PolicyUpdate;
+use spot::story::block_on_local;
+use spot::story::play::{CompletedTurn, Hooks, Scenario, Simulation, play};
 use spot_model::{Here, Mode};
 use spot_policy::text::must_read;
-use spot::service::PolicyNews;
 use spot_sim::World;
-use spot::story::alone;
-use spot::story::play::{Home, Hooks, Stage, Turn, play};
 
 const DAYS: u64 = 30;
 const HOUR: u64 = 3600;
@@ -110,7 +110,7 @@ impl Hooks for Meter {
         Some(Duration::from_secs(120))
     }
 
-    fn turned(&self, stage: &Stage, turn: &Turn<'_>, lasts: Duration) -> Duration {
+    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
         let mut figures = self.0.borrow_mut();
         let passed = turn.at.saturating_sub(figures.last).as_secs();
         for (host, it) in stage.world().hosts().enumerate() {
@@ -242,11 +242,11 @@ fn energy(on_seconds: &[u64]) -> u64 {
 
 fn played(home: &str, policy: &str) -> Figures {
     let meter = Rc::new(Meter::default());
-    let home = Home {
+    let home = Scenario {
         name: "energy".into(),
         world: World::read(home).expect("the home is sound"),
-        standing: Vec::new(),
-        policy: PolicyNews::Valid {
+        initial_entries: Vec::new(),
+        policy: PolicyUpdate::Valid {
             policy: Box::new(must_read(policy)),
             commit: "energy".to_owned().into(),
         },
@@ -258,6 +258,6 @@ fn played(home: &str, policy: &str) -> Figures {
         events: Vec::new(),
         truth: None,
     };
-    drop(alone(play(home, &meter)));
+    drop(block_on_local(play(home, &meter)));
     meter.0.take()
 }

@@ -12,13 +12,13 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 use std::time::Duration;
 
-use spot_policy::text::{PolicyFile, render};
-use spot_model::request::{Answered, Request};
-use spot::service::Asking;
-use spot_sim::LeapClock;
+use spot::service::Submission;
+use spot::story::play::{CompletedTurn, Hooks, Simulation};
+use spot::story::{LogLine, Story, block_on_local, no_bundles, record_beside};
 use spot_backend::{Call, Clock};
-use spot::story::play::{Hooks, Stage, Turn};
-use spot::story::{Line, Story, alone, no_bundles, record_beside};
+use spot_model::request::{Request, RequestResult};
+use spot_policy::text::{PolicyFile, render};
+use spot_sim::LeapClock;
 
 /// How long the report of one host takes.
 const REPORT: f64 = 8.0;
@@ -83,16 +83,20 @@ impl Hooks for Door {
         self.calls.set(self.calls.get() + 1);
     }
 
-    async fn asks(&self, request: &Request, asked: impl Future<Output = Answered>) -> Answered {
+    async fn asks(
+        &self,
+        request: &Request,
+        asked: impl Future<Output = RequestResult>,
+    ) -> RequestResult {
         self.asked.borrow_mut().push((self.now(), request.clone()));
         asked.await
     }
 
-    fn begins(&self, stage: &Stage, _asks: &[Asking]) {
+    fn begins(&self, stage: &Simulation, _asks: &[Submission]) {
         let _known = self.clock.set(stage.clock.clone());
     }
 
-    fn turned(&self, _stage: &Stage, turn: &Turn<'_>, lasts: Duration) -> Duration {
+    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
         // A plan that needs more data causes another turn at once.
         let rests = turn.report.revisit.monotonic.as_secs_f64() > self.now();
         if self.planned.get().is_none() && rests {
@@ -107,7 +111,7 @@ fn main() {
     let reading = Story::read(&file, &no_bundles);
     let story = reading.story.unwrap_or_else(|| panic!("{}", render(&reading.faults, &[file])));
     let door = Rc::new(Door::default());
-    let (record, _) = alone(record_beside(&story, &door));
+    let (record, _) = block_on_local(record_beside(&story, &door));
     if std::env::var_os("SPOT_LATENCY_LOG").is_some() {
         for line in &record.lines {
             eprintln!("{:9.2}  {:8} {}", line.at.as_secs_f64(), line.who, line.what);
@@ -118,7 +122,7 @@ fn main() {
     }
 
     let happened = |who: &str, what: &str, since: f64| {
-        let is = |line: &&Line| {
+        let is = |line: &&LogLine| {
             line.entry.is_none() && line.at.as_secs_f64() >= since && line.who == who
         };
         let found = record.lines.iter().filter(is).find(|line| line.what.contains(what));
@@ -134,12 +138,12 @@ fn main() {
     let moves = door.first(ready, |request| matches!(request, Request::Migrate { .. }));
     let closes = 2.5 * 3600.0;
     let host2_off = off("host2", closes);
-    let gone = |line: &&Line| {
+    let gone = |line: &&LogLine| {
         let at = line.at.as_secs_f64();
         line.entry.is_none() && (closes..host2_off).contains(&at) && line.what.starts_with("moved ")
     };
     // `moved host2 → host1 (live, 39.2 s)`
-    let copied = |line: &Line| {
+    let copied = |line: &LogLine| {
         let seconds = line.what.rsplit(", ").next().and_then(|rest| rest.strip_suffix(" s)"));
         let at = line.at.as_secs_f64();
         (at - seconds.and_then(|text| text.parse().ok()).unwrap_or(0.0), at)

@@ -16,23 +16,23 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::time::Duration;
 
-use spot_model::{Here, Mode};
 use spot::journal::Journal;
+use spot::service::{Command, Inbox, PolicyUpdate, Service, ServiceSettings, Submission};
+use spot::story::block_on_local;
+use spot_backend::{Backend, Clock};
+use spot_model::{Here, Mode};
 use spot_planner::ledger::Ledger;
 use spot_planner::plan;
 use spot_policy::Policy;
 use spot_policy::text::{self, PolicyFile};
-use spot_pve::{Endpoint, Endpoints, Live};
-use spot::service::{Ask, Asking, Inbox, PolicyNews, Service, Settings};
+use spot_pve::{Endpoint, Endpoints, PveBackend};
 use spot_sim::{LeapClock, MemoryTransport, MemoryWaker, World};
-use spot_backend::{Clock, Site};
-use spot::story::alone;
 
 /// Turns measured, after the first few in which everything is new.
 const TURNS: u32 = 30;
 const FIRST: u32 = 5;
 
-type Over = Live<MemoryTransport<LeapClock>, MemoryWaker, LeapClock>;
+type Over = PveBackend<MemoryTransport<LeapClock>, MemoryWaker, LeapClock>;
 
 /// The most hosts of a cluster, at which growth with the guests is measured.
 const MOST_HOSTS: usize = 32;
@@ -65,19 +65,19 @@ fn main() {
     let exponent = slope(&growth);
     let shown = (exponent * 1e3).round() / 1e3;
     let emptying = EMPTIED_GUESTS.map(|guests| {
-        let turn = figure(alone(emptying(MOST_HOSTS, guests)));
+        let turn = figure(block_on_local(emptying(MOST_HOSTS, guests)));
         eprintln!("emptying {MOST_HOSTS} hosts of {guests} guests: turn {turn} ms");
         serde_json::json!({ "hosts": MOST_HOSTS, "guests": guests, "turn_ms": turn })
     });
     let ruled = RULED_GUESTS.map(|guests| {
         let policy = policy(MOST_HOSTS, guests / 10);
         let (mut service, inbox, _) = service(MOST_HOSTS, guests, &policy);
-        let turn = alone(rounds(&mut service, inbox, FIRST));
+        let turn = block_on_local(rounds(&mut service, inbox, FIRST));
         eprintln!("the first turns with {} rules: {} ms", guests / 10, figure(turn));
         ((guests as f64).ln(), turn.as_secs_f64().ln())
     });
     let with_rules = (slope(&ruled) * 1e3).round() / 1e3;
-    let pool = figure(alone(pool(MOST_HOSTS, 1_000)));
+    let pool = figure(block_on_local(pool(MOST_HOSTS, 1_000)));
     eprintln!("a plan that chooses among {MOST_HOSTS} hosts for 1,000 guests: {pool} ms");
     let growth = serde_json::json!({
         "pool_plan_ms": pool,
@@ -113,7 +113,7 @@ fn figure(time: Duration) -> f64 {
 }
 
 fn measure(hosts: usize, guests: usize) -> (serde_json::Value, f64) {
-    let (plan, turn) = alone(turns(hosts, guests));
+    let (plan, turn) = block_on_local(turns(hosts, guests));
     let point = serde_json::json!({
         "hosts": hosts,
         "guests": guests,
@@ -144,15 +144,15 @@ fn service_of(world: &str, policy: &Policy) -> (Service<Over>, Inbox, LeapClock)
     let world = world.share(&clock);
     let transport = MemoryTransport::new(world.clone(), clock.clone());
     let live: Over =
-        Live::new(transport, MemoryWaker::new(world), clock.clone(), endpoints.clone());
+        PveBackend::new(transport, MemoryWaker::new(world), clock.clone(), endpoints.clone());
     let store = Journal::in_memory("bench", "bench").expect("a journal in memory");
-    let settings = Settings {
+    let settings = ServiceSettings {
         cluster: "bench".into(),
         mode: Mode::Act,
         here: Here::Host("host1".into()),
         price: None,
     };
-    let news = PolicyNews::Valid { policy: Box::new(policy.clone()), commit: "bench".into() };
+    let news = PolicyUpdate::Valid { policy: Box::new(policy.clone()), commit: "bench".into() };
     let inbox = Inbox { policy: Some(news), ..Inbox::default() };
     (Service::new(live, store, settings), inbox, clock)
 }
@@ -162,16 +162,21 @@ async fn emptying(hosts: usize, guests: usize) -> Duration {
     let (mut service, mut inbox, clock) = service(hosts, guests, &policy(hosts, 0));
     while clock.now().monotonic < SETTLED {
         let report = service.turn(std::mem::take(&mut inbox)).await;
-        service.site().wait_until(report.revisit).await;
+        service.backend().wait_until(report.revisit).await;
     }
     let hosts = (2..=hosts).map(|host| format!("host{host}").as_str().into()).collect();
-    let ask = Ask::Down { hosts, until: None, for_seconds: None, leave_others: false };
-    inbox.asks.push(Asking { ask, by: "bench".into(), confirmed: true, answer: None });
+    let ask = Command::Down { hosts, until: None, for_seconds: None, leave_others: false };
+    inbox.commands.push(Submission {
+        command: ask,
+        by: "bench".into(),
+        confirmed: true,
+        reply_to: None,
+    });
     // The first turns read what the guests are.
     loop {
         let report = service.turn(std::mem::take(&mut inbox)).await;
-        service.site().wait_until(report.revisit).await;
-        if report.asked > 0 {
+        service.backend().wait_until(report.revisit).await;
+        if report.requests_sent > 0 {
             break;
         }
     }
@@ -185,7 +190,7 @@ async fn rounds(service: &mut Service<Over>, mut inbox: Inbox, turns: u32) -> Du
         let began = worked();
         let report = service.turn(std::mem::take(&mut inbox)).await;
         taken += worked() - began;
-        service.site().wait_until(report.revisit).await;
+        service.backend().wait_until(report.revisit).await;
     }
     taken / turns
 }

@@ -11,11 +11,13 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde_json::{Value, json};
-use spot_model::quorum::whatif::{self, WhatIf};
-use spot_model::{Answer, HostName, HostSeen, Membership, Moment, Observation, Permissions, Question, Stamped, TaskSeen, What, Who};
 use spot_gate::{Bounds, QnetdIn};
-use spot_model::{EvidenceKind, Here, Mode};
+use spot_model::quorum::whatif::{self, WhatIf};
 use spot_model::request::{Move, Request};
+use spot_model::{
+    Answer, EvidenceKind, Here, HostName, Membership, Mode, Moment, Observation, ObservedHost,
+    ObservedTask, Permissions, Question, StampedAnswer, TaskKind, TaskStarter,
+};
 
 use crate::cluster::{Cluster, Step};
 use crate::walk::{Cut, Views, Walk};
@@ -194,7 +196,7 @@ impl Rulings {
         let (first, others) = names.split_first().expect("at least one host stops");
         let seen = observation(walk, views, others);
         let bounds = bounds(&seen, self.known_off.clone());
-        let request = (Move::Rest(first.clone()), Request::PowerOff { host: first.clone() });
+        let request = (Move::PowerOff(first.clone()), Request::PowerOff { host: first.clone() });
         let ruling = spot_gate::check(&[request], &[], &seen, &bounds);
         match ruling.refusals.first() {
             None => Ok(()),
@@ -226,7 +228,7 @@ fn moment() -> Moment {
 /// shut down manually.
 fn observation(walk: &Walk, views: &Views, others: &[HostName]) -> Observation {
     let mut seen = Observation::blank(moment());
-    let stamp = |answer| Stamped { asked: moment(), answer: Ok(answer) };
+    let stamp = |answer| StampedAnswer { asked: moment(), answer: Ok(answer) };
     let all = walk.cluster.names();
     let from = views.keys().next();
     seen.quorate = from.map(|name| views[name].quorate);
@@ -237,9 +239,9 @@ fn observation(walk: &Walk, views: &Views, others: &[HostName]) -> Observation {
         from.map(|name| views[name].members.keys().cloned().collect()).unwrap_or_default();
     for name in &all {
         let host = HostName::from(name.as_str());
-        let look = HostSeen {
+        let look = ObservedHost {
             uptime_seconds: Some(90_000),
-            ..HostSeen::plain(name, Some(members.contains(&host)))
+            ..ObservedHost::plain(name, Some(members.contains(&host)))
         };
         seen.hosts.insert(host, look);
     }
@@ -267,16 +269,16 @@ fn observation(walk: &Walk, views: &Views, others: &[HostName]) -> Observation {
     let by_path = BTreeMap::from([("/vms".to_owned(), audit)]);
     let permissions = Permissions { by_path, ..Permissions::default() };
     seen.answers.insert(Question::Permissions, stamp(Answer::Permissions(permissions)));
-    let stopping = |host: &HostName| TaskSeen {
+    let stopping = |host: &HostName| ObservedTask {
         upid: format!("UPID:{host}:00000001:00000001:00000001:stopall::root@pam:"),
         host: host.clone(),
-        who: Who::System,
-        what: What::StopAll,
+        starter: TaskStarter::System,
+        kind: TaskKind::StopAll,
         guest: None,
         ha: false,
         label: String::new(),
         started: moment().civil,
-        ended: None,
+        exit_status: None,
         ended_at: None,
     };
     *seen.tasks = others.iter().map(stopping).collect();
@@ -296,7 +298,7 @@ fn bounds(seen: &Observation, known_off: BTreeSet<HostName>) -> Bounds {
         may_start_guests: BTreeSet::new(),
         never: BTreeSet::new(),
         frozen: BTreeSet::new(),
-        emptied: BTreeSet::new(),
+        drained: BTreeSet::new(),
         commanded: BTreeSet::new(),
         commanded_guests: BTreeSet::new(),
         here: Here::Outside,

@@ -15,7 +15,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::HostName;
-use spot_sim::hardware::{Hardware, Member, QuorumChange, View};
+use spot_sim::hardware::{CorosyncReport, Hardware, Member, QuorumChange};
 
 use crate::cluster::Cluster;
 use crate::lab::{BETWEEN, Handle, SERVER};
@@ -53,7 +53,7 @@ struct State {
 
 #[derive(Default)]
 struct Seen {
-    view: Option<View>,
+    view: Option<CorosyncReport>,
     was_quorate: bool,
     stopping: bool,
     /// The version that corosync uses, and that of the file.
@@ -197,7 +197,7 @@ impl Daemons {
     }
 
     /// Records one answer of a member.
-    fn note(&self, host: &HostName, view: Option<View>) {
+    fn note(&self, host: &HostName, view: Option<CorosyncReport>) {
         let mut state = self.state();
         state.samples += 1;
         let seen = state.hosts.get_mut(host).expect("a host of the cluster");
@@ -222,7 +222,7 @@ impl Daemons {
     }
 
     /// Parses the output of the tool.
-    fn read(&self, text: &str) -> Option<View> {
+    fn read(&self, text: &str) -> Option<CorosyncReport> {
         let value = |name: &str| {
             let mut lines = text.lines().filter_map(|line| line.split_once(':'));
             lines.find(|(key, _)| *key == name).map(|(_, value)| value.trim())
@@ -248,7 +248,7 @@ impl Daemons {
             members.push(Member { host, number, votes, device: state });
         }
         let flags: Vec<&str> = value("Flags")?.split_whitespace().collect();
-        Some(View {
+        Some(CorosyncReport {
             quorate: value("Quorate")? == "Yes",
             ring: value("Ring ID")?.to_owned(),
             expected: figure("Expected votes")?,
@@ -335,7 +335,7 @@ impl Hardware for Daemons {
         self.have(host, Action::Cut);
     }
 
-    fn view(&self, host: &HostName) -> Option<View> {
+    fn view(&self, host: &HostName) -> Option<CorosyncReport> {
         self.state().hosts.get(host)?.view.clone()
     }
 

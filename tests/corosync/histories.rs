@@ -9,7 +9,7 @@
 use serde_json::{Value, json};
 use spot_model::HostName;
 use spot_model::quorum::conf::{Algorithm, Conf, TieBreaker};
-use spot_model::quorum::whatif::{Act, WhatIf};
+use spot_model::quorum::whatif::{StepAction, WhatIf};
 
 use crate::cluster::{Cluster, Device, Step};
 
@@ -55,22 +55,22 @@ fn cluster(conf: &Conf) -> Cluster {
     Cluster { nodes, quorum, device, config_version: 1 }
 }
 
-fn step(act: &Act, cluster: &Cluster) -> Step {
+fn step(act: &StepAction, cluster: &Cluster) -> Step {
     let names = |hosts: &std::collections::BTreeSet<HostName>| -> Vec<String> {
         hosts.iter().map(|host| host.to_string()).collect()
     };
     match act {
-        Act::Up(hosts) => Step::Up(names(hosts)),
-        Act::Crash(hosts) => Step::Crash(names(hosts)),
-        Act::Partition(parts) => Step::Partition(parts.iter().map(names).collect()),
-        Act::Heal => Step::Heal,
-        Act::Server { alive } => Step::Server(*alive),
-        Act::Daemon(hosts) => {
+        StepAction::Up(hosts) => Step::Up(names(hosts)),
+        StepAction::Crash(hosts) => Step::Crash(names(hosts)),
+        StepAction::Partition(parts) => Step::Partition(parts.iter().map(names).collect()),
+        StepAction::Heal => Step::Heal,
+        StepAction::Server { alive } => Step::Server(*alive),
+        StepAction::Daemon(hosts) => {
             let (host, on) = hosts.first_key_value().expect("a daemon has a host");
             Step::Daemon(host.to_string(), *on)
         }
-        Act::Expected { votes, on } => Step::Expected(*votes, on.to_string()),
-        Act::Reload { nodes, quorum } => {
+        StepAction::Expected { votes, on } => Step::Expected(*votes, on.to_string()),
+        StepAction::Reload { nodes, quorum } => {
             let votes = nodes.as_ref().map(|nodes| nodes.iter().map(|node| node.votes).collect());
             let keys = quorum.numbers().into_iter();
             let keys = keys.filter_map(|(key, value)| Some((key.to_owned(), json!(value?))));

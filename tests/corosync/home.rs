@@ -26,17 +26,22 @@ use nix::sys::socket::{
     AddressFamily, MsgFlags, SockFlag, SockProtocol, SockType, recv, setsockopt, socket,
 };
 use nix::sys::time::{TimeVal, TimeValLike};
-use spot_model::HostName;
-use spot_model::{Here, Mode};
+use spot::io::wol::NetworkWaker;
 use spot::journal::Journal;
+use spot::service::{
+    Command, Inbox, InboxReceivers, PolicyUpdate, Service, ServiceSettings, Submission,
+};
+use spot_backend::Clock;
+use spot_model::{Here, HostName, Mode};
+use spot_planner::status::{EntryView, Published};
 use spot_policy::Policy;
 use spot_policy::text::{self, PolicyFile};
-use spot_pve::{Access, ApiAddress, Endpoint, Endpoints, Fingerprint, Live, Secret, TlsTransport, Trust};
-use spot::service::{Ask, Asking, Channels, Inbox, PolicyNews, Service, Settings};
-use spot_sim::{Event, Log, Phase, RequestLine, ScaledClock, Scripted, Serving, Shared, World, serve};
-use spot_backend::Clock;
-use spot_planner::status::{EntryShown, Picture};
-use spot::io::wol::Sockets;
+use spot_pve::{
+    Access, ApiAddress, Endpoint, Endpoints, Fingerprint, PveBackend, Secret, TlsTransport, Trust,
+};
+use spot_sim::{
+    Event, Log, Phase, RequestLine, RunningServer, ScaledClock, Scripted, SharedWorld, World, serve,
+};
 use tokio::sync::{mpsc, oneshot, watch};
 
 use crate::cluster::{Cluster, Device};
@@ -66,13 +71,13 @@ pub struct Plan {
 
 pub struct Home {
     pub daemons: Daemons,
-    pub world: Shared,
+    pub world: SharedWorld,
     /// Requests to the servers: `GET /nodes/host2/report`.
     asked: Arc<Mutex<Vec<String>>>,
     halt: Arc<(Mutex<Halt>, Condvar)>,
-    told: Arc<Mutex<Vec<EntryShown>>>,
-    pictures: watch::Receiver<Arc<Picture>>,
-    asks: mpsc::Sender<Asking>,
+    told: Arc<Mutex<Vec<EntryView>>>,
+    pictures: watch::Receiver<Arc<Published>>,
+    asks: mpsc::Sender<Submission>,
     stop: Option<oneshot::Sender<()>>,
     over: Arc<AtomicBool>,
     threads: Vec<JoinHandle<()>>,
@@ -105,7 +110,8 @@ impl Drop for StandingStill {
 }
 
 /// Access to the running service.
-type Handed = (Arc<Mutex<Vec<EntryShown>>>, watch::Receiver<Arc<Picture>>, mpsc::Sender<Asking>);
+type Handed =
+    (Arc<Mutex<Vec<EntryView>>>, watch::Receiver<Arc<Published>>, mpsc::Sender<Submission>);
 
 impl Home {
     /// Starts the service with the hosts in `on` up, and all others off.
@@ -121,7 +127,7 @@ impl Home {
         }
         let daemons = Daemons::over(lab.handle(), &cluster);
         let world = World::read(&world(&cluster))?.over(Box::new(daemons.clone()));
-        let world: Shared = Arc::new(Mutex::new(world));
+        let world: SharedWorld = Arc::new(Mutex::new(world));
         for host in plan.on {
             apply_event(&world, Event::Press((*host).into()));
         }
@@ -171,15 +177,16 @@ impl Home {
     }
 
     /// Sends a request to the service.
-    pub fn ask(&self, ask: Ask) {
-        let asking = Asking { ask, by: "anna".into(), confirmed: true, answer: None };
+    pub fn ask(&self, ask: Command) {
+        let asking =
+            Submission { command: ask, by: "anna".into(), confirmed: true, reply_to: None };
         self.asks.blocking_send(asking).expect("the service listens");
     }
 
     pub fn up(&self, hosts: &[&str]) {
         let hosts = hosts.iter().map(|host| HostName::from(*host)).collect();
         let for_seconds = Some(3_600);
-        self.ask(Ask::Up {
+        self.ask(Command::Up {
             from: None,
             hosts,
             guest: None,
@@ -192,7 +199,12 @@ impl Home {
 
     pub fn down(&self, hosts: &[&str]) {
         let hosts = hosts.iter().map(|host| HostName::from(*host)).collect();
-        self.ask(Ask::Down { hosts, until: None, for_seconds: Some(3_600), leave_others: true });
+        self.ask(Command::Down {
+            hosts,
+            until: None,
+            for_seconds: Some(3_600),
+            leave_others: true,
+        });
     }
 
     /// Stops the service and its servers as soon as these requests have been answered.
@@ -305,7 +317,7 @@ impl Drop for Home {
 }
 
 /// Applies an event to the simulated cluster at once.
-fn apply_event(world: &Shared, event: Event) {
+fn apply_event(world: &SharedWorld, event: Event) {
     let mut world = world.lock().expect("no code panics while it holds the world");
     world.add_script(vec![Scripted::after(Duration::ZERO, event)]);
 }
@@ -361,7 +373,7 @@ fn policy(text: &str) -> Result<Policy, String> {
 fn firmware(
     lab: &Lab,
     name: &str,
-    world: Shared,
+    world: SharedWorld,
     over: Arc<AtomicBool>,
 ) -> Result<JoinHandle<()>, String> {
     let network = lab.network(name)?;
@@ -392,7 +404,7 @@ fn firmware(
 
 /// The service and the servers that it uses, in the network namespace of its host.
 struct Living {
-    world: Shared,
+    world: SharedWorld,
     asked: Arc<Mutex<Vec<String>>>,
     halt: Arc<(Mutex<Halt>, Condvar)>,
     policy: Policy,
@@ -425,7 +437,7 @@ impl Living {
         let (asks, mailbox) = mpsc::channel(8);
         let (news, policies) = mpsc::channel(1);
         let policy = Box::new(self.policy.clone());
-        news.send(PolicyNews::Valid { policy, commit: "home".into() }).await.expect("it listens");
+        news.send(PolicyUpdate::Valid { policy, commit: "home".into() }).await.expect("it listens");
         let told = Arc::new(Mutex::new(Vec::new()));
         let (mut entries, telling) = (service.entries().subscribe(), told.clone());
         tokio::task::spawn_local(async move {
@@ -433,12 +445,12 @@ impl Living {
                 telling.lock().expect("not poisoned").push(entry);
             }
         });
-        let _ = hand.send((told, service.pictures(), asks));
+        let _ = hand.send((told, service.published(), asks));
         let stop = async {
             // A dropped sender also means stop.
             let _ = stopped.await;
         };
-        service.run(Channels::new(mailbox, policies), stop).await;
+        service.run(InboxReceivers::new(mailbox, policies), stop).await;
     }
 
     async fn host_answers(&self, clock: &ScaledClock) {
@@ -455,10 +467,10 @@ impl Living {
 
     fn service(
         &self,
-        serving: &Serving,
+        serving: &RunningServer,
         clock: ScaledClock,
         journal: &Path,
-    ) -> Service<Live<TlsTransport, Sockets, ScaledClock>> {
+    ) -> Service<PveBackend<TlsTransport, NetworkWaker, ScaledClock>> {
         let (token, secret) = serving.token.clone();
         let mut addresses = BTreeMap::new();
         let mut hosts = BTreeMap::new();
@@ -474,9 +486,9 @@ impl Living {
         let access = Access { addresses, token: token.clone(), secret: Secret::new(secret) };
         let transport = TlsTransport::new(&access).expect("TLS can be set up");
         // Sends by every card, as in a real home.
-        let waker = Sockets::new(Vec::new(), |name| Err(format!("no credential {name}")));
+        let waker = NetworkWaker::new(Vec::new(), |name| Err(format!("no credential {name}")));
         let endpoints = Endpoints { hosts, prefer: vec![HERE.into()], token };
-        let site = Live::new(transport, waker, clock, endpoints);
+        let backend = PveBackend::new(transport, waker, clock, endpoints);
         // A child process started by another thread may hold the lock of the earlier run until its
         // exec.
         let mut store = Err("not opened yet".to_owned());
@@ -487,9 +499,9 @@ impl Living {
         let store = store.expect("the journal opens");
         let here = Here::Host(HERE.into());
         Service::new(
-            site,
+            backend,
             store,
-            Settings { cluster: "lab".into(), mode: Mode::Act, here, price: None },
+            ServiceSettings { cluster: "lab".into(), mode: Mode::Act, here, price: None },
         )
     }
 }

@@ -241,7 +241,7 @@ pub fn kill(kills: u32, seed: u64) -> Figures {
     let unanswered: Vec<String> = ledger
         .in_flight()
         // Requests of earlier runs are looked up first, which may take longer than this run lasted.
-        .filter(|(_, _, asked)| asked.answered.is_none() && asked.asked >= last_life)
+        .filter(|(_, _, asked)| asked.result.is_none() && asked.requested_at >= last_life)
         .map(|(_, _, asked)| asked.request.to_string())
         .collect();
     assert!(unanswered.is_empty(), "left without an answer in the journal: {unanswered:?}");

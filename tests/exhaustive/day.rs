@@ -1,6 +1,6 @@
 //! Plays a day in a small home from one decision point to the next.
 //!
-//! The simulated cluster is used directly as a site: the real client gets every answer at once, so
+//! The simulated cluster is used directly as a backend: the real client gets every answer at once, so
 //! the state consists only of the cluster and the ledger. At each point the service restarts from
 //! its journal as after a crash. A [`State`] is therefore complete, and equal states have equal
 //! futures.
@@ -14,17 +14,18 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::{ClockState, HostName, Moment, Observation, Question};
-use spot_model::{Here, Mode};
-use spot::journal::{Journal, Kept};
+use spot::journal::{Journal, StoredEntry};
+use spot::service::{
+    Command, Inbox, PolicyUpdate, Service, ServiceSettings, Submission, TurnReport,
+};
+use spot_backend::{Backend, Clock, WorkGuard};
+use spot_model::request::{Request, RequestResult};
+use spot_model::undertaking::UndertakingEvent;
+use spot_model::{ClockState, Here, HostName, Mode, Moment, Observation, Question};
 use spot_planner::ledger::{Entry, Ledger};
 use spot_policy::Policy;
-use spot_pve::{Endpoint, Endpoints, Live};
-use spot_model::request::{Answered, Request};
-use spot::service::{Ask, Asking, Inbox, PolicyNews, Service, Settings, TurnReport};
-use spot_sim::{MemoryTransport, MemoryWaker, Passing, Shared, World};
-use spot_backend::{Clock, Site, Working};
-use spot_model::undertaking::Event;
+use spot_pve::{Endpoint, Endpoints, PveBackend};
+use spot_sim::{MemoryTransport, MemoryWaker, SharedWorld, SimClock, World};
 
 use crate::watch::{self, Watch};
 
@@ -74,11 +75,11 @@ impl Clock for Still {
         Moment { civil: self.start + monotonic, monotonic }
     }
 
-    fn working(&self) -> Working {
-        Working::untracked()
+    fn working(&self) -> WorkGuard {
+        WorkGuard::untracked()
     }
 
-    async fn rest_until(&self, at: Duration, working: Working) -> Working {
+    async fn rest_until(&self, at: Duration, working: WorkGuard) -> WorkGuard {
         let reached = self.now.subscribe().wait_for(|now| *now >= at).await.is_ok();
         assert!(reached, "the clock is there as long as those who wait for it");
         working
@@ -89,18 +90,18 @@ impl Clock for Still {
     }
 }
 
-impl Passing for Still {
+impl SimClock for Still {
     async fn pass_until(&self, _at: Duration) {}
 }
 
 /// The service's access to the simulated cluster, with checks.
 struct Door {
-    live: Live<MemoryTransport<Still>, MemoryWaker, Still>,
+    live: PveBackend<MemoryTransport<Still>, MemoryWaker, Still>,
     watch: Rc<Watch>,
     left: Rc<RefCell<Vec<Request>>>,
 }
 
-impl Site for Door {
+impl Backend for Door {
     fn now(&self) -> Moment {
         self.live.now()
     }
@@ -115,7 +116,7 @@ impl Site for Door {
         self.live.observe(questions).await
     }
 
-    async fn perform(&self, request: &Request) -> Answered {
+    async fn perform(&self, request: &Request) -> RequestResult {
         self.watch.spares_the_frozen(request);
         self.left.borrow_mut().push(request.clone());
         self.live.perform(request).await
@@ -129,7 +130,7 @@ pub struct Day {
 
 impl Day {
     /// Runs from `state` until `until`, with a command at the start.
-    pub fn live(&self, state: State, ask: Option<&Ask>, until: Duration) -> Lived {
+    pub fn live(&self, state: State, ask: Option<&Command>, until: Duration) -> Lived {
         self.lived(state, ask, until, false)
     }
 
@@ -140,18 +141,18 @@ impl Day {
     }
 
     /// `to_rest`: the run ends as soon as the home has settled, which it must.
-    fn lived(&self, state: State, ask: Option<&Ask>, end: Duration, to_rest: bool) -> Lived {
+    fn lived(&self, state: State, ask: Option<&Command>, end: Duration, to_rest: bool) -> Lived {
         let State { world, ledger, at } = state;
         let clock =
             Still { start: world.start(), now: Rc::new(tokio::sync::watch::Sender::new(at)) };
-        let shared: Shared = Arc::new(Mutex::new(world));
+        let shared: SharedWorld = Arc::new(Mutex::new(world));
         let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
         let room = tokio::task::LocalSet::new();
         let mut life = Life::new(&shared, &clock);
         let ledger = room.block_on(&runtime, async {
             let mut service = self.service(&shared, &clock, &life, ledger);
             let policy = Box::new(self.policy.clone());
-            let news = PolicyNews::Valid { policy, commit: "the day's".into() };
+            let news = PolicyUpdate::Valid { policy, commit: "the day's".into() };
             let mut inbox = Inbox { policy: Some(news), ..Inbox::default() };
             // The command is sent after a first observation.
             let mut ask = ask.cloned();
@@ -161,10 +162,16 @@ impl Day {
                 if let Some(ask) = ask.take() {
                     life.watch.asked(&ask);
                     let by = "anna".to_owned();
-                    inbox.asks.push(Asking { ask, by, confirmed: true, answer: None });
+                    inbox.commands.push(Submission {
+                        command: ask,
+                        by,
+                        confirmed: true,
+                        reply_to: None,
+                    });
                     continue;
                 }
-                let rests = to_rest && life.quiet >= QUIET_TURNS && watch::is_idle(&report.picture);
+                let rests =
+                    to_rest && life.quiet >= QUIET_TURNS && watch::is_idle(&report.published);
                 if !life.broken.is_empty() || rests || clock.elapsed() >= end {
                     if to_rest && life.broken.is_empty() {
                         life.has_settled(&report);
@@ -182,10 +189,20 @@ impl Day {
         Lived { state, turns, decisive, broken }
     }
 
-    fn service(&self, world: &Shared, clock: &Still, life: &Life, ledger: Ledger) -> Service<Door> {
+    fn service(
+        &self,
+        world: &SharedWorld,
+        clock: &Still,
+        life: &Life,
+        ledger: Ledger,
+    ) -> Service<Door> {
         let store = Journal::in_memory_after(ledger, "home", "test").expect("a journal in memory");
-        let settings =
-            Settings { cluster: "home".into(), mode: Mode::Act, here: Here::Outside, price: None };
+        let settings = ServiceSettings {
+            cluster: "home".into(),
+            mode: Mode::Act,
+            here: Here::Outside,
+            price: None,
+        };
         let endpoints = {
             let world = world.lock().expect("not poisoned");
             let endpoint = |host: &spot_sim::power::Host| {
@@ -200,7 +217,7 @@ impl Day {
         };
         let transport = MemoryTransport::new(world.clone(), clock.clone());
         let waker = MemoryWaker::new(world.clone());
-        let live = Live::new(transport, waker, clock.clone(), endpoints);
+        let live = PveBackend::new(transport, waker, clock.clone(), endpoints);
         let door = Door { live, watch: life.watch.clone(), left: life.left.clone() };
         Service::new(door, store, settings)
     }
@@ -222,7 +239,7 @@ struct Life {
 }
 
 impl Life {
-    fn new(world: &Shared, clock: &Still) -> Life {
+    fn new(world: &SharedWorld, clock: &Still) -> Life {
         Life {
             world: Arc::downgrade(world),
             clock: clock.clone(),
@@ -243,16 +260,17 @@ impl Life {
         let left = std::mem::take(&mut *self.left.borrow_mut());
         let meant = |request: &Request| {
             report.entries.iter().any(|kept| match &kept.entry {
-                Entry::Progress { event: Event::Intended { request: meant, .. }, .. } => {
-                    meant == request
-                }
+                Entry::Progress {
+                    event: UndertakingEvent::Intended { request: meant, .. },
+                    ..
+                } => meant == request,
                 _ => false,
             })
         };
         for request in left.iter().filter(|request| !meant(request)) {
             self.broken.push(format!("{request} left without an intent"));
         }
-        self.watch.turned(&report.picture);
+        self.watch.turned(&report.published);
         let found = self.watch.found();
         self.broken.extend(found.into_iter().map(|(promise, what)| format!("{promise}: {what}")));
         let world = self.world.upgrade().expect("the world is there");
@@ -261,10 +279,10 @@ impl Life {
         if tally.guests_lost > 0 {
             self.broken.push(format!("{} guests were lost", tally.guests_lost));
         }
-        let decides = |kept: &Kept| {
+        let decides = |kept: &StoredEntry| {
             matches!(
                 kept.entry,
-                Entry::HostCame { .. } | Entry::HostReady { .. } | Entry::HostLeft { .. }
+                Entry::HostJoined { .. } | Entry::HostReady { .. } | Entry::HostLeft { .. }
             )
         };
         if !left.is_empty() || report.entries.iter().any(decides) {
@@ -283,7 +301,7 @@ impl Life {
         let soon = report.revisit.monotonic.saturating_sub(now);
         let patience = if self.quiet > 0 { soon * LAZINESS } else { soon };
         let edge =
-            report.picture.plan.revisit_at.map(|at| at.duration_since(self.clock.now().civil));
+            report.published.plan.revisit_at.map(|at| at.duration_since(self.clock.now().civil));
         let edge = edge.and_then(|left| Duration::try_from(left).ok()).unwrap_or(patience);
         let next = (now + patience.min(edge.max(soon))).min(end);
         self.clock.now.send_replace(next);

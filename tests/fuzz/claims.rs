@@ -59,7 +59,7 @@ pub fn cron(text: &str) {
 
 /// Single values are read, or refused with a message.
 pub fn scalars(text: &str) {
-    let said = |fault: scalars::ValueFault| {
+    let said = |fault: scalars::ValueError| {
         assert!(!fault.message.is_empty() && !fault.help.is_empty());
     };
     if let Err(fault) = scalars::duration(text) {

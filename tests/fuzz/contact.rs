@@ -12,19 +12,18 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use spot_model::Moment;
-use spot::control::{Look, Operation, Sent};
-use spot_model::{Here, Mode};
+use spot::control::{ClientEnvelope, ClientMessage, Query};
+use spot::service::{SearchResults, Submission};
+use spot::web::{Password, ProcessCounters, ServiceFeed, Web, WebSettings};
+use spot_backend::{Call, Reply, Transport, TransportError};
+use spot_model::request::RequestResult;
+use spot_model::{Here, Mode, Moment};
 use spot_planner::ledger::{Entry, Ledger};
+use spot_planner::status::{Agenda, ClusterHistory, Published, ServiceState, plain};
 use spot_policy::text::{PolicyFile, read};
 use spot_pve::client::Client;
 use spot_pve::wire;
-use spot_model::request::Answered;
-use spot::service::{Asking, Found};
 use spot_sim::World;
-use spot_backend::{Call, Fault, Reply, Transport};
-use spot_planner::status::{Agenda, Past, Picture, ServiceState, plain};
-use spot::web::{Counts, Feed, Password, Settings, Web};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::{mpsc, watch};
 
@@ -78,7 +77,7 @@ fn shown(text: &str) -> bool {
 struct Says(Reply);
 
 impl Transport for Says {
-    async fn send(&self, _call: Call) -> Result<Reply, Fault> {
+    async fn send(&self, _call: Call) -> Result<Reply, TransportError> {
         Ok(self.0.clone())
     }
 }
@@ -105,17 +104,17 @@ pub fn reply(status: u16, reason: &str, body: &[u8]) {
     }
     assert!(status == 200 || read.is_err());
     match at_once(client.post(&host, path, Vec::new())) {
-        Answered::Accepted { .. } => assert_eq!(status, 200),
-        Answered::Refused { sentence } => {
+        RequestResult::Accepted { .. } => assert_eq!(status, 200),
+        RequestResult::Refused { sentence } => {
             assert!(status >= 300 && !(595..600).contains(&status), "{status} is no clear no");
             assert!(!sentence.is_empty() && shown(&sentence));
         }
-        Answered::Undelivered { sentence } => {
+        RequestResult::Undelivered { sentence } => {
             assert_eq!(status, 595);
             assert!(!sentence.is_empty() && shown(&sentence));
         }
-        Answered::Ambiguous { sentence } => assert!(!sentence.is_empty() && shown(&sentence)),
-        Answered::Sent { .. } => panic!("a call is no packet"),
+        RequestResult::Ambiguous { sentence } => assert!(!sentence.is_empty() && shown(&sentence)),
+        RequestResult::Sent { .. } => panic!("a call is no packet"),
     }
 }
 
@@ -138,13 +137,13 @@ pub fn packet(frame: &[u8]) {
 
 /// A line to the socket is refused with a message, or stays the same when written again.
 pub fn control(line: &[u8]) {
-    let sent = match serde_json::from_slice::<Sent>(line) {
+    let sent = match serde_json::from_slice::<ClientEnvelope>(line) {
         Ok(sent) => sent,
         Err(why) => return assert!(!why.to_string().is_empty()),
     };
     let written = serde_json::to_vec(&sent).expect("what was read can be written");
-    assert_eq!(serde_json::from_slice::<Sent>(&written).expect("and read again"), sent);
-    if let Operation::Look(Look::Agenda { days, from }) = sent.what {
+    assert_eq!(serde_json::from_slice::<ClientEnvelope>(&written).expect("and read again"), sent);
+    if let ClientMessage::Query(Query::Agenda { days, from }) = sent.what {
         const POLICY: &str = "hosts: { host1: { tier: high } }\npolicies:\n\
             - { name: often, hosts: [host1], run: [{ from: '*/5 * * * *', for: 1m }] }\n";
         let file = PolicyFile { name: "a.yaml".into(), text: POLICY.into() };
@@ -177,24 +176,24 @@ pub fn web(bytes: &[u8]) {
 }
 
 /// The page of a home before the first observation, and the receiver of its requests.
-fn page() -> (Web, mpsc::Receiver<Asking>) {
+fn page() -> (Web, mpsc::Receiver<Submission>) {
     let service_state = ServiceState::new("home", Mode::Act, Here::Outside);
     let now = Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO };
     let status = service_state.blank_status(now);
-    let picture = Arc::new(Picture::unplanned(status));
+    let picture = Arc::new(Published::unplanned(status));
     let (mailbox, asks) = mpsc::channel(4);
-    let feed = Feed {
+    let feed = ServiceFeed {
         mailbox,
         // The sender is dropped, so the endless event stream ends at once.
-        pictures: watch::channel(picture).1,
-        search: Arc::new(|_| Ok(Found::default())),
-        past: Arc::new(|from| Ok(Past { from, ..Past::default() })),
-        counting: Arc::new(Counts::default),
+        published: watch::channel(picture).1,
+        search: Arc::new(|_| Ok(SearchResults::default())),
+        past: Arc::new(|from| Ok(ClusterHistory { from, ..ClusterHistory::default() })),
+        counting: Arc::new(ProcessCounters::default),
     };
     let password = Some(Password::new("correct horse battery"));
     let (names, zone) = (vec!["spot.example.org".into()], TimeZone::UTC);
     let (private, proxies) = (false, Vec::new());
-    (Web::new(feed, Settings { password, names, private, proxies, zone }), asks)
+    (Web::new(feed, WebSettings { password, names, private, proxies, zone }), asks)
 }
 
 /// Rows of a journal, one per line. Each is refused, or accepted by the ledger, which can still be
@@ -205,7 +204,7 @@ pub fn rows(text: &str) {
         let Ok(entry) = serde_json::from_str::<Entry>(line) else { continue };
         assert!(!entry.to_string().is_empty());
         let at = Timestamp::from_second(second).expect("an instant");
-        if let Err(fault) = spot_planner::detect::take(&mut ledger, at, &entry) {
+        if let Err(fault) = spot_planner::detect::apply(&mut ledger, at, &entry) {
             assert!(!fault.to_string().is_empty());
         }
     }

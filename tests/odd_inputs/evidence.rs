@@ -10,11 +10,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::{Answer, Gap, HostName, HostSeen, Membership, Moment, Observation, Permissions, Question, Stamped};
 use spot_gate::{Bounds, QnetdIn, Refusal};
-use spot_model::{EvidenceKind, Here, Mode};
-use spot_pve::evidence;
 use spot_model::request::{Move, Request};
+use spot_model::{
+    Answer, EvidenceKind, Gap, Here, HostName, Membership, Mode, Moment, Observation, ObservedHost,
+    Permissions, Question, StampedAnswer,
+};
+use spot_pve::evidence;
 
 const NOW: Moment =
     Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::from_secs(100_000) };
@@ -56,12 +58,12 @@ fn host(id: u32) -> HostName {
 fn seen(reports: &[Result<String, &str>]) -> Observation {
     let mut seen = Observation::blank(NOW);
     (seen.quorate, seen.config_version, seen.seen_from) = (Some(true), Some(4), Some(host(1)));
-    let stamp = |answer| Stamped { asked: NOW, answer };
+    let stamp = |answer| StampedAnswer { asked: NOW, answer };
     let members: BTreeMap<_, _> = (1..).zip(reports).map(|(id, _)| (host(id), true)).collect();
     for (id, report) in (1..).zip(reports) {
-        let look = HostSeen {
+        let look = ObservedHost {
             uptime_seconds: Some(90_000),
-            ..HostSeen::plain(host(id).as_str(), Some(true))
+            ..ObservedHost::plain(host(id).as_str(), Some(true))
         };
         seen.hosts.insert(host(id), look);
         let text = report.as_ref().map_err(|why| (*why).to_owned());
@@ -98,7 +100,7 @@ fn verdict(reports: &[Result<String, &str>]) -> Option<Refusal> {
         may_start_guests: BTreeSet::new(),
         never: BTreeSet::new(),
         frozen: BTreeSet::new(),
-        emptied: BTreeSet::new(),
+        drained: BTreeSet::new(),
         commanded: BTreeSet::new(),
         commanded_guests: BTreeSet::new(),
         here: Here::Outside,
@@ -115,7 +117,7 @@ fn verdict(reports: &[Result<String, &str>]) -> Option<Refusal> {
         machines: Default::default(),
     };
     let last = host(u32::try_from(reports.len()).expect("a few"));
-    let request = (Move::Rest(last.clone()), Request::PowerOff { host: last });
+    let request = (Move::PowerOff(last.clone()), Request::PowerOff { host: last });
     spot_gate::check(&[request], &[], &seen, &bounds).refusals.pop()
 }
 

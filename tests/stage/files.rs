@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use spot_policy::text::{PolicyFile, render};
 use spot::story::{Story, Verdict, no_bundles};
+use spot_policy::text::{PolicyFile, render};
 
 pub struct File {
     pub name: String,

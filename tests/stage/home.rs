@@ -1,4 +1,4 @@
-//! Plays the events of a [`Home`] like `spot::story`, with an observer that counts.
+//! Plays the events of a [`Scenario`] like `spot::story`, with an observer that counts.
 //!
 //! The service can be stopped at any request, and restarts with the same journal as after a crash.
 //! The journal is therefore a file.
@@ -15,24 +15,25 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::{Behind, Door, HostName, Period, Values, Vmid};
-use spot_model::{Here, Mode};
-use spot::journal::{Filter, Journal, JournalStore};
+use spot::journal::{HistoryFilter, Journal, JournalStore};
+use spot::service::{
+    Command, Inbox, PolicyUpdate, Service, ServiceSettings, Submission, entry_view,
+};
+use spot::story::play::{self, CompletedTurn, Hooks, Simulation};
+use spot::story::{STRIDE, Story, Verdict, block_on_local, judge, record_beside};
+use spot_backend::{Backend, Call, Clock, Method};
+use spot_model::request::{Request, RequestResult};
+use spot_model::{Door, DoorTarget, Here, HostName, Mode, Period, SignalValues, Vmid};
 use spot_planner::ledger::Entry;
+use spot_planner::status::{Published, Status};
 use spot_policy::{GuestRule, GuestTraits, Policy};
-use spot_pve::Live;
-use spot_model::request::{Answered, Request};
-use spot::service::{Ask, Asking, Inbox, PolicyNews, Service, Settings, shown_entry};
+use spot_pve::PveBackend;
 use spot_sim::guests::Guest;
 use spot_sim::{Tally, World};
-use spot_backend::{Call, Clock, Method, Site};
-use spot_planner::status::{Picture, Status};
-use spot::story::play::{self, Hooks, Stage, Turn};
-use spot::story::{STRIDE, Story, Verdict, alone, judge, record_beside};
 use tokio::sync::Notify;
+use watch::Watch;
 
 use crate::log::{self, Line};
-use watch::Watch;
 
 /// How long nothing may change at the end: many quiet turns, and longer than any observation is
 /// kept, so that repeated messages are noticed.
@@ -75,7 +76,7 @@ pub struct Home {
 #[derive(Clone)]
 pub enum Event {
     Asked {
-        ask: Ask,
+        ask: Command,
         by: String,
         confirmed: bool,
     },
@@ -300,21 +301,22 @@ pub fn play_until_calm(home: Home, halt: Option<Halt>, earliest: Duration) -> Pl
 /// Plays a story file, and returns the verdicts on its expectations.
 pub fn play_story(story: &Story, halt: Option<Halt>) -> (Played, Vec<Verdict>) {
     let policies = match story.home().policy {
-        PolicyNews::Valid { policy, .. } | PolicyNews::Remembered { policy, .. } => {
+        PolicyUpdate::Valid { policy, .. } | PolicyUpdate::Remembered { policy, .. } => {
             [("policy.yaml".to_owned(), Ok(*policy))].into()
         }
-        PolicyNews::Refused { .. } => BTreeMap::new(),
+        PolicyUpdate::Refused { .. } => BTreeMap::new(),
     };
     let (name, turn_interval) = (story.name.clone(), Some(STRIDE));
     let recorder = Recorder { name, policies, turn_interval, ..Recorder::new(halt) };
     let recorder = Rc::new(recorder);
-    let (record, stage) = alone(record_beside(story, &recorder));
+    let (record, stage) = block_on_local(record_beside(story, &recorder));
     (recorder.result(&stage), judge(story, &record))
 }
 
 fn played(home: Home, recorder: Recorder) -> Played {
     let Home { name, world, policies, mode, here, on_disk, lasts, events, faults } = home;
-    let settings = Settings { cluster: "home".into(), mode, here: here.clone(), price: None };
+    let settings =
+        ServiceSettings { cluster: "home".into(), mode, here: here.clone(), price: None };
     let recorder = Recorder { name: name.clone(), settings, policies, faults, ..recorder };
     let recorder = Rc::new(if on_disk { recorder.on_disk() } else { recorder });
     let events = events.into_iter().map(|(after, event)| (after, recorder.event(event))).collect();
@@ -323,10 +325,10 @@ fn played(home: Home, recorder: Recorder) -> Played {
     let (doors, truth) = (doors(&world), None);
     let signals =
         SIGNALS.map(|(name, value)| (name.to_owned(), Some(value.to_owned().into()))).into();
-    let home = play::Home {
+    let home = play::Scenario {
         name,
         world,
-        standing,
+        initial_entries: standing,
         policy,
         mode,
         here,
@@ -336,7 +338,7 @@ fn played(home: Home, recorder: Recorder) -> Played {
         events,
         truth,
     };
-    let stage = alone(play::play(home, &recorder));
+    let stage = block_on_local(play::play(home, &recorder));
     recorder.result(&stage)
 }
 
@@ -344,14 +346,14 @@ fn played(home: Home, recorder: Recorder) -> Played {
 fn doors(world: &World) -> BTreeMap<String, Door> {
     let door = |behind| Door::new(behind, Duration::from_secs(300));
     let hosts = world.hosts().map(|host| host.name.clone());
-    let hosts = hosts.map(|host| (host.to_string(), door(Behind::Host(host))));
-    hosts.chain([(GUEST_DOOR.to_owned(), door(Behind::Guest(Vmid(101))))]).collect()
+    let hosts = hosts.map(|host| (host.to_string(), door(DoorTarget::Host(host))));
+    hosts.chain([(GUEST_DOOR.to_owned(), door(DoorTarget::Guest(Vmid(101))))]).collect()
 }
 
 /// Observes the service: counts its requests, and stops it at the chosen one.
 struct Recorder {
     name: String,
-    settings: Settings,
+    settings: ServiceSettings,
     policies: BTreeMap<String, Result<Policy, String>>,
     faults: Option<Vec<(Duration, String)>>,
     halt: Option<Halt>,
@@ -399,7 +401,7 @@ impl Recorder {
         let (mode, here) = (Mode::Act, Here::Unknown);
         Recorder {
             name: String::new(),
-            settings: Settings { cluster: "home".into(), mode, here, price: None },
+            settings: ServiceSettings { cluster: "home".into(), mode, here, price: None },
             policies: BTreeMap::new(),
             faults: None,
             halt,
@@ -428,28 +430,35 @@ impl Recorder {
     }
 
     /// Converts an event for the player.
-    fn event(self: &Rc<Recorder>, event: Event) -> play::Event {
+    fn event(self: &Rc<Recorder>, event: Event) -> play::ScenarioEvent {
         let recorder = self.clone();
         match event {
-            Event::Asked { ask, by, confirmed } => play::Event::Asked { ask, by, confirmed },
-            Event::Visit { door } => play::Event::Visit(door),
-            Event::Signal { name, value } => {
-                play::Event::Signal(name.to_owned(), value.map(|value| value.to_owned().into()))
+            Event::Asked { ask, by, confirmed } => {
+                play::ScenarioEvent::Command { ask, by, confirmed }
             }
-            Event::Prices(list) => play::Event::Signal("price".into(), Some(Values::List(list))),
-            Event::Down { lasting } => play::Event::Down { lasting },
-            Event::Policy { file } => play::Event::Policy(self.news(&file)),
-            Event::Disk { refuses } => play::Event::Else(Rc::new(move |_| recorder.disk(refuses))),
-            Event::SecondSpot { policy } => {
-                play::Event::Else(Rc::new(move |stage| recorder.second_spot(stage, &policy)))
+            Event::Visit { door } => play::ScenarioEvent::Visit(door),
+            Event::Signal { name, value } => play::ScenarioEvent::Signal(
+                name.to_owned(),
+                value.map(|value| value.to_owned().into()),
+            ),
+            Event::Prices(list) => {
+                play::ScenarioEvent::Signal("price".into(), Some(SignalValues::List(list)))
             }
+            Event::Down { lasting } => play::ScenarioEvent::Down { lasting },
+            Event::Policy { file } => play::ScenarioEvent::Policy(self.news(&file)),
+            Event::Disk { refuses } => {
+                play::ScenarioEvent::Custom(Rc::new(move |_| recorder.disk(refuses)))
+            }
+            Event::SecondSpot { policy } => play::ScenarioEvent::Custom(Rc::new(move |stage| {
+                recorder.second_spot(stage, &policy)
+            })),
         }
     }
 
     /// Runs beside the first one until the end; only its requests appear in the log.
-    fn second_spot(&self, stage: &Stage, policy: &str) {
+    fn second_spot(&self, stage: &Simulation, policy: &str) {
         let (transport, clock) = (stage.transport(), stage.clock.clone());
-        let live = Live::new(transport, stage.waker(), clock, stage.endpoints());
+        let live = PveBackend::new(transport, stage.waker(), clock, stage.endpoints());
         let store = Journal::open(&self.second_journal(), "home", "second").expect("a journal");
         let settings = self.settings.clone();
         let mut inbox = Inbox { policy: Some(self.news(policy)), ..Inbox::default() };
@@ -457,7 +466,7 @@ impl Recorder {
             let mut service = Service::new(live, store, settings);
             loop {
                 let report = service.turn(std::mem::take(&mut inbox)).await;
-                service.site().wait_until(report.revisit).await;
+                service.backend().wait_until(report.revisit).await;
             }
         });
     }
@@ -479,12 +488,12 @@ impl Recorder {
         world.guests().filter(by_rule).map(|guest| guest.vmid).collect()
     }
 
-    fn news(&self, file: &str) -> PolicyNews {
+    fn news(&self, file: &str) -> PolicyUpdate {
         match self.policies.get(file).expect("the home has this policy") {
             Ok(policy) => {
-                PolicyNews::Valid { policy: Box::new(policy.clone()), commit: file.into() }
+                PolicyUpdate::Valid { policy: Box::new(policy.clone()), commit: file.into() }
             }
-            Err(sentence) => PolicyNews::Refused { sentence: sentence.clone() },
+            Err(sentence) => PolicyUpdate::Refused { sentence: sentence.clone() },
         }
     }
 
@@ -520,12 +529,12 @@ impl Recorder {
         assert!(lost > 0, "there was an intent at the journal's end");
     }
 
-    fn result(&self, stage: &Stage) -> Played {
+    fn result(&self, stage: &Simulation) -> Played {
         let turns = self.turns.borrow();
         let journal = Journal::read_only(&self.journal).expect("the journal opens");
-        let kept = journal.history(&Filter::default()).expect("the journal can be read");
+        let kept = journal.history(&HistoryFilter::default()).expect("the journal can be read");
         let journaled = kept.iter().map(|kept| {
-            let shown = shown_entry(kept);
+            let shown = entry_view(kept);
             Line::journaled(kept.monotonic, kept.at, shown.who.as_str(), &shown.sentence)
         });
         let world = stage.world();
@@ -546,17 +555,17 @@ impl Recorder {
         let second = self.second_journal();
         let second = second.exists().then(|| {
             let journal = Journal::read_only(&second).expect("the journal opens");
-            journal.history(&Filter::default()).expect("the journal can be read")
+            journal.history(&HistoryFilter::default()).expect("the journal can be read")
         });
         let asked = second.iter().flatten().filter_map(|kept| {
-            let shown = shown_entry(kept).sentence;
+            let shown = entry_view(kept).sentence;
             let asks = shown.strip_prefix("asks: ")?;
             let after = Duration::try_from(kept.at.duration_since(stage.start)).ok()?;
             Some(Line::events(after, kept.at, &format!("the second spot asks: {asks}")))
         });
         let events = events.into_iter().chain(asked).collect();
         let came = kept.iter().filter_map(|kept| match &kept.entry {
-            Entry::HostCame { host, .. } => Some((host.clone(), kept.at)),
+            Entry::HostJoined { host, .. } => Some((host.clone(), kept.at)),
             _ => None,
         });
         let left = kept.iter().filter_map(|kept| match &kept.entry {
@@ -607,7 +616,11 @@ impl Hooks for Recorder {
         }
     }
 
-    async fn asks(&self, request: &Request, asked: impl Future<Output = Answered>) -> Answered {
+    async fn asks(
+        &self,
+        request: &Request,
+        asked: impl Future<Output = RequestResult>,
+    ) -> RequestResult {
         if self.stopping.get() {
             return std::future::pending().await;
         }
@@ -634,8 +647,8 @@ impl Hooks for Recorder {
         self.stopped.notified().await;
     }
 
-    fn begins(&self, stage: &Stage, asks: &[Asking]) {
-        asks.iter().for_each(|asking| self.watch.asked(&asking.ask));
+    fn begins(&self, stage: &Simulation, asks: &[Submission]) {
+        asks.iter().for_each(|asking| self.watch.asked(&asking.command));
         self.watch.died(stage.world().died());
         self.watch.died(self.started_by_rule(&stage.world()).into_iter());
         self.watch.went_with_host(stage.world().went_with_host());
@@ -644,7 +657,7 @@ impl Hooks for Recorder {
         self.calls.borrow_mut().clear();
     }
 
-    fn turned(&self, stage: &Stage, turn: &Turn<'_>, lasts: Duration) -> Duration {
+    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
         let turns = &mut *self.turns.borrow_mut();
         let (now, report) = (turn.at, turn.report);
         let mut lasts = lasts;
@@ -678,14 +691,14 @@ impl Hooks for Recorder {
             let is_storm = self.faults.is_none();
             // The end of recent work is no fault either.
             let lately = turns.busy.is_some_and(|busy| now < busy + A_MOMENT);
-            let goes_on = lately || ends_within(&report.picture, left);
+            let goes_on = lately || ends_within(&report.published, left);
             if is_storm && turns.put_off < PUT_OFF_AT_MOST && goes_on {
                 lasts += PUT_OFF;
                 turns.put_off += 1;
                 turns.unrest.clear();
             }
         }
-        if !report.picture.status.undertakings.is_empty() {
+        if !report.published.status.undertakings.is_empty() {
             turns.busy = Some(now);
         }
         turns.count += 1;
@@ -693,20 +706,20 @@ impl Hooks for Recorder {
             let ledger = serde_json::to_string(turn.store.ledger()).expect("JSON");
             turns.life.days.push(Day::now(&self.journal, ledger.len()));
         }
-        self.watch.turned(&report.picture);
+        self.watch.turned(&report.published);
         turns.status = Some(report.status().clone());
         let broken =
             !stage.world().tally().promises_broken.is_empty() || self.watch.found_something();
         let calm = self.calm_from.is_some_and(|earliest| now >= earliest)
             && !turn.more_to_come
             && now >= turns.stirred + QUIET_AT_THE_END
-            && watch::is_idle(&report.picture);
+            && watch::is_idle(&report.published);
         if broken || calm { now } else { lasts }
     }
 }
 
 /// Whether something is in progress, or a pause or a host's reason ends within `left`.
-fn ends_within(picture: &Picture, left: Duration) -> bool {
+fn ends_within(picture: &Published, left: Duration) -> bool {
     let (at, holds) = (picture.status.at, &picture.plan.holds);
     let busy = !picture.status.undertakings.is_empty();
     let reasons = picture.status.hosts.iter().flat_map(|host| &host.reasons);

@@ -12,11 +12,10 @@ use std::time::Duration;
 use fastrand::Rng;
 use jiff::Timestamp;
 use serde_json::{Value, json};
-use spot_model::{HostName, Period, Vmid};
-use spot_model::{Here, Mode};
+use spot::service::Command;
+use spot_model::{Here, HostName, Mode, Period, Vmid};
 use spot_policy::Policy;
 use spot_policy::text::{self, PolicyFile};
-use spot::service::Ask;
 use spot_sim::script::{Load, Share, Subject, Wrong};
 use spot_sim::{Event as Fault, FaultScope, Scripted, World, draw_faults, draw_machine_faults};
 
@@ -407,10 +406,10 @@ fn wishes(random: &mut Rng, hosts: &[HostName]) -> Vec<(Duration, Event)> {
         let host = hosts[random.usize(..hosts.len())].clone();
         let later = at + Duration::from_secs(random.u64(60..3600));
         let for_seconds = Some(random.u64(60..7200));
-        let mut wish = |at: Duration, ask: Ask| {
+        let mut wish = |at: Duration, ask: Command| {
             wishes.push((at, Event::Asked { ask, by: "anna".into(), confirmed: false }));
         };
-        let up = |hosts| Ask::Up {
+        let up = |hosts| Command::Up {
             from: None,
             hosts,
             guest: None,
@@ -423,21 +422,21 @@ fn wishes(random: &mut Rng, hosts: &[HostName]) -> Vec<(Duration, Event)> {
             0 => wish(at, up(vec![host])),
             1 => {
                 wish(at, up(vec![host.clone()]));
-                wish(later, Ask::Release { host });
+                wish(later, Command::Release { host });
             }
             2 => wish(
                 at,
-                Ask::Down { hosts: vec![host], until: None, for_seconds, leave_others: true },
+                Command::Down { hosts: vec![host], until: None, for_seconds, leave_others: true },
             ),
             3 => {
-                wish(at, Ask::Freeze { host: host.clone() });
-                wish(later, Ask::Thaw { host });
+                wish(at, Command::Freeze { host: host.clone() });
+                wish(later, Command::Unfreeze { host });
             }
             4 => {
-                wish(at, Ask::Empty { host: host.clone(), leave_others: true });
-                wish(later, Ask::Release { host });
+                wish(at, Command::Drain { host: host.clone(), leave_others: true });
+                wish(later, Command::Release { host });
             }
-            5 => wish(at, Ask::Prove { host }),
+            5 => wish(at, Command::TestWake { host }),
             6 => {
                 let first = if random.bool() { "slip.yaml" } else { "later.yaml" };
                 wishes.push((at, Event::Policy { file: first.into() }));
@@ -504,7 +503,7 @@ fn prices_and_bookings(seed: u64, hosts: &[HostName], start: Timestamp) -> Vec<(
             Period { from, until: from + QUARTER, value: random.f64() }
         };
         drawn.push((listed, Event::Prices((0..48).map(period).collect())));
-        let ask = Ask::Up {
+        let ask = Command::Up {
             hosts: vec![hosts[random.usize(..hosts.len())].clone()],
             guest: None,
             from: Some(start + booked + later),

@@ -13,11 +13,11 @@ use std::path::{Path, PathBuf};
 
 use jiff::{SignedDuration, Timestamp};
 use rusqlite::{Connection, OpenFlags};
+use spot::service::{Command, GuestRef};
+use spot_model::request::{Migration, Request};
 use spot_model::{HostName, Vmid};
 use spot_planner::ledger::Wants;
-use spot_model::request::{Migration, Request};
-use spot::service::{Ask, GuestRef};
-use spot_planner::status::{HostShown, Picture, StateCode, Status};
+use spot_planner::status::{HostView, Published, StateCode, Status};
 
 /// A turn has far fewer intents than this.
 const INTENTS_OF_A_TURN: u32 = 64;
@@ -102,17 +102,22 @@ impl Watch {
     }
 
     /// A request for the coming turn.
-    pub fn asked(&self, ask: &Ask) {
+    pub fn asked(&self, ask: &Command) {
         let mut own = self.own.borrow_mut();
         match ask {
-            Ask::Freeze { host } => drop(self.frozen.borrow_mut().insert(host.clone())),
-            Ask::Thaw { host } => drop(self.frozen.borrow_mut().remove(host)),
-            Ask::Down { hosts, .. } => own.needed.retain(|host| !hosts.contains(host)),
-            Ask::Prove { host } | Ask::Release { host } | Ask::Undo { host } => {
+            Command::Freeze { host } => drop(self.frozen.borrow_mut().insert(host.clone())),
+            Command::Unfreeze { host } => drop(self.frozen.borrow_mut().remove(host)),
+            Command::Down { hosts, .. } => own.needed.retain(|host| !hosts.contains(host)),
+            Command::TestWake { host } | Command::Release { host } | Command::Undo { host } => {
                 _ = own.needed.remove(host)
             }
-            Ask::Up { guest: Some(GuestRef::Number(guest)), .. } => _ = own.guests.insert(*guest),
-            Ask::Up { .. } | Ask::Empty { .. } | Ask::Undrain { .. } | Ask::Preview { .. } => {}
+            Command::Up { guest: Some(GuestRef::Number(guest)), .. } => {
+                _ = own.guests.insert(*guest)
+            }
+            Command::Up { .. }
+            | Command::Drain { .. }
+            | Command::Undrain { .. }
+            | Command::Preview { .. } => {}
         }
     }
 
@@ -211,8 +216,8 @@ impl Watch {
     }
 
     /// Checks the status after a turn.
-    pub fn turned(&self, picture: &Picture) {
-        let Picture { status, plan, .. } = picture;
+    pub fn turned(&self, picture: &Published) {
+        let Published { status, plan, .. } = picture;
         let frozen = status.hosts.iter().filter(|host| host.frozen).map(|host| host.name.clone());
         *self.frozen.borrow_mut() = frozen.collect();
         self.own.borrow_mut().look(status);
@@ -242,11 +247,11 @@ fn read_only(journal: &Path) -> Connection {
 
 /// Whether everything wanted is done or permanently blocked, nothing is in progress, and no window,
 /// lease or pause will end.
-pub fn is_idle(picture: &Picture) -> bool {
-    let Picture { status, plan, .. } = picture;
-    let settled = |host: &HostShown| {
+pub fn is_idle(picture: &Published) -> bool {
+    let Published { status, plan, .. } = picture;
+    let settled = |host: &HostView| {
         let ends = host.reasons.iter().any(|reason| reason.until.is_some());
-        host.lease.is_none() && !ends && !undone(host) && !host.state.passes()
+        host.lease.is_none() && !ends && !undone(host) && !host.state.is_in_transition()
     };
     status.undertakings.is_empty()
         && plan.moves.is_empty()
@@ -255,13 +260,13 @@ pub fn is_idle(picture: &Picture) -> bool {
 }
 
 /// Whether the host is not in the wanted state, not on its way there, and has no reason for it.
-pub fn undone(host: &HostShown) -> bool {
+pub fn undone(host: &HostView) -> bool {
     let done = match host.desired {
         None => true,
-        Some(Wants::Awake) => host.state == StateCode::On,
-        Some(Wants::Rest) => host.state.is_down(),
+        Some(Wants::On) => host.state == StateCode::On,
+        Some(Wants::Off) => host.state.is_down(),
     };
-    !done && host.holds.is_empty() && !host.state.passes()
+    !done && host.holds.is_empty() && !host.state.is_in_transition()
 }
 
 /// A block of all actions is reported once for all hosts.
@@ -275,8 +280,9 @@ pub fn left_undone(status: &Status) -> Vec<String> {
         return Vec::new();
     }
     // At the end, hosts must have reached the wanted state.
-    let late =
-        |host: &HostShown| host.desired.is_some() && host.holds.is_empty() && host.state.passes();
+    let late = |host: &HostView| {
+        host.desired.is_some() && host.holds.is_empty() && host.state.is_in_transition()
+    };
     let undone = status.hosts.iter().filter(|host| undone(host) || late(host));
     undone.map(|host| format!("{} is {} without a word why", host.name, host.state)).collect()
 }

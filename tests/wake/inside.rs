@@ -16,9 +16,9 @@ use nix::sys::socket::{
     setsockopt, socket, sockopt,
 };
 use nix::sys::time::{TimeVal, TimeValLike};
-use spot_model::{Mac, Way};
+use spot::io::wol::{NetworkWaker, magic_packet};
 use spot_backend::Waker;
-use spot::io::wol::{Sockets, magic};
+use spot_model::{Mac, WolTarget};
 
 use super::wires::SLEEPER;
 
@@ -40,7 +40,7 @@ pub fn act(arguments: &[String]) -> Outcome {
         ["frame", interface, to] => {
             let sleeper: Mac = SLEEPER.parse()?;
             let to = if *to == "broadcast" { [0xff; 6] } else { sleeper.0 };
-            let frame = [&to[..], &own(interface)?, &[0x08, 0x42], &magic(sleeper)].concat();
+            let frame = [&to[..], &own(interface)?, &[0x08, 0x42], &magic_packet(sleeper)].concat();
             throw(interface, &frame)
         }
         ["learn", interface, from] => {
@@ -61,7 +61,7 @@ fn flood(to: SocketAddr, packets: u32) -> Outcome {
     for number in 0..packets {
         let [_, a, b, c] = number.to_be_bytes();
         // The kernel may refuse a packet while its queue is full.
-        let _ = socket.send_to(&magic(Mac([2, 0, 0, a, b, c])), to);
+        let _ = socket.send_to(&magic_packet(Mac([2, 0, 0, a, b, c])), to);
     }
     Ok(())
 }
@@ -82,7 +82,7 @@ fn udp(to: SocketAddr, how: &[&str]) -> Outcome {
     if let Some(name) = device {
         setsockopt(&socket, sockopt::BindToDevice, &OsString::from(name))?;
     }
-    match socket.send_to(&magic(SLEEPER.parse()?), to) {
+    match socket.send_to(&magic_packet(SLEEPER.parse()?), to) {
         Ok(_) => println!("sent"),
         Err(why) => println!("{:?}", Errno::from_raw(why.raw_os_error().unwrap_or(0))),
     }
@@ -91,9 +91,9 @@ fn udp(to: SocketAddr, how: &[&str]) -> Outcome {
 
 /// Sends `spot`'s own round of packets by `ways` (JSON), and only to `only` if that is given.
 fn send_wake_packets(ways: &str, only: &[&str]) -> Outcome {
-    let ways: Vec<Way> = serde_json::from_str(ways)?;
+    let ways: Vec<WolTarget> = serde_json::from_str(ways)?;
     let only = only.iter().map(|at| at.parse()).collect::<Result<_, _>>()?;
-    let sockets = Sockets::new(only, |_| Ok("01:02:03:04:05:06".into()));
+    let sockets = NetworkWaker::new(only, |_| Ok("01:02:03:04:05:06".into()));
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     match runtime.block_on(sockets.send_wake_packets(&ways)) {
         Ok((packets, by)) => println!("{packets} by {}", by.join(", ")),
@@ -131,7 +131,7 @@ fn hear(interface: &str) -> Outcome {
     bind(socket.as_raw_fd(), &link(interface)?)?;
     setsockopt(&socket, sockopt::ReceiveTimeout, &TimeVal::seconds(LISTEN_SECONDS))?;
     println!("ready");
-    let wanted = magic(SLEEPER.parse()?);
+    let wanted = magic_packet(SLEEPER.parse()?);
     let mut frame = [0; 2048];
     loop {
         let length = match recv(socket.as_raw_fd(), &mut frame, MsgFlags::empty()) {

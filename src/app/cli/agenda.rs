@@ -11,14 +11,14 @@ use std::time::Duration;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan, Zoned};
-
-use super::output::{Sheet, Style, plain, table};
-use super::place::Place;
-use super::{AgendaArgs, Exit, check, live, look, output};
 use spot_model::HostName;
-use crate::control::Look;
+use spot_planner::status::{Agenda, WindowView};
 use spot_policy::Policy;
-use spot_planner::status::{Agenda, WindowShown};
+
+use super::config_path::ConfigPath;
+use super::output::{Console, Style, plain, table};
+use super::{AgendaArgs, Exit, check, connect, output, query};
+use crate::control::Query;
 
 /// If there are more days than this, they are listed without a chart.
 const DRAWN_DAYS: u32 = 31;
@@ -27,19 +27,19 @@ const UNFOLDED_DAYS: u32 = 14;
 const EMPTY: char = '·';
 const HOURS: usize = 24;
 
-pub async fn agenda(config: &Place, args: &AgendaArgs) -> anyhow::Result<Exit> {
+pub async fn agenda(config: &ConfigPath, args: &AgendaArgs) -> anyhow::Result<Exit> {
     let (agenda, zone) = match &args.policies {
-        Some(path) => read(check::valid(path)?, args),
+        Some(path) => read(check::load_policy(path)?, args),
         None => match asked(config, args).await? {
             Some(agenda) => agenda,
-            None => read(check::valid_at(config, None)?, args),
+            None => read(check::find_policy(config, None)?, args),
         },
     };
     if args.look.json {
         output::json(&agenda)?
     } else {
         // Times are shown in the zone of the policies, which is the owner's.
-        let sheet = Sheet::stdout(agenda.at);
+        let sheet = Console::stdout(agenda.at);
         let sheet = match zone {
             Some(zone) => sheet.in_zone(zone),
             None => sheet,
@@ -66,17 +66,17 @@ fn read(policy: Policy, args: &AgendaArgs) -> (Agenda, Option<TimeZone>) {
 
 /// The agenda of the policy in force, with PVE's backup jobs; `None` if no service runs.
 async fn asked(
-    config: &Place,
+    config: &ConfigPath,
     args: &AgendaArgs,
 ) -> anyhow::Result<Option<(Agenda, Option<TimeZone>)>> {
     if !config.path.exists() {
         return Ok(None);
     }
-    config.tell();
-    let config = live::config_without_secrets(&config.path)?;
+    config.print_if_unusual();
+    let config = connect::read_config_without_secrets(&config.path)?;
     let zone = check::zone(&config);
-    let ask = Look::Agenda { days: u32::from(args.days), from: begins(args, zone.as_ref()) };
-    let agenda: Option<Agenda> = look::ask(&config, ask).await?;
+    let ask = Query::Agenda { days: u32::from(args.days), from: begins(args, zone.as_ref()) };
+    let agenda: Option<Agenda> = query::query_service(&config, ask).await?;
     Ok(agenda.map(|agenda| (agenda, zone)))
 }
 
@@ -86,14 +86,14 @@ fn begins(args: &AgendaArgs, zone: Option<&TimeZone>) -> Option<Timestamp> {
 }
 
 /// One host after the other, with a line for each day, or for each window if there are many days.
-fn draw(sheet: &Sheet, agenda: &Agenda) -> String {
+fn draw(sheet: &Console, agenda: &Agenda) -> String {
     let doors: String =
         agenda.doors.iter().map(|door| format!("\n{}\n", plain(&door.describe()))).collect();
     let doors = doors + &super::show::night(sheet, &agenda.night);
     if agenda.windows.is_empty() && agenda.on_demand.is_empty() {
         return format!("No window opens within {} days.\n{doors}", agenda.days);
     }
-    let mut by_host: BTreeMap<&HostName, Vec<&WindowShown>> = BTreeMap::new();
+    let mut by_host: BTreeMap<&HostName, Vec<&WindowView>> = BTreeMap::new();
     for one in &agenda.on_demand {
         by_host.entry(&one.host).or_default();
     }
@@ -126,20 +126,20 @@ fn draw(sheet: &Sheet, agenda: &Agenda) -> String {
     out + &doors
 }
 
-fn listed(sheet: &Sheet, window: &WindowShown) -> Vec<String> {
+fn listed(sheet: &Console, window: &WindowView) -> Vec<String> {
     let at = |at: Timestamp| sheet.local(at).strftime("%a %Y-%m-%d %H:%M").to_string();
     let closes = window.closes.map_or("not known".into(), at);
     vec![format!("  {}", at(window.opens)), format!("to {closes}"), plain(&window.named())]
 }
 
 /// One row for each day: its hours, and the windows that open on it.
-fn days(sheet: &Sheet, agenda: &Agenda, windows: &[&WindowShown]) -> Vec<Vec<String>> {
+fn days(sheet: &Console, agenda: &Agenda, windows: &[&WindowView]) -> Vec<Vec<String>> {
     let first = sheet.local(agenda.at).date();
     let count = i64::from(agenda.days);
     let row = |day: i64| {
         let date = first.checked_add(day.days()).ok()?;
         // A window that opened before the first day is shown on the first day.
-        let opened = |one: &&&WindowShown| match sheet.local(one.opens).date() {
+        let opened = |one: &&&WindowView| match sheet.local(one.opens).date() {
             opened if day == 0 => opened <= date,
             opened => opened == date,
         };
@@ -166,11 +166,11 @@ fn folded(rows: &[Vec<String>]) -> Vec<Vec<String>> {
 }
 
 /// One cell for each hour of the day, filled if a window is open in it.
-fn hours(sheet: &Sheet, date: Date, agenda: &Agenda, windows: &[&WindowShown]) -> String {
+fn hours(sheet: &Console, date: Date, agenda: &Agenda, windows: &[&WindowView]) -> String {
     let zone = sheet.local(sheet.now).time_zone().clone();
     let hour = |hour: i8| -> Option<Zoned> { date.at(hour, 0, 0, 0).to_zoned(zone.clone()).ok() };
     let backup = agenda.backup_seconds.map(Duration::from_secs);
-    let until = |one: &WindowShown| one.drawn_until(backup, agenda.at);
+    let until = |one: &WindowView| one.drawn_until(backup, agenda.at);
     let open = |from: Timestamp, to: Timestamp| {
         windows.iter().any(|one| one.opens < to && until(one) > from)
     };
@@ -183,7 +183,7 @@ fn hours(sheet: &Sheet, date: Date, agenda: &Agenda, windows: &[&WindowShown]) -
 }
 
 /// `08:00-18:00 office-hours`
-fn brief(sheet: &Sheet, date: Date, window: &WindowShown) -> String {
+fn brief(sheet: &Console, date: Date, window: &WindowView) -> String {
     /// Beyond a week, the name of a weekday is ambiguous.
     const A_WEEK: i64 = 6;
     let clock = |at: Timestamp| {
@@ -208,8 +208,9 @@ fn brief(sheet: &Sheet, date: Date, window: &WindowShown) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use spot_policy::text::must_read;
+
+    use super::*;
 
     #[test]
     fn the_first_day_names_windows_that_opened_earlier() {
@@ -227,7 +228,7 @@ policies:
 "#,
         );
         let sunday = "2026-11-28T23:00:00Z".parse().unwrap();
-        let sheet = Sheet::stdout(sunday).in_zone(policy.zone().unwrap().clone());
+        let sheet = Console::stdout(sunday).in_zone(policy.zone().unwrap().clone());
         let drawn = draw(&sheet, &Agenda::of(&policy, &[], None, sunday, 2));
         let lines: Vec<&str> = drawn.lines().filter(|line| line.contains("Sun 11-29")).collect();
         let [always, weekend] = lines[..] else { panic!("{drawn}") };
@@ -243,7 +244,7 @@ policies:
              * * *, for: 10h }] }] }",
         );
         let at = "2026-11-23T05:30:00Z".parse().unwrap();
-        let sheet = Sheet::stdout(at).in_zone(TimeZone::UTC);
+        let sheet = Console::stdout(at).in_zone(TimeZone::UTC);
         let drawn = draw(&sheet, &Agenda::of(&policy, &[], None, at, 3));
         let days = drawn.lines().filter(|line| line.contains("11-2"));
         assert_eq!(
@@ -264,7 +265,7 @@ policies:
 "#,
         );
         let at = "2026-12-01T05:30:00Z".parse().unwrap();
-        let sheet = Sheet::stdout(at).in_zone(TimeZone::UTC);
+        let sheet = Console::stdout(at).in_zone(TimeZone::UTC);
         let drawn = draw(&sheet, &Agenda::of(&policy, &[], None, at, 30));
         let days: Vec<&str> = drawn.lines().skip(3).map(str::trim).collect();
         let month = [
@@ -284,9 +285,9 @@ policies:
         let policy = must_read("{ timezone: UTC, hosts: { host1: { tier: low } } }");
         let (host, policy_name) = ("host2".into(), "nightly".to_owned());
         let opens = "2026-11-23T20:00:00Z".parse().unwrap();
-        let window = WindowShown { host, policy: policy_name, opens, closes: None, cheapest: None };
+        let window = WindowView { host, policy: policy_name, opens, closes: None, cheapest: None };
         let mut agenda = Agenda { windows: vec![window], ..Agenda::of(&policy, &[], None, at, 3) };
-        let sheet = Sheet::stdout(at).in_zone(TimeZone::UTC);
+        let sheet = Console::stdout(at).in_zone(TimeZone::UTC);
         for (took, hours) in [(None, 1), (Some(3 * 3600), 3)] {
             agenda.backup_seconds = took;
             let drawn = draw(&sheet, &agenda);
@@ -306,7 +307,7 @@ policies:
 "#,
         );
         let saturday = "2026-10-24T22:00:00Z".parse().unwrap();
-        let sheet = Sheet::stdout(saturday).in_zone(policy.zone().unwrap().clone());
+        let sheet = Console::stdout(saturday).in_zone(policy.zone().unwrap().clone());
         let drawn = draw(&sheet, &Agenda::of(&policy, &[], None, saturday, 1));
         assert!(drawn.contains("02:30 CEST-02:30 CET night"), "{drawn}");
     }

@@ -15,8 +15,8 @@
 //! (leases, test wakes, stopped guests, failures); `status`, `ledger` and `entries` (the newest of
 //! the journal) for reading. Fields may be added, never renamed.
 
-mod scene;
 mod shapes;
+mod snapshot;
 
 use std::collections::BTreeMap;
 use std::io::{Read, Write};
@@ -27,23 +27,24 @@ use anyhow::Context;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
-
-use super::output::plain;
-use super::{Exit, live, look, output};
-use spot_model::{GuestKind, HostName, Observation, Vmid};
-use crate::config::Config;
-use spot_model::{Here, Mode};
-use crate::journal::{Filter, Journal, Kept};
-use spot_planner::ledger::{Arrival, Entry, Lease, LeaseOrigin, Leaving, Ledger, StopCause, Wants};
+use shapes::{Anonymiser, NameKind};
+use snapshot::{bundle_state, world};
+use spot_backend::{Backend, RealClock};
+use spot_model::{GuestKind, Here, HostName, Mode, Observation, Vmid};
+use spot_planner::ledger::{
+    BootCause, Entry, Lease, LeaseOrigin, LeaveCause, Ledger, StopCause, Wants,
+};
+use spot_planner::status::{HereCode, ModeCode, Status, here_word, mode_word};
 use spot_policy::Policy;
 use spot_policy::text::{self, PolicyFile};
 use spot_pve::{Survey, TlsTransport};
-use spot_backend::{RealClock, Site};
-use crate::io::policy_source::Files;
-use spot_planner::status::{HereCode, ModeCode, Status, here_word, mode_word};
-use crate::story::Bundled;
-use scene::{standing, world};
-use shapes::{Kind, Names};
+
+use super::output::plain;
+use super::{Exit, connect, output, query};
+use crate::config::Config;
+use crate::io::policy_source::PolicyRevision;
+use crate::journal::{HistoryFilter, Journal, StoredEntry};
+use crate::story::BundledHome;
 
 const VERSION: u32 = 1;
 /// The number of newest journal entries; a few weeks for an ordinary home.
@@ -65,7 +66,7 @@ pub struct Bundle {
     here: Option<HereCode>,
     policies: Vec<Value>,
     world: Value,
-    standing: Standing,
+    standing: BundleState,
     #[serde(default)]
     status: Value,
     #[serde(default)]
@@ -76,8 +77,8 @@ pub struct Bundle {
 
 /// The state that an observation does not contain.
 #[derive(Debug, Default, Serialize, Deserialize)]
-struct Standing {
-    leases: Vec<LeaseTaken>,
+struct BundleState {
+    leases: Vec<BundleLease>,
     frozen: Vec<HostName>,
     emptying: Vec<HostName>,
     proven: Vec<HostName>,
@@ -88,14 +89,14 @@ struct Standing {
     missing: Vec<HostName>,
     /// Guests that `spot` stopped and will start again.
     #[serde(default)]
-    parked: Vec<ParkedTaken>,
+    parked: Vec<BundleStoppedGuest>,
     /// The number of failed wakes in a row, by host.
     #[serde(default)]
     failed_wakes: BTreeMap<HostName, u32>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
-struct ParkedTaken {
+struct BundleStoppedGuest {
     guest: Vmid,
     kind: GuestKind,
     host: HostName,
@@ -103,7 +104,7 @@ struct ParkedTaken {
 }
 
 #[derive(Debug, Serialize, Deserialize)]
-struct LeaseTaken {
+struct BundleLease {
     host: HostName,
     wants: Wants,
     until: Option<Timestamp>,
@@ -114,11 +115,11 @@ struct LeaseTaken {
 }
 
 /// The original data that a bundle is made from.
-struct Found<'f> {
-    files: &'f Files,
+struct BundleInput<'f> {
+    files: &'f PolicyRevision,
     seen: &'f Observation,
     ledger: &'f Ledger,
-    entries: &'f [Kept],
+    entries: &'f [StoredEntry],
     status: Option<&'f Status>,
     mode: Mode,
     here: &'f Here,
@@ -132,21 +133,22 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
     let files = config.policies.in_force(&config.state);
     let policy = files.read().policy;
     let clock = RealClock::new(config.clock_trusted);
-    let mut site = live::site(config, policy.as_ref(), clock)?;
-    let mut seen = site.observe(&[]).await;
+    let mut backend = connect::backend(config, policy.as_ref(), clock)?;
+    let mut seen = backend.observe(&[]).await;
     for _ in 1..LOOKS {
         if !seen.hosts.is_empty() && !seen.guests.is_empty() {
             break;
         }
-        seen = site.observe(&[]).await;
+        seen = backend.observe(&[]).await;
     }
     config.beside.describe(&mut seen);
-    let status: Option<Status> = look::ask(config, crate::control::Look::Status).await?;
-    let (ledger, entries) = match Journal::read_only(&live::journal(config)) {
+    let status: Option<Status> =
+        query::query_service(config, crate::control::Query::Status).await?;
+    let (ledger, entries) = match Journal::read_only(&connect::journal_path(config)) {
         Ok(journal) => {
-            let newest = Filter { limit: Some(ENTRIES), ..Filter::default() };
-            let entries = journal.history(&newest).map_err(look::faulty)?;
-            (journal.replay().map_err(look::faulty)?, entries)
+            let newest = HistoryFilter { limit: Some(ENTRIES), ..HistoryFilter::default() };
+            let entries = journal.history(&newest).map_err(query::journal_error)?;
+            (journal.replay().map_err(query::journal_error)?, entries)
         }
         Err(fault) => {
             output::remark(&format!("Without a journal: {}.", fault.sentence()));
@@ -162,7 +164,7 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
             versions.insert(host, version);
         }
     }
-    let found = Found {
+    let found = BundleInput {
         versions,
         files: &files,
         seen: &seen,
@@ -172,7 +174,7 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
         mode: config.mode,
         here: &config.here,
     };
-    let bundle = Bundle::of(&found, Names::new(real));
+    let bundle = Bundle::of(&found, Anonymiser::new(real));
     let text = serde_json::to_vec_pretty(&bundle)?;
     let mut options = std::fs::OpenOptions::new();
     let file = options.write(true).create(true).truncate(true).mode(0o600).open(place);
@@ -200,7 +202,7 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
     Ok(Exit::Yes)
 }
 
-impl Found<'_> {
+impl BundleInput<'_> {
     /// The time of the service's last observation, if there is one: leases and windows are relative
     /// to it.
     fn at(&self) -> Timestamp {
@@ -209,26 +211,26 @@ impl Found<'_> {
 }
 
 impl Bundle {
-    fn of(found: &Found<'_>, mut names: Names) -> Bundle {
+    fn of(found: &BundleInput<'_>, mut names: Anonymiser) -> Bundle {
         // Hosts are numbered first, in the order of all tables, regardless of where a name occurs
         // first.
         for host in found.seen.hosts.keys() {
-            names.of(Kind::Host, host.as_str());
+            names.of(NameKind::Host, host.as_str());
         }
         let policies = found.files.files.iter();
         let policies = policies.filter_map(|file| serde_yaml::from_str::<Value>(&file.text).ok());
         let policies = policies.map(|mut file| {
-            scene::spell_out(&mut file, found.seen);
+            snapshot::spell_out(&mut file, found.seen);
             names.take_policy(&file)
         });
         let policies = policies.collect();
         let policy = found.files.read().policy;
         let world = world(found, policy.as_ref(), &mut names);
-        let standing = standing(found, &mut names);
+        let standing = bundle_state(found, &mut names);
         let value = |it: serde_json::Result<Value>| it.unwrap_or(Value::Null);
         let status = value(serde_json::to_value(found.status));
         let ledger = value(serde_json::to_value(found.ledger));
-        let entry = |kept: &Kept| {
+        let entry = |kept: &StoredEntry| {
             json!({
                 "seq": kept.seq, "at": kept.at, "kind": kept.kind, "host": kept.host,
                 "guest": kept.guest, "entry": value(serde_json::to_value(&kept.entry)),
@@ -241,7 +243,7 @@ impl Bundle {
             at: found.at(),
             mode: mode_word(found.mode),
             here: match found.here {
-                Here::Host(host) => Some(names.of(Kind::Host, host.as_str()).into()),
+                Here::Host(host) => Some(names.of(NameKind::Host, host.as_str()).into()),
                 nameless => here_word(nameless),
             },
             policies,
@@ -269,14 +271,14 @@ impl Bundle {
     fn parse(bytes: &[u8]) -> Result<Bundle, String> {
         /// The fields that every version has.
         #[derive(Deserialize)]
-        struct Begins {
+        struct BundleHeader {
             version: u32,
             spot: String,
         }
         let cut_off = |why: &serde_json::Error| why.is_eof() && bytes.starts_with(b"{");
-        match serde_json::from_slice::<Begins>(bytes) {
-            Ok(Begins { version: VERSION, .. }) => {}
-            Ok(Begins { version, spot }) => {
+        match serde_json::from_slice::<BundleHeader>(bytes) {
+            Ok(BundleHeader { version: VERSION, .. }) => {}
+            Ok(BundleHeader { version, spot }) => {
                 let spot = plain(&spot);
                 return Err(format!(
                     "is a bundle of version {version}, written by spot {spot}; this is spot {}, \
@@ -312,7 +314,7 @@ impl Bundle {
 
     /// A sentence that says where a replay begins.
     pub fn describe(&self) -> String {
-        let Standing { leases, frozen, emptying, missing, parked, .. } = &self.standing;
+        let BundleState { leases, frozen, emptying, missing, parked, .. } = &self.standing;
         let counted = [
             (leases.len(), "lease"),
             (frozen.len(), "frozen host"),
@@ -350,7 +352,7 @@ impl Bundle {
     }
 
     /// The home for a story, which takes place at another time.
-    pub fn into_home(self) -> Bundled {
+    pub fn into_home(self) -> BundledHome {
         let mut policy = Map::new();
         for file in self.policies.iter().filter_map(Value::as_object) {
             for (key, value) in file {
@@ -363,7 +365,7 @@ impl Bundle {
         }
         let (world, here) = (self.world.clone(), self.here());
         let standing = Box::new(move |policy: &Policy, at| self.entries_at(policy, at));
-        Bundled { world, policy, here, standing }
+        BundledHome { world, policy, here, initial_entries: standing }
     }
 
     /// The journal entries at the beginning of the replay.
@@ -375,18 +377,18 @@ impl Bundle {
     /// time.
     fn entries_at(&self, policy: &Policy, at: Timestamp) -> Vec<Entry> {
         let later = at.duration_since(self.at);
-        let Standing { leases, frozen, emptying, proven, ours, awake, .. } = &self.standing;
-        let Standing { missing, parked, failed_wakes, .. } = &self.standing;
+        let BundleState { leases, frozen, emptying, proven, ours, awake, .. } = &self.standing;
+        let BundleState { missing, parked, failed_wakes, .. } = &self.standing;
         let by = || OWNER.to_owned();
         let mut entries: Vec<Entry> = Vec::new();
-        entries.extend(awake.iter().map(|host| Entry::HostCame {
+        entries.extend(awake.iter().map(|host| Entry::HostJoined {
             host: host.clone(),
             first_look: true,
             same_boot: false,
         }));
         entries.extend(missing.iter().map(|host| Entry::HostLeft {
             host: host.clone(),
-            leaving: Leaving::Vanished,
+            leaving: LeaveCause::Vanished,
             config_version: None,
             seconds: None,
             began: None,
@@ -395,10 +397,10 @@ impl Bundle {
         entries.extend(ours.iter().map(|host| Entry::HostUp {
             host: host.clone(),
             booted: self.at,
-            how: Arrival::Called,
+            how: BootCause::Woken,
             until: None,
         }));
-        let print = |host: &HostName| Some((host.clone(), policy.host(host)?.wake_print()));
+        let print = |host: &HostName| Some((host.clone(), policy.host(host)?.wake_fingerprint()));
         entries.extend(
             proven.iter().filter_map(print).map(|(host, print)| Entry::WakeProven { host, print }),
         );
@@ -408,7 +410,7 @@ impl Bundle {
                 attempts: *attempts,
             }),
         );
-        entries.extend(parked.iter().map(|one| Entry::GuestParked {
+        entries.extend(parked.iter().map(|one| Entry::GuestStopped {
             guest: one.guest,
             kind: one.kind,
             host: one.host.clone(),
@@ -417,16 +419,16 @@ impl Bundle {
         }));
         entries.extend(frozen.iter().map(|host| Entry::Frozen { host: host.clone(), by: by() }));
         entries.extend(
-            emptying.iter().map(|host| Entry::EmptyingAsked { host: host.clone(), by: by() }),
+            emptying.iter().map(|host| Entry::DrainRequested { host: host.clone(), by: by() }),
         );
-        entries.extend(leases.iter().map(|LeaseTaken { host, wants, until, guest, origin }| {
+        entries.extend(leases.iter().map(|BundleLease { host, wants, until, guest, origin }| {
             let until = until.map(|until| until + later);
             let (guest, origin) = (*guest, *origin);
             match wants {
-                Wants::Awake => {
+                Wants::On => {
                     Lease { by: by(), origin, until, guest, ..Lease::default() }.granted(host)
                 }
-                Wants::Rest => Entry::pause(host, by(), until, None),
+                Wants::Off => Entry::pause(host, by(), until, None),
             }
         }));
         entries

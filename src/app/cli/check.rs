@@ -9,26 +9,26 @@ pub mod zones;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
+use cluster::ClusterComparison;
+pub use cluster::why_no_answer;
 use jiff::tz::TimeZone;
 use serde::Serialize;
-
-use super::output::{Sheet, plain};
-use super::place::Place;
-use super::{CheckArgs, Exit, live, output};
-use crate::config::Config;
-use spot_policy::Policy;
-use spot_policy::text::{self, Fault, PolicyFile, Severity};
-use crate::io::policy_source::{self, Files, Origin};
 use spot_messages::phrase;
-use cluster::Survey;
-pub use cluster::silent;
+use spot_policy::Policy;
+use spot_policy::text::{self, Diagnostic, PolicyFile, Severity};
+
+use super::config_path::ConfigPath;
+use super::output::{Console, plain};
+use super::{CheckArgs, Exit, connect, output};
+use crate::config::Config;
+use crate::io::policy_source::{self, PolicyOrigin, PolicyRevision};
 
 /// The folder of the policies if neither the command line nor `spot.yaml` names one: a checkout of
 /// the owner's repository, where pre-commit hooks and CI run.
 const HERE: &str = "policies";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-pub enum Format {
+pub enum CheckFormat {
     Human,
     Json,
     /// Annotations of GitHub Actions, one a line
@@ -36,17 +36,17 @@ pub enum Format {
 }
 
 #[derive(Serialize)]
-struct Document<'a> {
+struct CheckReport<'a> {
     version: u32,
     files: Vec<&'a str>,
-    faults: Vec<FaultShape<'a>>,
+    faults: Vec<DiagnosticView<'a>>,
     /// Only with `--live`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    live: Option<&'a Survey>,
+    live: Option<&'a ClusterComparison>,
 }
 
 #[derive(Serialize)]
-struct FaultShape<'a> {
+struct DiagnosticView<'a> {
     severity: &'static str,
     file: &'a str,
     line: usize,
@@ -56,9 +56,9 @@ struct FaultShape<'a> {
     help: &'a str,
 }
 
-pub async fn check(config: &Place, args: &CheckArgs) -> anyhow::Result<Exit> {
+pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit> {
     let (origin, state) = place(config, args.path.as_deref())?;
-    if let Origin::Folder(path) = &origin {
+    if let PolicyOrigin::Folder(path) = &origin {
         let shown = plain(&path.display().to_string());
         anyhow::ensure!(path.exists(), phrase!(CHECK, "no_path", path = shown));
     }
@@ -74,9 +74,9 @@ pub async fn check(config: &Place, args: &CheckArgs) -> anyhow::Result<Exit> {
     }
     let survey = match (&reading.policy, args.live) {
         (Some(policy), true) => {
-            let config =
-                live::config(&config.path).context("--live asks the cluster of spot.yaml")?;
-            let survey = cluster::ask(&config, policy).await?;
+            let config = connect::read_config(&config.path)
+                .context("--live asks the cluster of spot.yaml")?;
+            let survey = cluster::compare(&config, policy).await?;
             faults.extend(survey.faults(policy, &reading.marks));
             Some(survey)
         }
@@ -89,16 +89,16 @@ pub async fn check(config: &Place, args: &CheckArgs) -> anyhow::Result<Exit> {
     });
     let errors = faults.iter().filter(|fault| fault.severity == Severity::Error).count();
     match args.format {
-        Format::Json => output::json(&Document {
+        CheckFormat::Json => output::json(&CheckReport {
             version: 1,
             files: folder.names(),
             faults: faults.iter().map(shape).collect(),
             live: survey.as_ref(),
         })?,
-        Format::Github => output::raw(annotations(&faults).as_bytes())?,
-        Format::Human => {
+        CheckFormat::Github => output::raw(annotations(&faults).as_bytes())?,
+        CheckFormat::Human => {
             if let Some(survey) = &survey {
-                output::raw(survey.draw(&Sheet::stdout(super::now())).as_bytes())?;
+                output::raw(survey.draw(&Console::stdout(super::now())).as_bytes())?;
             }
             say(&origin, &folder.files, &faults, errors)?;
         }
@@ -107,7 +107,7 @@ pub async fn check(config: &Place, args: &CheckArgs) -> anyhow::Result<Exit> {
 }
 
 /// The policy in force without a service; if it has errors, returns the first one.
-pub fn in_force(config: &Config) -> anyhow::Result<Policy> {
+pub fn current_policy(config: &Config) -> anyhow::Result<Policy> {
     whole(&config.policies, config.policies.in_force(&config.state))
 }
 
@@ -119,29 +119,29 @@ pub fn zone(config: &Config) -> Option<TimeZone> {
 }
 
 /// The policy of a folder or file.
-pub fn valid(path: &Path) -> anyhow::Result<Policy> {
-    whole(&Origin::Folder(path.to_owned()), policy_source::read_folder(path))
+pub fn load_policy(path: &Path) -> anyhow::Result<Policy> {
+    whole(&PolicyOrigin::Folder(path.to_owned()), policy_source::read_folder(path))
 }
 
 /// The policy of the given path, of `spot.yaml`, or of the present folder.
-pub fn valid_at(config: &Place, named: Option<&Path>) -> anyhow::Result<Policy> {
+pub fn find_policy(config: &ConfigPath, named: Option<&Path>) -> anyhow::Result<Policy> {
     let (origin, state) = place(config, named)?;
     let files = origin.in_force(&state);
     whole(&origin, files)
 }
 
-fn whole(origin: &Origin, files: Files) -> anyhow::Result<Policy> {
+fn whole(origin: &PolicyOrigin, files: PolicyRevision) -> anyhow::Result<Policy> {
     let reading = files.read();
     let Some(policy) = reading.policy else {
         let mut errors = reading.faults.iter().filter(|fault| fault.severity == Severity::Error);
         let (place, show) = match origin {
-            Origin::Folder(path) => {
+            PolicyOrigin::Folder(path) => {
                 let place = plain(&path.display().to_string());
                 (place.clone(), format!("spot check {place}"))
             }
-            Origin::Branch(_) => (plain(&origin.to_string()), "spot check".to_owned()),
+            PolicyOrigin::Branch(_) => (plain(&origin.to_string()), "spot check".to_owned()),
         };
-        let Some(Fault { file, line, message, .. }) = errors.next() else {
+        let Some(Diagnostic { file, line, message, .. }) = errors.next() else {
             anyhow::bail!(phrase!(CHECK, "invalid", place, show));
         };
         let more = match errors.count() {
@@ -155,15 +155,15 @@ fn whole(origin: &Origin, files: Files) -> anyhow::Result<Policy> {
 
 /// The source of the policies: the given path, the one in `spot.yaml`, or the present folder; and
 /// the state folder, which only a branch needs.
-fn place(config: &Place, named: Option<&Path>) -> anyhow::Result<(Origin, PathBuf)> {
-    let folder = |path: &Path| Ok((Origin::Folder(path.to_owned()), PathBuf::new()));
+fn place(config: &ConfigPath, named: Option<&Path>) -> anyhow::Result<(PolicyOrigin, PathBuf)> {
+    let folder = |path: &Path| Ok((PolicyOrigin::Folder(path.to_owned()), PathBuf::new()));
     if let Some(path) = named {
         return folder(path);
     }
     let here = Path::new(HERE).exists();
     // In a checkout its own policies are checked, even if its spot.yaml names another source.
     if config.path.exists() && !(here && config.is_here()) {
-        let config = live::config_without_secrets(&config.path)?;
+        let config = connect::read_config_without_secrets(&config.path)?;
         return Ok((config.policies, config.state));
     }
     if here {
@@ -176,9 +176,9 @@ fn place(config: &Place, named: Option<&Path>) -> anyhow::Result<(Origin, PathBu
 
 /// Prints the errors with their number, or one line if there are none.
 fn say(
-    origin: &Origin,
+    origin: &PolicyOrigin,
     files: &[PolicyFile],
-    faults: &[Fault],
+    faults: &[Diagnostic],
     errors: usize,
 ) -> anyhow::Result<()> {
     let drawn = if output::colourful() {
@@ -197,8 +197,8 @@ fn say(
     Ok(())
 }
 
-fn shape(fault: &Fault) -> FaultShape<'_> {
-    FaultShape {
+fn shape(fault: &Diagnostic) -> DiagnosticView<'_> {
+    DiagnosticView {
         severity: word(fault.severity),
         file: &fault.file,
         line: fault.line,
@@ -217,11 +217,11 @@ fn word(severity: Severity) -> &'static str {
 }
 
 /// One workflow command of GitHub Actions for each error, which is then shown beside its line.
-fn annotations(faults: &[Fault]) -> String {
+fn annotations(faults: &[Diagnostic]) -> String {
     // The runner interprets `::` and line breaks, so they are escaped in its own way.
     let data = |text: &str| text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
     let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
-    let line = |fault: &Fault| {
+    let line = |fault: &Diagnostic| {
         let said = match fault.help.as_str() {
             "" => fault.message.clone(),
             help => format!("{}; {help}", fault.message),
@@ -247,14 +247,16 @@ mod tests {
 
     #[test]
     fn an_annotation_is_always_one_line() {
-        let fault = Fault {
+        let fault = Diagnostic {
             line: 7,
             column: 13,
             path: "policies[0].name, or so".into(),
-            ..Fault::of_file("a,b.yaml", "100 % wrong::\nreally", "mend it")
+            ..Diagnostic::of_file("a,b.yaml", "100 % wrong::\nreally", "mend it")
         };
-        let warning =
-            Fault { severity: Severity::Warning, ..Fault::of_file("\u{1b}[2J.yaml", "odd", "") };
+        let warning = Diagnostic {
+            severity: Severity::Warning,
+            ..Diagnostic::of_file("\u{1b}[2J.yaml", "odd", "")
+        };
         assert_eq!(
             annotations(&[fault, warning]),
             "::error file=a%2Cb.yaml,line=7,col=13,title=policies[0].name%2C or so\

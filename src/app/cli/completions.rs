@@ -10,11 +10,11 @@ use std::path::Path;
 use std::time::Duration;
 
 use clap_complete::Shell;
-
-use super::{Exit, check, look, output};
-use crate::config::Config;
-use crate::control::Look;
 use spot_planner::status::Status;
+
+use super::{Exit, check, output, query};
+use crate::config::Config;
+use crate::control::Query;
 
 /// A completion that takes longer is no help.
 const LIMIT: Duration = Duration::from_millis(500);
@@ -146,14 +146,15 @@ fn fish(mut text: String, host_commands: &[HostCommand]) -> String {
 /// All known hosts, one on each line; nothing if none are known.
 pub async fn host_names(place: &Path) -> anyhow::Result<Exit> {
     let Ok(config) = Config::read(place) else { return Ok(Exit::Yes) };
-    let told = tokio::time::timeout(LIMIT, look::ask::<Status>(&config, Look::Status)).await;
+    let told =
+        tokio::time::timeout(LIMIT, query::query_service::<Status>(&config, Query::Status)).await;
     let mut names: BTreeSet<String> = match told {
         Ok(Ok(Some(status))) => status.hosts.iter().map(|host| host.name.to_string()).collect(),
         Ok(Ok(None) | Err(_)) | Err(_) => BTreeSet::new(),
     };
     if names.is_empty() {
         names = config.hosts.iter().map(|(host, _)| host.to_string()).collect();
-        if let Ok(policy) = check::in_force(&config) {
+        if let Ok(policy) = check::current_policy(&config) {
             names.extend(policy.hosts().keys().map(ToString::to_string));
         }
     }

@@ -5,9 +5,9 @@
 //! cluster counts the outcomes independently. Time jumps, so that a day takes seconds. The demo
 //! cannot reach the owner's network, because packets go only to the simulated listener.
 
+mod narrator;
 mod page;
 mod stories;
-mod story;
 mod summary;
 
 use std::collections::BTreeMap;
@@ -20,25 +20,27 @@ use anyhow::Context;
 use jiff::civil::Time;
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
+use narrator::{EventPrinter, Narrator};
+use spot_backend::{Backend, Clock, WorkGuard};
+use spot_messages::phrase;
+use spot_model::{Here, HostName, Mode, Tier};
+use spot_policy::Policy;
+use spot_policy::text::{self, PolicyFile};
+use spot_pve::{
+    Access, ApiAddress, Endpoint, Endpoints, Fingerprint, PveBackend, Secret, TlsTransport, Trust,
+};
+use spot_sim::{LeapClock, RunningServer, Scripted, World, draw_faults, serve};
+use summary::DemoSummary;
 use tokio::sync::{Notify, mpsc, oneshot};
 
 use super::bundle::Bundle;
-use super::output::{self, Sheet, Style};
+use super::output::{self, Console, Style};
 use super::{DemoArgs, Exit, check, simulate};
-use spot_model::{HostName, Tier};
-use spot_model::{Here, Mode};
+use crate::io::wol::NetworkWaker;
 use crate::journal::Journal;
-use spot_policy::Policy;
-use spot_policy::text::{self, PolicyFile};
-
-use spot_pve::{Access, ApiAddress, Endpoint, Endpoints, Fingerprint, Live, Secret, TlsTransport, Trust};
-use crate::service::{self, Ask, Asking, Channels, PolicyNews, Service, Settings};
-use spot_sim::{LeapClock, Scripted, Serving, World, draw_faults, serve};
-use spot_backend::{Clock, Site, Working};
-use crate::io::wol::Sockets;
-use spot_messages::phrase;
-use story::{Lines, Story};
-use summary::Summary;
+use crate::service::{
+    self, Command, InboxReceivers, PolicyUpdate, Service, ServiceSettings, Submission,
+};
 
 /// The defaults without `--policies` and `--world`: the reference home on a working day.
 const POLICIES: &str = include_str!("../../../policies/homelab.yaml");
@@ -103,8 +105,8 @@ pub async fn demo(args: &DemoArgs) -> anyhow::Result<Exit> {
     let serving = serve(world.clone(), LOOPBACK, LOOPBACK, clock.clone(), log)
         .await
         .map_err(anyhow::Error::msg)?;
-    let site = site(&policy, &serving, clock.clone())?;
-    let site = crate::story::beside(site, &world);
+    let backend = backend(&policy, &serving, clock.clone())?;
+    let backend = crate::story::with_machines(backend, &world);
     // Without `--page` the web page is optional: if its journal folder cannot be created, the demo
     // runs without it.
     let folder = match args.page {
@@ -116,19 +118,23 @@ pub async fn demo(args: &DemoArgs) -> anyhow::Result<Exit> {
         Some(folder) => Journal::open(&folder.journal(), &cluster, "spot demo"),
         None => Journal::in_memory(&cluster, "spot demo"),
     };
-    let mut store = store.map_err(super::look::faulty)?;
+    let mut store = store.map_err(super::query::journal_error)?;
     if let Some(bundle) = &bundle {
         let standing = bundle.entries(&policy);
-        store.note(site.now(), &standing).map_err(super::look::faulty)?;
+        store.record(backend.now(), &standing).map_err(super::query::journal_error)?;
     }
-    let settings =
-        Settings { cluster, mode: Mode::Act, here: cast.here.clone(), price: Some(page::price()) };
-    let service = Service::new(site, store, settings);
+    let settings = ServiceSettings {
+        cluster,
+        mode: Mode::Act,
+        here: cast.here.clone(),
+        price: Some(page::price()),
+    };
+    let service = Service::new(backend, store, settings);
 
-    let sheet = Sheet::stdout(start).in_zone(cast.zone.clone());
+    let sheet = Console::stdout(start).in_zone(cast.zone.clone());
     let broken = Arc::new(Notify::new());
-    let lines = Lines::new(sheet.clone(), args.json, args.verbose);
-    let story = Story::new(lines, world.clone(), broken.clone());
+    let lines = EventPrinter::new(sheet.clone(), args.json, args.verbose);
+    let story = Narrator::new(lines, world.clone(), broken.clone());
     story.begin(days, &policy, bundle.as_ref())?;
     let telling = tokio::task::spawn_local(story.tell(service.entries().subscribe()));
 
@@ -143,7 +149,7 @@ pub async fn demo(args: &DemoArgs) -> anyhow::Result<Exit> {
         (None, Some(_)) => "policies".to_owned(),
         (None, None) => "homelab".to_owned(),
     };
-    news.send(PolicyNews::Valid { policy: Box::new(policy), commit: commit.into() }).await?;
+    news.send(PolicyUpdate::Valid { policy: Box::new(policy), commit: commit.into() }).await?;
     let (over, ended) = oneshot::channel();
     let acts = cast.acts(start, days);
     let watch = clock.clone();
@@ -156,21 +162,21 @@ pub async fn demo(args: &DemoArgs) -> anyhow::Result<Exit> {
             _ = service::terminated(), if folder.is_some() => {}
         }
     };
-    let (_site, _books) = service.run(Channels::new(asks, policies), stop).await;
+    let (_site, _books) = service.run(InboxReceivers::new(asks, policies), stop).await;
     directing.abort();
     let refusals = telling.await??;
     let tally = world.lock().expect("no code panics while it holds the world").tally();
-    let summary = Summary::of(&tally, refusals);
+    let summary = DemoSummary::of(&tally, refusals);
     let length = watch.true_instant().duration_since(start);
     summary.print(&sheet, args.json, length)?;
     if !args.json && args.bundle.is_none() {
         suggest(&sheet, args)?;
     }
-    Ok(if summary.kept() { Exit::Yes } else { Exit::No })
+    Ok(if summary.all_rules_held() { Exit::Yes } else { Exit::No })
 }
 
 /// Ends with the commands that a new user tries next.
-fn suggest(sheet: &Sheet, args: &DemoArgs) -> anyhow::Result<()> {
+fn suggest(sheet: &Console, args: &DemoArgs) -> anyhow::Result<()> {
     // After `cargo run` the program is not on the path.
     let program = std::env::args_os().next().unwrap_or_else(|| "spot".into());
     let program = output::plain(&program.to_string_lossy());
@@ -190,7 +196,7 @@ fn suggest(sheet: &Sheet, args: &DemoArgs) -> anyhow::Result<()> {
 
 fn policy(named: Option<&Path>) -> anyhow::Result<Policy> {
     if let Some(path) = named {
-        return check::valid(path);
+        return check::load_policy(path);
     }
     let file = PolicyFile { name: "homelab.yaml".into(), text: POLICIES.into() };
     text::read(&[file]).policy.context("the built-in policies are not valid")
@@ -251,12 +257,12 @@ impl DemoRoles {
     }
 
     /// The commands with their time since the start, the same every day.
-    fn acts(&self, start: Timestamp, days: u16) -> Vec<(Duration, Ask)> {
+    fn acts(&self, start: Timestamp, days: u16) -> Vec<(Duration, Command)> {
         let Some((host, asks_at)) = &self.wanted else { return Vec::new() };
         let Ok(after) = Duration::try_from(asks_at.duration_since(start)) else {
             return Vec::new();
         };
-        let up = Ask::Up {
+        let up = Command::Up {
             from: None,
             hosts: vec![host.clone()],
             guest: None,
@@ -273,17 +279,17 @@ impl DemoRoles {
 /// Sends each command at its time, and ends the demo.
 async fn direct(
     clock: LeapClock,
-    acts: Vec<(Duration, Ask)>,
-    mailbox: mpsc::Sender<Asking>,
+    acts: Vec<(Duration, Command)>,
+    mailbox: mpsc::Sender<Submission>,
     end: Duration,
     over: oneshot::Sender<()>,
-    mut working: Working,
+    mut working: WorkGuard,
 ) {
     for (at, ask) in acts {
         working = clock.rest_until(at, working).await;
         let by = ASKED_BY.to_owned();
         // The reply is in the journal, which is printed anyway.
-        let asking = Asking { ask, by, confirmed: true, answer: None };
+        let asking = Submission { command: ask, by, confirmed: true, reply_to: None };
         if mailbox.send(asking).await.is_err() {
             return;
         }
@@ -294,12 +300,12 @@ async fn direct(
     drop(working);
 }
 
-/// The site as `spot run` builds it, with the data of the simulated server.
-fn site(
+/// The backend as `spot run` builds it, with the data of the simulated server.
+fn backend(
     policy: &Policy,
-    serving: &Serving,
+    serving: &RunningServer,
     clock: LeapClock,
-) -> anyhow::Result<Live<TlsTransport, Sockets, LeapClock>> {
+) -> anyhow::Result<PveBackend<TlsTransport, NetworkWaker, LeapClock>> {
     let (token, secret) = serving.token.clone();
     let mut addresses = BTreeMap::new();
     let mut hosts = BTreeMap::new();
@@ -314,8 +320,8 @@ fn site(
     let prefer = hosts.keys().cloned().collect();
     let access = Access { addresses, token: token.clone(), secret: Secret::new(secret) };
     let transport = TlsTransport::new(&access).map_err(anyhow::Error::msg)?;
-    let waker = Sockets::new(vec![serving.magic], |name| {
+    let waker = NetworkWaker::new(vec![serving.magic], |name| {
         Err(format!("a demo has no credential called {name}"))
     });
-    Ok(Live::new(transport, waker, clock, Endpoints { hosts, prefer, token }))
+    Ok(PveBackend::new(transport, waker, clock, Endpoints { hosts, prefer, token }))
 }

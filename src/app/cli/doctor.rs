@@ -29,22 +29,22 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use serde::Serialize;
-
-use super::output::{Sheet, Style, plain};
-use super::{Exit, Look, called, live, output};
-use spot_model::{Answer, HostName, Observation, Question, Tier};
-use crate::config::Config;
-use spot_policy::Policy;
-use spot_pve::{Reported, Survey, TlsTransport};
 use spot_backend::RealClock;
 use spot_messages::phrase;
+use spot_model::{Answer, HostName, Observation, Question, Tier};
+use spot_policy::Policy;
+use spot_pve::{ReportFacts, Survey, TlsTransport};
+
+use super::output::{Console, Style, plain};
+use super::{Exit, OutputArgs, connect, hints, output};
+use crate::config::Config;
 
 /// A host that has not answered within this time counts as unreachable.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(12);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
-enum State {
+enum FindingState {
     Good,
     /// Something does not work.
     Fault,
@@ -55,79 +55,79 @@ enum State {
 }
 
 #[derive(Clone, Debug, Serialize)]
-struct Check {
+struct DoctorFinding {
     code: &'static str,
-    state: State,
+    state: FindingState,
     sentence: String,
     how: String,
     remedy: Option<String>,
 }
 
 #[derive(Serialize)]
-struct Document<'a> {
+struct DoctorReport<'a> {
     version: u32,
-    checks: &'a [Check],
+    checks: &'a [DoctorFinding],
 }
 
 /// All results, in the order of the checks.
 #[derive(Default)]
-struct Checks(Vec<Check>);
+struct DoctorFindings(Vec<DoctorFinding>);
 
 /// One check, with the description that all its results share.
-struct Checking<'a> {
-    checks: &'a mut Checks,
+struct CheckRecorder<'a> {
+    checks: &'a mut DoctorFindings,
     code: &'static str,
     how: String,
 }
 
 /// The code, the sentence and the remedy of a row.
-type Coded = (&'static str, String, String);
+type CodedMessage = (&'static str, String, String);
 
-impl Checks {
+impl DoctorFindings {
     /// The row describes the check.
-    fn by(&mut self, (code, how, _): Coded) -> Checking<'_> {
-        Checking { checks: self, code, how }
+    fn by(&mut self, (code, how, _): CodedMessage) -> CheckRecorder<'_> {
+        CheckRecorder { checks: self, code, how }
     }
 
-    fn any(&self, state: State) -> bool {
+    fn any(&self, state: FindingState) -> bool {
         self.0.iter().any(|check| check.state == state)
     }
 }
 
-impl Checking<'_> {
-    fn good(&mut self, told: Coded) {
-        self.found(State::Good, told);
+impl CheckRecorder<'_> {
+    fn good(&mut self, told: CodedMessage) {
+        self.found(FindingState::Good, told);
     }
 
-    fn fault(&mut self, told: Coded) {
-        self.found(State::Fault, told);
+    fn fault(&mut self, told: CodedMessage) {
+        self.found(FindingState::Fault, told);
     }
 
-    fn warning(&mut self, told: Coded) {
-        self.found(State::Warning, told);
+    fn warning(&mut self, told: CodedMessage) {
+        self.found(FindingState::Warning, told);
     }
 
-    fn unknown(&mut self, told: Coded) {
-        self.found(State::Unknown, told);
+    fn unknown(&mut self, told: CodedMessage) {
+        self.found(FindingState::Unknown, told);
     }
 
-    fn found(&mut self, state: State, (code, sentence, remedy): Coded) {
+    fn found(&mut self, state: FindingState, (code, sentence, remedy): CodedMessage) {
         self.code = code;
         self.add(state, (sentence, remedy));
     }
 
     /// Adds a sentence and its remedy, worded elsewhere.
-    fn add(&mut self, state: State, (sentence, remedy): (String, String)) {
+    fn add(&mut self, state: FindingState, (sentence, remedy): (String, String)) {
         let (code, how) = (self.code, self.how.clone());
         let remedy = (!remedy.is_empty()).then_some(remedy);
-        self.checks.0.push(Check { code, state, sentence, how, remedy });
+        self.checks.0.push(DoctorFinding { code, state, sentence, how, remedy });
     }
 }
 
-pub async fn doctor(config: &Config, form: Look) -> anyhow::Result<Exit> {
-    let mut checks = Checks::default();
+pub async fn doctor(config: &Config, form: OutputArgs) -> anyhow::Result<Exit> {
+    let mut checks = DoctorFindings::default();
     let (policy, blind) = installation::installation(config, &mut checks).await;
-    let visit = Visit::observe(config, policy.as_ref()).await?;
+    let visit = DoctorContext::observe(config, policy.as_ref()).await?;
     apis::apis(&visit, &mut checks).await;
     installation::blind(blind, visit.seen.quorate.is_some(), &mut checks);
     apis::names(&visit, &mut checks).await;
@@ -142,26 +142,29 @@ pub async fn doctor(config: &Config, form: Look) -> anyhow::Result<Exit> {
     backups::backups(&visit, &mut checks);
     jobs::jobs(&visit, &mut checks).await;
     if form.json {
-        output::json(&Document { version: 1, checks: &checks.0 })?
+        output::json(&DoctorReport { version: 1, checks: &checks.0 })?
     } else {
-        output::raw(draw(&Sheet::stdout(super::now()), &checks.0).as_bytes())?
+        output::raw(draw(&Console::stdout(super::now()), &checks.0).as_bytes())?
     }
-    Ok(if checks.any(State::Fault) { Exit::No } else { Exit::Yes })
+    Ok(if checks.any(FindingState::Fault) { Exit::No } else { Exit::Yes })
 }
 
 /// One observation of the cluster, shared by all checks.
-struct Visit<'a> {
+struct DoctorContext<'a> {
     config: &'a Config,
     policy: Option<&'a Policy>,
     seen: Observation,
     survey: Rc<Survey<TlsTransport>>,
     /// Hosts whose own API answered, with PVE's name of each.
     awake: BTreeMap<HostName, String>,
-    reports: BTreeMap<HostName, Result<Reported, String>>,
+    reports: BTreeMap<HostName, Result<ReportFacts, String>>,
 }
 
-impl<'a> Visit<'a> {
-    async fn observe(config: &'a Config, policy: Option<&'a Policy>) -> anyhow::Result<Visit<'a>> {
+impl<'a> DoctorContext<'a> {
+    async fn observe(
+        config: &'a Config,
+        policy: Option<&'a Policy>,
+    ) -> anyhow::Result<DoctorContext<'a>> {
         let mut seen = look(config, policy).await?;
         config.beside.describe(&mut seen);
         let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
@@ -176,7 +179,8 @@ impl<'a> Visit<'a> {
         };
         let hosts = config.hosts.iter().map(|(host, _)| host);
         let awake: BTreeMap<_, _> = hosts.filter(|host| answered(host)).map(of_host).collect();
-        let mut visit = Visit { config, policy, seen, survey, awake, reports: BTreeMap::new() };
+        let mut visit =
+            DoctorContext { config, policy, seen, survey, awake, reports: BTreeMap::new() };
         visit.gather_reports().await;
         Ok(visit)
     }
@@ -247,13 +251,13 @@ impl<'a> Visit<'a> {
 }
 
 async fn look(config: &Config, policy: Option<&Policy>) -> anyhow::Result<Observation> {
-    let mut site = live::site(config, policy, RealClock::new(true))?;
+    let mut backend = connect::backend(config, policy, RealClock::new(true))?;
     let mut questions = vec![Question::Permissions, Question::ConfiguredVotes];
     questions.extend(config.hosts.iter().map(|(host, _)| Question::Membership(host.clone())));
     if policy.is_some() {
         questions.extend([Question::BackupJobs, Question::Storages]);
     }
-    Ok(live::look(&mut site, &questions, ANSWERS_WITHIN).await)
+    Ok(connect::observe_once(&mut backend, &questions, ANSWERS_WITHIN).await)
 }
 
 /// The answer to `question`, if there is one.
@@ -262,20 +266,20 @@ fn answer<'s>(seen: &'s Observation, question: &Question) -> Option<Result<&'s A
     Some(stamped.answer.as_ref().map_err(|gap| gap.why.clone()))
 }
 
-fn draw(sheet: &Sheet, checks: &[Check]) -> String {
+fn draw(sheet: &Console, checks: &[DoctorFinding]) -> String {
     let mut out = String::new();
     for one in checks {
         let mark = match one.state {
-            State::Good => sheet.style(Style::Green, "good   "),
-            State::Fault => sheet.style(Style::Red, "FAULT  "),
-            State::Warning => sheet.style(Style::Yellow, "warning"),
-            State::Unknown => sheet.style(Style::Dim, "unknown"),
+            FindingState::Good => sheet.style(Style::Green, "good   "),
+            FindingState::Fault => sheet.style(Style::Red, "FAULT  "),
+            FindingState::Warning => sheet.style(Style::Yellow, "warning"),
+            FindingState::Unknown => sheet.style(Style::Dim, "unknown"),
         };
         let indent = "         ";
         out += &format!("{}\n", sheet.wrapped(&format!("{mark}  "), indent, &plain(&one.sentence)));
         let Some(remedy) = &one.remedy else { continue };
         // Commands to copy are on lines of their own, without breaks.
-        for (nth, line) in called::typed(remedy).lines().enumerate() {
+        for (nth, line) in hints::adapt_commands(remedy).lines().enumerate() {
             let first = if nth == 0 { "       → " } else { indent };
             if line.starts_with("    ") {
                 out += &format!("{indent}{}\n", plain(line))
@@ -289,8 +293,8 @@ fn draw(sheet: &Sheet, checks: &[Check]) -> String {
         }
     }
     let count = |state| checks.iter().filter(|one| one.state == state).count();
-    let (faults, warnings) = (count(State::Fault), count(State::Warning));
-    let unknown = count(State::Unknown);
+    let (faults, warnings) = (count(FindingState::Fault), count(FindingState::Warning));
+    let unknown = count(FindingState::Unknown);
     out += "\n";
     out += &match faults {
         0 => "No faults".to_owned(),

@@ -7,7 +7,7 @@
 //! token is sent only after a person (or `--fingerprint`) has confirmed the certificate, and
 //! `--yes` does not confirm it.
 
-mod finding;
+mod discovery;
 mod questions;
 mod writing;
 
@@ -17,19 +17,19 @@ use std::path::PathBuf;
 
 use anyhow::Context;
 use clap::Args;
+use discovery::{DiscoveredCluster, SpotLocation};
 use jiff::tz::TimeZone;
-
-use super::{Cli, Exit, Look, QuorumArgs, called, check, doctor, live, output, quorum};
-use spot_model::{ClockState, Mac, Tier};
-use crate::config::{Config, address};
-use spot_policy::votes::{Votes, never_off};
-use spot_policy::zones;
-use spot_pve::{Fingerprint, NodeFound, Secret};
+use questions::{Prompt, Prompter};
 use spot_backend::RealClock;
 use spot_messages::{advice, list, phrase};
-use finding::{Found, Location};
-use questions::{Question, Questions};
-use writing::{Draft, HostDraft, Places};
+use spot_model::{ClockState, Mac, Tier};
+use spot_policy::votes::{Votes, never_off};
+use spot_policy::zones;
+use spot_pve::{Fingerprint, Secret, SurveyedNode};
+use writing::{HostAnswers, InitAnswers, InitPaths};
+
+use super::{Cli, Exit, OutputArgs, QuorumArgs, check, connect, doctor, hints, output, quorum};
+use crate::config::{Config, address};
 
 /// The name of user and token in the README.
 const USUAL_TOKEN: &str = "spot@pve!spot";
@@ -105,8 +105,8 @@ fn of_host<'a>(given: &'a [(String, String)], host: &str) -> Option<&'a str> {
 }
 
 pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
-    let mut ask = Questions::new(cli.yes);
-    let places = Places::of(&cli.place.path, args.state.clone(), args.socket.clone());
+    let mut ask = Prompter::new(cli.yes);
+    let places = InitPaths::of(&cli.place.path, args.state.clone(), args.socket.clone());
     places.writable()?;
     say(&phrase!(INIT, "writes", file = places.config.display()));
     let keep_policies = may_write(&places, args, &mut ask)?;
@@ -116,7 +116,7 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
     ask.all_answered()?;
     let ((url, pin), (token, secret)) = door.zip(token).expect("answered");
 
-    let mut found = Found::of(&url, pin, &token, &secret).await?;
+    let mut found = DiscoveredCluster::of(&url, pin, &token, &secret).await?;
     known_names(&found, args)?;
     say(&phrase!(INIT, "cluster", cluster = found.name(), members = found.members()));
     let urls = urls(&found, args, &mut ask).await?;
@@ -131,7 +131,7 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
     let (authority, vouched) = found.authority().await.unzip();
     let vouched = vouched.unwrap_or_default();
 
-    let host = |node: &NodeFound| HostDraft {
+    let host = |node: &SurveyedNode| HostAnswers {
         name: node.node.clone(),
         url: urls.get(&node.node).cloned().unwrap_or_default(),
         pin: node.fingerprint.filter(|_| !vouched.contains(&node.node)),
@@ -142,7 +142,7 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
         votes: node.votes,
         serves: served.get(&node.node).cloned().unwrap_or_default(),
     };
-    let draft = Draft {
+    let draft = InitAnswers {
         cluster: found.name(),
         hosts: found.cluster.nodes.iter().map(host).collect(),
         authority,
@@ -155,11 +155,11 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
     for line in places.write(&draft, &secret, keep_policies)? {
         say(&line);
     }
-    let config = live::config(&places.config)?;
+    let config = connect::read_config(&places.config)?;
     say(&format!("{}\n", phrase!(INIT, "doctor")));
-    let exit = doctor::doctor(&config, Look { json: false }).await?;
+    let exit = doctor::doctor(&config, OutputArgs { json: false }).await?;
     votes(&config, &draft, args, &mut ask).await?;
-    let start = if places.usual() && called::by_systemd() {
+    let start = if places.usual() && hints::uses_systemd() {
         "start the service (`systemctl enable --now spot`)"
     } else {
         "start the service (`spot run`)"
@@ -172,12 +172,12 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
 /// With PVE's default votes fewer hosts may sleep than their owner expects.
 async fn votes(
     config: &Config,
-    draft: &Draft,
+    draft: &InitAnswers,
     args: &InitArgs,
-    ask: &mut Questions,
+    ask: &mut Prompter,
 ) -> anyhow::Result<()> {
     // Doctor has reported an invalid policy.
-    let Ok(policy) = check::in_force(config) else { return Ok(()) };
+    let Ok(policy) = check::current_policy(config) else { return Ok(()) };
     let hosts = draft.hosts.iter().map(|host| (host.name.as_str().into(), 1)).collect();
     let default = draft.hosts.iter().all(|host| host.votes == Some(1));
     if !default || never_off(&policy, &Votes { hosts, device: 0 }, super::now()).is_empty() {
@@ -190,11 +190,13 @@ async fn votes(
     };
     say(&format!("\n{}", phrase!(INIT, "votes", off, all)));
     let question = phrase!(INIT, "votes/ask");
-    if !(args.advise || ask.asks() && ask.decide("--advise", &question, None)? == Some(true)) {
+    if !(args.advise
+        || ask.is_interactive() && ask.decide("--advise", &question, None)? == Some(true))
+    {
         say(&phrase!(INIT, "votes/later"));
         return Ok(());
     }
-    let look = Look { json: false };
+    let look = OutputArgs { json: false };
     let advise = QuorumArgs { off: Vec::new(), what_if: None, advise: true, policies: None, look };
     // The files are written, so this is no failure of the command.
     if let Err(why) = quorum::quorum(config, &advise).await {
@@ -211,8 +213,8 @@ fn say(text: &str) {
 /// Existing files are overwritten only after an explicit confirmation, for which `--yes` is not
 /// enough: a script that runs twice must not undo changes made in between. Returns whether the
 /// existing policies stay.
-fn may_write(places: &Places, args: &InitArgs, ask: &mut Questions) -> anyhow::Result<bool> {
-    for path in places.taken() {
+fn may_write(places: &InitPaths, args: &InitArgs, ask: &mut Prompter) -> anyhow::Result<bool> {
+    for path in places.existing_files() {
         let file = path.display();
         let question = phrase!(INIT, "overwrite", file);
         match args.overwrite || ask.confirm_in_person("--overwrite", &question)? == Some(true) {
@@ -232,11 +234,11 @@ fn may_write(places: &Places, args: &InitArgs, ask: &mut Questions) -> anyhow::R
 /// The first address, and its certificate once a person has confirmed it.
 async fn first_door(
     args: &InitArgs,
-    ask: &mut Questions,
+    ask: &mut Prompter,
 ) -> anyhow::Result<Option<(String, Fingerprint)>> {
     let text = phrase!(INIT, "url");
     let given = args.url.as_deref();
-    let question = Question { flag: "--url", text: &text, given, proposal: None };
+    let question = Prompt { flag: "--url", text: &text, given, proposal: None };
     let (url, shown) = loop {
         let Some(url) = ask.text(question, address::api)? else {
             if args.fingerprint.is_none() {
@@ -244,7 +246,7 @@ async fn first_door(
             }
             return Ok(None);
         };
-        match spot_pve::shown(&url).await {
+        match spot_pve::presented_certificate(&url).await {
             Ok(shown) => break (url, shown.fingerprint),
             Err(why) => ask.again(given.is_some(), anyhow::Error::msg(why))?,
         }
@@ -269,33 +271,33 @@ async fn first_door(
 async fn token(
     args: &InitArgs,
     door: Option<&(String, Fingerprint)>,
-    ask: &mut Questions,
+    ask: &mut Prompter,
 ) -> anyhow::Result<Option<(String, Secret)>> {
-    if args.token_id.is_none() && ask.asks() {
+    if args.token_id.is_none() && ask.is_interactive() {
         let (why, how) = advice!(INIT, "token/needed");
         say(&format!("{why} {how}"));
     }
     let text = phrase!(INIT, "token");
-    let question = Question {
+    let question = Prompt {
         flag: "--token-id",
         text: &text,
         given: args.token_id.as_deref(),
         proposal: Some(USUAL_TOKEN),
     };
     let given = match (&args.token_file, &args.token_env) {
-        (Some(file), _) => Some(finding::secret_in_file(file)?),
-        (None, Some(variable)) => Some(finding::secret_in_variable(variable)?),
+        (Some(file), _) => Some(discovery::secret_in_file(file)?),
+        (None, Some(variable)) => Some(discovery::secret_in_variable(variable)?),
         (None, None) => None,
     };
     loop {
-        let token = ask.text(question, finding::token_id)?;
+        let token = ask.text(question, discovery::token_id)?;
         let secret = match &given {
             Some(secret) => Some(secret.clone()),
             None => ask.secret("--token-file or --token-env", &phrase!(INIT, "secret"))?,
         };
         let Some((token, secret)) = token.zip(secret) else { return Ok(None) };
         let Some((url, pin)) = door else { return Ok(None) };
-        match finding::accepted(url, *pin, &token, &secret).await {
+        match discovery::accepted(url, *pin, &token, &secret).await {
             Ok(secret) => return Ok(Some((token, secret))),
             Err(why) => ask.again(given.is_some(), why)?,
         }
@@ -303,7 +305,7 @@ async fn token(
 }
 
 /// A flag for an unknown host is probably a typing error.
-fn known_names(found: &Found, args: &InitArgs) -> anyhow::Result<()> {
+fn known_names(found: &DiscoveredCluster, args: &InitArgs) -> anyhow::Result<()> {
     for (flag, given) in [("--host", &args.hosts), ("--tier", &args.tiers), ("--mac", &args.macs)] {
         for (at, (name, _)) in given.iter().enumerate() {
             anyhow::ensure!(
@@ -321,9 +323,9 @@ fn known_names(found: &Found, args: &InitArgs) -> anyhow::Result<()> {
 
 /// The API address of each host; asked only if no proposed address shows the right certificate.
 async fn urls(
-    found: &Found,
+    found: &DiscoveredCluster,
     args: &InitArgs,
-    ask: &mut Questions,
+    ask: &mut Prompter,
 ) -> anyhow::Result<BTreeMap<String, String>> {
     let mut urls = BTreeMap::new();
     for node in &found.cluster.nodes {
@@ -333,11 +335,11 @@ async fn urls(
             continue;
         }
         let given = of_host(&args.hosts, name);
-        let proposal = found.proposed_door(node);
+        let proposal = found.proposed_api_url(node);
         if given.is_none()
             && let Some(url) = &proposal
             && node.online
-            && found.is_door_of(node, url).await.is_ok()
+            && found.is_api_url_of(node, url).await.is_ok()
         {
             say(&phrase!(INIT, "door/found", host = name, url));
             urls.insert(name.clone(), url.clone());
@@ -345,12 +347,12 @@ async fn urls(
         }
         let (flag, text) = (format!("--host {name}=URL"), phrase!(INIT, "door", host = name));
         let proposal = proposal.as_deref();
-        let question = Question { flag: &flag, text: &text, given, proposal };
+        let question = Prompt { flag: &flag, text: &text, given, proposal };
         while let Some(url) = ask.text(question, address::api)? {
             let its = if node.online {
-                found.is_door_of(node, &url).await
+                found.is_api_url_of(node, &url).await
             } else {
-                finding::resolves(&url).await
+                discovery::resolves(&url).await
             };
             match its {
                 Ok(()) => {
@@ -365,14 +367,14 @@ async fn urls(
 }
 
 async fn here(
-    found: &Found,
+    found: &DiscoveredCluster,
     args: &InitArgs,
-    ask: &mut Questions,
-) -> anyhow::Result<Option<Location>> {
+    ask: &mut Prompter,
+) -> anyhow::Result<Option<SpotLocation>> {
     let (proposal, why) = found.location().await;
     say(&why);
     let proposal = proposal.map(|location| location.to_string());
-    let question = Question {
+    let question = Prompt {
         flag: "--here",
         text: &phrase!(INIT, "here"),
         given: args.here.as_deref(),
@@ -382,16 +384,16 @@ async fn here(
 }
 
 fn tiers(
-    found: &Found,
-    here: Option<&Location>,
+    found: &DiscoveredCluster,
+    here: Option<&SpotLocation>,
     args: &InitArgs,
-    ask: &mut Questions,
+    ask: &mut Prompter,
 ) -> anyhow::Result<BTreeMap<String, Tier>> {
     let mut tiers = BTreeMap::new();
     for node in &found.cluster.nodes {
         let name = &node.node;
         let (proposal, why) = found.proposed_tier(node, here);
-        let question = Question {
+        let question = Prompt {
             flag: &format!("--tier {name}=TIER"),
             text: &phrase!(INIT, "tier", host = name, why),
             given: of_host(&args.tiers, name),
@@ -399,7 +401,7 @@ fn tiers(
         };
         // Without an answer the proposal is used, so that the questions that depend on it are
         // reported in the same run.
-        let tier = ask.text(question, finding::tier)?.unwrap_or(proposal);
+        let tier = ask.text(question, discovery::tier)?.unwrap_or(proposal);
         tiers.insert(name.clone(), tier);
     }
     anyhow::ensure!(
@@ -410,10 +412,10 @@ fn tiers(
 }
 
 async fn macs(
-    found: &Found,
+    found: &DiscoveredCluster,
     tiers: &BTreeMap<String, Tier>,
     args: &InitArgs,
-    ask: &mut Questions,
+    ask: &mut Prompter,
 ) -> anyhow::Result<BTreeMap<String, Vec<Mac>>> {
     let mut macs = BTreeMap::new();
     for node in &found.cluster.nodes {
@@ -428,7 +430,7 @@ async fn macs(
         };
         let proposal: Vec<String> = macs_found.iter().map(ToString::to_string).collect();
         let proposal = Some(proposal.join(", ")).filter(|proposal| !proposal.is_empty());
-        let question = Question {
+        let question = Prompt {
             flag: &format!("--mac {name}=MAC"),
             text: &phrase!(INIT, "mac", host = name, why, none = NONE),
             given,
@@ -447,12 +449,12 @@ async fn macs(
 
 /// Whether hosts that are on now, and that `spot` did not wake, may be powered off too.
 fn rest_now(
-    found: &Found,
+    found: &DiscoveredCluster,
     tiers: &BTreeMap<String, Tier>,
     args: &InitArgs,
-    ask: &mut Questions,
+    ask: &mut Prompter,
 ) -> anyhow::Result<bool> {
-    let rests = |node: &&NodeFound| tiers.get(&node.node).is_some_and(|tier| *tier != Tier::Low);
+    let rests = |node: &&SurveyedNode| tiers.get(&node.node).is_some_and(|tier| *tier != Tier::Low);
     let on: Vec<&str> = found
         .cluster
         .nodes
@@ -477,14 +479,14 @@ fn rest_now(
 
 /// A simulated cluster receives magic packets at an address of its own.
 fn wake_only(
-    found: &Found,
+    found: &DiscoveredCluster,
     args: &InitArgs,
-    ask: &mut Questions,
+    ask: &mut Prompter,
 ) -> anyhow::Result<Option<SocketAddr>> {
     if !found.on_loopback() && args.wake_only.is_none() {
         return Ok(None);
     }
-    let question = Question {
+    let question = Prompt {
         flag: "--wake-only",
         text: &phrase!(INIT, "wake_only"),
         given: args.wake_only.as_deref(),
@@ -499,7 +501,7 @@ fn wake_only(
     Ok(ask.text(question, read)?.flatten())
 }
 
-async fn clock(args: &InitArgs, found: &Found) -> anyhow::Result<bool> {
+async fn clock(args: &InitArgs, found: &DiscoveredCluster) -> anyhow::Result<bool> {
     match args.clock.as_deref() {
         Some("trust") => Ok(true),
         Some("check") => Ok(false),
@@ -517,7 +519,7 @@ fn timezone(args: &InitArgs) -> anyhow::Result<String> {
         Some(name) => {
             let zone = zones::zone(name).and_then(|zone| zone.iana_name().map(str::to_owned));
             zone.with_context(|| {
-                let meant = zones::meant(name).unwrap_or_else(|| "Europe/Berlin".into());
+                let meant = zones::likely_zone(name).unwrap_or_else(|| "Europe/Berlin".into());
                 phrase!(INIT, "timezone/odd", text = name, meant)
             })
         }

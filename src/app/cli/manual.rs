@@ -6,9 +6,9 @@ use std::path::Path;
 
 use clap::error::{ContextKind, ContextValue};
 use clap::{Command, CommandFactory};
+use spot_yaml::reader::nearest;
 
 use super::{Cli, Exit, output};
-use spot_yaml::reader::nearest;
 
 const ANSWERED: &str = "0 answered, 2 could not answer";
 const DONE: &str = "0 done, 1 refused or not done, 2 could not ask";
@@ -118,7 +118,7 @@ fn page(command: &Command) -> anyhow::Result<Vec<u8>> {
 }
 
 /// `spot help up` is `spot up --help`.
-pub fn typed(args: impl Iterator<Item = OsString>) -> Vec<OsString> {
+pub fn normalise_args(args: impl Iterator<Item = OsString>) -> Vec<OsString> {
     let mut args: Vec<OsString> = args.collect();
     if args.get(1).is_some_and(|first| first == "help") {
         args.remove(1);
@@ -140,7 +140,7 @@ const MEANT: [(&str, &str); 8] = [
 ];
 
 /// The error, with hidden names replaced by those that `--help` shows.
-pub fn proposing(mut error: clap::Error) -> clap::Error {
+pub fn with_visible_suggestions(mut error: clap::Error) -> clap::Error {
     let typed = error.get(ContextKind::InvalidSubcommand).map(ToString::to_string);
     let word = typed.as_deref().unwrap_or_default();
     let known = MEANT.iter().find(|(other, _)| *other == word).map(|(_, meant)| *meant);
@@ -181,7 +181,7 @@ mod tests {
     fn a_mistyped_command_gets_a_suggestion() {
         let proposed = |typed: &str| {
             let error = grammar().try_get_matches_from(["spot", typed]).unwrap_err();
-            proposing(error).to_string()
+            with_visible_suggestions(error).to_string()
         };
         for (typed, name) in [
             ("thwa", "'unfreeze'"),

@@ -1,25 +1,26 @@
 //! `spot notify`: sends a test notification by every channel in `notices:`, so that problems show
 //! before they matter.
 
-use super::{Exit, live, output};
+use super::{Exit, connect, output};
 use crate::config::Config;
 use crate::journal::Journal;
-use crate::notify::{self, How};
+use crate::notify::{self, Provider};
 
 pub async fn notify(config: &Config) -> anyhow::Result<Exit> {
     if config.notices.is_empty() {
         anyhow::bail!("spot.yaml has no `notices:`, so there is no channel to test");
     }
-    let journal = Journal::read_only(&live::journal(config)).ok();
+    let journal = Journal::read_only(&connect::journal_path(config)).ok();
     let cluster = journal.as_ref().and_then(|journal| journal.cluster()).unwrap_or("cluster");
     let mut all = Exit::Yes;
-    let letters = config.notices.iter().filter(|way| matches!(way.how, How::Mail(_))).count();
+    let letters =
+        config.notices.iter().filter(|way| matches!(way.provider, Provider::Mail(_))).count();
     for way in &config.notices {
-        let name = match &way.how {
-            How::Mail(mail) if letters > 1 => format!("mail to {}", mail.to.email),
+        let name = match &way.provider {
+            Provider::Mail(mail) if letters > 1 => format!("mail to {}", mail.to.email),
             how => how.name().to_owned(),
         };
-        match notify::send_test(&way.how, cluster, super::now()).await {
+        match notify::send_test(&way.provider, cluster, super::now()).await {
             Ok(()) => output::line(&format!("{name}: told"))?,
             Err(why) => {
                 all = Exit::No;

@@ -10,14 +10,13 @@ use std::sync::OnceLock;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
 use serde::Serialize;
-
 use spot_model::Vmid;
 
 /// The time zone of the policies, once they are read; the machine of `spot` is often in UTC.
 static ZONE: OnceLock<TimeZone> = OnceLock::new();
 
 /// Shows all times in `zone` from now on.
-pub fn show_in(zone: TimeZone) {
+pub fn set_time_zone(zone: TimeZone) {
     // An error means that it is set already; a command reads its policies once.
     let _kept = ZONE.set(zone);
 }
@@ -60,7 +59,7 @@ pub fn raw(bytes: &[u8]) -> Result<(), OutputError> {
 
 /// Prints progress or remarks to standard error. A failure is ignored.
 pub fn remark(text: &str) {
-    let _ = writeln!(std::io::stderr(), "{}", readable(&super::called::typed(text)));
+    let _ = writeln!(std::io::stderr(), "{}", readable(&super::hints::adapt_commands(text)));
 }
 
 /// `text` for standard error; on a terminal it is wrapped between words.
@@ -101,7 +100,7 @@ fn escape_controls(json: &str) -> String {
 }
 
 pub use spot_planner::status::plain;
-use spot_planner::status::{GuestNames, Local, needs_escape, with_names};
+use spot_planner::status::{GuestNames, LocalClock, needs_escape, with_names};
 
 /// Whether standard output is a terminal.
 pub fn terminal() -> bool {
@@ -138,7 +137,7 @@ pub enum Style {
 
 /// The properties of the output: its width, whether it has colours, its time zone.
 #[derive(Clone, Debug)]
-pub struct Sheet {
+pub struct Console {
     pub width: usize,
     colour: bool,
     zone: TimeZone,
@@ -146,13 +145,13 @@ pub struct Sheet {
     names: GuestNames,
 }
 
-impl Sheet {
+impl Console {
     /// The present standard output.
     #[expect(clippy::disallowed_methods, reason = "how wide the terminal is, as the shell says")]
-    pub fn stdout(now: Timestamp) -> Sheet {
+    pub fn stdout(now: Timestamp) -> Console {
         let said = std::env::var("COLUMNS").ok().and_then(|text| text.parse().ok());
         let seen = size().map(|(width, _)| width);
-        Sheet {
+        Console {
             width: said.or(seen).unwrap_or(WIDTH).max(WIDTH_AT_LEAST),
             colour: colourful(),
             zone: ZONE.get().cloned().unwrap_or_else(TimeZone::system),
@@ -162,19 +161,19 @@ impl Sheet {
     }
 
     /// The same output in another time zone: the demo uses that of the simulated cluster.
-    pub fn in_zone(mut self, zone: TimeZone) -> Sheet {
+    pub fn in_zone(mut self, zone: TimeZone) -> Console {
         self.zone = zone;
         self
     }
 
     /// The same output with the names of guests.
-    pub fn naming(mut self, names: GuestNames) -> Sheet {
+    pub fn with_guest_names(mut self, names: GuestNames) -> Console {
         self.names = names;
         self
     }
 
     /// The same output at another time.
-    pub fn at(mut self, now: Timestamp) -> Sheet {
+    pub fn at(mut self, now: Timestamp) -> Console {
         self.now = now;
         self
     }
@@ -215,8 +214,8 @@ impl Sheet {
         with_names(&self.times().localised(text), &self.names)
     }
 
-    fn times(&self) -> Local {
-        Local { now: self.now, zone: self.zone.clone() }
+    fn times(&self) -> LocalClock {
+        LocalClock { now: self.now, zone: self.zone.clone() }
     }
 
     /// `text` wrapped at spaces, every line indented by `indent` (the first by `first`).
@@ -230,7 +229,7 @@ fn wrapped(width: usize, first: &str, indent: &str, text: &str) -> String {
     let mut line = first.to_owned();
     let mut empty = true;
     for word in text.split_whitespace() {
-        let fits = shown(&line) + shown(word) + usize::from(!empty) <= width;
+        let fits = display_width(&line) + display_width(word) + usize::from(!empty) <= width;
         if !fits && !empty {
             out += line.trim_end();
             out.push('\n');
@@ -247,7 +246,7 @@ fn wrapped(width: usize, first: &str, indent: &str, text: &str) -> String {
 }
 
 /// The displayed width of a text, without colour codes.
-pub fn shown(text: &str) -> usize {
+pub fn display_width(text: &str) -> usize {
     let mut places = 0;
     let mut escape = false;
     for c in text.chars() {
@@ -263,10 +262,14 @@ pub fn shown(text: &str) -> usize {
 
 /// Columns as wide as their widest cell, with two spaces between them. The last column is wrapped
 /// at the output's width.
-pub fn table(sheet: &Sheet, rows: &[Vec<String>]) -> String {
+pub fn table(sheet: &Console, rows: &[Vec<String>]) -> String {
     let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
     let width = |column: usize| {
-        rows.iter().filter_map(|row| row.get(column)).map(|cell| shown(cell)).max().unwrap_or(0)
+        rows.iter()
+            .filter_map(|row| row.get(column))
+            .map(|cell| display_width(cell))
+            .max()
+            .unwrap_or(0)
     };
     let widths: Vec<usize> = (0..columns).map(width).collect();
     let mut out = String::new();
@@ -274,11 +277,11 @@ pub fn table(sheet: &Sheet, rows: &[Vec<String>]) -> String {
         let mut start = String::new();
         let last = row.len().saturating_sub(1);
         for (column, cell) in row.iter().enumerate().take(last) {
-            let gap = widths[column] - shown(cell) + 2;
+            let gap = widths[column] - display_width(cell) + 2;
             start += cell;
             start += &" ".repeat(gap);
         }
-        let indent = " ".repeat(shown(&start).min(sheet.width / 2));
+        let indent = " ".repeat(display_width(&start).min(sheet.width / 2));
         out += &sheet.wrapped(&start, &indent, row.last().map_or("", String::as_str));
         out.push('\n');
     }
@@ -289,8 +292,8 @@ pub fn table(sheet: &Sheet, rows: &[Vec<String>]) -> String {
 mod tests {
     use super::*;
 
-    fn sheet() -> Sheet {
-        Sheet {
+    fn sheet() -> Console {
+        Console {
             width: 40,
             colour: true,
             zone: TimeZone::UTC,

@@ -7,27 +7,26 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use spot_model::HostName;
-use spot_planner::status::{CommandShown, CommandState, EntryShown, Status};
 use spot_messages::{EntryKind, about, phrase, text};
+use spot_model::HostName;
+use spot_planner::status::{CommandState, CommandView, EntryView, Status};
 
 /// Follows commands until each has ended or been refused.
 #[derive(Debug)]
-pub struct Progress {
+pub struct CommandTracker {
     follow: Vec<String>,
     /// As last told by the service.
-    known: BTreeMap<String, CommandShown>,
+    known: BTreeMap<String, CommandView>,
 }
 
-impl Progress {
+impl CommandTracker {
     /// `follow`: the commands as the service named them in its reply.
-    pub fn new(follow: Vec<String>) -> Progress {
-        Progress { follow, known: BTreeMap::new() }
+    pub fn new(follow: Vec<String>) -> CommandTracker {
+        CommandTracker { follow, known: BTreeMap::new() }
     }
 
     /// Reads the next status, and returns a line for each followed command that has news.
-    pub fn take(&mut self, status: &Status) -> Vec<String> {
+    pub fn update(&mut self, status: &Status) -> Vec<String> {
         let mut lines = Vec::new();
         // A service that has just started does not know yet how far they are.
         let Some(told) = &status.commands else { return lines };
@@ -48,11 +47,11 @@ impl Progress {
     }
 
     /// The line for a journal entry, if the entry concerns one of the followed commands.
-    pub fn entry(&self, entry: &EntryShown) -> Option<String> {
+    pub fn entry(&self, entry: &EntryView) -> Option<String> {
         let named = |host: &HostName| {
             entry.host.iter().chain(entry.moved.iter().flatten()).any(|it| it == host)
         };
-        let its = |one: &CommandShown| {
+        let its = |one: &CommandView| {
             let guest = one.guest.is_none() || entry.guest.is_none() || one.guest == entry.guest;
             guest && named(&one.host)
         };
@@ -61,9 +60,9 @@ impl Progress {
     }
 
     /// One short line with the present step, which a terminal overwrites.
-    pub fn standing(&self, now: Timestamp) -> String {
+    pub fn status_line(&self, now: Timestamp) -> String {
         let goes_on = self.known.values().filter(|one| one.state == CommandState::UnderWay);
-        let one = |one: &CommandShown| {
+        let one = |one: &CommandView| {
             let since = Duration::try_from(now.duration_since(one.since)).unwrap_or_default();
             format!("{} ({})", one.sentence, about(since))
         };
@@ -71,8 +70,8 @@ impl Progress {
     }
 
     /// The commands that were not carried out; `None` while any command is still under way.
-    pub fn undone(&self) -> Option<Vec<&CommandShown>> {
-        let all: Option<Vec<&CommandShown>> =
+    pub fn unfulfilled(&self) -> Option<Vec<&CommandView>> {
+        let all: Option<Vec<&CommandView>> =
             self.follow.iter().map(|id| self.known.get(id)).collect();
         let all = all.filter(|all| all.iter().all(|one| one.state != CommandState::UnderWay))?;
         Some(all.into_iter().filter(|one| one.state != CommandState::Done).collect())
@@ -84,32 +83,33 @@ impl Progress {
 }
 
 /// The sentence of a command, with what helps.
-fn advised(one: &CommandShown) -> String {
+fn advised(one: &CommandView) -> String {
     let advice = Some(&one.remedy).filter(|remedy| !remedy.is_empty());
     advice.map_or_else(|| one.sentence.clone(), |remedy| format!("{} → {remedy}", one.sentence))
 }
 
 /// A command that the service no longer knows: it ended while nobody listened.
-fn over(one: CommandShown, at: Timestamp) -> CommandShown {
+fn over(one: CommandView, at: Timestamp) -> CommandView {
     if one.over() {
         return one;
     }
     let remedy = text!(COMMANDS, "ended/see", host = one.host);
-    CommandShown { remedy, ..one.now(at, CommandState::Cancelled, phrase!(COMMANDS, "ended")) }
+    CommandView { remedy, ..one.now(at, CommandState::Cancelled, phrase!(COMMANDS, "ended")) }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use spot_model::Vmid;
     use spot_planner::status::CommandWant;
+
+    use super::*;
 
     fn at(seconds: i64) -> Timestamp {
         Timestamp::from_second(1_800_000_000 + seconds).unwrap()
     }
 
-    fn command(state: CommandState, sentence: &str) -> CommandShown {
-        CommandShown {
+    fn command(state: CommandState, sentence: &str) -> CommandView {
+        CommandView {
             id: "up host3 anna".into(),
             want: CommandWant::Up,
             by: Some("anna".into()),
@@ -126,41 +126,41 @@ mod tests {
         }
     }
 
-    fn status(commands: Option<Vec<CommandShown>>) -> Status {
+    fn status(commands: Option<Vec<CommandView>>) -> Status {
         Status { commands, ..Status::blank(at(40)) }
     }
 
     #[test]
     fn each_sentence_of_the_service_is_told_once_across_a_restart() {
-        let mut progress = Progress::new(vec!["up host3 anna".into()]);
+        let mut progress = CommandTracker::new(vec!["up host3 anna".into()]);
         let waking = || command(CommandState::UnderWay, "waking host3");
-        let others = CommandShown { id: "down host2".into(), ..waking() };
-        assert_eq!(progress.take(&status(Some(vec![others, waking()]))), ["waking host3"]);
-        assert_eq!(progress.standing(at(40)), "waking host3 (40 s)");
+        let others = CommandView { id: "down host2".into(), ..waking() };
+        assert_eq!(progress.update(&status(Some(vec![others, waking()]))), ["waking host3"]);
+        assert_eq!(progress.status_line(at(40)), "waking host3 (40 s)");
         // The service has just started again, and then goes on.
-        assert!(progress.take(&status(None)).is_empty());
-        assert!(progress.take(&status(Some(vec![waking()]))).is_empty());
-        assert!(progress.undone().is_none());
+        assert!(progress.update(&status(None)).is_empty());
+        assert!(progress.update(&status(Some(vec![waking()]))).is_empty());
+        assert!(progress.unfulfilled().is_none());
         let done = command(CommandState::Done, "host3 is on and ready");
-        assert_eq!(progress.take(&status(Some(vec![done]))), ["host3 is on and ready"]);
-        assert_eq!(progress.undone(), Some(vec![]));
+        assert_eq!(progress.update(&status(Some(vec![done]))), ["host3 is on and ready"]);
+        assert_eq!(progress.unfulfilled(), Some(vec![]));
     }
 
     #[test]
     fn a_command_that_the_service_no_longer_knows_is_over() {
-        let mut progress = Progress::new(vec!["up host3 anna".into()]);
-        progress.take(&status(Some(vec![command(CommandState::UnderWay, "waking host3")])));
-        progress.take(&status(Some(vec![])));
-        let undone = progress.undone().expect("nothing is under way");
+        let mut progress = CommandTracker::new(vec!["up host3 anna".into()]);
+        progress.update(&status(Some(vec![command(CommandState::UnderWay, "waking host3")])));
+        progress.update(&status(Some(vec![])));
+        let undone = progress.unfulfilled().expect("nothing is under way");
         assert_eq!(undone[0].state, CommandState::Cancelled);
     }
 
     #[test]
     fn only_entries_of_its_host_and_guest_are_told() {
-        let mut progress = Progress::new(vec!["up host3 anna".into()]);
+        let mut progress = CommandTracker::new(vec!["up host3 anna".into()]);
         let guest = Some(Vmid(201));
-        let desktop = CommandShown { guest, ..command(CommandState::UnderWay, "waking host3") };
-        progress.take(&status(Some(vec![desktop])));
+        let desktop = CommandView { guest, ..command(CommandState::UnderWay, "waking host3") };
+        progress.update(&status(Some(vec![desktop])));
         let moved = |from: &str, to: &str| Some([from.into(), to.into()]);
         for (kind, host, guest, moved, told) in [
             ("host_ready", Some("host3"), None, None, true),
@@ -170,7 +170,7 @@ mod tests {
             ("guest_moved", None, Some(Vmid(202)), moved("host1", "host3"), false),
             ("progress", Some("host3"), None, None, false),
         ] {
-            let entry = EntryShown {
+            let entry = EntryView {
                 seq: 1,
                 at: at(1),
                 who: "spot".into(),

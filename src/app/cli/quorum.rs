@@ -11,32 +11,30 @@ mod advice;
 mod overview;
 mod whatif;
 
-pub use whatif::LANGUAGE as WHAT_IF;
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use anyhow::Context;
 use serde::Serialize;
-
-use super::output::Sheet;
-use super::place::Place;
-use super::{Exit, QuorumArgs, check, live, output};
-use spot_model::quorum::disorder::{Disorder, recognise, written_device_votes};
-use spot_model::quorum::foresight::{Failure, Foresight};
-use spot_model::quorum::{Tally, sets, votes};
-use spot_model::{Answer, Evidence, HostName, Observation, Question, Tier};
-use crate::config::Config;
-use spot_gate::{Bounds, Outlook};
-use spot_model::EvidenceKind;
-use crate::journal::{Fault, Journal};
-use spot_planner::ledger::Ledger;
-use spot_policy::Policy;
-use crate::service::{Settings, bounds};
 use spot_backend::RealClock;
-use spot_planner::status::EvidenceCode;
-use spot_model::undertaking::Undertaking;
+use spot_gate::{Bounds, QuorumOutlook};
 use spot_messages::{list, phrase};
+use spot_model::quorum::disorder::{VoteProblem, recognise, written_device_votes};
+use spot_model::quorum::foresight::{CalibratedModel, NextFailure};
+use spot_model::quorum::{VoteTally, sets, votes};
+use spot_model::undertaking::Undertaking;
+use spot_model::{Answer, Evidence, EvidenceKind, HostName, Observation, Question, Tier};
+use spot_planner::ledger::Ledger;
+use spot_planner::status::EvidenceCode;
+use spot_policy::Policy;
+pub use whatif::LANGUAGE as WHAT_IF;
+
+use super::config_path::ConfigPath;
+use super::output::Console;
+use super::{Exit, QuorumArgs, check, connect, output};
+use crate::config::Config;
+use crate::journal::{Journal, JournalError};
+use crate::service::{ServiceSettings, bounds};
 
 /// For hosts that are off the timeout takes seconds, and they may come before the one that answers.
 const MEMBERS_WITHIN: Duration = Duration::from_secs(12);
@@ -44,7 +42,7 @@ const MEMBERS_WITHIN: Duration = Duration::from_secs(12);
 const REPORTS_WITHIN: Duration = Duration::from_secs(50);
 
 #[derive(Serialize)]
-struct Document {
+struct QuorumReport {
     version: u32,
     cluster: Option<String>,
     at: jiff::Timestamp,
@@ -57,22 +55,22 @@ struct Document {
     reserve: u32,
     device: Option<String>,
     hosts: Vec<HostVotes>,
-    without: Vec<Off>,
+    without: Vec<PowerOffOutcome>,
     /// Every set of members that could be off together; empty if there are too many.
-    sets: Vec<Off>,
+    sets: Vec<PowerOffOutcome>,
     /// The smallest sets that must not be off together, and whether these are all of them.
     forbidden: Vec<Vec<HostName>>,
     forbidden_all: bool,
     /// Single failures that would end the quorum now; `null` if this cannot be predicted.
     lost_with: Option<Vec<String>>,
-    off: Option<Off>,
+    off: Option<PowerOffOutcome>,
     /// Irregularities of the votes, by name; the gate refuses power-offs because of the same ones.
-    disorders: Vec<DisorderShown>,
+    disorders: Vec<DisorderView>,
     gaps: Vec<String>,
 }
 
 #[derive(Serialize)]
-struct DisorderShown {
+struct DisorderView {
     code: &'static str,
     sentence: String,
     remedy: String,
@@ -89,7 +87,7 @@ struct HostVotes {
 
 /// The result if these hosts were powered off together.
 #[derive(Clone, Serialize)]
-struct Off {
+struct PowerOffOutcome {
     hosts: Vec<HostName>,
     /// The remaining votes, those of the QDevice, and those needed; `null` if they cannot be
     /// counted.
@@ -109,7 +107,7 @@ pub fn needs_no_cluster(args: &QuorumArgs) -> bool {
     args.what_if.is_some()
 }
 
-pub fn from_file(config: &Place, args: &QuorumArgs) -> anyhow::Result<Exit> {
+pub fn from_file(config: &ConfigPath, args: &QuorumArgs) -> anyhow::Result<Exit> {
     let file = args.what_if.as_ref().context("a file is asked about")?;
     if args.advise {
         advice::from_file(config, args, file)
@@ -122,9 +120,9 @@ pub async fn quorum(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> 
     if args.advise {
         return advice::live(config, args).await;
     }
-    let policy = check::in_force(config)?;
+    let policy = check::current_policy(config)?;
     let seen = reports(config, &policy).await?;
-    let view = View::new(config, &policy, &seen);
+    let view = QuorumContext::new(config, &policy, &seen);
     for host in &args.off {
         let known = list(seen.hosts.keys());
         anyhow::ensure!(seen.hosts.contains_key(host), phrase!(QUORUM, "no_host", host, known));
@@ -137,25 +135,26 @@ pub async fn quorum(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> 
     if args.look.json {
         output::json(&document)?
     } else {
-        output::raw(overview::draw(&Sheet::stdout(super::now()), &document).as_bytes())?
+        output::raw(overview::draw(&Console::stdout(super::now()), &document).as_bytes())?
     }
     Ok(if keeps { Exit::Yes } else { Exit::No })
 }
 
 /// Asks every member for its report, once, and waits until each has arrived or failed.
 async fn reports(config: &Config, policy: &Policy) -> anyhow::Result<Observation> {
-    let mut site = live::site(config, Some(policy), RealClock::new(true))?;
-    let seen = live::look(&mut site, &[Question::ConfiguredVotes], MEMBERS_WITHIN).await;
+    let mut backend = connect::backend(config, Some(policy), RealClock::new(true))?;
+    let seen =
+        connect::observe_once(&mut backend, &[Question::ConfiguredVotes], MEMBERS_WITHIN).await;
     if seen.members().is_empty() {
-        anyhow::bail!(check::silent(&seen));
+        anyhow::bail!(check::why_no_answer(&seen));
     }
     output::remark(&phrase!(COMMANDS, "reports"));
     let reports: Vec<Question> = seen.members().into_iter().map(Question::Evidence).collect();
-    Ok(live::look(&mut site, &reports, REPORTS_WITHIN).await)
+    Ok(connect::observe_once(&mut backend, &reports, REPORTS_WITHIN).await)
 }
 
 /// The members' reports, and the bounds of the gate.
-struct View<'a> {
+struct QuorumContext<'a> {
     policy: &'a Policy,
     seen: &'a Observation,
     bounds: Bounds,
@@ -163,12 +162,12 @@ struct View<'a> {
     under_way: Vec<Undertaking>,
     evidence: BTreeMap<HostName, &'a Evidence>,
     configured: Option<&'a BTreeMap<HostName, u32>>,
-    foresight: Option<Foresight>,
+    foresight: Option<CalibratedModel>,
     gaps: Vec<String>,
 }
 
-impl<'a> View<'a> {
-    fn new(config: &Config, policy: &'a Policy, seen: &'a Observation) -> View<'a> {
+impl<'a> QuorumContext<'a> {
+    fn new(config: &Config, policy: &'a Policy, seen: &'a Observation) -> QuorumContext<'a> {
         let mut gaps: Vec<String> = seen.gaps.iter().map(ToString::to_string).collect();
         let mut evidence = BTreeMap::new();
         for host in seen.members() {
@@ -192,7 +191,7 @@ impl<'a> View<'a> {
             gaps.push(phrase!(QUORUM, "absent_unknown", why = fault.sentence()));
             Ledger::default()
         });
-        let settings = Settings {
+        let settings = ServiceSettings {
             cluster: seen.cluster.clone().unwrap_or_default(),
             mode: config.mode,
             here: config.here.clone(),
@@ -208,9 +207,9 @@ impl<'a> View<'a> {
             let known = seen.hosts.iter().find(|(_, look)| look.node == node.as_str());
             known.map_or_else(|| node.clone(), |(host, _)| host.clone())
         };
-        let foresight = if all { Foresight::of(&evidence, named) } else { None };
+        let foresight = if all { CalibratedModel::of(&evidence, named) } else { None };
         let under_way = ledger.undertakings.values().cloned().collect();
-        View { policy, seen, bounds, under_way, evidence, configured, foresight, gaps }
+        QuorumContext { policy, seen, bounds, under_way, evidence, configured, foresight, gaps }
     }
 
     /// Whether every member has sent its report and they agree.
@@ -219,7 +218,7 @@ impl<'a> View<'a> {
         rings.len() == 1 && self.evidence.len() == self.seen.members().len()
     }
 
-    fn document(self, off: &[HostName]) -> anyhow::Result<Document> {
+    fn document(self, off: &[HostName]) -> anyhow::Result<QuorumReport> {
         let counted = self.evidence.values().next().filter(|_| self.runtime());
         let any = counted.filter(|_| self.bounds.evidence == EvidenceKind::Runtime);
         let source = if any.is_some() { EvidenceCode::Runtime } else { EvidenceCode::Configured };
@@ -247,13 +246,13 @@ impl<'a> View<'a> {
         let listed = listed.iter().map(|set| self.without(&Vec::from_iter(set.iter().cloned())));
         let listed = listed.collect::<Result<Vec<_>, _>>()?;
         let (forbidden, forbidden_all) = self.forbidden(&stoppable);
-        let host = |(name, look): (&HostName, &spot_model::HostSeen)| HostVotes {
+        let host = |(name, look): (&HostName, &spot_model::ObservedHost)| HostVotes {
             name: name.clone(),
             votes: counted.and_then(|one| Some(one.members.get(name)?.votes)),
             configured: self.configured.and_then(|votes| votes.get(name)).copied(),
             member: look.member,
         };
-        Ok(Document {
+        Ok(QuorumReport {
             version: 1,
             cluster: self.seen.cluster.clone(),
             at: self.seen.at.civil,
@@ -281,12 +280,12 @@ impl<'a> View<'a> {
         })
     }
 
-    fn disorders(&self) -> Vec<DisorderShown> {
+    fn disorders(&self) -> Vec<DisorderView> {
         let views = self.evidence.iter().map(|(host, one)| (host.clone(), *one)).collect();
         let node = |host: &HostName| {
             self.seen.hosts.get(host).map_or_else(|| host.to_string(), |look| look.node.clone())
         };
-        let shown = |one: &Disorder| DisorderShown {
+        let shown = |one: &VoteProblem| DisorderView {
             code: one.code(),
             sentence: one.to_string(),
             remedy: one.remedy(),
@@ -309,12 +308,12 @@ impl<'a> View<'a> {
         sets
     }
 
-    fn without(&self, hosts: &[HostName]) -> anyhow::Result<Off> {
+    fn without(&self, hosts: &[HostName]) -> anyhow::Result<PowerOffOutcome> {
         let stops: BTreeSet<HostName> = hosts.iter().cloned().collect();
         let Some(outlook) = self.outlook(&stops).filter(|_| self.anything_known()) else {
             anyhow::bail!(phrase!(QUORUM, "no_votes", why = self.gaps.join("; ")));
         };
-        let leaving = self.bounds.emptied.iter().chain(&self.seen.in_maintenance);
+        let leaving = self.bounds.drained.iter().chain(&self.seen.in_maintenance);
         let leaving: BTreeSet<&HostName> =
             leaving.filter(|host| self.seen.is_member(host) && !stops.contains(*host)).collect();
         let mut off = describe(hosts, &leaving, outlook, self.bounds.spare);
@@ -341,7 +340,7 @@ impl<'a> View<'a> {
 
     /// The gate's decision. If evidence is missing the configured votes are counted, because
     /// nothing else is known; a refusal of the gate remains one.
-    fn outlook(&self, stops: &BTreeSet<HostName>) -> Option<Outlook> {
+    fn outlook(&self, stops: &BTreeSet<HostName>) -> Option<QuorumOutlook> {
         let under_way: Vec<&Undertaking> = self.under_way.iter().collect();
         let outlook = spot_gate::outlook(stops, &under_way, self.seen, &self.bounds)?;
         if outlook.tally.is_some() {
@@ -349,23 +348,23 @@ impl<'a> View<'a> {
         }
         let weaker = Bounds { evidence: EvidenceKind::Configured, ..self.bounds.clone() };
         let counted = spot_gate::outlook(stops, &under_way, self.seen, &weaker)?;
-        Some(Outlook { tally: counted.tally, ..outlook })
+        Some(QuorumOutlook { tally: counted.tally, ..outlook })
     }
 }
 
 /// The journal's data about absent hosts; without a journal nothing is known about them.
-fn remembered(config: &Config) -> Result<Ledger, Fault> {
-    match Journal::read_only(&live::journal(config)).and_then(|journal| journal.replay()) {
-        Err(Fault::Absent { .. }) => Ok(Ledger::default()),
+fn remembered(config: &Config) -> Result<Ledger, JournalError> {
+    match Journal::read_only(&connect::journal_path(config)).and_then(|journal| journal.replay()) {
+        Err(JournalError::Absent { .. }) => Ok(Ledger::default()),
         other => other,
     }
 }
 
 /// The failures that would end the quorum, in words: `host1`, `the QDevice`.
-fn failures(cluster: &Foresight) -> Vec<String> {
-    let name = |failure: Failure| match failure {
-        Failure::Host(host) => host.to_string(),
-        Failure::QDevice => "the QDevice".to_owned(),
+fn failures(cluster: &CalibratedModel) -> Vec<String> {
+    let name = |failure: NextFailure| match failure {
+        NextFailure::Host(host) => host.to_string(),
+        NextFailure::QDevice => "the QDevice".to_owned(),
     };
     cluster.lost_with().into_iter().map(name).collect()
 }
@@ -385,12 +384,12 @@ fn device(evidence: &Evidence) -> Option<String> {
 fn describe(
     hosts: &[HostName],
     leaving: &BTreeSet<&HostName>,
-    outlook: Outlook,
+    outlook: QuorumOutlook,
     reserve: u32,
-) -> Off {
+) -> PowerOffOutcome {
     let leaving = leaving.iter().map(|host| format!("{host} (drained)"));
     let names = list(hosts.iter().map(ToString::to_string).chain(leaving));
-    let Outlook { tally, against } = outlook;
+    let QuorumOutlook { tally, against } = outlook;
     let keeps = against.is_none();
     let against = against.map(|refusal| refusal.sentence).unwrap_or_default();
     let sentence = match &tally {
@@ -411,8 +410,8 @@ fn describe(
             }
         }
     };
-    let of = |figure: fn(&Tally) -> u32| tally.as_ref().map(figure);
-    Off {
+    let of = |figure: fn(&VoteTally) -> u32| tally.as_ref().map(figure);
+    PowerOffOutcome {
         hosts: hosts.to_vec(),
         remaining: of(|tally| tally.remaining),
         credit: of(|tally| tally.credit),

@@ -5,16 +5,17 @@
 
 use std::process::{Command, Stdio};
 
-use super::{Exit, output, typed};
-use spot_model::HostName;
 use spot_messages::phrase;
+use spot_model::HostName;
+
+use super::{Exit, output, parse};
 
 const SCRIPT: &str = include_str!("../../../deploy/rights.sh");
 
 #[derive(Debug, clap::Args)]
 pub struct RightsArgs {
     /// Each host that spot may power off, by PVE's own name; leave out those that are always on
-    #[arg(value_name = "HOST", required_unless_present = "read_only", value_parser = typed::host)]
+    #[arg(value_name = "HOST", required_unless_present = "read_only", value_parser = parse::host)]
     hosts: Vec<HostName>,
     /// Only the rights to look, for a dry run: PVE itself refuses everything else
     #[arg(long, conflicts_with_all = ["hosts", "hibernate"])]

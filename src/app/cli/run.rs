@@ -16,30 +16,27 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
+pub use handover::hand_over;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use log::ServiceLog;
+use spot_backend::{Backend, Clock, RealClock};
+use spot_model::{HostName, Mode};
+use spot_planner::status::ServiceTrouble;
+use spot_policy::text::Diagnostic;
+use spot_sim::ScaledClock;
 use tokio::sync::{Notify, mpsc, watch};
 
-use super::{Exit, RunArgs, called, check, live, look, machine, output};
-use crate::home_assistant;
-use crate::io::checks::Checked;
-use spot_model::HostName;
+use super::{Exit, RunArgs, check, connect, hints, local_machine, output, query};
 use crate::config::Config;
-use crate::control::{self, Control};
-use spot_model::Mode;
-use crate::journal::{Journal, JournalStore};
-use crate::io::machines::{Beside, RealLink};
-use crate::notify;
-use spot_policy::text::Fault;
-use crate::service::{self, Channels, PolicyNews, Service, Settings};
+use crate::control::{self, ControlServer};
+use crate::io::checks::WithChecks;
+use crate::io::machines::{RealLink, WithMachines};
+use crate::io::policy_source::{PolicyOrigin, PolicySource, Reachability, SourceUpdate};
 use crate::io::signals;
-use spot_sim::ScaledClock;
-use spot_backend::{Clock, RealClock, Site};
-use crate::io::policy_source::{News, Origin, Reach, Source};
-use spot_planner::status::Trouble;
-use crate::web;
-pub use handover::hand_over;
-use log::Log;
+use crate::journal::{Journal, JournalStore};
+use crate::service::{self, InboxReceivers, PolicyUpdate, Service, ServiceSettings};
+use crate::{home_assistant, notify, web};
 
 /// The number of commands that wait for the next turn; further ones are refused and must be
 /// repeated.
@@ -50,7 +47,7 @@ const BACKUPS_OF: Duration = Duration::from_secs(7 * 24 * 3600);
 const NAMELESS: &str = "cluster";
 
 pub async fn run(place: &Path, config: &Config, args: &RunArgs) -> anyhow::Result<Exit> {
-    let log = Log::begin();
+    let log = ServiceLog::begin();
     let ended = async {
         match args.clock {
             None => {
@@ -100,23 +97,26 @@ fn is_loopback(url: &str) -> bool {
 }
 
 /// The service as `spot.yaml` describes it, before its first turn.
-pub fn service<S: Site>(
+pub fn build_service<S: Backend>(
     config: &Config,
     cluster: String,
     mode: Mode,
-    site: S,
-) -> anyhow::Result<Service<Checked<Beside<S, RealLink>>>> {
-    let store = acquire(config, &cluster)?;
-    let (here, price) = (machine::here(config), config.price.clone());
+    backend: S,
+) -> anyhow::Result<Service<WithChecks<WithMachines<S, RealLink>>>> {
+    let store = open_journal(config, &cluster)?;
+    let (here, price) = (local_machine::here(config), config.price.clone());
     let link = RealLink::new(&config.beside).map_err(anyhow::Error::msg)?;
-    let site = Beside::new(site, config.beside.clone(), link);
-    let site = Checked::new(site, config.checks.clone(), config.host_names());
-    let mut service = Service::new(site, store, Settings { cluster, mode, here, price });
+    let backend = WithMachines::new(backend, config.beside.clone(), link);
+    let backend = WithChecks::new(backend, config.checks.clone(), config.host_names());
+    let mut service = Service::new(backend, store, ServiceSettings { cluster, mode, here, price });
     let doors = config.doors.iter().map(|(name, way)| (name.clone(), way.door.clone())).collect();
     service.set_doors(&doors);
     service.set_price_signal(config.price_signal.clone());
     service.signals().name(config.signals.keys());
-    let ups = config.signals.iter().filter(|(_, it)| matches!(it.asks, signals::Asks::Nut { .. }));
+    let ups = config
+        .signals
+        .iter()
+        .filter(|(_, it)| matches!(it.protocol, signals::SignalProtocol::Nut { .. }));
     ups.for_each(|(name, _)| service.signals().of_ups(name));
     Ok(service)
 }
@@ -125,39 +125,39 @@ async fn serve<C: Clock>(
     place: &Path,
     config: &Config,
     clock: C,
-    log: &Log,
+    log: &ServiceLog,
 ) -> anyhow::Result<Exit> {
     for (sentence, remedy) in &config.warnings {
         tracing::warn!("{}; {}", output::plain(sentence), output::plain(remedy));
     }
     // Errors in the first policy are reported, and the service waits for a valid one.
-    let policy = check::in_force(config).ok();
+    let policy = check::current_policy(config).ok();
     // The socket opens before the first observation, which may take a while. So early clients wait
     // for a reply and do not get an error.
-    if let Some(held) = crate::journal::held(&live::journal(config)) {
-        return Err(look::faulty(held));
+    if let Some(held) = crate::journal::held(&connect::journal_path(config)) {
+        return Err(query::journal_error(held));
     }
     let listener = listen(config)?;
     let ear_clock = clock.clone();
-    let (mut site, calls) = live::counted(config, policy.as_ref(), clock)?;
-    let cluster = name(config, &mut site).await;
-    let mut service = self::service(config, cluster.clone(), config.mode, site)?;
+    let (mut backend, calls) = connect::counted_backend(config, policy.as_ref(), clock)?;
+    let cluster = cluster_name(config, &mut backend).await;
+    let mut service = self::build_service(config, cluster.clone(), config.mode, backend)?;
     let readings = service.signals();
     signals::follow(&config.signals, &ear_clock, move |name, reading| readings.note(name, reading));
-    let visits = service::Visits::default();
+    let visits = service::DoorVisits::default();
 
     let (mailbox, asks) = mpsc::channel(MAILBOX);
     let (news, policies) = mpsc::channel(1);
-    let journal = live::journal(config);
+    let journal = connect::journal_path(config);
     let recall =
         move |host: Option<&HostName>, since, limit| service::history(&journal, host, since, limit);
-    let control = Control {
+    let control = ControlServer {
         mailbox: mailbox.clone(),
-        pictures: service.pictures(),
+        published: service.published(),
         entries: service.entries(),
-        recall: Arc::new(recall),
+        read_history: Arc::new(recall),
         backup_took: {
-            let journal = live::journal(config);
+            let journal = connect::journal_path(config);
             Arc::new(move |now: Timestamp| service::backup_took(&journal, now - BACKUPS_OF))
         },
         outdated: {
@@ -167,7 +167,7 @@ async fn serve<C: Clock>(
     };
     let told = notify::NoticeCounts::default();
     let (counts, log) = (told.clone(), log.clone());
-    let counting: web::Counting = Arc::new(move || web::Counts {
+    let counting: web::CountersFn = Arc::new(move || web::ProcessCounters {
         calls: calls.counts(),
         notices: counts.counts(),
         dropped_lines: log.dropped(),
@@ -175,14 +175,14 @@ async fn serve<C: Clock>(
     let reload = Arc::new(Notify::new());
     page::serve(config, &control, counting, &reload, &visits);
     let _served = tokio::task::spawn_local(control.serve(listener));
-    let mut source = Source::new(&config.policies, &config.state);
-    let (reach, reached) = watch::channel(Reach::default());
-    service.hear_of_source(reached);
+    let mut source = PolicySource::new(&config.policies, &config.state);
+    let (reach, reached) = watch::channel(Reachability::default());
+    service.watch_policy_source(reached);
     // Policies on this disk are in force from the first turn on.
     let (first, looked) = match (source.remembered(), &config.policies) {
         (Some(remembered), _) => (Some(remembered), false),
-        (None, Origin::Folder(_)) => (source.reload().await, true),
-        (None, Origin::Branch(_)) => (None, false),
+        (None, PolicyOrigin::Folder(_)) => (source.reload().await, true),
+        (None, PolicyOrigin::Branch(_)) => (None, false),
     };
     if let Some(first) = first {
         news.send(self::policy_news(first)).await?;
@@ -191,15 +191,15 @@ async fn serve<C: Clock>(
     let _rung = tokio::task::spawn_local(service::hangups(reload));
     let _reread = tokio::task::spawn_local(reread(place.to_owned(), config.clone()));
     if let Some(dead_man) = config.dead_man.clone() {
-        let _called = tokio::task::spawn_local(dead_man::call(dead_man, service.pictures()));
+        let _called = tokio::task::spawn_local(dead_man::call(dead_man, service.published()));
     }
     if let Some(settings) = config.home_assistant.clone() {
-        let work = home_assistant::assist(settings, cluster, mailbox, service.pictures());
+        let work = home_assistant::serve(settings, cluster, mailbox, service.published());
         let _assisted = tokio::task::spawn_local(work);
     }
     if !config.notices.is_empty() {
         let ways = config.notices.clone();
-        let telling = notify::tell(ways, TimeZone::system(), service.pictures(), told);
+        let telling = notify::send_notices(ways, TimeZone::system(), service.published(), told);
         let _told = tokio::task::spawn_local(telling);
     }
     let (heard, knocks) = mpsc::channel(MAILBOX);
@@ -214,7 +214,7 @@ async fn serve<C: Clock>(
             tracing::error!("signals cannot be heard: {error}");
         }
     };
-    service.run(Channels { asks, policies, visits, knocks }, stop).await;
+    service.run(InboxReceivers { commands: asks, policies, visits, knocks }, stop).await;
     // Later clients are told at once that no service runs.
     let _ = std::fs::remove_file(&config.socket);
     hand_over(&config.state);
@@ -222,21 +222,21 @@ async fn serve<C: Clock>(
 }
 
 /// The cluster's own name, as reported by the cluster or recorded in the journal.
-pub async fn name(config: &Config, site: &mut impl Site) -> String {
+pub async fn cluster_name(config: &Config, backend: &mut impl Backend) -> String {
     let remembered = || {
-        let journal = Journal::read_only(&live::journal(config)).ok()?;
+        let journal = Journal::read_only(&connect::journal_path(config)).ok()?;
         journal.cluster().map(str::to_owned)
     };
-    let seen = site.observe(&[]).await;
+    let seen = backend.observe(&[]).await;
     seen.cluster.or_else(remembered).unwrap_or_else(|| NAMELESS.into())
 }
 
 /// Opens the journal for writing.
-pub fn acquire(config: &Config, cluster: &str) -> anyhow::Result<JournalStore> {
+pub fn open_journal(config: &Config, cluster: &str) -> anyhow::Result<JournalStore> {
     let machine = nix::unistd::gethostname().ok().and_then(|name| name.into_string().ok());
     let machine = machine.unwrap_or_else(|| "this machine".into());
     let holder = format!("{machine} process {}", std::process::id());
-    let journal = live::journal(config);
+    let journal = connect::journal_path(config);
     let known = Journal::read_only(&journal).ok();
     let known = known.as_ref().and_then(|journal| journal.cluster());
     // Frozen hosts and stopped guests of one cluster mean nothing in another.
@@ -249,7 +249,7 @@ pub fn acquire(config: &Config, cluster: &str) -> anyhow::Result<JournalStore> {
             journal.display()
         );
     }
-    let store = Journal::open(&journal, cluster, &holder).map_err(look::faulty)?;
+    let store = Journal::open(&journal, cluster, &holder).map_err(query::journal_error)?;
     hand_over(&config.state);
     Ok(store)
 }
@@ -266,10 +266,10 @@ fn listen(config: &Config) -> anyhow::Result<tokio::net::UnixListener> {
 /// Polls the source of policies and forwards its news; never ends by itself. `looked`: the source
 /// was polled a moment ago.
 async fn follow(
-    mut source: Source,
+    mut source: PolicySource,
     looked: bool,
-    news: mpsc::Sender<PolicyNews>,
-    reach: watch::Sender<Reach>,
+    news: mpsc::Sender<PolicyUpdate>,
+    reach: watch::Sender<Reachability>,
     reload: Arc<Notify>,
 ) {
     let mut found = None;
@@ -318,18 +318,18 @@ async fn reread(place: PathBuf, config: Config) {
 }
 
 /// Why the service does not run with the present spot.yaml, if so.
-fn outdated(place: &Path, config: &Config) -> Option<Trouble> {
+fn outdated(place: &Path, config: &Config) -> Option<ServiceTrouble> {
     let place_shown = place.display();
     match Config::read(place) {
         Ok(read) if read == *config => None,
-        Ok(_) => Some(Trouble {
+        Ok(_) => Some(ServiceTrouble {
             sentence: format!(
                 "{place_shown} has changed since the service started, which still runs on the old \
                  one"
             ),
-            remedy: called::typed("restart the service: systemctl restart spot"),
+            remedy: hints::adapt_commands("restart the service: systemctl restart spot"),
         }),
-        Err(faults) => Some(Trouble {
+        Err(faults) => Some(ServiceTrouble {
             sentence: format!(
                 "the service could not start again as {place_shown} is now: {}",
                 faults.join("; ")
@@ -340,26 +340,26 @@ fn outdated(place: &Path, config: &Config) -> Option<Trouble> {
 }
 
 /// The source's news for the service; the log has all errors.
-pub fn policy_news(news: News) -> PolicyNews {
+pub fn policy_news(news: SourceUpdate) -> PolicyUpdate {
     match news {
-        News::Valid { policy, commit, warnings } => {
-            for Fault { file, line, message, .. } in warnings {
+        SourceUpdate::Valid { policy, commit, warnings } => {
+            for Diagnostic { file, line, message, .. } in warnings {
                 tracing::warn!("{}", output::plain(&format!("{file}:{line}: {message}")));
             }
-            PolicyNews::Valid { policy, commit }
+            PolicyUpdate::Valid { policy, commit }
         }
-        News::Remembered { policy, commit } => {
+        SourceUpdate::Remembered { policy, commit } => {
             tracing::warn!("the last good policies, of before the start, are in force for now");
-            PolicyNews::Remembered { policy, commit }
+            PolicyUpdate::Remembered { policy, commit }
         }
-        News::Refused { sentence, faults, files: _ } => {
+        SourceUpdate::Refused { sentence, faults, files: _ } => {
             if faults.is_empty() {
                 tracing::error!("{}", output::plain(&sentence));
             }
-            for Fault { file, line, message, help, .. } in faults {
+            for Diagnostic { file, line, message, help, .. } in faults {
                 tracing::error!("{}", output::plain(&format!("{file}:{line}: {message}; {help}")));
             }
-            PolicyNews::Refused { sentence }
+            PolicyUpdate::Refused { sentence }
         }
     }
 }

@@ -1,7 +1,8 @@
 //! `spot schema`: the JSON Schema with which an editor completes and checks policy files.
 
-use super::{Exit, output};
 use spot_policy::schema;
+
+use super::{Exit, output};
 
 pub fn schema() -> anyhow::Result<Exit> {
     output::json(&schema::schema())?;

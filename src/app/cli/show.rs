@@ -1,20 +1,24 @@
 //! Status, plan and why for people, with the most important information at the top.
 
 use jiff::Timestamp;
-
-use super::called::typed;
-use super::output::{Sheet, Style, plain, table};
-use spot_planner::ledger::{StopCause, Wants};
-use spot_planner::status::{CarrierShown, CommandShown, CommandState, EvidenceCode, ForecastShown, GuestShown, HoldShown, HostShown, ModeCode, MoveShown, PlanShown, Purpose, ReasonShown, RunCode, Savings, Spared, StateCode, Status, UndertakingShown, Votes, Why, WindowShown};
 use spot_messages::{ReasonCode, advice, phrase};
+use spot_planner::ledger::{StopCause, Wants};
+use spot_planner::status::{
+    BlockView, CarrierView, CommandState, CommandView, EvidenceCode, ForecastView, GuestView,
+    HostView, ModeCode, MoveView, PeriodSavings, PlanView, Purpose, ReasonView, RunCode, Savings,
+    StateCode, Status, UndertakingView, VotesView, WhyView, WindowView,
+};
+
+use super::hints::adapt_commands;
+use super::output::{Console, Style, plain, table};
 
 /// The whole cluster on one page.
-pub fn status(sheet: &Sheet, status: &Status) -> String {
+pub fn status(sheet: &Console, status: &Status) -> String {
     status_seen(sheet, status, status.at)
 }
 
 /// The same, with this time as that of its observation.
-pub fn status_seen(sheet: &Sheet, status: &Status, seen: Timestamp) -> String {
+pub fn status_seen(sheet: &Console, status: &Status, seen: Timestamp) -> String {
     let mut out = head(sheet, status, seen);
     out.push('\n');
     out += &hosts(sheet, status);
@@ -35,7 +39,7 @@ pub fn status_seen(sheet: &Sheet, status: &Status, seen: Timestamp) -> String {
     out
 }
 
-fn head(sheet: &Sheet, status: &Status, seen: Timestamp) -> String {
+fn head(sheet: &Console, status: &Status, seen: Timestamp) -> String {
     let mut parts = vec![sheet.style(Style::Bold, status.cluster.as_deref().unwrap_or("cluster"))];
     parts.push(match &status.mode {
         ModeCode::DryRun => {
@@ -86,7 +90,8 @@ fn head(sheet: &Sheet, status: &Status, seen: Timestamp) -> String {
         out += &format!("{}\n", sheet.wrapped("! ", "  ", &text));
     }
     if let Some(trouble) = &status.trouble {
-        let text = format!("{}. {}", plain(&trouble.sentence), typed(&plain(&trouble.remedy)));
+        let text =
+            format!("{}. {}", plain(&trouble.sentence), adapt_commands(&plain(&trouble.remedy)));
         out += &format!("{}\n", sheet.wrapped("! ", "  ", &text));
     }
     if status.here.is_none() {
@@ -97,11 +102,11 @@ fn head(sheet: &Sheet, status: &Status, seen: Timestamp) -> String {
 }
 
 /// Styles each line separately, because within a single line a line break would be escaped.
-fn styled(sheet: &Sheet, style: Style, lines: &str) -> String {
+fn styled(sheet: &Console, style: Style, lines: &str) -> String {
     lines.lines().map(|line| sheet.style(style, line)).collect::<Vec<_>>().join("\n")
 }
 
-fn quorum(sheet: &Sheet, quorate: Option<bool>, votes: &Votes) -> String {
+fn quorum(sheet: &Console, quorate: Option<bool>, votes: &VotesView) -> String {
     let word = match quorate {
         Some(true) => sheet.style(Style::Green, "quorate"),
         Some(false) => sheet.style(Style::Red, "NOT quorate"),
@@ -123,11 +128,11 @@ fn quorum(sheet: &Sheet, quorate: Option<bool>, votes: &Votes) -> String {
     format!("{word}, {present} of {expected} votes{source} ({needed} needed{spare})")
 }
 
-fn heading(sheet: &Sheet, text: &str) -> String {
+fn heading(sheet: &Console, text: &str) -> String {
     format!("\n{}\n", sheet.style(Style::Bold, text))
 }
 
-fn hosts(sheet: &Sheet, status: &Status) -> String {
+fn hosts(sheet: &Console, status: &Status) -> String {
     let titles = ["HOST", "TIER", "STATE", "SINCE", "WHY"];
     let mut rows = vec![titles.map(|title| sheet.style(Style::Bold, title)).to_vec()];
     for host in &status.hosts {
@@ -142,27 +147,27 @@ fn hosts(sheet: &Sheet, status: &Status) -> String {
     table(sheet, &rows)
 }
 
-fn state(sheet: &Sheet, host: &HostShown) -> String {
+fn state(sheet: &Console, host: &HostView) -> String {
     let style = match &host.state {
         StateCode::On => Style::Green,
         StateCode::Off => Style::Dim,
-        state if state.passes() => Style::Yellow,
+        state if state.is_in_transition() => Style::Yellow,
         _ => Style::Red,
     };
     sheet.style(style, host.state.word())
 }
 
 /// The desired state of a host, if it differs from the present one.
-fn should(host: &HostShown) -> &'static str {
+fn should(host: &HostView) -> &'static str {
     match host.desired {
         _ if host.should_be_off() => ", should be off",
-        Some(Wants::Awake) if host.state.is_down() => ", should be on",
+        Some(Wants::On) if host.state.is_down() => ", should be on",
         _ => "",
     }
 }
 
 /// The strongest reason, and the progress of a wake.
-fn why_briefly(sheet: &Sheet, host: &HostShown) -> String {
+fn why_briefly(sheet: &Console, host: &HostView) -> String {
     let mut parts = Vec::new();
     if let Some(wake) = &host.wake {
         let since = sheet.when(wake.since);
@@ -170,14 +175,15 @@ fn why_briefly(sheet: &Sheet, host: &HostShown) -> String {
     }
     parts.extend(host.reasons.first().map(|one| reason(sheet, one)));
     parts.extend(host.ahead.iter().map(|ahead| sheet.localised(&plain(&ahead.sentence))));
-    if host.proving && host.reasons.first().is_none_or(|reason| reason.code != ReasonCode::Proving)
+    if host.testing_wake
+        && host.reasons.first().is_none_or(|reason| reason.code != ReasonCode::Proving)
     {
         parts.push(phrase!(COMMANDS, "proving"));
     }
     parts.join("; ")
 }
 
-fn reason(sheet: &Sheet, reason: &ReasonShown) -> String {
+fn reason(sheet: &Console, reason: &ReasonView) -> String {
     let from = reason.since.filter(|_| reason.code == ReasonCode::Ahead);
     let from = from.map_or(String::new(), |at| format!(", from {}", sheet.when(at)));
     let until = reason.until.map_or(String::new(), |at| format!(", until {}", sheet.when(at)));
@@ -185,12 +191,12 @@ fn reason(sheet: &Sheet, reason: &ReasonShown) -> String {
 }
 
 /// The guests that use each host, and those that `spot` stopped and will start again.
-fn guests(sheet: &Sheet, status: &Status) -> String {
+fn guests(sheet: &Console, status: &Status) -> String {
     let mut rows = Vec::new();
     for host in &status.hosts {
         let here = status.guests.iter().filter(|guest| guest.host == host.name);
-        let (away, using): (Vec<&GuestShown>, _) = here.partition(|one| one.put_away.is_some());
-        let with_wish = |text: String, one: &GuestShown| match &one.asked {
+        let (away, using): (Vec<&GuestView>, _) = here.partition(|one| one.put_away.is_some());
+        let with_wish = |text: String, one: &GuestView| match &one.asked {
             Some(asked) => format!("{text} (needed on {} by {})", asked.host, plain(&asked.by)),
             None => text,
         };
@@ -206,7 +212,7 @@ fn guests(sheet: &Sheet, status: &Status) -> String {
 }
 
 /// `201 gpu-box`, with PVE's state if it is not simply running.
-fn guest(one: &GuestShown) -> String {
+fn guest(one: &GuestView) -> String {
     let name = one.name.as_deref().filter(|name| !name.is_empty());
     let name = name.map_or(String::new(), |name| format!(" {}", plain(name)));
     match &one.status {
@@ -215,7 +221,7 @@ fn guest(one: &GuestShown) -> String {
     }
 }
 
-fn put_away(sheet: &Sheet, one: &GuestShown) -> String {
+fn put_away(sheet: &Console, one: &GuestView) -> String {
     let name = one.name.as_deref().map_or(String::new(), |name| format!(" {}", plain(name)));
     let away = one.put_away.as_ref();
     let how = away.map_or("stopped by spot", |away| match away.how {
@@ -229,7 +235,7 @@ fn put_away(sheet: &Sheet, one: &GuestShown) -> String {
     format!("{}{name} ({how}{since})", one.vmid)
 }
 
-fn under_way(sheet: &Sheet, undertakings: &[UndertakingShown]) -> String {
+fn under_way(sheet: &Console, undertakings: &[UndertakingView]) -> String {
     if undertakings.is_empty() {
         return String::new();
     }
@@ -253,8 +259,8 @@ fn under_way(sheet: &Sheet, undertakings: &[UndertakingShown]) -> String {
     heading(sheet, "UNDER WAY") + &table(sheet, &rows)
 }
 
-fn booked(sheet: &Sheet, booked: &[WindowShown]) -> String {
-    let row = |one: &WindowShown| {
+fn booked(sheet: &Console, booked: &[WindowView]) -> String {
+    let row = |one: &WindowView| {
         let until = one.closes.map_or(String::new(), |at| format!(" until {}", sheet.when(at)));
         let when = format!("from {}{until}", sheet.when(one.opens));
         vec![format!("  {}", plain(one.host.as_str())), when, plain(&one.policy)]
@@ -264,21 +270,21 @@ fn booked(sheet: &Sheet, booked: &[WindowShown]) -> String {
 }
 
 /// What was asked for and is not done, or no longer.
-fn commands(sheet: &Sheet, commands: &[CommandShown]) -> String {
+fn commands(sheet: &Console, commands: &[CommandView]) -> String {
     let mut out = String::new();
     for one in commands.iter().filter(|one| one.state != CommandState::Done) {
         let by = one.by.as_deref().map_or(String::new(), |by| format!("{}, ", plain(by)));
         let asked = format!("{} ({by}{})", plain(&one.sentence), sheet.when(one.since));
         out += &format!("{}\n", sheet.wrapped("  ", "    ", &sheet.localised(&asked)));
         if !one.remedy.is_empty() {
-            let remedy = sheet.localised(&typed(&plain(&one.remedy)));
+            let remedy = sheet.localised(&adapt_commands(&plain(&one.remedy)));
             out += &format!("{}\n", sheet.wrapped("    → ", "      ", &remedy));
         }
     }
     if out.is_empty() { out } else { heading(sheet, "COMMANDS") + &out }
 }
 
-fn held(sheet: &Sheet, holds: &[HoldShown]) -> String {
+fn held(sheet: &Console, holds: &[BlockView]) -> String {
     if holds.is_empty() {
         return String::new();
     }
@@ -286,11 +292,11 @@ fn held(sheet: &Sheet, holds: &[HoldShown]) -> String {
 }
 
 /// Guests that will not migrate when a window opens or closes.
-fn ahead(sheet: &Sheet, forecasts: &[ForecastShown]) -> String {
+fn ahead(sheet: &Console, forecasts: &[ForecastView]) -> String {
     if forecasts.is_empty() {
         return String::new();
     }
-    let row = |one: &ForecastShown| {
+    let row = |one: &ForecastView| {
         vec![format!("  {}", plain(one.host.as_str())), sheet.localised(&plain(&one.sentence))]
     };
     let rows: Vec<Vec<String>> = forecasts.iter().map(row).collect();
@@ -298,8 +304,8 @@ fn ahead(sheet: &Sheet, forecasts: &[ForecastShown]) -> String {
 }
 
 /// Hosts that stay on for guests, and what would let each of them sleep.
-pub fn night(sheet: &Sheet, carriers: &[CarrierShown]) -> String {
-    let lines = |one: &CarrierShown| {
+pub fn night(sheet: &Console, carriers: &[CarrierView]) -> String {
+    let lines = |one: &CarrierView| {
         let sentence = sheet.wrapped("  ", "  ", &sheet.localised(&plain(&one.sentence)));
         format!("{sentence}\n{}\n", sheet.wrapped("    → ", "      ", &plain(&one.remedy)))
     };
@@ -312,16 +318,16 @@ pub fn night(sheet: &Sheet, carriers: &[CarrierShown]) -> String {
 }
 
 /// Hours off and the resulting savings, for hosts that were ever off.
-fn spared(sheet: &Sheet, status: &Status) -> String {
+fn spared(sheet: &Console, status: &Status) -> String {
     let slept = |savings: &Savings| savings.total.asleep_seconds.is_some_and(|seconds| seconds > 0);
-    let sleepers: Vec<&HostShown> =
+    let sleepers: Vec<&HostView> =
         status.hosts.iter().filter(|host| slept(&host.savings)).collect();
     let Some(since) = status.savings.since.filter(|_| !sleepers.is_empty()) else {
         return String::new();
     };
     let currency = status.savings.currency.as_deref().map(plain).unwrap_or_default();
     let row = |name: &str, one: &Savings| {
-        let told = |spared: &Spared| spared_briefly(spared, &currency);
+        let told = |spared: &PeriodSavings| spared_briefly(spared, &currency);
         vec![format!("  {name}"), told(&one.day), told(&one.week), told(&one.total)]
     };
     let since = sheet.local(since).strftime("%Y-%m-%d");
@@ -335,7 +341,7 @@ fn spared(sheet: &Sheet, status: &Status) -> String {
 }
 
 /// Energy and money in this month and the last, and what each host draws now.
-fn used(sheet: &Sheet, status: &Status) -> String {
+fn used(sheet: &Console, status: &Status) -> String {
     let rows = status.energy_rows(1);
     if rows.is_empty() {
         return String::new();
@@ -355,7 +361,7 @@ fn used(sheet: &Sheet, status: &Status) -> String {
 }
 
 /// `21 h, 1.0 kWh, 0.31 EUR`
-fn spared_briefly(spared: &Spared, currency: &str) -> String {
+fn spared_briefly(spared: &PeriodSavings, currency: &str) -> String {
     let hours = spared.asleep_seconds.map_or("?".into(), |seconds| match seconds / 3_600 {
         0 => format!("{} min", seconds / 60),
         hours => format!("{hours} h"),
@@ -367,7 +373,7 @@ fn spared_briefly(spared: &Spared, currency: &str) -> String {
 }
 
 /// One block: its cause, and below it the remedy.
-fn hold_lines(sheet: &Sheet, holds: &[HoldShown]) -> String {
+fn hold_lines(sheet: &Console, holds: &[BlockView]) -> String {
     let mut out = String::new();
     for hold in holds {
         // Some sentences name the time themselves.
@@ -380,15 +386,17 @@ fn hold_lines(sheet: &Sheet, holds: &[HoldShown]) -> String {
         let text = format!("{about}{}{until}", sheet.localised(&plain(&hold.sentence)));
         out += &format!("{}\n", sheet.wrapped("  ", "  ", &text));
         if !hold.remedy.is_empty() {
-            out +=
-                &format!("{}\n", sheet.wrapped("    → ", "      ", &typed(&plain(&hold.remedy))));
+            out += &format!(
+                "{}\n",
+                sheet.wrapped("    → ", "      ", &adapt_commands(&plain(&hold.remedy)))
+            );
         }
     }
     out
 }
 
 /// The next planned steps.
-pub fn plan(sheet: &Sheet, plan: &PlanShown) -> String {
+pub fn plan(sheet: &Console, plan: &PlanView) -> String {
     let mut out = String::new();
     if plan.mode == ModeCode::DryRun {
         let text = phrase!(COMMANDS, "dry");
@@ -416,11 +424,11 @@ pub fn plan(sheet: &Sheet, plan: &PlanShown) -> String {
 }
 
 /// Shown instead of a plan while no service runs.
-pub fn unplanned(sheet: &Sheet, plan: &PlanShown) -> String {
+pub fn unplanned(sheet: &Console, plan: &PlanView) -> String {
     phrase!(COMMANDS, "no_plan") + "\n" + &held(sheet, &plan.holds)
 }
 
-fn planned(sheet: &Sheet, one: &MoveShown) -> String {
+fn planned(sheet: &Console, one: &MoveView) -> String {
     let purpose = sheet.style(Style::Bold, &purpose(sheet, &one.purpose));
     let because = sheet.localised(&plain(&one.because));
     let mut out = format!("{}\n", sheet.wrapped(&format!("{purpose}: "), "  ", &because));
@@ -434,12 +442,12 @@ fn planned(sheet: &Sheet, one: &MoveShown) -> String {
 }
 
 /// The purpose of an undertaking, with the guest's name.
-fn purpose(sheet: &Sheet, purpose: &Purpose) -> String {
+fn purpose(sheet: &Console, purpose: &Purpose) -> String {
     sheet.localised(&plain(&spot_messages::purpose(&purpose.0)))
 }
 
 /// All details of one host.
-pub fn why(sheet: &Sheet, why: &Why) -> String {
+pub fn why(sheet: &Console, why: &WhyView) -> String {
     let host = &why.host;
     let since = host.state_since(&why.undertakings);
     let since = since.map_or(String::new(), |at| format!(" since {}", sheet.when(at)));
@@ -447,7 +455,7 @@ pub fn why(sheet: &Sheet, why: &Why) -> String {
     let mut out = format!("{name} is {}{since}{}.\n", state(sheet, host), should(host));
     // A reason to be off does not explain why a host is on.
     let off = host.should_be_off();
-    let on = host.desired == Some(Wants::Awake);
+    let on = host.desired == Some(Wants::On);
     for one in &host.reasons {
         let because = match one.keeps_off() {
             _ if off => "  powers off: ",
@@ -463,18 +471,22 @@ pub fn why(sheet: &Sheet, why: &Why) -> String {
     let proof = if host.proven {
         phrase!(COMMANDS, "proven")
     } else {
-        phrase!(COMMANDS, "unproven", test = typed(&format!("spot test-wake {}", host.name)))
+        phrase!(
+            COMMANDS,
+            "unproven",
+            test = adapt_commands(&format!("spot test-wake {}", host.name))
+        )
     };
     if host.may_sleep() {
         out += &format!("{}\n", sheet.wrapped("  ", "    ", &next_window(sheet, why)));
         out += &format!("{}\n", sheet.wrapped("  ", "    ", &proof));
     }
     out += &under_way(sheet, &why.undertakings);
-    let holds: Vec<HoldShown> = host.holds.iter().chain(&why.holds).cloned().collect();
+    let holds: Vec<BlockView> = host.holds.iter().chain(&why.holds).cloned().collect();
     out += &held(sheet, &holds);
     out += &night(sheet, why.night.as_slice());
     let changes: Vec<String> =
-        host.ends().map(|end| sheet.localised(&typed(&plain(&end)))).collect();
+        host.ends().map(|end| sheet.localised(&adapt_commands(&plain(&end)))).collect();
     if !changes.is_empty() {
         out += &heading(sheet, "WHAT CHANGES THAT");
         for change in changes {
@@ -485,8 +497,8 @@ pub fn why(sheet: &Sheet, why: &Why) -> String {
 }
 
 /// The next window of a host, whether or not it is on now.
-fn next_window(sheet: &Sheet, why: &Why) -> String {
-    let Some(WindowShown { policy, opens, closes, .. }) = &why.next_window else {
+fn next_window(sheet: &Console, why: &WhyView) -> String {
+    let Some(WindowView { policy, opens, closes, .. }) = &why.next_window else {
         return "next window: none".into();
     };
     let until = closes.map_or(String::new(), |at| format!(" until {}", sheet.when(at)));
@@ -495,20 +507,21 @@ fn next_window(sheet: &Sheet, why: &Why) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use spot_model::{GuestKind, Vmid};
-    use spot_planner::status::{PutAwayShown, Thousandths};
+    use spot_planner::status::{StoppedBySpotView, Thousandths};
 
-    fn shown(vmid: u32, name: &str, status: &str, put_away: Option<StopCause>) -> GuestShown {
+    use super::*;
+
+    fn shown(vmid: u32, name: &str, status: &str, put_away: Option<StopCause>) -> GuestView {
         let since = "2026-11-23T17:02:00Z".parse().unwrap();
-        GuestShown {
+        GuestView {
             vmid: Vmid(vmid),
             kind: GuestKind::Vm,
             name: (!name.is_empty()).then(|| name.to_owned()),
             host: "host3".into(),
             status: status.into(),
             left_off: None,
-            put_away: put_away.map(|how| PutAwayShown { how, since }),
+            put_away: put_away.map(|how| StoppedBySpotView { how, since }),
             asked: None,
             rule: None,
         }
@@ -516,8 +529,8 @@ mod tests {
 
     #[test]
     fn a_cluster_wide_block_names_the_blocked_hosts() {
-        let sheet = Sheet::stdout("2026-11-23T18:00:00Z".parse().unwrap());
-        let hold = |sentence: &str| HoldShown {
+        let sheet = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap());
+        let hold = |sentence: &str| BlockView {
             code: "config_settled".into(),
             host: Some("host3".into()),
             guest: None,
@@ -534,9 +547,9 @@ mod tests {
 
     #[test]
     fn the_end_of_a_delay_is_shown_once() {
-        let sheet =
-            Sheet::stdout("2026-11-23T10:06:00Z".parse().unwrap()).in_zone(jiff::tz::TimeZone::UTC);
-        let hold = |sentence: &str| HoldShown {
+        let sheet = Console::stdout("2026-11-23T10:06:00Z".parse().unwrap())
+            .in_zone(jiff::tz::TimeZone::UTC);
+        let hold = |sentence: &str| BlockView {
             code: "config_settled".into(),
             host: Some("host2".into()),
             guest: None,
@@ -551,8 +564,8 @@ mod tests {
 
     #[test]
     fn a_stopped_guest_is_shown_with_its_name_and_how_and_when_it_stopped() {
-        let sheet =
-            Sheet::stdout("2026-11-23T18:00:00Z".parse().unwrap()).in_zone(jiff::tz::TimeZone::UTC);
+        let sheet = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap())
+            .in_zone(jiff::tz::TimeZone::UTC);
         assert_eq!(guest(&shown(201, "gpu", "running", None)), "201 gpu");
         assert_eq!(guest(&shown(202, "", "paused", None)), "202 (paused)");
         for (how, said) in [
@@ -576,7 +589,7 @@ mod tests {
         all.undertakings = serde_json::from_value(serde_json::json!([{ "id": 1, "host": "nas",
             "purpose": "wake nas", "requests": [], "since": "2026-11-23T18:00:00Z" }]))
         .unwrap();
-        let sheet = Sheet::stdout(now).in_zone(jiff::tz::TimeZone::UTC);
+        let sheet = Console::stdout(now).in_zone(jiff::tz::TimeZone::UTC);
         let told = why(&sheet, &all.why(&"nas".into()).unwrap());
         assert!(told.lines().next().unwrap().ends_with(" since 18:00."), "{told}");
         assert!(!status(&sheet, &all).contains("09:00"));
@@ -584,10 +597,10 @@ mod tests {
 
     #[test]
     fn colour_codes_do_not_count_towards_the_width() {
-        let sheet = Sheet::stdout("2026-11-23T18:00:00Z".parse().unwrap());
+        let sheet = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap());
         assert_eq!(styled(&sheet, Style::Yellow, "! one\n  two").lines().count(), 2);
         assert_eq!(sheet.style(Style::Yellow, "one\ntwo").lines().count(), 1);
-        let rehearsed = PlanShown { mode: ModeCode::DryRun, ..PlanShown::default() };
+        let rehearsed = PlanView { mode: ModeCode::DryRun, ..PlanView::default() };
         let drawn = plan(&sheet, &rehearsed);
         assert!(drawn.starts_with("Dry run: ") && !drawn.contains("\\u{"), "{drawn}");
     }
@@ -596,7 +609,7 @@ mod tests {
     fn savings_are_shown_as_far_as_known() {
         let said = |seconds, kwh: Option<u64>, money: Option<u64>| {
             let (kwh, money) = (kwh.map(Thousandths), money.map(Thousandths));
-            spared_briefly(&Spared { asleep_seconds: seconds, kwh, money }, "EUR")
+            spared_briefly(&PeriodSavings { asleep_seconds: seconds, kwh, money }, "EUR")
         };
         assert_eq!(said(Some(77_000), Some(974), Some(313)), "21 h, 1.0 kWh, 0.31 EUR");
         assert_eq!(said(Some(77_000), Some(974), None), "21 h, 1.0 kWh");

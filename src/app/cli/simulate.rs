@@ -8,13 +8,15 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 use anyhow::Context;
+use spot_backend::Clock;
+use spot_sim::{
+    BMC_USER, FaultScope, Log, PBS_TOKEN, RequestLine, RunningServer, ScaledClock, Scripted,
+    SharedWorld, WayFile, World, draw_faults, draw_machine_faults, serve,
+};
+use spot_yaml::text::{HELP, decoded};
 
 use super::{Exit, SimulateArgs, output};
-
-use spot_yaml::text::{HELP, decoded};
 use crate::service::terminated;
-use spot_sim::{BMC_USER, FaultScope, Log, PBS_TOKEN, RequestLine, ScaledClock, Scripted, Serving, Shared, WayFile, World, draw_faults, draw_machine_faults, serve};
-use spot_backend::Clock;
 
 /// No handwritten world or script is larger than this.
 const LARGEST_FILE_BYTES: u64 = 4 << 20;
@@ -51,7 +53,7 @@ pub async fn simulate(args: &SimulateArgs) -> anyhow::Result<Exit> {
 }
 
 /// What the simulated cluster has counted, as one line of JSON.
-fn seen(world: &Shared) -> String {
+fn seen(world: &SharedWorld) -> String {
     let tally = world.lock().expect("no code panics while it holds the world").tally();
     let line = serde_json::json!({
         "wakes": tally.wakes,
@@ -66,7 +68,7 @@ fn seen(world: &Shared) -> String {
 }
 
 /// The lines of `spot.yaml` for its machines, BMCs and sockets.
-fn beside(world: &Shared, serving: &Serving) -> String {
+fn beside(world: &SharedWorld, serving: &RunningServer) -> String {
     let world = world.lock().expect("no code panics while it holds the world");
     let line = |name: &str, key: &str, more: &dyn Fn(&str) -> String| {
         let (url, pin) = &serving.devices[name];
@@ -92,7 +94,7 @@ fn beside(world: &Shared, serving: &Serving) -> String {
     sections.map(|(key, lines)| format!("{key}:\n{lines}")).collect()
 }
 
-fn announce(about: &str, serving: &Serving, beside: &str) -> anyhow::Result<()> {
+fn announce(about: &str, serving: &RunningServer, beside: &str) -> anyhow::Result<()> {
     let (token, secret) = &serving.token;
     let mut out = format!("{}\n\n", output::plain(about));
     for (host, url) in &serving.urls {

@@ -9,15 +9,15 @@ use std::io::{IsTerminal, Read};
 use std::sync::Arc;
 
 use nix::sys::termios::{LocalFlags, SetArg, Termios, tcgetattr, tcsetattr};
+use spot_planner::status::Status;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Notify;
 
-use super::output::{self, Sheet};
-use super::{Exit, Look as Form, look, show};
+use super::output::{self, Console};
+use super::{Exit, OutputArgs, query, show};
 use crate::config::Config;
-use crate::control::News;
+use crate::control::FeedEvent;
 use crate::service;
-use spot_planner::status::Status;
 
 /// Switches to the alternate screen without a cursor; and back.
 const OPEN: &[u8] = b"\x1b[?1049h\x1b[?25l\x1b[2J";
@@ -73,16 +73,16 @@ impl Drop for Screen {
     }
 }
 
-pub async fn watch(config: &Config, form: Form) -> anyhow::Result<Exit> {
-    let Some(client) = look::service(config).await? else {
-        if let Some((sentence, remedy)) = look::unanswered(config) {
+pub async fn watch(config: &Config, form: OutputArgs) -> anyhow::Result<Exit> {
+    let Some(client) = query::connect_service(config).await? else {
+        if let Some((sentence, remedy)) = query::unresponsive_service(config) {
             anyhow::bail!("{sentence}; {remedy}");
         }
         anyhow::bail!(
             "no service runs, so there is nothing to watch; start it: systemctl start spot"
         );
     };
-    let mut news = client.follow().await.map_err(look::remedied)?;
+    let mut news = client.follow().await.map_err(query::with_remedy)?;
     let mut resized = signal(SignalKind::window_change())?;
     let mut stop = std::pin::pin!(service::terminated());
     let screen = if output::terminal() && !form.json { Some(Screen::open()?) } else { None };
@@ -91,7 +91,7 @@ pub async fn watch(config: &Config, form: Form) -> anyhow::Result<Exit> {
     let mut said = String::new();
     loop {
         let heard = tokio::select! {
-            heard = news.next() => heard.map_err(look::remedied)?,
+            heard = news.next() => heard.map_err(query::with_remedy)?,
             _ = resized.recv() => {
                 if let (Some(status), Some(_)) = (&shown, &screen) {
                     draw(status)?;
@@ -103,9 +103,9 @@ pub async fn watch(config: &Config, form: Form) -> anyhow::Result<Exit> {
         };
         match heard {
             None => anyhow::bail!("the service has ended"),
-            Some(News::Entry(_)) => continue,
-            Some(News::Status(status)) if form.json => output::json_line(&status)?,
-            Some(News::Status(status)) => {
+            Some(FeedEvent::Entry(_)) => continue,
+            Some(FeedEvent::Status(status)) if form.json => output::json_line(&status)?,
+            Some(FeedEvent::Status(status)) => {
                 match &screen {
                     Some(_) => draw(&status)?,
                     None => say(&status, &mut said)?,
@@ -117,7 +117,7 @@ pub async fn watch(config: &Config, form: Form) -> anyhow::Result<Exit> {
 }
 
 fn draw(status: &Status) -> anyhow::Result<()> {
-    let sheet = Sheet::stdout(status.at).naming(status.guest_names());
+    let sheet = Console::stdout(status.at).with_guest_names(status.guest_names());
     let height = output::height().unwrap_or(HEIGHT);
     Ok(output::raw(frame(&show::status(&sheet, status), height).as_bytes())?)
 }
@@ -144,7 +144,7 @@ fn frame(text: &str, height: usize) -> String {
 
 /// Prints the status if it differs from `said`; a new time alone does not count.
 fn say(status: &Status, said: &mut String) -> anyhow::Result<()> {
-    let sheet = Sheet::stdout(status.at).naming(status.guest_names());
+    let sheet = Console::stdout(status.at).with_guest_names(status.guest_names());
     let timeless = show::status_seen(&sheet, status, jiff::Timestamp::UNIX_EPOCH);
     if timeless != *said {
         let between = if said.is_empty() { "" } else { "\n" };

@@ -2,12 +2,12 @@
 
 use std::net::{IpAddr, SocketAddr};
 
-use spot_model::door::{Answers, Door, Forward};
+use spot_model::door::{Door, DoorCheck, DoorForward};
 use spot_pve::Secret;
 
 /// The web page and all other HTTP endpoints.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Page {
+pub struct PageConfig {
     pub listen: SocketAddr,
     /// Required for every action; without a password the page is read-only.
     pub password: Option<Secret>,
@@ -23,15 +23,15 @@ pub struct Page {
 
 /// A door, and its access rules.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Doorway {
+pub struct DoorConfig {
     pub door: Door,
     /// Empty for a door that only listens itself.
     pub token: Secret,
-    pub forward: Option<Forward>,
-    pub answers: Option<Answers>,
+    pub forward: Option<DoorForward>,
+    pub answers: Option<DoorCheck>,
 }
 
-impl Doorway {
+impl DoorConfig {
     /// The token of its route; without one it has no route.
     pub fn route_token(&self) -> Option<&str> {
         Some(self.token.reveal()).filter(|token| !token.is_empty())

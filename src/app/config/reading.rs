@@ -19,23 +19,22 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use nix::unistd::{Uid, User};
-
-use super::{
-    Asks, Check, Config, DEFAULT_POLICIES, DEFAULT_SOCKET, DEFAULT_STATE, DeadMan, address,
-    bare_token, credential, secret_of, text_of,
-};
-use spot_model::{HostName, Vmid};
-use spot_model::{Here, Mode};
+use spot_model::{Here, HostName, Mode, Vmid};
+use spot_planner::status::Price;
 use spot_policy::scalars;
 use spot_pve::{Access, ApiAddress, Fingerprint, Secret, Trust};
-use spot_yaml::fault::Fault;
-use spot_yaml::reader::{self, At, Fields, nearest};
+use spot_yaml::diagnostic::Diagnostic;
+use spot_yaml::reader::{self, Fields, Located, nearest};
 use spot_yaml::yaml::Value;
-use crate::io::policy_source::Origin;
-use spot_planner::status::Price;
+
+use super::{
+    BusyCheck, CheckMethod, Config, DEFAULT_POLICIES, DEFAULT_SOCKET, DEFAULT_STATE, DeadMan,
+    address, bare_token, credential, secret_of, text_of,
+};
+use crate::io::policy_source::PolicyOrigin;
 
 /// Parses the keys of `spot.yaml`.
-pub struct Reader<'f> {
+pub struct ConfigReader<'f> {
     read: reader::Reader<'f>,
     /// The base of relative paths.
     folder: PathBuf,
@@ -61,7 +60,7 @@ const TOKEN_HELP: &str = "write `token: { id: \"spot@pve!spot\", file: token }`;
                           user token add spot@pve spot`";
 
 /// The entries of a mapping that have a value, by key.
-type Entries<'n> = BTreeMap<&'n str, At<'n>>;
+type MappingEntries<'n> = BTreeMap<&'n str, Located<'n>>;
 
 pub const KEYS: [&str; 20] = [
     "hosts",
@@ -86,14 +85,14 @@ pub const KEYS: [&str; 20] = [
     "dead_man",
 ];
 
-impl<'f> Reader<'f> {
-    pub fn new(text: &'f str, folder: PathBuf, secretless: bool) -> Reader<'f> {
+impl<'f> ConfigReader<'f> {
+    pub fn new(text: &'f str, folder: PathBuf, secretless: bool) -> ConfigReader<'f> {
         let read = reader::Reader::without_values("spot.yaml", text);
-        Reader { read, folder, warnings: Vec::new(), secretless }
+        ConfigReader { read, folder, warnings: Vec::new(), secretless }
     }
 
     /// Sorted by position, without duplicates.
-    pub fn faults(self) -> Vec<Fault> {
+    pub fn faults(self) -> Vec<Diagnostic> {
         let mut faults = self.read.faults;
         faults.sort_by(|one, other| {
             (one.span.start, &one.message).cmp(&(other.span.start, &other.message))
@@ -103,30 +102,30 @@ impl<'f> Reader<'f> {
     }
 
     /// Reports a fault at a key, in one sentence with its remedy.
-    fn fault<T>(&mut self, at: &At<'_>, why: impl Into<String>) -> Option<T> {
+    fn fault<T>(&mut self, at: &Located<'_>, why: impl Into<String>) -> Option<T> {
         self.read.error(&at.key_place(), why, "");
         None
     }
 
     /// A mapping that allows only the keys in `known`.
-    fn entries<'n>(&mut self, at: &At<'n>, known: &[&str]) -> Option<Entries<'n>> {
+    fn entries<'n>(&mut self, at: &Located<'n>, known: &[&str]) -> Option<MappingEntries<'n>> {
         let fields = self.read.fields(at, known)?;
         Some(self.values(&fields))
     }
 
-    fn values<'n>(&mut self, fields: &Fields<'n>) -> Entries<'n> {
+    fn values<'n>(&mut self, fields: &Fields<'n>) -> MappingEntries<'n> {
         let keys = fields.all().map(|(key, _)| key);
         keys.filter_map(|key| Some((key, fields.get(&mut self.read, key)?))).collect()
     }
 
-    fn text<'n>(&mut self, at: &At<'n>) -> Option<&'n str> {
+    fn text<'n>(&mut self, at: &Located<'n>) -> Option<&'n str> {
         self.read.word(at, "write one text").map(str::trim)
     }
 
     /// A text parsed by `read`; `form` says what to write.
     fn value<T>(
         &mut self,
-        at: &At<'_>,
+        at: &Located<'_>,
         form: &str,
         read: impl FnOnce(&str) -> Option<T>,
     ) -> Option<T> {
@@ -138,7 +137,7 @@ impl<'f> Reader<'f> {
         found
     }
 
-    fn path(&mut self, at: &At<'_>) -> Option<PathBuf> {
+    fn path(&mut self, at: &Located<'_>) -> Option<PathBuf> {
         let text = self.text(at)?;
         Some(self.place(text))
     }
@@ -166,18 +165,18 @@ impl<'f> Reader<'f> {
         beside
     }
 
-    fn socket_address(&mut self, at: &At<'_>) -> Option<SocketAddr> {
+    fn socket_address(&mut self, at: &Located<'_>) -> Option<SocketAddr> {
         self.value(at, "it must be ADDRESS:PORT such as 127.0.0.1:8010", address::socket)
     }
 
-    fn duration(&mut self, at: &At<'_>) -> Option<Duration> {
-        self.read.some_time(at)
+    fn duration(&mut self, at: &Located<'_>) -> Option<Duration> {
+        self.read.positive_duration(at)
     }
 
     /// Parses the whole file; `None` if a fault makes the result unusable.
     pub fn config(&mut self) -> Option<Config> {
         let root = self.read.root("`spot init` writes one")?;
-        let root = At { node: &root, path: String::new(), key: 0..0 };
+        let root = Located { node: &root, path: String::new(), key: 0..0 };
         let fields = self.read.fields(&root, &KEYS)?;
         let entries = self.values(&fields);
         let get = |key: &str| entries.get(key);
@@ -202,7 +201,7 @@ impl<'f> Reader<'f> {
         };
         let state = path(self, "state", DEFAULT_STATE);
         let socket = path(self, "socket", DEFAULT_SOCKET);
-        let usual = || Some((Origin::Folder(DEFAULT_POLICIES.into()), None));
+        let usual = || Some((PolicyOrigin::Folder(DEFAULT_POLICIES.into()), None));
         let policies = get("policies").map_or_else(usual, |at| self.policies(at));
         let wake_only = get("wake_only").map_or(Some(Vec::new()), |at| self.wake_only(at));
         let page = get("page").and_then(|at| self.page(at));
@@ -244,7 +243,7 @@ impl<'f> Reader<'f> {
     }
 
     /// The certificate of the cluster's CA (PEM); `None` after a fault.
-    fn authority(&mut self, at: &At<'_>) -> Option<Vec<u8>> {
+    fn authority(&mut self, at: &Located<'_>) -> Option<Vec<u8>> {
         let path = self.path(at)?;
         match text_of(&path) {
             Ok(text) if text.contains("BEGIN CERTIFICATE") => Some(text.into_bytes()),
@@ -262,11 +261,11 @@ impl<'f> Reader<'f> {
     /// `authority` is `None` without a `ca` key, and `Some(None)` if that key is faulty.
     fn hosts(
         &mut self,
-        at: &At<'_>,
+        at: &Located<'_>,
         authority: Option<&Option<Vec<u8>>>,
     ) -> Option<Vec<(HostName, ApiAddress, Option<String>)>> {
         let fields = self.read.open_fields(at)?;
-        let named: Vec<(&str, At<'_>)> = fields.all().collect();
+        let named: Vec<(&str, Located<'_>)> = fields.all().collect();
         if named.is_empty() {
             return self.fault(at, "`hosts` is empty: name at least the host that is always on");
         }
@@ -295,7 +294,7 @@ impl<'f> Reader<'f> {
     fn host(
         &mut self,
         name: &str,
-        at: &At<'_>,
+        at: &Located<'_>,
         authority: Option<&Option<Vec<u8>>>,
     ) -> Option<(ApiAddress, Option<String>)> {
         if !plain_name(name) {
@@ -336,14 +335,14 @@ impl<'f> Reader<'f> {
         Some((ApiAddress { url: url?, trust: trust? }, own))
     }
 
-    fn url(&mut self, at: &At<'_>) -> Option<String> {
+    fn url(&mut self, at: &Located<'_>) -> Option<String> {
         match address::api(self.text(at)?) {
             Ok(url) => Some(url),
             Err(why) => self.fault(at, why),
         }
     }
 
-    fn pins(&mut self, at: &At<'_>, name: &str) -> Option<Vec<Fingerprint>> {
+    fn pins(&mut self, at: &Located<'_>, name: &str) -> Option<Vec<Fingerprint>> {
         let mut pins = Vec::new();
         for item in self.read.list_or_one(at, "write a list of fingerprints")? {
             match self.text(&item)?.parse() {
@@ -369,8 +368,12 @@ impl<'f> Reader<'f> {
         clippy::disallowed_methods,
         reason = "spot.yaml names the variable that holds the secret"
     )]
-    fn secret<'n>(&mut self, entries: &Entries<'n>, at: &At<'_>) -> Option<(Secret, At<'n>)> {
-        let places: Vec<(&str, &At<'n>)> =
+    fn secret<'n>(
+        &mut self,
+        entries: &MappingEntries<'n>,
+        at: &Located<'_>,
+    ) -> Option<(Secret, Located<'n>)> {
+        let places: Vec<(&str, &Located<'n>)> =
             SECRET_PLACES.into_iter().filter_map(|key| Some((key, entries.get(key)?))).collect();
         let [(kind, place)] = places.as_slice() else {
             return self.fault(
@@ -387,7 +390,7 @@ impl<'f> Reader<'f> {
             "file" => secret_of(&self.place(&named)),
             "env" => match std::env::var(&named) {
                 Ok(text) if !text.trim().is_empty() => Ok(Secret::new(text.trim())),
-                Ok(_) | Err(_) if Reader::is_variable(&named) => {
+                Ok(_) | Err(_) if ConfigReader::is_variable(&named) => {
                     Err(format!("the environment variable {named} is not set, or empty"))
                 }
                 // The name is not quoted, because it may be the secret itself.
@@ -403,7 +406,7 @@ impl<'f> Reader<'f> {
         }
     }
 
-    fn token(&mut self, at: &At<'_>) -> Option<(String, Secret)> {
+    fn token(&mut self, at: &Located<'_>) -> Option<(String, Secret)> {
         let entries = self.entries(at, &["id", "file", "env", "credential"])?;
         let id = match entries.get("id") {
             Some(at) => {
@@ -442,7 +445,7 @@ impl<'f> Reader<'f> {
         Some((id, Secret::new(text)))
     }
 
-    fn here(&mut self, at: &At<'_>, names: &[&HostName]) -> Option<Here> {
+    fn here(&mut self, at: &Located<'_>, names: &[&HostName]) -> Option<Here> {
         if let Value::Map(_) = at.node.value {
             let entries = self.entries(at, &["vmid"])?;
             let Some(at) = entries.get("vmid") else {
@@ -465,7 +468,7 @@ impl<'f> Reader<'f> {
         self.fault(at, format!("`here: {text}` is no host of this file; {remedy}"))
     }
 
-    fn wake_only(&mut self, at: &At<'_>) -> Option<Vec<SocketAddr>> {
+    fn wake_only(&mut self, at: &Located<'_>) -> Option<Vec<SocketAddr>> {
         let items = self.read.list_or_one(at, "write a list such as [\"127.0.0.1:18009\"]")?;
         if items.is_empty() {
             // An empty list could mean "nowhere" or "no restriction", so it is rejected.
@@ -477,7 +480,7 @@ impl<'f> Reader<'f> {
     /// The price of a kilowatt-hour, with up to six decimals as on bills; or its signal.
     fn price<S>(
         &mut self,
-        at: &At<'_>,
+        at: &Located<'_>,
         signals: &BTreeMap<String, S>,
     ) -> Option<(Price, Option<String>)> {
         let entries = self.entries(at, &["per_kwh", "currency"])?;
@@ -500,7 +503,7 @@ impl<'f> Reader<'f> {
         Some((Price { per_kwh_millionths, currency }, signal))
     }
 
-    fn checks(&mut self, at: &At<'_>) -> BTreeMap<String, Check> {
+    fn checks(&mut self, at: &Located<'_>) -> BTreeMap<String, BusyCheck> {
         let Some(fields) = self.read.open_fields(at) else {
             return BTreeMap::new();
         };
@@ -508,7 +511,7 @@ impl<'f> Reader<'f> {
         named.filter_map(|(name, at)| Some((name.to_owned(), self.check(name, &at)?))).collect()
     }
 
-    fn check(&mut self, name: &str, at: &At<'_>) -> Option<Check> {
+    fn check(&mut self, name: &str, at: &Located<'_>) -> Option<BusyCheck> {
         let what = format!("check `{name}`");
         let entries = self.entries(at, &["run", "url", "within"])?;
         let within = entries.get("within").map_or(Some(Duration::from_secs(10)), |at| {
@@ -524,8 +527,8 @@ impl<'f> Reader<'f> {
             }
         });
         let asks = match (entries.get("run"), entries.get("url")) {
-            (Some(run), None) => self.command(run, &what).map(Asks::Run),
-            (None, Some(_)) => self.web_address(&entries, at).map(Asks::Url),
+            (Some(run), None) => self.command(run, &what).map(CheckMethod::Run),
+            (None, Some(_)) => self.web_address(&entries, at).map(CheckMethod::Url),
             (Some(_), Some(_)) => {
                 self.fault(at, format!("{what} has both `run` and `url`; keep one"))
             }
@@ -533,11 +536,11 @@ impl<'f> Reader<'f> {
                 self.fault(at, format!("{what} names no command in `run` and no `url`"))
             }
         };
-        Some(Check { asks: asks?, within: within? })
+        Some(BusyCheck { method: asks?, timeout: within? })
     }
 
     /// A program with an absolute path, and its arguments.
-    fn command(&mut self, at: &At<'_>, what: &str) -> Option<Vec<String>> {
+    fn command(&mut self, at: &Located<'_>, what: &str) -> Option<Vec<String>> {
         let items = self.read.list(at, "write a list: the program, then each argument")?;
         let words: Option<Vec<String>> =
             items.iter().map(|item| self.text(item).map(str::to_owned)).collect();
@@ -549,7 +552,7 @@ impl<'f> Reader<'f> {
     }
 
     /// A URL, or where it is stored, because some URLs contain secrets.
-    fn address(&mut self, at: &At<'_>) -> Option<String> {
+    fn address(&mut self, at: &Located<'_>) -> Option<String> {
         match &at.node.value {
             Value::Map(_) => {
                 let places = self.entries(at, &SECRET_PLACES)?;
@@ -563,7 +566,7 @@ impl<'f> Reader<'f> {
         }
     }
 
-    fn web_address(&mut self, entries: &Entries<'_>, at: &At<'_>) -> Option<String> {
+    fn web_address(&mut self, entries: &MappingEntries<'_>, at: &Located<'_>) -> Option<String> {
         let Some(at) = entries.get("url") else {
             return self.fault(at, format!("`{}` has no `url`", at.path));
         };
@@ -574,7 +577,7 @@ impl<'f> Reader<'f> {
         self.fault(at, format!("`{}` must begin with https:// or http://", at.path))
     }
 
-    fn dead_man(&mut self, at: &At<'_>) -> Option<DeadMan> {
+    fn dead_man(&mut self, at: &Located<'_>) -> Option<DeadMan> {
         let entries = self.entries(at, &["url", "every"])?;
         let url = self.web_address(&entries, at)?;
         let every = match entries.get("every") {

@@ -3,9 +3,10 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 
+use spot_model::{DoorTarget, Vmid};
+
 use super::reading::{KEYS, policies};
 use super::*;
-use spot_model::{Behind, Vmid};
 use crate::io::policy_source::Signers;
 
 const PIN: &str = "3A:41:0E:6D:52:9C:77:18:B0:F3:2D:64:AE:95:01:CC:\
@@ -86,18 +87,18 @@ fn every_documented_key_is_valid() {
     let config = read(&all).unwrap();
     assert_eq!(config.wake_only, ["127.0.0.1:18009".parse().unwrap()]);
     assert_eq!(config.page.map(|page| page.listen), Some("127.0.0.1:8010".parse().unwrap()));
-    assert_eq!(config.checks["ssh-sessions"].within, Duration::from_secs(10));
+    assert_eq!(config.checks["ssh-sessions"].timeout, Duration::from_secs(10));
     let doors: Vec<_> =
         config.doors.values().map(|way| (&way.door.behind, way.door.idle)).collect();
-    let (guest, host) = (Behind::Guest(Vmid(200)), Behind::Host("host3".into()));
+    let (guest, host) = (DoorTarget::Guest(Vmid(200)), DoorTarget::Host("host3".into()));
     let minutes = |minutes: u64| Duration::from_secs(60 * minutes);
-    let (chat, ssh) = ((&Behind::Guest(Vmid(201)), minutes(20)), (&host, minutes(20)));
+    let (chat, ssh) = ((&DoorTarget::Guest(Vmid(201)), minutes(20)), (&host, minutes(20)));
     assert_eq!(doors, [chat, (&guest, minutes(20)), (&host, minutes(60)), ssh]);
     let signals: Vec<&str> = config.signals.keys().map(String::as_str).collect();
     assert_eq!(signals, ["builds", "charge", "mains", "price"]);
     let assistant = config.home_assistant.expect("Home Assistant");
     assert_eq!((assistant.port, assistant.switches), (1883, false));
-    let ways: Vec<&str> = config.notices.iter().map(|way| way.how.name()).collect();
+    let ways: Vec<&str> = config.notices.iter().map(|way| way.provider.name()).collect();
     assert_eq!(ways, ["ntfy", "webhook", "mail"]);
     let price = Price { per_kwh_millionths: 320_000, currency: "EUR".into() };
     assert_eq!(config.price, Some(price));
@@ -131,7 +132,7 @@ fn the_example_of_policies_from_git_is_valid() {
     }
     let text: String = block.lines().map(|line| format!("{}\n", &line[2..])).collect();
     let config = read(&smallest(&text)).unwrap();
-    let Origin::Branch(branch) = &config.policies else { panic!("{:?}", config.policies) };
+    let PolicyOrigin::Branch(branch) = &config.policies else { panic!("{:?}", config.policies) };
     assert_eq!(branch.to_string(), "branch main of git@git.example.org:ada/home.git, policies");
     assert_eq!((branch.every.as_secs(), branch.path()), (120, "policies"));
     assert!(
@@ -144,7 +145,7 @@ fn the_example_of_policies_from_git_is_valid() {
     let short = read(&smallest("policies: { git: /srv/git/home.git }\n")).unwrap();
     assert_eq!(short.policies.to_string(), "branch main of /srv/git/home.git, policies");
     let folder = read(&smallest("policies: { folder: /srv/policies }\n")).unwrap();
-    assert_eq!(folder.policies, Origin::Folder("/srv/policies".into()));
+    assert_eq!(folder.policies, PolicyOrigin::Folder("/srv/policies".into()));
 }
 
 #[test]

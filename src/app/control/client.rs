@@ -7,23 +7,26 @@ use std::time::Duration;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
 
-use super::{ControlError, Look, News, Operation, Reply, Said, Sent, VERSION};
-use crate::service::{Ask, Asked};
+use super::{
+    ClientEnvelope, ClientMessage, ControlError, FeedEvent, Query, ServerEnvelope, ServerMessage,
+    VERSION,
+};
+use crate::service::{Command, CommandReply};
 
 /// A turn takes up to 15 s (5 s to observe, 10 s for requests), and a request waits for the next
 /// one.
 const ANSWER_WITHIN: Duration = Duration::from_secs(45);
 
 /// One connection to the service, for any number of requests, one at a time.
-pub struct Client {
+pub struct ControlClient {
     pub(super) stream: BufReader<UnixStream>,
 }
 
-impl Client {
-    pub async fn connect(path: &Path) -> Result<Client, ControlError> {
+impl ControlClient {
+    pub async fn connect(path: &Path) -> Result<ControlClient, ControlError> {
         let shown = || path.display().to_string();
         match UnixStream::connect(path).await {
-            Ok(stream) => Ok(Client { stream: BufReader::new(stream) }),
+            Ok(stream) => Ok(ControlClient { stream: BufReader::new(stream) }),
             Err(source) if source.kind() == ErrorKind::PermissionDenied => {
                 Err(ControlError::Forbidden { path: shown(), source })
             }
@@ -32,41 +35,45 @@ impl Client {
     }
 
     /// Sends a request; the answer comes with the service's next turn.
-    pub async fn ask(&mut self, ask: Ask, confirmed: bool) -> Result<Asked, ControlError> {
-        match self.exchange(Operation::Ask(ask), confirmed).await? {
-            Said::Answered(asked) => Ok(asked),
-            other => Err(strange(&other)),
+    pub async fn submit(
+        &mut self,
+        ask: Command,
+        confirmed: bool,
+    ) -> Result<CommandReply, ControlError> {
+        match self.exchange(ClientMessage::Command(ask), confirmed).await? {
+            ServerMessage::CommandReply(asked) => Ok(asked),
+            other => Err(unexpected(&other)),
         }
     }
 
     /// Reads one of the published documents.
-    pub async fn look(&mut self, look: Look) -> Result<serde_json::Value, ControlError> {
-        match self.exchange(Operation::Look(look), false).await? {
-            Said::Seen(document) => Ok(document),
-            other => Err(strange(&other)),
+    pub async fn query(&mut self, look: Query) -> Result<serde_json::Value, ControlError> {
+        match self.exchange(ClientMessage::Query(look), false).await? {
+            ServerMessage::QueryResult(document) => Ok(document),
+            other => Err(unexpected(&other)),
         }
     }
 
     /// Subscribes to all events, beginning with the current status.
-    pub async fn follow(mut self) -> Result<Following, ControlError> {
-        self.send(Operation::Follow(true), false).await?;
-        Ok(Following { client: self })
+    pub async fn follow(mut self) -> Result<Subscription, ControlError> {
+        self.send(ClientMessage::Follow(true), false).await?;
+        Ok(Subscription { client: self })
     }
 
     async fn exchange(
         &mut self,
-        operation: Operation,
+        operation: ClientMessage,
         confirmed: bool,
-    ) -> Result<Said, ControlError> {
+    ) -> Result<ServerMessage, ControlError> {
         self.send(operation, confirmed).await?;
         match tokio::time::timeout(ANSWER_WITHIN, self.receive()).await {
             Ok(heard) => heard?.ok_or(ControlError::Closed),
-            Err(_late) => Err(ControlError::Late),
+            Err(_late) => Err(ControlError::TimedOut),
         }
     }
 
-    async fn send(&mut self, what: Operation, confirmed: bool) -> Result<(), ControlError> {
-        let sent = Sent { v: VERSION, what, confirmed };
+    async fn send(&mut self, what: ClientMessage, confirmed: bool) -> Result<(), ControlError> {
+        let sent = ClientEnvelope { v: VERSION, what, confirmed };
         let mut line = serde_json::to_string(&sent).expect("our own words are always JSON");
         line.push('\n');
         match self.stream.get_mut().write_all(line.as_bytes()).await {
@@ -74,51 +81,51 @@ impl Client {
             // The service may have sent a reason before it closed the connection, which is more
             // helpful than "broken pipe".
             Err(broken) => match self.receive().await {
-                Err(said @ ControlError::Said(_)) => Err(said),
+                Err(said @ ControlError::Refused(_)) => Err(said),
                 Ok(_) | Err(_) => Err(ControlError::Broken(broken)),
             },
         }
     }
 
     /// The next line; `None` when the service closed the connection.
-    async fn receive(&mut self) -> Result<Option<Said>, ControlError> {
+    async fn receive(&mut self) -> Result<Option<ServerMessage>, ControlError> {
         let mut line = String::new();
         if self.stream.read_line(&mut line).await.map_err(ControlError::Broken)? == 0 {
             return Ok(None);
         }
-        let reply: Reply = serde_json::from_str(&line)
-            .map_err(|fault| ControlError::Strange(fault.to_string()))?;
+        let reply: ServerEnvelope = serde_json::from_str(&line)
+            .map_err(|fault| ControlError::Unexpected(fault.to_string()))?;
         match reply.what {
-            Said::Error(trouble) => Err(ControlError::Said(trouble)),
+            ServerMessage::Error(trouble) => Err(ControlError::Refused(trouble)),
             said => Ok(Some(said)),
         }
     }
 }
 
 /// The stream of events from the service.
-pub struct Following {
-    client: Client,
+pub struct Subscription {
+    client: ControlClient,
 }
 
-impl Following {
+impl Subscription {
     /// Waits for the next event; `None` if the service has ended.
-    pub async fn next(&mut self) -> Result<Option<News>, ControlError> {
+    pub async fn next(&mut self) -> Result<Option<FeedEvent>, ControlError> {
         match self.client.receive().await? {
             None => Ok(None),
-            Some(Said::Status(status)) => Ok(Some(News::Status(status))),
-            Some(Said::Entry(entry)) => Ok(Some(News::Entry(entry))),
-            Some(other) => Err(strange(&other)),
+            Some(ServerMessage::Status(status)) => Ok(Some(FeedEvent::Status(status))),
+            Some(ServerMessage::Entry(entry)) => Ok(Some(FeedEvent::Entry(entry))),
+            Some(other) => Err(unexpected(&other)),
         }
     }
 }
 
-fn strange(said: &Said) -> ControlError {
+fn unexpected(said: &ServerMessage) -> ControlError {
     let word = match said {
-        Said::Answered(_) => "answered",
-        Said::Seen(_) => "seen",
-        Said::Status(_) => "status",
-        Said::Entry(_) => "entry",
-        Said::Error(_) => "error",
+        ServerMessage::CommandReply(_) => "answered",
+        ServerMessage::QueryResult(_) => "seen",
+        ServerMessage::Status(_) => "status",
+        ServerMessage::Entry(_) => "entry",
+        ServerMessage::Error(_) => "error",
     };
-    ControlError::Strange(format!("`{word}` where something else was due"))
+    ControlError::Unexpected(format!("`{word}` where something else was due"))
 }

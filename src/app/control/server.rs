@@ -7,15 +7,17 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use spot_messages::advice;
+use spot_planner::status::{Agenda, EntryView, History, Published, ServiceTrouble};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::{Semaphore, broadcast, mpsc, oneshot, watch};
 
-use super::{LINE_BYTES, Look, Operation, PEERS, Reply, Said, Sent, VERSION};
-use crate::service::Asking;
-use spot_planner::status::{Agenda, EntryShown, History, Picture, Trouble};
-use spot_messages::advice;
+use super::{
+    ClientEnvelope, ClientMessage, LINE_BYTES, PEERS, Query, ServerEnvelope, ServerMessage, VERSION,
+};
+use crate::service::Submission;
 
 /// A peer that sends nothing for this long is disconnected.
 const IDLE: Duration = Duration::from_secs(60);
@@ -25,36 +27,36 @@ const WRITE_WITHIN: Duration = Duration::from_secs(10);
 const TURN_WITHIN: Duration = Duration::from_secs(40);
 
 /// Reads past entries: host, since, limit.
-pub type Recall = Arc<
+pub type HistoryReader = Arc<
     dyn Fn(
             Option<&spot_model::HostName>,
             Option<jiff::Timestamp>,
             Option<u32>,
-        ) -> Result<Vec<EntryShown>, Trouble>
+        ) -> Result<Vec<EntryView>, ServiceTrouble>
         + Send
         + Sync,
 >;
 
 /// How long backups took since an instant, if any did.
-pub type BackupTook = Arc<dyn Fn(jiff::Timestamp) -> Option<Duration> + Send + Sync>;
+pub type BackupDurationReader = Arc<dyn Fn(jiff::Timestamp) -> Option<Duration> + Send + Sync>;
 
 /// Returns why a restart is needed to use the current spot.yaml.
-pub type Outdated = Arc<dyn Fn() -> Option<Trouble> + Send + Sync>;
+pub type RestartCheck = Arc<dyn Fn() -> Option<ServiceTrouble> + Send + Sync>;
 
 /// The parts of the service that the socket uses.
 #[derive(Clone)]
-pub struct Control {
-    pub mailbox: mpsc::Sender<Asking>,
-    pub pictures: watch::Receiver<Arc<Picture>>,
-    pub entries: broadcast::Sender<EntryShown>,
-    pub recall: Recall,
-    pub backup_took: BackupTook,
-    pub outdated: Outdated,
+pub struct ControlServer {
+    pub mailbox: mpsc::Sender<Submission>,
+    pub published: watch::Receiver<Arc<Published>>,
+    pub entries: broadcast::Sender<EntryView>,
+    pub read_history: HistoryReader,
+    pub backup_took: BackupDurationReader,
+    pub outdated: RestartCheck,
 }
 
 /// Opens the socket with mode 0660. Replaces a stale socket of a crashed service, but never an
 /// active one or another kind of file.
-pub fn bind(path: &Path) -> Result<UnixListener, Trouble> {
+pub fn bind(path: &Path) -> Result<UnixListener, ServiceTrouble> {
     if let Ok(there) = std::fs::symlink_metadata(path) {
         if !there.file_type().is_socket() {
             return Err(trouble(advice!(SERVICE, "socket/no_socket", path = path.display())));
@@ -70,14 +72,14 @@ pub fn bind(path: &Path) -> Result<UnixListener, Trouble> {
     Ok(listener)
 }
 
-fn cannot_open(path: &Path, fault: &io::Error) -> Trouble {
+fn cannot_open(path: &Path, fault: &io::Error) -> ServiceTrouble {
     let folder = path.parent().map(Path::to_path_buf).unwrap_or_else(|| PathBuf::from("/"));
     let (path, folder) = (path.display(), folder.display());
     trouble(advice!(SERVICE, "socket/unopened", path, folder, why = fault))
 }
 
-fn trouble((sentence, remedy): (String, String)) -> Trouble {
-    Trouble { sentence, remedy }
+fn trouble((sentence, remedy): (String, String)) -> ServiceTrouble {
+    ServiceTrouble { sentence, remedy }
 }
 
 /// The socket, and the identity of its file.
@@ -125,23 +127,23 @@ fn file_of(path: &Path) -> Option<(u64, u64)> {
 /// Connections that wait for their peer's next request, the longest waiting first. When all places
 /// are taken, the first one gives way, so that silent peers hold up nobody.
 #[derive(Clone, Default)]
-struct Silent(Arc<Mutex<Queue>>);
+struct IdleConnections(Arc<Mutex<IdleQueue>>);
 
 /// The number of the newest connection and, for each idle connection, the channel that tells it to
 /// close.
 #[derive(Default)]
-struct Queue {
+struct IdleQueue {
     last: u64,
     waiting: BTreeMap<u64, oneshot::Sender<()>>,
 }
 
-impl Silent {
-    fn queue(&self) -> MutexGuard<'_, Queue> {
+impl IdleConnections {
+    fn queue(&self) -> MutexGuard<'_, IdleQueue> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The next line of a peer; `None` if it hung up, was silent for too long, or gave way.
-    async fn next_line(&self, read: &mut BufReader<OwnedReadHalf>) -> Option<Line> {
+    async fn next_line(&self, read: &mut BufReader<OwnedReadHalf>) -> Option<ReadLine> {
         let (leave, left) = oneshot::channel();
         let number = {
             let mut queue = self.queue();
@@ -166,16 +168,16 @@ impl Silent {
     }
 }
 
-impl Control {
+impl ControlServer {
     /// Serves peers until dropped. Each peer has its own task and cannot delay a turn.
     ///
     /// After each turn it checks that its socket still exists: a cleanup of `/run` would otherwise
     /// leave the service unreachable.
     pub async fn serve(self, listener: UnixListener) {
         let places = Arc::new(Semaphore::new(PEERS));
-        let silent = Silent::default();
+        let silent = IdleConnections::default();
         let mut door = SocketFile::new(listener);
-        let mut turns = self.pictures.clone();
+        let mut turns = self.published.clone();
         loop {
             let accepted = tokio::select! {
                 accepted = door.listener.accept() => accepted,
@@ -210,44 +212,52 @@ impl Control {
     }
 
     /// Serves one peer until it disconnects, sends an invalid line or stays silent.
-    async fn serve_connection(&self, stream: UnixStream, silent: &Silent) {
+    async fn serve_connection(&self, stream: UnixStream, silent: &IdleConnections) {
         let by = peer(&stream);
         let (read, mut write) = stream.into_split();
         let mut read = BufReader::new(read);
         loop {
             let line = match silent.next_line(&mut read).await {
-                Some(Line::Whole(line)) => line,
-                Some(Line::TooLong) => {
+                Some(ReadLine::Whole(line)) => line,
+                Some(ReadLine::TooLong) => {
                     let said = error(advice!(SERVICE, "too_long", most = LINE_BYTES / 1024));
                     // The rest of a line that is too long cannot be told from a new one, so the
                     // connection ends.
-                    let _gone_anyway = say(&mut write, said).await;
+                    let _gone_anyway = send_message(&mut write, said).await;
                     return;
                 }
-                Some(Line::End) | None => return,
+                Some(ReadLine::End) | None => return,
             };
             let sent = match parse(&line) {
                 Ok(sent) => sent,
-                Err(said) => match say(&mut write, *said).await {
+                Err(said) => match send_message(&mut write, *said).await {
                     Ok(()) => continue,
                     Err(_) => return,
                 },
             };
             let said = match sent.what {
-                Operation::Follow(true) => return self.tell(&mut read, &mut write).await,
-                Operation::Follow(false) => error(advice!(SERVICE, "follow")),
-                Operation::Ask(ask) => self.ask(ask, &by, sent.confirmed).await,
-                Operation::Look(look) => self.look(look),
+                ClientMessage::Follow(true) => {
+                    return self.stream_events(&mut read, &mut write).await;
+                }
+                ClientMessage::Follow(false) => error(advice!(SERVICE, "follow")),
+                ClientMessage::Command(ask) => self.submit(ask, &by, sent.confirmed).await,
+                ClientMessage::Query(look) => self.query(look),
             };
-            if say(&mut write, said).await.is_err() {
+            if send_message(&mut write, said).await.is_err() {
                 return;
             }
         }
     }
 
-    async fn ask(&self, ask: crate::service::Ask, by: &str, confirmed: bool) -> Said {
+    async fn submit(
+        &self,
+        ask: crate::service::Command,
+        by: &str,
+        confirmed: bool,
+    ) -> ServerMessage {
         let (answer, answered) = oneshot::channel();
-        let asking = Asking { ask, by: by.to_owned(), confirmed, answer: Some(answer) };
+        let asking =
+            Submission { command: ask, by: by.to_owned(), confirmed, reply_to: Some(answer) };
         if let Err(full) = self.mailbox.try_send(asking) {
             return match full {
                 mpsc::error::TrySendError::Full(_) => error(advice!(SERVICE, "too_many")),
@@ -255,20 +265,20 @@ impl Control {
             };
         }
         match tokio::time::timeout(TURN_WITHIN, answered).await {
-            Ok(Ok(asked)) => Said::Answered(asked),
+            Ok(Ok(asked)) => ServerMessage::CommandReply(asked),
             Ok(Err(_dropped)) => stopping(),
             Err(_late) => error(advice!(SERVICE, "busy")),
         }
     }
 
-    fn look(&self, look: Look) -> Said {
-        let picture = self.pictures.borrow().clone();
+    fn query(&self, look: Query) -> ServerMessage {
+        let picture = self.published.borrow().clone();
         let status = &picture.status;
         let document = match look {
-            Look::Status => serde_json::to_value(status),
-            Look::Plan => serde_json::to_value(&picture.plan),
-            Look::Settings => serde_json::to_value((self.outdated)()),
-            Look::Why { host } => match picture.why(&host) {
+            Query::Status => serde_json::to_value(status),
+            Query::Plan => serde_json::to_value(&picture.plan),
+            Query::Settings => serde_json::to_value((self.outdated)()),
+            Query::Why { host } => match picture.why(&host) {
                 Some(why) => serde_json::to_value(why),
                 None => {
                     let known: Vec<&str> =
@@ -276,7 +286,7 @@ impl Control {
                     return error(advice!(SERVICE, "no_host", host, known = known.join(", ")));
                 }
             },
-            Look::Agenda { days, from } => match &picture.policy {
+            Query::Agenda { days, from } => match &picture.policy {
                 Some(policy) => serde_json::to_value(Agenda {
                     doors: status.doors.clone(),
                     night: status.night.clone(),
@@ -292,25 +302,25 @@ impl Control {
                 }),
                 None => return error(advice!(SERVICE, "no_agenda")),
             },
-            Look::History { host, since, limit } => {
-                match (self.recall)(host.as_ref(), since, limit) {
+            Query::History { host, since, limit } => {
+                match (self.read_history)(host.as_ref(), since, limit) {
                     Ok(entries) => serde_json::to_value(History {
                         version: spot_planner::status::VERSION,
                         cluster: status.cluster.clone(),
                         entries,
                     }),
-                    Err(trouble) => return Said::Error(trouble),
+                    Err(trouble) => return ServerMessage::Error(trouble),
                 }
             }
         };
-        Said::Seen(document.expect("our documents are always JSON"))
+        ServerMessage::QueryResult(document.expect("our documents are always JSON"))
     }
 
     /// Sends the current status, then every new entry and status, until the peer disconnects.
-    async fn tell(&self, read: &mut BufReader<OwnedReadHalf>, write: &mut OwnedWriteHalf) {
+    async fn stream_events(&self, read: &mut BufReader<OwnedReadHalf>, write: &mut OwnedWriteHalf) {
         // Subscribes before it reads the first status, so that no entry is missed.
         let mut entries = self.entries.subscribe();
-        let mut pictures = self.pictures.clone();
+        let mut pictures = self.published.clone();
         pictures.mark_changed();
         let mut ignored = [0u8; 1];
         loop {
@@ -318,7 +328,7 @@ impl Control {
                 biased;
                 // Entries come first: a status follows the entries that led to it.
                 entry = entries.recv() => match entry {
-                    Ok(entry) => Said::Entry(entry),
+                    Ok(entry) => ServerMessage::Entry(entry),
                     // A slow follower misses old entries, which the history contains.
                     Err(broadcast::error::RecvError::Lagged(_)) => continue,
                     Err(broadcast::error::RecvError::Closed) => return,
@@ -326,44 +336,44 @@ impl Control {
                 changed = pictures.changed() => match changed {
                     Ok(()) => {
                         let picture = pictures.borrow_and_update().clone();
-                        Said::Status(Box::new(picture.status.clone()))
+                        ServerMessage::Status(Box::new(picture.status.clone()))
                     }
                     Err(_ended) => return,
                 },
                 // A follower sends no further requests, so any input ends the connection.
                 _ = read.read(&mut ignored) => return,
             };
-            if say(write, said).await.is_err() {
+            if send_message(write, said).await.is_err() {
                 return;
             }
         }
     }
 }
 
-fn stopping() -> Said {
+fn stopping() -> ServerMessage {
     error(advice!(SERVICE, "stopping"))
 }
 
-enum Line {
+enum ReadLine {
     Whole(Vec<u8>),
     TooLong,
     End,
 }
 
-async fn next_line(read: &mut BufReader<OwnedReadHalf>) -> io::Result<Line> {
+async fn next_line(read: &mut BufReader<OwnedReadHalf>) -> io::Result<ReadLine> {
     let mut line = Vec::new();
     let limit = u64::try_from(LINE_BYTES).expect("a small constant");
     read.take(limit + 1).read_until(b'\n', &mut line).await?;
     Ok(match line.last() {
-        None => Line::End,
-        Some(b'\n') => Line::Whole(line),
-        Some(_) if line.len() > LINE_BYTES => Line::TooLong,
+        None => ReadLine::End,
+        Some(b'\n') => ReadLine::Whole(line),
+        Some(_) if line.len() > LINE_BYTES => ReadLine::TooLong,
         // The connection was closed in the middle of a line, so the request is incomplete.
-        Some(_) => Line::End,
+        Some(_) => ReadLine::End,
     })
 }
 
-fn parse(line: &[u8]) -> Result<Sent, Box<Said>> {
+fn parse(line: &[u8]) -> Result<ClientEnvelope, Box<ServerMessage>> {
     #[derive(serde::Deserialize)]
     struct Versioned {
         v: u32,
@@ -381,8 +391,8 @@ fn parse(line: &[u8]) -> Result<Sent, Box<Said>> {
     serde_json::from_slice(line).map_err(strange)
 }
 
-async fn say(write: &mut OwnedWriteHalf, what: Said) -> io::Result<()> {
-    let mut line = serde_json::to_vec(&Reply { v: VERSION, what }).expect("always JSON");
+async fn send_message(write: &mut OwnedWriteHalf, what: ServerMessage) -> io::Result<()> {
+    let mut line = serde_json::to_vec(&ServerEnvelope { v: VERSION, what }).expect("always JSON");
     line.push(b'\n');
     match tokio::time::timeout(WRITE_WITHIN, write.write_all(&line)).await {
         Ok(written) => written,
@@ -392,7 +402,8 @@ async fn say(write: &mut OwnedWriteHalf, what: Said) -> io::Result<()> {
 
 async fn turn_away(stream: UnixStream) {
     let (_read, mut write) = stream.into_split();
-    let _gone_anyway = say(&mut write, error(advice!(SERVICE, "full", peers = PEERS))).await;
+    let _gone_anyway =
+        send_message(&mut write, error(advice!(SERVICE, "full", peers = PEERS))).await;
 }
 
 /// The shortest pause before the next attempt to accept a peer.
@@ -404,8 +415,8 @@ async fn pause() {
     tokio::time::sleep(Duration::from_millis(200)).await;
 }
 
-fn error(said: (String, String)) -> Said {
-    Said::Error(trouble(said))
+fn error(said: (String, String)) -> ServerMessage {
+    ServerMessage::Error(trouble(said))
 }
 
 /// The peer's user as reported by the kernel: the name, or the number if it has none.

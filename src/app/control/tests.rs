@@ -5,28 +5,28 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use jiff::Timestamp;
+use spot_planner::status::{Published, Status};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
 use tokio::sync::{broadcast, mpsc, watch};
 
 use super::*;
-use crate::service::Asking;
-use spot_planner::status::{Picture, Status};
+use crate::service::Submission;
 
 struct Fixture {
     _folder: tempfile::TempDir,
     path: PathBuf,
-    asks: mpsc::Receiver<Asking>,
-    pictures: watch::Sender<Arc<Picture>>,
-    entries: broadcast::Sender<EntryShown>,
+    asks: mpsc::Receiver<Submission>,
+    pictures: watch::Sender<Arc<Published>>,
+    entries: broadcast::Sender<EntryView>,
 }
 
-fn picture(second: i64) -> Arc<Picture> {
-    Arc::new(Picture::unplanned(Status::blank(Timestamp::from_second(second).unwrap())))
+fn picture(second: i64) -> Arc<Published> {
+    Arc::new(Published::unplanned(Status::blank(Timestamp::from_second(second).unwrap())))
 }
 
-fn entry(seq: u64) -> EntryShown {
-    EntryShown {
+fn entry(seq: u64) -> EntryView {
+    EntryView {
         seq,
         at: Timestamp::UNIX_EPOCH,
         who: "host3".into(),
@@ -48,14 +48,14 @@ fn fixture() -> Fixture {
     let (mailbox, asks) = mpsc::channel(4);
     let pictures = watch::Sender::new(picture(0));
     let entries = broadcast::Sender::new(16);
-    let control = Control {
+    let control = ControlServer {
         mailbox,
-        pictures: pictures.subscribe(),
+        published: pictures.subscribe(),
         entries: entries.clone(),
-        recall: Arc::new(|host, _since, limit| match host.map(HostName::as_str) {
+        read_history: Arc::new(|host, _since, limit| match host.map(HostName::as_str) {
             Some("host3") => Ok((0..u64::from(limit.unwrap_or(2))).map(entry).collect()),
             Some(_) | None => {
-                Err(Trouble { sentence: "no journal".into(), remedy: "start spot".into() })
+                Err(ServiceTrouble { sentence: "no journal".into(), remedy: "start spot".into() })
             }
         }),
         backup_took: Arc::new(|_| None),
@@ -83,15 +83,17 @@ fn me() -> String {
 #[tokio::test]
 async fn a_command_reaches_the_service_with_its_user() {
     let mut fixture = fixture();
-    let ask = Ask::Freeze { host: "host3".into() };
-    let mut client = Client::connect(&fixture.path).await.unwrap();
-    let (said, ()) = tokio::join!(client.ask(ask.clone(), true), async {
+    let ask = Command::Freeze { host: "host3".into() };
+    let mut client = ControlClient::connect(&fixture.path).await.unwrap();
+    let (said, ()) = tokio::join!(client.submit(ask.clone(), true), async {
         let asking = fixture.asks.recv().await.unwrap();
-        assert_eq!((&asking.ask, asking.by, asking.confirmed), (&ask, me(), true));
+        assert_eq!((&asking.command, asking.by, asking.confirmed), (&ask, me(), true));
         let (sentences, follow) = (vec!["host3 is left exactly as it is".into()], vec![]);
-        asking.answer.unwrap().send(Asked::Taken { sentences, follow }).unwrap();
+        asking.reply_to.unwrap().send(CommandReply::Accepted { sentences, follow }).unwrap();
     });
-    assert!(matches!(said.unwrap(), Asked::Taken { sentences, .. } if sentences.len() == 1));
+    assert!(
+        matches!(said.unwrap(), CommandReply::Accepted { sentences, .. } if sentences.len() == 1)
+    );
 }
 
 #[tokio::test]
@@ -104,8 +106,8 @@ async fn the_socket_is_accessible_to_owner_and_group() {
 #[tokio::test]
 async fn a_deleted_socket_is_created_again_after_the_next_turn() {
     let fixture = fixture();
-    let mut client = Client::connect(&fixture.path).await.unwrap();
-    client.look(Look::Status).await.unwrap();
+    let mut client = ControlClient::connect(&fixture.path).await.unwrap();
+    client.query(Query::Status).await.unwrap();
     // First the socket is removed, then it is replaced by a stale one.
     for left in [false, true] {
         std::fs::remove_file(&fixture.path).unwrap();
@@ -113,64 +115,67 @@ async fn a_deleted_socket_is_created_again_after_the_next_turn() {
             drop(std::os::unix::net::UnixListener::bind(&fixture.path).unwrap());
         }
         assert!(matches!(
-            Client::connect(&fixture.path).await,
+            ControlClient::connect(&fixture.path).await,
             Err(ControlError::NotRunning { .. })
         ));
         fixture.pictures.send_replace(picture(60));
         // Existing connections still work. The socket is checked between two of their answers.
-        let mut again = Client::connect(&fixture.path).await;
+        let mut again = ControlClient::connect(&fixture.path).await;
         for _ in 0..100 {
             if again.is_ok() {
                 break;
             }
-            client.look(Look::Status).await.unwrap();
-            again = Client::connect(&fixture.path).await;
+            client.query(Query::Status).await.unwrap();
+            again = ControlClient::connect(&fixture.path).await;
         }
-        assert_eq!(again.unwrap().look(Look::Settings).await.unwrap(), serde_json::Value::Null);
+        assert_eq!(again.unwrap().query(Query::Settings).await.unwrap(), serde_json::Value::Null);
     }
 }
 
 #[tokio::test]
 async fn clients_read_what_was_published() {
     let fixture = fixture();
-    let mut client = Client::connect(&fixture.path).await.unwrap();
-    let status: Status = serde_json::from_value(client.look(Look::Status).await.unwrap()).unwrap();
+    let mut client = ControlClient::connect(&fixture.path).await.unwrap();
+    let status: Status =
+        serde_json::from_value(client.query(Query::Status).await.unwrap()).unwrap();
     assert_eq!(status, fixture.pictures.borrow().status);
     fixture.pictures.send_replace(picture(60));
-    let status = client.look(Look::Status).await.unwrap();
+    let status = client.query(Query::Status).await.unwrap();
     assert_eq!(status["at"], "1970-01-01T00:01:00Z");
-    let plan = client.look(Look::Plan).await.unwrap();
+    let plan = client.query(Query::Plan).await.unwrap();
     assert_eq!(plan["version"], 1);
-    let history = Look::History { host: Some("host3".into()), since: None, limit: Some(3) };
-    assert_eq!(client.look(history).await.unwrap()["entries"].as_array().unwrap().len(), 3);
+    let history = Query::History { host: Some("host3".into()), since: None, limit: Some(3) };
+    assert_eq!(client.query(history).await.unwrap()["entries"].as_array().unwrap().len(), 3);
 }
 
 #[tokio::test]
 async fn an_unavailable_document_is_an_error_with_a_remedy() {
     let fixture = fixture();
-    let mut client = Client::connect(&fixture.path).await.unwrap();
-    let mut fault = async |look| client.look(look).await.unwrap_err();
+    let mut client = ControlClient::connect(&fixture.path).await.unwrap();
+    let mut fault = async |look| client.query(look).await.unwrap_err();
     assert_eq!(
-        fault(Look::Why { host: "host9".into() }).await.to_string(),
+        fault(Query::Why { host: "host9".into() }).await.to_string(),
         "there is no host host9"
     );
-    let no_policy = fault(Look::Agenda { days: 7, from: None }).await;
+    let no_policy = fault(Query::Agenda { days: 7, from: None }).await;
     assert!(no_policy.remedy().starts_with("spot check"), "{no_policy}");
-    let history = Look::History { host: None, since: None, limit: None };
+    let history = Query::History { host: None, since: None, limit: None };
     assert_eq!(fault(history).await.remedy(), "start spot");
 }
 
 #[tokio::test]
 async fn a_follower_gets_the_status_and_then_all_events_in_order() {
     let fixture = fixture();
-    let client = Client::connect(&fixture.path).await.unwrap();
+    let client = ControlClient::connect(&fixture.path).await.unwrap();
     let mut following = client.follow().await.unwrap();
     let first = following.next().await.unwrap().unwrap();
-    assert!(matches!(first, News::Status(status) if status.at == Timestamp::UNIX_EPOCH));
+    assert!(matches!(first, FeedEvent::Status(status) if status.at == Timestamp::UNIX_EPOCH));
     fixture.entries.send(entry(7)).unwrap();
     fixture.pictures.send_replace(picture(60));
-    assert!(matches!(following.next().await.unwrap(), Some(News::Entry(entry)) if entry.seq == 7));
-    assert!(matches!(following.next().await.unwrap(), Some(News::Status(_))));
+    assert!(
+        matches!(following.next().await.unwrap(), Some(FeedEvent::Entry(entry)) if entry.seq == 7)
+    );
+    assert!(matches!(following.next().await.unwrap(), Some(FeedEvent::Status(_))));
     drop(fixture.pictures);
     assert!(following.next().await.unwrap().is_none(), "the service ended");
 }
@@ -225,7 +230,7 @@ async fn excess_connections_are_refused_until_one_closes() {
     let fixture = fixture();
     let mut peers = Vec::new();
     for _ in 0..PEERS {
-        let client = Client::connect(&fixture.path).await.unwrap();
+        let client = ControlClient::connect(&fixture.path).await.unwrap();
         let mut following = client.follow().await.unwrap();
         following.next().await.unwrap();
         peers.push(following);
@@ -235,8 +240,8 @@ async fn excess_connections_are_refused_until_one_closes() {
     drop(peers.pop());
     // The slot is free once the service has noticed the disconnect.
     let client = loop {
-        let mut client = Client::connect(&fixture.path).await.unwrap();
-        if client.look(Look::Plan).await.is_ok() {
+        let mut client = ControlClient::connect(&fixture.path).await.unwrap();
+        if client.query(Query::Plan).await.is_ok() {
             break client;
         }
         tokio::task::yield_now().await;
@@ -253,8 +258,8 @@ async fn silent_connections_hold_up_nobody() {
         silent.push(BufReader::new(UnixStream::connect(&fixture.path).await.unwrap()));
     }
     for _ in 0..2 * PEERS {
-        let mut client = Client::connect(&fixture.path).await.unwrap();
-        client.look(Look::Plan).await.unwrap();
+        let mut client = ControlClient::connect(&fixture.path).await.unwrap();
+        client.query(Query::Plan).await.unwrap();
         // It stays open, and is silent from now on.
         silent.push(client.stream);
     }
@@ -265,25 +270,25 @@ async fn silent_connections_hold_up_nobody() {
 #[tokio::test]
 async fn a_full_queue_and_a_stopped_service_are_reported() {
     let mut fixture = fixture();
-    let ask = Ask::Thaw { host: "host3".into() };
+    let ask = Command::Unfreeze { host: "host3".into() };
     let mut waiting = Vec::new();
     for _ in 0..4 {
-        let mut client = Client::connect(&fixture.path).await.unwrap();
+        let mut client = ControlClient::connect(&fixture.path).await.unwrap();
         let ask = ask.clone();
-        waiting.push(tokio::spawn(async move { client.ask(ask, false).await }));
+        waiting.push(tokio::spawn(async move { client.submit(ask, false).await }));
     }
     while fixture.asks.len() < 4 {
         tokio::task::yield_now().await;
     }
-    let mut client = Client::connect(&fixture.path).await.unwrap();
-    let full = client.ask(ask.clone(), false).await.unwrap_err();
+    let mut client = ControlClient::connect(&fixture.path).await.unwrap();
+    let full = client.submit(ask.clone(), false).await.unwrap_err();
     assert_eq!(full.to_string(), "too many requests at once");
     fixture.asks.close();
     while fixture.asks.recv().await.is_some() {}
     for waiting in waiting {
         assert_eq!(waiting.await.unwrap().unwrap_err().to_string(), "the service is stopping");
     }
-    let stopped = client.ask(ask, false).await.unwrap_err();
+    let stopped = client.submit(ask, false).await.unwrap_err();
     assert_eq!(stopped.to_string(), "the service is stopping");
 }
 
@@ -307,7 +312,8 @@ async fn a_stale_socket_is_replaced_and_one_in_use_is_not() {
 #[tokio::test]
 async fn a_service_that_is_not_running_is_reported() {
     let folder = tempfile::tempdir().unwrap();
-    let refused = Client::connect(&folder.path().join("spot.sock")).await.map(|_| ()).unwrap_err();
+    let refused =
+        ControlClient::connect(&folder.path().join("spot.sock")).await.map(|_| ()).unwrap_err();
     assert!(matches!(refused, ControlError::NotRunning { .. }));
     assert_eq!(refused.remedy(), "start it: systemctl start spot");
 }

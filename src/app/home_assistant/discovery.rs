@@ -7,9 +7,8 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
-
 use spot_model::HostName;
-use spot_planner::status::{HoldShown, HostShown, StateCode, Status, plain};
+use spot_planner::status::{BlockView, HostView, StateCode, Status, plain};
 
 /// The most hosts; a PVE cluster has 32 at most.
 pub const HOSTS: usize = 64;
@@ -18,7 +17,7 @@ const HOLDS: usize = 8;
 
 /// Every topic of one cluster.
 #[derive(Clone, Debug)]
-pub struct Names {
+pub struct Topics {
     /// `spot_home`
     node: String,
     /// `homeassistant`
@@ -26,10 +25,10 @@ pub struct Names {
     cluster: String,
 }
 
-impl Names {
-    pub fn of(cluster: &str, discovery: &str) -> Names {
+impl Topics {
+    pub fn of(cluster: &str, discovery: &str) -> Topics {
         let node = format!("spot_{}", slug(cluster));
-        Names { node, discovery: discovery.to_owned(), cluster: plain(cluster) }
+        Topics { node, discovery: discovery.to_owned(), cluster: plain(cluster) }
     }
 
     pub fn client(&self) -> String {
@@ -168,7 +167,7 @@ impl Names {
     }
 }
 
-fn host_state(status: &Status, host: &HostShown) -> Value {
+fn host_state(status: &Status, host: &HostView) -> Value {
     let its = status.commands.iter().flatten().filter(|one| one.host == host.name);
     let command = its.max_by_key(|one| one.since);
     let state = &host.state;
@@ -195,7 +194,7 @@ fn host_state(status: &Status, host: &HostShown) -> Value {
     })
 }
 
-fn sentences(holds: &[HoldShown]) -> Vec<String> {
+fn sentences(holds: &[BlockView]) -> Vec<String> {
     holds.iter().take(HOLDS).map(|hold| plain(&hold.sentence)).collect()
 }
 
@@ -232,13 +231,13 @@ mod tests {
     fn a_hostile_name_cannot_change_the_topic() {
         assert_eq!(slug("pve-3"), "pve-3");
         assert_eq!(slug("a/+#\n"), "a_2f__2b__23__a_");
-        let names = Names::of("home", "homeassistant");
+        let names = Topics::of("home", "homeassistant");
         assert_eq!(names.command(&"a/b".into()), "spot_home/host/a_2f_b/set");
     }
 
     #[test]
     fn only_its_own_announcements_are_removed() {
-        let names = Names::of("home", "ha/discovery");
+        let names = Topics::of("home", "ha/discovery");
         for (topic, own) in [
             ("ha/discovery/switch/spot_home/host3/config", true),
             ("ha/discovery/switch/spot_other/host3/config", false),

@@ -6,10 +6,10 @@ use std::process::Stdio;
 use std::rc::Rc;
 
 use serde_json::{Value, json};
+use spot_planner::status::{HostView, Status};
 use tokio::io::{AsyncBufReadExt, BufReader};
 
 use super::*;
-use spot_planner::status::{HostShown, Status};
 
 /// A broker on loopback; dropping it ends the process.
 struct Broker {
@@ -123,7 +123,7 @@ impl Watcher {
     }
 }
 
-fn host(name: &str, tier: &str, state: &str) -> HostShown {
+fn host(name: &str, tier: &str, state: &str) -> HostView {
     serde_json::from_value(json!({
         "name": name, "node": name, "tier": tier, "state": state, "desired": "awake",
         "since": null, "holds": [], "lease": null, "guests": [201],
@@ -134,28 +134,28 @@ fn host(name: &str, tier: &str, state: &str) -> HostShown {
     .unwrap()
 }
 
-fn picture(hosts: Vec<HostShown>) -> Arc<Picture> {
+fn picture(hosts: Vec<HostView>) -> Arc<Published> {
     let mut status = Status::blank("2026-11-23T11:00:00Z".parse().unwrap());
     status.hosts = hosts;
     status.quorate = Some(true);
     status.votes.spare = Some(1);
-    Arc::new(Picture::unplanned(status))
+    Arc::new(Published::unplanned(status))
 }
 
-fn all() -> Vec<HostShown> {
+fn all() -> Vec<HostView> {
     vec![host("host1", "low", "awake"), host("host3", "high", "resting")]
 }
 
 /// The parts of the service that the assistant uses.
 struct Fixture {
-    pictures: watch::Sender<Arc<Picture>>,
-    asks: mpsc::Receiver<Asking>,
+    pictures: watch::Sender<Arc<Published>>,
+    asks: mpsc::Receiver<Submission>,
     work: tokio::task::JoinHandle<()>,
 }
 
 impl Fixture {
     fn open(port: u16, switches: bool) -> Fixture {
-        let settings = Settings {
+        let settings = MqttSettings {
             broker: "127.0.0.1".into(),
             port,
             login: None,
@@ -164,7 +164,7 @@ impl Fixture {
         };
         let (mailbox, asks) = mpsc::channel(8);
         let (pictures, seen) = watch::channel(picture(Vec::new()));
-        let work = assist(settings, "home".into(), mailbox, seen);
+        let work = serve(settings, "home".into(), mailbox, seen);
         Fixture { pictures, asks, work: tokio::task::spawn_local(work) }
     }
 }
@@ -201,12 +201,12 @@ fn each_host_is_announced_and_its_switch_sends_a_command() {
             .try_publish("spot_home/host/host3/set", QoS::AtLeastOnce, false, "ON")
             .unwrap();
         let asking = fixture.asks.recv().await.unwrap();
-        let Ask::Up { hosts, .. } = &asking.ask else { panic!("{:?}", asking.ask) };
+        let Command::Up { hosts, .. } = &asking.command else { panic!("{:?}", asking.command) };
         assert_eq!((hosts[0].as_str(), asking.by.as_str()), ("host3", BY));
         assert!(!asking.confirmed, "in rehearse nothing is done by a switch");
         let sentences = vec!["host3 is wanted awake".into()];
         let follow = Vec::new();
-        asking.answer.unwrap().send(Asked::Taken { sentences, follow }).unwrap();
+        asking.reply_to.unwrap().send(CommandReply::Accepted { sentences, follow }).unwrap();
         let answer = "spot_home/host/host3/answer";
         watcher.until("an answer", |one| one.text(answer) == "host3 is wanted awake").await;
 
@@ -215,9 +215,9 @@ fn each_host_is_announced_and_its_switch_sends_a_command() {
             .try_publish("spot_home/host/host3/set", QoS::AtLeastOnce, false, "OFF")
             .unwrap();
         let asking = fixture.asks.recv().await.unwrap();
-        assert!(matches!(asking.ask, Ask::Down { .. }));
+        assert!(matches!(asking.command, Command::Down { .. }));
         let (sentence, remedy) = ("its votes are needed".to_owned(), "wake host2".into());
-        asking.answer.unwrap().send(Asked::Refused { sentence, remedy }).unwrap();
+        asking.reply_to.unwrap().send(CommandReply::Refused { sentence, remedy }).unwrap();
         let refused = "refused: its votes are needed; wake host2";
         watcher.until("a refusal", |one| one.text(answer) == refused).await;
 
@@ -308,7 +308,7 @@ fn everything_is_published_again_after_a_broker_restart() {
 
 #[test]
 fn no_password_is_shown() {
-    let settings = Settings {
+    let settings = MqttSettings {
         broker: "mqtt".into(),
         port: 1883,
         login: Some(("spot".into(), "s3cret".into())),

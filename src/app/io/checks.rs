@@ -14,13 +14,13 @@ use std::process::Stdio;
 use std::rc::Rc;
 use std::time::Duration;
 
+use spot_backend::Backend;
+use spot_model::request::{Request, RequestResult};
+use spot_model::{Answer, Gap, HostName, Moment, Observation, Question, StampedAnswer};
 use tokio::process::Command;
 use tokio::task::JoinSet;
 
-use spot_model::{Answer, Gap, HostName, Moment, Observation, Question, Stamped};
 use crate::io::process::ProcessGroup;
-use spot_model::request::{Answered, Request};
-use spot_backend::Site;
 
 /// The placeholder for the host's name in a command or URL.
 const HOST: &str = "{host}";
@@ -33,39 +33,43 @@ const FORGET_AFTER: Duration = Duration::from_secs(600);
 
 /// A command or URL with its timeout.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Check {
-    pub asks: Asks,
-    pub within: Duration,
+pub struct BusyCheck {
+    pub method: CheckMethod,
+    pub timeout: Duration,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Asks {
+pub enum CheckMethod {
     /// A program with an absolute path, and its arguments.
     Run(Vec<String>),
     Url(String),
 }
 
-/// A site that also answers questions about the owner's checks.
-pub struct Checked<S> {
-    site: S,
-    checks: BTreeMap<String, Check>,
+/// A backend that also answers questions about the owner's checks.
+pub struct WithChecks<S> {
+    backend: S,
+    checks: BTreeMap<String, BusyCheck>,
     /// The hosts in `spot.yaml`. A policy may contain any name, and a check with that name could
     /// reach another machine.
     hosts: BTreeSet<HostName>,
-    answers: Rc<RefCell<Answers>>,
-    /// Dropping the site aborts these jobs and ends their programs.
+    answers: Rc<RefCell<CheckResults>>,
+    /// Dropping the backend aborts these jobs and ends their programs.
     jobs: JoinSet<()>,
 }
 
 #[derive(Default)]
-struct Answers {
-    known: BTreeMap<Question, Stamped>,
+struct CheckResults {
+    known: BTreeMap<Question, StampedAnswer>,
     pending: BTreeSet<Question>,
 }
 
-impl<S: Site> Checked<S> {
-    pub fn new(site: S, checks: BTreeMap<String, Check>, hosts: BTreeSet<HostName>) -> Checked<S> {
-        Checked { site, checks, hosts, answers: Rc::default(), jobs: JoinSet::new() }
+impl<S: Backend> WithChecks<S> {
+    pub fn new(
+        backend: S,
+        checks: BTreeMap<String, BusyCheck>,
+        hosts: BTreeSet<HostName>,
+    ) -> WithChecks<S> {
+        WithChecks { backend, checks, hosts, answers: Rc::default(), jobs: JoinSet::new() }
     }
 
     /// Starts a check unless it is already running.
@@ -91,27 +95,27 @@ impl<S: Site> Checked<S> {
             let answer = answer.map(Answer::Check).map_err(|why| Gap { what, why });
             let mut answers = answers.borrow_mut();
             answers.pending.remove(&question);
-            answers.known.insert(question, Stamped { asked, answer });
+            answers.known.insert(question, StampedAnswer { asked, answer });
         });
     }
 }
 
-impl<S: Site> Site for Checked<S> {
+impl<S: Backend> Backend for WithChecks<S> {
     fn now(&self) -> Moment {
-        self.site.now()
+        self.backend.now()
     }
 
     fn booted(&self) -> Option<jiff::Timestamp> {
-        self.site.booted()
+        self.backend.booted()
     }
 
     async fn wait_until(&self, at: Moment) {
-        self.site.wait_until(at).await;
+        self.backend.wait_until(at).await;
     }
 
     async fn observe(&mut self, questions: &[Question]) -> Observation {
         while self.jobs.try_join_next().is_some() {}
-        let now = self.site.now();
+        let now = self.backend.now();
         let mut others = Vec::new();
         for question in questions {
             match question {
@@ -119,7 +123,7 @@ impl<S: Site> Site for Checked<S> {
                 other => others.push(other.clone()),
             }
         }
-        let mut seen = self.site.observe(&others).await;
+        let mut seen = self.backend.observe(&others).await;
         let mut answers = self.answers.borrow_mut();
         answers.known.retain(|_, stamped| now.since(stamped.asked) <= FORGET_AFTER);
         if !answers.known.is_empty() {
@@ -130,25 +134,25 @@ impl<S: Site> Site for Checked<S> {
     }
 
     fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>) {
-        self.site.name_nodes(nodes);
+        self.backend.name_nodes(nodes);
     }
 
-    async fn perform(&self, request: &Request) -> Answered {
-        self.site.perform(request).await
+    async fn perform(&self, request: &Request) -> RequestResult {
+        self.backend.perform(request).await
     }
 }
 
 /// Whether a host is busy according to one check.
-pub async fn busy(check: &Check, host: &HostName) -> Result<bool, String> {
+pub async fn busy(check: &BusyCheck, host: &HostName) -> Result<bool, String> {
     let work = async {
-        match &check.asks {
-            Asks::Run(words) => run(words, host).await,
-            Asks::Url(url) => get(&url.replace(HOST, host.as_str()), check.within).await,
+        match &check.method {
+            CheckMethod::Run(words) => run(words, host).await,
+            CheckMethod::Url(url) => get(&url.replace(HOST, host.as_str()), check.timeout).await,
         }
     };
-    match tokio::time::timeout(check.within, work).await {
+    match tokio::time::timeout(check.timeout, work).await {
         Ok(said) => said,
-        Err(_elapsed) => Err(format!("it did not end within {} s", check.within.as_secs())),
+        Err(_elapsed) => Err(format!("it did not end within {} s", check.timeout.as_secs())),
     }
 }
 
@@ -173,7 +177,7 @@ async fn run(words: &[String], host: &HostName) -> Result<bool, String> {
         .map_err(|why| format!("{program} cannot be run: {why}"))?;
     let mut group = ProcessGroup::of(&child);
     let status = child.wait().await.map_err(|why| format!("{program} was lost: {why}"))?;
-    group.over();
+    group.disarm();
     match status.code() {
         Some(0) => Ok(true),
         Some(1) => Ok(false),
@@ -208,8 +212,8 @@ mod tests {
     use super::*;
 
     fn said(words: &[&str], within_millis: u64) -> Result<bool, String> {
-        let asks = Asks::Run(words.iter().map(|word| (*word).to_owned()).collect());
-        let check = Check { asks, within: Duration::from_millis(within_millis) };
+        let asks = CheckMethod::Run(words.iter().map(|word| (*word).to_owned()).collect());
+        let check = BusyCheck { method: asks, timeout: Duration::from_millis(within_millis) };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         runtime.block_on(busy(&check, &"host3".into()))
     }
@@ -239,7 +243,8 @@ mod tests {
                 write!(peer, "HTTP/1.1 {status}\r\ncontent-length: 0\r\n\r\n").unwrap();
                 assert!(asked[..many].starts_with(b"GET /users/host3 "));
             });
-            let check = Check { asks: Asks::Url(url), within: Duration::from_secs(10) };
+            let check =
+                BusyCheck { method: CheckMethod::Url(url), timeout: Duration::from_secs(10) };
             let said = runtime.block_on(busy(&check, &"host3".into()));
             server.join().unwrap();
             said
@@ -255,7 +260,7 @@ mod tests {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let unused = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let url = format!("http://user:hunter2@{unused}/busy?key=hunter2");
-        let check = Check { asks: Asks::Url(url), within: Duration::from_secs(10) };
+        let check = BusyCheck { method: CheckMethod::Url(url), timeout: Duration::from_secs(10) };
         let why = runtime.block_on(busy(&check, &"host3".into())).unwrap_err();
         assert!(!why.contains("hunter2") && !why.contains("busy"), "{why}");
     }
@@ -285,10 +290,10 @@ mod tests {
         assert_eq!(said(&["/bin/sh", "-c", "test {host} = host3"], 10_000), Ok(true));
     }
 
-    /// A site that records the node names it is given.
+    /// A backend that records the node names it is given.
     struct Named(BTreeMap<HostName, String>);
 
-    impl Site for Named {
+    impl Backend for Named {
         fn now(&self) -> Moment {
             Moment { civil: jiff::Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO }
         }
@@ -303,8 +308,8 @@ mod tests {
             Observation::blank(self.now())
         }
 
-        async fn perform(&self, _request: &Request) -> Answered {
-            Answered::Accepted { task: None }
+        async fn perform(&self, _request: &Request) -> RequestResult {
+            RequestResult::Accepted { task: None }
         }
     }
 
@@ -312,15 +317,15 @@ mod tests {
     fn a_host_missing_in_the_cluster_is_not_checked() {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let answer = tokio::task::LocalSet::new().block_on(&runtime, async {
-            let asks = Asks::Run(vec!["/bin/sh".into(), "-c".into(), "exit 1".into()]);
-            let check = Check { asks, within: Duration::from_secs(10) };
+            let asks = CheckMethod::Run(vec!["/bin/sh".into(), "-c".into(), "exit 1".into()]);
+            let check = BusyCheck { method: asks, timeout: Duration::from_secs(10) };
             let checks = BTreeMap::from([("users".to_owned(), check)]);
             let known = BTreeSet::from(["host3".into()]);
-            let mut site = Checked::new(Named(BTreeMap::new()), checks, known);
+            let mut backend = WithChecks::new(Named(BTreeMap::new()), checks, known);
             let of = |host: &str| Question::Check { host: host.into(), check: "users".into() };
             let questions = [of("host3"), of("evil.example.org")];
             loop {
-                let seen = site.observe(&questions).await;
+                let seen = backend.observe(&questions).await;
                 if let [one, other] = questions.each_ref().map(|one| seen.answers.get(one).cloned())
                     && let (Some(one), Some(other)) = (one, other)
                 {
@@ -335,9 +340,9 @@ mod tests {
 
     #[test]
     fn node_names_reach_the_wrapped_site() {
-        let mut site = Checked::new(Named(BTreeMap::new()), BTreeMap::new(), BTreeSet::new());
+        let mut backend = WithChecks::new(Named(BTreeMap::new()), BTreeMap::new(), BTreeSet::new());
         let nodes = BTreeMap::from([("host3".into(), "pve-big".to_owned())]);
-        site.name_nodes(&nodes);
-        assert_eq!(site.site.0, nodes);
+        backend.name_nodes(&nodes);
+        assert_eq!(backend.backend.0, nodes);
     }
 }

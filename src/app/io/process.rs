@@ -18,7 +18,7 @@ impl ProcessGroup {
     }
 
     /// The program ended by itself. Its process id may soon belong to another process.
-    pub fn over(&mut self) {
+    pub fn disarm(&mut self) {
         self.0 = None;
     }
 }

@@ -12,12 +12,12 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan};
-
-use self::limits::Limits;
-pub use self::list::List;
-use spot_model::{Period, Reading, Values};
+use spot_backend::{Clock, WorkGuard};
+use spot_model::{Period, SignalReading, SignalValues};
 use spot_pve::Secret;
-use spot_backend::{Clock, Working};
+
+use self::limits::RateLimiter;
+pub use self::list::ListFormat;
 
 /// The default interval. Including the next turn, a host is woken within half a minute.
 pub const EVERY: Duration = Duration::from_secs(10);
@@ -40,16 +40,16 @@ const NO_VALUES: [&str; 5] = ["unavailable", "unknown", "none", "null", "nan"];
 
 /// The source of one signal, and its interval.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Source {
-    pub asks: Asks,
+pub struct SignalSource {
+    pub protocol: SignalProtocol,
     pub every: Duration,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Asks {
+pub enum SignalProtocol {
     /// The JSON pointer leads to the value (RFC 6901); by default the whole answer is the value.
-    Http(Request, Option<String>),
-    List(Request, List),
+    Http(SignalRequest, Option<String>),
+    List(SignalRequest, ListFormat),
     Nut {
         server: String,
         port: u16,
@@ -59,7 +59,7 @@ pub enum Asks {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Request {
+pub struct SignalRequest {
     /// A secret, because some URLs contain a key.
     pub url: Secret,
     /// Sent as a bearer token.
@@ -68,25 +68,26 @@ pub struct Request {
     pub post: Option<String>,
 }
 
-impl Source {
+impl SignalSource {
     /// All possible values, if known.
     pub fn values(&self) -> Option<Vec<String>> {
-        match &self.asks {
-            Asks::Nut { variable, .. } => nut::values(variable),
-            Asks::Http(..) | Asks::List(..) => None,
+        match &self.protocol {
+            SignalProtocol::Nut { variable, .. } => nut::values(variable),
+            SignalProtocol::Http(..) | SignalProtocol::List(..) => None,
         }
     }
 
-    fn request(&self) -> Option<&Request> {
-        match &self.asks {
-            Asks::Http(request, _) | Asks::List(request, _) => Some(request),
-            Asks::Nut { .. } => None,
+    fn request(&self) -> Option<&SignalRequest> {
+        match &self.protocol {
+            SignalProtocol::Http(request, _) | SignalProtocol::List(request, _) => Some(request),
+            SignalProtocol::Nut { .. } => None,
         }
     }
 
     /// The pause after a read, with the number of reads that have failed since the last value.
     fn pause(&self, failures: u32) -> Duration {
-        let usual = if matches!(self.asks, Asks::List(..)) { LIST_EVERY } else { EVERY };
+        let usual =
+            if matches!(self.protocol, SignalProtocol::List(..)) { LIST_EVERY } else { EVERY };
         let public = self.request().and_then(limits::of).map(|limit| limit.every);
         let every = if self.every == EVERY { public.unwrap_or(usual) } else { self.every };
         match failures.checked_sub(1) {
@@ -98,59 +99,66 @@ impl Source {
 
 /// Reads every source until the service ends, and passes each result to `note`.
 pub fn follow<C: Clock>(
-    sources: &BTreeMap<String, Source>,
+    sources: &BTreeMap<String, SignalSource>,
     clock: &C,
-    note: impl Fn(&str, Reading) + Clone + 'static,
+    note: impl Fn(&str, SignalReading) + Clone + 'static,
 ) {
-    let limits = Limits::default();
+    let limits = RateLimiter::default();
     for (name, source) in sources.clone() {
         let (clock, note, limits) = (clock.clone(), note.clone(), limits.clone());
         let _read = tokio::task::spawn_local(async move {
             let mut failures = 0;
             loop {
                 let began = limits.reserve(source.request(), clock.now().monotonic);
-                let _rested = clock.rest_until(began, Working::untracked()).await;
+                let _rested = clock.rest_until(began, WorkGuard::untracked()).await;
                 let value = read(&source, clock.now().civil).await;
                 failures = if value.is_ok() { 0 } else { failures + 1 };
-                note(&name, Reading { at: clock.now().civil, value });
+                note(&name, SignalReading { at: clock.now().civil, value });
                 let next = began + source.pause(failures);
-                let _rested = clock.rest_until(next, Working::untracked()).await;
+                let _rested = clock.rest_until(next, WorkGuard::untracked()).await;
             }
         });
     }
 }
 
 /// The current value or list of a signal, or why it cannot be read.
-pub async fn read(source: &Source, now: Timestamp) -> Result<Values, String> {
+pub async fn read(source: &SignalSource, now: Timestamp) -> Result<SignalValues, String> {
     let asked = async {
-        let value = match &source.asks {
-            Asks::Http(request, json) => http::value(&http::ask(request).await?, json.as_deref())?,
-            Asks::List(request, list) => {
-                return periods(request, list, now).await.map(Values::List);
+        let value = match &source.protocol {
+            SignalProtocol::Http(request, json) => {
+                http::value(&http::fetch(request).await?, json.as_deref())?
             }
-            Asks::Nut { server, port, ups, variable } => {
+            SignalProtocol::List(request, list) => {
+                return periods(request, list, now).await.map(SignalValues::List);
+            }
+            SignalProtocol::Nut { server, port, ups, variable } => {
                 nut::read(server, *port, ups, variable).await?
             }
         };
-        plain(&value).map(Values::One)
+        plain(&value).map(SignalValues::One)
     };
-    let within = if matches!(source.asks, Asks::List(..)) { LIST_WITHIN } else { WITHIN };
+    let within =
+        if matches!(source.protocol, SignalProtocol::List(..)) { LIST_WITHIN } else { WITHIN };
     let late = |_| Err(format!("no answer within {} s", within.as_secs()));
     tokio::time::timeout(within, asked).await.unwrap_or_else(late)
 }
 
-async fn periods(request: &Request, list: &List, now: Timestamp) -> Result<Vec<Period>, String> {
+async fn periods(
+    request: &SignalRequest,
+    list: &ListFormat,
+    now: Timestamp,
+) -> Result<Vec<Period>, String> {
     let on = |days: i32| {
         let date = now.to_zoned(TimeZone::UTC).date().saturating_add(days.days()).to_string();
         let url = Secret::new(request.url.reveal().replace(DATE, &date));
         let post = request.post.as_ref().map(|post| post.replace(DATE, &date));
-        Request { url, post, token: request.token.clone() }
+        SignalRequest { url, post, token: request.token.clone() }
     };
-    let body = http::ask(&on(0)).await?;
+    let body = http::fetch(&on(0)).await?;
     let mut answers = vec![http::document(&body)?];
     if on(1) != on(0) {
         // Tomorrow is refused until its prices are published.
-        answers.extend(http::ask(&on(1)).await.and_then(|body| http::document(&body)).ok());
+        answers.extend(http::fetch(&on(1)).await.and_then(|body| http::document(&body)).ok());
     }
     // GraphQL refuses with the status 200.
     list.periods(&answers).map_err(|why| match http::refusal(request, &body) {
@@ -186,7 +194,10 @@ mod tests {
     use super::*;
 
     /// Reads `source` from a loopback server that answers `answer`; also returns the request.
-    fn from(answer: &str, source: impl FnOnce(u16) -> Asks) -> (Result<String, String>, String) {
+    fn from(
+        answer: &str,
+        source: impl FnOnce(u16) -> SignalProtocol,
+    ) -> (Result<String, String>, String) {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let source = source(listener.local_addr().unwrap().port());
         let answer = answer.to_owned();
@@ -203,17 +214,18 @@ mod tests {
             asked
         });
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-        let source = Source { asks: source, every: EVERY };
+        let source = SignalSource { protocol: source, every: EVERY };
         let value = runtime.block_on(read(&source, Timestamp::UNIX_EPOCH)).map(|read| match read {
-            Values::One(value) => value,
-            Values::List(list) => panic!("{list:?}"),
+            SignalValues::One(value) => value,
+            SignalValues::List(list) => panic!("{list:?}"),
         });
         (value, server.join().unwrap())
     }
 
-    fn get(url: &str, token: Option<&str>, json: Option<&str>) -> Asks {
-        let request = Request { url: Secret::new(url), token: token.map(Secret::new), post: None };
-        Asks::Http(request, json.map(str::to_owned))
+    fn get(url: &str, token: Option<&str>, json: Option<&str>) -> SignalProtocol {
+        let request =
+            SignalRequest { url: Secret::new(url), token: token.map(Secret::new), post: None };
+        SignalProtocol::Http(request, json.map(str::to_owned))
     }
 
     #[test]
@@ -246,8 +258,10 @@ mod tests {
 
     #[test]
     fn a_failed_read_is_repeated_soon_and_public_servers_are_spared() {
-        let source =
-            |url: &str, token: Option<&str>, every| Source { asks: get(url, token, None), every };
+        let source = |url: &str, token: Option<&str>, every| SignalSource {
+            protocol: get(url, token, None),
+            every,
+        };
         let hour = Duration::from_secs(3_600);
         let (github, awattar) =
             ("https://api.github.com/repos/a/b", "https://api.awattar.at/v1/marketdata");
@@ -279,7 +293,7 @@ mod tests {
             ("ERR UNKNOWN-UPS\n", "ups.status", Err("no UPS `ups`")),
             ("", "ups.status", Err("closed")),
         ] {
-            let (read, asked) = from(answer, |port| Asks::Nut {
+            let (read, asked) = from(answer, |port| SignalProtocol::Nut {
                 server: "127.0.0.1".into(),
                 port,
                 ups: "ups".into(),
@@ -311,7 +325,7 @@ mod tests {
         let asks = get(&format!("http://{unused}/api?key=hunter2"), None, None);
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let why = runtime
-            .block_on(read(&Source { asks, every: EVERY }, Timestamp::UNIX_EPOCH))
+            .block_on(read(&SignalSource { protocol: asks, every: EVERY }, Timestamp::UNIX_EPOCH))
             .unwrap_err();
         assert!(!why.contains("hunter2") && why.contains("refused"), "{why}");
     }

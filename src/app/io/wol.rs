@@ -21,11 +21,10 @@ use std::rc::Rc;
 
 use nix::ifaddrs::getifaddrs;
 use nix::net::if_::InterfaceFlags;
-use tokio::net::UdpSocket;
-
-use spot_model::{Mac, Way};
+use raw::{EthernetLink, FrameSocket};
 use spot_backend::Waker;
-use raw::{Frames, Link};
+use spot_model::{Mac, WolTarget};
+use tokio::net::UdpSocket;
 
 /// `discard` and `echo`, the ports that the makers of network cards and PVE use.
 const PORTS: [u16; 2] = [9, 7];
@@ -35,29 +34,29 @@ type Passwords = Rc<dyn Fn(&str) -> Result<String, String>>;
 
 /// Sends on the real network.
 #[derive(Clone)]
-pub struct Sockets {
+pub struct NetworkWaker {
     /// If not empty, packets go only to these addresses.
     wake_only: Vec<SocketAddr>,
     passwords: Passwords,
 }
 
-impl std::fmt::Debug for Sockets {
+impl std::fmt::Debug for NetworkWaker {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Sockets").field("wake_only", &self.wake_only).finish_non_exhaustive()
     }
 }
 
-impl Sockets {
+impl NetworkWaker {
     /// `passwords` returns the SecureOn password stored under a credential's name.
     pub fn new(
         wake_only: Vec<SocketAddr>,
         passwords: impl Fn(&str) -> Result<String, String> + 'static,
-    ) -> Sockets {
-        Sockets { wake_only, passwords: Rc::new(passwords) }
+    ) -> NetworkWaker {
+        NetworkWaker { wake_only, passwords: Rc::new(passwords) }
     }
 
-    fn packet(&self, way: &Way) -> Result<Vec<u8>, String> {
-        let mut bytes = magic(way.mac);
+    fn packet(&self, way: &WolTarget) -> Result<Vec<u8>, String> {
+        let mut bytes = magic_packet(way.mac);
         if let Some(name) = &way.password {
             let text = (self.passwords)(name)?;
             bytes.extend(password(&text).ok_or_else(|| {
@@ -72,7 +71,7 @@ impl Sockets {
 }
 
 /// Six times FF, then sixteen times the address.
-pub fn magic(mac: Mac) -> Vec<u8> {
+pub fn magic_packet(mac: Mac) -> Vec<u8> {
     wake_on_lan::MagicPacket::new(&mac.0).magic_bytes().to_vec()
 }
 
@@ -92,7 +91,7 @@ fn password(text: &str) -> Option<Vec<u8>> {
 
 /// A local address from which packets can be sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Source {
+struct SourceAddress {
     interface: String,
     address: Ipv4Addr,
     broadcast: Option<Ipv4Addr>,
@@ -100,16 +99,16 @@ struct Source {
 
 /// Everything from which packets can be sent: addresses, and links by interface name.
 #[derive(Default)]
-struct Exits {
-    sources: Vec<Source>,
-    links: BTreeMap<String, Link>,
+struct Interfaces {
+    sources: Vec<SourceAddress>,
+    links: BTreeMap<String, EthernetLink>,
 }
 
-impl Exits {
+impl Interfaces {
     /// Every interface that is up, supports broadcasts and is not loopback.
-    fn list() -> Result<Exits, String> {
+    fn list() -> Result<Interfaces, String> {
         let found = getifaddrs().map_err(|why| format!("cannot list network interfaces: {why}"))?;
-        let mut exits = Exits::default();
+        let mut exits = Interfaces::default();
         for interface in found {
             let flags = interface.flags;
             let up = flags.contains(InterfaceFlags::IFF_UP | InterfaceFlags::IFF_BROADCAST);
@@ -118,7 +117,7 @@ impl Exits {
             }
             let name = interface.interface_name;
             let link = interface.address.as_ref().and_then(|address| address.as_link_addr());
-            if let Some(link) = link.copied().and_then(Link::new) {
+            if let Some(link) = link.copied().and_then(EthernetLink::new) {
                 exits.links.insert(name.clone(), link);
             }
             let ip = |address: Option<nix::sys::socket::SockaddrStorage>| {
@@ -132,13 +131,13 @@ impl Exits {
             // itself; with a 32-bit netmask there is no subnet to broadcast to.
             let broadcast = [ip(interface.broadcast), mask.map(|mask| directed(address, mask))];
             let broadcast = broadcast.into_iter().flatten().find(|to| *to != address);
-            exits.sources.push(Source { interface: name, address, broadcast });
+            exits.sources.push(SourceAddress { interface: name, address, broadcast });
         }
         Ok(exits)
     }
 
     /// The links by which the frames of `way` are sent.
-    fn links(&self, way: &Way) -> Vec<(&str, &Link)> {
+    fn links(&self, way: &WolTarget) -> Vec<(&str, &EthernetLink)> {
         let with_address = |name: &str| self.sources.iter().any(|s| s.interface == name);
         let chosen = |name: &str| match &way.interface {
             Some(wanted) => wanted == name,
@@ -151,14 +150,14 @@ impl Exits {
 
 /// The interfaces by which packets would be sent.
 pub fn interfaces() -> Result<Vec<String>, String> {
-    let exits = Exits::list()?.sources.into_iter();
+    let exits = Interfaces::list()?.sources.into_iter();
     let names: BTreeSet<String> = exits.map(|source| source.interface).collect();
     Ok(names.into_iter().collect())
 }
 
 /// Whether an interface exists, even without an address; then only frames can use it.
 pub fn takes_frames(interface: &str) -> bool {
-    Exits::list().is_ok_and(|exits| exits.links.contains_key(interface))
+    Interfaces::list().is_ok_and(|exits| exits.links.contains_key(interface))
 }
 
 fn directed(address: Ipv4Addr, mask: Ipv4Addr) -> Ipv4Addr {
@@ -166,7 +165,7 @@ fn directed(address: Ipv4Addr, mask: Ipv4Addr) -> Ipv4Addr {
 }
 
 /// The destinations of a wake-up packet from `source`.
-fn targets(way: &Way, source: &Source) -> BTreeSet<SocketAddr> {
+fn targets(way: &WolTarget, source: &SourceAddress) -> BTreeSet<SocketAddr> {
     let addresses = match way.broadcast {
         Some(given) => vec![given],
         None => source.broadcast.into_iter().chain([Ipv4Addr::BROADCAST]).collect(),
@@ -175,19 +174,19 @@ fn targets(way: &Way, source: &Source) -> BTreeSet<SocketAddr> {
     addresses.into_iter().flat_map(at).collect()
 }
 
-impl Waker for Sockets {
+impl Waker for NetworkWaker {
     fn confined(&self) -> bool {
         !self.wake_only.is_empty()
     }
 
-    async fn send_wake_packets(&self, ways: &[Way]) -> Result<(u32, Vec<String>), String> {
+    async fn send_wake_packets(&self, ways: &[WolTarget]) -> Result<(u32, Vec<String>), String> {
         if ways.is_empty() {
             return Err("no hardware address is known to send packets to".into());
         }
-        let mut sent = Sent::default();
+        let mut sent = SendReport::default();
         if self.wake_only.is_empty() {
-            let exits = Exits::list()?;
-            let frames = match Frames::open() {
+            let exits = Interfaces::list()?;
+            let frames = match FrameSocket::open() {
                 Ok(frames) => frames,
                 Err(why) => {
                     sent.note("a socket for frames", Err(why));
@@ -208,12 +207,12 @@ impl Waker for Sockets {
 
 /// The result of a round of packets.
 #[derive(Default)]
-struct Sent {
+struct SendReport {
     packets: BTreeMap<String, u32>,
     faults: BTreeSet<String>,
 }
 
-impl Sent {
+impl SendReport {
     fn note(&mut self, by: &str, outcome: std::io::Result<usize>) {
         match outcome {
             Ok(_) => *self.packets.entry(by.to_owned()).or_default() += 1,
@@ -237,13 +236,13 @@ impl Sent {
     }
 }
 
-impl Sockets {
+impl NetworkWaker {
     async fn by_every_interface(
         &self,
-        way: &Way,
-        exits: &Exits,
-        frames: Option<&Frames>,
-        sent: &mut Sent,
+        way: &WolTarget,
+        exits: &Interfaces,
+        frames: Option<&FrameSocket>,
+        sent: &mut SendReport,
     ) {
         let packet = match self.packet(way) {
             Ok(packet) => packet,
@@ -252,7 +251,7 @@ impl Sockets {
                 return;
             }
         };
-        let wanted = |source: &&Source| {
+        let wanted = |source: &&SourceAddress| {
             way.interface.as_ref().is_none_or(|wanted| *wanted == source.interface)
         };
         let mut any = false;
@@ -290,7 +289,7 @@ impl Sockets {
         }
     }
 
-    async fn by_wake_only(&self, way: &Way, sent: &mut Sent) {
+    async fn by_wake_only(&self, way: &WolTarget, sent: &mut SendReport) {
         let packet = match self.packet(way) {
             Ok(packet) => packet,
             Err(why) => {
@@ -305,7 +304,7 @@ impl Sockets {
     }
 }
 
-async fn socket(source: &Source) -> std::io::Result<UdpSocket> {
+async fn socket(source: &SourceAddress) -> std::io::Result<UdpSocket> {
     let socket = UdpSocket::bind((source.address, 0)).await?;
     socket.set_broadcast(true)?;
     // Needs a privilege that ordinary users lack; without it, the address bound above decides.
@@ -327,8 +326,8 @@ async fn send_plain(packet: &[u8], target: SocketAddr) -> std::io::Result<usize>
 mod tests {
     use super::*;
 
-    fn way(mac: &str) -> Way {
-        Way {
+    fn way(mac: &str) -> WolTarget {
+        WolTarget {
             mac: mac.parse().unwrap(),
             broadcast: None,
             interface: None,
@@ -345,7 +344,7 @@ mod tests {
             for _ in 0..16 {
                 by_hand.extend_from_slice(&mac.0);
             }
-            assert_eq!(magic(mac), by_hand);
+            assert_eq!(magic_packet(mac), by_hand);
         }
     }
 
@@ -360,7 +359,7 @@ mod tests {
 
     #[test]
     fn every_interface_gets_subnet_and_global_broadcasts_at_both_ports() {
-        let source = Source {
+        let source = SourceAddress {
             interface: "vmbr0".into(),
             address: Ipv4Addr::new(192, 168, 1, 11),
             broadcast: Some(Ipv4Addr::new(192, 168, 1, 255)),
@@ -386,7 +385,7 @@ mod tests {
             UdpSocket::bind("127.0.0.1:0").await.unwrap(),
             UdpSocket::bind("127.0.0.1:0").await.unwrap(),
         );
-        let sockets = Sockets::new(vec![here.local_addr().unwrap()], |name| {
+        let sockets = NetworkWaker::new(vec![here.local_addr().unwrap()], |name| {
             assert_eq!(name, "wol-host3");
             Ok("1.2.3.4".into())
         });
@@ -398,7 +397,7 @@ mod tests {
         assert_eq!((packets, by), (2, vec![format!("wake_only {}", here.local_addr().unwrap())]));
         let mut bytes = [0; 200];
         let (first, _) = here.recv_from(&mut bytes).await.unwrap();
-        assert_eq!(bytes[..first], magic(ways[0].mac)[..]);
+        assert_eq!(bytes[..first], magic_packet(ways[0].mac)[..]);
         let (second, _) = here.recv_from(&mut bytes).await.unwrap();
         assert_eq!((second, &bytes[102..106]), (106, &[1, 2, 3, 4][..]));
         assert!(elsewhere.try_recv(&mut bytes).is_err());
@@ -407,7 +406,7 @@ mod tests {
 
     #[tokio::test]
     async fn packets_that_cannot_be_sent_say_why() {
-        let sockets = Sockets::new(vec!["127.0.0.1:9".parse().unwrap()], |name| {
+        let sockets = NetworkWaker::new(vec!["127.0.0.1:9".parse().unwrap()], |name| {
             Err(format!("there is no credential `{name}`"))
         });
         assert!(sockets.send_wake_packets(&[]).await.unwrap_err().contains("no hardware address"));
@@ -420,7 +419,8 @@ mod tests {
                 .unwrap_err()
                 .contains("no credential `wol`")
         );
-        let sockets = Sockets::new(vec!["127.0.0.1:9".parse().unwrap()], |_| Ok("secret!".into()));
+        let sockets =
+            NetworkWaker::new(vec!["127.0.0.1:9".parse().unwrap()], |_| Ok("secret!".into()));
         let why = sockets.send_wake_packets(&[way]).await.unwrap_err();
         assert!(why.contains("is no SecureOn password") && !why.contains("secret!"), "{why}");
     }

@@ -4,17 +4,17 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use rusqlite::params;
-
-use super::{Fault, Journal, Kept, instant, nanoseconds};
-use spot_model::{HostName, Vmid};
 use spot_model::undertaking::UndertakingId;
+use spot_model::{HostName, Vmid};
+
+use super::{Journal, JournalError, StoredEntry, instant, nanoseconds};
 
 /// The maximum number of past entries returned at once.
 const HISTORY: u32 = 10_000;
 
 /// The criteria for reading past entries.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Filter {
+pub struct HistoryFilter {
     pub host: Option<HostName>,
     pub since: Option<Timestamp>,
     /// Only entries older than this one.
@@ -29,27 +29,27 @@ pub struct Filter {
 
 impl Journal {
     /// Past entries, the oldest first.
-    pub fn history(&self, filter: &Filter) -> Result<Vec<Kept>, Fault> {
+    pub fn history(&self, filter: &HistoryFilter) -> Result<Vec<StoredEntry>, JournalError> {
         let limit = filter.limit.unwrap_or(HISTORY).min(HISTORY);
         let host = filter.host.as_ref().map(|host| host.as_str().to_owned());
         let since = filter.since.map_or(i64::MIN, nanoseconds);
         let before = filter.before.and_then(|seq| i64::try_from(seq).ok()).unwrap_or(i64::MAX);
         let kinds: String = filter.kinds.iter().map(|kind| format!(" {kind} ")).collect();
         let undertaking = filter.undertaking.and_then(|id| i64::try_from(id).ok());
-        let rows: Vec<Row> = self.rows(
+        let rows: Vec<EntryRow> = self.rows(
             "SELECT seq, at, monotonic, cluster, term, kind, host, guest, entry FROM entries
              WHERE (?1 IS NULL OR host = ?1) AND at >= ?2 AND seq < ?4
              AND (?5 = '' OR instr(?5, ' ' || kind || ' '))
              AND (?6 IS NULL OR kind IN ('begun', 'progress') AND entry ->> '$.id' = ?6)
              ORDER BY seq DESC LIMIT ?3",
             params![host, since, limit, before, kinds, undertaking],
-            Row::read,
+            EntryRow::read,
         )?;
-        rows.into_iter().rev().map(|row| row.kept(self)).collect()
+        rows.into_iter().rev().map(|row| row.into_stored(self)).collect()
     }
 }
 
-struct Row {
+struct EntryRow {
     seq: i64,
     at: i64,
     monotonic: i64,
@@ -61,9 +61,9 @@ struct Row {
     entry: String,
 }
 
-impl Row {
-    fn read(row: &rusqlite::Row<'_>) -> rusqlite::Result<Row> {
-        Ok(Row {
+impl EntryRow {
+    fn read(row: &rusqlite::Row<'_>) -> rusqlite::Result<EntryRow> {
+        Ok(EntryRow {
             seq: row.get(0)?,
             at: row.get(1)?,
             monotonic: row.get(2)?,
@@ -76,11 +76,11 @@ impl Row {
         })
     }
 
-    fn kept(self, journal: &Journal) -> Result<Kept, Fault> {
+    fn into_stored(self, journal: &Journal) -> Result<StoredEntry, JournalError> {
         let entry = serde_json::from_str(&self.entry).map_err(|fault| {
             journal.damaged(format!("entry {} cannot be read: {fault}", self.seq))
         })?;
-        Ok(Kept {
+        Ok(StoredEntry {
             seq: u64::try_from(self.seq).unwrap_or(0),
             at: instant(self.at),
             monotonic: Duration::from_millis(u64::try_from(self.monotonic).unwrap_or(0)),

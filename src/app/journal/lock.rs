@@ -5,7 +5,7 @@ use std::fs::{File, OpenOptions, TryLockError};
 use std::io::{Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
-use super::Fault;
+use super::JournalError;
 
 /// The lock file beside the journal; it remains after the service has ended.
 fn lock_path(path: &Path) -> PathBuf {
@@ -19,9 +19,9 @@ pub(super) fn was_here(path: &Path) -> bool {
     std::fs::metadata(lock_path(path)).is_ok_and(|file| file.len() > 0)
 }
 
-/// [`Fault::Held`] while another process has the journal at `path` open for writing. This check
+/// [`JournalError::Locked`] while another process has the journal at `path` open for writing. This check
 /// releases the lock at once.
-pub fn held(path: &Path) -> Option<Fault> {
+pub fn held(path: &Path) -> Option<JournalError> {
     let mut file = File::open(lock_path(path)).ok()?;
     match file.try_lock_shared() {
         Err(TryLockError::WouldBlock) => Some(held_by(path, &mut file)),
@@ -29,17 +29,17 @@ pub fn held(path: &Path) -> Option<Fault> {
     }
 }
 
-fn held_by(path: &Path, file: &mut File) -> Fault {
+fn held_by(path: &Path, file: &mut File) -> JournalError {
     let mut by = String::new();
     // The name is only for the sentence and may be missing.
     let _unnamed = file.take(64).read_to_string(&mut by);
     let by = by.trim();
     let by = (!by.is_empty()).then(|| by.to_owned());
-    Fault::Held { place: path.display().to_string(), by }
+    JournalError::Locked { place: path.display().to_string(), by }
 }
 
 /// Takes the lock file; the kernel releases it however the process ends.
-pub(super) fn lock(path: &Path) -> Result<File, Fault> {
+pub(super) fn lock(path: &Path) -> Result<File, JournalError> {
     let lock_path = lock_path(path);
     let place = path.display().to_string();
     let mut file = OpenOptions::new()
@@ -48,17 +48,17 @@ pub(super) fn lock(path: &Path) -> Result<File, Fault> {
         .create(true)
         .truncate(false)
         .open(&lock_path)
-        .map_err(|fault| Fault::unwritable(&place, &fault))?;
+        .map_err(|fault| JournalError::unwritable(&place, &fault))?;
     match file.try_lock() {
         Ok(()) => {}
         Err(TryLockError::WouldBlock) => return Err(held_by(path, &mut file)),
-        Err(TryLockError::Error(fault)) => return Err(Fault::unwritable(&place, &fault)),
+        Err(TryLockError::Error(fault)) => return Err(JournalError::unwritable(&place, &fault)),
     }
     let write = |file: &mut File| -> std::io::Result<()> {
         file.set_len(0)?;
         file.seek(SeekFrom::Start(0))?;
         write!(file, "{}", std::process::id())
     };
-    write(&mut file).map_err(|fault| Fault::unwritable(&place, &fault))?;
+    write(&mut file).map_err(|fault| JournalError::unwritable(&place, &fault))?;
     Ok(file)
 }

@@ -1,27 +1,28 @@
 //! From the entries on disk to the ledger.
 
-use super::{Fault, Journal, instant};
-use spot_planner::ledger::{Effect, Entry, Ledger, old};
 use spot_planner::detect;
+use spot_planner::ledger::{Effect, Entry, Ledger, legacy};
+
+use super::{Journal, JournalError, instant};
 
 /// What is stored beside an entry. Earlier versions stored no effects, so their entries are judged
 /// as they are read.
 #[derive(serde::Deserialize)]
-struct Judged {
+struct StoredEffects {
     effects: Option<Vec<Effect>>,
 }
 
 impl Journal {
     /// The ledger that results from all entries: the newest readable snapshot, and everything after
     /// it.
-    pub fn replay(&self) -> Result<Ledger, Fault> {
+    pub fn replay(&self) -> Result<Ledger, JournalError> {
         let snapshots: Vec<(i64, String)> =
             self.rows("SELECT seq, ledger FROM snapshots ORDER BY seq DESC", [], |row| {
                 Ok((row.get(0)?, row.get(1)?))
             })?;
         let old_until = self.old_until()?;
         for (seq, text) in snapshots {
-            let read = if seq < old_until { old::snapshot(&text) } else { old::read(&text) };
+            let read = if seq < old_until { legacy::snapshot(&text) } else { legacy::read(&text) };
             // If a snapshot cannot be read, an older one with more entries gives the same result.
             if let Ok(ledger) = read {
                 return self.replay_from(ledger, seq, old_until);
@@ -31,7 +32,12 @@ impl Journal {
     }
 
     /// Applies every entry after `seq` to `ledger`; those up to `old_until` are of schema 1.
-    fn replay_from(&self, mut ledger: Ledger, seq: i64, old_until: i64) -> Result<Ledger, Fault> {
+    fn replay_from(
+        &self,
+        mut ledger: Ledger,
+        seq: i64,
+        old_until: i64,
+    ) -> Result<Ledger, JournalError> {
         let rows: Vec<(i64, i64, String)> = self.rows(
             "SELECT seq, at, entry FROM entries WHERE seq > ?1 ORDER BY seq",
             [seq],
@@ -45,7 +51,7 @@ impl Journal {
                 let what = format!("entry {seq} cannot be read: {fault}");
                 // An unknown entry kind comes from a newer version.
                 if fault.to_string().starts_with("unknown variant") {
-                    Fault::Newer { place: self.place.clone(), what }
+                    JournalError::Newer { place: self.place.clone(), what }
                 } else {
                     self.damaged(what)
                 }
@@ -53,20 +59,20 @@ impl Journal {
             let entry: Entry = serde_json::from_str(&text).map_err(unreadable)?;
             let at = instant(at);
             let entries =
-                if seq <= old_until { old::translate(&ledger, at, entry) } else { vec![entry] };
-            let effects = serde_json::from_str::<Judged>(&text).map_err(unreadable)?.effects;
+                if seq <= old_until { legacy::translate(&ledger, at, entry) } else { vec![entry] };
+            let effects = serde_json::from_str::<StoredEffects>(&text).map_err(unreadable)?.effects;
             for entry in entries {
                 let taken = match &effects {
                     Some(effects) => ledger.write(at, &entry, effects),
-                    None => detect::take(&mut ledger, at, &entry).map(drop),
+                    None => detect::apply(&mut ledger, at, &entry).map(drop),
                 };
                 taken
                     .map_err(|fault| self.damaged(format!("entry {seq} cannot follow: {fault}")))?;
             }
             if seq == old_until {
-                ledger = old::over(ledger);
+                ledger = legacy::over(ledger);
             }
         }
-        Ok(if old_until == i64::MAX { old::over(ledger) } else { ledger })
+        Ok(if old_until == i64::MAX { legacy::over(ledger) } else { ledger })
     }
 }

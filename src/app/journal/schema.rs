@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use rusqlite::params;
 
-use super::{BUSY, Fault, Journal, nanoseconds};
+use super::{BUSY, Journal, JournalError, nanoseconds};
 
 /// "spot" in ASCII: a file with another id is not a journal of `spot`.
 const APPLICATION_ID: i32 = 0x7370_6f74;
@@ -13,7 +13,7 @@ const SCHEMA: i32 = 2;
 const CONVERTED: &str = "CREATE TABLE converted (seq INTEGER PRIMARY KEY) STRICT;";
 
 impl Journal {
-    pub(super) fn prepare(&self) -> Result<(), Fault> {
+    pub(super) fn prepare(&self) -> Result<(), JournalError> {
         let settle = || -> rusqlite::Result<()> {
             self.connection.busy_timeout(BUSY)?;
             self.connection.pragma_update(None, "journal_mode", "WAL")?;
@@ -27,19 +27,19 @@ impl Journal {
     }
 
     /// Finds a damaged page at the start instead of in the middle of a night.
-    pub(super) fn sound(&self) -> Result<(), Fault> {
+    pub(super) fn check_integrity(&self) -> Result<(), JournalError> {
         let verdict: String = self
             .connection
             .query_row("PRAGMA quick_check(1)", [], |row| row.get(0))
             .map_err(|fault| self.fault(fault))?;
         match verdict.as_str() {
             "ok" => Ok(()),
-            why => Err(Fault::Damaged { place: self.place.clone(), why: why.to_owned() }),
+            why => Err(JournalError::Damaged { place: self.place.clone(), why: why.to_owned() }),
         }
     }
 
     /// Refuses a file that is not a journal of `spot`, or that a newer version wrote.
-    pub(super) fn recognise(&self) -> Result<(), Fault> {
+    pub(super) fn recognise(&self) -> Result<(), JournalError> {
         let mark = self.number("PRAGMA application_id")?;
         let schema = self.number("PRAGMA user_version")?;
         let tables = self.number("SELECT count(*) FROM sqlite_schema")?;
@@ -47,18 +47,18 @@ impl Journal {
         match (mark, schema) {
             (0, 0) if tables == 0 => Ok(()),
             (mark, _) if mark != i64::from(APPLICATION_ID) => {
-                Err(Fault::Foreign { place: place() })
+                Err(JournalError::Foreign { place: place() })
             }
             (_, schema) if schema > i64::from(SCHEMA) => {
                 let what = format!("schema {schema}; this one knows {SCHEMA}");
-                Err(Fault::Newer { place: place(), what })
+                Err(JournalError::Newer { place: place(), what })
             }
             _ => Ok(()),
         }
     }
 
     /// Upgrades an older schema in one transaction.
-    fn migrate(&self) -> Result<(), Fault> {
+    fn migrate(&self) -> Result<(), JournalError> {
         match self.number("PRAGMA user_version")? {
             0 => self.create(),
             1 => self.convert(),
@@ -68,7 +68,7 @@ impl Journal {
 
     /// Schema 1 described hosts and guests differently. Its entries stay unchanged for the history;
     /// the ledger that results from them is stored once as a snapshot.
-    fn convert(&self) -> Result<(), Fault> {
+    fn convert(&self) -> Result<(), JournalError> {
         let ledger = self.replay()?;
         let text = serde_json::to_string(&ledger).expect("a ledger is always JSON");
         let at = nanoseconds(ledger.noted_at.unwrap_or(Timestamp::UNIX_EPOCH));
@@ -90,14 +90,14 @@ impl Journal {
     }
 
     /// The last entry written in schema 1.
-    pub(super) fn old_until(&self) -> Result<i64, Fault> {
+    pub(super) fn old_until(&self) -> Result<i64, JournalError> {
         if self.number("PRAGMA user_version")? == 1 {
             return Ok(i64::MAX);
         }
         self.number("SELECT coalesce(max(seq), 0) FROM converted")
     }
 
-    fn create(&self) -> Result<(), Fault> {
+    fn create(&self) -> Result<(), JournalError> {
         let first = format!(
             "BEGIN IMMEDIATE;
              CREATE TABLE entries (

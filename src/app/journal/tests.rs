@@ -2,10 +2,11 @@
 
 use std::fs;
 
-use super::*;
+use spot_model::request::{Move, Request, RequestResult};
+use spot_model::undertaking::UndertakingStage;
 use spot_planner::ledger::Lease;
-use spot_model::request::{Answered, Move, Request};
-use spot_model::undertaking::Stage;
+
+use super::*;
 
 fn now(seconds: i64) -> Moment {
     let civil = Timestamp::from_second(1_790_000_000 + seconds).unwrap();
@@ -27,20 +28,23 @@ fn story(round: u64) -> Vec<Vec<Entry>> {
         vec![lease("host3"), Entry::Frozen { host: "host2".into(), by: "anna".into() }],
         vec![
             Entry::Begun { id, purpose: Move::Wake(host.clone()), because: "anna".into() },
-            progress(Event::Intended {
+            progress(UndertakingEvent::Intended {
                 request_id: id,
                 request,
                 at: now(1).civil,
                 by_configured_votes: false,
             }),
         ],
-        vec![progress(Event::Answered {
+        vec![progress(UndertakingEvent::Answered {
             request_id: id,
-            answer: Answered::Sent { packets: 2, by: vec!["vmbr0".into()], but: vec![] },
+            answer: RequestResult::Sent { packets: 2, by: vec!["vmbr0".into()], but: vec![] },
         })],
         vec![
-            Entry::HostCame { host: host.clone(), first_look: false, same_boot: false },
-            progress(Event::Ended { stage: Stage::Done, because: "seen".into() }),
+            Entry::HostJoined { host: host.clone(), first_look: false, same_boot: false },
+            progress(UndertakingEvent::Ended {
+                stage: UndertakingStage::Done,
+                because: "seen".into(),
+            }),
             Entry::LeaseEnded {
                 host,
                 why: "its time is over".into(),
@@ -48,13 +52,13 @@ fn story(round: u64) -> Vec<Vec<Entry>> {
                 guest: None,
                 ended_by: None,
             },
-            Entry::Thawed { host: "host2".into(), by: "anna".into() },
+            Entry::Unfrozen { host: "host2".into(), by: "anna".into() },
         ],
     ]
 }
 
 fn entries(journal: &Journal) -> Vec<Entry> {
-    let all = journal.history(&Filter::default()).unwrap();
+    let all = journal.history(&HistoryFilter::default()).unwrap();
     all.into_iter().map(|kept| kept.entry).collect()
 }
 
@@ -71,7 +75,7 @@ fn entries_survive_a_restart() {
         term: store.authority().term(),
         alive: None,
     };
-    store.note(now(0), &[started, lease("host3")]).unwrap();
+    store.record(now(0), &[started, lease("host3")]).unwrap();
     let ledger = store.ledger().clone();
     drop(store);
 
@@ -88,7 +92,7 @@ fn a_second_service_is_told_which_process_holds_the_journal() {
     let _first = Journal::open(&path, "home", "host1").unwrap();
     let fault = Journal::open(&path, "home", "host1").map(|_| ()).unwrap_err();
     let me = std::process::id().to_string();
-    assert!(matches!(&fault, Fault::Held { by: Some(pid), .. } if *pid == me));
+    assert!(matches!(&fault, JournalError::Locked { by: Some(pid), .. } if *pid == me));
     assert!(fault.to_string().starts_with("another spot (process "), "{fault}");
 }
 
@@ -96,13 +100,13 @@ fn a_second_service_is_told_which_process_holds_the_journal() {
 fn a_reader_takes_no_lock_and_changes_nothing() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
-    assert!(matches!(Journal::read_only(&path), Err(Fault::Absent { .. })));
+    assert!(matches!(Journal::read_only(&path), Err(JournalError::Absent { .. })));
     let mut store = Journal::open(&path, "home", "host1").unwrap();
-    store.note(now(0), &[lease("host3")]).unwrap();
+    store.record(now(0), &[lease("host3")]).unwrap();
     let reader = Journal::read_only(&path).unwrap();
     assert_eq!(reader.cluster(), Some("home"));
     assert_eq!(reader.replay().unwrap(), *store.ledger());
-    store.note(now(1), &[lease("host2")]).unwrap();
+    store.record(now(1), &[lease("host2")]).unwrap();
     assert_eq!(reader.replay().unwrap(), *store.ledger());
     drop(store);
     // The service has ended; its journal can still be read.
@@ -126,12 +130,12 @@ fn an_entry_of_a_newer_version_is_not_damage() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     let mut store = Journal::open(&path, "home", "host1").unwrap();
-    store.note(now(0), &[lease("host3")]).unwrap();
+    store.record(now(0), &[lease("host3")]).unwrap();
     drop(store);
     let newer = r#"UPDATE entries SET entry = '{"entry":"host_sings"}'; DELETE FROM snapshots"#;
     Connection::open(&path).unwrap().execute_batch(newer).unwrap();
     let fault = Journal::open(&path, "home", "host1").map(|_| ()).unwrap_err();
-    assert!(matches!(fault, Fault::Newer { .. }), "{fault}");
+    assert!(matches!(fault, JournalError::Newer { .. }), "{fault}");
 }
 
 #[test]
@@ -144,7 +148,7 @@ fn a_file_that_is_not_a_journal_is_left_unchanged() {
     for path in [&text, &other] {
         let before = fs::read(path).unwrap();
         let fault = Journal::open(path, "home", "host1").map(|_| ()).unwrap_err();
-        assert!(matches!(fault, Fault::Foreign { .. }), "{fault}");
+        assert!(matches!(fault, JournalError::Foreign { .. }), "{fault}");
         assert_eq!(fs::read(path).unwrap().len(), before.len());
     }
 }
@@ -153,7 +157,7 @@ fn a_file_that_is_not_a_journal_is_left_unchanged() {
 fn a_full_disk_is_reported_and_leaves_no_partial_write() {
     let folder = tempfile::tempdir().unwrap();
     let mut store = Journal::open(&folder.path().join("journal.db"), "home", "host1").unwrap();
-    store.note(now(0), &[lease("host3")]).unwrap();
+    store.record(now(0), &[lease("host3")]).unwrap();
     let before = store.ledger().clone();
     let pages = store.journal.number("PRAGMA page_count").unwrap();
     let limit = |store: &JournalStore, pages: i64| {
@@ -161,13 +165,13 @@ fn a_full_disk_is_reported_and_leaves_no_partial_write() {
     };
     limit(&store, pages);
     let many: Vec<Entry> = (0..200).map(|n| lease(&format!("host{n}"))).collect();
-    let fault = store.note(now(1), &many).unwrap_err();
-    assert!(matches!(fault, Fault::Full { .. }), "{fault:?}");
+    let fault = store.record(now(1), &many).unwrap_err();
+    assert!(matches!(fault, JournalError::Full { .. }), "{fault:?}");
     assert_eq!(fault.remedy(), "free some space; a running spot continues by itself");
     assert_eq!(*store.ledger(), before);
     // There is room again: the next write reads the ledger from disk and continues.
     limit(&store, pages + 1000);
-    store.note(now(2), &many).unwrap();
+    store.record(now(2), &many).unwrap();
     assert_eq!(entries(&store.journal).len(), 201);
     assert_eq!(store.journal.replay().unwrap(), *store.ledger());
 }
@@ -179,27 +183,27 @@ fn a_folder_without_write_access_is_reported() {
     let file = folder.path().join("state");
     fs::write(&file, "").unwrap();
     let fault = Journal::open(&file.join("journal.db"), "home", "host1").map(|_| ()).unwrap_err();
-    assert!(matches!(fault, Fault::ReadOnly { .. }), "{fault}");
+    assert!(matches!(fault, JournalError::ReadOnly { .. }), "{fault}");
     assert!(fault.remedy().starts_with("make the state folder writable"));
 }
 
 #[test]
 fn an_entry_out_of_order_is_never_written() {
     let mut store = Journal::in_memory("home", "host1").unwrap();
-    let ended = Event::Ended { stage: Stage::Done, because: "seen".into() };
+    let ended = UndertakingEvent::Ended { stage: UndertakingStage::Done, because: "seen".into() };
     let orphan = Entry::Progress { id: 9, event: ended };
-    assert!(matches!(store.note(now(0), &[orphan]), Err(Fault::Damaged { .. })));
+    assert!(matches!(store.record(now(0), &[orphan]), Err(JournalError::Damaged { .. })));
     assert!(entries(&store.journal).is_empty());
 }
 
 #[test]
 fn only_entries_of_earlier_versions_are_judged_again() {
     let mut store = Journal::in_memory("home", "host1").unwrap();
-    let (host, leaving) = (HostName::from("host3"), spot_planner::ledger::Leaving::Others);
+    let (host, leaving) = (HostName::from("host3"), spot_planner::ledger::LeaveCause::ByOthers);
     let (began, gone, config_version, seconds) = Default::default();
     let left =
         Entry::HostLeft { host: host.clone(), leaving, began, gone, config_version, seconds };
-    store.note(now(0), &[left]).unwrap();
+    store.record(now(0), &[left]).unwrap();
     let paused_after = |change: &str| {
         let update = format!("UPDATE entries SET entry = {change}");
         store.journal.connection.execute(&update, []).unwrap();
@@ -218,7 +222,7 @@ fn a_snapshot_plus_later_entries_equals_a_full_replay() {
     let mut ledgers = vec![];
     for (round, second) in (0..3u64).zip((0..).step_by(10)) {
         for note in story(round) {
-            store.note(now(second), &note).unwrap();
+            store.record(now(second), &note).unwrap();
             ledgers.push((store.last_seq().unwrap(), store.ledger().clone()));
         }
     }
@@ -235,7 +239,7 @@ fn a_snapshot_plus_later_entries_equals_a_full_replay() {
 fn an_unreadable_snapshot_only_costs_time() {
     let mut store = Journal::in_memory("home", "host1").unwrap();
     for note in story(0) {
-        store.note(now(0), &note).unwrap();
+        store.record(now(0), &note).unwrap();
     }
     let text = "INSERT INTO snapshots VALUES (3, 0, '{\"half\": ')";
     store.journal.connection.execute(text, []).unwrap();
@@ -246,7 +250,7 @@ fn an_unreadable_snapshot_only_costs_time() {
 fn a_missing_entry_is_reported_as_damage() {
     let mut store = Journal::in_memory("home", "host1").unwrap();
     for note in story(0) {
-        store.note(now(0), &note).unwrap();
+        store.record(now(0), &note).unwrap();
     }
     store.journal.connection.execute("DELETE FROM entries WHERE seq = 4", []).unwrap();
     let fault = store.reopened().map(|_| ()).unwrap_err();
@@ -259,13 +263,13 @@ fn only_old_entries_beyond_the_minimum_are_deleted() {
     let frozen = |n: u64| Entry::Frozen { host: "host2".into(), by: n.to_string() };
     for batch in 0..60 {
         let many: Vec<Entry> = (0..1_000).map(|n| frozen(batch * 1_000 + n)).collect();
-        store.note(now(0), &many).unwrap();
+        store.record(now(0), &many).unwrap();
     }
     let count =
         |store: &JournalStore| store.journal.number("SELECT count(*) FROM entries").unwrap();
     assert_eq!(count(&store), 60_000, "many, but young");
     let old = now(0).plus(KEEP * 2);
-    store.note(old, &(0..1_000).map(frozen).collect::<Vec<_>>()).unwrap();
+    store.record(old, &(0..1_000).map(frozen).collect::<Vec<_>>()).unwrap();
     assert_eq!(count(&store), 50_000);
     assert_eq!(store.journal.replay().unwrap(), *store.ledger());
     assert_eq!(store.journal.number("SELECT count(*) FROM snapshots").unwrap(), 3);
@@ -275,14 +279,14 @@ fn only_old_entries_beyond_the_minimum_are_deleted() {
 fn the_history_names_the_subject_of_an_answer() {
     let mut store = Journal::in_memory("home", "host1").unwrap();
     for note in story(0) {
-        store.note(now(5), &note).unwrap();
+        store.record(now(5), &note).unwrap();
     }
     let of = |host: &str, limit| {
-        let filter = Filter {
+        let filter = HistoryFilter {
             host: Some(host.into()),
             since: Some(now(5).civil),
             limit,
-            ..Filter::default()
+            ..HistoryFilter::default()
         };
         let kept = store.journal.history(&filter).unwrap();
         kept.into_iter().map(|kept| kept.kind).collect::<Vec<_>>().join(" ")
@@ -293,20 +297,21 @@ fn the_history_names_the_subject_of_an_answer() {
     );
     assert_eq!(of("host3", Some(2)), "progress lease_ended");
     assert_eq!(of("host2", None), "frozen thawed");
-    let late = Filter { since: Some(now(6).civil), ..Filter::default() };
+    let late = HistoryFilter { since: Some(now(6).civil), ..HistoryFilter::default() };
     assert!(store.journal.history(&late).unwrap().is_empty());
-    let all = store.journal.history(&Filter::default()).unwrap();
-    let some = Filter { before: Some(all[3].seq), limit: Some(2), ..Filter::default() };
+    let all = store.journal.history(&HistoryFilter::default()).unwrap();
+    let some =
+        HistoryFilter { before: Some(all[3].seq), limit: Some(2), ..HistoryFilter::default() };
     assert_eq!(store.journal.history(&some).unwrap(), all[1..3]);
     use spot_messages::EntryKind::{Begun, HostCame};
-    let kinds = Filter { kinds: &[Begun, HostCame], ..Filter::default() };
+    let kinds = HistoryFilter { kinds: &[Begun, HostCame], ..HistoryFilter::default() };
     let kinds = store.journal.history(&kinds).unwrap();
     assert_eq!(kinds.iter().map(|kept| &*kept.kind).collect::<Vec<_>>(), ["begun", "host_came"]);
     let begun = all.iter().find_map(|kept| match kept.entry {
         Entry::Begun { id, .. } => Some(id),
         _ => None,
     });
-    let its = Filter { undertaking: begun, ..Filter::default() };
+    let its = HistoryFilter { undertaking: begun, ..HistoryFilter::default() };
     let its = store.journal.history(&its).unwrap();
     assert_eq!(
         its.iter().map(|kept| &*kept.kind).collect::<Vec<_>>(),
@@ -334,7 +339,7 @@ fn after_a_power_cut_a_prefix_of_the_entries_remains() {
     let mut lengths = vec![0];
     for round in 0..2 {
         for note in story(round) {
-            store.note(now(1), &note).unwrap();
+            store.record(now(1), &note).unwrap();
             lengths.push(entries(&store.journal).len());
         }
     }
@@ -380,9 +385,9 @@ fn a_moved_journal_accepts_no_more_entries() {
     let mut store = Journal::open(&path, "home", "host1").unwrap();
     assert!(store.refresh().is_ok());
     std::fs::rename(&path, folder.path().join("elsewhere.db")).unwrap();
-    assert!(matches!(store.refresh(), Err(Fault::Gone { .. })));
+    assert!(matches!(store.refresh(), Err(JournalError::Gone { .. })));
     std::fs::write(&path, "").unwrap();
-    assert!(matches!(store.refresh(), Err(Fault::Gone { .. })), "another file of that name");
+    assert!(matches!(store.refresh(), Err(JournalError::Gone { .. })), "another file of that name");
 }
 
 /// A journal of the first released version, cut after entry `last`, and the ledger it gives today.
@@ -418,12 +423,12 @@ fn a_journal_of_schema_1_is_converted_completely() {
     let until = lease.until.map(|until| until.to_string());
     assert_eq!((lease.by.as_str(), lease.because.as_deref()), ("root", Some("a lease that lasts")));
     assert!(until.is_some_and(|until| until.starts_with("2026-02-04T09:46:42")));
-    assert!(ledger.claims.stand(&host3, "2026-02-01T00:00:00Z".parse().unwrap(), &[]));
+    assert!(ledger.claims.any_in_force(&host3, "2026-02-01T00:00:00Z".parse().unwrap(), &[]));
     assert!(ledger.host(&host2).frozen().is_some());
     assert!(ledger.host(&host3).proof.is_some() && ledger.host(&host3).boots.len() > 10);
     assert!(!ledger.guests[&Vmid(202)].should_run(), "it runs");
     let journal = Journal::read_only(&folder.path().join("journal.db")).unwrap();
-    assert_eq!(journal.history(&Filter::default()).unwrap().len(), 1085);
+    assert_eq!(journal.history(&HistoryFilter::default()).unwrap().len(), 1085);
 
     // Two minutes earlier `spot down` was in force, and guest 202 was waiting to be started again.
     let (_folder, ledger) = released(1042);

@@ -9,14 +9,13 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use spot_planner::ledger::BY_HAND;
-use spot_planner::status::{HoldShown, HostShown, NOTHING, PolicyShown, ReasonShown, Status};
 use spot_messages::{BlockCode, ReasonCode, StateCode, advice};
+use spot_planner::ledger::BY_HAND;
+use spot_planner::status::{BlockView, HostView, NOTHING, PolicyView, ReasonView, Status};
 
 /// The kind of an alert, as named in `only:`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Kind {
+pub enum AlertKind {
     /// Quorum lost, or a host woken to restore it.
     Quorum,
     /// Lost hosts, failed wakes and shutdowns, a host that would be removed from the cluster.
@@ -32,13 +31,13 @@ pub enum Kind {
 }
 
 /// The name of each kind.
-pub const KINDS: [(&str, Kind); 6] = [
-    ("quorum", Kind::Quorum),
-    ("hosts", Kind::Hosts),
-    ("guests", Kind::Guests),
-    ("policies", Kind::Policies),
-    ("service", Kind::Service),
-    ("holds", Kind::Holds),
+pub const KINDS: [(&str, AlertKind); 6] = [
+    ("quorum", AlertKind::Quorum),
+    ("hosts", AlertKind::Hosts),
+    ("guests", AlertKind::Guests),
+    ("policies", AlertKind::Policies),
+    ("service", AlertKind::Service),
+    ("holds", AlertKind::Holds),
 ];
 
 /// How soon a person should react.
@@ -69,28 +68,28 @@ impl Severity {
 /// A problem that needs a person.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Alert {
-    pub key: Key,
-    pub kind: Kind,
+    pub key: AlertKey,
+    pub kind: AlertKind,
     pub severity: Severity,
     pub sentence: String,
     pub remedy: String,
     /// It is sent once it has lasted for this long.
     pub after: Duration,
     /// It is an event and not a state: it is sent however late, and has no end.
-    pub passed: bool,
+    pub is_event: bool,
 }
 
 /// What an alert is about. An alert is sent once for each key.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Key {
-    pub topic: Topic,
+pub struct AlertKey {
+    pub topic: AlertTopic,
     pub host: Option<String>,
     pub guest: Option<String>,
 }
 
 /// Alerts of the same severity stand in this order in a notice.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Topic {
+pub enum AlertTopic {
     Blocked(BlockCode),
     Lost,
     NoQuorum,
@@ -110,18 +109,21 @@ pub enum Topic {
     },
 }
 
-impl Topic {
-    fn of_all(self) -> Key {
-        Key { topic: self, host: None, guest: None }
+impl AlertTopic {
+    fn of_all(self) -> AlertKey {
+        AlertKey { topic: self, host: None, guest: None }
     }
 
-    fn of(self, host: &HostShown) -> Key {
-        Key { host: Some(host.name.to_string()), ..self.of_all() }
+    fn of(self, host: &HostView) -> AlertKey {
+        AlertKey { host: Some(host.name.to_string()), ..self.of_all() }
     }
 
     /// Whether only an observation of the cluster can show that it is over.
-    pub fn needs_a_look(&self) -> bool {
-        !matches!(self, Topic::Trouble | Topic::PolicyRefused | Topic::PolicyUnreached)
+    pub fn needs_observation(&self) -> bool {
+        !matches!(
+            self,
+            AlertTopic::Trouble | AlertTopic::PolicyRefused | AlertTopic::PolicyUnreached
+        )
     }
 }
 
@@ -141,23 +143,41 @@ const A_DAY: Duration = Duration::from_secs(24 * 3_600);
 pub fn alerts(status: &Status) -> Vec<Alert> {
     let mut found = Vec::new();
     let mut alert = |key, kind, severity, (sentence, remedy), after| {
-        found.push(Alert { key, kind, severity, sentence, remedy, after, passed: false });
+        found.push(Alert { key, kind, severity, sentence, remedy, after, is_event: false });
     };
     if status.quorate == Some(false) {
         let said = advice!(NOTICES, "quorate");
-        alert(Topic::NoQuorum.of_all(), Kind::Quorum, Severity::Urgent, said, HALF_A_MINUTE);
+        alert(
+            AlertTopic::NoQuorum.of_all(),
+            AlertKind::Quorum,
+            Severity::Urgent,
+            said,
+            HALF_A_MINUTE,
+        );
     }
     if let Some(trouble) = &status.trouble {
         let said = (trouble.sentence.clone(), trouble.remedy.clone());
-        alert(Topic::Trouble.of_all(), Kind::Service, Severity::Urgent, said, A_MINUTE);
+        alert(AlertTopic::Trouble.of_all(), AlertKind::Service, Severity::Urgent, said, A_MINUTE);
     }
     if let Some(why) = &status.policy.refused {
         let said = advice!(NOTICES, "refused", why);
-        alert(Topic::PolicyRefused.of_all(), Kind::Policies, Severity::Warning, said, A_MINUTE);
+        alert(
+            AlertTopic::PolicyRefused.of_all(),
+            AlertKind::Policies,
+            Severity::Warning,
+            said,
+            A_MINUTE,
+        );
     }
     if let Some(why) = &status.policy.unreached {
         let said = advice!(NOTICES, "unreached", why);
-        alert(Topic::PolicyUnreached.of_all(), Kind::Policies, Severity::Warning, said, SIX_HOURS);
+        alert(
+            AlertTopic::PolicyUnreached.of_all(),
+            AlertKind::Policies,
+            Severity::Warning,
+            said,
+            SIX_HOURS,
+        );
     }
     for host in &status.hosts {
         let name = &host.name;
@@ -167,14 +187,20 @@ pub fn alerts(status: &Status) -> Vec<Alert> {
             } else {
                 advice!(NOTICES, "missing", host = name)
             };
-            alert(Topic::Lost.of(host), Kind::Hosts, Severity::Urgent, said, A_MINUTE);
+            alert(AlertTopic::Lost.of(host), AlertKind::Hosts, Severity::Urgent, said, A_MINUTE);
         }
         // Only a host that `spot` wakes: another one may be frozen, or have no MAC address.
         let rescue =
-            |reason: &&ReasonShown| reason.code == ReasonCode::Rescue && host.wake.is_some();
+            |reason: &&ReasonView| reason.code == ReasonCode::Rescue && host.wake.is_some();
         for reason in host.reasons.iter().filter(rescue) {
             let said = advice!(NOTICES, "rescue", host = name, why = reason.sentence);
-            alert(Topic::Rescue.of(host), Kind::Quorum, Severity::Warning, said, HALF_A_MINUTE);
+            alert(
+                AlertTopic::Rescue.of(host),
+                AlertKind::Quorum,
+                Severity::Warning,
+                said,
+                HALF_A_MINUTE,
+            );
         }
     }
     for hold in &status.holds {
@@ -183,23 +209,23 @@ pub fn alerts(status: &Status) -> Vec<Alert> {
         }
     }
     let lately = |at: Timestamp| status.at.duration_since(at).unsigned_abs() < NEWS_FOR;
-    found.extend(status.hosts.iter().flat_map(|host| news(host, status.at, &lately)));
-    found.extend(taken(&status.policy, &lately));
+    found.extend(status.hosts.iter().flat_map(|host| event_alerts(host, status.at, &lately)));
+    found.extend(commit_alert(&status.policy, &lately));
     found
 }
 
 /// An event that is sent once.
-fn happened(key: Key, kind: Kind, severity: Severity, said: (String, String)) -> Alert {
+fn happened(key: AlertKey, kind: AlertKind, severity: Severity, said: (String, String)) -> Alert {
     let (sentence, remedy) = said;
-    Alert { key, kind, severity, sentence, remedy, after: AT_ONCE, passed: true }
+    Alert { key, kind, severity, sentence, remedy, after: AT_ONCE, is_event: true }
 }
 
 /// Events that may need a reaction: a host will power off, started by itself, or lost a lease that
 /// another person or program ended.
-fn news(host: &HostShown, now: Timestamp, lately: &dyn Fn(Timestamp) -> bool) -> Vec<Alert> {
+fn event_alerts(host: &HostView, now: Timestamp, lately: &dyn Fn(Timestamp) -> bool) -> Vec<Alert> {
     let name = &host.name;
     let last = host.reasons_end();
-    let one = |reason: &ReasonShown| {
+    let one = |reason: &ReasonView| {
         let (since, until) = (reason.since?, reason.until?);
         let long = until.duration_since(since).unsigned_abs() >= AN_HOUR;
         let soon = until.duration_since(now).unsigned_abs() <= HALF_AN_HOUR;
@@ -207,17 +233,17 @@ fn news(host: &HostShown, now: Timestamp, lately: &dyn Fn(Timestamp) -> bool) ->
         let (until, why) = (format!("{until:.0}"), &reason.sentence);
         let (topic, said) = match &reason.code {
             ReasonCode::FoundOn if lately(since) => {
-                (Topic::FoundOn, advice!(NOTICES, "found_on", host = name, until, why))
+                (AlertTopic::FoundOn, advice!(NOTICES, "found_on", host = name, until, why))
             }
             ReasonCode::CameBack if lately(since) => {
-                (Topic::CameBack, advice!(NOTICES, "came_back", host = name, until, why))
+                (AlertTopic::CameBack, advice!(NOTICES, "came_back", host = name, until, why))
             }
             code if *code == ReasonCode::Notice || ends && code.by_person() => {
-                (Topic::Sleeps, advice!(NOTICES, "sleeps", host = name, until, why))
+                (AlertTopic::Sleeps, advice!(NOTICES, "sleeps", host = name, until, why))
             }
             _ => return None,
         };
-        Some(happened(topic.of(host), Kind::Hosts, Severity::Warning, said))
+        Some(happened(topic.of(host), AlertKind::Hosts, Severity::Warning, said))
     };
     let ended = host.ended.iter().filter(|ended| lately(ended.at)).map(|ended| {
         let (by, ended_by) = (&ended.by, &ended.ended_by);
@@ -226,23 +252,23 @@ fn news(host: &HostShown, now: Timestamp, lately: &dyn Fn(Timestamp) -> bool) ->
         } else {
             advice!(NOTICES, "lease_ended", ended_by, by, host = name)
         };
-        let key = Topic::LeaseEnded { holder: by.clone() }.of(host);
-        happened(key, Kind::Hosts, Severity::Warning, said)
+        let key = AlertTopic::LeaseEnded { holder: by.clone() }.of(host);
+        happened(key, AlertKind::Hosts, Severity::Warning, said)
     });
     host.reasons.iter().filter_map(one).chain(ended).collect()
 }
 
 /// A commit that changes when hosts run or where guests go, sent while it can still be reverted.
-fn taken(policy: &PolicyShown, lately: &dyn Fn(Timestamp) -> bool) -> Option<Alert> {
+fn commit_alert(policy: &PolicyView, lately: &dyn Fn(Timestamp) -> bool) -> Option<Alert> {
     let (commit, author, taken) = (policy.commit.as_ref()?, policy.author.as_ref()?, policy.taken?);
     let changes: Vec<&str> =
         policy.changes.iter().map(String::as_str).filter(|one| *one != NOTHING).collect();
     let subject = policy.subject.as_deref().unwrap_or("a commit");
     (lately(taken) && !changes.is_empty()).then(|| {
-        let key = Topic::PolicyTaken { commit: commit.clone() }.of_all();
+        let key = AlertTopic::PolicyTaken { commit: commit.clone() }.of_all();
         happened(
             key,
-            Kind::Policies,
+            AlertKind::Policies,
             Severity::Warning,
             advice!(NOTICES, "taken", subject, author, changes = changes.join("; ")),
         )
@@ -250,7 +276,7 @@ fn taken(policy: &PolicyShown, lately: &dyn Fn(Timestamp) -> bool) -> Option<Ale
 }
 
 /// The alert for a blocked action; `None` if the block is intended.
-fn classify(hold: &HoldShown) -> Option<(Key, Kind, Severity, Duration)> {
+fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration)> {
     let host = hold.host.as_ref().map(ToString::to_string);
     let guest = hold.guest.map(|guest| guest.to_string());
     let (kind, severity, after) = match &hold.code {
@@ -263,29 +289,31 @@ fn classify(hold: &HoldShown) -> Option<(Key, Kind, Severity, Duration)> {
         | BlockCode::Busy
         | BlockCode::HostMissing
         | BlockCode::OffWhileEmptied => return None,
-        BlockCode::ShutByHand => (Kind::Hosts, Severity::Remark, TEN_MINUTES),
+        BlockCode::ShutByHand => (AlertKind::Hosts, Severity::Remark, TEN_MINUTES),
         // The host stays on and costs power. After a day would be too late: a daily window resets
         // the time.
-        BlockCode::Unproven => (Kind::Holds, Severity::Warning, SIX_HOURS),
+        BlockCode::Unproven => (AlertKind::Holds, Severity::Warning, SIX_HOURS),
         BlockCode::RescueImpossible | BlockCode::RescueTold => {
-            (Kind::Quorum, Severity::Urgent, AT_ONCE)
+            (AlertKind::Quorum, Severity::Urgent, AT_ONCE)
         }
-        BlockCode::DeviceSilent => (Kind::Quorum, Severity::Warning, A_MINUTE),
-        BlockCode::ConfigRose => (Kind::Hosts, Severity::Urgent, AT_ONCE),
-        BlockCode::WakeFailing => (Kind::Hosts, Severity::Warning, AT_ONCE),
-        BlockCode::StopFailing | BlockCode::NotSent => (Kind::Hosts, Severity::Warning, A_MINUTE),
+        BlockCode::DeviceSilent => (AlertKind::Quorum, Severity::Warning, A_MINUTE),
+        BlockCode::ConfigRose => (AlertKind::Hosts, Severity::Urgent, AT_ONCE),
+        BlockCode::WakeFailing => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
+        BlockCode::StopFailing | BlockCode::NotSent => {
+            (AlertKind::Hosts, Severity::Warning, A_MINUTE)
+        }
         BlockCode::LowAbsent | BlockCode::NotReady | BlockCode::SlowStop | BlockCode::Outside => {
-            (Kind::Hosts, Severity::Warning, TEN_MINUTES)
+            (AlertKind::Hosts, Severity::Warning, TEN_MINUTES)
         }
-        BlockCode::GuestLeftPaused => (Kind::Guests, Severity::Urgent, AT_ONCE),
-        BlockCode::LeaseSuspended => (Kind::Hosts, Severity::Warning, AT_ONCE),
-        BlockCode::OutageHeld => (Kind::Hosts, Severity::Urgent, A_MINUTE),
-        BlockCode::GuestRunsOn => (Kind::Guests, Severity::Warning, A_MINUTE),
-        BlockCode::DrainedLong => (Kind::Hosts, Severity::Warning, AT_ONCE),
-        BlockCode::GuestOff => (Kind::Guests, Severity::Remark, TEN_MINUTES),
-        BlockCode::GuestWaits => (Kind::Guests, Severity::Warning, HALF_AN_HOUR),
-        BlockCode::BackupMissed => (Kind::Service, Severity::Warning, AN_HOUR),
-        BlockCode::AnotherSpot => (Kind::Service, Severity::Urgent, AT_ONCE),
+        BlockCode::GuestLeftPaused => (AlertKind::Guests, Severity::Urgent, AT_ONCE),
+        BlockCode::LeaseSuspended => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
+        BlockCode::OutageHeld => (AlertKind::Hosts, Severity::Urgent, A_MINUTE),
+        BlockCode::GuestRunsOn => (AlertKind::Guests, Severity::Warning, A_MINUTE),
+        BlockCode::DrainedLong => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
+        BlockCode::GuestOff => (AlertKind::Guests, Severity::Remark, TEN_MINUTES),
+        BlockCode::GuestWaits => (AlertKind::Guests, Severity::Warning, HALF_AN_HOUR),
+        BlockCode::BackupMissed => (AlertKind::Service, Severity::Warning, AN_HOUR),
+        BlockCode::AnotherSpot => (AlertKind::Service, Severity::Urgent, AT_ONCE),
         BlockCode::Unseen
         | BlockCode::PoolHidden
         | BlockCode::ClockUnsure
@@ -293,25 +321,30 @@ fn classify(hold: &HoldShown) -> Option<(Key, Kind, Severity, Duration)> {
         | BlockCode::BackupsUnseen
         | BlockCode::SignalUnread
         | BlockCode::NoPrices
-        | BlockCode::NoUrl => (Kind::Service, Severity::Warning, TEN_MINUTES),
-        _ => (Kind::Holds, Severity::Remark, A_DAY),
+        | BlockCode::NoUrl => (AlertKind::Service, Severity::Warning, TEN_MINUTES),
+        _ => (AlertKind::Holds, Severity::Remark, A_DAY),
     };
-    Some((Key { topic: Topic::Blocked(hold.code.clone()), host, guest }, kind, severity, after))
+    Some((
+        AlertKey { topic: AlertTopic::Blocked(hold.code.clone()), host, guest },
+        kind,
+        severity,
+        after,
+    ))
 }
 
 /// Keys of alerts that may still be current although the status does not show them, because a host
 /// is starting or shutting down. `None`: no alert can end now, because the observation was
 /// incomplete.
-pub fn undecided(status: &Status) -> Option<BTreeSet<Key>> {
+pub fn undecided(status: &Status) -> Option<BTreeSet<AlertKey>> {
     if status.quorate.is_none() || !status.gaps.is_empty() {
         return None;
     }
-    let keys = |host: &HostShown| {
-        let blocked = |code| Topic::Blocked(code).of(host);
+    let keys = |host: &HostView| {
+        let blocked = |code| AlertTopic::Blocked(code).of(host);
         match host.state {
             StateCode::Starting => {
                 vec![
-                    Topic::Lost.of(host),
+                    AlertTopic::Lost.of(host),
                     blocked(BlockCode::WakeFailing),
                     blocked(BlockCode::LowAbsent),
                 ]
@@ -323,7 +356,7 @@ pub fn undecided(status: &Status) -> Option<BTreeSet<Key>> {
     };
     // Between two attempts no host is being woken, but the cluster still needs one.
     let needed =
-        |host: &&HostShown| host.reasons.iter().any(|reason| reason.code == ReasonCode::Rescue);
-    let rescued = status.hosts.iter().filter(needed).map(|host| Topic::Rescue.of(host));
+        |host: &&HostView| host.reasons.iter().any(|reason| reason.code == ReasonCode::Rescue);
+    let rescued = status.hosts.iter().filter(needed).map(|host| AlertTopic::Rescue.of(host));
     Some(status.hosts.iter().flat_map(keys).chain(rescued).collect())
 }

@@ -13,10 +13,10 @@ use std::time::Duration;
 use jiff::Timestamp;
 use jiff::civil::Time;
 use jiff::tz::TimeZone;
+use spot_planner::status::{LocalClock, Status};
 
-use super::alerts::{Alert, Key, Severity, Topic, alerts, undecided};
-use super::{Kind, Notice, Way, notice};
-use spot_planner::status::{Local, Status};
+use super::alerts::{Alert, AlertKey, AlertTopic, Severity, alerts, undecided};
+use super::{AlertKind, Channel, Notice, notice};
 
 /// An alert is over once it has been gone for this long.
 const SETTLED: Duration = Duration::from_secs(120);
@@ -29,12 +29,12 @@ const ALERTS_AT_MOST: usize = 500;
 
 /// A daily period in local time; it may include midnight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Quiet {
+pub struct QuietHours {
     pub from: Time,
     pub to: Time,
 }
 
-impl Quiet {
+impl QuietHours {
     fn holds(&self, time: Time) -> bool {
         if self.from <= self.to {
             self.from <= time && time < self.to
@@ -54,7 +54,7 @@ pub struct NoticeContent {
     pub about: BTreeSet<String>,
 }
 
-struct Open {
+struct OpenAlert {
     alert: Alert,
     since: Timestamp,
     gone: Option<Timestamp>,
@@ -64,18 +64,18 @@ struct Open {
 
 pub struct Outbox {
     severity: Severity,
-    only: Vec<Kind>,
-    quiet: Option<Quiet>,
+    only: Vec<AlertKind>,
+    quiet: Option<QuietHours>,
     zone: TimeZone,
-    open: BTreeMap<Key, Open>,
+    open: BTreeMap<AlertKey, OpenAlert>,
     /// Alerts that are over although their incident continues, by incident and key: the severity
     /// when they were sent, and the sentence.
-    over: BTreeMap<(u64, Key), (Severity, String)>,
+    over: BTreeMap<(u64, AlertKey), (Severity, String)>,
     incidents: u64,
 }
 
 impl Outbox {
-    pub fn new(way: &Way, zone: TimeZone) -> Outbox {
+    pub fn new(way: &Channel, zone: TimeZone) -> Outbox {
         Outbox { only: way.only.clone(), quiet: way.quiet, ..Outbox::for_all(way.severity, zone) }
     }
 
@@ -101,7 +101,7 @@ impl Outbox {
     pub fn take(&mut self, status: &Status) -> Vec<Notice> {
         let contents = self.contents(status);
         let cluster = status.cluster.as_deref().unwrap_or("cluster");
-        let local = Local { now: status.at, zone: self.zone.clone() };
+        let local = LocalClock { now: status.at, zone: self.zone.clone() };
         contents.iter().map(|content| notice(cluster, &local, content)).collect()
     }
 
@@ -120,17 +120,18 @@ impl Outbox {
             alert.severity >= self.severity
                 && (self.only.is_empty() || self.only.contains(&alert.kind))
         };
-        let standing: BTreeMap<Key, Alert> = alerts(status)
+        let standing: BTreeMap<AlertKey, Alert> = alerts(status)
             .into_iter()
             .filter(wanted)
             .map(|alert| (alert.key.clone(), alert))
             .collect();
         let undecided = undecided(status);
         for (key, one) in &mut self.open {
-            if standing.contains_key(key) || (one.alert.passed && one.told.is_none()) {
+            if standing.contains_key(key) || (one.alert.is_event && one.told.is_none()) {
                 continue;
             }
-            if key.topic.needs_a_look() && undecided.as_ref().is_none_or(|keys| keys.contains(key))
+            if key.topic.needs_observation()
+                && undecided.as_ref().is_none_or(|keys| keys.contains(key))
             {
                 one.gone = None;
             } else {
@@ -140,7 +141,7 @@ impl Outbox {
         let over = &mut self.over;
         self.open.retain(|key, one| {
             let settled = settled(one, now);
-            if let (true, Some((incident, severity))) = (settled && !one.alert.passed, one.told) {
+            if let (true, Some((incident, severity))) = (settled && !one.alert.is_event, one.told) {
                 over.insert((incident, key.clone()), (severity, one.alert.sentence.clone()));
             }
             !settled
@@ -148,26 +149,26 @@ impl Outbox {
         for (key, alert) in standing {
             if let Some(one) = self.open.get_mut(&key) {
                 one.gone = None;
-                if key.topic == Topic::PolicyRefused && one.alert.sentence != alert.sentence {
+                if key.topic == AlertTopic::PolicyRefused && one.alert.sentence != alert.sentence {
                     (one.since, one.told) = (now, None);
                 }
                 one.alert = alert;
             } else if self.open.len() < ALERTS_AT_MOST {
-                self.open.insert(key, Open { alert, since: now, gone: None, told: None });
+                self.open.insert(key, OpenAlert { alert, since: now, gone: None, told: None });
             }
         }
     }
 
     /// Incidents whose last alert is over.
     fn ended(&mut self, quiet: bool) -> Vec<NoticeContent> {
-        let stands = self.open.values().filter(|one| !one.alert.passed);
+        let stands = self.open.values().filter(|one| !one.alert.is_event);
         let told = stands.filter_map(|one| one.told);
         let standing: BTreeSet<u64> = told.map(|(incident, _)| incident).collect();
         let incidents = self.over.keys().map(|(incident, _)| *incident);
         let ended: BTreeSet<u64> = incidents.filter(|one| !standing.contains(one)).collect();
         let mut contents = Vec::new();
         for incident in ended {
-            let its = |key: &(u64, Key)| key.0 == incident;
+            let its = |key: &(u64, AlertKey)| key.0 == incident;
             let parts = self.over.iter().filter(|(key, _)| its(key)).map(|(_, part)| part);
             let Some(severity) = parts.clone().map(|(severity, _)| *severity).max() else {
                 continue;
@@ -185,7 +186,7 @@ impl Outbox {
 
     /// One notice with all new alerts, if any of them is due.
     fn begun(&mut self, now: Timestamp, quiet: bool) -> Option<NoticeContent> {
-        let due = |one: &Open, within: Duration| {
+        let due = |one: &OpenAlert, within: Duration| {
             let news = one.told.is_none_or(|(_, severity)| one.alert.severity > severity);
             let loud = !quiet || one.alert.severity == Severity::Urgent;
             let stood = now.duration_since(one.since);
@@ -216,7 +217,7 @@ impl Outbox {
     }
 }
 
-fn settled(one: &Open, now: Timestamp) -> bool {
+fn settled(one: &OpenAlert, now: Timestamp) -> bool {
     one.gone.is_some_and(|gone| gone + SETTLED <= now)
 }
 

@@ -2,11 +2,11 @@
 //! server.
 
 use serde_json::{Value, json};
+use spot_planner::status::{BlockView, PolicyView, ServiceTrouble, Status};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
 
 use super::*;
-use spot_planner::status::{HoldShown, PolicyShown, Status, Trouble};
 
 const BEGAN: i64 = 1_763_892_000;
 
@@ -19,7 +19,7 @@ fn well(seconds: i64) -> Status {
     Status { quorate: Some(true), gaps: vec![], ..Status::blank(at(seconds)) }
 }
 
-fn hold(code: &str, host: &str, sentence: &str) -> HoldShown {
+fn hold(code: &str, host: &str, sentence: &str) -> BlockView {
     serde_json::from_value(json!({
         "code": code, "host": host, "guest": null, "sentence": sentence, "remedy": "do it",
         "until": null
@@ -27,7 +27,7 @@ fn hold(code: &str, host: &str, sentence: &str) -> HoldShown {
     .unwrap()
 }
 
-fn held(seconds: i64, holds: &[HoldShown]) -> Status {
+fn held(seconds: i64, holds: &[BlockView]) -> Status {
     Status { holds: holds.to_vec(), ..well(seconds) }
 }
 
@@ -43,11 +43,11 @@ fn missing(seconds: i64, state: &str) -> Status {
     status
 }
 
-fn way(severity: Severity, only: &[Kind], quiet: Option<(&str, &str)>) -> Way {
-    let how = How::Ntfy { server: "https://ntfy.sh".into(), topic: "t".into(), token: None };
+fn way(severity: Severity, only: &[AlertKind], quiet: Option<(&str, &str)>) -> Channel {
+    let how = Provider::Ntfy { server: "https://ntfy.sh".into(), topic: "t".into(), token: None };
     let time = |text: &str| jiff::civil::Time::strptime("%H:%M", text).unwrap();
-    let quiet = quiet.map(|(from, to)| Quiet { from: time(from), to: time(to) });
-    Way { how, severity, only: only.to_vec(), quiet }
+    let quiet = quiet.map(|(from, to)| QuietHours { from: time(from), to: time(to) });
+    Channel { provider: how, severity, only: only.to_vec(), quiet }
 }
 
 fn outbox(severity: Severity) -> Outbox {
@@ -193,7 +193,7 @@ fn intended_states_are_no_alert_and_a_block_becomes_one_after_a_day() {
 fn a_channel_gets_only_its_kinds_of_alerts() {
     let story = || {
         every(0..300, |at| Status {
-            policy: PolicyShown { refused: Some("line 3".into()), ..Default::default() },
+            policy: PolicyView { refused: Some("line 3".into()), ..Default::default() },
             ..missing(at, "missing")
         })
     };
@@ -201,10 +201,10 @@ fn a_channel_gets_only_its_kinds_of_alerts() {
         let way = way(Severity::Remark, &[kind], None);
         describe(&mut Outbox::new(&way, TimeZone::UTC), story())
     };
-    assert_eq!(only(Kind::Hosts), ["60 home: host3 went off unexpectedly"]);
-    let policy = only(Kind::Policies);
+    assert_eq!(only(AlertKind::Hosts), ["60 home: host3 went off unexpectedly"]);
+    let policy = only(AlertKind::Policies);
     assert_eq!(policy, ["60 home: a newer policy was refused, the last valid one stays: line 3"]);
-    assert_eq!(only(Kind::Guests), [""; 0]);
+    assert_eq!(only(AlertKind::Guests), [""; 0]);
 }
 
 /// The test begins at 10:00.
@@ -214,7 +214,7 @@ fn in_quiet_hours_only_urgent_alerts_are_sent() {
     let mut outbox = Outbox::new(&way, TimeZone::UTC);
     let not_ready = hold("not_ready", "host2", "host2 is not ready");
     let wake = hold("wake_failing", "host3", "host3 did not wake");
-    let trouble = Trouble { sentence: "the disk is full".into(), remedy: "free it".into() };
+    let trouble = ServiceTrouble { sentence: "the disk is full".into(), remedy: "free it".into() };
     let mut story = every(0..900, |at| held(at, std::slice::from_ref(&wake)));
     story.extend(every(900..1_200, |at| Status {
         trouble: Some(trouble.clone()),
@@ -234,7 +234,7 @@ fn in_quiet_hours_only_urgent_alerts_are_sent() {
 #[test]
 fn a_commit_with_effects_is_reported_once_in_local_time_after_quiet_hours() {
     let taken = |seconds| Status {
-        policy: PolicyShown {
+        policy: PolicyView {
             commit: Some("3f2a".into()),
             author: Some("Ada".into()),
             subject: Some("shorter days".into()),
@@ -242,7 +242,7 @@ fn a_commit_with_effects_is_reported_once_in_local_time_after_quiet_hours() {
             changes: vec![
                 "the next power-off of host2 comes 2 h earlier, at 2025-11-23T15:00:00Z".into(),
             ],
-            ..PolicyShown::default()
+            ..PolicyView::default()
         },
         ..well(seconds)
     };
@@ -288,7 +288,7 @@ fn a_filled_template_stays_valid_json() {
         text: "one\ntwo".into(),
     };
     let template = r#"{"a": "{title}", "b": ["{text}", "{severity} {state} {at}", "{other}"]}"#;
-    let read: Value = serde_json::from_str(&ways::fill_template(template, &notice)).unwrap();
+    let read: Value = serde_json::from_str(&providers::fill_template(template, &notice)).unwrap();
     let time = "urgent over 2025-11-23T10:00:00Z";
     assert_eq!(read, json!({ "a": "a \"b\" {text}", "b": ["one\ntwo", time, "{other}"] }));
 }
@@ -352,7 +352,7 @@ fn ntfy_gotify_and_a_webhook_get_their_formats() {
     in_time(async {
         let token = || Token("s3cret".into());
         let (url, heard) = server(&[200]).await;
-        let ntfy = How::Ntfy { server: url, topic: "home".into(), token: Some(token()) };
+        let ntfy = Provider::Ntfy { server: url, topic: "home".into(), token: Some(token()) };
         assert_eq!(ntfy.send(&vanished()).await, Ok(()));
         let (head, body) = heard.await.unwrap().remove(0);
         assert!(head.starts_with("POST / "), "{head}");
@@ -361,7 +361,7 @@ fn ntfy_gotify_and_a_webhook_get_their_formats() {
         assert_eq!(body["message"], "host3 vanished\n→ look at it");
 
         let (server_url, heard) = server(&[200]).await;
-        let gotify = How::Gotify { server: server_url, token: token() };
+        let gotify = Provider::Gotify { server: server_url, token: token() };
         assert_eq!(gotify.send(&vanished()).await, Ok(()));
         let (head, body) = heard.await.unwrap().remove(0);
         assert!(head.starts_with("POST /message "), "{head}");
@@ -373,7 +373,7 @@ fn ntfy_gotify_and_a_webhook_get_their_formats() {
 
         let (url, heard) = server(&[204]).await;
         let template = r#"{"said": "{title}"}"#.to_owned();
-        let webhook = How::Webhook { url: format!("{url}/hook?a=b"), template, token: None };
+        let webhook = Provider::Webhook { url: format!("{url}/hook?a=b"), template, token: None };
         assert_eq!(webhook.send(&vanished()).await, Ok(()));
         let (head, body) = heard.await.unwrap().remove(0);
         assert!(head.starts_with("POST /hook?a=b ") && !head.contains("authorization"), "{head}");
@@ -390,7 +390,7 @@ fn a_refused_notice_is_dropped_and_an_unreachable_server_retried() {
             let told = NoticeCounts::default();
             queue.send(vanished()).await.unwrap();
             drop(queue);
-            let how = How::Ntfy { server, topic: "t".into(), token: None };
+            let how = Provider::Ntfy { server, topic: "t".into(), token: None };
             deliver(how, waiting, told.clone(), again_after).await;
             heard.await.unwrap();
             told.counts().into_iter().map(|((_, outcome), n)| (outcome, n)).collect::<Vec<_>>()
@@ -414,7 +414,7 @@ fn urgent_notices_do_not_wait_for_the_retry_of_others() {
     in_time(async {
         let (server, heard) = server(&[503, 503, 200, 200, 200]).await;
         let (queue, arriving) = mpsc::channel(QUEUE);
-        let how = How::Ntfy { server, topic: "t".into(), token: None };
+        let how = Provider::Ntfy { server, topic: "t".into(), token: None };
         let titled = |title: &str, severity| Notice { title: title.into(), severity, ..vanished() };
         for notice in [
             titled("mild", Severity::Warning),
@@ -472,10 +472,10 @@ async fn mail_server() -> (u16, tokio::task::JoinHandle<String>) {
 fn a_mail_has_all_required_headers() {
     in_time(async {
         let (port, heard) = mail_server().await;
-        let mail = How::Mail(Box::new(Mail {
+        let mail = Provider::Mail(Box::new(Mail {
             server: "127.0.0.1".into(),
             port,
-            tls: Tls::None,
+            tls: MailTls::None,
             from: "spot <spot@example.org>".parse().unwrap(),
             to: "a@example.org".parse().unwrap(),
             login: Some(("spot".into(), Token("s3cret".into()))),
@@ -501,10 +501,10 @@ fn a_mail_has_all_required_headers() {
 fn no_mail_is_sent_without_tls_if_tls_is_required() {
     in_time(async {
         let (port, heard) = mail_server().await;
-        let mail = How::Mail(Box::new(Mail {
+        let mail = Provider::Mail(Box::new(Mail {
             server: "127.0.0.1".into(),
             port,
-            tls: Tls::StartTls,
+            tls: MailTls::StartTls,
             from: "spot@example.org".parse().unwrap(),
             to: "a@example.org".parse().unwrap(),
             login: None,

@@ -9,13 +9,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use spot_model::{HostName, Question};
 use spot_gate::Refusal;
-use spot_planner::ledger::{BlockKey, Entry, Ledger, Standing};
+use spot_model::request::Move;
+use spot_model::{HostName, Question};
+use spot_planner::ledger::{BlockKey, BlockRecord, Entry, Ledger};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::Blocked;
-use spot_model::request::Move;
 
 /// A block that keeps a host on is reported again after this time, and then daily.
 const TOLD_DAILY: Duration = Duration::from_secs(24 * 3600);
@@ -78,7 +77,7 @@ pub(super) fn changes(
     at: Timestamp,
 ) -> Vec<Entry> {
     // The plan waits for answers about this host or guest.
-    let asked = |host: &HostName| plan.awaits(&Move::Rest(host.clone()));
+    let asked = |host: &HostName| plan.awaits(&Move::PowerOff(host.clone()));
     let awaited = |key: &BlockKey| {
         let guest = key.guest.map(Question::Guest);
         guest.is_some_and(|guest| plan.questions.contains(&guest))
@@ -92,46 +91,48 @@ pub(super) fn changes(
     let mut entries = Vec::new();
     for (key, sentences) in &now {
         let sentence = sentences.iter().cloned().collect::<Vec<_>>().join("; ");
-        let same = |standing: &&Standing| key.code.told_once() || standing.sentence == sentence;
+        let same =
+            |standing: &&BlockRecord| key.code.is_reported_once() || standing.sentence == sentence;
         let refusal = refusals.iter().find(|one| !one.waiting && blocked(one).key() == *key);
         let BlockKey { code, host, guest } = key.clone();
         entries.push(match (ledger.blocked.get(key).filter(same), refusal.cloned()) {
             // A block that has kept a host on for this long is reported again, because its owner
             // pays for it.
-            (Some(standing), _) if code.keeps_on() && at >= standing.told + TOLD_DAILY => {
+            (Some(standing), _) if code.keeps_on() && at >= standing.reported_at + TOLD_DAILY => {
                 let for_seconds = u64::try_from(at.duration_since(standing.since).as_secs()).ok();
-                Entry::Held { code, host, guest, sentence, for_seconds }
+                Entry::Blocked { code, host, guest, sentence, for_seconds }
             }
             (Some(_), _) => continue,
             (None, Some(Refusal { request, remedy, until, .. })) => {
                 Entry::Refused { request, clause: code, sentence, advice: Some((remedy, until)) }
             }
-            (None, None) => Entry::Held { code, host, guest, sentence, for_seconds: None },
+            (None, None) => Entry::Blocked { code, host, guest, sentence, for_seconds: None },
         });
     }
     let gone = |key: &BlockKey| whole && !now.contains_key(key) && !awaited(key);
     for (key, standing) in ledger.blocked.iter().filter(|(key, _)| gone(key)) {
         let BlockKey { code, host, guest } = key.clone();
-        entries.push(Entry::HoldLifted { code, host, guest, sentence: standing.sentence.clone() });
+        entries.push(Entry::BlockLifted { code, host, guest, sentence: standing.sentence.clone() });
     }
     entries
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use spot_planner::ledger::Declined;
-    use spot_planner::reasons::blocked;
-    use spot_planner::detect::take;
-    use spot_model::request::Request;
     use spot_messages::BlockCode;
+    use spot_model::request::Request;
+    use spot_planner::detect::apply;
+    use spot_planner::ledger::DeclinedPowerOff;
+    use spot_planner::reasons::blocked;
+
+    use super::*;
 
     #[test]
     fn only_a_refusal_that_ended_a_way_off_and_was_not_lifted_stands_while_the_next_try_waits() {
         let (host, now) = (HostName::from("host3"), Timestamp::UNIX_EPOCH);
         let (code, request) = (BlockCode::Evidence, Request::PowerOff { host: host.clone() });
         let waiting = [Refusal {
-            purpose: Move::Rest(host.clone()),
+            purpose: Move::PowerOff(host.clone()),
             request: request.clone(),
             clause: "evidence",
             code: "evidence",
@@ -141,14 +142,15 @@ mod tests {
             waiting: true,
             costly: false,
         }];
-        let declined = Declined { code: code.clone(), ..Declined::after(None, now) };
+        let declined =
+            DeclinedPowerOff { code: code.clone(), ..DeclinedPowerOff::after(None, now) };
         let (sentence, mut ledger) = (String::new(), Ledger::default());
         let (clause, advice) = (code.clone(), Some((Default::default(), None)));
         let refused = Entry::Refused { request, clause, sentence: sentence.clone(), advice };
-        let declined = Entry::SleepDeclined { host: host.clone(), declined };
-        let lifted = Entry::HoldLifted { code, host: Some(host), guest: None, sentence };
+        let declined = Entry::PowerOffDeclined { host: host.clone(), declined };
+        let lifted = Entry::BlockLifted { code, host: Some(host), guest: None, sentence };
         for (entry, shown) in [(refused, 0), (declined, 1), (lifted, 0)] {
-            take(&mut ledger, now, &entry).unwrap();
+            apply(&mut ledger, now, &entry).unwrap();
             assert_eq!(
                 refusals(&Plan::default(), &waiting, &ledger, now).len(),
                 shown,
@@ -165,8 +167,8 @@ mod tests {
             let at = Timestamp::UNIX_EPOCH + Duration::from_secs(1_000_000 + 3600 * hour);
             let plan = Plan { blocked: vec![blocked.clone()], ..Plan::default() };
             for entry in changes(&plan, &[], &ledger, true, at) {
-                take(&mut ledger, at, &entry).unwrap();
-                let Entry::Held { for_seconds, .. } = entry else { panic!("{entry:?}") };
+                apply(&mut ledger, at, &entry).unwrap();
+                let Entry::Blocked { for_seconds, .. } = entry else { panic!("{entry:?}") };
                 told.push(for_seconds.map(|seconds| seconds / 3600));
             }
         }

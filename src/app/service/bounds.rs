@@ -8,20 +8,27 @@
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
-
-use super::Settings;
-use spot_model::{Answer, GuestSeen, HostName, HostSeen, Observation, Question, Tier, Vmid};
 use spot_gate::{Bounds, MachineUses, QnetdIn};
-use spot_model::{EvidenceKind, Mode};
-use spot_planner::ledger::{GuestRecord, GuestState, HostRecord, Lease, LeaseOrigin, Ledger, Pause, Presence, StopCause};
-use spot_policy::{BusyWhen, Condition, ForBackups, GuestRule, GuestTraits, Host, Inhibitor, OrElse, Otherwise, Policy, Qnetd, Serves};
+use spot_model::{
+    Answer, EvidenceKind, HostName, Mode, Observation, ObservedGuest, ObservedHost, Question, Tier,
+    Vmid,
+};
+use spot_planner::ledger::{
+    GuestRecord, GuestState, HostRecord, Lease, LeaseOrigin, Ledger, Pause, Presence, StopCause,
+};
+use spot_policy::{
+    BusyWhen, Condition, ForBackups, GuestRule, GuestTraits, Host, Inhibitor, OrElse, Otherwise,
+    Policy, Qnetd, Serves,
+};
+
+use super::ServiceSettings;
 
 /// Everything the gate may rely on in addition to the observation.
 pub fn bounds(
     policy: &Policy,
     seen: &Observation,
     ledger: &Ledger,
-    settings: &Settings,
+    settings: &ServiceSettings,
     now: Timestamp,
 ) -> Bounds {
     let resting = |(host, record): (&HostName, &HostRecord)| {
@@ -36,7 +43,7 @@ pub fn bounds(
     let by_people = |(host, record): (&HostName, &HostRecord)| {
         let asked =
             record.pause.as_ref().is_some_and(Pause::asked) || record.leases.iter().any(asked);
-        let told = asked || record.drained().is_some() || ledger.proving.contains_key(host);
+        let told = asked || record.drained().is_some() || ledger.test_wakes.contains_key(host);
         told.then(|| host.clone())
     };
     let leased = ledger.hosts.values().flat_map(|record| &record.leases).filter(|one| asked(one));
@@ -80,7 +87,7 @@ pub fn bounds(
             .collect(),
         never: never(policy, seen),
         frozen: frozen(ledger, seen),
-        emptied: ledger.drained().cloned().collect(),
+        drained: ledger.drained().cloned().collect(),
         tasks_ignored: ignoring(policy, Inhibitor::Tasks),
         backups_ignored: ignoring(policy, Inhibitor::Backups),
         locks_ignored: ignoring(policy, Inhibitor::Locks),
@@ -95,7 +102,7 @@ pub fn bounds(
         last_left: ledger.last_left(),
         device_votes: ledger.device.map(|(_, votes, _)| votes),
         config_changed_at: ledger.config_changed,
-        clock_sound: seen.clock_sound(),
+        clock_sound: seen.clock_is_trusted(),
         machines: seen
             .machines
             .keys()
@@ -107,7 +114,7 @@ pub fn bounds(
 /// The guests for which a `rest_when` holds; with `over_leases`, only one that suspends leases.
 fn rested(policy: &Policy, seen: &Observation, ledger: &Ledger, over_leases: bool) -> Vec<Vmid> {
     let rested = seen.guests.iter().filter(|(vmid, guest)| {
-        let mut rests = policy.resting_guest(GuestTraits::of(**vmid, guest, || None));
+        let mut rests = policy.guest_rest_conditions(GuestTraits::of(**vmid, guest, || None));
         rests.any(|(_, it)| {
             it.over_leases >= over_leases && ledger.conditions.counting(&it.is).is_some()
         })
@@ -136,7 +143,7 @@ fn uses(policy: &Policy, machine: &HostName) -> Option<MachineUses> {
 /// Frozen hosts, including those that the policy has renamed since.
 fn frozen(ledger: &Ledger, seen: &Observation) -> BTreeSet<HostName> {
     let node_frozen =
-        |look: &HostSeen| ledger.host(&HostName::from(look.node.as_str())).frozen().is_some();
+        |look: &ObservedHost| ledger.host(&HostName::from(look.node.as_str())).frozen().is_some();
     let renamed = seen.hosts.iter().filter(|(_, look)| node_frozen(look));
     ledger.frozen().chain(renamed.map(|(name, _)| name)).cloned().collect()
 }
@@ -160,27 +167,28 @@ fn may_power_off(
     let guests = rested(policy, seen, ledger, true);
     let may = |(name, host): (&HostName, &Host)| {
         let record = ledger.host(name);
-        let proving = ledger.proving.contains_key(name);
+        let proving = ledger.test_wakes.contains_key(name);
         // A drained host stays on until a person asks for it to go off after the drain.
         let drained = record.drained().is_some_and(|mark| {
             record.pause.as_ref().is_none_or(|pause| !pause.asked() || pause.since <= mark.since)
         });
         let counts = |one: &Condition| ledger.conditions.counting(one).is_some();
-        let suspended = policy.resting(name).any(|(_, rest)| rest.over_leases && counts(&rest.is));
-        let kept_on = ledger.claims.stand(name, now, &guests) && !proving && !suspended
+        let suspended =
+            policy.rest_conditions(name).any(|(_, rest)| rest.over_leases && counts(&rest.is));
+        let kept_on = ledger.claims.any_in_force(name, now, &guests) && !proving && !suspended
             || record.frozen().is_some()
             || drained
             || host.tier == Tier::Low;
         let (shut, down): (Vec<_>, Vec<_>) = record.pause.iter().partition(|pause| !pause.asked());
         let on_command = !down.is_empty() || proving;
-        let rested = policy.resting(name).any(|(_, rest)| counts(&rest.is));
+        let rested = policy.rest_conditions(name).any(|(_, rest)| counts(&rest.is));
         let wanted = policy.opening(name, now, &backups).is_some()
             || policy.signalled(name, now).any(|one| counts(one.condition));
         // There is no way to see whether such a machine is in use. It may go off only if `spot`
         // woke it, or on a user's command.
         let blind = seen.machines.get(name).is_some_and(|machine| !machine.lists_tasks)
             && host.busy_while.is_empty();
-        let since_boot = down.iter().any(|pause| Some(pause.since) >= record.came);
+        let since_boot = down.iter().any(|pause| Some(pause.since) >= record.came_up);
         let unwatched = blind && !record.woken && !since_boot && !proving;
         let by_itself = (!shut.is_empty() || rested || !wanted)
             && policy.backups(name).all(|(_, wanted)| jobs_known(wanted))
@@ -194,7 +202,7 @@ fn may_power_off(
 /// wakes and no wake has failed since.
 fn proven(host: &Host, record: &HostRecord) -> bool {
     match &record.proof {
-        Some(print) => *print == host.wake_print(),
+        Some(print) => *print == host.wake_fingerprint(),
         None => host.wake.proven && record.unproven_because.is_none(),
     }
 }
@@ -222,7 +230,7 @@ fn ruled<'a>(
     let by_pool = policy.guest_rules().iter().any(|rule| rule.matches.pool.is_some());
     let pools_told = !by_pool || shows_pools(seen);
     let matcher = policy.matcher();
-    let ruled = |(vmid, guest): (&Vmid, &GuestSeen)| {
+    let ruled = |(vmid, guest): (&Vmid, &ObservedGuest)| {
         let known = || ledger.guest(*vmid).name.as_deref();
         let traits = GuestTraits::of(*vmid, guest, known);
         // A guest whose name or pool is unknown might match another rule, so none applies.

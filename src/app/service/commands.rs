@@ -1,4 +1,4 @@
-//! Turns a command ([`Ask`]) into the entries that carry it out, or into a refusal with its cause.
+//! Turns a command ([`Command`]) into the entries that carry it out, or into a refusal with its cause.
 //!
 //! Everything that can be judged at once is judged here: unknown, `low` and frozen hosts,
 //! impossible times. The plan and the gate decide whether it *works*, and report that turn by turn.
@@ -8,12 +8,12 @@
 macro_rules! refused {
     ($($row:tt)*) => {{
         let (_, sentence, remedy) = spot_messages::remedied!(REPLIES, $($row)*);
-        $crate::service::Asked::Refused { sentence, remedy }
+        $crate::service::CommandReply::Refused { sentence, remedy }
     }};
 }
 
-mod aside;
 mod door;
+mod drain_freeze;
 mod guest;
 mod knock;
 mod lease;
@@ -23,18 +23,17 @@ mod undo;
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
-
-use super::{Ask, Asked, GuestRef};
-use spot_model::{HostName, Moment, Observation, Question, Tier, Vmid};
-use spot_model::{Here, Mode};
-use spot_planner::ledger::{Entry, HALF_AN_HOUR, Lease, LeaseOrigin, Ledger};
-use spot_policy::{Host, Policy};
-use spot_planner::reasons::{Facts, standing};
-use spot_planner::status::CommandWant;
-use spot_messages::{Text, reason, reply};
 use progress::host_id;
-pub(super) use progress::{Progress, Turn};
-pub(super) use undo::Downs;
+pub(super) use progress::{ProgressTracker, TurnSnapshot};
+use spot_messages::{Text, reason, reply};
+use spot_model::{Here, HostName, Mode, Moment, Observation, Question, Tier, Vmid};
+use spot_planner::ledger::{Entry, HALF_AN_HOUR, Lease, LeaseOrigin, Ledger};
+use spot_planner::reasons::{Facts, active};
+use spot_planner::status::CommandWant;
+use spot_policy::{Host, Policy};
+pub(super) use undo::UndoLog;
+
+use super::{Command, CommandReply, GuestRef};
 
 /// The maximum number of hosts in one command: corosync supports no more than 32 anyway.
 const HOSTS: usize = 32;
@@ -50,12 +49,12 @@ pub(super) struct CommandContext<'a> {
     pub mode: Mode,
     pub here: &'a Here,
     pub now: Moment,
-    pub downs: &'a Downs,
+    pub downs: &'a UndoLog,
 }
 
 /// The user, and whether they confirmed the effect on others.
 #[derive(Clone, Copy)]
-pub(super) struct Asker<'a> {
+pub(super) struct Requester<'a> {
     pub by: &'a str,
     pub confirmed: bool,
 }
@@ -70,7 +69,7 @@ pub(super) struct Accepted {
     /// The commands whose end can be waited for.
     pub follow: Vec<String>,
     /// What can be undone once the entries are journaled.
-    pub downs: Downs,
+    pub downs: UndoLog,
 }
 
 impl Accepted {
@@ -115,14 +114,21 @@ struct LeaseRequest<'a> {
 }
 
 impl CommandContext<'_> {
-    pub(super) fn judge(&self, ask: &Ask, asker: Asker<'_>) -> Result<Accepted, Asked> {
+    pub(super) fn evaluate(
+        &self,
+        ask: &Command,
+        asker: Requester<'_>,
+    ) -> Result<Accepted, CommandReply> {
         let by = asker.by;
         let granted = match ask {
-            Ask::Up { hosts, guest, from, until, for_seconds, because, alone } => {
+            Command::Up { hosts, guest, from, until, for_seconds, because, alone } => {
                 let from = from.filter(|from| *from > self.now.civil);
                 let end = self.end(from, *until, *for_seconds)?;
-                let origin =
-                    if end.is_some() { LeaseOrigin::Asked } else { LeaseOrigin::AskedOpen };
+                let origin = if end.is_some() {
+                    LeaseOrigin::Requested
+                } else {
+                    LeaseOrigin::RequestedOpenEnded
+                };
                 let because = one_line(because.as_deref())?;
                 let lease_request = LeaseRequest {
                     end,
@@ -143,36 +149,38 @@ impl CommandContext<'_> {
                 }
                 granted
             }
-            Ask::Down { hosts, until, for_seconds, leave_others } => {
+            Command::Down { hosts, until, for_seconds, leave_others } => {
                 let end = self.end(None, *until, *for_seconds)?;
                 self.each(hosts, |name, host| self.down(name, host, end, asker, *leave_others))?
             }
-            Ask::Empty { host, leave_others } => self.drain(host, asker, *leave_others)?,
-            Ask::Undo { host } => self.undo(host, asker)?,
-            Ask::Undrain { host } => self.undrain(host, by)?,
-            Ask::Release { host } => self.release(host, asker)?,
-            Ask::Freeze { host } => self.freeze(host, by)?,
-            Ask::Thaw { host } => self.unfreeze(host, by)?,
-            Ask::Prove { host } => self.prove(host, by)?,
+            Command::Drain { host, leave_others } => self.drain(host, asker, *leave_others)?,
+            Command::Undo { host } => self.undo(host, asker)?,
+            Command::Undrain { host } => self.undrain(host, by)?,
+            Command::Release { host } => self.release(host, asker)?,
+            Command::Freeze { host } => self.freeze(host, by)?,
+            Command::Unfreeze { host } => self.unfreeze(host, by)?,
+            Command::TestWake { host } => self.test_wake(host, by)?,
             // A preview is shown but never carried out.
-            Ask::Preview { of } => return self.judge(of, Asker { by, confirmed: true }),
+            Command::Preview { of } => return self.evaluate(of, Requester { by, confirmed: true }),
         };
         let read_only = self.seen.permissions().is_some_and(|ours| ours.read_only());
         let members = self.seen.members();
-        if let Some(host) = ask.empties().iter().find(|host| read_only && members.contains(*host)) {
+        if let Some(host) =
+            ask.hosts_to_drain().iter().find(|host| read_only && members.contains(*host))
+        {
             return Err(refused!("read_only", host));
         }
         let acts = matches!(
             ask,
-            Ask::Up { .. }
-                | Ask::Down { .. }
-                | Ask::Undo { .. }
-                | Ask::Empty { .. }
-                | Ask::Prove { .. }
+            Command::Up { .. }
+                | Command::Down { .. }
+                | Command::Undo { .. }
+                | Command::Drain { .. }
+                | Command::TestWake { .. }
         );
         if self.mode == Mode::DryRun && acts && !asker.confirmed {
             let what = granted.sentences.join("; ");
-            return Err(Asked::Confirm { sentence: reply!("dry", what).into() });
+            return Err(CommandReply::Confirm { sentence: reply!("dry", what).into() });
         }
         Ok(granted)
     }
@@ -180,8 +188,8 @@ impl CommandContext<'_> {
     fn each(
         &self,
         hosts: &[HostName],
-        one: impl Fn(&HostName, &Host) -> Result<Accepted, Asked>,
-    ) -> Result<Accepted, Asked> {
+        one: impl Fn(&HostName, &Host) -> Result<Accepted, CommandReply>,
+    ) -> Result<Accepted, CommandReply> {
         if hosts.is_empty() {
             return Err(refused!("no_host", known = self.known_hosts()));
         }
@@ -191,14 +199,14 @@ impl CommandContext<'_> {
         let mut all = Accepted::default();
         for (place, name) in hosts.iter().enumerate() {
             if !hosts[..place].contains(name) {
-                all.add(one(name, self.known(name)?)?);
+                all.add(one(name, self.known_host(name)?)?);
             }
         }
         Ok(all)
     }
 
     /// The settings of a host, if both the policy and the cluster know it.
-    fn known(&self, name: &HostName) -> Result<&Host, Asked> {
+    fn known_host(&self, name: &HostName) -> Result<&Host, CommandReply> {
         let Some(policy) = self.policy else { return Err(refused!("no_policy")) };
         let Some(host) = policy.host(name) else {
             return Err(match self.number(&GuestRef::Name(name.to_string())) {
@@ -221,21 +229,21 @@ impl CommandContext<'_> {
         reply!("known", hosts = names.join(", "))
     }
 
-    fn unfrozen(&self, name: &HostName) -> Result<(), Asked> {
+    fn unfrozen(&self, name: &HostName) -> Result<(), CommandReply> {
         match self.ledger.host(name).frozen() {
             Some(mark) => Err(refused!("is_frozen", host = name, by = mark.by)),
             None => Ok(()),
         }
     }
 
-    fn not_low(&self, name: &HostName, host: &Host) -> Result<(), Asked> {
+    fn not_low(&self, name: &HostName, host: &Host) -> Result<(), CommandReply> {
         match host.tier {
             Tier::Low => Err(refused!("is_low", host = name)),
             Tier::Medium | Tier::High => Ok(()),
         }
     }
 
-    fn not_here(&self, name: &HostName) -> Result<(), Asked> {
+    fn not_here(&self, name: &HostName) -> Result<(), CommandReply> {
         let lives_on = match self.here {
             Here::Host(host) => Some(host),
             Here::Guest(vmid) => self.seen.guests.get(vmid).map(|guest| &guest.host),
@@ -252,8 +260,8 @@ impl CommandContext<'_> {
     }
 
     /// The leases of a host that are in force.
-    fn standing(&self, name: &HostName) -> Vec<Lease> {
-        self.facts().map_or_else(Vec::new, |facts| standing(&facts, name).cloned().collect())
+    fn active_leases(&self, name: &HostName) -> Vec<Lease> {
+        self.facts().map_or_else(Vec::new, |facts| active(&facts, name).cloned().collect())
     }
 
     /// The leases of users other than `by`, and the text that names them; with `starts`, also those
@@ -263,7 +271,7 @@ impl CommandContext<'_> {
             origin.asked() || origin == LeaseOrigin::Door || starts && origin == LeaseOrigin::Start
         };
         let theirs = |lease: &Lease| lease.by != by && counts(lease.origin);
-        let leases: Vec<Lease> = self.standing(name).into_iter().filter(theirs).collect();
+        let leases: Vec<Lease> = self.active_leases(name).into_iter().filter(theirs).collect();
         let told: Vec<Text> = leases.iter().map(|lease| described(name, lease)).collect();
         (leases, told.join(" and "))
     }
@@ -273,9 +281,9 @@ impl CommandContext<'_> {
         name: &HostName,
         host: &Host,
         until: Option<Timestamp>,
-        asker: Asker<'_>,
+        asker: Requester<'_>,
         leave_others: bool,
-    ) -> Result<Accepted, Asked> {
+    ) -> Result<Accepted, CommandReply> {
         self.not_low(name, host)?;
         self.unfrozen(name)?;
         self.not_here(name)?;
@@ -283,14 +291,16 @@ impl CommandContext<'_> {
         let (others, told) = self.others(name, by, true);
         let mut granted = Accepted::default();
         if !others.is_empty() && !asker.confirmed && !leave_others {
-            return Err(Asked::Confirm { sentence: reply!("others/end", leases = told).into() });
+            return Err(CommandReply::Confirm {
+                sentence: reply!("others/end", leases = told).into(),
+            });
         }
         let ends_others = asker.confirmed && !leave_others;
         let spared = |lease: &Lease| !ends_others && others.contains(lease);
         let leases = self.ledger.host(name).leases.iter().filter(|lease| !spared(lease));
         granted.entries.extend(leases.map(|lease| ended(name, lease, by)));
-        let taken = self.standing(name).into_iter().filter(|lease| !spared(lease));
-        granted.downs = self.taken(name, taken.collect());
+        let taken = self.active_leases(name).into_iter().filter(|lease| !spared(lease));
+        granted.downs = self.undo_record(name, taken.collect());
         let backups = self.ledger.backups.runs(self.now.civil);
         // A window that opens within half an hour counts as open already.
         let after = self.now.civil + HALF_AN_HOUR;
@@ -326,7 +336,7 @@ impl CommandContext<'_> {
 
     /// Ends a drain; if there is none, a `down` of any user and the user's own leases. Leases of
     /// others end only after a confirmation.
-    fn release(&self, name: &HostName, asker: Asker<'_>) -> Result<Accepted, Asked> {
+    fn release(&self, name: &HostName, asker: Requester<'_>) -> Result<Accepted, CommandReply> {
         let (record, by) = (self.ledger.host(name), asker.by);
         let host = || name.clone();
         if record.drained().is_some() {
@@ -338,8 +348,8 @@ impl CommandContext<'_> {
             let ended = Entry::ScheduleResumed { host: host(), why: why.clone() };
             granted.add(Accepted::one(ended, reply!("release/pause", host = name)));
         }
-        if self.ledger.proving.contains_key(name) {
-            let ended = Entry::ProofEnded { host: host(), why };
+        if self.ledger.test_wakes.contains_key(name) {
+            let ended = Entry::TestWakeEnded { host: host(), why };
             granted.add(Accepted::one(ended, reply!("release/proof", host = name)));
         }
         let (others, told) = self.others(name, by, true);
@@ -351,7 +361,7 @@ impl CommandContext<'_> {
         if granted.entries.is_empty() && !record.bookings.is_empty() {
             let own = record.bookings.iter().any(|one| one.by == by);
             if own || others.is_empty() {
-                return self.unbook(name, asker, own);
+                return self.cancel_later_leases(name, asker, own);
             }
         }
         for booked in record.bookings.iter().filter(|one| one.by == by) {
@@ -367,14 +377,19 @@ impl CommandContext<'_> {
             granted.names(reply!("others/stand", host = name, leases = told));
         }
         if granted.entries.is_empty() {
-            self.known(name)?;
+            self.known_host(name)?;
             return Err(refused!("nothing_to_end", host = name));
         }
         Ok(granted)
     }
 
     /// Ends the leases that begin later: the user's `own`, or after a confirmation those of others.
-    fn unbook(&self, name: &HostName, asker: Asker<'_>, own: bool) -> Result<Accepted, Asked> {
+    fn cancel_later_leases(
+        &self,
+        name: &HostName,
+        asker: Requester<'_>,
+        own: bool,
+    ) -> Result<Accepted, CommandReply> {
         let mut granted = Accepted::default();
         for booked in
             self.ledger.host(name).bookings.iter().filter(|one| !own || one.by == asker.by)
@@ -393,8 +408,8 @@ impl CommandContext<'_> {
         Ok(granted)
     }
 
-    fn prove(&self, name: &HostName, by: &str) -> Result<Accepted, Asked> {
-        let host = self.known(name)?;
+    fn test_wake(&self, name: &HostName, by: &str) -> Result<Accepted, CommandReply> {
+        let host = self.known_host(name)?;
         self.not_low(name, host)?;
         self.unfrozen(name)?;
         self.not_here(name)?;
@@ -405,7 +420,7 @@ impl CommandContext<'_> {
             return Err(refused!("in_use/drained", host = name));
         }
         let asked = |lease: &Lease| !lease.origin.is_manual();
-        if self.standing(name).iter().any(asked) {
+        if self.active_leases(name).iter().any(asked) {
             // `release` without a confirmation ends only the leases of the same user.
             let (others, _) = self.others(name, by, true);
             let (_, told) = self.others(name, "", true);
@@ -415,18 +430,18 @@ impl CommandContext<'_> {
             });
         }
         let id = host_id(CommandWant::TestWake, name);
-        if self.ledger.proving.contains_key(name) {
+        if self.ledger.test_wakes.contains_key(name) {
             return Ok(Accepted::said(reply!("prove/already", host = name)).followed(id));
         }
-        let proof = Entry::ProofAsked { host: name.clone(), by: by.to_owned() };
+        let proof = Entry::TestWakeRequested { host: name.clone(), by: by.to_owned() };
         Ok(Accepted::one(proof, reply!("prove", host = name)).followed(id))
     }
 }
 
 /// The questions to ask again for a command that drains hosts, because the user may just have
 /// removed what kept a guest from leaving.
-pub(super) fn read_anew(ask: &Ask, seen: &Observation) -> BTreeSet<Question> {
-    let hosts = ask.empties();
+pub(super) fn questions_to_refresh(ask: &Command, seen: &Observation) -> BTreeSet<Question> {
+    let hosts = ask.hosts_to_drain();
     let on = |guest: &Vmid| seen.guests.get(guest).is_some_and(|one| hosts.contains(&one.host));
     let may_have_changed = |question: &&Question| match question {
         Question::Guest(guest) => on(guest),
@@ -448,7 +463,7 @@ fn described(host: &HostName, lease: &Lease) -> Text {
     match lease.origin {
         LeaseOrigin::Start => reply!("others/guest", guest, host),
         LeaseOrigin::Door => reply!("others/door", by, host),
-        LeaseOrigin::Asked | LeaseOrigin::AskedOpen | LeaseOrigin::Knock => {
+        LeaseOrigin::Requested | LeaseOrigin::RequestedOpenEnded | LeaseOrigin::Knock => {
             reply!("others/lease", by, host, until, because)
         }
         LeaseOrigin::Button | LeaseOrigin::Found | LeaseOrigin::CameBack => {
@@ -463,7 +478,7 @@ fn ended(host: &HostName, lease: &Lease, by: &str) -> Entry {
 }
 
 /// A reason on one line, without control characters, which could corrupt a terminal.
-fn one_line(because: Option<&str>) -> Result<Option<String>, Asked> {
+fn one_line(because: Option<&str>) -> Result<Option<String>, CommandReply> {
     let Some(because) = because else { return Ok(None) };
     let clean: String = because.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
     let clean = clean.trim();

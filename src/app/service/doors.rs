@@ -1,19 +1,19 @@
 //! Doors of `spot.yaml`: their requests, and what follows from them.
 //!
-//! The server notes each request in [`Visits`] and wakes the loop only if something must be done.
+//! The server notes each request in [`DoorVisits`] and wakes the loop only if something must be done.
 //! While a door is open, its requests cost no turn and no entry.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
+use spot_backend::Backend;
+use spot_model::{Door, Moment, Observation};
+use spot_planner::reasons::Blocked;
 use tokio::sync::Notify;
 
 use super::Service;
-use spot_model::{Door, Moment, Observation};
-use crate::journal::Fault;
-use spot_planner::reasons::Blocked;
-use spot_backend::Site;
+use crate::journal::JournalError;
 
 /// A waiting client repeats its request. After this time without one the client is gone, and
 /// nothing is started for it.
@@ -21,10 +21,10 @@ const WAITS: Duration = Duration::from_secs(120);
 
 /// Doors with requests since the last turn.
 #[derive(Clone, Debug, Default)]
-pub struct Visits(Arc<Asked>);
+pub struct DoorVisits(Arc<VisitState>);
 
 #[derive(Debug, Default)]
-struct Asked {
+struct VisitState {
     doors: Mutex<BTreeSet<String>>,
     /// The number of open connections at each door that has any.
     open: Mutex<BTreeMap<String, usize>>,
@@ -33,24 +33,24 @@ struct Asked {
 
 /// An open connection: it counts as a request in every turn until it is dropped.
 #[derive(Debug)]
-pub struct Stay {
+pub struct OpenConnection {
     door: String,
-    visits: Visits,
+    visits: DoorVisits,
 }
 
-impl Drop for Stay {
+impl Drop for OpenConnection {
     fn drop(&mut self) {
         self.visits.open().retain(|door, open| {
             *open -= usize::from(*door == self.door);
             *open > 0
         });
-        self.visits.ask(&self.door, false);
+        self.visits.record_request(&self.door, false);
     }
 }
 
-impl Visits {
+impl DoorVisits {
     /// Notes a request at `door`; with `ring` the next turn begins at once.
-    pub fn ask(&self, door: &str, ring: bool) {
+    pub fn record_request(&self, door: &str, ring: bool) {
         self.0.doors.lock().expect("no code panics while it holds them").insert(door.to_owned());
         if ring {
             self.0.notify.notify_one();
@@ -58,9 +58,9 @@ impl Visits {
     }
 
     /// Notes a connection at `door`.
-    pub fn stay(&self, door: &str) -> Stay {
+    pub fn open_connection(&self, door: &str) -> OpenConnection {
         *self.open().entry(door.to_owned()).or_default() += 1;
-        Stay { door: door.to_owned(), visits: self.clone() }
+        OpenConnection { door: door.to_owned(), visits: self.clone() }
     }
 
     fn open(&self) -> MutexGuard<'_, BTreeMap<String, usize>> {
@@ -77,7 +77,7 @@ impl Visits {
     }
 }
 
-impl<S: Site> Service<S> {
+impl<S: Backend> Service<S> {
     /// Sets the doors of `spot.yaml`, by their names.
     pub fn set_doors(&mut self, doors: &BTreeMap<String, Door>) {
         let holder = |(name, door): (&String, &Door)| (Door::holder(name), door.clone());
@@ -106,7 +106,7 @@ impl<S: Site> Service<S> {
         &mut self,
         seen: &Observation,
         now: Moment,
-    ) -> Result<BTreeMap<String, Blocked>, Fault> {
+    ) -> Result<BTreeMap<String, Blocked>, JournalError> {
         let context = self.context(seen, now);
         let (mut entries, mut closed) = (Vec::new(), BTreeMap::new());
         for (holder, door) in &seen.doors {
@@ -119,7 +119,7 @@ impl<S: Site> Service<S> {
                 Err(blocked) => drop(closed.insert(holder.clone(), blocked)),
             }
         }
-        self.store.note(now, &entries)?;
+        self.store.record(now, &entries)?;
         Ok(closed)
     }
 }

@@ -7,13 +7,12 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
-
 use spot_model::{HostName, Moment, Observation};
-use spot_planner::ledger::{Drawn, Entry, Ledger, Used};
+use spot_planner::ledger::{EnergyAmount, EnergyUse, Entry, Ledger};
 use spot_planner::plan::{HostState, Plan};
-use spot_policy::Policy;
 use spot_planner::reasons::watts::while_on;
-use spot_planner::status::{Drawing, EnergyShown, Price, drawing};
+use spot_planner::status::{EnergyView, PowerDraw, Price, drawing};
+use spot_policy::Policy;
 
 /// More entries would bury the others in the history.
 const WRITTEN_EVERY: Duration = Duration::from_secs(6 * 3600);
@@ -21,26 +20,26 @@ const WRITTEN_EVERY: Duration = Duration::from_secs(6 * 3600);
 const TURNS_APART: Duration = Duration::from_secs(900);
 
 #[derive(Default)]
-pub(super) struct Counter {
+pub(super) struct EnergyCounter {
     /// The signal that has the price, and its last value in millionths.
     pub price_signal: Option<String>,
     price: Option<i64>,
-    last: Option<(Moment, BTreeMap<HostName, Sample>)>,
+    last: Option<(Moment, BTreeMap<HostName, PowerSample>)>,
     /// What is not journaled yet: of which month, and since when.
     month: String,
     since: Option<Moment>,
-    used: BTreeMap<HostName, Used>,
+    used: BTreeMap<HostName, EnergyUse>,
 }
 
 /// A host in one turn.
-struct Sample {
-    drawing: Drawing,
+struct PowerSample {
+    drawing: PowerDraw,
     /// What it would draw more if it were on; `None` unless it is off.
     saves: Option<f64>,
     serves: bool,
 }
 
-impl Counter {
+impl EnergyCounter {
     /// Counts the time since the last turn; returns the entry that is due, if any.
     pub fn count(
         &mut self,
@@ -61,7 +60,7 @@ impl Counter {
             let drawing = drawing(host, state, settings, (seen, ledger))?;
             let more = while_on(settings, ledger.host(host)).map_or(0.0, |on| on - drawing.watts);
             let saves = (state == HostState::Off).then_some(more.max(0.0));
-            Some((HostName::clone(host), Sample { drawing, saves, serves: state.serves() }))
+            Some((HostName::clone(host), PowerSample { drawing, saves, serves: state.serves() }))
         };
         let samples: BTreeMap<_, _> = policy.hosts().iter().filter_map(sample).collect();
         if samples.is_empty() && self.used.is_empty() {
@@ -103,33 +102,37 @@ impl Counter {
         Some(Price { per_kwh_millionths, currency: given?.currency.clone() })
     }
 
-    pub fn shown(&self, ledger: &Ledger, price: Option<&Price>) -> EnergyShown {
+    pub fn shown(&self, ledger: &Ledger, price: Option<&Price>) -> EnergyView {
         let currency = price.map(|price| price.currency.clone());
-        EnergyShown::of(ledger, Some((&self.month, &self.used)), currency)
+        EnergyView::of(ledger, Some((&self.month, &self.used)), currency)
     }
 }
 
-impl Sample {
+impl PowerSample {
     #[expect(
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,
         clippy::cast_precision_loss,
         reason = "some thousand watts, for some minutes"
     )]
-    fn used(&self, passed: Duration, price: Option<i64>) -> Used {
+    fn used(&self, passed: Duration, price: Option<i64>) -> EnergyUse {
         let milliseconds = passed.as_millis() as u64;
-        let drawn =
-            |watts: f64| Drawn { milliseconds, millijoules: (watts * milliseconds as f64) as u64 };
+        let drawn = |watts: f64| EnergyAmount {
+            milliseconds,
+            millijoules: (watts * milliseconds as f64) as u64,
+        };
         // Millijoules times millionths for a kWh, in billionths.
-        let cost =
-            |drawn: Drawn| price.map(|it| (drawn.millijoules as f64 * it as f64 / 3.6e6) as i64);
+        let cost = |drawn: EnergyAmount| {
+            price.map(|it| (drawn.millijoules as f64 * it as f64 / 3.6e6) as i64)
+        };
         let (now, saved) = (drawn(self.drawing.watts), self.saves.map(drawn).unwrap_or_default());
-        let used = Used { saved, cost: cost(now), saved_cost: cost(saved), ..Used::default() };
+        let used =
+            EnergyUse { saved, cost: cost(now), saved_cost: cost(saved), ..EnergyUse::default() };
         match (self.drawing.measured, self.saves, self.serves) {
-            (false, _, _) => Used { estimated: now, ..used },
-            (true, Some(_), _) => Used { off: now, ..used },
-            (true, None, true) => Used { on: now, ..used },
-            (true, None, false) => Used { between: now, ..used },
+            (false, _, _) => EnergyUse { estimated: now, ..used },
+            (true, Some(_), _) => EnergyUse { off: now, ..used },
+            (true, None, true) => EnergyUse { on: now, ..used },
+            (true, None, false) => EnergyUse { between: now, ..used },
         }
     }
 }

@@ -17,13 +17,14 @@ use std::future::{Future, poll_fn, ready};
 use std::pin::Pin;
 use std::task::Poll;
 
-use spot_model::Moment;
+use spot_backend::Backend;
 use spot_gate::Cleared;
-use crate::journal::{Fault, JournalStore};
+use spot_model::Moment;
+use spot_model::request::{Move, Request, RequestResult};
+use spot_model::undertaking::{RequestId, UndertakingEvent, UndertakingId};
 use spot_planner::ledger::{Entry, Ledger};
-use spot_model::request::{Answered, Move, Request};
-use spot_backend::Site;
-use spot_model::undertaking::{Event, RequestId, UndertakingId};
+
+use crate::journal::{JournalError, JournalStore};
 
 /// A request with its numbers.
 struct Intent {
@@ -33,7 +34,8 @@ struct Intent {
 }
 
 /// A sent request with its future answer.
-type Asking<'a> = (UndertakingId, RequestId, Pin<Box<dyn Future<Output = Answered> + 'a>>);
+type PendingAnswer<'a> =
+    (UndertakingId, RequestId, Pin<Box<dyn Future<Output = RequestResult> + 'a>>);
 
 /// Begins an undertaking for each purpose that has none, journals every intent, sends the requests,
 /// and journals every answer. `because` has the reason for each purpose.
@@ -41,27 +43,27 @@ type Asking<'a> = (UndertakingId, RequestId, Pin<Box<dyn Future<Output = Answere
 /// If the intents cannot be written, nothing is sent. A request whose clearance expires while they
 /// are written is not sent either, and is recorded as undelivered. If an answer cannot be written,
 /// the others are still awaited; what the journal then lacks is looked up, as after a crash.
-pub async fn advance<S: Site>(
+pub async fn advance<S: Backend>(
     cleared: Vec<Cleared>,
     because: &BTreeMap<Move, String>,
     store: &mut JournalStore,
-    site: &S,
-) -> Result<(), Fault> {
+    backend: &S,
+) -> Result<(), JournalError> {
     if cleared.is_empty() {
         return Ok(());
     }
-    let now = site.now();
-    let (entries, intents) = intend(&cleared, because, store.ledger(), now);
-    store.note(now, &entries)?;
-    let written_at = site.now();
-    let mut asking: Vec<Asking<'_>> = intents
+    let now = backend.now();
+    let (entries, intents) = prepare_intents(&cleared, because, store.ledger(), now);
+    store.record(now, &entries)?;
+    let written_at = backend.now();
+    let mut asking: Vec<PendingAnswer<'_>> = intents
         .iter()
         .zip(&cleared)
         .map(|(intent, clearance)| {
-            let answer: Pin<Box<dyn Future<Output = Answered> + '_>> =
-                match clearance.outlived(written_at) {
-                    Some(sentence) => Box::pin(ready(Answered::Undelivered { sentence })),
-                    None => Box::pin(site.perform(&intent.request)),
+            let answer: Pin<Box<dyn Future<Output = RequestResult> + '_>> =
+                match clearance.expired(written_at) {
+                    Some(sentence) => Box::pin(ready(RequestResult::Undelivered { sentence })),
+                    None => Box::pin(backend.perform(&intent.request)),
                 };
             (intent.undertaking, intent.request_id, answer)
         })
@@ -69,15 +71,15 @@ pub async fn advance<S: Site>(
     let mut written = Ok(());
     while !asking.is_empty() {
         let (id, request_id, answer) = first_answer(&mut asking).await;
-        let event = Event::Answered { request_id, answer };
-        let noted = store.note(site.now(), &[Entry::Progress { id, event }]);
+        let event = UndertakingEvent::Answered { request_id, answer };
+        let noted = store.record(backend.now(), &[Entry::Progress { id, event }]);
         written = written.and(noted);
     }
     written
 }
 
 /// The entries that record the intents, and the requests with their numbers.
-fn intend(
+fn prepare_intents(
     cleared: &[Cleared],
     because: &BTreeMap<Move, String>,
     ledger: &Ledger,
@@ -102,7 +104,7 @@ fn intend(
         last_request += 1;
         let (request_id, request) = (last_request, one.request().clone());
         let by_configured_votes = one.by_configured_votes();
-        let event = Event::Intended {
+        let event = UndertakingEvent::Intended {
             request_id,
             request: request.clone(),
             at: now.civil,
@@ -115,7 +117,9 @@ fn intend(
 }
 
 /// Waits for the next answer and removes it from `asking`.
-async fn first_answer(asking: &mut Vec<Asking<'_>>) -> (UndertakingId, RequestId, Answered) {
+async fn first_answer(
+    asking: &mut Vec<PendingAnswer<'_>>,
+) -> (UndertakingId, RequestId, RequestResult) {
     poll_fn(|context| {
         for place in 0..asking.len() {
             if let Poll::Ready(answer) = asking[place].2.as_mut().poll(context) {

@@ -5,16 +5,16 @@ use std::path::Path;
 use std::time::Duration;
 
 use jiff::Timestamp;
-
 use spot_model::HostName;
-use crate::journal::{Fault, Filter, Journal, Kept};
+use spot_model::request::{Request, RequestResult};
+use spot_model::undertaking::{UndertakingEvent, UndertakingId};
 use spot_planner::ledger::Entry;
-use spot_model::request::{Answered, Request};
-use spot_planner::status::{EntryKind, EntryShown, Past, Trouble, Who};
-use spot_model::undertaking::{Event, UndertakingId};
+use spot_planner::status::{ClusterHistory, EntryKind, EntryView, ServiceTrouble, Who};
+
+use crate::journal::{HistoryFilter, Journal, JournalError, StoredEntry};
 
 /// An entry as shown in the history, to subscribers and in the log.
-pub fn shown_entry(kept: &Kept) -> EntryShown {
+pub fn entry_view(kept: &StoredEntry) -> EntryView {
     let own = Who::from(kept.entry.who());
     let who = match (&own, &kept.entry, &kept.guest, &kept.host) {
         // The answer to a request names no host itself; the journal knows which one it concerns.
@@ -22,7 +22,7 @@ pub fn shown_entry(kept: &Kept) -> EntryShown {
         (Who::Spot, Entry::Progress { .. }, None, Some(host)) => host.as_str().into(),
         _ => own,
     };
-    EntryShown {
+    EntryView {
         seq: kept.seq,
         at: kept.at,
         who,
@@ -48,12 +48,14 @@ pub fn shown_entry(kept: &Kept) -> EntryShown {
     }
 }
 
-fn is_packets(event: &Event) -> bool {
+fn is_packets(event: &UndertakingEvent) -> bool {
     match event {
-        Event::Intended { request: Request::Wake { by, .. }, .. } => {
-            by.as_ref().is_none_or(|step| !step.switches())
+        UndertakingEvent::Intended { request: Request::Wake { by, .. }, .. } => {
+            by.as_ref().is_none_or(|step| !step.uses_power_device())
         }
-        Event::Answered { answer: Answered::Sent { packets, .. }, .. } => *packets > 0,
+        UndertakingEvent::Answered { answer: RequestResult::Sent { packets, .. }, .. } => {
+            *packets > 0
+        }
         _ => false,
     }
 }
@@ -64,26 +66,26 @@ pub fn history(
     host: Option<&HostName>,
     since: Option<Timestamp>,
     limit: Option<u32>,
-) -> Result<Vec<EntryShown>, Trouble> {
-    let filter = Filter { host: host.cloned(), since, limit, ..Filter::default() };
-    Ok(read(&open(journal)?, &filter)?.iter().map(shown_entry).collect())
+) -> Result<Vec<EntryView>, ServiceTrouble> {
+    let filter = HistoryFilter { host: host.cloned(), since, limit, ..HistoryFilter::default() };
+    Ok(read(&open(journal)?, &filter)?.iter().map(entry_view).collect())
 }
 
-fn open(journal: &Path) -> Result<Journal, Trouble> {
+fn open(journal: &Path) -> Result<Journal, ServiceTrouble> {
     Journal::read_only(journal).map_err(|fault| troubled(&fault))
 }
 
-fn read(journal: &Journal, filter: &Filter) -> Result<Vec<Kept>, Trouble> {
+fn read(journal: &Journal, filter: &HistoryFilter) -> Result<Vec<StoredEntry>, ServiceTrouble> {
     journal.history(filter).map_err(|fault| troubled(&fault))
 }
 
-fn troubled(fault: &Fault) -> Trouble {
-    Trouble { sentence: fault.sentence(), remedy: fault.remedy() }
+fn troubled(fault: &JournalError) -> ServiceTrouble {
+    ServiceTrouble { sentence: fault.sentence(), remedy: fault.remedy() }
 }
 
 /// The criteria of a search in past entries.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Search {
+pub struct HistorySearch {
     pub host: Option<HostName>,
     pub undertaking: Option<UndertakingId>,
     /// All must occur in the sentence or its subject, regardless of case.
@@ -96,8 +98,8 @@ pub struct Search {
 
 /// The results of a search, the newest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Found {
-    pub entries: Vec<EntryShown>,
+pub struct SearchResults {
+    pub entries: Vec<EntryView>,
     /// Where to continue, if there may be more.
     pub before: Option<u64>,
     /// How far back the search looked, if not through the whole journal.
@@ -110,21 +112,21 @@ const SEARCHED_AT_ONCE: u32 = 1_000;
 const SEARCHES: usize = 10;
 
 /// Searches past entries, the newest first.
-pub fn search(journal: &Path, wanted: &Search) -> Result<Found, Trouble> {
+pub fn search(journal: &Path, wanted: &HistorySearch) -> Result<SearchResults, ServiceTrouble> {
     let journal = open(journal)?;
     let words: Vec<String> = wanted.words.iter().map(|word| word.to_lowercase()).collect();
-    let fits = |shown: &EntryShown| {
+    let fits = |shown: &EntryView| {
         let text = format!("{} {}", shown.who, shown.sentence).to_lowercase();
         words.iter().all(|word| text.contains(word))
     };
-    let mut found = Found { before: wanted.before, ..Found::default() };
+    let mut found = SearchResults { before: wanted.before, ..SearchResults::default() };
     for _ in 0..SEARCHES {
-        let filter = Filter {
+        let filter = HistoryFilter {
             host: wanted.host.clone(),
             undertaking: wanted.undertaking,
             before: found.before,
             limit: Some(SEARCHED_AT_ONCE),
-            ..Filter::default()
+            ..HistoryFilter::default()
         };
         let kept = read(&journal, &filter)?;
         for one in kept.iter().rev() {
@@ -132,7 +134,7 @@ pub fn search(journal: &Path, wanted: &Search) -> Result<Found, Trouble> {
                 return Ok(found);
             }
             (found.before, found.looked_to) = (Some(one.seq), Some(one.at));
-            found.entries.extend(Some(shown_entry(one)).filter(fits));
+            found.entries.extend(Some(entry_view(one)).filter(fits));
         }
         if kept.len() < SEARCHED_AT_ONCE as usize {
             (found.before, found.looked_to) = (None, None);
@@ -143,7 +145,7 @@ pub fn search(journal: &Path, wanted: &Search) -> Result<Found, Trouble> {
 }
 
 /// What happened to every host since `from`, for the timeline.
-pub fn past(journal: &Path, from: Timestamp) -> Result<Past, Trouble> {
+pub fn past(journal: &Path, from: Timestamp) -> Result<ClusterHistory, ServiceTrouble> {
     past_of(EntryKind::OF_TIMELINE, journal, from)
 }
 
@@ -152,8 +154,12 @@ pub fn backup_took(journal: &Path, from: Timestamp) -> Option<Duration> {
     past_of(EntryKind::OF_BACKUPS, journal, from).ok()?.backup
 }
 
-fn past_of(kinds: &'static [EntryKind], journal: &Path, from: Timestamp) -> Result<Past, Trouble> {
-    let filter = Filter { since: Some(from), kinds, ..Filter::default() };
+fn past_of(
+    kinds: &'static [EntryKind],
+    journal: &Path,
+    from: Timestamp,
+) -> Result<ClusterHistory, ServiceTrouble> {
+    let filter = HistoryFilter { since: Some(from), kinds, ..HistoryFilter::default() };
     let kept = read(&open(journal)?, &filter)?;
-    Ok(Past::of(from, kept.iter().map(|kept| (kept.at, &kept.entry))))
+    Ok(ClusterHistory::of(from, kept.iter().map(|kept| (kept.at, &kept.entry))))
 }

@@ -1,4 +1,4 @@
-//! Commands and their results: an [`Ask`] is either refused with a remedy or turned into entries.
+//! Commands and their results: an [`Command`] is either refused with a remedy or turned into entries.
 //!
 //! The command line, the page and the tests all use the same commands. A command does not contain
 //! the user's name: the socket gets it from the kernel, so no user can act as another.
@@ -7,17 +7,17 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-
-use spot_model::{HostName, Knock, Vmid};
-use spot_policy::Policy;
-use crate::io::policy_source::Commit;
-use spot_planner::status::{Effect, PlanShown};
 use spot_messages::Text;
+use spot_model::{HostName, Knock, Vmid};
+use spot_planner::status::{CommandPreview, PlanView};
+use spot_policy::Policy;
+
+use crate::io::policy_source::Commit;
 
 /// A command from a person or program.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "want", rename_all = "snake_case", deny_unknown_fields)]
-pub enum Ask {
+pub enum Command {
     /// Keeps hosts on until `until`, for so many seconds, or for as long as the host's policy says.
     Up {
         #[serde(default)]
@@ -54,7 +54,8 @@ pub enum Ask {
         host: HostName,
     },
     /// Drains a host and keeps it on until the drain ends.
-    Empty {
+    #[serde(rename = "empty")]
+    Drain {
         host: HostName,
         #[serde(default, skip_serializing_if = "is_default")]
         leave_others: bool,
@@ -70,16 +71,18 @@ pub enum Ask {
     Freeze {
         host: HostName,
     },
-    Thaw {
+    #[serde(rename = "thaw")]
+    Unfreeze {
         host: HostName,
     },
     /// One supervised power-off and wake.
-    Prove {
+    #[serde(rename = "prove")]
+    TestWake {
         host: HostName,
     },
     /// Shows what a command would do now, without doing or journaling anything.
     Preview {
-        of: Box<Ask>,
+        of: Box<Command>,
     },
 }
 
@@ -97,39 +100,39 @@ impl From<Vmid> for GuestRef {
     }
 }
 
-impl Ask {
+impl Command {
     /// The same command without the parts that need a confirmation.
-    pub fn leaving_others(mut self) -> Option<Ask> {
+    pub fn leaving_others(mut self) -> Option<Command> {
         match &mut self {
-            Ask::Down { leave_others, .. } | Ask::Empty { leave_others, .. } => {
+            Command::Down { leave_others, .. } | Command::Drain { leave_others, .. } => {
                 *leave_others = true;
                 Some(self)
             }
-            Ask::Up { .. }
-            | Ask::Undo { .. }
-            | Ask::Undrain { .. }
-            | Ask::Release { .. }
-            | Ask::Freeze { .. }
-            | Ask::Thaw { .. }
-            | Ask::Prove { .. }
-            | Ask::Preview { .. } => None,
+            Command::Up { .. }
+            | Command::Undo { .. }
+            | Command::Undrain { .. }
+            | Command::Release { .. }
+            | Command::Freeze { .. }
+            | Command::Unfreeze { .. }
+            | Command::TestWake { .. }
+            | Command::Preview { .. } => None,
         }
     }
 }
 
-impl Ask {
+impl Command {
     /// The hosts that it empties, or would empty.
-    pub fn empties(&self) -> &[HostName] {
+    pub fn hosts_to_drain(&self) -> &[HostName] {
         match self {
-            Ask::Down { hosts, .. } => hosts,
-            Ask::Empty { host, .. } | Ask::Prove { host } => std::slice::from_ref(host),
-            Ask::Preview { of } => of.empties(),
-            Ask::Up { .. }
-            | Ask::Undo { .. }
-            | Ask::Undrain { .. }
-            | Ask::Release { .. }
-            | Ask::Freeze { .. }
-            | Ask::Thaw { .. } => &[],
+            Command::Down { hosts, .. } => hosts,
+            Command::Drain { host, .. } | Command::TestWake { host } => std::slice::from_ref(host),
+            Command::Preview { of } => of.hosts_to_drain(),
+            Command::Up { .. }
+            | Command::Undo { .. }
+            | Command::Undrain { .. }
+            | Command::Release { .. }
+            | Command::Freeze { .. }
+            | Command::Unfreeze { .. } => &[],
         }
     }
 }
@@ -138,12 +141,13 @@ fn is_default(flag: &bool) -> bool {
     !flag
 }
 
-/// The service's reply to an [`Ask`].
+/// The service's reply to an [`Command`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "said", rename_all = "snake_case")]
-pub enum Asked {
+pub enum CommandReply {
     /// Journaled; one sentence for each host, and one for each further thing worth knowing.
-    Taken {
+    #[serde(rename = "taken")]
+    Accepted {
         sentences: Vec<Text>,
         /// The commands in the status that show how far it is; none if it took effect at once.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -158,34 +162,35 @@ pub enum Asked {
     Confirm {
         sentence: String,
     },
-    /// The reply to an [`Ask::Preview`]: the sentences, the effects on the guests of each host that
+    /// The reply to an [`Command::Preview`]: the sentences, the effects on the guests of each host that
     /// would go off or be drained, and the resulting plan.
-    Shown {
+    #[serde(rename = "shown")]
+    Preview {
         sentences: Vec<Text>,
         /// The sentences that name other users who need the host.
         #[serde(default)]
         others: Vec<Text>,
         #[serde(default)]
-        effects: Vec<Effect>,
-        plan: Box<PlanShown>,
+        effects: Vec<CommandPreview>,
+        plan: Box<PlanView>,
     },
 }
 
-/// An [`Ask`] with its user, whether it is confirmed, and where the reply goes.
+/// An [`Command`] with its user, whether it is confirmed, and where the reply goes.
 #[derive(Debug)]
-pub struct Asking {
-    pub ask: Ask,
+pub struct Submission {
+    pub command: Command,
     /// The name of the user, from the kernel.
     pub by: String,
     /// Whether the user has confirmed it.
     pub confirmed: bool,
     /// Dropped without a reply if the client has disconnected.
-    pub answer: Option<tokio::sync::oneshot::Sender<Asked>>,
+    pub reply_to: Option<tokio::sync::oneshot::Sender<CommandReply>>,
 }
 
 /// News from a source of policies.
 #[derive(Clone, Debug)]
-pub enum PolicyNews {
+pub enum PolicyUpdate {
     /// A valid policy, and the commit (or the fingerprint of a folder) it came from.
     Valid { policy: Box<Policy>, commit: Commit },
     /// The last valid policy from before a restart, in force until its source answers.
@@ -198,9 +203,9 @@ pub enum PolicyNews {
 /// Everything that arrived since the last turn, taken at the beginning of a turn.
 #[derive(Debug, Default)]
 pub struct Inbox {
-    pub asks: Vec<Asking>,
+    pub commands: Vec<Submission>,
     /// One in each turn: each is journaled separately.
-    pub policy: Option<PolicyNews>,
+    pub policy: Option<PolicyUpdate>,
     /// Doors with new requests.
     pub visits: BTreeSet<String>,
     /// Magic packets that were received.

@@ -3,18 +3,17 @@
 
 use std::time::Duration;
 
-use super::commands::{Accepted, Asker, CommandContext, read_anew};
-use super::{Ask, Asked, Asking, Inbox, Service};
-use spot_model::{HostName, Knock, Moment, Observation};
-use spot_model::Here;
-use crate::journal::Fault;
-use spot_planner::ledger::{Entry, HALF_AN_HOUR, Wants};
-use spot_planner::plan;
-use spot_planner::reasons::{AnnouncedEnd, end_now};
-use spot_planner::detect;
-use spot_backend::Site;
-use spot_planner::status::{Effect, PlanShown, Status, mode_word};
+use spot_backend::Backend;
 use spot_messages::advice;
+use spot_model::{Here, HostName, Knock, Moment, Observation};
+use spot_planner::ledger::{Entry, HALF_AN_HOUR, Wants};
+use spot_planner::reasons::{AnnouncedEnd, end_now};
+use spot_planner::status::{CommandPreview, PlanView, Status, mode_word};
+use spot_planner::{detect, plan};
+
+use super::commands::{Accepted, CommandContext, Requester, questions_to_refresh};
+use super::{Command, CommandReply, Inbox, Service, Submission};
+use crate::journal::JournalError;
 
 /// How many policy updates are kept while the journal cannot be written; only the newest matter.
 const NEWS_AT_MOST: usize = 8;
@@ -23,39 +22,42 @@ const NEWS_AT_MOST: usize = 8;
 /// service being older than its end.
 const ANNOUNCED: Duration = Duration::from_secs(36 * 60);
 
-impl<S: Site> Service<S> {
+impl<S: Backend> Service<S> {
     /// Journals the start of the service, policy news and commands.
-    pub(super) fn take_in(&mut self, inbox: Inbox) -> Result<(), Fault> {
-        self.news.extend(inbox.policy);
-        if self.news.len() > NEWS_AT_MOST {
-            self.news.pop_front();
+    pub(super) fn process_inbox(&mut self, inbox: Inbox) -> Result<(), JournalError> {
+        self.policy_updates.extend(inbox.policy);
+        if self.policy_updates.len() > NEWS_AT_MOST {
+            self.policy_updates.pop_front();
         }
-        let started = self.start().and_then(|()| self.take_policy()).and_then(|()| self.reach());
-        self.visited(&inbox.visits, self.site.now());
+        let started = self
+            .start()
+            .and_then(|()| self.handle_policy_update())
+            .and_then(|()| self.report_reachability());
+        self.visited(&inbox.visits, self.backend.now());
         // Commands are answered even if the journal cannot be written: they are refused then.
-        for asking in inbox.asks {
-            self.answer(asking);
+        for asking in inbox.commands {
+            self.handle_command(asking);
         }
         for knock in inbox.knocks {
-            self.hear_knock(&knock);
+            self.handle_knock(&knock);
         }
         started
     }
 
-    fn start(&mut self) -> Result<(), Fault> {
+    fn start(&mut self) -> Result<(), JournalError> {
         self.store.refresh()?;
         if !self.started {
             // A power-off that was announced before the restart is not announced and delayed again.
-            let (now, ledger) = (self.site.now().civil, self.store.ledger());
-            let taken = ledger.policy_taken();
-            let alive = self.store.alive();
+            let (now, ledger) = (self.backend.now().civil, self.store.ledger());
+            let taken = ledger.policy_in_force_since();
+            let alive = self.store.last_alive();
             let lately = alive.is_some_and(|alive| now <= alive + ANNOUNCED);
             if lately && taken.is_none_or(|at| now > at + HALF_AN_HOUR) {
                 let ended = AnnouncedEnd { at: Some(now), ..AnnouncedEnd::default() };
                 let on = ledger.hosts.iter().filter(|(_, record)| record.member);
-                self.before.ends = on.map(|(host, _)| (host.clone(), ended)).collect();
+                self.previous_turn.ends = on.map(|(host, _)| (host.clone(), ended)).collect();
             }
-            let booted = self.site.booted().filter(|_| self.settings.here == Here::Outside);
+            let booted = self.backend.booted().filter(|_| self.settings.here == Here::Outside);
             let outage = alive
                 .zip(booted)
                 .and_then(|(alive, booted)| detect::own_outage(ledger, alive, booted));
@@ -68,37 +70,37 @@ impl<S: Site> Service<S> {
                 alive: alive.filter(|alive| Some(*alive) > ledger.noted_at),
             };
             let entries: Vec<Entry> = [entry].into_iter().chain(outage).collect();
-            self.store.note(self.site.now(), &entries)?;
-            self.resume_doors(self.site.now());
+            self.store.record(self.backend.now(), &entries)?;
+            self.resume_doors(self.backend.now());
             self.started = true;
         }
         Ok(())
     }
 
     /// A magic packet gets no reply; a refusal is only logged.
-    fn hear_knock(&mut self, knock: &Knock) {
-        let now = self.site.now();
+    fn handle_knock(&mut self, knock: &Knock) {
+        let now = self.backend.now();
         let blank = Observation::blank(now);
         let Some(called) = self.watched_macs.borrow().get(&knock.mac).cloned() else { return };
         let granted = match self
-            .context(self.seen.as_ref().unwrap_or(&blank), now)
+            .context(self.last_observation.as_ref().unwrap_or(&blank), now)
             .knock(knock, &called)
         {
             Ok(granted) => granted.entries,
-            Err(Asked::Refused { sentence, remedy }) => {
+            Err(CommandReply::Refused { sentence, remedy }) => {
                 let from = &knock.from;
                 return tracing::warn!("{from} knocked for {}: {sentence}; {remedy}", knock.mac);
             }
-            Err(Asked::Confirm { sentence }) => {
+            Err(CommandReply::Confirm { sentence }) => {
                 return tracing::warn!(
                     "{} knocked for {} in vain: {sentence}",
                     knock.from,
                     knock.mac
                 );
             }
-            Err(Asked::Taken { .. } | Asked::Shown { .. }) => return,
+            Err(CommandReply::Accepted { .. } | CommandReply::Preview { .. }) => return,
         };
-        if let Err(fault) = self.store.note(now, &granted) {
+        if let Err(fault) = self.store.record(now, &granted) {
             tracing::error!("a knock was not written down: {}", fault.sentence());
         }
     }
@@ -116,72 +118,77 @@ impl<S: Site> Service<S> {
         }
     }
 
-    fn answer(&mut self, asking: Asking) {
-        let now = self.site.now();
+    fn handle_command(&mut self, asking: Submission) {
+        let now = self.backend.now();
         let blank = Observation::blank(now);
-        let context = self.context(self.seen.as_ref().unwrap_or(&blank), now);
-        let asker = Asker { by: &asking.by, confirmed: asking.confirmed };
-        let judged = context.judge(&asking.ask, asker);
+        let context = self.context(self.last_observation.as_ref().unwrap_or(&blank), now);
+        let asker = Requester { by: &asking.by, confirmed: asking.confirmed };
+        let judged = context.evaluate(&asking.command, asker);
         let said = match judged {
-            Ok(granted) if matches!(asking.ask, Ask::Preview { .. }) => self.preview(granted, now),
+            Ok(granted) if matches!(asking.command, Command::Preview { .. }) => {
+                self.preview(granted, now)
+            }
             Ok(Accepted { entries, sentences, follow, downs, .. }) => {
-                match self.store.note(now, &entries) {
+                match self.store.record(now, &entries) {
                     Ok(()) => {
-                        end_now(&mut self.before.ends, &entries, now.civil);
+                        end_now(&mut self.previous_turn.ends, &entries, now.civil);
                         self.commands.downs.extend(downs);
-                        Asked::Taken { sentences, follow }
+                        CommandReply::Accepted { sentences, follow }
                     }
                     Err(fault) => {
                         let (why, remedy) = (fault.sentence(), fault.remedy());
                         let (sentence, remedy) = advice!(REPLIES, "unwritten", why, remedy);
-                        Asked::Refused { sentence, remedy: remedy.into() }
+                        CommandReply::Refused { sentence, remedy: remedy.into() }
                     }
                 }
             }
             Err(said) => said,
         };
-        let anew = self.seen.iter().flat_map(|seen| read_anew(&asking.ask, seen));
+        let anew = self
+            .last_observation
+            .iter()
+            .flat_map(|seen| questions_to_refresh(&asking.command, seen));
         self.questions.extend(anew);
-        if let Some(answer) = asking.answer {
-            self.answers.push((answer, said));
+        if let Some(answer) = asking.reply_to {
+            self.pending_replies.push((answer, said));
         }
     }
 
     /// The plan as it would be after `granted`, made from the last observation and then discarded.
     /// The gate is not involved, because it judges by evidence taken for the request itself.
-    fn preview(&mut self, granted: Accepted, now: Moment) -> Asked {
+    fn preview(&mut self, granted: Accepted, now: Moment) -> CommandReply {
         let Accepted { entries, sentences, others, .. } = granted;
-        let (Some(policy), Some(seen)) = (self.policy(), &self.seen) else {
+        let (Some(policy), Some(seen)) = (self.policy(), &self.last_observation) else {
             let (effects, plan) = Default::default();
-            return Asked::Shown { sentences, others, effects, plan };
+            return CommandReply::Preview { sentences, others, effects, plan };
         };
         let mut ledger = self.store.ledger().clone();
         for entry in &entries {
-            if let Err(fault) = detect::take(&mut ledger, now.civil, entry) {
+            if let Err(fault) = detect::apply(&mut ledger, now.civil, entry) {
                 let (sentence, remedy) = advice!(REPLIES, "out_of_order", why = fault);
-                return Asked::Refused { sentence, remedy: remedy.into() };
+                return CommandReply::Refused { sentence, remedy: remedy.into() };
             }
         }
-        let mut before = self.before.clone();
+        let mut before = self.previous_turn.clone();
         end_now(&mut before.ends, &entries, now.civil);
         let plan = plan::plan(policy, seen, &ledger, now, &before);
         let status = Status::of(Some(policy), seen, &ledger, &plan, &self.service_state());
         let host_to_drain = entries.iter().filter_map(host_to_drain);
-        let effect = |host| Effect::of(policy, seen, &ledger, now, (&before, &plan), host);
+        let effect = |host| CommandPreview::of(policy, seen, &ledger, now, (&before, &plan), host);
         let effects = host_to_drain.map(effect).collect();
         // The missing guest configurations are read now, so the next preview is complete.
         self.questions.extend(plan.questions.iter().cloned());
-        let plan = Box::new(PlanShown::of(&plan, &status));
-        Asked::Shown { sentences, others, effects, plan }
+        let plan = Box::new(PlanView::of(&plan, &status));
+        CommandReply::Preview { sentences, others, effects, plan }
     }
 }
 
 /// The host that a command will drain.
 fn host_to_drain(entry: &Entry) -> Option<&HostName> {
     match entry {
-        Entry::LeaseGranted { host, wants: Wants::Rest, .. }
-        | Entry::EmptyingAsked { host, .. }
-        | Entry::ProofAsked { host, .. } => Some(host),
+        Entry::LeaseGranted { host, wants: Wants::Off, .. }
+        | Entry::DrainRequested { host, .. }
+        | Entry::TestWakeRequested { host, .. } => Some(host),
         _ => None,
     }
 }

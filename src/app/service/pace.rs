@@ -4,16 +4,16 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use super::Service;
-use super::sleeps::Sleeps;
+use spot_backend::Backend;
+use spot_model::request::{Move, Request};
+use spot_model::undertaking::InFlight;
 use spot_model::{HostName, Observation, Question};
+use spot_planner::detect;
 use spot_planner::ledger::HostRecord;
 use spot_planner::plan::{HostState, Plan};
-use spot_planner::detect;
-use spot_model::request::{Move, Request};
-use spot_backend::Site;
-use spot_model::undertaking::InFlight;
+
+use super::Service;
+use super::power_off_watch::PowerOffWatch;
 
 /// The interval of turns while requests are in flight, answers are missing, or a host is coming up
 /// or going down.
@@ -29,9 +29,9 @@ const SOONEST: Duration = Duration::from_millis(500);
 /// An answer older than this is awaited when it is requested again.
 const OLD_ANSWER: Duration = Duration::from_secs(300);
 
-impl<S: Site> Service<S> {
+impl<S: Backend> Service<S> {
     /// Stores the questions for the next observation, and returns whether a new one is urgent.
-    pub(super) fn ask(
+    pub(super) fn queue_questions(
         &mut self,
         plan: &Plan,
         more: BTreeSet<Question>,
@@ -72,8 +72,9 @@ impl<S: Site> Service<S> {
         let ledger = self.store.ledger();
         let open = || ledger.undertakings.values().filter(|one| one.open());
         let confirms = |record: &HostRecord| record.answering.is_some() && record.ready.is_none();
-        let boots =
-            |(host, state): (&HostName, &HostState)| state.passes() && confirms(ledger.host(host));
+        let boots = |(host, state): (&HostName, &HostState)| {
+            state.in_transition() && confirms(ledger.host(host))
+        };
         let waking =
             open().any(|one| matches!(one.purpose, Move::Wake(_))) || plan.states.iter().any(boots);
         let in_flight = ledger.in_flight().any(|(_, _, asked)| !is_watched(asked, seen));
@@ -84,11 +85,11 @@ impl<S: Site> Service<S> {
         };
         let unanswered =
             self.questions.iter().any(|one| grown_old(one) && !self.can_wait(one, seen));
-        let refused = Sleeps::fresh(ledger, seen.at.civil);
+        let refused = PowerOffWatch::recently_refused(ledger, seen.at.civil);
         if waiting || waking || in_flight || unanswered || refused {
             return LIVELY;
         }
-        if open().next().is_some() || plan.states.values().any(|state| state.passes()) {
+        if open().next().is_some() || plan.states.values().any(|state| state.in_transition()) {
             PATIENT
         } else {
             QUIET
@@ -116,7 +117,7 @@ fn is_watched(asked: &InFlight, seen: &Observation) -> bool {
     let Some(upid) = asked.upid() else { return false };
     let runs = match seen.answers.get(&Question::Task(upid.clone())) {
         Some(known) => known.task_runs(),
-        None => asked.asked >= seen.turn_began.civil,
+        None => asked.requested_at >= seen.turn_began.civil,
     };
     runs && seen.guests_on(from).filter(|(_, guest)| guest.status.may_run()).count() > 1
 }

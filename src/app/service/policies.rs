@@ -2,77 +2,82 @@
 
 use std::collections::BTreeMap;
 
-use super::{InForce, PolicyNews, Service};
+use spot_backend::Backend;
 use spot_model::{HostName, Moment};
-use crate::journal::Fault;
 use spot_planner::ledger::Entry;
 use spot_policy::preview::preview;
 use spot_policy::{Host, Policy};
-use spot_backend::Site;
+
+use super::{ActivePolicy, PolicyUpdate, Service};
 use crate::io::policy_source::Commit;
+use crate::journal::JournalError;
 
 /// A source of policies is reported as unreachable after this many failures in a row: fewer may be
 /// a server's restart.
 const UNREACHED_AFTER: u32 = 3;
 
-impl<S: Site> Service<S> {
+impl<S: Backend> Service<S> {
     /// A valid policy comes into force; an invalid one never replaces a valid one.
-    pub(super) fn take_policy(&mut self) -> Result<(), Fault> {
-        let now = self.site.now();
-        while let Some(news) = self.news.front().cloned() {
-            self.take_news(news, now)?;
-            self.news.pop_front();
+    pub(super) fn handle_policy_update(&mut self) -> Result<(), JournalError> {
+        let now = self.backend.now();
+        while let Some(news) = self.policy_updates.front().cloned() {
+            self.journal_policy_update(news, now)?;
+            self.policy_updates.pop_front();
         }
         Ok(())
     }
 
-    fn take_news(&mut self, news: PolicyNews, now: Moment) -> Result<(), Fault> {
+    fn journal_policy_update(
+        &mut self,
+        news: PolicyUpdate,
+        now: Moment,
+    ) -> Result<(), JournalError> {
         let ledger = self.store.ledger();
         // The same commit again is news only after a newer one was refused.
         let (policy, commit, again) = match news {
-            PolicyNews::Valid { policy, commit } => {
+            PolicyUpdate::Valid { policy, commit } => {
                 (policy, commit, ledger.policy_refused.is_some())
             }
-            PolicyNews::Remembered { policy, commit } => (policy, commit, false),
-            PolicyNews::Refused { sentence } => {
+            PolicyUpdate::Remembered { policy, commit } => (policy, commit, false),
+            PolicyUpdate::Refused { sentence } => {
                 // Reported once, also across restarts.
                 let new = ledger.policy_refused.as_ref() != Some(&sentence);
                 return self
                     .store
-                    .note(now, new.then_some(Entry::PolicyRefused { sentence }).as_slice());
+                    .record(now, new.then_some(Entry::PolicyRefused { sentence }).as_slice());
             }
         };
         if again || ledger.policy.as_ref() != Some(&commit.id) {
-            let entry = self.taken(&policy, &commit, now);
-            self.store.note(now, &[entry])?;
+            let entry = self.policy_entry(&policy, &commit, now);
+            self.store.record(now, &[entry])?;
         }
         self.apply_policy(policy, commit, now);
         Ok(())
     }
 
     /// The entry for a new policy, with its changes.
-    fn taken(&self, policy: &Policy, commit: &Commit, now: Moment) -> Entry {
+    fn policy_entry(&self, policy: &Policy, commit: &Commit, now: Moment) -> Entry {
         let changes = match self.policy() {
             Some(before) => preview(before, policy, now.civil),
             None => Vec::new(),
         };
         let Commit { id, author, subject, committed, rewritten } = commit.clone();
-        Entry::PolicyTaken { commit: id, author, subject, committed, rewritten, changes }
+        Entry::PolicyApplied { commit: id, author, subject, committed, rewritten, changes }
     }
 
     fn apply_policy(&mut self, policy: Box<Policy>, commit: Commit, now: Moment) {
         let node = |(name, host): (&HostName, &Host)| (name.clone(), host.node.clone());
         let nodes: BTreeMap<HostName, String> = policy.hosts().iter().map(node).collect();
-        self.site.name_nodes(&nodes);
+        self.backend.name_nodes(&nodes);
         let same = self.policy.as_ref().filter(|in_force| in_force.commit == commit.id);
         let since = same.map_or(now, |in_force| in_force.since);
-        self.policy = Some(InForce { policy: policy.into(), commit: commit.id, since });
-        self.take_hours();
+        self.policy = Some(ActivePolicy { policy: policy.into(), commit: commit.id, since });
+        self.apply_chosen_hours();
     }
 
     /// Puts the chosen hours into the policy in force, so that all who ask for windows get them.
-    pub(super) fn take_hours(&mut self) {
-        if let Some(InForce { policy, .. }) = &mut self.policy
+    pub(super) fn apply_chosen_hours(&mut self) {
+        if let Some(ActivePolicy { policy, .. }) = &mut self.policy
             && let Some(with_hours) = policy.with_hours(&self.store.ledger().hours)
         {
             *policy = with_hours.into();
@@ -81,11 +86,11 @@ impl<S: Site> Service<S> {
 
     /// Reports the source of policies as unreachable once it has failed for a while, and its
     /// return.
-    pub(super) fn reach(&mut self) -> Result<(), Fault> {
+    pub(super) fn report_reachability(&mut self) -> Result<(), JournalError> {
         let Some(reach) = self.source.as_ref().map(|source| source.borrow().clone()) else {
             return Ok(());
         };
-        let now = self.site.now();
+        let now = self.backend.now();
         if reach.successes > self.reached.0 {
             self.reached = (reach.successes, Some(now.civil));
         }
@@ -97,6 +102,6 @@ impl<S: Site> Service<S> {
             (None, true) if reach.successes > 0 => Entry::PoliciesReached,
             (Some(_) | None, _) => return Ok(()),
         };
-        self.store.note(now, &[entry])
+        self.store.record(now, &[entry])
     }
 }

@@ -7,22 +7,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use jiff::Timestamp;
+use spot_model::{Signal, SignalReading, SignalValues};
+use spot_policy::{Condition, Policy};
 use tokio::sync::Notify;
 
-use spot_model::{Reading, Signal, Values};
-use spot_policy::{Condition, Policy};
-
 #[derive(Clone, Debug, Default)]
-pub struct Signals(Arc<Shared>);
+pub struct Signals(Arc<SharedSignals>);
 
 #[derive(Debug, Default)]
-struct Shared {
-    known: Mutex<Known>,
+struct SharedSignals {
+    known: Mutex<SignalState>,
     notify: Notify,
 }
 
 #[derive(Debug, Default)]
-struct Known {
+struct SignalState {
     signals: BTreeMap<String, Signal>,
     /// Conditions that do not count yet.
     awaited: BTreeSet<Condition>,
@@ -40,7 +39,7 @@ impl Signals {
         self.known().signals.entry(name.to_owned()).or_default().ups = true;
     }
 
-    pub fn note(&self, name: &str, reading: Reading<impl Into<Values>>) {
+    pub fn note(&self, name: &str, reading: SignalReading<impl Into<SignalValues>>) {
         let mut known = self.known();
         let Some(signal) = known.signals.get_mut(name) else { return };
         let value = |signal: &Signal| signal.last.as_ref().map(|(value, _)| value.clone());
@@ -81,7 +80,7 @@ impl Signals {
         self.0.notify.notified().await;
     }
 
-    fn known(&self) -> MutexGuard<'_, Known> {
+    fn known(&self) -> MutexGuard<'_, SignalState> {
         self.0.known.lock().expect("no code panics while it holds them")
     }
 }

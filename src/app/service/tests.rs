@@ -4,21 +4,21 @@
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
-
-use tokio::sync::{mpsc, oneshot, watch};
-
 use std::time::Duration;
+
+use spot_model::request::{Move, Request, RequestResult};
+use spot_model::undertaking::{UndertakingEvent, UndertakingStage};
+use spot_model::{ClockState, HostName, ObservedHost, ReportedStatus};
+use spot_planner::ledger::{
+    AttemptKind, BootCause, Entry, HostRecord, Lease, LeaveCause, Presence, Wants,
+};
+use spot_policy::text::{PolicyFile, read};
+use tokio::sync::{mpsc, oneshot, watch};
 
 use super::pace::LIVELY;
 use super::*;
-use spot_model::HostName;
-use spot_model::{ClockState, HostSeen, Reported};
-use crate::journal::{Filter, Journal};
-use spot_planner::ledger::{Arrival, Entry, HostRecord, Lease, Leaving, Presence, Tried, Wants};
-use spot_policy::text::{PolicyFile, read};
-use spot_model::request::{Answered, Move, Request};
-use crate::io::policy_source::{Commit, Reach};
-use spot_model::undertaking::{Event, Stage};
+use crate::io::policy_source::{Commit, Reachability};
+use crate::journal::{HistoryFilter, Journal};
 
 const POLICY: &str = r#"
 timezone: UTC
@@ -73,7 +73,7 @@ impl Tiny {
     }
 }
 
-impl Site for Tiny {
+impl Backend for Tiny {
     fn now(&self) -> Moment {
         self.now.get()
     }
@@ -94,8 +94,10 @@ impl Site for Tiny {
         seen.quorate = Some(true);
         seen.seen_from = Some("host1".into());
         for (name, member) in self.members.borrow().iter() {
-            let look =
-                HostSeen { reported: Reported::Unknown, ..HostSeen::plain(name, Some(*member)) };
+            let look = ObservedHost {
+                reported: ReportedStatus::Unknown,
+                ..ObservedHost::plain(name, Some(*member))
+            };
             seen.hosts.insert((*name).into(), look);
         }
         // A look takes time, in which all other tasks get to run, whichever is polled first.
@@ -105,19 +107,20 @@ impl Site for Tiny {
         seen
     }
 
-    async fn perform(&self, request: &Request) -> Answered {
+    async fn perform(&self, request: &Request) -> RequestResult {
         self.asked.borrow_mut().push(request.clone());
         if let Some(path) = &self.journal {
-            let written = Journal::read_only(path).unwrap().history(&Filter::default()).unwrap();
+            let written =
+                Journal::read_only(path).unwrap().history(&HistoryFilter::default()).unwrap();
             let last = written.last().unwrap();
             self.written_before.borrow_mut().push(last.entry.to_string());
         }
-        Answered::Sent { packets: 1, by: vec!["vmbr0".into()], but: vec![] }
+        RequestResult::Sent { packets: 1, by: vec!["vmbr0".into()], but: vec![] }
     }
 }
 
-fn settings(mode: Mode) -> Settings {
-    Settings { cluster: "home".into(), mode, here: Here::Host("host1".into()), price: None }
+fn settings(mode: Mode) -> ServiceSettings {
+    ServiceSettings { cluster: "home".into(), mode, here: Here::Host("host1".into()), price: None }
 }
 
 struct Try {
@@ -135,7 +138,7 @@ impl Try {
     }
 
     async fn policy(&mut self, text: &str, commit: &str) -> TurnReport {
-        let news = PolicyNews::Valid { policy: Box::new(policy(text)), commit: commit.into() };
+        let news = PolicyUpdate::Valid { policy: Box::new(policy(text)), commit: commit.into() };
         self.service.turn(Inbox { policy: Some(news), ..Inbox::default() }).await
     }
 
@@ -145,29 +148,34 @@ impl Try {
     }
 
     async fn later(&mut self, seconds: u64) -> Vec<String> {
-        self.service.site.pass(seconds);
+        self.service.backend.pass(seconds);
         self.turn().await
     }
 
-    async fn ask(&mut self, ask: Ask) -> (Asked, TurnReport) {
+    async fn ask(&mut self, ask: Command) -> (CommandReply, TurnReport) {
         self.ask_as(ask, false).await
     }
 
-    async fn ask_as(&mut self, ask: Ask, confirmed: bool) -> (Asked, TurnReport) {
+    async fn ask_as(&mut self, ask: Command, confirmed: bool) -> (CommandReply, TurnReport) {
         self.ask_by("anna", ask, confirmed).await
     }
 
-    async fn ask_by(&mut self, by: &str, ask: Ask, confirmed: bool) -> (Asked, TurnReport) {
+    async fn ask_by(
+        &mut self,
+        by: &str,
+        ask: Command,
+        confirmed: bool,
+    ) -> (CommandReply, TurnReport) {
         let (answer, mut said) = oneshot::channel();
-        let asking = Asking { ask, by: by.into(), confirmed, answer: Some(answer) };
-        let report = self.service.turn(Inbox { asks: vec![asking], ..Inbox::default() }).await;
+        let asking = Submission { command: ask, by: by.into(), confirmed, reply_to: Some(answer) };
+        let report = self.service.turn(Inbox { commands: vec![asking], ..Inbox::default() }).await;
         (said.try_recv().unwrap(), report)
     }
 
     /// Journals entries as if they had happened.
     fn happened(&mut self, entries: &[Entry]) {
-        self.service.store.note(self.service.site.now(), entries).unwrap();
-        let _told_by_the_test = self.service.store.fresh();
+        self.service.store.record(self.service.backend.now(), entries).unwrap();
+        let _told_by_the_test = self.service.store.take_new_entries();
     }
 
     fn ledger(&self) -> &spot_planner::ledger::Ledger {
@@ -184,8 +192,8 @@ impl Try {
     }
 }
 
-fn up_all(hosts: &[&str], for_seconds: Option<u64>, because: Option<&str>) -> Ask {
-    Ask::Up {
+fn up_all(hosts: &[&str], for_seconds: Option<u64>, because: Option<&str>) -> Command {
+    Command::Up {
         from: None,
         hosts: hosts.iter().map(|host| (*host).into()).collect(),
         guest: None,
@@ -196,29 +204,29 @@ fn up_all(hosts: &[&str], for_seconds: Option<u64>, because: Option<&str>) -> As
     }
 }
 
-fn up(host: &str) -> Ask {
+fn up(host: &str) -> Command {
     up_all(&[host], None, None)
 }
 
-fn down(host: &str) -> Ask {
+fn down(host: &str) -> Command {
     let leave_others = false;
-    Ask::Down { hosts: vec![host.into()], until: None, for_seconds: None, leave_others }
+    Command::Down { hosts: vec![host.into()], until: None, for_seconds: None, leave_others }
 }
 
-fn drain(host: &str) -> Ask {
-    Ask::Empty { host: host.into(), leave_others: false }
+fn drain(host: &str) -> Command {
+    Command::Drain { host: host.into(), leave_others: false }
 }
 
 fn lease(host: &HostName, by: &str) -> Entry {
     Lease { by: by.into(), ..Lease::default() }.granted(host)
 }
 
-fn said(asked: Asked) -> String {
+fn said(asked: CommandReply) -> String {
     match asked {
-        Asked::Taken { sentences, .. } => format!("taken: {}", sentences.join("; ")),
-        Asked::Refused { sentence, remedy } => format!("refused: {sentence}\n    {remedy}"),
-        Asked::Confirm { sentence } => format!("confirm: {sentence}"),
-        Asked::Shown { sentences, plan, .. } => {
+        CommandReply::Accepted { sentences, .. } => format!("taken: {}", sentences.join("; ")),
+        CommandReply::Refused { sentence, remedy } => format!("refused: {sentence}\n    {remedy}"),
+        CommandReply::Confirm { sentence } => format!("confirm: {sentence}"),
+        CommandReply::Preview { sentences, plan, .. } => {
             let moves: Vec<&str> = plan.moves.iter().map(|one| one.purpose.0.as_str()).collect();
             format!("shown: {} → {}", sentences.join("; "), moves.join("; "))
         }
@@ -228,15 +236,15 @@ fn said(asked: Asked) -> String {
 #[tokio::test]
 async fn a_preview_shows_the_plan_and_changes_nothing() {
     let mut home = Try::begun(Mode::DryRun).await;
-    let (asked, report) = home.ask(Ask::Preview { of: Box::new(up("host3")) }).await;
+    let (asked, report) = home.ask(Command::Preview { of: Box::new(up("host3")) }).await;
     let shown = said(asked);
     assert!(shown.starts_with("shown: host3 stays on"), "{shown}");
     assert!(shown.ends_with("→ wake host3"), "{shown}");
-    assert_eq!(report.asked, 0);
+    assert_eq!(report.requests_sent, 0);
     assert!(home.holders().is_empty());
-    let deeper = Ask::Preview { of: Box::new(Ask::Preview { of: Box::new(up("host3")) }) };
+    let deeper = Command::Preview { of: Box::new(Command::Preview { of: Box::new(up("host3")) }) };
     assert!(said(home.ask(deeper).await.0).starts_with("shown: "));
-    let unknown = Ask::Preview { of: Box::new(up("host9")) };
+    let unknown = Command::Preview { of: Box::new(up("host9")) };
     assert!(said(home.ask(unknown).await.0).starts_with("refused: no policy names a host host9"));
 }
 
@@ -245,14 +253,14 @@ async fn up_is_journaled_answered_and_carried_out_in_one_turn() {
     let mut home = Try::begun(Mode::Act).await;
     let (asked, report) = home.ask(up("host3")).await;
     assert!(said(asked).starts_with("taken: host3 stays on for 4 h (until 2026-11-23T10:00:00Z)"));
-    assert_eq!(report.asked, 1);
-    let asked = home.service.site.asked.borrow().clone();
+    assert_eq!(report.requests_sent, 1);
+    let asked = home.service.backend.asked.borrow().clone();
     assert!(matches!(&asked[..], [Request::Wake { host, .. }] if host.as_str() == "host3"));
     let shown = report.status().hosts.iter().find(|shown| shown.name.as_str() == "host3").unwrap();
-    assert_eq!((shown.state.as_str(), shown.desired), ("waking", Some(Wants::Awake)));
+    assert_eq!((shown.state.as_str(), shown.desired), ("waking", Some(Wants::On)));
     assert_eq!(shown.wake.as_ref().unwrap().wake_rounds, 1);
     assert_eq!(shown.lease.as_ref().unwrap().by, "anna");
-    assert!(report.revisit.since(home.service.site.now()) <= LIVELY);
+    assert!(report.revisit.since(home.service.backend.now()) <= LIVELY);
 }
 
 #[tokio::test]
@@ -261,18 +269,18 @@ async fn a_command_names_its_time_and_is_watched_every_second_while_somebody_may
     let (_, report) = home.ask(up("host3")).await;
     let command = &report.status().commands.as_ref().unwrap()[0];
     assert_eq!(command.sentence, "waking host3; spot tries until 2026-11-23T06:06:00Z");
-    home.service.site.members.borrow_mut().insert("host3", true);
+    home.service.backend.members.borrow_mut().insert("host3", true);
     for (seconds, watched) in [(60, true), (2, true), (1_000, false)] {
-        home.service.site.pass(seconds);
+        home.service.backend.pass(seconds);
         let report = home.service.turn(Inbox::default()).await;
-        let next = report.revisit.since(home.service.site.now());
+        let next = report.revisit.since(home.service.backend.now());
         assert_eq!(next <= Duration::from_secs(1), watched, "{next:?} after {seconds} s");
     }
 }
 
 #[tokio::test]
 async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
-    let undo = || Ask::Undo { host: "host3".into() };
+    let undo = || Command::Undo { host: "host3".into() };
     let kept = |home: &Try| {
         let timeless = |lease: &Lease| Lease { since: start().civil, ..lease.clone() };
         let leases: Vec<Lease> = home.host3().leases.iter().map(timeless).collect();
@@ -287,7 +295,7 @@ async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
             home.ask_by("carl", down("host3"), false).await;
         }
         home.ask_by("bert", up_all(&["host3"], Some(7_200), Some("rendering")), false).await;
-        home.service.site.members.borrow_mut().insert("host3", true);
+        home.service.backend.members.borrow_mut().insert("host3", true);
         home.later(60).await;
         let before = kept(&home);
         for _ in 0..2 {
@@ -311,7 +319,7 @@ async fn a_renamed_host_stays_frozen() {
     let mut home = Try::begun(Mode::Act).await;
     home.happened(&[Entry::Frozen { host: "host3".into(), by: "anna".into() }]);
     let renamed = POLICY.replace("host3: { tier: high,", "desk: { node: host3, tier: high,");
-    let mut seen = home.service.site.observe(&[]).await;
+    let mut seen = home.service.backend.observe(&[]).await;
     let look = seen.hosts.remove(&HostName::from("host3")).unwrap();
     seen.hosts.insert("desk".into(), look);
     let (settings, now) = (settings(Mode::Act), start().civil);
@@ -322,11 +330,11 @@ async fn a_renamed_host_stays_frozen() {
 #[tokio::test]
 async fn in_a_dry_run_a_needed_host_does_not_speed_up_turns() {
     let mut home = Try::begun(Mode::DryRun).await;
-    home.service.site.pass(2 * 3600 + 60);
+    home.service.backend.pass(2 * 3600 + 60);
     let report = home.service.turn(Inbox::default()).await;
-    assert!(report.picture.plan.moves.iter().any(|one| one.purpose.0 == "wake host2"));
-    assert_eq!(report.asked, 0);
-    assert!(report.revisit.since(home.service.site.now()) >= LIVELY);
+    assert!(report.published.plan.moves.iter().any(|one| one.purpose.0 == "wake host2"));
+    assert_eq!(report.requests_sent, 0);
+    assert!(report.revisit.since(home.service.backend.now()) >= LIVELY);
 }
 
 #[tokio::test]
@@ -334,13 +342,13 @@ async fn the_intent_is_on_disk_before_the_request_and_the_answer_after() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     let store = Journal::open(&path, "home", "host1").unwrap();
-    let site = Tiny { journal: Some(path), ..Tiny::new() };
-    let mut home = Try { service: Service::new(site, store, settings(Mode::Act)) };
+    let backend = Tiny { journal: Some(path), ..Tiny::new() };
+    let mut home = Try { service: Service::new(backend, store, settings(Mode::Act)) };
     home.policy(POLICY, "abc").await;
     home.ask(up("host3")).await;
-    let before = home.service.site.written_before.borrow().clone();
+    let before = home.service.backend.written_before.borrow().clone();
     assert_eq!(before, ["send a wake-up packet to host3"]);
-    let history = home.service.store.journal().history(&Filter::default()).unwrap();
+    let history = home.service.store.journal().history(&HistoryFilter::default()).unwrap();
     let last = history.last().unwrap().entry.to_string();
     assert_eq!(last, "1 packet sent by vmbr0");
 }
@@ -350,15 +358,16 @@ async fn every_intent_of_a_turn_is_on_disk_before_its_first_request() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     let store = Journal::open(&path, "home", "host1").unwrap();
-    let site = Tiny { journal: Some(path), ..Tiny::new() };
-    let mut home = Try { service: Service::new(site, store, settings(Mode::Act)) };
+    let backend = Tiny { journal: Some(path), ..Tiny::new() };
+    let mut home = Try { service: Service::new(backend, store, settings(Mode::Act)) };
     home.policy(POLICY, "abc").await;
-    assert_eq!(home.ask(up_all(&["host2", "host3"], None, None)).await.1.asked, 2);
-    let first = home.service.site.written_before.borrow()[0].clone();
+    assert_eq!(home.ask(up_all(&["host2", "host3"], None, None)).await.1.requests_sent, 2);
+    let first = home.service.backend.written_before.borrow()[0].clone();
     assert_eq!(first, "send a wake-up packet to host3", "the last intent");
-    let history = home.service.store.journal().history(&Filter::default()).unwrap();
-    let answered =
-        |entry: &Entry| matches!(entry, Entry::Progress { event: Event::Answered { .. }, .. });
+    let history = home.service.store.journal().history(&HistoryFilter::default()).unwrap();
+    let answered = |entry: &Entry| {
+        matches!(entry, Entry::Progress { event: UndertakingEvent::Answered { .. }, .. })
+    };
     let answers = history.iter().filter(|kept| answered(&kept.entry));
     assert_eq!(answers.count(), 2);
     assert!(home.ledger().in_flight().next().is_none());
@@ -371,16 +380,18 @@ fn the_history_of_an_undertaking_is_found_by_its_number() {
     let path = folder.path().join("journal.db");
     let mut store = Journal::open(&path, "home", "host1").unwrap();
     let (purpose, because) = (Move::Wake("host3".into()), "anna asked for it".into());
-    store.note(start(), &[Entry::Begun { id: 128, purpose, because }]).unwrap();
+    store.record(start(), &[Entry::Begun { id: 128, purpose, because }]).unwrap();
     let later = start().plus(Duration::from_secs(60));
     let refused = |count| Entry::PolicyRefused { sentence: format!("line {count}") };
-    store.note(later, &(0..12_000).map(refused).collect::<Vec<_>>()).unwrap();
+    store.record(later, &(0..12_000).map(refused).collect::<Vec<_>>()).unwrap();
 
-    let by_number = Search { undertaking: Some(128), limit: 100, ..Search::default() };
+    let by_number =
+        HistorySearch { undertaking: Some(128), limit: 100, ..HistorySearch::default() };
     let found = search(&path, &by_number).unwrap();
     assert_eq!((found.entries.len(), found.looked_to), (1, None));
 
-    let mut by_word = Search { words: vec!["Anna".into()], limit: 100, ..Search::default() };
+    let mut by_word =
+        HistorySearch { words: vec!["Anna".into()], limit: 100, ..HistorySearch::default() };
     let found = search(&path, &by_word).unwrap();
     assert_eq!((found.entries.len(), found.looked_to), (0, Some(later.civil)));
     by_word.before = found.before;
@@ -421,9 +432,9 @@ async fn without_a_writable_journal_no_request_is_sent() {
     let mut home = Try::begun(Mode::Act).await;
     home.happened(&[lease(&"host3".into(), "anna")]);
     home.service.store.journal().writable(false);
-    let (asked, report) = home.ask(Ask::Freeze { host: "host2".into() }).await;
+    let (asked, report) = home.ask(Command::Freeze { host: "host2".into() }).await;
     assert!(said(asked).starts_with("refused: the journal cannot be written"));
-    assert!(home.service.site.asked.borrow().is_empty());
+    assert!(home.service.backend.asked.borrow().is_empty());
     let trouble = report.status().trouble.clone().unwrap();
     assert!(trouble.sentence.ends_with("nothing is asked of any host"), "{trouble:?}");
     assert!(trouble.remedy.starts_with("make the state folder writable"), "{trouble:?}");
@@ -431,13 +442,13 @@ async fn without_a_writable_journal_no_request_is_sent() {
     home.service.store.journal().writable(true);
     let report = home.service.turn(Inbox::default()).await;
     assert_eq!(report.status().trouble, None);
-    assert_eq!(home.service.site.asked.borrow().len(), 1);
+    assert_eq!(home.service.backend.asked.borrow().len(), 1);
 }
 
 #[tokio::test]
 async fn an_uneventful_turn_writes_nothing() {
     let mut home = Try::begun(Mode::Act).await;
-    home.ask(Ask::Freeze { host: "host3".into() }).await;
+    home.ask(Command::Freeze { host: "host3".into() }).await;
     for _ in 0..3 {
         assert_eq!(home.later(30).await, Vec::<String>::new());
     }
@@ -446,10 +457,10 @@ async fn an_uneventful_turn_writes_nothing() {
 #[tokio::test]
 async fn an_invalid_command_is_refused_with_a_remedy() {
     let mut home = Try::begun(Mode::Act).await;
-    home.ask(Ask::Freeze { host: "host2".into() }).await;
+    home.ask(Command::Freeze { host: "host2".into() }).await;
     let past = "2026-11-23T05:00:00Z".parse().unwrap();
     let (long, leave_others) = ("x".repeat(201), false);
-    let ended = Ask::Down {
+    let ended = Command::Down {
         hosts: vec!["host3".into()],
         until: Some(past),
         for_seconds: None,
@@ -467,13 +478,15 @@ async fn an_invalid_command_is_refused_with_a_remedy() {
         down("host2"),
         ended,
         drain("host2"),
-        Ask::Release { host: "host3".into() },
-        Ask::Freeze { host: "host9".into() },
-        Ask::Prove { host: "host1".into() },
+        Command::Release { host: "host3".into() },
+        Command::Freeze { host: "host9".into() },
+        Command::TestWake { host: "host1".into() },
     ] {
         let (asked, report) = home.ask(ask.clone()).await;
         assert!(report.entries.is_empty(), "{ask:?}");
-        let Asked::Refused { sentence, remedy } = asked else { panic!("{ask:?}: {asked:?}") };
+        let CommandReply::Refused { sentence, remedy } = asked else {
+            panic!("{ask:?}: {asked:?}")
+        };
         assert!(!sentence.is_empty() && !remedy.is_empty(), "{ask:?}");
         assert!(!format!("{sentence}{remedy}").contains('{'), "{sentence}; {remedy}");
     }
@@ -485,18 +498,20 @@ async fn a_token_that_only_reads_refuses_a_drain_at_once() {
     let by_path = [("/".to_owned(), [("Sys.Audit".to_owned(), true)].into())].into();
     let ours = spot_model::Permissions { token: String::new(), by_path };
     let answer = Ok(spot_model::Answer::Permissions(ours));
-    let read = spot_model::Stamped { asked: start(), answer };
-    home.service.seen.as_mut().unwrap().answers.insert(Question::Permissions, read);
+    let read = spot_model::StampedAnswer { asked: start(), answer };
+    home.service.last_observation.as_mut().unwrap().answers.insert(Question::Permissions, read);
     let (asked, _) = home.ask(drain("host1")).await;
-    assert!(matches!(&asked, Asked::Refused { remedy, .. } if remedy == "spot rights host1"));
+    assert!(
+        matches!(&asked, CommandReply::Refused { remedy, .. } if remedy == "spot rights host1")
+    );
     assert_eq!(home.ledger().drained().count(), 0);
 }
 
 /// Two people and one host: what each of them can end, with and without a confirmation.
 #[tokio::test]
 async fn leases_of_others_end_only_after_confirmation() {
-    let release = || Ask::Release { host: "host3".into() };
-    let polite = |ask: Ask| ask.leaving_others().unwrap();
+    let release = || Command::Release { host: "host3".into() };
+    let polite = |ask: Command| ask.leaving_others().unwrap();
     let table = [
         ("down", down("host3"), false, None),
         ("down with a yes", down("host3"), true, Some(vec![])),
@@ -518,11 +533,13 @@ async fn leases_of_others_end_only_after_confirmation() {
         let (asked, _) = home.ask_as(ask, yes).await;
         match left {
             None => {
-                assert!(matches!(&asked, Asked::Confirm { sentence } if sentence.contains("bert")));
+                assert!(
+                    matches!(&asked, CommandReply::Confirm { sentence } if sentence.contains("bert"))
+                );
                 assert_eq!(home.holders(), ["anna", "bert"], "{what}");
             }
             Some(left) => {
-                assert!(matches!(asked, Asked::Taken { .. }), "{what}: {asked:?}");
+                assert!(matches!(asked, CommandReply::Accepted { .. }), "{what}: {asked:?}");
                 assert_eq!(home.holders(), left, "{what}");
             }
         }
@@ -536,7 +553,7 @@ async fn up_overrides_down_until_release() {
     home.ask(up("host3")).await;
     assert!(home.host3().pause.is_some());
     assert_eq!(home.holders(), ["anna"]);
-    home.ask(Ask::Release { host: "host3".into() }).await;
+    home.ask(Command::Release { host: "host3".into() }).await;
     assert!(home.host3().pause.is_none() && home.holders().is_empty());
 }
 
@@ -547,7 +564,7 @@ async fn undrain_precedes_release_and_leases_survive_a_drain() {
     home.ask(drain("host3")).await;
     assert!(home.host3().drained().is_some());
     for (drained, holders) in [(false, vec!["anna"]), (false, vec![])] {
-        home.ask(Ask::Release { host: "host3".into() }).await;
+        home.ask(Command::Release { host: "host3".into() }).await;
         assert_eq!(home.host3().drained().is_some(), drained);
         assert_eq!(home.holders(), holders);
     }
@@ -558,11 +575,11 @@ async fn packets_are_sent_on_schedule_until_the_wake_ends() {
     let mut home = Try::begun(Mode::Act).await;
     home.ask(up("host3")).await;
     let (mut sent, mut second) = (vec![0], 0);
-    while home.host3().failure(Tried::Wake).is_none() {
-        let before = home.service.site.asked.borrow().len();
+    while home.host3().failure(AttemptKind::Wake).is_none() {
+        let before = home.service.backend.asked.borrow().len();
         home.later(1).await;
         second += 1;
-        if home.service.site.asked.borrow().len() > before {
+        if home.service.backend.asked.borrow().len() > before {
             sent.push(second);
         }
     }
@@ -604,12 +621,12 @@ async fn down_without_an_end_lasts_until_the_next_window() {
 async fn no_lease_expires_while_the_clock_is_wrong() {
     let mut home = Try::begun(Mode::Act).await;
     home.ask(up("host3")).await;
-    home.service.site.ahead.set(-24);
+    home.service.backend.ahead.set(-24);
     home.later(30).await;
     assert!(home.ledger().clock_stepped.is_some());
     home.later(5 * 3600).await;
     assert_eq!(home.holders(), ["anna"]);
-    home.service.site.ahead.set(0);
+    home.service.backend.ahead.set(0);
     home.later(30).await;
     assert!(home.ledger().clock_stepped.is_none() && home.holders().is_empty());
 }
@@ -619,10 +636,10 @@ async fn in_a_dry_run_a_command_needs_confirmation() {
     let mut home = Try::begun(Mode::DryRun).await;
     let (asked, report) = home.ask(up("host3")).await;
     assert!(said(asked).starts_with("confirm: "));
-    assert_eq!(report.asked, 0);
+    assert_eq!(report.requests_sent, 0);
     let (asked, report) = home.ask_as(up("host3"), true).await;
     assert!(said(asked).starts_with("taken"));
-    assert_eq!(report.asked, 1);
+    assert_eq!(report.requests_sent, 1);
 }
 
 #[tokio::test]
@@ -631,14 +648,14 @@ async fn in_a_dry_run_a_window_is_reported_once_and_not_acted_on() {
     let told = home.later(3 * 3600).await;
     let refusal = |told: &[String]| told.iter().filter(|told| told.contains("dry run")).count();
     assert_eq!(refusal(&told), 1, "{told:?}");
-    assert!(home.service.site.asked.borrow().is_empty());
+    assert!(home.service.backend.asked.borrow().is_empty());
     assert_eq!(refusal(&home.later(30).await), 0);
 }
 
 #[tokio::test]
 async fn an_invalid_policy_never_replaces_a_valid_one() {
     let mut home = Try::begun(Mode::Act).await;
-    let refused = || PolicyNews::Refused { sentence: "home.yaml:3:7: no such tier".into() };
+    let refused = || PolicyUpdate::Refused { sentence: "home.yaml:3:7: no such tier".into() };
     let inbox = Inbox { policy: Some(refused()), ..Inbox::default() };
     let report = home.service.turn(inbox).await;
     let told: Vec<String> = report.entries.iter().map(|kept| kept.entry.to_string()).collect();
@@ -665,7 +682,7 @@ async fn a_commit_is_reported_with_its_author_and_changes() {
         rewritten: true,
     };
     let text = format!("{POLICY}\nquorum: {{ spare: 1 }}\n");
-    let news = PolicyNews::Valid { policy: Box::new(policy(&text)), commit };
+    let news = PolicyUpdate::Valid { policy: Box::new(policy(&text)), commit };
     let report = home.service.turn(Inbox { policy: Some(news), ..Inbox::default() }).await;
     let told = report.entries[0].entry.to_string();
     assert_eq!(
@@ -685,13 +702,13 @@ async fn a_commit_is_reported_with_its_author_and_changes() {
 #[tokio::test]
 async fn a_refused_policy_is_reported_once_even_after_a_restart() {
     let mut home = Try::begun(Mode::Act).await;
-    let refused = || PolicyNews::Refused { sentence: "home.yaml:3:7: no such tier".into() };
+    let refused = || PolicyUpdate::Refused { sentence: "home.yaml:3:7: no such tier".into() };
     home.service.turn(Inbox { policy: Some(refused()), ..Inbox::default() }).await;
-    let (site, store) = home.service.into_parts();
+    let (backend, store) = home.service.into_parts();
     let store = store.reopened().unwrap();
-    let mut service = Service::new(site, store, settings(Mode::Act));
+    let mut service = Service::new(backend, store, settings(Mode::Act));
     let remembered =
-        PolicyNews::Remembered { policy: Box::new(policy(POLICY)), commit: "abc".into() };
+        PolicyUpdate::Remembered { policy: Box::new(policy(POLICY)), commit: "abc".into() };
     let report = service.turn(Inbox { policy: Some(remembered), ..Inbox::default() }).await;
     let shown = &report.status().policy;
     assert_eq!(shown.commit.as_deref(), Some("abc"), "the last good one is in force again");
@@ -699,7 +716,7 @@ async fn a_refused_policy_is_reported_once_even_after_a_restart() {
     let report = service.turn(Inbox { policy: Some(refused()), ..Inbox::default() }).await;
     assert!(report.entries.iter().all(|kept| kept.kind != "policy_refused"), "told before");
     // Restoring the valid policy is news, because the invalid one is gone.
-    let valid = PolicyNews::Valid { policy: Box::new(policy(POLICY)), commit: "abc".into() };
+    let valid = PolicyUpdate::Valid { policy: Box::new(policy(POLICY)), commit: "abc".into() };
     let report = service.turn(Inbox { policy: Some(valid), ..Inbox::default() }).await;
     assert_eq!(report.entries[0].kind, "policy_taken");
     assert_eq!(report.status().policy.refused, None);
@@ -710,14 +727,14 @@ async fn a_refused_policy_is_reported_once_even_after_a_restart() {
 #[tokio::test]
 async fn an_unreachable_source_is_reported_once_and_so_is_its_return() {
     let mut home = Try::begun(Mode::Act).await;
-    let (reach, reached) = watch::channel(Reach { successes: 1, ..Reach::default() });
-    home.service.hear_of_source(reached);
+    let (reach, reached) = watch::channel(Reachability { successes: 1, ..Reachability::default() });
+    home.service.watch_policy_source(reached);
     assert!(home.later(30).await.is_empty());
-    let at = home.service.pictures().borrow().status.policy.reached;
+    let at = home.service.published().borrow().status.policy.reached;
     assert!(at.is_some());
     let trouble = || Some("branch main of /x cannot be followed: gone".to_owned());
     for failures in 1..=5 {
-        reach.send_replace(Reach { successes: 1, failures, trouble: trouble() });
+        reach.send_replace(Reachability { successes: 1, failures, trouble: trouble() });
         let told = home.later(120).await;
         match failures {
             3 => assert_eq!(
@@ -726,13 +743,13 @@ async fn an_unreachable_source_is_reported_once_and_so_is_its_return() {
             ),
             _ => assert!(told.is_empty(), "{failures}: {told:?}"),
         }
-        let shown = home.service.pictures().borrow().status.policy.clone();
+        let shown = home.service.published().borrow().status.policy.clone();
         assert_eq!((shown.reached, shown.unreached), (at, trouble()));
     }
-    reach.send_replace(Reach { successes: 2, ..Reach::default() });
+    reach.send_replace(Reachability { successes: 2, ..Reachability::default() });
     assert_eq!(home.later(120).await, ["the policies can be fetched again"]);
     assert!(home.later(120).await.is_empty());
-    assert!(home.service.pictures().borrow().status.policy.reached > at);
+    assert!(home.service.published().borrow().status.policy.reached > at);
 }
 
 #[tokio::test]
@@ -748,20 +765,20 @@ async fn without_a_policy_the_service_only_observes() {
 #[tokio::test]
 async fn a_failed_wake_is_counted_and_invalidates_the_test_wake() {
     let mut home = Try::begun(Mode::Act).await;
-    let print = policy(POLICY).host(&"host3".into()).unwrap().wake_print();
+    let print = policy(POLICY).host(&"host3".into()).unwrap().wake_fingerprint();
     home.happened(&[Entry::WakeProven { host: "host3".into(), print }]);
     home.ask(up("host3")).await;
     for _ in 0..13 {
         home.later(30).await;
     }
-    let failed = home.host3().failure(Tried::Wake).map(|failure| failure.times);
+    let failed = home.host3().failure(AttemptKind::Wake).map(|failure| failure.times);
     assert_eq!((failed, &home.host3().proof), (Some(1), &None));
 }
 
 #[tokio::test]
 async fn a_changed_mac_address_invalidates_the_test_wake() {
     let mut home = Try::begun(Mode::Act).await;
-    let print = policy(POLICY).host(&"host3".into()).unwrap().wake_print();
+    let print = policy(POLICY).host(&"host3".into()).unwrap().wake_fingerprint();
     home.happened(&[Entry::WakeProven { host: "host3".into(), print }]);
     assert!(home.turn().await.is_empty());
     home.policy(&POLICY.replace("00:03", "00:33"), "def").await;
@@ -771,22 +788,22 @@ async fn a_changed_mac_address_invalidates_the_test_wake() {
 #[tokio::test]
 async fn a_test_wake_ends_after_success_or_timeout() {
     let mut home = Try::begun(Mode::Act).await;
-    let prove = || Ask::Prove { host: "host3".into() };
-    assert!(matches!(home.ask(prove()).await.0, Asked::Taken { .. }));
-    assert_eq!(home.ledger().proving.len(), 1);
+    let prove = || Command::TestWake { host: "host3".into() };
+    assert!(matches!(home.ask(prove()).await.0, CommandReply::Accepted { .. }));
+    assert_eq!(home.ledger().test_wakes.len(), 1);
     home.happened(&[Entry::WakeProven { host: "host3".into(), print: "x".into() }]);
     home.turn().await;
-    assert_eq!(home.ledger().proving.len(), 1, "it goes on until the host is ready");
+    assert_eq!(home.ledger().test_wakes.len(), 1, "it goes on until the host is ready");
     home.happened(&[Entry::HostReady { host: "host3".into(), boot_seconds: None }]);
     home.turn().await;
-    assert_eq!(home.ledger().proving.len(), 0);
+    assert_eq!(home.ledger().test_wakes.len(), 0);
     // The host never comes up: the wake fails, and the test wake with it.
     let mut home = Try::begun(Mode::Act).await;
     home.ask(prove()).await;
     for _ in 0..45 {
         home.later(30).await;
     }
-    assert_eq!(home.ledger().proving.len(), 0);
+    assert_eq!(home.ledger().test_wakes.len(), 0);
 }
 
 /// The independent check of a power-off: it uses commands and the policy, not the plan's results.
@@ -796,21 +813,21 @@ fn a_host_powers_off_only_without_a_reason_to_be_on() {
     let open: Timestamp = "2026-11-23T09:00:00Z".parse().unwrap();
     let policy = policy(POLICY);
     let host = HostName::from("host2");
-    let print = policy.host(&host).unwrap().wake_print();
+    let print = policy.host(&host).unwrap().wake_fingerprint();
     let proven = Entry::WakeProven { host: host.clone(), print };
     let by = || "anna".to_owned();
     let frozen = Entry::Frozen { host: host.clone(), by: by() };
-    let drained = Entry::EmptyingAsked { host: host.clone(), by: by() };
-    let proving = Entry::ProofAsked { host: host.clone(), by: by() };
+    let drained = Entry::DrainRequested { host: host.clone(), by: by() };
+    let proving = Entry::TestWakeRequested { host: host.clone(), by: by() };
     let is_manual = Entry::HostUp {
         host: host.clone(),
         booted: quiet,
-        how: Arrival::ByHand,
+        how: BootCause::ByHand,
         until: Some(quiet + Duration::from_secs(3600)),
     };
     let shut = Entry::HostLeft {
         host: host.clone(),
-        leaving: Leaving::Others,
+        leaving: LeaveCause::ByOthers,
         config_version: None,
         seconds: None,
         began: None,
@@ -836,7 +853,7 @@ fn a_host_powers_off_only_without_a_reason_to_be_on() {
         let mut ledger = spot_planner::ledger::Ledger::default();
         entries
             .into_iter()
-            .for_each(|entry| drop(spot_planner::detect::take(&mut ledger, at, entry).unwrap()));
+            .for_each(|entry| drop(spot_planner::detect::apply(&mut ledger, at, entry).unwrap()));
         let seen = Observation::blank(Moment { civil: at, monotonic: Duration::ZERO });
         let mut bounds = bounds::bounds(&policy, &seen, &ledger, &settings(Mode::Act), at);
         assert_eq!(bounds.may_power_off.contains(&host), may, "{name}");
@@ -851,9 +868,9 @@ async fn the_service_answers_commands_and_stops_on_request() {
     let (asks, inbox) = mpsc::channel(4);
     let (policies, news) = mpsc::channel(1);
     let (stop, stopped) = oneshot::channel::<()>();
-    let mut pictures = service.pictures();
-    let doors = Channels::new(inbox, news);
-    let valid = PolicyNews::Valid { policy: Box::new(policy(POLICY)), commit: "abc".into() };
+    let mut pictures = service.published();
+    let doors = InboxReceivers::new(inbox, news);
+    let valid = PolicyUpdate::Valid { policy: Box::new(policy(POLICY)), commit: "abc".into() };
     policies.send(valid).await.unwrap();
     let life = service.run(doors, async move {
         let _sent_or_dropped = stopped.await;
@@ -861,18 +878,23 @@ async fn the_service_answers_commands_and_stops_on_request() {
     let visitor = async move {
         pictures.changed().await.unwrap();
         let (answer, said) = oneshot::channel();
-        let ask = Ask::Freeze { host: "host3".into() };
-        let asking = Asking { ask, by: "anna".into(), confirmed: false, answer: Some(answer) };
+        let ask = Command::Freeze { host: "host3".into() };
+        let asking = Submission {
+            command: ask,
+            by: "anna".into(),
+            confirmed: false,
+            reply_to: Some(answer),
+        };
         asks.send(asking).await.unwrap();
-        assert!(matches!(said.await.unwrap(), Asked::Taken { .. }));
-        let frozen = |picture: &Picture| {
+        assert!(matches!(said.await.unwrap(), CommandReply::Accepted { .. }));
+        let frozen = |picture: &Published| {
             picture.status.hosts.iter().any(|shown| shown.name.as_str() == "host3" && shown.frozen)
         };
         assert!(frozen(&pictures.borrow()), "after the reply the status shows the effect");
         stop.send(()).unwrap();
     };
     let ((_, store), ()) = tokio::join!(life, visitor);
-    let history = store.journal().history(&Filter::default()).unwrap();
+    let history = store.journal().history(&HistoryFilter::default()).unwrap();
     let told: Vec<&str> = history.iter().map(|kept| kept.kind.as_str()).collect();
     assert_eq!(told.first(), Some(&"started"));
     assert_eq!(told.last(), Some(&"stopped"));
@@ -883,19 +905,22 @@ async fn the_service_answers_commands_and_stops_on_request() {
 async fn a_wake_continues_after_a_restart() {
     let mut home = Try::begun(Mode::Act).await;
     home.ask(up("host3")).await;
-    home.service.site.pass(3);
-    let (site, store) = home.service.into_parts();
+    home.service.backend.pass(3);
+    let (backend, store) = home.service.into_parts();
     let store = store.reopened().unwrap();
     assert_eq!(store.authority().term(), 2);
-    let mut home = Try { service: Service::new(site, store, settings(Mode::Act)) };
+    let mut home = Try { service: Service::new(backend, store, settings(Mode::Act)) };
     home.policy(POLICY, "abc").await;
     let undertakings: Vec<_> = home.ledger().undertakings.values().collect();
     assert_eq!(undertakings.len(), 1, "no second undertaking for one purpose");
     assert_eq!(undertakings[0].wake_rounds, 2);
-    assert!(home.service.store.journal().history(&Filter::default()).unwrap().iter().all(
+    assert!(home.service.store.journal().history(&HistoryFilter::default()).unwrap().iter().all(
         |kept| !matches!(
             &kept.entry,
-            Entry::Progress { event: Event::Ended { stage: Stage::Failed, .. }, .. }
+            Entry::Progress {
+                event: UndertakingEvent::Ended { stage: UndertakingStage::Failed, .. },
+                ..
+            }
         )
     ));
     assert_eq!(undertakings[0].purpose, Move::Wake("host3".into()));

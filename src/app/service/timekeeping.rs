@@ -7,9 +7,7 @@
 use std::time::Duration;
 
 use jiff::SignedDuration;
-
-use spot_model::{ClockState, HostName, Observation};
-use spot_model::Here;
+use spot_model::{ClockState, Here, HostName, Observation};
 use spot_planner::ledger::{Entry, Ledger};
 
 /// The largest accepted difference: windows last minutes at least, and a host's clock may be
@@ -18,11 +16,11 @@ const APART: Duration = Duration::from_secs(120);
 
 /// The result of checking the wall clock.
 pub(super) struct ClockTrust {
-    pub sound: bool,
+    pub trusted: bool,
     pub entry: Option<Entry>,
 }
 
-pub(super) fn look(seen: &Observation, here: &Here, ledger: &Ledger) -> ClockTrust {
+pub(super) fn check_clock(seen: &Observation, here: &Here, ledger: &Ledger) -> ClockTrust {
     let behind = behind(seen, here);
     let sound = match seen.clock {
         ClockState::Vouched => true,
@@ -37,7 +35,7 @@ pub(super) fn look(seen: &Observation, here: &Here, ledger: &Ledger) -> ClockTru
         }
         _ => (doubted && sound).then_some(Entry::ClockSettled),
     };
-    ClockTrust { sound, entry }
+    ClockTrust { trusted: sound, entry }
 }
 
 /// By how much the clock of `spot` is behind, if most machines other than its own say so.
@@ -53,9 +51,9 @@ fn behind(seen: &Observation, here: &Here) -> Option<SignedDuration> {
 #[cfg(test)]
 mod tests {
     use jiff::Timestamp;
+    use spot_model::Moment;
 
     use super::*;
-    use spot_model::Moment;
 
     #[test]
     fn the_clock_is_trusted_if_synchronised_and_confirmed_by_most_hosts() {
@@ -83,8 +81,8 @@ mod tests {
                 ((*host).into(), SignedDuration::from_secs(*seconds))
             };
             seen.clocks = clocks.iter().map(ahead).collect();
-            let verdict = look(&seen, &here, &Ledger::default());
-            assert_eq!(verdict.sound, sound, "{clock:?} beside {clocks:?}");
+            let verdict = check_clock(&seen, &here, &Ledger::default());
+            assert_eq!(verdict.trusted, sound, "{clock:?} beside {clocks:?}");
         }
     }
 }

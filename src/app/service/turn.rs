@@ -9,22 +9,22 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_backend::Backend;
+use spot_gate::{Cleared, Ruling};
+use spot_model::request::{Move, Request};
+use spot_model::{Moment, Observation, Question};
+use spot_planner::detect;
+use spot_planner::ledger::Entry;
+use spot_planner::plan::{self, Plan};
+use spot_planner::reasons::{Blocked, blocked};
+use spot_policy::Policy;
+use spot_policy::votes::{NeverOff, Votes, never_off};
 
 use super::bounds::bounds;
 use super::pace::{LIVELY, PATIENT, QUIET};
 use super::{Service, block_log, timekeeping};
-use spot_model::{Moment, Observation, Question};
+use crate::journal::JournalError;
 use crate::service::execute;
-use spot_gate::{Cleared, Ruling};
-use crate::journal::Fault;
-use spot_planner::ledger::Entry;
-use spot_planner::plan::{self, Plan};
-use spot_policy::Policy;
-use spot_policy::votes::{NeverOff, Votes, never_off};
-use spot_planner::reasons::{Blocked, blocked};
-use spot_planner::detect;
-use spot_model::request::{Move, Request};
-use spot_backend::Site;
 
 /// After a clock fault longer than this, ends that were announced before it no longer apply.
 const SHORT_ABSENCE: Duration = Duration::from_secs(600);
@@ -34,52 +34,65 @@ const SHORT_ABSENCE: Duration = Duration::from_secs(600);
 pub(super) struct TurnResult {
     pub plan: Plan,
     /// The number of requests sent.
-    pub asked: usize,
+    pub requests_sent: usize,
     /// The time until the next observation.
     pub pace: Duration,
 }
 
-impl<S: Site> Service<S> {
+impl<S: Backend> Service<S> {
     /// The part of a turn after the observation: detects changes, plans, runs the safety check,
     /// journals the decisions and sends the requests.
-    pub(super) async fn conclude(&mut self, seen: &Observation) -> Result<TurnResult, Fault> {
-        let now = self.site.now();
+    pub(super) async fn decide_and_act(
+        &mut self,
+        seen: &Observation,
+    ) -> Result<TurnResult, JournalError> {
+        let now = self.backend.now();
         if !self.trusts_the_clock(seen, now)? {
             return self.wait_for_the_clock(seen, now);
         }
-        let changed = self.take_the_news(seen, now)?;
+        let changed = self.journal_changes(seen, now)?;
         let Some(policy) = self.policy.as_ref().map(|in_force| in_force.policy.clone()) else {
             return Ok(self.wait_for_a_policy(seen));
         };
         let mut plan = self.plan(&policy, seen, now)?;
-        let ruling = self.check(&policy, &plan, seen, now);
-        self.write_down(&policy, &mut plan, &ruling, seen, now)?;
+        let ruling = self.run_gate(&policy, &plan, seen, now);
+        self.journal_decisions(&policy, &mut plan, &ruling, seen, now)?;
         let waiting = ruling.refusals.iter().any(|refusal| refusal.waiting);
-        let asked = self.carry_out(&mut plan, ruling.cleared).await?;
-        plan.restate(seen, self.store.ledger(), now.civil);
-        let anew = self.ask(&plan, ruling.questions, seen);
+        let asked = self.send_requests(&mut plan, ruling.cleared).await?;
+        plan.refresh_states(seen, self.store.ledger(), now.civil);
+        let anew = self.queue_questions(&plan, ruling.questions, seen);
         let pace = self.pace(&plan, seen, waiting);
         // Work in progress waits for answers that have not been requested yet.
         let at_once = anew && (pace == LIVELY || changed || asked > 0);
-        Ok(TurnResult { plan, asked, pace: if at_once { Duration::ZERO } else { pace } })
+        Ok(TurnResult {
+            plan,
+            requests_sent: asked,
+            pace: if at_once { Duration::ZERO } else { pace },
+        })
     }
 
-    fn trusts_the_clock(&mut self, seen: &Observation, now: Moment) -> Result<bool, Fault> {
-        let clock = timekeeping::look(seen, &self.settings.here, self.store.ledger());
+    fn trusts_the_clock(&mut self, seen: &Observation, now: Moment) -> Result<bool, JournalError> {
+        let clock = timekeeping::check_clock(seen, &self.settings.here, self.store.ledger());
         if clock.entry == Some(Entry::ClockSettled) {
             self.announce_anew(now.civil);
         }
-        self.store.note(now, clock.entry.as_slice())?;
-        Ok(clock.sound)
+        self.store.record(now, clock.entry.as_slice())?;
+        Ok(clock.trusted)
     }
 
     /// Journals what has changed since the last observation, and returns whether anything has.
-    fn take_the_news(&mut self, seen: &Observation, now: Moment) -> Result<bool, Fault> {
-        self.store.live(now.civil)?;
+    fn journal_changes(&mut self, seen: &Observation, now: Moment) -> Result<bool, JournalError> {
+        self.store.heartbeat(now.civil)?;
         let policy = self.policy.as_ref().map(|in_force| &*in_force.policy);
-        let news = detect::news(policy, self.store.ledger(), seen, now.civil, &mut self.before.ends);
-        self.store.note(seen.at, &news)?;
-        self.take_hours();
+        let news = detect::changes(
+            policy,
+            self.store.ledger(),
+            seen,
+            now.civil,
+            &mut self.previous_turn.ends,
+        );
+        self.store.record(seen.at, &news)?;
+        self.apply_chosen_hours();
         Ok(!news.is_empty())
     }
 
@@ -94,9 +107,9 @@ impl<S: Site> Service<S> {
         policy: &Arc<Policy>,
         seen: &Observation,
         now: Moment,
-    ) -> Result<Plan, Fault> {
+    ) -> Result<Plan, JournalError> {
         let closed = self.open_doors(seen, now)?;
-        let mut plan = plan::plan(policy, seen, self.store.ledger(), now, &self.before);
+        let mut plan = plan::plan(policy, seen, self.store.ledger(), now, &self.previous_turn);
         let deaf = self.listen_error.borrow().as_ref().map(|why| blocked!("knock_deaf", why));
         plan.blocked.extend(
             closed.values().cloned().chain(self.never_off_together(policy, now)).chain(deaf),
@@ -110,7 +123,7 @@ impl<S: Site> Service<S> {
     }
 
     /// Has the gate judge every planned request, together with everything in flight.
-    fn check(&self, policy: &Policy, plan: &Plan, seen: &Observation, now: Moment) -> Ruling {
+    fn run_gate(&self, policy: &Policy, plan: &Plan, seen: &Observation, now: Moment) -> Ruling {
         let ledger = self.store.ledger();
         let planned = plan.moves.iter().flat_map(|one| {
             one.requests.iter().map(|request| (one.purpose.clone(), request.clone()))
@@ -126,18 +139,19 @@ impl<S: Site> Service<S> {
     }
 
     /// Journals what the plan and the safety check have decided.
-    fn write_down(
+    fn journal_decisions(
         &mut self,
         policy: &Policy,
         plan: &mut Plan,
         ruling: &Ruling,
         seen: &Observation,
         now: Moment,
-    ) -> Result<(), Fault> {
-        self.before.ends.clone_from(&plan.ends);
-        self.before.pool.clone_from(&plan.pool);
+    ) -> Result<(), JournalError> {
+        self.previous_turn.ends.clone_from(&plan.ends);
+        self.previous_turn.pool.clone_from(&plan.pool);
         let ledger = self.store.ledger();
-        let declined = self.sleeps.judge(plan, ruling, (seen, ledger), now.civil);
+        let declined =
+            self.power_off_watch.abandon_stalled(plan, ruling, (seen, ledger), now.civil);
         plan.blocked.extend(block_log::refusals(plan, &ruling.refusals, ledger, now.civil));
         let mut entries = std::mem::take(&mut plan.entries);
         entries.extend(declined);
@@ -147,16 +161,26 @@ impl<S: Site> Service<S> {
             self.settings.price.as_ref(),
             now,
         ));
-        entries.extend(block_log::changes(plan, &ruling.refusals, ledger, seen.whole(), now.civil));
-        self.store.note(now, &entries)
+        entries.extend(block_log::changes(
+            plan,
+            &ruling.refusals,
+            ledger,
+            seen.is_complete(),
+            now.civil,
+        ));
+        self.store.record(now, &entries)
     }
 
     /// Sends the cleared requests, and returns how many there were.
-    async fn carry_out(&mut self, plan: &mut Plan, cleared: Vec<Cleared>) -> Result<usize, Fault> {
+    async fn send_requests(
+        &mut self,
+        plan: &mut Plan,
+        cleared: Vec<Cleared>,
+    ) -> Result<usize, JournalError> {
         let because: BTreeMap<Move, String> =
             plan.moves.iter().map(|one| (one.purpose.clone(), one.because.clone())).collect();
         let asked = cleared.len();
-        execute::advance(cleared, &because, &mut self.store, &self.site).await?;
+        execute::advance(cleared, &because, &mut self.store, &self.backend).await?;
         // Wake-up packets that are not sent, in a dry run or after a refusal, do not shorten the
         // interval between turns.
         if let Some(at) = plan.next_packets.filter(|_| asked > 0) {
@@ -193,7 +217,7 @@ impl<S: Site> Service<S> {
     fn announce_anew(&mut self, now: Timestamp) {
         let wrong = self.store.ledger().clock_stepped.map(|since| now.duration_since(since));
         if wrong.is_some_and(|wrong| wrong.unsigned_abs() > SHORT_ABSENCE) {
-            for ends in self.before.ends.values_mut() {
+            for ends in self.previous_turn.ends.values_mut() {
                 (ends.at, ends.notice) = (None, None);
             }
         }
@@ -201,11 +225,15 @@ impl<S: Site> Service<S> {
 
     /// With a wrong clock nothing is decided or learned; the other machines are asked for their
     /// time.
-    fn wait_for_the_clock(&mut self, seen: &Observation, now: Moment) -> Result<TurnResult, Fault> {
+    fn wait_for_the_clock(
+        &mut self,
+        seen: &Observation,
+        now: Moment,
+    ) -> Result<TurnResult, JournalError> {
         let unsure = Plan { blocked: vec![blocked!("clock_unsure")], ..Plan::default() };
         let ledger = self.store.ledger();
         let told = block_log::changes(&unsure, &[], ledger, false, now.civil);
-        self.store.note(now, &told)?;
+        self.store.record(now, &told)?;
         self.questions = seen.members().into_iter().map(Question::Readiness).collect();
         let concluded = self.display_only(seen);
         Ok(TurnResult { plan: Plan { blocked: unsure.blocked, ..concluded.plan }, ..concluded })
@@ -214,8 +242,9 @@ impl<S: Site> Service<S> {
     /// The plan for display only, while the journal cannot be written.
     pub(super) fn display_only(&self, seen: &Observation) -> TurnResult {
         let ledger = self.store.ledger();
-        let plan = |policy| plan::plan(policy, seen, ledger, self.site.now(), &self.before);
+        let plan =
+            |policy| plan::plan(policy, seen, ledger, self.backend.now(), &self.previous_turn);
         let plan = self.policy().map(plan);
-        TurnResult { plan: plan.unwrap_or_default(), asked: 0, pace: PATIENT }
+        TurnResult { plan: plan.unwrap_or_default(), requests_sent: 0, pace: PATIENT }
     }
 }

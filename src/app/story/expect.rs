@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::time::Duration;
 
-use super::times::Times;
 use spot_model::{HostName, Vmid};
+
+use super::times::StoryCalendar;
 
 /// A host or a guest.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,7 +26,7 @@ impl fmt::Display for Subject {
 
 /// The expected state of a host or guest.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum State {
+pub enum ExpectedState {
     /// A member of the cluster.
     On(HostName),
     /// The host draws no power.
@@ -37,33 +38,33 @@ pub enum State {
     Saved(Vmid),
 }
 
-impl State {
+impl ExpectedState {
     pub fn subject(&self) -> Subject {
         match self {
-            State::On(host) | State::Off(host) => Subject::Host(host.clone()),
-            State::Running(guest, _) | State::Stopped(guest) | State::Saved(guest) => {
-                Subject::Guest(*guest)
-            }
+            ExpectedState::On(host) | ExpectedState::Off(host) => Subject::Host(host.clone()),
+            ExpectedState::Running(guest, _)
+            | ExpectedState::Stopped(guest)
+            | ExpectedState::Saved(guest) => Subject::Guest(*guest),
         }
     }
 }
 
-impl fmt::Display for State {
+impl fmt::Display for ExpectedState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            State::On(host) => write!(f, "{host} on"),
-            State::Off(host) => write!(f, "{host} off"),
-            State::Running(guest, None) => write!(f, "{guest} running"),
-            State::Running(guest, Some(host)) => write!(f, "{guest} running on {host}"),
-            State::Stopped(guest) => write!(f, "{guest} stopped"),
-            State::Saved(guest) => write!(f, "{guest} saved"),
+            ExpectedState::On(host) => write!(f, "{host} on"),
+            ExpectedState::Off(host) => write!(f, "{host} off"),
+            ExpectedState::Running(guest, None) => write!(f, "{guest} running"),
+            ExpectedState::Running(guest, Some(host)) => write!(f, "{guest} running on {host}"),
+            ExpectedState::Stopped(guest) => write!(f, "{guest} stopped"),
+            ExpectedState::Saved(guest) => write!(f, "{guest} saved"),
         }
     }
 }
 
 /// What can be limited with `at_most`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Count {
+pub enum CountedEvent {
     /// Migrations that `spot` requested, successful or not.
     Moves,
     /// Guest shutdowns and host power-offs that `spot` requested.
@@ -75,15 +76,15 @@ pub enum Count {
     SecondsWithoutQuorum,
 }
 
-pub(super) const COUNTS: [(&str, Count); 5] = [
-    ("moves", Count::Moves),
-    ("shutdowns", Count::Shutdowns),
-    ("starts", Count::Starts),
-    ("notices", Count::Notices),
-    ("seconds_without_quorum", Count::SecondsWithoutQuorum),
+pub(super) const COUNTS: [(&str, CountedEvent); 5] = [
+    ("moves", CountedEvent::Moves),
+    ("shutdowns", CountedEvent::Shutdowns),
+    ("starts", CountedEvent::Starts),
+    ("notices", CountedEvent::Notices),
+    ("seconds_without_quorum", CountedEvent::SecondsWithoutQuorum),
 ];
 
-impl fmt::Display for Count {
+impl fmt::Display for CountedEvent {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let word = COUNTS.iter().find(|(_, count)| count == self).map_or("", |(word, _)| word);
         f.write_str(&word.replace('_', " "))
@@ -96,26 +97,26 @@ pub struct Expectation {
     pub from: Duration,
     /// Equal to `from` for an expectation about one moment.
     pub until: Duration,
-    pub states: Vec<State>,
+    pub states: Vec<ExpectedState>,
     /// For each of these, the status or a notice must show the owner that something is blocked or
     /// wrong.
     pub told: Vec<Subject>,
     /// A deviation from `states` is accepted if the owner is told about it.
     pub or_told: bool,
-    pub at_most: Vec<(Count, u64)>,
+    pub at_most: Vec<(CountedEvent, u64)>,
     /// Only these are counted; all, if empty.
     pub of: BTreeSet<Subject>,
 }
 
 impl Expectation {
     /// As one line of text.
-    pub fn shown(&self, times: &Times) -> String {
+    pub fn shown(&self, times: &StoryCalendar) -> String {
         let when = if self.from == self.until {
             times.shown(self.from)
         } else {
             format!("{} to {}", times.shown(self.from), times.shown(self.until))
         };
-        let mut parts: Vec<String> = self.states.iter().map(State::to_string).collect();
+        let mut parts: Vec<String> = self.states.iter().map(ExpectedState::to_string).collect();
         if self.or_told {
             parts.push("or told".to_owned());
         }

@@ -10,21 +10,20 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 use serde_json::{Map, Value, json};
-
-use super::Bundled;
-use super::expect::{COUNTS, Expectation, State, Subject};
-use super::play::{Event, Home};
-use super::times::{self, Times};
-use spot_model::{Behind, Door, HostName, Period, Values, Vmid};
-use spot_model::{Here, Mode};
+use spot_model::{Door, DoorTarget, Here, HostName, Mode, Period, SignalValues, Vmid};
 use spot_planner::ledger::Entry;
-use spot_policy::scalars::{self, ValueFault};
-use spot_policy::text::{self, Fault, PolicyFile, Severity};
+use spot_policy::scalars::{self, ValueError};
+use spot_policy::text::{self, Diagnostic, PolicyFile, Severity};
 use spot_policy::{GuestTraits, Policy, zones};
-use spot_yaml::reader::{At, Fields, Place, Reader, either, nearest};
-use spot_yaml::yaml::{self, Node};
-use crate::service::{Ask, PolicyNews};
 use spot_sim::{Scripted, World};
+use spot_yaml::reader::{Fields, Located, Position, Reader, either, nearest};
+use spot_yaml::yaml::{self, Node};
+
+use super::BundledHome;
+use super::expect::{COUNTS, Expectation, ExpectedState, Subject};
+use super::play::{Scenario, ScenarioEvent};
+use super::times::{self, StoryCalendar};
+use crate::service::{Command, PolicyUpdate};
 
 const SHAPES: [(&str, &str); 3] = [
     ("reference", include_str!("shapes/reference.yaml")),
@@ -74,42 +73,42 @@ pub struct Story {
     pub name: String,
     /// The comment at the top, line by line.
     pub head: Vec<String>,
-    pub times: Times,
+    pub times: StoryCalendar,
     pub lasts: Duration,
     pub expects: Vec<Expectation>,
     world: Value,
     home_event: Vec<Scripted>,
-    policy: PolicyNews,
-    happens: Vec<(Duration, Event)>,
+    policy: PolicyUpdate,
+    happens: Vec<(Duration, ScenarioEvent)>,
     mode: Mode,
     here: Here,
     doors: BTreeMap<String, Door>,
-    signals: BTreeMap<String, Option<Values>>,
-    bundled: Option<Bundled>,
+    signals: BTreeMap<String, Option<SignalValues>>,
+    bundled: Option<BundledHome>,
 }
 
 /// The result of reading: all faults, and the story if none of them is an error.
-pub struct Reading {
+pub struct ParsedStory {
     pub story: Option<Story>,
-    pub faults: Vec<Fault>,
+    pub faults: Vec<Diagnostic>,
 }
 
 /// Returns the bundle that `home:` names.
-pub type Bundles<'b> = &'b dyn Fn(&str) -> Result<Bundled, String>;
+pub type BundleLoader<'b> = &'b dyn Fn(&str) -> Result<BundledHome, String>;
 
 impl Story {
-    pub fn read(file: &PolicyFile, bundles: Bundles<'_>) -> Reading {
+    pub fn read(file: &PolicyFile, bundles: BundleLoader<'_>) -> ParsedStory {
         let mut reader = Reader::new(&file.name, &file.text);
         let tree = yaml::tree_with_aliases(reader.text());
         reader.broken(tree.broken);
         let story = match &tree.root {
             Some(root) if reader.faults.is_empty() => {
-                let at = At { node: root, path: String::new(), key: 0..0 };
-                Draft::default().read(&mut reader, &at, bundles)
+                let at = Located { node: root, path: String::new(), key: 0..0 };
+                StoryDraft::default().read(&mut reader, &at, bundles)
             }
             Some(_) => None,
             None => {
-                let start = Place { span: 0..0, path: String::new() };
+                let start = Position { span: 0..0, path: String::new() };
                 reader.error(&start, "this file is empty", "write a story, or remove the file");
                 None
             }
@@ -123,27 +122,28 @@ impl Story {
             head,
             ..story
         });
-        Reading { story, faults: reader.faults }
+        ParsedStory { story, faults: reader.faults }
     }
 
     /// The home at the start of the story.
-    pub fn home(&self) -> Home {
+    pub fn home(&self) -> Scenario {
         let mut world = World::read(&self.world.to_string()).expect("it was read before");
         world.add_script(self.home_event.clone());
         let standing = |policy: &Policy| {
             let bundled = self.bundled.as_ref();
-            let standing = bundled.map(|bundled| (bundled.standing)(policy, self.times.begins));
+            let standing =
+                bundled.map(|bundled| (bundled.initial_entries)(policy, self.times.begins));
             let mut standing = standing.unwrap_or_default();
             standing.extend(guest_nics(&world, policy));
             standing
         };
-        Home {
+        Scenario {
             name: self.name.clone(),
-            standing: match &self.policy {
-                PolicyNews::Valid { policy, .. } | PolicyNews::Remembered { policy, .. } => {
+            initial_entries: match &self.policy {
+                PolicyUpdate::Valid { policy, .. } | PolicyUpdate::Remembered { policy, .. } => {
                     standing(policy)
                 }
-                PolicyNews::Refused { .. } => Vec::new(),
+                PolicyUpdate::Refused { .. } => Vec::new(),
             },
             world,
             policy: self.policy.clone(),
@@ -160,7 +160,7 @@ impl Story {
 
 /// What has been read so far; later parts refer to it.
 #[derive(Default)]
-struct Draft {
+struct StoryDraft {
     world: Value,
     /// The names in the cluster.
     hosts: BTreeSet<String>,
@@ -170,16 +170,21 @@ struct Draft {
     named: BTreeSet<String>,
     guests: BTreeSet<Vmid>,
     doors: BTreeMap<String, Door>,
-    signals: BTreeMap<String, Option<Values>>,
+    signals: BTreeMap<String, Option<SignalValues>>,
     /// The current policy, as text.
     policy: Map<String, Value>,
     policies: usize,
     home_event: Vec<Scripted>,
-    happens: Vec<(Duration, Event)>,
+    happens: Vec<(Duration, ScenarioEvent)>,
 }
 
-impl Draft {
-    fn read(mut self, reader: &mut Reader<'_>, at: &At<'_>, bundles: Bundles<'_>) -> Option<Story> {
+impl StoryDraft {
+    fn read(
+        mut self,
+        reader: &mut Reader<'_>,
+        at: &Located<'_>,
+        bundles: BundleLoader<'_>,
+    ) -> Option<Story> {
         let mut known = KEYS.to_vec();
         known.extend(OF_THE_WORLD.iter().map(|(key, _)| key));
         let fields = reader.fields(at, &known)?;
@@ -188,7 +193,7 @@ impl Draft {
         let zone = self.policy.get("timezone").and_then(Value::as_str).and_then(zones::zone);
         let zone = zone.unwrap_or(TimeZone::UTC);
         let begins = fields.need(reader, "begins", times::FORM)?;
-        let times = reader.value(&begins, times::FORM, |text| Times::read(text, zone))?;
+        let times = reader.value(&begins, times::FORM, |text| StoryCalendar::read(text, zone))?;
         let ends = fields.need(reader, "ends", times::FORM)?;
         let lasts = reader.value(&ends, times::FORM, |text| times.after(text))?;
         if lasts.is_zero() {
@@ -209,7 +214,7 @@ impl Draft {
         let expects = reader.list(&expects, help)?;
         let expects =
             expects.iter().filter_map(|at| self.expectation(reader, at, &times, lasts)).collect();
-        let Draft { world, doors, signals, home_event, happens, .. } = self;
+        let StoryDraft { world, doors, signals, home_event, happens, .. } = self;
         let (name, head) = (String::new(), Vec::new());
         let story = Story {
             name,
@@ -234,8 +239,8 @@ impl Draft {
         &mut self,
         reader: &mut Reader<'_>,
         fields: &Fields<'_>,
-        bundles: Bundles<'_>,
-    ) -> Option<Option<Bundled>> {
+        bundles: BundleLoader<'_>,
+    ) -> Option<Option<BundledHome>> {
         let shapes: Vec<&str> = SHAPES.iter().map(|(name, _)| *name).collect();
         let help = format!("write {}, or the path of a bundle", either(&shapes));
         let at = fields.need(reader, "home", &help)?;
@@ -297,8 +302,8 @@ impl Draft {
         &mut self,
         reader: &mut Reader<'_>,
         fields: &Fields<'_>,
-        bundled: Option<&Bundled>,
-        times: &Times,
+        bundled: Option<&BundledHome>,
+        times: &StoryCalendar,
     ) -> (Mode, Here) {
         let mut mode = Mode::Act;
         let first =
@@ -338,7 +343,8 @@ impl Draft {
         if let Some(at) = fields.get(reader, "signals")
             && let Some(signals) = reader.open_fields(&at)
         {
-            let first = |(name, at): (&str, At<'_>)| (name.to_owned(), values(reader, &at, times));
+            let first =
+                |(name, at): (&str, Located<'_>)| (name.to_owned(), values(reader, &at, times));
             self.signals.extend(signals.all().map(first));
         }
         (mode, here)
@@ -348,9 +354,9 @@ impl Draft {
     fn signal(
         &mut self,
         reader: &mut Reader<'_>,
-        at: &At<'_>,
+        at: &Located<'_>,
         (after, lasts): (Duration, Duration),
-        times: &Times,
+        times: &StoryCalendar,
     ) -> Option<()> {
         for (name, at) in reader.open_fields(at)?.all() {
             if !self.signals.contains_key(name) {
@@ -359,10 +365,12 @@ impl Draft {
                 return None;
             }
             // The new values replace all later ones.
-            let its = |event: &Event| matches!(event, Event::Signal(other, _) if other == name);
+            let its = |event: &ScenarioEvent| matches!(event, ScenarioEvent::Signal(other, _) if other == name);
             self.happens.retain(|(at, event)| *at < after || !its(event));
-            let values: Vec<Option<Values>> = match plain(at.node) {
-                Value::Array(all) => all.iter().map(|one| answer(one).map(Values::One)).collect(),
+            let values: Vec<Option<SignalValues>> = match plain(at.node) {
+                Value::Array(all) => {
+                    all.iter().map(|one| answer(one).map(SignalValues::One)).collect()
+                }
                 _ => vec![values(reader, &at, times)],
             };
             let times = if values.len() > 1 { lasts.saturating_sub(after) } else { Duration::ZERO };
@@ -370,28 +378,28 @@ impl Draft {
             let values = (0..=minutes).zip(values.iter().cycle());
             self.happens.extend(values.map(|(minute, value)| {
                 let at = after + Duration::from_secs(FLIPS_EVERY.as_secs() * minute);
-                (at, Event::Signal(name.to_owned(), value.clone()))
+                (at, ScenarioEvent::Signal(name.to_owned(), value.clone()))
             }));
         }
         Some(())
     }
 
     /// A door as in `spot.yaml`, without a token.
-    fn door(&self, reader: &mut Reader<'_>, at: &At<'_>) -> Option<Door> {
+    fn door(&self, reader: &mut Reader<'_>, at: &Located<'_>) -> Option<Door> {
         let help = "write `{ guest: 200, idle: 20m }`, or a `host`";
         let fields = reader.fields(at, &["guest", "host", "idle"])?;
         let behind = match fields.get(reader, "guest") {
             Some(at) => {
                 let word = reader.word(&at, help)?;
-                Behind::Guest(self.guest(reader, &at, word)?)
+                DoorTarget::Guest(self.guest(reader, &at, word)?)
             }
             None => {
                 let at = fields.need(reader, "host", help)?;
-                Behind::Host(self.host(reader, &at, false)?)
+                DoorTarget::Host(self.host(reader, &at, false)?)
             }
         };
         let idle = fields.need(reader, "idle", help)?;
-        Some(Door::new(behind, reader.some_time(&idle)?))
+        Some(Door::new(behind, reader.positive_duration(&idle)?))
     }
 
     /// The policy at the start of the story.
@@ -399,8 +407,8 @@ impl Draft {
         &mut self,
         reader: &mut Reader<'_>,
         fields: &Fields<'_>,
-        bundled: Option<&Bundled>,
-    ) -> Option<PolicyNews> {
+        bundled: Option<&BundledHome>,
+    ) -> Option<PolicyUpdate> {
         let at = match (bundled, fields.has("policy")) {
             (Some(bundled), false) => {
                 self.policy.clone_from(&bundled.policy);
@@ -418,7 +426,7 @@ impl Draft {
 
     /// The current policy, as its source would deliver it. A refused policy may be part of the
     /// story or a mistake, so the story is played and the refusal reported as a warning.
-    fn policy_now(&mut self, reader: &mut Reader<'_>, at: &At<'_>) -> PolicyNews {
+    fn policy_now(&mut self, reader: &mut Reader<'_>, at: &Located<'_>) -> PolicyUpdate {
         self.policies += 1;
         let name = format!("policy-{}", self.policies);
         let text = Value::Object(woken_before(self.policy.clone())).to_string();
@@ -427,13 +435,13 @@ impl Draft {
         match (reading.policy, refused) {
             (Some(policy), _) => {
                 self.named.extend(policy.hosts().keys().map(HostName::to_string));
-                PolicyNews::Valid { policy: Box::new(policy), commit: name.into() }
+                PolicyUpdate::Valid { policy: Box::new(policy), commit: name.into() }
             }
             (None, fault) => {
                 let fault = fault.expect("a policy is refused for a fault");
                 let message = format!("spot refuses this policy: {}", fault.message);
                 reader.warning(&place_of(at, &fault.path), message, fault.help);
-                PolicyNews::Refused { sentence: fault.message }
+                PolicyUpdate::Refused { sentence: fault.message }
             }
         }
     }
@@ -441,14 +449,14 @@ impl Draft {
     fn event(
         &mut self,
         reader: &mut Reader<'_>,
-        at: &At<'_>,
-        times: &Times,
+        at: &Located<'_>,
+        times: &StoryCalendar,
         lasts: Duration,
     ) -> Option<()> {
         let fields = reader.open_fields(at)?;
         let when = fields.need(reader, "at", times::FORM)?;
         let after = moment(reader, &when, times, lasts)?;
-        let happens: Vec<(&str, At<'_>)> =
+        let happens: Vec<(&str, Located<'_>)> =
             fields.all().filter(|(key, _)| *key != "at" && !BESIDE.contains(key)).collect();
         let [(what, at)] = &happens[..] else {
             let help = "write one thing that happens beside `at`, such as `press: host2`";
@@ -477,7 +485,7 @@ impl Draft {
                 };
                 self.policy.extend(changes.clone());
                 let news = self.policy_now(reader, at);
-                self.happens.push((after, Event::Policy(news)));
+                self.happens.push((after, ScenarioEvent::Policy(news)));
             }
             "door" => {
                 let name = reader.word(at, "write the name of a door")?;
@@ -486,12 +494,12 @@ impl Draft {
                     reader.error(&at.place(), format!("this home has no door `{name}`"), help);
                     return None;
                 }
-                self.happens.push((after, Event::Visit(name.to_owned())));
+                self.happens.push((after, ScenarioEvent::Visit(name.to_owned())));
             }
             "signal" => self.signal(reader, at, (after, lasts), times)?,
             "service_down" => {
-                let lasting = reader.some_time(at)?;
-                self.happens.push((after, Event::Down { lasting }));
+                let lasting = reader.positive_duration(at)?;
+                self.happens.push((after, ScenarioEvent::Down { lasting }));
             }
             _ => self.home_event(reader, what, at, after)?,
         }
@@ -503,7 +511,7 @@ impl Draft {
         &mut self,
         reader: &mut Reader<'_>,
         what: &str,
-        at: &At<'_>,
+        at: &Located<'_>,
         after: Duration,
     ) -> Option<()> {
         let words = spot_sim::events();
@@ -550,7 +558,7 @@ impl Draft {
         }
         if let spot_sim::Event::Knock(_) = &event {
             // A wake-up packet triggers a turn at once.
-            self.happens.push((after, Event::Else(Rc::new(|_| ()))));
+            self.happens.push((after, ScenarioEvent::Custom(Rc::new(|_| ()))));
         }
         self.home_event.push(Scripted::after(after, event));
         Some(())
@@ -561,9 +569,9 @@ impl Draft {
         reader: &mut Reader<'_>,
         fields: &Fields<'_>,
         want: &str,
-        at: &At<'_>,
+        at: &Located<'_>,
         after: Duration,
-        times: &Times,
+        times: &StoryCalendar,
     ) -> Option<()> {
         let by = match fields.get(reader, "by") {
             Some(at) => reader.word(&at, "write who asks")?.to_owned(),
@@ -574,7 +582,7 @@ impl Draft {
             None => false,
         };
         let for_seconds = match fields.get(reader, "for") {
-            Some(at) => Some(reader.some_time(&at)?.as_secs()),
+            Some(at) => Some(reader.positive_duration(&at)?.as_secs()),
             None => None,
         };
         let mut instant = |key| match fields.get(reader, key) {
@@ -602,25 +610,26 @@ impl Draft {
         let asks = match want {
             "up" => {
                 let alone = false;
-                vec![Ask::Up { hosts, guest, from, until, for_seconds, because, alone }]
+                vec![Command::Up { hosts, guest, from, until, for_seconds, because, alone }]
             }
             "down" => {
                 let leave_others = false;
-                vec![Ask::Down { hosts, until, for_seconds, leave_others }]
+                vec![Command::Down { hosts, until, for_seconds, leave_others }]
             }
             _ => {
                 let one = |host| match want {
-                    "release" => Ask::Release { host },
-                    "drain" => Ask::Empty { host, leave_others: false },
-                    "undrain" => Ask::Undrain { host },
-                    "freeze" => Ask::Freeze { host },
-                    "unfreeze" | "thaw" => Ask::Thaw { host },
-                    _ => Ask::Prove { host },
+                    "release" => Command::Release { host },
+                    "drain" => Command::Drain { host, leave_others: false },
+                    "undrain" => Command::Undrain { host },
+                    "freeze" => Command::Freeze { host },
+                    "unfreeze" | "thaw" => Command::Unfreeze { host },
+                    _ => Command::TestWake { host },
                 };
                 hosts.into_iter().map(one).collect()
             }
         };
-        let asked = asks.into_iter().map(|ask| Event::Asked { ask, by: by.clone(), confirmed });
+        let asked =
+            asks.into_iter().map(|ask| ScenarioEvent::Command { ask, by: by.clone(), confirmed });
         self.happens.extend(asked.map(|event| (after, event)));
         Some(())
     }
@@ -628,8 +637,8 @@ impl Draft {
     fn expectation(
         &self,
         reader: &mut Reader<'_>,
-        at: &At<'_>,
-        times: &Times,
+        at: &Located<'_>,
+        times: &StoryCalendar,
         lasts: Duration,
     ) -> Option<Expectation> {
         let known = [
@@ -664,7 +673,10 @@ impl Draft {
             let help = "write `at:` a moment";
             reader.error(&fields.place(), format!("`{key}` is judged at a moment"), help);
         }
-        for (key, state) in [("on", State::On as fn(HostName) -> State), ("off", State::Off)] {
+        for (key, state) in [
+            ("on", ExpectedState::On as fn(HostName) -> ExpectedState),
+            ("off", ExpectedState::Off),
+        ] {
             for at in self.listed(reader, &fields, key) {
                 expects.states.extend(self.host(reader, &at, false).map(state));
             }
@@ -676,22 +688,22 @@ impl Draft {
                         let guest = self.guest(reader, &at, word);
                         let host = self.host(reader, &at, false);
                         let both = guest.zip(host);
-                        expects
-                            .states
-                            .extend(both.map(|(guest, host)| State::Running(guest, Some(host))));
+                        expects.states.extend(
+                            both.map(|(guest, host)| ExpectedState::Running(guest, Some(host))),
+                        );
                     }
                 }
                 _ => {
                     for guest in self.guests_at(reader, &fields, "running") {
-                        expects.states.push(State::Running(guest, None));
+                        expects.states.push(ExpectedState::Running(guest, None));
                     }
                 }
             }
         }
         let stopped = self.guests_at(reader, &fields, "stopped");
-        expects.states.extend(stopped.into_iter().map(State::Stopped));
+        expects.states.extend(stopped.into_iter().map(ExpectedState::Stopped));
         let saved = self.guests_at(reader, &fields, "saved");
-        expects.states.extend(saved.into_iter().map(State::Saved));
+        expects.states.extend(saved.into_iter().map(ExpectedState::Saved));
         expects.told = self.subjects(reader, &fields, "told");
         expects.of = self.subjects(reader, &fields, "of").into_iter().collect();
         if let Some(at) = fields.get(reader, "or") {
@@ -715,7 +727,12 @@ impl Draft {
         Some(expects)
     }
 
-    fn listed<'n>(&self, reader: &mut Reader<'_>, fields: &Fields<'n>, key: &str) -> Vec<At<'n>> {
+    fn listed<'n>(
+        &self,
+        reader: &mut Reader<'_>,
+        fields: &Fields<'n>,
+        key: &str,
+    ) -> Vec<Located<'n>> {
         let at = fields.get(reader, key);
         at.and_then(|at| reader.list_or_one(&at, "write a list")).unwrap_or_default()
     }
@@ -746,7 +763,7 @@ impl Draft {
     }
 
     /// A host of the cluster or a machine; with `named`, also a name that only a policy uses.
-    fn host(&self, reader: &mut Reader<'_>, at: &At<'_>, named: bool) -> Option<HostName> {
+    fn host(&self, reader: &mut Reader<'_>, at: &Located<'_>, named: bool) -> Option<HostName> {
         let word = reader.word(at, "write a host")?;
         if self.hosts.contains(word)
             || self.machines.contains(word)
@@ -761,7 +778,7 @@ impl Draft {
     fn unknown_host(
         &self,
         reader: &mut Reader<'_>,
-        at: &At<'_>,
+        at: &Located<'_>,
         word: &str,
         known: &BTreeSet<String>,
     ) {
@@ -773,7 +790,7 @@ impl Draft {
         reader.error(&at.place(), format!("this home has no host `{word}`"), help);
     }
 
-    fn guest(&self, reader: &mut Reader<'_>, at: &At<'_>, word: &str) -> Option<Vmid> {
+    fn guest(&self, reader: &mut Reader<'_>, at: &Located<'_>, word: &str) -> Option<Vmid> {
         match scalars::vmid(word) {
             Ok(guest) if self.guests.contains(&guest) => Some(guest),
             Ok(guest) => {
@@ -782,7 +799,7 @@ impl Draft {
                 reader.error(&at.place(), message, format!("there are {}", known.join(", ")));
                 None
             }
-            Err(ValueFault { message, help }) => {
+            Err(ValueError { message, help }) => {
                 reader.error(&at.place(), message, help);
                 None
             }
@@ -792,8 +809,8 @@ impl Draft {
 
 fn moment(
     reader: &mut Reader<'_>,
-    at: &At<'_>,
-    times: &Times,
+    at: &Located<'_>,
+    times: &StoryCalendar,
     lasts: Duration,
 ) -> Option<Duration> {
     let after = reader.value(at, times::FORM, |text| times.after(text))?;
@@ -808,9 +825,13 @@ fn moment(
 
 /// What a signal's source gives: one value, or a list such as `{ "Mon 22:00": 0.30 }`, in which each
 /// value holds until the next, and the last for a day.
-fn values(reader: &mut Reader<'_>, at: &At<'_>, times: &Times) -> Option<Values> {
+fn values(
+    reader: &mut Reader<'_>,
+    at: &Located<'_>,
+    times: &StoryCalendar,
+) -> Option<SignalValues> {
     let Value::Object(given) = plain(at.node) else {
-        return answer(&plain(at.node)).map(Values::One);
+        return answer(&plain(at.node)).map(SignalValues::One);
     };
     let price = |(time, value): (&String, &Value)| Some((times.after(time).ok()?, value.as_f64()?));
     let Some(mut prices) = given.iter().map(price).collect::<Option<Vec<_>>>() else {
@@ -824,7 +845,7 @@ fn values(reader: &mut Reader<'_>, at: &At<'_>, times: &Times) -> Option<Values>
         let until = until.unwrap_or(*from + Duration::from_hours(24));
         Period { from: times.begins + *from, until: times.begins + until, value: *value }
     };
-    Some(Values::List(prices.iter().zip(ends).map(period).collect()))
+    Some(SignalValues::List(prices.iter().zip(ends).map(period).collect()))
 }
 
 /// The value of a source; `None` if it cannot be read, or if only its location is given, as in
@@ -876,7 +897,7 @@ fn merge(base: &mut Value, over: Value, name: &str) {
 
 /// The place in the story to which a path leads from `at`, or the last part of the path that
 /// exists.
-fn place_of(at: &At<'_>, path: &str) -> Place {
+fn place_of(at: &Located<'_>, path: &str) -> Position {
     let path = path.trim_start_matches('.');
     let next = match &at.node.value {
         yaml::Value::Map(entries) => entries.iter().find_map(|entry| {
@@ -893,7 +914,7 @@ fn place_of(at: &At<'_>, path: &str) -> Place {
     };
     match next {
         Some((node, step, key, rest)) => {
-            place_of(&At { node, path: format!("{}{step}", at.path), key }, rest)
+            place_of(&Located { node, path: format!("{}{step}", at.path), key }, rest)
         }
         None => at.place(),
     }

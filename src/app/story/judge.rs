@@ -3,13 +3,14 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::expect::{Count, Expectation, State, Subject};
-use super::format::Story;
-use super::record::Record;
-use super::truth::Row;
 use spot_model::request::Request;
 use spot_sim::Phase;
-use spot_sim::guests::Run;
+use spot_sim::guests::GuestRunState;
+
+use super::expect::{CountedEvent, Expectation, ExpectedState, Subject};
+use super::format::Story;
+use super::record::Recording;
+use super::truth::TruthRow;
 
 /// One expectation and its violations.
 #[derive(Clone, Debug)]
@@ -25,7 +26,7 @@ const ALWAYS: &str =
 
 /// The verdict on each expectation, in the story's order, and at the end on the rules for all
 /// stories.
-pub fn judge(story: &Story, record: &Record) -> Vec<Verdict> {
+pub fn judge(story: &Story, record: &Recording) -> Vec<Verdict> {
     let verdict = |expects: &Expectation| Verdict {
         expected: expects.shown(&story.times),
         but: record.against(expects, story),
@@ -39,7 +40,7 @@ pub fn judge(story: &Story, record: &Record) -> Vec<Verdict> {
     verdicts
 }
 
-impl Record {
+impl Recording {
     fn against(&self, expects: &Expectation, story: &Story) -> Vec<String> {
         let Expectation { from, until, states, told, or_told, at_most, of } = expects;
         let mut but = Vec::new();
@@ -75,27 +76,34 @@ impl Record {
             || notices.any(|(_, about)| about.contains(&subject))
     }
 
-    fn count(&self, what: Count, of: &BTreeSet<Subject>, from: Duration, until: Duration) -> u64 {
+    fn count(
+        &self,
+        what: CountedEvent,
+        of: &BTreeSet<Subject>,
+        from: Duration,
+        until: Duration,
+    ) -> u64 {
         let within = |at: Duration| from <= at && at <= until;
         let asked = |counts: fn(&Request) -> Option<Subject>| {
-            let asked = self.asked.iter().filter(|(at, _)| within(*at));
+            let asked = self.requests.iter().filter(|(at, _)| within(*at));
             let subject = asked.filter_map(|(_, request)| counts(request));
             subject.filter(|subject| of.is_empty() || of.contains(subject)).count()
         };
         let counted = match what {
-            Count::Moves => asked(moves),
-            Count::Shutdowns => asked(shuts_down),
-            Count::Starts => asked(starts),
-            Count::Notices => {
+            CountedEvent::Moves => asked(moves),
+            CountedEvent::Shutdowns => asked(shuts_down),
+            CountedEvent::Starts => asked(starts),
+            CountedEvent::Notices => {
                 let of: Vec<String> = of.iter().map(Subject::to_string).collect();
                 let meant = |about: &BTreeSet<String>| {
                     of.is_empty() || of.iter().any(|subject| about.contains(subject))
                 };
                 self.notices.iter().filter(|(at, about)| within(*at) && meant(about)).count()
             }
-            Count::SecondsWithoutQuorum => {
+            CountedEvent::SecondsWithoutQuorum => {
                 let rows = self.truth.during(from, until);
-                let then = |row: Option<&Row>| row.map_or(0, |row| row.without_quorum.as_secs());
+                let then =
+                    |row: Option<&TruthRow>| row.map_or(0, |row| row.without_quorum.as_secs());
                 return then(rows.last()) - then(rows.first());
             }
         };
@@ -130,25 +138,24 @@ fn shuts_down(request: &Request) -> Option<Subject> {
     }
 }
 
-fn holds(state: &State, row: &Row) -> bool {
+fn holds(state: &ExpectedState, row: &TruthRow) -> bool {
     let phase = |name| row.hosts.iter().find(|(host, _)| host == name).map(|(_, phase)| *phase);
     let guest = |vmid| row.guests.iter().find(|guest| guest.vmid == vmid);
-    let runs = |vmid| guest(vmid).filter(|guest| guest.run == Run::Running);
+    let runs = |vmid| guest(vmid).filter(|guest| guest.run == GuestRunState::Running);
     match state {
-        State::On(host) => phase(host).is_some_and(Phase::in_cluster),
-        State::Off(host) => phase(host) == Some(Phase::Off),
-        State::Running(vmid, on) => {
+        ExpectedState::On(host) => phase(host).is_some_and(Phase::in_cluster),
+        ExpectedState::Off(host) => phase(host) == Some(Phase::Off),
+        ExpectedState::Running(vmid, on) => {
             runs(*vmid).is_some_and(|guest| on.as_ref().is_none_or(|host| guest.host == *host))
         }
-        State::Stopped(vmid) => runs(*vmid).is_none(),
-        State::Saved(vmid) => {
-            guest(*vmid).is_some_and(|guest| guest.run == Run::Stopped && guest.hibernated)
-        }
+        ExpectedState::Stopped(vmid) => runs(*vmid).is_none(),
+        ExpectedState::Saved(vmid) => guest(*vmid)
+            .is_some_and(|guest| guest.run == GuestRunState::Stopped && guest.hibernated),
     }
 }
 
 /// The actual state, for the report of a failed expectation.
-fn then(subject: &Subject, row: &Row) -> String {
+fn then(subject: &Subject, row: &TruthRow) -> String {
     match subject {
         Subject::Host(name) => {
             let phase = row.hosts.iter().find(|(host, _)| host == name).map(|(_, phase)| phase);

@@ -1,41 +1,51 @@
 //! The `machines` and `ways` of a `spot.yaml` that fits a simulated home, reached in memory.
 
-use crate::io::machines::{Beside, Login, Machine, Off, Probe, Setup, Switch, Url, Way};
+use spot_backend::{Backend, Method};
 use spot_pve::Secret;
-use spot_sim::{BMC_USER, MemoryLink, PBS_TOKEN, Shared, WayFile, World};
-use spot_backend::{Method, Site};
+use spot_sim::{BMC_USER, MemoryLink, PBS_TOKEN, SharedWorld, WayFile, World};
+
+use crate::io::machines::{
+    HttpAuth, HttpEndpoint, HttpSwitch, MachineConfig, MachineProbe, MachinesConfig, PowerDevice,
+    ShutdownMethod, WithMachines,
+};
 
 /// Between what a simulated machine draws off and on.
 const OFF_BELOW_MILLIWATTS: u64 = 5_000;
 
 /// `site`, with the machines, BMCs and sockets of `world` beside it.
-pub fn beside<S: Site>(site: S, world: &Shared) -> Beside<S, MemoryLink> {
+pub fn with_machines<S: Backend>(backend: S, world: &SharedWorld) -> WithMachines<S, MemoryLink> {
     let setup = setup(&world.lock().expect("no code panics while it holds the world"));
-    Beside::new(site, setup, MemoryLink(world.clone()))
+    WithMachines::new(backend, setup, MemoryLink(world.clone()))
 }
 
-fn setup(world: &World) -> Setup {
+fn setup(world: &World) -> MachinesConfig {
     let secret = Secret::new(world.first_token().map(|(_, secret)| secret).unwrap_or_default());
-    let url = |place: &str, login| Url::get(format!("https://{place}"), login);
-    let mut setup = Setup::default();
+    let url = |place: &str, login| HttpEndpoint::get(format!("https://{place}"), login);
+    let mut setup = MachinesConfig::default();
     for machine in world.machines() {
         let name = machine.name.as_str();
         let (probe, off) = if machine.is_pbs() {
-            (Probe::Pbs(url(name, Login::PbsToken(PBS_TOKEN.into(), secret.clone()))), None)
+            (
+                MachineProbe::Pbs(url(name, HttpAuth::PbsToken(PBS_TOKEN.into(), secret.clone()))),
+                None,
+            )
         } else {
-            let off = Url { method: Method::Post, ..url(&format!("{name}/poweroff"), Login::None) };
-            (Probe::Tcp(format!("{name}:2049")), Some(Off::Url(off)))
+            let off = HttpEndpoint {
+                method: Method::Post,
+                ..url(&format!("{name}/poweroff"), HttpAuth::None)
+            };
+            (MachineProbe::Tcp(format!("{name}:2049")), Some(ShutdownMethod::Url(off)))
         };
-        setup.machines.insert(machine.name.clone(), Machine { probe, off });
+        setup.machines.insert(machine.name.clone(), MachineConfig { probe, off });
     }
     for (name, way) in world.ways() {
         let way = match way {
             WayFile::Redfish(_) => {
-                Way::Redfish(url(name, Login::Basic(BMC_USER.into(), secret.clone())))
+                PowerDevice::Redfish(url(name, HttpAuth::Basic(BMC_USER.into(), secret.clone())))
             }
-            WayFile::Plug(_) => Way::Urls(Box::new(Switch {
+            WayFile::Plug(_) => PowerDevice::Urls(Box::new(HttpSwitch {
                 off_below_milliwatts: Some(OFF_BELOW_MILLIWATTS),
-                ..Switch::tasmota(&url(name, Login::None))
+                ..HttpSwitch::tasmota(&url(name, HttpAuth::None))
             })),
         };
         setup.ways.insert(name.clone(), way);

@@ -1,4 +1,4 @@
-//! Plays the events of a [`Home`]: the simulated cluster in memory, the real client and service,
+//! Plays the events of a [`Scenario`]: the simulated cluster in memory, the real client and service,
 //! and a clock that leaps from one deadline to the next.
 //!
 //! The [`Hooks`] observe the run: they receive every call, request and turn, and can stop the
@@ -10,21 +10,24 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_backend::{Backend, Call, Clock, Reply, Transport, TransportError};
+use spot_model::request::{Request, RequestResult};
+use spot_model::{
+    Here, HostName, Knock, Mode, Moment, Observation, Question, SignalReading, SignalValues,
+};
+use spot_planner::ledger::Entry;
+use spot_policy::Policy;
+use spot_pve::{Endpoint, Endpoints, PveBackend};
+use spot_sim::{LeapClock, MemoryLink, MemoryTransport, MemoryWaker, SharedWorld, World};
 use tokio::sync::oneshot;
 
-use super::machines::beside;
-use super::truth::Truth;
-use spot_model::{HostName, Knock, Moment, Observation, Question, Reading, Values};
-use spot_model::{Here, Mode};
+use super::machines::with_machines;
+use super::truth::GroundTruth;
+use crate::io::machines::WithMachines;
 use crate::journal::{Journal, JournalStore};
-use spot_planner::ledger::Entry;
-use crate::io::machines::Beside;
-use spot_policy::Policy;
-use spot_pve::{Endpoint, Endpoints, Live};
-use spot_model::request::{Answered, Request};
-use crate::service::{Ask, Asked, Asking, Inbox, PolicyNews, Service, Settings, TurnReport};
-use spot_sim::{LeapClock, MemoryLink, MemoryTransport, MemoryWaker, Shared, World};
-use spot_backend::{Call, Clock, Fault, Reply, Site, Transport};
+use crate::service::{
+    Command, CommandReply, Inbox, PolicyUpdate, Service, ServiceSettings, Submission, TurnReport,
+};
 
 /// systemd restarts a service that crashed in the middle of a turn after this time.
 const STARTED_AGAIN_AFTER: Duration = Duration::from_secs(5);
@@ -40,50 +43,50 @@ const QUIET: Duration = Duration::from_secs(29);
 const CALM: Duration = Duration::from_secs(300);
 
 /// The input of a run: a simulated cluster, its policy, and the requests to the service.
-pub struct Home {
+pub struct Scenario {
     pub name: String,
     pub world: World,
     /// The journal's entries before the first start of the service.
-    pub standing: Vec<Entry>,
-    pub policy: PolicyNews,
+    pub initial_entries: Vec<Entry>,
+    pub policy: PolicyUpdate,
     pub mode: Mode,
     pub here: Here,
     /// Doors of `spot.yaml`, by name.
     pub doors: BTreeMap<String, spot_model::Door>,
     /// Signals of `spot.yaml`: the value of each source, `None` if it cannot be read.
-    pub signals: BTreeMap<String, Option<Values>>,
+    pub signals: BTreeMap<String, Option<SignalValues>>,
     pub lasts: Duration,
     /// In order of time.
-    pub events: Vec<(Duration, Event)>,
+    pub events: Vec<(Duration, ScenarioEvent)>,
     /// Records the state of the simulated cluster, if the caller needs it.
-    pub truth: Option<Arc<Mutex<Truth>>>,
+    pub truth: Option<Arc<Mutex<GroundTruth>>>,
 }
 
 /// An event that affects the service.
 #[derive(Clone)]
-pub enum Event {
-    Asked {
-        ask: Ask,
+pub enum ScenarioEvent {
+    Command {
+        ask: Command,
         by: String,
         confirmed: bool,
     },
     /// One request at the door with this name.
     Visit(String),
     /// The value of a signal from now on; `None` if it cannot be read.
-    Signal(String, Option<Values>),
+    Signal(String, Option<SignalValues>),
     /// The service is killed, and started again after this time.
     Down {
         lasting: Duration,
     },
     /// The owner pushes another policy.
-    Policy(PolicyNews),
+    Policy(PolicyUpdate),
     /// Any other change to the stage.
-    Else(Rc<dyn Fn(&Stage)>),
+    Custom(Rc<dyn Fn(&Simulation)>),
 }
 
 /// The simulated cluster and its clock during a run.
-pub struct Stage {
-    pub world: Shared,
+pub struct Simulation {
+    pub world: SharedWorld,
     pub clock: LeapClock,
     pub start: Timestamp,
 }
@@ -106,8 +109,8 @@ pub trait Hooks: 'static {
     fn asks(
         &self,
         _request: &Request,
-        asked: impl Future<Output = Answered>,
-    ) -> impl Future<Output = Answered> {
+        asked: impl Future<Output = RequestResult>,
+    ) -> impl Future<Output = RequestResult> {
         asked
     }
 
@@ -122,19 +125,19 @@ pub trait Hooks: 'static {
     }
 
     /// Called before each turn, with the requests that it will handle.
-    fn begins(&self, _stage: &Stage, _asks: &[Asking]) {}
+    fn begins(&self, _stage: &Simulation, _asks: &[Submission]) {}
 
     /// Called with the answer to each request.
-    fn says(&self, _stage: &Stage, _by: &str, _ask: &Ask, _said: &Asked) {}
+    fn says(&self, _stage: &Simulation, _by: &str, _ask: &Command, _said: &CommandReply) {}
 
     /// Called after each turn. Returns when the run ends, which is `lasts` by default.
-    fn turned(&self, _stage: &Stage, _turn: &Turn<'_>, lasts: Duration) -> Duration {
+    fn turned(&self, _stage: &Simulation, _turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
         lasts
     }
 }
 
 /// A completed turn, as [`Hooks::turned`] gets it.
-pub struct Turn<'t> {
+pub struct CompletedTurn<'t> {
     /// When it began.
     pub at: Duration,
     pub report: &'t TurnReport,
@@ -144,21 +147,32 @@ pub struct Turn<'t> {
 }
 
 /// Runs the future on this thread, with no other task beside it.
-pub fn alone<T>(played: impl Future<Output = T>) -> T {
+pub fn block_on_local<T>(played: impl Future<Output = T>) -> T {
     let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
     tokio::task::LocalSet::new().block_on(&runtime, played)
 }
 
 /// Plays `home` to the end.
-pub async fn play<K: Hooks>(home: Home, hooks: &Rc<K>) -> Stage {
-    let Home { name, world, standing, policy, mode, here, doors, signals, lasts, .. } = home;
+pub async fn play<K: Hooks>(home: Scenario, hooks: &Rc<K>) -> Simulation {
+    let Scenario {
+        name,
+        world,
+        initial_entries: standing,
+        policy,
+        mode,
+        here,
+        doors,
+        signals,
+        lasts,
+        ..
+    } = home;
     let (mut events, truth) = (home.events, home.truth);
-    let stage = Stage::new(world, truth);
-    let settings = Settings { cluster: "home".into(), mode, here, price: None };
+    let stage = Simulation::new(world, truth);
+    let settings = ServiceSettings { cluster: "home".into(), mode, here, price: None };
     events.reverse();
     let (stirred, changes) = (Duration::ZERO, 0);
     let (in_force, open) = (None, BTreeSet::new());
-    let mut played = Played {
+    let mut played = ScenarioRun {
         name,
         settings,
         doors,
@@ -173,8 +187,8 @@ pub async fn play<K: Hooks>(home: Home, hooks: &Rc<K>) -> Stage {
     };
     stage.world().has_news();
     let mut store = hooks.journal(None);
-    store.note(stage.clock.now(), &standing).expect("the journal takes what stands");
-    while let Some((until, before)) = played.live(&stage, hooks, store).await {
+    store.record(stage.clock.now(), &standing).expect("the journal takes what stands");
+    while let Some((until, before)) = played.run_service(&stage, hooks, store).await {
         drop(stage.clock.rest_until(until, stage.clock.working()).await);
         store = hooks.journal(Some(before));
     }
@@ -182,47 +196,47 @@ pub async fn play<K: Hooks>(home: Home, hooks: &Rc<K>) -> Stage {
 }
 
 /// The state of a run in progress, with the events that are still to come.
-struct Played {
+struct ScenarioRun {
     name: String,
-    settings: Settings,
+    settings: ServiceSettings,
     doors: BTreeMap<String, spot_model::Door>,
-    signals: BTreeMap<String, Option<Values>>,
-    policy: PolicyNews,
+    signals: BTreeMap<String, Option<SignalValues>>,
+    policy: PolicyUpdate,
     /// The last valid policy, and the windows that were open in the last turn.
     in_force: Option<Box<Policy>>,
     open: BTreeSet<(HostName, Timestamp)>,
     lasts: Duration,
     /// In reverse order: the next event is the last item.
-    events: Vec<(Duration, Event)>,
+    events: Vec<(Duration, ScenarioEvent)>,
     /// When something last happened, and the simulated cluster's event counter at that time.
     stirred: Duration,
     changes: u64,
 }
 
 /// A request that waits for its answer.
-struct Waiting {
+struct PendingCommand {
     by: String,
-    ask: Ask,
-    answer: oneshot::Receiver<Asked>,
+    ask: Command,
+    answer: oneshot::Receiver<CommandReply>,
 }
 
-impl Played {
+impl ScenarioRun {
     /// Runs the service until it stops. Returns when it starts again, and its journal; `None` at
     /// the end of the run.
-    async fn live<K: Hooks>(
+    async fn run_service<K: Hooks>(
         &mut self,
-        stage: &Stage,
+        stage: &Simulation,
         hooks: &Rc<K>,
         store: JournalStore,
     ) -> Option<(Duration, JournalStore)> {
-        let mut service = Service::new(stage.site(hooks), store, self.settings.clone());
+        let mut service = Service::new(stage.backend(hooks), store, self.settings.clone());
         service.set_doors(&self.doors);
         let readings = service.signals();
         readings.name(self.signals.keys());
         let mut inbox = Inbox { policy: Some(self.policy.clone()), ..Inbox::default() };
-        let mut waiting: Vec<Waiting> = Vec::new();
+        let mut waiting: Vec<PendingCommand> = Vec::new();
         // Packets sent while the service was down are lost.
-        drop(stage.world().heard());
+        drop(stage.world().take_woken_macs());
         let hours = usize::try_from(self.lasts.as_secs() / 3600 + 1).expect("some hours");
         for _ in 0..hours * TURNS_AN_HOUR_AT_MOST {
             let at = stage.clock.now().monotonic;
@@ -230,24 +244,29 @@ impl Played {
             while let Some((_, event)) = self.events.pop_if(|(after, _)| *after <= at) {
                 has_news = true;
                 match event {
-                    Event::Asked { ask, by, confirmed } => {
+                    ScenarioEvent::Command { ask, by, confirmed } => {
                         let (said, answer) = oneshot::channel();
-                        waiting.push(Waiting { by: by.clone(), ask: ask.clone(), answer });
-                        inbox.asks.push(Asking { ask, by, confirmed, answer: Some(said) });
+                        waiting.push(PendingCommand { by: by.clone(), ask: ask.clone(), answer });
+                        inbox.commands.push(Submission {
+                            command: ask,
+                            by,
+                            confirmed,
+                            reply_to: Some(said),
+                        });
                     }
-                    Event::Signal(name, value) => drop(self.signals.insert(name, value)),
-                    Event::Visit(door) => drop(inbox.visits.insert(door)),
-                    Event::Policy(news) => {
+                    ScenarioEvent::Signal(name, value) => drop(self.signals.insert(name, value)),
+                    ScenarioEvent::Visit(door) => drop(inbox.visits.insert(door)),
+                    ScenarioEvent::Policy(news) => {
                         self.policy = news.clone();
                         inbox.policy = Some(news);
                     }
-                    Event::Down { lasting } => {
+                    ScenarioEvent::Down { lasting } => {
                         let mut store = service.into_parts().1;
                         // The skipped quiet turns would have recorded that the service was alive.
-                        store.live(stage.clock.now().civil).expect("memory can be written");
+                        store.heartbeat(stage.clock.now().civil).expect("memory can be written");
                         return Some((at + lasting, store));
                     }
-                    Event::Else(act) => act(stage),
+                    ScenarioEvent::Custom(act) => act(stage),
                 }
             }
             // The simulated cluster cannot see them.
@@ -257,9 +276,9 @@ impl Played {
             inbox.knocks = stage.heard();
             for (name, value) in &self.signals {
                 let value = value.clone().ok_or_else(|| "the source does not answer".to_owned());
-                readings.note(name, Reading { at: stage.clock.now().civil, value });
+                readings.note(name, SignalReading { at: stage.clock.now().civil, value });
             }
-            hooks.begins(stage, &inbox.asks);
+            hooks.begins(stage, &inbox.commands);
             let report = tokio::select! {
                 biased;
                 () = hooks.stops() => None,
@@ -278,19 +297,19 @@ impl Played {
                 Err(oneshot::error::TryRecvError::Closed) => false,
             });
             let more_to_come = !self.events.is_empty();
-            let turn = Turn { at, report: &report, store: service.store(), more_to_come };
+            let turn = CompletedTurn { at, report: &report, store: service.store(), more_to_come };
             self.lasts = hooks.turned(stage, &turn, self.lasts);
             if at >= self.lasts {
                 return None;
             }
-            self.rest(stage, service.site(), &report, hooks.turn_interval()).await;
+            self.wait_for_next_turn(stage, service.backend(), &report, hooks.turn_interval()).await;
         }
         panic!("{} goes round in a circle", self.name);
     }
 
     /// Whether a window of the policy in force has opened or closed since the last turn.
     fn windows_change(&mut self, now: Timestamp) -> bool {
-        if let PolicyNews::Valid { policy, .. } | PolicyNews::Remembered { policy, .. } =
+        if let PolicyUpdate::Valid { policy, .. } | PolicyUpdate::Remembered { policy, .. } =
             &self.policy
             && self.in_force.as_ref().is_none_or(|known| known != policy)
         {
@@ -308,10 +327,10 @@ impl Played {
 
     /// Waits until the next turn is due. With `turn_interval` it also skips turns that would repeat
     /// the last one: nothing has happened for long, and no work is due.
-    async fn rest(
+    async fn wait_for_next_turn(
         &mut self,
-        stage: &Stage,
-        site: &impl Site,
+        stage: &Simulation,
+        backend: &impl Backend,
         report: &TurnReport,
         turn_interval: Option<Duration>,
     ) {
@@ -319,18 +338,18 @@ impl Played {
         let next = self.events.last().map_or(self.lasts, |(after, _)| *after).min(self.lasts);
         let wait = |until: Duration| {
             let now = stage.clock.now();
-            site.wait_until(now.plus(until.saturating_sub(now.monotonic)))
+            backend.wait_until(now.plus(until.saturating_sub(now.monotonic)))
         };
         let until = report.revisit.monotonic.min(next);
         // Turns with work in progress are not skipped: after a leap, every answer would be
         // outdated.
-        let planned = !report.picture.plan.moves.is_empty();
+        let planned = !report.published.plan.moves.is_empty();
         if planned || !report.entries.is_empty() || until < began.monotonic + QUIET {
             self.stirred = began.monotonic;
         }
         wait(until).await;
         let Some(stride) = turn_interval else { return };
-        let edge = report.picture.plan.revisit_at.map(|edge| edge.duration_since(began.civil));
+        let edge = report.published.plan.revisit_at.map(|edge| edge.duration_since(began.civil));
         let edge = edge.map_or(stride, |left| Duration::try_from(left).unwrap_or_default());
         let latest = (began.monotonic + edge.min(stride)).min(next);
         loop {
@@ -350,30 +369,30 @@ impl Played {
     }
 }
 
-impl Stage {
+impl Simulation {
     /// A stage whose clock advances the simulated cluster.
-    fn new(world: World, truth: Option<Arc<Mutex<Truth>>>) -> Stage {
+    fn new(world: World, truth: Option<Arc<Mutex<GroundTruth>>>) -> Simulation {
         let start = world.now();
         let clock = LeapClock::new(start);
         let Some(truth) = truth else {
-            return Stage { world: world.share(&clock), clock, start };
+            return Simulation { world: world.share(&clock), clock, start };
         };
         let world = Arc::new(Mutex::new(world));
         let moved = world.clone();
         clock.on_leap(move |at| {
             let mut world = moved.lock().expect("no code panics while it holds the world");
             let mut truth = truth.lock().expect("no code panics while it holds the truth");
-            truth.look(&world, start);
+            truth.sample(&world, start);
             // One event at a time, because a state may change twice on the way.
             while let Some(next) = world.next_event_at().filter(|next| *next < at) {
                 world.advance_to(next);
-                truth.look(&world, start);
+                truth.sample(&world, start);
             }
             world.advance_to(at);
-            truth.look(&world, start);
+            truth.sample(&world, start);
             world.wall()
         });
-        Stage { world, clock, start }
+        Simulation { world, clock, start }
     }
 
     pub fn world(&self) -> MutexGuard<'_, World> {
@@ -384,7 +403,7 @@ impl Stage {
     fn heard(&self) -> Vec<Knock> {
         let at = self.clock.now().civil;
         let knock = |mac| Knock { mac, from: SENDER.into(), from_here: false, at };
-        self.world().heard().into_iter().map(knock).collect()
+        self.world().take_woken_macs().into_iter().map(knock).collect()
     }
 
     /// The API addresses: every host has its own.
@@ -409,20 +428,20 @@ impl Stage {
         MemoryWaker::new(self.world.clone())
     }
 
-    fn site<K: Hooks>(&self, hooks: &Rc<K>) -> ObservedSite<K> {
+    fn backend<K: Hooks>(&self, hooks: &Rc<K>) -> ObservedSite<K> {
         let transport = ObservedTransport { below: self.transport(), hooks: hooks.clone() };
-        let live = Live::new(transport, self.waker(), self.clock.clone(), self.endpoints());
-        ObservedSite { live: beside(live, &self.world), hooks: hooks.clone() }
+        let live = PveBackend::new(transport, self.waker(), self.clock.clone(), self.endpoints());
+        ObservedSite { live: with_machines(live, &self.world), hooks: hooks.clone() }
     }
 }
 
 /// The service's access to the simulated cluster, observed by the hooks.
 struct ObservedSite<K> {
-    live: Beside<Live<ObservedTransport<K>, MemoryWaker, LeapClock>, MemoryLink>,
+    live: WithMachines<PveBackend<ObservedTransport<K>, MemoryWaker, LeapClock>, MemoryLink>,
     hooks: Rc<K>,
 }
 
-impl<K: Hooks> Site for ObservedSite<K> {
+impl<K: Hooks> Backend for ObservedSite<K> {
     fn now(&self) -> Moment {
         self.live.now()
     }
@@ -439,7 +458,7 @@ impl<K: Hooks> Site for ObservedSite<K> {
         self.live.observe(questions).await
     }
 
-    async fn perform(&self, request: &Request) -> Answered {
+    async fn perform(&self, request: &Request) -> RequestResult {
         self.hooks.asks(request, self.live.perform(request)).await
     }
 }
@@ -456,7 +475,7 @@ impl<K> Clone for ObservedTransport<K> {
 }
 
 impl<K: Hooks> Transport for ObservedTransport<K> {
-    async fn send(&self, call: Call) -> Result<Reply, Fault> {
+    async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         self.hooks.sends(&call);
         self.below.send(call).await
     }

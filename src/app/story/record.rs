@@ -8,17 +8,17 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
+use spot_backend::{Call, Clock};
+use spot_model::request::{Request, RequestResult};
+use spot_planner::status::{BlockView, EntryView, ReasonView, Status};
+use spot_sim::{LoggedEvent, Tally};
 
 use super::format::Story;
-use super::play::{self, Home, Hooks, Stage, Turn};
-use super::truth::Truth;
-use crate::journal::{JournalStore, Kept};
+use super::play::{self, CompletedTurn, Hooks, Scenario, Simulation};
+use super::truth::GroundTruth;
+use crate::journal::{JournalStore, StoredEntry};
 use crate::notify::{Outbox, Severity};
-use spot_model::request::{Answered, Request};
-use crate::service::{Ask, Asked, Asking, shown_entry};
-use spot_sim::{LoggedEvent, Tally};
-use spot_backend::{Call, Clock};
-use spot_planner::status::{EntryShown, HoldShown, ReasonShown, Status};
+use crate::service::{Command, CommandReply, Submission, entry_view};
 
 /// The interval of turns while nothing happens: ten times as long as in real use, with the same
 /// outcome in every story.
@@ -26,22 +26,22 @@ pub const STRIDE: Duration = Duration::from_secs(300);
 
 /// One line of the log, with its true time.
 #[derive(Clone, Debug)]
-pub struct Line {
+pub struct LogLine {
     pub at: Duration,
     /// `None` for an event in the home.
-    pub entry: Option<EntryShown>,
+    pub entry: Option<EntryView>,
     pub who: String,
     pub what: String,
 }
 
 /// The result of playing a story.
-pub struct Record {
+pub struct Recording {
     /// In order of time.
-    pub lines: Vec<Line>,
+    pub lines: Vec<LogLine>,
     pub tally: Tally,
-    pub(super) truth: Truth,
+    pub(super) truth: GroundTruth,
     /// Requests to the cluster, and when they were sent.
-    pub(super) asked: Vec<(Duration, Request)>,
+    pub(super) requests: Vec<(Duration, Request)>,
     /// The hosts and guests that the status showed as blocked or wrong, from each time on.
     pub(super) shown: Vec<(Duration, BTreeSet<String>)>,
     /// Notices of severity warning or higher, with the hosts and guests that they concern.
@@ -49,13 +49,13 @@ pub struct Record {
 }
 
 /// Plays the story once.
-pub async fn record(story: &Story) -> Record {
+pub async fn record(story: &Story) -> Recording {
     record_beside(story, &Rc::new(NoHooks)).await.0
 }
 
 /// The same with a further observer.
-pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Record, Stage) {
-    let notes = Rc::new(Notes {
+pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Recording, Simulation) {
+    let notes = Rc::new(RecordingHooks {
         other: other.clone(),
         outbox: RefCell::new(Outbox::for_all(Severity::Warning, TimeZone::UTC)),
         lines: RefCell::default(),
@@ -64,24 +64,24 @@ pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Record, S
         notices: RefCell::default(),
         now: Cell::default(),
     });
-    let truth = Arc::new(Mutex::new(Truth::default()));
-    let home = Home { truth: Some(truth.clone()), ..story.home() };
+    let truth = Arc::new(Mutex::new(GroundTruth::default()));
+    let home = Scenario { truth: Some(truth.clone()), ..story.home() };
     let stage = play::play(home, &notes).await;
-    let events = |one: &LoggedEvent| Line {
+    let events = |one: &LoggedEvent| LogLine {
         at: Duration::try_from(one.at.duration_since(stage.start)).unwrap_or_default(),
         entry: None,
         who: one.who.clone(),
         what: one.what.clone(),
     };
-    let mut lines: Vec<Line> = stage.world().story().iter().map(events).collect();
+    let mut lines: Vec<LogLine> = stage.world().story().iter().map(events).collect();
     lines.extend(notes.lines.take());
     lines.sort_by_key(|line| line.at);
     let truth = std::mem::take(&mut *truth.lock().expect("nothing is played any more"));
-    let record = Record {
+    let record = Recording {
         lines,
         tally: stage.world().tally(),
         truth,
-        asked: notes.asked.take(),
+        requests: notes.asked.take(),
         shown: notes.shown.take(),
         notices: notes.notices.take(),
     };
@@ -97,11 +97,11 @@ impl Hooks for NoHooks {
     }
 }
 
-struct Notes<K> {
+struct RecordingHooks<K> {
     /// The further observer.
     other: Rc<K>,
     outbox: RefCell<Outbox>,
-    lines: RefCell<Vec<Line>>,
+    lines: RefCell<Vec<LogLine>>,
     asked: RefCell<Vec<(Duration, Request)>>,
     shown: RefCell<Vec<(Duration, BTreeSet<String>)>>,
     notices: RefCell<Vec<(Duration, BTreeSet<String>)>>,
@@ -109,7 +109,7 @@ struct Notes<K> {
     now: Cell<Duration>,
 }
 
-impl<K: Hooks> Hooks for Notes<K> {
+impl<K: Hooks> Hooks for RecordingHooks<K> {
     fn journal(&self, before: Option<JournalStore>) -> JournalStore {
         self.other.journal(before)
     }
@@ -122,7 +122,11 @@ impl<K: Hooks> Hooks for Notes<K> {
         self.other.sends(call);
     }
 
-    async fn asks(&self, request: &Request, asked: impl Future<Output = Answered>) -> Answered {
+    async fn asks(
+        &self,
+        request: &Request,
+        asked: impl Future<Output = RequestResult>,
+    ) -> RequestResult {
         let leaves = async {
             self.asked.borrow_mut().push((self.now.get(), request.clone()));
             asked.await
@@ -134,30 +138,30 @@ impl<K: Hooks> Hooks for Notes<K> {
         self.other.stops().await;
     }
 
-    fn begins(&self, stage: &Stage, asks: &[Asking]) {
+    fn begins(&self, stage: &Simulation, asks: &[Submission]) {
         self.now.set(stage.clock.now().monotonic);
         self.other.begins(stage, asks);
     }
 
-    fn says(&self, stage: &Stage, by: &str, ask: &Ask, said: &Asked) {
+    fn says(&self, stage: &Simulation, by: &str, ask: &Command, said: &CommandReply) {
         self.other.says(stage, by, ask, said);
         let said = match said {
-            Asked::Taken { .. } | Asked::Shown { .. } => return,
-            Asked::Refused { sentence, remedy } => format!("refused: {sentence}; {remedy}"),
-            Asked::Confirm { sentence } => format!("not confirmed: {sentence}"),
+            CommandReply::Accepted { .. } | CommandReply::Preview { .. } => return,
+            CommandReply::Refused { sentence, remedy } => format!("refused: {sentence}; {remedy}"),
+            CommandReply::Confirm { sentence } => format!("not confirmed: {sentence}"),
         };
         let wanted = serde_json::to_value(ask).expect("an ask has a form");
         let wanted = wanted["want"].as_str().unwrap_or_default();
         let what = format!("`{wanted}` {said}");
         let at = self.now.get();
-        self.lines.borrow_mut().push(Line { at, entry: None, who: by.to_owned(), what });
+        self.lines.borrow_mut().push(LogLine { at, entry: None, who: by.to_owned(), what });
     }
 
-    fn turned(&self, stage: &Stage, turn: &Turn<'_>, lasts: Duration) -> Duration {
-        let line = |kept: &Kept| {
-            let entry = shown_entry(kept);
+    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+        let line = |kept: &StoredEntry| {
+            let entry = entry_view(kept);
             let (who, what) = (entry.who.to_string(), entry.sentence.clone());
-            Line { at: kept.monotonic, entry: Some(entry), who, what }
+            LogLine { at: kept.monotonic, entry: Some(entry), who, what }
         };
         self.lines.borrow_mut().extend(turn.report.entries.iter().map(line));
         let status = turn.report.status();
@@ -175,7 +179,7 @@ impl<K: Hooks> Hooks for Notes<K> {
 /// The hosts and guests that `spot status` shows as blocked or wrong.
 fn problems(status: &Status) -> BTreeSet<String> {
     let mut about = BTreeSet::new();
-    let mut blocked = |hold: &HoldShown| {
+    let mut blocked = |hold: &BlockView| {
         about.extend(hold.host.iter().map(ToString::to_string));
         about.extend(hold.guest.iter().map(ToString::to_string));
     };
@@ -183,7 +187,7 @@ fn problems(status: &Status) -> BTreeSet<String> {
     for host in &status.hosts {
         host.holds.iter().for_each(&mut blocked);
     }
-    let strange = |reason: &ReasonShown| !reason.code.ordinary();
+    let strange = |reason: &ReasonView| !reason.code.ordinary();
     let strange = status.hosts.iter().filter(|host| host.reasons.iter().any(strange));
     about.extend(strange.map(|host| host.name.to_string()));
     about

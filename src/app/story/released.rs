@@ -8,16 +8,15 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use serde::Serialize;
-
-use super::play::{self, Home, Hooks, Stage, Turn};
-use spot_model::{Behind, Door, Vmid};
-use spot_model::{Here, Mode};
-use crate::journal::{Journal, JournalStore};
+use spot_model::{Door, DoorTarget, Here, Mode, Vmid};
 use spot_planner::ledger::Ledger;
-use spot_policy::text::{self, PolicyFile};
-use crate::service::PolicyNews;
-use spot_sim::World;
 use spot_planner::status::Status;
+use spot_policy::text::{self, PolicyFile};
+use spot_sim::World;
+
+use super::play::{self, CompletedTurn, Hooks, Scenario, Simulation};
+use crate::journal::{Journal, JournalStore};
+use crate::service::PolicyUpdate;
 
 /// What was in force when the journal ended, and must be again.
 const IN_FORCE: [&str; 30] = [
@@ -64,7 +63,7 @@ impl Hooks for Reopened {
         Journal::open(&self.journal, "home", "outside").expect("the journal opens")
     }
 
-    fn turned(&self, _stage: &Stage, turn: &Turn<'_>, lasts: Duration) -> Duration {
+    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
         let last = (turn.report.status().clone(), turn.store.ledger().clone());
         *self.last.borrow_mut() = Some(last);
         lasts
@@ -80,12 +79,12 @@ fn what_the_released_version_left_in_force_is_in_force_again() {
     std::fs::write(&journal, std::fs::read(kept.join("journal.db")).unwrap()).unwrap();
     let file = PolicyFile { name: "policy.yaml".into(), text: read("policy.yaml") };
     let policy = Box::new(text::read(&[file]).policy.unwrap());
-    let door = Door::new(Behind::Guest(Vmid(209)), Duration::from_secs(24 * 3600));
-    let home = Home {
+    let door = Door::new(DoorTarget::Guest(Vmid(209)), Duration::from_secs(24 * 3600));
+    let home = Scenario {
         name: "home".into(),
         world: World::read(&read("world.yaml")).unwrap(),
-        standing: Vec::new(),
-        policy: PolicyNews::Valid { policy, commit: "policy.yaml".into() },
+        initial_entries: Vec::new(),
+        policy: PolicyUpdate::Valid { policy, commit: "policy.yaml".into() },
         mode: Mode::Act,
         here: Here::Outside,
         doors: BTreeMap::from([("chat".to_owned(), door)]),
@@ -95,7 +94,7 @@ fn what_the_released_version_left_in_force_is_in_force_again() {
         truth: None,
     };
     let reopened = Rc::new(Reopened { journal, last: RefCell::default() });
-    drop(super::alone(play::play(home, &reopened)));
+    drop(super::block_on_local(play::play(home, &reopened)));
     let (status, ledger) = reopened.last.take().unwrap();
     let found = in_force(&status, &ledger);
     let lost: Vec<&str> = IN_FORCE.into_iter().filter(|line| !found.contains(*line)).collect();
@@ -113,7 +112,7 @@ fn in_force(status: &Status, ledger: &Ledger) -> BTreeSet<String> {
         let (name, state) = (&host.name, &host.state);
         lines.extend(host.reasons.iter().map(|one| format!("{name} is {state}: {}", one.code)));
         lines.extend(host.frozen.then(|| format!("{name} is frozen")));
-        lines.extend(host.emptying.then(|| format!("{name} is drained")));
+        lines.extend(host.draining.then(|| format!("{name} is drained")));
         for lease in host.leases.iter().chain(&host.lease) {
             let until = lease.until.map_or("none".into(), |until| until.to_string());
             let guest = lease.guest.map_or(String::new(), |guest| format!(", guest {guest}"));

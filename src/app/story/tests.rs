@@ -1,7 +1,8 @@
 //! Faulty stories are refused with the place of the fault, and a small one is played to its end.
 
-use super::*;
 use spot_policy::text::PolicyFile;
+
+use super::*;
 
 /// The example in the documentation.
 fn example() -> String {
@@ -11,7 +12,7 @@ fn example() -> String {
     lines.map(|line| line.trim_start_matches("//! ").to_owned() + "\n").collect()
 }
 
-fn read(text: &str) -> Reading {
+fn read(text: &str) -> ParsedStory {
     Story::read(&PolicyFile { name: "a/story.yaml".into(), text: text.into() }, &no_bundles)
 }
 
@@ -68,7 +69,7 @@ fn an_error_in_a_story_has_its_place_and_remedy() {
 #[test]
 fn a_story_is_judged_by_the_state_of_the_cluster() {
     let story = read(&example()).story.expect("no fault refuses it");
-    let record = alone(record(&story));
+    let record = block_on_local(record(&story));
     let verdicts = judge(&story, &record);
     let held: Vec<bool> = verdicts.iter().map(|verdict| verdict.but.is_empty()).collect();
     assert_eq!(held, [true, true, true, true, true], "{verdicts:#?}");

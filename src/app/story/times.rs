@@ -8,8 +8,7 @@ use std::time::Duration;
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
-
-use spot_policy::scalars::ValueFault;
+use spot_policy::scalars::ValueError;
 
 const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 const MONDAY: Date = Date::constant(2026, 1, 5);
@@ -19,19 +18,19 @@ pub(super) const FORM: &str = "write a weekday and a time, such as `Mon 07:30`";
 
 /// The calendar of one story.
 #[derive(Clone, Debug)]
-pub struct Times {
+pub struct StoryCalendar {
     pub zone: TimeZone,
     pub begins: Timestamp,
 }
 
-impl Times {
-    pub(super) fn read(begins: &str, zone: TimeZone) -> Result<Times, ValueFault> {
+impl StoryCalendar {
+    pub(super) fn read(begins: &str, zone: TimeZone) -> Result<StoryCalendar, ValueError> {
         let begins = in_the_week(begins, &zone)?;
-        Ok(Times { zone, begins })
+        Ok(StoryCalendar { zone, begins })
     }
 
     /// The time from the start until this moment first occurs.
-    pub(super) fn after(&self, text: &str) -> Result<Duration, ValueFault> {
+    pub(super) fn after(&self, text: &str) -> Result<Duration, ValueError> {
         let at = in_the_week(text, &self.zone)?.duration_since(self.begins);
         let at = if at.is_negative() { at + WEEK } else { at };
         Ok(at.unsigned_abs())
@@ -45,7 +44,7 @@ impl Times {
     }
 }
 
-fn in_the_week(text: &str, zone: &TimeZone) -> Result<Timestamp, ValueFault> {
+fn in_the_week(text: &str, zone: &TimeZone) -> Result<Timestamp, ValueError> {
     let read = || {
         let (day, time) = text.trim().split_once(' ')?;
         let days = DAYS.iter().position(|known| *known == day)?;
@@ -53,7 +52,7 @@ fn in_the_week(text: &str, zone: &TimeZone) -> Result<Timestamp, ValueFault> {
         let time: Time = time.trim().parse().ok()?;
         Some(date.ok()?.to_datetime(time).to_zoned(zone.clone()).ok()?.timestamp())
     };
-    read().ok_or_else(|| ValueFault {
+    read().ok_or_else(|| ValueError {
         message: format!("`{text}` is not a moment of a story"),
         help: FORM.into(),
     })
@@ -66,7 +65,7 @@ mod tests {
     #[test]
     fn a_weekday_before_the_start_is_in_the_next_week() {
         let zone = TimeZone::get("Europe/Berlin").unwrap();
-        let times = Times::read("Fri 17:30", zone).unwrap();
+        let times = StoryCalendar::read("Fri 17:30", zone).unwrap();
         assert_eq!(times.begins.to_string(), "2026-01-09T16:30:00Z");
         let hours = |text: &str| times.after(text).unwrap().as_secs() / 3600;
         assert_eq!([hours("Fri 17:30"), hours("Fri 18:30"), hours("Fri 16:30")], [0, 1, 167]);

@@ -3,37 +3,36 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-
 use spot_model::{HostName, Vmid};
-use spot_sim::guests::Run;
+use spot_sim::guests::GuestRunState;
 use spot_sim::{Phase, World};
 
 /// The state from `at` on.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Row {
+pub struct TruthRow {
     /// Since the start of the story.
     pub at: Duration,
     pub hosts: Vec<(HostName, Phase)>,
-    pub guests: Vec<GuestThen>,
+    pub guests: Vec<GuestTruth>,
     /// How long the cluster had been without quorum by then.
     pub without_quorum: Duration,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct GuestThen {
+pub struct GuestTruth {
     pub vmid: Vmid,
     pub host: HostName,
-    pub run: Run,
+    pub run: GuestRunState,
     pub hibernated: bool,
 }
 
 /// All rows, oldest first.
 #[derive(Default)]
-pub struct Truth(Vec<Row>);
+pub struct GroundTruth(Vec<TruthRow>);
 
-impl Truth {
+impl GroundTruth {
     /// Adds a row if the state has changed.
-    pub(super) fn look(&mut self, world: &World, start: Timestamp) {
+    pub(super) fn sample(&mut self, world: &World, start: Timestamp) {
         let without_quorum = world.without_quorum();
         let phases = || {
             let machines = world.machines().map(|machine| (&machine.name, machine.phase));
@@ -48,13 +47,13 @@ impl Truth {
                 return;
             }
         }
-        let guest = |guest: &spot_sim::guests::Guest| GuestThen {
+        let guest = |guest: &spot_sim::guests::Guest| GuestTruth {
             vmid: guest.vmid,
             host: guest.host.clone(),
             run: guest.run,
             hibernated: guest.hibernated,
         };
-        self.0.push(Row {
+        self.0.push(TruthRow {
             at: Duration::try_from(world.now().duration_since(start)).unwrap_or_default(),
             hosts: phases().map(|(name, phase)| (name.clone(), phase)).collect(),
             guests: world.guests().map(guest).collect(),
@@ -63,7 +62,7 @@ impl Truth {
     }
 
     /// The state at `from`, and every change until `until`.
-    pub fn during(&self, from: Duration, until: Duration) -> &[Row] {
+    pub fn during(&self, from: Duration, until: Duration) -> &[TruthRow] {
         let first = self.0.partition_point(|row| row.at <= from).saturating_sub(1);
         let end = self.0.partition_point(|row| row.at <= until);
         &self.0[first..end.max(first)]

@@ -1,142 +1,145 @@
 //! The buttons of a host: their names and addresses, and the commands that they stand for.
 
+use spot_messages::{SuggestedCommand, Verb, advice};
 use spot_planner::ledger::Wants;
-use spot_planner::status::{CommandShown, CommandWant, DoorShown, DoorState, HostShown, StateCode, Status};
-use spot_messages::{Offer, Verb, advice};
+use spot_planner::status::{
+    CommandView, CommandWant, DoorState, DoorView, HostView, StateCode, Status,
+};
 
 /// The actions on a host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Want {
+pub(super) enum HostAction {
     Up,
     Down,
-    Empty,
+    Drain,
     Undrain,
     Release,
-    Prove,
+    TestWake,
     Freeze,
-    Thaw,
+    Unfreeze,
     Undo,
 }
 
-impl From<Verb> for Want {
-    fn from(verb: Verb) -> Want {
+impl From<Verb> for HostAction {
+    fn from(verb: Verb) -> HostAction {
         match verb {
-            Verb::Up => Want::Up,
-            Verb::Down => Want::Down,
-            Verb::Release => Want::Release,
-            Verb::Drain => Want::Empty,
-            Verb::Undrain => Want::Undrain,
-            Verb::Freeze => Want::Freeze,
-            Verb::Unfreeze => Want::Thaw,
-            Verb::TestWake => Want::Prove,
+            Verb::Up => HostAction::Up,
+            Verb::Down => HostAction::Down,
+            Verb::Release => HostAction::Release,
+            Verb::Drain => HostAction::Drain,
+            Verb::Undrain => HostAction::Undrain,
+            Verb::Freeze => HostAction::Freeze,
+            Verb::Unfreeze => HostAction::Unfreeze,
+            Verb::TestWake => HostAction::TestWake,
         }
     }
 }
 
-impl Want {
-    pub(super) fn all() -> impl Iterator<Item = Want> {
-        Verb::ALL.into_iter().map(Want::from).chain([Want::Undo])
+impl HostAction {
+    pub(super) fn all() -> impl Iterator<Item = HostAction> {
+        Verb::ALL.into_iter().map(HostAction::from).chain([HostAction::Undo])
     }
 
     /// The name in URLs.
-    pub(super) fn word(self) -> &'static str {
+    pub(super) fn url_name(self) -> &'static str {
         match self {
-            Want::Up => "up",
-            Want::Down => "down",
-            Want::Empty => "empty",
-            Want::Undrain => "undrain",
-            Want::Release => "release",
-            Want::Prove => "prove",
-            Want::Freeze => "freeze",
-            Want::Thaw => "thaw",
-            Want::Undo => "undo",
+            HostAction::Up => "up",
+            HostAction::Down => "down",
+            HostAction::Drain => "empty",
+            HostAction::Undrain => "undrain",
+            HostAction::Release => "release",
+            HostAction::TestWake => "prove",
+            HostAction::Freeze => "freeze",
+            HostAction::Unfreeze => "thaw",
+            HostAction::Undo => "undo",
         }
     }
 
     /// The label of its button, and a description.
-    pub(super) fn words(self, host: &HostShown) -> (String, String) {
-        let paused = || host.lease.as_ref().is_some_and(|lease| lease.wants == Wants::Rest);
+    pub(super) fn label_and_description(self, host: &HostView) -> (String, String) {
+        let paused = || host.lease.as_ref().is_some_and(|lease| lease.wants == Wants::Off);
         match self {
-            Want::Up if is_on(host) => advice!(PAGE, "up/on"),
-            Want::Up => advice!(PAGE, "up"),
-            Want::Down => advice!(PAGE, "down"),
-            Want::Empty => advice!(PAGE, "empty"),
-            Want::Undrain => advice!(PAGE, "release/drain"),
-            Want::Release if host.emptying => advice!(PAGE, "release/drain"),
-            Want::Release if host.proving => advice!(PAGE, "release/test"),
-            Want::Release if paused() => advice!(PAGE, "release/pause"),
-            Want::Release => advice!(PAGE, "release"),
-            Want::Prove => advice!(PAGE, "prove"),
-            Want::Freeze => advice!(PAGE, "freeze"),
-            Want::Thaw => advice!(PAGE, "thaw"),
-            Want::Undo => advice!(PAGE, "undo"),
+            HostAction::Up if is_on(host) => advice!(PAGE, "up/on"),
+            HostAction::Up => advice!(PAGE, "up"),
+            HostAction::Down => advice!(PAGE, "down"),
+            HostAction::Drain => advice!(PAGE, "empty"),
+            HostAction::Undrain => advice!(PAGE, "release/drain"),
+            HostAction::Release if host.draining => advice!(PAGE, "release/drain"),
+            HostAction::Release if host.testing_wake => advice!(PAGE, "release/test"),
+            HostAction::Release if paused() => advice!(PAGE, "release/pause"),
+            HostAction::Release => advice!(PAGE, "release"),
+            HostAction::TestWake => advice!(PAGE, "prove"),
+            HostAction::Freeze => advice!(PAGE, "freeze"),
+            HostAction::Unfreeze => advice!(PAGE, "thaw"),
+            HostAction::Undo => advice!(PAGE, "undo"),
         }
     }
 
     /// Whether the action makes sense for the host's current state.
-    pub(super) fn fits(self, host: &HostShown) -> bool {
+    pub(super) fn applies_to(self, host: &HostView) -> bool {
         let (switchable, on) = (host.switchable(), is_on(host));
         match self {
-            Want::Up => switchable,
+            HostAction::Up => switchable,
             // A wake can be cancelled before the host is up.
-            Want::Down => switchable && (on || host.state == StateCode::Starting),
-            Want::Empty => host.tier.is_some() && on && !host.frozen && !host.emptying,
-            Want::Undrain => host.emptying,
-            Want::Release => {
-                !host.emptying && (!host.leases.is_empty() || host.proving || host.booked.is_some())
+            HostAction::Down => switchable && (on || host.state == StateCode::Starting),
+            HostAction::Drain => host.tier.is_some() && on && !host.frozen && !host.draining,
+            HostAction::Undrain => host.draining,
+            HostAction::Release => {
+                !host.draining
+                    && (!host.leases.is_empty() || host.testing_wake || host.booked.is_some())
             }
-            Want::Prove => switchable && on && !host.proven && !host.proving,
-            Want::Freeze => host.tier.is_some() && !host.frozen,
-            Want::Thaw => host.frozen,
+            HostAction::TestWake => switchable && on && !host.proven && !host.testing_wake,
+            HostAction::Freeze => host.tier.is_some() && !host.frozen,
+            HostAction::Unfreeze => host.frozen,
             // Undo is offered only as the main button, never in the list of actions.
-            Want::Undo => false,
+            HostAction::Undo => false,
         }
     }
 
     /// The action of the host's main button.
-    pub(super) fn first(status: &Status, host: &HostShown) -> Option<Want> {
+    pub(super) fn primary(status: &Status, host: &HostView) -> Option<HostAction> {
         let first = match host.state {
-            _ if host.frozen => Want::Thaw,
+            _ if host.frozen => HostAction::Unfreeze,
             _ if let Some(down) = turning_off(status, host) => {
-                return Some(if down.undoable { Want::Undo } else { Want::Up });
+                return Some(if down.undoable { HostAction::Undo } else { HostAction::Up });
             }
-            StateCode::On | StateCode::Starting => Want::Down,
-            StateCode::Off | StateCode::Lost | StateCode::ShuttingDown => Want::Up,
+            StateCode::On | StateCode::Starting => HostAction::Down,
+            StateCode::Off | StateCode::Lost | StateCode::ShuttingDown => HostAction::Up,
             _ => return None,
         };
-        first.fits(host).then_some(first)
+        first.applies_to(host).then_some(first)
     }
 }
 
 /// Whether the host appears to be on.
-fn is_on(host: &HostShown) -> bool {
+fn is_on(host: &HostView) -> bool {
     !host.state.is_down() && host.state != StateCode::Starting
 }
 
-pub(super) fn address(want: Want, host: &HostShown) -> String {
-    format!("/ask/{}/{}", want.word(), encoded(host.name.as_str()))
+pub(super) fn address(want: HostAction, host: &HostView) -> String {
+    format!("/ask/{}/{}", want.url_name(), encoded(host.name.as_str()))
 }
 
 /// The address that starts what a refused door is for.
-pub(super) fn start_anyway(door: &DoorShown) -> Option<String> {
+pub(super) fn start_anyway(door: &DoorView) -> Option<String> {
     let host = door.host.as_ref().filter(|_| door.state == DoorState::Refused)?;
     Some(format!("/ask/up/{}?door={}", encoded(host.as_str()), encoded(&door.name)))
 }
 
 /// The command by which a person has turned the host off, while it is still on.
-pub(super) fn turning_off<'s>(status: &'s Status, host: &HostShown) -> Option<&'s CommandShown> {
+pub(super) fn turning_off<'s>(status: &'s Status, host: &HostView) -> Option<&'s CommandView> {
     let mut commands = status.commands.iter().flatten().filter(|_| host.should_be_off());
     commands.find(|one| one.host == host.name && one.want == CommandWant::Down && !one.over())
 }
 
 /// The label and the address of the button for a command that a sentence offers.
-pub(super) fn offered(offer: &Offer, hosts: &[HostShown]) -> Option<(String, String)> {
+pub(super) fn offered(offer: &SuggestedCommand, hosts: &[HostView]) -> Option<(String, String)> {
     let host = hosts.iter().find(|host| host.name.as_str() == offer.host)?;
     let (label, _) = match offer.verb.into() {
         // Messages offer `up` for when the host is off, so the label ignores the host's present
         // state.
-        Want::Up => advice!(PAGE, "up"),
-        want => want.words(host),
+        HostAction::Up => advice!(PAGE, "up"),
+        want => want.label_and_description(host),
     };
     Some((format!("{label} {}", host.name), address(offer.verb.into(), host)))
 }

@@ -1,12 +1,12 @@
 //! A host as a card: its state, the reasons, its load, and its main button.
 
 use maud::{Markup, html};
-
-use super::page::{Sheet, counted, host_path};
-use super::{ask, buttons, under_way};
-use spot_planner::ledger::Wants;
-use spot_planner::status::{HostShown, Past, ReasonShown, Usage, WindowShown, plain};
 use spot_messages::phrase;
+use spot_planner::ledger::Wants;
+use spot_planner::status::{ClusterHistory, HostView, ReasonView, Usage, WindowView, plain};
+
+use super::page::{PageContext, counted, host_path};
+use super::{actions, buttons, under_way};
 
 /// How many guests a card names; the others are only counted.
 const GUESTS: usize = 8;
@@ -16,10 +16,10 @@ const OPEN: usize = 4;
 const REASONS: usize = 3;
 
 pub(super) fn card(
-    sheet: &Sheet<'_>,
-    host: &HostShown,
-    past: &Past,
-    windows: &[WindowShown],
+    sheet: &PageContext<'_>,
+    host: &HostView,
+    past: &ClusterHistory,
+    windows: &[WindowView],
 ) -> Markup {
     let open = sheet.status().undertakings.iter().filter(|one| one.host == host.name);
     let open: Vec<_> = open.collect();
@@ -32,8 +32,8 @@ pub(super) fn card(
                 @for one in host.reasons.iter().take(REASONS) { p { (reason(sheet, one)) } }
                 @if let Some(next) = next(sheet, host, windows) { p { (next) } }
             }
-            (ask::end_lease(sheet, host))
-            (ask::commands(sheet, host))
+            (actions::end_lease(sheet, host))
+            (actions::commands(sheet, host))
             (usage(&host.usage))
             @if !open.is_empty() {
                 ul.plain {
@@ -41,7 +41,7 @@ pub(super) fn card(
                 }
             }
             @if !host.holds.is_empty() {
-                ul.plain { @for hold in &host.holds { (sheet.hold(hold)) } }
+                ul.plain { @for hold in &host.holds { (sheet.blocked(hold)) } }
             }
             (guests(sheet, host))
         }
@@ -49,7 +49,7 @@ pub(super) fn card(
 }
 
 /// A short entry for clusters with many hosts; the host's page has the details.
-pub(super) fn briefly(sheet: &Sheet<'_>, host: &HostShown, windows: &[WindowShown]) -> Markup {
+pub(super) fn briefly(sheet: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup {
     html! {
         li data-state=(host.state) data-host=(plain(host.name.as_str())) {
             (head(sheet, host))
@@ -68,7 +68,7 @@ pub(super) fn briefly(sheet: &Sheet<'_>, host: &HostShown, windows: &[WindowShow
 }
 
 /// Name, state and main button.
-fn head(sheet: &Sheet<'_>, host: &HostShown) -> Markup {
+fn head(sheet: &PageContext<'_>, host: &HostView) -> Markup {
     let name = plain(host.name.as_str());
     let status = sheet.status();
     let (word, since) = if let Some(down) = buttons::turning_off(status, host) {
@@ -86,12 +86,12 @@ fn head(sheet: &Sheet<'_>, host: &HostShown) -> Markup {
                     @if let Some(since) = since { span.dim { " since " (sheet.when(since)) } }
                 }
             }
-            (ask::switch(sheet, host))
+            (actions::switch(sheet, host))
         }
     }
 }
 
-pub(super) fn reason(sheet: &Sheet<'_>, reason: &ReasonShown) -> Markup {
+pub(super) fn reason(sheet: &PageContext<'_>, reason: &ReasonView) -> Markup {
     html! {
         (sheet.words(&reason.sentence))
         @if let Some(until) = reason.until { span.dim { " until " (sheet.when(until)) } }
@@ -99,9 +99,9 @@ pub(super) fn reason(sheet: &Sheet<'_>, reason: &ReasonShown) -> Markup {
 }
 
 /// The next window, if the host is not already meant to be on.
-fn next(sheet: &Sheet<'_>, host: &HostShown, windows: &[WindowShown]) -> Option<Markup> {
+fn next(sheet: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Option<Markup> {
     let now = sheet.status().at;
-    if host.desired == Some(Wants::Awake) {
+    if host.desired == Some(Wants::On) {
         return None;
     }
     let next = windows.iter().find(|one| one.host == host.name && one.opens > now)?;
@@ -133,7 +133,7 @@ fn usage(usage: &Usage) -> Markup {
     }
 }
 
-fn guests(sheet: &Sheet<'_>, host: &HostShown) -> Markup {
+fn guests(sheet: &PageContext<'_>, host: &HostView) -> Markup {
     let guests = &sheet.status().guests;
     let name = |vmid| {
         let known = guests.iter().find(|guest| guest.vmid == vmid);

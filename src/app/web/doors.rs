@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use spot_model::door::DoorCheck;
+use spot_planner::status::{DoorState, DoorView, Published};
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 
-use super::guard::{self, Password};
-use super::probe::{self, Probe};
-use spot_model::door::Answers;
-use crate::service::Visits;
-use spot_planner::status::{DoorShown, DoorState, Picture};
+use super::auth::{self, Password};
+use super::probe::{self, DoorProbe};
+use crate::service::DoorVisits;
 
 /// The longest wait of a client.
 pub(super) const WAITS_AT_MOST: Duration = Duration::from_secs(600);
@@ -26,37 +26,43 @@ pub struct Doors {
     pub(super) tokens: BTreeMap<String, Password>,
     /// Where visitors reach the page, if that is known.
     pub(super) page_url: Option<String>,
-    pub(super) visits: Visits,
-    probes: BTreeMap<String, Arc<Probe>>,
-    pictures: watch::Receiver<Arc<Picture>>,
+    pub(super) visits: DoorVisits,
+    probes: BTreeMap<String, Arc<DoorProbe>>,
+    published: watch::Receiver<Arc<Published>>,
 }
 
 /// A door at the end of a wait.
-pub(super) struct Standing {
+pub(super) struct DoorOutcome {
     /// `None` before the first turn.
-    pub shown: Option<DoorShown>,
+    pub view: Option<DoorView>,
     /// Set if the door is open but the service behind it does not answer yet; says why.
-    pub silence: Option<String>,
+    pub probe_failure: Option<String>,
 }
 
 impl Doors {
     pub fn new(
-        visits: Visits,
-        pictures: watch::Receiver<Arc<Picture>>,
+        visits: DoorVisits,
+        pictures: watch::Receiver<Arc<Published>>,
         page_url: Option<String>,
     ) -> Doors {
-        Doors { tokens: BTreeMap::new(), page_url, visits, probes: BTreeMap::new(), pictures }
+        Doors {
+            tokens: BTreeMap::new(),
+            page_url,
+            visits,
+            probes: BTreeMap::new(),
+            published: pictures,
+        }
     }
 
-    pub fn add(&mut self, name: &str, token: Option<Password>, answers: Option<Answers>) {
+    pub fn add(&mut self, name: &str, token: Option<Password>, answers: Option<DoorCheck>) {
         self.tokens.extend(token.map(|token| (name.to_owned(), token)));
-        self.probes.extend(answers.map(|what| (name.to_owned(), Arc::new(Probe::new(what)))));
+        self.probes.extend(answers.map(|what| (name.to_owned(), Arc::new(DoorProbe::new(what)))));
     }
 
     /// Notices doors that close while no client waits; ends with the service.
     pub async fn follow(mut self) {
-        while self.pictures.changed().await.is_ok() {
-            let picture = self.pictures.borrow_and_update().clone();
+        while self.published.changed().await.is_ok() {
+            let picture = self.published.borrow_and_update().clone();
             let shut = picture.status.doors.iter().filter(|door| door.state != DoorState::Open);
             shut.filter_map(|door| self.probes.get(&door.name)).for_each(|probe| probe.forget());
         }
@@ -69,27 +75,27 @@ impl Doors {
         name: &str,
         until: Instant,
         mut may_wait: impl FnMut() -> bool,
-    ) -> Standing {
-        let mut pictures = self.pictures.clone();
-        let mut rings = guard::now();
+    ) -> DoorOutcome {
+        let mut pictures = self.published.clone();
+        let mut rings = auth::now();
         loop {
             let picture = pictures.borrow_and_update().clone();
             let shown = picture.status.doors.iter().find(|door| door.name == name).cloned();
             let state = shown.as_ref().map(|door| door.state);
-            let ring = matches!(state, None | Some(DoorState::Closed)) && guard::now() >= rings;
+            let ring = matches!(state, None | Some(DoorState::Closed)) && auth::now() >= rings;
             if ring {
-                rings = guard::now() + RINGS_EVERY;
+                rings = auth::now() + RINGS_EVERY;
             }
-            self.visits.ask(name, ring);
+            self.visits.record_request(name, ring);
             let silence = match self.probes.get(name) {
-                Some(probe) if state == Some(DoorState::Open) => probe.silence().await,
+                Some(probe) if state == Some(DoorState::Open) => probe.failure().await,
                 Some(_) | None => None,
             };
             let over =
                 silence.is_none() && matches!(state, Some(DoorState::Open | DoorState::Refused));
-            let again = if silence.is_some() { guard::now() + probe::AGAIN_AFTER } else { until };
-            let standing = Standing { shown, silence };
-            if over || guard::now() >= until || !may_wait() {
+            let again = if silence.is_some() { auth::now() + probe::AGAIN_AFTER } else { until };
+            let standing = DoorOutcome { view: shown, probe_failure: silence };
+            if over || auth::now() >= until || !may_wait() {
                 return standing;
             }
             if let Ok(Err(_)) = timeout_at(again.min(until), pictures.changed()).await {

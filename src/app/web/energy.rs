@@ -1,7 +1,6 @@
 //! Energy and money by month, as a table.
 
 use maud::{Markup, html};
-
 use spot_planner::status::{Status, plain};
 
 /// The page shows this many months before the present one.

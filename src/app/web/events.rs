@@ -13,46 +13,46 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::sse::{Event, KeepAlive, Sse};
 use axum::response::{IntoResponse, Response};
 use futures_util::stream;
+use spot_planner::status::Published;
 use tokio::sync::{OwnedSemaphorePermit, watch};
 
-use super::{Web, guard};
-use spot_planner::status::Picture;
+use super::{Web, auth};
 
 /// A comment at this interval keeps proxies from closing the connection, and detects closed pages.
 const ALIVE_EVERY: Duration = Duration::from_secs(15);
 
 pub(super) async fn follow(State(web): State<Web>, headers: HeaderMap) -> Response {
     if !web.may_read(&headers) {
-        return guard::unauthorised("log in first\n");
+        return auth::unauthorised("log in first\n");
     }
     let Ok(place) = web.0.followers.clone().try_acquire_owned() else {
         return (StatusCode::SERVICE_UNAVAILABLE, "too many pages are open\n").into_response();
     };
-    let mut pictures = web.0.feed.pictures.clone();
+    let mut pictures = web.0.feed.published.clone();
     // The first event is sent at once, because a reconnecting page may have missed some.
     pictures.mark_changed();
     let alive = KeepAlive::new().interval(ALIVE_EVERY);
-    let following = Following { web, headers, pictures, _place: place };
+    let following = EventSubscriber { web, headers, published: pictures, _place: place };
     // nginx would otherwise buffer the stream.
     let unheld = [("x-accel-buffering", "no")];
     (unheld, Sse::new(stream::unfold(following, turn)).keep_alive(alive)).into_response()
 }
 
 /// One page with live updates.
-struct Following {
+struct EventSubscriber {
     web: Web,
     /// Checked again at every turn, because the session may have ended.
     headers: HeaderMap,
-    pictures: watch::Receiver<Arc<Picture>>,
+    published: watch::Receiver<Arc<Published>>,
     _place: OwnedSemaphorePermit,
 }
 
 /// Waits for the next turn; `None` when the service stops or the session has ended.
-async fn turn(mut one: Following) -> Option<(Result<Event, Infallible>, Following)> {
-    one.pictures.changed().await.ok()?;
+async fn turn(mut one: EventSubscriber) -> Option<(Result<Event, Infallible>, EventSubscriber)> {
+    one.published.changed().await.ok()?;
     if !one.web.may_read(&one.headers) {
         return None;
     }
-    let at = one.pictures.borrow_and_update().status.at;
+    let at = one.published.borrow_and_update().status.at;
     Some((Ok(Event::default().event("turn").data(at.to_string())), one))
 }

@@ -8,16 +8,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use socket2::{SockRef, TcpKeepalive};
+use spot_messages::phrase;
+use spot_model::door::DoorForward;
+use spot_planner::status::{DoorState, about, plain};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::tcp::{ReadHalf, WriteHalf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Semaphore;
 
-use super::doors::{Doors, Standing, WAITS_AT_MOST};
-use super::{guard, probe, socket};
-use spot_model::door::Forward;
-use spot_planner::status::{DoorState, about, plain};
-use spot_messages::phrase;
+use super::doors::{DoorOutcome, Doors, WAITS_AT_MOST};
+use super::{auth, probe, socket};
 
 /// The connections of all doors together; further ones are closed at once. Each takes two of the
 /// 1024 files that systemd allows.
@@ -32,14 +32,14 @@ const ASKED_EVERY: Duration = Duration::from_secs(10);
 const ASKED_TIMES: u32 = 12;
 
 /// Serves each door at its address, in tasks of the current `LocalSet`.
-pub fn listen(doors: &Doors, all: impl Iterator<Item = (String, Forward)>) {
+pub fn listen(doors: &Doors, all: impl Iterator<Item = (String, DoorForward)>) {
     let places = Arc::new(Semaphore::new(CONNECTIONS));
     for (name, forward) in all {
         let _served = tokio::task::spawn_local(serve(doors.clone(), name, forward, places.clone()));
     }
 }
 
-async fn serve(doors: Doors, door: String, forward: Forward, places: Arc<Semaphore>) {
+async fn serve(doors: Doors, door: String, forward: DoorForward, places: Arc<Semaphore>) {
     let listener = bound(&door, &forward).await;
     let mut full = false;
     loop {
@@ -65,7 +65,7 @@ async fn serve(doors: Doors, door: String, forward: Forward, places: Arc<Semapho
     }
 }
 
-async fn bound(door: &str, Forward { listen, to }: &Forward) -> TcpListener {
+async fn bound(door: &str, DoorForward { listen, to }: &DoorForward) -> TcpListener {
     let refused = |fault: std::io::Error| {
         let (why, so) = spot_messages::advice!(PAGE, "door/unbound", door, listen, fault);
         format!("{why}; {so}")
@@ -78,7 +78,7 @@ async fn bound(door: &str, Forward { listen, to }: &Forward) -> TcpListener {
 
 /// One connection, from its beginning to its end; an error says why it was not passed on.
 async fn pass(doors: &Doors, door: &str, mut client: TcpStream, to: &str) -> Result<(), String> {
-    let _in_use = doors.visits.stay(door);
+    let _in_use = doors.visits.open_connection(door);
     tune(&client);
     let mut early = Vec::new();
     let mut service = tokio::select! {
@@ -118,9 +118,10 @@ async fn copy(client: &mut TcpStream, service: &mut TcpStream) -> std::io::Resul
 
 /// Waits until the door is open and its service takes a connection.
 async fn reach(doors: &Doors, door: &str, to: &str) -> Result<TcpStream, String> {
-    let until = guard::now() + WAITS_AT_MOST;
+    let until = auth::now() + WAITS_AT_MOST;
     loop {
-        let Standing { shown, silence } = doors.wait_for(door, until, || true).await;
+        let DoorOutcome { view: shown, probe_failure: silence } =
+            doors.wait_for(door, until, || true).await;
         let why = shown.as_ref().and_then(|shown| shown.why.clone()).or(silence);
         let why = match (shown.map(|shown| shown.state), why) {
             (Some(DoorState::Refused), why) => return Err(why.unwrap_or_default()),
@@ -131,7 +132,7 @@ async fn reach(doors: &Doors, door: &str, to: &str) -> Result<TcpStream, String>
             (_, Some(why)) => why,
             (_, None) => return Err(phrase!(PAGE, "door/late", time = about(WAITS_AT_MOST))),
         };
-        if guard::now() >= until {
+        if auth::now() >= until {
             return Err(why);
         }
         socket::pause().await;

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use maud::{Markup, html};
+use spot_messages::{list, phrase};
+use spot_planner::ledger::Wants;
+use spot_planner::status::{HostView, ModeCode, StateCode, Status, WindowView, plain};
 
 use super::buttons::turning_off;
-use super::page::Sheet;
-use spot_planner::ledger::Wants;
-use spot_planner::status::{HostShown, ModeCode, StateCode, Status, WindowShown, plain};
-use spot_messages::{list, phrase};
+use super::page::PageContext;
 
 /// More hosts than this are counted in place of being named.
 const NAMED: usize = 3;
@@ -17,7 +17,7 @@ const NAMED: usize = 3;
 /// States that take precedence over all others.
 const PRESSING: [StateCode; 3] = [StateCode::Lost, StateCode::Starting, StateCode::ShuttingDown];
 
-pub(super) fn headline(sheet: &Sheet<'_>, windows: &[WindowShown]) -> Markup {
+pub(super) fn headline(sheet: &PageContext<'_>, windows: &[WindowView]) -> Markup {
     let status = sheet.status();
     html! {
         header.headline id="headline" data-live {
@@ -47,10 +47,10 @@ pub(super) fn whole(status: &Status) -> String {
         Some(false) => return phrase!(PAGE, "quorum/lost"),
         None => return phrase!(PAGE, "quorum/unseen"),
     }
-    let of = |state: &StateCode| -> Vec<&HostShown> {
+    let of = |state: &StateCode| -> Vec<&HostView> {
         status.hosts.iter().filter(|host| host.state == *state).collect()
     };
-    let are = |hosts: &[&HostShown], state: &str| {
+    let are = |hosts: &[&HostView], state: &str| {
         let verb = if hosts.len() == 1 { "is" } else { "are" };
         format!("{} {verb} {state}", named(hosts))
     };
@@ -59,7 +59,7 @@ pub(super) fn whole(status: &Status) -> String {
         return are(&hosts, state.word());
     }
     let going = status.hosts.iter().filter(|host| turning_off(status, host).is_some());
-    let going: Vec<&HostShown> = going.collect();
+    let going: Vec<&HostView> = going.collect();
     if !going.is_empty() {
         return are(&going, &phrase!(PAGE, "turning_off"));
     }
@@ -76,16 +76,16 @@ pub(super) fn whole(status: &Status) -> String {
 }
 
 /// `host1, host2 and host3`, or their number.
-fn named(hosts: &[&HostShown]) -> String {
+fn named(hosts: &[&HostView]) -> String {
     let names: Vec<String> = hosts.iter().map(|host| plain(host.name.as_str())).collect();
     if names.len() <= NAMED { list(names) } else { format!("{} hosts", names.len()) }
 }
 
 /// The next change that depends only on the time.
-pub(super) fn next(status: &Status, windows: &[WindowShown]) -> Option<(Timestamp, String)> {
-    let mut ahead: BTreeMap<(Timestamp, bool), Vec<&HostShown>> = BTreeMap::new();
+pub(super) fn next(status: &Status, windows: &[WindowView]) -> Option<(Timestamp, String)> {
+    let mut ahead: BTreeMap<(Timestamp, bool), Vec<&HostView>> = BTreeMap::new();
     for host in status.hosts.iter().filter(|host| host.switchable()) {
-        if host.desired == Some(Wants::Awake) {
+        if host.desired == Some(Wants::On) {
             // The host may power off when its last reason ends …
             let end = host.reasons_end();
             // … unless the next window opens by then, including one for which the host is already
@@ -99,7 +99,7 @@ pub(super) fn next(status: &Status, windows: &[WindowShown]) -> Option<(Timestam
                 ahead.entry((end, false)).or_default().push(host);
             }
         } else {
-            let opens = |one: &&WindowShown| one.host == host.name && one.opens > status.at;
+            let opens = |one: &&WindowView| one.host == host.name && one.opens > status.at;
             if let Some(window) = windows.iter().find(opens) {
                 ahead.entry((window.opens, true)).or_default().push(host);
             }

@@ -5,12 +5,12 @@ use axum::http::HeaderMap;
 use axum::response::Response;
 use maud::{Markup, html};
 use serde::Deserialize;
-
-use super::page::{Sheet, counted, encoded, host_path};
-use super::{Web, login, under_way};
 use spot_model::HostName;
-use crate::service::{Found, Search};
-use spot_planner::status::{EntryKind, EntryShown, Trouble, plain};
+use spot_planner::status::{EntryKind, EntryView, ServiceTrouble, plain};
+
+use super::page::{PageContext, counted, encoded, host_path};
+use super::{Web, login, under_way};
+use crate::service::{HistorySearch, SearchResults};
 
 /// Entries on one page.
 const A_PAGE: usize = 100;
@@ -20,7 +20,7 @@ const WORDS: usize = 8;
 const OF_ONE: usize = 500;
 
 #[derive(Debug, Default, Deserialize)]
-pub(super) struct Wanted {
+pub(super) struct HistoryQuery {
     #[serde(default)]
     words: String,
     #[serde(default)]
@@ -32,15 +32,15 @@ pub(super) struct Wanted {
 pub(super) async fn page(
     State(web): State<Web>,
     headers: HeaderMap,
-    Query(wanted): Query<Wanted>,
+    Query(wanted): Query<HistoryQuery>,
 ) -> Response {
     if !web.may_read(&headers) {
-        return login::first(None);
+        return login::login_required(None);
     }
-    let sheet = Sheet::new(&web, &headers);
+    let sheet = PageContext::new(&web, &headers);
     let before: Option<u64> = wanted.before.parse().ok();
     let words = wanted.words.split_whitespace().filter(|word| undertaking_of(word).is_none());
-    let search = Search {
+    let search = HistorySearch {
         host: (!wanted.host.is_empty()).then(|| HostName::new(wanted.host.as_str())),
         undertaking: wanted.words.split_whitespace().find_map(undertaking_of),
         words: words.take(WORDS).map(str::to_owned).collect(),
@@ -89,7 +89,7 @@ fn undertaking_of(word: &str) -> Option<u64> {
 }
 
 /// How far back an incomplete search has reached.
-fn looked_to(sheet: &Sheet<'_>, found: &Result<Found, Trouble>) -> Markup {
+fn looked_to(sheet: &PageContext<'_>, found: &Result<SearchResults, ServiceTrouble>) -> Markup {
     let to = found.as_ref().ok().filter(|found| found.entries.len() < A_PAGE);
     html! {
         @if let Some(to) = to.and_then(|found| found.looked_to) {
@@ -100,7 +100,7 @@ fn looked_to(sheet: &Sheet<'_>, found: &Result<Found, Trouble>) -> Markup {
 
 /// The end of the page in the journal.
 #[derive(Debug, Default, Deserialize)]
-pub(super) struct Back {
+pub(super) struct PagingQuery {
     #[serde(default)]
     before: String,
 }
@@ -110,15 +110,16 @@ pub(super) async fn undertaking(
     State(web): State<Web>,
     headers: HeaderMap,
     Path(id): Path<u64>,
-    Query(back): Query<Back>,
+    Query(back): Query<PagingQuery>,
 ) -> Response {
     if !web.may_read(&headers) {
-        return login::first(None);
+        return login::login_required(None);
     }
-    let sheet = Sheet::new(&web, &headers);
+    let sheet = PageContext::new(&web, &headers);
     let past = web.past(sheet.status().at).await.unwrap_or_default();
     let before: Option<u64> = back.before.parse().ok();
-    let search = Search { undertaking: Some(id), before, limit: OF_ONE, ..Search::default() };
+    let search =
+        HistorySearch { undertaking: Some(id), before, limit: OF_ONE, ..HistorySearch::default() };
     let mut found = web.search(search).await;
     let older = found.as_ref().ok().and_then(|found| found.before);
     if let Ok(found) = &mut found {
@@ -153,7 +154,11 @@ pub(super) async fn undertaking(
 
 /// Entries as rows, with a heading for each day. With `folded`, the steps between two events are
 /// shown on demand.
-pub(super) fn list(sheet: &Sheet<'_>, found: &Result<Found, Trouble>, folded: bool) -> Markup {
+pub(super) fn list(
+    sheet: &PageContext<'_>,
+    found: &Result<SearchResults, ServiceTrouble>,
+    folded: bool,
+) -> Markup {
     let found = match found {
         Ok(found) => found,
         Err(trouble) => {
@@ -162,9 +167,9 @@ pub(super) fn list(sheet: &Sheet<'_>, found: &Result<Found, Trouble>, folded: bo
             };
         }
     };
-    let date = |one: &EntryShown| sheet.local.at(one.at).strftime("%A %-d %B %Y").to_string();
+    let date = |one: &EntryView| sheet.local.at(one.at).strftime("%A %-d %B %Y").to_string();
     let rows = told_once(&found.entries);
-    let step = |one: &EntryShown| folded && EntryKind::STEPS.contains(&one.kind);
+    let step = |one: &EntryView| folded && EntryKind::STEPS.contains(&one.kind);
     html! {
         @if found.entries.is_empty() { p.empty { "No entries found." } }
         ol.entries {
@@ -186,7 +191,7 @@ pub(super) fn list(sheet: &Sheet<'_>, found: &Result<Found, Trouble>, folded: bo
     }
 }
 
-fn row(sheet: &Sheet<'_>, one: &EntryShown, times: usize) -> Markup {
+fn row(sheet: &PageContext<'_>, one: &EntryView, times: usize) -> Markup {
     html! {
         li data-kind=(one.kind) {
             time datetime=(one.at.to_string()) {
@@ -197,7 +202,7 @@ fn row(sheet: &Sheet<'_>, one: &EntryShown, times: usize) -> Markup {
                     Some(host) if host.as_str() == one.who.as_str() => {
                         a href=(host_path(host)) { (plain(one.who.as_str())) }
                     },
-                    Some(_) | None => (sheet.say(one.who.as_str()))
+                    Some(_) | None => (sheet.localise(one.who.as_str()))
                 }
             }
             span.what {
@@ -215,12 +220,12 @@ fn row(sheet: &Sheet<'_>, one: &EntryShown, times: usize) -> Markup {
 /// Merges repeated entries of an undertaking: a wake repeats the same packets and answer many
 /// times. Entries repeated with at most one other in between share a row, with the time of the
 /// first one shown.
-fn told_once(entries: &[EntryShown]) -> Vec<(&EntryShown, usize)> {
+fn told_once(entries: &[EntryView]) -> Vec<(&EntryView, usize)> {
     /// A request and its answer alternate.
     const TURNS: usize = 2;
-    let mut rows: Vec<(&EntryShown, usize)> = Vec::new();
+    let mut rows: Vec<(&EntryView, usize)> = Vec::new();
     for one in entries {
-        let same = |(other, _): &&mut (&EntryShown, usize)| {
+        let same = |(other, _): &&mut (&EntryView, usize)| {
             one.undertaking.is_some()
                 && (one.undertaking, &one.kind, &one.sentence)
                     == (other.undertaking, &other.kind, &other.sentence)
@@ -239,14 +244,14 @@ mod tests {
 
     #[test]
     fn wake_packets_and_their_answers_are_a_row_each() {
-        let entry = |sentence: &str| -> EntryShown {
+        let entry = |sentence: &str| -> EntryView {
             serde_json::from_value(serde_json::json!({ "seq": 1, "at": "2026-11-23T10:00:00Z",
                 "who": "host3", "kind": "progress", "sentence": sentence, "host": "host3",
                 "guest": null, "undertaking": 7 }))
             .unwrap()
         };
         let story = ["done", "sent", "asks", "sent", "asks", "sent", "asks", "began", "asks"];
-        let entries: Vec<EntryShown> = story.into_iter().map(entry).collect();
+        let entries: Vec<EntryView> = story.into_iter().map(entry).collect();
         let told: Vec<String> = told_once(&entries)
             .into_iter()
             .map(|(one, times)| format!("{} {times}", one.sentence))

@@ -19,7 +19,7 @@ use ring::hmac;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-use super::{Web, guard};
+use super::{Web, auth};
 
 /// A push of some hundred commits; larger ones are refused, and fetched at the regular interval.
 pub(super) const PUSH_BYTES: usize = 1 << 20;
@@ -38,22 +38,22 @@ const SIGNED: [&str; 3] = ["webhook-id", "webhook-timestamp", "webhook-signature
 
 /// Receives pushes, and the secret that signs them.
 #[derive(Clone)]
-pub struct Pushes {
+pub struct PushHook {
     secret: Arc<str>,
     notify: Arc<Notify>,
     calls: Arc<Mutex<VecDeque<Instant>>>,
 }
 
-impl fmt::Debug for Pushes {
+impl fmt::Debug for PushHook {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Pushes(secret not shown)")
     }
 }
 
-impl Pushes {
+impl PushHook {
     /// Notifies `notify` of every push signed with `secret`.
-    pub fn new(secret: &str, notify: Arc<Notify>) -> Pushes {
-        Pushes { secret: secret.into(), notify, calls: Arc::default() }
+    pub fn new(secret: &str, notify: Arc<Notify>) -> PushHook {
+        PushHook { secret: secret.into(), notify, calls: Arc::default() }
     }
 
     /// Counts a call; returns whether the limit is exceeded.
@@ -74,7 +74,7 @@ pub(super) async fn policies(State(web): State<Web>, headers: HeaderMap, body: B
     let Some(pushes) = web.pushes() else {
         return (StatusCode::NOT_FOUND, "spot.yaml names no `policies.hook`\n").into_response();
     };
-    if pushes.too_many(guard::now()) {
+    if pushes.too_many(auth::now()) {
         let sentence = "too many calls; the policies are fetched when their time comes\n";
         return (StatusCode::TOO_MANY_REQUESTS, sentence).into_response();
     }
@@ -197,8 +197,8 @@ mod tests {
 
     #[test]
     fn requests_are_counted_and_expire() {
-        let pushes = Pushes::new(SECRET, Arc::default());
-        let now = guard::now();
+        let pushes = PushHook::new(SECRET, Arc::default());
+        let now = auth::now();
         assert!((0..CALLS).all(|_| !pushes.too_many(now)));
         assert!(pushes.too_many(now));
         assert!(!pushes.too_many(now + WITHIN + Duration::from_secs(1)));

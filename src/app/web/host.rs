@@ -4,15 +4,15 @@ use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use maud::{Markup, html};
-
-use super::card::{card, reason};
-use super::page::{Sheet, encoded, refusal};
-use super::{Web, ask, history, login, overview, timeline};
+use spot_messages::text;
 use spot_model::{HostName, Tier};
 use spot_planner::ledger::Wants;
-use crate::service::Search;
-use spot_planner::status::{HostShown, WindowShown, plain};
-use spot_messages::text;
+use spot_planner::status::{HostView, WindowView, plain};
+
+use super::card::{card, reason};
+use super::page::{PageContext, encoded, refusal};
+use super::{Web, actions, history, login, overview, timeline};
+use crate::service::HistorySearch;
 
 /// How many journal entries the page shows.
 const ENTRIES: usize = 50;
@@ -23,11 +23,11 @@ pub(super) async fn page(
     Path(name): Path<String>,
 ) -> Response {
     if !web.may_read(&headers) {
-        return login::first(None);
+        return login::login_required(None);
     }
-    let sheet = Sheet::new(&web, &headers);
+    let sheet = PageContext::new(&web, &headers);
     let name = HostName::new(name);
-    let Some(why) = sheet.picture.why(&name) else {
+    let Some(why) = sheet.published.why(&name) else {
         return refusal(
             StatusCode::NOT_FOUND,
             &format!("No host is named {name}."),
@@ -36,7 +36,8 @@ pub(super) async fn page(
     };
     let past = web.past(sheet.status().at).await.unwrap_or_default();
     let windows = overview::windows(&sheet);
-    let search = Search { host: Some(name.clone()), limit: ENTRIES, ..Search::default() };
+    let search =
+        HistorySearch { host: Some(name.clone()), limit: ENTRIES, ..HistorySearch::default() };
     let found = web.search(search).await;
     let shown = &why.host;
     let name = plain(name.as_str());
@@ -46,7 +47,7 @@ pub(super) async fn page(
         (sheet.visitor())
         div.pair {
             section id="hosts" data-live { (card(&sheet, shown, &past, &windows)) }
-            (ask::actions(&sheet, shown))
+            (actions::actions(&sheet, shown))
         }
         div.pair {
             section.card id="why" data-live aria-labelledby="why-title" {
@@ -66,7 +67,7 @@ pub(super) async fn page(
                 }
                 @if !why.holds.is_empty() {
                     h3 { "Blocked for the whole cluster" }
-                    ul.plain { @for hold in &why.holds { (sheet.hold(hold)) } }
+                    ul.plain { @for hold in &why.holds { (sheet.blocked(hold)) } }
                 }
             }
             section.card id="facts" data-live aria-labelledby="facts-title" {
@@ -84,7 +85,7 @@ pub(super) async fn page(
     sheet.draw(&name, "/host", &body)
 }
 
-fn facts(sheet: &Sheet<'_>, host: &HostShown, next: Option<&WindowShown>) -> Markup {
+fn facts(sheet: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> Markup {
     let row = |name: &str, value: Markup| html! { dt { (name) } dd { (value) } };
     let tier = match host.tier {
         Some(Tier::Low) => "low: always on",
@@ -106,7 +107,7 @@ fn facts(sheet: &Sheet<'_>, host: &HostShown, next: Option<&WindowShown>) -> Mar
         @if let Some(at) = host.ready { (row("Ready since", sheet.when(at))) }
         @for lease in &host.leases {
             (row(
-                match lease.wants { Wants::Awake => "Lease", Wants::Rest => "Schedule paused" },
+                match lease.wants { Wants::On => "Lease", Wants::Off => "Schedule paused" },
                 html! {
                     (plain(&lease.by))
                     @if let Some(guest) = lease.guest { " for guest " (guest.to_string()) }
@@ -121,6 +122,6 @@ fn facts(sheet: &Sheet<'_>, host: &HostShown, next: Option<&WindowShown>) -> Mar
                 @if let Some(closes) = next.closes { " to " (sheet.when(closes)) }
             }))
         }
-        @if let Some(ahead) = &host.ahead { (row("Next wake", html! { (sheet.say(&ahead.sentence)) })) }
+        @if let Some(ahead) = &host.ahead { (row("Next wake", html! { (sheet.localise(&ahead.sentence)) })) }
     } }
 }

@@ -7,17 +7,17 @@ use axum::routing::{get, post};
 use axum::{Extension, Router};
 use maud::html;
 use serde::Deserialize;
-
-use super::guard::{self, LoginRefusal};
-use super::{Peer, Web, page};
 use spot_messages::{advice, phrase};
+
+use super::auth::{self, LoginRefusal};
+use super::{PeerAddress, Web, page};
 
 pub(super) fn routes() -> Router<Web> {
     Router::new().route("/login", get(show).post(log_in)).route("/logout", post(log_out))
 }
 
 #[derive(Deserialize)]
-struct Given {
+struct LoginForm {
     #[serde(default)]
     name: String,
     #[serde(default)]
@@ -37,19 +37,19 @@ async fn show(State(web): State<Web>, headers: HeaderMap) -> Response {
 
 async fn log_in(
     State(web): State<Web>,
-    Extension(Peer(from)): Extension<Peer>,
+    Extension(PeerAddress(from)): Extension<PeerAddress>,
     headers: HeaderMap,
-    Form(given): Form<Given>,
+    Form(given): Form<LoginForm>,
 ) -> Response {
     let Some(password) = &web.0.settings.password else { return read_only() };
-    if !guard::came_from_us(&headers) {
+    if !auth::is_same_origin(&headers) {
         return invalid_form();
     }
-    let judged = web.guard().judge(password, &given.password, from, guard::now());
+    let judged = web.guard().check_login(password, &given.password, from, auth::now());
     let to = own_path(&given.to).unwrap_or_else(|| left(&headers));
     match judged {
         Ok(()) => {
-            let cookie = web.guard().begin(&given.name, guard::now());
+            let cookie = web.guard().begin(&given.name, auth::now());
             with_cookie(Redirect::to(to).into_response(), &cookie, &headers)
         }
         Err(kept) => {
@@ -87,7 +87,7 @@ fn own_path(text: &str) -> Option<&str> {
 }
 
 #[derive(Deserialize)]
-struct Leaving {
+struct LogoutForm {
     #[serde(default)]
     form: String,
 }
@@ -95,10 +95,10 @@ struct Leaving {
 async fn log_out(
     State(web): State<Web>,
     headers: HeaderMap,
-    Form(leaving): Form<Leaving>,
+    Form(leaving): Form<LogoutForm>,
 ) -> Response {
     match web.session(&headers) {
-        Some(session) if guard::came_from_us(&headers) && session.has_token(&leaving.form) => {
+        Some(session) if auth::is_same_origin(&headers) && session.has_token(&leaving.form) => {
             web.guard().end(&session);
             with_cookie(Redirect::to("/").into_response(), "", &headers)
         }
@@ -108,7 +108,7 @@ async fn log_out(
 }
 
 fn with_cookie(mut response: Response, cookie: &str, headers: &HeaderMap) -> Response {
-    let cookie = guard::set_cookie(cookie, headers);
+    let cookie = auth::set_cookie(cookie, headers);
     let cookie = HeaderValue::from_str(&cookie).expect("letters, digits and signs");
     response.headers_mut().insert(header::SET_COOKIE, cookie);
     response
@@ -134,12 +134,12 @@ fn form(why: Option<&str>, to: &str) -> Response {
             }
         }
     };
-    page::alone("Log in · spot", &body)
+    page::bare_page("Log in · spot", &body)
 }
 
 /// The login form in place of a page that requires it.
-pub(super) fn first(why: Option<&str>) -> Response {
-    guard::unauthorised(form(why, ""))
+pub(super) fn login_required(why: Option<&str>) -> Response {
+    auth::unauthorised(form(why, ""))
 }
 
 /// Without a password the page is read-only.

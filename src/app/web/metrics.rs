@@ -22,11 +22,14 @@ use prometheus_client::encoding::{
 use prometheus_client::metrics::MetricType;
 use prometheus_client::metrics::exemplar::Exemplar;
 use prometheus_client::registry::Registry;
-
-use super::{Reader, Web};
 use spot_model::HostName;
 use spot_planner::ledger::Wants;
-use spot_planner::status::{HostShown, Picture, PurposeCode, Savings, Spread, StateCode, Status, Tally, plain};
+use spot_planner::status::{
+    Counters, DurationHistogram, HostView, Published, PurposeCode, Savings, StateCode, Status,
+    plain,
+};
+
+use super::{ReadAccess, Web};
 
 /// A PVE cluster has 32 hosts at most; hosts beyond this limit have no metrics of their own.
 const HOSTS: usize = 128;
@@ -38,7 +41,7 @@ const JOULES_A_WATT_HOUR: u64 = 3_600;
 
 /// Counters that do not belong to a turn, so they are not part of the status.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Counts {
+pub struct ProcessCounters {
     /// API requests by endpoint and outcome.
     pub calls: BTreeMap<(String, &'static str), u64>,
     /// Notices by channel and outcome.
@@ -48,14 +51,14 @@ pub struct Counts {
 }
 
 /// Reads these counters.
-pub type Counting = Arc<dyn Fn() -> Counts + Send + Sync>;
+pub type CountersFn = Arc<dyn Fn() -> ProcessCounters + Send + Sync>;
 
-pub(super) async fn metrics(State(web): State<Web>, Reader(headers): Reader) -> Response {
+pub(super) async fn metrics(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Response {
     let accepted = headers.get(header::ACCEPT).and_then(|value| value.to_str().ok());
     let form = if accepted.is_some_and(|all| all.contains("application/openmetrics-text")) {
-        Form::OpenMetrics
+        MetricsFormat::OpenMetrics
     } else {
-        Form::Prometheus
+        MetricsFormat::Prometheus
     };
     let counts = (web.0.feed.counting)();
     match exposition(web.picture(), counts, form) {
@@ -67,42 +70,46 @@ pub(super) async fn metrics(State(web): State<Web>, Reader(headers): Reader) -> 
 
 /// The output format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Form {
+enum MetricsFormat {
     OpenMetrics,
     /// Prometheus' older text format, which `curl` and `promtool` read.
     Prometheus,
 }
 
-impl Form {
+impl MetricsFormat {
     fn content_type(self) -> &'static str {
         match self {
-            Form::OpenMetrics => OPEN_METRICS,
-            Form::Prometheus => prometheus_text::CONTENT_TYPE,
+            MetricsFormat::OpenMetrics => OPEN_METRICS,
+            MetricsFormat::Prometheus => prometheus_text::CONTENT_TYPE,
         }
     }
 }
 
-fn exposition(picture: Arc<Picture>, counts: Counts, form: Form) -> Result<String, fmt::Error> {
+fn exposition(
+    picture: Arc<Published>,
+    counts: ProcessCounters,
+    form: MetricsFormat,
+) -> Result<String, fmt::Error> {
     let mut registry = Registry::with_prefix("spot");
-    registry.register_collector(Box::new(Scrape { picture, counts }));
+    registry.register_collector(Box::new(Scrape { published: picture, counts }));
     let mut text = String::new();
     match form {
-        Form::OpenMetrics => text::encode(&mut text, &registry)?,
-        Form::Prometheus => prometheus_text::encode(&mut text, &registry)?,
+        MetricsFormat::OpenMetrics => text::encode(&mut text, &registry)?,
+        MetricsFormat::Prometheus => prometheus_text::encode(&mut text, &registry)?,
     }
     Ok(text)
 }
 
 #[derive(Debug)]
 struct Scrape {
-    picture: Arc<Picture>,
-    counts: Counts,
+    published: Arc<Published>,
+    counts: ProcessCounters,
 }
 
 impl Collector for Scrape {
     fn encode(&self, encoder: DescriptorEncoder<'_>) -> fmt::Result {
-        let mut sheet = Sheet(encoder);
-        let Picture { status, tally, .. } = &*self.picture;
+        let mut sheet = MetricsWriter(encoder);
+        let Published { status, tally, .. } = &*self.published;
         service(&mut sheet, status)?;
         cluster(&mut sheet, status)?;
         hosts(&mut sheet, &status.hosts)?;
@@ -131,7 +138,7 @@ impl Collector for Scrape {
 }
 
 /// Metrics of the service itself.
-fn service(sheet: &mut Sheet<'_>, status: &Status) -> fmt::Result {
+fn service(sheet: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     sheet.info(
         "service",
         "The service, its mode and its cluster",
@@ -171,7 +178,7 @@ fn service(sheet: &mut Sheet<'_>, status: &Status) -> fmt::Result {
 }
 
 /// Votes, undertakings, and what is blocked.
-fn cluster(sheet: &mut Sheet<'_>, status: &Status) -> fmt::Result {
+fn cluster(sheet: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     if let Some(quorate) = status.quorate {
         sheet.gauge("quorate", "Whether the cluster is quorate", u64::from(quorate))?;
     }
@@ -199,15 +206,15 @@ fn cluster(sheet: &mut Sheet<'_>, status: &Status) -> fmt::Result {
     }
     let holds = holds.iter().map(|(code, count)| ([("code", *code)], *count));
     sheet.gauges("holds", "Wanted things that are held, by why", holds)?;
-    let leases = [Wants::Awake, Wants::Rest].map(|wants| {
-        let of = |host: &&HostShown| host.lease.as_ref().is_some_and(|one| one.wants == wants);
+    let leases = [Wants::On, Wants::Off].map(|wants| {
+        let of = |host: &&HostView| host.lease.as_ref().is_some_and(|one| one.wants == wants);
         ([("wants", wants.to_string())], status.hosts.iter().filter(of).count())
     });
     sheet.gauges("leases", "Leases in force, by what they want", leases.into_iter())
 }
 
 /// Metrics of each host.
-fn hosts(sheet: &mut Sheet<'_>, hosts: &[HostShown]) -> fmt::Result {
+fn hosts(sheet: &mut MetricsWriter<'_>, hosts: &[HostView]) -> fmt::Result {
     let count = |state: &StateCode| hosts.iter().filter(|host| host.state == *state).count();
     let counts = StateCode::KNOWN.iter().map(|state| ([("state", state.as_str())], count(state)));
     sheet.gauges("hosts", "Hosts, by state", counts)?;
@@ -222,18 +229,18 @@ fn hosts(sheet: &mut Sheet<'_>, hosts: &[HostShown]) -> fmt::Result {
     // A host that `spot` leaves alone has no sample.
     let wanted = shown().filter_map(|host| {
         let desired = host.desired?;
-        Some(([("host", name(host))], u64::from(desired == Wants::Awake)))
+        Some(([("host", name(host))], u64::from(desired == Wants::On)))
     });
     sheet.gauges(
         "host_desired_awake",
         "1 if the host should be on, 0 if it should be off",
         wanted,
     )?;
-    type Flag = fn(&HostShown) -> bool;
-    let flags: [(&str, &str, Flag); 3] = [
+    type HostPredicate = fn(&HostView) -> bool;
+    let flags: [(&str, &str, HostPredicate); 3] = [
         ("host_proven", "Whether a host is proven to wake by packet", |host| host.proven),
         ("host_frozen", "Whether a host is left as it is", |host| host.frozen),
-        ("host_emptying", "Whether a host is kept empty", |host| host.emptying),
+        ("host_emptying", "Whether a host is kept empty", |host| host.draining),
     ];
     for (metric, help, flag) in flags {
         let samples = shown().map(|host| ([("host", name(host))], u64::from(flag(host))));
@@ -246,7 +253,7 @@ fn hosts(sheet: &mut Sheet<'_>, hosts: &[HostShown]) -> fmt::Result {
 }
 
 /// Savings. They are gauges, because after a crash the sums fall back to the last stored values.
-fn savings(sheet: &mut Sheet<'_>, status: &Status) -> fmt::Result {
+fn savings(sheet: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     let hosts = || status.hosts.iter().take(HOSTS);
     let asleep = hosts().filter_map(|host| {
         let seconds = host.savings.total.asleep_seconds?;
@@ -267,7 +274,7 @@ fn savings(sheet: &mut Sheet<'_>, status: &Status) -> fmt::Result {
 
 /// What hosts draw now, and have used in the present month. The label `estimated` is `true` for a
 /// figure that was not measured.
-fn energy(sheet: &mut Sheet<'_>, status: &Status) -> fmt::Result {
+fn energy(sheet: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     let labels = |host: &HostName, estimated: bool| {
         [("host", plain(host.as_str())), ("estimated", estimated.to_string())]
     };
@@ -298,7 +305,7 @@ fn energy(sheet: &mut Sheet<'_>, status: &Status) -> fmt::Result {
 }
 
 /// Counters since the service started.
-fn happened(sheet: &mut Sheet<'_>, tally: &Tally) -> fmt::Result {
+fn happened(sheet: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
     sheet.histogram("turn_duration_seconds", "How long turns take", &tally.turns)?;
     for (name, help, count) in [
         ("magic_packets", "Magic packets sent", tally.packets),
@@ -331,7 +338,7 @@ fn happened(sheet: &mut Sheet<'_>, tally: &Tally) -> fmt::Result {
 }
 
 /// Wakes and shutdowns of each host since the service started.
-fn powered(sheet: &mut Sheet<'_>, tally: &Tally) -> fmt::Result {
+fn powered(sheet: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
     let hosts = || tally.hosts.iter().take(HOSTS);
     let label = |name: &HostName| [("host", plain(name.as_str()))];
     let wakes = hosts().map(|(name, one)| (label(name), one.wakes));
@@ -352,7 +359,7 @@ fn powered(sheet: &mut Sheet<'_>, tally: &Tally) -> fmt::Result {
     sheet.histograms("stop_duration_seconds", stopped, spreads)
 }
 
-fn name(host: &HostShown) -> String {
+fn name(host: &HostView) -> String {
     plain(host.name.as_str())
 }
 
@@ -363,9 +370,9 @@ fn seconds(at: Timestamp) -> i64 {
 type Labels<V, const N: usize> = [(&'static str, V); N];
 
 /// Writes metric families.
-struct Sheet<'a>(DescriptorEncoder<'a>);
+struct MetricsWriter<'a>(DescriptorEncoder<'a>);
 
-impl Sheet<'_> {
+impl MetricsWriter<'_> {
     fn info<const N: usize>(
         &mut self,
         name: &str,
@@ -408,7 +415,7 @@ impl Sheet<'_> {
         Ok(())
     }
 
-    fn histogram(&mut self, name: &str, help: &str, spread: &Spread) -> fmt::Result {
+    fn histogram(&mut self, name: &str, help: &str, spread: &DurationHistogram) -> fmt::Result {
         let bare: Labels<&str, 0> = [];
         self.histograms(name, help, [(bare, spread)].into_iter())
     }
@@ -417,10 +424,10 @@ impl Sheet<'_> {
         &mut self,
         name: &str,
         help: &str,
-        samples: impl Iterator<Item = (Labels<L, N>, &'s Spread)>,
+        samples: impl Iterator<Item = (Labels<L, N>, &'s DurationHistogram)>,
     ) -> fmt::Result {
         let mut family = self.0.encode_descriptor(name, help, None, MetricType::Histogram)?;
-        for (labels, Spread { buckets, sum, count }) in samples {
+        for (labels, DurationHistogram { buckets, sum, count }) in samples {
             let labels = labels.each_ref().map(|(key, label)| (*key, label.as_ref()));
             family.encode_family(&labels)?.encode_histogram::<NoLabelSet>(
                 sum.as_secs_f64(),

@@ -13,13 +13,13 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use serde_json::{Map, Value, json};
+use spot_messages::{BlockCode, phrase};
+use spot_model::HostName;
+use spot_planner::status::{BlockView, HostView, ModeCode, StateCode, Status, VERSION, about};
 use tokio::time::Instant;
 
-use super::page::Sheet;
-use super::{Reader, Web, guard, headline, overview};
-use spot_model::HostName;
-use spot_planner::status::{HoldShown, HostShown, ModeCode, StateCode, Status, VERSION, about};
-use spot_messages::{BlockCode, phrase};
+use super::page::PageContext;
+use super::{ReadAccess, Web, auth, headline, overview};
 
 /// Ten quiet turns. An older status says nothing about the present.
 const STALE_AFTER: Duration = Duration::from_secs(300);
@@ -38,40 +38,40 @@ pub(super) fn serves(path: &str) -> bool {
 
 /// What a single status does not show.
 #[derive(Debug, Default)]
-pub(super) struct Watch(Mutex<Watched>);
+pub(super) struct HealthTracker(Mutex<HealthState>);
 
 #[derive(Debug, Default)]
-struct Watched {
+struct HealthState {
     /// When the last turn ended.
     turned: Option<Instant>,
     faults: BTreeMap<HostName, String>,
 }
 
-impl Watch {
+impl HealthTracker {
     /// Takes the status of each turn.
-    pub(super) fn take(&self, status: &Status) {
+    pub(super) fn update(&self, status: &Status) {
         let mut watched = self.watched();
         let faults = status
             .hosts
             .iter()
             .filter_map(|host| watched.fault(status, host).map(|fault| (host.name.clone(), fault)));
-        *watched = Watched { turned: Some(guard::now()), faults: faults.collect() };
+        *watched = HealthState { turned: Some(auth::now()), faults: faults.collect() };
     }
 
-    fn watched(&self) -> MutexGuard<'_, Watched> {
+    fn watched(&self) -> MutexGuard<'_, HealthState> {
         self.0.lock().expect("no code panics while it watches")
     }
 
     /// Why nothing can be said about any host.
     fn blind(&self, status: &Status) -> Option<String> {
         let turned = self.watched().turned;
-        let age = turned.map(|turned| guard::now().saturating_duration_since(turned));
+        let age = turned.map(|turned| auth::now().saturating_duration_since(turned));
         let stale = age.filter(|age| *age > STALE_AFTER);
         let stale = stale.map(|age| phrase!(PAGE, "stale", age = about(age)));
         stale.or_else(|| status.quorate.is_none().then(|| phrase!(PAGE, "quorum/unseen")))
     }
 
-    fn of_host(&self, status: &Status, host: &HostShown) -> Option<String> {
+    fn of_host(&self, status: &Status, host: &HostView) -> Option<String> {
         self.blind(status).or_else(|| self.watched().fault(status, host))
     }
 
@@ -84,15 +84,15 @@ impl Watch {
         let lost = (status.quorate == Some(false)).then(|| phrase!(PAGE, "quorum/lost"));
         let mut faults: Vec<String> = trouble.chain(lost).collect();
         faults.extend(status.hosts.iter().filter_map(|host| self.of_host(status, host)));
-        let everywhere = |hold: &&HoldShown| hold.host.is_none() && is_fault(status, hold);
+        let everywhere = |hold: &&BlockView| hold.host.is_none() && is_fault(status, hold);
         faults.extend(status.holds.iter().filter(everywhere).map(|hold| hold.sentence.clone()));
         faults.extend(status.policy.refused.as_ref().map(|_| phrase!(PAGE, "refused")));
         faults
     }
 }
 
-impl Watched {
-    fn fault(&self, status: &Status, host: &HostShown) -> Option<String> {
+impl HealthState {
+    fn fault(&self, status: &Status, host: &HostView) -> Option<String> {
         let name = &host.name;
         let held = host.holds.iter().find(|hold| is_fault(status, hold));
         held.map(|hold| hold.sentence.clone()).or_else(|| match &host.state {
@@ -100,14 +100,14 @@ impl Watched {
             StateCode::Unknown => Some(phrase!(COMMANDS, "step/unseen", host = name)),
             // A host in transition keeps its previous fault. Otherwise the monitor would report a
             // recovery at every new attempt.
-            state if state.passes() => self.faults.get(name).cloned(),
+            state if state.is_in_transition() => self.faults.get(name).cloned(),
             _ => None,
         })
     }
 }
 
 /// Whether something has failed. All other blocks are intended, or end by waiting.
-fn is_fault(status: &Status, hold: &HoldShown) -> bool {
+fn is_fault(status: &Status, hold: &BlockView) -> bool {
     use BlockCode::*;
     match hold.code {
         // A dry run may have a read-only token.
@@ -120,32 +120,32 @@ fn is_fault(status: &Status, hold: &HoldShown) -> bool {
 }
 
 /// 200 with `fine`, or 503 with a line for each fault.
-fn verdict(sheet: &Sheet<'_>, faults: &[String], fine: &str) -> Response {
+fn verdict(sheet: &PageContext<'_>, faults: &[String], fine: &str) -> Response {
     if faults.is_empty() {
-        return format!("{}\n", sheet.say(fine)).into_response();
+        return format!("{}\n", sheet.localise(fine)).into_response();
     }
-    let lines: String = faults.iter().map(|fault| sheet.say(fault) + "\n").collect();
+    let lines: String = faults.iter().map(|fault| sheet.localise(fault) + "\n").collect();
     (StatusCode::SERVICE_UNAVAILABLE, lines).into_response()
 }
 
-async fn all(State(web): State<Web>, Reader(headers): Reader) -> Response {
-    let sheet = Sheet::new(&web, &headers);
+async fn all(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Response {
+    let sheet = PageContext::new(&web, &headers);
     verdict(&sheet, &web.0.watch.of_all(sheet.status()), &headline::whole(sheet.status()))
 }
 
 async fn one(
     State(web): State<Web>,
-    Reader(headers): Reader,
+    ReadAccess(headers): ReadAccess,
     Path(name): Path<String>,
 ) -> Response {
-    let sheet = Sheet::new(&web, &headers);
+    let sheet = PageContext::new(&web, &headers);
     let status = sheet.status();
     let Some(host) = status.hosts.iter().find(|host| host.name.as_str() == name) else {
         if let Some(blind) = web.0.watch.blind(status) {
             return verdict(&sheet, &[blind], "");
         }
         let known = spot_messages::list(status.hosts.iter().map(|host| &host.name));
-        let sentence = sheet.say(&phrase!(PAGE, "ok/unknown", host = name, known));
+        let sentence = sheet.localise(&phrase!(PAGE, "ok/unknown", host = name, known));
         return (StatusCode::NOT_FOUND, sentence + "\n").into_response();
     };
     let why = host.reasons.first().map(|reason| format!(": {}", reason.sentence));
@@ -155,8 +155,8 @@ async fn one(
 }
 
 /// One object without nesting, because the widgets of dashboards name a value by its key.
-async fn summary(State(web): State<Web>, Reader(headers): Reader) -> Response {
-    let sheet = Sheet::new(&web, &headers);
+async fn summary(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Response {
+    let sheet = PageContext::new(&web, &headers);
     let status = sheet.status();
     let faults = web.0.watch.of_all(status);
     let sentence = faults.first().cloned().unwrap_or_else(|| headline::whole(status));
@@ -167,7 +167,7 @@ async fn summary(State(web): State<Web>, Reader(headers): Reader) -> Response {
     let fields = [
         ("version", json!(VERSION)),
         ("ok", json!(faults.is_empty())),
-        ("status", json!(sheet.say(&sentence))),
+        ("status", json!(sheet.localise(&sentence))),
         ("cluster", json!(status.cluster)),
         ("at", json!(status.at)),
         ("dry_run", json!(status.mode != ModeCode::Act)),
@@ -178,7 +178,10 @@ async fn summary(State(web): State<Web>, Reader(headers): Reader) -> Response {
         ("hosts_off", json!(count(StateCode::Off))),
         ("hosts_lost", json!(count(StateCode::Lost))),
         ("blocked", json!(status.holds.len())),
-        ("next", json!(next.as_ref().map(|(at, what)| sheet.say(&format!("{what} at {at:.0}"))))),
+        (
+            "next",
+            json!(next.as_ref().map(|(at, what)| sheet.localise(&format!("{what} at {at:.0}")))),
+        ),
         ("next_at", json!(next.as_ref().map(|(at, _)| at))),
         ("watts", json!(watts)),
         ("saved_kwh_week", json!(saved.week.kwh)),
@@ -187,7 +190,7 @@ async fn summary(State(web): State<Web>, Reader(headers): Reader) -> Response {
         ("saved_money", json!(saved.total.money)),
         ("currency", json!(saved.currency)),
     ];
-    let of_host = |host: &HostShown| (format!("host_{}", host.name), json!(host.state.word()));
+    let of_host = |host: &HostView| (format!("host_{}", host.name), json!(host.state.word()));
     let fields = fields.into_iter().map(|(key, value)| (key.to_owned(), value));
     let all: Map<String, Value> = fields.chain(status.hosts.iter().map(of_host)).collect();
     let kind = [(header::CONTENT_TYPE, "application/json")];

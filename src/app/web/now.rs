@@ -7,29 +7,29 @@
 use std::collections::BTreeMap;
 
 use maud::{Markup, html};
+use spot_planner::status::{BlockView, ClusterHistory, ModeCode, MoveView, UndertakingView, plain};
 
-use super::page::{CARDS, Sheet};
+use super::page::{CARDS, PageContext};
 use super::under_way;
-use spot_planner::status::{HoldShown, ModeCode, MoveShown, Past, UndertakingShown, plain};
 
 /// How many items of a kind are visible before the group is opened.
 const OF_A_KIND: usize = 1;
 /// How many undertakings and moves are shown.
 const SHOWN: usize = 12;
 
-pub(super) fn now(sheet: &Sheet<'_>, past: &Past) -> Markup {
+pub(super) fn now(sheet: &PageContext<'_>, past: &ClusterHistory) -> Markup {
     let status = sheet.status();
     let carded = status.hosts.len() <= CARDS;
-    let told = |hold: &&HoldShown| {
+    let told = |hold: &&BlockView| {
         carded
             && hold.host.as_ref().is_some_and(|at| status.hosts.iter().any(|one| one.name == *at))
     };
-    let holds: Vec<&HoldShown> = status.holds.iter().filter(|hold| !told(hold)).collect();
-    let open: Vec<&UndertakingShown> = status.undertakings.iter().filter(|_| !carded).collect();
+    let holds: Vec<&BlockView> = status.holds.iter().filter(|hold| !told(hold)).collect();
+    let open: Vec<&UndertakingView> = status.undertakings.iter().filter(|_| !carded).collect();
     let begun =
-        |planned: &&MoveShown| status.undertakings.iter().any(|one| one.purpose == planned.purpose);
-    let planned: Vec<&MoveShown> =
-        sheet.picture.plan.moves.iter().filter(|planned| !begun(planned)).collect();
+        |planned: &&MoveView| status.undertakings.iter().any(|one| one.purpose == planned.purpose);
+    let planned: Vec<&MoveView> =
+        sheet.published.plan.moves.iter().filter(|planned| !begun(planned)).collect();
     html! {
         // Always present, so that live updates can fill it.
         div.pair id="present" data-live {
@@ -84,19 +84,19 @@ fn more(all: usize) -> Markup {
 }
 
 /// The first item of each kind, with the others collapsed behind it.
-fn blocked(sheet: &Sheet<'_>, holds: &[&HoldShown]) -> Markup {
-    let mut kinds: BTreeMap<_, Vec<&HoldShown>> = BTreeMap::new();
+fn blocked(sheet: &PageContext<'_>, holds: &[&BlockView]) -> Markup {
+    let mut kinds: BTreeMap<_, Vec<&BlockView>> = BTreeMap::new();
     for hold in holds {
         kinds.entry(&hold.code).or_default().push(hold);
     }
     html! {
         @for (code, holds) in &kinds {
             @let (first, more) = holds.split_at(OF_A_KIND.min(holds.len()));
-            ul.plain { @for hold in first { (sheet.hold(hold)) } }
+            ul.plain { @for hold in first { (sheet.blocked(hold)) } }
             @if !more.is_empty() {
                 details.more id={ "held-" (plain(code.as_str())) } {
                     summary { (more.len()) " more like this" }
-                    ul.plain { @for hold in more { (sheet.hold(hold)) } }
+                    ul.plain { @for hold in more { (sheet.blocked(hold)) } }
                 }
             }
         }

@@ -7,25 +7,28 @@ use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::Response;
 use maud::{Markup, html};
+use spot_messages::phrase;
+use spot_planner::status::{
+    Agenda, HereCode, HostView, PeriodSavings, Savings, ServiceTrouble, StateCode, Status,
+    VotesView, WindowView, about, plain,
+};
 
 use super::headline::headline;
-use super::page::{CARDS, DAYS, Sheet, percent};
+use super::page::{CARDS, DAYS, PageContext, percent};
 use super::{Web, card, login, now, tables, timeline};
-use spot_planner::status::{Agenda, HereCode, HostShown, Savings, Spared, StateCode, Status, Trouble, Votes, WindowShown, about, plain};
-use spot_messages::phrase;
 
 /// Shorter times are not shown as savings.
 const HOUR: Duration = Duration::from_secs(3600);
 
 pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response {
     if !web.may_read(&headers) {
-        return login::first(None);
+        return login::login_required(None);
     }
     draw(&web, &headers).await
 }
 
 async fn draw(web: &Web, headers: &HeaderMap) -> Response {
-    let sheet = Sheet::new(web, headers);
+    let sheet = PageContext::new(web, headers);
     let (past, trouble) = match web.past(sheet.status().at).await {
         Ok(past) => (past, None),
         Err(trouble) => (Default::default(), Some(trouble)),
@@ -33,7 +36,7 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
     let windows = windows(&sheet);
     let status = sheet.status();
     // Hosts that can be switched come first.
-    let mut hosts: Vec<&HostShown> = status.hosts.iter().collect();
+    let mut hosts: Vec<&HostView> = status.hosts.iter().collect();
     hosts.sort_by_key(|host| host.always_on());
     let body = html! {
         (headline(&sheet, &windows))
@@ -66,17 +69,17 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
 }
 
 /// All windows of a week back and ahead, by the current policy.
-pub(super) fn windows(sheet: &Sheet<'_>) -> Vec<WindowShown> {
-    let Some(policy) = &sheet.picture.policy else { return Vec::new() };
+pub(super) fn windows(sheet: &PageContext<'_>) -> Vec<WindowView> {
+    let Some(policy) = &sheet.published.policy else { return Vec::new() };
     let at = sheet.status().at;
     let from = timeline::days_before(at, DAYS);
-    Agenda::of(policy, &sheet.picture.backups, None, from, 2 * DAYS)
+    Agenda::of(policy, &sheet.published.backups, None, from, 2 * DAYS)
         .with_booked(&sheet.status().booked)
         .windows
 }
 
 /// Faults that stop everything, shown above the hosts.
-fn alarms(sheet: &Sheet<'_>, unread: Option<&Trouble>) -> Markup {
+fn alarms(sheet: &PageContext<'_>, unread: Option<&ServiceTrouble>) -> Markup {
     let status = sheet.status();
     html! {
         div.notes id="alarms" data-live {
@@ -93,7 +96,7 @@ fn alarms(sheet: &Sheet<'_>, unread: Option<&Trouble>) -> Markup {
 }
 
 /// Faults that can wait.
-fn warnings(sheet: &Sheet<'_>) -> Markup {
+fn warnings(sheet: &PageContext<'_>) -> Markup {
     let status = sheet.status();
     html! {
         div.notes id="notes" data-live {
@@ -120,11 +123,11 @@ fn warnings(sheet: &Sheet<'_>) -> Markup {
                 details.note.warn id="gaps" {
                     summary {
                         @match status.gaps.as_slice() {
-                            [one] => (sheet.say(one)),
+                            [one] => (sheet.localise(one)),
                             many => (phrase!(PAGE, "gaps", many = many.len())),
                         }
                     }
-                    ul { @for gap in &status.gaps { li { (sheet.say(gap)) } } }
+                    ul { @for gap in &status.gaps { li { (sheet.localise(gap)) } } }
                 }
             }
         }
@@ -132,7 +135,7 @@ fn warnings(sheet: &Sheet<'_>) -> Markup {
 }
 
 /// Tiles for quorum, power and savings.
-fn figures(sheet: &Sheet<'_>) -> Markup {
+fn figures(sheet: &PageContext<'_>) -> Markup {
     let status = sheet.status();
     let watts: Vec<u64> = status.hosts.iter().filter_map(|host| host.usage.watts).collect();
     html! {
@@ -155,9 +158,9 @@ fn figures(sheet: &Sheet<'_>) -> Markup {
 }
 
 /// The savings of hosts that were off; the longest known period comes first.
-fn saved(sheet: &Sheet<'_>, savings: &Savings) -> Markup {
+fn saved(sheet: &PageContext<'_>, savings: &Savings) -> Markup {
     let currency = savings.currency.as_deref().unwrap_or_default();
-    let energy = |spared: &Spared| {
+    let energy = |spared: &PeriodSavings| {
         let kwh = spared.kwh.map(|kwh| format!("{:.1} kWh", kwh.number()));
         let money = spared.money.map(|money| format!("{:.2} {}", money.number(), plain(currency)));
         [kwh, money].into_iter().flatten().collect::<Vec<_>>().join(" · ")
@@ -190,8 +193,9 @@ fn quorum(status: &Status) -> Markup {
         Some(false) => ("No quorum", true),
         None => ("Quorum unknown", true),
     };
-    let Votes { expected: Some(expected), present: Some(present), needed: Some(needed), .. } =
-        status.votes
+    let VotesView {
+        expected: Some(expected), present: Some(present), needed: Some(needed), ..
+    } = status.votes
     else {
         return html! {
             div.tile {
@@ -233,7 +237,7 @@ fn spare(status: &Status) -> Option<String> {
     })
 }
 
-fn foot(sheet: &Sheet<'_>) -> Markup {
+fn foot(sheet: &PageContext<'_>) -> Markup {
     let status = sheet.status();
     let age = status.policy.age.map(Duration::from_secs).map(about);
     html! {

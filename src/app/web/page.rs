@@ -6,14 +6,15 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::{Html, IntoResponse, Response};
 use jiff::Timestamp;
 use maud::{DOCTYPE, Markup, html};
-
-use super::Web;
-use super::buttons;
-pub(super) use super::buttons::encoded;
-use super::guard::Session;
-use spot_model::HostName;
-use spot_planner::status::{GuestNames, HoldShown, Local, Picture, Purpose, Status, plain, with_names};
 use spot_messages::{Text, phrase};
+use spot_model::HostName;
+use spot_planner::status::{
+    BlockView, GuestNames, LocalClock, Published, Purpose, Status, plain, with_names,
+};
+
+use super::auth::Session;
+pub(super) use super::buttons::encoded;
+use super::{Web, buttons};
 
 /// Up to this many hosts have a card each; in larger clusters each has a short entry.
 pub(super) const CARDS: usize = 8;
@@ -21,37 +22,37 @@ pub(super) const CARDS: usize = 8;
 pub(super) const DAYS: u32 = 7;
 
 /// The context for rendering a page: its data, the user and the time zone.
-pub(super) struct Sheet<'a> {
+pub(super) struct PageContext<'a> {
     pub web: &'a Web,
-    pub picture: Arc<Picture>,
+    pub published: Arc<Published>,
     pub session: Option<Session>,
-    pub local: Local,
+    pub local: LocalClock,
     names: GuestNames,
 }
 
-impl<'a> Sheet<'a> {
-    pub(super) fn new(web: &'a Web, headers: &HeaderMap) -> Sheet<'a> {
+impl<'a> PageContext<'a> {
+    pub(super) fn new(web: &'a Web, headers: &HeaderMap) -> PageContext<'a> {
         let picture = web.picture();
         let zone = picture.policy.as_ref().and_then(|policy| policy.zone());
         let zone = zone.unwrap_or(&web.0.settings.zone).clone();
-        let local = Local { now: picture.status.at, zone };
+        let local = LocalClock { now: picture.status.at, zone };
         let names = picture.status.guest_names();
-        Sheet { web, session: web.session(headers), picture, local, names }
+        PageContext { web, session: web.session(headers), published: picture, local, names }
     }
 
     pub(super) fn status(&self) -> &Status {
-        &self.picture.status
+        &self.published.status
     }
 
     /// Whether the page offers actions, possibly after a login.
-    pub(super) fn may_ask(&self) -> bool {
+    pub(super) fn offers_actions(&self) -> bool {
         self.web.0.settings.password.is_some()
     }
 
     /// The login link or the user's name, or a note that the page is read-only.
     pub(super) fn visitor(&self) -> Markup {
         html! {
-            @if !self.may_ask() {
+            @if !self.offers_actions() {
                 p.visitor {
                     "This page is read-only. To turn hosts on and off here, set "
                     code { "page: { password: … }" } " in spot.yaml and restart spot."
@@ -63,18 +64,18 @@ impl<'a> Sheet<'a> {
     }
 
     /// Replaces guest numbers by names, and times by local times.
-    pub(super) fn say(&self, sentence: &str) -> String {
+    pub(super) fn localise(&self, sentence: &str) -> String {
         plain(&with_names(&self.local.localised(sentence), &self.names))
     }
 
     /// The description of an undertaking.
     pub(super) fn purpose(&self, purpose: &Purpose) -> String {
-        self.say(&spot_messages::purpose(&purpose.0))
+        self.localise(&spot_messages::purpose(&purpose.0))
     }
 
     /// A sentence with buttons in place of the commands that it offers.
     pub(super) fn text(&self, text: &Text) -> Markup {
-        let hosts = if self.may_ask() { &self.status().hosts[..] } else { &[] };
+        let hosts = if self.offers_actions() { &self.status().hosts[..] } else { &[] };
         html! {
             @for (piece, offer) in text.pieces() {
                 @if let Some(offer) = offer
@@ -88,7 +89,7 @@ impl<'a> Sheet<'a> {
 
     /// A sentence in which text between backticks is shown as code.
     pub(super) fn words(&self, sentence: &str) -> Markup {
-        let said = self.say(sentence);
+        let said = self.localise(sentence);
         let mut parts: Vec<&str> = said.split('`').collect();
         // An unpaired backtick at the end is shown as it is.
         let odd = if parts.len().is_multiple_of(2) { parts.pop() } else { None };
@@ -106,7 +107,7 @@ impl<'a> Sheet<'a> {
         html! { time datetime=(at.to_string()) title=(exact) { (short) } }
     }
 
-    pub(super) fn hold(&self, hold: &HoldShown) -> Markup {
+    pub(super) fn blocked(&self, hold: &BlockView) -> Markup {
         html! {
             li.hold {
                 p {
@@ -154,7 +155,7 @@ impl<'a> Sheet<'a> {
                         input type="hidden" name="form" value=(session.form);
                         button.quiet type="submit" title={ "Logged in as " (session.by) } { "Log out" }
                     }
-                } @else if self.may_ask() {
+                } @else if self.offers_actions() {
                     a.button href="/login" { "Log in" }
                 }
             }
@@ -191,7 +192,7 @@ fn whole(title: &str, body: &Markup) -> Response {
 }
 
 /// A page without the cluster's header, for users who are not logged in.
-pub(super) fn alone(title: &str, body: &Markup) -> Response {
+pub(super) fn bare_page(title: &str, body: &Markup) -> Response {
     whole(title, &html! { main.alone id="main" { (body) } })
 }
 
@@ -212,7 +213,7 @@ pub(super) fn refusal_with(status: StatusCode, sentence: &str, remedy: &Markup) 
             p { a href="/" { "Overview" } }
         }
     };
-    (status, alone("spot", &body)).into_response()
+    (status, bare_page("spot", &body)).into_response()
 }
 
 /// The answer to a request under a foreign host name.
@@ -228,7 +229,7 @@ pub(super) fn unknown_host_name(host: Option<&str>) -> Response {
             }
         }
     };
-    (StatusCode::MISDIRECTED_REQUEST, alone("spot", &body)).into_response()
+    (StatusCode::MISDIRECTED_REQUEST, bare_page("spot", &body)).into_response()
 }
 
 pub(super) fn percent(of_hundred: f64) -> String {

@@ -6,12 +6,12 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use spot_model::door::DoorCheck;
 use tokio::net::TcpStream;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout};
 
-use super::guard;
-use spot_model::door::Answers;
+use super::auth;
 
 /// The service is in the same network, so a later answer is none.
 const WITHIN: Duration = Duration::from_secs(3);
@@ -19,16 +19,16 @@ const WITHIN: Duration = Duration::from_secs(3);
 pub(super) const AGAIN_AFTER: Duration = Duration::from_millis(500);
 
 #[derive(Debug)]
-pub(super) struct Probe {
-    what: Answers,
+pub(super) struct DoorProbe {
+    what: DoorCheck,
     answered: AtomicBool,
     /// The last failure. Its lock lets only one client ask at a time.
     failed: Mutex<Option<(Instant, String)>>,
 }
 
-impl Probe {
-    pub(super) fn new(what: Answers) -> Probe {
-        Probe { what, answered: AtomicBool::new(false), failed: Mutex::default() }
+impl DoorProbe {
+    pub(super) fn new(what: DoorCheck) -> DoorProbe {
+        DoorProbe { what, answered: AtomicBool::new(false), failed: Mutex::default() }
     }
 
     /// Forgets that the service has answered. Called when its host or guest is not on.
@@ -37,18 +37,18 @@ impl Probe {
     }
 
     /// Why it does not answer; `None` if it does.
-    pub(super) async fn silence(&self) -> Option<String> {
+    pub(super) async fn failure(&self) -> Option<String> {
         let mut failed = self.failed.lock().await;
         if self.answered.load(Ordering::Relaxed) {
             return None;
         }
-        if failed.as_ref().is_none_or(|(at, _)| guard::now() >= *at + AGAIN_AFTER) {
+        if failed.as_ref().is_none_or(|(at, _)| auth::now() >= *at + AGAIN_AFTER) {
             let asked = match &self.what {
-                Answers::Port(address) => connect(address).await.map(drop),
-                Answers::Url(url) => get(url).await,
+                DoorCheck::Port(address) => connect(address).await.map(drop),
+                DoorCheck::Url(url) => get(url).await,
             };
             self.answered.store(asked.is_ok(), Ordering::Relaxed);
-            *failed = asked.err().map(|why| (guard::now(), why));
+            *failed = asked.err().map(|why| (auth::now(), why));
         }
         failed.as_ref().map(|(_, why)| why.clone())
     }

@@ -11,12 +11,12 @@ use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
 use nix::sys::socket::setsockopt;
 use nix::sys::socket::sockopt::TcpUserTimeout;
+use spot_planner::status::ServiceTrouble;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Semaphore;
 
-use super::{Peer, Web, guard};
-use spot_planner::status::Trouble;
+use super::{PeerAddress, Web, auth};
 
 /// The most connections; a browser opens up to six.
 const CONNECTIONS: usize = 128;
@@ -35,12 +35,12 @@ const TAKES_WITHIN: Duration = Duration::from_secs(60);
 const AGAIN_AFTER: Duration = Duration::from_secs(30);
 
 /// Opens the page's socket.
-pub async fn bind(listen: SocketAddr) -> Result<TcpListener, Trouble> {
+pub async fn bind(listen: SocketAddr) -> Result<TcpListener, ServiceTrouble> {
     TcpListener::bind(listen).await.map_err(|fault| unbound(listen, &fault))
 }
 
-fn unbound(listen: SocketAddr, fault: &std::io::Error) -> Trouble {
-    Trouble {
+fn unbound(listen: SocketAddr, fault: &std::io::Error) -> ServiceTrouble {
+    ServiceTrouble {
         sentence: format!("the page cannot listen at {listen}: {fault}"),
         remedy: "give another address as `page: { listen: … }` in spot.yaml, or stop what listens \
                  there"
@@ -49,13 +49,13 @@ fn unbound(listen: SocketAddr, fault: &std::io::Error) -> Trouble {
 }
 
 /// Binds the page's socket once the address is available; the service works without it until then.
-pub async fn bound(listen: SocketAddr) -> TcpListener {
+pub async fn bind_when_available(listen: SocketAddr) -> TcpListener {
     let refused = |fault| {
-        let Trouble { sentence, remedy } = unbound(listen, &fault);
+        let ServiceTrouble { sentence, remedy } = unbound(listen, &fault);
         format!("{sentence}; {remedy}")
     };
     let listener = once_available(listen, refused).await;
-    tracing::info!("the page is at {}", super::shown(listener.local_addr().unwrap_or(listen)));
+    tracing::info!("the page is at {}", super::url_of(listener.local_addr().unwrap_or(listen)));
     listener
 }
 
@@ -93,7 +93,7 @@ pub(super) async fn serve(listener: TcpListener, web: &Web) {
             Ok((stream, from)) => {
                 let from = from.ip();
                 // A trusted proxy has many clients, so their requests are counted instead.
-                let proxy = guard::trusted(&web.0.settings.proxies, from);
+                let proxy = auth::trusted(&web.0.settings.proxies, from);
                 let client = (!proxy).then(|| web.0.clients.admit(from));
                 if matches!(client, Some(None)) {
                     continue;
@@ -115,10 +115,10 @@ pub(super) async fn serve(listener: TcpListener, web: &Web) {
 
 /// The connections and requests of each client that are under way.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Clients(Arc<Mutex<BTreeMap<IpAddr, Client>>>);
+pub(super) struct ClientLimits(Arc<Mutex<BTreeMap<IpAddr, ClientUsage>>>);
 
 #[derive(Debug, Default)]
-struct Client {
+struct ClientUsage {
     count: usize,
     /// Whether the log says that it reached its limit.
     told: bool,
@@ -126,15 +126,15 @@ struct Client {
 
 /// Counts for a client until it is dropped.
 #[derive(Debug)]
-pub(super) struct Slot {
+pub(super) struct ClientSlot {
     client: IpAddr,
-    all: Clients,
+    all: ClientLimits,
 }
 
-impl Clients {
+impl ClientLimits {
     /// `None` if the client has reached its limit: one that opens connections and never reads must
     /// not use up all of them.
-    pub(super) fn admit(&self, client: IpAddr) -> Option<Slot> {
+    pub(super) fn admit(&self, client: IpAddr) -> Option<ClientSlot> {
         let client = client.to_canonical();
         let mut all = self.all();
         let known = all.entry(client).or_default();
@@ -148,15 +148,15 @@ impl Clients {
             return None;
         }
         known.count += 1;
-        Some(Slot { client, all: self.clone() })
+        Some(ClientSlot { client, all: self.clone() })
     }
 
-    fn all(&self) -> MutexGuard<'_, BTreeMap<IpAddr, Client>> {
+    fn all(&self) -> MutexGuard<'_, BTreeMap<IpAddr, ClientUsage>> {
         self.0.lock().expect("no code panics while it counts")
     }
 }
 
-impl Drop for Slot {
+impl Drop for ClientSlot {
     fn drop(&mut self) {
         let mut all = self.all.all();
         if let Some(known) = all.get_mut(&self.client) {
@@ -174,7 +174,7 @@ pub(super) async fn serve_connection(
     router: Router,
     from: IpAddr,
 ) {
-    let router = router.layer(Extension(Peer(from)));
+    let router = router.layer(Extension(PeerAddress(from)));
     let serving = http1::Builder::new()
         .timer(TokioTimer::new())
         .header_read_timeout(HEAD_WITHIN)
@@ -216,9 +216,9 @@ mod tests {
 
     #[test]
     fn one_client_cannot_use_all_connections() {
-        let all = Clients::default();
+        let all = ClientLimits::default();
         let (one, other) = ("192.0.2.1".parse().unwrap(), "192.0.2.2".parse().unwrap());
-        let mut there: Vec<Slot> = std::iter::from_fn(|| all.admit(one)).collect();
+        let mut there: Vec<ClientSlot> = std::iter::from_fn(|| all.admit(one)).collect();
         assert_eq!(there.len(), AT_ONCE);
         assert!(all.admit("::ffff:192.0.2.1".parse().unwrap()).is_none(), "it is the same one");
         assert!(all.admit(other).is_some(), "another one is still let in");

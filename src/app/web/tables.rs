@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use maud::{Markup, html};
-
-use super::buttons::start_anyway;
-use super::page::{Sheet, encoded, host_path};
+use spot_messages::phrase;
 use spot_model::HostName;
 use spot_planner::ledger::StopCause;
-use spot_planner::status::{GuestShown, OtherwiseCode, WindowShown, plain};
-use spot_messages::phrase;
+use spot_planner::status::{GuestView, OtherwiseCode, WindowView, plain};
+
+use super::buttons::start_anyway;
+use super::page::{PageContext, encoded, host_path};
 
 /// How many windows the list beside the timeline shows.
 const COMING: usize = 12;
@@ -20,11 +20,11 @@ const HOSTS: usize = 4;
 const GUESTS: usize = 24;
 
 /// The coming windows; hosts that share a window share a row.
-pub(super) fn coming(sheet: &Sheet<'_>, windows: &[WindowShown]) -> Markup {
+pub(super) fn coming(sheet: &PageContext<'_>, windows: &[WindowView]) -> Markup {
     let now = sheet.status().at;
-    let mut rows: Vec<(&WindowShown, Vec<&HostName>)> = Vec::new();
+    let mut rows: Vec<(&WindowView, Vec<&HostName>)> = Vec::new();
     for one in windows.iter().filter(|one| one.closes.is_none_or(|closes| closes > now)) {
-        let alike = |(other, _): &&mut (&WindowShown, Vec<&HostName>)| {
+        let alike = |(other, _): &&mut (&WindowView, Vec<&HostName>)| {
             (&other.policy, other.opens, other.closes) == (&one.policy, one.opens, one.closes)
         };
         // Windows are ordered by opening, so a matching row is near the end.
@@ -58,8 +58,8 @@ pub(super) fn coming(sheet: &Sheet<'_>, windows: &[WindowShown]) -> Markup {
             }
             @for door in &sheet.status().doors {
                 p.small {
-                    (sheet.say(&door.describe())) "."
-                    @if let Some(address) = start_anyway(door).filter(|_| sheet.may_ask()) {
+                    (sheet.localise(&door.describe())) "."
+                    @if let Some(address) = start_anyway(door).filter(|_| sheet.offers_actions()) {
                         " It stays closed now. "
                         a href=(address) { (phrase!(PAGE, "start_anyway")) }
                     }
@@ -70,7 +70,7 @@ pub(super) fn coming(sheet: &Sheet<'_>, windows: &[WindowShown]) -> Markup {
 }
 
 /// `open until 18:00`, `Tue 08:00 – 18:00`, `Sat 09:00 – Sun 23:00`
-fn stretch(sheet: &Sheet<'_>, one: &WindowShown, now: Timestamp) -> Markup {
+fn stretch(sheet: &PageContext<'_>, one: &WindowView, now: Timestamp) -> Markup {
     let local = &sheet.local;
     let until = one.closes.map(|closes| {
         let same_day = local.at(closes).date() == local.at(one.opens).date();
@@ -86,9 +86,9 @@ fn stretch(sheet: &Sheet<'_>, one: &WindowShown, now: Timestamp) -> Markup {
     }
 }
 
-pub(super) fn guests(sheet: &Sheet<'_>) -> Markup {
+pub(super) fn guests(sheet: &PageContext<'_>) -> Markup {
     let guests = &sheet.status().guests;
-    let mut homes: BTreeMap<&HostName, Vec<&GuestShown>> = BTreeMap::new();
+    let mut homes: BTreeMap<&HostName, Vec<&GuestView>> = BTreeMap::new();
     for guest in guests {
         homes.entry(&guest.host).or_default().push(guest);
     }
@@ -114,7 +114,7 @@ pub(super) fn guests(sheet: &Sheet<'_>) -> Markup {
     }
 }
 
-fn table(sheet: &Sheet<'_>, guests: &[&GuestShown], label: &str) -> Markup {
+fn table(sheet: &PageContext<'_>, guests: &[&GuestView], label: &str) -> Markup {
     html! {
         div.scroll tabindex="0" role="region" aria-label=(label) { table {
             thead { tr { th scope="col" { "Guest" } th scope="col" { "Host" }
@@ -124,7 +124,7 @@ fn table(sheet: &Sheet<'_>, guests: &[&GuestShown], label: &str) -> Markup {
     }
 }
 
-fn row(sheet: &Sheet<'_>, guest: &GuestShown) -> Markup {
+fn row(sheet: &PageContext<'_>, guest: &GuestView) -> Markup {
     let state = match &guest.put_away {
         Some(away) => {
             let how = match away.how {
@@ -158,7 +158,7 @@ fn row(sheet: &Sheet<'_>, guest: &GuestShown) -> Markup {
 }
 
 /// Where the guest's rule places it: on the first of these hosts that is on.
-fn goes_to(guest: &GuestShown) -> String {
+fn goes_to(guest: &GuestView) -> String {
     let Some(rule) = &guest.rule else { return "any host".into() };
     let otherwise = match rule.otherwise {
         OtherwiseCode::Migrate => "any other host",

@@ -4,15 +4,14 @@
 use std::time::Duration;
 
 use serde_json::json;
+use spot_model::{Here, Mode, Moment};
+use spot_planner::status::{EntryView, HostView, PolicyView, ServiceState};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::task::LocalSet;
 
 use super::*;
-use spot_model::Moment;
-use spot_model::{Here, Mode};
-use crate::service::{Ask, Asked};
-use spot_planner::status::{EntryShown, HostShown, PolicyShown, ServiceState};
+use crate::service::{Command, CommandReply};
 
 const LIMIT: Duration = Duration::from_secs(20);
 const PASSWORD: &str = "correct horse battery";
@@ -21,33 +20,33 @@ const HOSTILE: &str = "<script>alert(1)</script>\"'onload=x&/../\u{202e}";
 
 struct Fixture {
     address: SocketAddr,
-    pictures: watch::Sender<Arc<Picture>>,
-    asks: mpsc::Receiver<Asking>,
+    pictures: watch::Sender<Arc<Published>>,
+    asks: mpsc::Receiver<Submission>,
 }
 
 /// A cluster with one host of that name: it is on, has a blocked action, and runs a guest.
-fn picture(name: &str) -> Arc<Picture> {
+fn picture(name: &str) -> Arc<Published> {
     let service_state = ServiceState {
         cluster: name.into(),
         mode: Mode::Act,
         here: Here::Outside,
-        policy: PolicyShown {
+        policy: PolicyView {
             commit: Some(name.into()),
             age: Some(60),
             refused: Some(name.into()),
             author: Some(name.into()),
             subject: Some(name.into()),
             unreached: Some(name.into()),
-            ..PolicyShown::default()
+            ..PolicyView::default()
         },
         price: None,
-        trouble: Some(Trouble { sentence: name.into(), remedy: name.into() }),
+        trouble: Some(ServiceTrouble { sentence: name.into(), remedy: name.into() }),
     };
     let civil = "2026-11-23T11:00:00Z".parse().unwrap();
     let mut status = service_state.blank_status(Moment { civil, monotonic: Duration::ZERO });
     let hold = json!({ "code": "x", "host": name, "guest": null, "sentence": name, "remedy": name,
         "until": null });
-    let host: HostShown = serde_json::from_value(json!({
+    let host: HostView = serde_json::from_value(json!({
         "name": name, "node": name, "tier": "high", "state": "awake", "desired": "awake",
         "since": "2026-11-23T10:00:00Z",
         "reasons": [{ "code": "x", "sentence": name, "until": "2026-11-23T12:00:00Z" }],
@@ -70,10 +69,10 @@ fn picture(name: &str) -> Arc<Picture> {
         serde_json::from_value(json!([{ "id": 7, "purpose": format!("empty {name}"),
         "host": name, "requests": [name], "since": "2026-11-23T10:59:00Z" }]))
         .unwrap();
-    Arc::new(Picture::unplanned(status))
+    Arc::new(Published::unplanned(status))
 }
 
-fn entry(name: &str) -> EntryShown {
+fn entry(name: &str) -> EntryView {
     serde_json::from_value(json!({ "seq": 1, "at": "2026-11-23T10:00:00Z", "who": name,
         "kind": "held", "sentence": name, "host": name, "guest": null, "undertaking": 7 }))
     .unwrap()
@@ -81,23 +80,27 @@ fn entry(name: &str) -> EntryShown {
 
 fn fixture(name: &str, password: bool, private: bool) -> Fixture {
     let entry = entry(name);
-    let found = move |_: &Search| {
-        Ok(Found { entries: vec![entry.clone()], before: Some(1), ..Found::default() })
+    let found = move |_: &HistorySearch| {
+        Ok(SearchResults {
+            entries: vec![entry.clone()],
+            before: Some(1),
+            ..SearchResults::default()
+        })
     };
     fixture_with(name, password, private, Arc::new(found))
 }
 
-fn fixture_with(name: &str, password: bool, private: bool, search: Searching) -> Fixture {
+fn fixture_with(name: &str, password: bool, private: bool, search: SearchFn) -> Fixture {
     let (pictures, watched) = watch::channel(picture(name));
     let (mailbox, asks) = mpsc::channel(4);
-    let feed = Feed {
+    let feed = ServiceFeed {
         mailbox,
-        pictures: watched,
+        published: watched,
         search,
-        past: Arc::new(|from| Ok(Past { from, ..Past::default() })),
-        counting: Arc::new(Counts::default),
+        past: Arc::new(|from| Ok(ClusterHistory { from, ..ClusterHistory::default() })),
+        counting: Arc::new(ProcessCounters::default),
     };
-    let settings = Settings {
+    let settings = WebSettings {
         password: password.then(|| Password::new(PASSWORD)),
         names: vec!["spot.example.org".into()],
         private,
@@ -168,24 +171,24 @@ impl Fixture {
 }
 
 /// Answers a request like the service would, and returns it.
-async fn answered(fixture: &mut Fixture) -> (Ask, String) {
+async fn answered(fixture: &mut Fixture) -> (Command, String) {
     answered_naming(fixture, &[]).await
 }
 
 /// The same, with other people who need the host.
-async fn answered_naming(fixture: &mut Fixture, others: &[&str]) -> (Ask, String) {
+async fn answered_naming(fixture: &mut Fixture, others: &[&str]) -> (Command, String) {
     let asking = tokio::time::timeout(LIMIT, fixture.asks.recv()).await.unwrap().unwrap();
-    let said = match &asking.ask {
-        Ask::Preview { .. } => Asked::Shown {
+    let said = match &asking.command {
+        Command::Preview { .. } => CommandReply::Preview {
             sentences: vec!["so it would".into()],
             others: others.iter().map(|one| (*one).into()).collect(),
             effects: Vec::new(),
             plan: Box::default(),
         },
-        _ => Asked::Taken { sentences: Vec::new(), follow: Vec::new() },
+        _ => CommandReply::Accepted { sentences: Vec::new(), follow: Vec::new() },
     };
-    asking.answer.unwrap().send(said).unwrap();
-    (asking.ask, asking.by)
+    asking.reply_to.unwrap().send(said).unwrap();
+    (asking.command, asking.by)
 }
 
 fn inside<T>(story: impl Future<Output = T>) -> T {
@@ -233,10 +236,10 @@ fn a_hostile_name_is_escaped_on_every_page() {
             },
             async {
                 tokio::time::timeout(LIMIT, fixture.asks.recv()).await.unwrap().map(|asking| {
-                    asking
-                        .answer
-                        .unwrap()
-                        .send(Asked::Refused { sentence: HOSTILE.into(), remedy: HOSTILE.into() })
+                    asking.reply_to.unwrap().send(CommandReply::Refused {
+                        sentence: HOSTILE.into(),
+                        remedy: HOSTILE.into(),
+                    })
                 })
             },
         );
@@ -313,14 +316,14 @@ fn only_forms_of_the_same_session_are_accepted() {
         };
         let (answer, (ask, by)) = tokio::join!(other.post(path, &cookie, &right), async {
             // The preview is repeated before the action.
-            assert!(matches!(answered(&mut fixture).await.0, Ask::Preview { .. }));
+            assert!(matches!(answered(&mut fixture).await.0, Command::Preview { .. }));
             answered(&mut fixture).await
         });
-        assert_eq!((answer.status, ask), (303, Ask::Release { host: "host1".into() }));
+        assert_eq!((answer.status, ask), (303, Command::Release { host: "host1".into() }));
         assert_eq!(by, "anna (at the page)");
         let (shown, (ask, _)) =
             tokio::join!(other.get("/ask/thaw/host1", &cookie), answered(&mut fixture));
-        assert!(matches!(ask, Ask::Preview { .. }) && shown.body.contains("so it would"));
+        assert!(matches!(ask, Command::Preview { .. }) && shown.body.contains("so it would"));
 
         assert_eq!(fixture.post("/logout", &cookie, "form=").await.status, 403);
         assert_eq!(fixture.post("/logout", &cookie, &right).await.status, 303);
@@ -354,7 +357,7 @@ fn a_button_ends_only_the_leases_listed_beside_it() {
             answered(&mut fixture).await.0
         });
         let hosts = vec!["host1".into()];
-        let down = Ask::Down { hosts, until: None, for_seconds: None, leave_others: false };
+        let down = Command::Down { hosts, until: None, for_seconds: None, leave_others: false };
         assert_eq!((answer.status, ask), (303, down));
     });
 }
@@ -421,10 +424,10 @@ fn behind_a_proxy_slow_requests_keep_out_only_their_client() {
     inside(async {
         let (over, waits) = std::sync::mpsc::channel::<()>();
         let waits = Mutex::new(waits);
-        let search = move |_: &Search| {
+        let search = move |_: &HistorySearch| {
             // Until `over` is dropped.
             let _over = waits.lock().unwrap().recv();
-            Ok(Found::default())
+            Ok(SearchResults::default())
         };
         let fixture = Arc::new(fixture_with("host1", false, false, Arc::new(search)));
         let ask = |path: &'static str, from: &'static str| {
@@ -584,11 +587,14 @@ fn events_of_a_private_page_end_with_the_session() {
 fn an_old_undertaking_is_found_by_an_extended_search() {
     inside(async {
         let looked_to = "2026-11-20T08:00:00Z".parse().ok();
-        let search = move |wanted: &Search| {
+        let search = move |wanted: &HistorySearch| {
             assert_eq!(wanted.undertaking, Some(7));
             Ok(match wanted.before {
-                None => Found { before: Some(4321), looked_to, ..Found::default() },
-                Some(4321) => Found { entries: vec![entry("of long ago")], ..Found::default() },
+                None => SearchResults { before: Some(4321), looked_to, ..SearchResults::default() },
+                Some(4321) => SearchResults {
+                    entries: vec![entry("of long ago")],
+                    ..SearchResults::default()
+                },
                 Some(other) => unreachable!("no page links to {other}"),
             })
         };
@@ -611,10 +617,10 @@ fn concurrent_journal_reads_are_limited_without_blocking_threads() {
         let (begun, mut begins) = mpsc::unbounded_channel();
         let (go_on, goes_on) = std::sync::mpsc::channel();
         let goes_on = Mutex::new(goes_on);
-        let search = move |_: &Search| {
+        let search = move |_: &HistorySearch| {
             begun.send(()).unwrap();
             goes_on.lock().unwrap().recv().unwrap();
-            Ok(Found::default())
+            Ok(SearchResults::default())
         };
         let fixture = Arc::new(fixture_with("host1", false, false, Arc::new(search)));
         let read = |_| {
@@ -671,7 +677,7 @@ fn events_report_every_turn_and_end_with_the_service() {
 }
 
 /// A quorate cluster whose host3 is in that state, with these blocks.
-fn with_host3(state: &str, codes: &[&str]) -> Arc<Picture> {
+fn with_host3(state: &str, codes: &[&str]) -> Arc<Published> {
     let mut status = picture("host3").status.clone();
     let hold = |code: &&str| {
         let hold = json!({ "code": code, "host": "host3", "guest": null, "sentence": code,
@@ -681,9 +687,9 @@ fn with_host3(state: &str, codes: &[&str]) -> Arc<Picture> {
     status.holds = codes.iter().map(hold).collect();
     let host = &mut status.hosts[0];
     (host.state, host.holds) = (state.into(), status.holds.clone());
-    (host.frozen, host.emptying, host.proving) = (false, false, false);
+    (host.frozen, host.draining, host.testing_wake) = (false, false, false);
     (status.trouble, status.policy.refused) = (None, None);
-    Arc::new(Picture::unplanned(status))
+    Arc::new(Published::unplanned(status))
 }
 
 #[test]
@@ -717,7 +723,7 @@ fn monitors_are_content_with_a_host_that_is_off_on_purpose() {
         for (quorate, of_host) in [(Some(false), 200), (None, 503)] {
             let mut status = with_host3("resting", &[]).status.clone();
             status.quorate = quorate;
-            fixture.pictures.send_replace(Arc::new(Picture::unplanned(status)));
+            fixture.pictures.send_replace(Arc::new(Published::unplanned(status)));
             assert_eq!(fixture.get("/ok", "").await.status, 503);
             assert_eq!(fixture.get("/ok/host3", "").await.status, of_host);
         }
@@ -747,7 +753,7 @@ fn only_the_commands_that_a_sentence_offers_become_buttons() {
         let host = &mut status.hosts[0];
         host.holds[0].remedy = remedy;
         host.reasons[0].sentence = "lease of anna (do not run spot down host3 today)".into();
-        fixture.pictures.send_replace(Arc::new(Picture::unplanned(status)));
+        fixture.pictures.send_replace(Arc::new(Published::unplanned(status)));
         let page = fixture.get("/host/host3", "").await.body;
         let button = "<a href=\"/ask/release/host3\">“End lease host3”</a> ends that too";
         assert!(page.contains(button) && !page.contains("--yes"), "{page}");

@@ -9,19 +9,19 @@
 
 use jiff::{SignedDuration, Timestamp, ToSpan};
 use maud::{Markup, html};
-
-use super::page::{CARDS, DAYS, Sheet, host_path, percent};
-use spot_planner::ledger::Wants;
-use spot_planner::status::past::{Mark, MarkKind, Track};
-use spot_planner::status::{HostShown, Past, QuietShown, WindowShown, plain};
 use spot_messages::{ReasonCode, StateCode};
+use spot_planner::ledger::Wants;
+use spot_planner::status::cluster_history::{HostTrack, MarkKind, TimelineMark};
+use spot_planner::status::{ClusterHistory, HostView, QuietView, WindowView, plain};
+
+use super::page::{CARDS, DAYS, PageContext, host_path, percent};
 
 /// The height of the time axis at the top.
 const AXIS: u32 = 34;
 
 /// The vertical position and height of each element in a host's row.
 #[derive(Clone, Copy)]
-struct Row {
+struct RowLayout {
     height: u32,
     state: (u32, u32),
     /// Off is a thin line in the middle of the state bar.
@@ -30,37 +30,47 @@ struct Row {
     lease: (u32, u32),
 }
 
-const TALL: Row =
-    Row { height: 48, state: (10, 17), rest: (17, 3), window: (32, 6), lease: (40, 4) };
+const TALL: RowLayout =
+    RowLayout { height: 48, state: (10, 17), rest: (17, 3), window: (32, 6), lease: (40, 4) };
 /// Smaller rows for clusters with many hosts.
-const LOW: Row = Row { height: 26, state: (4, 9), rest: (7, 3), window: (16, 4), lease: (21, 3) };
+const LOW: RowLayout =
+    RowLayout { height: 26, state: (4, 9), rest: (7, 3), window: (16, 4), lease: (21, 3) };
 
 pub(super) fn days_before(at: Timestamp, days: u32) -> Timestamp {
     at.checked_sub(SignedDuration::from_hours(24 * i64::from(days))).unwrap_or(Timestamp::MIN)
 }
 
 /// The timeline of all hosts.
-pub(super) fn draw(sheet: &Sheet<'_>, past: &Past, windows: &[WindowShown]) -> Markup {
-    let hosts: Vec<&HostShown> = sheet.status().hosts.iter().collect();
+pub(super) fn draw(
+    sheet: &PageContext<'_>,
+    past: &ClusterHistory,
+    windows: &[WindowView],
+) -> Markup {
+    let hosts: Vec<&HostView> = sheet.status().hosts.iter().collect();
     card(sheet, past, windows, &hosts)
 }
 
 /// The timeline of one host.
 pub(super) fn of_one(
-    sheet: &Sheet<'_>,
-    past: &Past,
-    windows: &[WindowShown],
-    host: &HostShown,
+    sheet: &PageContext<'_>,
+    past: &ClusterHistory,
+    windows: &[WindowView],
+    host: &HostView,
 ) -> Markup {
     card(sheet, past, windows, &[host])
 }
 
-fn card(sheet: &Sheet<'_>, past: &Past, windows: &[WindowShown], hosts: &[&HostShown]) -> Markup {
+fn card(
+    sheet: &PageContext<'_>,
+    past: &ClusterHistory,
+    windows: &[WindowView],
+    hosts: &[&HostView],
+) -> Markup {
     let low = hosts.len() > CARDS;
-    let drawing = Drawing::around(sheet, if low { LOW } else { TALL });
+    let drawing = TimelineScale::around(sheet, if low { LOW } else { TALL });
     let height = AXIS + drawing.row.height * u32::try_from(hosts.len()).unwrap_or(0) + 4;
-    let policy = sheet.picture.policy.as_deref();
-    let quiet = policy.map(|policy| QuietShown::between(policy, drawing.from, 2 * DAYS));
+    let policy = sheet.published.policy.as_deref();
+    let quiet = policy.map(|policy| QuietView::between(policy, drawing.from, 2 * DAYS));
     let quiet = quiet.unwrap_or_default();
     let label = "Timeline: what happened in the last week and the windows of the next; the list of \
                  coming windows and the history say the same in words";
@@ -107,22 +117,22 @@ fn card(sheet: &Sheet<'_>, past: &Past, windows: &[WindowShown], hosts: &[&HostS
 }
 
 /// Converts times to positions and labels.
-struct Drawing<'a> {
-    sheet: &'a Sheet<'a>,
+struct TimelineScale<'a> {
+    sheet: &'a PageContext<'a>,
     now: Timestamp,
     from: Timestamp,
     to: Timestamp,
-    row: Row,
+    row: RowLayout,
 }
 
-impl<'a> Drawing<'a> {
-    fn around(sheet: &'a Sheet<'a>, row: Row) -> Drawing<'a> {
+impl<'a> TimelineScale<'a> {
+    fn around(sheet: &'a PageContext<'a>, row: RowLayout) -> TimelineScale<'a> {
         let now = sheet.status().at;
         let from = days_before(now, DAYS);
         let to = now
             .checked_add(SignedDuration::from_hours(24 * i64::from(DAYS)))
             .unwrap_or(Timestamp::MAX);
-        Drawing { sheet, now, from, to, row }
+        TimelineScale { sheet, now, from, to, row }
     }
 
     fn place(&self, at: Timestamp) -> f64 {
@@ -158,7 +168,7 @@ impl<'a> Drawing<'a> {
     }
 
     /// Quiet hours, drawn behind everything else.
-    fn quiet(&self, top: u32, host: &HostShown, quiet: &[QuietShown]) -> Markup {
+    fn quiet(&self, top: u32, host: &HostView, quiet: &[QuietView]) -> Markup {
         let height = self.row.height;
         html! {
             @for one in quiet.iter().filter(|one| one.host == host.name) {
@@ -168,9 +178,15 @@ impl<'a> Drawing<'a> {
         }
     }
 
-    fn host(&self, top: u32, host: &HostShown, past: &Past, windows: &[WindowShown]) -> Markup {
+    fn host(
+        &self,
+        top: u32,
+        host: &HostView,
+        past: &ClusterHistory,
+        windows: &[WindowView],
+    ) -> Markup {
         let below = |(offset, height): (u32, u32)| (top + offset, height);
-        let Row { state: awake, rest, window, lease: leased, .. } = self.row;
+        let RowLayout { state: awake, rest, window, lease: leased, .. } = self.row;
         let track = past.tracks.get(&host.name).cloned().unwrap_or_default();
         let own = windows.iter().filter(|one| one.host == host.name);
         html! {
@@ -204,7 +220,11 @@ impl<'a> Drawing<'a> {
     }
 
     /// The known states; before the first journal entry, `since` of the status.
-    fn stretches(&self, host: &HostShown, track: &Track) -> Vec<(StateCode, Timestamp, Timestamp)> {
+    fn stretches(
+        &self,
+        host: &HostView,
+        track: &HostTrack,
+    ) -> Vec<(StateCode, Timestamp, Timestamp)> {
         let known = track.stretches.iter().map(|one| {
             let (from, until) = (one.from.unwrap_or(self.from), one.until.unwrap_or(self.now));
             (one.state.clone(), from, until)
@@ -229,13 +249,13 @@ impl<'a> Drawing<'a> {
         html! {
             @if end > x {
                 rect class=(class) x=(percent(x)) width=(percent(end - x)) y=(y) height=(height) rx="2" {
-                    title { (self.sheet.say(what)) ", " (local.when(from)) " to " (local.when(until)) }
+                    title { (self.sheet.localise(what)) ", " (local.when(from)) " to " (local.when(until)) }
                 }
             }
         }
     }
 
-    fn mark(&self, top: u32, mark: &Mark) -> Markup {
+    fn mark(&self, top: u32, mark: &TimelineMark) -> Markup {
         let radius = match mark.kind {
             MarkKind::Booted | MarkKind::Guest => 3,
             MarkKind::Refused | MarkKind::Failed => 5,
@@ -244,7 +264,7 @@ impl<'a> Drawing<'a> {
         html! {
             circle class={ "m " (mark.kind.word()) } cx=(percent(self.place(mark.at)))
                 cy=(top + offset + height / 2) r=(radius) {
-                title { (self.sheet.local.when(mark.at)) " " (self.sheet.say(&mark.sentence)) }
+                title { (self.sheet.local.when(mark.at)) " " (self.sheet.localise(&mark.sentence)) }
             }
         }
     }
@@ -252,14 +272,14 @@ impl<'a> Drawing<'a> {
 
 fn leased_by(wants: Wants, by: &str) -> String {
     match wants {
-        Wants::Awake => format!("lease of {by}"),
-        Wants::Rest => format!("schedule paused by {by}"),
+        Wants::On => format!("lease of {by}"),
+        Wants::Off => format!("schedule paused by {by}"),
     }
 }
 
 fn lease_class(wants: Wants) -> &'static str {
     match wants {
-        Wants::Awake => "l",
-        Wants::Rest => "l rest",
+        Wants::On => "l",
+        Wants::Off => "l rest",
     }
 }

@@ -4,12 +4,15 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use maud::{Markup, html};
+use spot_planner::status::cluster_history::GuestDeparture;
+use spot_planner::status::{
+    ClusterHistory, HostView, MigrationProgressView, PurposeCode, UndertakingView, WakeView, about,
+    plain,
+};
 
-use super::page::{Sheet, counted};
-use spot_planner::status::past::Departure;
-use spot_planner::status::{CarriedShown, HostShown, Past, PurposeCode, UndertakingShown, WakeShown, about, plain};
+use super::page::{PageContext, counted};
 
-pub(super) fn row(sheet: &Sheet<'_>, one: &UndertakingShown, past: &Past) -> Markup {
+pub(super) fn row(sheet: &PageContext<'_>, one: &UndertakingView, past: &ClusterHistory) -> Markup {
     let host = sheet.status().hosts.iter().find(|host| host.name == one.host);
     html! {
         li.move {
@@ -23,14 +26,14 @@ pub(super) fn row(sheet: &Sheet<'_>, one: &UndertakingShown, past: &Past) -> Mar
                 }
                 @if one.purpose.code() == PurposeCode::Empty { (draining(one, host, past)) }
             }
-            @for request in &one.requests { p.small { (sheet.say(request)) } }
+            @for request in &one.requests { p.small { (sheet.localise(request)) } }
             @for far in &one.carried { (moving(far)) }
         }
     }
 }
 
 /// The stages of a wake that can be observed: packets, API, ready.
-fn starting(sheet: &Sheet<'_>, host: &HostShown, wake: &WakeShown) -> Markup {
+fn starting(sheet: &PageContext<'_>, host: &HostView, wake: &WakeView) -> Markup {
     let elapsed = seconds_between(wake.since, sheet.status().at);
     let stage = |done: bool, name: &str| {
         html! {
@@ -63,8 +66,8 @@ fn starting(sheet: &Sheet<'_>, host: &HostShown, wake: &WakeShown) -> Markup {
 }
 
 /// How many guests have left since the drain began, out of those and the remaining ones.
-fn draining(one: &UndertakingShown, host: &HostShown, past: &Past) -> Markup {
-    let since = |left: &&Departure| left.host == one.host && left.at >= one.since;
+fn draining(one: &UndertakingView, host: &HostView, past: &ClusterHistory) -> Markup {
+    let since = |left: &&GuestDeparture| left.host == one.host && left.at >= one.since;
     let gone: Vec<_> = past.departures.iter().filter(since).collect();
     let all = gone.len() + host.guests.len();
     let pace = gone.iter().rev().find_map(|left| left.pace);
@@ -82,7 +85,7 @@ fn draining(one: &UndertakingShown, host: &HostShown, past: &Past) -> Markup {
 }
 
 /// The progress of a migration, by PVE's own log.
-fn moving(far: &CarriedShown) -> Markup {
+fn moving(far: &MigrationProgressView) -> Markup {
     html! {
         div.progress {
             progress.guest value=(far.bytes.min(far.of_bytes)) max=(far.of_bytes.max(1))

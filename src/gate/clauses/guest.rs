@@ -5,23 +5,23 @@
 
 use std::collections::BTreeSet;
 
-use super::{lock_goes, refuse_if};
-use spot_model::{GuestKind, RunState};
-use crate::{Case, Finding, QnetdIn};
-use spot_model::Here;
 use spot_model::request::{Migration, Request};
+use spot_model::{GuestKind, Here, RunState};
+
+use super::{lock_goes, refuse_if};
+use crate::{ClauseInput, ClauseResult, QnetdIn};
 
 /// One request at a time for each guest.
-pub(in crate) fn guest_free(case: &Case<'_>) -> Finding {
+pub(crate) fn guest_free(case: &ClauseInput<'_>) -> ClauseResult {
     let busy = |other: &&Request| other.guest().is_some() && other.guest() == case.request.guest();
     match case.others().find(busy) {
         Some(other) => refuse!("guest_busy", other),
-        None => Finding::Content,
+        None => ClauseResult::Pass,
     }
 }
 
 /// The guest is on the host and in the state that the request names, and it is not locked.
-pub(in crate) fn guest_as_said(case: &Case<'_>) -> Finding {
+pub(crate) fn guest_as_said(case: &ClauseInput<'_>) -> ClauseResult {
     let (Some(guest), Some(vmid)) = (case.guest(), case.request.guest()) else {
         return refuse!("guest/gone");
     };
@@ -49,7 +49,7 @@ pub(in crate) fn guest_as_said(case: &Case<'_>) -> Finding {
     }
     let wanted = match case.request {
         Request::Migrate { how: Migration::Live, .. } if guest.status.moves_live() => {
-            return Finding::Content;
+            return ClauseResult::Pass;
         }
         Request::Migrate { how: Migration::Offline, .. } | Request::StartGuest { .. } => {
             RunState::Stopped
@@ -67,7 +67,7 @@ pub(in crate) fn guest_as_said(case: &Case<'_>) -> Finding {
 
 /// Every host involved is a member and stays one. (PVE accepts a migration to a dead host and fails
 /// it later.)
-pub(in crate) fn hosts_up(case: &Case<'_>) -> Finding {
+pub(crate) fn hosts_up(case: &ClauseInput<'_>) -> ClauseResult {
     let stopping = case.stopping();
     for host in case.request.hosts() {
         if !case.seen.is_member(host) {
@@ -77,11 +77,11 @@ pub(in crate) fn hosts_up(case: &Case<'_>) -> Finding {
             return refuse!("hosts_up/leaving", host);
         }
     }
-    Finding::Content
+    ClauseResult::Pass
 }
 
 /// A guest is interrupted only if its rule allows it.
-pub(in crate) fn may_stop_guest(case: &Case<'_>) -> Finding {
+pub(crate) fn may_stop_guest(case: &ClauseInput<'_>) -> ClauseResult {
     let allowed =
         |guests: &BTreeSet<_>| case.request.guest().is_some_and(|guest| guests.contains(&guest));
     let denied = match case.request {
@@ -111,7 +111,7 @@ pub(super) fn interrupts(request: &Request) -> bool {
 
 /// If the guest with the QDevice's server stops, its votes are lost, and with them perhaps the
 /// quorum.
-pub(in crate) fn device_guest(case: &Case<'_>) -> Finding {
+pub(crate) fn device_guest(case: &ClauseInput<'_>) -> ClauseResult {
     let guest = case.request.guest().filter(|_| interrupts(case.request));
     match (guest, case.bounds.qnetd_in) {
         (Some(_), QnetdIn::Undeclared) if !case.stopping().is_empty() => {
@@ -121,12 +121,12 @@ pub(in crate) fn device_guest(case: &Case<'_>) -> Finding {
             refuse!("qnetd/guest", guest)
         }
         (Some(guest), QnetdIn::Any) => refuse!("qnetd/any", guest),
-        (Some(_) | None, _) => Finding::Content,
+        (Some(_) | None, _) => ClauseResult::Pass,
     }
 }
 
 /// `spot` must not interrupt the guest in which it runs.
-pub(in crate) fn own_guest(case: &Case<'_>) -> Finding {
+pub(crate) fn own_guest(case: &ClauseInput<'_>) -> ClauseResult {
     let own = match &case.bounds.here {
         Here::Guest(here) => case.request.guest() == Some(*here),
         Here::Host(_) | Here::Outside | Here::Unknown => false,
@@ -136,7 +136,7 @@ pub(in crate) fn own_guest(case: &Case<'_>) -> Finding {
 
 /// PVE refuses to hibernate an HA guest, and a shutdown would change the state that HA has to
 /// maintain.
-pub(in crate) fn no_ha_stop(case: &Case<'_>) -> Finding {
+pub(crate) fn no_ha_stop(case: &ClauseInput<'_>) -> ClauseResult {
     let stops = matches!(case.request, Request::Hibernate { .. } | Request::ShutDownGuest { .. });
     let managed = case.guest().is_some_and(|guest| guest.ha.is_some());
     refuse_if(stops && managed, || refuse!("ha_stop"))
@@ -144,7 +144,7 @@ pub(in crate) fn no_ha_stop(case: &Case<'_>) -> Finding {
 
 /// A running container cannot migrate without a restart (`pct`: "lxc live migration is currently
 /// not implemented").
-pub(in crate) fn live_only_for_vms(case: &Case<'_>) -> Finding {
+pub(crate) fn live_only_for_vms(case: &ClauseInput<'_>) -> ClauseResult {
     let live_ct = match case.request {
         Request::Migrate { kind: GuestKind::Ct, how: Migration::Live, .. } => true,
         Request::Migrate { .. }
@@ -159,7 +159,7 @@ pub(in crate) fn live_only_for_vms(case: &Case<'_>) -> Finding {
 
 /// A guest that a person or another program stopped is not started, unless a person has asked for
 /// it since.
-pub(in crate) fn may_start_guest(case: &Case<'_>) -> Finding {
+pub(crate) fn may_start_guest(case: &ClauseInput<'_>) -> ClauseResult {
     let allowed =
         case.request.guest().is_some_and(|guest| case.bounds.may_start_guests.contains(&guest));
     refuse_if(!allowed, || refuse!("may_start_guest"))

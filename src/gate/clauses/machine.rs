@@ -5,12 +5,13 @@
 
 use std::time::Duration;
 
-use super::quorum::{Fresh, fresh_evidence};
-use super::{ask, ask_again, refuse_if, this_turn};
-use spot_model::{Answer, HostName, Question, WayKind, What};
-use crate::{Case, Finding, MachineUses, QnetdIn};
-use spot_model::request::{Move, Request};
 use spot_messages::advice;
+use spot_model::request::{Move, Request};
+use spot_model::{Answer, HostName, PowerDeviceKind, Question, TaskKind};
+
+use super::quorum::{EvidenceState, fresh_evidence};
+use super::{ask, ask_again, refuse_if, this_turn};
+use crate::{ClauseInput, ClauseResult, MachineUses, QnetdIn};
 
 /// The reading on which a socket is switched off is at most this old; it is read once more then.
 const READING_AGE: Duration = Duration::from_secs(20);
@@ -22,16 +23,20 @@ const GUESTS_AT_ONCE: usize = 32;
 /// PVE has these mounted on every host that has them enabled, whatever its guests do.
 const MOUNTED: [&str; 2] = ["nfs", "cifs"];
 
-fn refusal((sentence, remedy): (String, String)) -> Finding {
-    Finding::Refuse { code: None, until: None, sentence, remedy: remedy.into() }
+fn refusal((sentence, remedy): (String, String)) -> ClauseResult {
+    ClauseResult::Refuse { code: None, until: None, sentence, remedy: remedy.into() }
 }
 
-fn uses<'a>(case: &Case<'a>) -> Option<&'a MachineUses> {
+fn uses<'a>(case: &ClauseInput<'a>) -> Option<&'a MachineUses> {
     case.bounds.machines.get(case.request.hosts()[0])
 }
 
 /// The answer to `question` if it is young enough, or what to do about it.
-fn answer<'a>(case: &Case<'a>, question: Question, age: Duration) -> Result<&'a Answer, Finding> {
+fn answer<'a>(
+    case: &ClauseInput<'a>,
+    question: Question,
+    age: Duration,
+) -> Result<&'a Answer, ClauseResult> {
     let stamped = case.seen.answers.get(&question);
     let young = stamped.filter(|one| case.seen.turn_began.since(one.asked) <= age);
     match young.map(|one| &one.answer) {
@@ -42,15 +47,17 @@ fn answer<'a>(case: &Case<'a>, question: Question, age: Duration) -> Result<&'a 
 }
 
 /// A machine that is silent may be running: only a BMC or a meter shows that it is off.
-pub(in crate) fn proven_off(case: &Case<'_>) -> Finding {
-    let Request::Wake { host, by: Some(step), .. } = case.request else { return Finding::Content };
+pub(crate) fn proven_off(case: &ClauseInput<'_>) -> ClauseResult {
+    let Request::Wake { host, by: Some(step), .. } = case.request else {
+        return ClauseResult::Pass;
+    };
     let way = &step.way;
-    let socket = case.seen.ways.get(way).is_some_and(|it| it.kind == WayKind::Socket);
+    let socket = case.seen.ways.get(way).is_some_and(|it| it.kind == PowerDeviceKind::Socket);
     let off = case.seen.power(way, READING_AGE).is_some_and(|power| power.proves_off());
     refuse_if(!socket || !off, || refusal(advice!(MACHINES, "proven_off", host, way)))
 }
 
-pub(in crate) fn machine_answers(case: &Case<'_>) -> Finding {
+pub(crate) fn machine_answers(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     let known = case.seen.is_member(host) && uses(case).is_some();
     refuse_if(!known, || refusal(advice!(MACHINES, "machine_answers", host)))
@@ -58,33 +65,33 @@ pub(in crate) fn machine_answers(case: &Case<'_>) -> Finding {
 
 /// PVE does not list the storage of a running backup, so each may be one to this machine. Its own
 /// list of tasks is empty between two guests.
-pub(in crate) fn no_backup_to_it(case: &Case<'_>) -> Finding {
+pub(crate) fn no_backup_to_it(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     let storage = uses(case).and_then(|uses| uses.backups.first());
     let mut tasks = case.seen.tasks.iter().filter(|task| case.seen.is_member(&task.host));
-    match storage.zip(tasks.find(|task| task.what == What::Backup && task.running())) {
+    match storage.zip(tasks.find(|task| task.kind == TaskKind::Backup && task.running())) {
         Some((storage, task)) => {
             refusal(advice!(MACHINES, "no_backup_to_it", host, storage, on = task.host))
         }
-        None => Finding::Content,
+        None => ClauseResult::Pass,
     }
 }
 
 /// The server of a QDevice often runs on just such a machine.
-pub(in crate) fn no_device_server(case: &Case<'_>) -> Finding {
+pub(crate) fn no_device_server(case: &ClauseInput<'_>) -> ClauseResult {
     let (host, bounds) = (case.host(), case.bounds);
     if bounds.device_votes == Some(0) {
-        return Finding::Content;
+        return ClauseResult::Pass;
     }
     let Some(member) = &case.seen.seen_from else { return refuse!("device_unknown") };
     let question = Question::Evidence(member.clone());
     let device = match fresh_evidence(case.seen, member) {
-        Fresh::Yes(view) => view.conf.device.as_ref(),
-        Fresh::No => return ask([question]),
-        Fresh::Gap(why) => return ask_again(question, why),
-        Fresh::NotTakenOver((why, remedy)) => return refuse!("evidence", why, remedy),
+        EvidenceState::Yes(view) => view.conf.device.as_ref(),
+        EvidenceState::No => return ask([question]),
+        EvidenceState::Gap(why) => return ask_again(question, why),
+        EvidenceState::NotTakenOver((why, remedy)) => return refuse!("evidence", why, remedy),
     };
-    let Some(device) = device else { return Finding::Content };
+    let Some(device) = device else { return ClauseResult::Pass };
     let address = case.seen.machines.get(host).map(|machine| machine.address.as_str());
     let named =
         device.server.as_deref().is_some_and(|it| Some(it) == address || it == host.as_str());
@@ -96,14 +103,14 @@ pub(in crate) fn no_device_server(case: &Case<'_>) -> Finding {
 }
 
 /// No host has one of its storages mounted, and no guest that runs or starts has a disk there.
-pub(in crate) fn storage_unused(case: &Case<'_>) -> Finding {
+pub(crate) fn storage_unused(case: &ClauseInput<'_>) -> ClauseResult {
     match uses(case).filter(|uses| !uses.storages.is_empty()).map(|uses| storages(case, uses)) {
         Some(Err(finding)) => finding,
-        Some(Ok(())) | None => Finding::Content,
+        Some(Ok(())) | None => ClauseResult::Pass,
     }
 }
 
-fn storages(case: &Case<'_>, uses: &MachineUses) -> Result<(), Finding> {
+fn storages(case: &ClauseInput<'_>, uses: &MachineUses) -> Result<(), ClauseResult> {
     let (host, members) = (case.host(), case.seen.members());
     let Answer::Storages(all) = answer(case, Question::Storages, CONFIGURATION_AGE)? else {
         return Err(ask([Question::Storages]));
@@ -145,18 +152,18 @@ fn storages(case: &Case<'_>, uses: &MachineUses) -> Result<(), Finding> {
 }
 
 /// Whether a host outside the cluster may be running guests, or is about to.
-fn may_be_on(case: &Case<'_>, host: &HostName) -> bool {
+fn may_be_on(case: &ClauseInput<'_>, host: &HostName) -> bool {
     let woken = case.under_way.iter().any(|one| one.purpose == Move::Wake(host.clone()));
     let absent = !case.seen.is_member(host) && !case.seen.is_machine(host);
     absent && (woken || !case.bounds.known_off.contains(host))
 }
 
-fn sees_every_guest(case: &Case<'_>) -> Result<(), Finding> {
+fn sees_every_guest(case: &ClauseInput<'_>) -> Result<(), ClauseResult> {
     let finding = super::sees_every_guest(case);
-    if finding == Finding::Content { Ok(()) } else { Err(finding) }
+    if finding == ClauseResult::Pass { Ok(()) } else { Err(finding) }
 }
 
-pub(in crate) fn nobody_uses_it(case: &Case<'_>) -> Finding {
+pub(crate) fn nobody_uses_it(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     for check in uses(case).into_iter().flat_map(|uses| &uses.checks) {
         let question = Question::Check { host: host.clone(), check: check.clone() };
@@ -166,21 +173,21 @@ pub(in crate) fn nobody_uses_it(case: &Case<'_>) -> Finding {
             Err(finding) => return finding,
         }
     }
-    Finding::Content
+    ClauseResult::Pass
 }
 
 /// Its own list, read in the turn of the request, shows no task.
-pub(in crate) fn no_own_task(case: &Case<'_>) -> Finding {
+pub(crate) fn no_own_task(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     let lists = case.seen.machines.get(host).is_some_and(|machine| machine.lists_tasks);
     if !lists || case.bounds.tasks_ignored.contains(host) {
-        return Finding::Content;
+        return ClauseResult::Pass;
     }
     let question = Question::MachineTasks(host.clone());
     match this_turn(case.seen, &question).map(|stamped| &stamped.answer) {
         Some(Ok(Answer::MachineTasks(tasks))) => match tasks.first() {
             Some(task) => refusal(advice!(MACHINES, "task_running", host, task)),
-            None => Finding::Content,
+            None => ClauseResult::Pass,
         },
         Some(Err(gap)) => ask_again(question, gap.to_string()),
         Some(Ok(_)) | None => ask([question]),

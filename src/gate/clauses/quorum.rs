@@ -8,39 +8,41 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use spot_messages::{Text, text};
+use spot_model::quorum::disorder::{OpenQuestion, VoteProblem, recognise, written_device_votes};
+use spot_model::quorum::{DeviceAlgorithm, VoteTally, not_taken_over, tally};
+use spot_model::request::Request;
+use spot_model::{
+    Answer, DeviceLink, Evidence, EvidenceKind, HostName, Observation, Question, StampedAnswer,
+};
+
 use super::guest::interrupts;
 use super::{ask, ask_again, refuse_if, this_turn};
-use spot_model::quorum::disorder::{About, Disorder, recognise, written_device_votes};
-use spot_model::quorum::{DeviceAlgorithm, Tally, not_taken_over, tally};
-use spot_model::{Answer, DeviceLink, Evidence, HostName, Observation, Question, Stamped};
-use crate::{Case, Finding, QnetdIn};
-use spot_model::EvidenceKind;
-use spot_model::request::Request;
-use spot_messages::{Text, text};
+use crate::{ClauseInput, ClauseResult, QnetdIn};
 
 /// Evidence older than this is void.
 const EVIDENCE_AGE: Duration = Duration::from_secs(60);
 /// Reported uptimes lag by one broadcast.
 const REPORT_LAG: Duration = Duration::from_secs(15);
 
-impl Case<'_> {
+impl ClauseInput<'_> {
     fn evidence(&self) -> Option<BTreeMap<HostName, &Evidence>> {
         counted(self.seen)
     }
 }
 
 /// The evidence of every member, if it is complete and fresh.
-pub(in crate) fn counted(seen: &Observation) -> Option<BTreeMap<HostName, &Evidence>> {
+pub(crate) fn counted(seen: &Observation) -> Option<BTreeMap<HostName, &Evidence>> {
     let members = seen.members();
     let fresh = members.iter().filter_map(|host| match fresh_evidence(seen, host) {
-        Fresh::Yes(evidence) => Some((host.clone(), evidence)),
-        Fresh::No | Fresh::Gap(_) | Fresh::NotTakenOver(_) => None,
+        EvidenceState::Yes(evidence) => Some((host.clone(), evidence)),
+        EvidenceState::No | EvidenceState::Gap(_) | EvidenceState::NotTakenOver(_) => None,
     });
     let evidence: BTreeMap<_, _> = fresh.collect();
     (evidence.len() == members.len() && !members.is_empty()).then_some(evidence)
 }
 
-pub(super) enum Fresh<'a> {
+pub(super) enum EvidenceState<'a> {
     Yes(&'a Evidence),
     No,
     Gap(String),
@@ -48,29 +50,29 @@ pub(super) enum Fresh<'a> {
     NotTakenOver((String, String)),
 }
 
-pub(super) fn is_fresh(seen: &Observation, stamped: &Stamped) -> bool {
+pub(super) fn is_fresh(seen: &Observation, stamped: &StampedAnswer) -> bool {
     seen.turn_began.since(stamped.asked) <= EVIDENCE_AGE
 }
 
 /// A member's evidence, unless it is too old or no longer matches the observation. It is void if
 /// any member has booted since it was requested.
-pub(super) fn fresh_evidence<'a>(seen: &'a Observation, host: &HostName) -> Fresh<'a> {
+pub(super) fn fresh_evidence<'a>(seen: &'a Observation, host: &HostName) -> EvidenceState<'a> {
     let Some(stamped) = seen.answers.get(&Question::Evidence(host.clone())) else {
-        return Fresh::No;
+        return EvidenceState::No;
     };
     if !is_fresh(seen, stamped) {
-        return Fresh::No;
+        return EvidenceState::No;
     }
     let evidence = match &stamped.answer {
         Ok(Answer::Evidence(evidence)) => evidence,
-        Ok(_) => return Fresh::No,
-        Err(gap) => return Fresh::Gap(gap.to_string()),
+        Ok(_) => return EvidenceState::No,
+        Err(gap) => return EvidenceState::Gap(gap.to_string()),
     };
     // The file was read before this observation began, so corosync has had time to apply it.
     if let (Some(file), Some(runs)) = (evidence.conf.config_version, seen.config_version)
         && file > runs
     {
-        return Fresh::NotTakenOver(not_taken_over(
+        return EvidenceState::NotTakenOver(not_taken_over(
             &format!("corosync.conf on {host}"),
             file,
             runs,
@@ -85,40 +87,45 @@ pub(super) fn fresh_evidence<'a>(seen: &'a Observation, host: &HostName) -> Fres
     let overtaken = !evidence.members.keys().eq(&members)
         || evidence.conf.config_version != seen.config_version
         || members.iter().any(booted_since);
-    if overtaken { Fresh::No } else { Fresh::Yes(evidence) }
+    if overtaken { EvidenceState::No } else { EvidenceState::Yes(evidence) }
 }
 
 /// Evidence from every member, or configured votes if the policy chose these.
-pub(in crate) fn evidence(case: &Case<'_>) -> Finding {
+pub(crate) fn evidence(case: &ClauseInput<'_>) -> ClauseResult {
     match case.bounds.evidence {
         EvidenceKind::Configured => {
-            configured_votes(case).map_or_else(|finding| finding, |_| Finding::Content)
+            configured_votes(case).map_or_else(|finding| finding, |_| ClauseResult::Pass)
         }
         EvidenceKind::Runtime => {
             let mut questions = BTreeSet::new();
             let mut told = None;
             for host in case.seen.members() {
                 match fresh_evidence(case.seen, &host) {
-                    Fresh::Yes(_) => {}
-                    Fresh::No => {
+                    EvidenceState::Yes(_) => {}
+                    EvidenceState::No => {
                         questions.insert(Question::Evidence(host));
                     }
-                    Fresh::NotTakenOver((why, remedy)) => {
+                    EvidenceState::NotTakenOver((why, remedy)) => {
                         return refuse!("evidence", why, remedy);
                     }
-                    Fresh::Gap(why) => {
+                    EvidenceState::Gap(why) => {
                         told.get_or_insert(why);
                         questions.insert(Question::Evidence(host));
                     }
                 }
             }
-            refuse_if(!questions.is_empty(), || Finding::Ask { questions, sentence: told })
+            refuse_if(!questions.is_empty(), || ClauseResult::NeedsAnswers {
+                questions,
+                sentence: told,
+            })
         }
     }
 }
 
 /// The votes in corosync.conf, if that file is the version in use.
-fn configured_votes<'a>(case: &Case<'a>) -> Result<&'a BTreeMap<HostName, u32>, Finding> {
+fn configured_votes<'a>(
+    case: &ClauseInput<'a>,
+) -> Result<&'a BTreeMap<HostName, u32>, ClauseResult> {
     let question = Question::ConfiguredVotes;
     let stamped = case.seen.answers.get(&question).filter(|one| is_fresh(case.seen, one));
     let Some(stamped) = stamped else { return Err(ask([question])) };
@@ -138,26 +145,26 @@ fn configured_votes<'a>(case: &Case<'a>) -> Result<&'a BTreeMap<HostName, u32>, 
 
 /// The most serious disorder of one topic.
 fn disorder(
-    case: &Case<'_>,
+    case: &ClauseInput<'_>,
     evidence: &BTreeMap<HostName, &Evidence>,
-    about: About,
-) -> Option<Disorder> {
+    about: OpenQuestion,
+) -> Option<VoteProblem> {
     let node = |host: &HostName| case.node(host).to_owned();
     recognise(evidence, &node).into_iter().find(|one| one.about() == about)
 }
 
 /// Refuses with the code of the disorder found, if there is one.
-fn disordered(case: &Case<'_>, about: About) -> Finding {
-    let Some(evidence) = case.evidence() else { return Finding::Content };
+fn disordered(case: &ClauseInput<'_>, about: OpenQuestion) -> ClauseResult {
+    let Some(evidence) = case.evidence() else { return ClauseResult::Pass };
     match disorder(case, &evidence, about) {
         Some(disorder) => refuse_as(&disorder, disorder.to_string()),
-        None => Finding::Content,
+        None => ClauseResult::Pass,
     }
 }
 
 /// A refusal with the code and the remedy of a disorder.
-fn refuse_as(disorder: &Disorder, sentence: String) -> Finding {
-    Finding::Refuse {
+fn refuse_as(disorder: &VoteProblem, sentence: String) -> ClauseResult {
+    ClauseResult::Refuse {
         code: Some(disorder.code()),
         until: None,
         sentence,
@@ -167,31 +174,31 @@ fn refuse_as(disorder: &Disorder, sentence: String) -> Finding {
 
 /// All members see the same ring, the same members and the same number of votes. Reading only one
 /// node gives wrong results (measured).
-pub(in crate) fn same_view(case: &Case<'_>) -> Finding {
-    disordered(case, About::Views)
+pub(crate) fn same_view(case: &ClauseInput<'_>) -> ClauseResult {
+    disordered(case, OpenQuestion::Views)
 }
 
-pub(in crate) fn every_member_quorate(case: &Case<'_>) -> Finding {
-    disordered(case, About::Quorate)
+pub(crate) fn every_member_quorate(case: &ClauseInput<'_>) -> ClauseResult {
+    disordered(case, OpenQuestion::Quorate)
 }
 
 /// The file is a second source: if it disagrees with the votes counted now, a change is in
 /// progress.
-pub(in crate) fn configured_agrees(case: &Case<'_>) -> Finding {
-    disordered(case, About::File)
+pub(crate) fn configured_agrees(case: &ClauseInput<'_>) -> ClauseResult {
+    disordered(case, OpenQuestion::File)
 }
 
 /// The central clause: when this host and all others that are shutting down are gone, the remaining
 /// votes must be a majority plus the policy's `spare`.
-pub(in crate) fn votes(case: &Case<'_>) -> Finding {
+pub(crate) fn votes(case: &ClauseInput<'_>) -> ClauseResult {
     match case.bounds.evidence {
         EvidenceKind::Runtime => votes_as_counted(case),
         EvidenceKind::Configured => votes_as_configured(case),
     }
 }
 
-fn votes_as_counted(case: &Case<'_>) -> Finding {
-    let Some(evidence) = case.evidence() else { return Finding::Content };
+fn votes_as_counted(case: &ClauseInput<'_>) -> ClauseResult {
+    let Some(evidence) = case.evidence() else { return ClauseResult::Pass };
     let result = what_stays(case, &evidence);
     refuse_if(!result.keeps(case.bounds.spare), || {
         let sentence = too_few(case, &result);
@@ -208,7 +215,7 @@ fn votes_as_counted(case: &Case<'_>) -> Finding {
     })
 }
 
-fn what_stays(case: &Case<'_>, evidence: &BTreeMap<HostName, &Evidence>) -> Tally {
+fn what_stays(case: &ClauseInput<'_>, evidence: &BTreeMap<HostName, &Evidence>) -> VoteTally {
     let stops = case.stops();
     tally(evidence, &stops, server_lost(case, evidence, &stops), others_left_in_order(case))
 }
@@ -216,10 +223,10 @@ fn what_stays(case: &Case<'_>, evidence: &BTreeMap<HostName, &Evidence>) -> Tall
 /// The votes that would remain without this host and all other power-offs. The evidence is the
 /// result of [`counted`], passed in because thousands of sets may be checked against one
 /// observation.
-pub(in crate) fn what_would_stay(
-    case: &Case<'_>,
+pub(crate) fn what_would_stay(
+    case: &ClauseInput<'_>,
     counted: Option<&BTreeMap<HostName, &Evidence>>,
-) -> Option<Tally> {
+) -> Option<VoteTally> {
     match case.bounds.evidence {
         EvidenceKind::Runtime => counted.map(|evidence| what_stays(case, evidence)),
         EvidenceKind::Configured => configured_votes(case)
@@ -232,13 +239,13 @@ pub(in crate) fn what_would_stay(
 /// Members by `/cluster/status`, votes by corosync.conf. The QDevice counts towards the expected
 /// votes, but never towards the remaining ones.
 fn what_stays_as_configured(
-    case: &Case<'_>,
+    case: &ClauseInput<'_>,
     votes: &BTreeMap<HostName, u32>,
     device: u32,
-) -> Tally {
+) -> VoteTally {
     let (members, stops) = (case.seen.members(), case.stops());
     let stays = |host: &HostName| members.contains(host) && !stops.contains(host);
-    Tally {
+    VoteTally {
         remaining: votes.iter().filter(|(host, _)| stays(host)).map(|(_, votes)| votes).sum(),
         credit: 0,
         needed: votes.values().sum::<u32>().saturating_add(device) / 2 + 1,
@@ -247,8 +254,8 @@ fn what_stays_as_configured(
 }
 
 /// The weaker check, used only if the policy says so.
-fn votes_as_configured(case: &Case<'_>) -> Finding {
-    let Ok(votes) = configured_votes(case) else { return Finding::Content };
+fn votes_as_configured(case: &ClauseInput<'_>) -> ClauseResult {
+    let Ok(votes) = configured_votes(case) else { return ClauseResult::Pass };
     let Some(device) = case.bounds.device_votes else {
         return refuse!("device_unknown");
     };
@@ -259,7 +266,7 @@ fn votes_as_configured(case: &Case<'_>) -> Finding {
 }
 
 /// What would restore the missing votes.
-fn votes_again(case: &Case<'_>, vanished: bool) -> Text {
+fn votes_again(case: &ClauseInput<'_>, vanished: bool) -> Text {
     let wake = "wake another host first; `spot quorum` shows who may be off together";
     let missing = absent(case).find(|host| !case.bounds.known_off.contains(*host));
     if let Some(host) = missing.filter(|_| vanished) {
@@ -270,7 +277,7 @@ fn votes_again(case: &Case<'_>, vanished: bool) -> Text {
         )
         .into();
     }
-    if let Some(host) = case.bounds.emptied.iter().find(|host| *host != case.host()) {
+    if let Some(host) = case.bounds.drained.iter().find(|host| *host != case.host()) {
         return text!(CAUSES, "remedy/undrain/other", host, other = wake);
     }
     match case.seen.in_maintenance.iter().find(|host| *host != case.host()) {
@@ -283,7 +290,7 @@ fn votes_again(case: &Case<'_>, vanished: bool) -> Text {
     }
 }
 
-fn too_few(case: &Case<'_>, result: &Tally) -> String {
+fn too_few(case: &ClauseInput<'_>, result: &VoteTally) -> String {
     let (stops, spare) = (case.stops(), case.bounds.spare);
     let names: Vec<&str> = stops.iter().map(HostName::as_str).collect();
     let spare = if spare > 0 { format!(" and {spare} to spare") } else { String::new() };
@@ -297,19 +304,19 @@ fn too_few(case: &Case<'_>, result: &Tally) -> String {
 
 /// Why the QDevice does not vote, if its votes would have been sufficient.
 fn silent_device(
-    case: &Case<'_>,
+    case: &ClauseInput<'_>,
     evidence: &BTreeMap<HostName, &Evidence>,
-    result: &Tally,
-) -> Option<Disorder> {
+    result: &VoteTally,
+) -> Option<VoteProblem> {
     let conf = &evidence.values().next()?.conf;
-    let with_it = Tally { credit: written_device_votes(conf), ..result.clone() };
+    let with_it = VoteTally { credit: written_device_votes(conf), ..result.clone() };
     let missed = result.credit == 0 && with_it.keeps(case.bounds.spare);
-    missed.then(|| disorder(case, evidence, About::Device)).flatten()
+    missed.then(|| disorder(case, evidence, OpenQuestion::Device)).flatten()
 }
 
 /// Whether the power-offs would stop the QDevice's server, according to the policy or its address.
 fn server_lost(
-    case: &Case<'_>,
+    case: &ClauseInput<'_>,
     evidence: &BTreeMap<HostName, &Evidence>,
     stops: &BTreeSet<HostName>,
 ) -> bool {
@@ -332,12 +339,12 @@ fn server_lost(
 
 /// Whether all absent hosts left in order: a lost host may still be connected to the QDevice's
 /// server.
-fn others_left_in_order(case: &Case<'_>) -> bool {
+fn others_left_in_order(case: &ClauseInput<'_>) -> bool {
     absent(case).all(|host| case.bounds.known_off.contains(host))
 }
 
 /// Hosts of the cluster that are not members now.
-fn absent<'a>(case: &Case<'a>) -> impl Iterator<Item = &'a HostName> {
+fn absent<'a>(case: &ClauseInput<'a>) -> impl Iterator<Item = &'a HostName> {
     let absent =
         case.seen.hosts.iter().filter(|(_, look)| look.listed && look.member != Some(true));
     absent.map(|(host, _)| host)
@@ -345,12 +352,12 @@ fn absent<'a>(case: &Case<'a>) -> impl Iterator<Item = &'a HostName> {
 
 /// A host is powered off only if it can rejoin: corosync must be able to start with its device
 /// section.
-pub(in crate) fn can_return(case: &Case<'_>) -> Finding {
-    disordered(case, About::Return)
+pub(crate) fn can_return(case: &ClauseInput<'_>) -> ClauseResult {
+    disordered(case, OpenQuestion::Return)
 }
 
 /// Every remaining member, asked now, sees the same members as this check, and is quorate.
-pub(in crate) fn survivors_agree(case: &Case<'_>) -> Finding {
+pub(crate) fn survivors_agree(case: &ClauseInput<'_>) -> ClauseResult {
     let members = case.seen.members();
     let stops = case.stops();
     let mut questions = BTreeSet::new();
@@ -386,7 +393,7 @@ pub(in crate) fn survivors_agree(case: &Case<'_>) -> Finding {
             return refuse!("view_changed", host);
         }
     }
-    refuse_if(!questions.is_empty(), || Finding::Ask { questions, sentence: told })
+    refuse_if(!questions.is_empty(), || ClauseResult::NeedsAnswers { questions, sentence: told })
 }
 
 fn undeclared(qnetd_in: QnetdIn) -> bool {
@@ -399,16 +406,16 @@ fn undeclared(qnetd_in: QnetdIn) -> bool {
 /// If the power-off is safe only because of the QDevice's vote, the daemon of every remaining
 /// member is asked now: the loss of the server changes neither members nor quorum until a host
 /// leaves.
-pub(in crate) fn device_still_votes(case: &Case<'_>) -> Finding {
+pub(crate) fn device_still_votes(case: &ClauseInput<'_>) -> ClauseResult {
     let by_evidence = match case.bounds.evidence {
         EvidenceKind::Runtime => case.evidence(),
         // Configured votes never include the QDevice's.
         EvidenceKind::Configured => None,
     };
-    let Some(evidence) = by_evidence else { return Finding::Content };
+    let Some(evidence) = by_evidence else { return ClauseResult::Pass };
     let result = what_stays(case, &evidence);
-    if (Tally { credit: 0, ..result }).keeps(case.bounds.spare) {
-        return Finding::Content;
+    if (VoteTally { credit: 0, ..result }).keeps(case.bounds.spare) {
+        return ClauseResult::Pass;
     }
     // The daemons report a connection until the guest with the server is down.
     let interrupted = case.others().filter(|other| interrupts(other)).find_map(Request::guest);
@@ -426,10 +433,10 @@ pub(in crate) fn device_still_votes(case: &Case<'_>) -> Finding {
                 let server = view.conf.device.as_ref().and_then(|device| device.server.clone());
                 let server = server.unwrap_or_else(|| "an unnamed place".into());
                 let why = format!("{host} has just lost the QDevice's server ({state})");
-                return refuse_as(&Disorder::DeviceServerDead { server }, why);
+                return refuse_as(&VoteProblem::DeviceServerDead { server }, why);
             }
             Some(Ok(Answer::Device(DeviceLink::NoDaemon))) => {
-                let stopped = Disorder::DeviceDaemonOff { hosts: vec![host.clone()] };
+                let stopped = VoteProblem::DeviceDaemonOff { hosts: vec![host.clone()] };
                 return refuse_as(&stopped, stopped.to_string());
             }
             Some(Err(gap)) => {
@@ -457,5 +464,5 @@ pub(in crate) fn device_still_votes(case: &Case<'_>) -> Finding {
             None => _ = questions.insert(question),
         }
     }
-    refuse_if(!questions.is_empty(), || Finding::Ask { questions, sentence: told })
+    refuse_if(!questions.is_empty(), || ClauseResult::NeedsAnswers { questions, sentence: told })
 }

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use spot_messages::{list, phrase, row};
 
-use super::conf::{Algorithm, Conf, DeviceSection, Id};
+use super::conf::{Algorithm, Conf, DeviceSection, NodeId};
 use super::model::Model;
 use super::votes;
 use crate::HostName;
@@ -25,7 +25,7 @@ const MOST_PAIRED: usize = 8;
 
 /// The cluster that the recommendation is for.
 #[derive(Clone, Debug)]
-pub struct Home {
+pub struct AdviceInput {
     pub conf: Conf,
     /// Sets of hosts that the policies leave on together.
     pub awake: BTreeSet<BTreeSet<HostName>>,
@@ -54,13 +54,13 @@ pub struct Change {
 /// One step of a change, with the resulting corosync.conf.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ChangeStep {
-    pub how: How,
+    pub how: ConfEdit,
     pub conf: Conf,
 }
 
 /// How a step changes corosync.conf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum How {
+pub enum ConfEdit {
     ByHand,
     /// `pvecm qdevice remove`
     Remove,
@@ -79,14 +79,14 @@ pub enum How {
 /// what PVE omits is corrected afterwards. An old device is removed first, because while it is dead
 /// its votes would outweigh hosts of one vote each.
 pub fn change_steps(from: &Conf, to: &Conf) -> Vec<ChangeStep> {
-    let manually = |conf: &Conf| ChangeStep { how: How::ByHand, conf: conf.clone() };
+    let manually = |conf: &Conf| ChangeStep { how: ConfEdit::ByHand, conf: conf.clone() };
     if from.device == to.device || to.device.is_none() {
         return vec![manually(to)];
     }
     let mut change_steps = Vec::new();
     let mut now = from.clone();
     if now.device.take().is_some() {
-        change_steps.push(ChangeStep { how: How::Remove, conf: now.clone() });
+        change_steps.push(ChangeStep { how: ConfEdit::Remove, conf: now.clone() });
     }
     let without = Conf { device: None, ..to.clone() };
     if now != without {
@@ -100,7 +100,7 @@ pub fn change_steps(from: &Conf, to: &Conf) -> Vec<ChangeStep> {
     };
     let set_up = Conf { device: Some(written), ..without };
     let complete = set_up == *to;
-    change_steps.push(ChangeStep { how: How::SetUp { forced }, conf: set_up });
+    change_steps.push(ChangeStep { how: ConfEdit::SetUp { forced }, conf: set_up });
     if !complete {
         change_steps.push(manually(to));
     }
@@ -136,7 +136,7 @@ pub struct Advice {
 
 /// The cluster as it is judged: without `two_node`, with which both parts of a split go on. The
 /// gate never relies on it either, and no recommended file has it.
-fn without_two_node(home: &Home) -> Home {
+fn without_two_node(home: &AdviceInput) -> AdviceInput {
     let mut sound = home.clone();
     sound.conf.quorum.two_node = None;
     sound
@@ -148,7 +148,7 @@ fn stray_two_node(conf: &Conf) -> bool {
     conf.quorum.two_node() && (conf.nodes.len() != 2 || conf.device.is_some())
 }
 
-pub fn advise(given: &Home) -> Advice {
+pub fn advise(given: &AdviceInput) -> Advice {
     let home = &without_two_node(given);
     let smallest = |set: &&BTreeSet<HostName>| {
         !home.awake.iter().any(|other| other.is_subset(set) && other != *set)
@@ -194,7 +194,7 @@ pub fn advise(given: &Home) -> Advice {
 
 /// Whether these hosts stay quorate, with `spare`, when all the others go off.
 fn keeps(conf: &Conf, awake: &BTreeSet<HostName>, spare: u32) -> bool {
-    let ids = |hosts: &dyn Fn(&HostName) -> bool| -> BTreeSet<Id> {
+    let ids = |hosts: &dyn Fn(&HostName) -> bool| -> BTreeSet<NodeId> {
         conf.nodes.iter().filter(|(_, node)| hosts(&node.name)).map(|(id, _)| *id).collect()
     };
     let mut model = Model::new(conf.clone());
@@ -231,7 +231,12 @@ fn remedy(conf: &Conf, awake: &[BTreeSet<HostName>], spare: u32) -> Remedy {
 
 /// The remedy found, unless it is better to give hosts that are sometimes off no vote. That is the
 /// case if the cluster then survives more failures and none becomes critical that was not before.
-fn more_robust(home: &Home, awake: &[BTreeSet<HostName>], spare: u32, found: Remedy) -> Remedy {
+fn more_robust(
+    home: &AdviceInput,
+    awake: &[BTreeSet<HostName>],
+    spare: u32,
+    found: Remedy,
+) -> Remedy {
     let conf = &home.conf;
     let fatal = match &found {
         Remedy::Nothing => fatal(conf, home),
@@ -241,8 +246,8 @@ fn more_robust(home: &Home, awake: &[BTreeSet<HostName>], spare: u32, found: Rem
     if conf.device.is_some() || fatal.is_empty() {
         return found;
     }
-    let sleeps = |id: &&Id| !awake.iter().all(|set| set.contains(&conf.nodes[*id].name));
-    let sleepers: Vec<Id> = conf.nodes.keys().filter(sleeps).copied().collect();
+    let sleeps = |id: &&NodeId| !awake.iter().all(|set| set.contains(&conf.nodes[*id].name));
+    let sleepers: Vec<NodeId> = conf.nodes.keys().filter(sleeps).copied().collect();
     let singly = if conf.nodes.len() <= MOST_PAIRED { sleepers.as_slice() } else { &[] };
     let some = singly.iter().map(|id| vec![*id]).chain([sleepers.clone()]);
     let tried = some.filter_map(|silent| {
@@ -268,9 +273,9 @@ fn more_robust(home: &Home, awake: &[BTreeSet<HostName>], spare: u32, found: Rem
 }
 
 /// Hosts whose failure would end the quorum of the others, each with the set of hosts that were on.
-fn fatal(conf: &Conf, home: &Home) -> BTreeSet<(BTreeSet<HostName>, Id)> {
+fn fatal(conf: &Conf, home: &AdviceInput) -> BTreeSet<(BTreeSet<HostName>, NodeId)> {
     let all: BTreeSet<HostName> = conf.nodes.values().map(|node| node.name.clone()).collect();
-    let ids = |set: &BTreeSet<HostName>| -> BTreeSet<Id> {
+    let ids = |set: &BTreeSet<HostName>| -> BTreeSet<NodeId> {
         conf.nodes.iter().filter(|(_, node)| set.contains(&node.name)).map(|(id, _)| *id).collect()
     };
     let mut fatal = BTreeSet::new();
@@ -435,7 +440,7 @@ fn other_way(
 }
 
 /// Risks of this file.
-fn warnings(conf: &Conf, home: &Home) -> Vec<Warning> {
+fn warnings(conf: &Conf, home: &AdviceInput) -> Vec<Warning> {
     let mut found = Vec::new();
     let mut warn = |(code, sentence, remedy)| {
         found.push(Warning { code, sentence: format!("{sentence}; {remedy}") });

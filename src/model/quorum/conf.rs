@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use crate::HostName;
 
 /// A node ID, numbered from 1 in the order of the nodes.
-pub type Id = u32;
+pub type NodeId = u32;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeConf {
@@ -35,7 +35,7 @@ pub struct QuorumConf {
 pub enum TieBreaker {
     Lowest,
     Highest,
-    Listed(Vec<Id>),
+    Listed(Vec<NodeId>),
 }
 
 impl TieBreaker {
@@ -46,7 +46,7 @@ impl TieBreaker {
             "highest" => Some(TieBreaker::Highest),
             listed => {
                 let id = |word: &str| word.parse().ok().filter(|id| *id > 0);
-                let ids: Vec<Id> = listed.split_whitespace().map(id).collect::<Option<_>>()?;
+                let ids: Vec<NodeId> = listed.split_whitespace().map(id).collect::<Option<_>>()?;
                 (!ids.is_empty()).then_some(TieBreaker::Listed(ids))
             }
         }
@@ -117,7 +117,7 @@ pub struct DeviceSection {
 
 /// Active options of a running corosync that conflict with a QDevice.
 #[derive(Clone, Copy, Debug)]
-pub struct InForce {
+pub struct ActiveOptions {
     pub last_man_standing: bool,
     pub tie_breaker: bool,
     pub allow_downscale: bool,
@@ -126,7 +126,7 @@ pub struct InForce {
 /// One corosync.conf, the same on every host.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Conf {
-    pub nodes: BTreeMap<Id, NodeConf>,
+    pub nodes: BTreeMap<NodeId, NodeConf>,
     pub quorum: QuorumConf,
     pub device: Option<DeviceSection>,
 }
@@ -136,7 +136,7 @@ impl Conf {
         self.nodes.values().fold(0, |sum, node| sum.saturating_add(node.votes))
     }
 
-    pub fn votes_of(&self, id: Id) -> Option<u32> {
+    pub fn votes_of(&self, id: NodeId) -> Option<u32> {
         self.nodes.get(&id).map(|node| node.votes)
     }
 
@@ -148,7 +148,7 @@ impl Conf {
 
     /// Why the device section conflicts with the rest of the file, or with options active since the
     /// start.
-    pub fn device_conflict(&self, in_force: &InForce) -> Option<String> {
+    pub fn device_conflict(&self, in_force: &ActiveOptions) -> Option<String> {
         let device = self.device.as_ref()?;
         let expected = self.quorum.expected_votes.unwrap_or(0);
         let text = if in_force.last_man_standing {

@@ -8,12 +8,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::conf::{Algorithm, Id};
+use super::conf::{Algorithm, NodeId};
 
 /// A daemon connected to the server.
 #[derive(Clone, Debug)]
 struct Client {
-    ring: BTreeSet<Id>,
+    ring: BTreeSet<NodeId>,
     /// lms: the last answer; `None` for a new connection.
     last: Option<bool>,
 }
@@ -21,20 +21,20 @@ struct Client {
 /// The server while it is running.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Server {
-    clients: BTreeMap<Id, Client>,
+    clients: BTreeMap<NodeId, Client>,
     /// ffsplit: the hosts it votes for, until anything changes.
-    chosen: Option<BTreeSet<Id>>,
+    chosen: Option<BTreeSet<NodeId>>,
     /// ffsplit: whether anything has changed since.
     stale: bool,
     /// The last daemon that disconnected, until anything else changes.
-    gone: Option<Id>,
+    gone: Option<NodeId>,
 }
 
 impl Server {
     /// Sets the connected daemons with their rings; returns those affected by the change. New
     /// daemons connect one after the other, the lowest first. In reality this is a race, and under
     /// lms the first one to connect during a network split gets the vote.
-    pub fn connected(&mut self, rings: &BTreeMap<Id, BTreeSet<Id>>) -> BTreeSet<Id> {
+    pub fn connected(&mut self, rings: &BTreeMap<NodeId, BTreeSet<NodeId>>) -> BTreeSet<NodeId> {
         let gone = self.clients.keys().rfind(|id| !rings.contains_key(id)).copied();
         self.clients.retain(|id, _| rings.contains_key(id));
         let mut changed = BTreeSet::new();
@@ -69,16 +69,16 @@ impl Server {
     pub fn answer(
         &mut self,
         algorithm: Algorithm,
-        nodes: &BTreeSet<Id>,
-        asking: &BTreeSet<Id>,
-    ) -> BTreeMap<Id, bool> {
+        nodes: &BTreeSet<NodeId>,
+        asking: &BTreeSet<NodeId>,
+    ) -> BTreeMap<NodeId, bool> {
         match algorithm {
             Algorithm::Ffsplit => {
                 if std::mem::take(&mut self.stale) {
                     self.chosen = self.half(nodes);
                 }
                 let chosen = self.chosen.as_ref();
-                let votes = |id: &Id| (*id, chosen.is_some_and(|ring| ring.contains(id)));
+                let votes = |id: &NodeId| (*id, chosen.is_some_and(|ring| ring.contains(id)));
                 self.clients.keys().map(votes).collect()
             }
             Algorithm::Lms => {
@@ -95,11 +95,11 @@ impl Server {
 
     /// ffsplit: a part with more than half of the configured hosts. Between two halves, the one
     /// with more connected daemons wins, then the one with the lowest configured ID.
-    fn half(&self, nodes: &BTreeSet<Id>) -> Option<BTreeSet<Id>> {
-        let counts = |id: &&Id| self.clients.contains_key(id) || self.gone == Some(**id);
-        let connected = |ring: &BTreeSet<Id>| ring.iter().filter(counts).count();
+    fn half(&self, nodes: &BTreeSet<NodeId>) -> Option<BTreeSet<NodeId>> {
+        let counts = |id: &&NodeId| self.clients.contains_key(id) || self.gone == Some(**id);
+        let connected = |ring: &BTreeSet<NodeId>| ring.iter().filter(counts).count();
         let preferred = nodes.first()?;
-        let mut best: Option<&BTreeSet<Id>> = None;
+        let mut best: Option<&BTreeSet<NodeId>> = None;
         for ring in self.clients.values().map(|client| &client.ring) {
             let better = match (2 * ring.len()).cmp(&nodes.len()) {
                 std::cmp::Ordering::Less => false,
@@ -118,9 +118,9 @@ impl Server {
 
     /// lms: the ring with the most connected daemons, then the one with the lowest ID. A new daemon
     /// gets no answer while another ring has the vote.
-    fn last_man(&mut self, id: Id) -> Option<bool> {
+    fn last_man(&mut self, id: NodeId) -> Option<bool> {
         let us = self.clients.get(&id)?.clone();
-        let mut sizes: BTreeMap<&BTreeSet<Id>, usize> = BTreeMap::new();
+        let mut sizes: BTreeMap<&BTreeSet<NodeId>, usize> = BTreeMap::new();
         for client in self.clients.values() {
             *sizes.entry(&client.ring).or_default() += 1;
         }

@@ -19,20 +19,20 @@ enum Line {
 
 /// A changed file, and its diff.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Changed {
+pub struct ChangedFile {
     pub diff: String,
     pub text: String,
 }
 
 /// Changes `text` from the configuration `from` to `to`: votes, device section, and removed keys of
 /// the quorum section. `Err` names what the file lacks.
-pub fn change(text: &str, from: &Conf, to: &Conf) -> Result<Changed, String> {
+pub fn change(text: &str, from: &Conf, to: &Conf) -> Result<ChangedFile, String> {
     let lines = lines(text, from, to)?;
     let stands = |line: &Line| match line {
         Line::Kept(text) | Line::New(text) => Some(format!("{text}\n")),
         Line::Gone(_) => None,
     };
-    Ok(Changed { diff: unified(&lines), text: lines.iter().filter_map(stands).collect() })
+    Ok(ChangedFile { diff: unified(&lines), text: lines.iter().filter_map(stands).collect() })
 }
 
 fn lines(text: &str, from: &Conf, to: &Conf) -> Result<Vec<Line>, String> {

@@ -16,7 +16,7 @@ use crate::HostName;
 
 /// One problem with the votes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Disorder {
+pub enum VoteProblem {
     /// Two members report different rings or members, so they are not in one cluster now.
     RingsDiffer {
         one: HostName,
@@ -125,7 +125,7 @@ pub enum Disorder {
 
 /// The question about the votes that a problem leaves open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum About {
+pub enum OpenQuestion {
     /// Do the members see the same cluster?
     Views,
     Quorate,
@@ -139,26 +139,32 @@ pub enum About {
     Remark,
 }
 
-impl Disorder {
-    pub fn about(&self) -> About {
+impl VoteProblem {
+    pub fn about(&self) -> OpenQuestion {
         match self {
-            Disorder::RingsDiffer { .. }
-            | Disorder::VotesDisagree { .. }
-            | Disorder::ExpectedDisagrees { .. }
-            | Disorder::ConfDiffers { .. } => About::Views,
-            Disorder::WaitingForAll { .. } | Disorder::NotQuorate { .. } => About::Quorate,
-            Disorder::NotInNodelist { .. }
-            | Disorder::VotesNotReloaded { .. }
-            | Disorder::DeviceNotReloaded { .. }
-            | Disorder::DeviceStillCounted { .. }
-            | Disorder::DeviceVotesNotReloaded { .. }
-            | Disorder::ExpectedLowered { .. }
-            | Disorder::ExpectedRaised { .. } => About::File,
-            Disorder::DeviceFaulty { .. } | Disorder::CannotStart { .. } => About::Return,
-            Disorder::DeviceDaemonOff { .. }
-            | Disorder::DeviceServerDead { .. }
-            | Disorder::DeviceNoVote { .. } => About::Device,
-            Disorder::FlagNotInForce { .. } | Disorder::TwoNodeAmongMore { .. } => About::Remark,
+            VoteProblem::RingsDiffer { .. }
+            | VoteProblem::VotesDisagree { .. }
+            | VoteProblem::ExpectedDisagrees { .. }
+            | VoteProblem::ConfDiffers { .. } => OpenQuestion::Views,
+            VoteProblem::WaitingForAll { .. } | VoteProblem::NotQuorate { .. } => {
+                OpenQuestion::Quorate
+            }
+            VoteProblem::NotInNodelist { .. }
+            | VoteProblem::VotesNotReloaded { .. }
+            | VoteProblem::DeviceNotReloaded { .. }
+            | VoteProblem::DeviceStillCounted { .. }
+            | VoteProblem::DeviceVotesNotReloaded { .. }
+            | VoteProblem::ExpectedLowered { .. }
+            | VoteProblem::ExpectedRaised { .. } => OpenQuestion::File,
+            VoteProblem::DeviceFaulty { .. } | VoteProblem::CannotStart { .. } => {
+                OpenQuestion::Return
+            }
+            VoteProblem::DeviceDaemonOff { .. }
+            | VoteProblem::DeviceServerDead { .. }
+            | VoteProblem::DeviceNoVote { .. } => OpenQuestion::Device,
+            VoteProblem::FlagNotInForce { .. } | VoteProblem::TwoNodeAmongMore { .. } => {
+                OpenQuestion::Remark
+            }
         }
     }
 
@@ -175,61 +181,61 @@ impl Disorder {
     fn coded(&self) -> (&'static str, String, String) {
         let votes = |count: &u32| super::votes(*count);
         match self {
-            Disorder::RingsDiffer { one, ring, other, other_ring } => {
+            VoteProblem::RingsDiffer { one, ring, other, other_ring } => {
                 row!(QUORUM, "rings_differ", one, ring, other, other_ring)
             }
-            Disorder::VotesDisagree { of, one, votes: counted, other, other_votes } => {
+            VoteProblem::VotesDisagree { of, one, votes: counted, other, other_votes } => {
                 let votes = votes(counted);
                 row!(QUORUM, "votes_disagree", of, one, votes, other, other_votes)
             }
-            Disorder::ExpectedDisagrees { low, expected, high, highest, written } => {
+            VoteProblem::ExpectedDisagrees { low, expected, high, highest, written } => {
                 let expected = votes(expected);
                 row!(QUORUM, "expected_disagrees", low, expected, high, highest, written)
             }
-            Disorder::ConfDiffers { one, other } => {
+            VoteProblem::ConfDiffers { one, other } => {
                 row!(QUORUM, "corosync_conf_differs", one, other)
             }
-            Disorder::WaitingForAll { host, total, expected } => {
+            VoteProblem::WaitingForAll { host, total, expected } => {
                 row!(QUORUM, "waiting_for_all", host, total, expected)
             }
-            Disorder::NotQuorate { host, total, quorum } => {
+            VoteProblem::NotQuorate { host, total, quorum } => {
                 row!(QUORUM, "not_quorate", host, votes = votes(total), quorum)
             }
-            Disorder::NotInNodelist { member } => row!(QUORUM, "not_in_nodelist", member),
-            Disorder::VotesNotReloaded { member, counted, written } => {
+            VoteProblem::NotInNodelist { member } => row!(QUORUM, "not_in_nodelist", member),
+            VoteProblem::VotesNotReloaded { member, counted, written } => {
                 row!(QUORUM, "votes_not_reloaded", member, counted = votes(counted), written)
             }
-            Disorder::DeviceNotReloaded { server } => {
+            VoteProblem::DeviceNotReloaded { server } => {
                 row!(QUORUM, "qdevice_not_reloaded", server)
             }
-            Disorder::DeviceStillCounted { by } => row!(QUORUM, "qdevice_still_counted", by),
-            Disorder::DeviceVotesNotReloaded { cast, written } => {
+            VoteProblem::DeviceStillCounted { by } => row!(QUORUM, "qdevice_still_counted", by),
+            VoteProblem::DeviceVotesNotReloaded { cast, written } => {
                 row!(QUORUM, "qdevice_votes_not_reloaded", cast = votes(cast), written)
             }
-            Disorder::ExpectedLowered { host, expected, written } => {
+            VoteProblem::ExpectedLowered { host, expected, written } => {
                 row!(QUORUM, "expected_lowered", host, expected = votes(expected), written)
             }
-            Disorder::ExpectedRaised { host, expected, written } => {
+            VoteProblem::ExpectedRaised { host, expected, written } => {
                 row!(QUORUM, "expected_raised", host, expected = votes(expected), written)
             }
-            Disorder::DeviceFaulty { why } => row!(QUORUM, "qdevice_faulty", why),
-            Disorder::CannotStart { why } => row!(QUORUM, "corosync_cannot_start", why),
-            Disorder::DeviceDaemonOff { hosts } => {
+            VoteProblem::DeviceFaulty { why } => row!(QUORUM, "qdevice_faulty", why),
+            VoteProblem::CannotStart { why } => row!(QUORUM, "corosync_cannot_start", why),
+            VoteProblem::DeviceDaemonOff { hosts } => {
                 row!(QUORUM, "qdevice_daemon_off", hosts = list(hosts))
             }
-            Disorder::DeviceServerDead { server } => row!(QUORUM, "qdevice_dead", server),
-            Disorder::DeviceNoVote { hosts } => {
+            VoteProblem::DeviceServerDead { server } => row!(QUORUM, "qdevice_dead", server),
+            VoteProblem::DeviceNoVote { hosts } => {
                 row!(QUORUM, "qdevice_no_vote", hosts = list(hosts))
             }
-            Disorder::FlagNotInForce { flag, hosts } => {
+            VoteProblem::FlagNotInForce { flag, hosts } => {
                 row!(QUORUM, "flag_not_in_force", flag, hosts = list(hosts))
             }
-            Disorder::TwoNodeAmongMore { hosts } => row!(QUORUM, "two_node_among_more", hosts),
+            VoteProblem::TwoNodeAmongMore { hosts } => row!(QUORUM, "two_node_among_more", hosts),
         }
     }
 }
 
-impl fmt::Display for Disorder {
+impl fmt::Display for VoteProblem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.coded().1)
     }
@@ -239,7 +245,7 @@ impl fmt::Display for Disorder {
 pub fn recognise(
     views: &BTreeMap<HostName, &Evidence>,
     node: &dyn Fn(&HostName) -> String,
-) -> Vec<Disorder> {
+) -> Vec<VoteProblem> {
     let mut found = Vec::new();
     found.extend(differing(views));
     found.extend(views.iter().find_map(|(host, view)| not_quorate(host, view)));
@@ -248,33 +254,33 @@ pub fn recognise(
         found.extend(members_unlike_the_file(views, conf, node));
         found.extend(device_unlike_the_file(views, conf));
         found.extend(expected_unlike_the_file(views, conf));
-        let of_device = device_fault(conf).map(|why| Disorder::DeviceFaulty { why });
-        let of_all = || start_fault(conf).map(|why| Disorder::CannotStart { why });
+        let of_device = device_fault(conf).map(|why| VoteProblem::DeviceFaulty { why });
+        let of_all = || start_fault(conf).map(|why| VoteProblem::CannotStart { why });
         found.extend(of_device.or_else(of_all));
         found.extend(device_silent(views, conf));
         found.extend(flags_pending(views, conf));
         let hosts = conf.votes.len();
         let stray = hosts > 2 && set(conf, "two_node");
-        found.extend(stray.then_some(Disorder::TwoNodeAmongMore { hosts }));
+        found.extend(stray.then_some(VoteProblem::TwoNodeAmongMore { hosts }));
     }
     found
 }
 
 /// The first difference between members; each is compared with the first one.
-fn differing(views: &BTreeMap<HostName, &Evidence>) -> Option<Disorder> {
+fn differing(views: &BTreeMap<HostName, &Evidence>) -> Option<VoteProblem> {
     let (one, first) = views.iter().next()?;
     let (one, names) = (one.clone(), first.members.keys().collect::<BTreeSet<_>>());
     for (other, view) in views.iter().skip(1) {
         let other = other.clone();
         if view.ring != first.ring || view.members.keys().collect::<BTreeSet<_>>() != names {
             let (ring, other_ring) = (first.ring.clone(), view.ring.clone());
-            return Some(Disorder::RingsDiffer { one, ring, other, other_ring });
+            return Some(VoteProblem::RingsDiffer { one, ring, other, other_ring });
         }
         for (of, member) in &view.members {
             let (votes, other_votes) = (first.members.get(of)?.votes, member.votes);
             if votes != other_votes {
                 let of = of.clone();
-                return Some(Disorder::VotesDisagree { of, one, votes, other, other_votes });
+                return Some(VoteProblem::VotesDisagree { of, one, votes, other, other_votes });
             }
         }
     }
@@ -286,22 +292,22 @@ fn differing(views: &BTreeMap<HostName, &Evidence>) -> Option<Disorder> {
         let (at_least, at_most) = expected_by_file(&first.conf);
         let written = highest.clamp(at_least, at_most);
         let (low, high) = (low.clone(), high.clone());
-        return Some(Disorder::ExpectedDisagrees { low, expected, high, highest, written });
+        return Some(VoteProblem::ExpectedDisagrees { low, expected, high, highest, written });
     }
     let (other, _) = views.iter().find(|(_, view)| view.conf != first.conf)?;
-    Some(Disorder::ConfDiffers { one, other: other.clone() })
+    Some(VoteProblem::ConfDiffers { one, other: other.clone() })
 }
 
-fn not_quorate(host: &HostName, view: &Evidence) -> Option<Disorder> {
+fn not_quorate(host: &HostName, view: &Evidence) -> Option<VoteProblem> {
     if view.quorate {
         return None;
     }
     let (host, total, quorum, expected) = (host.clone(), view.total, view.quorum, view.expected);
     let waits = view.flags.contains("WaitForAll") || set(&view.conf, "wait_for_all");
     if waits && total >= quorum {
-        Some(Disorder::WaitingForAll { host, total, expected })
+        Some(VoteProblem::WaitingForAll { host, total, expected })
     } else {
-        Some(Disorder::NotQuorate { host, total, quorum })
+        Some(VoteProblem::NotQuorate { host, total, quorum })
     }
 }
 
@@ -309,13 +315,13 @@ fn members_unlike_the_file(
     views: &BTreeMap<HostName, &Evidence>,
     conf: &CorosyncConf,
     node: &dyn Fn(&HostName) -> String,
-) -> Option<Disorder> {
+) -> Option<VoteProblem> {
     let counted = views.values().flat_map(|view| &view.members);
     counted.into_iter().find_map(|(member, counted)| {
         let (member, counted) = (member.clone(), counted.votes);
         match conf.votes.get(&node(&member)) {
-            None => Some(Disorder::NotInNodelist { member }),
-            Some(&written) => (written != counted).then_some(Disorder::VotesNotReloaded {
+            None => Some(VoteProblem::NotInNodelist { member }),
+            Some(&written) => (written != counted).then_some(VoteProblem::VotesNotReloaded {
                 member,
                 counted,
                 written,
@@ -338,7 +344,7 @@ fn server(device: &DeviceConf) -> String {
 fn device_unlike_the_file(
     views: &BTreeMap<HostName, &Evidence>,
     conf: &CorosyncConf,
-) -> Option<Disorder> {
+) -> Option<VoteProblem> {
     // If the running corosync has loaded a QDevice, it shows a column for it, even if it does not
     // vote.
     let shows = |view: &Evidence| {
@@ -346,16 +352,16 @@ fn device_unlike_the_file(
     };
     let shown_by = views.iter().find(|(_, view)| shows(view)).map(|(host, _)| host.clone());
     let Some(device) = &conf.device else {
-        return shown_by.map(|by| Disorder::DeviceStillCounted { by });
+        return shown_by.map(|by| VoteProblem::DeviceStillCounted { by });
     };
     if shown_by.is_none() {
         let server = server(device);
-        return (!counts_device(views, conf)).then_some(Disorder::DeviceNotReloaded { server });
+        return (!counts_device(views, conf)).then_some(VoteProblem::DeviceNotReloaded { server });
     }
     let written = written_device_votes(conf);
     let cast = views.values().filter_map(|view| view.device_votes);
     let other = cast.into_iter().find(|cast| *cast > 0 && *cast != written);
-    other.map(|cast| Disorder::DeviceVotesNotReloaded { cast, written })
+    other.map(|cast| VoteProblem::DeviceVotesNotReloaded { cast, written })
 }
 
 /// Whether more votes are expected than the hosts have. Corosync then counts the QDevice, even if
@@ -383,22 +389,22 @@ fn expected_by_file(conf: &CorosyncConf) -> (u32, u32) {
 fn expected_unlike_the_file(
     views: &BTreeMap<HostName, &Evidence>,
     conf: &CorosyncConf,
-) -> Option<Disorder> {
+) -> Option<VoteProblem> {
     let (least, most) = expected_by_file(conf);
     views.iter().find_map(|(host, view)| {
         let (host, expected) = (host.clone(), view.expected);
         // Some options lower the value automatically when a host leaves.
         let least = expected_by_heads(view).map_or(least, |heads| least.min(heads));
         if expected < least {
-            return Some(Disorder::ExpectedLowered { host, expected, written: least });
+            return Some(VoteProblem::ExpectedLowered { host, expected, written: least });
         }
-        (expected > most).then_some(Disorder::ExpectedRaised { host, expected, written: most })
+        (expected > most).then_some(VoteProblem::ExpectedRaised { host, expected, written: most })
     })
 }
 
 /// Checks the QDevice in each member's own row, because a member's information about others may be
 /// stale.
-fn device_silent(views: &BTreeMap<HostName, &Evidence>, conf: &CorosyncConf) -> Vec<Disorder> {
+fn device_silent(views: &BTreeMap<HostName, &Evidence>, conf: &CorosyncConf) -> Vec<VoteProblem> {
     let Some(device) = &conf.device else { return Vec::new() };
     let mut found = Vec::new();
     let (mut off, mut without, mut voting) = (Vec::new(), Vec::new(), 0);
@@ -417,25 +423,28 @@ fn device_silent(views: &BTreeMap<HostName, &Evidence>, conf: &CorosyncConf) -> 
         }
     }
     if !off.is_empty() {
-        found.push(Disorder::DeviceDaemonOff { hosts: off });
+        found.push(VoteProblem::DeviceDaemonOff { hosts: off });
     }
     match (without.is_empty(), voting) {
         (true, _) => {}
-        (false, 0) => found.push(Disorder::DeviceServerDead { server: server(device) }),
-        (false, _) => found.push(Disorder::DeviceNoVote { hosts: without }),
+        (false, 0) => found.push(VoteProblem::DeviceServerDead { server: server(device) }),
+        (false, _) => found.push(VoteProblem::DeviceNoVote { hosts: without }),
     }
     found
 }
 
 /// Flags that `corosync-cfgtool -R` does not apply (measured). Corosync drops other flags by itself
 /// if they make no sense, so their absence means nothing.
-fn flags_pending(views: &BTreeMap<HostName, &Evidence>, conf: &CorosyncConf) -> Option<Disorder> {
+fn flags_pending(
+    views: &BTreeMap<HostName, &Evidence>,
+    conf: &CorosyncConf,
+) -> Option<VoteProblem> {
     if !set(conf, "wait_for_all") {
         return None;
     }
     let lacks = |(_, view): &(&HostName, &&Evidence)| !view.flags.contains("WaitForAll");
     let hosts: Vec<HostName> = views.iter().filter(lacks).map(|(host, _)| host.clone()).collect();
-    (!hosts.is_empty()).then_some(Disorder::FlagNotInForce { flag: "wait_for_all", hosts })
+    (!hosts.is_empty()).then_some(VoteProblem::FlagNotInForce { flag: "wait_for_all", hosts })
 }
 
 fn set(conf: &CorosyncConf, key: &str) -> bool {

@@ -7,37 +7,37 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::conf::{Algorithm, Conf, DeviceSection, Id, NodeConf, QuorumConf, TieBreaker};
+use super::conf::{Algorithm, Conf, DeviceSection, NodeConf, NodeId, QuorumConf, TieBreaker};
 use super::model::Model;
 use super::{CorosyncConf, DeviceAlgorithm, Evidence};
 use crate::HostName;
 
 /// A model whose values match those of the members.
 #[derive(Clone, Debug)]
-pub struct Foresight {
+pub struct CalibratedModel {
     model: Model,
-    ids: BTreeMap<HostName, Id>,
+    ids: BTreeMap<HostName, NodeId>,
 }
 
 /// A single failure that may come next.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Failure {
+pub enum NextFailure {
     Host(HostName),
     QDevice,
 }
 
-impl Foresight {
+impl CalibratedModel {
     /// `host` translates names in corosync.conf to those used in the evidence.
     pub fn of(
         evidence: &BTreeMap<HostName, &Evidence>,
         host: impl Fn(&HostName) -> HostName,
-    ) -> Option<Foresight> {
+    ) -> Option<CalibratedModel> {
         let (_, any) = evidence.first_key_value()?;
         let conf = conf(&any.conf)?;
-        let ids: BTreeMap<HostName, Id> =
+        let ids: BTreeMap<HostName, NodeId> =
             conf.nodes.iter().map(|(id, node)| (host(&node.name), *id)).collect();
-        let all: BTreeSet<Id> = ids.values().copied().collect();
-        let up: BTreeSet<Id> =
+        let all: BTreeSet<NodeId> = ids.values().copied().collect();
+        let up: BTreeSet<NodeId> =
             evidence.keys().map(|host| ids.get(host).copied()).collect::<Option<_>>()?;
         let voting = evidence.values().any(|view| view.device_votes.is_some_and(|votes| votes > 0));
         let shown = |model: &Model| {
@@ -57,14 +57,14 @@ impl Foresight {
             model.set_server(voting);
             model.set_up(&up);
             if shown(&model) {
-                return Some(Foresight { model, ids });
+                return Some(CalibratedModel { model, ids });
             }
         }
         None
     }
 
     /// The cluster after these hosts have stopped.
-    pub fn without(&self, stops: &BTreeSet<HostName>) -> Foresight {
+    pub fn without(&self, stops: &BTreeSet<HostName>) -> CalibratedModel {
         let mut after = self.clone();
         let stay = self
             .model
@@ -83,21 +83,21 @@ impl Foresight {
     }
 
     /// The single failures after which the remaining hosts would lose the quorum.
-    pub fn lost_with(&self) -> Vec<Failure> {
+    pub fn lost_with(&self) -> Vec<NextFailure> {
         let up = self.model.up();
         let mut lost = Vec::new();
         for (host, id) in self.ids.iter().filter(|(_, id)| up.contains(id)) {
             let mut after = self.clone();
             after.model.crash(&BTreeSet::from([*id]));
             if !after.quorate() {
-                lost.push(Failure::Host(host.clone()));
+                lost.push(NextFailure::Host(host.clone()));
             }
         }
         if self.model.conf().device.is_some() {
             let mut after = self.clone();
             after.model.set_server(false);
             if !after.quorate() {
-                lost.push(Failure::QDevice);
+                lost.push(NextFailure::QDevice);
             }
         }
         lost
@@ -115,7 +115,7 @@ pub fn conf(shown: &CorosyncConf) -> Option<Conf> {
         let id = *shown.ids.get(name)?;
         Some((id, NodeConf { name: HostName::new(name), votes: *votes }))
     };
-    let nodes: BTreeMap<Id, NodeConf> = shown.votes.iter().map(node).collect::<Option<_>>()?;
+    let nodes: BTreeMap<NodeId, NodeConf> = shown.votes.iter().map(node).collect::<Option<_>>()?;
     let device = match &shown.device {
         None => None,
         Some(device) => Some(DeviceSection {

@@ -9,7 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use super::conf::{Conf, Id, InForce, TieBreaker};
+use super::conf::{ActiveOptions, Conf, NodeId, TieBreaker};
 
 /// The default of `last_man_standing_window`.
 const LAST_MAN_STANDING_WINDOW: Duration = Duration::from_secs(10);
@@ -30,7 +30,7 @@ pub struct Flags {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Standing {
+enum PeerState {
     Member,
     Dead,
     Leaving,
@@ -38,7 +38,7 @@ enum Standing {
 
 #[derive(Clone, Copy, Debug)]
 struct Peer {
-    standing: Standing,
+    standing: PeerState,
     votes: u32,
     expected: u32,
     flags: Flags,
@@ -46,18 +46,18 @@ struct Peer {
 
 /// Messages between the members of one ring; all receive them in the same order.
 #[derive(Clone, Copy, Debug)]
-pub enum Word {
-    Node { of: Id, votes: u32, expected: u32, flags: Flags },
+pub enum RingMessage {
+    Node { of: NodeId, votes: u32, expected: u32, flags: Flags },
     Device { votes: u32 },
     Expect { votes: u32 },
-    Votes { of: Id, votes: u32 },
+    Votes { of: NodeId, votes: u32 },
 }
 
 /// One corosync instance, from its start to its end.
 #[derive(Clone, Debug)]
 pub struct Member {
-    id: Id,
-    peers: BTreeMap<Id, Peer>,
+    id: NodeId,
+    peers: BTreeMap<NodeId, Peer>,
     device_votes: u32,
     /// Corosync stores it in eight bits.
     quorum: u8,
@@ -75,10 +75,10 @@ pub struct Member {
     allow_downscale: bool,
     barrier: u32,
     highest_tracked: u32,
-    lowest_id: Option<Id>,
-    highest_id: Option<Id>,
-    ring: BTreeSet<Id>,
-    ring_before: BTreeSet<Id>,
+    lowest_id: Option<NodeId>,
+    highest_id: Option<NodeId>,
+    ring: BTreeSet<NodeId>,
+    ring_before: BTreeSet<NodeId>,
     syncing: bool,
     /// When the last_man_standing window expires.
     pub due: Option<Duration>,
@@ -91,13 +91,13 @@ pub struct Member {
 
 impl Member {
     /// Starts a corosync with this file, alone, or returns why it exits with status 20.
-    pub fn start(id: Id, conf: &Conf) -> Result<Member, String> {
+    pub fn start(id: NodeId, conf: &Conf) -> Result<Member, String> {
         if conf.votes_of(id).is_none() {
             return Err("its corosync.conf does not name it among the nodes".into());
         }
         let quorum = &conf.quorum;
         let us = Peer {
-            standing: Standing::Member,
+            standing: PeerState::Member,
             votes: 1,
             expected: 0,
             flags: Flags { first: true, ..Flags::default() },
@@ -185,7 +185,7 @@ impl Member {
             }
             self.tie_breaker = None;
         }
-        let in_force = InForce {
+        let in_force = ActiveOptions {
             last_man_standing: self.last_man_standing,
             tie_breaker: self.tie_breaker.is_some(),
             allow_downscale: self.allow_downscale,
@@ -229,15 +229,15 @@ impl Member {
     }
 
     /// Reloads the file; returns its messages to the others.
-    pub fn reload(&mut self, conf: &Conf) -> Vec<Word> {
+    pub fn reload(&mut self, conf: &Conf) -> Vec<RingMessage> {
         let (votes, expected) = (self.us().votes, self.us().expected);
         self.read(conf, false).expect("nothing in the file ends a corosync that runs");
         let mut words = self.words();
         if self.us().votes != votes {
-            words.push(Word::Votes { of: self.id, votes: self.us().votes });
+            words.push(RingMessage::Votes { of: self.id, votes: self.us().votes });
         }
         if self.us().expected != expected {
-            words.push(Word::Expect { votes: self.us().expected });
+            words.push(RingMessage::Expect { votes: self.us().expected });
         }
         words
     }
@@ -256,18 +256,18 @@ impl Member {
     }
 
     /// The message with its own state.
-    pub fn word(&self) -> Word {
+    pub fn word(&self) -> RingMessage {
         let Peer { votes, expected, flags, .. } = *self.us();
-        Word::Node { of: self.id, votes, expected, flags }
+        RingMessage::Node { of: self.id, votes, expected, flags }
     }
 
     /// Its messages when a ring forms.
-    pub fn words(&self) -> Vec<Word> {
-        vec![self.word(), Word::Device { votes: self.device_votes }]
+    pub fn words(&self) -> Vec<RingMessage> {
+        vec![self.word(), RingMessage::Device { votes: self.device_votes }]
     }
 
     /// Announces that it leaves, if the file lets a leaving host lower the expected votes.
-    pub fn leave_message(&mut self) -> Option<Word> {
+    pub fn leave_message(&mut self) -> Option<RingMessage> {
         self.allow_downscale.then(|| {
             self.us_mut().flags.leaving = true;
             self.word()
@@ -275,15 +275,15 @@ impl Member {
     }
 
     /// A ring of these members has formed.
-    pub fn form_ring(&mut self, ring: &BTreeSet<Id>, now: Duration) {
+    pub fn form_ring(&mut self, ring: &BTreeSet<NodeId>, now: Duration) {
         self.syncing = true;
         if ring.len() > 1 {
             self.us_mut().flags.first = false;
         }
-        let left: Vec<Id> = self.ring.difference(ring).copied().collect();
+        let left: Vec<NodeId> = self.ring.difference(ring).copied().collect();
         for id in &left {
             if let Some(peer) = self.peers.get_mut(id) {
-                peer.standing = Standing::Dead;
+                peer.standing = PeerState::Dead;
             }
         }
         if self.last_man_standing {
@@ -299,8 +299,8 @@ impl Member {
         self.ring_before = std::mem::replace(&mut self.ring, ring.clone());
     }
 
-    fn sees(&self, id: Id) -> bool {
-        self.peers.get(&id).is_some_and(|peer| peer.standing == Standing::Member)
+    fn sees(&self, id: NodeId) -> bool {
+        self.peers.get(&id).is_some_and(|peer| peer.standing == PeerState::Member)
     }
 
     /// The ring has exchanged its messages.
@@ -318,10 +318,12 @@ impl Member {
         }
     }
 
-    pub fn receive(&mut self, from: Id, word: &Word) {
+    pub fn receive(&mut self, from: NodeId, word: &RingMessage) {
         match *word {
-            Word::Node { of, votes, expected, flags } => self.hear_node(of, votes, expected, flags),
-            Word::Device { votes } => {
+            RingMessage::Node { of, votes, expected, flags } => {
+                self.hear_node(of, votes, expected, flags)
+            }
+            RingMessage::Device { votes } => {
                 let sender_quorate = self.peers.get(&from).is_some_and(|peer| peer.flags.quorate);
                 let before = self.device_votes;
                 self.device_votes =
@@ -330,7 +332,7 @@ impl Member {
                     self.recount(false, false);
                 }
             }
-            Word::Expect { votes } => {
+            RingMessage::Expect { votes } => {
                 self.expect(votes);
                 self.told_expected = true;
                 self.barrier = votes;
@@ -340,7 +342,7 @@ impl Member {
                 }
                 self.recount(true, false);
             }
-            Word::Votes { of, votes } => {
+            RingMessage::Votes { of, votes } => {
                 if let Some(peer) = self.peers.get_mut(&of) {
                     peer.votes = votes;
                     self.recount(true, false);
@@ -349,13 +351,13 @@ impl Member {
         }
     }
 
-    fn hear_node(&mut self, of: Id, votes: u32, expected: u32, flags: Flags) {
+    fn hear_node(&mut self, of: NodeId, votes: u32, expected: u32, flags: Flags) {
         let before = self.peers.get(&of).copied();
-        let unknown = Peer { standing: Standing::Dead, votes: 0, expected: 0, flags };
+        let unknown = Peer { standing: PeerState::Dead, votes: 0, expected: 0, flags };
         let peer = self.peers.entry(of).or_insert(unknown);
         peer.flags = flags;
         peer.votes = votes;
-        peer.standing = if flags.leaving { Standing::Leaving } else { Standing::Member };
+        peer.standing = if flags.leaving { PeerState::Leaving } else { PeerState::Member };
         let mut lower = flags.leaving;
         if !self.quorate && flags.quorate {
             lower = true;
@@ -390,15 +392,15 @@ impl Member {
     fn expect(&mut self, votes: u32) {
         if votes > 0 {
             for peer in self.peers.values_mut() {
-                if peer.standing == Standing::Member {
+                if peer.standing == PeerState::Member {
                     peer.expected = votes;
                 }
             }
         }
     }
 
-    fn members(&self) -> impl Iterator<Item = (&Id, &Peer)> {
-        self.peers.iter().filter(|(_, peer)| peer.standing == Standing::Member)
+    fn members(&self) -> impl Iterator<Item = (&NodeId, &Peer)> {
+        self.peers.iter().filter(|(_, peer)| peer.standing == PeerState::Member)
     }
 
     /// The votes present, as it reports them; the QDevice's count only if cast for this host.
@@ -495,14 +497,14 @@ impl Member {
     }
 
     /// `corosync-quorumtool -e`: returns the message to all, or nothing if it is refused.
-    pub fn set_expected(&mut self, votes: u32) -> Option<Word> {
+    pub fn set_expected(&mut self, votes: u32) -> Option<RingMessage> {
         let total = self.total();
         let quorum = self.majority(true, votes);
         if votes < total || (self.quorate && quorum > total) {
             return None;
         }
         self.expect(votes);
-        Some(Word::Expect { votes })
+        Some(RingMessage::Expect { votes })
     }
 
     /// The state reported by the local QDevice daemon; returns whether anything changed.
@@ -523,7 +525,7 @@ impl Member {
     }
 
     /// The membership table: votes and flags of every member it sees.
-    pub fn table(&self) -> impl Iterator<Item = (Id, u32, Flags)> {
+    pub fn table(&self) -> impl Iterator<Item = (NodeId, u32, Flags)> {
         self.members().map(|(id, peer)| (*id, peer.votes, peer.flags))
     }
 
@@ -540,7 +542,7 @@ impl Member {
         shown.iter().filter(|(on, _)| *on).map(|(_, name)| (*name).to_owned()).collect()
     }
 
-    pub fn ring(&self) -> &BTreeSet<Id> {
+    pub fn ring(&self) -> &BTreeSet<NodeId> {
         &self.ring
     }
 

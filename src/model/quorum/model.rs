@@ -23,9 +23,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use super::conf::{Algorithm, Conf, Id};
+use super::conf::{Algorithm, Conf, NodeId};
 use super::device::Server;
-use super::member::{Member, Word};
+use super::member::{Member, RingMessage};
 
 /// A QDevice's answers may change the quorum, which triggers a new decision, and each newcomer
 /// needs a round of its own. Real clusters settle within three further rounds.
@@ -59,7 +59,7 @@ struct Host {
 
 /// The values that one member reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
-pub struct View {
+pub struct MemberReport {
     pub expected: u32,
     pub total: u32,
     pub quorum: u32,
@@ -70,7 +70,7 @@ pub struct View {
 #[derive(Clone, Debug)]
 pub struct Model {
     conf: Conf,
-    hosts: BTreeMap<Id, Host>,
+    hosts: BTreeMap<NodeId, Host>,
     server: Option<Server>,
     now: Duration,
 }
@@ -90,19 +90,19 @@ impl Model {
         self.now
     }
 
-    pub fn up(&self) -> BTreeSet<Id> {
+    pub fn up(&self) -> BTreeSet<NodeId> {
         self.members().map(|(id, _)| id).collect()
     }
 
-    pub fn views(&self) -> BTreeMap<Id, View> {
+    pub fn views(&self) -> BTreeMap<NodeId, MemberReport> {
         self.members().map(|(id, member)| (id, view(member))).collect()
     }
 
-    pub fn members(&self) -> impl Iterator<Item = (Id, &Member)> {
+    pub fn members(&self) -> impl Iterator<Item = (NodeId, &Member)> {
         self.hosts.iter().filter_map(|(id, host)| Some((*id, host.member.as_ref()?)))
     }
 
-    fn member_mut(&mut self, id: Id) -> Option<&mut Member> {
+    fn member_mut(&mut self, id: NodeId) -> Option<&mut Member> {
         self.hosts.get_mut(&id)?.member.as_mut()
     }
 
@@ -124,13 +124,13 @@ impl Model {
 
     /// Brings exactly these hosts up: the others stop cleanly, newcomers boot. Returns why a
     /// newcomer's corosync would not start.
-    pub fn set_up(&mut self, wanted: &BTreeSet<Id>) -> BTreeMap<Id, String> {
+    pub fn set_up(&mut self, wanted: &BTreeSet<NodeId>) -> BTreeMap<NodeId, String> {
         let up = self.up();
         self.stop(&up.difference(wanted).copied().collect());
         self.boot(&wanted.difference(&up).copied().collect())
     }
 
-    fn stop(&mut self, leaving: &BTreeSet<Id>) {
+    fn stop(&mut self, leaving: &BTreeSet<NodeId>) {
         if leaving.is_empty() {
             return;
         }
@@ -147,7 +147,7 @@ impl Model {
     }
 
     /// Hosts go off without leaving the cluster cleanly.
-    pub fn crash(&mut self, gone: &BTreeSet<Id>) {
+    pub fn crash(&mut self, gone: &BTreeSet<NodeId>) {
         for id in gone {
             if let Some(host) = self.hosts.get_mut(id) {
                 host.member = None;
@@ -157,7 +157,7 @@ impl Model {
         self.regroup();
     }
 
-    fn boot(&mut self, newcomers: &BTreeSet<Id>) -> BTreeMap<Id, String> {
+    fn boot(&mut self, newcomers: &BTreeSet<NodeId>) -> BTreeMap<NodeId, String> {
         let mut refused = BTreeMap::new();
         let mut booted = Vec::new();
         for id in newcomers {
@@ -192,7 +192,7 @@ impl Model {
     }
 
     /// Partitions the network; hosts in none of the parts belong to the first.
-    pub fn partition(&mut self, parts: &[BTreeSet<Id>]) {
+    pub fn partition(&mut self, parts: &[BTreeSet<NodeId>]) {
         for (id, host) in &mut self.hosts {
             host.side = parts.iter().position(|part| part.contains(id)).unwrap_or(0);
         }
@@ -214,7 +214,7 @@ impl Model {
     }
 
     /// Starts or stops `corosync-qdevice` on one host.
-    pub fn set_daemon(&mut self, id: Id, on: bool) {
+    pub fn set_daemon(&mut self, id: NodeId, on: bool) {
         let host = self.hosts.get(&id);
         let Some(running) = host.filter(|h| h.member.is_some()).map(|h| h.daemon.running) else {
             return;
@@ -228,7 +228,7 @@ impl Model {
     }
 
     /// `pvecm expected`; returns false if corosync refuses it.
-    pub fn set_expected(&mut self, id: Id, votes: u32) -> bool {
+    pub fn set_expected(&mut self, id: NodeId, votes: u32) -> bool {
         let Some(word) = self.member_mut(id).and_then(|member| member.set_expected(votes)) else {
             return false;
         };
@@ -273,18 +273,18 @@ impl Model {
         self.query_server();
     }
 
-    fn listed(&self, id: Id) -> bool {
+    fn listed(&self, id: NodeId) -> bool {
         self.conf.nodes.contains_key(&id)
     }
 
     /// Sends messages to every member in the ring of `from`, including itself, except hosts that
     /// are no longer listed.
-    fn say(&mut self, from: Id, words: &[Word]) {
+    fn say(&mut self, from: NodeId, words: &[RingMessage]) {
         let Some(ring) = self.hosts[&from].member.as_ref().map(|member| member.ring().clone())
         else {
             return;
         };
-        let reached: Vec<Id> =
+        let reached: Vec<NodeId> =
             ring.into_iter().filter(|id| *id == from || self.listed(*id)).collect();
         for word in words {
             for id in &reached {
@@ -297,13 +297,13 @@ impl Model {
 
     /// Forms new rings according to the network and the running hosts.
     fn regroup(&mut self) {
-        let mut sides: BTreeMap<(usize, Option<Id>), BTreeSet<Id>> = BTreeMap::new();
+        let mut sides: BTreeMap<(usize, Option<NodeId>), BTreeSet<NodeId>> = BTreeMap::new();
         for (id, host) in self.hosts.iter().filter(|(_, host)| host.member.is_some()) {
             // A host that is no longer listed is excluded from communication.
             let alone = (!self.listed(*id)).then_some(*id);
             sides.entry((host.side, alone)).or_default().insert(*id);
         }
-        let changed: Vec<BTreeSet<Id>> = sides
+        let changed: Vec<BTreeSet<NodeId>> = sides
             .into_values()
             .filter(|ring| self.members().any(|(id, m)| ring.contains(&id) && m.ring() != ring))
             .collect();
@@ -313,7 +313,7 @@ impl Model {
                 self.member_mut(*id).expect("it lives").form_ring(ring, now);
             }
             // Every member composes its messages before it receives the first.
-            let mut said: Vec<(Id, Vec<Word>)> = self
+            let mut said: Vec<(NodeId, Vec<RingMessage>)> = self
                 .members()
                 .filter(|(id, _)| ring.contains(id))
                 .map(|(id, member)| (id, member.words()))
@@ -332,7 +332,7 @@ impl Model {
         self.query_server();
     }
 
-    fn start_daemon(&mut self, id: Id) {
+    fn start_daemon(&mut self, id: NodeId) {
         let Some(device) = self.conf.device else { return };
         let Some(member) = self.member_mut(id) else { return };
         if !member.device_can_operate {
@@ -343,7 +343,7 @@ impl Model {
             Algorithm::Lms => true,
         };
         member.poll(true, false, false);
-        let words: Vec<Word> = member.words().into_iter().rev().collect();
+        let words: Vec<RingMessage> = member.words().into_iter().rev().collect();
         let keeps = self.conf.quorum.wait_for_all.is_some_and(|on| on > 0)
             && device.algorithm == Algorithm::Lms;
         let daemon = Daemon { running: true, fit, keeps, ..Daemon::default() };
@@ -351,7 +351,7 @@ impl Model {
         self.say(id, &words);
     }
 
-    fn end_daemon(&mut self, id: Id) {
+    fn end_daemon(&mut self, id: NodeId) {
         let Some(host) = self.hosts.get_mut(&id) else { return };
         host.daemon = Daemon::default();
         let Some(member) = &mut host.member else { return };
@@ -376,7 +376,7 @@ impl Model {
 
     /// The hosts whose daemons were notified of a quorum change. When the expected votes change,
     /// the ffsplit daemon checks the votes again.
-    fn heard(&mut self, algorithm: Algorithm) -> BTreeSet<Id> {
+    fn heard(&mut self, algorithm: Algorithm) -> BTreeSet<NodeId> {
         let mut asking = BTreeSet::new();
         for (id, host) in &mut self.hosts {
             let Some(member) = &mut host.member else { continue };
@@ -401,8 +401,8 @@ impl Model {
     fn asked(
         &mut self,
         algorithm: Algorithm,
-        mut asking: BTreeSet<Id>,
-    ) -> (BTreeMap<Id, bool>, bool) {
+        mut asking: BTreeSet<NodeId>,
+    ) -> (BTreeMap<NodeId, bool>, bool) {
         let alive = self.server.is_some();
         let mut rings = BTreeMap::new();
         for (id, host) in &mut self.hosts {
@@ -423,7 +423,7 @@ impl Model {
     }
 
     /// Updates the members; returns whether anything changed.
-    fn polled(&mut self, answers: &BTreeMap<Id, bool>) -> bool {
+    fn polled(&mut self, answers: &BTreeMap<NodeId, bool>) -> bool {
         let mut news = Vec::new();
         for (id, host) in &mut self.hosts {
             let Some(member) = host.member.as_mut().filter(|_| host.daemon.running) else {
@@ -450,8 +450,8 @@ impl Model {
     }
 }
 
-fn view(member: &Member) -> View {
-    View {
+fn view(member: &Member) -> MemberReport {
+    MemberReport {
         expected: member.expected(),
         total: member.total(),
         quorum: member.quorum(),

@@ -4,11 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use spot_yaml::reader::{At, Fields, Reader};
-use spot_yaml::scalars::{self, ValueFault};
+use spot_yaml::reader::{Fields, Located, Reader};
+use spot_yaml::scalars::{self, ValueError};
 
 use super::conf::{Algorithm, Conf, DeviceSection, NodeConf, QuorumConf, TieBreaker};
-use super::whatif::{Act, Step, WhatIf, ids};
+use super::whatif::{Step, StepAction, WhatIf, ids};
 use crate::HostName;
 
 /// Twice the size that clusters reach in practice.
@@ -46,7 +46,7 @@ pub(super) fn what_if(text: &str) -> Result<WhatIf, String> {
 
 fn whole(reader: &mut Reader<'_>) -> Option<WhatIf> {
     let root = reader.root("write `nodes: [{name: n1, votes: 1}]` and a `history`")?;
-    let root = At { node: &root, path: String::new(), key: 0..0 };
+    let root = Located { node: &root, path: String::new(), key: 0..0 };
     let keys = reader.fields(&root, &["nodes", "quorum", "qdevice", "history"])?;
     let nodes = keys.need(reader, "nodes", "write nodes: [{name: n1, votes: 1}, …]")?;
     let nodes = read_nodes(reader, &nodes)?;
@@ -68,7 +68,7 @@ fn whole(reader: &mut Reader<'_>) -> Option<WhatIf> {
         }
         for step in &steps {
             let step = read_step(reader, step, &known, conf.device.is_some())?;
-            if let Act::Reload { nodes: Some(nodes), .. } = &step.act {
+            if let StepAction::Reload { nodes: Some(nodes), .. } = &step.act {
                 known.extend(nodes.iter().map(|node| node.name.clone()));
             }
             history.push(step);
@@ -77,17 +77,17 @@ fn whole(reader: &mut Reader<'_>) -> Option<WhatIf> {
     Some(WhatIf { conf, history })
 }
 
-fn refuse<T>(reader: &mut Reader<'_>, at: &At<'_>, message: String, help: &str) -> Option<T> {
+fn refuse<T>(reader: &mut Reader<'_>, at: &Located<'_>, message: String, help: &str) -> Option<T> {
     reader.error(&at.place(), message, help);
     None
 }
 
-fn number(reader: &mut Reader<'_>, at: &At<'_>, most: u32) -> Option<u32> {
+fn number(reader: &mut Reader<'_>, at: &Located<'_>, most: u32) -> Option<u32> {
     reader.value(at, "write a whole number", |text| scalars::whole(text, 0, most))
 }
 
 /// Accepts `0` or `1` as in corosync.conf, and YAML's booleans.
-fn switch(reader: &mut Reader<'_>, at: &At<'_>) -> Option<u32> {
+fn switch(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<u32> {
     reader.value(at, "write 0 or 1", |text| match scalars::yes_or_no(text) {
         Ok(on) => Ok(u32::from(on)),
         Err(_) => scalars::whole(text, 0, HIGHEST_SWITCH),
@@ -95,18 +95,18 @@ fn switch(reader: &mut Reader<'_>, at: &At<'_>) -> Option<u32> {
 }
 
 /// Accepts `2s`, `1m30s`, `500ms`; a bare number means seconds.
-fn duration(reader: &mut Reader<'_>, at: &At<'_>) -> Option<Duration> {
+fn duration(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<Duration> {
     reader.value(at, "write a duration such as 2s", |text| {
         let seconds = text.parse().ok().and_then(|s| Duration::try_from_secs_f64(s).ok());
         let length = seconds.map_or_else(|| scalars::duration(text), Ok)?;
         let help = "write at most 366 days".to_owned();
-        let too_long = || ValueFault { message: format!("`{text}` is too long"), help };
+        let too_long = || ValueError { message: format!("`{text}` is too long"), help };
         Some(length).filter(|length| *length <= LONGEST).ok_or_else(too_long)
     })
 }
 
 /// Accepts a host in `known`.
-fn host(reader: &mut Reader<'_>, at: &At<'_>, known: &BTreeSet<HostName>) -> Option<HostName> {
+fn host(reader: &mut Reader<'_>, at: &Located<'_>, known: &BTreeSet<HostName>) -> Option<HostName> {
     let name = HostName::new(reader.word(at, "write the name of a host")?);
     if !known.contains(&name) {
         let names: Vec<&str> = known.iter().map(HostName::as_str).collect();
@@ -118,7 +118,7 @@ fn host(reader: &mut Reader<'_>, at: &At<'_>, known: &BTreeSet<HostName>) -> Opt
 
 fn hosts(
     reader: &mut Reader<'_>,
-    at: &At<'_>,
+    at: &Located<'_>,
     known: &BTreeSet<HostName>,
 ) -> Option<BTreeSet<HostName>> {
     let mut hosts = BTreeSet::new();
@@ -131,7 +131,7 @@ fn hosts(
     Some(hosts)
 }
 
-fn read_nodes(reader: &mut Reader<'_>, at: &At<'_>) -> Option<Vec<NodeConf>> {
+fn read_nodes(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<Vec<NodeConf>> {
     const HELP: &str = "write {name: n1, votes: 1}";
     let mut nodes: Vec<NodeConf> = Vec::new();
     for at in reader.list(at, "write [{name: n1, votes: 1}, …]")? {
@@ -155,7 +155,7 @@ fn read_nodes(reader: &mut Reader<'_>, at: &At<'_>) -> Option<Vec<NodeConf>> {
     Some(nodes)
 }
 
-fn read_quorum(reader: &mut Reader<'_>, at: &At<'_>) -> Option<QuorumConf> {
+fn read_quorum(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<QuorumConf> {
     const SWITCHES: [&str; 5] =
         ["two_node", "wait_for_all", "last_man_standing", "auto_tie_breaker", "allow_downscale"];
     let others = ["last_man_standing_window", "auto_tie_breaker_node", "expected_votes"];
@@ -190,7 +190,7 @@ fn read_quorum(reader: &mut Reader<'_>, at: &At<'_>) -> Option<QuorumConf> {
     })
 }
 
-fn read_tie_breaker(reader: &mut Reader<'_>, at: &At<'_>) -> Option<TieBreaker> {
+fn read_tie_breaker(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<TieBreaker> {
     const HELP: &str = "write lowest, highest or node ids";
     let text = reader.word(at, HELP)?;
     let read = TieBreaker::read(text);
@@ -200,7 +200,7 @@ fn read_tie_breaker(reader: &mut Reader<'_>, at: &At<'_>) -> Option<TieBreaker> 
     read
 }
 
-fn read_device(reader: &mut Reader<'_>, at: &At<'_>) -> Option<DeviceSection> {
+fn read_device(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<DeviceSection> {
     let keys = reader.fields(at, &["algorithm", "votes"])?;
     let algorithm = keys.need(reader, "algorithm", "write ffsplit or lms")?;
     let words = [("ffsplit", Algorithm::Ffsplit), ("lms", Algorithm::Lms)];
@@ -214,7 +214,7 @@ fn read_device(reader: &mut Reader<'_>, at: &At<'_>) -> Option<DeviceSection> {
 
 fn read_step(
     reader: &mut Reader<'_>,
-    at: &At<'_>,
+    at: &Located<'_>,
     known: &BTreeSet<HostName>,
     device: bool,
 ) -> Option<Step> {
@@ -224,7 +224,7 @@ fn read_step(
         None => None,
     };
     let change_steps = STEPS.into_iter().filter(|key| !["after", "on"].contains(key));
-    let change_steps: Vec<(&str, At<'_>)> =
+    let change_steps: Vec<(&str, Located<'_>)> =
         change_steps.filter_map(|key| Some((key, keys.given(key)?))).collect();
     let [(key, change_step)] = &change_steps[..] else {
         return refuse(reader, at, "a step does one thing".into(), ONE_STEP);
@@ -237,21 +237,21 @@ fn read_step(
         return refuse(reader, change_step, "there is no QDevice".into(), help);
     }
     let act = match *key {
-        "up" => Act::Up(hosts(reader, change_step, known)?),
-        "crash" => Act::Crash(hosts(reader, change_step, known)?),
-        "partition" => Act::Partition(read_parts(reader, change_step, known)?),
+        "up" => StepAction::Up(hosts(reader, change_step, known)?),
+        "crash" => StepAction::Crash(hosts(reader, change_step, known)?),
+        "partition" => StepAction::Partition(read_parts(reader, change_step, known)?),
         "heal" => {
             if reader.yes_or_no(change_step)? {
-                Act::Heal
+                StepAction::Heal
             } else {
                 return refuse(reader, change_step, "`false` does nothing".into(), "write true");
             }
         }
-        "qdevice" => {
-            Act::Server { alive: reader.one_of(change_step, &[("alive", true), ("dead", false)])? }
-        }
-        "daemon" => Act::Daemon(read_daemons(reader, change_step, known)?),
-        "expected" => Act::Expected {
+        "qdevice" => StepAction::Server {
+            alive: reader.one_of(change_step, &[("alive", true), ("dead", false)])?,
+        },
+        "daemon" => StepAction::Daemon(read_daemons(reader, change_step, known)?),
+        "expected" => StepAction::Expected {
             votes: reader
                 .value(change_step, "write votes", |text| scalars::whole(text, 1, MOST_VOTES))?,
             on: read_on(reader, &keys, known)?,
@@ -266,7 +266,7 @@ fn read_step(
                 Some(at) => read_quorum(reader, &at)?,
                 None => QuorumConf::default(),
             };
-            Act::Reload { nodes, quorum }
+            StepAction::Reload { nodes, quorum }
         }
     };
     Some(Step { after, act })
@@ -283,7 +283,7 @@ fn read_on(
 
 fn read_parts(
     reader: &mut Reader<'_>,
-    at: &At<'_>,
+    at: &Located<'_>,
     known: &BTreeSet<HostName>,
 ) -> Option<Vec<BTreeSet<HostName>>> {
     let mut parts: Vec<BTreeSet<HostName>> = Vec::new();
@@ -303,7 +303,7 @@ fn read_parts(
 
 fn read_daemons(
     reader: &mut Reader<'_>,
-    at: &At<'_>,
+    at: &Located<'_>,
     known: &BTreeSet<HostName>,
 ) -> Option<BTreeMap<HostName, bool>> {
     let mut daemons = BTreeMap::new();

@@ -10,12 +10,11 @@ use std::time::Duration;
 
 use serde::Serialize;
 
-use super::conf::{Conf, Id, NodeConf, QuorumConf};
+use super::conf::{Conf, NodeConf, NodeId, QuorumConf};
+pub use super::model::MemberReport;
 use super::model::Model;
 use super::reading;
 use crate::HostName;
-
-pub use super::model::View;
 
 /// The time between two steps without `after`, and after the last one.
 const BETWEEN: Duration = Duration::from_secs(15);
@@ -31,11 +30,11 @@ pub struct WhatIf {
 pub struct Step {
     /// The time since the previous step.
     pub after: Option<Duration>,
-    pub act: Act,
+    pub act: StepAction,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Act {
+pub enum StepAction {
     /// The hosts that are up afterwards: newcomers boot, the others stop cleanly.
     Up(BTreeSet<HostName>),
     Crash(BTreeSet<HostName>),
@@ -70,16 +69,16 @@ impl Step {
             }
         };
         let said = match &self.act {
-            Act::Up(hosts) => format!("up: {}", names(hosts)),
-            Act::Crash(hosts) => format!("crash: {}", names(hosts)),
-            Act::Partition(parts) => {
+            StepAction::Up(hosts) => format!("up: {}", names(hosts)),
+            StepAction::Crash(hosts) => format!("crash: {}", names(hosts)),
+            StepAction::Partition(parts) => {
                 let parts: Vec<String> = parts.iter().map(names).collect();
                 format!("partition: {}", parts.join(" | "))
             }
-            Act::Heal => "heal".into(),
-            Act::Server { alive: true } => "QDevice server alive".into(),
-            Act::Server { alive: false } => "QDevice server dead".into(),
-            Act::Daemon(hosts) => {
+            StepAction::Heal => "heal".into(),
+            StepAction::Server { alive: true } => "QDevice server alive".into(),
+            StepAction::Server { alive: false } => "QDevice server dead".into(),
+            StepAction::Daemon(hosts) => {
                 let one = |(host, on): (&HostName, &bool)| {
                     format!(
                         "corosync-qdevice {} on {host}",
@@ -88,8 +87,8 @@ impl Step {
                 };
                 hosts.iter().map(one).collect::<Vec<_>>().join(", ")
             }
-            Act::Expected { votes, on } => format!("expected {votes} on {on}"),
-            Act::Reload { .. } => "reload of a new corosync.conf".into(),
+            StepAction::Expected { votes, on } => format!("expected {votes} on {on}"),
+            StepAction::Reload { .. } => "reload of a new corosync.conf".into(),
         };
         match self.after {
             Some(after) => format!("{said} (after {} s)", after.as_secs_f32()),
@@ -104,7 +103,7 @@ pub struct StepAnswer {
     /// Counted from 1.
     pub step: usize,
     /// Every host on which corosync is running.
-    pub views: BTreeMap<HostName, View>,
+    pub views: BTreeMap<HostName, MemberReport>,
     /// Hosts on which corosync would not start, and why.
     pub refused: BTreeMap<HostName, String>,
 }
@@ -117,13 +116,13 @@ impl WhatIf {
 }
 
 /// Node ids in the order of the nodes.
-pub fn ids(nodes: Vec<NodeConf>) -> BTreeMap<Id, NodeConf> {
+pub fn ids(nodes: Vec<NodeConf>) -> BTreeMap<NodeId, NodeConf> {
     (1..).zip(nodes).collect()
 }
 
 /// Simulates the history.
 pub fn answer(what_if: &WhatIf) -> Vec<StepAnswer> {
-    let mut play = Play {
+    let mut play = WhatIfRun {
         model: Model::new(what_if.conf.clone()),
         ids: what_if.conf.nodes.iter().map(|(id, node)| (node.name.clone(), *id)).collect(),
         at: Duration::ZERO,
@@ -139,35 +138,35 @@ pub fn answer(what_if: &WhatIf) -> Vec<StepAnswer> {
     answers
 }
 
-struct Play {
+struct WhatIfRun {
     model: Model,
-    ids: BTreeMap<HostName, Id>,
+    ids: BTreeMap<HostName, NodeId>,
     at: Duration,
 }
 
-impl Play {
-    fn take(&mut self, act: &Act) -> BTreeMap<HostName, String> {
+impl WhatIfRun {
+    fn take(&mut self, act: &StepAction) -> BTreeMap<HostName, String> {
         match act {
-            Act::Up(hosts) => {
+            StepAction::Up(hosts) => {
                 let refused = self.model.set_up(&self.these(hosts));
                 return refused.into_iter().map(|(id, why)| (self.name(id), why)).collect();
             }
-            Act::Crash(hosts) => self.model.crash(&self.these(hosts)),
-            Act::Partition(parts) => {
+            StepAction::Crash(hosts) => self.model.crash(&self.these(hosts)),
+            StepAction::Partition(parts) => {
                 let parts: Vec<_> = parts.iter().map(|part| self.these(part)).collect();
                 self.model.partition(&parts);
             }
-            Act::Heal => self.model.heal(),
-            Act::Server { alive } => self.model.set_server(*alive),
-            Act::Daemon(hosts) => {
+            StepAction::Heal => self.model.heal(),
+            StepAction::Server { alive } => self.model.set_server(*alive),
+            StepAction::Daemon(hosts) => {
                 for (host, on) in hosts {
                     self.model.set_daemon(self.ids[host], *on);
                 }
             }
-            Act::Expected { votes, on } => {
+            StepAction::Expected { votes, on } => {
                 self.model.set_expected(self.ids[on], *votes);
             }
-            Act::Reload { nodes, quorum } => self.reload(nodes.as_deref(), quorum),
+            StepAction::Reload { nodes, quorum } => self.reload(nodes.as_deref(), quorum),
         }
         BTreeMap::new()
     }
@@ -187,16 +186,16 @@ impl Play {
         self.model.reload(conf);
     }
 
-    fn these(&self, hosts: &BTreeSet<HostName>) -> BTreeSet<Id> {
+    fn these(&self, hosts: &BTreeSet<HostName>) -> BTreeSet<NodeId> {
         hosts.iter().map(|host| self.ids[host]).collect()
     }
 
-    fn name(&self, id: Id) -> HostName {
+    fn name(&self, id: NodeId) -> HostName {
         let named = self.ids.iter().find(|(_, one)| **one == id);
         named.expect("every id was given to a name").0.clone()
     }
 
-    fn views(&self) -> BTreeMap<HostName, View> {
+    fn views(&self) -> BTreeMap<HostName, MemberReport> {
         self.model.views().into_iter().map(|(id, view)| (self.name(id), view)).collect()
     }
 }

@@ -8,14 +8,14 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::reason;
+use spot_model::{HostName, Tier};
 
 use super::effects::{TEN_MINUTES, near};
 use super::{BOOT_MARGIN, proofs};
-use spot_model::{HostName, Tier};
-use crate::ledger::{Arrival, BY_HAND, Entry, Lease, LeaseOrigin, Leaving, Ledger, Off};
+use crate::ledger::{BY_HAND, BootCause, Entry, Lease, LeaseOrigin, LeaveCause, Ledger, OffRecord};
 use crate::reasons::votes::quorum_hosts;
-use crate::reasons::{Brings, Facts, Guest, Source, lease, schedule, signal};
-use spot_messages::reason;
+use crate::reasons::{Facts, Guest, GuestScope, ReasonSource, lease, schedule, signal};
 
 /// A guest that was started manually is not interrupted for this long.
 const AT_WORK: Duration = Duration::from_secs(24 * 3600);
@@ -26,7 +26,7 @@ pub(super) fn follows(facts: &Facts<'_>, noticed: &[Entry]) -> Vec<Entry> {
     // Always-on hosts are judged first: if one of them lost power, that explains why the others
     // booted.
     let always_on = |host: &&HostName| {
-        let lost = |off: Off| off.by == Leaving::Vanished && !off.is_manual();
+        let lost = |off: OffRecord| off.by == LeaveCause::Vanished && !off.is_manual();
         let lost = facts.ledger.host(host).off.is_some_and(lost);
         facts.is_low(host) || lost && quorum_hosts(facts).keeps_on(host)
     };
@@ -63,17 +63,17 @@ fn back(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let Some(booted) = booted(facts, host) else { return Vec::new() };
     let record = facts.ledger.host(host);
     let up = |how| Entry::HostUp { host: host.clone(), booted, how, until: None };
-    let Some(off) = record.off.filter(|off| off.by != Leaving::BeforeFirstLook) else {
-        return vec![up(Arrival::Found)];
+    let Some(off) = record.off.filter(|off| off.by != LeaveCause::BeforeFirstLook) else {
+        return vec![up(BootCause::Found)];
     };
     let outage = off.is_unwanted() && booted + BOOT_MARGIN >= off.at
         || booted > off.gone(booted) + TEN_MINUTES;
     let from = off.at;
     // A machine also falls silent when only its service or its cable fails.
     if outage && !facts.seen.is_machine(host) {
-        vec![Entry::PowerWasOut { from, until: booted }, up(Arrival::PowerBack)]
+        vec![Entry::PowerWasOut { from, until: booted }, up(BootCause::PowerBack)]
     } else {
-        vec![up(Arrival::Break)]
+        vec![up(BootCause::Reboot)]
     }
 }
 
@@ -91,7 +91,7 @@ fn arrived(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let Some(booted) = booted(facts, host) else { return Vec::new() };
     let record = facts.ledger.host(host);
     let Some(settings) = facts.policy.host(host) else {
-        let (host, how) = (host.clone(), Arrival::Found);
+        let (host, how) = (host.clone(), BootCause::Found);
         return vec![Entry::HostUp { host, booted, how, until: None }];
     };
     // `spot down` ends earlier reasons. With `enforce` the power button does not count.
@@ -100,27 +100,29 @@ fn arrived(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let lease = Some(booted + settings.lease).filter(|_| counts);
     let found_until = Some(facts.now + settings.lease).filter(|_| counts);
     let up = |how, until| Entry::HostUp { host: host.clone(), booted, how, until };
-    let Some(off) = record.off else { return vec![up(Arrival::Found, found_until)] };
+    let Some(off) = record.off else { return vec![up(BootCause::Found, found_until)] };
     // A host that had been switched on manually is in use again.
     let again = record.leases.iter().any(|one| one.origin.is_manual());
     let as_before = lease.filter(|_| again);
     let never_off = booted + BOOT_MARGIN < off.at;
-    let called = record.called.is_some_and(|at| at >= off.at && booted <= at + TEN_MINUTES);
+    let called =
+        record.last_wake_packet.is_some_and(|at| at >= off.at && booted <= at + TEN_MINUTES);
     if never_off {
-        return vec![up(Arrival::Break, None)];
+        return vec![up(BootCause::Reboot, None)];
     }
     if called {
         let over = end_earlier_leases(facts, host, |_| true);
-        return [over, vec![up(Arrival::Called, None)], proofs::woke(facts, host, booted)].concat();
+        return [over, vec![up(BootCause::Woken, None)], proofs::woke(facts, host, booted)]
+            .concat();
     }
-    let unseen = off.by == Leaving::BeforeFirstLook;
-    if off.by != Leaving::Ours && !unseen && booted <= off.gone(booted) + TEN_MINUTES {
-        return vec![up(Arrival::Break, as_before)];
+    let unseen = off.by == LeaveCause::BeforeFirstLook;
+    if off.by != LeaveCause::BySpot && !unseen && booted <= off.gone(booted) + TEN_MINUTES {
+        return vec![up(BootCause::Reboot, as_before)];
     }
-    if off.by == Leaving::OnBattery
+    if off.by == LeaveCause::OnBattery
         || facts.ledger.power_back.is_some_and(|back| near(back, booted))
     {
-        return vec![up(Arrival::PowerBack, as_before)];
+        return vec![up(BootCause::PowerBack, as_before)];
     }
     // An always-on host that went off or came up at the same time may still report an outage.
     let mut low = facts.policy.hosts().iter().filter(|(_, host)| host.tier == Tier::Low);
@@ -134,10 +136,10 @@ fn arrived(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     if facts.now < booted + TEN_MINUTES && low.any(|(name, _)| may_say(name)) {
         return Vec::new();
     }
-    let how = if off.by == Leaving::Ours && booted <= off.gone(booted) + TEN_MINUTES {
-        Arrival::CameBack
+    let how = if off.by == LeaveCause::BySpot && booted <= off.gone(booted) + TEN_MINUTES {
+        BootCause::CameBack
     } else {
-        Arrival::ByHand
+        BootCause::ByHand
     };
     // Guests that were started manually continue when their host is switched on again.
     let over = end_earlier_leases(facts, host, |lease| lease.origin != LeaseOrigin::Start);
@@ -159,18 +161,18 @@ fn end_earlier_leases(
 /// The lease of a guest that was started manually. In an open window it is as short as the lease of
 /// its host: what is started every morning must not keep the host on every night.
 fn started(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
-    let Entry::GuestBack { guest, by_others: true, host: Some(host), .. } = entry else {
+    let Entry::GuestRunning { guest, by_others: true, host: Some(host), .. } = entry else {
         return None;
     };
     let settings = facts.policy.host(host)?;
     let mut open = schedule::reasons(facts, host).into_iter().chain(signal::reasons(facts, host));
     let window = open.any(|one| {
-        let open = matches!(one.source, Source::Window | Source::Signal { .. });
-        open && one.guests == Brings::All
+        let open = matches!(one.source, ReasonSource::Window | ReasonSource::Signal { .. });
+        open && one.guests == GuestScope::All
     });
     // A guest that is started again gets a new lease.
     let asks = |lease: &Lease| lease.guest == Some(*guest) && lease.origin.asked();
-    let asked = lease::counting(facts, host).any(asks);
+    let asked = lease::effective(facts, host).any(asks);
     let seen = facts.guest(*guest);
     let batch = seen.is_some_and(Guest::preemptible);
     let started = seen.and_then(|guest| guest.up_since(facts.now)).unwrap_or(facts.now);

@@ -1,29 +1,30 @@
 //! Changes of PVE's backup jobs, and backups that began or ended.
 
-use super::Changes;
-use spot_model::{Answer, HostName, Part, Question, TaskSeen, What};
-use crate::ledger::Entry;
 use spot_messages::cause;
+use spot_model::{Answer, HostName, ObservationPart, ObservedTask, Question, TaskKind};
 
-impl Changes<'_> {
+use super::ChangeDetector;
+use crate::ledger::Entry;
+
+impl ChangeDetector<'_> {
     pub(super) fn backups(&mut self) {
-        if let Some(Answer::BackupJobs(jobs)) = self.seen.last(&Question::BackupJobs) {
+        if let Some(Answer::BackupJobs(jobs)) = self.seen.last_answer(&Question::BackupJobs) {
             let known = &self.ledger.backups;
             if known.watched.is_none() || known.jobs != *jobs {
                 self.note(Entry::BackupJobs { jobs: jobs.clone() });
             }
         }
-        if self.ledger.backups.watched.is_none() || !self.seen.saw(Part::Tasks) {
+        if self.ledger.backups.watched.is_none() || !self.seen.has_part(ObservationPart::Tasks) {
             return;
         }
         // PVE's task list of a host that is gone no longer changes.
         let there = |host: &HostName| self.seen.is_member(host);
-        let backups: Vec<&TaskSeen> =
-            self.seen.tasks.iter().filter(|task| task.what == What::Backup).collect();
+        let backups: Vec<&ObservedTask> =
+            self.seen.tasks.iter().filter(|task| task.kind == TaskKind::Backup).collect();
         let mut entries = Vec::new();
         for (upid, backup) in &self.ledger.backups.running {
             let task = backups.iter().find(|task| task.upid == *upid);
-            let how = match task.map(|task| &task.ended) {
+            let how = match task.map(|task| &task.exit_status) {
                 _ if !there(&backup.host) => cause!("backup/host_gone"),
                 None => cause!("backup/unlisted"),
                 Some(Some(how)) => how.clone(),
@@ -35,7 +36,7 @@ impl Changes<'_> {
         for task in backups {
             let backups = &self.ledger.backups;
             let news = !backups.running.contains_key(&task.upid)
-                && match &task.ended {
+                && match &task.exit_status {
                     None => there(&task.host),
                     Some(_) => backups.unseen(task),
                 };
@@ -46,7 +47,7 @@ impl Changes<'_> {
             let (host, upid) = (task.host.clone(), task.upid.clone());
             let (started, over) = (task.started, (host.clone(), upid.clone()));
             entries.push(Entry::BackupBegan { host, upid, started, storages });
-            if let (Some(how), (host, upid)) = (task.ended.clone(), over) {
+            if let (Some(how), (host, upid)) = (task.exit_status.clone(), over) {
                 entries.push(Entry::BackupOver { host, upid, how });
             }
         }

@@ -8,15 +8,15 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_model::request::{Migration, Request, RequestResult};
+use spot_model::undertaking::{InFlight, OutOfOrder, Outcome, UndertakingEvent};
+use spot_model::{HostName, Vmid};
 
 use super::links::paces;
-use spot_model::{HostName, Vmid};
 use crate::ledger::{
-    Arrival, BY_HAND, Effect, Entry, Lease, LeaseOrigin, Leaving, Ledger, Off, Pause,
-    RunningBackup, StopCause, Tried, Wants,
+    AttemptKind, BY_HAND, BootCause, Effect, Entry, Lease, LeaseOrigin, LeaveCause, Ledger,
+    OffRecord, Pause, RunningBackup, StopCause, Wants,
 };
-use spot_model::request::{Answered, Migration, Request};
-use spot_model::undertaking::{Event, InFlight, OutOfOrder, Outcome};
 
 /// A host that was off for less has only been interrupted. What a host does this close to a wake-up
 /// packet or an outage, it does because of that.
@@ -29,7 +29,7 @@ pub(super) fn near(one: Timestamp, other: Timestamp) -> bool {
 }
 
 /// Applies an entry with its effects, and returns these.
-pub fn take(ledger: &mut Ledger, at: Timestamp, entry: &Entry) -> Result<Vec<Effect>, OutOfOrder> {
+pub fn apply(ledger: &mut Ledger, at: Timestamp, entry: &Entry) -> Result<Vec<Effect>, OutOfOrder> {
     let effects = effects(ledger, at, entry);
     ledger.write(at, entry, &effects).map(|()| effects)
 }
@@ -43,16 +43,16 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
             watched.then_some(Effect::Watched(last)).into_iter().collect()
         }
         Entry::HostLeft { host, leaving, config_version, began, gone, .. } => {
-            let off = Off {
+            let off = OffRecord {
                 at: began.or(*gone).unwrap_or(at),
                 by: *leaving,
                 gone: Some(at).filter(|_| gone.is_none()),
-                in_order: *leaving == Leaving::Vanished && began.is_some(),
+                in_order: *leaving == LeaveCause::Vanished && began.is_some(),
             };
             left(ledger, host, off, *config_version)
         }
         Entry::HostUp { host, booted, how, until } => {
-            let since = if *how == Arrival::Found { at } else { *booted };
+            let since = if *how == BootCause::Found { at } else { *booted };
             let lease = until.map(|until| switched_on(ledger, host, *how, (since, until)));
             came(ledger, host, *how, *booted).into_iter().chain(lease).collect()
         }
@@ -72,7 +72,7 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
                 .collect()
         }
         Entry::PowerWasOut { from, until } => outage(ledger, *from, *until),
-        Entry::LeaseGranted { host, wants: Wants::Awake, .. } => {
+        Entry::LeaseGranted { host, wants: Wants::On, .. } => {
             entry.lease(at).map(|lease| granted(ledger, host, lease)).into_iter().collect()
         }
         Entry::GuestMoved { guest, from, to, bytes, seconds, beside } => {
@@ -80,12 +80,14 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
             [moved(ledger, *guest, from, to), paces.unwrap_or_default()].concat()
         }
         Entry::GuestMovedAway { guest, from, to } => moved(ledger, *guest, from, to),
-        Entry::GuestParked { host, how: StopCause::Died, .. } => vec![Effect::Deadly(host.clone())],
-        Entry::GuestLeftPaused { guest, host } => {
-            let failed = Effect::Failed(*guest, Tried::Arrival, None, Some(host.clone()));
-            vec![Effect::Deadly(host.clone()), failed]
+        Entry::GuestStopped { host, how: StopCause::Died, .. } => {
+            vec![Effect::MigrationKilledGuest(host.clone())]
         }
-        Entry::Progress { id, event: Event::Settled { request_id, outcome } } => {
+        Entry::GuestLeftPaused { guest, host } => {
+            let failed = Effect::Failed(*guest, AttemptKind::Arrival, None, Some(host.clone()));
+            vec![Effect::MigrationKilledGuest(host.clone()), failed]
+        }
+        Entry::Progress { id, event: UndertakingEvent::Settled { request_id, outcome } } => {
             let asked = ledger.undertakings.get(id).and_then(|one| one.in_flight.get(request_id));
             asked.and_then(|asked| settled(at, asked, outcome)).unwrap_or_default()
         }
@@ -94,7 +96,7 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
 }
 
 /// The guests that ran on a host stop with it, and a manual shutdown pauses its schedule.
-fn left(ledger: &Ledger, host: &HostName, off: Off, version: Option<u64>) -> Vec<Effect> {
+fn left(ledger: &Ledger, host: &HostName, off: OffRecord, version: Option<u64>) -> Vec<Effect> {
     let record = ledger.host(host);
     let ran = ledger.guests.iter().filter(|(_, one)| one.runs().is_some_and(|it| it.host == *host));
     let ran = ran.map(|(guest, _)| *guest).collect();
@@ -105,10 +107,10 @@ fn left(ledger: &Ledger, host: &HostName, off: Off, version: Option<u64>) -> Vec
     }
     let off = match record.off {
         // Until the host has reported how it came up, it counts as still off.
-        Some(_) if record.member && off.by == Leaving::Vanished => return effects,
+        Some(_) if record.member && off.by == LeaveCause::Vanished => return effects,
         // This leave is already recorded, and a quorate cluster has now shown its cause. The
         // original time is kept.
-        Some(known) if !record.member => Off { at: known.at, ..off },
+        Some(known) if !record.member => OffRecord { at: known.at, ..off },
         Some(_) | None => off,
     };
     effects.push(Effect::Off(host.clone(), off));
@@ -120,12 +122,12 @@ fn left(ledger: &Ledger, host: &HostName, off: Off, version: Option<u64>) -> Vec
 
 /// The pause of a manual shutdown ends with the power button, but not with a wake by `spot` or a
 /// crash after that.
-fn came(ledger: &Ledger, host: &HostName, how: Arrival, booted: Timestamp) -> Vec<Effect> {
+fn came(ledger: &Ledger, host: &HostName, how: BootCause, booted: Timestamp) -> Vec<Effect> {
     let record = ledger.host(host);
-    let shut = record.off.is_some_and(|off| off.is_manual()) && how != Arrival::Called;
-    let resumes = shut || matches!(how, Arrival::ByHand | Arrival::CameBack);
-    let anew = how != Arrival::Break || record.came.is_none();
-    let came = anew.then(|| Effect::Came(host.clone(), booted, how == Arrival::Called));
+    let shut = record.off.is_some_and(|off| off.is_manual()) && how != BootCause::Woken;
+    let resumes = shut || matches!(how, BootCause::ByHand | BootCause::CameBack);
+    let anew = how != BootCause::Reboot || record.came_up.is_none();
+    let came = anew.then(|| Effect::CameUp(host.clone(), booted, how == BootCause::Woken));
     resumed(ledger, host).filter(|_| resumes).into_iter().chain(came).collect()
 }
 
@@ -138,13 +140,13 @@ fn resumed(ledger: &Ledger, host: &HostName) -> Option<Effect> {
 fn switched_on(
     ledger: &Ledger,
     host: &HostName,
-    how: Arrival,
+    how: BootCause,
     (since, until): (Timestamp, Timestamp),
 ) -> Effect {
     let origin = match how {
-        Arrival::Found => LeaseOrigin::Found,
-        Arrival::CameBack => LeaseOrigin::CameBack,
-        Arrival::Called | Arrival::Break | Arrival::PowerBack | Arrival::ByHand => {
+        BootCause::Found => LeaseOrigin::Found,
+        BootCause::CameBack => LeaseOrigin::CameBack,
+        BootCause::Woken | BootCause::Reboot | BootCause::PowerBack | BootCause::ByHand => {
             LeaseOrigin::Button
         }
     };
@@ -161,7 +163,7 @@ fn outage(ledger: &Ledger, from: Timestamp, until: Timestamp) -> Vec<Effect> {
     let mut effects = Vec::new();
     for (host, record) in &ledger.hosts {
         if let Some(off) = record.off.filter(|off| off.is_manual() && near(off.at, from)) {
-            let lost = Off { by: Leaving::Vanished, in_order: false, ..off };
+            let lost = OffRecord { by: LeaveCause::Vanished, in_order: false, ..off };
             effects.push(Effect::Off(host.clone(), lost));
             effects.extend(resumed(ledger, host));
         }
@@ -182,7 +184,7 @@ fn granted(ledger: &Ledger, host: &HostName, mut new: Lease) -> Effect {
     new.since = record.leases.iter().find(manual).map_or(new.since, |one| one.since);
     let theirs = |one: &Lease| (&one.by, one.origin, one.guest) == (&new.by, new.origin, new.guest);
     let end = |one: &Lease| one.until.unwrap_or(Timestamp::MAX);
-    let shut = record.off.filter(Off::is_manual).map(|off| off.at);
+    let shut = record.off.filter(OffRecord::is_manual).map(|off| off.at);
     let longer = |one: &&Lease| theirs(one) && Some(one.since) > shut && end(one) > end(&new);
     let longest = record.leases.iter().filter(longer).max_by_key(|one| end(one));
     let kept = record.leases.iter().filter(|one| !theirs(one) || Some(*one) == longest);
@@ -206,14 +208,14 @@ fn settled(at: Timestamp, asked: &InFlight, outcome: &Outcome) -> Option<Vec<Eff
     // These failures are counted separately, because every retry interrupts the guest, unless the
     // request never reached it.
     let (tried, to, reached) = match &asked.request {
-        Request::Hibernate { .. } => (Some(Tried::Hibernate), None, true),
+        Request::Hibernate { .. } => (Some(AttemptKind::Hibernate), None, true),
         Request::ShutDownGuest { timeout_seconds, .. } => {
-            let ignored = at >= asked.asked + Duration::from_secs((*timeout_seconds).into());
-            (Some(Tried::Stop), None, ignored)
+            let ignored = at >= asked.requested_at + Duration::from_secs((*timeout_seconds).into());
+            (Some(AttemptKind::Stop), None, ignored)
         }
         Request::Migrate { to, how: Migration::Restart, .. } => {
-            let refused = matches!(asked.answered, Some(Answered::Refused { .. }));
-            (Some(Tried::Restart), Some(to.clone()), !refused)
+            let refused = matches!(asked.result, Some(RequestResult::Refused { .. }));
+            (Some(AttemptKind::Restart), Some(to.clone()), !refused)
         }
         Request::Migrate { .. }
         | Request::StartGuest { .. }
@@ -227,7 +229,7 @@ fn settled(at: Timestamp, asked: &InFlight, outcome: &Outcome) -> Option<Vec<Eff
         Outcome::Failed { sentence } => Some(sentence.clone()),
         Outcome::Overdue => None,
     };
-    let any = Effect::Failed(guest, Tried::Guest, because.clone(), None);
+    let any = Effect::Failed(guest, AttemptKind::Guest, because.clone(), None);
     let this = tried.filter(|_| reached).map(|tried| Effect::Failed(guest, tried, because, to));
     Some([any].into_iter().chain(this).collect())
 }

@@ -4,12 +4,13 @@
 
 use std::time::Duration;
 
-use super::effects::TEN_MINUTES;
+use spot_messages::{about, reason};
 use spot_model::{Cpu, HostName, Tier};
+
+use super::effects::TEN_MINUTES;
 use crate::ledger::{BY_HAND, Entry, Lease, LeaseOrigin};
 use crate::reasons::lease::{ended, is_over, is_shut, stays_after};
 use crate::reasons::{Facts, Guest, door, paused, ways};
-use spot_messages::{about, reason};
 
 /// The longest duration of a test wake, which takes a drain, a shutdown and a boot; after this it
 /// has failed.
@@ -32,7 +33,7 @@ pub(super) fn goes_on(facts: &Facts<'_>) -> Vec<Entry> {
 fn goes_on_with(facts: &Facts<'_>, host: &HostName) -> Option<Entry> {
     let record = facts.ledger.host(host);
     let lease = record.leases.iter().find(|lease| lease.origin.is_manual())?;
-    let (came, until) = record.came.zip(lease.until)?;
+    let (came, until) = record.came_up.zip(lease.until)?;
     let later = (facts.now + GOES_ON).min(came + LONGEST);
     if facts.now + NOTED_BEFORE < until || later <= until {
         return None;
@@ -60,7 +61,7 @@ pub(super) fn over(facts: &Facts<'_>) -> Vec<Entry> {
     let mut lost = low.map(|(name, _)| facts.ledger.host(name).off.is_some());
     // The first complete look after a gap does not show yet which hosts were off in the meantime.
     let blind = facts.ledger.unseen_since().is_some();
-    let lost = lost.any(|off| off) || blind || !facts.seen.whole();
+    let lost = lost.any(|off| off) || blind || !facts.seen.is_complete();
     for (host, record) in &facts.ledger.hosts {
         // An always-on host that went off at the same time may still report an outage, and then the
         // shutdown was not intended.
@@ -93,7 +94,7 @@ pub(super) fn over(facts: &Facts<'_>) -> Vec<Entry> {
             entries.push(Entry::ScheduleResumed { host: host.clone(), why: reason!("over/time") });
         }
     }
-    for (host, since) in &facts.ledger.proving {
+    for (host, since) in &facts.ledger.test_wakes {
         let record = facts.ledger.host(host);
         let proven = record.proven_at.is_some_and(|proven| proven >= *since)
             && record.ready.is_some()
@@ -101,7 +102,7 @@ pub(super) fn over(facts: &Facts<'_>) -> Vec<Entry> {
         let late = *since + PROOF_WITHIN <= facts.now;
         if proven || late {
             let why = if proven { reason!("over/proven") } else { reason!("over/late") };
-            entries.push(Entry::ProofEnded { host: host.clone(), why });
+            entries.push(Entry::TestWakeEnded { host: host.clone(), why });
         }
     }
     entries

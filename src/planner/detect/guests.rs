@@ -8,15 +8,20 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use super::outcome::{broke, gone};
-use super::{Changes, whole_seconds};
-use spot_model::{Answer, CLOCK_SKEW, GuestKind, GuestSeen, HostName, Observation, Question, REPORTED_WITHIN, RunState, TaskSeen, Vmid, What, Who, shutting_down};
-use crate::ledger::{Entry, GuestRecord, GuestState, Last, Ledger, StopCause, Tried};
-use crate::reasons::{Facts, Guest, timed};
+use spot_messages::cause;
 use spot_model::request::{Migration, Move, Request};
 use spot_model::undertaking::InFlight;
-use spot_messages::cause;
+use spot_model::{
+    Answer, CLOCK_SKEW, GuestKind, HostName, Observation, ObservedGuest, ObservedTask, Question,
+    REPORTED_WITHIN, RunState, TaskKind, TaskStarter, Vmid, shutting_down,
+};
+
+use super::outcome::{failed_at, gone};
+use super::{ChangeDetector, whole_seconds};
+use crate::ledger::{
+    AttemptKind, Entry, GuestRecord, GuestState, LastGuestEvent, Ledger, StopCause,
+};
+use crate::reasons::{Facts, Guest, timed};
 
 /// A guest whose shutdown timed out may still stop by itself within this time.
 const STOPS_LATE: Duration = Duration::from_secs(3600);
@@ -27,17 +32,17 @@ const FIRST_REPORT: Duration = Duration::from_secs(60);
 /// Guests that the HA manager moves along with one of ours arrive within this time.
 const ALONG_WITHIN: Duration = Duration::from_secs(900);
 
-impl Changes<'_> {
+impl ChangeDetector<'_> {
     pub(super) fn guests(&mut self) {
         let failed = |(host, record): (&HostName, &crate::ledger::HostRecord)| {
-            Some((host.clone(), record.failure(Tried::Arrival)?.at))
+            Some((host.clone(), record.failure(AttemptKind::Arrival)?.at))
         };
         let deadly: Vec<_> = self.ledger.hosts.iter().filter_map(failed).collect();
         for (host, died) in deadly {
             self.survived(&host, died);
         }
-        let deleted = |task: &TaskSeen| {
-            let over = task.what == What::Delete && task.succeeded() == Some(true);
+        let deleted = |task: &ObservedTask| {
+            let over = task.kind == TaskKind::Delete && task.succeeded() == Some(true);
             task.guest.filter(|_| over).map(|guest| (guest, task.started))
         };
         let deleted: Vec<_> = self.seen.tasks.iter().filter_map(deleted).collect();
@@ -53,7 +58,7 @@ impl Changes<'_> {
         }
     }
 
-    fn guest(&mut self, guest: Vmid, look: &GuestSeen) {
+    fn guest(&mut self, guest: Vmid, look: &ObservedGuest) {
         if another(self.ledger.guest(guest), look) {
             self.note(Entry::GuestGone { guest });
         }
@@ -71,7 +76,7 @@ impl Changes<'_> {
     }
 
     /// Whether it started or stopped.
-    fn turned(&self, guest: Vmid, look: &GuestSeen) -> Option<Entry> {
+    fn turned(&self, guest: Vmid, look: &ObservedGuest) -> Option<Entry> {
         let record = self.ledger.guest(guest);
         let last = record.last.as_ref();
         let ran = record.runs().is_some();
@@ -93,14 +98,14 @@ impl Changes<'_> {
                 }
                 let (by_others, why) = self.started(guest, last);
                 let host = Some(look.host.clone());
-                Some(Entry::GuestBack { guest, why, by_others, host })
+                Some(Entry::GuestRunning { guest, why, by_others, host })
             }
             RunState::Stopped
                 if ran
                     && settled
                     && !moved_lately
                     && self.seen.is_member(&look.host)
-                    && !self.ledger.at_work_on(guest) =>
+                    && !self.ledger.has_request_for(guest) =>
             {
                 self.stopped(guest, look, last?)
             }
@@ -118,18 +123,18 @@ impl Changes<'_> {
 
     /// Whether a person or another program did this. What a host does to its guests while it boots
     /// or shuts down is nobody's wish.
-    fn by_person(&self, task: &TaskSeen) -> bool {
+    fn by_person(&self, task: &ObservedTask) -> bool {
         task.by_others() && !self.ledger.tasks.may_be_ours(task)
     }
 
     /// Whether it was started manually, and the sentence that reports it.
-    fn started(&self, guest: Vmid, last: Option<&Last>) -> (bool, String) {
-        if self.ledger.at_work_on(guest) {
+    fn started(&self, guest: Vmid, last: Option<&LastGuestEvent>) -> (bool, String) {
+        if self.ledger.has_request_for(guest) {
             // A guest that is seen for the first time may have run before.
             return (false, last.map_or(String::new(), |_| cause!("started/spot")));
         }
         let task = self
-            .of_guest(guest, |what| what == What::Start)
+            .of_guest(guest, |what| what == TaskKind::Start)
             .filter(|task| last.is_none_or(|last| task.started + CLOCK_SKEW >= last.at))
             .max_by_key(|task| task.started);
         match task {
@@ -137,20 +142,20 @@ impl Changes<'_> {
                 (true, cause!("started/by_hand", label = task.label))
             }
             // PVE starts it at boot, whoever switched the host on.
-            Some(task) if task.who == Who::System => (false, cause!("started/host")),
+            Some(task) if task.starter == TaskStarter::System => (false, cause!("started/host")),
             Some(_) | None => (false, String::new()),
         }
     }
 
     /// Why it stopped, which decides whether it is started again; `None` until that can be told.
-    fn stopped(&self, guest: Vmid, look: &GuestSeen, last: &Last) -> Option<Entry> {
+    fn stopped(&self, guest: Vmid, look: &ObservedGuest, last: &LastGuestEvent) -> Option<Entry> {
         let (kind, host) = (look.kind, look.host.clone());
         let off = |why: String| Entry::GuestLeftAlone { guest, why };
         let again = |how: StopCause| {
             let beside = self.ran_beside(guest, &host);
-            Entry::GuestParked { guest, kind, host: host.clone(), how, beside }
+            Entry::GuestStopped { guest, kind, host: host.clone(), how, beside }
         };
-        let stops = |what: What| matches!(what, What::Stop | What::Hibernate);
+        let stops = |what: TaskKind| matches!(what, TaskKind::Stop | TaskKind::Hibernate);
         // A task that failed, such as a shutdown that the guest ignored, stopped nothing.
         let task = self
             .of_guest(guest, stops)
@@ -158,7 +163,7 @@ impl Changes<'_> {
             .filter(|task| task.succeeded() != Some(false))
             .max_by_key(|task| task.started);
         let moved =
-            self.of_guest(guest, |what| what == What::Migrate).map(|task| task.started).max();
+            self.of_guest(guest, |what| what == TaskKind::Migrate).map(|task| task.started).max();
         let up_since = self.ledger.host(&host).booted;
         let with_host = || {
             let since = self.ledger.guest(guest).arrived().map_or(last.at, |at| at.max(last.at));
@@ -166,13 +171,13 @@ impl Changes<'_> {
             shutting_down(&self.seen.tasks, &host, up_since, self.at)
                 || stopall.is_some_and(|stopall| self.rebooted_after(stopall))
         };
-        let lately = |tried: Tried, within: Duration| {
+        let lately = |tried: AttemptKind, within: Duration| {
             let failure = self.ledger.guest(guest).failures.get(&tried);
             failure.is_some_and(|failure| self.at < failure.at + within)
         };
         let reported = self.seen.hosts.get(&host).is_some_and(|look| look.uptime_seconds.is_some());
         Some(match task {
-            Some(task) if task.who == Who::System => again(StopCause::WithHost),
+            Some(task) if task.starter == TaskStarter::System => again(StopCause::WithHost),
             Some(task) if self.ledger.tasks.may_be_ours(task) => {
                 again(self.stopped_for(guest, &host, None))
             }
@@ -181,7 +186,9 @@ impl Changes<'_> {
             }
             _ if with_host() => again(StopCause::WithHost),
             _ if look.locked_by_migration() => again(self.died(&host, moved.unwrap_or(last.at))),
-            _ if lately(Tried::Stop, STOPS_LATE) || lately(Tried::Restart, STOPS_LATE) => {
+            _ if lately(AttemptKind::Stop, STOPS_LATE)
+                || lately(AttemptKind::Restart, STOPS_LATE) =>
+            {
                 again(self.stopped_for(guest, &host, None))
             }
             // A host without a report may have lost power and booted between two looks.
@@ -206,8 +213,9 @@ impl Changes<'_> {
         {
             return Some(Entry::GuestLeftAlone { guest, why: cause!("shut/task", label) });
         }
-        let task =
-            self.of_guest(guest, |what| matches!(what, What::Start | What::Stop)).find(|task| {
+        let task = self
+            .of_guest(guest, |what| matches!(what, TaskKind::Start | TaskKind::Stop))
+            .find(|task| {
                 let over = task.ended_at.is_some_and(|ended| ended + SETTLES < self.at);
                 let done = task.succeeded() == Some(true);
                 done && over && task.started > last.at && self.by_person(task)
@@ -230,18 +238,18 @@ impl Changes<'_> {
         &self,
         host: &HostName,
         within: std::ops::RangeInclusive<Timestamp>,
-    ) -> Option<&TaskSeen> {
-        let bulk = |task: &&TaskSeen| task.host == *host && task.what == What::StopAll;
+    ) -> Option<&ObservedTask> {
+        let bulk = |task: &&ObservedTask| task.host == *host && task.kind == TaskKind::StopAll;
         self.seen.tasks.iter().filter(bulk).find(|task| within.contains(&task.started))
     }
 
     /// Whether a host has rebooted since it stopped all its guests, which no look may have seen.
-    fn rebooted_after(&self, stopall: &TaskSeen) -> bool {
+    fn rebooted_after(&self, stopall: &ObservedTask) -> bool {
         let look = self.seen.hosts.get(&stopall.host);
         let booted = look.and_then(|look| look.up_since(self.at));
-        let starts = |task: &TaskSeen| {
+        let starts = |task: &ObservedTask| {
             task.host == stopall.host
-                && task.what == What::StartAll
+                && task.kind == TaskKind::StartAll
                 && task.started > stopall.started
         };
         booted > Some(stopall.started) || self.seen.tasks.iter().any(starts)
@@ -251,11 +259,12 @@ impl Changes<'_> {
     pub(super) fn stopped_before(&mut self, host: &HostName) {
         let is_manual = |(guest, record): (&Vmid, &GuestRecord)| {
             let last = record.runs().filter(|last| last.host == *host)?;
-            let turns = self.of_guest(*guest, |what| matches!(what, What::Start | What::Stop));
+            let turns =
+                self.of_guest(*guest, |what| matches!(what, TaskKind::Start | TaskKind::Stop));
             let latest = turns
                 .filter(|task| task.started > last.at && task.succeeded() == Some(true))
                 .max_by_key(|task| task.started);
-            let task = latest.filter(|task| task.what == What::Stop && self.by_person(task))?;
+            let task = latest.filter(|task| task.kind == TaskKind::Stop && self.by_person(task))?;
             // PVE still showed it as running.
             let shown = self.seen.guests.get(guest).is_none_or(|look| look.host == *host);
             shown.then(|| (*guest, cause!("shut/task", label = task.label)))
@@ -269,9 +278,9 @@ impl Changes<'_> {
     fn of_guest(
         &self,
         guest: Vmid,
-        what: impl Fn(What) -> bool,
-    ) -> impl Iterator<Item = &TaskSeen> {
-        self.seen.tasks.iter().filter(move |task| task.guest == Some(guest) && what(task.what))
+        what: impl Fn(TaskKind) -> bool,
+    ) -> impl Iterator<Item = &ObservedTask> {
+        self.seen.tasks.iter().filter(move |task| task.guest == Some(guest) && what(task.kind))
     }
 
     /// The guests that ran on `host` together with this one. If a guest stopped earlier that had
@@ -299,14 +308,14 @@ impl Changes<'_> {
     }
 
     /// It is on another host, but `spot` did not request that.
-    fn moved_away(&self, guest: Vmid, look: &GuestSeen) -> Option<Entry> {
+    fn moved_away(&self, guest: Vmid, look: &ObservedGuest) -> Option<Entry> {
         let record = self.ledger.guest(guest);
         let last = record.last.as_ref().map(|last| &last.host);
         let known = last.or(record.home.as_ref().map(|home| &home.host))?;
         // A guest that was just created has no name yet, and may be another one of that number.
         let unnamed = look.name.is_none() && record.name.is_some();
         let there = look.host == *known;
-        if there || unnamed || look.lock.is_some() || self.ledger.at_work_on(guest) {
+        if there || unnamed || look.lock.is_some() || self.ledger.has_request_for(guest) {
             return None;
         }
         let (from, to) = (known.clone(), look.host.clone());
@@ -340,13 +349,13 @@ impl Changes<'_> {
 
     fn note_stopped(&mut self, guest: Vmid, kind: GuestKind, host: HostName, how: StopCause) {
         let beside = self.ran_beside(guest, &host);
-        self.note(Entry::GuestParked { guest, kind, host, how, beside });
+        self.note(Entry::GuestStopped { guest, kind, host, how, beside });
     }
 
     /// Whether it had been stopped manually when `spot` requested that, while PVE still showed it
     /// as running.
     fn was_stopped(&self, guest: Vmid, asked: Timestamp) -> bool {
-        self.of_guest(guest, |what| what == What::Stop).any(|task| {
+        self.of_guest(guest, |what| what == TaskKind::Stop).any(|task| {
             let ended = task.ended_at.filter(|_| task.succeeded() == Some(true));
             let before =
                 ended.is_some_and(|ended| ended <= asked && ended + REPORTED_WITHIN >= asked);
@@ -364,7 +373,7 @@ impl Changes<'_> {
             let (from, to, bytes, seconds, beside) = (from.clone(), to.clone(), None, None, 0);
             Entry::GuestMoved { guest: *guest, from, to, bytes, seconds, beside }
         };
-        if paused && *how == Migration::Live && broke(self.sight(asked)).is_some() {
+        if paused && *how == Migration::Live && failed_at(self.sight(asked)).is_some() {
             self.note(moved());
             return self.note(Entry::GuestLeftPaused { guest: *guest, host: to.clone() });
         }
@@ -375,13 +384,13 @@ impl Changes<'_> {
         });
         let by_us = match how {
             Migration::Restart => true,
-            Migration::Live => broke(self.sight(asked)).is_some(),
+            Migration::Live => failed_at(self.sight(asked)).is_some(),
             Migration::Offline => false,
         };
         if there && by_us {
             self.note(moved());
             let how = match how {
-                Migration::Live => self.died(to, asked.asked),
+                Migration::Live => self.died(to, asked.requested_at),
                 Migration::Restart | Migration::Offline => StopCause::ShutDown,
             };
             self.note_stopped(*guest, *kind, to.clone(), how);
@@ -410,7 +419,7 @@ impl Changes<'_> {
                 .is_some_and(|it| it.preemptible() || timed::down(&facts, it).is_some())
         };
         match purpose {
-            Some(Move::Empty(emptied)) if emptied == host => StopCause::ShutDown,
+            Some(Move::Drain(emptied)) if emptied == host => StopCause::ShutDown,
             None if !self.policy.is_some_and(down) => StopCause::ShutDown,
             Some(_) | None => StopCause::ByPolicy,
         }
@@ -429,7 +438,9 @@ impl Changes<'_> {
             Request::Hibernate { guest, host } => {
                 self.note_stopped(*guest, GuestKind::Vm, host.clone(), StopCause::Hibernated);
             }
-            Request::ShutDownGuest { guest, .. } if self.was_stopped(*guest, asked.asked) => {
+            Request::ShutDownGuest { guest, .. }
+                if self.was_stopped(*guest, asked.requested_at) =>
+            {
                 let (guest, why) = (*guest, cause!("shut/just_before"));
                 self.note(Entry::GuestLeftAlone { guest, why });
             }
@@ -440,7 +451,7 @@ impl Changes<'_> {
             Request::StartGuest { guest, host, .. } => {
                 if self.ledger.guest(*guest).runs().is_none() {
                     let (guest, host, why) = (*guest, Some(host.clone()), cause!("started/spot"));
-                    self.note(Entry::GuestBack { guest, why, by_others: false, host });
+                    self.note(Entry::GuestRunning { guest, why, by_others: false, host });
                 }
             }
             Request::Wake { .. } | Request::PowerOff { .. } => {}
@@ -449,7 +460,7 @@ impl Changes<'_> {
 }
 
 /// Whether the number belongs to another guest now. (A new name alone is a rename.)
-fn another(record: &GuestRecord, look: &GuestSeen) -> bool {
+fn another(record: &GuestRecord, look: &ObservedGuest) -> bool {
     let renamed = look.name.is_some() && record.name.is_some() && look.name != record.name;
     let size = look.memory_bytes.zip(record.memory_bytes);
     let resized = size.is_some_and(|(is, was)| is != was);
@@ -461,7 +472,7 @@ fn another(record: &GuestRecord, look: &GuestSeen) -> bool {
 fn task_seconds(asked: &InFlight, seen: &Observation) -> Option<u64> {
     let upid = asked.upid()?;
     let listed = seen.tasks.iter().find(|task| task.upid == *upid);
-    let told = match seen.last(&Question::Task(upid.clone())) {
+    let told = match seen.last_answer(&Question::Task(upid.clone())) {
         Some(Answer::Task(task)) => task.as_ref(),
         Some(_) | None => None,
     };
@@ -481,7 +492,7 @@ fn beside(ledger: &Ledger, hosts: [&HostName; 2]) -> u32 {
 
 /// Whether a guest that PVE shows as running does run. PVE shows the last report of a lost host for
 /// five minutes, and that of a host that came back until it reports again.
-fn runs(ledger: &Ledger, seen: &Observation, look: &GuestSeen) -> bool {
+fn runs(ledger: &Ledger, seen: &Observation, look: &ObservedGuest) -> bool {
     let up = seen.is_member(&look.host);
     let began = look.up_since(seen.at.civil);
     let old_report = ledger.hosts.get(&look.host).is_some_and(|record| {

@@ -7,13 +7,13 @@
 use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
-
-use super::{BOOT_MARGIN, Changes, whole_seconds};
-use spot_model::{HostName, HostSeen, SHUTDOWN_AT_MOST, TaskSeen, shutdown_began};
-use crate::ledger::{Entry, HostRecord, Leaving, Presence};
-use crate::reasons::{Facts, outage, storage};
 use spot_model::request::Request;
 use spot_model::undertaking::InFlight;
+use spot_model::{HostName, ObservedHost, ObservedTask, SHUTDOWN_AT_MOST, shutdown_began};
+
+use super::{BOOT_MARGIN, ChangeDetector, whole_seconds};
+use crate::ledger::{Entry, HostRecord, LeaveCause, Presence};
+use crate::reasons::{Facts, outage, storage};
 
 /// Two answers this far apart must both find a host ready.
 pub const READY_TWICE_APART: Duration = Duration::from_millis(2_500);
@@ -29,8 +29,8 @@ const FIRST_LOOK: Duration = Duration::from_secs(60);
 /// … at most this long ago, which is as far as PVE's task list reaches.
 const UNWATCHED_AT_MOST: SignedDuration = SignedDuration::from_hours(12);
 
-impl Changes<'_> {
-    pub(super) fn host(&mut self, host: &HostName, look: &HostSeen) {
+impl ChangeDetector<'_> {
+    pub(super) fn host(&mut self, host: &HostName, look: &ObservedHost) {
         let record = self.ledger.host(host);
         match (look.member, record.presence()) {
             (None, _) => {}
@@ -57,9 +57,9 @@ impl Changes<'_> {
                 let shut = record.off.filter(|off| !ours && off.in_order);
                 if ours || shut.is_some() {
                     let leaving = match ours {
-                        true => Leaving::Ours,
-                        false if self.on_battery(host) => Leaving::OnBattery,
-                        false => Leaving::Others,
+                        true => LeaveCause::BySpot,
+                        false if self.on_battery(host) => LeaveCause::OnBattery,
+                        false => LeaveCause::ByOthers,
                     };
                     let (host, began) = (host.clone(), shut.map(|off| off.at));
                     let (config_version, seconds, gone) = (self.seen.config_version, None, None);
@@ -94,7 +94,7 @@ impl Changes<'_> {
     }
 
     fn came(&mut self, host: &HostName, first_look: bool, same_boot: bool) {
-        self.note(Entry::HostCame { host: host.clone(), first_look, same_boot });
+        self.note(Entry::HostJoined { host: host.clone(), first_look, same_boot });
     }
 
     /// A host has left; it is up again since `back` if that is noticed only now.
@@ -107,25 +107,25 @@ impl Changes<'_> {
         };
         // A request that was refused or never sent has switched nothing off.
         let asked = self.power_offs(host).find(|asked| !asked.was_refused());
-        let asked = asked.map(|asked| asked.asked);
+        let asked = asked.map(|asked| asked.requested_at);
         let leaving = match (record.presence(), asked) {
-            (Presence::Unseen, _) => Leaving::BeforeFirstLook,
+            (Presence::Unseen, _) => LeaveCause::BeforeFirstLook,
             // Only the majority can tell an orderly leave; until then the host counts as lost.
-            _ if !self.quorate() && !machine => Leaving::Vanished,
-            (_, Some(_)) => Leaving::Ours,
+            _ if !self.quorate() && !machine => LeaveCause::Vanished,
+            (_, Some(_)) => LeaveCause::BySpot,
             // A shutdown on battery is the work of the UPS, so it does not count as a manual
             // shutdown.
-            (_, None) if began.is_some() && self.on_battery(host) => Leaving::OnBattery,
-            (_, None) if began.is_some() => Leaving::Others,
-            (_, None) => Leaving::Vanished,
+            (_, None) if began.is_some() && self.on_battery(host) => LeaveCause::OnBattery,
+            (_, None) if began.is_some() => LeaveCause::ByOthers,
+            (_, None) => LeaveCause::Vanished,
         };
         let others = match leaving {
-            Leaving::Others | Leaving::OnBattery => true,
-            Leaving::Vanished => asked.is_none(),
-            Leaving::Ours | Leaving::BeforeFirstLook => false,
+            LeaveCause::ByOthers | LeaveCause::OnBattery => true,
+            LeaveCause::Vanished => asked.is_none(),
+            LeaveCause::BySpot | LeaveCause::BeforeFirstLook => false,
         };
         let began = began.filter(|_| others);
-        let ours = asked.filter(|_| leaving == Leaving::Ours);
+        let ours = asked.filter(|_| leaving == LeaveCause::BySpot);
         let seconds = ours.map(|asked| whole_seconds(self.at, asked));
         let config_version = self.seen.config_version;
         // A service that has just started knows only when the previous one last wrote.
@@ -137,9 +137,10 @@ impl Changes<'_> {
             back.is_some_and(|it| *from <= it && it <= *until)
         };
         let before = self.ledger.was_unseen.filter(within).map(|(from, _)| from);
-        let unseen = self.ledger.unseen_since().or(before).filter(|_| leaving == Leaving::Vanished);
+        let unseen =
+            self.ledger.unseen_since().or(before).filter(|_| leaving == LeaveCause::Vanished);
         // It may have left at any time since the previous service.
-        let missed = last.filter(|_| leaving == Leaving::Vanished);
+        let missed = last.filter(|_| leaving == LeaveCause::Vanished);
         let gone = gone.into_iter().chain(unseen).chain(missed).min();
         let host = host.clone();
         self.stopped_before(&host);
@@ -174,8 +175,9 @@ impl Changes<'_> {
         let age = if unwatched { UNWATCHED_AT_MOST } else { SHUTDOWN_AT_MOST };
         let up_since = record.booted.or(record.since);
         // Tasks that started after the host came back say nothing about how it left.
-        let before = |task: &&TaskSeen| back.is_none_or(|back| task.started + BOOT_MARGIN < back);
-        let tasks: Vec<TaskSeen> = self.seen.tasks.iter().filter(before).cloned().collect();
+        let before =
+            |task: &&ObservedTask| back.is_none_or(|back| task.started + BOOT_MARGIN < back);
+        let tasks: Vec<ObservedTask> = self.seen.tasks.iter().filter(before).cloned().collect();
         shutdown_began(&tasks, host, up_since, self.at, age)
     }
 
@@ -199,7 +201,7 @@ impl Changes<'_> {
         let Some(answering) = record.answering else {
             let (uptime_seconds, processor) =
                 (readiness.uptime_seconds, readiness.processor.clone());
-            let found = self.first_look() && record.came.is_none() && record.off.is_none();
+            let found = self.first_look() && record.came_up.is_none() && record.off.is_none();
             let memory_bytes = readiness.memory.map(|it| it.total_bytes);
             self.note(Entry::HostAnswered {
                 host: host.clone(),
@@ -216,7 +218,7 @@ impl Changes<'_> {
             return;
         }
         let wake = self.ledger.waking(host);
-        let called = wake.filter(|wake| wake.print.is_some());
+        let called = wake.filter(|wake| wake.fingerprint.is_some());
         let boot_seconds = called.map(|wake| whole_seconds(self.at, wake.since));
         self.note(Entry::HostReady { host: host.clone(), boot_seconds });
     }
@@ -225,10 +227,10 @@ impl Changes<'_> {
 /// Whether a host that is a member again may never have been off: a lost host may have been running
 /// behind a failed switch.
 fn may_be_same_boot(record: &HostRecord) -> bool {
-    record.off.is_some_and(|off| off.by == Leaving::Vanished) && record.booted.is_some()
+    record.off.is_some_and(|off| off.by == LeaveCause::Vanished) && record.booted.is_some()
 }
 
-fn rebooted(record: &HostRecord, look: &HostSeen, at: Timestamp) -> bool {
+fn rebooted(record: &HostRecord, look: &ObservedHost, at: Timestamp) -> bool {
     let (Some(booted), Some(uptime)) = (record.booted, look.uptime_seconds) else { return false };
     let up_at_least = whole_seconds(at, booted);
     Duration::from_secs(uptime).saturating_add(REBOOT_MARGIN) < Duration::from_secs(up_at_least)

@@ -4,6 +4,7 @@
 //! other traffic may have slowed a single migration. Of two hosts, the slower one gets the result.
 
 use spot_model::HostName;
+
 use crate::ledger::learned::OVERHEAD_SECONDS;
 use crate::ledger::{Effect, Ledger};
 
@@ -31,7 +32,7 @@ pub(super) fn paces(
         Some(pace) => pace,
     };
     let hosts = hosts.into_iter().filter(|_| bytes >= LEAST_SAMPLE_BYTES);
-    hosts.map(|host| Effect::Pace(host.clone(), learned(host))).collect()
+    hosts.map(|host| Effect::LinkSpeed(host.clone(), learned(host))).collect()
 }
 
 #[cfg(test)]
@@ -49,7 +50,7 @@ mod tests {
         let (guest, from, to) = (spot_model::Vmid(100), from.into(), to.into());
         let (bytes, seconds) = (Some(bytes), Some(100 + OVERHEAD_SECONDS));
         let entry = crate::ledger::Entry::GuestMoved { guest, from, to, bytes, seconds, beside };
-        crate::detect::take(ledger, jiff::Timestamp::UNIX_EPOCH, &entry).unwrap();
+        crate::detect::apply(ledger, jiff::Timestamp::UNIX_EPOCH, &entry).unwrap();
     }
 
     fn pace(ledger: &Ledger, from: &str, to: &str) -> Option<u64> {

@@ -7,13 +7,16 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::cause;
+use spot_model::request::{Migration, Request, RequestResult};
+use spot_model::undertaking::{InFlight, Outcome};
+use spot_model::{
+    Answer, CLOCK_SKEW, HostName, Observation, ObservationPart, ObservedGuest, ObservedTask,
+    Question, REPORTED_WITHIN, RunState, TaskKind, Vmid,
+};
 
 use super::{STOP_BEGINS_WITHIN, lookup};
-use spot_model::{Answer, CLOCK_SKEW, GuestSeen, HostName, Observation, Part, Question, REPORTED_WITHIN, RunState, TaskSeen, Vmid, What};
 use crate::ledger::Ledger;
-use spot_model::request::{Answered, Migration, Request};
-use spot_model::undertaking::{InFlight, Outcome};
-use spot_messages::cause;
 
 /// PVE forwards requests with a limit of 30 s. Only after that can a lost request count as never
 /// begun.
@@ -31,7 +34,7 @@ const GONE_FOR: Duration = Duration::from_secs(60);
 
 /// A request in flight, and what its outcome is judged by.
 #[derive(Clone, Copy)]
-pub(super) struct Sight<'a> {
+pub(super) struct PendingRequest<'a> {
     pub asked: &'a InFlight,
     pub ledger: &'a Ledger,
     pub seen: &'a Observation,
@@ -47,11 +50,15 @@ fn lost(sentence: String) -> Option<Outcome> {
 }
 
 /// The outcome of a request, once it can be seen.
-pub(super) fn outcome(sight: Sight<'_>) -> Option<Outcome> {
-    match &sight.asked.answered {
-        Some(Answered::Refused { sentence }) => return failed(sentence.clone()),
-        Some(Answered::Undelivered { .. }) => return Some(Outcome::NeverBegan),
-        Some(Answered::Accepted { .. } | Answered::Sent { .. } | Answered::Ambiguous { .. })
+pub(super) fn outcome(sight: PendingRequest<'_>) -> Option<Outcome> {
+    match &sight.asked.result {
+        Some(RequestResult::Refused { sentence }) => return failed(sentence.clone()),
+        Some(RequestResult::Undelivered { .. }) => return Some(Outcome::NeverBegan),
+        Some(
+            RequestResult::Accepted { .. }
+            | RequestResult::Sent { .. }
+            | RequestResult::Ambiguous { .. },
+        )
         | None => {}
     }
     match &sight.asked.request {
@@ -67,8 +74,8 @@ pub(super) fn outcome(sight: Sight<'_>) -> Option<Outcome> {
     }
 }
 
-fn power_off_outcome(sight: Sight<'_>, host: &HostName) -> Option<Outcome> {
-    let Sight { asked, ledger, seen } = sight;
+fn power_off_outcome(sight: PendingRequest<'_>, host: &HostName) -> Option<Outcome> {
+    let PendingRequest { asked, ledger, seen } = sight;
     let record = ledger.host(host);
     if !record.member {
         // Without quorum the host may be up on the other side of a partition, so the power-off
@@ -76,7 +83,7 @@ fn power_off_outcome(sight: Sight<'_>, host: &HostName) -> Option<Outcome> {
         return (seen.quorate == Some(true) || seen.is_machine(host)).then_some(Outcome::Effective);
     }
     // The host came up again after the request, so that power-off is over.
-    if record.since.is_some_and(|since| since > asked.asked) {
+    if record.since.is_some_and(|since| since > asked.requested_at) {
         return Some(Outcome::Effective);
     }
     // A power-off in progress shows as a `stopall` task; one that ended long ago belonged to
@@ -84,18 +91,18 @@ fn power_off_outcome(sight: Sight<'_>, host: &HostName) -> Option<Outcome> {
     let stopall = seen.tasks.iter().any(|task| {
         let lately = task.started >= seen.at.civil - STOP_BEGINS_WITHIN;
         task.host == *host
-            && task.what == What::StopAll
-            && task.started >= asked.asked - CLOCK_SKEW
+            && task.kind == TaskKind::StopAll
+            && task.started >= asked.requested_at - CLOCK_SKEW
             && (task.running() || lately)
     });
-    if seen.at.civil < asked.asked + STOP_BEGINS_WITHIN || stopall {
+    if seen.at.civil < asked.requested_at + STOP_BEGINS_WITHIN || stopall {
         return None;
     }
     // After ten minutes its API still answers and no stop is visible: the request was not carried
     // out.
-    let answers = seen.readiness(host, Some(asked.asked + STOP_BEGINS_WITHIN))?.1.api;
+    let answers = seen.readiness(host, Some(asked.requested_at + STOP_BEGINS_WITHIN))?.1.api;
     // A program that ends with an error may have shut its machine down, but this one has not.
-    if let Some(Answered::Ambiguous { sentence }) = &asked.answered
+    if let Some(RequestResult::Ambiguous { sentence }) = &asked.result
         && seen.is_machine(host)
     {
         return failed(sentence.clone()).filter(|_| answers);
@@ -105,7 +112,7 @@ fn power_off_outcome(sight: Sight<'_>, host: &HostName) -> Option<Outcome> {
 
 /// PVE accepted the request, so it has failed; any other never began.
 fn without_effect(asked: &InFlight, sentence: String) -> Outcome {
-    if matches!(&asked.answered, Some(Answered::Accepted { .. })) {
+    if matches!(&asked.result, Some(RequestResult::Accepted { .. })) {
         Outcome::Failed { sentence }
     } else {
         Outcome::NeverBegan
@@ -133,7 +140,7 @@ enum TaskState {
     Unknown,
 }
 
-fn task_of(Sight { asked, seen, .. }: Sight<'_>, host: &HostName) -> TaskState {
+fn task_of(PendingRequest { asked, seen, .. }: PendingRequest<'_>, host: &HostName) -> TaskState {
     let Some(upid) = asked.upid() else {
         return lost_task(asked, host, seen);
     };
@@ -152,13 +159,13 @@ fn task_of(Sight { asked, seen, .. }: Sight<'_>, host: &HostName) -> TaskState {
 }
 
 /// The task of a request, if that is a migration.
-fn migration(sight: Sight<'_>) -> Option<TaskState> {
+fn migration(sight: PendingRequest<'_>) -> Option<TaskState> {
     let Request::Migrate { from, .. } = &sight.asked.request else { return None };
     Some(task_of(sight, from))
 }
 
-fn ended(task: &TaskSeen) -> TaskState {
-    match (&task.ended, task.succeeded()) {
+fn ended(task: &ObservedTask) -> TaskState {
+    match (&task.exit_status, task.succeeded()) {
         (Some(text), Some(ok)) => {
             TaskState::Ended { ok, text: text.clone(), ended_at: task.ended_at }
         }
@@ -177,26 +184,26 @@ fn lost_task(asked: &InFlight, host: &HostName, seen: &Observation) -> TaskState
     let candidates = answered.iter().flat_map(|(_, tasks)| tasks.iter()).chain(&seen.tasks);
     // Tasks of the HA manager run on the host that got the request, all others on the guest's own
     // host.
-    let there = |task: &TaskSeen| task.host == *host || task.ha;
+    let there = |task: &ObservedTask| task.host == *host || task.ha;
     let found = candidates
-        .filter(|task| Some(task.what) == what && task.guest == guest && there(task))
-        .filter(|task| task.started >= asked.asked - CLOCK_SKEW)
-        .max_by_key(|task| (task.started, task.ended.is_some()));
+        .filter(|task| Some(task.kind) == what && task.guest == guest && there(task))
+        .filter(|task| task.started >= asked.requested_at - CLOCK_SKEW)
+        .max_by_key(|task| (task.started, task.exit_status.is_some()));
     match (found, answered) {
         (Some(task), _) => ended(task),
-        (None, Some((at, _))) if at >= asked.asked + LOOK_UP_AFTER => TaskState::Absent,
+        (None, Some((at, _))) if at >= asked.requested_at + LOOK_UP_AFTER => TaskState::Absent,
         (None, Some(_)) | (None, None) => TaskState::Unknown,
     }
 }
 
 fn migrate_outcome(
-    sight: Sight<'_>,
+    sight: PendingRequest<'_>,
     guest: Vmid,
     from: &HostName,
     to: &HostName,
 ) -> Option<Outcome> {
-    let Sight { asked, ledger, seen } = sight;
-    if !seen.saw(Part::Resources) {
+    let PendingRequest { asked, ledger, seen } = sight;
+    if !seen.has_part(ObservationPart::Resources) {
         return None;
     }
     let Some(look) = seen.guests.get(&guest) else {
@@ -248,23 +255,27 @@ fn migrate_outcome(
 
 /// When a task ended, but never before its request: its host's clock may be far behind.
 fn over_since(asked: &InFlight, ended_at: Option<Timestamp>) -> Timestamp {
-    ended_at.map_or(asked.asked, |ended| ended.max(asked.asked))
+    ended_at.map_or(asked.requested_at, |ended| ended.max(asked.requested_at))
 }
 
 /// Whether it had arrived and was immediately moved on, for example by the HA manager.
-fn moved_on(Sight { asked, seen, .. }: Sight<'_>, guest: Vmid, from: &HostName) -> bool {
+fn moved_on(
+    PendingRequest { asked, seen, .. }: PendingRequest<'_>,
+    guest: Vmid,
+    from: &HostName,
+) -> bool {
     seen.tasks.iter().any(|task| {
         task.host == *from
             && task.guest == Some(guest)
             && task.moves()
             && !task.ha
-            && task.started > asked.asked
+            && task.started > asked.requested_at
             && task.succeeded() == Some(true)
     })
 }
 
 /// The task of a migration that failed without naming a cause; its log has it.
-pub(super) fn silent(sight: Sight<'_>) -> Option<String> {
+pub(super) fn silent(sight: PendingRequest<'_>) -> Option<String> {
     let TaskState::Ended { ok: false, text, .. } = migration(sight)? else { return None };
     sight.asked.upid().filter(|_| SILENT.contains(&text.as_str())).cloned()
 }
@@ -275,8 +286,8 @@ const SILENT: [&str; 2] = ["migration aborted", "migration problems"];
 const REASON_WITHIN: Duration = Duration::from_secs(60);
 
 /// A task's result with the cause from its log; `None` while that is being read.
-fn reasoned(sight: Sight<'_>, text: &str, ended_at: Option<Timestamp>) -> Option<String> {
-    let Sight { asked, seen, .. } = sight;
+fn reasoned(sight: PendingRequest<'_>, text: &str, ended_at: Option<Timestamp>) -> Option<String> {
+    let PendingRequest { asked, seen, .. } = sight;
     let Some(upid) = silent(sight) else { return Some(text.to_owned()) };
     match seen.answers.get(&Question::TaskReason(upid)).map(|one| &one.answer) {
         Some(Ok(Answer::TaskReason(Some(reason)))) => Some(format!("{text}: {reason}")),
@@ -291,17 +302,17 @@ fn reasoned(sight: Sight<'_>, text: &str, ended_at: Option<Timestamp>) -> Option
 /// A lock that stays behind when its task has ended can be removed only by the owner. The guest's
 /// own host tells whether it is still there.
 fn left_locked(
-    sight: Sight<'_>,
+    sight: PendingRequest<'_>,
     guest: Vmid,
-    look: &GuestSeen,
+    look: &ObservedGuest,
     task: &TaskState,
 ) -> Option<String> {
-    let Sight { asked, seen, .. } = sight;
+    let PendingRequest { asked, seen, .. } = sight;
     let TaskState::Ended { text, ended_at: Some(ended), .. } = task else { return None };
     let live = Question::LiveGuests(look.host.clone());
     let Some(Answer::LiveGuests(guests)) = seen.answer(&live, Duration::ZERO) else { return None };
     let locked = guests.get(&guest).is_some_and(|live| live.lock.as_deref() == Some("migrate"));
-    let moves = |task: &TaskSeen| task.running() && task.moves() && task.guest == Some(guest);
+    let moves = |task: &ObservedTask| task.running() && task.moves() && task.guest == Some(guest);
     let still = seen.tasks.iter().any(moves);
     let within = if look.ha.is_some() { RELEASED_BY_HA_WITHIN } else { RELEASED_WITHIN };
     let late = seen.at.civil >= over_since(asked, Some(*ended)) + within;
@@ -309,29 +320,34 @@ fn left_locked(
 }
 
 /// Whether the task of a request has ended.
-pub(super) fn over(sight: Sight<'_>) -> bool {
+pub(super) fn over(sight: PendingRequest<'_>) -> bool {
     matches!(task_of(sight, sight.asked.request.hosts()[0]), TaskState::Ended { .. })
 }
 
 /// Whether only the target itself can tell if a guest runs: a container was stopped for its
 /// migration, and a VM whose task failed may have died on arrival. PVE's report may be older than
 /// that.
-pub(super) fn target_knows(sight: Sight<'_>) -> bool {
+pub(super) fn target_knows(sight: PendingRequest<'_>) -> bool {
     let request = &sight.asked.request;
-    matches!(request, Request::Migrate { how: Migration::Restart, .. }) || broke(sight).is_some()
+    matches!(request, Request::Migrate { how: Migration::Restart, .. })
+        || failed_at(sight).is_some()
 }
 
 /// When a migration's task failed, wherever its guest is now.
-pub(super) fn broke(sight: Sight<'_>) -> Option<Timestamp> {
+pub(super) fn failed_at(sight: PendingRequest<'_>) -> Option<Timestamp> {
     let TaskState::Ended { ok: false, ended_at, .. } = migration(sight)? else { return None };
-    Some(ended_at.unwrap_or(sight.asked.asked))
+    Some(ended_at.unwrap_or(sight.asked.requested_at))
 }
 
 /// The HA manager starts a migrated container in one of its next rounds.
-fn to_be_started(Sight { asked, seen, .. }: Sight<'_>, guest: Vmid, look: &GuestSeen) -> bool {
-    let its = |task: &&TaskSeen| task.moves() && task.guest == Some(guest);
+fn to_be_started(
+    PendingRequest { asked, seen, .. }: PendingRequest<'_>,
+    guest: Vmid,
+    look: &ObservedGuest,
+) -> bool {
+    let its = |task: &&ObservedTask| task.moves() && task.guest == Some(guest);
     let moved = seen.tasks.iter().filter(its).filter_map(|task| task.ended_at).max();
-    look.ha.is_some() && seen.at.civil < moved.unwrap_or(asked.asked) + EFFECT_WITHIN
+    look.ha.is_some() && seen.at.civil < moved.unwrap_or(asked.requested_at) + EFFECT_WITHIN
 }
 
 /// The outcome for a guest whose target has left since. Only its task can tell, because a migration
@@ -345,8 +361,13 @@ fn arrived_and_left(guest: Vmid, to: &HostName, task: &TaskState) -> Outcome {
 
 /// The outcome for a guest on its target: success if it runs as before. PVE's report is up to 10 s
 /// old, so only the target's own list can prove that it has stopped.
-fn arrived(sight: Sight<'_>, guest: Vmid, to: &HostName, look: &GuestSeen) -> Option<Outcome> {
-    let Sight { asked, seen, .. } = sight;
+fn arrived(
+    sight: PendingRequest<'_>,
+    guest: Vmid,
+    to: &HostName,
+    look: &ObservedGuest,
+) -> Option<Outcome> {
+    let PendingRequest { asked, seen, .. } = sight;
     let ran = matches!(&asked.request, Request::Migrate { how, .. } if *how != Migration::Offline);
     let itself = target_knows(sight);
     if !itself && (!ran || look.status.may_run() && look.status != RunState::Unknown) {
@@ -359,7 +380,7 @@ fn arrived(sight: Sight<'_>, guest: Vmid, to: &HostName, look: &GuestSeen) -> Op
     }
     // If PVE could not resume the guest there, it is paused. The host's list calls that running;
     // PVE's report shows it a moment later.
-    let broke = broke(sight).filter(|_| look.status.may_run());
+    let broke = failed_at(sight).filter(|_| look.status.may_run());
     if broke.is_some_and(|ended| seen.at.civil < ended + REPORTED_WITHIN) {
         return None;
     }
@@ -375,13 +396,13 @@ fn arrived(sight: Sight<'_>, guest: Vmid, to: &HostName, look: &GuestSeen) -> Op
 
 /// The outcome of a start, a shutdown or a hibernation: whether the guest is seen running or not.
 fn guest_outcome(
-    sight: Sight<'_>,
+    sight: PendingRequest<'_>,
     guest: Vmid,
     host: &HostName,
     should_run: bool,
 ) -> Option<Outcome> {
-    let Sight { asked, ledger, seen } = sight;
-    if !seen.saw(Part::Resources) {
+    let PendingRequest { asked, ledger, seen } = sight;
+    if !seen.has_part(ObservationPart::Resources) {
         return None;
     }
     let Some(look) = seen.guests.get(&guest) else {
@@ -392,7 +413,7 @@ fn guest_outcome(
     }
     let known = look.status != RunState::Unknown;
     let runs = look.status.may_run() && known;
-    let starts = |task: &TaskSeen| task.guest == Some(guest) && task.what == What::Start;
+    let starts = |task: &ObservedTask| task.guest == Some(guest) && task.kind == TaskKind::Start;
     match task_of(sight, host) {
         TaskState::Running | TaskState::Unknown => None,
         TaskState::Ended { .. } if runs == should_run && known => Some(Outcome::Effective),

@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::reason;
+use spot_model::HostName;
+use spot_policy::Host;
 
 use super::BOOT_MARGIN;
 use super::effects::TEN_MINUTES;
-use spot_model::HostName;
-use crate::ledger::{Entry, Presence, Tried};
-use spot_policy::Host;
+use crate::ledger::{AttemptKind, Entry, Presence};
 use crate::reasons::Facts;
-use spot_messages::reason;
 
 /// A test wake requires this much silence before the first packet: the host may still have been
 /// shutting down, or booting.
@@ -25,22 +25,23 @@ pub(super) fn woke(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Vec
     let record = facts.ledger.host(host);
     let by_first = wake.and_then(|wake| {
         let silent = record.off.is_none_or(|off| off.at + SILENT_FOR <= wake.since);
-        let turn = wake.ways.last().map(|tried| tried.taken.unwrap_or(tried.since));
+        let turn = wake.ways.last().map(|tried| tried.accepted_at.unwrap_or(tried.since));
         // Most machines do not report when they booted. The time at which they first answer is used
         // instead, so they get their whole boot time.
         let slow = facts.policy.host(host).filter(|_| facts.seen.is_machine(host));
         let within = slow.map_or(STARTS_WITHIN, |settings| settings.boot_within);
         let after =
             booted + BOOT_MARGIN >= wake.since && booted <= turn.unwrap_or(wake.since) + within;
-        wake.print.clone().filter(|_| silent && after && !wake.mixed)
+        wake.fingerprint.clone().filter(|_| silent && after && !wake.settings_changed)
     });
     // A wake is given up after ten minutes.
-    let failed = record.failure(Tried::Wake);
+    let failed = record.failure(AttemptKind::Wake);
     let failed = failed.filter(|failed| booted + TEN_MINUTES <= failed.at + STARTS_WITHIN);
     let settings = facts.policy.host(host).filter(|_| failed.is_some());
-    let taken = facts.ledger.policy_taken();
-    let mixed = wake.is_some_and(|wake| wake.mixed);
-    let late = settings.filter(|_| !mixed && taken <= record.called).map(Host::wake_print);
+    let taken = facts.ledger.policy_in_force_since();
+    let mixed = wake.is_some_and(|wake| wake.settings_changed);
+    let late =
+        settings.filter(|_| !mixed && taken <= record.last_wake_packet).map(Host::wake_fingerprint);
     let tried = if by_first.is_some() { tried(facts, host) } else { Vec::new() };
     let print = by_first.or(late);
     let proof = print.map(|print| Entry::WakeProven { host: host.clone(), print });
@@ -63,7 +64,7 @@ fn tried(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
 /// covers the present settings, until a wake fails or they change.
 pub(super) fn settings_changed(facts: &Facts<'_>) -> Vec<Entry> {
     let changed = |(host, settings): (&HostName, &Host)| {
-        let (record, print) = (facts.ledger.hosts.get(host)?, settings.wake_print());
+        let (record, print) = (facts.ledger.hosts.get(host)?, settings.wake_fingerprint());
         match (record.proof.is_some(), facts.proven(host)) {
             (true, false) => {
                 Some(Entry::WakeUnproven { host: host.clone(), why: reason!("over/ways") })
@@ -86,8 +87,8 @@ pub fn wake_failed(facts: &Facts<'_>, host: &HostName, why: &str, attempts: u32)
         let why = reason!("over/wake_failed", why);
         entries.push(Entry::WakeUnproven { host: host.clone(), why });
     }
-    if ledger.proving.contains_key(host) {
-        entries.push(Entry::ProofEnded { host: host.clone(), why: reason!("over/failed", why) });
+    if ledger.test_wakes.contains_key(host) {
+        entries.push(Entry::TestWakeEnded { host: host.clone(), why: reason!("over/failed", why) });
     }
     entries
 }

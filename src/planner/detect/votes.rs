@@ -1,11 +1,12 @@
 //! Changes of corosync.conf, and whether the QDevice votes.
 
-use super::Changes;
 use spot_model::quorum::disorder::written_device_votes;
 use spot_model::{Answer, DeviceLink, Question};
+
+use super::ChangeDetector;
 use crate::ledger::Entry;
 
-impl Changes<'_> {
+impl ChangeDetector<'_> {
     pub(super) fn config_version(&mut self) {
         if let Some(version) = self.seen.config_version
             && self.ledger.config_version != Some(version)

@@ -4,20 +4,22 @@
 //! after it equals the fold of all entries.
 
 use jiff::Timestamp;
+use spot_messages::BlockCode;
+use spot_model::request::{Request, RequestResult};
+use spot_model::undertaking::{
+    OutOfOrder, Undertaking, UndertakingEvent, UndertakingId, UndertakingStage,
+};
+use spot_model::{HostName, Hours, Vmid};
 
 use super::effect::Effect;
 use super::entry::{Entry, StopCause};
-use super::failure::Tried;
+use super::failure::AttemptKind;
 use super::guest::{GuestRecord, GuestState, Home};
 use super::host::HostRecord;
 use super::learned::{LastMigration, keep};
 use super::lease::{Lease, LeaseOrigin};
 use super::off_times::RECENT;
-use super::{BlockKey, Ledger, PolicyRecord, RunningBackup, Standing};
-use spot_model::{HostName, Hours, Vmid};
-use spot_model::request::{Answered, Request};
-use spot_model::undertaking::{Event, OutOfOrder, Stage, Undertaking, UndertakingId};
-use spot_messages::BlockCode;
+use super::{BlockKey, BlockRecord, Ledger, PolicyRecord, RunningBackup};
 
 impl Ledger {
     pub(super) fn host_mut(&mut self, host: &HostName) -> &mut HostRecord {
@@ -36,9 +38,9 @@ impl Ledger {
         effects: &[Effect],
     ) -> Result<(), OutOfOrder> {
         let last = self.noted_at.replace(at);
-        self.claims.take(entry);
-        self.in_use.take(at, entry);
-        self.conditions.take(at, entry);
+        self.claims.apply(entry);
+        self.in_use.apply(at, entry);
+        self.conditions.apply(at, entry);
         match entry {
             Entry::Started { term, alive, .. } => {
                 self.started = Some(at);
@@ -53,11 +55,11 @@ impl Ledger {
             | Entry::LeaseBooked { host, .. }
             | Entry::BookingEnded { host, .. }
             | Entry::ScheduleResumed { host, .. }
-            | Entry::EmptyingAsked { host, .. }
-            | Entry::EmptyingReleased { host, .. }
+            | Entry::DrainRequested { host, .. }
+            | Entry::DrainReleased { host, .. }
             | Entry::Frozen { host, .. }
-            | Entry::Thawed { host, .. }
-            | Entry::HostCame { host, .. }
+            | Entry::Unfrozen { host, .. }
+            | Entry::HostJoined { host, .. }
             | Entry::HostUp { host, .. }
             | Entry::HostLeft { host, .. }
             | Entry::HostProcessor { host, .. }
@@ -72,28 +74,28 @@ impl Ledger {
             | Entry::WakeVouched { host, .. }
             | Entry::WakeUnproven { host, .. }
             | Entry::WakeFailed { host, .. }
-            | Entry::StopFailed { host, .. }
-            | Entry::SleepDeclined { host, .. } => self.host_mut(host).take(at, entry),
+            | Entry::PowerOffFailed { host, .. }
+            | Entry::PowerOffDeclined { host, .. } => self.host_mut(host).apply(at, entry),
             Entry::DoorQuiet { door, .. } => {
                 let its = |lease: &Lease| lease.origin == LeaseOrigin::Door && lease.by == *door;
                 self.hosts.values_mut().for_each(|record| record.leases.retain(|one| !its(one)));
             }
             // Nothing to do here: `conditions` applies the first entry, and the effects of the
             // second apply it.
-            Entry::SignalTurned { .. } | Entry::GuestLeftPaused { .. } => {}
+            Entry::ConditionChanged { .. } | Entry::GuestLeftPaused { .. } => {}
             Entry::HoursChosen { hours } => {
                 let other =
                     |one: &Hours| (&one.policy, one.window) != (&hours.policy, hours.window);
                 self.hours.retain(|one| other(one) && at < one.until + RECENT);
                 self.hours.push(hours.clone());
             }
-            Entry::ProofAsked { host, .. } => drop(self.proving.insert(host.clone(), at)),
-            Entry::ProofEnded { host, .. } => drop(self.proving.remove(host)),
+            Entry::TestWakeRequested { host, .. } => drop(self.test_wakes.insert(host.clone(), at)),
+            Entry::TestWakeEnded { host, .. } => drop(self.test_wakes.remove(host)),
             Entry::PowerWasOut { until, .. } => self.power_back = Some(*until),
             Entry::GuestMoved { guest, from, to, .. } => {
                 let record = self.moved(*guest, to);
                 record.placed = Some(LastMigration { from: from.clone(), to: to.clone(), at });
-                record.failures.remove(&Tried::Guest);
+                record.failures.remove(&AttemptKind::Guest);
             }
             Entry::GuestMovedAway { guest, to, .. } => {
                 let record = self.moved(*guest, to);
@@ -101,15 +103,15 @@ impl Ledger {
                 record.placed = None;
             }
             Entry::GuestSurvived { host, .. } => {
-                self.host_mut(host).failures.remove(&Tried::Arrival);
+                self.host_mut(host).failures.remove(&AttemptKind::Arrival);
             }
-            Entry::GuestParked { guest, kind, host, how, beside } => {
+            Entry::GuestStopped { guest, kind, host, how, beside } => {
                 let record = self.guest_mut(*guest);
                 record.kind = Some(*kind);
                 let what = GuestState::Stopped { how: *how, beside: beside.clone() };
                 record.happened(at, host, what);
             }
-            Entry::GuestBack { guest, host, by_others, .. } => {
+            Entry::GuestRunning { guest, host, by_others, .. } => {
                 let record = self.guest_mut(*guest);
                 record.started_manually = *by_others;
                 let known = record.last.as_ref().map(|last| last.host.clone());
@@ -162,20 +164,20 @@ impl Ledger {
                 used.iter().for_each(|(host, used)| self.host_mut(host).energy.add(month, used));
             }
             Entry::ClockSettled => self.clock_stepped = None,
-            Entry::StrangerSeen { upid, what } => {
+            Entry::OtherInstanceSeen { upid, what } => {
                 self.tasks.learn(at, upid);
-                self.stranger = Some((at, what.clone()));
+                self.other_instance = Some((at, what.clone()));
             }
             Entry::Begun { id, purpose, .. } => {
                 self.last_undertaking = self.last_undertaking.max(*id);
                 self.undertakings.insert(*id, Undertaking::begun(*id, purpose.clone(), at));
             }
             Entry::Progress { id, event } => self.progress(at, *id, event)?,
-            Entry::Held { code, host, guest, sentence, .. } => {
+            Entry::Blocked { code, host, guest, sentence, .. } => {
                 let key = BlockKey { code: code.clone(), host: host.clone(), guest: *guest };
                 self.note_blocked(at, key, sentence);
             }
-            Entry::HoldLifted { code, host, guest, .. } => {
+            Entry::BlockLifted { code, host, guest, .. } => {
                 let key = BlockKey { code: code.clone(), host: host.clone(), guest: *guest };
                 if let Some(standing) =
                     self.blocked.remove(&key).filter(|_| *code == BlockCode::Unseen)
@@ -190,7 +192,7 @@ impl Ledger {
                     self.note_blocked(at, BlockKey::of(clause.clone(), request), sentence);
                 (standing.refused, standing.advice) = (true, advice.clone());
             }
-            Entry::PolicyTaken { commit, author, subject, committed, changes, .. } => {
+            Entry::PolicyApplied { commit, author, subject, committed, changes, .. } => {
                 self.policy = Some(commit.clone());
                 self.policy_refused = None;
                 self.policy_record = Some(PolicyRecord {
@@ -222,16 +224,16 @@ impl Ledger {
     fn apply(&mut self, at: Timestamp, effect: Effect) {
         match effect {
             Effect::Off(host, off) => self.host_mut(&host).off = Some(off),
-            Effect::Came(host, came, woken) => {
+            Effect::CameUp(host, came, woken) => {
                 let record = self.host_mut(&host);
-                (record.came, record.woken) = (Some(came), woken);
+                (record.came_up, record.woken) = (Some(came), woken);
             }
             Effect::Pause(host, pause) => self.host_mut(&host).pause = pause,
             Effect::Leases(host, leases) => self.host_mut(&host).leases = leases,
             Effect::LeftWith(host, version) => {
                 self.host_mut(&host).config_version_at_leave = version;
             }
-            Effect::Pace(host, pace) => self.host_mut(&host).link_pace = Some(pace),
+            Effect::LinkSpeed(host, pace) => self.host_mut(&host).link_pace = Some(pace),
             Effect::Late(host, by) => keep(&mut self.host_mut(&host).estimate_errors, by),
             Effect::WentDown(host, at, guests) => {
                 for guest in &guests {
@@ -241,7 +243,9 @@ impl Ledger {
                     self.guest_mut(*guest).happened(at, &host, what);
                 }
             }
-            Effect::Deadly(host) => self.host_mut(&host).failed(at, Tried::Arrival, None),
+            Effect::MigrationKilledGuest(host) => {
+                self.host_mut(&host).failed(at, AttemptKind::Arrival, None)
+            }
             Effect::Failed(guest, tried, because, to) => {
                 self.guest_mut(guest).failed(at, tried, because, to);
             }
@@ -259,10 +263,10 @@ impl Ledger {
         record
     }
 
-    fn note_blocked(&mut self, at: Timestamp, key: BlockKey, sentence: &str) -> &mut Standing {
+    fn note_blocked(&mut self, at: Timestamp, key: BlockKey, sentence: &str) -> &mut BlockRecord {
         let standing =
-            self.blocked.entry(key).or_insert(Standing { since: at, ..Standing::default() });
-        (standing.told, standing.sentence) = (at, sentence.into());
+            self.blocked.entry(key).or_insert(BlockRecord { since: at, ..BlockRecord::default() });
+        (standing.reported_at, standing.sentence) = (at, sentence.into());
         standing
     }
 
@@ -270,24 +274,26 @@ impl Ledger {
         &mut self,
         at: Timestamp,
         id: UndertakingId,
-        event: &Event,
+        event: &UndertakingEvent,
     ) -> Result<(), OutOfOrder> {
         let Some(before) = self.undertakings.remove(&id) else {
-            return Err(OutOfOrder { id, stage: Stage::Dropped, event: "progress" });
+            return Err(OutOfOrder { id, stage: UndertakingStage::Dropped, event: "progress" });
         };
         self.tasks.follow(at, &before, event);
         match event {
-            Event::Intended { request_id, .. } => {
+            UndertakingEvent::Intended { request_id, .. } => {
                 self.last_request = self.last_request.max(*request_id);
             }
-            Event::Answered { request_id, answer: Answered::Sent { .. } } => {
+            UndertakingEvent::Answered { request_id, answer: RequestResult::Sent { .. } } => {
                 if let Some(Request::Wake { host, .. }) =
                     before.in_flight.get(request_id).map(|asked| &asked.request)
                 {
-                    self.host_mut(host).called = Some(at);
+                    self.host_mut(host).last_wake_packet = Some(at);
                 }
             }
-            Event::Answered { .. } | Event::Settled { .. } | Event::Ended { .. } => {}
+            UndertakingEvent::Answered { .. }
+            | UndertakingEvent::Settled { .. }
+            | UndertakingEvent::Ended { .. } => {}
         }
         let after = before.after(event)?;
         // An undertaking is kept while it is open or has requests in flight.

@@ -13,8 +13,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-
-use spot_model::{BackupJob, BackupRun, BackupStage, CLOCK_SKEW, HostName, TaskSeen};
+use spot_model::{BackupJob, BackupRun, BackupStage, CLOCK_SKEW, HostName, ObservedTask};
 
 /// PVE's scheduler runs once a minute and staggers jobs with the same start time.
 const LATE_AT_MOST: Duration = Duration::from_secs(10 * 60);
@@ -34,14 +33,14 @@ pub struct Backups {
     /// Since when this run of the service has watched the jobs and their tasks.
     pub watched: Option<Timestamp>,
     /// Every announced run, until it is long past.
-    slots: Vec<Slot>,
+    slots: Vec<BackupSlot>,
     /// Running backups, by UPID.
     pub running: BTreeMap<String, RunningBackup>,
 }
 
 /// A time at which a job was to begin.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Slot {
+struct BackupSlot {
     job: String,
     storage: String,
     node: Option<HostName>,
@@ -57,7 +56,7 @@ pub struct RunningBackup {
     pub storages: BTreeSet<String>,
 }
 
-impl Slot {
+impl BackupSlot {
     fn fits(&self, host: &HostName, started: Timestamp) -> bool {
         let here = self.node.as_ref().is_none_or(|node| node == host);
         here && self.at <= started + CLOCK_SKEW && started <= self.at + LATE_AT_MOST
@@ -79,7 +78,7 @@ impl Backups {
         for job in jobs {
             let (Some(storage), Some(at)) = (&job.storage, job.next_run) else { continue };
             if !self.slots.iter().any(|slot| slot.job == job.id && slot.at == at) {
-                self.slots.push(Slot {
+                self.slots.push(BackupSlot {
                     job: job.id.clone(),
                     storage: storage.clone(),
                     node: job.node.clone(),
@@ -95,7 +94,7 @@ impl Backups {
 
     /// The runs to which a backup belongs, by job and time.
     pub fn runs_of(&self, backup: &RunningBackup) -> Vec<(String, Timestamp)> {
-        let its = |slot: &&Slot| {
+        let its = |slot: &&BackupSlot| {
             backup.storages.contains(&slot.storage) && slot.fits(&backup.host, backup.started)
         };
         self.slots.iter().filter(its).map(|slot| (slot.job.clone(), slot.at)).collect()
@@ -106,7 +105,7 @@ impl Backups {
     }
 
     /// The storages for which a backup counts; none if no job was due.
-    pub fn storages_of(&self, task: &TaskSeen) -> BTreeSet<String> {
+    pub fn storages_of(&self, task: &ObservedTask) -> BTreeSet<String> {
         if self.watched.is_some_and(|watched| task.started < watched) {
             return self.jobs.iter().filter_map(|job| job.storage.clone()).collect();
         }
@@ -115,9 +114,9 @@ impl Backups {
     }
 
     /// Whether a finished backup is the first sign of its run.
-    pub fn unseen(&self, task: &TaskSeen) -> bool {
+    pub fn unseen(&self, task: &ObservedTask) -> bool {
         let watched = self.watched.is_some_and(|watched| task.started >= watched);
-        let fits = |slot: &Slot| !slot.begun && slot.fits(&task.host, task.started);
+        let fits = |slot: &BackupSlot| !slot.begun && slot.fits(&task.host, task.started);
         watched && self.slots.iter().any(fits)
     }
 
@@ -135,7 +134,7 @@ impl Backups {
 
     /// Every run that is due or in progress, as the policies' windows need them.
     pub fn runs(&self, now: Timestamp) -> Vec<BackupRun> {
-        let waits = |slot: &&Slot| !slot.begun || now < slot.at + ALL_BEGUN_WITHIN;
+        let waits = |slot: &&BackupSlot| !slot.begun || now < slot.at + ALL_BEGUN_WITHIN;
         let due = self.slots.iter().filter(waits).map(|slot| BackupRun {
             storage: slot.storage.clone(),
             stage: BackupStage::Due(slot.at),
@@ -158,8 +157,9 @@ impl Backups {
 
 #[cfg(test)]
 mod tests {
+    use spot_model::BackupSelection;
+
     use super::*;
-    use spot_model::Whose;
 
     fn at(time: &str) -> Timestamp {
         format!("2026-11-24T{time}:00Z").parse().expect("an instant")
@@ -174,21 +174,21 @@ mod tests {
             node: None,
             enabled: true,
             next_run: Some(at(next)),
-            whose: Whose::default(),
+            whose: BackupSelection::default(),
         }
     }
 
-    fn backup(started: &str) -> TaskSeen {
-        TaskSeen {
+    fn backup(started: &str) -> ObservedTask {
+        ObservedTask {
             upid: format!("UPID:{started}"),
             host: "host1".into(),
-            who: spot_model::Who::Person,
-            what: spot_model::What::Backup,
+            starter: spot_model::TaskStarter::Person,
+            kind: spot_model::TaskKind::Backup,
             guest: None,
             ha: false,
             label: String::new(),
             started: at(started),
-            ended: None,
+            exit_status: None,
             ended_at: None,
         }
     }

@@ -11,9 +11,9 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-
-use super::entry::{Entry, Leaving, Wants};
 use spot_model::{HostName, Vmid};
+
+use super::entry::{Entry, LeaveCause, Wants};
 
 /// By host and holder: until when the host must stay on. (`None`: until the holder ends it.)
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,7 +30,7 @@ const NEAR_AN_OUTAGE: Duration = Duration::from_secs(600);
 impl LeaseTally {
     /// Whether any claim to `host` is in force at `now`, other than those that ask for one of the
     /// `suspended` guests.
-    pub fn stand(&self, host: &HostName, now: Timestamp, suspended: &[Vmid]) -> bool {
+    pub fn any_in_force(&self, host: &HostName, now: Timestamp, suspended: &[Vmid]) -> bool {
         let stands = |(holder, until): (&String, &Option<Timestamp>)| {
             let asks = |guest: &Vmid| {
                 holder.strip_suffix(&key("", Some(*guest))).is_some_and(|by| by != super::BY_HAND)
@@ -42,8 +42,8 @@ impl LeaseTally {
             .is_some_and(|claims| !claims.contains_key(SHUT) && claims.iter().any(stands))
     }
 
-    pub(super) fn take(&mut self, entry: &Entry) {
-        if let Entry::LeaseGranted { host, wants: Wants::Awake, by, guest, until, .. } = entry {
+    pub(super) fn apply(&mut self, entry: &Entry) {
+        if let Entry::LeaseGranted { host, wants: Wants::On, by, guest, until, .. } = entry {
             let claims = self.0.entry(host.clone()).or_default();
             // A manual shutdown has ended the holder's earlier claim.
             let shut = claims.contains_key(SHUT);
@@ -100,7 +100,7 @@ impl LeaseTally {
         }
         // Each claim that a manual shutdown ends has an entry of its own. If a UPS shut the host
         // down, the claims stand.
-        if let Entry::HostLeft { host, leaving: Leaving::Others, .. } = entry {
+        if let Entry::HostLeft { host, leaving: LeaveCause::ByOthers, .. } = entry {
             let over = (SHUT.to_owned(), Some(Timestamp::UNIX_EPOCH));
             self.0.entry(host.clone()).or_default().extend([over]);
         }

@@ -11,7 +11,7 @@ use super::entry::Entry;
 
 /// Since when a condition counts, and the value behind it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Counting {
+pub struct ConditionRecord {
     pub counts: bool,
     pub since: Timestamp,
     /// The value of its signal at that time.
@@ -21,22 +21,22 @@ pub struct Counting {
 /// By the condition as it is written: `builds > 0`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Conditions(BTreeMap<String, Counting>);
+pub struct Conditions(BTreeMap<String, ConditionRecord>);
 
 impl Conditions {
     /// The verdict on a condition that counts.
-    pub fn counting(&self, condition: &impl Display) -> Option<&Counting> {
+    pub fn counting(&self, condition: &impl Display) -> Option<&ConditionRecord> {
         self.0.get(&condition.to_string()).filter(|verdict| verdict.counts)
     }
 
     /// When a condition last began or ceased to count.
-    pub fn turned(&self, condition: &impl Display) -> Option<Timestamp> {
+    pub fn changed_at(&self, condition: &impl Display) -> Option<Timestamp> {
         self.0.get(&condition.to_string()).map(|verdict| verdict.since)
     }
 
-    pub(super) fn take(&mut self, at: Timestamp, entry: &Entry) {
-        if let Entry::SignalTurned { condition, counts, reading } = entry {
-            let verdict = Counting { counts: *counts, since: at, reading: reading.clone() };
+    pub(super) fn apply(&mut self, at: Timestamp, entry: &Entry) {
+        if let Entry::ConditionChanged { condition, counts, reading } = entry {
+            let verdict = ConditionRecord { counts: *counts, since: at, reading: reading.clone() };
             self.0.insert(condition.clone(), verdict);
         }
     }

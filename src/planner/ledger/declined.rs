@@ -2,13 +2,13 @@
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-
-use super::failure::{Failure, Tried};
 use spot_messages::{BlockCode, Text};
+
+use super::failure::{AttemptKind, Failure};
 
 /// Why a host that nothing needs stayed on the last time, and when the next try begins.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Declined {
+pub struct DeclinedPowerOff {
     pub since: Timestamp,
     pub again: Timestamp,
     /// How often in a row.
@@ -21,12 +21,12 @@ pub struct Declined {
     pub rests_on: Option<u64>,
 }
 
-impl Declined {
+impl DeclinedPowerOff {
     /// The first, or one more after `before`, without its cause.
-    pub fn after(before: Option<&Declined>, now: Timestamp) -> Declined {
+    pub fn after(before: Option<&DeclinedPowerOff>, now: Timestamp) -> DeclinedPowerOff {
         let times = before.map_or(0, |before| before.times).saturating_add(1);
         let failure = Failure { times, at: now, because: None, to: None };
-        let again = failure.until(Tried::Drain);
-        Declined { since: now, again, times, ..Declined::default() }
+        let again = failure.until(AttemptKind::Drain);
+        DeclinedPowerOff { since: now, again, times, ..DeclinedPowerOff::default() }
     }
 }

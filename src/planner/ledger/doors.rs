@@ -14,9 +14,9 @@ use super::lease::LeaseOrigin;
 /// By the holder of the door's lease: when the lease was ended, if it was.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct InUse(BTreeMap<String, Option<Timestamp>>);
+pub struct DoorsInUse(BTreeMap<String, Option<Timestamp>>);
 
-impl InUse {
+impl DoorsInUse {
     pub fn doors(&self) -> impl Iterator<Item = &String> {
         self.0.keys()
     }
@@ -26,7 +26,7 @@ impl InUse {
         self.0.get(door).copied().flatten()
     }
 
-    pub(super) fn take(&mut self, at: Timestamp, entry: &Entry) {
+    pub(super) fn apply(&mut self, at: Timestamp, entry: &Entry) {
         if let Entry::LeaseGranted { by, origin: LeaseOrigin::Door, .. } = entry {
             self.0.insert(by.clone(), None);
         }

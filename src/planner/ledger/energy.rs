@@ -17,7 +17,7 @@ const AVERAGE_AFTER_MILLISECONDS: u64 = 600_000;
 /// An amount of energy, and the time in which it was drawn.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Drawn {
+pub struct EnergyAmount {
     pub milliseconds: u64,
     pub millijoules: u64,
 }
@@ -25,24 +25,24 @@ pub struct Drawn {
 /// What one host has used in some time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Used {
+pub struct EnergyUse {
     /// Measured while it was on, and while it was off.
-    pub on: Drawn,
-    pub off: Drawn,
+    pub on: EnergyAmount,
+    pub off: EnergyAmount,
     /// Measured on its way between the two, or while it was lost; in neither average.
-    pub between: Drawn,
+    pub between: EnergyAmount,
     /// By the figures of its policy, or by its averages while its meter did not answer.
-    pub estimated: Drawn,
+    pub estimated: EnergyAmount,
     /// What it would have drawn more if it had been on while it was off.
-    pub saved: Drawn,
+    pub saved: EnergyAmount,
     /// In billionths of the currency's unit, at the prices of those moments, which may be negative.
     /// `None`: no price was known.
     pub cost: Option<i64>,
     pub saved_cost: Option<i64>,
 }
 
-impl Drawn {
-    fn add(&mut self, more: Drawn) {
+impl EnergyAmount {
+    fn add(&mut self, more: EnergyAmount) {
         self.milliseconds = self.milliseconds.saturating_add(more.milliseconds);
         self.millijoules = self.millijoules.saturating_add(more.millijoules);
     }
@@ -54,8 +54,8 @@ impl Drawn {
     }
 }
 
-impl Used {
-    pub fn add(&mut self, more: &Used) {
+impl EnergyUse {
+    pub fn add(&mut self, more: &EnergyUse) {
         let sum = |one: Option<i64>, other: Option<i64>| {
             one.into_iter().chain(other).reduce(i64::saturating_add)
         };
@@ -69,7 +69,7 @@ impl Used {
     }
 
     /// Measured and estimated together.
-    pub fn all(&self) -> Drawn {
+    pub fn all(&self) -> EnergyAmount {
         let mut all = self.on;
         all.add(self.off);
         all.add(self.between);
@@ -81,10 +81,10 @@ impl Used {
 /// The use of one host by month (`2026-01`), in the time zone of the policies.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Energy(BTreeMap<String, Used>);
+pub struct MonthlyEnergy(BTreeMap<String, EnergyUse>);
 
-impl Energy {
-    pub fn add(&mut self, month: &str, more: &Used) {
+impl MonthlyEnergy {
+    pub fn add(&mut self, month: &str, more: &EnergyUse) {
         self.0.entry(month.to_owned()).or_default().add(more);
         while self.0.len() > MONTHS {
             self.0.pop_first();
@@ -92,7 +92,7 @@ impl Energy {
     }
 
     /// The oldest first.
-    pub fn months(&self) -> impl Iterator<Item = (&String, &Used)> {
+    pub fn months(&self) -> impl Iterator<Item = (&String, &EnergyUse)> {
         self.0.iter()
     }
 
@@ -102,16 +102,16 @@ impl Energy {
 
     /// The measured average while it was on.
     pub fn watts_on(&self) -> Option<f64> {
-        self.lately().on.watts()
+        self.recent_use().on.watts()
     }
 
     /// The measured average while it was off.
     pub fn watts_off(&self) -> Option<f64> {
-        self.lately().off.watts()
+        self.recent_use().off.watts()
     }
 
-    fn lately(&self) -> Used {
-        let mut sum = Used::default();
+    fn recent_use(&self) -> EnergyUse {
+        let mut sum = EnergyUse::default();
         self.0.values().rev().take(AVERAGE_MONTHS).for_each(|used| sum.add(used));
         sum
     }

@@ -7,28 +7,30 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Deserializer, Serialize};
-
-use super::declined::Declined;
-use super::lease::{Lease, LeaseOrigin};
-use spot_model::{BackupJob, CpuModel, GuestKind, HostName, Hours, Mac, Vmid};
-use spot_model::request::{Move, Request};
-use spot_model::undertaking::{Event, UndertakingId};
 use spot_messages::{BlockCode, ModeCode, Text};
+use spot_model::request::{Move, Request};
+use spot_model::undertaking::{UndertakingEvent, UndertakingId};
+use spot_model::{BackupJob, CpuModel, GuestKind, HostName, Hours, Mac, Vmid};
+
+use super::declined::DeclinedPowerOff;
+use super::lease::{Lease, LeaseOrigin};
 
 /// What a lease or a pause asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Wants {
-    Awake,
+    #[serde(rename = "awake")]
+    On,
     /// The schedule of the host is paused.
-    Rest,
+    #[serde(rename = "rest")]
+    Off,
 }
 
 impl std::fmt::Display for Wants {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
-            Wants::Awake => "awake",
-            Wants::Rest => "rest",
+            Wants::On => "awake",
+            Wants::Off => "rest",
         })
     }
 }
@@ -36,11 +38,13 @@ impl std::fmt::Display for Wants {
 /// How a host left the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Leaving {
+pub enum LeaveCause {
     /// `spot` powered it off.
-    Ours,
+    #[serde(rename = "ours")]
+    BySpot,
     /// A person or another program shut it down, as its tasks show.
-    Others,
+    #[serde(rename = "others")]
+    ByOthers,
     /// The same while a UPS on battery rests the host: nobody meant it to be off.
     OnBattery,
     /// It was off before the first look.
@@ -52,12 +56,14 @@ pub enum Leaving {
 /// How a host came up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Arrival {
+pub enum BootCause {
     /// It was on at the very first look.
     Found,
-    Called,
+    #[serde(rename = "called")]
+    Woken,
     /// A reboot, or a short power cut.
-    Break,
+    #[serde(rename = "break")]
+    Reboot,
     /// With an always-on host, after an outage.
     PowerBack,
     ByHand,
@@ -179,11 +185,13 @@ pub enum Entry {
         guest: Vmid,
         why: String,
     },
-    EmptyingAsked {
+    #[serde(rename = "emptying_asked")]
+    DrainRequested {
         host: HostName,
         by: String,
     },
-    EmptyingReleased {
+    #[serde(rename = "emptying_released")]
+    DrainReleased {
         host: HostName,
         by: String,
     },
@@ -191,22 +199,26 @@ pub enum Entry {
         host: HostName,
         by: String,
     },
-    Thawed {
+    #[serde(rename = "thawed")]
+    Unfrozen {
         host: HostName,
         by: String,
     },
     /// `spot test-wake`: one supervised power-off and wake.
-    ProofAsked {
+    #[serde(rename = "proof_asked")]
+    TestWakeRequested {
         host: HostName,
         by: String,
     },
-    ProofEnded {
+    #[serde(rename = "proof_ended")]
+    TestWakeEnded {
         host: HostName,
         why: String,
     },
 
     // Observations.
-    HostCame {
+    #[serde(rename = "host_came")]
+    HostJoined {
         host: HostName,
         first_look: bool,
         /// According to its last report the host never stopped, and only its membership was
@@ -223,13 +235,13 @@ pub enum Entry {
     /// What the hosts have used since the last entry of this kind.
     EnergyCounted {
         month: String,
-        used: BTreeMap<HostName, super::energy::Used>,
+        used: BTreeMap<HostName, super::energy::EnergyUse>,
     },
     /// When and how the host came up; decided once.
     HostUp {
         host: HostName,
         booted: Timestamp,
-        how: Arrival,
+        how: BootCause,
         /// Until when it stays on because it was switched on manually.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         until: Option<Timestamp>,
@@ -267,7 +279,7 @@ pub enum Entry {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         gone: Option<Timestamp>,
         host: HostName,
-        leaving: Leaving,
+        leaving: LeaveCause,
         config_version: Option<u64>,
         seconds: Option<u64>,
     },
@@ -359,7 +371,8 @@ pub enum Entry {
         to: HostName,
     },
     /// It stopped and will be started again.
-    GuestParked {
+    #[serde(rename = "guest_parked")]
+    GuestStopped {
         guest: Vmid,
         kind: GuestKind,
         host: HostName,
@@ -369,7 +382,8 @@ pub enum Entry {
         beside: BTreeSet<Vmid>,
     },
     /// It runs.
-    GuestBack {
+    #[serde(rename = "guest_back")]
+    GuestRunning {
         guest: Vmid,
         #[serde(deserialize_with = "more_than_it_runs")]
         why: String,
@@ -406,7 +420,8 @@ pub enum Entry {
         macs: BTreeSet<Mac>,
     },
     /// A condition on a signal counts from now on, or no longer.
-    SignalTurned {
+    #[serde(rename = "signal_turned")]
+    ConditionChanged {
         condition: String,
         counts: bool,
         reading: String,
@@ -448,18 +463,20 @@ pub enum Entry {
         how: String,
     },
     /// A power-off by `spot` had no effect.
-    StopFailed {
+    #[serde(rename = "stop_failed")]
+    PowerOffFailed {
         host: HostName,
         sentence: String,
     },
     /// A host that nothing needs stays on for now: the safety check refused its power-off, or it
     /// waited for too long. Guests that were stopped for it are started again.
-    SleepDeclined {
+    #[serde(rename = "sleep_declined")]
+    PowerOffDeclined {
         host: HostName,
         #[serde(flatten)]
-        declined: Declined,
+        declined: DeclinedPowerOff,
     },
-    /// Only in journals from before there was `SleepDeclined`.
+    /// Only in journals from before there was `PowerOffDeclined`.
     RestInVain {
         host: HostName,
         why: String,
@@ -471,7 +488,8 @@ pub enum Entry {
     ClockSettled,
 
     /// Another program uses the API token of `spot`.
-    StrangerSeen {
+    #[serde(rename = "stranger_seen")]
+    OtherInstanceSeen {
         upid: String,
         what: String,
     },
@@ -484,11 +502,12 @@ pub enum Entry {
     },
     Progress {
         id: UndertakingId,
-        event: Event,
+        event: UndertakingEvent,
     },
 
     // Blocks and refusals; reported once, when they change.
-    Held {
+    #[serde(rename = "held")]
+    Blocked {
         code: BlockCode,
         host: Option<HostName>,
         guest: Option<Vmid>,
@@ -497,7 +516,8 @@ pub enum Entry {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         for_seconds: Option<u64>,
     },
-    HoldLifted {
+    #[serde(rename = "hold_lifted")]
+    BlockLifted {
         code: BlockCode,
         host: Option<HostName>,
         guest: Option<Vmid>,
@@ -516,7 +536,8 @@ pub enum Entry {
 
     // Policies.
     /// Another policy is in force from now on.
-    PolicyTaken {
+    #[serde(rename = "policy_taken")]
+    PolicyApplied {
         commit: String,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         author: Option<String>,
@@ -570,7 +591,7 @@ impl Entry {
         until: Option<Timestamp>,
         opens: Option<Timestamp>,
     ) -> Entry {
-        let (host, by, wants) = (host.clone(), by.into(), Wants::Rest);
+        let (host, by, wants) = (host.clone(), by.into(), Wants::Off);
         let (because, guest, origin, alone) = Default::default();
         Entry::LeaseGranted { host, wants, until, because, by, guest, origin, alone, opens }
     }

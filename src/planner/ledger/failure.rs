@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-
 use spot_model::HostName;
 
 const MINUTE: Duration = Duration::from_secs(60);
@@ -16,7 +15,7 @@ const DAY: Duration = Duration::from_secs(24 * 3600);
 /// What was tried.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Tried {
+pub enum AttemptKind {
     /// To wake a host.
     Wake,
     /// To power it off.
@@ -36,15 +35,15 @@ pub enum Tried {
 }
 
 /// The first pause, the factor for each further one, and the longest.
-const PAUSES: [(Tried, Duration, u32, Duration); 8] = [
-    (Tried::Wake, MINUTE.saturating_mul(5), 2, MINUTE.saturating_mul(30)),
-    (Tried::PowerOff, MINUTE.saturating_mul(10), 1, MINUTE.saturating_mul(10)),
-    (Tried::Drain, MINUTE.saturating_mul(5), 2, MINUTE.saturating_mul(30)),
-    (Tried::Arrival, HOUR, 24, DAY.saturating_mul(28)),
-    (Tried::Guest, MINUTE, 4, HOUR),
-    (Tried::Stop, DAY, 1, DAY),
-    (Tried::Hibernate, MINUTE.saturating_mul(30), 2, HOUR),
-    (Tried::Restart, DAY, 1, DAY),
+const PAUSES: [(AttemptKind, Duration, u32, Duration); 8] = [
+    (AttemptKind::Wake, MINUTE.saturating_mul(5), 2, MINUTE.saturating_mul(30)),
+    (AttemptKind::PowerOff, MINUTE.saturating_mul(10), 1, MINUTE.saturating_mul(10)),
+    (AttemptKind::Drain, MINUTE.saturating_mul(5), 2, MINUTE.saturating_mul(30)),
+    (AttemptKind::Arrival, HOUR, 24, DAY.saturating_mul(28)),
+    (AttemptKind::Guest, MINUTE, 4, HOUR),
+    (AttemptKind::Stop, DAY, 1, DAY),
+    (AttemptKind::Hibernate, MINUTE.saturating_mul(30), 2, HOUR),
+    (AttemptKind::Restart, DAY, 1, DAY),
 ];
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -65,7 +64,7 @@ impl Failure {
         Failure { times, at, because, to: None }
     }
 
-    pub fn pause(&self, tried: Tried) -> Duration {
+    pub fn pause(&self, tried: AttemptKind) -> Duration {
         let row = PAUSES.iter().find(|(of, ..)| *of == tried);
         let (_, first, by, longest) = row.expect("every try has its row");
         let further = self.times.saturating_sub(1);
@@ -73,7 +72,7 @@ impl Failure {
     }
 
     /// When the next try may begin.
-    pub fn until(&self, tried: Tried) -> Timestamp {
+    pub fn until(&self, tried: AttemptKind) -> Timestamp {
         self.at.checked_add(self.pause(tried)).unwrap_or(Timestamp::MAX)
     }
 }
@@ -88,8 +87,11 @@ mod tests {
             let failure = Failure { times, at: Timestamp::UNIX_EPOCH, because: None, to: None };
             failure.pause(tried).as_secs() / 60
         };
-        assert_eq!([1, 2, 3, 4, 99].map(|times| after(Tried::Wake, times)), [5, 10, 20, 30, 30]);
-        assert_eq!([1, 2, 9].map(|times| after(Tried::Guest, times)), [1, 4, 60]);
-        assert_eq!([1, 9].map(|times| after(Tried::PowerOff, times)), [10, 10]);
+        assert_eq!(
+            [1, 2, 3, 4, 99].map(|times| after(AttemptKind::Wake, times)),
+            [5, 10, 20, 30, 30]
+        );
+        assert_eq!([1, 2, 9].map(|times| after(AttemptKind::Guest, times)), [1, 4, 60]);
+        assert_eq!([1, 9].map(|times| after(AttemptKind::PowerOff, times)), [10, 10]);
     }
 }

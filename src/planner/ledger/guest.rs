@@ -8,15 +8,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
+use spot_model::{GuestKind, HostName, Mac, Vmid};
 
 use super::entry::StopCause;
-use super::failure::{Failure, Tried};
+use super::failure::{AttemptKind, Failure};
 use super::learned::LastMigration;
-use spot_model::{GuestKind, HostName, Mac, Vmid};
 
 /// The last thing that happened to a guest.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Last {
+pub struct LastGuestEvent {
     pub at: Timestamp,
     pub host: HostName,
     pub what: GuestState,
@@ -56,13 +56,13 @@ pub struct GuestRecord {
     /// Its network cards, if magic packets may start the guest.
     pub macs: BTreeSet<Mac>,
     /// `None`: it was never seen to run.
-    pub last: Option<Last>,
+    pub last: Option<LastGuestEvent>,
     /// Its last start was by a person or another program.
     pub started_manually: bool,
     pub home: Option<Home>,
     /// Its last migration by `spot`, unless it has been moved since.
     pub placed: Option<LastMigration>,
-    pub failures: BTreeMap<Tried, Failure>,
+    pub failures: BTreeMap<AttemptKind, Failure>,
 }
 
 impl GuestRecord {
@@ -72,7 +72,7 @@ impl GuestRecord {
     }
 
     /// How it stopped, if it will be started again.
-    pub fn stopped(&self) -> Option<(&Last, StopCause)> {
+    pub fn stopped(&self) -> Option<(&LastGuestEvent, StopCause)> {
         let last = self.last.as_ref()?;
         match &last.what {
             GuestState::Stopped { how, .. } => Some((last, *how)),
@@ -92,14 +92,14 @@ impl GuestRecord {
         Some(last.at).filter(|at| *at >= since)
     }
 
-    pub fn runs(&self) -> Option<&Last> {
+    pub fn runs(&self) -> Option<&LastGuestEvent> {
         self.last.as_ref().filter(|last| last.what == GuestState::Runs)
     }
 
     pub(super) fn failed(
         &mut self,
         at: Timestamp,
-        tried: Tried,
+        tried: AttemptKind,
         because: Option<String>,
         to: Option<HostName>,
     ) {
@@ -110,8 +110,8 @@ impl GuestRecord {
 
     /// It started or stopped, so earlier failures no longer count.
     pub(super) fn happened(&mut self, at: Timestamp, host: &HostName, what: GuestState) {
-        self.last = Some(Last { at, host: host.clone(), what });
-        self.failures.remove(&Tried::Guest);
-        self.failures.remove(&Tried::Arrival);
+        self.last = Some(LastGuestEvent { at, host: host.clone(), what });
+        self.failures.remove(&AttemptKind::Guest);
+        self.failures.remove(&AttemptKind::Arrival);
     }
 }

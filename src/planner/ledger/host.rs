@@ -9,16 +9,16 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
+use spot_model::{CpuModel, HostName};
 
-use super::declined::Declined;
-use super::energy::Energy;
-use super::entry::{Entry, Leaving, Wants};
-use super::failure::{Failure, Tried};
-use super::learned::{Expected, keep};
+use super::declined::DeclinedPowerOff;
+use super::energy::MonthlyEnergy;
+use super::entry::{Entry, LeaveCause, Wants};
+use super::failure::{AttemptKind, Failure};
+use super::learned::{ExpectedWake, keep};
 use super::lease::Lease;
 use super::off_times::OffTimes;
-use super::spells::Spells;
-use spot_model::{CpuModel, HostName};
+use super::on_periods::OnPeriods;
 
 /// Only a lease longer than this brings the host's guests along.
 pub const HALF_AN_HOUR: Duration = Duration::from_secs(1800);
@@ -41,9 +41,9 @@ pub enum Presence {
 
 /// When and how a host went off.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Off {
+pub struct OffRecord {
     pub at: Timestamp,
-    pub by: Leaving,
+    pub by: LeaveCause,
     /// When it had left the cluster; with guests that stop slowly that is minutes later.
     #[serde(default)]
     pub gone: Option<Timestamp>,
@@ -53,15 +53,15 @@ pub struct Off {
     pub in_order: bool,
 }
 
-impl Off {
+impl OffRecord {
     /// Whether a person or another program shut it down.
     pub fn is_manual(&self) -> bool {
-        self.by == Leaving::Others || self.in_order
+        self.by == LeaveCause::ByOthers || self.in_order
     }
 
     /// Whether nobody meant it to be off: it was lost, or a UPS shut it down.
     pub fn is_unwanted(&self) -> bool {
-        matches!(self.by, Leaving::Vanished | Leaving::OnBattery) && !self.in_order
+        matches!(self.by, LeaveCause::Vanished | LeaveCause::OnBattery) && !self.in_order
     }
 
     /// When it had left, before it `booted`; a leave noticed later gives no such time.
@@ -74,7 +74,7 @@ impl Lease {
     /// The entry that grants this lease.
     pub fn granted(self, host: &HostName) -> Entry {
         let Lease { by, origin, since: _, until, because, guest, alone } = self;
-        let (host, wants, opens) = (host.clone(), Wants::Awake, None);
+        let (host, wants, opens) = (host.clone(), Wants::On, None);
         Entry::LeaseGranted { host, wants, until, because, by, guest, origin, alone, opens }
     }
 
@@ -104,7 +104,7 @@ impl Lease {
 
 /// A lease that another person or program ended, so that its holder can be notified.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Ended {
+pub struct EndedLease {
     pub at: Timestamp,
     pub by: String,
     pub ended_by: String,
@@ -167,7 +167,7 @@ impl Pause {
 
 /// A host that its owner has set aside.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Mark {
+pub struct HoldRecord {
     pub what: HostHold,
     pub by: String,
     pub since: Timestamp,
@@ -184,7 +184,7 @@ pub enum HostHold {
 
 /// When a way was last tried, and whether it woke its host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WayTried {
+pub struct WayAttempt {
     pub at: Timestamp,
     pub woke: bool,
 }
@@ -194,16 +194,17 @@ pub struct WayTried {
 #[serde(default)]
 pub struct HostRecord {
     /// When it came up; a short interruption does not count.
-    pub came: Option<Timestamp>,
+    #[serde(rename = "came")]
+    pub came_up: Option<Timestamp>,
     /// `None` while it is on. It stays set until the host has reported when it booted.
-    pub off: Option<Off>,
+    pub off: Option<OffRecord>,
     pub leases: Vec<Lease>,
     /// Leases that begin later.
     pub bookings: Vec<Lease>,
     /// Leases that others ended, as of the last time that happened.
-    pub ended: Vec<Ended>,
+    pub ended: Vec<EndedLease>,
     pub pause: Option<Pause>,
-    pub mark: Option<Mark>,
+    pub mark: Option<HoldRecord>,
     /// Whether it is a member of the cluster, and since when that has been so.
     pub member: bool,
     pub since: Option<Timestamp>,
@@ -213,14 +214,15 @@ pub struct HostRecord {
     /// When it booted, by the uptime it reported itself.
     pub booted: Option<Timestamp>,
     /// When the last wake-up packet was sent.
-    pub called: Option<Timestamp>,
+    #[serde(rename = "called")]
+    pub last_wake_packet: Option<Timestamp>,
     /// The fingerprint of the wake settings with which it was seen to wake.
     pub proof: Option<String>,
     pub proven_at: Option<Timestamp>,
     pub unproven_because: Option<String>,
-    pub failures: BTreeMap<Tried, Failure>,
+    pub failures: BTreeMap<AttemptKind, Failure>,
     /// The last refusal to switch it off, since it came up.
-    pub declined: Option<Declined>,
+    pub declined: Option<DeclinedPowerOff>,
     /// corosync's config_version when it left.
     pub config_version_at_leave: Option<u64>,
     /// Seconds from the first wake-up packet to ready, and from the power-off by `spot` to leaving;
@@ -230,11 +232,12 @@ pub struct HostRecord {
     pub processor: Option<CpuModel>,
     pub memory_bytes: Option<u64>,
     /// When the pool needed it.
-    pub spells: Spells,
+    #[serde(rename = "spells")]
+    pub on_periods: OnPeriods,
     /// The measured speed of its migrations, in bytes per second.
     pub link_pace: Option<u64>,
     /// The current wake ahead of a window.
-    pub expected: Option<Expected>,
+    pub expected: Option<ExpectedWake>,
     /// By how many seconds wakes took longer than estimated, negative if shorter; the newest last.
     pub estimate_errors: VecDeque<i64>,
     /// How long it was seen off.
@@ -245,9 +248,9 @@ pub struct HostRecord {
     pub woken: bool,
     /// The ways that its policy names, as far as they were tried.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub ways: BTreeMap<String, WayTried>,
-    #[serde(skip_serializing_if = "Energy::is_empty")]
-    pub energy: Energy,
+    pub ways: BTreeMap<String, WayAttempt>,
+    #[serde(skip_serializing_if = "MonthlyEnergy::is_empty")]
+    pub energy: MonthlyEnergy,
 }
 
 impl HostRecord {
@@ -255,14 +258,14 @@ impl HostRecord {
         match (self.since, self.member, self.off) {
             (None, _, _) => Presence::Unseen,
             (Some(_), true, _) => Presence::On,
-            (Some(_), false, Some(Off { by: Leaving::Vanished, .. })) => Presence::Lost,
+            (Some(_), false, Some(OffRecord { by: LeaveCause::Vanished, .. })) => Presence::Lost,
             (Some(_), false, _) => Presence::Off,
         }
     }
 
     /// Whether it is still to be decided how it came up, once it is up.
     pub fn undecided(&self) -> bool {
-        self.off.is_some() || self.came.is_none()
+        self.off.is_some() || self.came_up.is_none()
     }
 
     /// When a person paused its schedule with `spot down`.
@@ -270,15 +273,15 @@ impl HostRecord {
         self.pause.as_ref().filter(|pause| pause.asked()).map(|pause| pause.since)
     }
 
-    pub fn drained(&self) -> Option<&Mark> {
+    pub fn drained(&self) -> Option<&HoldRecord> {
         self.mark.as_ref().filter(|mark| mark.what == HostHold::Drained)
     }
 
-    pub fn frozen(&self) -> Option<&Mark> {
+    pub fn frozen(&self) -> Option<&HoldRecord> {
         self.mark.as_ref().filter(|mark| mark.what == HostHold::Frozen)
     }
 
-    pub fn failure(&self, tried: Tried) -> Option<&Failure> {
+    pub fn failure(&self, tried: AttemptKind) -> Option<&Failure> {
         self.failures.get(&tried)
     }
 
@@ -306,25 +309,25 @@ impl HostRecord {
         clippy::wildcard_enum_match_arm,
         reason = "the fold names every entry, and sends these"
     )]
-    pub(super) fn take(&mut self, at: Timestamp, entry: &Entry) {
+    pub(super) fn apply(&mut self, at: Timestamp, entry: &Entry) {
         match entry {
-            Entry::LeaseGranted { wants: Wants::Rest, until, by, .. } => {
+            Entry::LeaseGranted { wants: Wants::Off, until, by, .. } => {
                 self.pause = Some(Pause { by: by.clone().into(), since: at, until: *until });
             }
             Entry::LeaseGranted { .. } => self.leases.extend(entry.lease(at)),
-            Entry::HostCame { same_boot, .. } => {
+            Entry::HostJoined { same_boot, .. } => {
                 (self.member, self.since) = (true, Some(at));
                 (self.answering, self.ready) = (None, None);
                 if !same_boot {
                     self.booted = None;
-                    self.spells.came(at);
+                    self.on_periods.came(at);
                 }
             }
             Entry::HostUp { .. } => self.off = None,
             Entry::HostLeft { seconds, .. } => {
                 (self.member, self.since) = (false, Some(at));
                 (self.answering, self.ready, self.expected, self.declined) = Default::default();
-                self.failures.remove(&Tried::PowerOff);
+                self.failures.remove(&AttemptKind::PowerOff);
                 seconds.iter().for_each(|seconds| keep(&mut self.shutdowns, *seconds));
             }
             Entry::LeaseEnded { by: None, guest: None, .. } => {
@@ -338,7 +341,7 @@ impl HostRecord {
                 let asked = self.leases.iter().find(|one| its(one) && one.origin.asked());
                 if let Some((lease, ended_by)) = asked.zip(ended_by.clone()) {
                     self.ended.retain(|one| one.at == at);
-                    self.ended.push(Ended { at, by: lease.by.clone(), ended_by });
+                    self.ended.push(EndedLease { at, by: lease.by.clone(), ended_by });
                 }
                 self.leases.retain(|lease| !its(lease));
             }
@@ -347,12 +350,12 @@ impl HostRecord {
                 self.bookings.retain(|one| (&one.by, one.since, one.guest) != (by, *from, *guest));
             }
             Entry::ScheduleResumed { .. } => self.pause = None,
-            Entry::EmptyingAsked { by, .. } => self.set_aside(at, HostHold::Drained, by),
+            Entry::DrainRequested { by, .. } => self.set_aside(at, HostHold::Drained, by),
             Entry::Frozen { by, .. } => self.set_aside(at, HostHold::Frozen, by),
-            Entry::EmptyingReleased { .. } => {
+            Entry::DrainReleased { .. } => {
                 drop(self.mark.take_if(|it| it.what == HostHold::Drained))
             }
-            Entry::Thawed { .. } => drop(self.mark.take_if(|it| it.what == HostHold::Frozen)),
+            Entry::Unfrozen { .. } => drop(self.mark.take_if(|it| it.what == HostHold::Frozen)),
             Entry::HostProcessor { processor, .. } => self.processor = Some(processor.clone()),
             Entry::HostAnswered { uptime_seconds, processor, memory_bytes, .. } => {
                 self.memory_bytes = memory_bytes.or(self.memory_bytes);
@@ -363,15 +366,15 @@ impl HostRecord {
             }
             Entry::HostReady { boot_seconds, .. } => {
                 self.ready = Some(at);
-                self.failures.remove(&Tried::Wake);
+                self.failures.remove(&AttemptKind::Wake);
                 if let Some(seconds) = boot_seconds {
                     keep(&mut self.boots, *seconds);
                 }
             }
-            Entry::PoolNeeds { .. } => self.spells.begin(at),
-            Entry::PoolSpares { since, .. } => self.spells.end(*since),
+            Entry::PoolNeeds { .. } => self.on_periods.begin(at),
+            Entry::PoolSpares { since, .. } => self.on_periods.end(*since),
             Entry::WakeEstimated { policy, opens, boot_seconds, guests, move_seconds, .. } => {
-                self.expected = Some(Expected {
+                self.expected = Some(ExpectedWake {
                     policy: policy.clone(),
                     opens: *opens,
                     began: at,
@@ -390,7 +393,7 @@ impl HostRecord {
                 }
             }
             Entry::WayTried { way, woke, .. } => {
-                self.ways.insert(way.clone(), WayTried { at, woke: *woke });
+                self.ways.insert(way.clone(), WayAttempt { at, woke: *woke });
             }
             Entry::WakeUnproven { why, .. } => {
                 self.proof = None;
@@ -398,23 +401,23 @@ impl HostRecord {
             }
             Entry::WakeFailed { attempts, .. } => {
                 let failure = Failure { times: *attempts, at, because: None, to: None };
-                self.failures.insert(Tried::Wake, failure);
+                self.failures.insert(AttemptKind::Wake, failure);
                 // With pauses between attempts, this duration says nothing about the next wake.
                 self.expected = None;
             }
-            Entry::StopFailed { sentence, .. } => {
-                self.failed(at, Tried::PowerOff, Some(sentence.clone()));
+            Entry::PowerOffFailed { sentence, .. } => {
+                self.failed(at, AttemptKind::PowerOff, Some(sentence.clone()));
             }
-            Entry::SleepDeclined { declined, .. } => self.declined = Some(declined.clone()),
+            Entry::PowerOffDeclined { declined, .. } => self.declined = Some(declined.clone()),
             other => debug_assert!(false, "{other:?} is not about one host alone"),
         }
     }
 
     fn set_aside(&mut self, since: Timestamp, what: HostHold, by: &str) {
-        self.mark = Some(Mark { what, by: by.to_owned(), since });
+        self.mark = Some(HoldRecord { what, by: by.to_owned(), since });
     }
 
-    pub(super) fn failed(&mut self, at: Timestamp, tried: Tried, because: Option<String>) {
+    pub(super) fn failed(&mut self, at: Timestamp, tried: AttemptKind, because: Option<String>) {
         let failure = Failure::again(self.failures.get(&tried), at, because);
         self.failures.insert(tried, failure);
     }

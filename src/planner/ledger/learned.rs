@@ -7,9 +7,9 @@ use std::collections::VecDeque;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
+use spot_model::HostName;
 
 use super::SAMPLES;
-use spot_model::HostName;
 
 /// The time a migration takes in addition to its transfer: the target process starts, locks are
 /// taken and released (recorded).
@@ -25,7 +25,7 @@ pub struct LastMigration {
 
 /// A wake ahead of a window, as planned when it began.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Expected {
+pub struct ExpectedWake {
     pub policy: String,
     /// When the window opens.
     pub opens: Timestamp,
@@ -38,7 +38,7 @@ pub struct Expected {
     pub served: bool,
 }
 
-impl Expected {
+impl ExpectedWake {
     pub fn seconds(&self) -> u64 {
         self.boot_seconds.saturating_add(self.move_seconds)
     }

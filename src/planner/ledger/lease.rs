@@ -2,7 +2,6 @@
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-
 use spot_model::Vmid;
 
 /// A lease: the reason of a person or program for a host to be on.
@@ -27,9 +26,11 @@ pub struct Lease {
 pub enum LeaseOrigin {
     /// A person or a program asked for it.
     #[default]
-    Asked,
+    #[serde(rename = "asked")]
+    Requested,
     /// The same without an end: the lease ends as soon as its host is idle.
-    AskedOpen,
+    #[serde(rename = "asked_open")]
+    RequestedOpenEnded,
     /// A magic packet asked for it.
     Knock,
     /// The host was switched on manually.
@@ -52,11 +53,14 @@ impl LeaseOrigin {
 
     /// Whether the lease was given without an end, so that it ends as soon as its host is idle.
     pub fn open(self) -> bool {
-        matches!(self, LeaseOrigin::AskedOpen | LeaseOrigin::Knock | LeaseOrigin::Start)
+        matches!(self, LeaseOrigin::RequestedOpenEnded | LeaseOrigin::Knock | LeaseOrigin::Start)
     }
 
     /// Whether a person or program asked for it, by a command or a magic packet.
     pub fn asked(self) -> bool {
-        matches!(self, LeaseOrigin::Asked | LeaseOrigin::AskedOpen | LeaseOrigin::Knock)
+        matches!(
+            self,
+            LeaseOrigin::Requested | LeaseOrigin::RequestedOpenEnded | LeaseOrigin::Knock
+        )
     }
 }

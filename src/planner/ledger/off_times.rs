@@ -113,9 +113,10 @@ fn seconds_between(from: Timestamp, to: Timestamp) -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::ledger::{Entry, Leaving};
     use spot_messages::BlockCode;
+
+    use super::*;
+    use crate::ledger::{Entry, LeaveCause};
 
     const DAY: Duration = Duration::from_secs(24 * 3600);
 
@@ -128,7 +129,7 @@ mod tests {
         Entry::Started { version, mode, holder, term: 1, alive: None }
     }
 
-    fn left(leaving: Leaving) -> Entry {
+    fn left(leaving: LeaveCause) -> Entry {
         Entry::HostLeft {
             host: "host3".into(),
             leaving,
@@ -140,23 +141,23 @@ mod tests {
     }
 
     fn came() -> Entry {
-        Entry::HostCame { host: "host3".into(), first_look: false, same_boot: false }
+        Entry::HostJoined { host: "host3".into(), first_look: false, same_boot: false }
     }
 
     fn unseen() -> Entry {
         let (code, sentence) = (BlockCode::Unseen, String::new());
-        Entry::Held { code, host: None, guest: None, sentence, for_seconds: None }
+        Entry::Blocked { code, host: None, guest: None, sentence, for_seconds: None }
     }
 
     fn seen() -> Entry {
         let (code, sentence) = (BlockCode::Unseen, String::new());
-        Entry::HoldLifted { code, host: None, guest: None, sentence }
+        Entry::BlockLifted { code, host: None, guest: None, sentence }
     }
 
     fn after(entries: &[(u64, Entry)]) -> Ledger {
         let mut ledger = Ledger::default();
         for (seconds, entry) in entries {
-            crate::detect::take(&mut ledger, at(*seconds), entry).unwrap();
+            crate::detect::apply(&mut ledger, at(*seconds), entry).unwrap();
         }
         ledger
     }
@@ -167,19 +168,19 @@ mod tests {
 
     #[test]
     fn off_time_runs_from_the_shutdown_to_the_return() {
-        let story = [(0, started()), (10, came()), (100, left(Leaving::Ours)), (400, came())];
+        let story = [(0, started()), (10, came()), (100, left(LeaveCause::BySpot)), (400, came())];
         assert_eq!(rested(&story[..2], 90), 0);
         assert_eq!(rested(&story[..3], 250), 150, "it goes on");
         assert_eq!(rested(&story, 9_000), 300, "it is over");
-        let others = [(0, started()), (100, left(Leaving::Others))];
+        let others = [(0, started()), (100, left(LeaveCause::ByOthers))];
         assert_eq!(rested(&others, 200), 100);
-        let before = [(0, started()), (100, left(Leaving::BeforeFirstLook))];
+        let before = [(0, started()), (100, left(LeaveCause::BeforeFirstLook))];
         assert_eq!(rested(&before, 200), 100);
     }
 
     #[test]
     fn a_lost_host_has_no_off_time() {
-        let story = [(0, started()), (10, came()), (100, left(Leaving::Vanished))];
+        let story = [(0, started()), (10, came()), (100, left(LeaveCause::Vanished))];
         assert_eq!(rested(&story, 9_000), 0);
     }
 
@@ -187,7 +188,7 @@ mod tests {
     fn unobserved_time_does_not_count() {
         let stopped = [
             (0, started()),
-            (100, left(Leaving::Ours)),
+            (100, left(LeaveCause::BySpot)),
             (200, Entry::Stopped),
             (5_000, started()),
             (5_050, came()),
@@ -199,7 +200,7 @@ mod tests {
         let noted = Entry::ConfigVersion { version: 7 };
         let killed = [
             (0, started()),
-            (100, left(Leaving::Ours)),
+            (100, left(LeaveCause::BySpot)),
             (160, noted),
             (5_000, started()),
             (5_010, came()),
@@ -211,7 +212,7 @@ mod tests {
     fn time_without_an_observation_of_the_cluster_does_not_count() {
         let story = [
             (0, started()),
-            (100, left(Leaving::Ours)),
+            (100, left(LeaveCause::BySpot)),
             (200, unseen()),
             (900, seen()),
             (950, came()),
@@ -227,14 +228,14 @@ mod tests {
         let stepped = |seconds| Entry::ClockStepped { seconds };
         let forward = [
             (0, started()),
-            (100, left(Leaving::Ours)),
+            (100, left(LeaveCause::BySpot)),
             (90_000, stepped(89_000)),
             (90_050, came()),
         ];
         assert_eq!(rested(&forward, 99_000), 50);
         let back = [
             (90_000, started()),
-            (90_100, left(Leaving::Ours)),
+            (90_100, left(LeaveCause::BySpot)),
             (1_000, stepped(-89_000)),
             (1_050, came()),
         ];
@@ -242,7 +243,7 @@ mod tests {
         // The clock has lost its time: it starts in the past and is corrected a moment later.
         let asleep = [
             (90_000, started()),
-            (90_100, left(Leaving::Ours)),
+            (90_100, left(LeaveCause::BySpot)),
             (90_200, Entry::Stopped),
             (1_000, started()),
             (100_015, stepped(99_000)),
@@ -256,7 +257,7 @@ mod tests {
         let day = DAY.as_secs();
         let mut story = vec![(0, started())];
         for n in 0..20 {
-            story.push((n * day, left(Leaving::Ours)));
+            story.push((n * day, left(LeaveCause::BySpot)));
             story.push((n * day + day / 2, came()));
         }
         let off_times = after(&story).host(&"host3".into()).off_times.clone();
@@ -278,11 +279,11 @@ mod tests {
     fn a_snapshot_plus_the_remaining_entries_equals_the_full_replay() {
         let story = [
             (0, started()),
-            (100, left(Leaving::Ours)),
+            (100, left(LeaveCause::BySpot)),
             (200, unseen()),
             (900, seen()),
             (950, came()),
-            (1_000, left(Leaving::Others)),
+            (1_000, left(LeaveCause::ByOthers)),
             (1_100, Entry::Stopped),
             (2_000, started()),
             (2_050, Entry::ClockStepped { seconds: 10 }),
@@ -295,7 +296,7 @@ mod tests {
             let snapshot = serde_json::to_string(&after(before)).unwrap();
             let mut ledger: Ledger = serde_json::from_str(&snapshot).unwrap();
             for (seconds, entry) in tail {
-                crate::detect::take(&mut ledger, at(*seconds), entry).unwrap();
+                crate::detect::apply(&mut ledger, at(*seconds), entry).unwrap();
             }
             assert_eq!(ledger, whole, "cut at {cut}");
         }

@@ -3,12 +3,16 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_model::request::{Migration, RequestResult};
+use spot_model::undertaking::{Outcome, UndertakingEvent};
+use spot_model::{
+    Answer, ClockState, ConfiguredVotes, GuestKind, LiveGuest, Moment, Observation, ObservedGuest,
+    ObservedHost, ObservedTask, Question, Readiness, ReportedStatus, RunState, StampedAnswer,
+    TaskKind, TaskStarter,
+};
 
 use super::*;
-use spot_model::{Answer, ClockState, ConfiguredVotes, GuestKind, GuestSeen, HostSeen, LiveGuest, Moment, Observation, Question, Readiness, Reported, RunState, Stamped, TaskSeen, What, Who};
-use crate::detect::take;
-use spot_model::request::{Answered, Migration};
-use spot_model::undertaking::{Event, Outcome};
+use crate::detect::apply;
 
 const GUEST: Vmid = Vmid(202);
 
@@ -27,21 +31,21 @@ fn host3() -> HostName {
 fn after(entries: &[(u64, Entry)]) -> Ledger {
     let mut ledger = Ledger::default();
     for (seconds, entry) in entries {
-        take(&mut ledger, at(*seconds), entry).unwrap();
+        apply(&mut ledger, at(*seconds), entry).unwrap();
     }
     ledger
 }
 
-fn left(leaving: Leaving) -> Entry {
+fn left(leaving: LeaveCause) -> Entry {
     let (config_version, seconds, began, gone) = (None, None, None, None);
     Entry::HostLeft { host: host3(), leaving, config_version, seconds, began, gone }
 }
 
 fn came() -> Entry {
-    Entry::HostCame { host: host3(), first_look: false, same_boot: false }
+    Entry::HostJoined { host: host3(), first_look: false, same_boot: false }
 }
 
-fn up(how: Arrival, until: Option<u64>) -> Entry {
+fn up(how: BootCause, until: Option<u64>) -> Entry {
     Entry::HostUp { host: host3(), booted: at(0), how, until: until.map(at) }
 }
 
@@ -62,8 +66,8 @@ fn ended(by: &str, guest: Option<Vmid>) -> Entry {
 /// host3 is up, its arrival is decided, and guest 202 runs there.
 fn at_work() -> Vec<(u64, Entry)> {
     let (why, by_others, host) = (String::new(), false, Some(host3()));
-    let back = Entry::GuestBack { guest: GUEST, why, by_others, host };
-    vec![(0, came()), (1, up(Arrival::Called, None)), (10, back)]
+    let back = Entry::GuestRunning { guest: GUEST, why, by_others, host };
+    vec![(0, came()), (1, up(BootCause::Woken, None)), (10, back)]
 }
 
 #[test]
@@ -75,14 +79,14 @@ fn leases_are_counted_by_holder_and_end_separately() {
             leases.map(|one| (one.by.clone(), one.guest.map(|guest| guest.0))).collect();
         held.sort();
         // The independent count of the safety check agrees.
-        assert_eq!(ledger.claims.stand(&host3(), at(50), &[]), !held.is_empty());
+        assert_eq!(ledger.claims.any_in_force(&host3(), at(50), &[]), !held.is_empty());
         held
     };
     let all = vec![
         (1, lease("anna", None, 100)),
         (2, lease("bert", None, 100)),
         (3, lease("anna", Some(GUEST), 100)),
-        (4, up(Arrival::ByHand, Some(100))),
+        (4, up(BootCause::ByHand, Some(100))),
     ];
     let named = |by: &str, guest| (by.to_owned(), guest);
     let (anna, bert, is_manual) =
@@ -105,33 +109,33 @@ fn a_new_lease_never_shortens_an_earlier_one_of_the_same_holder() {
     let ledger = after(&[(1, lease("anna", None, 900)), (2, lease("anna", None, 100))]);
     let longest = ledger.host(&host3()).leases.iter().filter_map(|one| one.until).max();
     assert_eq!(longest, Some(at(900)));
-    assert!(ledger.claims.stand(&host3(), at(800), &[]));
+    assert!(ledger.claims.any_in_force(&host3(), at(800), &[]));
 }
 
 #[test]
 fn the_independent_count_keeps_leases_after_a_power_cut_and_drops_them_after_a_shutdown() {
     let stands = |then: &[(u64, Entry)]| {
-        let begins = [(1, lease("anna", None, 9000)), (10, left(Leaving::Others))];
-        after(&[&begins, then].concat()).claims.stand(&host3(), at(8000), &[])
+        let begins = [(1, lease("anna", None, 9000)), (10, left(LeaveCause::ByOthers))];
+        after(&[&begins, then].concat()).claims.any_in_force(&host3(), at(8000), &[])
     };
     let outage = Entry::PowerWasOut { from: at(9), until: at(60) };
-    assert!(stands(&[(70, outage), (71, up(Arrival::PowerBack, None))]));
+    assert!(stands(&[(70, outage), (71, up(BootCause::PowerBack, None))]));
     let ended = ended("anna", None);
-    assert!(!stands(&[(70, ended), (71, up(Arrival::ByHand, Some(900)))]));
+    assert!(!stands(&[(70, ended), (71, up(BootCause::ByHand, Some(900)))]));
     // Anna asks again, for a shorter time.
-    assert!(!stands(&[(70, lease("anna", None, 900)), (71, up(Arrival::Called, None))]));
+    assert!(!stands(&[(70, lease("anna", None, 900)), (71, up(BootCause::Woken, None))]));
 }
 
 #[test]
 fn an_outage_ends_only_the_leases_of_hosts_that_came_up_with_it() {
     for (booted, stands) in [(100, true), (4_900, false)] {
-        let (how, until) = (Arrival::ByHand, Some(at(9_000)));
+        let (how, until) = (BootCause::ByHand, Some(at(9_000)));
         let up = Entry::HostUp { host: host3(), booted: at(booted), how, until };
         let outage = Entry::PowerWasOut { from: at(4_000), until: at(5_000) };
         let ledger = after(&[(booted, came()), (booted + 1, up), (5_100, outage)]);
         assert_eq!(!ledger.host(&host3()).leases.is_empty(), stands, "{booted}");
         // The independent count of the safety check agrees.
-        assert_eq!(ledger.claims.stand(&host3(), at(6_000), &[]), stands, "{booted}");
+        assert_eq!(ledger.claims.any_in_force(&host3(), at(6_000), &[]), stands, "{booted}");
     }
 }
 
@@ -139,22 +143,22 @@ fn an_outage_ends_only_the_leases_of_hosts_that_came_up_with_it() {
 fn only_guests_that_ran_when_their_host_stopped_are_started_again() {
     let parked = |how| {
         let (kind, host, beside) = (GuestKind::Vm, host3(), BTreeSet::new());
-        Entry::GuestParked { guest: GUEST, kind, host, how, beside }
+        Entry::GuestStopped { guest: GUEST, kind, host, how, beside }
     };
     let off = Entry::GuestLeftAlone { guest: GUEST, why: String::new() };
     let table = [
         ("it runs", vec![], false),
-        ("its host was powered off", vec![left(Leaving::Ours)], true),
-        ("its host vanished", vec![left(Leaving::Vanished)], true),
-        ("its host was shut down by hand", vec![left(Leaving::Others)], true),
+        ("its host was powered off", vec![left(LeaveCause::BySpot)], true),
+        ("its host vanished", vec![left(LeaveCause::Vanished)], true),
+        ("its host was shut down by hand", vec![left(LeaveCause::ByOthers)], true),
         ("spot stopped it", vec![parked(StopCause::ShutDown)], true),
         (
             "spot saved it, and the host went",
-            vec![parked(StopCause::Hibernated), left(Leaving::Ours)],
+            vec![parked(StopCause::Hibernated), left(LeaveCause::BySpot)],
             true,
         ),
         ("stopped manually", vec![off.clone()], false),
-        ("stopped manually before its host left", vec![off, left(Leaving::Ours)], false),
+        ("stopped manually before its host left", vec![off, left(LeaveCause::BySpot)], false),
     ];
     for (what, entries, runs_again) in table {
         let later = entries.into_iter().map(|entry| (100, entry));
@@ -169,8 +173,8 @@ fn shutdowns_around_an_outage_were_not_manual() {
         let out = Entry::PowerWasOut { from: at(1_000), until: at(5_000) };
         let ledger = after(&[
             (0, came()),
-            (1, up(Arrival::Called, None)),
-            (seconds, left(Leaving::Others)),
+            (1, up(BootCause::Woken, None)),
+            (seconds, left(LeaveCause::ByOthers)),
             (5_100, out),
         ]);
         ledger.host(&host3()).off.is_some_and(|off| off.is_manual())
@@ -188,17 +192,17 @@ fn a_snapshot_is_read_back_unchanged() {
 /// These did not contain the pause that a manual shutdown begins.
 #[test]
 fn a_host_that_was_shut_down_by_hand_stays_so_in_snapshots_of_earlier_versions() {
-    let shut = after(&[at_work(), vec![(10, left(Leaving::Others))]].concat());
+    let shut = after(&[at_work(), vec![(10, left(LeaveCause::ByOthers))]].concat());
     assert!(shut.host(&host3()).pause.is_some());
     let mut then = serde_json::to_value(&shut).unwrap();
     let host = &mut then["hosts"]["host3"];
     (host["pause"], host["power_off_asked"]) = (Default::default(), Default::default());
-    assert_eq!(old::read(&then.to_string()).unwrap(), shut);
+    assert_eq!(legacy::read(&then.to_string()).unwrap(), shut);
     let why = String::new();
     let mut resumed = shut;
-    take(&mut resumed, at(20), &Entry::ScheduleResumed { host: host3(), why }).unwrap();
+    apply(&mut resumed, at(20), &Entry::ScheduleResumed { host: host3(), why }).unwrap();
     let text = serde_json::to_string(&resumed).unwrap();
-    assert_eq!(old::read(&text).unwrap(), resumed, "its pause is over");
+    assert_eq!(legacy::read(&text).unwrap(), resumed, "its pause is over");
 }
 
 /// In production, a question is asked a moment after the look began.
@@ -213,7 +217,7 @@ fn votes_answered_in_the_same_turn_are_stored() {
     let file = ConfiguredVotes { hosts: [("host1".into(), 3)].into(), config_version: 4 };
     let answer = Ok(Answer::ConfiguredVotes(file));
     let asked = moment(7);
-    seen.answers.insert(Question::ConfiguredVotes, Stamped { asked, answer });
+    seen.answers.insert(Question::ConfiguredVotes, StampedAnswer { asked, answer });
     let noticed = notice(&Ledger::default(), &seen).0;
     let votes = [("host1".into(), 3)].into();
     assert!(noticed.contains(&Entry::VotesSeen { version: 4, votes }), "{noticed:?}");
@@ -229,7 +233,10 @@ fn absent(seconds: u64, quorate: bool) -> Observation {
     let mut seen = Observation::blank(Moment { civil: at(seconds), monotonic });
     (seen.quorate, seen.config_version) = (Some(quorate), Some(4));
     seen.clock = ClockState::Synchronised;
-    let look = HostSeen { reported: Reported::Offline, ..HostSeen::plain("host3", Some(false)) };
+    let look = ObservedHost {
+        reported: ReportedStatus::Offline,
+        ..ObservedHost::plain("host3", Some(false))
+    };
     seen.hosts.insert(host3(), look);
     seen
 }
@@ -249,11 +256,11 @@ fn present(seconds: u64, uptime_seconds: u64) -> Observation {
         memory: None,
     };
     let answer = Ok(Answer::Readiness(readiness));
-    seen.answers.insert(Question::Readiness(host3()), Stamped { asked: seen.at, answer });
+    seen.answers.insert(Question::Readiness(host3()), StampedAnswer { asked: seen.at, answer });
     seen
 }
 
-fn leavings(entries: &[Entry]) -> Vec<Leaving> {
+fn leavings(entries: &[Entry]) -> Vec<LeaveCause> {
     let leaving = |entry: &Entry| {
         let Entry::HostLeft { leaving, .. } = entry else { return None };
         Some(*leaving)
@@ -262,14 +269,19 @@ fn leavings(entries: &[Entry]) -> Vec<Leaving> {
 }
 
 /// host3 is ready, and its power-off is in flight.
-fn asked_to_stop(answer: Answered) -> Ledger {
+fn asked_to_stop(answer: RequestResult) -> Ledger {
     let request = Request::PowerOff { host: host3() };
     let events = [
-        Event::Intended { request_id: 1, request, at: at(10), by_configured_votes: false },
-        Event::Answered { request_id: 1, answer },
+        UndertakingEvent::Intended {
+            request_id: 1,
+            request,
+            at: at(10),
+            by_configured_votes: false,
+        },
+        UndertakingEvent::Answered { request_id: 1, answer },
     ];
-    let purpose = Move::Rest(host3());
-    let mut entries = vec![(0, came()), (1, up(Arrival::Called, None))];
+    let purpose = Move::PowerOff(host3());
+    let mut entries = vec![(0, came()), (1, up(BootCause::Woken, None))];
     entries.push((2, Entry::HostReady { host: host3(), boot_seconds: None }));
     entries.push((10, Entry::Begun { id: 1, purpose, because: String::new() }));
     entries.extend(events.map(|event| (10, Entry::Progress { id: 1, event })));
@@ -278,17 +290,17 @@ fn asked_to_stop(answer: Answered) -> Ledger {
 
 #[test]
 fn without_quorum_no_orderly_shutdown_is_recorded() {
-    let mut ledger = asked_to_stop(Answered::Accepted { task: None });
+    let mut ledger = asked_to_stop(RequestResult::Accepted { task: None });
     let noticed = notice(&ledger, &absent(20, false)).0;
-    assert_eq!(leavings(&noticed), [Leaving::Vanished]);
-    noticed.iter().for_each(|entry| drop(take(&mut ledger, at(20), entry).unwrap()));
+    assert_eq!(leavings(&noticed), [LeaveCause::Vanished]);
+    noticed.iter().for_each(|entry| drop(apply(&mut ledger, at(20), entry).unwrap()));
     // It may be up on the other side of a partition: the power-off stays in flight.
     assert_eq!(ledger.in_flight().count(), 1, "{noticed:?}");
     assert_eq!(ledger.host(&host3()).presence(), Presence::Lost);
     // The majority sees it gone: it went off as requested.
     let noticed = notice(&ledger, &absent(30, true)).0;
-    assert_eq!(leavings(&noticed), [Leaving::Ours]);
-    noticed.iter().for_each(|entry| drop(take(&mut ledger, at(30), entry).unwrap()));
+    assert_eq!(leavings(&noticed), [LeaveCause::BySpot]);
+    noticed.iter().for_each(|entry| drop(apply(&mut ledger, at(30), entry).unwrap()));
     assert_eq!(ledger.in_flight().count(), 0);
     assert_eq!(ledger.host(&host3()).presence(), Presence::Off);
     assert_eq!(notice(&ledger, &absent(40, true)).0, []);
@@ -297,21 +309,28 @@ fn without_quorum_no_orderly_shutdown_is_recorded() {
 /// The disk stalled, so the request was never sent; then the power failed.
 #[test]
 fn a_host_lost_before_its_power_off_was_sent_counts_as_lost() {
-    let ledger = asked_to_stop(Answered::Undelivered { sentence: "the disk stood still".into() });
-    assert_eq!(leavings(&notice(&ledger, &absent(20, true)).0), [Leaving::Vanished]);
+    let ledger =
+        asked_to_stop(RequestResult::Undelivered { sentence: "the disk stood still".into() });
+    assert_eq!(leavings(&notice(&ledger, &absent(20, true)).0), [LeaveCause::Vanished]);
 }
 
-fn task(who: Who, what: What, guest: Option<Vmid>, started: u64, ended: Option<u64>) -> TaskSeen {
-    TaskSeen {
+fn task(
+    who: TaskStarter,
+    what: TaskKind,
+    guest: Option<Vmid>,
+    started: u64,
+    ended: Option<u64>,
+) -> ObservedTask {
+    ObservedTask {
         upid: format!("UPID:host3:{who:?}:{what:?}:{started}"),
         host: host3(),
-        who,
-        what,
+        starter: who,
+        kind: what,
         guest,
         ha: false,
         label: String::new(),
         started: at(started),
-        ended: ended.map(|_| "OK".into()),
+        exit_status: ended.map(|_| "OK".into()),
         ended_at: ended.map(at),
     }
 }
@@ -320,8 +339,8 @@ fn task(who: Who, what: What, guest: Option<Vmid>, started: u64, ended: Option<u
 fn a_manual_shutdown_is_recognised_by_the_hosts_tasks() {
     let ledger = after(&at_work());
     for (who, what, expected) in [
-        (Who::System, What::StopAll, Leaving::Others),
-        (Who::Person, What::Other, Leaving::Vanished),
+        (TaskStarter::System, TaskKind::StopAll, LeaveCause::ByOthers),
+        (TaskStarter::Person, TaskKind::Other, LeaveCause::Vanished),
     ] {
         let mut seen = absent(1_020, true);
         seen.tasks.push(task(who, what, None, 1_015, None));
@@ -334,11 +353,19 @@ fn a_manual_shutdown_is_recognised_by_the_hosts_tasks() {
 fn a_guest_that_was_stopped_manually_stays_off() {
     let table = [
         ("from inside, or it died", vec![], false),
-        ("a person", vec![task(Who::Person, What::Stop, Some(GUEST), 595, Some(598))], false),
-        ("a program", vec![task(Who::Program, What::Stop, Some(GUEST), 595, Some(598))], false),
+        (
+            "a person",
+            vec![task(TaskStarter::Person, TaskKind::Stop, Some(GUEST), 595, Some(598))],
+            false,
+        ),
+        (
+            "a program",
+            vec![task(TaskStarter::Program, TaskKind::Stop, Some(GUEST), 595, Some(598))],
+            false,
+        ),
         (
             "its host, which shuts down",
-            vec![task(Who::System, What::StopAll, None, 590, None)],
+            vec![task(TaskStarter::System, TaskKind::StopAll, None, 590, None)],
             true,
         ),
     ];
@@ -348,7 +375,7 @@ fn a_guest_that_was_stopped_manually_stays_off() {
         *seen.tasks = tasks;
         seen.guests.insert(GUEST, vm(RunState::Stopped));
         let noticed = notice(&ledger, &seen).0;
-        noticed.iter().for_each(|entry| drop(take(&mut ledger, at(600), entry).unwrap()));
+        noticed.iter().for_each(|entry| drop(apply(&mut ledger, at(600), entry).unwrap()));
         assert!(ledger.guests[&GUEST].runs().is_none(), "{who}: {noticed:?}");
         assert_eq!(ledger.guests[&GUEST].should_run(), runs_again, "{who}: {noticed:?}");
     }
@@ -360,12 +387,18 @@ fn a_guest_that_was_restarted_before_its_host_was_lost_runs_again() {
     for (restarted, runs_again) in [(false, false), (true, true)] {
         let mut ledger = after(&at_work());
         let mut seen = absent(1_020, true);
-        seen.tasks.push(task(Who::Person, What::Stop, Some(GUEST), 900, Some(903)));
+        seen.tasks.push(task(TaskStarter::Person, TaskKind::Stop, Some(GUEST), 900, Some(903)));
         if restarted {
-            seen.tasks.push(task(Who::Person, What::Start, Some(GUEST), 906, Some(908)));
+            seen.tasks.push(task(
+                TaskStarter::Person,
+                TaskKind::Start,
+                Some(GUEST),
+                906,
+                Some(908),
+            ));
         }
         let noticed = notice(&ledger, &seen).0;
-        noticed.iter().for_each(|entry| drop(take(&mut ledger, at(1_020), entry).unwrap()));
+        noticed.iter().for_each(|entry| drop(apply(&mut ledger, at(1_020), entry).unwrap()));
         assert_eq!(ledger.guests[&GUEST].should_run(), runs_again, "{restarted}: {noticed:?}");
     }
 }
@@ -380,57 +413,71 @@ fn a_guest_that_is_started_again_right_after_its_shutdown_was_started_manually()
         host: host.clone(),
         timeout_seconds: 60,
     };
-    let ours = task(Who::Us, What::Stop, Some(GUEST), 500, Some(515));
-    let answer = Answered::Accepted { task: Some(ours.upid.clone()) };
+    let ours = task(TaskStarter::Us, TaskKind::Stop, Some(GUEST), 500, Some(515));
+    let answer = RequestResult::Accepted { task: Some(ours.upid.clone()) };
     let events = [
-        Event::Intended { request_id: 1, request, at: at(500), by_configured_votes: false },
-        Event::Answered { request_id: 1, answer },
+        UndertakingEvent::Intended {
+            request_id: 1,
+            request,
+            at: at(500),
+            by_configured_votes: false,
+        },
+        UndertakingEvent::Answered { request_id: 1, answer },
     ];
     let mut entries = at_work();
     let because = String::new();
-    entries.push((500, Entry::Begun { id: 1, purpose: Move::Empty(host), because }));
+    entries.push((500, Entry::Begun { id: 1, purpose: Move::Drain(host), because }));
     entries.extend(events.map(|event| (500, Entry::Progress { id: 1, event })));
     let mut seen = present(520, 520);
-    *seen.tasks = vec![ours, task(Who::Person, What::Start, Some(GUEST), 516, Some(518))];
-    let look = GuestSeen { uptime_seconds: Some(3), ..vm(RunState::Running) };
+    *seen.tasks =
+        vec![ours, task(TaskStarter::Person, TaskKind::Start, Some(GUEST), 516, Some(518))];
+    let look = ObservedGuest { uptime_seconds: Some(3), ..vm(RunState::Running) };
     seen.guests.insert(GUEST, look);
     // The first look concludes that it stopped, the second that it was started.
     let mut ledger = after(&entries);
     notice(&ledger, &seen)
         .0
         .iter()
-        .for_each(|entry| drop(take(&mut ledger, at(520), entry).unwrap()));
+        .for_each(|entry| drop(apply(&mut ledger, at(520), entry).unwrap()));
     let noticed = notice(&ledger, &seen).0;
-    let back = |entry: &Entry| matches!(entry, Entry::GuestBack { by_others: true, .. });
+    let back = |entry: &Entry| matches!(entry, Entry::GuestRunning { by_others: true, .. });
     assert!(noticed.iter().any(back), "{noticed:?}");
 }
 
 #[test]
 fn a_request_without_an_answer_claims_no_later_task_of_its_guest() {
     let request = Request::StartGuest { guest: GUEST, kind: GuestKind::Vm, host: host3() };
-    let answer = Answered::Ambiguous { sentence: "no answer within 10 s".into() };
+    let answer = RequestResult::Ambiguous { sentence: "no answer within 10 s".into() };
     let events = [
-        (20, Event::Intended { request_id: 1, request, at: at(20), by_configured_votes: false }),
-        (30, Event::Answered { request_id: 1, answer }),
-        (40, Event::Settled { request_id: 1, outcome: Outcome::Effective }),
+        (
+            20,
+            UndertakingEvent::Intended {
+                request_id: 1,
+                request,
+                at: at(20),
+                by_configured_votes: false,
+            },
+        ),
+        (30, UndertakingEvent::Answered { request_id: 1, answer }),
+        (40, UndertakingEvent::Settled { request_id: 1, outcome: Outcome::Effective }),
     ];
     let purpose = Move::Place(GUEST, host3());
     let mut entries = vec![(20, Entry::Begun { id: 1, purpose, because: String::new() })];
     entries.extend(events.map(|(at, event)| (at, Entry::Progress { id: 1, event })));
     let ledger = after(&entries);
     let ours = |what, started| {
-        let task = task(Who::Program, what, Some(GUEST), started, Some(started + 3));
+        let task = task(TaskStarter::Program, what, Some(GUEST), started, Some(started + 3));
         ledger.tasks.may_be_ours(&task)
     };
-    assert!(ours(What::Start, 21));
-    assert!(!ours(What::Stop, 200));
+    assert!(ours(TaskKind::Start, 21));
+    assert!(!ours(TaskKind::Stop, 200));
 }
 
-fn vm(status: RunState) -> GuestSeen {
-    GuestSeen {
+fn vm(status: RunState) -> ObservedGuest {
+    ObservedGuest {
         name: Some("desktop".into()),
         memory_bytes: Some(4 << 30),
-        ..GuestSeen::plain(GuestKind::Vm, host3(), status)
+        ..ObservedGuest::plain(GuestKind::Vm, host3(), status)
     }
 }
 
@@ -443,7 +490,7 @@ fn failed_migration(
     more: Vec<(u64, Entry)>,
 ) -> (Ledger, Observation) {
     let (why, on) = (String::new(), Some("host1".into()));
-    let runs = Entry::GuestBack { guest: GUEST, why, by_others: false, host: on };
+    let runs = Entry::GuestRunning { guest: GUEST, why, by_others: false, host: on };
     let request = Request::Migrate {
         guest: GUEST,
         kind: GuestKind::Vm,
@@ -454,15 +501,20 @@ fn failed_migration(
         bandwidth: None,
         timeout_seconds: None,
     };
-    let mut migration = task(Who::Us, What::Migrate, Some(GUEST), 100, Some(150));
-    (migration.host, migration.ended) = ("host1".into(), Some("migration aborted".into()));
-    let answer = Answered::Accepted { task: Some(migration.upid.clone()) };
+    let mut migration = task(TaskStarter::Us, TaskKind::Migrate, Some(GUEST), 100, Some(150));
+    (migration.host, migration.exit_status) = ("host1".into(), Some("migration aborted".into()));
+    let answer = RequestResult::Accepted { task: Some(migration.upid.clone()) };
     let events = [
-        Event::Intended { request_id: 1, request, at: at(100), by_configured_votes: false },
-        Event::Answered { request_id: 1, answer },
+        UndertakingEvent::Intended {
+            request_id: 1,
+            request,
+            at: at(100),
+            by_configured_votes: false,
+        },
+        UndertakingEvent::Answered { request_id: 1, answer },
     ];
     let purpose = Move::Place(GUEST, host3());
-    let mut entries = vec![(0, came()), (1, up(Arrival::Called, None)), (10, runs)];
+    let mut entries = vec![(0, came()), (1, up(BootCause::Woken, None)), (10, runs)];
     entries.push((100, Entry::Begun { id: 1, purpose, because: String::new() }));
     entries.extend(events.map(|event| (100, Entry::Progress { id: 1, event })));
     entries.extend(more);
@@ -470,11 +522,12 @@ fn failed_migration(
     let mut seen = present(now, now);
     seen.tasks.push(migration);
     let lock = lock.map(str::to_owned);
-    let look = GuestSeen { host: host.into(), lock: lock.clone(), ..vm(RunState::Stopped) };
+    let look = ObservedGuest { host: host.into(), lock: lock.clone(), ..vm(RunState::Stopped) };
     let (kind, status) = (look.kind, look.status.clone());
     let live = LiveGuest { kind, status, memory_bytes: None, lock, template: false };
     let answer = Ok(Answer::LiveGuests([(GUEST, live)].into()));
-    seen.answers.insert(Question::LiveGuests(host.into()), Stamped { asked: seen.at, answer });
+    seen.answers
+        .insert(Question::LiveGuests(host.into()), StampedAnswer { asked: seen.at, answer });
     seen.guests.insert(GUEST, look);
     (after(&entries), seen)
 }
@@ -482,14 +535,14 @@ fn failed_migration(
 /// A host that loses its power while a VM arrives has not killed it.
 #[test]
 fn a_death_on_arrival_counts_against_a_host_that_stayed_up() {
-    let cut = vec![(110, left(Leaving::Vanished)), (200, came())];
+    let cut = vec![(110, left(LeaveCause::Vanished)), (200, came())];
     for (more, barred_until) in [(vec![], Some(at(300 + 3600))), (cut, None)] {
         let (mut ledger, seen) = failed_migration(300, "host3", None, more);
         let noticed = notice(&ledger, &seen).0;
-        noticed.iter().for_each(|entry| drop(take(&mut ledger, at(300), entry).unwrap()));
+        noticed.iter().for_each(|entry| drop(apply(&mut ledger, at(300), entry).unwrap()));
         assert!(ledger.guest(GUEST).should_run(), "{noticed:?}");
-        let died = ledger.host(&host3()).failure(Tried::Arrival);
-        assert_eq!(died.map(|died| died.until(Tried::Arrival)), barred_until, "{noticed:?}");
+        let died = ledger.host(&host3()).failure(AttemptKind::Arrival);
+        assert_eq!(died.map(|died| died.until(AttemptKind::Arrival)), barred_until, "{noticed:?}");
     }
 }
 
@@ -499,7 +552,7 @@ fn a_migration_that_leaves_its_lock_behind_is_settled_with_its_task() {
     for (now, settled) in [(152, false), (160, true)] {
         let (mut ledger, seen) = failed_migration(now, "host1", Some("migrate"), vec![]);
         let noticed = notice(&ledger, &seen).0;
-        noticed.iter().for_each(|entry| drop(take(&mut ledger, at(now), entry).unwrap()));
+        noticed.iter().for_each(|entry| drop(apply(&mut ledger, at(now), entry).unwrap()));
         assert_eq!(ledger.in_flight().count() == 0, settled, "{now}: {noticed:?}");
     }
 }

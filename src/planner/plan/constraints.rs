@@ -1,11 +1,11 @@
 //! What may and may not be done with one host or guest.
 
 pub(super) mod affinity;
-pub(super) mod cards;
 pub mod inhibit;
 pub(super) mod load;
 pub(super) mod machines;
 pub mod migratable;
+pub(super) mod pci_cards;
 pub(super) mod processor;
 pub(super) mod rights;
 pub(super) mod rules;

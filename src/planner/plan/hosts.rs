@@ -1,9 +1,9 @@
 //! The stages that switch hosts on and off.
 
 pub mod ahead;
-pub(super) mod grounds;
 pub(super) mod power_off;
 pub(super) mod questions;
+pub(super) mod refusal_facts;
 pub(super) mod wake;
 pub(super) mod warnings;
 pub(super) mod ways;

@@ -3,6 +3,6 @@
 pub mod assignment;
 pub(super) mod capacity;
 pub(super) mod demand;
-pub(super) mod fate;
+pub(super) mod evacuation;
 pub(super) mod pool;
 pub(super) mod relief;

@@ -1,17 +1,17 @@
 //! Where each host stands between on and off: one value, read by everything that shows a host.
 //!
 //! Most of it follows from the observation and the ledger. The plan adds only what it has
-//! decided for hosts that are on, as [`Courses`].
+//! decided for hosts that are on, as [`Transitions`].
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use spot_model::{Answer, HostName, Observation, Question, shutting_down};
-use crate::ledger::{Ledger, Presence};
-use spot_model::request::Request;
 use spot_messages::{StageCode, StateCode};
+use spot_model::request::Request;
+use spot_model::{Answer, HostName, Observation, Question, shutting_down};
+
+use crate::ledger::{Ledger, Presence};
 
 /// A host that joined this recently and is not ready yet is still coming up.
 const BOOTS_WITHIN: Duration = Duration::from_secs(900);
@@ -22,7 +22,7 @@ const UP_FOR: Duration = Duration::from_secs(90);
 
 /// What a plan has decided for hosts that are on.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Courses {
+pub struct Transitions {
     /// They are on their way off.
     pub sleeping: BTreeSet<HostName>,
     /// Guests are on their way to them.
@@ -34,13 +34,13 @@ pub enum HostState {
     /// A member of the cluster.
     On,
     /// Nothing needs it, and `spot` is switching it off.
-    Sleeping(Sleep),
+    ShuttingDown(PowerOffStage),
     /// A person or another program is shutting it down.
     ShutByOthers,
     /// Off after an orderly shutdown.
     Off,
     /// `spot` wakes it, or it is up and not ready yet.
-    Waking(Wake),
+    Waking(WakeStage),
     /// It left the cluster without a shutdown.
     Lost,
     Unknown,
@@ -49,7 +49,7 @@ pub enum HostState {
 /// How far a host is on its way off. While it only waits it keeps its stage, and guests that were
 /// stopped for it stay down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Sleep {
+pub enum PowerOffStage {
     /// Whether it may go off is judged before any guest is touched.
     Checking,
     /// Its guests leave.
@@ -61,9 +61,9 @@ pub enum Sleep {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Wake {
+pub enum WakeStage {
     /// Packets are being sent.
-    Calling,
+    SendingPackets,
     /// It is up, and not ready yet.
     Booting,
     /// It is ready, and its guests are on their way.
@@ -74,11 +74,13 @@ impl HostState {
     /// Its name in JSON.
     pub fn code(self) -> StateCode {
         match self {
-            HostState::Sleeping(Sleep::PoweringOff) | HostState::ShutByOthers => {
+            HostState::ShuttingDown(PowerOffStage::PoweringOff) | HostState::ShutByOthers => {
                 StateCode::ShuttingDown
             }
-            HostState::Waking(Wake::Calling | Wake::Booting) => StateCode::Starting,
-            HostState::On | HostState::Waking(Wake::Settling) | HostState::Sleeping(_) => {
+            HostState::Waking(WakeStage::SendingPackets | WakeStage::Booting) => {
+                StateCode::Starting
+            }
+            HostState::On | HostState::Waking(WakeStage::Settling) | HostState::ShuttingDown(_) => {
                 StateCode::On
             }
             HostState::Off => StateCode::Off,
@@ -91,15 +93,15 @@ impl HostState {
     pub fn stage(self) -> StageCode {
         match self {
             HostState::On => StageCode::On,
-            HostState::Sleeping(Sleep::Checking) => StageCode::Checking,
-            HostState::Sleeping(Sleep::Draining) => StageCode::Draining,
-            HostState::Sleeping(Sleep::Confirming) => StageCode::Confirming,
-            HostState::Sleeping(Sleep::PoweringOff) => StageCode::PoweringOff,
+            HostState::ShuttingDown(PowerOffStage::Checking) => StageCode::Checking,
+            HostState::ShuttingDown(PowerOffStage::Draining) => StageCode::Draining,
+            HostState::ShuttingDown(PowerOffStage::Confirming) => StageCode::Confirming,
+            HostState::ShuttingDown(PowerOffStage::PoweringOff) => StageCode::PoweringOff,
             HostState::ShutByOthers => StageCode::ShutByOthers,
             HostState::Off => StageCode::Off,
-            HostState::Waking(Wake::Calling) => StageCode::Calling,
-            HostState::Waking(Wake::Booting) => StageCode::Booting,
-            HostState::Waking(Wake::Settling) => StageCode::Settling,
+            HostState::Waking(WakeStage::SendingPackets) => StageCode::Calling,
+            HostState::Waking(WakeStage::Booting) => StageCode::Booting,
+            HostState::Waking(WakeStage::Settling) => StageCode::Settling,
             HostState::Lost => StageCode::Lost,
             HostState::Unknown => StageCode::Unknown,
         }
@@ -111,8 +113,8 @@ impl HostState {
     }
 
     /// Whether it is coming up or going down at this moment.
-    pub fn passes(self) -> bool {
-        self.code().passes()
+    pub fn in_transition(self) -> bool {
+        self.code().is_in_transition()
     }
 }
 
@@ -128,7 +130,7 @@ impl From<Presence> for HostState {
     }
 }
 
-impl Courses {
+impl Transitions {
     pub fn states<'h>(
         &self,
         hosts: impl Iterator<Item = &'h HostName>,
@@ -152,8 +154,8 @@ impl Courses {
         if !member {
             let called = ledger.waking(host).is_some_and(|wake| wake.wake_rounds > 0);
             return match record.presence() {
-                _ if is_outside(seen, host) => HostState::Waking(Wake::Booting),
-                _ if called => HostState::Waking(Wake::Calling),
+                _ if is_outside(seen, host) => HostState::Waking(WakeStage::Booting),
+                _ if called => HostState::Waking(WakeStage::SendingPackets),
                 Presence::Lost => HostState::Lost,
                 // The journal does not know how it left. Only a power-off by `spot` is certain.
                 Presence::On if !stopping => HostState::Lost,
@@ -170,15 +172,17 @@ impl Courses {
                 && !seen.guests_on(host).any(|(_, guest)| !guest.template && guest.status.may_run())
         };
         match self.sleeping.contains(host) {
-            _ if stopping => HostState::Sleeping(Sleep::PoweringOff),
+            _ if stopping => HostState::ShuttingDown(PowerOffStage::PoweringOff),
             _ if shutting_down(&seen.tasks, host, record.booted.or(record.since), now) => {
                 HostState::ShutByOthers
             }
-            _ if young && record.ready.is_none() => HostState::Waking(Wake::Booting),
-            true if empty() => HostState::Sleeping(Sleep::Confirming),
-            true if under_way(ledger, host) => HostState::Sleeping(Sleep::Draining),
-            true => HostState::Sleeping(Sleep::Checking),
-            false if settles && self.filling.contains(host) => HostState::Waking(Wake::Settling),
+            _ if young && record.ready.is_none() => HostState::Waking(WakeStage::Booting),
+            true if empty() => HostState::ShuttingDown(PowerOffStage::Confirming),
+            true if under_way(ledger, host) => HostState::ShuttingDown(PowerOffStage::Draining),
+            true => HostState::ShuttingDown(PowerOffStage::Checking),
+            false if settles && self.filling.contains(host) => {
+                HostState::Waking(WakeStage::Settling)
+            }
             false => HostState::On,
         }
     }
@@ -186,7 +190,7 @@ impl Courses {
 
 /// Whether guests leave a host for its power-off, or were stopped for it and are still down.
 pub fn under_way(ledger: &Ledger, host: &HostName) -> bool {
-    ledger.emptying(host) || ledger.stopped_for_power_off(host).is_some()
+    ledger.draining(host) || ledger.stopped_for_power_off(host).is_some()
 }
 
 /// Whether a host is on but not a member: its own API answers, and the others do not see it.
@@ -197,34 +201,43 @@ pub fn is_outside(seen: &Observation, host: &HostName) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use spot_model::{HostSeen, Moment, Vmid};
-    use crate::ledger::Entry;
     use spot_model::request::Move;
-    use spot_model::undertaking::{Event, Outcome};
+    use spot_model::undertaking::{Outcome, UndertakingEvent};
+    use spot_model::{Moment, ObservedHost, Vmid};
+
+    use super::*;
+    use crate::ledger::Entry;
 
     #[test]
     fn a_host_is_empty_only_when_the_request_for_its_last_guest_has_ended() {
         let (host, at) = (HostName::from("host3"), Timestamp::UNIX_EPOCH);
         let mut seen = Observation::blank(Moment { civil: at, monotonic: Duration::ZERO });
-        seen.hosts.insert(host.clone(), HostSeen::plain("host3", Some(true)));
-        let courses = Courses { sleeping: [host.clone()].into(), ..Courses::default() };
+        seen.hosts.insert(host.clone(), ObservedHost::plain("host3", Some(true)));
+        let courses = Transitions { sleeping: [host.clone()].into(), ..Transitions::default() };
         let mut ledger = Ledger::default();
         let mut after = |entry| {
             ledger.write(at, &entry, &[]).unwrap();
             courses.state(&host, &seen, &ledger, at)
         };
         after(Entry::HostReady { host: host.clone(), boot_seconds: None });
-        after(Entry::Begun { id: 1, purpose: Move::Empty(host.clone()), because: String::new() });
+        after(Entry::Begun { id: 1, purpose: Move::Drain(host.clone()), because: String::new() });
         let request = Request::Hibernate { guest: Vmid(202), host: host.clone() };
         for (event, stage) in [
             (
-                Event::Intended { request_id: 1, request, at, by_configured_votes: false },
-                Sleep::Draining,
+                UndertakingEvent::Intended {
+                    request_id: 1,
+                    request,
+                    at,
+                    by_configured_votes: false,
+                },
+                PowerOffStage::Draining,
             ),
-            (Event::Settled { request_id: 1, outcome: Outcome::Effective }, Sleep::Confirming),
+            (
+                UndertakingEvent::Settled { request_id: 1, outcome: Outcome::Effective },
+                PowerOffStage::Confirming,
+            ),
         ] {
-            assert_eq!(after(Entry::Progress { id: 1, event }), HostState::Sleeping(stage));
+            assert_eq!(after(Entry::Progress { id: 1, event }), HostState::ShuttingDown(stage));
         }
     }
 }

@@ -6,14 +6,21 @@ use std::time::Duration;
 
 use fastrand::Rng;
 use jiff::Timestamp;
+use spot_model::request::Request;
+use spot_model::{
+    Answer, ClockState, Gap, GuestFacts, GuestKind, HostName, Memory, Moment, Observation,
+    ObservedGuest, ObservedHost, PassthroughDevice, Question, Readiness, RunState, StampedAnswer,
+    Tier, Vmid,
+};
+use spot_policy::calendar::Window;
+use spot_policy::{
+    EvidencePolicy, GuestRule, Host, Match, Migrations, OrElse, Otherwise, Policy, QuorumPolicy,
+    Rescue, Rule, WakeHints,
+};
 
 use super::{HostState, Plan, PreviousTurn};
-use spot_model::{Answer, ClockState, Device, Gap, GuestFacts, GuestKind, GuestSeen, HostName, HostSeen, Memory, Moment, Observation, Question, Readiness, RunState, Stamped, Tier, Vmid};
-use crate::ledger::{Arrival, Entry, Lease, Ledger};
-use spot_policy::calendar::Window;
-use spot_policy::{EvidencePolicy, GuestRule, Host, Match, Migrations, OrElse, Otherwise, Policy, QuorumPolicy, Rescue, Rule, WakeHints};
 use crate::detect::notice;
-use spot_model::request::Request;
+use crate::ledger::{BootCause, Entry, Lease, Ledger};
 
 const HOSTS: [&str; 4] = ["h1", "h2", "h3", "h4"];
 
@@ -109,10 +116,10 @@ fn observation(rng: &mut Rng) -> Observation {
     }
     for (index, name) in HOSTS.iter().enumerate() {
         let member = if index == 0 { Some(true) } else { one_of(rng, &[Some(true), Some(false)]) };
-        let look = HostSeen {
+        let look = ObservedHost {
             uptime_seconds: member.filter(|up| *up).map(|_| rng.u64(..100_000)),
             memory: Some(Memory { total_bytes: 32 << 30, used_bytes: rng.u64(..30) << 30 }),
-            ..HostSeen::plain(name, member.filter(|_| seen.quorate.is_some()))
+            ..ObservedHost::plain(name, member.filter(|_| seen.quorate.is_some()))
         };
         seen.hosts.insert(HostName::from(*name), look);
         if rng.bool() {
@@ -127,16 +134,16 @@ fn observation(rng: &mut Rng) -> Observation {
             };
             let answer = Ok(Answer::Readiness(readiness));
             let question = Question::Readiness(HostName::from(*name));
-            seen.answers.insert(question, Stamped { asked: now(), answer });
+            seen.answers.insert(question, StampedAnswer { asked: now(), answer });
         }
     }
     for vmid in 100..100 + rng.u32(..8) {
-        let guest = GuestSeen {
+        let guest = ObservedGuest {
             template: rng.u8(..10) == 0,
             tags: BTreeSet::from([one_of(rng, &["a", "b", "c"]).to_owned()]).into(),
             lock: (rng.u8(..10) == 0).then(|| "backup".into()),
             memory_bytes: Some(rng.u64(1..8) << 30),
-            ..GuestSeen::plain(
+            ..ObservedGuest::plain(
                 one_of(rng, &[GuestKind::Vm, GuestKind::Ct]),
                 host(rng.usize(..4)),
                 one_of(
@@ -153,13 +160,14 @@ fn observation(rng: &mut Rng) -> Observation {
         };
         seen.guests.insert(Vmid(vmid), guest);
         if rng.u8(..4) > 0 {
-            let pci = Device { key: "hostpci0".into(), mapped: false, holds: true };
+            let pci = PassthroughDevice { key: "hostpci0".into(), mapped: false, holds: true };
             let facts = GuestFacts {
                 devices: if rng.u8(..4) == 0 { vec![pci] } else { vec![] },
                 ..GuestFacts::default()
             };
             let answer = Ok(Answer::Guest(facts.into()));
-            seen.answers.insert(Question::Guest(Vmid(vmid)), Stamped { asked: now(), answer });
+            seen.answers
+                .insert(Question::Guest(Vmid(vmid)), StampedAnswer { asked: now(), answer });
         }
     }
     seen
@@ -170,8 +178,7 @@ fn ledger(rng: &mut Rng, seen: &Observation) -> Ledger {
     let mut ledger = Ledger::default();
     let early = now().civil - Duration::from_secs(7200);
     let take = |ledger: &mut Ledger, minutes: u64, entry: Entry| {
-        crate::detect::take(ledger, early + Duration::from_secs(60 * minutes), &entry)
-            .unwrap();
+        crate::detect::apply(ledger, early + Duration::from_secs(60 * minutes), &entry).unwrap();
     };
     for index in 1..4 {
         let host = host(index);
@@ -181,11 +188,11 @@ fn ledger(rng: &mut Rng, seen: &Observation) -> Ledger {
                 let pause = Entry::pause(&host, "eva", None, None);
                 take(&mut ledger, 1, one_of(rng, &[lease(&host), pause]));
             }
-            3 => take(&mut ledger, 1, Entry::EmptyingAsked { host, by: "eva".into() }),
-            4 => take(&mut ledger, 1, Entry::ProofAsked { host, by: "eva".into() }),
+            3 => take(&mut ledger, 1, Entry::DrainRequested { host, by: "eva".into() }),
+            4 => take(&mut ledger, 1, Entry::TestWakeRequested { host, by: "eva".into() }),
             5 => take(&mut ledger, 90, Entry::WakeFailed { host, attempts: rng.u32(1..7) }),
             6 => {
-                let (booted, how) = (early, Arrival::Called);
+                let (booted, how) = (early, BootCause::Woken);
                 take(&mut ledger, 1, Entry::HostUp { host, booted, how, until: None });
             }
             _ => {}
@@ -203,7 +210,7 @@ fn ledger(rng: &mut Rng, seen: &Observation) -> Ledger {
         };
         past.answers.values_mut().for_each(|stamped| stamped.asked = past.at);
         for entry in notice(None, &ledger, &past).0 {
-            crate::detect::take(&mut ledger, past.at.civil, &entry).unwrap();
+            crate::detect::apply(&mut ledger, past.at.civil, &entry).unwrap();
         }
     }
     ledger
@@ -256,7 +263,7 @@ fn every_plan_is_valid_and_explains_every_omission() {
         }
 
         // Without complete data and a trusted clock, no guest is moved and no host powered off.
-        if !seen.whole() || seen.clock != ClockState::Synchronised {
+        if !seen.is_complete() || seen.clock != ClockState::Synchronised {
             let beyond_packets = |request: &Request| !matches!(request, Request::Wake { .. });
             assert_eq!(of(&plan, beyond_packets).next(), None, "{}", story());
         }
@@ -270,7 +277,7 @@ fn every_plan_is_valid_and_explains_every_omission() {
                 // A drained host stays on until it is undrained.
                 HostState::On
                 | HostState::Waking(_)
-                | HostState::Sleeping(_)
+                | HostState::ShuttingDown(_)
                 | HostState::ShutByOthers => case.wanted() || case.drained.is_some(),
                 HostState::Off | HostState::Lost => !case.wanted(),
                 HostState::Unknown => false,
@@ -296,8 +303,8 @@ fn equal_observations_give_equal_plans() {
 /// Two drains of one turn are planned separately; the second must know the targets of the first.
 #[test]
 fn anti_affinity_holds_across_the_assignments_of_one_turn() {
-    use super::placement::capacity::{Candidate, Placement, Promised, place_all};
-    use crate::reasons::Not;
+    use super::placement::capacity::{Candidate, Placement, Reservations, place_all};
+    use crate::reasons::Blocker;
     let mut rng = Rng::with_seed(1);
     let (mut policy, mut seen) = (policy(&mut rng), observation(&mut rng));
     policy.guests.truncate(1);
@@ -307,21 +314,23 @@ fn anti_affinity_holds_across_the_assignments_of_one_turn() {
     }
     seen.guests.clear();
     for (vmid, on) in [(Vmid(100), host(1)), (Vmid(101), host(2))] {
-        let guest = GuestSeen {
+        let guest = ObservedGuest {
             tags: BTreeSet::from(["a".to_owned()]).into(),
             memory_bytes: Some(1 << 30),
-            ..GuestSeen::plain(GuestKind::Vm, on, RunState::Running)
+            ..ObservedGuest::plain(GuestKind::Vm, on, RunState::Running)
         };
         seen.guests.insert(vmid, guest);
     }
     let (ledger, before) = (Ledger::default(), PreviousTurn::default());
-    let scene = super::scene(&policy, &seen, &ledger, now().civil, &before);
-    let candidate = |vmid| Candidate::new(scene.guest(vmid).unwrap(), vec![(host(0), 0)]);
-    let mut promised = Promised::default();
-    let first = place_all(&scene, &mut promised, &[candidate(Vmid(100))]);
+    let ctx = super::build_context(&policy, &seen, &ledger, now().civil, &before);
+    let candidate = |vmid| Candidate::new(ctx.guest(vmid).unwrap(), vec![(host(0), 0)]);
+    let mut promised = Reservations::default();
+    let first = place_all(&ctx, &mut promised, &[candidate(Vmid(100))]);
     assert_eq!(first, Ok(vec![Placement::At(host(0))]));
-    let second = place_all(&scene, &mut promised, &[candidate(Vmid(101))]).unwrap_err();
-    assert!(matches!(&second[0].1, Not::Never(why) if why.sentence.contains("`apart: twins`")));
+    let second = place_all(&ctx, &mut promised, &[candidate(Vmid(101))]).unwrap_err();
+    assert!(
+        matches!(&second[0].1, Blocker::Lasting(why) if why.sentence.contains("`apart: twins`"))
+    );
 }
 
 /// Each report runs dozens of commands on its host.
@@ -341,7 +350,7 @@ fn an_unavailable_report_is_not_requested_in_every_turn() {
         let then = Moment { civil: now().civil - ago, monotonic: now().monotonic - ago };
         let gap = Gap { what: "evidence of h1".into(), why: "corosync does not run".into() };
         let answer = Err(gap);
-        seen.answers.insert(report.clone(), Stamped { asked: then, answer });
+        seen.answers.insert(report.clone(), StampedAnswer { asked: then, answer });
         assert_eq!(asked(&seen), again, "after {seconds} s");
     }
 }
@@ -356,7 +365,7 @@ fn a_hidden_pool_does_not_count_as_a_cluster_that_is_not_seen() {
         quorate: Some(true),
         ..Observation::blank(now())
     };
-    let code = super::glance(&policy, &seen, super::may_act)
+    let code = super::plan_without_journal(&policy, &seen, super::may_act)
         .unwrap_err()
         .blocked()
         .map(|it| it.code.clone());

@@ -1,10 +1,10 @@
 //! Why a wanted action is blocked, and the answer to "may I?".
 
 use jiff::Timestamp;
-
-use spot_model::{HostName, Vmid};
-use crate::ledger::{BlockKey, Declined};
 use spot_messages::{BlockCode, Text};
+use spot_model::{HostName, Vmid};
+
+use crate::ledger::{BlockKey, DeclinedPowerOff};
 
 /// A row of the table `blocked`, with the host and the guest that it is about:
 /// `blocked!("spot_stay", host, guest)`. Another table is named first.
@@ -47,64 +47,66 @@ pub struct Blocked {
 }
 
 /// Whether something may be done. `?` passes a refusal on.
-pub type May<T = ()> = Result<T, Not>;
+pub type May<T = ()> = Result<T, Blocker>;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Not {
+pub enum Blocker {
     /// An answer is on its way.
-    Asked,
+    AwaitingData,
     /// Not now; it is expected to end by itself.
-    Yet(Blocked),
+    Temporary(Blocked),
     /// Not as long as the cause in the block is there.
-    Never(Blocked),
+    Lasting(Blocked),
     /// The same for an obstacle of the guest itself, whose sentence is a predicate: `has a disk`.
-    Bound(Blocked),
+    Intrinsic(Blocked),
 }
 
-impl Not {
+impl Blocker {
     /// What is reported of it.
     pub fn blocked(&self) -> Option<&Blocked> {
         match self {
-            Not::Asked => None,
-            Not::Yet(blocked) | Not::Never(blocked) | Not::Bound(blocked) => Some(blocked),
+            Blocker::AwaitingData => None,
+            Blocker::Temporary(blocked)
+            | Blocker::Lasting(blocked)
+            | Blocker::Intrinsic(blocked) => Some(blocked),
         }
     }
 
     /// Whether waiting does not help.
-    pub fn lasts(&self) -> bool {
-        matches!(self, Not::Never(_) | Not::Bound(_))
+    pub fn is_lasting(&self) -> bool {
+        matches!(self, Blocker::Lasting(_) | Blocker::Intrinsic(_))
     }
 
-    /// [`Not::Yet`], with a cause that others quote.
-    pub fn yet(cause: String) -> Not {
-        Not::Yet(Blocked::by(cause))
+    /// [`Blocker::Temporary`], with a cause that others quote.
+    pub fn temporary(cause: String) -> Blocker {
+        Blocker::Temporary(Blocked::by(cause))
     }
 
-    /// [`Not::Never`], with a cause that others quote.
-    pub fn never(cause: String) -> Not {
-        Not::Never(Blocked::by(cause))
+    /// [`Blocker::Lasting`], with a cause that others quote.
+    pub fn lasting(cause: String) -> Blocker {
+        Blocker::Lasting(Blocked::by(cause))
     }
 }
 
 /// The cause, for a longer sentence.
-impl std::fmt::Display for Not {
+impl std::fmt::Display for Blocker {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let it = if matches!(self, Not::Bound(_)) { "it " } else { "" };
+        let it = if matches!(self, Blocker::Intrinsic(_)) { "it " } else { "" };
         self.blocked().map_or(Ok(()), |blocked| write!(f, "{it}{}", blocked.sentence))
     }
 }
 
 impl Blocked {
-    pub fn yet<T>(self) -> May<T> {
-        Err(Not::Yet(self))
+    pub fn temporary<T>(self) -> May<T> {
+        Err(Blocker::Temporary(self))
     }
 
-    pub fn never<T>(self) -> May<T> {
-        Err(Not::Never(self))
+    pub fn lasting<T>(self) -> May<T> {
+        Err(Blocker::Lasting(self))
     }
 
-    pub fn bound<T>(self) -> May<T> {
-        Err(Not::Bound(self))
+    pub fn intrinsic<T>(self) -> May<T> {
+        Err(Blocker::Intrinsic(self))
     }
 
     /// A bare cause, without a row and remedy of its own.
@@ -118,8 +120,8 @@ impl Blocked {
     }
 
     /// The refusal that keeps a host on until the next try.
-    pub fn declined(host: &HostName, declined: &Declined) -> Blocked {
-        let Declined { code, why, remedy, again, .. } = declined.clone();
+    pub fn declined(host: &HostName, declined: &DeclinedPowerOff) -> Blocked {
+        let DeclinedPowerOff { code, why, remedy, again, .. } = declined.clone();
         let (host, guest, until) = (Some(host.clone()), None, Some(again));
         Blocked { code, host, guest, until, sentence: why, remedy }
     }

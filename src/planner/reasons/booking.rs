@@ -1,12 +1,13 @@
 //! Leases that begin later. Until then each is like a window: its host is woken in time, and a
 //! pause ends with it. Then it becomes an ordinary lease.
 
-use super::facts::Facts;
-use super::reason::{Brings, Reason, Source};
-use super::{outage, schedule};
-use spot_model::HostName;
-use crate::ledger::{Entry, Lease};
 use spot_messages::{cause, coded, reason};
+use spot_model::HostName;
+
+use super::facts::Facts;
+use super::reason::{GuestScope, Reason, ReasonSource};
+use super::{outage, schedule};
+use crate::ledger::{Entry, Lease};
 
 pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let bookings = &facts.ledger.host(host).bookings;
@@ -23,8 +24,8 @@ pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let reason = |booked: &Lease| {
         let said = coded!(REASONS, "ahead/lease", by = booked.by);
         // A guest that is asked for starts with the lease itself.
-        let guests = if booked.brings_guests() { Brings::All } else { Brings::None };
-        Reason { until: booked.until, guests, ..Reason::new(Source::Use, said, booked.since) }
+        let guests = if booked.brings_guests() { GuestScope::All } else { GuestScope::None };
+        Reason { until: booked.until, guests, ..Reason::new(ReasonSource::Use, said, booked.since) }
     };
     coming.filter(|one| outage::suspension(facts, host, one).is_none()).map(reason).collect()
 }

@@ -6,14 +6,14 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use super::blocked::{Blocked};
-use crate::blocked;
-use super::facts::Facts;
 use spot_model::{HostName, Hours, Period};
-use crate::ledger::Entry;
 use spot_policy::Rule;
 use spot_policy::calendar::Opening;
+
+use super::blocked::Blocked;
+use super::facts::Facts;
+use crate::blocked;
+use crate::ledger::Entry;
 
 /// Hours count as begun this early, because their host is being woken.
 const WAKES_WITHIN: Duration = Duration::from_mins(10);

@@ -3,18 +3,18 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
+use spot_messages::{ReasonCode, coded};
+use spot_model::{HostName, Vmid};
 
 use super::facts::Facts;
-use super::reason::{Brings, Reason, Source};
-use super::schedule::{Paused, paused};
+use super::reason::{GuestScope, Reason, ReasonSource};
+use super::schedule::{ActivePause, paused};
 use super::signal;
-use spot_model::{HostName, Vmid};
 use crate::ledger::{Entry, HALF_AN_HOUR, HostRecord, Lease, PausedBy, Wants};
-use spot_messages::{ReasonCode, coded};
 
 /// Everything that decides whether one host is on.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Desired {
+pub struct DesiredState {
     /// Its reasons to be on. Without any it should be off.
     pub reasons: Vec<Reason>,
     /// Its leases in force, also while an outage suspends them.
@@ -23,9 +23,9 @@ pub struct Desired {
     pub left_alone: Option<ReasonText>,
     /// Set if its guests leave and none enters.
     pub drained: Option<ReasonText>,
-    pub paused: Option<Paused>,
+    pub paused: Option<ActivePause>,
     /// Set if a signal pauses its schedule, with the name of that signal.
-    pub rested: Option<ReasonText>,
+    pub paused_by_signal: Option<ReasonText>,
     /// A person wants it off now, whatever its reasons: a test wake begins this way.
     pub off_by_command: bool,
 }
@@ -52,12 +52,12 @@ pub struct AnnouncedEnd {
     /// Since when it has been on only because its end had not been announced.
     pub notice: Option<Timestamp>,
     /// Whether it is in use, if its policy has `idle:`.
-    pub work: Option<Work>,
+    pub work: Option<Activity>,
 }
 
 /// Whether a host was observed in use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Work {
+pub enum Activity {
     Now,
     /// The first look at which it was idle again: the time between two looks counts as use.
     Until(Timestamp),
@@ -69,9 +69,9 @@ pub fn end_now(ends: &mut BTreeMap<HostName, AnnouncedEnd>, entries: &[Entry], n
         let (Entry::ScheduleResumed { host, .. }
         | Entry::LeaseEnded { host, .. }
         | Entry::BookingEnded { host, .. }
-        | Entry::EmptyingAsked { host, .. }
-        | Entry::EmptyingReleased { host, .. }
-        | Entry::LeaseGranted { host, wants: Wants::Rest, .. }) = entry
+        | Entry::DrainRequested { host, .. }
+        | Entry::DrainReleased { host, .. }
+        | Entry::LeaseGranted { host, wants: Wants::Off, .. }) = entry
         else {
             continue;
         };
@@ -79,13 +79,13 @@ pub fn end_now(ends: &mut BTreeMap<HostName, AnnouncedEnd>, entries: &[Entry], n
         (end.at, end.notice) = (Some(now), None);
         // The host counts as in use until now, so its idle time begins anew.
         if let Entry::ScheduleResumed { .. } = entry {
-            end.work = Some(Work::Until(now));
+            end.work = Some(Activity::Until(now));
         }
     }
 }
 
-impl Desired {
-    pub(super) fn of(facts: &Facts<'_>, host: &HostName) -> Desired {
+impl DesiredState {
+    pub(super) fn of(facts: &Facts<'_>, host: &HostName) -> DesiredState {
         let record = facts.ledger.host(host);
         let left_alone = if let Some(mark) = record.frozen() {
             Some(coded!(REASONS, "frozen", by = mark.by))
@@ -95,16 +95,16 @@ impl Desired {
             facts.policy.host(host).is_none().then(|| coded!(REASONS, "unmanaged"))
         };
         let drained = record.drained().map(|mark| coded!(REASONS, "emptying", by = mark.by));
-        Desired {
+        DesiredState {
             reasons: Vec::new(),
             leases: Vec::new(),
             left_alone: left_alone.map(ReasonText::of),
             drained: drained.map(ReasonText::of),
             paused: paused(facts, host),
-            rested: signal::rested(facts, host).map(ReasonText::of),
-            off_by_command: facts.ledger.proving.get(host).is_some_and(|asked| {
+            paused_by_signal: signal::schedule_pause(facts, host).map(ReasonText::of),
+            off_by_command: facts.ledger.test_wakes.get(host).is_some_and(|asked| {
                 let again = record.ready.is_some() && super::ways::test_goes_on(facts, host);
-                record.off.is_none() && (again || record.came.is_none_or(|came| came <= *asked))
+                record.off.is_none() && (again || record.came_up.is_none_or(|came| came <= *asked))
             }),
         }
     }
@@ -121,9 +121,9 @@ impl Desired {
         if self.left_alone.is_some() {
             None
         } else if self.wanted() {
-            Some(Wants::Awake)
+            Some(Wants::On)
         } else {
-            (self.drained.is_none() || record.down_since() > drained).then_some(Wants::Rest)
+            (self.drained.is_none() || record.down_since() > drained).then_some(Wants::Off)
         }
     }
 
@@ -131,27 +131,27 @@ impl Desired {
     pub fn commanded(&self) -> bool {
         self.off_by_command
             || self.reasons.iter().any(Reason::commanded)
-            || !self.wanted() && self.paused.as_ref().is_some_and(Paused::asked)
+            || !self.wanted() && self.paused.as_ref().is_some_and(ActivePause::asked)
     }
 
     /// Whether a person wants it off now. A `down` from before it came up was not meant for that.
-    pub fn sent_off(&self, record: &HostRecord) -> bool {
-        let since_boot = record.down_since() >= record.booted.max(record.came);
+    pub fn commanded_off(&self, record: &HostRecord) -> bool {
+        let since_boot = record.down_since() >= record.booted.max(record.came_up);
         self.off_by_command || self.commanded() && since_boot
     }
 
     /// Whether a reason brings `guest` along, for long enough to be worth a migration.
     pub fn brings(&self, guest: Vmid, now: Timestamp) -> bool {
         self.reasons.iter().any(|reason| match reason.guests {
-            Brings::Only(one) => one == guest,
-            Brings::All => reason.lasts(now),
-            Brings::None => false,
+            GuestScope::Only(one) => one == guest,
+            GuestScope::All => reason.lasts(now),
+            GuestScope::None => false,
         })
     }
 
     /// Whether the guests that belong there are started.
     pub fn brings_guests(&self) -> bool {
-        self.reasons.iter().any(|reason| reason.guests == Brings::All)
+        self.reasons.iter().any(|reason| reason.guests == GuestScope::All)
     }
 
     /// When its last reason ends; `None` if unknown.
@@ -171,28 +171,29 @@ impl Desired {
         if self.wanted() {
             // The end of a backup, of a signal's condition or of a test wake is never announced.
             let said = self.reasons.iter().map(|reason| {
-                let ended =
-                    matches!(reason.source, Source::Signal { holds: false } | Source::Proving)
-                        || reason.for_backups();
+                let ended = matches!(
+                    reason.source,
+                    ReasonSource::Signal { holds: false } | ReasonSource::TestWake
+                ) || reason.for_backups();
                 if ended { Some(facts.now) } else { reason.until }
             });
             let ends: Option<Vec<Timestamp>> = said.collect();
             let at = ends.and_then(|ends| ends.into_iter().max());
             // A window that another policy cuts to end in a moment needs the same notice.
             let last = self.reasons.iter().filter(|reason| reason.until == at);
-            let window = last.into_iter().any(|one| one.source == Source::Window);
+            let window = last.into_iter().any(|one| one.source == ReasonSource::Window);
             let cut = at.filter(|at| window && facts.now < *at && *at < facts.now + HALF_AN_HOUR);
             if cut.is_none() || cut >= known.at {
                 return AnnouncedEnd { at, ..AnnouncedEnd::default() };
             }
         }
         let on = facts.ledger.host(host).member;
-        let by_command = self.rested.is_some()
+        let by_command = self.paused_by_signal.is_some()
             || self.paused.as_ref().is_some_and(|paused| paused.by != PausedBy::Shutdown);
         // After a restart the announced end is lost, but an undertaking that has begun continues.
         // A host that is left alone can go off from the moment when that ends.
         let passed = known.at.is_some_and(|at| at <= facts.now);
-        if facts.leaves(host) || passed && self.left_alone.is_some() {
+        if facts.is_leaving(host) || passed && self.left_alone.is_some() {
             return AnnouncedEnd { at: Some(facts.now), ..AnnouncedEnd::default() };
         }
         if !on || by_command || passed {
@@ -201,7 +202,7 @@ impl Desired {
         let since = known.notice.unwrap_or(facts.now);
         let until = since + HALF_AN_HOUR;
         if facts.now < until {
-            let notice = Reason::new(Source::Notice, coded!(REASONS, "notice"), since);
+            let notice = Reason::new(ReasonSource::Notice, coded!(REASONS, "notice"), since);
             self.reasons.push(Reason { until: Some(until), ..notice });
         }
         AnnouncedEnd { notice: Some(since), ..known }
@@ -227,7 +228,7 @@ impl Desired {
             ReasonText { until, ..ReasonText::of(told) }
         });
         let aside = self.left_alone.iter().chain(&self.drained).cloned();
-        let rested = self.rested.iter().cloned();
+        let rested = self.paused_by_signal.iter().cloned();
         let mut told: Vec<ReasonText> = aside.chain(reasons).chain(paused).chain(rested).collect();
         if self.off_by_command {
             told.push(ReasonText::of(coded!(REASONS, "proving")));

@@ -5,12 +5,12 @@
 //! shut down for that long.
 
 use jiff::Timestamp;
+use spot_messages::{about, coded};
+use spot_model::{Door, DoorTarget};
 
 use super::facts::Facts;
 use super::outage;
-use spot_model::{Behind, Door};
 use crate::ledger::{Entry, Lease};
-use spot_messages::{about, coded};
 
 /// When a door's lease ends if there are no further requests.
 pub(super) fn end(facts: &Facts<'_>, lease: &Lease) -> Timestamp {
@@ -33,8 +33,8 @@ pub fn quiet(facts: &Facts<'_>) -> Vec<Entry> {
         let held = facts.ledger.door_lease(name);
         let leads = |door: &&Door| {
             held.is_none_or(|(host, lease)| match &door.behind {
-                Behind::Guest(guest) => lease.guest == Some(*guest),
-                Behind::Host(name) => lease.guest.is_none() && host == name,
+                DoorTarget::Guest(guest) => lease.guest == Some(*guest),
+                DoorTarget::Host(name) => lease.guest.is_none() && host == name,
             })
         };
         let door = facts.seen.doors.get(name).filter(leads);
@@ -59,11 +59,11 @@ pub fn quiet(facts: &Facts<'_>) -> Vec<Entry> {
 mod tests {
     use std::time::Duration;
 
-    use super::*;
     use spot_model::{Moment, Observation, Vmid};
-    use crate::ledger::LeaseOrigin;
-    use crate::ledger::Ledger;
     use spot_policy::text::{PolicyFile, read};
+
+    use super::*;
+    use crate::ledger::{LeaseOrigin, Ledger};
 
     #[test]
     fn a_door_that_leads_elsewhere_now_no_longer_keeps_its_old_guest() {
@@ -73,10 +73,9 @@ mod tests {
         let (by, origin) = (Door::holder("games"), LeaseOrigin::Door);
         let lease = Lease { by: by.clone(), origin, guest: Some(Vmid(200)), ..Lease::default() };
         let mut ledger = Ledger::default();
-        crate::detect::take(&mut ledger, now.civil, &lease.granted(&"host1".into()))
-            .unwrap();
+        crate::detect::apply(&mut ledger, now.civil, &lease.granted(&"host1".into())).unwrap();
         for (guest, ends) in [(200, false), (201, true)] {
-            let mut door = Door::new(Behind::Guest(Vmid(guest)), Duration::from_secs(1_200));
+            let mut door = Door::new(DoorTarget::Guest(Vmid(guest)), Duration::from_secs(1_200));
             door.asked = Some(now.civil);
             let mut seen = Observation::blank(now);
             seen.doors.insert(by.clone(), door);

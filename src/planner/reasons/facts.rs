@@ -5,11 +5,13 @@ use std::ops::Deref;
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use spot_model::{BackupRun, GuestFacts, GuestSeen, HostName, Observation, RunState, Tier, Vmid};
-use crate::ledger::{Counting, GuestRecord, Ledger};
-use spot_policy::{Condition, GuestRule, GuestTraits, Host, Policy, Rule, Scheduled};
 use spot_model::request::Move;
+use spot_model::{
+    BackupRun, GuestFacts, HostName, Observation, ObservedGuest, RunState, Tier, Vmid,
+};
+use spot_policy::{Condition, GuestRule, GuestTraits, Host, Policy, Rule, ScheduledWindow};
+
+use crate::ledger::{ConditionRecord, GuestRecord, Ledger};
 
 /// A guest that has just started takes up its memory within this time.
 const GROWS: Duration = Duration::from_secs(300);
@@ -34,7 +36,7 @@ pub struct Facts<'a> {
 #[derive(Clone, Copy)]
 pub struct Guest<'a> {
     pub vmid: Vmid,
-    pub seen: &'a GuestSeen,
+    pub seen: &'a ObservedGuest,
     pub record: &'a GuestRecord,
     pub rule: Option<&'a GuestRule>,
 }
@@ -61,13 +63,13 @@ impl<'a> Guest<'a> {
     }
 
     /// Whether it has windows of its own.
-    pub fn clocked(self) -> bool {
+    pub fn has_schedule(self) -> bool {
         self.rule.is_some_and(|rule| !rule.run.is_empty())
     }
 
     /// Whether it is stopped, and a window of its own will start it.
     pub fn awaits_window(self) -> bool {
-        self.clocked() && self.lies()
+        self.has_schedule() && self.is_plainly_stopped()
     }
 
     pub fn pinned(self) -> bool {
@@ -100,16 +102,16 @@ impl<'a> Guest<'a> {
 }
 
 impl Deref for Guest<'_> {
-    type Target = GuestSeen;
+    type Target = ObservedGuest;
 
-    fn deref(&self) -> &GuestSeen {
+    fn deref(&self) -> &ObservedGuest {
         self.seen
     }
 }
 
 struct Windows<'a> {
-    open: Vec<Scheduled<'a>>,
-    next: Vec<Scheduled<'a>>,
+    open: Vec<ScheduledWindow<'a>>,
+    next: Vec<ScheduledWindow<'a>>,
 }
 
 impl<'a> Facts<'a> {
@@ -122,11 +124,11 @@ impl<'a> Facts<'a> {
         let backups = ledger.backups.runs(now);
         let windows = |host: &'a HostName| {
             let open = policy.scheduled(host, now, &backups).collect();
-            (host, Windows { open, next: policy.to_open(host, now, &backups).collect() })
+            (host, Windows { open, next: policy.upcoming_windows(host, now, &backups).collect() })
         };
         let windows = policy.hosts().keys().map(windows).collect();
         let matcher = policy.matcher();
-        let ruled = |(vmid, seen): (&Vmid, &'a GuestSeen)| {
+        let ruled = |(vmid, seen): (&Vmid, &'a ObservedGuest)| {
             let record = ledger.guest(*vmid);
             // A name that PVE has forgotten comes from the ledger.
             let traits = GuestTraits::of(*vmid, seen, || record.name.as_deref());
@@ -138,30 +140,34 @@ impl<'a> Facts<'a> {
     }
 
     /// The windows of `host` that are open now.
-    pub fn open(&self, host: &HostName) -> &[Scheduled<'a>] {
+    pub fn open(&self, host: &HostName) -> &[ScheduledWindow<'a>] {
         self.windows.get(host).map_or(&[], |windows| &windows.open)
     }
 
     /// The next window of each policy for this host.
-    pub fn next(&self, host: &HostName) -> &[Scheduled<'a>] {
+    pub fn next(&self, host: &HostName) -> &[ScheduledWindow<'a>] {
         self.windows.get(host).map_or(&[], |windows| &windows.next)
     }
 
     /// The window that opens first.
-    pub fn next_opening(&self, host: &HostName) -> Option<Scheduled<'a>> {
+    pub fn next_opening(&self, host: &HostName) -> Option<ScheduledWindow<'a>> {
         self.next(host).iter().min_by_key(|one| one.opening.opens).copied()
     }
 
     /// The `rest_when:` that pauses the schedule of `host` now.
-    pub fn rested(&self, host: &HostName) -> Option<(&'a Rule, &'a Condition, &'a Counting)> {
-        let (ledger, mut resting) = (self.ledger, self.policy.resting(host));
+    pub fn pausing_signal(
+        &self,
+        host: &HostName,
+    ) -> Option<(&'a Rule, &'a Condition, &'a ConditionRecord)> {
+        let (ledger, mut resting) = (self.ledger, self.policy.rest_conditions(host));
         resting
             .find_map(|(rule, rest)| Some((rule, &rest.is, ledger.conditions.counting(&rest.is)?)))
     }
 
     /// Whether `host` is being emptied or powered off.
-    pub fn leaves(&self, host: &HostName) -> bool {
-        self.ledger.emptying(host) || self.ledger.undertaking(&Move::Rest(host.clone())).is_some()
+    pub fn is_leaving(&self, host: &HostName) -> bool {
+        self.ledger.draining(host)
+            || self.ledger.undertaking(&Move::PowerOff(host.clone())).is_some()
     }
 
     pub fn lead(&self, host: &HostName) -> Duration {
@@ -178,7 +184,8 @@ impl<'a> Facts<'a> {
 
     /// Whether `host` is known to wake with its present settings.
     pub fn proven(&self, host: &HostName) -> bool {
-        let proven = |it: &Host| self.ledger.host(host).proven(&it.wake_print(), it.wake.proven);
+        let proven =
+            |it: &Host| self.ledger.host(host).proven(&it.wake_fingerprint(), it.wake.proven);
         self.policy.host(host).is_some_and(proven)
     }
 
@@ -201,7 +208,7 @@ impl<'a> Facts<'a> {
     }
 
     /// Whether no guest runs on `host`.
-    pub fn empty(&self, host: &HostName) -> bool {
+    pub fn runs_no_guest(&self, host: &HostName) -> bool {
         self.running_on(host).next().is_none()
     }
 

@@ -8,16 +8,16 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use super::desired::{AnnouncedEnd, Work};
-use super::facts::{Facts, Guest};
-use super::lease::{ended, standing};
-use super::reason::{Brings, Reason, Source};
-use super::schedule::{self, paused};
-use spot_model::{Cpu, HostName, Tier};
-use crate::ledger::{Entry, Lease, PausedBy};
-use spot_policy::Idle;
 use spot_messages::{about, coded, reason};
+use spot_model::{Cpu, HostName, Tier};
+use spot_policy::Idle;
+
+use super::desired::{Activity, AnnouncedEnd};
+use super::facts::{Facts, Guest};
+use super::lease::{active, ended};
+use super::reason::{GuestScope, Reason, ReasonSource};
+use super::schedule::{self, paused};
+use crate::ledger::{Entry, Lease, PausedBy};
 
 /// A host that has just come up is busy with its own start.
 const COMES_UP: Duration = Duration::from_secs(300);
@@ -26,33 +26,38 @@ const COMES_UP: Duration = Duration::from_secs(300);
 const IN_USE_BYTES_PER_SECOND: u64 = 1_000_000;
 
 /// Whether `host` is in use, if its policy defines that.
-pub(super) fn work(facts: &Facts<'_>, host: &HostName, before: Option<Work>) -> Option<Work> {
+pub(super) fn work(
+    facts: &Facts<'_>,
+    host: &HostName,
+    before: Option<Activity>,
+) -> Option<Activity> {
     let idle = rule(facts, host)?;
     // A drain itself loads the processors, so the previous result is kept while guests leave.
-    if facts.leaves(host) {
+    if facts.is_leaving(host) {
         return before;
     }
     let up = facts.ledger.host(host).ready?;
     let busy = facts.now >= up + COMES_UP && busy(facts, host, idle.below_percent);
     match before {
-        _ if busy => Some(Work::Now),
-        Some(Work::Now) => Some(Work::Until(facts.now)),
-        Some(Work::Until(_)) | None => before,
+        _ if busy => Some(Activity::Now),
+        Some(Activity::Now) => Some(Activity::Until(facts.now)),
+        Some(Activity::Until(_)) | None => before,
     }
 }
 
 /// The host stays on while it is in use, and until it counts as idle.
-pub(super) fn reason(facts: &Facts<'_>, host: &HostName, work: Option<Work>) -> Option<Reason> {
+pub(super) fn reason(facts: &Facts<'_>, host: &HostName, work: Option<Activity>) -> Option<Reason> {
     let (idle, work) = rule(facts, host).zip(work)?;
     // `spot down` switches the host off even while it is in use.
     let down = paused(facts, host).is_some_and(|paused| paused.asked())
         || super::outage::suspends(facts, host);
     let until = match work {
-        Work::Now => None,
-        Work::Until(idle_since) => Some(idle_since + idle.lasts),
+        Activity::Now => None,
+        Activity::Until(idle_since) => Some(idle_since + idle.lasts),
     };
-    let since = facts.ledger.host(host).came.unwrap_or(facts.now);
-    let reason = Reason { until, ..Reason::new(Source::Use, coded!(REASONS, "at_work"), since) };
+    let since = facts.ledger.host(host).came_up.unwrap_or(facts.now);
+    let reason =
+        Reason { until, ..Reason::new(ReasonSource::Use, coded!(REASONS, "at_work"), since) };
     (!down && until.is_none_or(|until| facts.now < until)).then_some(reason)
 }
 
@@ -69,20 +74,21 @@ fn over_on(facts: &Facts<'_>, host: &HostName, before: Option<&AnnouncedEnd>) ->
         return Vec::new();
     };
     let idle_since = match work(facts, host, before.and_then(|before| before.work)) {
-        Some(Work::Now) => return Vec::new(),
-        Some(Work::Until(idle_since)) => Some(idle_since),
+        Some(Activity::Now) => return Vec::new(),
+        Some(Activity::Until(idle_since)) => Some(idle_since),
         None => None,
     };
     // Use before the service started is unknown, so the idle time counts from then.
     let since = idle_since.max(facts.ledger.started).max(Some(ready)).unwrap_or(ready);
     let long = |from: Timestamp| from.max(since) + idle.lasts <= facts.now;
     let ends = |lease: &Lease| lease.origin.open() && long(lease.since);
-    let leases: Vec<&Lease> = standing(facts, host).collect();
+    let leases: Vec<&Lease> = active(facts, host).collect();
     let why = reason!("over/idle", host, idle = about(idle.lasts));
     let leases = ended(&leases, &ends).map(|lease| lease.ended(host, why.clone(), None));
     let windows = schedule::reasons(facts, host);
-    let idle_in =
-        |one: &Reason| one.source == Source::Window && one.guests == Brings::All && long(one.since);
+    let idle_in = |one: &Reason| {
+        one.source == ReasonSource::Window && one.guests == GuestScope::All && long(one.since)
+    };
     let pause = (!windows.is_empty() && windows.iter().all(idle_in))
         .then(|| Entry::pause(host, PausedBy::Idleness, None, None));
     leases.chain(pause).collect()

@@ -7,8 +7,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::facts::{Facts, Guest};
 use spot_model::{HostName, Mac, Question, Tier, Vmid};
+
+use super::facts::{Facts, Guest};
 use crate::ledger::Entry;
 
 /// The network cards of a guest may change, so they are read again after this time.
@@ -16,21 +17,21 @@ const READ_AGAIN: Duration = Duration::from_secs(3600);
 
 /// The target of a packet.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Called {
+pub enum KnockTarget {
     Guest(Vmid),
     Host(HostName),
 }
 
 /// Every address that is listened for.
-pub fn watched_macs(facts: &Facts<'_>) -> BTreeMap<Mac, Called> {
+pub fn watched_macs(facts: &Facts<'_>) -> BTreeMap<Mac, KnockTarget> {
     let sleeps = facts.policy.hosts().iter().filter(|(_, host)| host.tier != Tier::Low);
     let hosts = sleeps.filter(|(_, host)| host.knock).flat_map(|(name, host)| {
-        host.macs.iter().map(move |mac| (*mac, Called::Host(name.clone())))
+        host.macs.iter().map(move |mac| (*mac, KnockTarget::Host(name.clone())))
     });
     let guests = guests(facts).flat_map(|guest| {
         let read = facts.seen.guest_facts(guest.vmid).map(|read| &read.macs);
         let macs = read.unwrap_or(&guest.record.macs);
-        macs.iter().map(move |mac| (*mac, Called::Guest(guest.vmid)))
+        macs.iter().map(move |mac| (*mac, KnockTarget::Guest(guest.vmid)))
     });
     guests.chain(hosts).collect()
 }

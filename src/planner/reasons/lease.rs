@@ -5,33 +5,32 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use super::door;
-use super::facts::{Facts, Guest};
-use super::outage;
-use super::reason::{Brings, Reason, Source};
-use spot_model::{HostName, Vmid};
-use crate::ledger::{Lease, LeaseOrigin, StopCause};
-use spot_policy::STAYS_AFTER_GUEST;
 use spot_messages::{about, coded};
+use spot_model::{HostName, Vmid};
+use spot_policy::STAYS_AFTER_GUEST;
+
+use super::facts::{Facts, Guest};
+use super::reason::{GuestScope, Reason, ReasonSource};
+use super::{door, outage};
+use crate::ledger::{Lease, LeaseOrigin, StopCause};
 
 pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let proving =
-        |asked: &Timestamp| Reason::new(Source::Proving, coded!(REASONS, "proving"), *asked);
-    let proving = facts.ledger.proving.get(host).map(proving);
-    counting(facts, host).map(|lease| reason(facts, lease)).chain(proving).collect()
+        |asked: &Timestamp| Reason::new(ReasonSource::TestWake, coded!(REASONS, "proving"), *asked);
+    let proving = facts.ledger.test_wakes.get(host).map(proving);
+    effective(facts, host).map(|lease| reason(facts, lease)).chain(proving).collect()
 }
 
 /// The leases that keep `host` on. A suspended one goes on after the outage, until its own end.
-pub(crate) fn counting<'a>(
+pub(crate) fn effective<'a>(
     facts: &'a Facts<'_>,
     host: &HostName,
 ) -> impl Iterator<Item = &'a Lease> {
-    standing(facts, host).filter(|lease| outage::suspension(facts, host, lease).is_none())
+    active(facts, host).filter(|lease| outage::suspension(facts, host, lease).is_none())
 }
 
 /// The leases of `host` that are in force.
-pub fn standing<'a>(facts: &'a Facts<'_>, host: &HostName) -> impl Iterator<Item = &'a Lease> {
+pub fn active<'a>(facts: &'a Facts<'_>, host: &HostName) -> impl Iterator<Item = &'a Lease> {
     let stands = move |lease: &&Lease| !is_over(facts, lease) && !is_shut(facts, host, lease);
     facts.ledger.host(host).leases.iter().filter(stands)
 }
@@ -39,12 +38,12 @@ pub fn standing<'a>(facts: &'a Facts<'_>, host: &HostName) -> impl Iterator<Item
 /// The leases of `host` that are in force, each with its effective end, which may be earlier than
 /// the one granted.
 pub fn in_force(facts: &Facts<'_>, host: &HostName) -> Vec<Lease> {
-    standing(facts, host).map(|lease| Lease { until: end(facts, lease), ..lease.clone() }).collect()
+    active(facts, host).map(|lease| Lease { until: end(facts, lease), ..lease.clone() }).collect()
 }
 
 /// The leases in force for `guest`, on any host.
 pub fn for_guest<'a>(facts: &'a Facts<'_>, guest: Vmid) -> impl Iterator<Item = &'a Lease> {
-    let all = facts.ledger.hosts.keys().flat_map(|host| standing(facts, host));
+    let all = facts.ledger.hosts.keys().flat_map(|host| active(facts, host));
     all.filter(move |lease| lease.guest == Some(guest))
 }
 
@@ -74,10 +73,10 @@ fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
     let by = &lease.by;
     let because = lease.because.as_ref().map_or(String::new(), |it| format!(" ({it})"));
     let said = match (lease.origin, lease.guest) {
-        (LeaseOrigin::Asked | LeaseOrigin::AskedOpen, Some(guest)) => {
+        (LeaseOrigin::Requested | LeaseOrigin::RequestedOpenEnded, Some(guest)) => {
             coded!(REASONS, "lease_awake/guest", by, guest, because)
         }
-        (LeaseOrigin::Asked | LeaseOrigin::AskedOpen, None) => {
+        (LeaseOrigin::Requested | LeaseOrigin::RequestedOpenEnded, None) => {
             coded!(REASONS, "lease_awake", by, because)
         }
         (LeaseOrigin::Knock, Some(guest)) => {
@@ -91,11 +90,15 @@ fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
         (LeaseOrigin::CameBack, _) => coded!(REASONS, "came_back"),
         (LeaseOrigin::Door, _) => door::coded(facts, lease),
     };
-    let source = if lease.origin.asked() { Source::Lease { by: by.clone() } } else { Source::Use };
+    let source = if lease.origin.asked() {
+        ReasonSource::Lease { by: by.clone() }
+    } else {
+        ReasonSource::Use
+    };
     let guests = match lease.guest {
-        Some(guest) => Brings::Only(guest),
-        None if lease.brings_guests() => Brings::All,
-        None => Brings::None,
+        Some(guest) => GuestScope::Only(guest),
+        None if lease.brings_guests() => GuestScope::All,
+        None => GuestScope::None,
     };
     Reason { until: end(facts, lease), guests, ..Reason::new(source, said, lease.since) }
 }
@@ -115,7 +118,7 @@ pub fn end(facts: &Facts<'_>, lease: &Lease) -> Option<Timestamp> {
     let Some(guest) = lease.guest else { return lease.until };
     let record = facts.ledger.guest(guest);
     let by_clock = record.stopped().filter(|(last, how)| {
-        let clocked = facts.guest(guest).is_some_and(Guest::clocked);
+        let clocked = facts.guest(guest).is_some_and(Guest::has_schedule);
         *how == StopCause::ByPolicy && last.at >= lease.since && clocked
     });
     let shut = record.shut_since(lease.since).or(by_clock.map(|(last, _)| last.at));

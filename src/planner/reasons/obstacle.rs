@@ -2,20 +2,25 @@
 //!
 //! Every obstacle is a predicate of its guest: `has a PCI device (hostpci0)`.
 
-use super::blocked::{Blocked, May};
-use crate::blocked;
-use super::facts::Guest;
+use spot_model::request::Migration;
 use spot_model::{GuestFacts, GuestKind, LocalVolume, VolumeKind};
 use spot_policy::LocalDisks;
-use spot_model::request::Migration;
+
+use super::blocked::{Blocked, May};
+use super::facts::Guest;
+use crate::blocked;
 
 /// How a guest can leave its host by its rule and its configuration, and whether its local disks
 /// are copied along.
-pub fn way(guest: Guest<'_>, runs: bool, facts: &GuestFacts) -> May<(Migration, bool)> {
+pub fn migration_method(
+    guest: Guest<'_>,
+    runs: bool,
+    facts: &GuestFacts,
+) -> May<(Migration, bool)> {
     may_restart(guest, runs)?;
     if let Some(device) = facts.devices.iter().find(|device| device.holds) {
         return blocked!("obstacle/device", guest = guest.vmid, device = device.described())
-            .bound();
+            .intrinsic();
     }
     facts.local.iter().try_for_each(|one| may_take_along(guest, facts, one))?;
     let how = match (runs, guest.kind) {
@@ -43,7 +48,7 @@ fn may_take_along(its: Guest<'_>, facts: &GuestFacts, local: &LocalVolume) -> Ma
     // For a running VM, PVE mirrors disks without their snapshots, unless replication has copied
     // them already.
     let snapshots = its.kind == GuestKind::Vm && facts.snapshots && !copied;
-    Blocked::bound(match local.kind {
+    Blocked::intrinsic(match local.kind {
         VolumeKind::Iso => blocked!("obstacle/iso", guest, volume),
         VolumeKind::Mount => blocked!("obstacle/mount", guest, volume),
         VolumeKind::CloudInit => return Ok(()),
@@ -61,7 +66,7 @@ fn may_take_along(its: Guest<'_>, facts: &GuestFacts, local: &LocalVolume) -> Ma
 /// A running container migrates by a restart, which its rule must allow.
 pub fn may_restart(guest: Guest<'_>, runs: bool) -> May {
     if runs && guest.kind == GuestKind::Ct && !guest.rule.is_some_and(|rule| rule.restart) {
-        return blocked!("obstacle/no_restart", guest = guest.vmid).bound();
+        return blocked!("obstacle/no_restart", guest = guest.vmid).intrinsic();
     }
     Ok(())
 }

@@ -4,11 +4,11 @@
 //! and a person is asked first.
 
 use jiff::Timestamp;
+use spot_model::{HostName, Observation};
+use spot_policy::{Condition, Policy, RestWhen, Rule};
 
 use super::facts::{Facts, Guest};
-use spot_model::{HostName, Observation};
-use crate::ledger::{Lease, LeaseOrigin, Leaving, Ledger};
-use spot_policy::{Condition, Policy, RestWhen, Rule};
+use crate::ledger::{Lease, LeaseOrigin, LeaveCause, Ledger};
 
 /// The gravest outage that holds for a host or a guest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,8 +26,9 @@ pub fn of<'a>(facts: &Facts<'a>, host: &HostName, guest: Option<Guest<'_>>) -> O
         let outage = Outage { policy, condition: &rest.is, over_leases };
         (over_leases || of_ups(facts.seen, &rest.is, reading)).then_some(outage)
     };
-    let guests = guest.into_iter().flat_map(|guest| facts.policy.resting_guest(guest.traits()));
-    let all = facts.policy.resting(host).chain(guests);
+    let guests =
+        guest.into_iter().flat_map(|guest| facts.policy.guest_rest_conditions(guest.traits()));
+    let all = facts.policy.rest_conditions(host).chain(guests);
     all.filter_map(outage).max_by_key(|outage| outage.over_leases)
 }
 
@@ -54,7 +55,7 @@ fn of_ups(seen: &Observation, condition: &Condition, reading: &str) -> bool {
 
 /// When the UPS's client shut `host` down, as long as that outage lasts.
 pub(super) fn shut_down(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
-    let off = facts.ledger.host(host).off.filter(|off| off.by == Leaving::OnBattery)?;
+    let off = facts.ledger.host(host).off.filter(|off| off.by == LeaveCause::OnBattery)?;
     mains_fail(facts.policy, facts.ledger, facts.seen, host).then_some(off.at)
 }
 
@@ -65,7 +66,7 @@ pub(crate) fn mains_fail(
     seen: &Observation,
     host: &HostName,
 ) -> bool {
-    policy.resting(host).any(|(_, RestWhen { is, .. })| {
+    policy.rest_conditions(host).any(|(_, RestWhen { is, .. })| {
         let last = seen.signals.get(&is.signal).and_then(|signal| signal.last.as_ref());
         let counted = || ledger.conditions.counting(is).map(|verdict| &verdict.reading);
         let reading = last.map(|(reading, _)| reading).or_else(counted);

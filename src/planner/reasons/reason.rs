@@ -1,25 +1,25 @@
 //! One reason for a host to be on, and the table of how its source is treated.
 
 use jiff::Timestamp;
-
-use spot_model::{HostName, Vmid};
-use crate::ledger::HALF_AN_HOUR;
 use spot_messages::{ReasonCode, coded, list};
+use spot_model::{HostName, Vmid};
+
+use crate::ledger::HALF_AN_HOUR;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reason {
-    pub source: Source,
+    pub source: ReasonSource,
     pub code: ReasonCode,
     pub sentence: String,
     pub since: Timestamp,
     /// `None`: until its cause ends.
     pub until: Option<Timestamp>,
-    pub guests: Brings,
+    pub guests: GuestScope,
 }
 
 /// The guests that a reason brings to the host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Brings {
+pub enum GuestScope {
     None,
     /// All that belong there.
     All,
@@ -28,7 +28,7 @@ pub enum Brings {
 
 /// The guests that would have no place without a host.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Carries {
+pub struct CarriedGuests {
     pub guests: Vec<Vmid>,
     /// The other hosts that they may use, which have no room for them.
     pub full: Vec<HostName>,
@@ -36,7 +36,7 @@ pub struct Carries {
     pub bytes: u64,
 }
 
-impl Carries {
+impl CarriedGuests {
     /// `guest 141`, `guests 141 and 142`, `guests 141, 142, 143 and 5 more`.
     pub fn named(&self) -> String {
         const NAMED: usize = 4;
@@ -58,7 +58,7 @@ impl Carries {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Source {
+pub enum ReasonSource {
     AlwaysOn,
     Window,
     /// A window that opens soon.
@@ -86,7 +86,7 @@ pub enum Source {
     Votes,
     /// Half an hour, because the end was not announced.
     Notice,
-    Proving,
+    TestWake,
 }
 
 /// How a host is woken for a reason.
@@ -104,41 +104,46 @@ pub enum Urgency {
     Vital,
 }
 
-impl Source {
+impl ReasonSource {
     pub fn urgency(&self) -> Urgency {
         match self {
-            Source::Ahead | Source::Signal { .. } => Urgency::Early,
-            Source::Window | Source::Pressure { .. } | Source::Pool | Source::Fetch => {
-                Urgency::Scheduled
-            }
-            Source::Use | Source::Notice => Urgency::Needed,
-            Source::Lease { .. } | Source::Proving => Urgency::Commanded,
-            Source::AlwaysOn | Source::Rescue | Source::Votes => Urgency::Vital,
+            ReasonSource::Ahead | ReasonSource::Signal { .. } => Urgency::Early,
+            ReasonSource::Window
+            | ReasonSource::Pressure { .. }
+            | ReasonSource::Pool
+            | ReasonSource::Fetch => Urgency::Scheduled,
+            ReasonSource::Use | ReasonSource::Notice => Urgency::Needed,
+            ReasonSource::Lease { .. } | ReasonSource::TestWake => Urgency::Commanded,
+            ReasonSource::AlwaysOn | ReasonSource::Rescue | ReasonSource::Votes => Urgency::Vital,
         }
     }
 }
 
 impl Reason {
     /// A reason without an end that brings no guests.
-    pub fn new(source: Source, (code, sentence): (&str, String), since: Timestamp) -> Reason {
-        Reason { source, code: code.into(), sentence, since, until: None, guests: Brings::None }
+    pub fn new(source: ReasonSource, (code, sentence): (&str, String), since: Timestamp) -> Reason {
+        Reason { source, code: code.into(), sentence, since, until: None, guests: GuestScope::None }
     }
 
     /// Whether this reason brings `guest` to the host.
     pub fn brings(&self, guest: Vmid) -> bool {
-        [Brings::All, Brings::Only(guest)].contains(&self.guests)
+        [GuestScope::All, GuestScope::Only(guest)].contains(&self.guests)
     }
 
     /// Whether it is for PVE's backups, whose end nobody knows.
     pub fn for_backups(&self) -> bool {
-        matches!(self.source, Source::Window | Source::Ahead) && self.guests != Brings::All
+        matches!(self.source, ReasonSource::Window | ReasonSource::Ahead)
+            && self.guests != GuestScope::All
     }
 
     /// Whether it holds for long enough to be worth a migration or a start.
     pub fn lasts(&self, now: Timestamp) -> bool {
         let long = self.until.is_none_or(|until| until > now + HALF_AN_HOUR);
         long && !self.for_backups()
-            && !matches!(self.source, Source::Proving | Source::Notice | Source::Fetch)
+            && !matches!(
+                self.source,
+                ReasonSource::TestWake | ReasonSource::Notice | ReasonSource::Fetch
+            )
     }
 
     pub fn commanded(&self) -> bool {

@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::coded;
+use spot_model::{HostName, Tier};
+use spot_policy::calendar::Opening;
+use spot_policy::{Host, Rule, ScheduledWindow};
 
 use super::facts::{Facts, Guest};
-use super::reason::{Brings, Reason, Source};
-use spot_model::{HostName, Tier};
+use super::reason::{GuestScope, Reason, ReasonSource};
 use crate::ledger::{HALF_AN_HOUR, PausedBy};
-use spot_policy::calendar::Opening;
-use spot_policy::{Host, Rule, Scheduled};
-use spot_messages::coded;
 
 /// A host that was shut down manually stays off for at most this long.
 const LEFT_OFF: Duration = Duration::from_secs(12 * 3600);
@@ -20,12 +20,12 @@ const BOOT_TAKES: u64 = 180;
 
 /// A pause: the schedule of a host does not apply now.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Paused {
+pub struct ActivePause {
     pub by: PausedBy,
     pub until: Option<Timestamp>,
 }
 
-impl Paused {
+impl ActivePause {
     /// Whether a person's command paused the schedule.
     pub fn asked(&self) -> bool {
         matches!(self.by, PausedBy::Command(_))
@@ -34,14 +34,14 @@ impl Paused {
 
 pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let settings = facts.policy.host(host).filter(|settings| settings.tier != Tier::Low);
-    let follows = paused(facts, host).is_none() && facts.rested(host).is_none();
+    let follows = paused(facts, host).is_none() && facts.pausing_signal(host).is_none();
     let Some(settings) = settings.filter(|_| follows) else { return Vec::new() };
     let soon = facts.now + soon(facts, host, settings);
     let coming = facts.next(host).iter().filter(|one| one.opening.opens <= soon);
     let all = facts.open(host).iter().chain(coming);
-    let reasons = |one: &Scheduled<'_>| {
+    let reasons = |one: &ScheduledWindow<'_>| {
         let guests =
-            if one.for_backups { serving(facts, host, one.policy) } else { vec![Brings::All] };
+            if one.for_backups { serving(facts, host, one.policy) } else { vec![GuestScope::All] };
         let window = window(facts, one.policy, one.opening);
         guests.into_iter().map(move |guests| Reason { guests, ..window.clone() })
     };
@@ -54,12 +54,12 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
 
 fn window(facts: &Facts<'_>, policy: &str, opening: Opening) -> Reason {
     let (source, said) = match opening.opens <= facts.now {
-        true => (Source::Window, coded!(REASONS, "window", policy)),
-        false => (Source::Ahead, coded!(REASONS, "ahead", policy)),
+        true => (ReasonSource::Window, coded!(REASONS, "window", policy)),
+        false => (ReasonSource::Ahead, coded!(REASONS, "ahead", policy)),
     };
     Reason {
         until: opening.closes,
-        guests: Brings::All,
+        guests: GuestScope::All,
         ..Reason::new(source, said, opening.opens)
     }
 }
@@ -94,7 +94,7 @@ fn counts_since(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
 }
 
 /// The guests that provide the storage of a policy's backups.
-fn serving(facts: &Facts<'_>, host: &HostName, policy: &str) -> Vec<Brings> {
+fn serving(facts: &Facts<'_>, host: &HostName, policy: &str) -> Vec<GuestScope> {
     let mut jobs = facts.policy.backups(host).filter(|(name, _)| *name == policy);
     let storage = jobs.next().map(|(_, jobs)| &jobs.storage);
     let serves = |guest: &Guest<'_>| {
@@ -102,8 +102,9 @@ fn serving(facts: &Facts<'_>, host: &HostName, policy: &str) -> Vec<Brings> {
         served.is_some() && served == storage && super::timed::should_run(facts, *guest)
     };
     let here = facts.guests().filter(|guest| guest.preferred_hosts().contains(host));
-    let guests: Vec<Brings> = here.filter(serves).map(|one| Brings::Only(one.vmid)).collect();
-    if guests.is_empty() { vec![Brings::None] } else { guests }
+    let guests: Vec<GuestScope> =
+        here.filter(serves).map(|one| GuestScope::Only(one.vmid)).collect();
+    if guests.is_empty() { vec![GuestScope::None] } else { guests }
 }
 
 /// A window that opens within this time counts from now. For a host that is on, a power-off is not
@@ -121,19 +122,19 @@ pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &Host) -> Durat
 
 /// Whether a person or a signal keeps `host` off. An idle host is woken for new work.
 pub fn kept_off(facts: &Facts<'_>, host: &HostName) -> bool {
-    let manually = |paused: Paused| paused.by != PausedBy::Idleness;
-    facts.rested(host).is_some() || paused(facts, host).is_some_and(manually)
+    let manually = |paused: ActivePause| paused.by != PausedBy::Idleness;
+    facts.pausing_signal(host).is_some() || paused(facts, host).is_some_and(manually)
 }
 
 /// Whether the schedule of a host is paused, by `spot down` or by a manual shutdown. Without an end
 /// of its own, the pause lasts until the next window opens; one that opens within half an hour
 /// counts as open already.
-pub fn paused(facts: &Facts<'_>, host: &HostName) -> Option<Paused> {
+pub fn paused(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
     let pause = facts.ledger.host(host).pause.as_ref()?;
     let manually = pause.is_manual();
     // A shutdown by hand during another pause counts, too.
     let shut = manually || facts.shut_down_manually(host).is_some_and(|at| at > pause.since);
-    let taken = facts.ledger.policy_taken();
+    let taken = facts.ledger.policy_in_force_since();
     // Windows of a new policy count only from the time at which that policy came into force.
     let after = (pause.since + HALF_AN_HOUR).max(taken.unwrap_or(pause.since));
     let next = facts.policy.next_opening(host, after, &facts.backups);
@@ -150,9 +151,12 @@ pub fn paused(facts: &Facts<'_>, host: &HostName) -> Option<Paused> {
         // does.
         let signalled = counts_since(facts, host).filter(|at| !shut && *at > pause.since);
         // A host that is on only to help others has no next window.
-        let helps = facts.policy.helps(host).next().map(|_| at_most);
+        let helps = facts.policy.when_full_rules(host).next().map(|_| at_most);
         pause.until.or(signalled).or(opens).or(helps)
     };
     let holds = until.is_none_or(|until| facts.now < until) && !(manually && facts.enforced(host));
-    holds.then(|| Paused { by: if shut { PausedBy::Shutdown } else { pause.by.clone() }, until })
+    holds.then(|| ActivePause {
+        by: if shut { PausedBy::Shutdown } else { pause.by.clone() },
+        until,
+    })
 }

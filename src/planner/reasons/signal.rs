@@ -10,17 +10,17 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::{about, coded};
+use spot_model::{HostName, SIGNAL_COUNTS_ON, Signal};
+use spot_policy::{Condition, Rule};
 
-use super::blocked::{Blocked};
-use crate::blocked;
+use super::blocked::Blocked;
 use super::facts::Facts;
 use super::outage::on_battery;
-use super::reason::{Brings, Reason, Source};
+use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::kept_off;
-use spot_model::{HostName, SIGNAL_COUNTS_ON, Signal};
-use crate::ledger::{Counting, Entry};
-use spot_policy::{Condition, Rule};
-use spot_messages::{about, coded};
+use crate::blocked;
+use crate::ledger::{ConditionRecord, Entry};
 
 /// A source may be restarted; after this long without a reading it is reported.
 const UNREAD_FOR: Duration = Duration::from_secs(300);
@@ -39,15 +39,15 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
             true => coded!(REASONS, "signal", signal, reading, ago, policy),
             false => coded!(REASONS, "signal/was", signal, reading, ago, policy),
         };
-        let reason = Reason::new(Source::Signal { holds }, said, verdict.since);
-        Some(Reason { until: one.closes, guests: Brings::All, ..reason })
+        let reason = Reason::new(ReasonSource::Signal { holds }, said, verdict.since);
+        Some(Reason { until: one.closes, guests: GuestScope::All, ..reason })
     });
     wanted.collect()
 }
 
 /// Why the schedule of a host is paused by a signal, if it is.
-pub(super) fn rested(facts: &Facts<'_>, host: &HostName) -> Option<(&'static str, String)> {
-    let (Rule { name: policy, .. }, condition, verdict) = facts.rested(host)?;
+pub(super) fn schedule_pause(facts: &Facts<'_>, host: &HostName) -> Option<(&'static str, String)> {
+    let (Rule { name: policy, .. }, condition, verdict) = facts.pausing_signal(host)?;
     let (reading, ago, holds) = describe(facts, condition, verdict);
     let (signal, ago) = (&condition.signal, about(ago));
     Some(if holds {
@@ -62,7 +62,7 @@ pub(super) fn rested(facts: &Facts<'_>, host: &HostName) -> Option<(&'static str
 fn describe(
     facts: &Facts<'_>,
     condition: &Condition,
-    verdict: &Counting,
+    verdict: &ConditionRecord,
 ) -> (String, Duration, bool) {
     let signal = facts.seen.signals.get(&condition.signal);
     let ago = |at: Timestamp| facts.now.duration_since(at).unsigned_abs();
@@ -107,7 +107,7 @@ pub fn turning(facts: &Facts<'_>) -> Vec<(Timestamp, Entry)> {
         let other = |value: &str| value.is_empty() || condition.holds(value) != Some(holds);
         let others = signal.before.iter().filter(|(value, _)| other(value));
         let since = others.map(|(_, until)| *until).max();
-        let entry = Entry::SignalTurned {
+        let entry = Entry::ConditionChanged {
             condition: condition.to_string(),
             counts: holds,
             reading: reading.clone(),

@@ -12,15 +12,15 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use super::desired::Desired;
-use super::facts::{Facts, Guest};
-use super::reason::{Brings, Reason, Source};
-use super::schedule::paused;
-use super::{outage, timed, unwoken};
-use spot_model::{HostName, RunState, StorageSeen};
-use spot_policy::{BusyWhen, Serves};
 use spot_messages::coded;
+use spot_model::{HostName, ObservedStorage, RunState};
+use spot_policy::{BusyWhen, Serves};
+
+use super::desired::DesiredState;
+use super::facts::{Facts, Guest};
+use super::reason::{GuestScope, Reason, ReasonSource};
+use super::schedule::paused;
+use super::{outage, timed, wake_blocks};
 
 /// Network file systems: a host that has them mounted hangs when their server is off.
 pub const MOUNTED: [&str; 2] = ["nfs", "cifs"];
@@ -33,7 +33,7 @@ const STARTS_WITHIN: Duration = Duration::from_secs(900);
 pub fn served<'a>(
     facts: &Facts<'a>,
     server: &'a HostName,
-) -> impl Iterator<Item = &'a StorageSeen> + use<'a> {
+) -> impl Iterator<Item = &'a ObservedStorage> + use<'a> {
     let serves = facts.policy.host(server).map_or(&[][..], |it| &it.serves);
     let storages = facts.seen.storages.iter().filter(move |storage| storage.host != *server);
     let names = serves.iter().filter_map(|served| match served {
@@ -49,7 +49,7 @@ pub fn servers<'a>(facts: &'a Facts<'a>, host: &'a HostName) -> impl Iterator<It
     facts.seen.machines.keys().filter(serves)
 }
 
-pub fn is_mounted(storage: &StorageSeen) -> bool {
+pub fn is_mounted(storage: &ObservedStorage) -> bool {
     storage.kind.as_deref().is_some_and(|kind| MOUNTED.contains(&kind))
 }
 
@@ -57,7 +57,7 @@ pub fn is_mounted(storage: &StorageSeen) -> bool {
 pub fn reasons(
     facts: &Facts<'_>,
     server: &HostName,
-    hosts: &BTreeMap<HostName, Desired>,
+    hosts: &BTreeMap<HostName, DesiredState>,
 ) -> Vec<Reason> {
     let mut reasons: Vec<Reason> = served(facts, server)
         .filter_map(|one| need(facts, server, one, hosts.get(&one.host)))
@@ -83,21 +83,23 @@ pub(crate) fn in_use(facts: &Facts<'_>, machine: &HostName) -> bool {
 fn need(
     facts: &Facts<'_>,
     server: &HostName,
-    storage: &StorageSeen,
-    case: Option<&Desired>,
+    storage: &ObservedStorage,
+    case: Option<&DesiredState>,
 ) -> Option<Reason> {
     let (host, record) = (&storage.host, facts.ledger.host(&storage.host));
     let reasons = case.filter(|case| case.left_alone.is_none()).map_or(&[][..], |it| &it.reasons);
     let on = facts.seen.is_member(host) || record.member;
     let wanted = reasons.iter().map(|reason| reason.since).min();
-    let wanted = wanted.filter(|_| on || unwoken::may_wake(facts, host, reasons).is_ok());
-    let left = record.since.filter(|_| !record.member && record.came.is_some());
+    let wanted = wanted.filter(|_| on || wake_blocks::may_wake(facts, host, reasons).is_ok());
+    let left = record.since.filter(|_| !record.member && record.came_up.is_some());
     let unmounts = left.is_some_and(|left| facts.now < left + UNMOUNTS_WITHIN);
-    let came = record.came.filter(|_| record.off.is_none()).or(record.since);
+    let came = record.came_up.filter(|_| record.off.is_none()).or(record.since);
     let since: Timestamp =
-        if on { came.or(wanted)? } else { wanted.or(record.came.filter(|_| unmounts))? };
+        if on { came.or(wanted)? } else { wanted.or(record.came_up.filter(|_| unmounts))? };
     let machine = facts.seen.is_machine(server);
-    let reason = |said| Reason::new(if machine { Source::Use } else { Source::Fetch }, said, since);
+    let reason = |said| {
+        Reason::new(if machine { ReasonSource::Use } else { ReasonSource::Fetch }, said, since)
+    };
     let booted = facts.seen.hosts.get(host).and_then(|look| look.up_since(facts.now));
     let booted = booted.or(record.booted).or(record.since);
     let boots = !on || booted.is_none_or(|booted| facts.now < booted + STARTS_WITHIN);
@@ -105,7 +107,7 @@ fn need(
         return Some(reason(coded!(REASONS, "storage", user = host, storage = storage.name)));
     }
     let asked =
-        |guest: &Guest<'_>| reasons.iter().any(|one| one.guests == Brings::Only(guest.vmid));
+        |guest: &Guest<'_>| reasons.iter().any(|one| one.guests == GuestScope::Only(guest.vmid));
     let needs = |guest: &Guest<'_>| {
         let starts = wanted.is_some() && timed::should_run(facts, *guest) || asked(guest);
         let uses = guest.facts(facts.seen).is_some_and(|it| it.needed.contains(&storage.name));

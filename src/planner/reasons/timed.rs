@@ -6,12 +6,12 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::reason;
+use spot_model::HostName;
 
 use super::facts::{Facts, Guest};
 use super::lease::for_guest;
-use spot_model::HostName;
 use crate::ledger::LeaseOrigin;
-use spot_messages::reason;
 
 /// A guest that is first seen this soon after a policy came into force ran before it.
 const RAN_BEFORE: Duration = Duration::from_mins(2);
@@ -25,7 +25,7 @@ pub fn down(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
 /// or a window of its own has opened since it stopped.
 pub fn should_run(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     let opened = || {
-        let open = guest.rule.filter(|_| guest.clocked())?.window_at(facts.now).0?;
+        let open = guest.rule.filter(|_| guest.has_schedule())?.window_at(facts.now).0?;
         let last = guest.record.last.as_ref();
         last.is_none_or(|last| last.at < open.opens).then_some(())
     };
@@ -53,7 +53,7 @@ pub fn edges<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Timestamp> + 'a {
 }
 
 fn rested(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
-    facts.policy.resting_guest(guest.traits()).find_map(|(rule, rest)| {
+    facts.policy.guest_rest_conditions(guest.traits()).find_map(|(rule, rest)| {
         let since = facts.ledger.conditions.counting(&rest.is)?.since;
         let started = guest.record.runs().filter(|_| guest.record.started_manually);
         let exempt = started.is_some_and(|last| last.at >= since)
@@ -64,8 +64,8 @@ fn rested(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
 
 fn closed(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     let rule =
-        guest.rule.filter(|rule| guest.clocked() && rule.window_at(facts.now).0.is_none())?;
-    let taken = facts.ledger.policy_taken().map(|taken| taken + RAN_BEFORE);
+        guest.rule.filter(|rule| guest.has_schedule() && rule.window_at(facts.now).0.is_none())?;
+    let taken = facts.ledger.policy_in_force_since().map(|taken| taken + RAN_BEFORE);
     let theirs = |at: &Timestamp| guest.record.started_manually || Some(*at) < taken;
     let started = guest.record.runs().map(|last| last.at).filter(theirs);
     let goes_on = started.is_some_and(|started| {

@@ -7,13 +7,14 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::facts::Facts;
-use super::reason::{Brings, Reason, Source};
-use super::schedule::paused;
-use spot_model::HostName;
-use crate::ledger::{HALF_AN_HOUR, Leaving, Tried};
-use spot_policy::Rescue;
 use spot_messages::coded;
+use spot_model::HostName;
+use spot_policy::Rescue;
+
+use super::facts::Facts;
+use super::reason::{GuestScope, Reason, ReasonSource};
+use super::schedule::paused;
+use crate::ledger::{AttemptKind, HALF_AN_HOUR, LeaveCause};
 
 /// Hosts that come up together reach quorum within this time.
 const SETTLES: Duration = Duration::from_secs(120);
@@ -23,7 +24,7 @@ const SETTLES: Duration = Duration::from_secs(120);
 pub struct QuorumHosts {
     hosts: BTreeSet<HostName>,
     /// Hosts whose votes would help, but with `rescue: tell` they are only reported.
-    pub told: BTreeSet<HostName>,
+    pub reported_only: BTreeSet<HostName>,
     /// No host that can be woken would restore quorum.
     pub in_vain: bool,
 }
@@ -45,15 +46,15 @@ impl QuorumHosts {
                 let record = facts.ledger.host(other);
                 record.off.map(|off| off.at).max(record.drained().map(|mark| mark.since))
             });
-            let since = record.came.max(left.max()).unwrap_or(facts.now);
+            let since = record.came_up.max(left.max()).unwrap_or(facts.now);
             // Until it is known whether a QDevice votes, no guest moves for a vote.
             let known = facts.ledger.device.is_some();
             let long = record.member && known && facts.now > since + HALF_AN_HOUR;
             let (source, said) = match record.member {
-                true => (Source::Votes, coded!(REASONS, "votes")),
-                false => (Source::Rescue, coded!(REASONS, "rescue")),
+                true => (ReasonSource::Votes, coded!(REASONS, "votes")),
+                false => (ReasonSource::Rescue, coded!(REASONS, "rescue")),
             };
-            let guests = if long { Brings::All } else { Brings::None };
+            let guests = if long { GuestScope::All } else { GuestScope::None };
             Reason { guests, ..Reason::new(source, said, since) }
         })
     }
@@ -102,12 +103,12 @@ pub(crate) fn quorum_hosts(facts: &Facts<'_>) -> QuorumHosts {
         // but the next host is woken too.
         let record = ledger.host(host);
         let wakes = !record.member;
-        let gone = record.off.is_some_and(|off| off.by == Leaving::Vanished);
-        if !wakes || !gone && record.failure(Tried::Wake).is_none() {
+        let gone = record.off.is_some_and(|off| off.by == LeaveCause::Vanished);
+        if !wakes || !gone && record.failure(AttemptKind::Wake).is_none() {
             reached += votes_of(host);
         }
         match facts.policy.quorum().rescue {
-            Rescue::Tell if wakes => quorum_hosts.told.insert(host.clone()),
+            Rescue::Tell if wakes => quorum_hosts.reported_only.insert(host.clone()),
             Rescue::Tell | Rescue::Wake => quorum_hosts.hosts.insert(host.clone()),
         };
     }

@@ -1,7 +1,8 @@
 //! What a host draws: its measured averages, else the figures of its policy.
 
-use crate::ledger::HostRecord;
 use spot_policy::{Host, Watts};
+
+use crate::ledger::HostRecord;
 
 /// What a host draws while it is on: the measured average, else `idle` of its policy.
 pub fn while_on(settings: &Host, record: &HostRecord) -> Option<f64> {

@@ -1,13 +1,14 @@
 //! The ways that can switch a host on, and which of them a test wake has yet to try.
 
+use spot_model::{HostName, PACKET, PowerDeviceKind};
+
 use super::facts::Facts;
-use spot_model::{HostName, PACKET, WayKind};
 
 /// The ways of its policy that can switch `host` on, in their order.
 pub fn usable<'a>(facts: &Facts<'a>, host: &HostName) -> Vec<&'a String> {
     let Some(settings) = facts.policy.host(host) else { return Vec::new() };
     let can = |way: &&String| match facts.seen.ways.get(*way) {
-        Some(seen) => seen.kind != WayKind::Meter,
+        Some(seen) => seen.kind != PowerDeviceKind::Meter,
         None => *way == PACKET && !settings.macs.is_empty(),
     };
     settings.wake.by.iter().filter(can).collect()
@@ -16,12 +17,12 @@ pub fn usable<'a>(facts: &Facts<'a>, host: &HostName) -> Vec<&'a String> {
 /// Whether a test wake of `host` is in progress and has not tried `way` yet.
 pub fn untested(facts: &Facts<'_>, host: &HostName, way: &str) -> bool {
     let tried = facts.ledger.host(host).ways.get(way);
-    facts.ledger.proving.get(host).is_some_and(|asked| tried.is_none_or(|it| it.at < *asked))
+    facts.ledger.test_wakes.get(host).is_some_and(|asked| tried.is_none_or(|it| it.at < *asked))
 }
 
 /// Whether a test wake goes on with another way. Each round must have tried one, so they end.
 pub(crate) fn test_goes_on(facts: &Facts<'_>, host: &HostName) -> bool {
     let record = facts.ledger.host(host);
-    let tried = record.ways.values().any(|tried| Some(tried.at) >= record.came);
+    let tried = record.ways.values().any(|tried| Some(tried.at) >= record.came_up);
     tried && usable(facts, host).into_iter().any(|way| untested(facts, host, way))
 }

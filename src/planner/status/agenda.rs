@@ -8,14 +8,14 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-
-use super::{CarrierShown, DoorShown, VERSION};
+use spot_messages::{about, reason};
 use spot_model::{BackupRun, HostName, Hours, Tier};
-use crate::ledger::Lease;
 use spot_policy::calendar::Opening;
 use spot_policy::preview::guests_matching;
 use spot_policy::{ForBackups, GuestRule, Host, Policy, Rule, stretches};
-use spot_messages::{about, reason};
+
+use super::{CarrierView, DoorView, VERSION};
+use crate::ledger::Lease;
 
 /// The longest agenda in days, which is also how far windows are computed.
 const DAYS: u32 = 400;
@@ -29,34 +29,34 @@ pub struct Agenda {
     pub cluster: Option<String>,
     pub at: Timestamp,
     pub days: u32,
-    pub windows: Vec<WindowShown>,
+    pub windows: Vec<WindowView>,
     /// How long the backups took for which windows without an end open; left out if unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup_seconds: Option<u64>,
     /// Hosts and guests that start on request.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub doors: Vec<DoorShown>,
+    pub doors: Vec<DoorView>,
     /// Where the list ends early because it has reached its maximum length; it contains every
     /// window that opens before that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cut_at: Option<Timestamp>,
     /// What wakes hosts outside their windows, or powers them off before the end.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub on_demand: Vec<OnDemandShown>,
+    pub on_demand: Vec<OnDemandView>,
     /// The hosts that stay on for guests when all windows and leases have ended.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub night: Vec<CarrierShown>,
+    pub night: Vec<CarrierView>,
 }
 
 /// One such rule for one host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct OnDemandShown {
+pub struct OnDemandView {
     pub host: HostName,
     pub sentence: String,
 }
 
-impl OnDemandShown {
-    fn all(policy: &Policy) -> Vec<OnDemandShown> {
+impl OnDemandView {
+    fn all(policy: &Policy) -> Vec<OnDemandView> {
         let of_host = |(name, host): (&HostName, &Host)| {
             let knock = host.knock.then(|| reason!("demand/knock"));
             let first = |rule: &&GuestRule| rule.knock && rule.prefer.first() == Some(name);
@@ -86,13 +86,13 @@ impl OnDemandShown {
             let batch = batch
                 .filter(|rule| rule.prefer.contains(name))
                 .map(|rule| reason!("demand/preemptible", guests = guests_matching(&rule.matches)));
-            let pressure = policy.helps(name).map(|full| {
+            let pressure = policy.when_full_rules(name).map(|full| {
                 let hosts: Vec<&str> = full.hosts.iter().map(HostName::as_str).collect();
                 reason!("demand/pressure", hosts = hosts.join(" and "), limits = full.limits())
             });
             let others = batch.chain(pressure).chain(idle).chain(signals);
             let sentences = knock.into_iter().chain(guests).chain(others);
-            let shown = |sentence| OnDemandShown { host: name.clone(), sentence };
+            let shown = |sentence| OnDemandView { host: name.clone(), sentence };
             sentences.map(shown).collect::<Vec<_>>()
         };
         let sleeps = policy.hosts().iter().filter(|(_, host)| host.tier != Tier::Low);
@@ -101,7 +101,7 @@ impl OnDemandShown {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WindowShown {
+pub struct WindowView {
     pub host: HostName,
     pub policy: String,
     pub opens: Timestamp,
@@ -116,7 +116,7 @@ pub struct WindowShown {
 const AN_HOUR: Duration = Duration::from_secs(3600);
 const A_DAY: Duration = Duration::from_secs(24 * 3600);
 
-impl WindowShown {
+impl WindowView {
     /// What opens it, with the price of its hours.
     pub fn named(&self) -> String {
         let price = self.cheapest.as_ref().map_or(String::new(), |price| format!(" ({price})"));
@@ -124,9 +124,9 @@ impl WindowShown {
     }
 
     /// A lease that begins later.
-    pub(super) fn booked(host: &HostName, lease: &Lease) -> WindowShown {
+    pub(super) fn booked(host: &HostName, lease: &Lease) -> WindowView {
         let (host, policy) = (host.clone(), reason!("booked", by = lease.by));
-        WindowShown { host, policy, opens: lease.since, closes: lease.until, cheapest: None }
+        WindowView { host, policy, opens: lease.since, closes: lease.until, cheapest: None }
     }
 
     /// Where its drawing ends. A window that ends with its backups has no known end: it is drawn as
@@ -146,9 +146,9 @@ impl WindowShown {
         host: &HostName,
         after: Timestamp,
         backups: &[BackupRun],
-    ) -> Option<WindowShown> {
+    ) -> Option<WindowView> {
         let (name, Opening { opens, closes }) = policy.next_opening(host, after, backups)?;
-        Some(WindowShown {
+        Some(WindowView {
             host: host.clone(),
             policy: name.to_owned(),
             opens,
@@ -160,25 +160,22 @@ impl WindowShown {
 
 /// A period in which no policy wakes a host.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct QuietShown {
+pub struct QuietView {
     pub host: HostName,
     pub from: Timestamp,
     /// `None` if unknown.
     pub until: Option<Timestamp>,
 }
 
-impl QuietShown {
+impl QuietView {
     /// The quiet hours of all hosts that end after `from` and begin within `days`.
-    pub fn between(policy: &Policy, from: Timestamp, days: u32) -> Vec<QuietShown> {
+    pub fn between(policy: &Policy, from: Timestamp, days: u32) -> Vec<QuietView> {
         let length = Duration::from_secs(u64::from(days.min(DAYS)) * 24 * 3600);
         let end = from.checked_add(length).unwrap_or(Timestamp::MAX);
         let of_host = |(name, host): (&HostName, &Host)| {
             let stretches = stretches::between(&host.quiet, from, end).take(WINDOWS);
-            let shown = |one: Opening| QuietShown {
-                host: name.clone(),
-                from: one.opens,
-                until: one.closes,
-            };
+            let shown =
+                |one: Opening| QuietView { host: name.clone(), from: one.opens, until: one.closes };
             stretches.map(shown).collect::<Vec<_>>()
         };
         policy.hosts().iter().flat_map(of_host).collect()
@@ -187,9 +184,9 @@ impl QuietShown {
 
 impl Agenda {
     /// Adds the leases that begin later.
-    pub fn with_booked(mut self, booked: &[WindowShown]) -> Agenda {
+    pub fn with_booked(mut self, booked: &[WindowView]) -> Agenda {
         let end = self.at + A_DAY * self.days;
-        let within = |one: &&WindowShown| one.opens < end && one.closes > Some(self.at);
+        let within = |one: &&WindowView| one.opens < end && one.closes > Some(self.at);
         self.windows.extend(booked.iter().filter(within).cloned());
         self.windows.sort_by_key(|one| one.opens);
         self
@@ -211,7 +208,7 @@ impl Agenda {
         let end = from
             .checked_add(Duration::from_secs(u64::from(days) * 24 * 3600))
             .unwrap_or(Timestamp::MAX);
-        let mut list = List { windows: Vec::new(), end, most: WINDOWS };
+        let mut list = WindowList { windows: Vec::new(), end, most: WINDOWS };
         for rule in policy.rules().iter().filter(|rule| rule.when.is_none()) {
             let jobs =
                 rule.for_backups.iter().flat_map(|jobs| for_backups(jobs, backups, from, end));
@@ -224,7 +221,7 @@ impl Agenda {
             list.cut();
         }
         let cut_at = (list.end < end).then_some(list.end);
-        let (windows, doors, on_demand) = (list.windows, Vec::new(), OnDemandShown::all(policy));
+        let (windows, doors, on_demand) = (list.windows, Vec::new(), OnDemandView::all(policy));
         Agenda {
             version: VERSION,
             cluster,
@@ -241,17 +238,17 @@ impl Agenda {
 }
 
 /// The windows found so far, ordered by opening, host and policy.
-struct List {
-    windows: Vec<WindowShown>,
+struct WindowList {
+    windows: Vec<WindowView>,
     /// Windows that open from then on are left out.
     end: Timestamp,
     most: usize,
 }
 
-impl List {
+impl WindowList {
     /// Sorts the list, and shortens it if it is too long.
     fn cut(&mut self) {
-        let order = |a: &WindowShown, b: &WindowShown| {
+        let order = |a: &WindowView, b: &WindowView| {
             (a.opens, &a.host, &a.policy).cmp(&(b.opens, &b.host, &b.policy))
         };
         self.windows.sort_by(order);
@@ -263,13 +260,13 @@ impl List {
     }
 }
 
-fn shown(rule: &Rule, host: &HostName, window: Opening) -> WindowShown {
+fn shown(rule: &Rule, host: &HostName, window: Opening) -> WindowView {
     let cheapest = rule.needs(window).map(|_| match rule.chosen(window) {
         Some(Hours { price: Some(price), .. }) => reason!("cheapest", price),
         Some(_) | None => reason!("cheapest/unknown"),
     });
     let Opening { opens, closes } = rule.within(window);
-    WindowShown { host: host.clone(), policy: rule.name.clone(), opens, closes, cheapest }
+    WindowView { host: host.clone(), policy: rule.name.clone(), opens, closes, cheapest }
 }
 
 /// The windows of `for_backups`, the one open at `from` first.
@@ -310,9 +307,10 @@ fn joined(mut windows: Vec<Opening>, backups: Vec<Opening>) -> Vec<Opening> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use spot_policy::calendar::Window;
     use jiff::SignedDuration;
+    use spot_policy::calendar::Window;
+
+    use super::*;
 
     fn describe(windows: &[(&str, &str)], from: &str, hours: i64) -> String {
         let windows: Vec<Window> = windows
@@ -373,7 +371,7 @@ policies:
         let from = from.parse().expect("an instant");
         let agenda = Agenda::of(&policy, backups, None, from, days);
         let time = |at: Timestamp| at.strftime("%dT%H:%M").to_string();
-        let tell = |one: &WindowShown| {
+        let tell = |one: &WindowView| {
             let closes = one.closes.map_or("?".into(), time);
             format!("{} {} {}-{closes}", one.host, one.policy, time(one.opens))
         };
@@ -385,7 +383,7 @@ policies:
         let window = |host: &str, minute: i64| {
             let opens: Timestamp = "2026-11-23T00:00:00Z".parse().expect("an instant");
             let opens = opens + SignedDuration::from_mins(minute);
-            WindowShown {
+            WindowView {
                 host: host.into(),
                 policy: "p".into(),
                 opens,
@@ -394,12 +392,12 @@ policies:
             }
         };
         let end = window("z", 60).opens;
-        let minutes = |list: &List| -> Vec<i64> {
+        let minutes = |list: &WindowList| -> Vec<i64> {
             let begin = window("z", 0).opens;
             list.windows.iter().map(|one| one.opens.duration_since(begin).as_mins()).collect()
         };
         let windows = [4, 0, 2].map(|minute| window("a", minute)).to_vec();
-        let mut list = List { windows, end, most: 3 };
+        let mut list = WindowList { windows, end, most: 3 };
         list.cut();
         assert_eq!((minutes(&list), list.end), (vec![0, 2, 4], end), "it fits");
         list.windows.extend([1, 2, 3].map(|minute| window("b", minute)));

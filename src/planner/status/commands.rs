@@ -3,13 +3,12 @@
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-
-use spot_model::{HostName, Vmid};
 use spot_messages::{BlockCode, Text};
+use spot_model::{HostName, Vmid};
 
 /// A command for one host, or for one guest on it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CommandShown {
+pub struct CommandView {
     /// Names it in the reply to the command.
     pub id: String,
     pub want: CommandWant,
@@ -58,13 +57,13 @@ pub enum CommandState {
     Cancelled,
 }
 
-impl CommandShown {
+impl CommandView {
     /// This command in `state`. Its time becomes `at`, unless it was in that state already.
-    pub fn now(mut self, at: Timestamp, state: CommandState, sentence: String) -> CommandShown {
+    pub fn now(mut self, at: Timestamp, state: CommandState, sentence: String) -> CommandView {
         if self.state != state {
             (self.state, self.at) = (state, at);
         }
-        CommandShown { sentence, remedy: Text::default(), until: None, hold: None, ..self }
+        CommandView { sentence, remedy: Text::default(), until: None, hold: None, ..self }
     }
 
     /// Whether it no longer changes.

@@ -4,19 +4,19 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
+use spot_messages::{BlockCode, about, reason};
+use spot_model::{Door, DoorTarget, HostName, Observation, ObservedGuest, RunState, Vmid};
 
-use spot_model::{Behind, Door, GuestSeen, HostName, Observation, RunState, Vmid};
 use crate::ledger::{GuestState, Ledger};
 use crate::plan::Plan;
 use crate::reasons::Blocked;
-use spot_messages::{BlockCode, about, reason};
 
 /// Default times for booting a host and starting a guest, used until they have been measured.
 const BOOT_TAKES: u64 = 180;
 const START_TAKES: u64 = 10;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct DoorShown {
+pub struct DoorView {
     pub name: String,
     /// `open`: its host or guest is on, whether or not the service in `answers:` responds yet;
     /// `opening`, `closed`, or `refused` with a `hold` that gives the reason.
@@ -45,24 +45,20 @@ pub enum DoorState {
     Refused,
 }
 
-impl DoorShown {
-    fn of(
-        holder: &str,
-        door: &Door,
-        seen: &Observation,
-        ledger: &Ledger,
-        plan: &Plan,
-    ) -> DoorShown {
+impl DoorView {
+    fn of(holder: &str, door: &Door, seen: &Observation, ledger: &Ledger, plan: &Plan) -> DoorView {
         let guest = door.guest().and_then(|guest| seen.guests.get(&guest));
         let leases = ledger.door_lease(holder);
         let host = match (&door.behind, leases) {
-            (Behind::Host(host), _) => Some(host),
-            (Behind::Guest(_), Some((host, _))) => Some(host),
-            (Behind::Guest(_), None) => guest.map(|guest| &guest.host),
+            (DoorTarget::Host(host), _) => Some(host),
+            (DoorTarget::Guest(_), Some((host, _))) => Some(host),
+            (DoorTarget::Guest(_), None) => guest.map(|guest| &guest.host),
         };
         let on = match &door.behind {
-            Behind::Host(host) => plan.state(host).serves() && ledger.host(host).ready.is_some(),
-            Behind::Guest(vmid) => guest.is_some_and(|guest| {
+            DoorTarget::Host(host) => {
+                plan.state(host).serves() && ledger.host(host).ready.is_some()
+            }
+            DoorTarget::Guest(vmid) => guest.is_some_and(|guest| {
                 seen.is_member(&guest.host) && runs(*vmid, guest, seen, ledger)
             }),
         };
@@ -81,7 +77,7 @@ impl DoorShown {
         };
         let waits = state == DoorState::Opening;
         let why = refused.or_else(|| blocked.find(concerns).filter(|_| waits));
-        DoorShown {
+        DoorView {
             name: Door::name(holder).to_owned(),
             state,
             guest: door.guest(),
@@ -99,7 +95,7 @@ impl DoorShown {
     }
 }
 
-impl DoorShown {
+impl DoorView {
     /// Its description in the agenda.
     pub fn describe(&self) -> String {
         let host = self.host.as_ref().map_or(String::new(), |host| host.to_string());
@@ -112,7 +108,7 @@ impl DoorShown {
 }
 
 /// PVE lists a guest as stopped for up to ten seconds after its start, but the task ends at once.
-fn runs(vmid: Vmid, guest: &GuestSeen, seen: &Observation, ledger: &Ledger) -> bool {
+fn runs(vmid: Vmid, guest: &ObservedGuest, seen: &Observation, ledger: &Ledger) -> bool {
     let last = ledger.guests.get(&vmid).and_then(|record| record.last.as_ref());
     let start = seen.start_of(vmid, last.map(|last| last.at));
     let started = start.is_some_and(|task| !task.running());
@@ -133,31 +129,34 @@ fn takes(door: &Door, host: &HostName, ledger: &Ledger, now: Timestamp) -> u64 {
     boot.saturating_sub(since).as_secs() + start
 }
 
-pub(super) fn doors(seen: &Observation, ledger: &Ledger, plan: &Plan) -> Vec<DoorShown> {
-    let shown = |(holder, door): (&String, &Door)| DoorShown::of(holder, door, seen, ledger, plan);
+pub(super) fn doors(seen: &Observation, ledger: &Ledger, plan: &Plan) -> Vec<DoorView> {
+    let shown = |(holder, door): (&String, &Door)| DoorView::of(holder, door, seen, ledger, plan);
     seen.doors.iter().map(shown).collect()
 }
 
 #[cfg(test)]
 mod tests {
+    use spot_model::{Moment, ObservedHost};
+
     use super::*;
-    use spot_model::{HostSeen, Moment};
-    use crate::plan::{HostState, Sleep};
+    use crate::plan::{HostState, PowerOffStage};
 
     #[test]
     fn a_door_is_not_open_while_its_host_shuts_down() {
         let (host, now) = (HostName::from("host3"), Timestamp::UNIX_EPOCH);
         let mut seen = Observation::blank(Moment { civil: now, monotonic: Duration::ZERO });
-        seen.hosts.insert(host.clone(), HostSeen::plain("host3", Some(true)));
+        seen.hosts.insert(host.clone(), ObservedHost::plain("host3", Some(true)));
         let mut ledger = Ledger::default();
         ledger.hosts.entry(host.clone()).or_default().ready = Some(now);
-        let door = Door { behind: Behind::Host(host.clone()), idle: Duration::ZERO, asked: None };
-        for (stage, expected) in
-            [(Sleep::Confirming, DoorState::Open), (Sleep::PoweringOff, DoorState::Closed)]
-        {
-            let states = [(host.clone(), HostState::Sleeping(stage))].into();
+        let door =
+            Door { behind: DoorTarget::Host(host.clone()), idle: Duration::ZERO, asked: None };
+        for (stage, expected) in [
+            (PowerOffStage::Confirming, DoorState::Open),
+            (PowerOffStage::PoweringOff, DoorState::Closed),
+        ] {
+            let states = [(host.clone(), HostState::ShuttingDown(stage))].into();
             let plan = Plan { states, ..Plan::default() };
-            assert_eq!(DoorShown::of("door web", &door, &seen, &ledger, &plan).state, expected);
+            assert_eq!(DoorView::of("door web", &door, &seen, &ledger, &plan).state, expected);
         }
     }
 }

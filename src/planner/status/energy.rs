@@ -5,18 +5,18 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
+use spot_messages::phrase;
+use spot_model::HostName;
 
 use super::{Thousandths, Usage};
-use spot_model::HostName;
-use crate::ledger::{Energy, Ledger, Used};
-use spot_messages::phrase;
+use crate::ledger::{EnergyUse, Ledger, MonthlyEnergy};
 
 /// A meter that missed less than one part in this many still counts as having measured the month.
 const MEASURED_BUT: u64 = 100;
 
 /// One month of one host, or of all.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MonthShown {
+pub struct MonthView {
     /// `2026-01`, in the time zone of the policies.
     pub month: String,
     /// `null` for all hosts together.
@@ -34,35 +34,35 @@ pub struct MonthShown {
 
 /// The months in which any power was known, the newest first; in each, the hosts and then the sum.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct EnergyShown {
-    pub months: Vec<MonthShown>,
+pub struct EnergyView {
+    pub months: Vec<MonthView>,
     /// The currency of `money`; `null` without a price.
     pub currency: Option<String>,
 }
 
-impl EnergyShown {
+impl EnergyView {
     /// `unwritten`: a month, and what was used in it since the journal's last entry about energy.
     pub fn of(
         ledger: &Ledger,
-        unwritten: Option<(&str, &BTreeMap<HostName, Used>)>,
+        unwritten: Option<(&str, &BTreeMap<HostName, EnergyUse>)>,
         currency: Option<String>,
-    ) -> EnergyShown {
+    ) -> EnergyView {
         let known = ledger.hosts.iter().map(|(host, record)| (host, record.energy.clone()));
-        let mut hosts: BTreeMap<&HostName, Energy> = known.collect();
+        let mut hosts: BTreeMap<&HostName, MonthlyEnergy> = known.collect();
         if let Some((month, used)) = unwritten {
             used.iter().for_each(|(host, used)| hosts.entry(host).or_default().add(month, used));
         }
-        let mut all = Energy::default();
+        let mut all = MonthlyEnergy::default();
         let mut months = Vec::new();
         for (host, energy) in &hosts {
             for (month, used) in energy.months() {
                 all.add(month, used);
-                months.push(MonthShown::of(month, Some(host), used));
+                months.push(MonthView::of(month, Some(host), used));
             }
         }
-        months.extend(all.months().map(|(month, used)| MonthShown::of(month, None, used)));
+        months.extend(all.months().map(|(month, used)| MonthView::of(month, None, used)));
         months.sort_by(|one, other| other.month.cmp(&one.month));
-        EnergyShown { months, currency }
+        EnergyView { months, currency }
     }
 
     pub fn is_empty(&self) -> bool {
@@ -70,7 +70,7 @@ impl EnergyShown {
     }
 
     /// The rows of the newest month, and with `before` those of as many earlier ones.
-    pub fn latest(&self, before: usize) -> impl Iterator<Item = &MonthShown> {
+    pub fn latest(&self, before: usize) -> impl Iterator<Item = &MonthView> {
         self.months.chunk_by(|one, other| one.month == other.month).take(before + 1).flatten()
     }
 
@@ -93,7 +93,7 @@ impl EnergyShown {
         let newest = self.months.first().map(|first| &first.month);
         let hosts =
             |month: &String| self.months.iter().filter(|one| one.month == *month).count() - 1;
-        let row = |one: &MonthShown| {
+        let row = |one: &MonthView| {
             let usage = one.host.as_ref().filter(|_| Some(&one.month) == newest).and_then(&now);
             let draws = usage.and_then(|usage| {
                 let figure = format!("{} W", usage.watts?);
@@ -113,18 +113,18 @@ impl EnergyShown {
                 amount(one.saved_kwh, one.saved_money),
             ]
         };
-        let shown = |one: &&MonthShown| one.host.is_some() || hosts(&one.month) > 1;
+        let shown = |one: &&MonthView| one.host.is_some() || hosts(&one.month) > 1;
         self.latest(before).filter(shown).map(row).collect()
     }
 }
 
-impl MonthShown {
-    fn of(month: &str, host: Option<&HostName>, used: &Used) -> MonthShown {
+impl MonthView {
+    fn of(month: &str, host: Option<&HostName>, used: &EnergyUse) -> MonthView {
         let kwh = |millijoules: u64| Thousandths(millijoules / 3_600_000);
         // A month that has earned money at negative prices is shown as free.
         let money = |cost: i64| Thousandths(u64::try_from(cost / 1_000_000).unwrap_or(0));
         let all = used.all();
-        MonthShown {
+        MonthView {
             month: month.to_owned(),
             host: host.cloned(),
             seconds: all.milliseconds / 1_000,

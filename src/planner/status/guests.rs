@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
+use spot_messages::codes;
+use spot_model::{GuestKind, HostName, Observation, ObservedGuest, Vmid};
+use spot_policy::{GuestRule, GuestTraits, Otherwise, Policy};
 
-use spot_model::{GuestKind, GuestSeen, HostName, Observation, Vmid};
 use crate::ledger::{GuestRecord, GuestState, Lease, LeaseOrigin, Ledger, StopCause};
 use crate::plan::{Forecast, Plan};
-use spot_policy::{GuestRule, GuestTraits, Otherwise, Policy};
-use spot_messages::codes;
 
 codes! {
     /// PVE's status of a guest; `Other` is `stopped`, `paused`, …
@@ -29,28 +29,28 @@ codes! {
 
 /// A guest that runs, or that `spot` stopped.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct GuestShown {
+pub struct GuestView {
     pub vmid: Vmid,
     pub kind: GuestKind,
     /// The name in PVE, or the last known one.
     pub name: Option<String>,
     pub host: HostName,
     pub status: RunCode,
-    pub put_away: Option<PutAwayShown>,
+    pub put_away: Option<StoppedBySpotView>,
     /// When a person, a program or the guest itself stopped it: it stays off.
     #[serde(default)]
     pub left_off: Option<Timestamp>,
     /// Requested by its owner, and not yet seen running there.
     #[serde(default)]
-    pub asked: Option<GuestAskedShown>,
+    pub asked: Option<GuestLeaseView>,
     /// Where its rule places it; `null` without a rule or policy.
     #[serde(default)]
-    pub rule: Option<GuestRuleShown>,
+    pub rule: Option<GuestRuleView>,
 }
 
 /// `spot up --guest`: where the guest should run, until when, and who asked.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct GuestAskedShown {
+pub struct GuestLeaseView {
     pub host: HostName,
     pub until: Timestamp,
     pub by: String,
@@ -58,56 +58,56 @@ pub struct GuestAskedShown {
 
 /// The placement rule that matches a guest.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct GuestRuleShown {
+pub struct GuestRuleView {
     /// The guest runs on the first of these that is on, has a reason to be on, and is ready.
     pub prefer: Vec<HostName>,
     pub otherwise: OtherwiseCode,
     pub pinned: bool,
 }
 
-impl From<&GuestRule> for GuestRuleShown {
-    fn from(rule: &GuestRule) -> GuestRuleShown {
+impl From<&GuestRule> for GuestRuleView {
+    fn from(rule: &GuestRule) -> GuestRuleView {
         let otherwise = match rule.otherwise {
             Otherwise::Migrate => OtherwiseCode::Migrate,
             Otherwise::Hibernate { .. } => OtherwiseCode::Hibernate,
             Otherwise::ShutDown => OtherwiseCode::ShutDown,
             Otherwise::KeepAwake => OtherwiseCode::KeepAwake,
         };
-        GuestRuleShown { prefer: rule.prefer.clone(), otherwise, pinned: rule.pinned }
+        GuestRuleView { prefer: rule.prefer.clone(), otherwise, pinned: rule.pinned }
     }
 }
 
 /// What `spot` did to a guest to power its host off; it is undone when the host is back.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PutAwayShown {
+pub struct StoppedBySpotView {
     pub how: StopCause,
     pub since: Timestamp,
 }
 
-impl PutAwayShown {
-    pub fn of(record: &GuestRecord) -> Option<PutAwayShown> {
+impl StoppedBySpotView {
+    pub fn of(record: &GuestRecord) -> Option<StoppedBySpotView> {
         let (last, how) = record.stopped()?;
-        Some(PutAwayShown { how, since: last.at })
+        Some(StoppedBySpotView { how, since: last.at })
     }
 }
 
-impl GuestAskedShown {
+impl GuestLeaseView {
     /// The last lease for `guest` to end.
     pub fn of<'a>(
         leases: impl Iterator<Item = (&'a HostName, &'a Lease)>,
         guest: Vmid,
-    ) -> Option<GuestAskedShown> {
+    ) -> Option<GuestLeaseView> {
         let its = leases
             .filter(|(_, lease)| lease.guest == Some(guest) && lease.origin != LeaseOrigin::Door);
         let its = its.filter_map(|(host, lease)| Some((lease.until?, host, &lease.by)));
         let (until, host, by) = its.max_by_key(|(until, ..)| *until)?;
-        Some(GuestAskedShown { host: host.clone(), until, by: by.clone() })
+        Some(GuestLeaseView { host: host.clone(), until, by: by.clone() })
     }
 }
 
 /// A guest that cannot migrate, and what will happen to it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ForecastShown {
+pub struct ForecastView {
     pub guest: Vmid,
     pub host: HostName,
     /// `has a PCI device (hostpci0)`
@@ -118,9 +118,9 @@ pub struct ForecastShown {
     pub sentence: String,
 }
 
-impl From<&Forecast> for ForecastShown {
-    fn from(forecast: &Forecast) -> ForecastShown {
-        ForecastShown {
+impl From<&Forecast> for ForecastView {
+    fn from(forecast: &Forecast) -> ForecastView {
+        ForecastView {
             guest: forecast.guest,
             host: forecast.host.clone(),
             why: forecast.why.clone(),
@@ -134,26 +134,26 @@ pub(super) fn guests(
     policy: Option<&Policy>,
     seen: &Observation,
     (ledger, plan): (&Ledger, &Plan),
-) -> Vec<GuestShown> {
+) -> Vec<GuestView> {
     let leases = || {
         plan.desired.iter().flat_map(|(host, case)| case.leases.iter().map(move |it| (host, it)))
     };
     let asked_for: BTreeSet<Vmid> = leases().filter_map(|(_, lease)| lease.guest).collect();
     let matcher = policy.map(Policy::matcher);
-    let shown = |(vmid, guest): (&Vmid, &GuestSeen)| {
+    let shown = |(vmid, guest): (&Vmid, &ObservedGuest)| {
         let record = ledger.guests.get(vmid);
-        let put_away = record.and_then(PutAwayShown::of);
+        let put_away = record.and_then(StoppedBySpotView::of);
         let uses = !guest.template && guest.status.may_run();
         let last = record.and_then(|record| record.last.as_ref());
         let left_off =
             last.filter(|last| last.what == GuestState::Off && !uses).map(|last| last.at);
-        let there = |asked: &GuestAskedShown| uses && asked.host == guest.host;
-        let asked = asked_for.get(vmid).and_then(|vmid| GuestAskedShown::of(leases(), *vmid));
+        let there = |asked: &GuestLeaseView| uses && asked.host == guest.host;
+        let asked = asked_for.get(vmid).and_then(|vmid| GuestLeaseView::of(leases(), *vmid));
         let asked = asked.filter(|asked| !there(asked));
         (uses || put_away.is_some() || asked.is_some() || left_off.is_some()).then(|| {
             let traits = GuestTraits::of(*vmid, guest, || record?.name.as_deref());
             let rule = matcher.as_ref().and_then(|matcher| matcher.rule(&traits));
-            GuestShown {
+            GuestView {
                 vmid: *vmid,
                 kind: guest.kind,
                 host: guest.host.clone(),
@@ -161,7 +161,7 @@ pub(super) fn guests(
                 put_away,
                 left_off,
                 asked,
-                rule: rule.map(GuestRuleShown::from),
+                rule: rule.map(GuestRuleView::from),
                 name: traits.name.map(str::to_owned),
             }
         })

@@ -5,17 +5,17 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-
-use super::{HoldShown, Price, ReasonShown, Savings, UndertakingShown, Usage, drawing};
-use spot_model::{HostName, Observation, Tier, Vmid};
-use crate::ledger::{Ended, HostRecord, Lease, Ledger, Wants};
-use crate::plan::Plan;
-use spot_policy::Policy;
-use crate::reasons::{Blocked, watts};
 use spot_messages::{PurposeCode, ReasonCode, StageCode, StateCode, Text, phrase, takes};
+use spot_model::{HostName, Observation, Tier, Vmid};
+use spot_policy::Policy;
+
+use super::{BlockView, Price, ReasonView, Savings, UndertakingView, Usage, drawing};
+use crate::ledger::{EndedLease, HostRecord, Lease, Ledger, Wants};
+use crate::plan::Plan;
+use crate::reasons::{Blocked, watts};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HostShown {
+pub struct HostView {
     pub name: HostName,
     /// The name of its PVE node; `null` for a machine beside the cluster.
     pub node: Option<String>,
@@ -27,24 +27,26 @@ pub struct HostShown {
     /// `null` if the host is left alone.
     pub desired: Option<Wants>,
     pub since: Option<Timestamp>,
-    pub reasons: Vec<ReasonShown>,
-    pub holds: Vec<HoldShown>,
+    pub reasons: Vec<ReasonView>,
+    pub holds: Vec<BlockView>,
     /// The last lease to end, otherwise the pause of its schedule as `wants: rest`.
-    pub lease: Option<LeaseShown>,
+    pub lease: Option<LeaseView>,
     /// All leases.
     #[serde(default)]
-    pub leases: Vec<LeaseShown>,
+    pub leases: Vec<LeaseView>,
     /// When the first lease begins that was booked for later.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub booked: Option<Timestamp>,
     /// The last leases that other people ended.
     #[serde(default)]
-    pub ended: Vec<Ended>,
+    pub ended: Vec<EndedLease>,
     /// Guests that run on it.
     pub guests: Vec<Vmid>,
     pub frozen: bool,
-    pub emptying: bool,
-    pub proving: bool,
+    #[serde(rename = "emptying")]
+    pub draining: bool,
+    #[serde(rename = "proving")]
+    pub testing_wake: bool,
     /// A test wake succeeded, or the policy says that it wakes.
     pub proven: bool,
     /// Since when its API has answered and reported quorum.
@@ -52,9 +54,9 @@ pub struct HostShown {
     /// Since when it can take guests.
     pub ready: Option<Timestamp>,
     /// The wake in progress.
-    pub wake: Option<WakeShown>,
+    pub wake: Option<WakeView>,
     /// The wake planned for its next window.
-    pub ahead: Option<AheadShown>,
+    pub ahead: Option<WakeAheadView>,
     /// What it has saved by being off.
     #[serde(default)]
     pub savings: Savings,
@@ -65,7 +67,7 @@ pub struct HostShown {
 
 /// How early a host is woken for its next window, and why.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct AheadShown {
+pub struct WakeAheadView {
     pub host: HostName,
     pub policy: String,
     pub wakes_at: Timestamp,
@@ -79,7 +81,7 @@ pub struct AheadShown {
     pub sentence: String,
 }
 
-impl HostShown {
+impl HostView {
     /// Whether `spot` never switches it on or off.
     pub fn always_on(&self) -> bool {
         self.tier == Some(Tier::Low)
@@ -97,18 +99,18 @@ impl HostShown {
 
     /// Whether it is still on although it should be off: its reasons then say why it goes off.
     pub fn should_be_off(&self) -> bool {
-        self.state == StateCode::On && self.desired == Some(Wants::Rest)
+        self.state == StateCode::On && self.desired == Some(Wants::Off)
     }
 
     /// Since when it has been in its state. The field `since` is when it last joined or left the
     /// cluster, which for a starting host is when it went off.
-    pub fn state_since(&self, undertakings: &[UndertakingShown]) -> Option<Timestamp> {
+    pub fn state_since(&self, undertakings: &[UndertakingView]) -> Option<Timestamp> {
         let purpose = match self.state {
             StateCode::Starting => PurposeCode::Wake,
             StateCode::ShuttingDown => PurposeCode::Rest,
             _ => return self.since,
         };
-        let its = |one: &&UndertakingShown| one.host == self.name && one.purpose.code() == purpose;
+        let its = |one: &&UndertakingView| one.host == self.name && one.purpose.code() == purpose;
         // A host that spot did not wake is first seen when it joins.
         let joined = self.since.filter(|_| self.stage == StageCode::Booting);
         undertakings.iter().find(its).map(|one| one.since).or(joined)
@@ -122,13 +124,13 @@ impl HostShown {
 
     /// How each reason ends. For a frozen host, only the end of its freeze has an effect.
     pub fn ends(&self) -> impl Iterator<Item = Text> {
-        let counts = |reason: &&ReasonShown| !self.frozen || reason.code == ReasonCode::Frozen;
-        self.reasons.iter().filter(counts).filter_map(ReasonShown::end)
+        let counts = |reason: &&ReasonView| !self.frozen || reason.code == ReasonCode::Frozen;
+        self.reasons.iter().filter(counts).filter_map(ReasonView::end)
     }
 }
 
-impl AheadShown {
-    fn of(host: &HostName, estimate: &crate::plan::hosts::ahead::Estimate) -> AheadShown {
+impl WakeAheadView {
+    fn of(host: &HostName, estimate: &crate::plan::hosts::ahead::WakeEstimate) -> WakeAheadView {
         let (wakes_at, serves_at) = (estimate.wakes_at(), estimate.opens);
         let mut takes = takes(estimate.boot_seconds, estimate.guests, estimate.move_seconds);
         if estimate.late_seconds > 0 {
@@ -141,7 +143,7 @@ impl AheadShown {
             (None, Some(_)) => phrase!(PAGE, "ahead/begun", wakes, ready, takes),
             (None, None) => phrase!(PAGE, "ahead", wakes, ready, takes),
         };
-        AheadShown {
+        WakeAheadView {
             host: host.clone(),
             policy: estimate.policy.clone(),
             wakes_at,
@@ -157,7 +159,7 @@ impl AheadShown {
 
 /// The progress of a wake, as far as it can be known before the host appears.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WakeShown {
+pub struct WakeView {
     pub since: Timestamp,
     #[serde(rename = "volleys")]
     pub wake_rounds: u32,
@@ -170,7 +172,7 @@ pub struct WakeShown {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LeaseShown {
+pub struct LeaseView {
     pub wants: Wants,
     pub until: Option<Timestamp>,
     pub because: Option<String>,
@@ -180,13 +182,13 @@ pub struct LeaseShown {
     pub guest: Option<Vmid>,
 }
 
-impl LeaseShown {
+impl LeaseView {
     /// Those of `leases` that were asked for, the last to end first, followed by the pause.
-    pub fn all(leases: &[Lease], record: &HostRecord) -> Vec<LeaseShown> {
+    pub fn all(leases: &[Lease], record: &HostRecord) -> Vec<LeaseView> {
         let mut leases: Vec<&Lease> = leases.iter().filter(|one| one.origin.asked()).collect();
         leases.sort_by_key(|lease| std::cmp::Reverse(lease.until.unwrap_or(Timestamp::MAX)));
-        let lease = |lease: &Lease| LeaseShown {
-            wants: Wants::Awake,
+        let lease = |lease: &Lease| LeaseView {
+            wants: Wants::On,
             until: lease.until,
             because: lease.because.clone(),
             by: lease.by.clone(),
@@ -194,8 +196,8 @@ impl LeaseShown {
         };
         // For a host that is off because somebody shut it down, its reasons say so.
         let pause = record.pause.iter().filter(|pause| record.member || !pause.is_manual());
-        let pause = pause.map(|pause| LeaseShown {
-            wants: Wants::Rest,
+        let pause = pause.map(|pause| LeaseView {
+            wants: Wants::Off,
             until: pause.until,
             because: None,
             by: pause.by.clone().into(),
@@ -205,7 +207,7 @@ impl LeaseShown {
     }
 }
 
-pub(super) struct View<'a> {
+pub(super) struct StatusInputs<'a> {
     pub(super) policy: Option<&'a Policy>,
     pub(super) seen: &'a Observation,
     pub(super) ledger: &'a Ledger,
@@ -213,22 +215,22 @@ pub(super) struct View<'a> {
     pub(super) price: Option<&'a Price>,
 }
 
-impl View<'_> {
-    pub(super) fn host(&self, name: &HostName) -> HostShown {
+impl StatusInputs<'_> {
+    pub(super) fn host(&self, name: &HostName) -> HostView {
         let described = self.policy.and_then(|policy| policy.host(name));
         let look = self.seen.hosts.get(name);
         let record = self.ledger.host(name);
         let case = self.plan.desired.get(name);
         let node = look.map(|look| look.node.clone());
         let leases = self.plan.desired.get(name).map_or(&record.leases, |case| &case.leases);
-        let leases = LeaseShown::all(leases, record);
+        let leases = LeaseView::all(leases, record);
         let state = self.plan.state(name);
         let watts = described.and_then(|host| watts::figures(host, record));
         let drawing =
             described.and_then(|host| drawing(name, state, host, (self.seen, self.ledger)));
         let concerns = |blocked: &&Blocked| blocked.host.as_ref() == Some(name);
-        let uses = |guest: &spot_model::GuestSeen| !guest.template && guest.status.may_run();
-        HostShown {
+        let uses = |guest: &spot_model::ObservedGuest| !guest.template && guest.status.may_run();
+        HostView {
             name: name.clone(),
             node: node
                 .or_else(|| described.map(|host| host.node.clone()))
@@ -241,9 +243,9 @@ impl View<'_> {
             reasons: case
                 .iter()
                 .flat_map(|case| case.texts())
-                .map(|text| ReasonShown::of(name, text))
+                .map(|text| ReasonView::of(name, text))
                 .collect(),
-            holds: self.plan.blocked.iter().filter(concerns).map(HoldShown::from).collect(),
+            holds: self.plan.blocked.iter().filter(concerns).map(BlockView::from).collect(),
             lease: leases.first().cloned(),
             leases,
             ended: record.ended.clone(),
@@ -255,23 +257,23 @@ impl View<'_> {
                 .collect(),
             booked: record.bookings.iter().map(|lease| lease.since).min(),
             frozen: record.frozen().is_some(),
-            emptying: record.drained().is_some(),
-            proving: self.ledger.proving.contains_key(name),
+            draining: record.drained().is_some(),
+            testing_wake: self.ledger.test_wakes.contains_key(name),
             proven: described
-                .is_some_and(|host| record.proven(&host.wake_print(), host.wake.proven)),
+                .is_some_and(|host| record.proven(&host.wake_fingerprint(), host.wake.proven)),
             answering: record.answering,
             ready: record.ready,
             wake: self.wake(name, described.map(|host| host.boot_within)),
-            ahead: self.plan.ahead.get(name).map(|estimate| AheadShown::of(name, estimate)),
+            ahead: self.plan.ahead.get(name).map(|estimate| WakeAheadView::of(name, estimate)),
             savings: Savings::of(&record.off_times, watts.as_ref(), self.price, self.seen.at.civil),
             usage: Usage::of(look, drawing),
         }
     }
 
-    fn wake(&self, name: &HostName, boot_within: Option<Duration>) -> Option<WakeShown> {
+    fn wake(&self, name: &HostName, boot_within: Option<Duration>) -> Option<WakeView> {
         let purpose = spot_model::request::Move::Wake(name.clone());
         let undertaking = self.ledger.undertaking(&purpose)?;
-        Some(WakeShown {
+        Some(WakeView {
             since: undertaking.since,
             wake_rounds: undertaking.wake_rounds,
             last_wake_round: undertaking.last_wake_round,

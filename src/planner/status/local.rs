@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
+use spot_model::Vmid;
 
 use super::{Status, plain};
-use spot_model::Vmid;
 
 /// The names of guests, without those that several guests share.
 pub type GuestNames = BTreeMap<Vmid, String>;
@@ -56,12 +56,12 @@ pub fn with_names(text: &str, names: &GuestNames) -> String {
 
 /// The current time and the time zone; times close to now are shown shorter.
 #[derive(Clone, Debug)]
-pub struct Local {
+pub struct LocalClock {
     pub now: Timestamp,
     pub zone: TimeZone,
 }
 
-impl Local {
+impl LocalClock {
     pub fn at(&self, at: Timestamp) -> Zoned {
         at.to_zoned(self.zone.clone())
     }

@@ -1,13 +1,13 @@
 //! The hosts that stay on for guests when all windows and leases have ended.
 
 use serde::{Deserialize, Serialize};
-
-use spot_model::{HostName, Vmid};
-use crate::plan::Carrier;
 use spot_messages::{list, reason};
+use spot_model::{HostName, Vmid};
+
+use crate::plan::Carrier;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CarrierShown {
+pub struct CarrierView {
     pub host: HostName,
     /// The guests that have no other place.
     pub guests: Vec<Vmid>,
@@ -16,14 +16,14 @@ pub struct CarrierShown {
     pub remedy: String,
 }
 
-impl From<&Carrier> for CarrierShown {
-    fn from(Carrier { host, carries }: &Carrier) -> CarrierShown {
+impl From<&Carrier> for CarrierView {
+    fn from(Carrier { host, carries }: &Carrier) -> CarrierView {
         let guests = carries.named();
         let remedy = match carries.bytes.div_ceil(1 << 30) {
             0 => reason!("night/stop", guests),
             gib => reason!("night/memory", gib, hosts = list(carries.full.first()), guests),
         };
         let sentence = reason!("night", host, why = carries.coded().1);
-        CarrierShown { host: host.clone(), guests: carries.guests.clone(), sentence, remedy }
+        CarrierView { host: host.clone(), guests: carries.guests.clone(), sentence, remedy }
     }
 }

@@ -9,9 +9,9 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use spot_policy::Watts;
 
 use crate::ledger::OffTimes;
-use spot_policy::Watts;
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
 const WEEK: Duration = Duration::from_secs(7 * 24 * 3600);
@@ -55,7 +55,7 @@ impl<'de> Deserialize<'de> for Thousandths {
 
 /// The savings of one period.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Spared {
+pub struct PeriodSavings {
     pub asleep_seconds: Option<u64>,
     pub kwh: Option<Thousandths>,
     /// In the currency of `spot.yaml`.
@@ -68,10 +68,10 @@ pub struct Savings {
     /// The start of `total`, and of the other periods if it is later.
     pub since: Option<Timestamp>,
     /// The last 24 hours.
-    pub day: Spared,
+    pub day: PeriodSavings,
     /// The last seven times 24 hours.
-    pub week: Spared,
-    pub total: Spared,
+    pub week: PeriodSavings,
+    pub total: PeriodSavings,
     /// The currency of `money`; `null` without a price.
     pub currency: Option<String>,
 }
@@ -83,7 +83,7 @@ impl Savings {
         price: Option<&Price>,
         now: Timestamp,
     ) -> Savings {
-        let spared = |seconds: u64| Spared::of(seconds, watts, price);
+        let spared = |seconds: u64| PeriodSavings::of(seconds, watts, price);
         let Some(since) = off_times.counted_since else { return Savings::default() };
         Savings {
             since: Some(since),
@@ -107,28 +107,28 @@ impl Savings {
     }
 }
 
-impl Spared {
+impl PeriodSavings {
     #[expect(
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,
         clippy::cast_precision_loss,
         reason = "watts are within 0 and some thousands, and `off` is never above `idle`"
     )]
-    fn of(seconds: u64, watts: Option<&Watts>, price: Option<&Price>) -> Spared {
+    fn of(seconds: u64, watts: Option<&Watts>, price: Option<&Price>) -> PeriodSavings {
         let watt_hours =
             watts.map(|watts| ((watts.idle - watts.off) * seconds as f64 / 3_600.0) as u64);
         // Thousandths of a kWh times millionths of a unit, in thousandths of a unit.
         let money = watt_hours.zip(price).map(|(watt_hours, price)| {
             watt_hours.saturating_mul(price.per_kwh_millionths) / 1_000_000
         });
-        Spared {
+        PeriodSavings {
             asleep_seconds: Some(seconds),
             kwh: watt_hours.map(Thousandths),
             money: money.map(Thousandths),
         }
     }
 
-    fn add(&mut self, other: Spared) {
+    fn add(&mut self, other: PeriodSavings) {
         let sum = |one: Option<u64>, other: Option<u64>| match (one, other) {
             (None, None) => None,
             (one, other) => Some(one.unwrap_or(0) + other.unwrap_or(0)),
@@ -143,7 +143,7 @@ impl Spared {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ledger::{Entry, Leaving, Ledger};
+    use crate::ledger::{Entry, LeaveCause, Ledger};
 
     const HOST3: Watts = Watts { off: 2.0, idle: 48.0, busy: 210.0 };
 
@@ -156,20 +156,20 @@ mod tests {
         let (version, mode, holder) = Default::default();
         let left = Entry::HostLeft {
             host: "host3".into(),
-            leaving: Leaving::Ours,
+            leaving: LeaveCause::BySpot,
             config_version: None,
             seconds: None,
             began: None,
             gone: None,
         };
         let mut ledger = Ledger::default();
-        crate::detect::take(
+        crate::detect::apply(
             &mut ledger,
             at(70),
             &Entry::Started { version, mode, holder, term: 1, alive: None },
         )
         .unwrap();
-        crate::detect::take(&mut ledger, at(100), &left).unwrap();
+        crate::detect::apply(&mut ledger, at(100), &left).unwrap();
         ledger.host(&"host3".into()).off_times.clone()
     }
 

@@ -2,18 +2,18 @@
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-
-use spot_model::{Answer, Carried, HostName, Observation, Question, Vmid};
-use crate::ledger::Ledger;
-use spot_model::request::Answered;
-use spot_model::undertaking::{InFlight, Undertaking, UndertakingId};
 use spot_messages::Purpose;
+use spot_model::request::RequestResult;
+use spot_model::undertaking::{InFlight, Undertaking, UndertakingId};
+use spot_model::{Answer, HostName, MigrationProgress, Observation, Question, Vmid};
+
+use crate::ledger::Ledger;
 
 const MB: u64 = 1_000_000;
 const GB: u64 = 1_000_000_000;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct UndertakingShown {
+pub struct UndertakingView {
     pub id: UndertakingId,
     pub purpose: Purpose,
     pub host: HostName,
@@ -22,12 +22,12 @@ pub struct UndertakingShown {
     pub since: Timestamp,
     /// The progress of migrations, if PVE's task log shows it.
     #[serde(default)]
-    pub carried: Vec<CarriedShown>,
+    pub carried: Vec<MigrationProgressView>,
 }
 
 /// The progress of one migration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CarriedShown {
+pub struct MigrationProgressView {
     pub guest: Vmid,
     pub bytes: u64,
     /// The size of the guest's memory, or of the disk being copied.
@@ -35,7 +35,7 @@ pub struct CarriedShown {
     pub bytes_per_second: Option<u64>,
 }
 
-impl CarriedShown {
+impl MigrationProgressView {
     /// `2.1 of 8.6 GB, 118 MB/s`
     pub fn describe(&self) -> String {
         let tenths = |bytes: u64| format!("{}.{}", bytes / GB, bytes % GB * 10 / GB);
@@ -47,9 +47,9 @@ impl CarriedShown {
     }
 }
 
-impl From<&Undertaking> for UndertakingShown {
-    fn from(one: &Undertaking) -> UndertakingShown {
-        UndertakingShown {
+impl From<&Undertaking> for UndertakingView {
+    fn from(one: &Undertaking) -> UndertakingView {
+        UndertakingView {
             id: one.id,
             purpose: Purpose(one.purpose.to_string()),
             host: one.purpose.host().clone(),
@@ -60,21 +60,21 @@ impl From<&Undertaking> for UndertakingShown {
     }
 }
 
-pub(super) fn undertakings(ledger: &Ledger, seen: &Observation) -> Vec<UndertakingShown> {
-    let show = |one: &Undertaking| UndertakingShown {
+pub(super) fn undertakings(ledger: &Ledger, seen: &Observation) -> Vec<UndertakingView> {
+    let show = |one: &Undertaking| UndertakingView {
         carried: one.in_flight.values().filter_map(|asked| carried(asked, seen)).collect(),
         ..one.into()
     };
     ledger.undertakings.values().map(show).collect()
 }
 
-fn carried(asked: &InFlight, seen: &Observation) -> Option<CarriedShown> {
+fn carried(asked: &InFlight, seen: &Observation) -> Option<MigrationProgressView> {
     let guest = asked.request.guest()?;
-    let Some(Answered::Accepted { task: Some(upid) }) = &asked.answered else { return None };
+    let Some(RequestResult::Accepted { task: Some(upid) }) = &asked.result else { return None };
     let known = seen.answers.get(&Question::TaskProgress(upid.clone()))?;
     let Ok(Answer::TaskProgress(Some(told))) = &known.answer else { return None };
-    let Carried { bytes, of_bytes, bytes_a_second: bytes_per_second } = *told;
-    Some(CarriedShown { guest, bytes, of_bytes, bytes_per_second })
+    let MigrationProgress { bytes, of_bytes, bytes_a_second: bytes_per_second } = *told;
+    Some(MigrationProgressView { guest, bytes, of_bytes, bytes_per_second })
 }
 
 #[cfg(test)]
@@ -84,7 +84,8 @@ mod tests {
     #[test]
     fn progress_uses_the_units_of_disks_and_networks() {
         let shown = |bytes, bytes_per_second| {
-            CarriedShown { guest: Vmid(201), bytes, of_bytes: 8 << 30, bytes_per_second }.describe()
+            MigrationProgressView { guest: Vmid(201), bytes, of_bytes: 8 << 30, bytes_per_second }
+                .describe()
         };
         assert_eq!(shown(2 << 30, Some(118_400_000)), "2.1 of 8.5 GB, 118 MB/s");
         assert_eq!(shown(40 << 20, None), "0.0 of 8.5 GB");

@@ -4,11 +4,11 @@
 //! on the CPU load.
 
 use serde::{Deserialize, Serialize};
+use spot_model::{HostName, Observation, ObservedHost, Question};
+use spot_policy::{Host, Watts};
 
-use spot_model::{HostName, HostSeen, Observation, Question};
 use crate::ledger::Ledger;
 use crate::plan::{HostState, MEASURED_FOR};
-use spot_policy::{Host, Watts};
 use crate::reasons::watts::figures;
 
 /// Unknown values are `null`.
@@ -25,7 +25,7 @@ pub struct Usage {
 
 /// What a host draws now.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Drawing {
+pub struct PowerDraw {
     pub watts: f64,
     pub measured: bool,
 }
@@ -37,7 +37,7 @@ pub fn drawing(
     state: HostState,
     settings: &Host,
     (seen, ledger): (&Observation, &Ledger),
-) -> Option<Drawing> {
+) -> Option<PowerDraw> {
     let record = ledger.host(host);
     // A figure from before it went on or off says nothing about now.
     let current = |way: &&String| {
@@ -47,11 +47,11 @@ pub fn drawing(
     let power =
         settings.watts.from.as_ref().filter(current).and_then(|way| seen.power(way, MEASURED_FOR));
     if let Some(milliwatts) = power.and_then(|power| power.milliwatts) {
-        return Some(Drawing { watts: milliwatts as f64 / 1_000.0, measured: true });
+        return Some(PowerDraw { watts: milliwatts as f64 / 1_000.0, measured: true });
     }
     let load = Usage::of(seen.hosts.get(host), None).cpu_percent.unwrap_or(0);
     let watts = draws(state, &figures(settings, record)?, load)?;
-    Some(Drawing { watts, measured: false })
+    Some(PowerDraw { watts, measured: false })
 }
 
 impl Usage {
@@ -60,7 +60,7 @@ impl Usage {
         clippy::cast_sign_loss,
         reason = "watts are within 0 and some thousands"
     )]
-    pub(super) fn of(look: Option<&HostSeen>, drawing: Option<Drawing>) -> Usage {
+    pub(super) fn of(look: Option<&ObservedHost>, drawing: Option<PowerDraw>) -> Usage {
         let up = look.filter(|look| look.member == Some(true));
         let memory = up.and_then(|look| look.memory);
         let cpu = up.and_then(|look| look.cpu).filter(|cpu| cpu.cores > 0);
@@ -80,9 +80,10 @@ impl Usage {
 fn draws(state: HostState, watts: &Watts, cpu_percent: u64) -> Option<f64> {
     let on = watts.idle + (watts.busy - watts.idle) * cpu_percent as f64 / 100.0;
     match state {
-        HostState::On | HostState::Waking(_) | HostState::Sleeping(_) | HostState::ShutByOthers => {
-            Some(on)
-        }
+        HostState::On
+        | HostState::Waking(_)
+        | HostState::ShuttingDown(_)
+        | HostState::ShutByOthers => Some(on),
         HostState::Off => Some(watts.off),
         HostState::Lost | HostState::Unknown => None,
     }
@@ -91,7 +92,7 @@ fn draws(state: HostState, watts: &Watts, cpu_percent: u64) -> Option<f64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::plan::Wake;
+    use crate::plan::WakeStage;
 
     #[test]
     fn power_consumption_follows_state_and_load() {
@@ -99,7 +100,7 @@ mod tests {
         for (state, percent, draws_watts) in [
             (HostState::On, 0, Some(40.0)),
             (HostState::On, 25, Some(65.0)),
-            (HostState::Waking(Wake::Booting), 0, Some(40.0)),
+            (HostState::Waking(WakeStage::Booting), 0, Some(40.0)),
             (HostState::Off, 0, Some(2.0)),
             (HostState::Lost, 0, None),
             (HostState::Unknown, 0, None),

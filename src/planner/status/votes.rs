@@ -4,12 +4,11 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-
-use spot_model::{Answer, Observation, Question};
-use spot_model::EvidenceKind;
-use crate::ledger::{Ledger, VoteCount};
-use spot_policy::EvidencePolicy;
 use spot_messages::{codes, phrase};
+use spot_model::{Answer, EvidenceKind, Observation, Question};
+use spot_policy::EvidencePolicy;
+
+use crate::ledger::{Ledger, VoteCount};
 
 /// Older runtime votes are ignored; the configured ones are then shown and marked as such.
 const RUNTIME_VOTES_WITHIN: Duration = Duration::from_secs(60);
@@ -20,7 +19,7 @@ codes! {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Votes {
+pub struct VotesView {
     pub expected: Option<u32>,
     pub present: Option<u32>,
     pub needed: Option<u32>,
@@ -30,12 +29,12 @@ pub struct Votes {
 }
 
 /// The votes as the members count them, otherwise the configured ones, otherwise unknown.
-pub(super) fn votes(seen: &Observation, ledger: &Ledger) -> Votes {
+pub(super) fn votes(seen: &Observation, ledger: &Ledger) -> VotesView {
     runtime_votes(seen).or_else(|| configured_votes(seen, ledger)).unwrap_or_default()
 }
 
 /// Uses the newest answer of any member; members of one ring agree.
-fn runtime_votes(seen: &Observation) -> Option<Votes> {
+fn runtime_votes(seen: &Observation) -> Option<VotesView> {
     let newest = seen
         .answers
         .iter()
@@ -53,7 +52,7 @@ fn runtime_votes(seen: &Observation) -> Option<Votes> {
     if newest.members.keys().cloned().collect::<BTreeSet<_>>() != seen.members() {
         return None;
     }
-    Some(Votes {
+    Some(VotesView {
         expected: Some(newest.expected),
         present: Some(newest.total),
         needed: Some(newest.quorum),
@@ -63,10 +62,10 @@ fn runtime_votes(seen: &Observation) -> Option<Votes> {
 }
 
 /// Computed from corosync.conf and the members, as recorded in the ledger.
-fn configured_votes(seen: &Observation, ledger: &Ledger) -> Option<Votes> {
+fn configured_votes(seen: &Observation, ledger: &Ledger) -> Option<VotesView> {
     seen.quorate?;
     let VoteCount { expected, present, needed } = ledger.vote_count(&seen.members(), false)?;
-    Some(Votes {
+    Some(VotesView {
         expected: Some(expected),
         present: Some(present),
         needed: Some(needed),
@@ -89,4 +88,3 @@ pub(super) fn weaker(evidence: EvidencePolicy) -> Option<String> {
         EvidenceKind::Configured => Some(phrase!(PAGE, "evidence/configured")),
     }
 }
-

@@ -12,7 +12,8 @@ use jiff::{Timestamp, ToSpan};
 use spot_messages::exactly;
 
 use super::{
-    CHANGES_AT_MOST, Close, Except, HORIZON_DAYS, LONGEST_OPENING, Part, Until, Window, WindowFault,
+    CHANGES_AT_MOST, Close, Except, HORIZON_DAYS, LONGEST_OPENING, Until, Window, WindowError,
+    WindowPart,
 };
 
 /// The maximum number of a day's openings compared with their ends; beyond that only the first ones
@@ -42,14 +43,14 @@ impl Window {
     }
 
     /// Rejects a window that never opens or never closes, whatever the date.
-    pub(super) fn judge(&self, until: &Until<'_>) -> Result<(), WindowFault> {
+    pub(super) fn judge(&self, until: &Until<'_>) -> Result<(), WindowError> {
         let fault = |part, message: &str, help: &str| {
-            Err(WindowFault { part, message: message.into(), help: help.into() })
+            Err(WindowError { part, message: message.into(), help: help.into() })
         };
         let (first, last) = self.every_kind_of_day();
         let never = "this never happens: no month named has such a day";
         if self.from.next(first.into(), last).is_none() {
-            return fault(Part::From, never, "write a date that exists");
+            return fault(WindowPart::From, never, "write a date that exists");
         }
         if let (Close::To(to), Until::To(_)) = (&self.close, until) {
             let lasts = |from: DateTime, to: DateTime| Duration::try_from(to.duration_since(from));
@@ -57,7 +58,7 @@ impl Window {
                 (None, Some(to)) => {
                     let after = to.date().saturating_add(1.day());
                     return fault(
-                        Part::To,
+                        WindowPart::To,
                         "a date closes the window once, but `from` opens it again and again",
                         &format!(
                             "write a date in `from`, too; or end each opening, and the series by \
@@ -67,20 +68,24 @@ impl Window {
                 }
                 (Some(from), Some(to)) if to < from => {
                     let help = "write a later `to`; after New Year's Eve, with the next year";
-                    return fault(Part::To, "the window would close before it opens", help);
+                    return fault(WindowPart::To, "the window would close before it opens", help);
                 }
                 (Some(from), Some(to)) if lasts(from, to).is_ok_and(|it| it > LONGEST_OPENING) => {
                     let message = "a window is open for at most 366 days";
-                    return fault(Part::To, message, "correct the year, or write two windows");
+                    return fault(
+                        WindowPart::To,
+                        message,
+                        "correct the year, or write two windows",
+                    );
                 }
                 (_, None) if to.next(first.into(), last).is_none() => {
-                    return fault(Part::To, never, "write a date that exists");
+                    return fault(WindowPart::To, never, "write a date that exists");
                 }
                 (Some(_), Some(_)) | (_, None) => {}
             }
             if *to == self.from {
                 return fault(
-                    Part::To,
+                    WindowPart::To,
                     "the window would close when it opens",
                     "write a later `to`, or `for: 24h` for a whole day",
                 );
@@ -90,7 +95,7 @@ impl Window {
         if self.from.once().is_none() && self.in_any_year().next_from(first.into(), last).is_none()
         {
             return fault(
-                Part::Whole,
+                WindowPart::Whole,
                 "the window never opens: its exceptions leave no date",
                 "shorten `except`, or remove the window",
             );
@@ -121,11 +126,11 @@ impl Window {
     }
 
     /// Rejects a length that does not fit into every opening.
-    pub(super) fn judge_need(&self, length: Duration) -> Result<(), WindowFault> {
+    pub(super) fn judge_need(&self, length: Duration) -> Result<(), WindowError> {
         match self.lengths().into_iter().min().filter(|it| *it < length) {
             None => Ok(()),
-            Some(shortest) => Err(WindowFault {
-                part: Part::For,
+            Some(shortest) => Err(WindowError {
+                part: WindowPart::For,
                 message: format!(
                     "`for` is longer than the window, which lasts {} from `from` to `to`",
                     exactly(shortest)

@@ -7,14 +7,14 @@ use jiff::{Timestamp, ToSpan};
 use super::{Close, HORIZON_DAYS, JOINS_AT_MOST, Window};
 
 /// The end of a run of joined openings.
-pub(super) struct Run {
+pub(super) struct RunEnd {
     pub(super) closes: Option<Timestamp>,
 }
 
 // Functions on runs of joined openings.
 impl Window {
     /// An opening of the run at `now`, and the run's end.
-    pub(super) fn run_at(&self, now: Timestamp) -> Option<(DateTime, Run)> {
+    pub(super) fn run_at(&self, now: Timestamp) -> Option<(DateTime, RunEnd)> {
         let reached = self.reached(now);
         let from = match &self.close {
             // All openings have the same length, so the latest one closes last.
@@ -35,7 +35,7 @@ impl Window {
     }
 
     /// The end of the run that `from` belongs to.
-    pub(super) fn run_from(&self, mut from: DateTime, mut opens: Timestamp) -> Run {
+    pub(super) fn run_from(&self, mut from: DateTime, mut opens: Timestamp) -> RunEnd {
         let limit = from.date().saturating_add(HORIZON_DAYS.days());
         for _ in 0..JOINS_AT_MOST {
             let closes = match &self.close {
@@ -49,7 +49,7 @@ impl Window {
                     to.next(from.saturating_add(1.second()), limit).map(|to| self.instant(to))
                 }
             };
-            let Some(closes) = closes else { return Run { closes: None } };
+            let Some(closes) = closes else { return RunEnd { closes: None } };
             // Openings that are adjacent by civil time are also joined on the night that is an hour
             // longer.
             let reached = match &self.close {
@@ -58,10 +58,10 @@ impl Window {
             };
             // The latest opening within the run extends it furthest.
             let Some(joined) = self.previous_from(reached, from.date()) else {
-                return Run { closes: Some(closes) };
+                return RunEnd { closes: Some(closes) };
             };
             if joined <= from {
-                return Run { closes: Some(closes) };
+                return RunEnd { closes: Some(closes) };
             }
             let at = self.instant(joined);
             let carries = match &self.close {
@@ -73,14 +73,14 @@ impl Window {
                     .is_none_or(|to| self.instant(to) > closes),
             };
             if !carries {
-                return Run { closes: Some(closes) };
+                return RunEnd { closes: Some(closes) };
             }
             if joined.date() >= limit {
                 break;
             }
             (from, opens) = (joined, at);
         }
-        Run { closes: None }
+        RunEnd { closes: None }
     }
 
     /// The start of the run that `from` belongs to.

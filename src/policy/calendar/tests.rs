@@ -2,8 +2,9 @@
 
 mod oracle;
 
-use super::*;
 use jiff::Zoned;
+
+use super::*;
 
 fn window(from: &str, until: &str, zone: &str) -> Window {
     Window::parse(from, until, zone).unwrap_or_else(|fault| panic!("{fault:?}"))
@@ -220,7 +221,7 @@ fn no_window_opens_on_an_excepted_date() {
     assert!(over_new_year.holds(date("2031-12-31")) && over_new_year.holds(date("2031-01-02")));
     assert!(!over_new_year.holds(date("2031-01-03")));
     let never = Window::new(spec(vec![Except::Yearly { first: (1, 1), last: (12, 31) }]));
-    assert_eq!(never.unwrap_err().part, Part::Whole);
+    assert_eq!(never.unwrap_err().part, WindowPart::Whole);
 }
 
 #[test]
@@ -255,24 +256,27 @@ fn a_needed_length_fits_into_the_shortest_opening() {
     ] {
         let (window, most) = (window(from, to, "Europe/Berlin"), Duration::from_hours(most_hours));
         assert_eq!(window.clone().needing(most).map(|window| window.needs()), Ok(Some(most)));
-        assert_eq!(window.needing(most + Duration::from_secs(1)).unwrap_err().part, Part::For);
+        assert_eq!(
+            window.needing(most + Duration::from_secs(1)).unwrap_err().part,
+            WindowPart::For
+        );
     }
 }
 
 #[test]
 fn a_window_that_never_works_is_refused() {
     for (from, until, part) in [
-        ("0 8 30 2 *", "1h", Part::From),
-        ("0 8 * * *", "0 8 31 4 *", Part::To),
-        ("0 8 * * *", "0 0 8 * * *", Part::To),
-        ("0 8 * * *", "0s", Part::For),
-        ("0 8 * * *", "367d", Part::For),
-        ("0 8 * *", "1h", Part::From),
-        ("0 8 * * *", "2027-12-24 18:00", Part::To),
-        ("2026-12-31 18:00", "2026-01-01 04:00", Part::To),
-        ("2026-12-31 18:00", "2026-12-31 18:00", Part::To),
-        ("2026-12-31 18:00", "2028-01-02 04:00", Part::To),
-        ("0 8 * * *", "0 25 * * *", Part::To),
+        ("0 8 30 2 *", "1h", WindowPart::From),
+        ("0 8 * * *", "0 8 31 4 *", WindowPart::To),
+        ("0 8 * * *", "0 0 8 * * *", WindowPart::To),
+        ("0 8 * * *", "0s", WindowPart::For),
+        ("0 8 * * *", "367d", WindowPart::For),
+        ("0 8 * *", "1h", WindowPart::From),
+        ("0 8 * * *", "2027-12-24 18:00", WindowPart::To),
+        ("2026-12-31 18:00", "2026-01-01 04:00", WindowPart::To),
+        ("2026-12-31 18:00", "2026-12-31 18:00", WindowPart::To),
+        ("2026-12-31 18:00", "2028-01-02 04:00", WindowPart::To),
+        ("0 8 * * *", "0 25 * * *", WindowPart::To),
     ] {
         assert_eq!(Window::parse(from, until, "UTC").unwrap_err().part, part, "{from} {until}");
     }

@@ -3,7 +3,7 @@
 use jiff::civil::{Date, DateTime, Time};
 use spot_yaml::yaml::brief;
 
-use super::{CronFault, fault};
+use super::{CronError, fault};
 use crate::scalars::{time_of_day, written_otherwise};
 
 /// Any other year is a typing error.
@@ -11,7 +11,7 @@ const YEARS: std::ops::RangeInclusive<i16> = 1900..=2999;
 const FORM: &str = "write year, month, day and time: `2026-12-24 18:00`";
 
 /// The civil time that `text` names; `None` if it does not begin with a date.
-pub(super) fn read(text: &str) -> Option<Result<DateTime, CronFault>> {
+pub(super) fn read(text: &str) -> Option<Result<DateTime, CronError>> {
     let text = text.trim();
     let (day, time) = text.split_once([' ', 'T']).unwrap_or((text, ""));
     let numbers: Vec<&str> = day.trim_end_matches(',').split(['-', '.', '/']).collect();
@@ -21,7 +21,7 @@ pub(super) fn read(text: &str) -> Option<Result<DateTime, CronFault>> {
         .then(|| civil(text, day.trim_end_matches(','), time.trim()))
 }
 
-fn civil(text: &str, day: &str, time: &str) -> Result<DateTime, CronFault> {
+fn civil(text: &str, day: &str, time: &str) -> Result<DateTime, CronError> {
     let Some(date) = day.parse::<Date>().ok().filter(|date| YEARS.contains(&date.year())) else {
         let time = if time_of_day(time).is_some() { time } else { "18:00" };
         let meant = written_otherwise(day).filter(|meant| meant != day);

@@ -3,7 +3,7 @@
 
 use jiff::civil::Date;
 
-use super::{CronFault, WEEKDAY, fault};
+use super::{CronError, WEEKDAY, fault};
 
 /// As written after `#`.
 const PLACES: [&str; 6] = ["1", "2", "3", "4", "5", "L"];
@@ -15,7 +15,7 @@ pub(super) struct Nth([u8; PLACES.len()]);
 
 impl Nth {
     /// Takes the parts with `#` out of the field for the day of the week; also returns the others.
-    pub(super) fn take(field: &str) -> Result<(Nth, Vec<&str>), CronFault> {
+    pub(super) fn take(field: &str) -> Result<(Nth, Vec<&str>), CronError> {
         let (mut nth, mut others) = (Nth::default(), Vec::new());
         for part in field.split(',') {
             let Some((day, place)) = part.split_once('#') else {

@@ -2,12 +2,12 @@
 
 use std::fmt::Write;
 
-use spot_model::GuestKind;
 use spot_messages::{list, phrase};
+use spot_model::GuestKind;
 
 use super::told;
+use crate::describe::Describe;
 use crate::keys::Section;
-use crate::said::Said;
 use crate::{GuestRule, Match};
 
 pub(super) fn guests(before: &[GuestRule], after: &[GuestRule], changes: &mut Vec<String>) {

@@ -7,11 +7,11 @@ use std::time::Duration;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp, ToSpan};
-use spot_model::HostName;
 use spot_messages::{list, phrase};
+use spot_model::HostName;
 
 use crate::calendar::{Opening, Window};
-use crate::said::length;
+use crate::describe::length;
 use crate::{Policy, Rule};
 
 /// Windows are compared this far ahead.
@@ -23,7 +23,7 @@ const AT_ALL: SignedDuration = SignedDuration::from_hours(400 * 24);
 const STRETCHES_AT_MOST: usize = 2_000;
 
 /// A period in which windows keep a host on.
-type Stretch = (Timestamp, Timestamp);
+type WindowPeriod = (Timestamp, Timestamp);
 
 pub(super) fn windows(before: &Policy, after: &Policy, now: Timestamp, changes: &mut Vec<String>) {
     let Ok(end) = now.checked_add(WEEK) else { return };
@@ -104,8 +104,13 @@ fn needs(was: &Rule, is: &Rule) -> Option<String> {
 }
 
 /// The periods between two instants in which windows keep a host on, with adjacent ones merged.
-fn stretches(policy: &Policy, host: &HostName, from: Timestamp, end: Timestamp) -> Vec<Stretch> {
-    let mut found: Vec<Stretch> = Vec::new();
+fn stretches(
+    policy: &Policy,
+    host: &HostName,
+    from: Timestamp,
+    end: Timestamp,
+) -> Vec<WindowPeriod> {
+    let mut found: Vec<WindowPeriod> = Vec::new();
     let mut at = from;
     for _ in 0..STRETCHES_AT_MOST {
         let opening = policy.opening(host, at, &[]).map(|(_, opening)| opening);
@@ -140,7 +145,7 @@ fn zone(policy: &Policy, host: &HostName) -> Option<TimeZone> {
 /// days are those of holidays or of a single event, and told by their dates.
 fn week(
     name: &HostName,
-    (was, is): (&[Stretch], &[Stretch]),
+    (was, is): (&[WindowPeriod], &[WindowPeriod]),
     (before, after): (&BTreeSet<Date>, &BTreeSet<Date>),
     lasting: &BTreeSet<i8>,
     changes: &mut Vec<String>,
@@ -182,13 +187,13 @@ fn week(
 /// The next event, if it comes earlier or later than before.
 fn next(
     name: &HostName,
-    was: &[Stretch],
-    is: &[Stretch],
+    was: &[WindowPeriod],
+    is: &[WindowPeriod],
     (now, end): (Timestamp, Timestamp),
     changes: &mut Vec<String>,
 ) {
-    let first = |stretches: &[Stretch]| stretches.first().copied();
-    let open = |stretch: Option<Stretch>| stretch.is_some_and(|(opens, _)| opens <= now);
+    let first = |stretches: &[WindowPeriod]| stretches.first().copied();
+    let open = |stretch: Option<WindowPeriod>| stretch.is_some_and(|(opens, _)| opens <= now);
     let (before, after) = (first(was), first(is));
     match (open(before), open(after), after) {
         (true, false, _) => return changes.push(phrase!(POLICIES, "window/ends", host = name)),
@@ -220,13 +225,13 @@ fn next(
     }
 }
 
-fn total(stretches: &[Stretch]) -> Duration {
-    let of = |(opens, closes): &Stretch| closes.duration_since(*opens).unsigned_abs();
+fn total(stretches: &[WindowPeriod]) -> Duration {
+    let of = |(opens, closes): &WindowPeriod| closes.duration_since(*opens).unsigned_abs();
     stretches.iter().map(of).sum()
 }
 
 /// The dates on which a host is on.
-fn dates(stretches: &[Stretch], zone: &TimeZone) -> BTreeSet<Date> {
+fn dates(stretches: &[WindowPeriod], zone: &TimeZone) -> BTreeSet<Date> {
     let mut dates = BTreeSet::new();
     for (opens, closes) in stretches {
         let first = opens.to_zoned(zone.clone()).date();
@@ -238,7 +243,7 @@ fn dates(stretches: &[Stretch], zone: &TimeZone) -> BTreeSet<Date> {
 }
 
 /// The days of the week on which a host is on in most weeks of the horizon, Monday being 0.
-fn weekdays(stretches: &[Stretch], zone: &TimeZone) -> BTreeSet<i8> {
+fn weekdays(stretches: &[WindowPeriod], zone: &TimeZone) -> BTreeSet<i8> {
     const MOST_WEEKS: usize = 28;
     let dates = dates(stretches, zone);
     let on = |day: i8| dates.iter().filter(move |it| it.weekday().to_monday_zero_offset() == day);

@@ -7,7 +7,7 @@ use spot_model::Tier;
 
 use super::*;
 use crate::cases::{DOUBTFUL, EVERY_KEY, SOUND, WRONG};
-use crate::{Ahead, Inhibitor, OrElse, Otherwise, Reserve, Serves};
+use crate::{Inhibitor, MemoryReserve, OrElse, Otherwise, Serves, WakeAhead};
 
 fn file(name: &str, text: &str) -> PolicyFile {
     PolicyFile { name: name.into(), text: text.into() }
@@ -23,8 +23,8 @@ fn describe(files: &[PolicyFile]) -> String {
     let reading = read_from(files, now());
     let errors = reading.faults.iter().any(|fault| fault.severity == Severity::Error);
     assert_eq!(reading.refused(), errors, "only errors refuse, and all of them do");
-    let line = |fault: &Fault| {
-        let Fault { file, line, column, path, message, help, .. } = fault;
+    let line = |fault: &Diagnostic| {
+        let Diagnostic { file, line, column, path, message, help, .. } = fault;
         format!("{:?} {file}:{line}:{column} {path}: {message}; {help}\n", fault.severity)
     };
     reading.faults.iter().map(line).collect()
@@ -34,7 +34,7 @@ fn describe(files: &[PolicyFile]) -> String {
 fn the_reference_policies_have_no_errors() {
     let text = include_str!("../../../policies/homelab.yaml");
     let files = [file("policies/homelab.yaml", text)];
-    let Reading { policy, faults, .. } = read_from(&files, now());
+    let ParsedPolicy { policy, faults, .. } = read_from(&files, now());
     assert_eq!(render(&faults, &files), "");
     let policy = policy.unwrap();
     let host3 = policy.host(&"host3".into()).unwrap();
@@ -61,13 +61,13 @@ fn the_reference_policies_have_no_errors() {
 #[test]
 fn every_key_is_parsed() {
     let files = [file("a.yaml", EVERY_KEY)];
-    let Reading { policy, faults, .. } = read_from(&files, now());
+    let ParsedPolicy { policy, faults, .. } = read_from(&files, now());
     let policy = policy.unwrap_or_else(|| panic!("{}", render(&faults, &files)));
     assert!(faults.is_empty(), "{}", render(&faults, &files));
     let host3 = policy.host(&"host3".into()).unwrap();
     assert_eq!((host3.node.as_str(), host3.enforce), ("pve3", true));
-    assert_eq!(host3.ahead, Ahead::By(Duration::from_secs(600)));
-    assert_eq!(host3.reserve, Reserve::Bytes(2 << 30));
+    assert_eq!(host3.ahead, WakeAhead::By(Duration::from_secs(600)));
+    assert_eq!(host3.reserve, MemoryReserve::Bytes(2 << 30));
     assert_eq!(host3.uninhibited, BTreeSet::from([Inhibitor::Backups]));
     assert_eq!(host3.wake.password.as_deref(), Some("wol-host3"));
     assert!(host3.wake.proven);
@@ -88,7 +88,7 @@ fn omitted_keys_have_defaults() {
         (host.boot_within, host.min_on, host.min_off),
         (minutes(10), minutes(15), minutes(10))
     );
-    assert_eq!((host.lease, host.enforce, host.ahead), (minutes(240), false, Ahead::Auto));
+    assert_eq!((host.lease, host.enforce, host.ahead), (minutes(240), false, WakeAhead::Auto));
     assert_eq!((policy.quorum().spare, policy.migrations().per_host), (0, 1));
     assert_eq!(policy.migrations().bandwidth, None);
 }
@@ -99,7 +99,7 @@ fn one_mistake_is_one_error_at_its_place() {
         assert!(SOUND.contains(old), "{old}");
         let text = SOUND.replacen(old, new, 1);
         let reading = read(&[file("a.yaml", &text)]);
-        let errors: Vec<&Fault> =
+        let errors: Vec<&Diagnostic> =
             reading.faults.iter().filter(|fault| fault.severity == Severity::Error).collect();
         let [fault] = errors[..] else { panic!("{new}: {}", describe(&[file("a.yaml", &text)])) };
         let said = format!("{}; {}", fault.message, fault.help);
@@ -261,7 +261,7 @@ fn names_defined_in_a_broken_file_are_not_reported_as_missing() {
     // A file that was not read may describe any host.
     let large = "#".repeat(LARGEST_FILE_BYTES + 1);
     assert_eq!(told_beside(&large).matches("Error").count(), 1);
-    let missing = [Fault::of_file("c.yaml", "this cannot be read", "look")];
+    let missing = [Diagnostic::of_file("c.yaml", "this cannot be read", "look")];
     let reading = read_despite(&[file("b.yaml", WANTS_HOST3)], &missing, None);
     let errors = reading.faults.iter().filter(|fault| fault.severity == Severity::Error);
     assert_eq!(errors.count(), 1, "{:?}", reading.faults);

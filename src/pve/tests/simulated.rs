@@ -3,17 +3,17 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use spot_model::request::{Answered, Migration, Request};
-use spot_model::{Answer, GuestKind, HostName, Observation, Question, RunState, Vmid, Way};
-use spot_sim::{LeapClock, Log, MemoryTransport, MemoryWaker, Shared, World};
-use spot_backend::Site;
+use spot_backend::Backend;
+use spot_model::request::{Migration, Request, RequestResult};
+use spot_model::{Answer, GuestKind, HostName, Observation, Question, RunState, Vmid, WolTarget};
+use spot_sim::{LeapClock, Log, MemoryTransport, MemoryWaker, SharedWorld, World};
 
 use super::alone;
-use crate::{Endpoint, Endpoints, Live};
+use crate::{Endpoint, Endpoints, PveBackend};
 
 struct Home {
-    site: Live<MemoryTransport<LeapClock>, MemoryWaker, LeapClock>,
-    world: Shared,
+    backend: PveBackend<MemoryTransport<LeapClock>, MemoryWaker, LeapClock>,
+    world: SharedWorld,
 }
 
 impl Home {
@@ -33,19 +33,19 @@ impl Home {
         let waker = MemoryWaker::new(world.clone());
         let prefer = vec!["host1".into()];
         let endpoints = Endpoints { hosts, prefer, token: "spot@pve!spot".into() };
-        Home { site: Live::new(transport, waker, clock, endpoints), world }
+        Home { backend: PveBackend::new(transport, waker, clock, endpoints), world }
     }
 
     async fn wait(&self, seconds: u64) {
-        let at = self.site.now().plus(Duration::from_secs(seconds));
-        self.site.wait_until(at).await;
+        let at = self.backend.now().plus(Duration::from_secs(seconds));
+        self.backend.wait_until(at).await;
     }
 
     /// Asks until `question` is answered; 20 turns of 3 s are enough for a report.
     async fn answer(&mut self, question: Question) -> Answer {
-        let began = self.site.now();
+        let began = self.backend.now();
         for _ in 0..20 {
-            let seen = self.site.observe(std::slice::from_ref(&question)).await;
+            let seen = self.backend.observe(std::slice::from_ref(&question)).await;
             if let Some(stamped) = seen.answers.get(&question).filter(|s| s.asked >= began) {
                 return stamped.answer.clone().unwrap_or_else(|gap| panic!("{gap}"));
             }
@@ -57,7 +57,7 @@ impl Home {
     /// Observes every 5 s until `there` holds, for 10 minutes at most.
     async fn until(&mut self, there: impl Fn(&Observation) -> bool) -> Observation {
         for _ in 0..120 {
-            let seen = self.site.observe(&[]).await;
+            let seen = self.backend.observe(&[]).await;
             if there(&seen) {
                 return seen;
             }
@@ -75,8 +75,8 @@ fn member(seen: &Observation, host: &str) -> Option<bool> {
 fn the_reference_home_is_observed_completely() {
     alone(async {
         let mut home = Home::new();
-        let seen = home.site.observe(&[]).await;
-        assert!(seen.whole(), "{:?}", seen.gaps);
+        let seen = home.backend.observe(&[]).await;
+        assert!(seen.is_complete(), "{:?}", seen.gaps);
         assert_eq!((seen.quorate, seen.cluster.as_deref()), (Some(true), Some("homelab")));
         assert_eq!(seen.seen_from, Some("host1".into()));
         assert_eq!((member(&seen, "host2"), member(&seen, "host3")), (Some(true), Some(false)));
@@ -89,7 +89,7 @@ fn the_reference_home_is_observed_completely() {
 fn evidence_and_live_lists_match_the_simulated_cluster() {
     alone(async {
         let mut home = Home::new();
-        home.site.observe(&[]).await;
+        home.backend.observe(&[]).await;
         let Answer::Evidence(evidence) = home.answer(Question::Evidence("host1".into())).await
         else {
             panic!("another answer than asked for")
@@ -117,7 +117,7 @@ fn evidence_and_live_lists_match_the_simulated_cluster() {
         }
         // PVE forwards the question to the guest's host, which is off.
         let asleep = Question::Guest(Vmid(202));
-        let seen = home.site.observe(std::slice::from_ref(&asleep)).await;
+        let seen = home.backend.observe(std::slice::from_ref(&asleep)).await;
         let told = seen.answers.get(&asleep).map(|stamped| stamped.answer.is_err());
         assert_ne!(told, Some(false));
     });
@@ -127,7 +127,7 @@ fn evidence_and_live_lists_match_the_simulated_cluster() {
 fn a_host_is_woken_gets_a_guest_is_drained_and_powers_off() {
     alone(async {
         let mut home = Home::new();
-        let way = Way {
+        let way = WolTarget {
             mac: "a8:a1:59:00:00:03".parse().unwrap(),
             broadcast: None,
             interface: None,
@@ -135,12 +135,15 @@ fn a_host_is_woken_gets_a_guest_is_drained_and_powers_off() {
             relay: None,
         };
         let wake = Request::Wake { host: "host3".into(), ways: vec![way], by: None };
-        assert!(matches!(home.site.perform(&wake).await, Answered::Sent { packets: 1, .. }));
+        assert!(matches!(
+            home.backend.perform(&wake).await,
+            RequestResult::Sent { packets: 1, .. }
+        ));
         home.until(|seen| member(seen, "host3") == Some(true)).await;
         let readiness = Question::Readiness("host3".into());
         let mut ready = false;
         for _ in 0..20 {
-            let seen = home.site.observe(std::slice::from_ref(&readiness)).await;
+            let seen = home.backend.observe(std::slice::from_ref(&readiness)).await;
             let answer = seen.answers.get(&readiness).map(|stamped| &stamped.answer);
             ready = matches!(answer, Some(Ok(Answer::Readiness(host3))) if host3.ready());
             if ready {
@@ -160,8 +163,10 @@ fn a_host_is_woken_gets_a_guest_is_drained_and_powers_off() {
                 bandwidth: None,
                 timeout_seconds: None,
             };
-            let answered = home.site.perform(&migrate).await;
-            let Answered::Accepted { task: Some(upid) } = answered else { panic!("{answered:?}") };
+            let answered = home.backend.perform(&migrate).await;
+            let RequestResult::Accepted { task: Some(upid) } = answered else {
+                panic!("{answered:?}")
+            };
             home.until(|seen| {
                 let guest = &seen.guests[&Vmid(201)];
                 guest.host == to.into() && guest.lock.is_none()
@@ -173,19 +178,19 @@ fn a_host_is_woken_gets_a_guest_is_drained_and_powers_off() {
             assert_eq!(task.succeeded(), Some(true));
         }
         let off = Request::PowerOff { host: "host3".into() };
-        assert_eq!(home.site.perform(&off).await, Answered::Accepted { task: None });
+        assert_eq!(home.backend.perform(&off).await, RequestResult::Accepted { task: None });
         let seen = home.until(|seen| member(seen, "host3") == Some(false)).await;
         assert_eq!(seen.quorate, Some(true));
-        let again = home.site.perform(&off).await;
-        assert!(matches!(again, Answered::Undelivered { .. }), "{again:?}");
+        let again = home.backend.perform(&off).await;
+        assert!(matches!(again, RequestResult::Undelivered { .. }), "{again:?}");
         let tally = home.world.lock().unwrap().tally();
         assert_eq!((tally.wakes, tally.power_offs, tally.migrations), (1, 1, 2));
         assert!(tally.promises_broken.is_empty(), "{:?}", tally.promises_broken);
     });
 }
 
-fn by_relay(relay: &str) -> Way {
-    Way {
+fn by_relay(relay: &str) -> WolTarget {
+    WolTarget {
         mac: "a8:a1:59:00:00:03".parse().unwrap(),
         broadcast: None,
         interface: None,
@@ -198,9 +203,11 @@ fn by_relay(relay: &str) -> Way {
 fn a_relay_sends_pves_wake_packet_as_a_second_path() {
     alone(async {
         let mut home = Home::new();
-        let wake = |way: Way| Request::Wake { host: "host3".into(), ways: vec![way], by: None };
+        let wake =
+            |way: WolTarget| Request::Wake { host: "host3".into(), ways: vec![way], by: None };
         // Before the first look the relay is assumed to be up.
-        let Answered::Sent { packets, by, but } = home.site.perform(&wake(by_relay("host2"))).await
+        let RequestResult::Sent { packets, by, but } =
+            home.backend.perform(&wake(by_relay("host2"))).await
         else {
             panic!("it is sent")
         };
@@ -215,7 +222,7 @@ fn a_relay_sends_pves_wake_packet_as_a_second_path() {
 fn a_failing_relay_is_reported_and_the_wake_continues() {
     alone(async {
         let mut home = Home::new();
-        home.site.observe(&[]).await;
+        home.backend.observe(&[]).await;
         let cases = [
             ("host9", "a8:a1:59:00:00:03", "spot.yaml names no address for it"),
             ("host3", "a8:a1:59:00:00:03", "it is not up"),
@@ -225,7 +232,8 @@ fn a_failing_relay_is_reported_and_the_wake_continues() {
             let mut way = by_relay(relay);
             way.mac = mac.parse().unwrap();
             let wake = Request::Wake { host: "host3".into(), ways: vec![way], by: None };
-            let Answered::Sent { packets: 1, but, .. } = home.site.perform(&wake).await else {
+            let RequestResult::Sent { packets: 1, but, .. } = home.backend.perform(&wake).await
+            else {
                 panic!("our own packet is sent all the same")
             };
             assert!(but[0].contains(told), "{but:?}");
@@ -242,20 +250,21 @@ fn renamed_hosts_take_effect_at_once() {
         let task =
             serde_json::json!({ "task": { "host": "host2", "kind": "aptupdate", "for": "10m" } });
         home.world.lock().unwrap().apply_event(&serde_json::from_value(task).unwrap());
-        let seen = home.site.observe(&[]).await;
+        let seen = home.backend.observe(&[]).await;
         assert_eq!((member(&seen, "host2"), &seen.tasks[0].host), (Some(true), &host2));
-        let mut site = home.site;
+        let mut backend = home.backend;
         // Node names in spot.yaml take precedence over the policies.
-        site.name_nodes(&[("host2".into(), "other".into())].into());
-        assert_eq!(member(&site.observe(&[]).await, "host2"), Some(true));
+        backend.name_nodes(&[("host2".into(), "other".into())].into());
+        assert_eq!(member(&backend.observe(&[]).await, "host2"), Some(true));
         let free = |(host, end): (&HostName, &Endpoint)| {
             (host.clone(), Endpoint { fixed: false, ..end.clone() })
         };
-        let hosts = site.core.endpoints().hosts.iter().map(free).collect();
-        let endpoints = Endpoints { hosts, ..(*site.core.endpoints()).clone() };
-        *site.core.endpoints.borrow_mut() = std::rc::Rc::new(endpoints);
-        site.name_nodes(&[("big".into(), "host2".into()), ("host2".into(), "other".into())].into());
-        let seen = site.observe(&[Question::Membership("host2".into())]).await;
+        let hosts = backend.core.endpoints().hosts.iter().map(free).collect();
+        let endpoints = Endpoints { hosts, ..(*backend.core.endpoints()).clone() };
+        *backend.core.endpoints.borrow_mut() = std::rc::Rc::new(endpoints);
+        backend
+            .name_nodes(&[("big".into(), "host2".into()), ("host2".into(), "other".into())].into());
+        let seen = backend.observe(&[Question::Membership("host2".into())]).await;
         assert_eq!(member(&seen, "big"), Some(true), "{:?}", seen.hosts);
         assert_eq!(seen.tasks[0].host, "big".into(), "the same list, but another name");
         assert_eq!(seen.hosts[&HostName::from("host2")].member, None);
@@ -278,9 +287,9 @@ fn a_wrong_secret_is_a_gap_with_its_remedy() {
                 .into();
         let endpoints =
             Endpoints { hosts: ends, prefer: Vec::new(), token: "spot@pve!spot".into() };
-        let mut site = Live::new(transport, MemoryWaker::new(world), clock, endpoints);
-        let seen = site.observe(&[]).await;
-        assert!(!seen.whole());
+        let mut backend = PveBackend::new(transport, MemoryWaker::new(world), clock, endpoints);
+        let seen = backend.observe(&[]).await;
+        assert!(!seen.is_complete());
         assert!(seen.gaps[0].why.contains("does not accept the token spot@pve!spot"), "{seen:?}");
         assert!(seen.gaps[0].why.contains("pveum user token add spot@pve spot"));
     });
@@ -333,8 +342,8 @@ fn requests_fit_every_pve_release() {
                     ));
                 }),
             );
-            let seen = home.site.observe(&[]).await;
-            assert!(seen.whole(), "{first}, {second}: {:?}", seen.gaps);
+            let seen = home.backend.observe(&[]).await;
+            assert!(seen.is_complete(), "{first}, {second}: {:?}", seen.gaps);
             let hosts = ["host1", "host2"].map(HostName::from);
             let of_hosts = hosts.iter().flat_map(|host| {
                 [
@@ -389,9 +398,9 @@ fn requests_fit_every_pve_release() {
                 Request::Hibernate { guest: Vmid(102), host: host2.clone() },
                 Request::PowerOff { host: host2.clone() },
             ] {
-                let answered = home.site.perform(&request).await;
+                let answered = home.backend.perform(&request).await;
                 assert!(
-                    matches!(answered, Answered::Accepted { .. }),
+                    matches!(answered, RequestResult::Accepted { .. }),
                     "{first}, {second}: {request:?}: {answered:?}"
                 );
                 home.until(|seen| seen.tasks.iter().all(|task| !task.running())).await;

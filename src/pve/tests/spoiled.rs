@@ -3,14 +3,13 @@
 
 use std::time::Duration;
 
-use spot_model::{Answer, Evidence, HostName, Question, Shared};
-
-use crate::{Endpoint, Endpoints, Live};
+use spot_backend::{Backend, Call, Clock, Reply, Transport, TransportError};
+use spot_model::{Answer, CowArc, Evidence, HostName, Question};
 #[cfg(test)]
-use spot_sim::{LeapClock, MemoryTransport, MemoryWaker, Passing, World};
-use spot_backend::{Call, Clock, Fault, Reply, Site, Transport};
+use spot_sim::{LeapClock, MemoryTransport, MemoryWaker, SimClock, World};
 
 use super::alone;
+use crate::{Endpoint, Endpoints, PveBackend};
 
 /// How a report is corrupted.
 #[derive(Clone, Copy)]
@@ -33,7 +32,7 @@ struct Spoiling {
 }
 
 impl Transport for Spoiling {
-    async fn send(&self, call: Call) -> Result<Reply, Fault> {
+    async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         let report = call.path.ends_with("/report") && call.to == HostName::from("host2");
         let (began, limit) = (self.clock.now().monotonic, call.limit);
         let mut reply = self.inner.send(call).await?;
@@ -53,7 +52,9 @@ impl Transport for Spoiling {
             Spoil::Hang => {
                 self.clock.pass_until(began + limit).await;
                 let seconds = limit.as_secs();
-                return Err(Fault::Lost(format!("host2 gave no answer within {seconds} s")));
+                return Err(TransportError::Lost(format!(
+                    "host2 gave no answer within {seconds} s"
+                )));
             }
         };
         reply.body = serde_json::json!({ "data": spoiled }).to_string().into_bytes();
@@ -62,7 +63,7 @@ impl Transport for Spoiling {
 }
 
 /// The evidence of `host` while host2's reports are corrupted, or the text of the gap.
-async fn evidence(world: World, spoil: Spoil, host: &str) -> Result<Shared<Evidence>, String> {
+async fn evidence(world: World, spoil: Spoil, host: &str) -> Result<CowArc<Evidence>, String> {
     let clock = LeapClock::new(world.start());
     let end = |host: &spot_sim::power::Host| {
         (host.name.clone(), Endpoint { node: host.node.clone(), addressed: true, fixed: true })
@@ -73,11 +74,11 @@ async fn evidence(world: World, spoil: Spoil, host: &str) -> Result<Shared<Evide
     let transport = Spoiling { inner, clock: clock.clone(), spoil };
     let endpoints =
         Endpoints { hosts, prefer: vec!["host1".into()], token: "spot@pve!spot".into() };
-    let mut site = Live::new(transport, MemoryWaker::new(world), clock, endpoints);
+    let mut backend = PveBackend::new(transport, MemoryWaker::new(world), clock, endpoints);
     let question = Question::Evidence(host.into());
     // A report may take 45 s; 20 looks of 3 s are enough.
     for _ in 0..20 {
-        let seen = site.observe(std::slice::from_ref(&question)).await;
+        let seen = backend.observe(std::slice::from_ref(&question)).await;
         if let Some(stamped) = seen.answers.get(&question) {
             return match stamped.answer.clone() {
                 Ok(Answer::Evidence(evidence)) => Ok(evidence),
@@ -85,7 +86,7 @@ async fn evidence(world: World, spoil: Spoil, host: &str) -> Result<Shared<Evide
                 Err(gap) => Err(gap.to_string()),
             };
         }
-        site.wait_until(site.now().plus(Duration::from_secs(3))).await;
+        backend.wait_until(backend.now().plus(Duration::from_secs(3))).await;
     }
     panic!("neither evidence nor a gap");
 }

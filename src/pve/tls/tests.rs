@@ -268,7 +268,8 @@ fn a_certificate_mismatch_shows_both_fingerprints_and_sends_nothing() {
         let expected = Fingerprint([0xAB; 32]);
         let transport = server.transport(Trust::Pins(vec![expected]));
         for method in [Method::Get, Method::Post] {
-            let Err(Fault::Untrusted(why)) = transport.send(call(method, "/x", &[])).await else {
+            let Err(TransportError::Untrusted(why)) = transport.send(call(method, "/x", &[])).await
+            else {
                 panic!("a wrong certificate is believed");
             };
             assert!(why.contains(&expected.to_string()), "{why}");
@@ -287,12 +288,12 @@ fn a_ca_is_trusted_only_for_its_own_certificates() {
         let trust = Trust::Authority(pem(&server.certificate).into_bytes());
         server.transport(trust.clone()).send(call(Method::Get, "/x", &[])).await.unwrap();
         let refused = other.transport(trust.clone()).send(call(Method::Get, "/x", &[])).await;
-        let Err(Fault::Untrusted(why)) = refused else { panic!("{refused:?}") };
+        let Err(TransportError::Untrusted(why)) = refused else { panic!("{refused:?}") };
         assert!(why.contains("another machine answers in its place"), "{why}");
         // The right certificate must not be accepted under another name.
         let url = format!("https://localhost:{}", server.address.port());
         let renamed = transport(&url, trust).send(call(Method::Get, "/x", &[])).await;
-        assert!(matches!(renamed, Err(Fault::Untrusted(_))), "{renamed:?}");
+        assert!(matches!(renamed, Err(TransportError::Untrusted(_))), "{renamed:?}");
         assert!(other.requests().is_empty() && server.requests().len() == 1);
     });
 }
@@ -307,14 +308,14 @@ fn pins_and_a_ca_may_be_combined() {
         let trust = Trust::Either(vec![pinned.pin()], authority);
         for server in [&vouched, &pinned] {
             let url = format!("https://{}", server.address);
-            assert!(trust.believes(&url, &server.certificate));
+            assert!(trust.trusts(&url, &server.certificate));
             let reply = server.transport(trust.clone()).send(call(Method::Get, "/x", &[])).await;
             assert_eq!(reply.unwrap().status, 200);
         }
         let url = format!("https://{}", stranger.address);
-        assert!(!trust.believes(&url, &stranger.certificate));
+        assert!(!trust.trusts(&url, &stranger.certificate));
         let refused = stranger.transport(trust).send(call(Method::Get, "/x", &[])).await;
-        let Err(Fault::Untrusted(why)) = refused else { panic!("{refused:?}") };
+        let Err(TransportError::Untrusted(why)) = refused else { panic!("{refused:?}") };
         assert!(why.contains(&stranger.pin().to_string()), "{why}");
         assert!(stranger.requests().is_empty());
     });
@@ -391,13 +392,13 @@ fn reads_are_retried_once_and_changes_never() {
         let server = Server::start(vec![Habit::Dies]).await;
         let transport = server.transport(Trust::Pins(vec![server.pin()]));
         let twice = transport.send(call(Method::Get, "/x", &[])).await;
-        assert!(matches!(twice, Err(Fault::Lost(_))), "{twice:?}");
+        assert!(matches!(twice, Err(TransportError::Lost(_))), "{twice:?}");
         assert_eq!(server.requests().len(), 2);
 
         let server = Server::start(vec![Habit::Dies, Habit::Answers(OK)]).await;
         let transport = server.transport(Trust::Pins(vec![server.pin()]));
         let once = transport.send(call(Method::Post, "/x", &[])).await;
-        assert!(matches!(once, Err(Fault::Lost(_))), "{once:?}");
+        assert!(matches!(once, Err(TransportError::Lost(_))), "{once:?}");
         assert_eq!(server.requests().len(), 1, "a request that changes something is sent once");
     });
 }
@@ -423,10 +424,11 @@ fn silence_and_floods_end_at_their_limits() {
         let transport = server.transport(Trust::Pins(vec![server.pin()]));
         let mut silent = call(Method::Post, "/x", &[]);
         silent.limit = Duration::from_millis(300);
-        assert!(matches!(transport.send(silent).await, Err(Fault::Lost(_))));
+        assert!(matches!(transport.send(silent).await, Err(TransportError::Lost(_))));
         let server = Server::start(vec![Habit::Endless]).await;
         let transport = server.transport(Trust::Pins(vec![server.pin()]));
-        let Err(Fault::Lost(why)) = transport.send(call(Method::Get, "/x", &[])).await else {
+        let Err(TransportError::Lost(why)) = transport.send(call(Method::Get, "/x", &[])).await
+        else {
             panic!("an answer without end has an end");
         };
         assert!(why.contains("more than 16 MiB"), "{why}");
@@ -441,7 +443,8 @@ fn a_closed_port_means_the_request_was_not_sent() {
         drop(listener);
         let transport = transport(&url, Trust::Pins(vec![Fingerprint([0; 32])]));
         for method in [Method::Get, Method::Post] {
-            let Err(Fault::Unreached(why)) = transport.send(call(method, "/x", &[])).await else {
+            let Err(TransportError::Unreached(why)) = transport.send(call(method, "/x", &[])).await
+            else {
                 panic!("no server listens there");
             };
             assert!(why.starts_with("host1 (https://127.0.0.1:"), "{why}");
@@ -450,7 +453,10 @@ fn a_closed_port_means_the_request_was_not_sent() {
         let mut unknown = call(Method::Get, "/x", &[]);
         unknown.to = "host9".into();
         let unknown = transport.send(unknown).await;
-        assert_eq!(unknown, Err(Fault::Unreached("spot.yaml names no address for host9".into())));
+        assert_eq!(
+            unknown,
+            Err(TransportError::Unreached("spot.yaml names no address for host9".into()))
+        );
         assert!(!format!("{transport:?}").contains(SECRET));
     });
 }
@@ -534,7 +540,7 @@ fn a_pinned_certificate_may_be_expired_and_one_of_a_ca_may_not() {
         let pem = pem(&shown.certificate).into_bytes();
         let vouched = transport(&url, Trust::Authority(pem));
         let fault = vouched.send(call(Method::Get, "/x", &[])).await.unwrap_err();
-        let Fault::Untrusted(why) = fault else { panic!("{fault:?}") };
+        let TransportError::Untrusted(why) = fault else { panic!("{fault:?}") };
         assert!(why.contains("it has expired"), "{why}");
         assert_eq!(requests.borrow().len(), 1, "nothing was sent");
     });
@@ -551,7 +557,8 @@ fn a_certificate_without_its_key_is_refused() {
             let (url, requests) = shown.serve(&[version]).await;
             for method in [Method::Get, Method::Post] {
                 let replayed = transport(&url, Trust::Pins(vec![pin]));
-                let Err(Fault::Untrusted(why)) = replayed.send(call(method, "/x", &[])).await
+                let Err(TransportError::Untrusted(why)) =
+                    replayed.send(call(method, "/x", &[])).await
                 else {
                     panic!("it was believed");
                 };
@@ -621,7 +628,7 @@ fn invalid_data_inside_tls_ends_in_time_with_a_message() {
                 let mut call = call(method, "/x", &[]);
                 call.limit = Duration::from_millis(700);
                 let fault = transport.send(call).await.unwrap_err();
-                assert!(matches!(fault, Fault::Lost(_)), "{fault:?}");
+                assert!(matches!(fault, TransportError::Lost(_)), "{fault:?}");
                 assert!(!fault.to_string().contains(SECRET));
             }
         }
@@ -644,7 +651,10 @@ fn any_response_head_is_read_or_rejected_with_a_message_and_never_followed() {
                 Ok(reply) => read += u64::from(reply.status >= 200),
                 Err(fault) => {
                     let words = fault.to_string();
-                    assert!(matches!(fault, Fault::Lost(_)) && !words.is_empty(), "{words}");
+                    assert!(
+                        matches!(fault, TransportError::Lost(_)) && !words.is_empty(),
+                        "{words}"
+                    );
                     assert!(!words.contains(SECRET));
                 }
             }

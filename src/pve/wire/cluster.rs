@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Deserialize;
-use spot_model::{DeviceLink, Vmid, Whose};
+use spot_model::{BackupSelection, DeviceLink, Vmid};
 
 use super::{Scalar, data, flag, number, text};
 
@@ -151,7 +151,7 @@ pub struct BackupEntry {
     pub node: Option<String>,
     pub enabled: bool,
     pub next_run: Option<u64>,
-    pub whose: Whose,
+    pub whose: BackupSelection,
     pub repeats: bool,
 }
 
@@ -184,9 +184,9 @@ pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
         listed(Some(list)).filter_map(|one| one.parse().ok().map(Vmid)).collect()
     };
     let whose = |entry: &Entry| match (&entry.vmid, &entry.pool) {
-        (Some(list), _) => Whose::Only(guests(list)),
-        (None, Some(pool)) => Whose::Pool(pool.clone()),
-        (None, None) => Whose::AllBut(guests(entry.exclude.as_deref().unwrap_or(""))),
+        (Some(list), _) => BackupSelection::Only(guests(list)),
+        (None, Some(pool)) => BackupSelection::Pool(pool.clone()),
+        (None, None) => BackupSelection::AllBut(guests(entry.exclude.as_deref().unwrap_or(""))),
     };
     let job = |entry: Entry| {
         Ok(BackupEntry {

@@ -7,7 +7,7 @@ use std::fmt;
 
 use serde::Deserialize;
 use serde::de::{self, Deserializer, SeqAccess, Visitor};
-use spot_model::{Cpu, RunState, Shared};
+use spot_model::{CowArc, Cpu, RunState};
 
 use super::{Scalar, data, flag, number, text, vmid};
 
@@ -40,7 +40,7 @@ pub struct GuestResource {
     pub name: Option<String>,
     pub status: RunState,
     pub template: bool,
-    pub tags: Shared<BTreeSet<String>>,
+    pub tags: CowArc<BTreeSet<String>>,
     pub pool: Option<String>,
     pub lock: Option<String>,
     pub memory_bytes: Option<u64>,
@@ -88,7 +88,7 @@ impl<'de> Deserialize<'de> for Resources {
 }
 
 #[derive(Deserialize)]
-struct Entry<'a> {
+struct ResourceEntry<'a> {
     #[serde(borrow, default, rename = "type", deserialize_with = "text")]
     kind: Option<Cow<'a, str>>,
     #[serde(borrow, default, deserialize_with = "text")]
@@ -147,8 +147,8 @@ impl Resources {
     /// `known`: the tags read so far, because many guests have the same.
     fn take<'a>(
         &mut self,
-        entry: Entry<'a>,
-        known: &mut BTreeMap<Cow<'a, str>, Shared<BTreeSet<String>>>,
+        entry: ResourceEntry<'a>,
+        known: &mut BTreeMap<Cow<'a, str>, CowArc<BTreeSet<String>>>,
     ) -> Result<(), String> {
         // The entry may be a guest, and an omitted guest would count as gone.
         let kind = entry.kind.ok_or("an entry of the resources has no `type`")?;

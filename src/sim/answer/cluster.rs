@@ -11,7 +11,7 @@ use spot_model::{GuestKind, HostName};
 
 use super::node::TaskEntry;
 use super::versions::HOST_IN_HA;
-use super::{Answer, Asking, Good, Refusal, bad, failed, host_services};
+use super::{Answer, ApiRefusal, RequestContext, ResponseData, bad, failed, host_services};
 use crate::guests::{Guest, HaRequested};
 use crate::power::Host;
 use crate::task::{Caller, Task};
@@ -22,7 +22,7 @@ const TASKS_BROADCAST: usize = 25;
 /// An agent without services keeps its watchdog armed for this long (`LRM.pm`: 60 idle rounds).
 const HA_ARMED_SECONDS: i64 = 600;
 
-pub(super) fn route(asking: &mut Asking, method: &str, rest: &[&str]) -> Answer {
+pub(super) fn route(asking: &mut RequestContext, method: &str, rest: &[&str]) -> Answer {
     match (method, rest) {
         ("GET", ["status"]) => audited(asking, &[], status),
         ("GET", ["resources"]) => resources(asking),
@@ -67,18 +67,22 @@ pub(super) fn route(asking: &mut Asking, method: &str, rest: &[&str]) -> Answer 
             audited(asking, &["type", "resource"], ha_rules)
         }
         ("POST", ["ha", "resources", sid, "migrate" | "relocate"]) => ha_migrate(asking, sid),
-        _ => Err(Refusal::NotThere),
+        _ => Err(ApiRefusal::NotThere),
     }
 }
 
 /// A call that needs Sys.Audit on `/`.
-fn audited(asking: &Asking, known: &[&str], give: impl FnOnce(&Asking) -> Value) -> Answer {
+fn audited(
+    asking: &RequestContext,
+    known: &[&str],
+    give: impl FnOnce(&RequestContext) -> Value,
+) -> Answer {
     asking.need("/", "Sys.Audit")?;
     asking.takes_only(known, &[])?;
     Ok(give(asking).into())
 }
 
-fn status(asking: &Asking) -> Value {
+fn status(asking: &RequestContext) -> Value {
     let world = &asking.world;
     let hosts: Vec<&Host> = world.hosts().collect();
     let mut entries = vec![json!({
@@ -109,20 +113,20 @@ fn status(asking: &Asking) -> Value {
 }
 
 /// Whether the asked host has heard from `host` since its own last start.
-fn announced(asking: &Asking, host: &Host) -> bool {
+fn announced(asking: &RequestContext, host: &Host) -> bool {
     let world = &asking.world;
     world.sees(&asking.at, &host.name)
         || host.reported_at.is_some_and(|at| at >= world.hosts[&asking.at].joined_at)
 }
 
 /// Whether the asked host still keeps a figure that was broadcast at a time.
-fn fresh(asking: &Asking) -> impl Fn(Timestamp) -> bool + use<> {
+fn fresh(asking: &RequestContext) -> impl Fn(Timestamp) -> bool + use<> {
     let (now, joined_at) = (asking.world.now(), asking.world.hosts[&asking.at].joined_at);
     let kept = FIGURES_KEPT.try_into().expect("minutes");
     move |at| at >= joined_at && now.duration_since(at) < kept
 }
 
-fn resources(asking: &Asking) -> Answer {
+fn resources(asking: &RequestContext) -> Answer {
     asking.takes_only(&["type"], &[])?;
     let kind = asking.word("type", &["vm", "storage", "node", "sdn"])?;
     let wanted = |name: &str| kind.as_deref().is_none_or(|kind| kind == name);
@@ -157,7 +161,7 @@ fn resources(asking: &Asking) -> Answer {
     }
     let guests = guests.iter().map(Resource::Guest);
     let all: Vec<Resource<'_>> = guests.chain(entries.iter().map(Resource::Other)).collect();
-    Ok(Good::of(&all))
+    Ok(ResponseData::of(&all))
 }
 
 /// An entry of `/cluster/resources`.
@@ -168,7 +172,7 @@ enum Resource<'a> {
     Other(&'a Value),
 }
 
-pub(super) fn sees_guest(asking: &Asking, guest: &Guest) -> bool {
+pub(super) fn sees_guest(asking: &RequestContext, guest: &Guest) -> bool {
     asking.may(&format!("/vms/{}", guest.vmid), "VM.Audit")
 }
 
@@ -214,13 +218,16 @@ struct GuestFigures<'a> {
 }
 
 impl<'a> GuestEntry<'a> {
-    pub fn of(asking: &'a Asking, guests: impl Iterator<Item = &'a Guest>) -> Vec<GuestEntry<'a>> {
+    pub fn of(
+        asking: &'a RequestContext,
+        guests: impl Iterator<Item = &'a Guest>,
+    ) -> Vec<GuestEntry<'a>> {
         let (fresh, nine) = (fresh(asking), asking.nine());
         guests.map(|guest| GuestEntry::one(asking, guest, &fresh, nine)).collect()
     }
 
     fn one(
-        asking: &'a Asking,
+        asking: &'a RequestContext,
         guest: &'a Guest,
         fresh: &impl Fn(Timestamp) -> bool,
         nine: bool,
@@ -269,7 +276,11 @@ impl<'a> GuestEntry<'a> {
 }
 
 /// The fields that `/nodes` and `/cluster/resources` share.
-fn node_figures(asking: &Asking, host: &Host, (cpu, mem): (f64, u64)) -> Map<String, Value> {
+fn node_figures(
+    asking: &RequestContext,
+    host: &Host,
+    (cpu, mem): (f64, u64),
+) -> Map<String, Value> {
     let world = &asking.world;
     let member = world.sees(&asking.at, &host.name);
     let known = host.reported_at.filter(|at| fresh(asking)(*at));
@@ -302,7 +313,7 @@ fn node_figures(asking: &Asking, host: &Host, (cpu, mem): (f64, u64)) -> Map<Str
     entry
 }
 
-pub(super) fn nodes(asking: &Asking) -> Value {
+pub(super) fn nodes(asking: &RequestContext) -> Value {
     let used = asking.world.used();
     let entry = |host: &Host| {
         let mut entry = node_figures(asking, host, used[&host.name]);
@@ -312,7 +323,7 @@ pub(super) fn nodes(asking: &Asking) -> Value {
     asking.world.hosts().map(entry).collect()
 }
 
-fn storage_resources(asking: &Asking) -> Vec<Value> {
+fn storage_resources(asking: &RequestContext) -> Vec<Value> {
     let (world, fresh) = (&asking.world, fresh(asking));
     let mut entries = Vec::new();
     for storage in world.storages.values() {
@@ -347,7 +358,7 @@ fn storage_resources(asking: &Asking) -> Vec<Value> {
 }
 
 /// The zone that PVE lists for every host, whether it exists or not.
-fn zone_resource(asking: &Asking, host: &Host) -> Option<Value> {
+fn zone_resource(asking: &RequestContext, host: &Host) -> Option<Value> {
     let seen = asking.may("/sdn/zones/localnetwork", "SDN.Audit");
     if !seen {
         return None;
@@ -366,7 +377,7 @@ fn zone_resource(asking: &Asking, host: &Host) -> Option<Value> {
 }
 
 /// The task lists that all hosts broadcast; the list of a host that is off stays as it was.
-fn tasks(asking: &Asking) -> Good {
+fn tasks(asking: &RequestContext) -> ResponseData {
     let world = &asking.world;
     let root = asking.may("/", "Sys.Audit");
     let me = asking.token.caller();
@@ -392,7 +403,7 @@ fn tasks(asking: &Asking) -> Good {
         let mine = listed.filter(|task| root || task.caller == me);
         entries.extend(mine.map(|task| cluster_task(&host.node, task)));
     }
-    Good::of(&entries)
+    ResponseData::of(&entries)
 }
 
 fn cluster_task<'a>(node: &str, task: &'a Task) -> Cow<'a, RawValue> {
@@ -412,7 +423,7 @@ fn cluster_task<'a>(node: &str, task: &'a Task) -> Cow<'a, RawValue> {
     Cow::Borrowed(task.listed.get_or_init(entry))
 }
 
-fn config_nodes(asking: &Asking) -> Value {
+fn config_nodes(asking: &RequestContext) -> Value {
     let entry = |host: &Host| {
         json!({
             "node": host.node,
@@ -425,7 +436,7 @@ fn config_nodes(asking: &Asking) -> Value {
     asking.world.hosts().map(entry).collect()
 }
 
-fn totem(asking: &Asking) -> Value {
+fn totem(asking: &RequestContext) -> Value {
     json!({
         "cluster_name": asking.world.cluster(),
         "config_version": asking.world.hardware.file_version(&asking.at).to_string(),
@@ -438,7 +449,7 @@ fn totem(asking: &Asking) -> Value {
 }
 
 /// The QDevice daemon of the asked host. PVE answers `{}` if it does not run or none is configured.
-fn qdevice(asking: &Asking) -> Value {
+fn qdevice(asking: &RequestContext) -> Value {
     let world = &asking.world;
     let view = world.view(&asking.at);
     let Some((device, view)) = world.device.as_ref().zip(view) else {
@@ -462,7 +473,7 @@ fn qdevice(asking: &Asking) -> Value {
     entry
 }
 
-fn join(asking: &Asking) -> Value {
+fn join(asking: &RequestContext) -> Value {
     let entry = |host: &Host| {
         json!({
             "name": host.node,
@@ -481,7 +492,7 @@ fn join(asking: &Asking) -> Value {
     })
 }
 
-fn options(asking: &Asking) -> Value {
+fn options(asking: &RequestContext) -> Value {
     let mut all: BTreeSet<String> = BTreeSet::new();
     for guest in asking.world.guests().filter(|guest| sees_guest(asking, guest)) {
         all.extend(guest.tags());
@@ -504,7 +515,7 @@ fn ha_date(at: Timestamp) -> String {
     at.strftime("%a %b %e %H:%M:%S %Y").to_string()
 }
 
-fn ha_services(asking: &Asking) -> Vec<Guest> {
+fn ha_services(asking: &RequestContext) -> Vec<Guest> {
     asking.world.guests().filter(|guest| guest.ha.is_some()).cloned().collect()
 }
 
@@ -512,12 +523,12 @@ fn sid(guest: &Guest) -> String {
     format!("{}:{}", guest.kind, guest.vmid)
 }
 
-fn master(asking: &Asking) -> Option<HostName> {
+fn master(asking: &RequestContext) -> Option<HostName> {
     let quorate = |host: &&Host| asking.world.quorate(&host.name);
     asking.world.hosts().find(quorate).map(|host| host.name.clone())
 }
 
-fn ha_current(asking: &Asking) -> Value {
+fn ha_current(asking: &RequestContext) -> Value {
     let world = &asking.world;
     let here = &world.hosts[&asking.at].node;
     let quorate = world.quorate(&asking.at);
@@ -575,7 +586,7 @@ fn guest_is_served(guest: &Guest) -> bool {
     guest.ha.as_ref().is_some_and(|ha| ha.requested == "started")
 }
 
-fn manager_status(asking: &Asking) -> Value {
+fn manager_status(asking: &RequestContext) -> Value {
     let world = &asking.world;
     let quorate = if world.quorate(&asking.at) { "1" } else { "" };
     let services = ha_services(asking);
@@ -627,7 +638,7 @@ fn manager_status(asking: &Asking) -> Value {
     })
 }
 
-fn ha_entry(asking: &Asking, guest: &Guest) -> Value {
+fn ha_entry(asking: &RequestContext, guest: &Guest) -> Value {
     let ha = guest.ha.as_ref().expect("filtered");
     let mut entry = json!({
         "sid": sid(guest),
@@ -650,7 +661,7 @@ fn home(guest: &Guest) -> String {
 }
 
 /// `host1:2,host2:1`, by the names of the nodes.
-fn liked_nodes(asking: &Asking, guest: &Guest) -> String {
+fn liked_nodes(asking: &RequestContext, guest: &Guest) -> String {
     let node = |(host, likes): (&HostName, &u32)| {
         let node = &asking.world.hosts[host].node;
         if guest.ha_avoids { node.clone() } else { format!("{node}:{likes}") }
@@ -658,13 +669,13 @@ fn liked_nodes(asking: &Asking, guest: &Guest) -> String {
     guest.ha_likes.iter().map(node).collect::<Vec<_>>().join(",")
 }
 
-fn ha_placed(asking: &Asking) -> Vec<Guest> {
+fn ha_placed(asking: &RequestContext) -> Vec<Guest> {
     let mut services = ha_services(asking);
     services.retain(|guest| !guest.ha_likes.is_empty());
     services
 }
 
-fn ha_groups(asking: &Asking) -> Value {
+fn ha_groups(asking: &RequestContext) -> Value {
     let group = |guest: &Guest| {
         json!({
             "group": home(guest),
@@ -678,7 +689,7 @@ fn ha_groups(asking: &Asking) -> Value {
     ha_placed(asking).iter().map(group).collect()
 }
 
-fn ha_rules(asking: &Asking) -> Value {
+fn ha_rules(asking: &RequestContext) -> Value {
     let rule = |guest: &Guest| {
         let mut rule = json!({
             "rule": home(guest),
@@ -696,11 +707,11 @@ fn ha_rules(asking: &Asking) -> Value {
     ha_placed(asking).iter().map(rule).collect()
 }
 
-fn ha_resources(asking: &Asking) -> Value {
+fn ha_resources(asking: &RequestContext) -> Value {
     ha_services(asking).iter().map(|guest| ha_entry(asking, guest)).collect()
 }
 
-fn ha_resource(asking: &Asking, wanted: &str) -> Answer {
+fn ha_resource(asking: &RequestContext, wanted: &str) -> Answer {
     asking.need("/", "Sys.Audit")?;
     let services = ha_services(asking);
     let Some(guest) = services.iter().find(|guest| sid(guest) == wanted) else {
@@ -709,7 +720,7 @@ fn ha_resource(asking: &Asking, wanted: &str) -> Answer {
     Ok(ha_entry(asking, guest).into())
 }
 
-fn ha_migrate(asking: &mut Asking, wanted: &str) -> Answer {
+fn ha_migrate(asking: &mut RequestContext, wanted: &str) -> Answer {
     asking.need("/", "Sys.Console")?;
     asking.takes_only(&["node"], &["node"])?;
     let services = ha_services(asking);
@@ -724,11 +735,11 @@ fn ha_migrate(asking: &mut Asking, wanted: &str) -> Answer {
     asking.world.ha_set_requested(guest.vmid, HaRequested::Migrate(target));
     let data =
         if asking.nine() { json!({ "sid": wanted, "requested-node": node }) } else { Value::Null };
-    Ok(Good::from(data))
+    Ok(ResponseData::from(data))
 }
 
 /// The rights of the asking token itself, which every token may read.
-pub(super) fn permissions(asking: &Asking) -> Answer {
+pub(super) fn permissions(asking: &RequestContext) -> Answer {
     asking.takes_only(&["path", "userid"], &[])?;
     let major = asking.world.hosts[&asking.at].major();
     let token = match asking.params.get("userid") {
@@ -760,6 +771,6 @@ pub(super) fn permissions(asking: &Asking) -> Answer {
 }
 
 /// Whether a task belongs to the asking token; some lists show only those.
-pub(super) fn is_own(asking: &Asking, caller: &Caller) -> bool {
+pub(super) fn is_own(asking: &RequestContext, caller: &Caller) -> bool {
     asking.token.caller() == *caller
 }

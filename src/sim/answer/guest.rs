@@ -10,18 +10,18 @@ use serde_json::{Map, Value, json};
 use spot_model::{GuestKind, HostName, Mac, Vmid};
 
 use super::node::{forwarded, live_entry};
-use super::{Answer, Asking, Refusal, bad, failed, past, versions};
-use crate::flapping::Act;
-use crate::guests::{Guest, HaRequested, Run};
-use crate::tally::Promise;
-use crate::task::{Aim, RESTART_PATIENCE};
+use super::{Answer, ApiRefusal, RequestContext, bad, failed, past, versions};
+use crate::flapping::GuestAction;
+use crate::guests::{Guest, GuestRunState, HaRequested};
+use crate::tally::SafetyRule;
+use crate::task::{RESTART_PATIENCE, TaskAction};
 use crate::world::World;
 
 /// The timeout of a shutdown if the request has none.
 const SHUTDOWN_TIMEOUT: u64 = 60;
 
 pub(super) fn route(
-    asking: Asking,
+    asking: RequestContext,
     method: &str,
     node: &str,
     kind: GuestKind,
@@ -37,7 +37,7 @@ pub(super) fn route(
         ("POST", ["status", "start" | "shutdown" | "stop" | "suspend" | "resume"]) => {
             "VM.PowerMgmt"
         }
-        _ => return Err(Refusal::NotThere),
+        _ => return Err(ApiRefusal::NotThere),
     };
     // PVE checks the type of the number before any right, but its range only later.
     let Ok(number) = vmid.parse::<u32>() else {
@@ -68,12 +68,12 @@ pub(super) fn route(
             ("POST", ["status", "stop"]) => stop(asking, kind, vmid),
             ("POST", ["status", "suspend"]) => suspend(asking, kind, vmid),
             ("POST", ["status", "resume"]) => resume(asking, kind, vmid),
-            _ => Err(Refusal::NotThere),
+            _ => Err(ApiRefusal::NotThere),
         }
     })
 }
 
-fn major_of(asking: &Asking, node: &str) -> u32 {
+fn major_of(asking: &RequestContext, node: &str) -> u32 {
     asking.world.by_node(node).map_or(8, |host| host.major())
 }
 
@@ -112,7 +112,11 @@ fn known_parameters(method: &str, rest: &[&str], kind: GuestKind) -> &'static [&
 }
 
 /// The guest, if its config is on the executing host.
-fn here<'a>(asking: &'a Asking, kind: GuestKind, vmid: Vmid) -> Result<&'a Guest, Refusal> {
+fn here<'a>(
+    asking: &'a RequestContext,
+    kind: GuestKind,
+    vmid: Vmid,
+) -> Result<&'a Guest, ApiRefusal> {
     let guest = asking.world.guest(vmid);
     guest.filter(|guest| guest.host == asking.at && guest.kind == kind).ok_or_else(|| {
         let folder = if kind == GuestKind::Ct { "lxc" } else { "qemu-server" };
@@ -121,7 +125,7 @@ fn here<'a>(asking: &'a Asking, kind: GuestKind, vmid: Vmid) -> Result<&'a Guest
     })
 }
 
-fn unlocked(guest: &Guest) -> Result<(), Refusal> {
+fn unlocked(guest: &Guest) -> Result<(), ApiRefusal> {
     match &guest.lock {
         None => Ok(()),
         Some(lock) => Err(failed(format!("{} is locked ({lock})", guest.kind_in_capitals()))),
@@ -225,18 +229,18 @@ fn startup(guest: &Guest) -> Option<String> {
     (!written.is_empty()).then(|| written.join(","))
 }
 
-fn config(asking: &Asking, guest: &Guest) -> Value {
+fn config(asking: &RequestContext, guest: &Guest) -> Value {
     let mut all: Map<String, Value> = config_keys(guest).into_iter().collect();
     all.insert("digest".into(), digest(asking, guest));
     Value::Object(all)
 }
 
 /// Changes with the config, like PVE's digest.
-fn digest(asking: &Asking, guest: &Guest) -> Value {
+fn digest(asking: &RequestContext, guest: &Guest) -> Value {
     json!(asking.world.digest(&format!("{:?}", config_keys(guest))))
 }
 
-fn pending(asking: &Asking, guest: &Guest) -> Value {
+fn pending(asking: &RequestContext, guest: &Guest) -> Value {
     let mut entries: Vec<Value> = config_keys(guest)
         .into_iter()
         .map(|(key, value)| json!({ "key": key, "value": value }))
@@ -245,7 +249,7 @@ fn pending(asking: &Asking, guest: &Guest) -> Value {
     Value::Array(entries)
 }
 
-fn current(asking: &Asking, guest: &Guest) -> Value {
+fn current(asking: &RequestContext, guest: &Guest) -> Value {
     let mut entry = live_entry(asking, guest);
     entry["ha"] = match &guest.ha {
         None => json!({ "managed": 0 }),
@@ -254,7 +258,7 @@ fn current(asking: &Asking, guest: &Guest) -> Value {
     };
     if guest.kind == GuestKind::Vm {
         entry["qmpstatus"] = json!(guest.run.word());
-        if guest.run != Run::Stopped {
+        if guest.run != GuestRunState::Stopped {
             let tap = format!("tap{}i0", guest.vmid);
             entry["nics"] = json!({ tap: { "netin": 0, "netout": 0 } });
         }
@@ -263,7 +267,7 @@ fn current(asking: &Asking, guest: &Guest) -> Value {
 }
 
 /// All other hosts, with PVE's names for them.
-fn others(asking: &Asking) -> Vec<(HostName, String)> {
+fn others(asking: &RequestContext) -> Vec<(HostName, String)> {
     asking
         .world
         .hosts()
@@ -273,7 +277,7 @@ fn others(asking: &Asking) -> Vec<(HostName, String)> {
 }
 
 /// Storages of the guest that are missing on a host.
-fn lacking(asking: &Asking, guest: &Guest, host: &HostName) -> Vec<String> {
+fn lacking(asking: &RequestContext, guest: &Guest, host: &HostName) -> Vec<String> {
     let there = |storage: &str| {
         asking.world.storages.get(storage).is_some_and(|storage| {
             storage.file.hosts.as_ref().is_none_or(|hosts| hosts.contains(host))
@@ -284,7 +288,7 @@ fn lacking(asking: &Asking, guest: &Guest, host: &HostName) -> Vec<String> {
 }
 
 /// HA resources on a host that must not run beside the guest.
-fn blocking(asking: &Asking, guest: &Guest, host: &HostName) -> Option<Value> {
+fn blocking(asking: &RequestContext, guest: &Guest, host: &HostName) -> Option<Value> {
     let there = |vmid: &&Vmid| asking.world.guest(**vmid).is_some_and(|one| one.host == *host);
     let known = asking.nine() && guest.ha.is_some();
     let sids: Vec<Value> = guest
@@ -297,22 +301,22 @@ fn blocking(asking: &Asking, guest: &Guest, host: &HostName) -> Option<Value> {
 }
 
 /// HA resources that migrate together with the guest.
-fn dependents(asking: &Asking, guest: &Guest, data: &mut Value) {
+fn dependents(asking: &RequestContext, guest: &Guest, data: &mut Value) {
     let sids: Vec<String> = guest.ha_with.iter().map(|vmid| sid(asking, *vmid)).collect();
     if asking.nine() && guest.ha.is_some() && !sids.is_empty() {
         data["dependent-ha-resources"] = json!(sids);
     }
 }
 
-fn sid(asking: &Asking, vmid: Vmid) -> String {
+fn sid(asking: &RequestContext, vmid: Vmid) -> String {
     let kind = asking.world.guest(vmid).map_or(GuestKind::Vm, |guest| guest.kind);
     format!("{kind}:{vmid}")
 }
 
-fn precondition(asking: &mut Asking, kind: GuestKind, vmid: Vmid) -> Answer {
+fn precondition(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
     let guest = here(asking, kind, vmid)?;
     asking.need_quorum()?;
-    let running = u8::from(guest.run != Run::Stopped);
+    let running = u8::from(guest.run != GuestRunState::Stopped);
     if kind == GuestKind::Ct {
         let (mut allowed, mut not_allowed) = (Vec::new(), Map::new());
         for (host, node) in others(asking) {
@@ -393,7 +397,7 @@ fn precondition(asking: &mut Asking, kind: GuestKind, vmid: Vmid) -> Answer {
     Ok(data.into())
 }
 
-fn migrate(asking: &mut Asking, kind: GuestKind, vmid: Vmid) -> Answer {
+fn migrate(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
     asking.takes_only(known_parameters("POST", &["migrate"], kind), &["target"])?;
     let online = asking.flag("online")?;
     let with_disks = asking.flag("with-local-disks")?;
@@ -418,7 +422,7 @@ fn migrate(asking: &mut Asking, kind: GuestKind, vmid: Vmid) -> Answer {
         return Err(failed(format!("no such cluster node '{node}'")));
     };
     let guest = here(asking, kind, vmid)?.clone();
-    let running = guest.run != Run::Stopped;
+    let running = guest.run != GuestRunState::Stopped;
     if kind == GuestKind::Vm {
         unlocked(&guest)?;
     }
@@ -459,7 +463,7 @@ fn migrate(asking: &mut Asking, kind: GuestKind, vmid: Vmid) -> Answer {
     let takes_disks = with_disks || !running || kind == GuestKind::Ct;
     // A replica needs only the changes of the last minutes.
     let local = if guest.replicated_to.contains(&to) { 1 } else { local };
-    let aim = Aim::Migrate {
+    let aim = TaskAction::Migrate {
         to,
         local_bytes: if takes_disks { local } else { 0 },
         restart: kind == GuestKind::Ct && running,
@@ -473,7 +477,7 @@ fn migrate(asking: &mut Asking, kind: GuestKind, vmid: Vmid) -> Answer {
 
 /// HA requests return a task that ends with OK at once; the HA manager does the work later.
 fn ha_request(
-    asking: &mut Asking,
+    asking: &mut RequestContext,
     guest: &Guest,
     kind: &str,
     text: &str,
@@ -481,12 +485,12 @@ fn ha_request(
 ) -> Answer {
     let (at, caller) = (asking.at.clone(), asking.token.caller());
     let act = match &requested {
-        HaRequested::Start => Act::Start,
-        HaRequested::Stop => Act::Stop,
-        HaRequested::Migrate(to) => Act::Move { from: at.clone(), to: to.clone() },
+        HaRequested::Start => GuestAction::Start,
+        HaRequested::Stop => GuestAction::Stop,
+        HaRequested::Migrate(to) => GuestAction::Move { from: at.clone(), to: to.clone() },
     };
     asking.world.count_act(guest.vmid, act);
-    let id = asking.world.begin(&at, kind, Some(guest.vmid), &caller, Aim::Nothing);
+    let id = asking.world.begin(&at, kind, Some(guest.vmid), &caller, TaskAction::Nothing);
     asking.world.log(id, text);
     asking.world.then(id, Duration::from_millis(700), crate::task::Step::Done);
     if let Some(ha) = asking.world.guests.get_mut(&guest.vmid).and_then(|g| g.ha.as_mut()) {
@@ -500,13 +504,13 @@ fn ha_request(
     Ok(Value::String(asking.world.upid(id)).into())
 }
 
-fn begin(asking: &mut Asking, kind: &str, vmid: Vmid, aim: Aim) -> Answer {
+fn begin(asking: &mut RequestContext, kind: &str, vmid: Vmid, aim: TaskAction) -> Answer {
     let (at, caller) = (asking.at.clone(), asking.token.caller());
     let id = asking.world.begin(&at, kind, Some(vmid), &caller, aim);
     Ok(Value::String(asking.world.upid(id)).into())
 }
 
-fn start(asking: &mut Asking, kind: GuestKind, vmid: Vmid) -> Answer {
+fn start(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
     asking.need_quorum()?;
     let there = asking.world.guest(vmid).filter(|guest| guest.host == asking.at).cloned();
     if let Some(guest) = &there {
@@ -514,15 +518,15 @@ fn start(asking: &mut Asking, kind: GuestKind, vmid: Vmid) -> Answer {
             let text = format!("Requesting HA start for {} {vmid}", guest.kind_in_capitals());
             return ha_request(asking, guest, "hastart", &text, HaRequested::Start);
         }
-        if kind == GuestKind::Ct && guest.run != Run::Stopped {
+        if kind == GuestKind::Ct && guest.run != GuestRunState::Stopped {
             return Err(failed(format!("CT {vmid} already running")));
         }
     }
     let name = if kind == GuestKind::Ct { "vzstart" } else { "qmstart" };
-    begin(asking, name, vmid, Aim::Start)
+    begin(asking, name, vmid, TaskAction::Start)
 }
 
-fn shut_down(asking: &mut Asking, kind: GuestKind, vmid: Vmid) -> Answer {
+fn shut_down(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
     let force = asking.flag("forceStop")?;
     let timeout = asking.number("timeout")?;
     let guest = here(asking, kind, vmid)?.clone();
@@ -531,36 +535,36 @@ fn shut_down(asking: &mut Asking, kind: GuestKind, vmid: Vmid) -> Answer {
         let text = format!("Requesting HA stop for {} {vmid}", guest.kind_in_capitals());
         return ha_request(asking, &guest, "hastop", &text, HaRequested::Stop);
     }
-    if kind == GuestKind::Ct && guest.run == Run::Stopped {
+    if kind == GuestKind::Ct && guest.run == GuestRunState::Stopped {
         return Err(failed(format!("CT {vmid} not running")));
     }
-    if guest.run == Run::Paused && !force {
+    if guest.run == GuestRunState::Paused && !force {
         return Err(failed("VM is paused - cannot shutdown"));
     }
     if force {
         let what = format!("{kind} {vmid} was asked to stop hard where it heeds no shutdown");
-        asking.world.broken(Promise::Guests, what);
+        asking.world.broken(SafetyRule::Guests, what);
     }
     let name = if kind == GuestKind::Ct { "vzshutdown" } else { "qmshutdown" };
-    begin(asking, name, vmid, Aim::ShutDown { force, timeout: Duration::from_secs(waits) })
+    begin(asking, name, vmid, TaskAction::ShutDown { force, timeout: Duration::from_secs(waits) })
 }
 
-fn stop(asking: &mut Asking, kind: GuestKind, vmid: Vmid) -> Answer {
+fn stop(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
     let guest = here(asking, kind, vmid)?.clone();
-    asking.world.broken(Promise::Guests, format!("{kind} {vmid} was asked to stop hard"));
+    asking.world.broken(SafetyRule::Guests, format!("{kind} {vmid} was asked to stop hard"));
     if guest.ha.is_some() {
         let text = format!("Requesting HA stop for {} {vmid}", guest.kind_in_capitals());
         return ha_request(asking, &guest, "hastop", &text, HaRequested::Stop);
     }
-    if kind == GuestKind::Ct && guest.run == Run::Stopped {
+    if kind == GuestKind::Ct && guest.run == GuestRunState::Stopped {
         return Err(failed(format!("CT {vmid} not running")));
     }
     let name = if kind == GuestKind::Ct { "vzstop" } else { "qmstop" };
-    begin(asking, name, vmid, Aim::Stop)
+    begin(asking, name, vmid, TaskAction::Stop)
 }
 
 /// Pauses a guest, or suspends it to disk; the rights for the latter are checked in this order.
-fn suspend(asking: &mut Asking, kind: GuestKind, vmid: Vmid) -> Answer {
+fn suspend(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
     if kind == GuestKind::Ct {
         return Err(failed("checkpointing containers is not simulated"));
     }
@@ -580,11 +584,11 @@ fn suspend(asking: &mut Asking, kind: GuestKind, vmid: Vmid) -> Answer {
         let storage = asking.params.get("statestorage").cloned().unwrap_or(own);
         asking.need(&format!("/storage/{storage}"), "Datastore.AllocateSpace")?;
     }
-    if guest.run == Run::Stopped {
+    if guest.run == GuestRunState::Stopped {
         return Err(failed(format!("VM {vmid} not running")));
     }
     if !to_disk {
-        return begin(asking, "qmpause", vmid, Aim::Pause);
+        return begin(asking, "qmpause", vmid, TaskAction::Pause);
     }
     if guest.ha.is_some() {
         return Err(failed("Cannot suspend HA managed VM to disk"));
@@ -594,16 +598,16 @@ fn suspend(asking: &mut Asking, kind: GuestKind, vmid: Vmid) -> Answer {
     }
     asking.need_quorum()?;
     unlocked(&guest)?;
-    begin(asking, "qmsuspend", vmid, Aim::Hibernate)
+    begin(asking, "qmsuspend", vmid, TaskAction::Hibernate)
 }
 
-fn resume(asking: &mut Asking, kind: GuestKind, vmid: Vmid) -> Answer {
+fn resume(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
     let guest = here(asking, kind, vmid)?.clone();
     if guest.hibernated {
-        return begin(asking, "qmresume", vmid, Aim::Start);
+        return begin(asking, "qmresume", vmid, TaskAction::Start);
     }
-    if guest.run == Run::Stopped {
+    if guest.run == GuestRunState::Stopped {
         return Err(failed(format!("{} {vmid} not running", guest.kind_in_capitals())));
     }
-    begin(asking, "qmresume", vmid, Aim::Resume)
+    begin(asking, "qmresume", vmid, TaskAction::Resume)
 }

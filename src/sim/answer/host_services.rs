@@ -9,11 +9,11 @@ use serde_json::{Map, Value, json};
 use spot_model::GuestKind;
 
 use super::cluster::GuestEntry;
-use super::{Answer, Asking, failed};
+use super::{Answer, RequestContext, failed};
 use crate::guests::Guest;
 
 /// `GET /storage`: the storages that the token may see.
-pub(super) fn storages(asking: &Asking) -> Answer {
+pub(super) fn storages(asking: &RequestContext) -> Answer {
     asking.takes_only(&["type"], &[])?;
     let world = &asking.world;
     let seen = world.storages.values().map(|storage| &storage.file).filter(|file| {
@@ -41,7 +41,7 @@ pub(super) fn storages(asking: &Asking) -> Answer {
 }
 
 /// `GET /pools`: the pools that the token may see.
-pub(super) fn pools(asking: &Asking) -> Answer {
+pub(super) fn pools(asking: &RequestContext) -> Answer {
     asking.takes_only(&["poolid", "type"], &[])?;
     let all: BTreeSet<String> = asking.world.guests().filter_map(|one| one.pool.clone()).collect();
     let seen = all.into_iter().filter(|pool| asking.may(&format!("/pool/{pool}"), "Pool.Audit"));
@@ -49,7 +49,7 @@ pub(super) fn pools(asking: &Asking) -> Answer {
 }
 
 /// `GET /pools/{poolid}`: a token that may see the pool sees all its guests.
-pub(super) fn pool(asking: &Asking, pool: &str) -> Answer {
+pub(super) fn pool(asking: &RequestContext, pool: &str) -> Answer {
     asking.need(&format!("/pool/{pool}"), "Pool.Audit")?;
     asking.takes_only(&["type"], &[])?;
     let members = asking.world.guests().filter(|guest| guest.pool.as_deref() == Some(pool));
@@ -62,7 +62,7 @@ pub(super) fn pool(asking: &Asking, pool: &str) -> Answer {
 
 /// The replication jobs of the guests that `holds` accepts, one for each target host.
 pub(super) fn replications(
-    asking: &Asking,
+    asking: &RequestContext,
     live: bool,
     holds: impl Fn(&Guest) -> bool,
 ) -> Vec<Value> {
@@ -98,13 +98,13 @@ pub(super) fn replications(
 }
 
 /// A host without Ceph lacks its binaries.
-fn with_ceph(asking: &Asking) -> Result<(), super::Refusal> {
+fn with_ceph(asking: &RequestContext) -> Result<(), super::ApiRefusal> {
     let installed = asking.world.hosts.values().any(|host| !host.ceph.is_empty());
     if installed { Ok(()) } else { Err(failed("binary not installed: /usr/bin/ceph-mon")) }
 }
 
 /// `GET /nodes/{n}/ceph/mon`: every monitor of the cluster.
-pub(super) fn monitors(asking: &Asking) -> Answer {
+pub(super) fn monitors(asking: &RequestContext) -> Answer {
     with_ceph(asking)?;
     let hosts = asking.world.hosts.values();
     let with = hosts.filter(|host| host.ceph.iter().any(|daemon| daemon == "mon"));
@@ -118,7 +118,7 @@ pub(super) fn monitors(asking: &Asking) -> Answer {
 }
 
 /// `GET /nodes/{n}/ceph/osd`: the tree of disks.
-pub(super) fn disks(asking: &Asking) -> Answer {
+pub(super) fn disks(asking: &RequestContext) -> Answer {
     with_ceph(asking)?;
     let host = |host: &crate::power::Host| {
         let disks = host.ceph.iter().filter(|daemon| *daemon != "mon");
@@ -135,7 +135,7 @@ pub(super) fn disks(asking: &Asking) -> Answer {
 }
 
 /// `GET /cluster/ceph/flags`.
-pub(super) fn flags(asking: &Asking) -> Answer {
+pub(super) fn flags(asking: &RequestContext) -> Answer {
     with_ceph(asking)?;
     let names = ["nobackfill", "nodown", "noin", "noout", "norebalance", "norecover", "noscrub"];
     let flag = |name: &str| {
@@ -146,7 +146,7 @@ pub(super) fn flags(asking: &Asking) -> Answer {
 }
 
 /// `GET /nodes/{n}/ceph/cmd-safety`: Ceph's own heuristic.
-pub(super) fn safety(asking: &Asking) -> Answer {
+pub(super) fn safety(asking: &RequestContext) -> Answer {
     with_ceph(asking)?;
     let service = asking.params.get("service").cloned().unwrap_or_default();
     let id = asking.params.get("id").cloned().unwrap_or_default();

@@ -9,8 +9,11 @@ use serde_json::{Map, Value, json};
 use spot_model::{GuestKind, HostName, Mac};
 
 use super::cluster::is_own;
-use super::{Answer, Asking, Good, Refusal, bad, failed, guest, host_services, past, report};
-use crate::guests::{Guest, Run};
+use super::{
+    Answer, ApiRefusal, RequestContext, ResponseData, bad, failed, guest, host_services, past,
+    report,
+};
+use crate::guests::{Guest, GuestRunState};
 use crate::power::Host;
 use crate::task::{Step, Task};
 use crate::world::{Storage, World};
@@ -86,7 +89,7 @@ const SERVICES: [(&str, bool); 19] = [
     ("systemd-timesyncd", false),
 ];
 
-pub(super) fn route(mut asking: Asking, method: &str, node: &str, rest: &[&str]) -> Answer {
+pub(super) fn route(mut asking: RequestContext, method: &str, node: &str, rest: &[&str]) -> Answer {
     let own = format!("/nodes/{node}");
     match (method, rest) {
         // The asked host answers these two itself: the index and the request for a wake-up packet.
@@ -126,7 +129,7 @@ pub(super) fn route(mut asking: Asking, method: &str, node: &str, rest: &[&str])
             forwarded(asking, node, &[], |asking| {
                 let takes = asking.world.hosts[&asking.at].report_takes;
                 let text = report::text(asking.world, &asking.at);
-                Ok(Good { takes, ..Good::of(&text) })
+                Ok(ResponseData { takes, ..ResponseData::of(&text) })
             })
         }
         ("GET", ["rrddata"]) => {
@@ -201,7 +204,7 @@ pub(super) fn route(mut asking: Asking, method: &str, node: &str, rest: &[&str])
         (_, [kind @ ("qemu" | "lxc"), vmid, rest @ ..]) => {
             guest::route(asking, method, node, guest_kind(kind), vmid, rest)
         }
-        _ => Err(Refusal::NotThere),
+        _ => Err(ApiRefusal::NotThere),
     }
 }
 
@@ -216,10 +219,10 @@ fn unescaped(text: &str) -> String {
 
 /// Forwards, checks the parameters, then executes: PVE's order.
 pub(super) fn forwarded(
-    mut asking: Asking,
+    mut asking: RequestContext,
     node: &str,
     known: &[&str],
-    act: impl FnOnce(&mut Asking) -> Answer,
+    act: impl FnOnce(&mut RequestContext) -> Answer,
 ) -> Answer {
     let added = asking.forward(node)?;
     asking.takes_only(known, &[])?;
@@ -230,13 +233,13 @@ pub(super) fn forwarded(
 
 /// The CA of the cluster, which every host lists; it exists only if the cluster is served on
 /// sockets.
-fn certificates(asking: &Asking) -> Value {
+fn certificates(asking: &RequestContext) -> Value {
     let authority = asking.world.authority.as_ref();
     let entry = |pem: &String| json!({ "filename": "pve-root-ca.pem", "pem": pem });
     Value::Array(authority.map(entry).into_iter().collect())
 }
 
-pub(super) fn version(asking: &Asking) -> Value {
+pub(super) fn version(asking: &RequestContext) -> Value {
     let host = &asking.world.hosts[&asking.at];
     let (major, minor) = host.release();
     json!({
@@ -248,7 +251,7 @@ fn repoid(host: &Host) -> &'static str {
     if host.major() >= 9 { REPOID_9 } else { REPOID_8 }
 }
 
-fn wake(asking: &mut Asking, node: &str) -> Answer {
+fn wake(asking: &mut RequestContext, node: &str) -> Answer {
     asking.need(&format!("/nodes/{node}"), "Sys.PowerMgmt")?;
     asking.takes_only(&[], &[])?;
     let Some(target) = asking.world.by_node(node) else {
@@ -269,7 +272,7 @@ fn wake(asking: &mut Asking, node: &str) -> Answer {
     Ok(Value::String(mac).into())
 }
 
-fn status(asking: &Asking) -> Value {
+fn status(asking: &RequestContext) -> Value {
     let (world, nine) = (&asking.world, asking.nine());
     let host = &world.hosts[&asking.at];
     let (share, used) = world.used()[&asking.at];
@@ -309,7 +312,7 @@ fn status(asking: &Asking) -> Value {
 }
 
 /// PVE checks nothing here; the simulated cluster counts the consequences.
-fn shut_down(asking: &mut Asking) -> Answer {
+fn shut_down(asking: &mut RequestContext) -> Answer {
     asking.takes_only(&["command"], &["command"])?;
     let at = asking.at.clone();
     if asking.word("command", &["reboot", "shutdown"])?.as_deref() == Some("shutdown") {
@@ -321,7 +324,7 @@ fn shut_down(asking: &mut Asking) -> Answer {
     Ok(Value::Null.into())
 }
 
-fn config(asking: &mut Asking) -> Answer {
+fn config(asking: &mut RequestContext) -> Answer {
     let mut properties = vec![
         "acme",
         "acmedomain0",
@@ -352,7 +355,7 @@ fn config(asking: &mut Asking) -> Answer {
     Ok(Value::Object(all).into())
 }
 
-fn set_config(asking: &mut Asking) -> Answer {
+fn set_config(asking: &mut RequestContext) -> Answer {
     if let Some(text) = asking.params.get("wakeonlan").cloned() {
         let mac = text.split(',').next().unwrap_or_default().trim_start_matches("mac=");
         if mac.parse::<Mac>().is_err() {
@@ -383,7 +386,7 @@ fn services() -> Value {
     SERVICES.into_iter().map(entry).collect()
 }
 
-fn storages(asking: &Asking) -> Value {
+fn storages(asking: &RequestContext) -> Value {
     let (world, at) = (&asking.world, &asking.at);
     let wanted = asking.params.get("storage");
     let content = asking.params.get("content");
@@ -464,7 +467,7 @@ impl<'a> TaskEntry<'a> {
     }
 }
 
-fn tasks(asking: &mut Asking) -> Answer {
+fn tasks(asking: &mut RequestContext) -> Answer {
     let source = asking.word("source", &["archive", "active", "all"])?;
     let source = source.as_deref().unwrap_or("archive");
     let (limit, start) = (asking.number("limit")?, asking.number("start")?.unwrap_or(0));
@@ -502,11 +505,11 @@ fn tasks(asking: &mut Asking) -> Answer {
     };
     let data: Vec<TaskEntry<'_>> = page.map(entry).collect();
     // PVE omits the total if the list is empty.
-    Ok(Good { total: (total > 0).then_some(total), ..Good::of(&data) })
+    Ok(ResponseData { total: (total > 0).then_some(total), ..ResponseData::of(&data) })
 }
 
 /// A task of the executing host, or PVE's error.
-fn own_task<'a>(asking: &'a Asking, upid: &str) -> Result<&'a Task, Refusal> {
+fn own_task<'a>(asking: &'a RequestContext, upid: &str) -> Result<&'a Task, ApiRefusal> {
     if upid.split(':').count() != 9 || !upid.starts_with("UPID:") {
         return Err(bad("upid", "unable to parse worker upid"));
     }
@@ -519,7 +522,7 @@ fn own_task<'a>(asking: &'a Asking, upid: &str) -> Result<&'a Task, Refusal> {
     Ok(task)
 }
 
-fn task_status(asking: &mut Asking, upid: &str) -> Answer {
+fn task_status(asking: &mut RequestContext, upid: &str) -> Answer {
     let task = own_task(asking, upid)?;
     let node = &asking.world.hosts[&asking.at].node;
     let mut entry = json!({
@@ -536,18 +539,18 @@ fn task_status(asking: &mut Asking, upid: &str) -> Answer {
     Ok(entry.into())
 }
 
-fn task_log(asking: &mut Asking, upid: &str) -> Answer {
+fn task_log(asking: &mut RequestContext, upid: &str) -> Answer {
     let (start, limit) = (asking.number("start")?.unwrap_or(0), asking.number("limit")?);
     let now = asking.world.now;
     let task = match own_task(asking, upid) {
         Ok(task) => task,
-        Err(Refusal::Parameters(errors))
+        Err(ApiRefusal::Parameters(errors))
             if errors.get("upid").is_some_and(|e| e == "no such task") =>
         {
             // Recorded: status 200, and version 8 returns an object in place of the list.
             let line = json!({ "n": 1, "t": "unable to open file - No such file or directory" });
             let data = if asking.nine() { json!([line]) } else { line };
-            return Ok(Good { total: Some(1), ..Good::of(&data) });
+            return Ok(ResponseData { total: Some(1), ..ResponseData::of(&data) });
         }
         Err(other) => return Err(other),
     };
@@ -558,10 +561,10 @@ fn task_log(asking: &mut Asking, upid: &str) -> Answer {
     let log: Vec<String> = task.log.iter().cloned().chain(task.progress(now)).collect();
     let lines = log.iter().zip(1..).skip(usize::try_from(start).unwrap_or(usize::MAX));
     let data: Value = lines.take(limit).map(|(line, n)| json!({ "n": n, "t": line })).collect();
-    Ok(Good { total: Some(log.len()), ..Good::of(&data) })
+    Ok(ResponseData { total: Some(log.len()), ..ResponseData::of(&data) })
 }
 
-fn stop_task(asking: &mut Asking, upid: &str) -> Answer {
+fn stop_task(asking: &mut RequestContext, upid: &str) -> Answer {
     let task = own_task(asking, upid)?;
     let (id, running, nine) = (task.id, task.running(), asking.nine());
     let mine = is_own(asking, &task.caller);
@@ -574,11 +577,11 @@ fn stop_task(asking: &mut Asking, upid: &str) -> Answer {
     }
     let text = if nine { "migration problems" } else { "unexpected status" };
     asking.world.task_step(id, Step::Fail(text.into()));
-    Ok(Good { takes: Duration::from_secs(5), ..Good::of(&Value::Null) })
+    Ok(ResponseData { takes: Duration::from_secs(5), ..ResponseData::of(&Value::Null) })
 }
 
 /// The host's live list of its VMs or containers.
-fn guests(asking: &Asking, kind: GuestKind) -> Value {
+fn guests(asking: &RequestContext, kind: GuestKind) -> Value {
     let here = |guest: &&Guest| {
         guest.host == asking.at
             && guest.kind == kind
@@ -588,8 +591,8 @@ fn guests(asking: &Asking, kind: GuestKind) -> Value {
 }
 
 /// The current state of a guest, as its host reports it.
-pub(super) fn live_entry(asking: &Asking, guest: &Guest) -> Value {
-    let runs = guest.run != Run::Stopped;
+pub(super) fn live_entry(asking: &RequestContext, guest: &Guest) -> Value {
+    let runs = guest.run != GuestRunState::Stopped;
     let memory = guest.memory_mib << 20;
     let used = if runs { (memory as f64 * guest.memory) as u64 } else { 0 };
     let mut entry = json!({
@@ -636,7 +639,7 @@ impl World {
     /// The share of its processors and the bytes of memory that each host uses, with its guests.
     pub(crate) fn used(&self) -> BTreeMap<&HostName, (f64, u64)> {
         let mut by_guests: BTreeMap<&HostName, (f64, u64)> = BTreeMap::new();
-        for guest in self.guests.values().filter(|guest| guest.run != Run::Stopped) {
+        for guest in self.guests.values().filter(|guest| guest.run != GuestRunState::Stopped) {
             let (cores, memory) = by_guests.entry(&guest.host).or_default();
             *cores += guest.cpu * f64::from(guest.cores);
             *memory += ((guest.memory_mib << 20) as f64 * guest.memory) as u64;

@@ -4,14 +4,14 @@
 
 use serde_json::{Value, json};
 
-use super::{Answer, Asking};
-use crate::guests::{Guest, Run};
+use super::{Answer, RequestContext};
+use crate::guests::{Guest, GuestRunState};
 
 pub(super) const KNOWN: [&str; 2] = ["timeframe", "cf"];
 /// PVE returns this many samples for any time span.
 const SAMPLES: i64 = 70;
 
-pub(super) fn of_host(asking: &Asking) -> Answer {
+pub(super) fn of_host(asking: &RequestContext) -> Answer {
     let host = &asking.world.hosts[&asking.at];
     let (share, memory) = asking.world.used()[&asking.at];
     let sample = json!({
@@ -21,9 +21,9 @@ pub(super) fn of_host(asking: &Asking) -> Answer {
     samples(asking, sample)
 }
 
-pub(super) fn of_guest(asking: &Asking, guest: &Guest) -> Answer {
+pub(super) fn of_guest(asking: &RequestContext, guest: &Guest) -> Answer {
     let memory = guest.memory_mib << 20;
-    let runs = guest.run != Run::Stopped;
+    let runs = guest.run != GuestRunState::Stopped;
     let sample = json!({
         "cpu": if runs { json!(guest.cpu) } else { json!(0) }, "maxcpu": guest.cores,
         "mem": if runs { memory / 3 } else { 0 }, "maxmem": memory,
@@ -31,7 +31,7 @@ pub(super) fn of_guest(asking: &Asking, guest: &Guest) -> Answer {
     samples(asking, sample)
 }
 
-fn samples(asking: &Asking, mut sample: Value) -> Answer {
+fn samples(asking: &RequestContext, mut sample: Value) -> Answer {
     asking.takes_only(&KNOWN, &["timeframe"])?;
     asking.word("cf", &["AVERAGE", "MAX"])?;
     let spans = ["hour", "day", "week", "month", "year"];

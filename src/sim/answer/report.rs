@@ -9,8 +9,8 @@ use std::fmt::Write;
 use spot_model::{GuestKind, HostName};
 
 use crate::file::DeviceKind;
-use crate::guests::{Guest, Run};
-use crate::hardware::{Member, View};
+use crate::guests::{Guest, GuestRunState};
+use crate::hardware::{CorosyncReport, Member};
 use crate::world::World;
 
 pub(super) fn text(world: &World, at: &HostName) -> String {
@@ -88,7 +88,7 @@ fn qm_list(world: &World, at: &HostName) -> String {
     let mut out = row(["VMID", "NAME", "STATUS", "MEM(MB)", "BOOTDISK(GB)", "PID"]);
     for guest in guests {
         let disk = guest.disks.first().map_or(0, |disk| disk.gib);
-        let pid = if guest.run == Run::Stopped { 0 } else { guest.pid };
+        let pid = if guest.run == GuestRunState::Stopped { 0 } else { guest.pid };
         out += &row([
             &guest.vmid.to_string(),
             &guest.name,
@@ -216,7 +216,7 @@ fn cluster_information(world: &World, at: &HostName) -> String {
     )
 }
 
-fn quorum_information(world: &World, at: &HostName, view: &View) -> String {
+fn quorum_information(world: &World, at: &HostName, view: &CorosyncReport) -> String {
     format!(
         "Quorum information\n------------------\nDate:             {}\n\
          Quorum provider:  corosync_votequorum\nNodes:            {}\n\
@@ -229,7 +229,7 @@ fn quorum_information(world: &World, at: &HostName, view: &View) -> String {
     )
 }
 
-fn votequorum_information(view: &View) -> String {
+fn votequorum_information(view: &CorosyncReport) -> String {
     let flags: String = view.flags.iter().map(|flag| format!("{flag} ")).collect();
     // corosync-quorumtool leaves blanks at the ends of these lines.
     let blocked = if view.quorate { " " } else { "Activity blocked" };
@@ -242,7 +242,7 @@ fn votequorum_information(view: &View) -> String {
 }
 
 fn membership(
-    view: &View,
+    view: &CorosyncReport,
     number: impl Fn(u32) -> String,
     name: impl Fn(&Member) -> String,
 ) -> String {

@@ -13,19 +13,19 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::TlsAcceptor;
 
 use super::{IDLE, ServerState, Silenced};
-use crate::clock::Passing;
+use crate::clock::SimClock;
 use crate::devices::DeviceRequest;
 
 const BODY_AT_MOST: usize = 64 * 1024;
 
 /// The port of one machine or way.
-pub(super) struct Device<C> {
+pub(super) struct DevicePort<C> {
     pub name: String,
     pub rooms: Rc<ServerState<C>>,
     pub tls: TlsAcceptor,
 }
 
-impl<C: Passing> Device<C> {
+impl<C: SimClock> DevicePort<C> {
     /// Never returns by itself.
     pub async fn listen(self, listener: TcpListener) {
         let device = Rc::new(self);

@@ -20,7 +20,7 @@ struct Caller {
 }
 
 impl Caller {
-    fn of(serving: &Serving) -> Caller {
+    fn of(serving: &RunningServer) -> Caller {
         let mut roots = RootCertStore::empty();
         let ca = CertificateDer::from_pem_slice(serving.ca_pem.as_bytes()).unwrap();
         roots.add(ca).unwrap();
@@ -38,7 +38,7 @@ impl Caller {
 
     async fn connect(
         &self,
-        serving: &Serving,
+        serving: &RunningServer,
         host: &str,
     ) -> std::io::Result<TlsStream<TcpStream>> {
         let url = &serving.urls[&HostName::from(host)];
@@ -47,7 +47,7 @@ impl Caller {
     }
 
     /// Sends one request on its own connection and returns the whole answer as text.
-    async fn ask(&self, serving: &Serving, host: &str, head: &str, body: &str) -> String {
+    async fn ask(&self, serving: &RunningServer, host: &str, head: &str, body: &str) -> String {
         let mut stream = self.connect(serving, host).await.unwrap();
         self.send(&mut stream, head, body).await;
         let mut answer = Vec::new();
@@ -69,7 +69,7 @@ impl Caller {
     }
 }
 
-fn served(world: World, test: impl AsyncFnOnce(&Serving, &Caller, &LeapClock, Shared)) {
+fn served(world: World, test: impl AsyncFnOnce(&RunningServer, &Caller, &LeapClock, SharedWorld)) {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     LocalSet::new().block_on(&runtime, async {
         let clock = LeapClock::among_sockets(world.start());

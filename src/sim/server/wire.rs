@@ -15,34 +15,34 @@ const BODY_AT_MOST: usize = 512 * 1024;
 const ROOT: &str = "/api2/json";
 
 /// The request is refused before it reaches the API: status and text.
-pub(super) struct Refusal(u16, String);
+pub(super) struct HttpRefusal(u16, String);
 
-pub(super) async fn read(request: Request<Incoming>) -> Result<ApiRequest, Refusal> {
+pub(super) async fn read(request: Request<Incoming>) -> Result<ApiRequest, HttpRefusal> {
     let (head, body) = request.into_parts();
     if head.headers.contains_key(TRANSFER_ENCODING) {
-        return Err(Refusal(501, "chunked transfer encoding not supported".into()));
+        return Err(HttpRefusal(501, "chunked transfer encoding not supported".into()));
     }
     let writes = head.method == Method::POST || head.method == Method::PUT;
     let method = head.method.as_str().to_owned();
     if !writes && !body.is_end_stream() {
-        return Err(Refusal(501, format!("Unexpected content for method '{method}'")));
+        return Err(HttpRefusal(501, format!("Unexpected content for method '{method}'")));
     }
     let Some(path) = head.uri.path().strip_prefix(ROOT).filter(|rest| rest.starts_with('/')) else {
-        return Err(Refusal(501, format!("no such file '{}'", head.uri.path())));
+        return Err(HttpRefusal(501, format!("no such file '{}'", head.uri.path())));
     };
     let path = unescaped(path, false);
     let query = pairs(head.uri.query().unwrap_or_default());
     let whole = Limited::new(body, BODY_AT_MOST).collect().await;
-    let body = whole.map_err(|_| Refusal(501, "for data too large".into()))?.to_bytes();
+    let body = whole.map_err(|_| HttpRefusal(501, "for data too large".into()))?.to_bytes();
     let form = form(&head.headers, &body)?;
     let text = |value: &HeaderValue| value.to_str().ok().map(str::to_owned);
     let authorization = head.headers.get(hyper::header::AUTHORIZATION).and_then(text);
     Ok(ApiRequest { method, path, query, form, authorization })
 }
 
-fn form(headers: &HeaderMap, body: &Bytes) -> Result<Vec<(String, String)>, Refusal> {
+fn form(headers: &HeaderMap, body: &Bytes) -> Result<Vec<(String, String)>, HttpRefusal> {
     let kind = headers.get(CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let unknown = || Refusal(506, format!("unsupported content type '{kind}'"));
+    let unknown = || HttpRefusal(506, format!("unsupported content type '{kind}'"));
     match kind.split(';').next().unwrap_or_default().trim() {
         _ if body.is_empty() => Ok(Vec::new()),
         "" | "application/x-www-form-urlencoded" => {
@@ -93,7 +93,7 @@ fn unescaped(text: &str, plus_is_blank: bool) -> String {
     String::from_utf8_lossy(&bytes).into_owned()
 }
 
-pub(super) fn refused(Refusal(status, text): Refusal) -> Response<Full<Bytes>> {
+pub(super) fn refused(HttpRefusal(status, text): HttpRefusal) -> Response<Full<Bytes>> {
     with_reason(status, &text, None, true, text.clone().into_bytes())
 }
 

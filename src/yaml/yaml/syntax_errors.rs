@@ -5,10 +5,10 @@
 
 use std::ops::Range;
 
-use super::{Broken, brief};
+use super::{SyntaxError, brief};
 
 /// The error at the point where the parser stopped; `bracket` is the innermost open one.
-pub(super) fn explain(text: &str, at: usize, info: &str, bracket: Option<usize>) -> Broken {
+pub(super) fn explain(text: &str, at: usize, info: &str, bracket: Option<usize>) -> SyntaxError {
     conflict(text)
         .or_else(|| fence(text))
         .or_else(|| signed_value(text, at))
@@ -32,8 +32,8 @@ pub(super) fn explain(text: &str, at: usize, info: &str, bracket: Option<usize>)
         })
 }
 
-fn broken(span: Range<usize>, message: impl Into<String>, help: impl Into<String>) -> Broken {
-    Broken { span, path: String::new(), message: message.into(), help: help.into() }
+fn broken(span: Range<usize>, message: impl Into<String>, help: impl Into<String>) -> SyntaxError {
+    SyntaxError { span, path: String::new(), message: message.into(), help: help.into() }
 }
 
 /// The line that contains `at`, without its end.
@@ -49,7 +49,7 @@ fn place(text: &str, part: &str) -> Range<usize> {
 }
 
 /// Conflict markers that git leaves in a file after a failed merge.
-fn conflict(text: &str) -> Option<Broken> {
+fn conflict(text: &str) -> Option<SyntaxError> {
     let line = text.lines().find(|line| line.starts_with("<<<<<<< "))?;
     Some(broken(
         place(text, line),
@@ -59,14 +59,14 @@ fn conflict(text: &str) -> Option<Broken> {
 }
 
 /// A Markdown code fence, copied along with the file.
-fn fence(text: &str) -> Option<Broken> {
+fn fence(text: &str) -> Option<SyntaxError> {
     let line = text.lines().find(|line| line.starts_with("```"))?;
     let help = "remove the lines that begin with ```";
     Some(broken(place(text, line), "this marks code in a chat or a README, and is no YAML", help))
 }
 
 /// A value that needs quotes, usually a cron expression.
-fn signed_value(text: &str, at: usize) -> Option<Broken> {
+fn signed_value(text: &str, at: usize) -> Option<SyntaxError> {
     // The parser often notices a mistake lines later; a value that begins with a special character
     // is in the line of `at`.
     let value = value_in(&text[line_of(text, at)])?;
@@ -78,7 +78,7 @@ fn signed_value(text: &str, at: usize) -> Option<Broken> {
     Some(broken(place(text, value), message, format!("put it in quotes: \"{}\"", brief(value))))
 }
 
-fn second_colon(text: &str, at: usize, info: &str) -> Option<Broken> {
+fn second_colon(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     let colon = ["mapping values are not allowed", "illegal placement of ':'"];
     let (_, value) = text[line_of(text, at)].split_once(": ")?;
     let second = value.contains(": ") || value.trim_end().ends_with(':');
@@ -90,7 +90,7 @@ fn second_colon(text: &str, at: usize, info: &str) -> Option<Broken> {
 }
 
 /// An unclosed quoted text; the parser stops at its opening quote.
-fn quote(text: &str, at: usize, info: &str) -> Option<Broken> {
+fn quote(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     let sign = text[at..].chars().next().filter(|sign| matches!(sign, '"' | '\''));
     match (info, sign) {
         (
@@ -119,7 +119,7 @@ fn quote(text: &str, at: usize, info: &str) -> Option<Broken> {
 }
 
 /// The bracket at `open`, if it is not closed or closed by the wrong one.
-fn unclosed(text: &str, open: usize) -> Option<Broken> {
+fn unclosed(text: &str, open: usize) -> Option<SyntaxError> {
     let (sign, closing, what) = match text[open..].chars().next()? {
         '[' => ('[', ']', "list"),
         '{' => ('{', '}', "mapping"),
@@ -170,7 +170,7 @@ fn after_blank(text: &str, at: usize) -> bool {
 }
 
 /// Missing commas between values in brackets.
-fn comma(text: &str, at: usize, info: &str) -> Option<Broken> {
+fn comma(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     let expected = info.contains("',' or")
         || info == "invalid trailing content after double-quoted scalar" && after_blank(text, at);
     if !expected {
@@ -188,7 +188,7 @@ fn comma(text: &str, at: usize, info: &str) -> Option<Broken> {
     ))
 }
 
-fn needless_bracket(text: &str, at: usize, info: &str) -> Option<Broken> {
+fn needless_bracket(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     let sign = text[at..].chars().next().filter(|sign| matches!(sign, ']' | '}'))?;
     (info == "misplaced bracket").then(|| {
         let message = format!("this `{sign}` closes nothing");
@@ -203,7 +203,7 @@ fn said_until(text: &str, at: usize) -> impl Iterator<Item = &str> {
 }
 
 /// `tier:high`, which YAML reads as one word that continues in the next line.
-fn joined(text: &str, at: usize, info: &str) -> Option<Broken> {
+fn joined(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     let unexpected = [
         "simple key expect",
         "mapping values are not allowed",
@@ -228,7 +228,7 @@ fn joined(text: &str, at: usize, info: &str) -> Option<Broken> {
 }
 
 /// A missing colon; the parser stops at the next one, some lines below.
-fn missing_colon(text: &str, at: usize, info: &str) -> Option<Broken> {
+fn missing_colon(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     if !info.starts_with("simple key expect") {
         return None;
     }
@@ -237,7 +237,7 @@ fn missing_colon(text: &str, at: usize, info: &str) -> Option<Broken> {
     Some(broken(place(text, key), "the colon after this key is missing", help))
 }
 
-fn indent(text: &str, at: usize, info: &str) -> Option<Broken> {
+fn indent(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     let fits_nothing = [
         "mapping values are not allowed in this context",
         "while parsing a block mapping, did not find expected key",
@@ -277,7 +277,7 @@ pub(super) fn key_before(text: &str) -> Option<&str> {
 
 /// The tab that caused the error, if there is one. The parser stops after the tab, or at the value
 /// before it, some lines above.
-fn tab(text: &str, at: usize, info: &str) -> Option<Broken> {
+fn tab(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
     let found = |tab: usize, message: &str, help: &str| broken(tab..tab + 1, message, help);
     let indents = |tab: usize| text[line_of(text, tab).start..tab].trim().is_empty();
     let indented =

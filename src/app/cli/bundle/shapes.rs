@@ -8,17 +8,15 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use serde_json::{Map, Value};
-
 use spot_model::{Mac, PACKET};
 use spot_planner::plan::constraints::inhibit::STAY_TAG;
 use spot_policy::crontab::Crontab;
 use spot_policy::schema::schema;
 use spot_policy::{scalars, zones};
 
-
 /// What a name refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Kind {
+pub enum NameKind {
     Host,
     Node,
     Guest,
@@ -45,11 +43,11 @@ pub enum Shape {
     Condition,
     /// A keyword of `spot` or PVE: lower case, short.
     Word,
-    Named(Kind),
+    Named(NameKind),
     List(&'static Shape),
     Map(&'static [(&'static str, Shape)]),
     /// A map from names to values of one shape.
-    By(Kind, &'static Shape),
+    By(NameKind, &'static Shape),
     /// The first shape that matches.
     Either(&'static [Shape]),
 }
@@ -58,7 +56,7 @@ use Shape::{
     By, Condition, Either, Figure, List, Map as Fields, Named, Schedule, Time, Word, Zone,
 };
 
-const HOST: Shape = Named(Kind::Host);
+const HOST: Shape = Named(NameKind::Host);
 const AMOUNT: Shape = Either(&[Figure, Schedule]);
 
 const HOLDS: Shape =
@@ -113,7 +111,7 @@ pub const LEDGER: Shape = Fields(&[
     (
         "hosts",
         By(
-            Kind::Host,
+            NameKind::Host,
             &Fields(&[
                 ("presence", Word),
                 ("since", Time),
@@ -134,7 +132,7 @@ pub const LEDGER: Shape = Fields(&[
             ]),
         ),
     ),
-    ("leases", By(Kind::Host, &LEASE)),
+    ("leases", By(NameKind::Host, &LEASE)),
     ("last_undertaking", Figure),
     ("last_request", Figure),
     ("config_version", Figure),
@@ -177,7 +175,7 @@ pub const ENTRY: Shape = Fields(&[
             ("leaving", Word),
             ("config_version", Figure),
             ("version", Figure),
-            ("votes", Either(&[Figure, By(Kind::Host, &Figure)])),
+            ("votes", Either(&[Figure, By(NameKind::Host, &Figure)])),
             ("cast", Figure),
             ("opens", Time),
             ("code", Word),
@@ -197,48 +195,52 @@ const LONGEST_VERSION: usize = 12;
 
 /// The real names, and the replacement of each.
 #[derive(Debug)]
-pub struct Names {
+pub struct Anonymiser {
     /// Names are kept, because the bundle is for use at home only.
     real: bool,
-    known: BTreeMap<Kind, BTreeMap<String, String>>,
+    known: BTreeMap<NameKind, BTreeMap<String, String>>,
 }
 
-impl Names {
+impl Anonymiser {
     /// With `real`, names are kept.
-    pub fn new(real: bool) -> Names {
-        Names { real, known: BTreeMap::new() }
+    pub fn new(real: bool) -> Anonymiser {
+        Anonymiser { real, known: BTreeMap::new() }
     }
 
     /// The replacement of a name; always the same for the same name.
-    pub fn of(&mut self, kind: Kind, name: &str) -> String {
+    pub fn of(&mut self, kind: NameKind, name: &str) -> String {
         // A MAC can be written in several ways, and tags ignore case.
         let name = match (kind, name.parse::<Mac>()) {
-            (Kind::Mac, Ok(mac)) => mac.to_string(),
-            (Kind::Mac | Kind::Tag, _) => name.to_ascii_lowercase(),
+            (NameKind::Mac, Ok(mac)) => mac.to_string(),
+            (NameKind::Mac | NameKind::Tag, _) => name.to_ascii_lowercase(),
             _ => name.to_owned(),
         };
-        if self.real || kind == Kind::Tag && name == STAY_TAG || kind == Kind::Way && name == PACKET
+        if self.real
+            || kind == NameKind::Tag && name == STAY_TAG
+            || kind == NameKind::Way && name == PACKET
         {
             return name;
         }
         let known = self.known.entry(kind).or_default();
         let number = known.len() + 1;
         let word = match kind {
-            Kind::Host => "host",
-            Kind::Node => "node",
-            Kind::Guest => "guest",
-            Kind::Tag => "tag",
-            Kind::Pool => "pool",
-            Kind::Storage => "storage",
-            Kind::Rule => "policy",
-            Kind::Signal => "signal",
-            Kind::Group => "group",
-            Kind::Backup => "backup",
-            Kind::Way => "way",
-            Kind::Mac => "",
+            NameKind::Host => "host",
+            NameKind::Node => "node",
+            NameKind::Guest => "guest",
+            NameKind::Tag => "tag",
+            NameKind::Pool => "pool",
+            NameKind::Storage => "storage",
+            NameKind::Rule => "policy",
+            NameKind::Signal => "signal",
+            NameKind::Group => "group",
+            NameKind::Backup => "backup",
+            NameKind::Way => "way",
+            NameKind::Mac => "",
         };
         let made_up = || match kind {
-            Kind::Mac => format!("02:00:00:00:{:02x}:{:02x}", number >> 8 & 0xff, number & 0xff),
+            NameKind::Mac => {
+                format!("02:00:00:00:{:02x}:{:02x}", number >> 8 & 0xff, number & 0xff)
+            }
             _ => format!("{word}-{number}"),
         };
         known.entry(name).or_insert_with(made_up).clone()
@@ -254,17 +256,17 @@ impl Names {
     fn keep_described(&mut self, schema: &Value, defined: &Value, value: &Value) -> Option<Value> {
         if let Some(name) = schema["$ref"].as_str().and_then(|path| path.rsplit('/').next()) {
             let shape = match name {
-                "host" => Named(Kind::Host),
-                "node" => Named(Kind::Node),
-                "mac" => Named(Kind::Mac),
-                "guest" => Named(Kind::Guest),
-                "tag" => Named(Kind::Tag),
-                "pool" => Named(Kind::Pool),
-                "storage" => Named(Kind::Storage),
-                "group" => Named(Kind::Group),
-                "policy" => Named(Kind::Rule),
-                "signal" => Named(Kind::Signal),
-                "way" => Named(Kind::Way),
+                "host" => Named(NameKind::Host),
+                "node" => Named(NameKind::Node),
+                "mac" => Named(NameKind::Mac),
+                "guest" => Named(NameKind::Guest),
+                "tag" => Named(NameKind::Tag),
+                "pool" => Named(NameKind::Pool),
+                "storage" => Named(NameKind::Storage),
+                "group" => Named(NameKind::Group),
+                "policy" => Named(NameKind::Rule),
+                "signal" => Named(NameKind::Signal),
+                "way" => Named(NameKind::Way),
                 "zone" => Zone,
                 "condition" => Condition,
                 _ => return self.keep_described(&defined[name], defined, value),
@@ -287,7 +289,7 @@ impl Names {
         {
             let kept = hosts.iter().filter_map(|(name, host)| {
                 let host = self.keep_described(schema, defined, host)?;
-                Some((self.of(Kind::Host, name), host))
+                Some((self.of(NameKind::Host, name), host))
             });
             return Some(Value::Object(kept.collect()));
         }
@@ -327,7 +329,7 @@ impl Names {
                 let (name, rest) = (&condition.signal, condition.right_side());
                 let value = rest.split_once(' ').map_or("", |(_, value)| value);
                 let plain = is_word(value) || value.parse::<f64>().is_ok();
-                plain.then(|| format!("{} {rest}", self.of(Kind::Signal, name)).into())
+                plain.then(|| format!("{} {rest}", self.of(NameKind::Signal, name)).into())
             }
             Word => text.filter(|text| is_word(text)).map(Into::into),
             Named(kind) => {

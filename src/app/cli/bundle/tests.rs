@@ -2,11 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use super::*;
-use spot_model::{BackupJob, GuestKind, GuestSeen, HostSeen, Moment, RunState, StorageSeen, Tier, Whose};
-use spot_planner::ledger::Tried;
+use spot_model::{
+    BackupJob, BackupSelection, GuestKind, Moment, ObservedGuest, ObservedHost, ObservedStorage,
+    RunState, Tier,
+};
+use spot_planner::ledger::AttemptKind;
 use spot_planner::plan::PreviousTurn;
 use spot_sim::World;
+
+use super::*;
 
 /// None of these may occur in a bundle.
 const PLANTED: &[&str] = &[
@@ -57,15 +61,15 @@ policies:
 quorum: { spare: 0 }
 "#;
 
-fn host(node: &str, member: bool) -> HostSeen {
-    HostSeen { uptime_seconds: Some(7_000), ..HostSeen::plain(node, Some(member)) }
+fn host(node: &str, member: bool) -> ObservedHost {
+    ObservedHost { uptime_seconds: Some(7_000), ..ObservedHost::plain(node, Some(member)) }
 }
 
 fn bundle() -> (Bundle, String) {
-    bundle_with(Names::new(false))
+    bundle_with(Anonymiser::new(false))
 }
 
-fn bundle_with(names: Names) -> (Bundle, String) {
+fn bundle_with(names: Anonymiser) -> (Bundle, String) {
     let at: Timestamp = "2026-11-28T10:00:00Z".parse().unwrap();
     let moment = Moment { civil: at, monotonic: std::time::Duration::ZERO };
     let mut seen = Observation::blank(moment);
@@ -75,17 +79,17 @@ fn bundle_with(names: Names) -> (Bundle, String) {
     seen.hosts.insert("secret-host".into(), host("secret-node", true));
     seen.guests.insert(
         Vmid(201),
-        GuestSeen {
+        ObservedGuest {
             name: Some("secret-guest".into()),
             tags: BTreeSet::from(["secret-tag".to_owned()]).into(),
             pool: Some("secret-pool".into()),
             lock: Some("hunter2".into()),
             memory_bytes: Some(2 << 30),
             ha: Some("hunter2".into()),
-            ..GuestSeen::plain(GuestKind::Vm, "secret-host".into(), RunState::Running)
+            ..ObservedGuest::plain(GuestKind::Vm, "secret-host".into(), RunState::Running)
         },
     );
-    seen.storages.push(StorageSeen {
+    seen.storages.push(ObservedStorage {
         host: "host1".into(),
         name: "secret-storage".into(),
         kind: Some("nfs".into()),
@@ -113,7 +117,7 @@ fn bundle_with(names: Names) -> (Bundle, String) {
         }
         .granted(&"secret-host".into()),
         Entry::WakeProven { host: "secret-host".into(), print: "a8:a1:59:0d:0e:0f".into() },
-        Entry::Held {
+        Entry::Blocked {
             code: "unseen".into(),
             host: Some("secret-host".into()),
             guest: None,
@@ -125,7 +129,7 @@ fn bundle_with(names: Names) -> (Bundle, String) {
             name: Some("secret-guest".into()),
             memory_bytes: Some(1),
         },
-        Entry::PolicyTaken {
+        Entry::PolicyApplied {
             commit: "0123456789ab".into(),
             author: Some("ada@example.org".into()),
             subject: Some("hunter2".into()),
@@ -133,7 +137,7 @@ fn bundle_with(names: Names) -> (Bundle, String) {
             rewritten: false,
             changes: vec!["secret-host: hunter2".into()],
         },
-        Entry::GuestParked {
+        Entry::GuestStopped {
             guest: Vmid(201),
             kind: GuestKind::Vm,
             host: "secret-host".into(),
@@ -149,12 +153,12 @@ fn bundle_with(names: Names) -> (Bundle, String) {
                 node: Some("secret-host".into()),
                 enabled: true,
                 next_run: Some(at),
-                whose: Whose::Pool("secret-pool".into()),
+                whose: BackupSelection::Pool("secret-pool".into()),
             }],
         },
         Entry::WakeFailed { host: "secret-host".into(), attempts: 5 },
         Entry::PolicyRefused { sentence: "git.example.org hunter2".into() },
-        Entry::StrangerSeen {
+        Entry::OtherInstanceSeen {
             upid: "UPID:secret-node:ada@example.org:".into(),
             what: "hunter2".into(),
         },
@@ -162,8 +166,8 @@ fn bundle_with(names: Names) -> (Bundle, String) {
     let mut ledger = Ledger::default();
     let mut entries = Vec::new();
     for (seq, entry) in (1..).zip(told) {
-        spot_planner::detect::take(&mut ledger, at, &entry).unwrap();
-        entries.push(Kept {
+        spot_planner::detect::apply(&mut ledger, at, &entry).unwrap();
+        entries.push(StoredEntry {
             seq,
             at,
             monotonic: std::time::Duration::ZERO,
@@ -176,7 +180,7 @@ fn bundle_with(names: Names) -> (Bundle, String) {
         });
     }
     let file = PolicyFile { name: "/home/ada@example.org/p.yaml".into(), text: POLICY.into() };
-    let files = Files { files: vec![file], faults: vec![], commit: "hunter2".into() };
+    let files = PolicyRevision { files: vec![file], faults: vec![], commit: "hunter2".into() };
     assert!(!files.read().refused(), "{:?}", files.read().faults);
     let policy = files.read().policy;
     let plan = spot_planner::plan::plan(
@@ -190,12 +194,12 @@ fn bundle_with(names: Names) -> (Bundle, String) {
         cluster: "git.example.org".into(),
         mode: Mode::Act,
         here: Here::Host("host1".into()),
-        policy: spot_planner::status::PolicyShown::remembered(&ledger),
+        policy: spot_planner::status::PolicyView::remembered(&ledger),
         price: None,
         trouble: None,
     };
     let status = Status::of(policy.as_ref(), &seen, &ledger, &plan, &service_state);
-    let found = Found {
+    let found = BundleInput {
         files: &files,
         seen: &seen,
         ledger: &ledger,
@@ -252,19 +256,23 @@ fn a_bundle_can_be_replayed() {
     assert_eq!(bundle.here(), Here::Host("host-1".into()));
     let mut ledger = Ledger::default();
     for entry in bundle.entries(&policy) {
-        spot_planner::detect::take(&mut ledger, bundle.at, &entry).unwrap();
+        spot_planner::detect::apply(&mut ledger, bundle.at, &entry).unwrap();
     }
     assert!(!ledger.host(&host).leases.is_empty());
-    assert_eq!(ledger.host(&host).proof, Some(told.wake_print()), "proven by its made-up MAC");
+    assert_eq!(
+        ledger.host(&host).proof,
+        Some(told.wake_fingerprint()),
+        "proven by its made-up MAC"
+    );
     let (last, how) = ledger.guests[&Vmid(201)].stopped().expect("spot is to start it again");
     assert_eq!((&last.host, how), (&host, StopCause::Hibernated));
-    assert_eq!(ledger.host(&host).failure(Tried::Wake).unwrap().times, 5);
+    assert_eq!(ledger.host(&host).failure(AttemptKind::Wake).unwrap().times, 5);
     assert!(bundle.describe().contains("1 guest put away"), "{}", bundle.describe());
 }
 
 #[test]
 fn with_real_names_a_bundle_becomes_a_story() {
-    let (bundle, text) = bundle_with(Names::new(true));
+    let (bundle, text) = bundle_with(Anonymiser::new(true));
     for secret in ["192.168.7.13", "ada@example.org"] {
         assert!(!text.contains(secret), "{secret} in {text}");
     }
@@ -277,7 +285,7 @@ fn with_real_names_a_bundle_becomes_a_story() {
     assert_eq!(reading.faults, []);
     let home = reading.story.expect("no fault refuses it").home();
     // The lease ends two hours after the bundle was written.
-    let ends = home.standing.iter().find_map(|entry| match entry {
+    let ends = home.initial_entries.iter().find_map(|entry| match entry {
         Entry::LeaseGranted { until, .. } => *until,
         _ => None,
     });
@@ -314,9 +322,9 @@ fn an_address_is_not_taken_for_a_schedule() {
 
 #[test]
 fn replaced_names_keep_their_meaning() {
-    let mut names = Names::new(false);
-    let mac = names.of(Kind::Mac, "A8-A1-59-00-00-02");
-    assert_eq!(mac, names.of(Kind::Mac, "a8:a1:59:00:00:02"));
-    assert_eq!(names.of(Kind::Tag, "NAS"), names.of(Kind::Tag, "nas"));
-    assert_eq!(names.of(Kind::Tag, "spot-stay"), "spot-stay");
+    let mut names = Anonymiser::new(false);
+    let mac = names.of(NameKind::Mac, "A8-A1-59-00-00-02");
+    assert_eq!(mac, names.of(NameKind::Mac, "a8:a1:59:00:00:02"));
+    assert_eq!(names.of(NameKind::Tag, "NAS"), names.of(NameKind::Tag, "nas"));
+    assert_eq!(names.of(NameKind::Tag, "spot-stay"), "spot-stay");
 }

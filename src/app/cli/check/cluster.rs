@@ -11,21 +11,23 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde::Serialize;
-
-use super::warnings::{self, About, Addresses, Doubt};
-use crate::cli::live;
-use crate::cli::output::{self, Sheet, Style, plain, table};
-use spot_model::quorum::disorder::written_device_votes;
-use spot_model::{Answer, GuestSeen, HostName, Observation, Part, Question, RunState, Vmid};
-use crate::config::Config;
-use spot_planner::plan::reports::forecast::foresee;
-use spot_planner::plan::{Forecast, Scene, glance};
-use spot_policy::Policy;
-use spot_policy::text::{Fault, Marks};
-use spot_policy::votes::{Votes, never_off};
-use spot_planner::reasons::Guest;
 use spot_backend::RealClock;
 use spot_messages::{advice, phrase};
+use spot_model::quorum::disorder::written_device_votes;
+use spot_model::{
+    Answer, HostName, Observation, ObservationPart, ObservedGuest, Question, RunState, Vmid,
+};
+use spot_planner::plan::reports::forecast::for_guest;
+use spot_planner::plan::{Forecast, PlanContext, plan_without_journal};
+use spot_planner::reasons::Guest;
+use spot_policy::Policy;
+use spot_policy::text::{Diagnostic, SourceMarks};
+use spot_policy::votes::{Votes, never_off};
+
+use super::warnings::{self, MacComparison, PolicyWarning, WarningSubject};
+use crate::cli::connect;
+use crate::cli::output::{self, Console, Style, plain, table};
+use crate::config::Config;
 
 /// Only a report shows a QDevice, and it may take 45 s.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(50);
@@ -36,15 +38,15 @@ const GUESTS_AT_MOST: usize = 1_000;
 
 /// The result of the comparison with the cluster.
 #[derive(Debug, Default, Serialize)]
-pub(super) struct Survey {
+pub(super) struct ClusterComparison {
     /// The guests of every rule, in the order of the policies.
-    rules: Vec<RuleFound>,
+    rules: Vec<RuleMatch>,
     /// Guests that no rule matches: they may run on any host with room.
-    unmatched: Vec<GuestFound>,
+    unmatched: Vec<MatchedGuest>,
     /// Guests that cannot migrate although their rule or the sleep of their host requires it.
-    stuck: Vec<Stuck>,
+    stuck: Vec<StuckGuest>,
     /// The wake-up address of each host, by the policies and by PVE.
-    addresses: Vec<Addresses>,
+    addresses: Vec<MacComparison>,
     gaps: Vec<String>,
     #[serde(skip)]
     listed: Vec<HostName>,
@@ -53,7 +55,7 @@ pub(super) struct Survey {
     #[serde(skip)]
     votes: Option<Votes>,
     #[serde(skip)]
-    warnings: Vec<Doubt>,
+    warnings: Vec<PolicyWarning>,
     #[serde(skip)]
     guests_seen: bool,
     #[serde(skip)]
@@ -61,43 +63,43 @@ pub(super) struct Survey {
 }
 
 #[derive(Debug, Serialize)]
-struct RuleFound {
+struct RuleMatch {
     path: String,
-    guests: Vec<GuestFound>,
+    guests: Vec<MatchedGuest>,
 }
 
 #[derive(Clone, Debug, Serialize)]
-struct GuestFound {
+struct MatchedGuest {
     vmid: Vmid,
     name: Option<String>,
     host: HostName,
 }
 
 #[derive(Debug, Serialize)]
-struct Stuck {
+struct StuckGuest {
     #[serde(flatten)]
-    guest: GuestFound,
+    guest: MatchedGuest,
     why: String,
     then: String,
 }
 
 /// PVE reports little about it, and it keeps no host on.
-fn hibernated(guest: &GuestSeen) -> bool {
+fn hibernated(guest: &ObservedGuest) -> bool {
     guest.lock.as_deref() == Some("suspended")
 }
 
 /// Why no member answers.
-pub fn silent(seen: &Observation) -> String {
+pub fn why_no_answer(seen: &Observation) -> String {
     let gaps: Vec<String> = seen.gaps.iter().map(ToString::to_string).collect();
     phrase!(CHECK, "silent", why = gaps.join("; "))
 }
 
-pub(super) async fn ask(config: &Config, policy: &Policy) -> anyhow::Result<Survey> {
-    let mut site = live::site(config, Some(policy), RealClock::new(true))?;
+pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<ClusterComparison> {
+    let mut backend = connect::backend(config, Some(policy), RealClock::new(true))?;
     let mut questions = vec![Question::ConfiguredVotes];
-    let seen = live::look(&mut site, &questions, MEMBERS_WITHIN).await;
+    let seen = connect::observe_once(&mut backend, &questions, MEMBERS_WITHIN).await;
     if seen.members().is_empty() {
-        anyhow::bail!(silent(&seen));
+        anyhow::bail!(why_no_answer(&seen));
     }
     // The host that answered shows the QDevice as well as any other.
     questions.extend(seen.seen_from.clone().map(Question::Evidence));
@@ -108,19 +110,19 @@ pub(super) async fn ask(config: &Config, policy: &Policy) -> anyhow::Result<Surv
     questions.extend(seen.guests.values().any(|it| it.ha.is_some()).then_some(Question::HaStatus));
     output::remark(&phrase!(CHECK, "asks"));
     questions.retain(|question| !seen.answers.contains_key(question));
-    let mut seen = live::look(&mut site, &questions, ANSWERS_WITHIN).await;
+    let mut seen = connect::observe_once(&mut backend, &questions, ANSWERS_WITHIN).await;
     config.beside.describe(&mut seen);
-    Ok(Survey::of(policy, &seen))
+    Ok(ClusterComparison::of(policy, &seen))
 }
 
-impl Survey {
-    fn of(policy: &Policy, seen: &Observation) -> Survey {
-        let mut survey = Survey {
+impl ClusterComparison {
+    fn of(policy: &Policy, seen: &Observation) -> ClusterComparison {
+        let mut survey = ClusterComparison {
             rules: policy
                 .guest_rules()
                 .iter()
                 .enumerate()
-                .map(|(at, _)| RuleFound { path: format!("guests[{at}]"), guests: Vec::new() })
+                .map(|(at, _)| RuleMatch { path: format!("guests[{at}]"), guests: Vec::new() })
                 .collect(),
             gaps: seen.gaps.iter().map(ToString::to_string).collect(),
             listed: seen
@@ -133,25 +135,27 @@ impl Survey {
             votes: votes(seen),
             addresses: warnings::addresses(policy, seen),
             warnings: warnings::warnings(policy, seen),
-            all_named: seen.saw(Part::Resources)
+            all_named: seen.has_part(ObservationPart::Resources)
                 && seen.guests.values().all(|guest| guest.name.is_some()),
-            ..Survey::default()
+            ..ClusterComparison::default()
         };
         // A stopped guest is judged as it will be when it runs.
         let mut running = seen.clone();
         for (vmid, _) in seen.guests.iter().filter(|(_, guest)| !guest.status.may_run()) {
             running.guests.get_mut(vmid).expect("a copy has it").status = RunState::Running;
         }
-        glance(policy, &running, |scene| scene.guests().for_each(|guest| survey.add(scene, guest)));
+        plan_without_journal(policy, &running, |ctx| {
+            ctx.guests().for_each(|guest| survey.add(ctx, guest))
+        });
         survey.guests_seen = survey.gaps.is_empty();
         survey.gaps.extend(warnings::gaps(policy, seen));
         survey
     }
 
-    fn add(&mut self, scene: &Scene<'_>, guest: Guest<'_>) {
+    fn add(&mut self, ctx: &PlanContext<'_>, guest: Guest<'_>) {
         let (vmid, name, host) = (guest.vmid, guest.name.clone(), guest.host.clone());
-        let found = GuestFound { vmid, name, host };
-        let at = guest.rule.map(|rule| scene.policy.rule_number(rule));
+        let found = MatchedGuest { vmid, name, host };
+        let at = guest.rule.map(|rule| ctx.policy.rule_number(rule));
         match at.and_then(|at| self.rules.get_mut(at)) {
             Some(rule) => rule.guests.push(found.clone()),
             None => self.unmatched.push(found.clone()),
@@ -159,16 +163,16 @@ impl Survey {
         if hibernated(&guest) {
             return;
         }
-        if scene.seen.guest_facts(vmid).is_none() {
-            let gap = scene.seen.gap(&Question::Guest(vmid)).map(ToString::to_string);
+        if ctx.seen.guest_facts(vmid).is_none() {
+            let gap = ctx.seen.gap(&Question::Guest(vmid)).map(ToString::to_string);
             self.gaps.push(gap.unwrap_or_else(|| phrase!(CHECK, "guest_late", guest = vmid)));
-        } else if let Some(Forecast { why, then, .. }) = foresee(scene, guest) {
-            self.stuck.push(Stuck { guest: found, why: format!("it {why}"), then });
+        } else if let Some(Forecast { why, then, .. }) = for_guest(ctx, guest) {
+            self.stuck.push(StuckGuest { guest: found, why: format!("it {why}"), then });
         }
     }
 
     /// The findings that are errors of the policies.
-    pub(super) fn faults(&self, policy: &Policy, marks: &Marks) -> Vec<Fault> {
+    pub(super) fn faults(&self, policy: &Policy, marks: &SourceMarks) -> Vec<Diagnostic> {
         let mut faults = Vec::new();
         let names: Vec<&str> = self.listed.iter().map(HostName::as_str).collect();
         let first = marks.hosts.values().min_by_key(|mark| (&mark.file, mark.line));
@@ -185,10 +189,10 @@ impl Survey {
         }
         for doubt in &self.warnings {
             let mark = match &doubt.about {
-                About::Mac(host) => marks.macs.get(host).or_else(|| marks.hosts.get(host)),
-                About::Host(host) => marks.hosts.get(host),
-                About::Rule(name) => marks.rules.get(name),
-                About::Guests(at) => marks.guests.get(*at),
+                WarningSubject::Mac(host) => marks.macs.get(host).or_else(|| marks.hosts.get(host)),
+                WarningSubject::Host(host) => marks.hosts.get(host),
+                WarningSubject::Rule(name) => marks.rules.get(name),
+                WarningSubject::Guests(at) => marks.guests.get(*at),
             };
             faults.extend(mark.map(|mark| mark.warning(&doubt.sentence, &doubt.remedy)));
         }
@@ -214,7 +218,7 @@ impl Survey {
         faults
     }
 
-    pub(super) fn draw(&self, sheet: &Sheet) -> String {
+    pub(super) fn draw(&self, sheet: &Console) -> String {
         let mut out = String::new();
         let mut rows = Vec::new();
         for rule in &self.rules {
@@ -225,7 +229,7 @@ impl Survey {
         out += &table(sheet, &rows);
         if !self.stuck.is_empty() {
             out += &format!("\n{}\n", sheet.style(Style::Bold, "Guests that cannot move"));
-            let row = |one: &Stuck| {
+            let row = |one: &StuckGuest| {
                 vec![
                     shown(&one.guest),
                     one.guest.host.to_string(),
@@ -241,14 +245,14 @@ impl Survey {
     }
 }
 
-fn shown(guest: &GuestFound) -> String {
+fn shown(guest: &MatchedGuest) -> String {
     match &guest.name {
         Some(name) => plain(&format!("{} {name}", guest.vmid)),
         None => guest.vmid.to_string(),
     }
 }
 
-fn names(guests: &[GuestFound]) -> String {
+fn names(guests: &[MatchedGuest]) -> String {
     match guests {
         [] => "no guest".into(),
         some => some.iter().map(shown).collect::<Vec<_>>().join(", "),

@@ -3,18 +3,19 @@
 
 use std::collections::BTreeMap;
 
-use spot_policy::text::{Fault, Marks};
+use spot_messages::advice;
+use spot_policy::text::{Diagnostic, SourceMarks};
 use spot_policy::{Condition, Policy, Rule};
 use spot_yaml::reader::nearest;
-use crate::io::signals::{Asks, Source};
-use spot_messages::advice;
+
+use crate::io::signals::{SignalProtocol, SignalSource};
 
 /// A warning for each condition that can never hold, at its policy.
 pub fn warnings_of(
     policy: &Policy,
-    marks: &Marks,
-    signals: &BTreeMap<String, Source>,
-) -> Vec<Fault> {
+    marks: &SourceMarks,
+    signals: &BTreeMap<String, SignalSource>,
+) -> Vec<Diagnostic> {
     let of_rule = |rule: &Rule| {
         let mark = marks.rules.get(&rule.name)?;
         let warnings_of = rule.conditions().filter_map(|condition| doubt(condition, signals));
@@ -25,15 +26,17 @@ pub fn warnings_of(
 }
 
 /// Why `cheapest` of a policy will find no prices.
-pub fn no_list(rule: &Rule, signals: &BTreeMap<String, Source>) -> Option<(String, String)> {
+pub fn no_list(rule: &Rule, signals: &BTreeMap<String, SignalSource>) -> Option<(String, String)> {
     let (policy, signal) = (&rule.name, rule.cheapest.as_ref()?);
-    let lists = signals.get(signal).is_some_and(|source| matches!(source.asks, Asks::List(..)));
+    let lists = signals
+        .get(signal)
+        .is_some_and(|source| matches!(source.protocol, SignalProtocol::List(..)));
     (!lists).then(|| advice!(CHECK, "signal/no_list", signal, policy))
 }
 
 pub fn doubt(
     condition: &Condition,
-    signals: &BTreeMap<String, Source>,
+    signals: &BTreeMap<String, SignalSource>,
 ) -> Option<(String, String)> {
     let name = &condition.signal;
     let Some(source) = signals.get(name) else {
@@ -55,14 +58,15 @@ pub fn doubt(
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use spot_policy::text::{PolicyFile, read};
-    use crate::io::signals::{Asks, EVERY};
+
+    use super::*;
+    use crate::io::signals::{EVERY, SignalProtocol};
 
     #[test]
     fn a_condition_that_never_holds_is_reported_at_its_policy() {
-        let nut = |variable: &str| Source {
-            asks: Asks::Nut {
+        let nut = |variable: &str| SignalSource {
+            protocol: SignalProtocol::Nut {
                 server: "127.0.0.1".into(),
                 port: 3493,
                 ups: "ups".into(),

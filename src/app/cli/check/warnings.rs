@@ -7,18 +7,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
-
-use spot_model::rights::{Home, ROLES};
-use spot_model::{Answer, BackupJob, CpuModel, HostName, Mac, Observation, Question, Stamped, Tier};
-use spot_planner::plan::{glance, unknown_ways};
-use spot_planner::plan::missed;
-use spot_policy::{Otherwise, Policy};
-use spot_planner::reasons::Blocked;
 use spot_messages::{advice, list, phrase};
+use spot_model::rights::{ROLES, RightsScope};
+use spot_model::{
+    Answer, BackupJob, CpuModel, HostName, Mac, Observation, Question, StampedAnswer, Tier,
+};
+use spot_planner::plan::{missed, plan_without_journal, unknown_ways};
+use spot_planner::reasons::Blocked;
+use spot_policy::{Otherwise, Policy};
 
 /// The part of a policy that a warning concerns.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum About {
+pub enum WarningSubject {
     /// The `mac` of a host.
     Mac(HostName),
     Host(HostName),
@@ -29,21 +29,21 @@ pub enum About {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Doubt {
-    pub about: About,
+pub struct PolicyWarning {
+    pub about: WarningSubject,
     pub sentence: String,
     pub remedy: String,
 }
 
-impl Doubt {
-    fn of(about: About, (sentence, remedy): (String, String)) -> Doubt {
-        Doubt { about, sentence, remedy }
+impl PolicyWarning {
+    fn of(about: WarningSubject, (sentence, remedy): (String, String)) -> PolicyWarning {
+        PolicyWarning { about, sentence, remedy }
     }
 }
 
 /// The addresses of one host, by the policy and by PVE.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Addresses {
+pub struct MacComparison {
     pub host: HostName,
     pub policy: Vec<String>,
     /// PVE's own `wakeonlan` of the host; `null` if there is none or it could not be read.
@@ -81,12 +81,12 @@ fn address(seen: &Observation, host: &HostName) -> Option<Option<Mac>> {
 }
 
 /// The addresses of every host that `spot` may wake.
-pub fn addresses(policy: &Policy, seen: &Observation) -> Vec<Addresses> {
+pub fn addresses(policy: &Policy, seen: &Observation) -> Vec<MacComparison> {
     let shown = |(name, host): (&HostName, &spot_policy::Host)| {
         let cluster = address(seen, name).flatten().map(|mac| mac.to_string());
         let policy: Vec<String> = host.macs.iter().map(ToString::to_string).collect();
         let wanted = (host.tier != Tier::Low || !policy.is_empty()) && !seen.is_machine(name);
-        wanted.then(|| Addresses { host: name.clone(), policy, cluster })
+        wanted.then(|| MacComparison { host: name.clone(), policy, cluster })
     };
     policy.hosts().iter().filter_map(shown).collect()
 }
@@ -109,15 +109,15 @@ pub fn gaps(policy: &Policy, seen: &Observation) -> Vec<String> {
     gaps
 }
 
-pub fn warnings(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
+pub fn warnings(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     let mut warnings = other_addresses(policy, seen);
     warnings.extend(jobless(policy, seen));
     warnings.extend(unsaved(policy, seen));
     warnings.extend(missing_hibernation_rights(policy, seen));
     warnings.extend(mixed(policy, seen));
     warnings.extend(unknown_ways(policy, seen).into_iter().filter_map(|one| {
-        Some(Doubt {
-            about: About::Host(one.host?),
+        Some(PolicyWarning {
+            about: WarningSubject::Host(one.host?),
             sentence: one.sentence,
             remedy: one.remedy.into(),
         })
@@ -127,7 +127,7 @@ pub fn warnings(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
 
 /// The processors of the hosts that are up.
 fn processors(seen: &Observation) -> BTreeMap<HostName, CpuModel> {
-    let one = |(question, stamped): (&Question, &Stamped)| match (question, &stamped.answer) {
+    let one = |(question, stamped): (&Question, &StampedAnswer)| match (question, &stamped.answer) {
         (Question::Readiness(host), Ok(Answer::Readiness(readiness))) => {
             Some((host.clone(), readiness.processor.clone()?))
         }
@@ -138,19 +138,19 @@ fn processors(seen: &Observation) -> BTreeMap<HostName, CpuModel> {
 
 /// Hosts with processors of two vendors: PVE does not guarantee live migration between them,
 /// although it often works.
-fn mixed(policy: &Policy, seen: &Observation) -> Option<Doubt> {
+fn mixed(policy: &Policy, seen: &Observation) -> Option<PolicyWarning> {
     let processors = processors(seen);
     let made = |host: &HostName| Some((host.clone(), processors.get(host)?.maker()?));
     let mut makers = policy.hosts().keys().filter_map(made);
     let (first, maker) = makers.next()?;
     let (other, another) = makers.find(|(_, one)| *one != maker)?;
-    Some(Doubt::of(
-        About::Host(other.clone()),
+    Some(PolicyWarning::of(
+        WarningSubject::Host(other.clone()),
         advice!(CHECK, "makers", host = first, maker, other, another),
     ))
 }
 
-fn other_addresses(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
+fn other_addresses(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     let mut warnings = Vec::new();
     // The most likely mistake is the address of another host.
     let owners: BTreeMap<Mac, &HostName> = policy
@@ -160,16 +160,18 @@ fn other_addresses(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
         .collect();
     for (name, host) in policy.hosts() {
         let theirs = address(seen, name).flatten();
-        let about = About::Mac(name.clone());
+        let about = WarningSubject::Mac(name.clone());
         warnings.push(match (host.macs.as_slice(), theirs) {
             (_, None) => continue,
             ([], Some(_)) if host.tier == Tier::Low || host.can_wake() => continue,
-            ([], Some(mac)) => Doubt::of(about, advice!(CHECK, "mac/none", host = name, mac)),
+            ([], Some(mac)) => {
+                PolicyWarning::of(about, advice!(CHECK, "mac/none", host = name, mac))
+            }
             (macs, Some(mac)) if macs.contains(&mac) => continue,
             (macs, Some(mac)) => {
                 let other = macs.iter().find_map(|mac| owners.get(mac));
                 let whose = other.map_or(String::new(), |other| format!(", which is {other}'s"));
-                Doubt::of(
+                PolicyWarning::of(
                     about,
                     advice!(
                         CHECK,
@@ -189,20 +191,21 @@ fn other_addresses(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
 }
 
 /// Rights that only hibernation needs and the API token lacks.
-fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
+fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     let Some(at) = hibernating(policy) else { return Vec::new() };
     let Some(permissions) = seen.permissions() else { return Vec::new() };
     let storages: BTreeSet<String> = seen.storages.iter().map(|one| one.name.clone()).collect();
-    let home = Home { states: Some(storages.into_iter().collect()), ..Home::default() };
+    let home =
+        RightsScope { states: Some(storages.into_iter().collect()), ..RightsScope::default() };
     let more = ROLES.iter().filter(|role| role.hibernation).flat_map(|role| role.privileges);
     let more: BTreeSet<&str> = more.map(|(privilege, _)| *privilege).collect();
-    let plain = Home::default().missing(permissions);
+    let plain = RightsScope::default().missing(permissions);
     home.missing(permissions)
         .into_iter()
         .filter(|one| more.contains(one.privilege) && !plain.contains(one))
         .map(|one| {
-            Doubt::of(
-                About::Guests(at),
+            PolicyWarning::of(
+                WarningSubject::Guests(at),
                 advice!(
                     CHECK,
                     "hibernation",
@@ -217,7 +220,7 @@ fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<Doubt>
 }
 
 /// Backups that will not happen, each reported at the host that is off at that time.
-fn unsaved(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
+fn unsaved(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     let answer = |question| seen.answers.get(&question).map(|one| &one.answer);
     let (Some(Ok(Answer::BackupJobs(jobs))), Some(Ok(Answer::Storages(storages)))) =
         (answer(Question::BackupJobs), answer(Question::Storages))
@@ -227,16 +230,20 @@ fn unsaved(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
     let any = policy.hosts().keys().next();
     let doubt = |one: Blocked| {
         let host = one.host.as_ref().or(any)?.clone();
-        Some(Doubt { about: About::Host(host), sentence: one.sentence, remedy: one.remedy.into() })
+        Some(PolicyWarning {
+            about: WarningSubject::Host(host),
+            sentence: one.sentence,
+            remedy: one.remedy.into(),
+        })
     };
-    glance(policy, seen, |scene| missed(scene, jobs, storages))
+    plan_without_journal(policy, seen, |ctx| missed(ctx, jobs, storages))
         .into_iter()
         .filter_map(doubt)
         .collect()
 }
 
 /// Policies that wait for backups that no job makes.
-pub fn jobless(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
+pub fn jobless(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     let Some(Ok(Answer::BackupJobs(jobs))) =
         seen.answers.get(&Question::BackupJobs).map(|one| &one.answer)
     else {
@@ -258,7 +265,11 @@ pub fn jobless(policy: &Policy, seen: &Observation) -> Vec<Doubt> {
         } else {
             advice!(CHECK, "backups", storage, policy, storages = storages.join(", "))
         };
-        warnings.push(Doubt { about: About::Rule(rule.name.clone()), sentence, remedy });
+        warnings.push(PolicyWarning {
+            about: WarningSubject::Rule(rule.name.clone()),
+            sentence,
+            remedy,
+        });
     }
     warnings
 }

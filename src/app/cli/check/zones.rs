@@ -6,20 +6,19 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZoneDatabase;
-
-use spot_policy::text::{Fault, Marks};
-use spot_policy::zones::first_difference;
 use spot_messages::advice;
+use spot_policy::text::{Diagnostic, SourceMarks};
+use spot_policy::zones::first_difference;
 
 /// The same period in which windows are searched.
 const AHEAD_HOURS: i64 = 400 * 24;
 
 /// A warning for each zone in use that differs in the system's database.
-pub fn differences(marks: &Marks, now: Timestamp) -> Vec<Fault> {
+pub fn differences(marks: &SourceMarks, now: Timestamp) -> Vec<Diagnostic> {
     differ(marks, now, &TimeZoneDatabase::from_env())
 }
 
-fn differ(marks: &Marks, now: Timestamp, system: &TimeZoneDatabase) -> Vec<Fault> {
+fn differ(marks: &SourceMarks, now: Timestamp, system: &TimeZoneDatabase) -> Vec<Diagnostic> {
     let mut told: Vec<&str> = Vec::new();
     let mut faults = Vec::new();
     let until = now + jiff::SignedDuration::from_hours(AHEAD_HOURS);
@@ -48,8 +47,9 @@ fn differ(marks: &Marks, now: Timestamp, system: &TimeZoneDatabase) -> Vec<Fault
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use spot_policy::text::{PolicyFile, read};
+
+    use super::*;
 
     const POLICY: &str = r#"timezone: Europe/Berlin
 hosts: { host1: { tier: low }, host3: { tier: high, mac: "a8:a1:59:00:00:03" } }

@@ -11,14 +11,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
+use spot_backend::Backend;
+use spot_messages::phrase;
+use spot_planner::status::Price;
 use tokio::sync::mpsc;
 
 use super::super::output;
-use crate::service::{self, Asking, Service};
-use spot_backend::Site;
-use spot_planner::status::Price;
-use crate::web::{self, Counts, Feed, Password, Web};
-use spot_messages::phrase;
+use crate::service::{self, Service, Submission};
+use crate::web::{self, Password, ProcessCounters, ServiceFeed, Web};
 
 const PASSWORD: &str = "demo";
 /// The interval of turns while something is in progress …
@@ -80,25 +80,25 @@ impl Drop for JournalFolder {
 
 /// Opens the page and prints its address; the returned future serves it. Without `listen` it takes
 /// any port, because the usual one may belong to a real service.
-pub async fn open<S: Site>(
+pub async fn open<S: Backend>(
     listen: Option<SocketAddr>,
     folder: &JournalFolder,
     service: &Service<S>,
-    mailbox: mpsc::Sender<Asking>,
+    mailbox: mpsc::Sender<Submission>,
     zone: &TimeZone,
 ) -> anyhow::Result<impl Future<Output = ()> + use<S>> {
     let listener = web::bind(listen.unwrap_or(super::LOOPBACK))
         .await
         .map_err(|trouble| anyhow::anyhow!("{}; give another --page", trouble.sentence))?;
     let (searched, remembered) = (folder.journal(), folder.journal());
-    let feed = Feed {
+    let feed = ServiceFeed {
         mailbox,
-        pictures: service.pictures(),
+        published: service.published(),
         search: Arc::new(move |wanted| service::search(&searched, wanted)),
         past: Arc::new(move |from| service::past(&remembered, from)),
-        counting: Arc::new(Counts::default),
+        counting: Arc::new(ProcessCounters::default),
     };
-    let settings = web::Settings {
+    let settings = web::WebSettings {
         // At full speed a command would be over before it is confirmed.
         password: listen.map(|_| Password::new(PASSWORD)),
         names: Vec::new(),
@@ -106,7 +106,7 @@ pub async fn open<S: Site>(
         proxies: Vec::new(),
         zone: zone.clone(),
     };
-    let place = web::shown(listener.local_addr()?);
+    let place = web::url_of(listener.local_addr()?);
     output::remark(&match listen {
         Some(_) => format!(
             "The page is at {place} (log in with the password `{PASSWORD}` to ask for something); \

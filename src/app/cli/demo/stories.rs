@@ -4,15 +4,15 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use serde::Serialize;
-
-use super::story::{Event, Lines};
-use super::summary::Summary;
-use crate::cli::bundle::Bundle;
-use crate::cli::output::{self, Sheet, Style, plain};
-use crate::cli::{Exit, simulate};
-use spot_policy::text::{self, PolicyFile};
 use spot_planner::status::EntryKind;
-use crate::story::{self, Record, Story, Verdict};
+use spot_policy::text::{self, PolicyFile};
+
+use super::narrator::{DemoEvent, EventPrinter};
+use super::summary::DemoSummary;
+use crate::cli::bundle::Bundle;
+use crate::cli::output::{self, Console, Style, plain};
+use crate::cli::{Exit, simulate};
+use crate::story::{self, Recording, Story, Verdict};
 
 pub const HELP: &str = "\
 Play stories instead, and say of each whether it ends as it expects.
@@ -35,33 +35,33 @@ line counts the stories: `N passed, N failed`. The exit code is 1 if one failed.
 
 /// One story in the output of `--json`.
 #[derive(Serialize)]
-struct Document<'s> {
+struct StoryReport<'s> {
     story: &'s str,
     passed: bool,
     /// Why it cannot be played; null if it was played.
     fault: Option<&'s str>,
-    expectations: Vec<Expected<'s>>,
+    expectations: Vec<ExpectationView<'s>>,
     /// The events, if only one story is played.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    events: Vec<Event<'s>>,
+    events: Vec<DemoEvent<'s>>,
 }
 
 #[derive(Serialize)]
-struct Expected<'s> {
+struct ExpectationView<'s> {
     expected: &'s str,
     holds: bool,
     but: &'s [String],
 }
 
 #[derive(Serialize)]
-struct Counted {
+struct StoryTotals {
     passed: usize,
     failed: usize,
 }
 
 pub async fn play(named: &[PathBuf], json: bool) -> anyhow::Result<Exit> {
     let files = files(named)?;
-    let mut counted = Counted { passed: 0, failed: 0 };
+    let mut counted = StoryTotals { passed: 0, failed: 0 };
     for path in &files {
         let passed = match read(path)? {
             Ok(story) => {
@@ -78,7 +78,8 @@ pub async fn play(named: &[PathBuf], json: bool) -> anyhow::Result<Exit> {
             Err(fault) => {
                 let (name, fault) = (path.display().to_string(), Some(fault.as_str()));
                 let (expectations, events) = (Vec::new(), Vec::new());
-                let refused = Document { story: &name, passed: false, fault, expectations, events };
+                let refused =
+                    StoryReport { story: &name, passed: false, fault, expectations, events };
                 if json {
                     output::json_line(&refused)?
                 } else {
@@ -142,20 +143,25 @@ fn read(path: &Path) -> anyhow::Result<Result<Story, String>> {
     })
 }
 
-fn print(story: &Story, record: &Record, verdicts: &[Verdict], whole: bool) -> anyhow::Result<()> {
+fn print(
+    story: &Story,
+    record: &Recording,
+    verdicts: &[Verdict],
+    whole: bool,
+) -> anyhow::Result<()> {
     let begins = story.times.begins;
-    let sheet = Sheet::stdout(begins).in_zone(story.times.zone.clone());
+    let sheet = Console::stdout(begins).in_zone(story.times.zone.clone());
     if whole {
         for line in &story.head {
             output::line(&plain(line))?;
         }
-        let mut lines = Lines::new(sheet.clone(), false, true);
+        let mut lines = EventPrinter::new(sheet.clone(), false, true);
         for line in &record.lines {
             lines.line(begins + line.at, &line.who, &line.what, line.entry.as_ref())?;
         }
         let entries = record.lines.iter().flat_map(|line| &line.entry);
         let refused = entries.filter(|entry| entry.kind == EntryKind::Refused);
-        let summary = Summary::of(&record.tally, u32::try_from(refused.count())?);
+        let summary = DemoSummary::of(&record.tally, u32::try_from(refused.count())?);
         summary.print(&sheet, false, story.lasts.try_into()?)?;
         output::line("")?;
     }
@@ -175,20 +181,20 @@ fn print(story: &Story, record: &Record, verdicts: &[Verdict], whole: bool) -> a
 
 fn document(
     story: &Story,
-    record: &Record,
+    record: &Recording,
     verdicts: &[Verdict],
     whole: bool,
 ) -> anyhow::Result<()> {
-    let expected = verdicts.iter().map(|Verdict { expected, but }| Expected {
+    let expected = verdicts.iter().map(|Verdict { expected, but }| ExpectationView {
         expected,
         holds: but.is_empty(),
         but,
     });
     let events = record.lines.iter().filter(|_| whole).map(|line| {
         let at = story.times.begins + line.at;
-        Event::new(at, &line.who, &line.what, line.entry.as_ref())
+        DemoEvent::new(at, &line.who, &line.what, line.entry.as_ref())
     });
-    output::json_line(&Document {
+    output::json_line(&StoryReport {
         story: &story.name,
         passed: verdicts.iter().all(|verdict| verdict.but.is_empty()),
         fault: None,

@@ -7,13 +7,13 @@ use std::collections::BTreeMap;
 
 use jiff::SignedDuration;
 use serde::Serialize;
-
-use crate::cli::output::{self, Sheet, Style, plain};
 use spot_model::HostName;
 use spot_sim::Tally;
 
+use crate::cli::output::{self, Console, Style, plain};
+
 #[derive(Debug, Serialize)]
-pub struct Summary {
+pub struct DemoSummary {
     wakes: u32,
     power_offs: u32,
     migrations: u32,
@@ -27,14 +27,14 @@ pub struct Summary {
 }
 
 #[derive(Serialize)]
-struct Last<'a> {
-    summary: &'a Summary,
+struct SummaryLine<'a> {
+    summary: &'a DemoSummary,
 }
 
-impl Summary {
-    pub fn of(tally: &Tally, refusals: u32) -> Summary {
+impl DemoSummary {
+    pub fn of(tally: &Tally, refusals: u32) -> DemoSummary {
         let hours = |length: &std::time::Duration| (length.as_secs_f64() / 36.0).round() / 100.0;
-        Summary {
+        DemoSummary {
             wakes: tally.wakes,
             power_offs: tally.power_offs,
             migrations: tally.migrations,
@@ -53,13 +53,13 @@ impl Summary {
     }
 
     /// Whether all safety rules held.
-    pub fn kept(&self) -> bool {
+    pub fn all_rules_held(&self) -> bool {
         self.promises_broken.is_empty()
     }
 
-    pub fn print(&self, sheet: &Sheet, json: bool, length: SignedDuration) -> anyhow::Result<()> {
+    pub fn print(&self, sheet: &Console, json: bool, length: SignedDuration) -> anyhow::Result<()> {
         if json {
-            return output::json_line(&Last { summary: self });
+            return output::json_line(&SummaryLine { summary: self });
         }
         let awake = |(host, hours): (&HostName, &f64)| format!("{host} {hours:.1} h");
         let awake: Vec<String> = self.awake_hours.iter().map(awake).collect();

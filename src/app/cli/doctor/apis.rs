@@ -4,12 +4,12 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use super::{Checks, Coded, State, Visit, answer};
-use spot_model::{HostName, Question};
-use spot_pve::Trust;
-use spot_planner::reasons::blocked;
 use spot_messages::{about, list};
+use spot_model::{HostName, Question};
+use spot_planner::reasons::blocked;
+use spot_pve::Trust;
+
+use super::{CodedMessage, DoctorContext, DoctorFindings, FindingState, answer};
 
 /// PVE renews its own certificates 14 days before their end.
 const RENEWED_DAYS_BEFORE: i64 = 14;
@@ -21,7 +21,7 @@ const OLDEST_MAJOR: u64 = 7;
 /// The version that `spot` was developed for.
 const MADE_FOR: (u64, u64) = (8, 4);
 
-pub(super) async fn apis(visit: &Visit<'_>, checks: &mut Checks) {
+pub(super) async fn apis(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let mut refused = None;
     for (host, _) in &visit.config.hosts {
         door(visit, host, &mut refused, checks).await;
@@ -36,10 +36,10 @@ pub(super) async fn apis(visit: &Visit<'_>, checks: &mut Checks) {
 /// `refused`: the host that has already refused the token. All hosts refuse it then, so it is
 /// reported once.
 async fn door(
-    visit: &Visit<'_>,
+    visit: &DoctorContext<'_>,
     host: &HostName,
     refused: &mut Option<HostName>,
-    checks: &mut Checks,
+    checks: &mut DoctorFindings,
 ) {
     let absent = visit.is_off(host);
     let url = visit.config.access.addresses.get(host).map_or("", |door| door.url.as_str());
@@ -47,7 +47,7 @@ async fn door(
     let why = match answer(&visit.seen, &Question::Membership(host.clone())) {
         Some(Ok(_)) if absent => {
             let outside = blocked!("outside", host);
-            return by.add(State::Fault, (outside.sentence, outside.remedy.into()));
+            return by.add(FindingState::Fault, (outside.sentence, outside.remedy.into()));
         }
         Some(Ok(_)) => return by.good(told!("endpoint/valid", host, url)),
         Some(Err(why)) if absent => return by.unknown(told!("endpoint/off", why, host)),
@@ -69,10 +69,10 @@ async fn door(
 /// The fault and its remedy, if the host shows a certificate that is not in spot.yaml. If another
 /// host of the cluster is trusted, it tells whether the certificate was only renewed; otherwise a
 /// person must compare it.
-async fn other_certificate(visit: &Visit<'_>, host: &HostName) -> Option<Coded> {
+async fn other_certificate(visit: &DoctorContext<'_>, host: &HostName) -> Option<CodedMessage> {
     let door = visit.config.access.addresses.get(host)?;
-    let shown = spot_pve::shown(&door.url).await.ok()?;
-    if door.trust.believes(&door.url, &shown.certificate) {
+    let shown = spot_pve::presented_certificate(&door.url).await.ok()?;
+    if door.trust.trusts(&door.url, &shown.certificate) {
         return None;
     }
     let (url, new) = (&door.url, shown.fingerprint);
@@ -91,13 +91,13 @@ async fn other_certificate(visit: &Visit<'_>, host: &HostName) -> Option<Coded> 
     })
 }
 
-async fn certificate(visit: &Visit<'_>, host: &HostName, checks: &mut Checks) {
+async fn certificate(visit: &DoctorContext<'_>, host: &HostName, checks: &mut DoctorFindings) {
     let Some(door) = visit.config.access.addresses.get(host) else { return };
     if !visit.awake.contains_key(host) {
         return;
     }
     let mut by = checks.by(told!("certificate", url = door.url));
-    let shown = match spot_pve::shown(&door.url).await {
+    let shown = match spot_pve::presented_certificate(&door.url).await {
         Ok(shown) => shown,
         Err(why) => return by.unknown(told!("certificate/unread", why)),
     };
@@ -127,7 +127,7 @@ async fn certificate(visit: &Visit<'_>, host: &HostName, checks: &mut Checks) {
     by.good(told!("certificate/valid", date, pinned, host));
 }
 
-async fn version(visit: &Visit<'_>, host: &HostName, checks: &mut Checks) {
+async fn version(visit: &DoctorContext<'_>, host: &HostName, checks: &mut DoctorFindings) {
     let mut by = checks.by(told!("version", host));
     let version = match visit.survey.version(host).await {
         Ok(version) => version,
@@ -144,7 +144,12 @@ async fn version(visit: &Visit<'_>, host: &HostName, checks: &mut Checks) {
     }
 }
 
-async fn clock(visit: &Visit<'_>, host: &HostName, node: &str, checks: &mut Checks) {
+async fn clock(
+    visit: &DoctorContext<'_>,
+    host: &HostName,
+    node: &str,
+    checks: &mut DoctorFindings,
+) {
     let mut by = checks.by(told!("host_clock", node));
     let before = super::super::now();
     match visit.survey.clock_seconds(host, node).await {
@@ -179,7 +184,7 @@ fn middle(before: Timestamp, after: Timestamp) -> i64 {
 }
 
 /// Compares the names of hosts in the policies, spot.yaml and the cluster.
-pub(super) async fn names(visit: &Visit<'_>, checks: &mut Checks) {
+pub(super) async fn names(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let seen = &visit.seen;
     if seen.quorate.is_none() {
         return checks.by(told!("names")).unknown(told!("names/unseen"));

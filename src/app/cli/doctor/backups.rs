@@ -1,11 +1,12 @@
 //! Whether policies that wait for PVE's backup jobs will ever open: a job must write to their
 //! storage, and the token must be allowed to see it.
 
-use super::{Checks, State, Visit, answer};
-use crate::cli::check::warnings;
 use spot_model::{Answer, Question};
 
-pub(super) fn backups(visit: &Visit<'_>, checks: &mut Checks) {
+use super::{DoctorContext, DoctorFindings, FindingState, answer};
+use crate::cli::check::warnings;
+
+pub(super) fn backups(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let Some(policy) = visit.policy else { return };
     let waits = policy.rules().iter().any(|rule| rule.for_backups.is_some());
     if !waits {
@@ -19,7 +20,7 @@ pub(super) fn backups(visit: &Visit<'_>, checks: &mut Checks) {
                 by.good(told!("backup_jobs/seen", count = jobs.len()));
             }
             for one in without {
-                by.add(State::Warning, (one.sentence, one.remedy));
+                by.add(FindingState::Warning, (one.sentence, one.remedy));
             }
         }
         Some(Err(why)) => by.fault(told!("backup_jobs/unread", why)),

@@ -1,9 +1,9 @@
 //! Servers of PVE's storages that could sleep as machines, with the lines that `spot.yaml` and a
 //! policy need for them. `spot init` and `spot doctor` offer them.
 
+use spot_messages::{advice, list};
 use spot_model::HostName;
 use spot_pve::{Survey, TlsTransport};
-use spot_messages::{advice, list};
 
 /// The types of storage that a machine can serve, and the port at which it does.
 const PORTS: [(&str, u16); 3] = [("pbs", 8007), ("nfs", 2049), ("cifs", 445)];

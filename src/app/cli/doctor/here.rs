@@ -1,16 +1,16 @@
 //! Whether `spot` runs where spot.yaml says, judged by the addresses and network cards of this
 //! machine, of the hosts and of their guests.
 
-use super::{Checks, Visit};
-use crate::cli::machine::Machine;
-use spot_model::Vmid;
-use spot_model::Here;
 use spot_messages::phrase;
+use spot_model::{Here, Vmid};
 
-pub(super) fn here(visit: &Visit<'_>, checks: &mut Checks) {
+use super::{DoctorContext, DoctorFindings};
+use crate::cli::local_machine::LocalMachine;
+
+pub(super) fn here(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let mut by = checks.by(told!("here"));
     let said = &visit.config.here;
-    let proof = found(visit, &Machine::this());
+    let proof = found(visit, &LocalMachine::this());
     if let Some((found, why)) = &proof
         && found != said
     {
@@ -39,7 +39,7 @@ fn described(here: &Here) -> String {
 }
 
 /// Where this machine was found, and how.
-fn found(visit: &Visit<'_>, machine: &Machine) -> Option<(Here, String)> {
+fn found(visit: &DoctorContext<'_>, machine: &LocalMachine) -> Option<(Here, String)> {
     if let Some((host, address)) = machine.host(visit.config) {
         let why = phrase!(DOCTOR, "here/address", host, address);
         return Some((Here::Host(host.clone()), why));

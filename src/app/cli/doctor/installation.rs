@@ -1,18 +1,19 @@
 //! The state of this machine: `spot.yaml`, policies, journal, the service, the clock.
 
-use super::super::output::plain;
-use super::super::{check, live, look};
-use super::{Checking, Checks, State};
-use spot_model::ClockState;
-use crate::config::Config;
-use crate::control::{Client, ControlError, Look};
-use spot_model::Mode;
-use crate::journal::Journal;
-use spot_policy::{Policy, zones};
 use spot_backend::RealClock;
-use crate::io::policy_source::Origin;
-use spot_planner::status::{Status, Trouble};
 use spot_messages::about;
+use spot_model::{ClockState, Mode};
+use spot_planner::status::{ServiceTrouble, Status};
+use spot_policy::{Policy, zones};
+
+use super::super::check;
+use super::super::output::plain;
+use super::{CheckRecorder, DoctorFindings, FindingState};
+use crate::cli::{connect, query};
+use crate::config::Config;
+use crate::control::{ControlClient, ControlError, Query};
+use crate::io::policy_source::PolicyOrigin;
+use crate::journal::Journal;
 
 /// Runs the same check as the packaged service's user, who gets the token's secret only from
 /// systemd.
@@ -23,12 +24,12 @@ const AS_SERVICE: &str = "systemd-run --pipe --uid=spot -p ProtectHome=yes \
 /// error.
 pub(super) async fn installation(
     config: &Config,
-    checks: &mut Checks,
+    checks: &mut DoctorFindings,
 ) -> (Option<Policy>, Option<String>) {
     let mut by = checks.by(told!("config"));
     by.good(told!("config/valid"));
     for warning in &config.warnings {
-        by.add(State::Warning, warning.clone());
+        by.add(FindingState::Warning, warning.clone());
     }
     mode(config, checks);
     let policy = policies(config, checks);
@@ -40,7 +41,7 @@ pub(super) async fn installation(
     (policy, blind)
 }
 
-fn mode(config: &Config, checks: &mut Checks) {
+fn mode(config: &Config, checks: &mut DoctorFindings) {
     let mut by = checks.by(told!("mode"));
     match config.mode {
         Mode::Act => by.good(told!("mode/act")),
@@ -48,23 +49,23 @@ fn mode(config: &Config, checks: &mut Checks) {
     }
 }
 
-fn policies(config: &Config, checks: &mut Checks) -> Option<Policy> {
+fn policies(config: &Config, checks: &mut DoctorFindings) -> Option<Policy> {
     let place = plain(&config.policies.to_string());
     let mut by = checks.by(told!("policies", place));
-    match check::in_force(config) {
+    match check::current_policy(config) {
         Ok(policy) => {
             by.good(told!("policies/valid", place));
             for one in config.policies.in_force(&config.state).read().faults {
                 let sentence = format!("{}:{}: {}", one.file, one.line, one.message);
-                by.add(State::Warning, (plain(&sentence), plain(&one.help)));
+                by.add(FindingState::Warning, (plain(&sentence), plain(&one.help)));
             }
             Some(policy)
         }
         Err(error) => {
             let why = format!("{error:#}");
             by.fault(match &config.policies {
-                Origin::Folder(_) => told!("policies/invalid", place, why),
-                Origin::Branch(_) => told!("policies/unfetched", why),
+                PolicyOrigin::Folder(_) => told!("policies/invalid", place, why),
+                PolicyOrigin::Branch(_) => told!("policies/unfetched", why),
             });
             None
         }
@@ -72,24 +73,24 @@ fn policies(config: &Config, checks: &mut Checks) -> Option<Policy> {
 }
 
 /// Whether the branch of policies can be fetched, and from where.
-async fn repository(config: &Config, checks: &mut Checks) {
-    let Origin::Branch(branch) = &config.policies else { return };
+async fn repository(config: &Config, checks: &mut DoctorFindings) {
+    let PolicyOrigin::Branch(branch) = &config.policies else { return };
     let place = plain(&branch.to_string());
     let mut by = checks.by(told!("repository", place));
-    match branch.visit().await {
+    match branch.check_remote().await {
         Ok(()) => by.good(told!("repository/reached", place)),
         Err(trouble) => match trouble.split_once("; ") {
             Some((why, remedy)) => by.fault(told!("repository/unreached", why, remedy, place)),
             None => by.fault(told!("repository/unreached/untold", why = trouble, place)),
         },
     }
-    if branch.transport().open() && branch.signers.is_none() {
+    if branch.transport().is_insecure() && branch.signers.is_none() {
         by.warning(told!("repository/open"));
     }
     if let Some(key) = branch.key.as_ref().filter(|key| !key.is_file()) {
         by.fault(told!("repository/key", key = plain(&key.display().to_string())));
     }
-    let asked: Option<Status> = look::ask(config, Look::Status).await.ok().flatten();
+    let asked: Option<Status> = query::query_service(config, Query::Status).await.ok().flatten();
     let Some(policy) = asked.map(|status| status.policy) else { return };
     if let Some(unreached) = policy.unreached {
         by.warning(told!("repository/service", why = plain(&unreached), command = AS_SERVICE));
@@ -103,7 +104,7 @@ async fn repository(config: &Config, checks: &mut Checks) {
 }
 
 /// The time zone rules in use, and whether those of this machine differ.
-fn zones(config: &Config, checks: &mut Checks) {
+fn zones(config: &Config, checks: &mut DoctorFindings) {
     let marks = config.policies.in_force(&config.state).read().marks;
     let differences = check::zones::differences(&marks, super::super::now());
     let mut by = checks.by(told!("zones"));
@@ -111,22 +112,22 @@ fn zones(config: &Config, checks: &mut Checks) {
         by.good(told!("zones/same", edition = zones::zone_rules()));
     }
     for one in differences {
-        by.add(State::Warning, (one.message, one.help));
+        by.add(FindingState::Warning, (one.message, one.help));
     }
 }
 
-async fn service(config: &Config, checks: &mut Checks) -> Option<String> {
+async fn service(config: &Config, checks: &mut DoctorFindings) -> Option<String> {
     let mut by = checks.by(told!("service", socket = config.socket.display()));
-    match look::service(config).await {
+    match query::connect_service(config).await {
         Ok(Some(client)) => {
             by.good(told!("service/runs"));
             match check_service(client, &mut by).await {
                 Ok(gap) => return gap,
-                Err(error) => by.add(State::Fault, (format!("{error:#}"), error.remedy())),
+                Err(error) => by.add(FindingState::Fault, (format!("{error:#}"), error.remedy())),
             }
         }
-        Ok(None) => match look::unanswered(config) {
-            Some((why, remedy)) => by.add(State::Fault, (why, remedy.to_owned())),
+        Ok(None) => match query::unresponsive_service(config) {
+            Some((why, remedy)) => by.add(FindingState::Fault, (why, remedy.to_owned())),
             None => by.warning(told!("service/off")),
         },
         Err(error) => by.fault(told!("service/unasked", why = format!("{error:#}"))),
@@ -137,15 +138,15 @@ async fn service(config: &Config, checks: &mut Checks) -> Option<String> {
 /// Checks the service itself. It may run with an older spot.yaml than the present one, or fail to
 /// see a cluster that this command sees. Returns its error if it cannot see the cluster at all.
 async fn check_service(
-    mut client: Client,
-    by: &mut Checking<'_>,
+    mut client: ControlClient,
+    by: &mut CheckRecorder<'_>,
 ) -> Result<Option<String>, ControlError> {
-    let strange = |why: serde_json::Error| ControlError::Strange(why.to_string());
-    let status = client.look(Look::Status).await?;
+    let strange = |why: serde_json::Error| ControlError::Unexpected(why.to_string());
+    let status = client.query(Query::Status).await?;
     let status: Status = serde_json::from_value(status).map_err(strange)?;
-    let settings = client.look(Look::Settings).await?;
-    let outdated: Option<Trouble> = serde_json::from_value(settings).map_err(strange)?;
-    for Trouble { sentence, remedy } in status.trouble.into_iter().chain(outdated) {
+    let settings = client.query(Query::Settings).await?;
+    let outdated: Option<ServiceTrouble> = serde_json::from_value(settings).map_err(strange)?;
+    for ServiceTrouble { sentence, remedy } in status.trouble.into_iter().chain(outdated) {
         by.fault(told!("service/trouble", why = plain(&sentence), remedy));
     }
     // A service that cannot see the cluster lacks all other data too, so only one fault is
@@ -161,7 +162,7 @@ async fn check_service(
 
 /// Reports a service that cannot see the cluster. If this command cannot see it either, the cause
 /// is reported with the hosts.
-pub(super) fn blind(gap: Option<String>, sees: bool, checks: &mut Checks) {
+pub(super) fn blind(gap: Option<String>, sees: bool, checks: &mut DoctorFindings) {
     let Some(gap) = gap else { return };
     let mut by = checks.by(told!("service/sight"));
     if sees {
@@ -171,20 +172,20 @@ pub(super) fn blind(gap: Option<String>, sees: bool, checks: &mut Checks) {
     }
 }
 
-fn journal(config: &Config, checks: &mut Checks) {
-    let place = live::journal(config);
+fn journal(config: &Config, checks: &mut DoctorFindings) {
+    let place = connect::journal_path(config);
     let mut by = checks.by(told!("journal", place = place.display()));
     let replayed = Journal::read_only(&place).and_then(|journal| journal.replay());
     match replayed {
         Ok(_) => by.good(told!("journal/read", place = place.display())),
-        Err(fault @ crate::journal::Fault::Absent { .. }) => {
-            by.add(State::Warning, (fault.sentence(), fault.remedy()));
+        Err(fault @ crate::journal::JournalError::Absent { .. }) => {
+            by.add(FindingState::Warning, (fault.sentence(), fault.remedy()));
         }
-        Err(fault) => by.add(State::Fault, (fault.sentence(), fault.remedy())),
+        Err(fault) => by.add(FindingState::Fault, (fault.sentence(), fault.remedy())),
     }
 }
 
-async fn clock(config: &Config, checks: &mut Checks) {
+async fn clock(config: &Config, checks: &mut DoctorFindings) {
     if config.clock_trusted {
         return checks.by(told!("clock/trust")).good(told!("clock/trusted"));
     }

@@ -2,16 +2,15 @@
 //! backups, and storages served by a host that may sleep.
 
 use jiff::Timestamp;
-
-use super::{Checks, State, Visit, answer};
-use spot_model::{Answer, HostName, Question};
-use spot_planner::plan::glance;
-use spot_planner::plan::missed;
-use spot_policy::{Policy, Serves};
-use spot_pve::JobFound;
 use spot_messages::list;
+use spot_model::{Answer, HostName, Question};
+use spot_planner::plan::{missed, plan_without_journal};
+use spot_policy::{Policy, Serves};
+use spot_pve::SurveyedJob;
 
-pub(super) async fn jobs(visit: &Visit<'_>, checks: &mut Checks) {
+use super::{DoctorContext, DoctorFindings, FindingState, answer};
+
+pub(super) async fn jobs(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let Some(to) = visit.any_host() else { return };
     high_availability(visit, to, checks).await;
     let Some(policy) = visit.policy else { return };
@@ -20,7 +19,7 @@ pub(super) async fn jobs(visit: &Visit<'_>, checks: &mut Checks) {
     serving(visit, policy, checks);
 }
 
-async fn high_availability(visit: &Visit<'_>, to: &HostName, checks: &mut Checks) {
+async fn high_availability(visit: &DoctorContext<'_>, to: &HostName, checks: &mut DoctorFindings) {
     let mut by = checks.by(told!("ha"));
     let (services, options) =
         (visit.survey.ha_services(to).await, visit.survey.ha_options(to).await);
@@ -47,12 +46,17 @@ async fn high_availability(visit: &Visit<'_>, to: &HostName, checks: &mut Checks
 }
 
 /// The owner's name of a node that may be powered off.
-fn may_be_off<'a>(visit: &'a Visit<'_>, node: &str) -> Option<&'a HostName> {
+fn may_be_off<'a>(visit: &'a DoctorContext<'_>, node: &str) -> Option<&'a HostName> {
     let (name, _) = visit.seen.hosts.iter().find(|(_, look)| look.node == node)?;
     visit.may_power_off().contains(&name).then_some(name)
 }
 
-async fn replication(visit: &Visit<'_>, policy: &Policy, to: &HostName, checks: &mut Checks) {
+async fn replication(
+    visit: &DoctorContext<'_>,
+    policy: &Policy,
+    to: &HostName,
+    checks: &mut DoctorFindings,
+) {
     let mut by = checks.by(told!("replication"));
     let jobs = match visit.survey.replications(to).await {
         Ok(jobs) => jobs,
@@ -89,15 +93,20 @@ fn windows(policy: &Policy, host: &HostName) -> String {
     if names.is_empty() { String::new() } else { format!(" ({})", names.join(", ")) }
 }
 
-async fn backups(visit: &Visit<'_>, policy: &Policy, to: &HostName, checks: &mut Checks) {
+async fn backups(
+    visit: &DoctorContext<'_>,
+    policy: &Policy,
+    to: &HostName,
+    checks: &mut DoctorFindings,
+) {
     let mut by = checks.by(told!("backups"));
     let mut collides = false;
     if let (Some(Ok(Answer::BackupJobs(jobs))), Some(Ok(Answer::Storages(storages)))) =
         (answer(&visit.seen, &Question::BackupJobs), answer(&visit.seen, &Question::Storages))
     {
-        for one in glance(policy, &visit.seen, |scene| missed(scene, jobs, storages)) {
+        for one in plan_without_journal(policy, &visit.seen, |ctx| missed(ctx, jobs, storages)) {
             collides = true;
-            by.add(State::Warning, (one.sentence, one.remedy.into()));
+            by.add(FindingState::Warning, (one.sentence, one.remedy.into()));
         }
     }
     let jobs = match visit.survey.backup_jobs(to).await {
@@ -130,9 +139,9 @@ async fn backups(visit: &Visit<'_>, policy: &Policy, to: &HostName, checks: &mut
 /// Hosts that may be powered off and that the job needs: the one that serves its storage, and the
 /// one it is bound to. (If the latter has guests, they have been reported already.)
 fn affected_hosts<'a>(
-    visit: &'a Visit<'_>,
+    visit: &'a DoctorContext<'_>,
     policy: &'a Policy,
-    job: &JobFound,
+    job: &SurveyedJob,
 ) -> Vec<&'a HostName> {
     let serves = |host: &&HostName| {
         let serves = policy.host(host).map(|host| host.serves.as_slice()).unwrap_or_default();
@@ -151,7 +160,7 @@ fn affected_hosts<'a>(
 }
 
 /// Whether a window, or a policy for backups, keeps `host` on at the next run of the job.
-fn covered(policy: &Policy, host: &HostName, job: &JobFound) -> bool {
+fn covered(policy: &Policy, host: &HostName, job: &SurveyedJob) -> bool {
     let for_backups = policy.rules().iter().any(|rule| {
         let for_this = rule.for_backups.as_ref().map(|one| &one.storage) == job.storage.as_ref();
         rule.hosts.contains(host) && rule.for_backups.is_some() && for_this
@@ -162,7 +171,7 @@ fn covered(policy: &Policy, host: &HostName, job: &JobFound) -> bool {
 
 /// A shared storage whose server is a host that may be powered off. PVE does not know this, so the
 /// policy must say it.
-fn serving(visit: &Visit<'_>, policy: &Policy, checks: &mut Checks) {
+fn serving(visit: &DoctorContext<'_>, policy: &Policy, checks: &mut DoctorFindings) {
     let mut by = checks.by(told!("serves"));
     let declared = |host: &HostName, name: &str| {
         let serves = policy.host(host).map(|host| host.serves.as_slice()).unwrap_or_default();
@@ -189,13 +198,13 @@ fn serving(visit: &Visit<'_>, policy: &Policy, checks: &mut Checks) {
 }
 
 /// Storages and the addresses of their servers, as listed by any host.
-fn servers<'a>(visit: &'a Visit<'_>) -> impl Iterator<Item = (&'a String, &'a String)> {
+fn servers<'a>(visit: &'a DoctorContext<'_>) -> impl Iterator<Item = (&'a String, &'a String)> {
     let reports = visit.reports.values().filter_map(|report| report.as_ref().ok());
     reports.take(1).flat_map(|report| &report.servers)
 }
 
 /// Whether a server's address belongs to `host`, by its own addresses or those in corosync.conf.
-fn is_served_by(visit: &Visit<'_>, host: &HostName, server: &str) -> bool {
+fn is_served_by(visit: &DoctorContext<'_>, host: &HostName, server: &str) -> bool {
     let node = visit.seen.hosts.get(host).map_or(host.as_str(), |look| look.node.as_str());
     let reports = visit
         .reports

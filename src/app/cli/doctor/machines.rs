@@ -3,15 +3,21 @@
 
 use std::path::Path;
 
-use super::{Checks, State, Visit, candidates};
-use crate::cli::live;
-use spot_model::{HostName, WayKind};
-use crate::journal::Journal;
-use crate::io::machines::{self, Found, Machine, Off, Probe, RealLink, address_of};
-use spot_planner::plan::unknown_ways;
 use spot_messages::{list, remedied, row};
+use spot_model::{HostName, PowerDeviceKind};
+use spot_planner::plan::unknown_ways;
 
-pub(super) async fn machines(visit: &Visit<'_>, checks: &mut Checks) -> anyhow::Result<()> {
+use super::{DoctorContext, DoctorFindings, FindingState, candidates};
+use crate::cli::connect;
+use crate::io::machines::{
+    self, MachineConfig, MachineProbe, ProbeResult, RealLink, ShutdownMethod, address_of,
+};
+use crate::journal::Journal;
+
+pub(super) async fn machines(
+    visit: &DoctorContext<'_>,
+    checks: &mut DoctorFindings,
+) -> anyhow::Result<()> {
     let setup = &visit.config.beside;
     let link = RealLink::new(setup).map_err(anyhow::Error::msg)?;
     for (name, machine) in &setup.machines {
@@ -28,16 +34,16 @@ pub(super) async fn machines(visit: &Visit<'_>, checks: &mut Checks) -> anyhow::
         setup.addresses().into_iter().flat_map(|(name, address)| [name.to_owned(), address]);
     let known: Vec<String> = apis.chain(hosts.cloned()).chain(beside).collect();
     for offer in candidates::offers(&visit.survey, host, &known).await {
-        checks.by(row!(MACHINES, "machine_offer/how")).add(State::Good, offer);
+        checks.by(row!(MACHINES, "machine_offer/how")).add(FindingState::Good, offer);
     }
     Ok(())
 }
 
 async fn machine(
-    visit: &Visit<'_>,
+    visit: &DoctorContext<'_>,
     link: &RealLink,
-    (host, machine): (&HostName, &Machine),
-    checks: &mut Checks,
+    (host, machine): (&HostName, &MachineConfig),
+    checks: &mut DoctorFindings,
 ) {
     let mut by = checks.by(row!(MACHINES, "machine/how", host));
     if !visit.seen.is_machine(host) {
@@ -49,17 +55,17 @@ async fn machine(
     if !machine.seen().stoppable && visit.sleeps(host) {
         by.warning(row!(MACHINES, "no_off", host));
     }
-    if let Some(Off::Run(words)) = &machine.off
+    if let Some(ShutdownMethod::Run(words)) = &machine.off
         && let Some(program) = words.first().filter(|program| !Path::new(program).is_file())
     {
         by.fault(row!(MACHINES, "machine/no_program", host, program));
     }
-    match machines::look(link, host, machine).await {
-        Found::Serves(_) => by.good(row!(MACHINES, "machine/serves", host)),
-        Found::Silent(why) => return by.unknown(row!(MACHINES, "machine/silent", host, why)),
-        Found::Stranger(why) => return by.fault(row!(MACHINES, "machine/stranger", why)),
+    match machines::probe_machine(link, host, machine).await {
+        ProbeResult::Serves(_) => by.good(row!(MACHINES, "machine/serves", host)),
+        ProbeResult::Silent(why) => return by.unknown(row!(MACHINES, "machine/silent", host, why)),
+        ProbeResult::Stranger(why) => return by.fault(row!(MACHINES, "machine/stranger", why)),
     }
-    let Probe::Pbs(api) = &machine.probe else { return };
+    let MachineProbe::Pbs(api) = &machine.probe else { return };
     match machines::tasks(link, host.as_str(), api).await {
         Ok(tasks) => by.good(row!(MACHINES, "machine_tasks", host, count = tasks.len())),
         Err(why) => return by.fault(row!(MACHINES, "machine_tasks/unread", host, why)),
@@ -70,9 +76,9 @@ async fn machine(
     }
 }
 
-async fn way(visit: &Visit<'_>, link: &RealLink, way: &str, checks: &mut Checks) {
+async fn way(visit: &DoctorContext<'_>, link: &RealLink, way: &str, checks: &mut DoctorFindings) {
     let (mut by, seen) = (checks.by(row!(MACHINES, "way/how", way)), visit.seen.ways[way]);
-    if seen.kind == WayKind::Socket && !seen.sees_off {
+    if seen.kind == PowerDeviceKind::Socket && !seen.sees_off {
         by.warning(row!(MACHINES, "way/blind", way));
     }
     if !seen.sees_off && !seen.measures {
@@ -91,14 +97,14 @@ async fn way(visit: &Visit<'_>, link: &RealLink, way: &str, checks: &mut Checks)
 }
 
 /// What the journal knows about the wakes of machines, and of each way of a host.
-fn wakes(visit: &Visit<'_>, checks: &mut Checks) {
+fn wakes(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let Some(policy) = visit.policy else { return };
     for unknown in unknown_ways(policy, &visit.seen) {
         checks
             .by(row!(MACHINES, "way_unknown/how"))
-            .add(State::Fault, (unknown.sentence, unknown.remedy.into()));
+            .add(FindingState::Fault, (unknown.sentence, unknown.remedy.into()));
     }
-    let journal = Journal::read_only(&live::journal(visit.config));
+    let journal = Journal::read_only(&connect::journal_path(visit.config));
     let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
     for (host, settings) in policy.hosts().iter().filter(|(host, _)| visit.sleeps(host)) {
         let (mut by, record) =
@@ -115,7 +121,7 @@ fn wakes(visit: &Visit<'_>, checks: &mut Checks) {
         }
         match &record.proof {
             _ if !settings.can_wake() => by.fault(row!(BLOCKED, "no_mac", host)),
-            Some(print) if *print == settings.wake_print() => {
+            Some(print) if *print == settings.wake_fingerprint() => {
                 by.good(row!(MACHINES, "wake_proven", host))
             }
             None if settings.wake.proven && record.unproven_because.is_none() => {

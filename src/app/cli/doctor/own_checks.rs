@@ -2,12 +2,13 @@
 //! without a clear result keeps its host on forever, and one with a wrong result lets it be powered
 //! off while in use.
 
-use super::{Checks, Visit};
-use crate::io::checks;
 use spot_model::HostName;
-use crate::io::machines::{Found, RealLink, look};
 
-pub(super) async fn own_checks(visit: &Visit<'_>, checks: &mut Checks) {
+use super::{DoctorContext, DoctorFindings};
+use crate::io::checks;
+use crate::io::machines::{ProbeResult, RealLink, probe_machine};
+
+pub(super) async fn own_checks(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let machines = visit.seen.machines.keys().filter(|name| visit.sleeps(name));
     for name in visit.may_power_off().into_iter().chain(machines) {
         let Some(host) = visit.policy.and_then(|policy| policy.host(name)) else { continue };
@@ -35,10 +36,10 @@ pub(super) async fn own_checks(visit: &Visit<'_>, checks: &mut Checks) {
 }
 
 /// Whether `name` is a machine that is on.
-async fn serves(visit: &Visit<'_>, name: &HostName) -> bool {
+async fn serves(visit: &DoctorContext<'_>, name: &HostName) -> bool {
     let setup = &visit.config.beside;
     let (Some(machine), Ok(link)) = (setup.machines.get(name), RealLink::new(setup)) else {
         return false;
     };
-    matches!(look(&link, name, machine).await, Found::Serves(_))
+    matches!(probe_machine(&link, name, machine).await, ProbeResult::Serves(_))
 }

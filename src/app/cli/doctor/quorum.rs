@@ -3,15 +3,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Checks, State, Visit, answer};
-use spot_model::quorum::disorder::{About, recognise, written_device_votes};
-use spot_model::quorum::not_taken_over;
-use spot_model::{Answer, Evidence, HostName, Question};
-use spot_model::Here;
-use spot_policy::votes::{Votes, never_off};
 use spot_messages::list;
+use spot_model::quorum::disorder::{OpenQuestion, recognise, written_device_votes};
+use spot_model::quorum::not_taken_over;
+use spot_model::{Answer, Evidence, Here, HostName, Question};
+use spot_policy::votes::{Votes, never_off};
 
-pub(super) fn quorum(visit: &Visit<'_>, checks: &mut Checks) {
+use super::{DoctorContext, DoctorFindings, FindingState, answer};
+
+pub(super) fn quorum(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let mut evidence: BTreeMap<&HostName, &Evidence> = BTreeMap::new();
     for (host, report) in &visit.reports {
         let node = &visit.awake[host];
@@ -31,7 +31,11 @@ pub(super) fn quorum(visit: &Visit<'_>, checks: &mut Checks) {
 }
 
 /// The members' view of the votes, and its irregularities.
-fn members(visit: &Visit<'_>, evidence: &BTreeMap<&HostName, &Evidence>, checks: &mut Checks) {
+fn members(
+    visit: &DoctorContext<'_>,
+    evidence: &BTreeMap<&HostName, &Evidence>,
+    checks: &mut DoctorFindings,
+) {
     let Some(shown) = evidence.values().next() else { return };
     let views = evidence.iter().map(|(host, view)| ((*host).clone(), *view)).collect();
     let node = |host: &HostName| {
@@ -42,10 +46,12 @@ fn members(visit: &Visit<'_>, evidence: &BTreeMap<&HostName, &Evidence>, checks:
     for one in &found {
         by.code = one.code();
         let state = match one.about() {
-            About::Views | About::Quorate | About::File | About::Return | About::Device => {
-                State::Fault
-            }
-            About::Remark => State::Warning,
+            OpenQuestion::Views
+            | OpenQuestion::Quorate
+            | OpenQuestion::File
+            | OpenQuestion::Return
+            | OpenQuestion::Device => FindingState::Fault,
+            OpenQuestion::Remark => FindingState::Warning,
         };
         by.add(state, (one.to_string(), one.remedy()));
     }
@@ -66,7 +72,7 @@ fn members(visit: &Visit<'_>, evidence: &BTreeMap<&HostName, &Evidence>, checks:
     }
     match (&shown.conf.device, shown.device_votes) {
         (Some(_), Some(cast))
-            if cast > 0 && found.iter().all(|one| one.about() != About::Device) =>
+            if cast > 0 && found.iter().all(|one| one.about() != OpenQuestion::Device) =>
         {
             by.good(told!("qdevice/votes"));
         }
@@ -82,7 +88,11 @@ fn of_device(evidence: &BTreeMap<&HostName, &Evidence>) -> u32 {
 }
 
 /// What the policies require of the votes.
-fn votes(visit: &Visit<'_>, evidence: &BTreeMap<&HostName, &Evidence>, checks: &mut Checks) {
+fn votes(
+    visit: &DoctorContext<'_>,
+    evidence: &BTreeMap<&HostName, &Evidence>,
+    checks: &mut DoctorFindings,
+) {
     let mut by = checks.by(told!("votes"));
     let Some(policy) = visit.policy else { return };
     let file = match answer(&visit.seen, &Question::ConfiguredVotes) {
@@ -109,7 +119,11 @@ fn votes(visit: &Visit<'_>, evidence: &BTreeMap<&HostName, &Evidence>, checks: &
 }
 
 /// One host that is quorate alone, and storages that others write to as well.
-fn uneven(visit: &Visit<'_>, evidence: &BTreeMap<&HostName, &Evidence>, checks: &mut Checks) {
+fn uneven(
+    visit: &DoctorContext<'_>,
+    evidence: &BTreeMap<&HostName, &Evidence>,
+    checks: &mut DoctorFindings,
+) {
     let mut by = checks.by(told!("uneven_votes"));
     let Some(Ok(Answer::ConfiguredVotes(file))) = answer(&visit.seen, &Question::ConfiguredVotes)
     else {

@@ -7,14 +7,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Checks, Visit, answer};
-use spot_model::rights::{Home, Missing, ROLES, Role, only_looks};
-use spot_model::{Answer, Permissions, Question, Tier};
-use spot_model::Mode;
-use spot_policy::Otherwise;
 use spot_messages::{advice, list, row};
+use spot_model::rights::{MissingPrivilege, ROLES, RightsScope, Role, is_read_only};
+use spot_model::{Answer, Mode, Permissions, Question, Tier};
+use spot_policy::Otherwise;
 
-pub(super) async fn rights(visit: &Visit<'_>, checks: &mut Checks) {
+use super::{DoctorContext, DoctorFindings, answer};
+
+pub(super) async fn rights(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     match answer(&visit.seen, &Question::Permissions) {
         Some(Ok(Answer::Permissions(permissions))) => {
             let account = Account::of(visit).await;
@@ -37,7 +37,7 @@ struct Account<'a> {
 }
 
 impl<'a> Account<'a> {
-    async fn of(visit: &'a Visit<'_>) -> Account<'a> {
+    async fn of(visit: &'a DoctorContext<'_>) -> Account<'a> {
         let token = visit.config.access.token.as_str();
         let user = token.split('!').next().unwrap_or(token);
         let may = match visit.any_host() {
@@ -90,24 +90,24 @@ fn ensure_role(role: &Role) -> String {
 
 /// Each missing right by path, with its purpose and the commands that grant it.
 fn missing(
-    visit: &Visit<'_>,
+    visit: &DoctorContext<'_>,
     permissions: &Permissions,
     account: &Account<'_>,
-    checks: &mut Checks,
+    checks: &mut DoctorFindings,
 ) {
     let home = home(visit);
-    let mut by_path: BTreeMap<String, Vec<Missing>> = BTreeMap::new();
+    let mut by_path: BTreeMap<String, Vec<MissingPrivilege>> = BTreeMap::new();
     // A read-only token is intended in a dry run, so only the privileges for reading are required
     // then.
     let looks = permissions.read_only() && visit.config.mode == Mode::DryRun;
-    let needed = |one: &Missing| !looks || only_looks(one.privilege);
+    let needed = |one: &MissingPrivilege| !looks || is_read_only(one.privilege);
     for one in home.missing(permissions).into_iter().filter(needed) {
         by_path.entry(one.path.clone()).or_default().push(one);
     }
     for path in permissions.blind_spots() {
         let (privilege, role) = ("VM.Audit", Role::of(&path, "VM.Audit"));
         let what_for = "to see every guest: a hidden one keeps its host on";
-        let hidden = Missing { path: path.clone(), privilege, what_for, role };
+        let hidden = MissingPrivilege { path: path.clone(), privilege, what_for, role };
         by_path.entry(path).or_insert_with(|| vec![hidden]);
     }
     let mut by = checks.by(told!("rights"));
@@ -134,8 +134,8 @@ fn missing(
 }
 
 /// The features in use that need rights.
-fn home(visit: &Visit<'_>) -> Home {
-    let mut home = Home::default();
+fn home(visit: &DoctorContext<'_>) -> RightsScope {
+    let mut home = RightsScope::default();
     for (name, look) in visit.seen.hosts.iter().filter(|(_, look)| look.listed) {
         match visit.tier(name) {
             Some(Tier::Medium | Tier::High) => home.sleepers.push(look.node.clone()),
@@ -163,10 +163,10 @@ fn unused(permissions: &Permissions) -> BTreeSet<&str> {
 /// Unused rights, and rights to power off hosts that must stay on. PVE's own refusal is the last
 /// line of defence, so these rights are better removed.
 fn too_many(
-    visit: &Visit<'_>,
+    visit: &DoctorContext<'_>,
     permissions: &Permissions,
     account: &Account<'_>,
-    checks: &mut Checks,
+    checks: &mut DoctorFindings,
 ) {
     let mut by = checks.by(told!("rights_unused"));
     let unused = unused(permissions);

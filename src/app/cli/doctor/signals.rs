@@ -1,24 +1,25 @@
 //! Signals of `spot.yaml`, each read once, and signals that only a policy names.
 
-use super::{Checks, State, Visit};
-use crate::cli::check::signals::{doubt, no_list};
-use crate::cli::output::Sheet;
-use spot_model::{Period, Reading, Signal};
-use spot_policy::{Condition, Policy};
-use crate::io::signals;
 use spot_messages::phrase;
+use spot_model::{Period, Signal, SignalReading};
+use spot_policy::{Condition, Policy};
 
-pub(super) async fn signals(visit: &Visit<'_>, checks: &mut Checks) {
+use super::{DoctorContext, DoctorFindings, FindingState};
+use crate::cli::check::signals::{doubt, no_list};
+use crate::cli::output::Console;
+use crate::io::signals;
+
+pub(super) async fn signals(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let now = visit.seen.at.civil;
     for (name, source) in &visit.config.signals {
         let mut by = checks.by(told!("signal", signal = name));
         let mut signal = Signal::default();
-        signal.take(Reading { at: now, value: signals::read(source, now).await });
+        signal.take(SignalReading { at: now, value: signals::read(source, now).await });
         if let Some((why, _)) = &signal.fault {
             by.fault(told!("signal/unread", why, signal = name));
             continue;
         }
-        let list = summary(&signal.list).map(|list| Sheet::stdout(now).localised(&list));
+        let list = summary(&signal.list).map(|list| Console::stdout(now).localised(&list));
         let Some((value, _)) = &signal.last else {
             by.good(told!("signal/later", list = list.unwrap_or_default(), signal = name));
             continue;
@@ -39,12 +40,14 @@ pub(super) async fn signals(visit: &Visit<'_>, checks: &mut Checks) {
     for condition in visit.policy.into_iter().flat_map(Policy::conditions) {
         let mut by = checks.by(told!("signal/condition", condition));
         if let Some(doubt) = doubt(condition, &visit.config.signals) {
-            by.add(State::Fault, doubt);
+            by.add(FindingState::Fault, doubt);
         }
     }
     for rule in visit.policy.into_iter().flat_map(Policy::rules) {
         if let Some(doubt) = no_list(rule, &visit.config.signals) {
-            checks.by(told!("signal/condition", condition = "cheapest")).add(State::Fault, doubt);
+            checks
+                .by(told!("signal/condition", condition = "cheapest"))
+                .add(FindingState::Fault, doubt);
         }
     }
 }

@@ -5,20 +5,21 @@
 //! PVE does not report whether a card has Wake-on-LAN enabled. So the command is shown unless the
 //! host was seen to wake.
 
-use crate::cli::live;
+use spot_messages::list;
 use spot_model::{HostName, Mac};
-use crate::journal::Journal;
 use spot_planner::ledger::HostRecord;
 use spot_policy::Host;
 use spot_pve::{Nic, nics_behind};
+
+use super::{DoctorContext, DoctorFindings};
+use crate::cli::connect;
 use crate::io::wol;
-use spot_messages::list;
+use crate::journal::Journal;
 
-use super::{Checks, Visit};
-
-pub(super) async fn waking(visit: &Visit<'_>, checks: &mut Checks) {
+pub(super) async fn waking(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     interfaces(visit, checks);
-    let ledger = Journal::read_only(&live::journal(visit.config)).and_then(|one| one.replay()).ok();
+    let ledger =
+        Journal::read_only(&connect::journal_path(visit.config)).and_then(|one| one.replay()).ok();
     for name in visit.may_power_off() {
         let Some(host) = visit.policy.and_then(|policy| policy.host(name)) else { continue };
         if !visit.seen.hosts.get(name).is_none_or(|look| look.listed) {
@@ -31,7 +32,7 @@ pub(super) async fn waking(visit: &Visit<'_>, checks: &mut Checks) {
 }
 
 /// The interfaces of this machine that send packets.
-fn interfaces(visit: &Visit<'_>, checks: &mut Checks) {
+fn interfaces(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let mut by = checks.by(told!("wake_interface"));
     if !visit.config.wake_only.is_empty() {
         return by.warning(told!("wake_interface/only", addresses = list(&visit.config.wake_only)));
@@ -61,7 +62,12 @@ fn interfaces(visit: &Visit<'_>, checks: &mut Checks) {
 }
 
 /// Compares the hardware address with those that PVE and the host itself report.
-async fn address(visit: &Visit<'_>, name: &HostName, host: &Host, checks: &mut Checks) {
+async fn address(
+    visit: &DoctorContext<'_>,
+    name: &HostName,
+    host: &Host,
+    checks: &mut DoctorFindings,
+) {
     let mut by = checks.by(told!("wake_mac", host = name));
     if host.macs.is_empty() && host.can_wake() {
         return;
@@ -122,7 +128,7 @@ fn wol_capable(nics: &[Nic], mac: Mac) -> Option<&Nic> {
     if found.made { nics.iter().find(part) } else { Some(found) }
 }
 
-fn own(visit: &Visit<'_>, name: &HostName, nics: &[Nic]) -> String {
+fn own(visit: &DoctorContext<'_>, name: &HostName, nics: &[Nic]) -> String {
     let evidence =
         visit.reports.get(name).and_then(|one| one.as_ref().ok()?.evidence.as_ref().ok());
     let addresses = evidence.map_or(&[][..], |one| &one.addresses);
@@ -135,11 +141,11 @@ fn own(visit: &Visit<'_>, name: &HostName, nics: &[Nic]) -> String {
 }
 
 fn proof(
-    visit: &Visit<'_>,
+    visit: &DoctorContext<'_>,
     name: &HostName,
     host: &Host,
     record: Option<&HostRecord>,
-    checks: &mut Checks,
+    checks: &mut DoctorFindings,
 ) {
     if host.macs.is_empty() {
         return;
@@ -153,14 +159,14 @@ fn proof(
     let revoked = record.is_some_and(|record| record.unproven_because.is_some());
     let vouched = host.wake.proven
         && match proven {
-            Some(print) => *print == host.wake_print(),
+            Some(print) => *print == host.wake_fingerprint(),
             None => !revoked,
         };
     match (proven, record) {
         // It is not recorded whether a test wake or `proven: true` counts, so the weaker statement
         // is shown.
         (_, _) if vouched => by.good(told!("wake_proven/vouched", host = name)),
-        (Some(print), _) if *print == host.wake_print() => {
+        (Some(print), _) if *print == host.wake_fingerprint() => {
             by.good(told!("wake_proven/seen", host = name))
         }
         (Some(_), _) => by.warning(told!("wake_proven/changed", host = name)),

@@ -7,22 +7,22 @@
 use std::io::{BufRead, IsTerminal, Write};
 
 use nix::sys::termios::{self, LocalFlags, SetArg};
-
-use crate::cli::output::{Sheet, plain};
-use spot_pve::Secret;
 use spot_messages::{advice, phrase};
+use spot_pve::Secret;
+
+use crate::cli::output::{Console, plain};
 
 /// A secret of PVE has 36 characters.
 const SECRET_AT_MOST_BYTES: usize = 4_096;
 
-pub(super) struct Questions {
+pub(super) struct Prompter {
     terminal: bool,
     yes: bool,
     missing: Vec<String>,
 }
 
 #[derive(Clone, Copy)]
-pub(super) struct Question<'a> {
+pub(super) struct Prompt<'a> {
     pub flag: &'a str,
     pub text: &'a str,
     /// The value of the flag.
@@ -30,13 +30,13 @@ pub(super) struct Question<'a> {
     pub proposal: Option<&'a str>,
 }
 
-impl Questions {
-    pub(super) fn new(yes: bool) -> Questions {
-        Questions { terminal: std::io::stdin().is_terminal(), yes, missing: Vec::new() }
+impl Prompter {
+    pub(super) fn new(yes: bool) -> Prompter {
+        Prompter { terminal: std::io::stdin().is_terminal(), yes, missing: Vec::new() }
     }
 
     /// Whether questions can be asked at a terminal.
-    pub(super) fn asks(&self) -> bool {
+    pub(super) fn is_interactive(&self) -> bool {
         self.terminal && !self.yes
     }
 
@@ -57,13 +57,13 @@ impl Questions {
         anyhow::bail!("{why}\n  {}\n{or}", self.missing.join("\n  "))
     }
 
-    /// `None`: there was no answer, which [`Questions::all_answered`] reports later.
+    /// `None`: there was no answer, which [`Prompter::all_answered`] reports later.
     pub(super) fn text<T>(
         &mut self,
-        question: Question<'_>,
+        question: Prompt<'_>,
         read: impl Fn(&str) -> Result<T, String>,
     ) -> anyhow::Result<Option<T>> {
-        let Question { flag, text, given, proposal } = question;
+        let Prompt { flag, text, given, proposal } = question;
         if let Some(given) = given {
             let name = flag.split(' ').next().unwrap_or(flag);
             return read(given).map(Some).map_err(|why| anyhow::anyhow!("{name}: {why}"));
@@ -97,7 +97,7 @@ impl Questions {
     /// After a wrong answer: at a terminal the question is asked again, a wrong flag ends the
     /// command.
     pub(super) fn again(&self, given: bool, why: anyhow::Error) -> anyhow::Result<()> {
-        if given || !self.asks() { Err(why) } else { prompt(&format!("  {why:#}\n")) }
+        if given || !self.is_interactive() { Err(why) } else { prompt(&format!("  {why:#}\n")) }
     }
 
     /// A yes-or-no choice; `--yes` accepts the proposal, which is no.
@@ -176,7 +176,7 @@ fn prompt(text: &str) -> anyhow::Result<()> {
 pub(super) fn wrapped(text: &str) -> String {
     let end = &text[text.trim_end().len()..];
     let indent = &text[..text.len() - text.trim_start().len()];
-    let sheet = Sheet::stdout(crate::cli::now());
+    let sheet = Console::stdout(crate::cli::now());
     sheet.wrapped(indent, indent, &plain(text.trim())) + end
 }
 
@@ -238,8 +238,8 @@ mod tests {
 
     #[test]
     fn without_a_terminal_all_open_questions_are_listed() {
-        let mut ask = Questions { terminal: false, yes: false, missing: Vec::new() };
-        let question = |flag, given, proposal| Question { flag, text: "?", given, proposal };
+        let mut ask = Prompter { terminal: false, yes: false, missing: Vec::new() };
+        let question = |flag, given, proposal| Prompt { flag, text: "?", given, proposal };
         let plain = |text: &str| Ok::<_, String>(text.to_owned());
         assert_eq!(ask.text(question("--a", Some("x"), None), plain).unwrap().unwrap(), "x");
         assert_eq!(ask.text(question("--b", None, Some("y")), plain).unwrap(), None);
@@ -248,7 +248,7 @@ mod tests {
         let said = ask.all_answered().unwrap_err().to_string();
         assert!(said.contains("--b\n  --c\n  --d") && !said.contains("--a"), "{said}");
 
-        let mut yes = Questions { terminal: false, yes: true, missing: Vec::new() };
+        let mut yes = Prompter { terminal: false, yes: true, missing: Vec::new() };
         assert_eq!(yes.text(question("--b", None, Some("y")), plain).unwrap().unwrap(), "y");
         assert_eq!(yes.decide("--c", "?", None).unwrap(), Some(false));
         assert_eq!(

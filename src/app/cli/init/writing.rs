@@ -9,10 +9,10 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use nix::unistd::{AccessFlags, access};
-
-use super::finding::Location;
 use spot_model::{Mac, Tier};
 use spot_pve::{Fingerprint, Secret};
+
+use super::discovery::SpotLocation;
 
 /// The folder that the package and systemd's unit use.
 const USUAL_FOLDER: &str = "/etc/spot";
@@ -33,19 +33,19 @@ const PINNED: &str = "\
     # pin belongs here, and `spot doctor` shows it.\n";
 
 /// All findings and answers.
-pub(super) struct Draft {
+pub(super) struct InitAnswers {
     pub cluster: String,
-    pub hosts: Vec<HostDraft>,
+    pub hosts: Vec<HostAnswers>,
     /// The certificate (PEM) of the cluster's own CA, if it covers a host.
     pub authority: Option<String>,
     pub token: String,
-    pub here: Location,
+    pub here: SpotLocation,
     pub wake_only: Option<SocketAddr>,
     pub clock_trusted: bool,
     pub timezone: String,
 }
 
-pub(super) struct HostDraft {
+pub(super) struct HostAnswers {
     pub name: String,
     pub url: String,
     /// Set if the CA does not cover the host, or this could not be checked.
@@ -61,7 +61,7 @@ pub(super) struct HostDraft {
 }
 
 /// The paths of the files.
-pub(super) struct Places {
+pub(super) struct InitPaths {
     pub config: PathBuf,
     folder: PathBuf,
     secret: PathBuf,
@@ -71,8 +71,8 @@ pub(super) struct Places {
     socket: PathBuf,
 }
 
-impl Places {
-    pub(super) fn of(config: &Path, state: Option<PathBuf>, socket: Option<PathBuf>) -> Places {
+impl InitPaths {
+    pub(super) fn of(config: &Path, state: Option<PathBuf>, socket: Option<PathBuf>) -> InitPaths {
         let folder = match config.parent() {
             Some(folder) if !folder.as_os_str().is_empty() => folder.to_owned(),
             Some(_) | None => PathBuf::from("."),
@@ -82,7 +82,7 @@ impl Places {
             given.unwrap_or_else(|| PathBuf::from(if usual { usually } else { beside }))
         };
         let policies = folder.join("policies");
-        Places {
+        InitPaths {
             config: config.to_owned(),
             secret: folder.join("credentials").join(CREDENTIAL),
             policy: policies.join(FIRST_POLICY),
@@ -111,7 +111,7 @@ impl Places {
     }
 
     /// Files that would be overwritten.
-    pub(super) fn taken(&self) -> Vec<&Path> {
+    pub(super) fn existing_files(&self) -> Vec<&Path> {
         let mut all = vec![self.config.as_path(), self.secret.as_path()];
         if self.other_policies().is_empty() {
             all.push(&self.policy);
@@ -135,14 +135,14 @@ impl Places {
     /// Writes all files, and prints a line for each.
     pub(super) fn write(
         &self,
-        draft: &Draft,
+        draft: &InitAnswers,
         secret: &Secret,
         keep_policies: bool,
     ) -> anyhow::Result<Vec<String>> {
         let mut told = Vec::new();
         folder(&self.folder, 0o755)?;
         folder(&self.folder.join("credentials"), 0o700)?;
-        for path in self.taken() {
+        for path in self.existing_files() {
             told.push(format!("kept the old {} as {}", path.display(), keep(path)?.display()));
         }
         put(&self.secret, &format!("{}\n", secret.reveal()), 0o600)?;
@@ -166,7 +166,7 @@ impl Places {
         Ok(told)
     }
 
-    fn spot_yaml(&self, draft: &Draft) -> String {
+    fn spot_yaml(&self, draft: &InitAnswers) -> String {
         let mut out = format!(
             "# How spot reaches cluster {}, written by `spot init`. The policies say when its hosts run.\n# Relative paths start at this file's folder.\n\n{}hosts:\n",
             quoted_comment(&draft.cluster),
@@ -190,9 +190,9 @@ impl Places {
             draft.token
         );
         let _ = match &draft.here {
-            Location::Host(host) => writeln!(out, "here: {host}"),
-            Location::Guest(vmid) => writeln!(out, "here: {{ vmid: {vmid} }}"),
-            Location::Outside => writeln!(out, "here: outside"),
+            SpotLocation::Host(host) => writeln!(out, "here: {host}"),
+            SpotLocation::Guest(vmid) => writeln!(out, "here: {{ vmid: {vmid} }}"),
+            SpotLocation::Outside => writeln!(out, "here: outside"),
         };
         let clock = if draft.clock_trusted { "trust" } else { "check" };
         let _ = write!(
@@ -217,7 +217,7 @@ impl Places {
 
 /// A first policy without risk: windows during the day for hosts that are on now, the others on
 /// demand.
-fn policy(draft: &Draft) -> String {
+fn policy(draft: &InitAnswers) -> String {
     let mut out = format!(
         "# What spot should want of the cluster {}. Keep this file in git; check it with `spot check`.\n\
          # Written by `spot init` as a beginning: change whatever does not fit.\n\n\
@@ -253,7 +253,7 @@ fn policy(draft: &Draft) -> String {
     out
 }
 
-fn of_host(host: &HostDraft) -> String {
+fn of_host(host: &HostAnswers) -> String {
     let votes = match host.votes {
         Some(1) => " (1 vote)".to_owned(),
         Some(votes) => format!(" ({votes} votes)"),

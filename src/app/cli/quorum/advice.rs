@@ -8,25 +8,27 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use serde::Serialize;
-
-use super::super::output::{Sheet, Style, plain, table};
-use super::super::place::Place;
-use super::super::{Exit, QuorumArgs, check, output};
-use super::whatif;
-use spot_model::quorum::advise::{Advice, Change, Home, How, Remedy, advise, change_steps};
+use spot_messages::phrase;
+use spot_model::quorum::advise::{
+    Advice, AdviceInput, Change, ConfEdit, Remedy, advise, change_steps,
+};
 use spot_model::quorum::conf::{Algorithm, Conf};
 use spot_model::quorum::{diff, foresight};
 use spot_model::{Evidence, HostName};
-use crate::config::Config;
 use spot_policy::Policy;
 use spot_policy::votes::off_together;
-use spot_messages::phrase;
+
+use super::super::output::{Console, Style, plain, table};
+use super::super::{Exit, QuorumArgs, check, output};
+use super::whatif;
+use crate::cli::config_path::ConfigPath;
+use crate::config::Config;
 
 #[derive(Serialize)]
-struct Document {
+struct AdviceReport {
     version: u32,
     cluster: Option<String>,
-    hosts: Vec<Votes>,
+    hosts: Vec<AdvisedVotes>,
     /// The smallest sets of hosts that the policies leave on.
     awake: Vec<Vec<HostName>>,
     reserve: u32,
@@ -34,22 +36,22 @@ struct Document {
     /// reserve.
     failing: Vec<Vec<HostName>>,
     failing_with_reserve: Vec<Vec<HostName>>,
-    without_reserve: Told,
-    with_reserve: Told,
-    other: Option<Told>,
+    without_reserve: AdviceView,
+    with_reserve: AdviceView,
+    other: Option<AdviceView>,
     apply: Vec<String>,
-    warnings: Vec<Warned>,
+    warnings: Vec<AdviceWarningView>,
 }
 
 #[derive(Serialize)]
-struct Votes {
+struct AdvisedVotes {
     name: HostName,
     votes: u32,
 }
 
 #[derive(Serialize)]
 #[serde(rename_all = "lowercase")]
-enum Kind {
+enum AdviceKind {
     Nothing,
     Votes,
     Qdevice,
@@ -57,19 +59,19 @@ enum Kind {
 }
 
 #[derive(Serialize)]
-struct Told {
-    kind: Kind,
+struct AdviceView {
+    kind: AdviceKind,
     sentence: String,
-    hosts: Vec<Votes>,
-    device: Option<Device>,
+    hosts: Vec<AdvisedVotes>,
+    device: Option<QdeviceView>,
     cost: Option<String>,
     /// In this order; empty if nothing changes.
-    steps: Vec<Step>,
+    steps: Vec<AdviceStepView>,
 }
 
 /// One change of corosync.conf.
 #[derive(Serialize)]
-struct Step {
+struct AdviceStepView {
     sentence: String,
     /// PVE's command that changes the file; `null` if it must be edited.
     command: Option<String>,
@@ -78,22 +80,26 @@ struct Step {
 }
 
 #[derive(Serialize)]
-struct Device {
+struct QdeviceView {
     algorithm: &'static str,
     votes: Option<u32>,
 }
 
 #[derive(Serialize)]
-struct Warned {
+struct AdviceWarningView {
     code: &'static str,
     sentence: String,
 }
 
 /// Advice for the nodes of a what-if file.
-pub(super) fn from_file(config: &Place, args: &QuorumArgs, file: &Path) -> anyhow::Result<Exit> {
+pub(super) fn from_file(
+    config: &ConfigPath,
+    args: &QuorumArgs,
+    file: &Path,
+) -> anyhow::Result<Exit> {
     let (whatif, text) = whatif::read(file)?;
     let conf = whatif.conf;
-    let policy = check::valid_at(config, args.policies.as_deref())?;
+    let policy = check::find_policy(config, args.policies.as_deref())?;
     let text = text.unwrap_or_else(|| diff::sketch(&conf));
     let home = home(&policy, conf, false, None);
     tell(args, None, &home, &text)
@@ -102,11 +108,11 @@ pub(super) fn from_file(config: &Place, args: &QuorumArgs, file: &Path) -> anyho
 /// Advice for the present cluster.
 pub(super) async fn live(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> {
     let policy = match args.policies.as_deref() {
-        Some(path) => check::valid(path)?,
-        None => check::in_force(config)?,
+        Some(path) => check::load_policy(path)?,
+        None => check::current_policy(config)?,
     };
     let seen = super::reports(config, &policy).await?;
-    let view = super::View::new(config, &policy, &seen);
+    let view = super::QuorumContext::new(config, &policy, &seen);
     let Some((_, any)) = view.evidence.first_key_value() else {
         anyhow::bail!(phrase!(QUORUM, "no_report", why = view.gaps.join("; ")));
     };
@@ -121,7 +127,7 @@ pub(super) async fn live(config: &Config, args: &QuorumArgs) -> anyhow::Result<E
 }
 
 /// Where the QDevice's server runs, if that is inside the cluster.
-fn server_inside(any: &Evidence, view: &super::View) -> Option<String> {
+fn server_inside(any: &Evidence, view: &super::QuorumContext) -> Option<String> {
     let device = any.conf.device.as_ref()?;
     if let Some(host) = view.bounds.qnetd_on.first() {
         return Some(host.to_string());
@@ -132,7 +138,12 @@ fn server_inside(any: &Evidence, view: &super::View) -> Option<String> {
     reported.map(|(host, _)| host.to_string()).or_else(|| named.map(|(node, _)| node.clone()))
 }
 
-fn home(policy: &Policy, conf: Conf, shared_storage: bool, server_inside: Option<String>) -> Home {
+fn home(
+    policy: &Policy,
+    conf: Conf,
+    shared_storage: bool,
+    server_inside: Option<String>,
+) -> AdviceInput {
     let all: BTreeSet<HostName> = conf.nodes.values().map(|node| node.name.clone()).collect();
     // corosync.conf contains PVE's names.
     let node =
@@ -144,13 +155,20 @@ fn home(policy: &Policy, conf: Conf, shared_storage: bool, server_inside: Option
             all.difference(&asleep).cloned().collect()
         })
         .collect();
-    Home { conf, awake, spare: policy.quorum().spare, shared_storage, server_inside, server: None }
+    AdviceInput {
+        conf,
+        awake,
+        spare: policy.quorum().spare,
+        shared_storage,
+        server_inside,
+        server: None,
+    }
 }
 
 fn tell(
     args: &QuorumArgs,
     cluster: Option<String>,
-    home: &Home,
+    home: &AdviceInput,
     text: &str,
 ) -> anyhow::Result<Exit> {
     let advice = advise(home);
@@ -158,12 +176,17 @@ fn tell(
     if args.look.json {
         output::json(&document)?
     } else {
-        output::raw(draw(&Sheet::stdout(super::super::now()), &document).as_bytes())?;
+        output::raw(draw(&Console::stdout(super::super::now()), &document).as_bytes())?;
     }
     Ok(Exit::Yes)
 }
 
-fn document(cluster: Option<String>, home: &Home, advice: &Advice, text: &str) -> Document {
+fn document(
+    cluster: Option<String>,
+    home: &AdviceInput,
+    advice: &Advice,
+    text: &str,
+) -> AdviceReport {
     let lists = |sets: &[BTreeSet<HostName>]| -> Vec<Vec<HostName>> {
         sets.iter().map(|set| set.iter().cloned().collect()).collect()
     };
@@ -171,11 +194,11 @@ fn document(cluster: Option<String>, home: &Home, advice: &Advice, text: &str) -
     let without_reserve = describe(&home.conf, &advice.without_spare, text);
     let other = advice.other.as_ref().map(|change| changed(&home.conf, change, text));
     let apply = apply([&with_reserve, &without_reserve].into_iter().chain(&other));
-    let warned = |warning: &spot_model::quorum::advise::Warning| Warned {
+    let warned = |warning: &spot_model::quorum::advise::Warning| AdviceWarningView {
         code: warning.code,
         sentence: warning.sentence.clone(),
     };
-    Document {
+    AdviceReport {
         version: 1,
         cluster,
         hosts: hosts(&home.conf),
@@ -191,16 +214,16 @@ fn document(cluster: Option<String>, home: &Home, advice: &Advice, text: &str) -
     }
 }
 
-fn hosts(conf: &Conf) -> Vec<Votes> {
-    let one = |node: &spot_model::quorum::conf::NodeConf| Votes {
+fn hosts(conf: &Conf) -> Vec<AdvisedVotes> {
+    let one = |node: &spot_model::quorum::conf::NodeConf| AdvisedVotes {
         name: node.name.clone(),
         votes: node.votes,
     };
     conf.nodes.values().map(one).collect()
 }
 
-fn describe(conf: &Conf, remedy: &Remedy, text: &str) -> Told {
-    let plain = |kind, sentence: &str| Told {
+fn describe(conf: &Conf, remedy: &Remedy, text: &str) -> AdviceView {
+    let plain = |kind, sentence: &str| AdviceView {
         kind,
         sentence: sentence.to_owned(),
         hosts: hosts(conf),
@@ -209,13 +232,13 @@ fn describe(conf: &Conf, remedy: &Remedy, text: &str) -> Told {
         steps: Vec::new(),
     };
     match remedy {
-        Remedy::Nothing => plain(Kind::Nothing, &phrase!(QUORUM, "advice/nothing")),
-        Remedy::Impossible(why) => plain(Kind::Impossible, why),
+        Remedy::Nothing => plain(AdviceKind::Nothing, &phrase!(QUORUM, "advice/nothing")),
+        Remedy::Impossible(why) => plain(AdviceKind::Impossible, why),
         Remedy::Change(change) => changed(conf, change, text),
     }
 }
 
-fn changed(from: &Conf, change: &Change, text: &str) -> Told {
+fn changed(from: &Conf, change: &Change, text: &str) -> AdviceView {
     let (steps, sentence) = match steps(from, change, text) {
         Ok(steps) => (steps, change.sentence.clone()),
         Err(why) => (Vec::new(), phrase!(QUORUM, "advice/no_diff", change = change.sentence, why)),
@@ -224,19 +247,19 @@ fn changed(from: &Conf, change: &Change, text: &str) -> Told {
         Algorithm::Ffsplit => "ffsplit",
         Algorithm::Lms => "lms",
     };
-    Told {
-        kind: if change.device.is_some() { Kind::Qdevice } else { Kind::Votes },
+    AdviceView {
+        kind: if change.device.is_some() { AdviceKind::Qdevice } else { AdviceKind::Votes },
         sentence,
         hosts: hosts(&change.conf),
         device: change
             .device
-            .map(|one| Device { algorithm: name(one.algorithm), votes: one.votes }),
+            .map(|one| QdeviceView { algorithm: name(one.algorithm), votes: one.votes }),
         cost: change.cost.clone(),
         steps,
     }
 }
 
-fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<Step>, String> {
+fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<AdviceStepView>, String> {
     let (mut now, mut text) = (from.clone(), text.to_owned());
     let mut steps = Vec::new();
     for change_step in change_steps(from, &change.conf) {
@@ -246,12 +269,12 @@ fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<Step>, String> 
             now.device.is_some() && algorithm(&now) != algorithm(&change_step.conf);
         let (sentence, command) = match change_step.how {
             // The QDevice's server does not allow different algorithms within one cluster.
-            How::ByHand if other_algorithm => (phrase!(QUORUM, "step/algorithm"), None),
-            How::ByHand => (phrase!(QUORUM, "step/edit"), None),
-            How::Remove => {
+            ConfEdit::ByHand if other_algorithm => (phrase!(QUORUM, "step/algorithm"), None),
+            ConfEdit::ByHand => (phrase!(QUORUM, "step/edit"), None),
+            ConfEdit::Remove => {
                 (phrase!(QUORUM, "step/remove"), Some("pvecm qdevice remove".to_owned()))
             }
-            How::SetUp { forced } => (
+            ConfEdit::SetUp { forced } => (
                 phrase!(QUORUM, "step/set_up"),
                 Some(format!(
                     "pvecm qdevice setup ADDRESS-OF-THE-QDEVICE{}",
@@ -264,7 +287,7 @@ fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<Step>, String> 
             // PVE's command changes the file itself, not a copy.
             Some(_) => changed.diff.replacen("corosync.conf.new", "corosync.conf", 1),
         };
-        steps.push(Step { sentence, command, diff });
+        steps.push(AdviceStepView { sentence, command, diff });
         (now, text) = (change_step.conf, changed.text);
     }
     Ok(steps)
@@ -272,8 +295,8 @@ fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<Step>, String> 
 
 /// Instructions for every step: the procedure of PVE's manual for changes of corosync.conf, and
 /// known pitfalls.
-fn apply<'t>(advised: impl Iterator<Item = &'t Told>) -> Vec<String> {
-    let steps: Vec<&Step> = advised.flat_map(|told| &told.steps).collect();
+fn apply<'t>(advised: impl Iterator<Item = &'t AdviceView>) -> Vec<String> {
+    let steps: Vec<&AdviceStepView> = advised.flat_map(|told| &told.steps).collect();
     if steps.is_empty() {
         return Vec::new();
     }
@@ -298,7 +321,7 @@ fn named(sets: &[Vec<HostName>]) -> String {
     sets.iter().map(one).collect::<Vec<_>>().join("; ")
 }
 
-fn draw(sheet: &Sheet, document: &Document) -> String {
+fn draw(sheet: &Console, document: &AdviceReport) -> String {
     let mut out = String::new();
     let spare = document.reserve;
     let mut say = |text: String| {
@@ -341,15 +364,15 @@ fn draw(sheet: &Sheet, document: &Document) -> String {
     out
 }
 
-fn section(sheet: &Sheet, title: &str, told: &Told) -> String {
+fn section(sheet: &Console, title: &str, told: &AdviceView) -> String {
     let mut out = format!("\n{}\n", sheet.style(Style::Bold, title));
     out += &format!("{}\n", sheet.wrapped("", "", &plain(&told.sentence)));
     if let Some(cost) = &told.cost {
         out += &format!("{}\n", sheet.wrapped("", "", &plain(cost)));
     }
-    if matches!(told.kind, Kind::Votes | Kind::Qdevice) {
+    if matches!(told.kind, AdviceKind::Votes | AdviceKind::Qdevice) {
         let titles = ["HOST", "VOTES"].map(|title| sheet.style(Style::Bold, title)).to_vec();
-        let row = |one: &Votes| vec![plain(one.name.as_str()), one.votes.to_string()];
+        let row = |one: &AdvisedVotes| vec![plain(one.name.as_str()), one.votes.to_string()];
         let rows: Vec<Vec<String>> =
             [titles].into_iter().chain(told.hosts.iter().map(row)).collect();
         out += &table(sheet, &rows);

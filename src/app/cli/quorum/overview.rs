@@ -1,12 +1,13 @@
 //! The output of `spot quorum` on a terminal: a short table, then the irregularities.
 
-use super::super::output::{Sheet, Style, plain, table};
-use super::{Document, Off};
+use spot_messages::phrase;
 use spot_model::HostName;
 use spot_planner::status::EvidenceCode;
-use spot_messages::phrase;
 
-pub(super) fn draw(sheet: &Sheet, document: &Document) -> String {
+use super::super::output::{Console, Style, plain, table};
+use super::{PowerOffOutcome, QuorumReport};
+
+pub(super) fn draw(sheet: &Console, document: &QuorumReport) -> String {
     let source = match document.source {
         EvidenceCode::Runtime => "as counted by the hosts now",
         _ => "configured votes only: the weaker evidence",
@@ -48,14 +49,14 @@ pub(super) fn draw(sheet: &Sheet, document: &Document) -> String {
     out
 }
 
-fn sentence(sheet: &Sheet, off: &Off) -> String {
+fn sentence(sheet: &Console, off: &PowerOffOutcome) -> String {
     let style = if off.keeps { Style::Green } else { Style::Red };
     let mark = sheet.style(style, if off.keeps { "yes" } else { "no " });
     format!("{}\n", sheet.wrapped(&format!("{mark}  "), "     ", &plain(&off.sentence)))
 }
 
 /// The effect of one more failure after that.
-fn then(sheet: &Sheet, off: &Off) -> String {
+fn then(sheet: &Console, off: &PowerOffOutcome) -> String {
     let Some(lost) = off.lost_with.as_deref().filter(|_| off.keeps) else { return String::new() };
     let text = match lost {
         [] => phrase!(QUORUM, "then/safe"),
@@ -69,7 +70,7 @@ fn then(sheet: &Sheet, off: &Off) -> String {
 const MOST_DRAWN: usize = 31;
 
 /// A table of the hosts that may be off together.
-fn table_of_sets(sheet: &Sheet, document: &Document) -> String {
+fn table_of_sets(sheet: &Console, document: &QuorumReport) -> String {
     let mut out = String::new();
     if let Some(lost) = document.lost_with.as_deref() {
         let text = match lost {

@@ -5,15 +5,15 @@ use std::io::Read;
 use std::path::Path;
 
 use anyhow::Context;
-
-use super::super::output::{Sheet, Style, plain, table};
-use super::super::{Exit, output};
+use spot_messages::phrase;
 use spot_model::HostName;
 use spot_model::quorum::foresight::conf;
-use spot_model::quorum::whatif::{Act, Step, StepAnswer, View, WhatIf, answer};
+use spot_model::quorum::whatif::{MemberReport, Step, StepAction, StepAnswer, WhatIf, answer};
 use spot_pve::corosync_file;
 use spot_yaml::text::{HELP, decoded};
-use spot_messages::phrase;
+
+use super::super::output::{Console, Style, plain, table};
+use super::super::{Exit, output};
 
 /// The example in `--help`: one file with the whole language, which can be played as it is.
 pub const LANGUAGE: &str =
@@ -72,7 +72,7 @@ fn corosync(text: &str) -> Result<WhatIf, String> {
     let (shown, _) = corosync_file(text)?;
     let conf = conf(&shown).ok_or_else(|| phrase!(QUORUM, "unknown_option"))?;
     let hosts = conf.nodes.values().map(|node| node.name.clone()).collect();
-    Ok(WhatIf { conf, history: vec![Step { after: None, act: Act::Up(hosts) }] })
+    Ok(WhatIf { conf, history: vec![Step { after: None, act: StepAction::Up(hosts) }] })
 }
 
 pub(super) fn what_if(file: &Path, json: bool) -> anyhow::Result<Exit> {
@@ -81,12 +81,12 @@ pub(super) fn what_if(file: &Path, json: bool) -> anyhow::Result<Exit> {
     if json {
         output::json(&answers)?
     } else {
-        output::raw(draw(&Sheet::stdout(super::super::now()), &what_if, &answers).as_bytes())?;
+        output::raw(draw(&Console::stdout(super::super::now()), &what_if, &answers).as_bytes())?;
     }
     Ok(Exit::Yes)
 }
 
-fn draw(sheet: &Sheet, what_if: &WhatIf, answers: &[StepAnswer]) -> String {
+fn draw(sheet: &Console, what_if: &WhatIf, answers: &[StepAnswer]) -> String {
     let mut out = String::new();
     if answers.is_empty() {
         out += &format!("{}\n", phrase!(QUORUM, "no_steps"));
@@ -108,10 +108,10 @@ fn draw(sheet: &Sheet, what_if: &WhatIf, answers: &[StepAnswer]) -> String {
     out
 }
 
-fn rows(sheet: &Sheet, answer: &StepAnswer) -> Vec<Vec<String>> {
+fn rows(sheet: &Console, answer: &StepAnswer) -> Vec<Vec<String>> {
     let titles = ["HOST", "VOTES", "EXPECTED", "QUORUM", "QUORATE"];
     let mut rows = vec![titles.map(|title| sheet.style(Style::Bold, title)).to_vec()];
-    let row = |(host, view): (&HostName, &View)| {
+    let row = |(host, view): (&HostName, &MemberReport)| {
         let quorate = if view.quorate {
             sheet.style(Style::Green, "yes")
         } else {

@@ -9,18 +9,18 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use spot_backend::connection_error::describe;
+use spot_backend::{Clock, RealClock, WorkGuard};
+use spot_planner::status::Published;
 use tokio::sync::watch;
 
 use crate::config::DeadMan;
-use spot_backend::connection_error::describe;
-use spot_backend::{Clock, RealClock, Working};
-use spot_planner::status::Picture;
 
 /// Longer than any such service takes to answer; turns never wait for it.
 const LIMIT: Duration = Duration::from_secs(10);
 
 /// Calls the monitor after each turn, until the service ends.
-pub(super) async fn call(dead_man: DeadMan, mut turns: watch::Receiver<Arc<Picture>>) {
+pub(super) async fn call(dead_man: DeadMan, mut turns: watch::Receiver<Arc<Published>>) {
     let client = match client() {
         Ok(client) => client,
         Err(why) => return tracing::error!("the dead man's URL cannot be called: {why}"),
@@ -45,7 +45,7 @@ pub(super) async fn call(dead_man: DeadMan, mut turns: watch::Receiver<Arc<Pictu
         // A failed call is repeated after the next turn: the monitor would take one missed call of
         // an hourly one for a dead service.
         if let Some(every) = dead_man.every.filter(|_| heard) {
-            let _rested = clock.rest_until(began + every, Working::untracked()).await;
+            let _rested = clock.rest_until(began + every, WorkGuard::untracked()).await;
         }
     }
 }

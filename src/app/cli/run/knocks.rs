@@ -3,25 +3,25 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use spot_backend::{Clock, WorkGuard};
+use spot_model::{Knock, Mac};
 use tokio::sync::{mpsc, watch};
 
-use spot_model::{Knock, Mac};
-use crate::service::Called;
-use spot_backend::{Clock, Working};
-use crate::io::wol::listener::Listener;
+use crate::io::wol::listener::KnockListener;
+use crate::service::KnockTarget;
 
 /// The pause before a port is tried again that another program uses.
 const AGAIN_AFTER: Duration = Duration::from_secs(60);
 
 /// Never ends by itself. Errors go to `listen_error`.
 pub async fn listen(
-    mut watched_macs: watch::Receiver<BTreeMap<Mac, Called>>,
+    mut watched_macs: watch::Receiver<BTreeMap<Mac, KnockTarget>>,
     listen_error: watch::Sender<Option<String>>,
     clock: impl Clock,
     heard: mpsc::Sender<Knock>,
 ) {
     while watched_macs.wait_for(|watched_macs| !watched_macs.is_empty()).await.is_ok() {
-        let mut listener = Listener::open().await;
+        let mut listener = KnockListener::open().await;
         let mut told = Vec::new();
         loop {
             let (ports, faults) = (listener.ports(), listener.faults());
@@ -45,7 +45,7 @@ pub async fn listen(
             tokio::select! {
                 () = listening => {}
                 _unused = watched_macs.wait_for(BTreeMap::is_empty) => break,
-                _rested = clock.rest_until(again, Working::untracked()), if missing => {}
+                _rested = clock.rest_until(again, WorkGuard::untracked()), if missing => {}
             }
             listener.retry().await;
         }

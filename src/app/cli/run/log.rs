@@ -18,16 +18,16 @@ const WAITING: usize = 1_000;
 const LAST_LINES: Duration = Duration::from_secs(1);
 
 #[derive(Clone)]
-pub(super) struct Log(Arc<Shared>);
+pub(super) struct ServiceLog(Arc<LogState>);
 
-struct Shared {
-    queue: Mutex<Queue>,
+struct LogState {
+    queue: Mutex<LogQueue>,
     written: Condvar,
     out: Mutex<Box<dyn Write + Send>>,
 }
 
 #[derive(Default)]
-struct Queue {
+struct LogQueue {
     lines: VecDeque<Vec<u8>>,
     /// Whether a thread is writing them.
     writing: bool,
@@ -36,12 +36,12 @@ struct Queue {
     told: u64,
 }
 
-impl Log {
+impl ServiceLog {
     /// Begins the log; under systemd without timestamps, because systemd adds its own.
-    pub(super) fn begin() -> Log {
+    pub(super) fn begin() -> ServiceLog {
         // The standard library's own handle has a lock, which a blocked thread would hold.
         let out = io::stderr().as_fd().try_clone_to_owned().map(File::from);
-        let log = Log::to(match out {
+        let log = ServiceLog::to(match out {
             Ok(file) => Box::new(file),
             Err(_closed) => Box::new(io::sink()),
         });
@@ -59,8 +59,8 @@ impl Log {
         log
     }
 
-    fn to(out: Box<dyn Write + Send>) -> Log {
-        Log(Arc::new(Shared {
+    fn to(out: Box<dyn Write + Send>) -> ServiceLog {
+        ServiceLog(Arc::new(LogState {
             queue: Mutex::default(),
             written: Condvar::new(),
             out: Mutex::new(out),
@@ -74,11 +74,11 @@ impl Log {
 
     /// Waits for the last lines, unless nobody reads them.
     pub(super) fn end(&self) {
-        let writing = |queue: &mut Queue| queue.writing;
+        let writing = |queue: &mut LogQueue| queue.writing;
         let _late = self.0.written.wait_timeout_while(self.queue(), LAST_LINES, writing);
     }
 
-    fn queue(&self) -> MutexGuard<'_, Queue> {
+    fn queue(&self) -> MutexGuard<'_, LogQueue> {
         self.0.queue.lock().expect("no code panics while it holds the queue")
     }
 
@@ -107,7 +107,7 @@ impl Log {
 }
 
 /// Each call is one whole line.
-impl Write for Log {
+impl Write for ServiceLog {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
         let mut queue = self.queue();
         if queue.lines.len() < WAITING {
@@ -139,7 +139,7 @@ mod tests {
         /// More than a pipe holds, so this line blocks its thread.
         const LONG: usize = 1 << 20;
         let (mut reader, writer) = io::pipe().unwrap();
-        let mut log = Log::to(Box::new(writer));
+        let mut log = ServiceLog::to(Box::new(writer));
         log.write_all(&vec![b'x'; LONG]).unwrap();
         while !log.queue().lines.is_empty() {
             std::thread::yield_now();

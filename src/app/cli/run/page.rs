@@ -6,21 +6,21 @@ use std::sync::Arc;
 use jiff::tz::TimeZone;
 use tokio::sync::Notify;
 
-use crate::cli::live;
-use crate::config::{Config, Page};
-use crate::control::Control;
+use crate::cli::connect;
+use crate::config::{Config, PageConfig};
+use crate::control::ControlServer;
 use crate::{service, web};
 
 pub fn serve(
     config: &Config,
-    control: &Control,
-    counting: web::Counting,
+    control: &ControlServer,
+    counting: web::CountersFn,
     reload: &Arc<Notify>,
-    visits: &service::Visits,
+    visits: &service::DoorVisits,
 ) {
-    let pushes = config.hook.as_ref().map(|hook| web::Pushes::new(hook.reveal(), reload.clone()));
+    let pushes = config.hook.as_ref().map(|hook| web::PushHook::new(hook.reveal(), reload.clone()));
     let url = config.page.as_ref().and_then(|page| page.url.clone());
-    let mut doors = web::Doors::new(visits.clone(), control.pictures.clone(), url);
+    let mut doors = web::Doors::new(visits.clone(), control.published.clone(), url);
     for (name, way) in &config.doors {
         doors.add(name, way.route_token().map(web::Password::new), way.answers.clone());
     }
@@ -29,11 +29,11 @@ pub fn serve(
     let listening = all.filter_map(|(name, way)| Some((name.clone(), way.forward.clone()?)));
     web::listen_at_doors(&doors, listening);
     if let Some(page) = &config.page {
-        let journal = live::journal(config);
+        let journal = connect::journal_path(config);
         let listen = page.listen;
         let page = self::page(page, journal, control, counting, pushes).with_doors(doors);
         let _shown = tokio::task::spawn_local(async move {
-            page.serve(web::bound(listen).await).await;
+            page.serve(web::bind_when_available(listen).await).await;
         });
     } else if pushes.is_some() {
         tracing::warn!("`policies.hook` needs a `page` to be called at, and spot.yaml names none");
@@ -42,21 +42,21 @@ pub fn serve(
 
 /// The page, ready to be served.
 fn page(
-    page: &Page,
+    page: &PageConfig,
     journal: PathBuf,
-    control: &Control,
-    counting: web::Counting,
-    pushes: Option<web::Pushes>,
+    control: &ControlServer,
+    counting: web::CountersFn,
+    pushes: Option<web::PushHook>,
 ) -> web::Web {
     let (searched, remembered) = (journal.clone(), journal);
-    let feed = web::Feed {
+    let feed = web::ServiceFeed {
         mailbox: control.mailbox.clone(),
-        pictures: control.pictures.clone(),
+        published: control.published.clone(),
         search: Arc::new(move |wanted| service::search(&searched, wanted)),
         past: Arc::new(move |from| service::past(&remembered, from)),
         counting,
     };
-    let settings = web::Settings {
+    let settings = web::WebSettings {
         password: page.password.as_ref().map(|password| web::Password::new(password.reveal())),
         names: page.names.clone(),
         private: page.private,
@@ -65,7 +65,7 @@ fn page(
     };
     let web = web::Web::new(feed, settings);
     match pushes {
-        Some(pushes) => web.hearing(pushes),
+        Some(pushes) => web.with_push_hook(pushes),
         None => web,
     }
 }

@@ -4,13 +4,14 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use super::page::web_address;
-use super::{At, Entries, Reader, SECRET_PLACES, Value};
-use spot_model::door::{Answers, Behind, Door, Forward};
+use spot_model::door::{Door, DoorCheck, DoorForward, DoorTarget};
 use spot_model::{HostName, Vmid};
-use crate::config::{Doorway, address};
 use spot_policy::scalars;
 use spot_pve::Secret;
+
+use super::page::web_address;
+use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES, Value};
+use crate::config::{DoorConfig, address};
 
 const KEYS: &[&str] = &["guest", "host", "idle", "token", "listen", "to", "answers"];
 /// The default idle time.
@@ -22,14 +23,14 @@ const IDLE_AT_MOST: Duration = Duration::from_secs(24 * 3600);
 /// With a guessable token, anyone could wake a host.
 const SHORTEST_TOKEN: usize = 16;
 
-impl Reader<'_> {
+impl ConfigReader<'_> {
     pub(super) fn doors(
         &mut self,
-        at: &At<'_>,
+        at: &Located<'_>,
         hosts: &[&HostName],
         page: bool,
-    ) -> BTreeMap<String, Doorway> {
-        let mut doors: BTreeMap<String, Doorway> = BTreeMap::new();
+    ) -> BTreeMap<String, DoorConfig> {
+        let mut doors: BTreeMap<String, DoorConfig> = BTreeMap::new();
         let Some(fields) = self.read.open_fields(at) else { return doors };
         for (name, at) in fields.all() {
             let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
@@ -39,8 +40,8 @@ impl Reader<'_> {
                 continue;
             }
             let Some(door) = self.door(name, &at, hosts) else { continue };
-            let listen = |door: &Doorway| door.forward.as_ref().map(|forward| forward.listen);
-            let same = |other: &Doorway| listen(other).zip(listen(&door)).is_some_and(overlap);
+            let listen = |door: &DoorConfig| door.forward.as_ref().map(|forward| forward.listen);
+            let same = |other: &DoorConfig| listen(other).zip(listen(&door)).is_some_and(overlap);
             if let Some((other, _)) = doors.iter().find(|(_, other)| same(other)) {
                 let why =
                     format!("doors `{other}` and `{name}` listen at the same port: change one");
@@ -56,7 +57,7 @@ impl Reader<'_> {
         doors
     }
 
-    fn door(&mut self, name: &str, at: &At<'_>, hosts: &[&HostName]) -> Option<Doorway> {
+    fn door(&mut self, name: &str, at: &Located<'_>, hosts: &[&HostName]) -> Option<DoorConfig> {
         let what = format!("door `{name}`");
         let entries = self.entries(at, KEYS)?;
         let behind = self.behind(&entries, at, &what, hosts);
@@ -79,16 +80,16 @@ impl Reader<'_> {
             Some(at) => Some(self.answers(at, forward.as_ref())?),
             None => None,
         };
-        Some(Doorway { door: Door::new(behind?, idle?), token: token?, forward, answers })
+        Some(DoorConfig { door: Door::new(behind?, idle?), token: token?, forward, answers })
     }
 
     /// `Some(None)`: the door does not listen itself.
     fn forward(
         &mut self,
-        entries: &Entries<'_>,
-        at: &At<'_>,
+        entries: &MappingEntries<'_>,
+        at: &Located<'_>,
         what: &str,
-    ) -> Option<Option<Forward>> {
+    ) -> Option<Option<DoorForward>> {
         let (listen, to) = match (entries.get("listen"), entries.get("to")) {
             (None, None) => return Some(None),
             (Some(listen), Some(to)) => (listen, to),
@@ -112,41 +113,41 @@ impl Reader<'_> {
             return self
                 .fault(to, format!("{what} leads to itself: `to` is the service's address"));
         }
-        Some(Some(Forward { listen, to: target }))
+        Some(Some(DoorForward { listen, to: target }))
     }
 
-    fn answers(&mut self, at: &At<'_>, forward: Option<&Forward>) -> Option<Answers> {
+    fn answers(&mut self, at: &Located<'_>, forward: Option<&DoorForward>) -> Option<DoorCheck> {
         const HELP: &str = "write a URL such as http://192.168.1.60:8080/health, or HOST:PORT";
         if self.text(at)?.contains('@') {
             return self.fault(at, "`answers` needs no password, a 401 is an answer: leave it out");
         }
         self.value(at, HELP, |text| {
             if text.contains("://") {
-                return web_address(text).map(|uri| Answers::Url(uri.to_string()));
+                return web_address(text).map(|uri| DoorCheck::Url(uri.to_string()));
             }
             // A bare port refers to the machine that the door forwards connections to.
             let host = forward.and_then(|forward| forward.to.rsplit_once(':'));
             let beside = || host_and_port(&format!("{}:{text}", host?.0));
-            host_and_port(text).or_else(beside).map(Answers::Port)
+            host_and_port(text).or_else(beside).map(DoorCheck::Port)
         })
     }
 
     fn behind(
         &mut self,
-        entries: &Entries<'_>,
-        at: &At<'_>,
+        entries: &MappingEntries<'_>,
+        at: &Located<'_>,
         what: &str,
         hosts: &[&HostName],
-    ) -> Option<Behind> {
+    ) -> Option<DoorTarget> {
         match (entries.get("guest"), entries.get("host")) {
             (Some(at), None) => {
                 let guest = |text: &str| scalars::whole(text, 0, u32::MAX).map(Vmid);
-                self.read.value(at, "write a VMID", guest).map(Behind::Guest)
+                self.read.value(at, "write a VMID", guest).map(DoorTarget::Guest)
             }
             (None, Some(at)) => {
                 let text = self.text(at)?;
                 if let Some(host) = hosts.iter().find(|host| host.as_str() == text) {
-                    return Some(Behind::Host((*host).clone()));
+                    return Some(DoorTarget::Host((*host).clone()));
                 }
                 let known: Vec<&str> = hosts.iter().map(|host| host.as_str()).collect();
                 let known = known.join("`, `");
@@ -164,7 +165,12 @@ impl Reader<'_> {
     }
 
     /// The token itself, or where it is stored.
-    fn door_token(&mut self, entries: &Entries<'_>, at: &At<'_>, name: &str) -> Option<Secret> {
+    fn door_token(
+        &mut self,
+        entries: &MappingEntries<'_>,
+        at: &Located<'_>,
+        name: &str,
+    ) -> Option<Secret> {
         let Some(at) = entries.get("token") else {
             let why = format!(
                 "door `{name}` has no `token`, so anyone could open it: `token: {{ file: \
@@ -227,7 +233,7 @@ mod tests {
             read("{ ssh: { host: host3, listen: '[::]:2222', to: 'pc.lan:22', answers: 80 } }");
         let door = &config.unwrap().doors["ssh"];
         assert_eq!(door.route_token(), None);
-        assert_eq!(door.answers, Some(Answers::Port("pc.lan:80".into())));
+        assert_eq!(door.answers, Some(DoorCheck::Port("pc.lan:80".into())));
     }
 
     #[test]

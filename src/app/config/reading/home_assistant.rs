@@ -1,13 +1,13 @@
 //! The key `home_assistant`: the MQTT broker that receives the cluster's state.
 
-use super::{At, Reader, SECRET_PLACES};
-use crate::home_assistant::Settings;
+use super::{ConfigReader, Located, SECRET_PLACES};
+use crate::home_assistant::MqttSettings;
 
 /// Home Assistant's default discovery prefix.
 const DISCOVERY: &str = "homeassistant";
 
-impl Reader<'_> {
-    pub(super) fn home_assistant(&mut self, at: &At<'_>) -> Option<Settings> {
+impl ConfigReader<'_> {
+    pub(super) fn home_assistant(&mut self, at: &Located<'_>) -> Option<MqttSettings> {
         let entries = self.entries(at, &["broker", "user", "password", "discovery", "switches"])?;
         let Some(place) = entries.get("broker") else {
             let why = "`home_assistant` has no `broker`: `home_assistant: { broker: \
@@ -41,7 +41,7 @@ impl Reader<'_> {
             Some(at) => self.read.yes_or_no(at)?,
             None => false,
         };
-        Some(Settings { broker, port, login, discovery, switches })
+        Some(MqttSettings { broker, port, login, discovery, switches })
     }
 }
 

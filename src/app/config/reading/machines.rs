@@ -1,12 +1,16 @@
 //! The keys `machines` and `ways`: what is beside the cluster, and how it is reached.
 
-use super::{At, Entries, Reader, SECRET_PLACES, plain_name};
+use spot_backend::Method;
 use spot_model::{HostName, PACKET};
-use crate::io::machines::{Login, Machine, Meter, Off, Probe, Setup, Switch, Url, Way, address_of};
 use spot_policy::scalars;
 use spot_pve::{ApiAddress, Secret};
 use spot_yaml::yaml::Value;
-use spot_backend::Method;
+
+use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES, plain_name};
+use crate::io::machines::{
+    HttpAuth, HttpEndpoint, HttpSwitch, MachineConfig, MachineProbe, MachinesConfig, Meter,
+    PowerDevice, ShutdownMethod, address_of,
+};
 
 /// Each is asked in every turn.
 const MACHINES_AT_MOST: usize = 32;
@@ -16,14 +20,14 @@ const IPMI_PORT: u16 = 623;
 const OFF_BELOW_AT_MOST: f64 = 30.0;
 
 /// The key that says what an entry is, and the other keys that go with it.
-type Kinds = &'static [(&'static str, &'static [&'static str])];
+type KeysByKind = &'static [(&'static str, &'static [&'static str])];
 
-const MACHINES: Kinds = &[
+const MACHINES: KeysByKind = &[
     ("pbs", &["token", "pins", "off"]),
     ("tcp", &["token", "user", "password", "pins", "off"]),
     ("url", &["token", "user", "password", "pins", "off"]),
 ];
-const WAYS: Kinds = &[
+const WAYS: KeysByKind = &[
     ("redfish", &["user", "password", "pins"]),
     ("ipmi", &["user", "password"]),
     ("tasmota", &["user", "password", "pins", "off_below", "bmc"]),
@@ -32,14 +36,14 @@ const WAYS: Kinds = &[
     ("watts", &["token", "user", "password", "pins"]),
 ];
 
-impl Reader<'_> {
+impl ConfigReader<'_> {
     /// `hosts` are those of the cluster.
     pub(super) fn beside(
         &mut self,
-        root: &Entries<'_>,
+        root: &MappingEntries<'_>,
         hosts: &[(&HostName, &ApiAddress)],
-    ) -> Setup {
-        let mut setup = Setup::default();
+    ) -> MachinesConfig {
+        let mut setup = MachinesConfig::default();
         for (name, at) in self.named(root.get("machines"), "a machine") {
             let Some(machine) = self.machine(name, &at, &mut setup) else { continue };
             // Simulated hosts and machines share the loopback address.
@@ -68,10 +72,10 @@ impl Reader<'_> {
             }
         }
         for (name, at) in &ways {
-            let Some(Way::Urls(switch)) = setup.ways.get(*name) else { continue };
+            let Some(PowerDevice::Urls(switch)) = setup.ways.get(*name) else { continue };
             let Some(bmc) = &switch.bmc else { continue };
             let named = ways.iter().any(|(name, _)| name == bmc);
-            if !named || matches!(setup.ways.get(bmc), Some(Way::Urls(_))) {
+            if !named || matches!(setup.ways.get(bmc), Some(PowerDevice::Urls(_))) {
                 self.fault::<()>(
                     at,
                     format!("`bmc` of way `{name}` must name a way with `redfish` or `ipmi`"),
@@ -81,7 +85,7 @@ impl Reader<'_> {
         setup
     }
 
-    fn named<'n>(&mut self, at: Option<&At<'n>>, what: &str) -> Vec<(&'n str, At<'n>)> {
+    fn named<'n>(&mut self, at: Option<&Located<'n>>, what: &str) -> Vec<(&'n str, Located<'n>)> {
         let fields = at.and_then(|at| self.read.open_fields(at));
         let mut all: Vec<_> = fields.iter().flat_map(|fields| fields.all()).collect();
         all.retain(|(name, at)| {
@@ -94,10 +98,10 @@ impl Reader<'_> {
     /// The entries of a machine or way, and the key that says what it is.
     fn kind<'n>(
         &mut self,
-        (name, at): (&str, &At<'n>),
-        kinds: Kinds,
-        setup: &mut Setup,
-    ) -> Option<(&'static str, Entries<'n>)> {
+        (name, at): (&str, &Located<'n>),
+        kinds: KeysByKind,
+        setup: &mut MachinesConfig,
+    ) -> Option<(&'static str, MappingEntries<'n>)> {
         let mut known: Vec<&str> = Vec::new();
         for key in kinds.iter().flat_map(|(kind, keys)| [kind].into_iter().chain(*keys)) {
             known.extend(Some(*key).filter(|key| !known.contains(key)));
@@ -119,35 +123,42 @@ impl Reader<'_> {
         Some((kind, entries))
     }
 
-    fn machine(&mut self, name: &str, at: &At<'_>, setup: &mut Setup) -> Option<Machine> {
+    fn machine(
+        &mut self,
+        name: &str,
+        at: &Located<'_>,
+        setup: &mut MachinesConfig,
+    ) -> Option<MachineConfig> {
         let (kind, entries) = self.kind((name, at), MACHINES, setup)?;
-        let login = if kind == "pbs" { Login::None } else { self.login(&entries, at)? };
+        let login = if kind == "pbs" { HttpAuth::None } else { self.login(&entries, at)? };
         let probe = match kind {
-            "pbs" => Probe::Pbs(self.pbs(&entries, at)?),
-            "url" => Probe::Url(Url::get(self.any_url(&entries[kind])?, login.clone())),
+            "pbs" => MachineProbe::Pbs(self.pbs(&entries, at)?),
+            "url" => {
+                MachineProbe::Url(HttpEndpoint::get(self.any_url(&entries[kind])?, login.clone()))
+            }
             _ => {
                 let form =
                     "write ADDRESS:PORT of something that it serves, such as 192.168.1.21:2049";
                 let port = |text: &str| split_port(text).1.map(|_| text.to_owned());
-                Probe::Tcp(self.value(&entries[kind], form, port)?)
+                MachineProbe::Tcp(self.value(&entries[kind], form, port)?)
             }
         };
         let off = match entries.get("off") {
             Some(at) => Some(self.off(name, at, &login)?),
             None => None,
         };
-        Some(Machine { probe, off })
+        Some(MachineConfig { probe, off })
     }
 
-    fn off(&mut self, name: &str, at: &At<'_>, login: &Login) -> Option<Off> {
+    fn off(&mut self, name: &str, at: &Located<'_>, login: &HttpAuth) -> Option<ShutdownMethod> {
         if !matches!(&at.node.value, Value::Map(keys) if keys.iter().any(|one| one.key == "run")) {
-            return self.request(at, login, &[]).map(|(url, _)| Off::Url(url));
+            return self.request(at, login, &[]).map(|(url, _)| ShutdownMethod::Url(url));
         }
         let entries = self.entries(at, &["run"])?;
-        self.command(entries.get("run")?, &format!("machine `{name}`")).map(Off::Run)
+        self.command(entries.get("run")?, &format!("machine `{name}`")).map(ShutdownMethod::Run)
     }
 
-    fn pbs(&mut self, entries: &Entries<'_>, at: &At<'_>) -> Option<Url> {
+    fn pbs(&mut self, entries: &MappingEntries<'_>, at: &Located<'_>) -> Option<HttpEndpoint> {
         let place = |text: &str| {
             let place = text.strip_prefix("https://").unwrap_or(text).split(['/', '#']).next()?;
             let (name, port) = split_port(place);
@@ -167,24 +178,32 @@ impl Reader<'_> {
             return self.fault(token, format!("its `id` must be USER@REALM!NAME; {form}"));
         };
         let (secret, _) = self.secret(&places, token)?;
-        Some(Url::get(url?, Login::PbsToken(id.to_owned(), secret)))
+        Some(HttpEndpoint::get(url?, HttpAuth::PbsToken(id.to_owned(), secret)))
     }
 
-    fn way(&mut self, name: &str, at: &At<'_>, setup: &mut Setup) -> Option<Way> {
+    fn way(
+        &mut self,
+        name: &str,
+        at: &Located<'_>,
+        setup: &mut MachinesConfig,
+    ) -> Option<PowerDevice> {
         let (kind, entries) = self.kind((name, at), WAYS, setup)?;
         let login = self.login(&entries, at)?;
         let mut switch = match (kind, login) {
-            ("ipmi", Login::Basic(user, password)) => {
+            ("ipmi", HttpAuth::Basic(user, password)) => {
                 let place = |text: &str| {
                     let (name, port) = split_port(text);
                     is_name(name).then(|| (address_of(name), port.unwrap_or(IPMI_PORT)))
                 };
                 let form = "write the address of the BMC, such as 192.168.1.32";
                 let (address, port) = self.value(&entries[kind], form, place)?;
-                return Some(Way::Ipmi { address, port, user, password });
+                return Some(PowerDevice::Ipmi { address, port, user, password });
             }
-            ("redfish", login @ Login::Basic(..)) => {
-                return Some(Way::Redfish(Url::get(self.any_url(&entries[kind])?, login)));
+            ("redfish", login @ HttpAuth::Basic(..)) => {
+                return Some(PowerDevice::Redfish(HttpEndpoint::get(
+                    self.any_url(&entries[kind])?,
+                    login,
+                )));
             }
             ("ipmi" | "redfish", _) => {
                 return self.fault(
@@ -192,8 +211,12 @@ impl Reader<'_> {
                     format!("way `{name}` needs `user` and `password: {{ credential: NAME }}`"),
                 );
             }
-            ("tasmota", login) => Switch::tasmota(&Url::get(self.any_url(&entries[kind])?, login)),
-            ("shelly", login) => Switch::shelly(&Url::get(self.any_url(&entries[kind])?, login)),
+            ("tasmota", login) => {
+                HttpSwitch::tasmota(&HttpEndpoint::get(self.any_url(&entries[kind])?, login))
+            }
+            ("shelly", login) => {
+                HttpSwitch::shelly(&HttpEndpoint::get(self.any_url(&entries[kind])?, login))
+            }
             (_, login) => self.switch(&entries, &login)?,
         };
         if let Some(at) = entries.get("bmc") {
@@ -207,11 +230,11 @@ impl Reader<'_> {
             let form = "write watts between what it draws off and on, at most 30, such as 4";
             switch.off_below_milliwatts = Some(self.value(at, form, milliwatts)?);
         }
-        Some(Way::Urls(Box::new(switch)))
+        Some(PowerDevice::Urls(Box::new(switch)))
     }
 
-    fn switch(&mut self, entries: &Entries<'_>, login: &Login) -> Option<Switch> {
-        let mut switch = Switch::default();
+    fn switch(&mut self, entries: &MappingEntries<'_>, login: &HttpAuth) -> Option<HttpSwitch> {
+        let mut switch = HttpSwitch::default();
         for (key, url) in [("on", &mut switch.on), ("off", &mut switch.off)] {
             if let Some(at) = entries.get(key) {
                 *url = Some(self.request(at, login, &[])?.0);
@@ -232,15 +255,18 @@ impl Reader<'_> {
     /// A URL, or `{ url, method, body }` with `more` keys.
     fn request<'n>(
         &mut self,
-        at: &At<'n>,
-        login: &Login,
+        at: &Located<'n>,
+        login: &HttpAuth,
         more: &[&str],
-    ) -> Option<(Url, Entries<'n>)> {
+    ) -> Option<(HttpEndpoint, MappingEntries<'n>)> {
         if !matches!(at.node.value, Value::Map(_)) {
-            return Some((Url::get(self.any_url(at)?, login.clone()), Entries::new()));
+            return Some((
+                HttpEndpoint::get(self.any_url(at)?, login.clone()),
+                MappingEntries::new(),
+            ));
         }
         let entries = self.entries(at, &[&["url", "method", "body"], more].concat())?;
-        let mut url = Url::get(self.web_address(&entries, at)?, login.clone());
+        let mut url = HttpEndpoint::get(self.web_address(&entries, at)?, login.clone());
         if let Some(at) = entries.get("body") {
             (url.method, url.body) = (Method::Post, Some(self.text(at)?.to_owned()));
         }
@@ -253,7 +279,7 @@ impl Reader<'_> {
         Some((url, entries))
     }
 
-    fn any_url(&mut self, at: &At<'_>) -> Option<String> {
+    fn any_url(&mut self, at: &Located<'_>) -> Option<String> {
         let text = self.address(at)?;
         if text.starts_with("https://") || text.starts_with("http://") {
             return Some(text);
@@ -261,19 +287,19 @@ impl Reader<'_> {
         self.fault(at, format!("`{}` must begin with https:// or http://", at.path))
     }
 
-    fn login(&mut self, entries: &Entries<'_>, at: &At<'_>) -> Option<Login> {
+    fn login(&mut self, entries: &MappingEntries<'_>, at: &Located<'_>) -> Option<HttpAuth> {
         match (entries.get("token"), entries.get("user"), entries.get("password")) {
-            (None, None, None) => Some(Login::None),
-            (Some(token), None, None) => self.stored(token).map(Login::Bearer),
+            (None, None, None) => Some(HttpAuth::None),
+            (Some(token), None, None) => self.stored(token).map(HttpAuth::Bearer),
             (None, Some(user), Some(password)) => {
-                Some(Login::Basic(self.text(user)?.to_owned(), self.stored(password)?))
+                Some(HttpAuth::Basic(self.text(user)?.to_owned(), self.stored(password)?))
             }
             _ => self.fault(at, "write either `token`, or both `user` and `password`"),
         }
     }
 
     /// A secret, by the place where it is stored.
-    fn stored(&mut self, at: &At<'_>) -> Option<Secret> {
+    fn stored(&mut self, at: &Located<'_>) -> Option<Secret> {
         if !matches!(at.node.value, Value::Map(_)) {
             let why =
                 format!("`{}` names the place of its secret: `{{ credential: NAME }}`", at.path);

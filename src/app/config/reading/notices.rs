@@ -1,9 +1,12 @@
 //! The key `notices`: who is notified, how, of which events, and when not.
 
-use super::home_assistant::name_and_port;
-use super::{At, Entries, Reader, SECRET_PLACES};
-use crate::notify::{How, KINDS, Kind, Mail, Quiet, SEVERITIES, Severity, Tls, Token, Way};
 use spot_policy::scalars::time_of_day;
+
+use super::home_assistant::name_and_port;
+use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES};
+use crate::notify::{
+    AlertKind, Channel, KINDS, Mail, MailTls, Provider, QuietHours, SEVERITIES, Severity, Token,
+};
 
 const WAYS: [&str; 4] = ["ntfy", "gotify", "webhook", "mail"];
 const KEYS: [&str; 11] = [
@@ -16,8 +19,8 @@ const MAILBOX: &str = "write a mail address such as me@example.org";
 /// More than any real configuration needs.
 const WAYS_AT_MOST: usize = 16;
 
-impl Reader<'_> {
-    pub(super) fn notices(&mut self, at: &At<'_>) -> Vec<Way> {
+impl ConfigReader<'_> {
+    pub(super) fn notices(&mut self, at: &Located<'_>) -> Vec<Channel> {
         let items =
             self.read.list(at, "write a list: each way begins with `- `").unwrap_or_default();
         if items.len() > WAYS_AT_MOST {
@@ -29,7 +32,7 @@ impl Reader<'_> {
     }
 
     /// Parses one entry: a single way, or for mail one for each recipient.
-    fn ways(&mut self, at: &At<'_>) -> Option<Vec<Way>> {
+    fn ways(&mut self, at: &Located<'_>) -> Option<Vec<Channel>> {
         let entries = self.entries(at, &KEYS)?;
         let named: Vec<&str> = WAYS.into_iter().filter(|way| entries.contains_key(way)).collect();
         let [name] = named.as_slice() else {
@@ -62,11 +65,11 @@ impl Reader<'_> {
             None => Some(None),
         };
         let (severity, only, quiet) = (severity?, only?, quiet?);
-        let way = |how| Way { how, severity, only: only.clone(), quiet };
+        let way = |how| Channel { provider: how, severity, only: only.clone(), quiet };
         Some(hows?.into_iter().map(way).collect())
     }
 
-    fn ntfy(&mut self, at: &At<'_>, entries: &Entries<'_>) -> Option<How> {
+    fn ntfy(&mut self, at: &Located<'_>, entries: &MappingEntries<'_>) -> Option<Provider> {
         let url = self.http(at, "ntfy")?;
         let token = self.optional_token(entries)?;
         let (server, topic) = url.rsplit_once('/').unwrap_or((&url, ""));
@@ -75,18 +78,18 @@ impl Reader<'_> {
             let why = "`ntfy` must be the URL of a topic, such as https://ntfy.sh/my-homelab";
             return self.fault(at, why);
         }
-        Some(How::Ntfy { server: server.to_owned(), topic: topic.to_owned(), token })
+        Some(Provider::Ntfy { server: server.to_owned(), topic: topic.to_owned(), token })
     }
 
-    fn gotify(&mut self, at: &At<'_>, entries: &Entries<'_>) -> Option<How> {
+    fn gotify(&mut self, at: &Located<'_>, entries: &MappingEntries<'_>) -> Option<Provider> {
         let server = self.http(at, "gotify")?.trim_end_matches('/').to_owned();
         match self.optional_token(entries)? {
-            Some(token) => Some(How::Gotify { server, token }),
+            Some(token) => Some(Provider::Gotify { server, token }),
             None => self.fault(at, "`gotify` needs the `token` of an application of it"),
         }
     }
 
-    fn webhook(&mut self, at: &At<'_>, entries: &Entries<'_>) -> Option<How> {
+    fn webhook(&mut self, at: &Located<'_>, entries: &MappingEntries<'_>) -> Option<Provider> {
         let url = self.http(at, "webhook")?;
         let token = self.optional_token(entries)?;
         let template = match entries.get("template") {
@@ -105,10 +108,10 @@ impl Reader<'_> {
             }
             None => TEMPLATE.to_owned(),
         };
-        Some(How::Webhook { url, template, token })
+        Some(Provider::Webhook { url, template, token })
     }
 
-    fn mail(&mut self, at: &At<'_>, entries: &Entries<'_>) -> Option<Vec<How>> {
+    fn mail(&mut self, at: &Located<'_>, entries: &MappingEntries<'_>) -> Option<Vec<Provider>> {
         let own = self.entries(at, &["server", "tls", "from", "to"])?;
         let (Some(server), Some(from), Some(to)) =
             (own.get("server"), own.get("from"), own.get("to"))
@@ -119,14 +122,18 @@ impl Reader<'_> {
                  spot@example.org, to: [me@example.org] }`",
             );
         };
-        let ways = [("wrapped", Tls::Wrapped), ("starttls", Tls::StartTls), ("none", Tls::None)];
+        let ways = [
+            ("wrapped", MailTls::Wrapped),
+            ("starttls", MailTls::StartTls),
+            ("none", MailTls::None),
+        ];
         let tls = match own.get("tls") {
             Some(at) => Some(self.read.one_of(at, &ways)?),
             None => None,
         };
         let form = "it must be NAME:PORT such as smtp.example.org:587";
         let (server, port) = self.value(server, form, name_and_port)?;
-        let tls = tls.unwrap_or(if port == 465 { Tls::Wrapped } else { Tls::StartTls });
+        let tls = tls.unwrap_or(if port == 465 { MailTls::Wrapped } else { MailTls::StartTls });
         let from = self.mailbox(from)?;
         let items = self.read.list_or_one(to, MAILBOX)?;
         let to: Option<Vec<_>> = items.iter().map(|item| self.mailbox(item)).collect();
@@ -145,22 +152,22 @@ impl Reader<'_> {
             }
         };
         let here = ["localhost", "127.0.0.1", "::1", "[::1]"].contains(&server.as_str());
-        if login.is_some() && tls == Tls::None && !here {
+        if login.is_some() && tls == MailTls::None && !here {
             let why = "a password must not travel openly: give `mail` a `tls`, or no `password`";
             return self.fault(at, why);
         }
         let one = |to| {
             let (server, from, login) = (server.clone(), from.clone(), login.clone());
-            How::Mail(Box::new(Mail { server, port, tls, from, to, login }))
+            Provider::Mail(Box::new(Mail { server, port, tls, from, to, login }))
         };
         Some(to.into_iter().map(one).collect())
     }
 
-    fn mailbox(&mut self, at: &At<'_>) -> Option<lettre::message::Mailbox> {
+    fn mailbox(&mut self, at: &Located<'_>) -> Option<lettre::message::Mailbox> {
         self.value(at, MAILBOX, |text| text.parse().ok())
     }
 
-    fn http(&mut self, at: &At<'_>, what: &str) -> Option<String> {
+    fn http(&mut self, at: &Located<'_>, what: &str) -> Option<String> {
         let text = self.address(at)?;
         let known = text.starts_with("https://") || text.starts_with("http://");
         match known && text.parse::<http::Uri>().is_ok_and(|uri| uri.host().is_some()) {
@@ -171,25 +178,25 @@ impl Reader<'_> {
     }
 
     /// `Some(None)` without one.
-    fn optional_token(&mut self, entries: &Entries<'_>) -> Option<Option<Token>> {
+    fn optional_token(&mut self, entries: &MappingEntries<'_>) -> Option<Option<Token>> {
         match entries.get("token") {
             Some(at) => self.token_at(at).map(Some),
             None => Some(None),
         }
     }
 
-    fn token_at(&mut self, at: &At<'_>) -> Option<Token> {
+    fn token_at(&mut self, at: &Located<'_>) -> Option<Token> {
         let entries = self.entries(at, &SECRET_PLACES)?;
         let (secret, _) = self.secret(&entries, at)?;
         Some(Token(secret.reveal().to_owned()))
     }
 
-    fn kinds(&mut self, at: &At<'_>) -> Option<Vec<Kind>> {
+    fn kinds(&mut self, at: &Located<'_>) -> Option<Vec<AlertKind>> {
         let items = self.read.list_or_one(at, "write a list such as `[hosts, quorum]`")?;
         items.iter().map(|item| self.read.one_of(item, &KINDS)).collect()
     }
 
-    fn quiet(&mut self, at: &At<'_>) -> Option<Quiet> {
+    fn quiet(&mut self, at: &Located<'_>) -> Option<QuietHours> {
         const FORM: &str = "write a time of day such as 22:00";
         let entries = self.entries(at, &["from", "to"])?;
         let (Some(from), Some(to)) = (entries.get("from"), entries.get("to")) else {
@@ -197,6 +204,6 @@ impl Reader<'_> {
             return self.fault(at, why);
         };
         let (from, to) = (self.value(from, FORM, time_of_day), self.value(to, FORM, time_of_day));
-        Some(Quiet { from: from?, to: to? })
+        Some(QuietHours { from: from?, to: to? })
     }
 }

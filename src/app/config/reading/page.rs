@@ -2,15 +2,15 @@
 
 use std::net::{IpAddr, SocketAddr};
 
-use super::{At, Reader, SECRET_PLACES};
-use crate::config::Page;
+use super::{ConfigReader, Located, SECRET_PLACES};
+use crate::config::PageConfig;
 
 const KEYS: &[&str] = &["listen", "password", "names", "private", "proxies", "url"];
 /// Shorter passwords can be guessed even at a limited rate.
 const PASSWORD_CHARACTERS: usize = 8;
 
-impl Reader<'_> {
-    pub(super) fn page(&mut self, at: &At<'_>) -> Option<Page> {
+impl ConfigReader<'_> {
+    pub(super) fn page(&mut self, at: &Located<'_>) -> Option<PageConfig> {
         let entries = self.entries(at, KEYS)?;
         let listen: Option<SocketAddr> = match entries.get("listen") {
             Some(at) => self.socket_address(at),
@@ -64,16 +64,16 @@ impl Reader<'_> {
         let own = url.as_deref().and_then(web_address);
         let own = own.and_then(|uri| uri.host().map(str::to_ascii_lowercase));
         let names = names.into_iter().chain(own.filter(|_| entries.contains_key("url"))).collect();
-        Some(Page { listen, password, names, private, proxies, url })
+        Some(PageConfig { listen, password, names, private, proxies, url })
     }
 
-    fn proxies(&mut self, at: &At<'_>) -> Option<Vec<IpAddr>> {
+    fn proxies(&mut self, at: &Located<'_>) -> Option<Vec<IpAddr>> {
         const HELP: &str = "write an address such as 127.0.0.1";
         let items = self.read.list_or_one(at, HELP)?;
         items.iter().map(|item| self.value(item, HELP, |text| text.parse().ok())).collect()
     }
 
-    fn names(&mut self, at: &At<'_>) -> Option<Vec<String>> {
+    fn names(&mut self, at: &Located<'_>) -> Option<Vec<String>> {
         const HELP: &str =
             "write a name alone, such as spot.example.org, without scheme, port or path";
         let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'.';

@@ -3,10 +3,11 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use super::super::credential_file;
-use super::{At, Entries, Reader, SECRET_PLACES, Value};
 use spot_pve::Secret;
-use crate::io::policy_source::{Branch, Origin, Signers};
+
+use super::super::credential_file;
+use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES, Value};
+use crate::io::policy_source::{Branch, PolicyOrigin, Signers};
 
 pub const KEYS: [&str; 11] = [
     "folder",
@@ -28,10 +29,10 @@ const EVERY_AT_LEAST: Duration = Duration::from_secs(10);
 /// With a guessable secret, anyone could trigger fetches.
 const SHORTEST_HOOK_SECRET: usize = 16;
 
-impl Reader<'_> {
-    pub(super) fn policies(&mut self, at: &At<'_>) -> Option<(Origin, Option<Secret>)> {
+impl ConfigReader<'_> {
+    pub(super) fn policies(&mut self, at: &Located<'_>) -> Option<(PolicyOrigin, Option<Secret>)> {
         let Value::Map(_) = &at.node.value else {
-            return Some((Origin::Folder(self.path(at)?), None));
+            return Some((PolicyOrigin::Folder(self.path(at)?), None));
         };
         let entries = self.entries(at, &KEYS)?;
         match (entries.get("folder"), entries.get("git")) {
@@ -40,7 +41,7 @@ impl Reader<'_> {
                     let why = format!("`policies.{key}` is for a `git` repository, not a `folder`");
                     self.fault::<()>(at, why);
                 }
-                Some((Origin::Folder(self.path(folder)?), None))
+                Some((PolicyOrigin::Folder(self.path(folder)?), None))
             }
             (None, Some(git)) => {
                 let hook = match entries.get("hook") {
@@ -48,7 +49,7 @@ impl Reader<'_> {
                     None => None,
                 };
                 let branch = self.branch(&entries, git, at)?;
-                Some((Origin::Branch(Box::new(branch)), hook))
+                Some((PolicyOrigin::Branch(Box::new(branch)), hook))
             }
             (Some(_), Some(_)) => {
                 self.fault(at, "`policies` names both a `folder` and `git`; keep one")
@@ -57,7 +58,12 @@ impl Reader<'_> {
         }
     }
 
-    fn branch(&mut self, entries: &Entries<'_>, git: &At<'_>, whole: &At<'_>) -> Option<Branch> {
+    fn branch(
+        &mut self,
+        entries: &MappingEntries<'_>,
+        git: &Located<'_>,
+        whole: &Located<'_>,
+    ) -> Option<Branch> {
         let url = self.text(git)?;
         let text = |own: &mut Self, key: &str, usual: &str| match entries.get(key) {
             Some(at) => own.text(at).map(str::to_owned),
@@ -123,7 +129,7 @@ impl Reader<'_> {
     }
 
     /// The file of a private SSH key: a path, or a systemd credential.
-    fn key(&mut self, at: &At<'_>) -> Option<PathBuf> {
+    fn key(&mut self, at: &Located<'_>) -> Option<PathBuf> {
         let Value::Map(_) = &at.node.value else {
             return self.path(at);
         };
@@ -142,7 +148,7 @@ impl Reader<'_> {
         }
     }
 
-    fn hook(&mut self, at: &At<'_>) -> Option<Secret> {
+    fn hook(&mut self, at: &Located<'_>) -> Option<Secret> {
         let entries = self.entries(at, &SECRET_PLACES)?;
         let (secret, _) = self.secret(&entries, at)?;
         if secret.reveal().len() < SHORTEST_HOOK_SECRET {

@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::home_assistant::name_and_port;
-use super::{At, Entries, Reader, SECRET_PLACES};
 use spot_pve::Secret;
-use crate::io::signals::{Asks, DATE, EVERY, List, Request, Source};
+
+use super::home_assistant::name_and_port;
+use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES};
+use crate::io::signals::{DATE, EVERY, ListFormat, SignalProtocol, SignalRequest, SignalSource};
 
 const KEYS: &[&str] = &["url", "json", "list", "post", "token", "nut", "variable", "every"];
 const LIST_KEYS: &[&str] = &["at", "start", "end", "value", "factor"];
@@ -16,8 +17,8 @@ const EVERY_AT_MOST: Duration = Duration::from_secs(3600);
 const NUT_PORT: u16 = 3493;
 const NUT: &str = "write UPS@SERVER, such as `ups@192.168.1.5`";
 
-impl Reader<'_> {
-    pub(super) fn signals(&mut self, at: &At<'_>) -> BTreeMap<String, Source> {
+impl ConfigReader<'_> {
+    pub(super) fn signals(&mut self, at: &Located<'_>) -> BTreeMap<String, SignalSource> {
         let mut signals = BTreeMap::new();
         let Some(fields) = self.read.open_fields(at) else { return signals };
         for (name, at) in fields.all() {
@@ -32,7 +33,7 @@ impl Reader<'_> {
         signals
     }
 
-    fn signal(&mut self, name: &str, at: &At<'_>) -> Option<Source> {
+    fn signal(&mut self, name: &str, at: &Located<'_>) -> Option<SignalSource> {
         let what = format!("signal `{name}`");
         let entries = self.entries(at, KEYS)?;
         let every = entries.get("every").map_or(Some(EVERY), |at| {
@@ -52,10 +53,15 @@ impl Reader<'_> {
                 self.fault(at, format!("{what} names no `url`, and no UPS in `nut: ups@server`"))
             }
         };
-        Some(Source { asks: asks?, every: every? })
+        Some(SignalSource { protocol: asks?, every: every? })
     }
 
-    fn http_source(&mut self, entries: &Entries<'_>, at: &At<'_>, what: &str) -> Option<Asks> {
+    fn http_source(
+        &mut self,
+        entries: &MappingEntries<'_>,
+        at: &Located<'_>,
+        what: &str,
+    ) -> Option<SignalProtocol> {
         if let Some(at) = entries.get("variable") {
             self.fault::<()>(at, format!("`variable` of {what} goes with `nut`"));
         }
@@ -73,7 +79,7 @@ impl Reader<'_> {
             self.secret(&places, at).map(|(secret, _)| secret)
         });
         let url = Secret::new(self.web_address(entries, at)?);
-        let request = Request { url, token: sound(token)?, post: sound(post)? };
+        let request = SignalRequest { url, token: sound(token)?, post: sound(post)? };
         let dated = request.post.iter().any(|post| post.contains(DATE))
             || request.url.reveal().contains(DATE);
         match (sound(json)?, sound(list)?) {
@@ -81,12 +87,12 @@ impl Reader<'_> {
                 self.fault(at, format!("{what} has both `json` and `list`; a list stands `at:`"))
             }
             (_, None) if dated => self.fault(at, format!("`{DATE}` in {what} goes with `list`")),
-            (json, None) => Some(Asks::Http(request, json)),
-            (None, Some(list)) => Some(Asks::List(request, list)),
+            (json, None) => Some(SignalProtocol::Http(request, json)),
+            (None, Some(list)) => Some(SignalProtocol::List(request, list)),
         }
     }
 
-    fn pointer(&mut self, at: &At<'_>, key: &str, what: &str) -> Option<String> {
+    fn pointer(&mut self, at: &Located<'_>, key: &str, what: &str) -> Option<String> {
         let pointer = self.text(at)?;
         if pointer.starts_with('/') {
             return Some(pointer.to_owned());
@@ -94,7 +100,7 @@ impl Reader<'_> {
         self.fault(at, format!("`{key}` of {what} is a path that begins with `/`: `/{pointer}`"))
     }
 
-    fn timed_list(&mut self, at: &At<'_>, what: &str) -> Option<List> {
+    fn timed_list(&mut self, at: &Located<'_>, what: &str) -> Option<ListFormat> {
         let entries = self.entries(at, LIST_KEYS)?;
         let places = entries.get("at").map(|at| {
             let items = self.read.list_or_one(at, "write a path such as `/data`, or several")?;
@@ -113,10 +119,15 @@ impl Reader<'_> {
         });
         // The empty pointer is the whole answer.
         let at = sound(places)?.unwrap_or_else(|| vec![String::new()]);
-        Some(List { at, start: start?, end: end?, value: value?, factor: factor? })
+        Some(ListFormat { at, start: start?, end: end?, value: value?, factor: factor? })
     }
 
-    fn nut_source(&mut self, entries: &Entries<'_>, at: &At<'_>, what: &str) -> Option<Asks> {
+    fn nut_source(
+        &mut self,
+        entries: &MappingEntries<'_>,
+        at: &Located<'_>,
+        what: &str,
+    ) -> Option<SignalProtocol> {
         for key in ["json", "list", "post", "token"] {
             if let Some(at) = entries.get(key) {
                 self.fault::<()>(at, format!("`{key}` of {what} goes with `url`"));
@@ -139,7 +150,7 @@ impl Reader<'_> {
             Some(at) => self.value(at, "write a name that `upsc` shows", word)?,
             None => "ups.status".to_owned(),
         };
-        Some(Asks::Nut { server, port, ups, variable })
+        Some(SignalProtocol::Nut { server, port, ups, variable })
     }
 }
 

@@ -1,4 +1,4 @@
-//! The real [`Link`]: TCP, HTTP and programs.
+//! The real [`MachineLink`]: TCP, HTTP and programs.
 //!
 //! A certificate is one of the `pins` of its machine or way, or is verified by the system's CAs;
 //! nothing switches that off. Redirects and proxies are not followed, because their target would
@@ -10,17 +10,17 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use http::header::{AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, HeaderValue};
+use spot_backend::connection_error::{describe, find};
+use spot_backend::link::{MachineLink, Program, ProgramOutput, WebCall, WebReply};
+use spot_backend::{Method, TransportError};
+use spot_pve::Trust;
 use tokio::io::{AsyncRead, AsyncReadExt};
 use tokio::process::Command;
 use tokio::time::timeout;
 
-use super::setup::Setup;
+use super::setup::MachinesConfig;
 use crate::io::checks::HANDED_ON;
-use spot_backend::connection_error::{describe, find};
 use crate::io::process::ProcessGroup;
-use spot_pve::Trust;
-use spot_backend::link::{Link, Program, Ran, WebCall, WebReply};
-use spot_backend::{Fault, Method};
 
 /// Shorter than the limit of any call, so that a machine that is off is never "lost".
 const CONNECT_LIMIT: Duration = Duration::from_millis(2_500);
@@ -37,7 +37,7 @@ pub struct RealLink {
 
 impl RealLink {
     /// Prepares the clients; sends nothing.
-    pub fn new(setup: &Setup) -> Result<RealLink, String> {
+    pub fn new(setup: &MachinesConfig) -> Result<RealLink, String> {
         // An error means that a provider is already installed.
         let _ = rustls::crypto::ring::default_provider().install_default();
         let mut clients = BTreeMap::new();
@@ -49,7 +49,7 @@ impl RealLink {
     }
 }
 
-fn client(setup: &Setup, name: &str) -> Result<reqwest::Client, String> {
+fn client(setup: &MachinesConfig, name: &str) -> Result<reqwest::Client, String> {
     let builder = || {
         reqwest::Client::builder()
             .no_proxy()
@@ -70,37 +70,39 @@ fn client(setup: &Setup, name: &str) -> Result<reqwest::Client, String> {
     }
 }
 
-fn fault(to: &str, error: reqwest::Error) -> Fault {
+fn fault(to: &str, error: reqwest::Error) -> TransportError {
     if let Some(shown) = spot_pve::unpinned(&error) {
-        return Fault::Untrusted(format!(
+        return TransportError::Untrusted(format!(
             "{to} shows a certificate that is not under its `pins`: {shown}"
         ));
     }
     let error = error.without_url();
     let why = describe(&error);
     if let Some(rustls::Error::InvalidCertificate(_)) = find::<rustls::Error>(&error) {
-        Fault::Untrusted(format!(
+        TransportError::Untrusted(format!(
             "{to} is not trusted ({why}); write its fingerprint under its `pins`"
         ))
     } else if error.is_connect() || error.is_builder() {
-        Fault::Unreached(format!("{to} cannot be reached: {why}"))
+        TransportError::Unreached(format!("{to} cannot be reached: {why}"))
     } else {
-        Fault::Lost(format!("{to} gave no whole answer: {why}"))
+        TransportError::Lost(format!("{to} gave no whole answer: {why}"))
     }
 }
 
-impl Link for RealLink {
-    async fn connect(&self, address: &str, limit: Duration) -> Result<(), Fault> {
+impl MachineLink for RealLink {
+    async fn connect(&self, address: &str, limit: Duration) -> Result<(), TransportError> {
         match timeout(limit, tokio::net::TcpStream::connect(address)).await {
             Ok(Ok(_)) => Ok(()),
-            Ok(Err(why)) => Err(Fault::Unreached(format!("{address}: {}", describe(&why)))),
-            Err(_) => Err(Fault::Unreached(format!("{address} does not answer"))),
+            Ok(Err(why)) => {
+                Err(TransportError::Unreached(format!("{address}: {}", describe(&why))))
+            }
+            Err(_) => Err(TransportError::Unreached(format!("{address} does not answer"))),
         }
     }
 
-    async fn fetch(&self, call: WebCall) -> Result<WebReply, Fault> {
+    async fn fetch(&self, call: WebCall) -> Result<WebReply, TransportError> {
         let to = call.to.as_str();
-        let unknown = || Fault::Unreached(format!("spot.yaml names no address for {to}"));
+        let unknown = || TransportError::Unreached(format!("spot.yaml names no address for {to}"));
         let client = self.clients.get(to).ok_or_else(unknown)?;
         let mut request = match call.method {
             Method::Get => client.get(&call.url),
@@ -109,7 +111,8 @@ impl Link for RealLink {
             Method::Delete => client.delete(&call.url),
         };
         if let Some(text) = &call.authorization {
-            let unfit = || Fault::Unreached(format!("the credential of {to} has a line break"));
+            let unfit =
+                || TransportError::Unreached(format!("the credential of {to} has a line break"));
             let mut value = HeaderValue::from_str(text).map_err(|_| unfit())?;
             value.set_sensitive(true);
             request = request.header(AUTHORIZATION, value);
@@ -137,9 +140,9 @@ impl Link for RealLink {
         })
     }
 
-    async fn run(&self, program: Program) -> Result<Ran, Fault> {
+    async fn run(&self, program: Program) -> Result<ProgramOutput, TransportError> {
         let Some((name, arguments)) = program.words.split_first() else {
-            return Err(Fault::Unreached("no program is named".into()));
+            return Err(TransportError::Unreached("no program is named".into()));
         };
         // The service's full environment may contain the token's secret, so it is not passed on.
         let handed_on = HANDED_ON.iter().filter_map(|name| Some((name, std::env::var_os(name)?)));
@@ -154,17 +157,22 @@ impl Link for RealLink {
             .process_group(0)
             .kill_on_drop(true)
             .spawn()
-            .map_err(|why| Fault::Unreached(format!("{name} cannot be run: {why}")))?;
+            .map_err(|why| TransportError::Unreached(format!("{name} cannot be run: {why}")))?;
         let mut group = ProcessGroup::of(&child);
         let (output, errors) = (text(child.stdout.take()), text(child.stderr.take()));
         let ended = timeout(program.limit, async { tokio::join!(child.wait(), output, errors) });
         let seconds = program.limit.as_secs();
-        let late = || Fault::Lost(format!("{name} did not end within {seconds} s"));
+        let late = || TransportError::Lost(format!("{name} did not end within {seconds} s"));
         let (status, output, errors) = ended.await.map_err(|_| late())?;
-        group.over();
-        let code = status.map_err(|why| Fault::Lost(format!("{name} was lost: {why}")))?.code();
+        group.disarm();
+        let code =
+            status.map_err(|why| TransportError::Lost(format!("{name} was lost: {why}")))?.code();
         let last = errors.lines().rfind(|line| !line.trim().is_empty()).unwrap_or_default();
-        Ok(Ran { code, output, complaint: last.trim().chars().take(LONGEST_COMPLAINT).collect() })
+        Ok(ProgramOutput {
+            code,
+            output,
+            complaint: last.trim().chars().take(LONGEST_COMPLAINT).collect(),
+        })
     }
 }
 

@@ -7,12 +7,12 @@
 use std::time::Duration;
 
 use serde_json::Value;
+use spot_backend::TransportError;
+use spot_backend::link::MachineLink;
+use spot_model::request::RequestResult;
 
-use super::setup::Url;
+use super::setup::HttpEndpoint;
 use super::web;
-use spot_model::request::Answered;
-use spot_backend::Fault;
-use spot_backend::link::Link;
 
 /// PBS answers within milliseconds, but refuses a token only after three seconds.
 const READ_LIMIT: Duration = Duration::from_secs(4);
@@ -21,17 +21,25 @@ const SCHEDULED_AFTER_SECONDS: u64 = 180;
 const STATUS: &str = "/api2/json/nodes/localhost/status";
 
 /// The seconds since its boot; `None` if it answers without telling them.
-pub async fn uptime(link: &impl Link, name: &str, api: &Url) -> Result<Option<u64>, Fault> {
+pub async fn uptime(
+    link: &impl MachineLink,
+    name: &str,
+    api: &HttpEndpoint,
+) -> Result<Option<u64>, TransportError> {
     let reply = link.fetch(api.at(STATUS).call(name, READ_LIMIT)).await?;
     if (502..=504).contains(&reply.status) {
-        return Err(Fault::Unreached(format!("{name} answers {}", reply.status)));
+        return Err(TransportError::Unreached(format!("{name} answers {}", reply.status)));
     }
     let status: Option<Value> = serde_json::from_str(&reply.body).ok();
     Ok(status.and_then(|status| status["data"]["uptime"].as_u64()))
 }
 
 /// What runs there, or is about to.
-pub async fn tasks(link: &impl Link, name: &str, api: &Url) -> Result<Vec<String>, String> {
+pub async fn tasks(
+    link: &impl MachineLink,
+    name: &str,
+    api: &HttpEndpoint,
+) -> Result<Vec<String>, String> {
     let read = |path: &str| web::json(link, api.at(path).call(name, READ_LIMIT));
     let (sees_all, status, tasks) = tokio::join!(
         allowed(link, name, api, "/system/tasks", "Sys.Audit"),
@@ -57,14 +65,18 @@ pub async fn tasks(link: &impl Link, name: &str, api: &Url) -> Result<Vec<String
 }
 
 /// Whether the token may shut the server down.
-pub async fn may_power_off(link: &impl Link, name: &str, api: &Url) -> Result<bool, String> {
+pub async fn may_power_off(
+    link: &impl MachineLink,
+    name: &str,
+    api: &HttpEndpoint,
+) -> Result<bool, String> {
     allowed(link, name, api, "/system/status", "Sys.PowerManagement").await
 }
 
 async fn allowed(
-    link: &impl Link,
+    link: &impl MachineLink,
     name: &str,
-    api: &Url,
+    api: &HttpEndpoint,
     path: &str,
     right: &str,
 ) -> Result<bool, String> {
@@ -74,10 +86,10 @@ async fn allowed(
 }
 
 pub async fn shut_down(
-    link: &impl Link,
+    link: &impl MachineLink,
     name: &str,
-    api: &Url,
+    api: &HttpEndpoint,
     limit: Duration,
-) -> Result<(), Answered> {
+) -> Result<(), RequestResult> {
     web::request(link, api.at(STATUS).post("command=shutdown").call(name, limit)).await
 }

@@ -6,22 +6,27 @@
 use std::time::Duration;
 
 use serde_json::Value;
+use spot_backend::link::MachineLink;
+use spot_model::request::RequestResult;
 
-use super::setup::Url;
+use super::setup::HttpEndpoint;
 use super::web;
-use spot_model::request::Answered;
-use spot_backend::link::Link;
 
 /// Older BMCs take seconds for each answer.
 const LIMIT: Duration = Duration::from_secs(5);
 const SYSTEMS: &str = "/redfish/v1/Systems";
 
-async fn get(link: &impl Link, name: &str, bmc: &Url, path: &str) -> Result<Value, String> {
+async fn get(
+    link: &impl MachineLink,
+    name: &str,
+    bmc: &HttpEndpoint,
+    path: &str,
+) -> Result<Value, String> {
     web::json(link, bmc.at(path).call(name, LIMIT)).await
 }
 
 /// The system that the address names, or the only one of the BMC.
-async fn system(link: &impl Link, name: &str, bmc: &Url) -> Result<Value, String> {
+async fn system(link: &impl MachineLink, name: &str, bmc: &HttpEndpoint) -> Result<Value, String> {
     let named = bmc.parts().1.trim_end_matches('/');
     if named.len() > SYSTEMS.len() {
         return get(link, name, bmc, named).await;
@@ -39,13 +44,22 @@ async fn system(link: &impl Link, name: &str, bmc: &Url) -> Result<Value, String
 }
 
 /// Whether the machine is off, and its milliwatts if the BMC measures them.
-pub async fn read(link: &impl Link, name: &str, bmc: &Url) -> Result<(bool, Option<u64>), String> {
+pub async fn read(
+    link: &impl MachineLink,
+    name: &str,
+    bmc: &HttpEndpoint,
+) -> Result<(bool, Option<u64>), String> {
     let system = system(link, name, bmc).await?;
     let state = system["PowerState"].as_str().ok_or(format!("{name} shows no power state"))?;
     Ok((state == "Off", milliwatts(link, name, bmc, &system).await))
 }
 
-async fn milliwatts(link: &impl Link, name: &str, bmc: &Url, system: &Value) -> Option<u64> {
+async fn milliwatts(
+    link: &impl MachineLink,
+    name: &str,
+    bmc: &HttpEndpoint,
+    system: &Value,
+) -> Option<u64> {
     let chassis = system["Links"]["Chassis"][0]["@odata.id"].as_str()?;
     let chassis = get(link, name, bmc, chassis).await.ok()?;
     // The first replaces the second, which older BMCs have.
@@ -64,14 +78,19 @@ async fn milliwatts(link: &impl Link, name: &str, bmc: &Url, system: &Value) -> 
 }
 
 /// Switches the machine on, unless it is: many BMCs refuse that.
-pub async fn switch_on(link: &impl Link, name: &str, bmc: &Url) -> Result<(), Answered> {
-    let system =
-        system(link, name, bmc).await.map_err(|sentence| Answered::Undelivered { sentence })?;
+pub async fn switch_on(
+    link: &impl MachineLink,
+    name: &str,
+    bmc: &HttpEndpoint,
+) -> Result<(), RequestResult> {
+    let system = system(link, name, bmc)
+        .await
+        .map_err(|sentence| RequestResult::Undelivered { sentence })?;
     if matches!(system["PowerState"].as_str(), Some("On" | "PoweringOn")) {
         return Ok(());
     }
     let Some(target) = system["Actions"]["#ComputerSystem.Reset"]["target"].as_str() else {
-        return Err(Answered::Refused {
+        return Err(RequestResult::Refused {
             sentence: format!("{name} offers no action to switch on"),
         });
     };

@@ -5,64 +5,65 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-
-use spot_model::{Gap, HostName, HostSeen, MachineSeen, Observation, WayKind, WaySeen};
-use spot_pve::{Fingerprint, Secret};
 use spot_backend::Method;
 use spot_backend::link::WebCall;
+use spot_model::{
+    Gap, HostName, MachineInfo, Observation, ObservedHost, PowerDeviceInfo, PowerDeviceKind,
+};
+use spot_pve::{Fingerprint, Secret};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Setup {
-    pub machines: BTreeMap<HostName, Machine>,
-    pub ways: BTreeMap<String, Way>,
+pub struct MachinesConfig {
+    pub machines: BTreeMap<HostName, MachineConfig>,
+    pub ways: BTreeMap<String, PowerDevice>,
     /// The certificates of machines and ways, by name. Any other is verified by the system's CAs.
     pub pins: BTreeMap<String, Vec<Fingerprint>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Machine {
-    pub probe: Probe,
+pub struct MachineConfig {
+    pub probe: MachineProbe,
     /// A backup server is shut down through its API unless this says otherwise.
-    pub off: Option<Off>,
+    pub off: Option<ShutdownMethod>,
 }
 
 /// How to see that a machine serves.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Probe {
+pub enum MachineProbe {
     /// `NAME:PORT` takes connections.
     Tcp(String),
-    Url(Url),
+    Url(HttpEndpoint),
     /// The API of a Proxmox Backup Server, without a path.
-    Pbs(Url),
+    Pbs(HttpEndpoint),
 }
 
 /// How a machine is shut down.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Off {
-    Url(Url),
+pub enum ShutdownMethod {
+    Url(HttpEndpoint),
     /// A program with an absolute path, and its arguments.
     Run(Vec<String>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Way {
+pub enum PowerDevice {
     /// The BMC's address, or that of one of its systems.
-    Redfish(Url),
+    Redfish(HttpEndpoint),
     Ipmi {
         address: String,
         port: u16,
         user: String,
         password: Secret,
     },
-    Urls(Box<Switch>),
+    Urls(Box<HttpSwitch>),
 }
 
 /// A socket, a button or a meter.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Switch {
-    pub on: Option<Url>,
+pub struct HttpSwitch {
+    pub on: Option<HttpEndpoint>,
     /// Takes the machine's power away.
-    pub off: Option<Url>,
+    pub off: Option<HttpEndpoint>,
     pub meter: Option<Meter>,
     /// The machine is off while the meter shows less.
     pub off_below_milliwatts: Option<u64>,
@@ -72,23 +73,23 @@ pub struct Switch {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Meter {
-    pub url: Url,
+    pub url: HttpEndpoint,
     /// Where the watts are in the answer; without it, the answer is the number.
     pub json: Option<String>,
 }
 
 /// A request as `spot.yaml` describes it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Url {
+pub struct HttpEndpoint {
     /// It may contain a key.
     pub url: Secret,
     pub method: Method,
     pub body: Option<String>,
-    pub login: Login,
+    pub login: HttpAuth,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Login {
+pub enum HttpAuth {
     None,
     Bearer(Secret),
     Basic(String, Secret),
@@ -96,7 +97,7 @@ pub enum Login {
     PbsToken(String, Secret),
 }
 
-impl Setup {
+impl MachinesConfig {
     pub fn is_empty(&self) -> bool {
         self.machines.is_empty() && self.ways.is_empty()
     }
@@ -107,9 +108,9 @@ impl Setup {
         seen.ways = self.ways.iter().map(|(name, way)| (name.clone(), way.seen())).collect();
         for (name, machine) in &self.machines {
             let address = Some(machine.seen().address);
-            let same = |host: &&HostSeen| host.node == name.as_str() || host.address == address;
+            let same = |host: &&ObservedHost| host.node == name.as_str() || host.address == address;
             match seen.hosts.values().filter(|host| host.listed).find(same) {
-                Some(HostSeen { node, .. }) => {
+                Some(ObservedHost { node, .. }) => {
                     let why =
                         format!("it is {node}, a host of the cluster; remove it from `machines`");
                     seen.gaps.push(Gap { what: format!("machine {name}"), why });
@@ -124,17 +125,23 @@ impl Setup {
         let mut all = Vec::new();
         for (name, machine) in &self.machines {
             all.push((name.as_str(), machine.seen().address));
-            if let Some(Off::Url(url)) = &machine.off {
+            if let Some(ShutdownMethod::Url(url)) = &machine.off {
                 all.push((name.as_str(), url.address()));
             }
         }
         for (name, way) in &self.ways {
             let addresses = match way {
-                Way::Redfish(url) => vec![url.address()],
-                Way::Ipmi { address, .. } => vec![address.clone()],
-                Way::Urls(switch) => {
+                PowerDevice::Redfish(url) => vec![url.address()],
+                PowerDevice::Ipmi { address, .. } => vec![address.clone()],
+                PowerDevice::Urls(switch) => {
                     let meter = switch.meter.iter().map(|meter| &meter.url);
-                    switch.on.iter().chain(&switch.off).chain(meter).map(Url::address).collect()
+                    switch
+                        .on
+                        .iter()
+                        .chain(&switch.off)
+                        .chain(meter)
+                        .map(HttpEndpoint::address)
+                        .collect()
                 }
             };
             all.extend(addresses.into_iter().map(|address| (name.as_str(), address)));
@@ -143,55 +150,55 @@ impl Setup {
     }
 }
 
-impl Machine {
-    pub fn seen(&self) -> MachineSeen {
+impl MachineConfig {
+    pub fn seen(&self) -> MachineInfo {
         let address = match &self.probe {
-            Probe::Tcp(address) => address_of(address),
-            Probe::Url(url) | Probe::Pbs(url) => url.address(),
+            MachineProbe::Tcp(address) => address_of(address),
+            MachineProbe::Url(url) | MachineProbe::Pbs(url) => url.address(),
         };
-        let pbs = matches!(self.probe, Probe::Pbs(_));
-        MachineSeen { address, lists_tasks: pbs, stoppable: pbs || self.off.is_some() }
+        let pbs = matches!(self.probe, MachineProbe::Pbs(_));
+        MachineInfo { address, lists_tasks: pbs, stoppable: pbs || self.off.is_some() }
     }
 }
 
-impl Way {
-    pub fn seen(&self) -> WaySeen {
-        let Way::Urls(switch) = self else {
-            return WaySeen { kind: WayKind::Bmc, sees_off: true, measures: true };
+impl PowerDevice {
+    pub fn seen(&self) -> PowerDeviceInfo {
+        let PowerDevice::Urls(switch) = self else {
+            return PowerDeviceInfo { kind: PowerDeviceKind::Bmc, sees_off: true, measures: true };
         };
         let kind = match (&switch.on, &switch.off) {
-            (Some(_), Some(_)) => WayKind::Socket,
-            (Some(_), None) => WayKind::Button,
-            (None, _) => WayKind::Meter,
+            (Some(_), Some(_)) => PowerDeviceKind::Socket,
+            (Some(_), None) => PowerDeviceKind::Button,
+            (None, _) => PowerDeviceKind::Meter,
         };
         let sees_off = switch.bmc.is_some() || switch.off_below_milliwatts.is_some();
-        WaySeen { kind, sees_off, measures: switch.meter.is_some() }
+        PowerDeviceInfo { kind, sees_off, measures: switch.meter.is_some() }
     }
 }
 
-impl Switch {
+impl HttpSwitch {
     /// A socket with Tasmota at `base`, by its documented commands.
-    pub fn tasmota(base: &Url) -> Switch {
+    pub fn tasmota(base: &HttpEndpoint) -> HttpSwitch {
         let paths = ["/cm?cmnd=Power%20On", "/cm?cmnd=Power%20Off", "/cm?cmnd=Status%208"];
-        Switch::socket(base, paths, "/StatusSNS/ENERGY/Power")
+        HttpSwitch::socket(base, paths, "/StatusSNS/ENERGY/Power")
     }
 
     /// A Shelly of the second generation or later.
-    pub fn shelly(base: &Url) -> Switch {
+    pub fn shelly(base: &HttpEndpoint) -> HttpSwitch {
         let (on, off) = ("/rpc/Switch.Set?id=0&on=true", "/rpc/Switch.Set?id=0&on=false");
-        Switch::socket(base, [on, off, "/rpc/Switch.GetStatus?id=0"], "/apower")
+        HttpSwitch::socket(base, [on, off, "/rpc/Switch.GetStatus?id=0"], "/apower")
     }
 
-    fn socket(base: &Url, paths: [&str; 3], json: &str) -> Switch {
+    fn socket(base: &HttpEndpoint, paths: [&str; 3], json: &str) -> HttpSwitch {
         let [on, off, url] = paths.map(|path| base.at(path));
         let meter = Some(Meter { url, json: Some(json.to_owned()) });
-        Switch { on: Some(on), off: Some(off), meter, ..Switch::default() }
+        HttpSwitch { on: Some(on), off: Some(off), meter, ..HttpSwitch::default() }
     }
 }
 
-impl Url {
-    pub fn get(url: impl Into<String>, login: Login) -> Url {
-        Url { url: Secret::new(url), method: Method::Get, body: None, login }
+impl HttpEndpoint {
+    pub fn get(url: impl Into<String>, login: HttpAuth) -> HttpEndpoint {
+        HttpEndpoint { url: Secret::new(url), method: Method::Get, body: None, login }
     }
 
     /// Its scheme, name and port; and what follows them.
@@ -202,13 +209,13 @@ impl Url {
     }
 
     /// Another path of the same server, so that credentials go nowhere else.
-    pub(super) fn at(&self, path: &str) -> Url {
+    pub(super) fn at(&self, path: &str) -> HttpEndpoint {
         let path = path.trim_start_matches('/');
-        Url::get(format!("{}/{path}", self.parts().0), self.login.clone())
+        HttpEndpoint::get(format!("{}/{path}", self.parts().0), self.login.clone())
     }
 
-    pub(super) fn post(self, body: &str) -> Url {
-        Url { method: Method::Post, body: Some(body.to_owned()), ..self }
+    pub(super) fn post(self, body: &str) -> HttpEndpoint {
+        HttpEndpoint { method: Method::Post, body: Some(body.to_owned()), ..self }
     }
 
     fn address(&self) -> String {
@@ -217,12 +224,12 @@ impl Url {
 
     pub(super) fn call(&self, to: &str, limit: Duration) -> WebCall {
         let authorization = match &self.login {
-            Login::None => None,
-            Login::Bearer(token) => Some(format!("Bearer {}", token.reveal())),
-            Login::Basic(user, password) => {
+            HttpAuth::None => None,
+            HttpAuth::Bearer(token) => Some(format!("Bearer {}", token.reveal())),
+            HttpAuth::Basic(user, password) => {
                 Some(format!("Basic {}", STANDARD.encode(format!("{user}:{}", password.reveal()))))
             }
-            Login::PbsToken(id, secret) => Some(format!("PBSAPIToken {id}:{}", secret.reveal())),
+            HttpAuth::PbsToken(id, secret) => Some(format!("PBSAPIToken {id}:{}", secret.reveal())),
         };
         let (url, body) = (self.url.reveal().to_owned(), self.body.clone());
         WebCall { to: to.to_owned(), method: self.method, url, authorization, body, limit }

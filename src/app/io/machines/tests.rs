@@ -9,16 +9,16 @@ fn at(seconds: u64) -> Moment {
 
 #[test]
 fn a_machine_is_off_only_after_half_a_minute_of_silence() {
-    let (silent, mut known) = (|| Found::Silent(String::new()), Known::default());
+    let (silent, mut known) = (|| ProbeResult::Silent(String::new()), MachineState::default());
     for (seconds, found, serves) in [
         (0, silent(), Some(false)),
-        (30, Found::Serves(None), Some(true)),
+        (30, ProbeResult::Serves(None), Some(true)),
         (600, silent(), Some(true)),
-        (620, Found::Serves(None), Some(true)),
+        (620, ProbeResult::Serves(None), Some(true)),
         (640, silent(), Some(true)),
         (669, silent(), Some(true)),
         (670, silent(), Some(false)),
-        (700, Found::Stranger(String::new()), None),
+        (700, ProbeResult::Stranger(String::new()), None),
     ] {
         known.take(at(seconds), found);
         assert_eq!(known.serves, serves, "after {seconds} s");
@@ -27,9 +27,9 @@ fn a_machine_is_off_only_after_half_a_minute_of_silence() {
 
 #[test]
 fn only_an_unbroken_row_of_readings_proves_a_machine_off() {
-    let reading = |off| Ok(Reading { off, milliwatts: None });
-    let proves = |between: Vec<Result<Reading, String>>| {
-        let (mut board, apart) = (Board::default(), 60 / (between.len() as u64 + 1));
+    let reading = |off| Ok(PowerReading { off, milliwatts: None });
+    let proves = |between: Vec<Result<PowerReading, String>>| {
+        let (mut board, apart) = (MachineReadings::default(), 60 / (between.len() as u64 + 1));
         let all = [reading(Some(true))].into_iter().chain(between).chain([reading(Some(true))]);
         all.zip(0..).for_each(|(reading, nth)| board.read("plug", at(nth * apart), reading));
         let answer = &board.answers[&Question::Power("plug".into())].answer;

@@ -5,10 +5,11 @@
 
 use std::time::Duration;
 
-use super::setup::{Meter, Setup, Switch, Way};
+use spot_backend::link::{MachineLink, Program, ProgramOutput};
+use spot_model::request::RequestResult;
+
+use super::setup::{HttpSwitch, MachinesConfig, Meter, PowerDevice};
 use super::{redfish, web};
-use spot_model::request::Answered;
-use spot_backend::link::{Link, Program, Ran};
 
 /// A socket in a wireless network may need a second try.
 const SOCKET_LIMIT: Duration = Duration::from_secs(5);
@@ -16,19 +17,25 @@ const IPMI_LIMIT: Duration = Duration::from_secs(10);
 
 /// One reading of a BMC, socket or meter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Reading {
+pub struct PowerReading {
     /// Whether its machine is off; `None` if the way cannot tell.
     pub off: Option<bool>,
     pub milliwatts: Option<u64>,
 }
 
-fn way<'a>(setup: &'a Setup, name: &str) -> Result<&'a Way, String> {
+fn way<'a>(setup: &'a MachinesConfig, name: &str) -> Result<&'a PowerDevice, String> {
     setup.ways.get(name).ok_or_else(|| format!("spot.yaml names no way {name}"))
 }
 
 /// A socket with a meter and a BMC shows its machine off only if both do.
-pub async fn read(link: &impl Link, setup: &Setup, name: &str) -> Result<Reading, String> {
-    let Way::Urls(switch) = way(setup, name)? else { return read_bmc(link, setup, name).await };
+pub async fn read(
+    link: &impl MachineLink,
+    setup: &MachinesConfig,
+    name: &str,
+) -> Result<PowerReading, String> {
+    let PowerDevice::Urls(switch) = way(setup, name)? else {
+        return read_bmc(link, setup, name).await;
+    };
     let by_bmc_alone = switch.bmc.is_some() && switch.off_below_milliwatts.is_none();
     let milliwatts = match &switch.meter {
         // Not every Tasmota or Shelly has a meter.
@@ -46,21 +53,25 @@ pub async fn read(link: &impl Link, setup: &Setup, name: &str) -> Result<Reading
         },
         Some(_) | None => by_meter,
     };
-    Ok(Reading { off, milliwatts })
+    Ok(PowerReading { off, milliwatts })
 }
 
-async fn measure(link: &impl Link, name: &str, meter: &Meter) -> Result<u64, String> {
+async fn measure(link: &impl MachineLink, name: &str, meter: &Meter) -> Result<u64, String> {
     let answer = web::json(link, meter.url.call(name, SOCKET_LIMIT)).await?;
     let pointer = meter.json.as_deref().unwrap_or_default();
     let watts = answer.pointer(pointer).and_then(web::milliwatts);
     watts.ok_or_else(|| format!("the answer of {name} has no watts at `{pointer}`"))
 }
 
-async fn read_bmc(link: &impl Link, setup: &Setup, name: &str) -> Result<Reading, String> {
+async fn read_bmc(
+    link: &impl MachineLink,
+    setup: &MachinesConfig,
+    name: &str,
+) -> Result<PowerReading, String> {
     let way = way(setup, name)?;
-    if let Way::Redfish(bmc) = way {
+    if let PowerDevice::Redfish(bmc) = way {
         let (off, milliwatts) = redfish::read(link, name, bmc).await?;
-        return Ok(Reading { off: Some(off), milliwatts });
+        return Ok(PowerReading { off: Some(off), milliwatts });
     }
     let off = match ipmitool(link, name, way, "chassis power status").await?.trim() {
         "Chassis Power is off" => true,
@@ -73,16 +84,19 @@ async fn read_bmc(link: &impl Link, setup: &Setup, name: &str) -> Result<Reading
         report.lines().find_map(|line| line.trim().strip_prefix("Instantaneous power reading:"));
     let watts = line.and_then(|line| line.split_whitespace().next());
     let watts = watts.filter(|_| !report.contains("deactivated"));
-    Ok(Reading { off: Some(off), milliwatts: watts.and_then(|it| web::milliwatts(&it.into())) })
+    Ok(PowerReading {
+        off: Some(off),
+        milliwatts: watts.and_then(|it| web::milliwatts(&it.into())),
+    })
 }
 
 async fn ipmitool(
-    link: &impl Link,
+    link: &impl MachineLink,
     name: &str,
-    way: &Way,
+    way: &PowerDevice,
     command: &str,
 ) -> Result<String, String> {
-    let Way::Ipmi { address, port, user, password } = way else {
+    let PowerDevice::Ipmi { address, port, user, password } = way else {
         return Err(format!("{name} is no BMC"));
     };
     let port = port.to_string();
@@ -98,20 +112,24 @@ async fn ipmitool(
 }
 
 /// How a program failed.
-pub fn failure(program: &str, ran: &Ran) -> String {
+pub fn failure(program: &str, ran: &ProgramOutput) -> String {
     let end = ran.code.map_or("was killed".to_owned(), |code| format!("ended with {code}"));
     let colon = if ran.complaint.is_empty() { "" } else { ": " };
     format!("{program} {end}{colon}{}", ran.complaint)
 }
 
-pub async fn switch_on(link: &impl Link, setup: &Setup, name: &str) -> Result<(), Answered> {
-    let undelivered = |sentence| Answered::Undelivered { sentence };
+pub async fn switch_on(
+    link: &impl MachineLink,
+    setup: &MachinesConfig,
+    name: &str,
+) -> Result<(), RequestResult> {
+    let undelivered = |sentence| RequestResult::Undelivered { sentence };
     match way(setup, name).map_err(undelivered)? {
-        Way::Redfish(bmc) => redfish::switch_on(link, name, bmc).await,
-        way @ Way::Ipmi { .. } => {
+        PowerDevice::Redfish(bmc) => redfish::switch_on(link, name, bmc).await,
+        way @ PowerDevice::Ipmi { .. } => {
             ipmitool(link, name, way, "chassis power on").await.map(drop).map_err(undelivered)
         }
-        Way::Urls(switch) => match &switch.on {
+        PowerDevice::Urls(switch) => match &switch.on {
             Some(on) => web::request(link, on.call(name, SOCKET_LIMIT)).await,
             None => Err(undelivered(format!("spot.yaml names no `on` for {name}"))),
         },
@@ -119,11 +137,15 @@ pub async fn switch_on(link: &impl Link, setup: &Setup, name: &str) -> Result<()
 }
 
 /// Switches a socket off, after one more reading that shows its machine off.
-pub async fn cut(link: &impl Link, setup: &Setup, name: &str) -> Result<(), Answered> {
-    let refused = |sentence| Answered::Refused { sentence };
-    let switch: Option<&Switch> = match way(setup, name).map_err(refused)? {
-        Way::Urls(switch) => Some(switch),
-        Way::Redfish(_) | Way::Ipmi { .. } => None,
+pub async fn cut_power(
+    link: &impl MachineLink,
+    setup: &MachinesConfig,
+    name: &str,
+) -> Result<(), RequestResult> {
+    let refused = |sentence| RequestResult::Refused { sentence };
+    let switch: Option<&HttpSwitch> = match way(setup, name).map_err(refused)? {
+        PowerDevice::Urls(switch) => Some(switch),
+        PowerDevice::Redfish(_) | PowerDevice::Ipmi { .. } => None,
     };
     let Some(off) = switch.and_then(|switch| switch.off.as_ref()) else {
         return Err(refused(format!("{name} is no socket")));

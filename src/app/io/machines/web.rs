@@ -3,33 +3,32 @@
 //! No sentence quotes a URL or a body: either may contain a key.
 
 use serde_json::Value;
-
-use spot_model::request::Answered;
-use spot_backend::Fault;
-use spot_backend::link::{Link, WebCall};
+use spot_backend::TransportError;
+use spot_backend::link::{MachineLink, WebCall};
+use spot_model::request::RequestResult;
 
 /// A request that changes something; the error says whether it may have been carried out.
-pub async fn request(link: &impl Link, call: WebCall) -> Result<(), Answered> {
+pub async fn request(link: &impl MachineLink, call: WebCall) -> Result<(), RequestResult> {
     let to = call.to.clone();
     match link.fetch(call).await.map_err(unanswered)?.status {
         200..300 => Ok(()),
         // A proxy in front of it lost the connection.
-        status @ (502 | 504) => Err(Answered::Ambiguous { sentence: refusal(&to, status) }),
-        status => Err(Answered::Refused { sentence: refusal(&to, status) }),
+        status @ (502 | 504) => Err(RequestResult::Ambiguous { sentence: refusal(&to, status) }),
+        status => Err(RequestResult::Refused { sentence: refusal(&to, status) }),
     }
 }
 
-pub fn unanswered(fault: Fault) -> Answered {
+pub fn unanswered(fault: TransportError) -> RequestResult {
     match fault {
-        Fault::Unreached(sentence) | Fault::Untrusted(sentence) => {
-            Answered::Undelivered { sentence }
+        TransportError::Unreached(sentence) | TransportError::Untrusted(sentence) => {
+            RequestResult::Undelivered { sentence }
         }
-        Fault::Lost(sentence) => Answered::Ambiguous { sentence },
+        TransportError::Lost(sentence) => RequestResult::Ambiguous { sentence },
     }
 }
 
 /// The document that a read returns.
-pub async fn json(link: &impl Link, call: WebCall) -> Result<Value, String> {
+pub async fn json(link: &impl MachineLink, call: WebCall) -> Result<Value, String> {
     let to = call.to.clone();
     let reply = link.fetch(call).await.map_err(|fault| fault.to_string())?;
     if reply.status != 200 {

@@ -14,17 +14,16 @@ mod mirror;
 mod tree;
 
 use std::ffi::OsString;
-use std::fmt;
-use std::fs;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
+use std::{fmt, fs};
 
+use mirror::{Mirror, MirrorError};
 use ring::digest::{SHA256, digest};
-
-use super::{Commit, Files, News, Reach, judged};
 use spot_policy::text::PolicyFile;
-use mirror::{Mirror, Trouble};
+
+use super::{Commit, PolicyRevision, Reachability, SourceUpdate, judged};
 
 /// The mirror's name in the state folder.
 const MIRROR: &str = "policies.git";
@@ -41,7 +40,7 @@ const DAMAGED_AFTER: u32 = 3;
 pub struct Branch {
     /// The URL as git accepts it: never an option or a helper (`ext::`), and without a password.
     url: String,
-    transport: Transport,
+    transport: GitTransport,
     name: String,
     /// The folder (or file) in its tree; empty for the root.
     path: String,
@@ -63,7 +62,7 @@ pub enum Signers {
 
 impl Signers {
     /// A hash of the list, to detect changes; `None` if it cannot be read.
-    fn print(&self) -> Option<Vec<u8>> {
+    fn fingerprint(&self) -> Option<Vec<u8>> {
         let (Signers::Ssh(file) | Signers::Gpg(file)) = self;
         let mut list = Vec::new();
         fs::File::open(file).ok()?.take(LISTING_BYTES).read_to_end(&mut list).ok()?;
@@ -73,7 +72,7 @@ impl Signers {
 
 /// The only transport that git may use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Transport {
+pub enum GitTransport {
     Ssh,
     Https,
     Http,
@@ -82,43 +81,44 @@ pub enum Transport {
     File,
 }
 
-impl Transport {
-    fn of(url: &str) -> Option<Transport> {
+impl GitTransport {
+    fn of(url: &str) -> Option<GitTransport> {
         let scheme = url.split_once("://").map(|(scheme, _)| scheme);
         match scheme {
-            Some("https") => Some(Transport::Https),
-            Some("http") => Some(Transport::Http),
-            Some("ssh") => Some(Transport::Ssh),
-            Some("git") => Some(Transport::Git),
-            Some("file") => Some(Transport::File),
+            Some("https") => Some(GitTransport::Https),
+            Some("http") => Some(GitTransport::Http),
+            Some("ssh") => Some(GitTransport::Ssh),
+            Some("git") => Some(GitTransport::Git),
+            Some("file") => Some(GitTransport::File),
             Some(_) => None,
-            None if url.starts_with('/') => Some(Transport::File),
+            None if url.starts_with('/') => Some(GitTransport::File),
             // `git@host:path`, which `helper::address` resembles.
             None => {
                 let (host, path) = url.split_once(':')?;
                 let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.@".contains(&b);
                 let host_fits = host.bytes().all(plain) && !host.is_empty();
-                (host_fits && !path.is_empty() && !path.starts_with(':')).then_some(Transport::Ssh)
+                (host_fits && !path.is_empty() && !path.starts_with(':'))
+                    .then_some(GitTransport::Ssh)
             }
         }
     }
 
     /// Whether an attacker on the network could change the data.
-    pub fn open(self) -> bool {
+    pub fn is_insecure(self) -> bool {
         match self {
-            Transport::Http | Transport::Git => true,
-            Transport::Ssh | Transport::Https | Transport::File => false,
+            GitTransport::Http | GitTransport::Git => true,
+            GitTransport::Ssh | GitTransport::Https | GitTransport::File => false,
         }
     }
 
     /// The value of `GIT_ALLOW_PROTOCOL`. A redirect from http to https is allowed.
     fn allowed(self) -> &'static str {
         match self {
-            Transport::Ssh => "ssh",
-            Transport::Https => "https",
-            Transport::Http => "http:https",
-            Transport::Git => "git",
-            Transport::File => "file",
+            GitTransport::Ssh => "ssh",
+            GitTransport::Https => "https",
+            GitTransport::Http => "http:https",
+            GitTransport::Git => "git",
+            GitTransport::File => "file",
         }
     }
 }
@@ -134,7 +134,7 @@ impl Branch {
     /// Refuses values that git would misinterpret; the error is a sentence with a remedy.
     pub fn new(url: &str, name: &str, path: &str, every: Duration) -> Result<Branch, String> {
         let control = |text: &str| text.chars().any(|c| c.is_control() || c == ' ');
-        let Some(transport) = Transport::of(url).filter(|_| !control(url)) else {
+        let Some(transport) = GitTransport::of(url).filter(|_| !control(url)) else {
             return Err(format!(
                 "`{url}` is no address of a repository: https://…, ssh://…, git@HOST:PATH or a full \
                  path; helpers such as ext:: are refused"
@@ -186,16 +186,16 @@ impl Branch {
         if self.path.is_empty() { "." } else { &self.path }
     }
 
-    pub fn transport(&self) -> Transport {
+    pub fn transport(&self) -> GitTransport {
         self.transport
     }
 
     /// The files of the last fetched commit.
-    pub async fn newest(&self, state: &Path) -> Files {
+    pub async fn newest(&self, state: &Path) -> PolicyRevision {
         let mirror = Mirror { branch: self, folder: state.join(MIRROR) };
         let read = async { mirror.files(mirror.commit(None).await?).await };
-        read.await.unwrap_or_else(|Trouble { sentence, .. }| {
-            Files::absent(
+        read.await.unwrap_or_else(|MirrorError { sentence, .. }| {
+            PolicyRevision::absent(
                 self.path(),
                 format!("nothing was fetched of {self} yet: {sentence}"),
                 "start the service, which fetches it; spot doctor shows what prevents it",
@@ -204,7 +204,7 @@ impl Branch {
     }
 
     /// For `spot doctor`: checks that the remote has the branch, without fetching it.
-    pub async fn visit(&self) -> Result<(), String> {
+    pub async fn check_remote(&self) -> Result<(), String> {
         let mirror = Mirror { branch: self, folder: PathBuf::new() };
         mirror.remote_digits().await.map(|_| ()).map_err(|trouble| trouble.describe())
     }
@@ -234,23 +234,29 @@ fn quoted(path: &Path) -> String {
 
 /// A branch that is fetched regularly.
 #[derive(Debug)]
-pub struct Watch {
+pub struct BranchPoller {
     branch: Branch,
     mirror: PathBuf,
     /// The last reported commit, valid or not, and the hash of the signers used to check it.
-    told: Option<(String, Option<Vec<u8>>)>,
+    last_reported: Option<(String, Option<Vec<u8>>)>,
     /// The mirror exceeded its size limit, so it is not downloaded again at every poll.
     too_large: bool,
-    reach: Reach,
+    reach: Reachability,
 }
 
-impl Watch {
-    pub fn new(branch: &Branch, state: &Path) -> Watch {
+impl BranchPoller {
+    pub fn new(branch: &Branch, state: &Path) -> BranchPoller {
         let (branch, mirror) = (branch.clone(), state.join(MIRROR));
-        Watch { branch, mirror, told: None, too_large: false, reach: Reach::default() }
+        BranchPoller {
+            branch,
+            mirror,
+            last_reported: None,
+            too_large: false,
+            reach: Reachability::default(),
+        }
     }
 
-    pub fn reach(&self) -> &Reach {
+    pub fn reach(&self) -> &Reachability {
         &self.reach
     }
 
@@ -264,15 +270,18 @@ impl Watch {
     }
 
     /// Fetches the branch, and checks the newest commit if it or the list of signers is new.
-    pub async fn fetch(&mut self, in_force: Option<&Commit>) -> Option<(News, Vec<PolicyFile>)> {
+    pub async fn fetch(
+        &mut self,
+        in_force: Option<&Commit>,
+    ) -> Option<(SourceUpdate, Vec<PolicyFile>)> {
         let mirror = Mirror { branch: &self.branch, folder: self.mirror.clone() };
         let reached = std::cell::Cell::new(false);
         let fetched = async {
             mirror.fetch().await?;
             reached.set(true);
-            let signers = self.branch.signers.as_ref().and_then(Signers::print);
+            let signers = self.branch.signers.as_ref().and_then(Signers::fingerprint);
             let judged = (mirror.newest().await?, signers);
-            if self.told.as_ref() == Some(&judged) {
+            if self.last_reported.as_ref() == Some(&judged) {
                 return Ok(None);
             }
             let commit = mirror.commit(in_force).await?;
@@ -283,13 +292,13 @@ impl Watch {
             Ok(found) => {
                 self.too_large = false;
                 let successes = self.reach.successes + 1;
-                self.reach = Reach { successes, ..Reach::default() };
+                self.reach = Reachability { successes, ..Reachability::default() };
                 let (judged, news) = found?;
-                self.told = Some(judged);
+                self.last_reported = Some(judged);
                 Some(news)
             }
             Err(trouble) => {
-                let trouble: Trouble = trouble;
+                let trouble: MirrorError = trouble;
                 self.too_large = trouble.too_large;
                 let told = format!("{} cannot be followed: {}", self.branch, trouble.describe());
                 if self.reach.trouble.as_ref() != Some(&told) {
@@ -312,7 +321,7 @@ impl Watch {
         mirror: &Mirror<'_>,
         commit: Commit,
         in_force: Option<&Commit>,
-    ) -> Result<(News, Vec<PolicyFile>), Trouble> {
+    ) -> Result<(SourceUpdate, Vec<PolicyFile>), MirrorError> {
         if let Some(signers) = &self.branch.signers {
             // An unfinished check is not a result: the next fetch repeats it.
             if !mirror.signed(&commit, signers).await? {
@@ -336,9 +345,9 @@ impl Watch {
     }
 }
 
-fn refused(commit: &Commit, why: &str) -> (News, Vec<PolicyFile>) {
+fn refused(commit: &Commit, why: &str) -> (SourceUpdate, Vec<PolicyFile>) {
     let sentence = format!("commit {}: {why}", commit.named());
-    (News::Refused { sentence, faults: Vec::new(), files: Vec::new() }, Vec::new())
+    (SourceUpdate::Refused { sentence, faults: Vec::new(), files: Vec::new() }, Vec::new())
 }
 
 #[cfg(test)]

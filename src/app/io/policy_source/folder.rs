@@ -10,24 +10,25 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use ring::digest::{Context, SHA256};
+use spot_policy::text::{self, Diagnostic, LARGEST_FILE_BYTES, PolicyFile};
 
 use super::folder_watch::FolderWatch;
 use super::{
-    Files, MOST_FILES, SHORT_DIGITS, is_policy, none_there, passed_over, text_of, too_many,
+    MOST_FILES, PolicyRevision, SHORT_DIGITS, ignored_files, is_policy, none_there, text_of,
+    too_many,
 };
-use spot_policy::text::{self, Fault, LARGEST_FILE_BYTES, PolicyFile};
 
 /// Reads every `*.yaml` and `*.yml` of a folder, or a single file. Hidden files and subfolders are
 /// ignored, with a warning if they look like policies.
-pub fn read_folder(path: &Path) -> Files {
-    let mut files = print(path).0;
+pub fn read_folder(path: &Path) -> PolicyRevision {
+    let mut files = read_with_fingerprint(path).0;
     files.faults.extend(passed_over(path));
     files
 }
 
 /// Warnings about files in or below a folder that look like policies but are ignored.
-fn passed_over(folder: &Path) -> Vec<Fault> {
-    let mut left = passed_over::LOOKED_INTO;
+fn passed_over(folder: &Path) -> Vec<Diagnostic> {
+    let mut left = ignored_files::LOOKED_INTO;
     let mut found = Vec::new();
     let mut folders = vec![folder.to_owned()];
     while let Some(one) = folders.pop() {
@@ -38,14 +39,14 @@ fn passed_over(folder: &Path) -> Vec<Fault> {
             let Ok(below) = path.strip_prefix(folder) else { continue };
             let Ok(about) = fs::metadata(&path) else { continue };
             let hidden = path.file_name().is_some_and(|name| name.as_encoded_bytes()[0] == b'.');
-            if about.is_dir() && !hidden && below.components().count() <= passed_over::DEEPEST {
+            if about.is_dir() && !hidden && below.components().count() <= ignored_files::DEEPEST {
                 folders.push(path);
             } else if about.is_file()
                 && about.len() <= LARGEST_FILE_BYTES as u64
-                && passed_over::may_be_meant(below)
+                && ignored_files::may_be_meant(below)
             {
                 if left == 0 {
-                    return passed_over::named(found);
+                    return ignored_files::named(found);
                 }
                 left -= 1;
                 let read =
@@ -54,33 +55,33 @@ fn passed_over(folder: &Path) -> Vec<Fault> {
             }
         }
     }
-    passed_over::named(found)
+    ignored_files::named(found)
 }
 
 /// The same, with a hash of all names and contents.
-fn print(path: &Path) -> (Files, String) {
+fn read_with_fingerprint(path: &Path) -> (PolicyRevision, String) {
     let mut reader = FolderReader::default();
     match fs::metadata(path) {
         Ok(found) if found.is_dir() => reader.take_all(path),
         Ok(_) => reader.take(path),
         Err(error) => reader.fault(path, &error.to_string()),
     }
-    let digest = reader.print.finish();
+    let digest = reader.fingerprint.finish();
     let hex: String = digest.as_ref().iter().map(|byte| format!("{byte:02x}")).collect();
     let commit = hex[..SHORT_DIGITS].into();
-    (Files { files: reader.files, faults: reader.faults, commit }, hex)
+    (PolicyRevision { files: reader.files, faults: reader.faults, commit }, hex)
 }
 
 /// A folder being read.
 struct FolderReader {
     files: Vec<PolicyFile>,
-    faults: Vec<Fault>,
-    print: Context,
+    faults: Vec<Diagnostic>,
+    fingerprint: Context,
 }
 
 impl Default for FolderReader {
     fn default() -> FolderReader {
-        FolderReader { files: Vec::new(), faults: Vec::new(), print: Context::new(&SHA256) }
+        FolderReader { files: Vec::new(), faults: Vec::new(), fingerprint: Context::new(&SHA256) }
     }
 }
 
@@ -128,8 +129,8 @@ impl FolderReader {
             Err(error) => return self.fault(path, &error.to_string()),
         };
         self.note(path, "contents");
-        self.print.update(&(bytes.len() as u64).to_be_bytes());
-        self.print.update(&bytes);
+        self.fingerprint.update(&(bytes.len() as u64).to_be_bytes());
+        self.fingerprint.update(&bytes);
         match text_of(&shown(path), bytes) {
             Ok(file) => self.files.push(file),
             Err(fault) => self.faults.push(*fault),
@@ -138,7 +139,7 @@ impl FolderReader {
 
     fn fault(&mut self, path: &Path, why: &str) {
         self.note(path, why);
-        self.faults.push(Fault::of_file(
+        self.faults.push(Diagnostic::of_file(
             &shown(path),
             format!("this cannot be read: {why}"),
             "look at the path and at who may read it",
@@ -149,8 +150,8 @@ impl FolderReader {
     fn note(&mut self, path: &Path, what: &str) {
         let name = path.file_name().unwrap_or_default().as_encoded_bytes();
         for part in [name, what.as_bytes()] {
-            self.print.update(&(part.len() as u64).to_be_bytes());
-            self.print.update(part);
+            self.fingerprint.update(&(part.len() as u64).to_be_bytes());
+            self.fingerprint.update(part);
         }
     }
 }
@@ -168,19 +169,19 @@ fn contents(path: &Path) -> std::io::Result<Vec<u8>> {
 
 /// A folder that is polled.
 #[derive(Debug)]
-pub struct Watch {
+pub struct FolderPoller {
     folder: PathBuf,
     /// The hash of the last reported state.
-    told: Option<String>,
+    last_reported: Option<String>,
     /// The hash of a change that one poll has seen.
     pending: Option<String>,
     folder_watch: FolderWatch,
 }
 
-impl Watch {
-    pub fn new(folder: &Path) -> Watch {
+impl FolderPoller {
+    pub fn new(folder: &Path) -> FolderPoller {
         let folder_watch = FolderWatch::new(folder);
-        Watch { folder: folder.to_owned(), told: None, pending: None, folder_watch }
+        FolderPoller { folder: folder.to_owned(), last_reported: None, pending: None, folder_watch }
     }
 
     pub fn folder(&self) -> &Path {
@@ -191,32 +192,32 @@ impl Watch {
     ///
     /// A later change is returned once two polls in a row have seen it, so polls should be seconds
     /// apart.
-    pub fn poll(&mut self) -> Option<Files> {
-        if !self.folder_watch.changed() && self.told.is_some() && self.pending.is_none() {
+    pub fn poll(&mut self) -> Option<PolicyRevision> {
+        if !self.folder_watch.changed() && self.last_reported.is_some() && self.pending.is_none() {
             return None;
         }
-        let (files, print) = print(&self.folder);
-        if self.told.as_ref() == Some(&print) {
+        let (files, print) = read_with_fingerprint(&self.folder);
+        if self.last_reported.as_ref() == Some(&print) {
             self.pending = None;
             return None;
         }
-        let settled = self.told.is_none() || self.pending.as_ref() == Some(&print);
+        let settled = self.last_reported.is_none() || self.pending.as_ref() == Some(&print);
         if settled {
-            return Some(self.tell(files, print));
+            return Some(self.report(files, print));
         }
         self.pending = Some(print);
         None
     }
 
     /// The current contents, changed or not.
-    pub fn reload(&mut self) -> Files {
-        let (files, print) = print(&self.folder);
-        self.tell(files, print)
+    pub fn reload(&mut self) -> PolicyRevision {
+        let (files, print) = read_with_fingerprint(&self.folder);
+        self.report(files, print)
     }
 
-    fn tell(&mut self, mut files: Files, print: String) -> Files {
+    fn report(&mut self, mut files: PolicyRevision, print: String) -> PolicyRevision {
         files.faults.extend(passed_over(&self.folder));
-        self.told = Some(print);
+        self.last_reported = Some(print);
         self.pending = None;
         files
     }
@@ -224,7 +225,7 @@ impl Watch {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{News, judged};
+    use super::super::{SourceUpdate, judged};
     use super::*;
 
     const GOOD: &str = "hosts: { host1: { tier: low } }\n";
@@ -233,9 +234,9 @@ mod tests {
         fs::write(folder.join(name), text).unwrap();
     }
 
-    fn refused(found: Option<Files>) -> String {
+    fn refused(found: Option<PolicyRevision>) -> String {
         match found.map(judged) {
-            Some((News::Refused { sentence, .. }, _)) => sentence,
+            Some((SourceUpdate::Refused { sentence, .. }, _)) => sentence,
             other => panic!("{other:?}"),
         }
     }
@@ -319,7 +320,7 @@ mod tests {
     fn a_change_is_accepted_once_two_reads_agree() {
         let folder = tempfile::tempdir().unwrap();
         write(folder.path(), "a.yaml", GOOD.as_bytes());
-        let mut source = Watch::new(folder.path());
+        let mut source = FolderPoller::new(folder.path());
         let first = source.poll().expect("the first is told");
         assert_eq!((first.commit.id.len(), first.read().refused()), (SHORT_DIGITS, false));
         assert_eq!(source.poll(), None);
@@ -343,6 +344,6 @@ mod tests {
         let (one, other) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
         write(one.path(), "a.yaml", b"x");
         write(other.path(), "a.yaml", b"");
-        assert_ne!(print(one.path()).1, print(other.path()).1);
+        assert_ne!(read_with_fingerprint(one.path()).1, read_with_fingerprint(other.path()).1);
     }
 }

@@ -29,11 +29,11 @@ const OWN: [FsType; 6] = [
 #[derive(Debug)]
 pub struct FolderWatch {
     folder: PathBuf,
-    heard: Option<Heard>,
+    heard: Option<InotifyWatch>,
 }
 
 #[derive(Debug)]
-struct Heard {
+struct InotifyWatch {
     events: Inotify,
     /// Device and inode of the watched folder.
     id: (u64, u64),
@@ -66,7 +66,7 @@ fn id(folder: &Path) -> Option<(u64, u64)> {
 }
 
 /// `None` if the kernel cannot report changes there.
-fn listen(folder: &Path) -> Option<Heard> {
+fn listen(folder: &Path) -> Option<InotifyWatch> {
     let id = id(folder)?;
     let entries = fs::read_dir(folder).ok()?;
     let mut entries = entries.map(|entry| entry.and_then(|entry| entry.file_type()));
@@ -82,7 +82,7 @@ fn listen(folder: &Path) -> Option<Heard> {
         | AddWatchFlags::IN_DELETE
         | AddWatchFlags::IN_DELETE_SELF;
     events.add_watch(folder, changes).ok()?;
-    Some(Heard { events, id })
+    Some(InotifyWatch { events, id })
 }
 
 #[cfg(test)]

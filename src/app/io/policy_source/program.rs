@@ -65,14 +65,14 @@ const ALWAYS: &[&str] = &[
 
 /// Why a git command failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Failed {
+pub enum GitError {
     /// It could not be started.
     Absent(String),
-    Late(Duration),
+    TimedOut(Duration),
     /// It exceeded its size limit.
-    Large(u64),
+    TooLarge(u64),
     /// It ended with this code and complaint.
-    Said {
+    Exited {
         code: Option<i32>,
         complaint: String,
     },
@@ -80,7 +80,7 @@ pub enum Failed {
 
 /// The limits of a command.
 #[derive(Clone, Copy, Debug)]
-pub struct Limits<'a> {
+pub struct GitLimits<'a> {
     pub within: Duration,
     /// The size limit of its output.
     pub output_bytes: u64,
@@ -92,8 +92,8 @@ pub struct Limits<'a> {
 pub async fn git(
     arguments: &[&OsStr],
     environment: &[(&str, OsString)],
-    limits: Limits<'_>,
-) -> Result<Vec<u8>, Failed> {
+    limits: GitLimits<'_>,
+) -> Result<Vec<u8>, GitError> {
     let mut command = Command::new("git");
     for option in ALWAYS {
         command.args(["-c", option]);
@@ -120,34 +120,34 @@ pub async fn gpg_import(home: &Path, keys: &Path, within: Duration) -> Result<()
     command.args(["--batch", "--quiet", "--no-autostart", "--import", "--"]).arg(keys);
     command.env_clear().env("LC_ALL", "C").env("GNUPGHOME", home);
     command.envs(std::env::var_os("PATH").map(|path| ("PATH", path)));
-    let limits = Limits { within, output_bytes: 1 << 20, folder: None };
+    let limits = GitLimits { within, output_bytes: 1 << 20, folder: None };
     finished(command, limits).await.map(|_| ()).map_err(|failed| match failed {
-        Failed::Absent(why) => why,
-        Failed::Late(_) | Failed::Large(_) => "gpg did not finish".into(),
-        Failed::Said { complaint, .. } => complaint,
+        GitError::Absent(why) => why,
+        GitError::TimedOut(_) | GitError::TooLarge(_) => "gpg did not finish".into(),
+        GitError::Exited { complaint, .. } => complaint,
     })
 }
 
-async fn finished(mut command: Command, limits: Limits<'_>) -> Result<Vec<u8>, Failed> {
+async fn finished(mut command: Command, limits: GitLimits<'_>) -> Result<Vec<u8>, GitError> {
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let child = command
         .process_group(0)
         .kill_on_drop(true)
         .spawn()
-        .map_err(|why| Failed::Absent(why.to_string()))?;
-    let mut running = Running { group: ProcessGroup::of(&child), child };
+        .map_err(|why| GitError::Absent(why.to_string()))?;
+    let mut running = RunningProgram { group: ProcessGroup::of(&child), child };
     let ended = tokio::time::timeout(limits.within, running.finish(limits)).await;
-    ended.unwrap_or(Err(Failed::Late(limits.within)))
+    ended.unwrap_or(Err(GitError::TimedOut(limits.within)))
 }
 
-struct Running {
+struct RunningProgram {
     /// Declared first, so that the group is killed while its leader still has its process id.
     group: ProcessGroup,
     child: Child,
 }
 
-impl Running {
-    async fn finish(&mut self, limits: Limits<'_>) -> Result<Vec<u8>, Failed> {
+impl RunningProgram {
+    async fn finish(&mut self, limits: GitLimits<'_>) -> Result<Vec<u8>, GitError> {
         let mut output = self.child.stdout.take().expect("it was piped");
         let mut complaints = self.child.stderr.take().expect("it was piped");
         let mut said = Vec::new();
@@ -155,33 +155,33 @@ impl Running {
             let child = &mut self.child;
             let work = async {
                 let printed = all_of(&mut output, limits.output_bytes).await?;
-                let status = child.wait().await.map_err(|why| Failed::Absent(why.to_string()))?;
+                let status = child.wait().await.map_err(|why| GitError::Absent(why.to_string()))?;
                 Ok((printed, status))
             };
             tokio::select! {
                 ended = work => ended?,
-                full = overfull(limits.folder) => return Err(Failed::Large(full)),
+                full = overfull(limits.folder) => return Err(GitError::TooLarge(full)),
                 never = listen(&mut complaints, &mut said) => match never {},
             }
         };
         // The program ended by itself, so there is nothing to kill.
-        self.group.over();
+        self.group.disarm();
         let last = async { match listen(&mut complaints, &mut said).await {} };
         let _held = tokio::time::timeout(LAST_WORDS, last).await;
         let (printed, status) = ended;
         if status.success() {
             Ok(printed)
         } else {
-            Err(Failed::Said { code: status.code(), complaint: main_line(&said) })
+            Err(GitError::Exited { code: status.code(), complaint: main_line(&said) })
         }
     }
 }
 
-async fn all_of(from: &mut (impl AsyncRead + Unpin), most: u64) -> Result<Vec<u8>, Failed> {
+async fn all_of(from: &mut (impl AsyncRead + Unpin), most: u64) -> Result<Vec<u8>, GitError> {
     let mut bytes = Vec::new();
     let read = from.take(most + 1).read_to_end(&mut bytes).await;
-    read.map_err(|why| Failed::Absent(why.to_string()))?;
-    if bytes.len() as u64 > most { Err(Failed::Large(most)) } else { Ok(bytes) }
+    read.map_err(|why| GitError::Absent(why.to_string()))?;
+    if bytes.len() as u64 > most { Err(GitError::TooLarge(most)) } else { Ok(bytes) }
 }
 
 /// Reads all error output, so that the pipe never fills up, and keeps its beginning.
@@ -254,27 +254,27 @@ fn main_line(said: &[u8]) -> String {
 mod tests {
     use super::*;
 
-    fn run(arguments: &[&str], limits: Limits<'_>) -> Result<Vec<u8>, Failed> {
+    fn run(arguments: &[&str], limits: GitLimits<'_>) -> Result<Vec<u8>, GitError> {
         let arguments: Vec<&OsStr> = arguments.iter().map(OsStr::new).collect();
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         runtime.block_on(git(&arguments, &[], limits))
     }
 
-    const LIMITS: Limits<'static> =
-        Limits { within: Duration::from_secs(30), output_bytes: 1 << 20, folder: None };
+    const LIMITS: GitLimits<'static> =
+        GitLimits { within: Duration::from_secs(30), output_bytes: 1 << 20, folder: None };
 
     #[test]
     fn output_and_errors_of_a_program_are_returned() {
         assert!(run(&["version"], LIMITS).unwrap().starts_with(b"git version"));
-        let Err(Failed::Said { code, complaint }) = run(&["cat-file", "blob", "abc"], LIMITS)
+        let Err(GitError::Exited { code, complaint }) = run(&["cat-file", "blob", "abc"], LIMITS)
         else {
             panic!("there is no such blob")
         };
         assert_eq!(code, Some(128));
         assert!(!complaint.is_empty() && !complaint.starts_with("fatal"), "{complaint}");
         assert_eq!(
-            run(&["version"], Limits { output_bytes: 3, ..LIMITS }),
-            Err(Failed::Large(3)),
+            run(&["version"], GitLimits { output_bytes: 3, ..LIMITS }),
+            Err(GitError::TooLarge(3)),
             "more than was allowed"
         );
     }
@@ -287,8 +287,8 @@ mod tests {
         nix::unistd::mkfifo(&fifo, nix::sys::stat::Mode::S_IRWXU).unwrap();
         // Every process that has the pipe open for writing is still alive.
         let alias = format!("alias.x=!exec 7<>{}; cat <&7 & cat <&7", fifo.display());
-        let limits = Limits { within: Duration::from_millis(1500), ..LIMITS };
-        assert_eq!(run(&["-c", &alias, "x"], limits), Err(Failed::Late(limits.within)));
+        let limits = GitLimits { within: Duration::from_millis(1500), ..LIMITS };
+        assert_eq!(run(&["-c", &alias, "x"], limits), Err(GitError::TimedOut(limits.within)));
         let (told, heard) = std::sync::mpsc::channel();
         let read = fifo.clone();
         std::thread::spawn(move || {
@@ -312,8 +312,8 @@ mod tests {
             "alias.x=!cd {} && i=0; while :; do i=$((i+1)); echo 0123456789 >> big; done",
             folder.path().display()
         );
-        let limits = Limits { folder: Some((folder.path(), 100)), ..LIMITS };
-        assert_eq!(run(&["-c", &alias, "x"], limits), Err(Failed::Large(100)));
+        let limits = GitLimits { folder: Some((folder.path(), 100)), ..LIMITS };
+        assert_eq!(run(&["-c", &alias, "x"], limits), Err(GitError::TooLarge(100)));
     }
 
     #[test]

@@ -2,10 +2,10 @@
 //! plug.
 
 use serde_json::Value;
-
-use super::Request;
 use spot_backend::connection_error::describe;
 use spot_pve::Secret;
+
+use super::SignalRequest;
 
 /// The size limit of an answer.
 const LARGEST_BYTES: usize = 1 << 20;
@@ -17,7 +17,7 @@ const OPERATORS: [&str; 7] = ["or", "and", "unless", "by", "without", "on", "ign
 const SECRET_AT_LEAST: usize = 6;
 
 /// Returns the body of the answer. Errors omit the URL, because it may contain a key.
-pub(super) async fn ask(request: &Request) -> Result<String, String> {
+pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
     // An error means that a provider is already installed.
     let _ = rustls::crypto::ring::default_provider().install_default();
     let client = reqwest::Client::builder()
@@ -56,7 +56,7 @@ pub(super) async fn ask(request: &Request) -> Result<String, String> {
 }
 
 /// The server's explanation, unless it repeats a secret that it was sent.
-pub(super) fn refusal(request: &Request, body: &str) -> Option<String> {
+pub(super) fn refusal(request: &SignalRequest, body: &str) -> Option<String> {
     let url = request.url.reveal().split(['/', '?', '&', '=', '@']);
     let mut sent = url.chain(request.token.as_ref().map(Secret::reveal));
     explanation(body)

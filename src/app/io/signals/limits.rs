@@ -8,12 +8,12 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::Duration;
 
-use super::Request;
+use super::SignalRequest;
 
 /// So many reads may come earlier than their turn, so that a first failure is repeated soon.
 const AHEAD: u32 = 2;
 
-pub(super) struct Limit {
+pub(super) struct RateLimit {
     /// The beginning of its URLs.
     server: &'static str,
     /// The interval unless `every` sets another one.
@@ -22,13 +22,13 @@ pub(super) struct Limit {
     apart: Duration,
 }
 
-const fn limit(server: &'static str, every_minutes: u64, apart_seconds: u64) -> Limit {
+const fn limit(server: &'static str, every_minutes: u64, apart_seconds: u64) -> RateLimit {
     let every = Duration::from_secs(60 * every_minutes);
-    Limit { server, every, apart: Duration::from_secs(apart_seconds) }
+    RateLimit { server, every, apart: Duration::from_secs(apart_seconds) }
 }
 
 const GITHUB: &str = "https://api.github.com/";
-const LIMITS: [Limit; 6] = [
+const LIMITS: [RateLimit; 6] = [
     // 60 an hour without a token.
     limit(GITHUB, 5, 65),
     // 100 a day.
@@ -42,18 +42,18 @@ const LIMITS: [Limit; 6] = [
     limit("https://api.open-meteo.com/", 15, 60),
 ];
 
-pub(super) fn of(request: &Request) -> Option<&'static Limit> {
+pub(super) fn of(request: &SignalRequest) -> Option<&'static RateLimit> {
     let limit = LIMITS.iter().find(|limit| request.url.reveal().starts_with(limit.server));
     limit.filter(|limit| limit.server != GITHUB || request.token.is_none())
 }
 
 /// For each server, the monotonic time until which its limit is used up.
 #[derive(Clone, Default)]
-pub(super) struct Limits(Rc<RefCell<BTreeMap<&'static str, Duration>>>);
+pub(super) struct RateLimiter(Rc<RefCell<BTreeMap<&'static str, Duration>>>);
 
-impl Limits {
+impl RateLimiter {
     /// Counts a read, and returns when it may begin.
-    pub(super) fn reserve(&self, request: Option<&Request>, now: Duration) -> Duration {
+    pub(super) fn reserve(&self, request: Option<&SignalRequest>, now: Duration) -> Duration {
         let Some(limit) = request.and_then(of) else { return now };
         let mut used = self.0.borrow_mut();
         let used = used.entry(limit.server).or_default();
@@ -65,8 +65,9 @@ impl Limits {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use spot_pve::Secret;
+
+    use super::*;
 
     #[test]
     fn signals_that_read_without_a_pause_stay_within_their_server_s_limit() {
@@ -77,8 +78,8 @@ mod tests {
             ("https://api.tibber.com/v1-beta/gql", 100, 300),
             ("https://api.github.com/repos/a/b", 60, hour),
         ] {
-            let request = Request { url: Secret::new(url), token: None, post: None };
-            let (limits, start) = (Limits::default(), Duration::from_secs(7));
+            let request = SignalRequest { url: Secret::new(url), token: None, post: None };
+            let (limits, start) = (RateLimiter::default(), Duration::from_secs(7));
             // Two signals, each of which asks again as soon as it has read.
             let mut next = [start; 2];
             let mut reads = Vec::new();

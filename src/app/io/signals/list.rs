@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 
 use jiff::{SignedDuration, Timestamp};
 use serde_json::Value;
-
 use spot_model::Period;
 
 /// Larger numbers are milliseconds: as seconds they would lie beyond the year 5000.
@@ -21,7 +20,7 @@ const FIELDS_NAMED: usize = 8;
 
 /// Where a list stands in an answer, and what its fields are called.
 #[derive(Clone, Debug, PartialEq)]
-pub struct List {
+pub struct ListFormat {
     /// JSON pointers; several lists, such as today's and tomorrow's, are joined.
     pub at: Vec<String>,
     /// Without it, the keys of an object are the times.
@@ -34,12 +33,12 @@ pub struct List {
     pub factor: f64,
 }
 
-impl Eq for List {}
+impl Eq for ListFormat {}
 
 /// Entries by their start, with their end and value as far as they have one.
 type Entries = BTreeMap<Timestamp, (Option<Timestamp>, Option<f64>)>;
 
-impl List {
+impl ListFormat {
     /// The periods in `answers`, in order. Some of the lists may be missing or empty, because
     /// tomorrow's is published in the afternoon.
     pub(super) fn periods(&self, answers: &[Value]) -> Result<Vec<Period>, String> {
@@ -195,7 +194,7 @@ mod tests {
     fn read(body: &str, at: &[&str], fields: [&str; 3], factor: f64) -> Result<String, String> {
         let [start, end, value] = fields.map(|it| (!it.is_empty()).then(|| it.to_owned()));
         let at = at.iter().map(|at| (*at).to_owned()).collect();
-        let list = List { at, start, end, value, factor };
+        let list = ListFormat { at, start, end, value, factor };
         let periods = list.periods(&[serde_json::from_str(body).unwrap()])?;
         let hour = |at: Timestamp| (at.as_second() - 1_799_020_800) as f64 / 3_600.0;
         let said = |one: &Period| format!("{}-{}={}", hour(one.from), hour(one.until), one.value);

@@ -15,11 +15,11 @@ use std::time::Duration;
 
 use nix::ifaddrs::getifaddrs;
 use socket2::{Domain, Protocol, SockFilter, Socket, Type};
+use spot_backend::Clock;
+use spot_model::{Knock, Mac};
 use tokio::net::UdpSocket;
 
 use super::PORTS;
-use spot_model::{Knock, Mac};
-use spot_backend::Clock;
 
 /// The ports to which `spot` itself sends, and that of pfSense and OPNsense.
 const HEARD_AT: [u16; 3] = [PORTS[0], PORTS[1], 40_000];
@@ -40,16 +40,16 @@ const LONGEST: usize = 2048;
 const BURST: Duration = Duration::from_secs(2);
 
 /// The sockets that receive wake-up packets.
-pub struct Listener {
+pub struct KnockListener {
     datagrams: [io::Result<UdpSocket>; HEARD_AT.len()],
     /// `None` without the privilege; then only datagrams are received.
     frames: Option<UdpSocket>,
 }
 
-impl Listener {
-    pub async fn open() -> Listener {
+impl KnockListener {
+    pub async fn open() -> KnockListener {
         let [nine, seven, other] = HEARD_AT.map(bind);
-        Listener { datagrams: [nine.await, seven.await, other.await], frames: frames().ok() }
+        KnockListener { datagrams: [nine.await, seven.await, other.await], frames: frames().ok() }
     }
 
     /// Tries the ports again that were not available.
@@ -86,7 +86,7 @@ impl Listener {
         // The last sender and time for each card.
         let last: RefCell<BTreeMap<Mac, (String, Duration)>> = RefCell::default();
         let hear = |bytes: &[u8], from: &dyn Fn() -> String| {
-            let Some(mac) = called(bytes).filter(|mac| waited_for(*mac)) else { return };
+            let Some(mac) = target_mac(bytes).filter(|mac| waited_for(*mac)) else { return };
             let (now, from) = (clock.now(), from());
             let before = last.borrow_mut().insert(mac, (from.clone(), now.monotonic));
             if before.is_none_or(|(who, at)| who != from || now.monotonic >= at + BURST) {
@@ -104,13 +104,13 @@ impl Listener {
     }
 }
 
-type Hear<'h> = &'h dyn Fn(&[u8], &dyn Fn() -> String);
+type PacketHandler<'h> = &'h dyn Fn(&[u8], &dyn Fn() -> String);
 
 async fn bind(port: u16) -> io::Result<UdpSocket> {
     UdpSocket::bind((Ipv4Addr::UNSPECIFIED, port)).await
 }
 
-async fn hear_datagrams(socket: Option<&UdpSocket>, hear: Hear<'_>) {
+async fn hear_datagrams(socket: Option<&UdpSocket>, hear: PacketHandler<'_>) {
     let Some(socket) = socket else { return };
     let mut bytes = [0; LONGEST];
     loop {
@@ -121,7 +121,7 @@ async fn hear_datagrams(socket: Option<&UdpSocket>, hear: Hear<'_>) {
     }
 }
 
-async fn hear_frames(socket: Option<&UdpSocket>, hear: Hear<'_>) {
+async fn hear_frames(socket: Option<&UdpSocket>, hear: PacketHandler<'_>) {
     let Some(socket) = socket else { return };
     let mut bytes = [0; LONGEST];
     loop {
@@ -148,7 +148,7 @@ fn frames() -> io::Result<UdpSocket> {
 
 /// The card that a wake-up packet is for: six times FF, then sixteen times its address, at any
 /// position.
-fn called(bytes: &[u8]) -> Option<Mac> {
+fn target_mac(bytes: &[u8]) -> Option<Mac> {
     let magic = |bytes: &&[u8]| {
         let (first, addresses) = bytes.split_at(6);
         first == [0xff; 6] && addresses.chunks(6).all(|one| one == &addresses[..6])
@@ -170,18 +170,18 @@ fn is_here(from: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::io::wol::magic;
+    use crate::io::wol::magic_packet;
 
     #[test]
     fn a_magic_packet_is_found_at_any_position() {
         let mac: Mac = "bc:24:11:00:00:65".parse().unwrap();
-        let packet = magic(mac);
-        assert_eq!(called(&packet), Some(mac));
-        assert_eq!(called(&[&[0xff; 9][..], &packet, &[1, 2, 3, 4, 5, 6]].concat()), Some(mac));
+        let packet = magic_packet(mac);
+        assert_eq!(target_mac(&packet), Some(mac));
+        assert_eq!(target_mac(&[&[0xff; 9][..], &packet, &[1, 2, 3, 4, 5, 6]].concat()), Some(mac));
         let mut broken = packet.clone();
         broken[60] ^= 1;
         for other in [&broken[..], &packet[..101], &[0xff; 5], &[]] {
-            assert_eq!(called(other), None);
+            assert_eq!(target_mac(other), None);
         }
     }
 }

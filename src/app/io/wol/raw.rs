@@ -14,7 +14,6 @@ use std::os::fd::{AsRawFd, OwnedFd};
 
 use nix::errno::Errno;
 use nix::sys::socket::{AddressFamily, LinkAddr, MsgFlags, SockFlag, SockType, sendto, socket};
-
 use spot_model::Mac;
 
 /// Wake-on-LAN's own EtherType.
@@ -25,13 +24,13 @@ const ETHERNET: u16 = 1;
 
 /// An Ethernet interface as the kernel lists it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Link(LinkAddr);
+pub struct EthernetLink(LinkAddr);
 
-impl Link {
+impl EthernetLink {
     /// `None` for other hardware, which needs another frame format.
-    pub fn new(address: LinkAddr) -> Option<Link> {
+    pub fn new(address: LinkAddr) -> Option<EthernetLink> {
         (address.hatype() == ETHERNET && address.halen() == BROADCAST.len())
-            .then_some(Link(address))
+            .then_some(EthernetLink(address))
     }
 
     /// Puts `payload` into a frame from this interface.
@@ -43,14 +42,14 @@ impl Link {
 
 /// A socket for frames.
 #[derive(Debug)]
-pub struct Frames(OwnedFd);
+pub struct FrameSocket(OwnedFd);
 
-impl Frames {
+impl FrameSocket {
     /// `None` without the privilege.
-    pub fn open() -> io::Result<Option<Frames>> {
+    pub fn open() -> io::Result<Option<FrameSocket>> {
         let flags = SockFlag::SOCK_CLOEXEC | SockFlag::SOCK_NONBLOCK;
         match socket(AddressFamily::Packet, SockType::Raw, flags, None) {
-            Ok(socket) => Ok(Some(Frames(socket))),
+            Ok(socket) => Ok(Some(FrameSocket(socket))),
             // A sandbox may forbid the whole address family.
             Err(Errno::EPERM | Errno::EACCES | Errno::EAFNOSUPPORT) => Ok(None),
             Err(why) => Err(why.into()),
@@ -58,7 +57,7 @@ impl Frames {
     }
 
     /// Sends a broadcast and a frame to `mac`; returns both results.
-    pub fn send(&self, link: &Link, mac: Mac, payload: &[u8]) -> [io::Result<usize>; 2] {
+    pub fn send(&self, link: &EthernetLink, mac: Mac, payload: &[u8]) -> [io::Result<usize>; 2] {
         [BROADCAST, mac.0].map(|to| {
             let frame = link.frame(to, payload);
             Ok(sendto(self.0.as_raw_fd(), &frame, &link.0, MsgFlags::MSG_DONTWAIT)?)

@@ -6,12 +6,12 @@
 //! manually stays off for as long as its schedule is paused.
 
 use jiff::Timestamp;
-
-use super::{Asked, CommandContext, LeaseRequest};
-use spot_model::{Behind, Door, HostName, RunState, Vmid};
+use spot_messages::{about, reason};
+use spot_model::{Door, DoorTarget, HostName, RunState, Vmid};
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, PausedBy};
 use spot_planner::reasons::{Blocked, blocked, paused};
-use spot_messages::{about, reason};
+
+use super::{CommandContext, CommandReply, LeaseRequest};
 
 impl CommandContext<'_> {
     /// The entries that open a door (none if it is open already), or why it stays closed.
@@ -22,21 +22,21 @@ impl CommandContext<'_> {
     ) -> Result<Vec<Entry>, Blocked> {
         self.opened(holder, door).map_err(|said| {
             let (why, remedy) = match said {
-                Asked::Refused { sentence, remedy } => (sentence, remedy),
-                Asked::Confirm { sentence } => (sentence, Default::default()),
-                Asked::Taken { .. } | Asked::Shown { .. } => Default::default(),
+                CommandReply::Refused { sentence, remedy } => (sentence, remedy),
+                CommandReply::Confirm { sentence } => (sentence, Default::default()),
+                CommandReply::Accepted { .. } | CommandReply::Preview { .. } => Default::default(),
             };
             let ended = self.ended(holder, door, self.ledger.door_lease(holder).map(|(_, it)| it));
             let until = ended.and_then(|_| door.in_use_until());
             let blocked = blocked!("door", door = holder, why).remedy(remedy).until(until);
             match &door.behind {
-                Behind::Guest(guest) => blocked.guest(*guest),
-                Behind::Host(host) => blocked.host(host),
+                DoorTarget::Guest(guest) => blocked.guest(*guest),
+                DoorTarget::Host(host) => blocked.host(host),
             }
         })
     }
 
-    fn opened(&self, holder: &str, door: &Door) -> Result<Vec<Entry>, Asked> {
+    fn opened(&self, holder: &str, door: &Door) -> Result<Vec<Entry>, CommandReply> {
         let held = self.ledger.door_lease(holder);
         let runs_on = door.guest().and_then(|guest| self.runs_on(guest));
         let granted = match (held, runs_on) {
@@ -77,11 +77,13 @@ impl CommandContext<'_> {
         lease.and_then(Result::ok).map(|granted| granted.entries).unwrap_or_default()
     }
 
-    fn lease_to_open(&self, holder: &str, door: &Door) -> Result<Vec<Entry>, Asked> {
+    fn lease_to_open(&self, holder: &str, door: &Door) -> Result<Vec<Entry>, CommandReply> {
         let lease_request = lease_request(holder);
         let granted = match &door.behind {
-            Behind::Guest(guest) => self.up_guest(*guest, &lease_request)?,
-            Behind::Host(host) => self.lease(host, self.known(host)?, &lease_request, None)?,
+            DoorTarget::Guest(guest) => self.up_guest(*guest, &lease_request)?,
+            DoorTarget::Host(host) => {
+                self.lease(host, self.known_host(host)?, &lease_request, None)?
+            }
         };
         Ok(granted.entries)
     }
@@ -98,11 +100,11 @@ impl CommandContext<'_> {
         door: &Door,
         ended: Option<Timestamp>,
         host: &HostName,
-    ) -> Result<(), Asked> {
+    ) -> Result<(), CommandReply> {
         let Some(ended) = ended else { return Ok(()) };
         let on_since = match door.guest() {
             Some(guest) => self.ledger.guest(guest).runs().map(|last| last.at),
-            None => self.ledger.host(host).came,
+            None => self.ledger.host(host).came_up,
         };
         let anew = |lease: &Lease| lease.since > ended && lease.guest == door.guest();
         if on_since > Some(ended) || self.asked_for(host).any(|lease| anew(&lease)) {
@@ -110,13 +112,13 @@ impl CommandContext<'_> {
         }
         let idle = about(door.idle);
         Err(match &door.behind {
-            Behind::Guest(guest) => refused!("door/ended/guest", idle, guest),
-            Behind::Host(host) => refused!("door/ended", idle, host),
+            DoorTarget::Guest(guest) => refused!("door/ended/guest", idle, guest),
+            DoorTarget::Host(host) => refused!("door/ended", idle, host),
         })
     }
 
     /// Whether a request at a door may have a host on.
-    fn may_wake(&self, door: &Door, host: &HostName) -> Result<(), Asked> {
+    fn may_wake(&self, door: &Door, host: &HostName) -> Result<(), CommandReply> {
         if self.despite_outage(host, door.guest(), false).is_err() {
             return Err(refused!("door/battery", host));
         }
@@ -143,7 +145,7 @@ impl CommandContext<'_> {
     /// The leases that users asked for. With such a lease the host starts anyway, so the door waits
     /// for it.
     fn asked_for(&self, host: &HostName) -> impl Iterator<Item = Lease> {
-        self.standing(host).into_iter().filter(|lease| lease.origin.asked())
+        self.active_leases(host).into_iter().filter(|lease| lease.origin.asked())
     }
 
     fn runs_on(&self, guest: Vmid) -> Option<&HostName> {
@@ -155,6 +157,6 @@ impl CommandContext<'_> {
 
 fn lease_request(by: &str) -> LeaseRequest<'_> {
     // `may_wake` closes the door in an outage.
-    let (origin, confirmed) = (LeaseOrigin::Asked, true);
+    let (origin, confirmed) = (LeaseOrigin::Requested, true);
     LeaseRequest { end: None, because: None, alone: true, by, origin, from: None, confirmed }
 }

@@ -5,15 +5,16 @@
 //! hibernated guest resumes where its memory is, a guest on a host that is off cannot leave it, and
 //! a guest that uses a device of its host stays there. The reply says which applies, and why.
 
-use super::{Accepted, CommandContext, LeaseRequest};
-use spot_model::{GuestFacts, GuestSeen, HostName, RunState, Vmid};
-use spot_planner::reasons::obstacle::way;
-use spot_planner::reasons::{Guest, Not};
-use crate::service::{Asked, GuestRef};
 use spot_messages::{Text, reply};
+use spot_model::{GuestFacts, HostName, ObservedGuest, RunState, Vmid};
+use spot_planner::reasons::obstacle::migration_method;
+use spot_planner::reasons::{Blocker, Guest};
+
+use super::{Accepted, CommandContext, LeaseRequest};
+use crate::service::{CommandReply, GuestRef};
 
 /// The host on which a guest will run and, if that is not the preferred one, the reason.
-struct Goal {
+struct TargetHost {
     host: HostName,
     because: Option<Text>,
 }
@@ -23,11 +24,11 @@ impl CommandContext<'_> {
         &self,
         vmid: Vmid,
         lease_request: &LeaseRequest<'_>,
-    ) -> Result<Accepted, Asked> {
+    ) -> Result<Accepted, CommandReply> {
         let guest = self.seen_guest(vmid)?;
         let goal = self.goal(vmid, guest)?;
         let host = &goal.host;
-        let settings = self.known(host)?;
+        let settings = self.known_host(host)?;
         self.can_run_on(vmid, guest, host)?;
         let mut granted = self.lease(host, settings, lease_request, Some(vmid))?;
         let runs = guest.status == RunState::Running && self.seen.is_member(&guest.host);
@@ -36,12 +37,12 @@ impl CommandContext<'_> {
     }
 
     /// The number of the guest that was named.
-    pub(super) fn number(&self, guest: &GuestRef) -> Result<Vmid, Asked> {
+    pub(super) fn number(&self, guest: &GuestRef) -> Result<Vmid, CommandReply> {
         let name = match guest {
             GuestRef::Number(vmid) => return Ok(*vmid),
             GuestRef::Name(name) => name,
         };
-        let called = |(vmid, look): (&Vmid, &GuestSeen)| {
+        let called = |(vmid, look): (&Vmid, &ObservedGuest)| {
             let known = self.ledger.guest(*vmid).name.as_ref();
             (look.name.as_ref().or(known) == Some(name)).then_some(*vmid)
         };
@@ -57,7 +58,7 @@ impl CommandContext<'_> {
     }
 
     /// The guest as last observed, if it can run.
-    fn seen_guest(&self, vmid: Vmid) -> Result<&GuestSeen, Asked> {
+    fn seen_guest(&self, vmid: Vmid) -> Result<&ObservedGuest, CommandReply> {
         let Some(guest) = self.seen.guests.get(&vmid) else {
             return Err(refused!("no_guest", guest = vmid));
         };
@@ -66,7 +67,7 @@ impl CommandContext<'_> {
         }
         match guest.busy_lock() {
             None => Ok(guest),
-            Some(_) if self.ledger.at_work_on(vmid) => Err(refused!("at_work", guest = vmid)),
+            Some(_) if self.ledger.has_request_for(vmid) => Err(refused!("at_work", guest = vmid)),
             Some(lock) => {
                 let unlock = guest.kind.unlock(vmid, &guest.host);
                 Err(refused!("locked", guest = vmid, lock, unlock))
@@ -75,10 +76,10 @@ impl CommandContext<'_> {
     }
 
     /// The host on which it will run.
-    fn goal(&self, vmid: Vmid, guest: &GuestSeen) -> Result<Goal, Asked> {
+    fn goal(&self, vmid: Vmid, guest: &ObservedGuest) -> Result<TargetHost, CommandReply> {
         let facts = self.facts();
         let rule = facts.as_ref().and_then(|facts| facts.guest(vmid)?.rule);
-        let there = |because| Ok(Goal { host: guest.host.clone(), because });
+        let there = |because| Ok(TargetHost { host: guest.host.clone(), because });
         let open = |host: &&HostName| self.ledger.host(host).drained().is_none();
         let first = rule.and_then(|rule| rule.prefer.iter().find(open).or(rule.prefer.first()));
         let Some((rule, first)) = rule.zip(first).filter(|(_, first)| **first != guest.host) else {
@@ -110,9 +111,9 @@ impl CommandContext<'_> {
         let unknown = GuestFacts::default();
         let record = self.ledger.guest(vmid);
         let guest = Guest { vmid, seen: guest, record, rule: Some(rule) };
-        match way(guest, runs, guest.facts(self.seen).unwrap_or(&unknown)) {
+        match migration_method(guest, runs, guest.facts(self.seen).unwrap_or(&unknown)) {
             Err(why) if runs || known => there(Some(why.to_string().into())),
-            Err(Not::Bound(why)) => Err(refused!(
+            Err(Blocker::Intrinsic(why)) => Err(refused!(
                 "cannot_move",
                 guest = vmid,
                 host,
@@ -120,12 +121,17 @@ impl CommandContext<'_> {
                 why = why.sentence,
                 remedy = why.remedy
             )),
-            Ok(_) | Err(_) => Ok(Goal { host: first.clone(), because: None }),
+            Ok(_) | Err(_) => Ok(TargetHost { host: first.clone(), because: None }),
         }
     }
 
     /// Whether the guest can run on that host at all.
-    fn can_run_on(&self, vmid: Vmid, guest: &GuestSeen, host: &HostName) -> Result<(), Asked> {
+    fn can_run_on(
+        &self,
+        vmid: Vmid,
+        guest: &ObservedGuest,
+        host: &HostName,
+    ) -> Result<(), CommandReply> {
         if let Some(mark) = self.ledger.host(host).drained() {
             return Err(refused!("drained", host, by = mark.by, guest = vmid));
         }
@@ -140,13 +146,13 @@ impl CommandContext<'_> {
     }
 }
 
-fn odd_state(vmid: Vmid, guest: &GuestSeen) -> Asked {
+fn odd_state(vmid: Vmid, guest: &ObservedGuest) -> CommandReply {
     let state = guest.status.word();
     refused!("odd_state", guest = vmid, state, host = guest.host)
 }
 
 /// What happens to the guest once its host is ready.
-fn describe(vmid: Vmid, guest: &GuestSeen, runs: bool, goal: &Goal) -> Text {
+fn describe(vmid: Vmid, guest: &ObservedGuest, runs: bool, goal: &TargetHost) -> Text {
     let (guest, from, to) = (vmid, &guest.host, &goal.host);
     let what = match (from == to, runs) {
         (true, true) => reply!("guest/runs", guest, to),
@@ -164,14 +170,14 @@ mod tests {
     use std::collections::BTreeSet;
     use std::time::Duration;
 
-    use super::*;
-    use spot_model::{GuestKind, HostSeen, Moment, Observation, Reported};
-    use spot_model::{Here, Mode};
+    use spot_model::{GuestKind, Here, Mode, Moment, Observation, ObservedHost, ReportedStatus};
     use spot_planner::ledger::{Entry, Ledger};
     use spot_policy::Policy;
     use spot_policy::text::{PolicyFile, read};
-    use crate::service::Ask;
-    use crate::service::commands::Asker;
+
+    use super::*;
+    use crate::service::Command;
+    use crate::service::commands::Requester;
 
     const POLICY: &str = r#"
 timezone: UTC
@@ -196,8 +202,10 @@ guests:
         let mut seen = Observation::blank(Moment { civil, monotonic: Duration::ZERO });
         seen.quorate = Some(true);
         for (host, member) in [("host1", true), ("host2", false), ("host3", false)] {
-            let look =
-                HostSeen { reported: Reported::Unknown, ..HostSeen::plain(host, Some(member)) };
+            let look = ObservedHost {
+                reported: ReportedStatus::Unknown,
+                ..ObservedHost::plain(host, Some(member))
+            };
             seen.hosts.insert(host.into(), look);
         }
         for (vmid, kind, host, status, tag, lock) in [
@@ -214,11 +222,11 @@ guests:
             (210, GuestKind::Vm, "host1", "stopped", "other", None),
             (211, GuestKind::Vm, "host1", "stopped", "template", None),
         ] {
-            let look = GuestSeen {
+            let look = ObservedGuest {
                 template: tag == "template",
                 tags: BTreeSet::from([tag.to_owned()]).into(),
                 lock: lock.map(str::to_owned),
-                ..GuestSeen::plain(kind, host.into(), RunState::parse(status))
+                ..ObservedGuest::plain(kind, host.into(), RunState::parse(status))
             };
             seen.guests.insert(Vmid(vmid), look);
         }
@@ -238,7 +246,7 @@ guests:
             now: seen.at,
         };
         let guest = Some(Vmid(guest));
-        let ask = Ask::Up {
+        let ask = Command::Up {
             from: None,
             hosts: vec![],
             guest: guest.map(Into::into),
@@ -247,7 +255,7 @@ guests:
             because: None,
             alone: false,
         };
-        match context.judge(&ask, Asker { by: "anna", confirmed: false }) {
+        match context.evaluate(&ask, Requester { by: "anna", confirmed: false }) {
             Ok(granted) => granted.entries.iter().find_map(|entry| match entry {
                 Entry::LeaseGranted { host, guest: of, .. } if *of == guest => {
                     Some(host.to_string())
@@ -294,7 +302,7 @@ guests:
             ledger
         };
         let frozen = |host: &str| Entry::Frozen { host: host.into(), by: by.clone() };
-        let drained = Entry::EmptyingAsked { host: "host3".into(), by: by.clone() };
+        let drained = Entry::DrainRequested { host: "host3".into(), by: by.clone() };
         assert_eq!(leased(&aside(frozen("host3")), 201), None);
         assert_eq!(leased(&aside(frozen("host1")), 101), None);
         assert_eq!(leased(&aside(drained), 201), None);

@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
-use super::{Accepted, CommandContext, LeaseRequest};
 use spot_model::{HostName, Knock, Vmid};
 use spot_planner::ledger::{Lease, LeaseOrigin};
-use spot_planner::reasons::knock::Called;
-use crate::service::Asked;
+use spot_planner::reasons::knock::KnockTarget;
+
+use super::{Accepted, CommandContext, LeaseRequest};
+use crate::service::CommandReply;
 
 /// Senders repeat their packets while nothing answers; within this time they count as one.
 const ONE_LEASE_A: Duration = Duration::from_secs(60);
@@ -19,8 +20,8 @@ impl CommandContext<'_> {
     pub(in crate::service) fn knock(
         &self,
         knock: &Knock,
-        called: &Called,
-    ) -> Result<Accepted, Asked> {
+        called: &KnockTarget,
+    ) -> Result<Accepted, CommandReply> {
         let lease_request = |because| LeaseRequest {
             end: None,
             because,
@@ -31,23 +32,25 @@ impl CommandContext<'_> {
             confirmed: false,
         };
         match called {
-            Called::Guest(guest) if self.knocked(Some(*guest), None) => Ok(Accepted::default()),
-            Called::Guest(guest) => {
+            KnockTarget::Guest(guest) if self.knocked(Some(*guest), None) => {
+                Ok(Accepted::default())
+            }
+            KnockTarget::Guest(guest) => {
                 let seen = self.seen.guests.get(guest).and_then(|seen| seen.name.clone());
                 let known = self.ledger.guest(*guest).name.clone();
                 self.up_guest(*guest, &lease_request(seen.or(known)))
             }
-            Called::Host(host) if self.ours(knock, host) || self.knocked(None, Some(host)) => {
+            KnockTarget::Host(host) if self.ours(knock, host) || self.knocked(None, Some(host)) => {
                 Ok(Accepted::default())
             }
-            Called::Host(host) => self.up(host, self.known(host)?, &lease_request(None)),
+            KnockTarget::Host(host) => self.up(host, self.known_host(host)?, &lease_request(None)),
         }
     }
 
     fn ours(&self, knock: &Knock, host: &HostName) -> bool {
         let settings = self.policy.and_then(|policy| policy.host(host));
         let relayed = settings.is_some_and(|settings| settings.wake.relay.is_some());
-        let called = self.ledger.host(host).called;
+        let called = self.ledger.host(host).last_wake_packet;
         let near =
             called.is_some_and(|at| at.duration_since(knock.at).unsigned_abs() < OURS_WITHIN);
         near && (knock.from_here || relayed)

@@ -3,15 +3,15 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use super::progress::up_id;
-use super::{Accepted, Asked, CommandContext, LeaseRequest};
+use spot_messages::{Text, cause, exactly, reason, reply};
 use spot_model::{HostName, Tier, Vmid};
 use spot_planner::ledger::{Entry, HALF_AN_HOUR, Lease, Presence};
-use spot_policy::{Host, LONGEST_LEASE};
 use spot_planner::reasons::outage::{self, Outage};
-use spot_planner::reasons::{Paused, paused};
-use spot_messages::{Text, cause, exactly, reason, reply};
+use spot_planner::reasons::{ActivePause, paused};
+use spot_policy::{Host, LONGEST_LEASE};
+
+use super::progress::up_id;
+use super::{Accepted, CommandContext, CommandReply, LeaseRequest};
 
 /// How far ahead a lease may begin, and how many such leases a host may have.
 const BOOKED_WITHIN: Duration = Duration::from_hours(366 * 24);
@@ -24,7 +24,7 @@ impl CommandContext<'_> {
         from: Option<Timestamp>,
         until: Option<Timestamp>,
         seconds: Option<u64>,
-    ) -> Result<Option<Timestamp>, Asked> {
+    ) -> Result<Option<Timestamp>, CommandReply> {
         let now = from.unwrap_or(self.now.civil);
         if now > self.now.civil + BOOKED_WITHIN {
             return Err(refused!("up/far"));
@@ -50,7 +50,7 @@ impl CommandContext<'_> {
         name: &HostName,
         host: &Host,
         lease_request: &LeaseRequest<'_>,
-    ) -> Result<Accepted, Asked> {
+    ) -> Result<Accepted, CommandReply> {
         if self.seen.is_member(name) && host.tier == Tier::Low {
             return Err(refused!("is_low/on", host = name));
         }
@@ -64,7 +64,7 @@ impl CommandContext<'_> {
         host: &Host,
         lease_request: &LeaseRequest<'_>,
         guest: Option<spot_model::Vmid>,
-    ) -> Result<Accepted, Asked> {
+    ) -> Result<Accepted, CommandReply> {
         self.unfrozen(name)?;
         let record = self.ledger.host(name);
         let on = self.seen.is_member(name) || record.presence() == Presence::On;
@@ -89,13 +89,13 @@ impl CommandContext<'_> {
             if from <= now + HALF_AN_HOUR {
                 self.despite_outage(name, guest, lease_request.confirmed)?;
             }
-            return self.book(name, lease);
+            return self.book_later_lease(name, lease);
         }
         let mut granted = Accepted::default();
         granted.sentences.extend(self.despite_outage(name, guest, lease_request.confirmed)?);
-        if self.ledger.proving.contains_key(name) {
+        if self.ledger.test_wakes.contains_key(name) {
             let why = reason!("over/by", by = lease_request.by);
-            granted.entries.push(Entry::ProofEnded { host: name.clone(), why });
+            granted.entries.push(Entry::TestWakeEnded { host: name.clone(), why });
         }
         let short = until <= now + HALF_AN_HOUR;
         let guests = if record.drained().is_some() {
@@ -117,7 +117,7 @@ impl CommandContext<'_> {
         });
         // A new lease does not shorten an earlier one of the same holder.
         let own = |lease: &&Lease| lease.by == lease_request.by && lease.origin.asked();
-        let longer = self.standing(name).into_iter().filter(|lease| own(&lease));
+        let longer = self.active_leases(name).into_iter().filter(|lease| own(&lease));
         let longer = longer.filter_map(|lease| lease.until).max().filter(|longer| *longer > until);
         if let Some(longer) = longer {
             let longer = format!("{longer:.0}");
@@ -131,7 +131,7 @@ impl CommandContext<'_> {
     }
 
     /// Notes a lease that begins later. It replaces one of the same user for the same time.
-    fn book(&self, name: &HostName, lease: Lease) -> Result<Accepted, Asked> {
+    fn book_later_lease(&self, name: &HostName, lease: Lease) -> Result<Accepted, CommandReply> {
         if self.ledger.host(name).bookings.len() >= BOOKINGS {
             return Err(refused!("up/many", host = name, most = BOOKINGS));
         }
@@ -159,7 +159,7 @@ impl CommandContext<'_> {
         host: &HostName,
         guest: Option<Vmid>,
         confirmed: bool,
-    ) -> Result<Option<Text>, Asked> {
+    ) -> Result<Option<Text>, CommandReply> {
         let facts = self.facts();
         let of = |facts| outage::of(facts, host, guest.and_then(|guest| facts.guest(guest)));
         let Some(Outage { policy, condition, over_leases }) = facts.as_ref().and_then(of) else {
@@ -172,14 +172,14 @@ impl CommandContext<'_> {
         if confirmed {
             Ok(Some(sentence))
         } else {
-            Err(Asked::Confirm { sentence: sentence.into() })
+            Err(CommandReply::Confirm { sentence: sentence.into() })
         }
     }
 
     /// The end of a `spot down` that continues after a lease until `end`.
     fn paused_until(&self, name: &HostName, end: Timestamp) -> Option<String> {
         let facts = self.facts()?;
-        let paused = paused(&facts, name).filter(Paused::asked)?;
+        let paused = paused(&facts, name).filter(ActivePause::asked)?;
         let paused = Some(paused).filter(|paused| paused.until.is_none_or(|until| until > end))?;
         Some(paused.until.map_or(String::new(), |until| format!(" until {until:.0}")))
     }

@@ -11,17 +11,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use super::undo::Downs;
+use spot_messages::{BlockCode, Text, about, ends_by, list, phrase, remedied, text};
+use spot_model::request::Move;
+use spot_model::undertaking::InFlight;
 use spot_model::{HostName, Observation, Question, RunState, Vmid};
-use crate::journal::Kept;
 use spot_planner::ledger::{Entry, Ledger, PausedBy, Wants};
 use spot_planner::plan::{HostState, Plan};
-use spot_planner::reasons::{Blocked, Brings, Paused, Reason, Source};
-use spot_model::request::Move;
-use spot_planner::status::{CommandShown, CommandState, CommandWant, HostShown};
-use spot_model::undertaking::InFlight;
-use spot_messages::{BlockCode, Text, about, ends_by, list, phrase, remedied, text};
+use spot_planner::reasons::{ActivePause, Blocked, GuestScope, Reason, ReasonSource};
+use spot_planner::status::{CommandState, CommandView, CommandWant, HostView};
+
+use super::undo::UndoLog;
+use crate::journal::StoredEntry;
 
 /// When nothing is in progress any more, the next turn is due this soon, because moves that had to
 /// wait for others to free capacity are planned only then.
@@ -62,44 +62,44 @@ pub(super) fn host_id(want: CommandWant, host: &HostName) -> String {
 
 /// The commands as last judged.
 #[derive(Default)]
-pub(in crate::service) struct Progress {
+pub(in crate::service) struct ProgressTracker {
     /// `None` before the first plan.
-    known: Option<BTreeMap<String, CommandShown>>,
+    known: Option<BTreeMap<String, CommandView>>,
     /// Hosts for which something was in progress.
     busy: BTreeSet<HostName>,
     /// When the next judgement may differ, if nothing else happens.
     next: Option<Timestamp>,
     /// The end of its present step that was last announced for each host.
     expected: BTreeMap<HostName, Timestamp>,
-    pub downs: Downs,
+    pub downs: UndoLog,
 }
 
 /// The data of a turn from which the progress of commands is computed.
-pub(in crate::service) struct Turn<'a> {
+pub(in crate::service) struct TurnSnapshot<'a> {
     pub plan: &'a Plan,
     pub ledger: &'a Ledger,
     pub seen: &'a Observation,
-    pub hosts: &'a [HostShown],
+    pub hosts: &'a [HostView],
     /// Its entries.
-    pub entries: &'a [Kept],
+    pub entries: &'a [StoredEntry],
     pub now: Timestamp,
 }
 
-impl Progress {
+impl ProgressTracker {
     /// When the next look is due at the latest.
     pub fn next(&self) -> Option<Timestamp> {
         self.next
     }
 
     /// All commands that are active or have just ended; `None` before the first plan.
-    pub fn judge(&mut self, turn: &Turn<'_>) -> Option<Vec<CommandShown>> {
+    pub fn update(&mut self, turn: &TurnSnapshot<'_>) -> Option<Vec<CommandView>> {
         self.next = None;
         // A turn without a plan neither advances nor ends any command.
         if !turn.plan.desired.is_empty() {
             let before = self.known.take().unwrap_or_default();
             let busy = turn.busy();
             let mut known = BTreeMap::new();
-            for (id, command) in turn.standing() {
+            for (id, command) in turn.active_commands() {
                 let same = before.get(&id).filter(|one| one.since == command.since);
                 let command = same.cloned().unwrap_or(command);
                 let command =
@@ -114,13 +114,13 @@ impl Progress {
             }
             (self.known, self.busy) = (Some(known), busy);
         }
-        let shown = |one: &&CommandShown| {
+        let shown = |one: &&CommandView| {
             one.state != CommandState::Cancelled || turn.now < one.at + SHOWN_FOR
         };
-        let offered = |one: &CommandShown| {
+        let offered = |one: &CommandView| {
             let down = one.want == CommandWant::Down && !one.over();
             let undoable = down && self.downs.undoable(&one.host, turn.ledger).is_some();
-            CommandShown { undoable, ..one.clone() }
+            CommandView { undoable, ..one.clone() }
         };
         self.known.as_ref().map(|known| known.values().filter(shown).map(offered).collect())
     }
@@ -131,10 +131,10 @@ impl Progress {
 
     fn look(
         &mut self,
-        turn: &Turn<'_>,
+        turn: &TurnSnapshot<'_>,
         busy: &BTreeSet<HostName>,
-        one: CommandShown,
-    ) -> CommandShown {
+        one: CommandView,
+    ) -> CommandView {
         let calm = !busy.contains(&one.host);
         let settled = calm && !self.busy.contains(&one.host);
         match turn.reached(&one) {
@@ -168,7 +168,7 @@ impl Progress {
                         Some(_) | None => why.clone(),
                     };
                     let hold = Some(blocked.code.clone());
-                    return CommandShown { hold, ..turn.held(&one, &why, remedy, until, lasts) };
+                    return CommandView { hold, ..turn.held(&one, &why, remedy, until, lasts) };
                 }
             }
         }
@@ -187,16 +187,16 @@ impl Progress {
 }
 
 /// The goal of a command has been reached.
-struct Reached {
+struct GoalReached {
     sentence: String,
     /// The command is complete at once, because no further move can belong to it.
     at_once: bool,
 }
 
-impl Turn<'_> {
+impl TurnSnapshot<'_> {
     /// Every active command by its id, before its progress is computed.
-    fn standing(&self) -> BTreeMap<String, CommandShown> {
-        let command = |id, want, by: Option<&str>, host: &HostName, guest, since| CommandShown {
+    fn active_commands(&self) -> BTreeMap<String, CommandView> {
+        let command = |id, want, by: Option<&str>, host: &HostName, guest, since| CommandView {
             id,
             want,
             by: by.map(str::to_owned),
@@ -220,15 +220,15 @@ impl Turn<'_> {
             leases.sort_by_key(|(lease, _)| lease.since);
             for (lease, by) in leases {
                 let guest = match lease.guests {
-                    Brings::Only(guest) => Some(guest),
-                    Brings::None | Brings::All => None,
+                    GuestScope::Only(guest) => Some(guest),
+                    GuestScope::None | GuestScope::All => None,
                 };
                 let (id, since) = (up_id(host, guest, by), lease.since);
                 all.push(command(id, CommandWant::Up, Some(by), host, guest, since));
             }
             let whole = |want, by, since| command(host_id(want, host), want, by, host, None, since);
 
-            if let Some(Paused { by: PausedBy::Command(by), .. }) = &case.paused
+            if let Some(ActivePause { by: PausedBy::Command(by), .. }) = &case.paused
                 && let Some(since) = record.down_since()
             {
                 all.push(whole(CommandWant::Down, Some(by), since));
@@ -236,9 +236,11 @@ impl Turn<'_> {
             if let Some(mark) = record.drained() {
                 all.push(whole(CommandWant::Drain, Some(&mark.by), mark.since));
             }
-            if let Some(since) = self.ledger.proving.get(host) {
+            if let Some(since) = self.ledger.test_wakes.get(host) {
                 let by = self.entries.iter().find_map(|kept| match &kept.entry {
-                    Entry::ProofAsked { host: asked, by } if asked == host => Some(by.as_str()),
+                    Entry::TestWakeRequested { host: asked, by } if asked == host => {
+                        Some(by.as_str())
+                    }
                     _ => None,
                 });
                 all.push(whole(CommandWant::TestWake, by, *since));
@@ -263,7 +265,7 @@ impl Turn<'_> {
         runs.map(|(guest, _)| format!("guest {guest}")).collect()
     }
 
-    fn reached(&self, one: &CommandShown) -> Option<Reached> {
+    fn reached(&self, one: &CommandView) -> Option<GoalReached> {
         let (host, state) = (&one.host, self.plan.state(&one.host));
         let guests = self.guests(host);
         let (sentence, at_once) = match (one.want, one.guest) {
@@ -303,13 +305,13 @@ impl Turn<'_> {
             // A test wake ends with a journal entry of its own.
             (CommandWant::TestWake, _) => return None,
         };
-        Some(Reached { sentence, at_once })
+        Some(GoalReached { sentence, at_once })
     }
 
     /// A host that should go off but has a reason to be on.
-    fn opposed(&self, one: &CommandShown) -> Option<CommandShown> {
+    fn opposed(&self, one: &CommandView) -> Option<CommandView> {
         let (host, case) = (&one.host, self.plan.desired.get(&one.host)?);
-        let on = case.wants(self.ledger.host(host)) == Some(Wants::Awake);
+        let on = case.wants(self.ledger.host(host)) == Some(Wants::On);
         if one.want != CommandWant::Down || !on {
             return None;
         }
@@ -317,7 +319,7 @@ impl Turn<'_> {
         if let Some(by) = later.and_then(holder) {
             let sentence = phrase!(COMMANDS, "ended/by", by, host, state = "on");
             let remedy = text!(COMMANDS, "ended/down", host);
-            return Some(CommandShown {
+            return Some(CommandView {
                 remedy,
                 ..one.clone().now(self.now, CommandState::Cancelled, sentence)
             });
@@ -330,7 +332,7 @@ impl Turn<'_> {
         Some(self.held(one, &why, ends_by(&reason.code, host), until, true))
     }
 
-    fn its_blocks(&self, one: &CommandShown) -> impl Iterator<Item = &Blocked> {
+    fn its_blocks(&self, one: &CommandView) -> impl Iterator<Item = &Blocked> {
         // If the command was for one guest, blocks of other guests do not matter. No command waits
         // for a door.
         let concerns = |blocked: &&Blocked| {
@@ -342,13 +344,13 @@ impl Turn<'_> {
     }
 
     /// Whether the safety check has refused this very command.
-    fn declined(&self, one: &CommandShown, blocked: &Blocked) -> bool {
+    fn declined(&self, one: &CommandView, blocked: &Blocked) -> bool {
         let declined = self.ledger.host(&one.host).declined.as_ref();
         declined.is_some_and(|it| it.code == blocked.code && it.since >= one.since)
     }
 
     /// The block that the command waits for, and the time from which that block counts as lasting.
-    fn blocked(&self, one: &CommandShown, calm: bool) -> Option<(&Blocked, Timestamp)> {
+    fn blocked(&self, one: &CommandView, calm: bool) -> Option<(&Blocked, Timestamp)> {
         if let Some(failing) =
             self.its_blocks(one).find(|blocked| blocked.code == BlockCode::WakeFailing)
         {
@@ -363,7 +365,7 @@ impl Turn<'_> {
         if self.declined(one, blocked) {
             return Some((blocked, self.now));
         }
-        if blocked.code.lasts() && self.ledger.undertakings.is_empty() {
+        if blocked.code.is_lasting() && self.ledger.undertakings.is_empty() {
             // The user may just have removed what kept the guest there, so the verdict waits until
             // the guest's configuration has been read again.
             let known = blocked.guest.and_then(|it| self.seen.answers.get(&Question::Guest(it)));
@@ -378,12 +380,12 @@ impl Turn<'_> {
     /// A command that waits until `until`, or is refused if its block `lasts`.
     fn held(
         &self,
-        one: &CommandShown,
+        one: &CommandView,
         why: &str,
         remedy: Text,
         until: Option<Timestamp>,
         lasts: bool,
-    ) -> CommandShown {
+    ) -> CommandView {
         let until = until.filter(|until| *until > self.now);
         // No user is waiting for the host of a test wake, so it may wait for any known end.
         let patient = one.want == CommandWant::TestWake;
@@ -402,11 +404,11 @@ impl Turn<'_> {
             (_, Some(until)) => phrase!(COMMANDS, "waits", until = format!("{until:.0}"), why),
             (_, None) => why.to_owned(),
         };
-        CommandShown { remedy, until, ..one.clone().now(self.now, state, sentence) }
+        CommandView { remedy, until, ..one.clone().now(self.now, state, sentence) }
     }
 
     /// The result of a command that is no longer active, taken from the entry that ended it.
-    fn ended(&self, one: CommandShown) -> CommandShown {
+    fn ended(&self, one: CommandView) -> CommandView {
         let host = &one.host;
         let proven = self.ledger.host(host).proven_at.is_some_and(|proven| proven >= one.since);
         if one.want == CommandWant::TestWake && proven {
@@ -421,7 +423,7 @@ impl Turn<'_> {
             if !failed.is_empty() {
                 let (_, sentence, remedy) =
                     remedied!(MACHINES, "tested/partly", host, ways, failed);
-                return CommandShown {
+                return CommandView {
                     remedy,
                     ..one.now(self.now, CommandState::Refused, sentence)
                 };
@@ -432,13 +434,13 @@ impl Turn<'_> {
             };
             return one.now(self.now, CommandState::Done, sentence);
         }
-        let its = |kept: &&Kept| match (&kept.entry, one.want) {
+        let its = |kept: &&StoredEntry| match (&kept.entry, one.want) {
             (Entry::LeaseEnded { host: at, by, guest, .. }, CommandWant::Up) => {
                 at == host && *guest == one.guest && (by.is_none() || *by == one.by)
             }
             (Entry::ScheduleResumed { host: at, .. }, CommandWant::Down)
-            | (Entry::EmptyingReleased { host: at, .. }, CommandWant::Drain)
-            | (Entry::ProofEnded { host: at, .. }, CommandWant::TestWake) => at == host,
+            | (Entry::DrainReleased { host: at, .. }, CommandWant::Drain)
+            | (Entry::TestWakeEnded { host: at, .. }, CommandWant::TestWake) => at == host,
             _ => false,
         };
         let sentence = match self.entries.iter().rfind(its) {
@@ -446,36 +448,36 @@ impl Turn<'_> {
             None => phrase!(COMMANDS, "ended"),
         };
         let remedy = text!(COMMANDS, "ended/see", host);
-        CommandShown { remedy, ..one.now(self.now, CommandState::Cancelled, sentence) }
+        CommandView { remedy, ..one.now(self.now, CommandState::Cancelled, sentence) }
     }
 }
 
 /// Who asked for the host, if this reason is the lease of a person or program.
 fn holder(reason: &Reason) -> Option<&str> {
     match &reason.source {
-        Source::Lease { by } => Some(by),
+        ReasonSource::Lease { by } => Some(by),
         _ => None,
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use spot_model::{Answer, GuestKind, HostSeen, Moment, Stamped};
-    use spot_planner::ledger::{Lease, Leaving};
-    use spot_planner::plan::Sleep;
-    use spot_planner::reasons::Desired;
-    use spot_planner::reasons::blocked;
     use spot_model::request::{Migration, Request};
-    use spot_model::undertaking::Event;
+    use spot_model::undertaking::UndertakingEvent;
+    use spot_model::{Answer, GuestKind, Moment, ObservedHost, StampedAnswer};
+    use spot_planner::ledger::{Lease, LeaveCause};
+    use spot_planner::plan::PowerOffStage;
+    use spot_planner::reasons::{DesiredState, blocked};
+
+    use super::*;
 
     /// A cluster with host3, for which anna gave a command at second 0.
     struct Home {
-        progress: Progress,
+        progress: ProgressTracker,
         plan: Plan,
         ledger: Ledger,
         seen: Observation,
-        entries: Vec<Kept>,
+        entries: Vec<StoredEntry>,
     }
 
     fn at(seconds: i64) -> Timestamp {
@@ -487,9 +489,9 @@ mod tests {
     }
 
     fn lease(by: &str, since: i64) -> Reason {
-        let source = Source::Lease { by: by.into() };
+        let source = ReasonSource::Lease { by: by.into() };
         let reason = Reason::new(source, ("lease_awake", format!("lease of {by}")), at(since));
-        Reason { guests: Brings::All, ..reason }
+        Reason { guests: GuestScope::All, ..reason }
     }
 
     fn down() -> Entry {
@@ -500,10 +502,10 @@ mod tests {
         fn new(entries: &[Entry]) -> Home {
             let now = Moment { civil: at(0), monotonic: Duration::ZERO };
             let mut seen = Observation::blank(now);
-            seen.hosts.insert(host3(), HostSeen::plain("host3", Some(true)));
-            let (progress, ledger) = (Progress::default(), Ledger::default());
+            seen.hosts.insert(host3(), ObservedHost::plain("host3", Some(true)));
+            let (progress, ledger) = (ProgressTracker::default(), Ledger::default());
             let mut home = Home { progress, plan: Plan::default(), ledger, seen, entries: vec![] };
-            home.plan.desired.insert(host3(), Desired::default());
+            home.plan.desired.insert(host3(), DesiredState::default());
             home.happened(0, entries);
             home
         }
@@ -511,18 +513,19 @@ mod tests {
         /// Of the same home with a pause by anna.
         fn paused() -> Home {
             let mut home = Home::new(&[down()]);
-            home.case().paused = Some(Paused { by: PausedBy::Command("anna".into()), until: None });
+            home.case().paused =
+                Some(ActivePause { by: PausedBy::Command("anna".into()), until: None });
             home
         }
 
-        fn case(&mut self) -> &mut Desired {
+        fn case(&mut self) -> &mut DesiredState {
             self.plan.desired.get_mut(&host3()).unwrap()
         }
 
         fn happened(&mut self, seconds: i64, entries: &[Entry]) {
             for entry in entries {
-                spot_planner::detect::take(&mut self.ledger, at(seconds), entry).unwrap();
-                self.entries.push(Kept {
+                spot_planner::detect::apply(&mut self.ledger, at(seconds), entry).unwrap();
+                self.entries.push(StoredEntry {
                     seq: 1,
                     at: at(seconds),
                     monotonic: Duration::ZERO,
@@ -536,17 +539,17 @@ mod tests {
             }
         }
 
-        fn judge(&mut self, seconds: i64, state: HostState) -> Vec<CommandShown> {
+        fn judge(&mut self, seconds: i64, state: HostState) -> Vec<CommandView> {
             self.plan.states.insert(host3(), state);
             let Home { progress, plan, ledger, seen, entries } = self;
             let (entries, now) = (std::mem::take(entries), at(seconds));
             seen.at.civil = now;
             progress
-                .judge(&Turn { plan, ledger, seen, hosts: &[], entries: &entries, now })
+                .update(&TurnSnapshot { plan, ledger, seen, hosts: &[], entries: &entries, now })
                 .unwrap()
         }
 
-        fn one(&mut self, seconds: i64, state: HostState) -> CommandShown {
+        fn one(&mut self, seconds: i64, state: HostState) -> CommandView {
             let all = self.judge(seconds, state);
             let hers = all.into_iter().find(|one| one.by.as_deref() == Some("anna"));
             hers.expect("anna's command")
@@ -576,7 +579,8 @@ mod tests {
     fn down_ends_at_once_or_says_when_or_why_not() {
         let short = blocked!("votes_short", hosts = "host3", remaining = 1, needed = 2);
         let short = short.host(&host3());
-        let votes = Reason::new(Source::Votes, spot_messages::coded!(REASONS, "votes"), at(-60));
+        let votes =
+            Reason::new(ReasonSource::Votes, spot_messages::coded!(REASONS, "votes"), at(-60));
         for (state, reason, blocked, seconds, expected, said) in [
             (HostState::Off, None, None, 1, CommandState::Done, "is off"),
             (HostState::ShutByOthers, None, None, 1, CommandState::UnderWay, "is shutting down"),
@@ -636,7 +640,7 @@ mod tests {
             home.case().reasons.extend(reason);
             home.one(0, HostState::Unknown);
             if let Some((blocked, until)) = blocked {
-                let told = Entry::Held {
+                let told = Entry::Blocked {
                     code: blocked.code.clone(),
                     host: Some(host3()),
                     guest: None,
@@ -658,14 +662,14 @@ mod tests {
     fn each_step_of_a_down_names_its_end_and_keeps_to_it() {
         let mut home = Home::paused();
         let said = |home: &mut Home, seconds, stage, ends: i64| {
-            let sentence = home.one(seconds, HostState::Sleeping(stage)).sentence;
+            let sentence = home.one(seconds, HostState::ShuttingDown(stage)).sentence;
             assert!(sentence.ends_with(&format!("until about {}", at(ends))), "{sentence}");
         };
-        said(&mut home, 0, Sleep::Checking, 0);
-        said(&mut home, 4, Sleep::Checking, 0);
+        said(&mut home, 0, PowerOffStage::Checking, 0);
+        said(&mut home, 4, PowerOffStage::Checking, 0);
         let intended = |request_id, request, seconds| Entry::Progress {
             id: 1,
-            event: Event::Intended {
+            event: UndertakingEvent::Intended {
                 request_id,
                 request,
                 at: at(seconds),
@@ -683,17 +687,17 @@ mod tests {
             bandwidth: None,
             timeout_seconds: None,
         };
-        let begun = Entry::Begun { id: 1, purpose: Move::Empty(host3()), because: String::new() };
+        let begun = Entry::Begun { id: 1, purpose: Move::Drain(host3()), because: String::new() };
         home.happened(9, &[begun, intended(1, migration, 9)]);
         for (estimate, told) in [(310, 300), (370, 300), (420, 420)] {
             home.plan.migrated_at = Some(at(estimate));
-            said(&mut home, 10, Sleep::Draining, told);
+            said(&mut home, 10, PowerOffStage::Draining, told);
         }
         let shutdown = Request::ShutDownGuest { guest, kind, host: host3(), timeout_seconds: 600 };
         home.happened(500, &[intended(2, shutdown, 500)]);
-        said(&mut home, 500, Sleep::Draining, 480);
-        said(&mut home, 540, Sleep::Draining, 1080);
-        let late = home.one(1200, HostState::Sleeping(Sleep::Draining)).sentence;
+        said(&mut home, 500, PowerOffStage::Draining, 480);
+        said(&mut home, 540, PowerOffStage::Draining, 1080);
+        let late = home.one(1200, HostState::ShuttingDown(PowerOffStage::Draining)).sentence;
         assert!(late.ends_with("longer than usual"), "{late}");
     }
 
@@ -717,7 +721,7 @@ mod tests {
             if let Some(read) = read {
                 let asked = Moment { civil: at(read), monotonic: Duration::ZERO };
                 let answer = Ok(Answer::Guest(Default::default()));
-                home.seen.answers.insert(Question::Guest(guest), Stamped { asked, answer });
+                home.seen.answers.insert(Question::Guest(guest), StampedAnswer { asked, answer });
             }
             let shown = home.one(0, HostState::On);
             assert_eq!((shown.state, shown.hold), (expected, Some(BlockCode::GuestStays)));
@@ -746,18 +750,19 @@ mod tests {
             began: None,
             gone: None,
             host: host3(),
-            leaving: Leaving::Ours,
+            leaving: LeaveCause::BySpot,
             config_version,
             seconds: None,
         };
         for (woke, expected) in [(true, CommandState::Done), (false, CommandState::Cancelled)] {
-            let mut home = Home::new(&[Entry::ProofAsked { host: host3(), by: "anna".into() }]);
+            let mut home =
+                Home::new(&[Entry::TestWakeRequested { host: host3(), by: "anna".into() }]);
             assert_eq!(home.one(0, HostState::On).by.as_deref(), Some("anna"));
             home.happened(60, &[off(None)]);
             assert_eq!(home.one(60, HostState::Off).state, CommandState::UnderWay);
             let proven = Entry::WakeProven { host: host3(), print: "mac".into() };
             home.happened(200, &[proven][..usize::from(woke)]);
-            home.happened(201, &[Entry::ProofEnded { host: host3(), why: "it failed".into() }]);
+            home.happened(201, &[Entry::TestWakeEnded { host: host3(), why: "it failed".into() }]);
             assert_eq!(home.one(201, HostState::On).state, expected);
         }
     }
@@ -769,7 +774,14 @@ mod tests {
         let blank = |home: &mut Home| {
             let (plan, entries) = (Plan::default(), []);
             let Home { progress, ledger, seen, .. } = home;
-            progress.judge(&Turn { plan: &plan, ledger, seen, hosts: &[], entries: &entries, now })
+            progress.update(&TurnSnapshot {
+                plan: &plan,
+                ledger,
+                seen,
+                hosts: &[],
+                entries: &entries,
+                now,
+            })
         };
         assert_eq!(blank(&mut home), None);
         let before = home.judge(0, HostState::On);

@@ -6,16 +6,16 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
-
-use super::{Accepted, Asked, Asker, CommandContext};
+use spot_messages::{reason, reply};
 use spot_model::HostName;
 use spot_planner::ledger::{Entry, Lease, Ledger, Pause};
 use spot_planner::reasons::paused;
-use spot_messages::{reason, reply};
+
+use super::{Accepted, CommandContext, CommandReply, Requester};
 
 /// What a `down` took away from its host.
 #[derive(Clone, Debug)]
-pub(in crate::service) struct Taken {
+pub(in crate::service) struct UndoRecord {
     at: Timestamp,
     leases: Vec<Lease>,
     pause: Option<Pause>,
@@ -23,16 +23,16 @@ pub(in crate::service) struct Taken {
 
 /// The last `down` of each host.
 #[derive(Debug, Default)]
-pub(in crate::service) struct Downs(BTreeMap<HostName, Taken>);
+pub(in crate::service) struct UndoLog(BTreeMap<HostName, UndoRecord>);
 
-impl Downs {
-    pub fn extend(&mut self, more: Downs) {
+impl UndoLog {
+    pub fn extend(&mut self, more: UndoLog) {
         self.0.extend(more.0);
     }
 
     /// The `down` that can be undone: its pause is still in force, and the host has stayed on
     /// since.
-    pub(super) fn undoable(&self, host: &HostName, ledger: &Ledger) -> Option<&Taken> {
+    pub(super) fn undoable(&self, host: &HostName, ledger: &Ledger) -> Option<&UndoRecord> {
         let (taken, record) = (self.0.get(host)?, ledger.host(host));
         let stands = record.pause.as_ref().is_some_and(|it| it.asked() && it.since <= taken.at);
         (stands && record.member && record.since <= Some(taken.at)).then_some(taken)
@@ -42,21 +42,29 @@ impl Downs {
 impl CommandContext<'_> {
     /// Records what a `down` removes (these leases and the present pause), so that it can be
     /// undone.
-    pub(super) fn taken(&self, name: &HostName, leases: Vec<Lease>) -> Downs {
+    pub(super) fn undo_record(&self, name: &HostName, leases: Vec<Lease>) -> UndoLog {
         let at = self.now.civil;
         let taken = match self.downs.undoable(name, self.ledger) {
             // A repeated `down` is undone together with the first.
-            Some(first) if leases.is_empty() => Taken { at, ..first.clone() },
+            Some(first) if leases.is_empty() => UndoRecord { at, ..first.clone() },
             Some(_) | None => {
                 let holds = self.facts().is_some_and(|facts| paused(&facts, name).is_some());
-                Taken { at, leases, pause: self.ledger.host(name).pause.clone().filter(|_| holds) }
+                UndoRecord {
+                    at,
+                    leases,
+                    pause: self.ledger.host(name).pause.clone().filter(|_| holds),
+                }
             }
         };
-        Downs([(name.clone(), taken)].into())
+        UndoLog([(name.clone(), taken)].into())
     }
 
-    pub(super) fn undo(&self, host: &HostName, asker: Asker<'_>) -> Result<Accepted, Asked> {
-        self.known(host)?;
+    pub(super) fn undo(
+        &self,
+        host: &HostName,
+        asker: Requester<'_>,
+    ) -> Result<Accepted, CommandReply> {
+        self.known_host(host)?;
         self.unfrozen(host)?;
         let Some(taken) = self.downs.undoable(host, self.ledger) else {
             return Err(refused!("undo/nothing", host));

@@ -4,12 +4,12 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::*;
 use spot_model::{HostName, Observation, Question};
 
-use crate::journal::{Filter, Journal};
+use super::*;
+use crate::journal::{HistoryFilter, Journal};
 
-/// A site that records its requests, next to a slow disk.
+/// A backend that records its requests, next to a slow disk.
 struct Beside {
     disk_takes: Duration,
     looked: Moment,
@@ -17,10 +17,10 @@ struct Beside {
     asked: RefCell<Vec<String>>,
 }
 
-impl Site for Beside {
+impl Backend for Beside {
     /// No time has passed before the first write.
     fn now(&self) -> Moment {
-        if self.written.history(&Filter::default()).unwrap().is_empty() {
+        if self.written.history(&HistoryFilter::default()).unwrap().is_empty() {
             self.looked
         } else {
             self.looked.plus(self.disk_takes)
@@ -35,9 +35,9 @@ impl Site for Beside {
         Observation::blank(self.looked)
     }
 
-    async fn perform(&self, request: &Request) -> Answered {
+    async fn perform(&self, request: &Request) -> RequestResult {
         self.asked.borrow_mut().push(request.to_string());
-        Answered::Accepted { task: None }
+        RequestResult::Accepted { task: None }
     }
 }
 
@@ -49,16 +49,16 @@ async fn sent(disk_takes: u64) -> (Vec<String>, Vec<String>) {
     let path = folder.path().join("spot.sqlite");
     let mut store = Journal::open(&path, "home", "host1").unwrap();
     let (looked, cleared) = spot_gate::test_support::cleared();
-    let site = Beside {
+    let backend = Beside {
         disk_takes: Duration::from_secs(disk_takes),
         looked,
         written: Journal::read_only(&path).unwrap(),
         asked: RefCell::default(),
     };
-    advance(cleared, &BTreeMap::new(), &mut store, &site).await.unwrap();
-    let kept = site.written.history(&Filter::default()).unwrap();
+    advance(cleared, &BTreeMap::new(), &mut store, &backend).await.unwrap();
+    let kept = backend.written.history(&HistoryFilter::default()).unwrap();
     let journaled = kept.iter().map(|kept| kept.entry.to_string()).collect();
-    (site.asked.into_inner(), journaled)
+    (backend.asked.into_inner(), journaled)
 }
 
 #[tokio::test]

@@ -6,20 +6,19 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use serde_json::json;
+use spot_model::{Here, Mode, Moment};
+use spot_planner::ledger::{Entry, LeaveCause, StopCause};
+use spot_planner::status::{PolicyView, Price, ServiceState, Thousandths};
 
 use super::*;
-use spot_model::Moment;
-use spot_model::{Here, Mode};
-use spot_planner::ledger::{Entry, Leaving, StopCause};
-use spot_planner::status::{PolicyShown, Price, ServiceState, Thousandths};
 
 fn at(text: &str) -> Timestamp {
     text.parse().unwrap()
 }
 
 /// A host in the status, modified by `change`.
-fn host(name: &str, state: &str, change: impl Fn(&mut HostShown)) -> HostShown {
-    let mut host: HostShown = serde_json::from_value(json!({
+fn host(name: &str, state: &str, change: impl Fn(&mut HostView)) -> HostView {
+    let mut host: HostView = serde_json::from_value(json!({
         "name": name, "node": name, "tier": "high", "state": state, "desired": "rest",
         "since": "2026-11-23T10:00:00Z", "reasons": [], "holds": [], "lease": null,
         "guests": [], "frozen": false, "emptying": false, "proving": false, "proven": true,
@@ -31,18 +30,18 @@ fn host(name: &str, state: &str, change: impl Fn(&mut HostShown)) -> HostShown {
 }
 
 /// The status before the first observation.
-fn blank() -> Picture {
+fn blank() -> Published {
     let service_state = ServiceState {
         price: Some(Price { per_kwh_millionths: 320_000, currency: "EUR".into() }),
         ..ServiceState::new("home", Mode::Act, Here::Outside)
     };
     let moment = Moment { civil: at("2026-11-23T11:00:00Z"), monotonic: Duration::ZERO };
     let status = service_state.blank_status(moment);
-    Picture::unplanned(status)
+    Published::unplanned(status)
 }
 
 /// A day with an event of every kind.
-fn eventful() -> (Arc<Picture>, Counts) {
+fn eventful() -> (Arc<Published>, ProcessCounters) {
     let mut picture = blank();
     let status = &mut picture.status;
     status.quorate = Some(true);
@@ -50,7 +49,7 @@ fn eventful() -> (Arc<Picture>, Counts) {
     status.votes.needed = Some(3);
     status.votes.expected = Some(5);
     status.votes.spare = Some(0);
-    status.policy = PolicyShown {
+    status.policy = PolicyView {
         commit: Some("abc123".into()),
         age: Some(90),
         reached: Some(at("2026-11-23T10:30:00Z")),
@@ -58,7 +57,7 @@ fn eventful() -> (Arc<Picture>, Counts) {
         ..Default::default()
     };
     status.hosts = vec![
-        host("host1", "awake", |host| host.desired = Some(Wants::Awake)),
+        host("host1", "awake", |host| host.desired = Some(Wants::On)),
         host("host3", "resting", |host| {
             host.savings.total.asleep_seconds = Some(7_200);
             host.savings.total.kwh = Some(Thousandths(92));
@@ -72,10 +71,14 @@ fn eventful() -> (Arc<Picture>, Counts) {
         { "code": "not_proven", "host": "host2", "guest": null, "sentence": "", "remedy": "", "until": null }
     ]))
     .unwrap();
-    let leaving = Leaving::Ours;
+    let leaving = LeaveCause::BySpot;
     let name = || "host3".into();
     let entries = [
-        Entry::Begun { id: 1, purpose: spot_model::request::Move::Wake(name()), because: String::new() },
+        Entry::Begun {
+            id: 1,
+            purpose: spot_model::request::Move::Wake(name()),
+            because: String::new(),
+        },
         Entry::HostReady { host: name(), boot_seconds: Some(95) },
         Entry::WakeFailed { host: name(), attempts: 1 },
         Entry::HostLeft {
@@ -94,7 +97,7 @@ fn eventful() -> (Arc<Picture>, Counts) {
             seconds: Some(33),
             beside: 0,
         },
-        Entry::GuestParked {
+        Entry::GuestStopped {
             guest: spot_model::Vmid(202),
             kind: spot_model::GuestKind::Vm,
             host: name(),
@@ -107,7 +110,7 @@ fn eventful() -> (Arc<Picture>, Counts) {
             advice: None,
             sentence: String::new(),
         },
-        Entry::PolicyTaken {
+        Entry::PolicyApplied {
             commit: "abc123".into(),
             author: None,
             subject: None,
@@ -116,14 +119,14 @@ fn eventful() -> (Arc<Picture>, Counts) {
             changes: vec![],
         },
     ];
-    entries.iter().for_each(|entry| picture.tally.take(entry));
-    picture.tally.turned(Duration::from_millis(300));
+    entries.iter().for_each(|entry| picture.tally.record(entry));
+    picture.tally.record_turn(Duration::from_millis(300));
     let calls = [(("GET /cluster/status".to_owned(), "ok"), 12)].into();
     let notices = [(("ntfy", "told"), 2)].into();
-    (Arc::new(picture), Counts { calls, notices, dropped_lines: 3 })
+    (Arc::new(picture), ProcessCounters { calls, notices, dropped_lines: 3 })
 }
 
-fn shown(form: Form) -> String {
+fn shown(form: MetricsFormat) -> String {
     let (picture, counts) = eventful();
     exposition(picture, counts, form).unwrap()
 }
@@ -134,7 +137,7 @@ fn has(text: &str, line: &str) {
 
 #[test]
 fn the_metrics_match_the_status() {
-    let text = shown(Form::Prometheus);
+    let text = shown(MetricsFormat::Prometheus);
     for line in [
         "spot_service_info{version=\"0.1.0\",mode=\"act\",cluster=\"home\"} 1",
         "spot_quorate 1",
@@ -172,12 +175,13 @@ fn the_metrics_match_the_status() {
         has(&text, line);
     }
     assert!(!text.contains("spot_host_desired_awake{host=\"new\"}"), "nothing is wanted of it");
-    assert!(shown(Form::OpenMetrics).ends_with("# EOF\n"));
+    assert!(shown(MetricsFormat::OpenMetrics).ends_with("# EOF\n"));
 }
 
 #[test]
 fn unknown_values_have_no_sample() {
-    let text = exposition(Arc::new(blank()), Counts::default(), Form::Prometheus).unwrap();
+    let text = exposition(Arc::new(blank()), ProcessCounters::default(), MetricsFormat::Prometheus)
+        .unwrap();
     let samples: Vec<&str> = text.lines().filter(|line| !line.starts_with('#')).collect();
     for name in [
         "quorate",
@@ -199,7 +203,7 @@ fn hostile_names_are_escaped_in_labels() {
     let mut picture = blank();
     picture.status.hosts = vec![host("a\"} 1\n\\x\u{1b}[2J", "awake", |_| {})];
     let picture = Arc::new(picture);
-    let text = exposition(picture, Counts::default(), Form::Prometheus).unwrap();
+    let text = exposition(picture, ProcessCounters::default(), MetricsFormat::Prometheus).unwrap();
     has(&text, "spot_host_proven{host=\"a\\\"} 1\\\\u{a}\\\\x\\\\u{1b}[2J\"} 1");
     assert!(!text.contains('\u{1b}'));
 }
@@ -211,7 +215,10 @@ fn the_number_of_series_is_limited() {
         picture.status.hosts =
             (0..hosts).map(|n| host(&format!("h{n}"), "awake", |_| {})).collect();
         let picture = Arc::new(picture);
-        exposition(picture, Counts::default(), Form::Prometheus).unwrap().lines().count()
+        exposition(picture, ProcessCounters::default(), MetricsFormat::Prometheus)
+            .unwrap()
+            .lines()
+            .count()
     };
     assert_eq!(series(HOSTS), series(HOSTS * 4));
 }
@@ -234,10 +241,12 @@ fn promtool(arguments: &[&str], input: &str) -> Option<String> {
 
 #[test]
 fn promtool_accepts_the_metrics() {
-    if let Some(said) = promtool(&["check", "metrics"], &shown(Form::Prometheus)) {
+    if let Some(said) = promtool(&["check", "metrics"], &shown(MetricsFormat::Prometheus)) {
         assert_eq!(said, "");
     }
-    let blank = exposition(Arc::new(blank()), Counts::default(), Form::Prometheus).unwrap();
+    let blank =
+        exposition(Arc::new(blank()), ProcessCounters::default(), MetricsFormat::Prometheus)
+            .unwrap();
     let _checked = promtool(&["check", "metrics"], &blank);
 }
 
@@ -253,7 +262,7 @@ fn promtool_accepts_the_alert_rules() {
 /// Dashboards and alerts with an outdated metric name would silently show nothing.
 #[test]
 fn dashboard_and_alerts_use_only_existing_metrics() {
-    let text = shown(Form::Prometheus);
+    let text = shown(MetricsFormat::Prometheus);
     let mut known = BTreeSet::new();
     for line in text.lines().filter_map(|line| line.strip_prefix("# TYPE ")) {
         let (name, kind) = line.split_once(' ').unwrap();

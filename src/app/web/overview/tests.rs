@@ -6,15 +6,17 @@ use std::sync::Arc;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
+use spot_planner::ledger::Wants;
+use spot_planner::status::cluster_history::{
+    GuestDeparture, HostTrack, LeasePeriod, MarkKind, StatePeriod, TimelineMark,
+};
+use spot_planner::status::{ClusterHistory, HostView, Published, Status};
+use spot_policy::text::must_read;
 use tokio::sync::{mpsc, watch};
 
 use super::*;
-use spot_planner::ledger::Wants;
-use spot_policy::text::must_read;
-use crate::service::Found;
-use spot_planner::status::past::{Departure, LeasePast, Mark, MarkKind, Stretch, Track};
-use spot_planner::status::{HostShown, Past, Picture, Status};
-use crate::web::{Counts, Feed, Settings};
+use crate::service::SearchResults;
+use crate::web::{ProcessCounters, ServiceFeed, WebSettings};
 
 const NOW: &str = "2026-11-23T10:00:00Z";
 
@@ -22,7 +24,7 @@ fn at(text: &str) -> Timestamp {
     text.parse().expect("an instant")
 }
 
-fn host(name: &str, state: &str, more: &Value) -> HostShown {
+fn host(name: &str, state: &str, more: &Value) -> HostView {
     let mut host = json!({
         "name": name, "node": name, "tier": "high", "state": state, "desired": "awake",
         "since": "2026-11-23T08:00:00Z", "reasons": [], "holds": [], "lease": null, "guests": [],
@@ -40,24 +42,24 @@ fn hold(code: &str, host: Option<&str>, sentence: &str) -> Value {
         "remedy": "wait, or `spot up host3`", "until": "2026-11-23T10:10:00Z" })
 }
 
-fn blank() -> Picture {
+fn blank() -> Published {
     let mut status = Status::blank(at(NOW));
     status.quorate = Some(true);
     status.gaps.clear();
-    Picture::unplanned(status)
+    Published::unplanned(status)
 }
 
 /// The page as it is sent.
-fn drawn(picture: Picture, past: Past) -> String {
+fn drawn(picture: Published, past: ClusterHistory) -> String {
     let (_pictures, watched) = watch::channel(Arc::new(picture));
-    let feed = Feed {
+    let feed = ServiceFeed {
         mailbox: mpsc::channel(1).0,
-        pictures: watched,
-        search: Arc::new(|_| Ok(Found::default())),
+        published: watched,
+        search: Arc::new(|_| Ok(SearchResults::default())),
         past: Arc::new(move |_| Ok(past.clone())),
-        counting: Arc::new(Counts::default),
+        counting: Arc::new(ProcessCounters::default),
     };
-    let settings = Settings {
+    let settings = WebSettings {
         password: None,
         names: Vec::new(),
         private: false,
@@ -142,14 +144,16 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
         "total": { "asleep_seconds": 360_000, "kwh": 5.0, "money": 1.6 }
     }))
     .unwrap();
-    let left = |guest, minute: i64| Departure {
+    let left = |guest, minute: i64| GuestDeparture {
         guest: spot_model::Vmid(guest),
         host: "host3".into(),
         at: at("2026-11-23T09:50:00Z") + jiff::SignedDuration::from_mins(minute),
         pace: None,
     };
-    let past =
-        Past { departures: vec![left(205, 1), left(206, 2), left(207, 3)], ..Past::default() };
+    let past = ClusterHistory {
+        departures: vec![left(205, 1), left(206, 2), left(207, 3)],
+        ..ClusterHistory::default()
+    };
     let text = read(&drawn(picture, past));
     says(
         &text,
@@ -188,7 +192,7 @@ fn the_headline_is_the_most_urgent_alert_or_the_hosts_that_are_on() {
             host("host3", "resting", &json!({ "desired": "rest" })),
         ];
         change(&mut picture.status);
-        read(&drawn(picture, Past::default()))
+        read(&drawn(picture, ClusterHistory::default()))
     };
     let calm = told(&|_| {});
     says(&calm, &["host1 and host2 are on, host3 is off Next: host2 off at 18:00"]);
@@ -224,13 +228,13 @@ fn a_host_on_its_way_says_so_and_since_when() {
         command("down", "under_way", "2026-11-23T08:30:00Z", "guests leave host2"),
     ]))
     .expect("commands");
-    let page = read(&drawn(picture, Past::default()));
+    let page = read(&drawn(picture, ClusterHistory::default()));
     says(&page, &["host2 is turning off", "turning off since 09:30", "guests leave host2"]);
     assert!(!page.contains("the lease ended"), "{page}");
 
     let mut by_button = blank();
     by_button.status.hosts = vec![host("host3", "waking", &json!({ "stage": "booting" }))];
-    says(&read(&drawn(by_button, Past::default())), &["starting since 09:00"]);
+    says(&read(&drawn(by_button, ClusterHistory::default())), &["starting since 09:00"]);
 }
 
 /// The normal state at night: all hosts except the needed ones are off.
@@ -243,7 +247,7 @@ fn a_missing_spare_vote_is_an_alert_only_after_a_loss() {
         let votes = &mut picture.status.votes;
         (votes.expected, votes.present, votes.needed, votes.spare) =
             (Some(4), Some(3), Some(3), Some(0));
-        read(&drawn(picture, Past::default()))
+        read(&drawn(picture, ClusterHistory::default()))
     };
     says(&told("resting"), &["3 of 4 votes, 3 needed · spot keeps the hosts on that are needed"]);
     says(&told("missing"), &["3 needed · one more lost host stops the cluster"]);
@@ -265,7 +269,7 @@ fn many_hosts_and_guests_are_summarised() {
         })
         .collect();
     status.guests = serde_json::from_value(json!(guests)).unwrap();
-    let page = drawn(picture, Past::default());
+    let page = drawn(picture, ClusterHistory::default());
     assert_eq!(page.matches("<li data-state=\"awake\" data-host=").count(), 32);
     assert_eq!(page.matches("<article").count(), 0, "no card");
     assert_eq!(page.matches("<details id=\"guests-of-").count(), 32);
@@ -292,21 +296,21 @@ fn the_timeline_shows_windows_leases_quiet_hours_and_past_states() {
     let lease = json!({ "lease": { "wants": "awake", "until": "2026-11-23T14:00:00Z",
         "because": null, "by": "anna" } });
     picture.status.hosts = vec![host("host3", "awake", &lease)];
-    let stretch = |state, from, until| Stretch { state, from: Some(at(from)), until };
-    let mark = |kind, sentence: &str| Mark {
+    let stretch = |state, from, until| StatePeriod { state, from: Some(at(from)), until };
+    let mark = |kind, sentence: &str| TimelineMark {
         at: at("2026-11-23T08:02:00Z"),
         kind,
         sentence: sentence.into(),
     };
-    let track = Track {
+    let track = HostTrack {
         stretches: vec![
             stretch("resting".into(), "2026-11-20T08:00:00Z", Some(at("2026-11-23T08:00:00Z"))),
             stretch("waking".into(), "2026-11-23T08:00:00Z", Some(at("2026-11-23T08:02:00Z"))),
             stretch("awake".into(), "2026-11-23T08:02:00Z", None),
         ],
-        leases: vec![LeasePast {
+        leases: vec![LeasePeriod {
             guest: None,
-            wants: Wants::Awake,
+            wants: Wants::On,
             by: "bert".into(),
             from: at("2026-11-22T08:00:00Z"),
             until: Some(at("2026-11-22T09:00:00Z")),
@@ -317,7 +321,8 @@ fn the_timeline_shows_windows_leases_quiet_hours_and_past_states() {
             mark(MarkKind::Refused, "the gate refused to power off host3"),
         ],
     };
-    let past = Past { tracks: [("host3".into(), track)].into(), ..Past::default() };
+    let past =
+        ClusterHistory { tracks: [("host3".into(), track)].into(), ..ClusterHistory::default() };
     let page = drawn(picture, past);
     let (_, line) = page.split_once("id=\"timeline\"").expect("a timeline");
     for (class, title) in [

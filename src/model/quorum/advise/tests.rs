@@ -9,12 +9,12 @@ fn set(digits: &str) -> BTreeSet<HostName> {
 }
 
 /// A cluster such as `3/1/1`, with sets of hosts left on such as `1` or `12`.
-fn home(shape: &str, awake: &[&str], spare: u32) -> Home {
+fn home(shape: &str, awake: &[&str], spare: u32) -> AdviceInput {
     let node = |(id, votes): (u32, &str)| {
         let name = HostName::new(format!("host{id}"));
         (id, NodeConf { name, votes: votes.parse().expect("a number") })
     };
-    Home {
+    AdviceInput {
         conf: Conf { nodes: (1..).zip(shape.split('/')).map(node).collect(), ..Conf::default() },
         awake: awake.iter().map(|digits| set(digits)).collect(),
         spare,
@@ -158,8 +158,9 @@ fn every_recommendation_keeps_quorum_for_each_planned_set() {
 
 #[test]
 fn every_pitfall_is_reported() {
-    let codes =
-        |home: &Home| -> Vec<&str> { advise(home).warnings.iter().map(|w| w.code).collect() };
+    let codes = |home: &AdviceInput| -> Vec<&str> {
+        advise(home).warnings.iter().map(|w| w.code).collect()
+    };
     let mut trap = home("3/1/1", &["1"], 0);
     assert!(codes(&trap).is_empty());
     trap.shared_storage = true;
@@ -272,7 +273,7 @@ fn a_diff_removes_options_that_contradict_the_recommendation() {
     let file = FILE.replace("two_node: 1", "expected_votes: 2");
     let mut from = said();
     from.quorum = QuorumConf { expected_votes: Some(2), ..QuorumConf::default() };
-    let asked = Home { conf: from.clone(), ..home("1/1", &["1"], 0) };
+    let asked = AdviceInput { conf: from.clone(), ..home("1/1", &["1"], 0) };
     let votes = advise(&asked).other.expect("votes are the other way");
     assert_eq!((votes.device, votes.conf.quorum.expected_votes), (None, None));
     let told = diff(&file, &from, &votes.conf);
@@ -283,7 +284,7 @@ fn a_diff_removes_options_that_contradict_the_recommendation() {
 /// PVE writes the device section itself and refuses to set up a QDevice if there is one already.
 #[test]
 fn pvecm_sets_up_a_qdevice_and_only_the_rest_is_edited_manually() {
-    let steps = |shape: &str, old: Option<DeviceSection>, algorithm| -> Vec<How> {
+    let steps = |shape: &str, old: Option<DeviceSection>, algorithm| -> Vec<ConfEdit> {
         let from = Conf { device: old, ..home(shape, &["1"], 0).conf };
         let to = with_device(&from, algorithm).conf;
         let change_steps = change_steps(&from, &to);
@@ -291,17 +292,20 @@ fn pvecm_sets_up_a_qdevice_and_only_the_rest_is_edited_manually() {
         change_steps.iter().map(|change_step| change_step.how).collect()
     };
     let (ffsplit, lms) = (Algorithm::Ffsplit, Algorithm::Lms);
-    let set_up = |forced| How::SetUp { forced };
+    let set_up = |forced| ConfEdit::SetUp { forced };
     assert_eq!(steps("1/1", None, ffsplit), [set_up(false)]);
-    assert_eq!(steps("2/1", None, ffsplit), [How::ByHand, set_up(false)]);
+    assert_eq!(steps("2/1", None, ffsplit), [ConfEdit::ByHand, set_up(false)]);
     // PVE omits the votes for lms.
-    assert_eq!(steps("3/1/1", None, lms), [How::ByHand, set_up(true), How::ByHand]);
+    assert_eq!(steps("3/1/1", None, lms), [ConfEdit::ByHand, set_up(true), ConfEdit::ByHand]);
     let old = Some(DeviceSection { algorithm: ffsplit, votes: None });
-    assert_eq!(steps("1/1", old, ffsplit), [How::Remove, set_up(false)]);
-    assert_eq!(steps("3/1", old, ffsplit), [How::Remove, How::ByHand, set_up(false)]);
+    assert_eq!(steps("1/1", old, ffsplit), [ConfEdit::Remove, set_up(false)]);
+    assert_eq!(steps("3/1", old, ffsplit), [ConfEdit::Remove, ConfEdit::ByHand, set_up(false)]);
     let votes = home("1/1/1", &["1"], 0);
     let to = change(&advise(&votes).with_spare).conf.clone();
-    assert_eq!(change_steps(&votes.conf, &to), [ChangeStep { how: How::ByHand, conf: to.clone() }]);
+    assert_eq!(
+        change_steps(&votes.conf, &to),
+        [ChangeStep { how: ConfEdit::ByHand, conf: to.clone() }]
+    );
 }
 
 /// Every host is up during the change. None may lose the quorum at any step, or fail to start if it
@@ -321,7 +325,7 @@ fn every_step_keeps_the_quorum_while_all_hosts_are_up() {
             .flat_map(|device| [(device, Algorithm::Ffsplit), (device, Algorithm::Lms)])
         {
             let from = Conf { device: *device, ..home(shape, &["1"], 0).conf };
-            let all: BTreeSet<Id> = from.nodes.keys().copied().collect();
+            let all: BTreeSet<NodeId> = from.nodes.keys().copied().collect();
             let mut model = Model::new(from.clone());
             model.set_up(&all);
             model.set_server(false);

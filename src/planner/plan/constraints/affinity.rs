@@ -7,79 +7,79 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::migratable::migratable;
-use crate::plan::scene::Scene;
-use spot_model::{HostName, Vmid};
-use crate::reasons::{Guest, May, Not};
-use spot_model::request::Request;
 use spot_messages::cause;
+use spot_model::request::Request;
+use spot_model::{HostName, Vmid};
+
+use super::migratable::migratable;
+use crate::plan::context::PlanContext;
+use crate::reasons::{Blocker, Guest, May};
 
 /// For this long after one of them has moved, the others count as on their way. (The HA manager
 /// starts all of them in one round; the largest arrives last.)
 const FOLLOWS_WITHIN: Duration = Duration::from_secs(900);
 
 /// The running guests that move when this guest does.
-pub fn kept_together<'a>(scene: &Scene<'a>, guest: Guest<'_>) -> Vec<Guest<'a>> {
+pub fn kept_together<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Vec<Guest<'a>> {
     if guest.ha.is_none() {
         return Vec::new();
     }
-    let partners = named(scene, guest.vmid).into_iter().filter_map(|vmid| scene.guest(vmid));
+    let partners = named(ctx, guest.vmid).into_iter().filter_map(|vmid| ctx.guest(vmid));
     partners.filter(|partner| partner.status.may_run()).collect()
 }
 
 /// The running guests that move with `guest` and are not at `target` yet.
-pub fn along<'a>(scene: &Scene<'a>, guest: Guest<'_>, target: &HostName) -> Vec<Guest<'a>> {
-    let mut along = kept_together(scene, guest);
+pub fn along<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>, target: &HostName) -> Vec<Guest<'a>> {
+    let mut along = kept_together(ctx, guest);
     along.retain(|partner| partner.host != *target);
     along
 }
 
 /// The running guests that move with `guest` and are on the same host.
-pub fn beside<'a>(scene: &Scene<'a>, guest: Guest<'_>) -> Vec<Guest<'a>> {
-    let mut beside = kept_together(scene, guest);
+pub fn beside<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Vec<Guest<'a>> {
+    let mut beside = kept_together(ctx, guest);
     beside.retain(|partner| partner.host == guest.host);
     beside
 }
 
 /// The HA resources that move along with a guest, as PVE lists them.
-fn named(scene: &Scene<'_>, vmid: Vmid) -> BTreeSet<Vmid> {
-    let sids = scene.seen.guest_facts(vmid).into_iter().flat_map(|facts| &facts.dependents);
+fn named(ctx: &PlanContext<'_>, vmid: Vmid) -> BTreeSet<Vmid> {
+    let sids = ctx.seen.guest_facts(vmid).into_iter().flat_map(|facts| &facts.dependents);
     let guests = sids.filter_map(|sid| sid.split_once(':')?.1.parse().ok().map(Vmid));
     guests.filter(|partner| *partner != vmid).collect()
 }
 
 /// Whether a guest is leaving its host, or about to, because a partner was asked to migrate.
-pub fn follows(scene: &Scene<'_>, guest: Guest<'_>) -> bool {
+pub fn follows(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let vmid = guest.vmid;
     if guest.ha.is_none() {
         return false;
     }
     let together = |other: Vmid| {
-        other != vmid
-            && (named(scene, other).contains(&vmid) || named(scene, vmid).contains(&other))
+        other != vmid && (named(ctx, other).contains(&vmid) || named(ctx, vmid).contains(&other))
     };
-    let asked = scene.ledger.requested().any(|request| {
+    let asked = ctx.ledger.requested().any(|request| {
         matches!(request, Request::Migrate { guest: other, from, .. }
             if *from == guest.host && together(*other))
     });
     asked
-        || scene.ledger.guests.iter().any(|(other, record)| {
+        || ctx.ledger.guests.iter().any(|(other, record)| {
             record.placed.as_ref().is_some_and(|placed| {
-                let lately = scene.now < placed.at + FOLLOWS_WITHIN;
-                let there = scene.seen.guests.get(other).is_some_and(|look| look.host == placed.to);
+                let lately = ctx.now < placed.at + FOLLOWS_WITHIN;
+                let there = ctx.seen.guests.get(other).is_some_and(|look| look.host == placed.to);
                 lately && there && placed.from == guest.host && together(*other)
             })
         })
 }
 
 /// Whether the partners of a guest can migrate with it.
-pub fn partners_may_go(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> May {
+pub fn partners_may_go(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> May {
     let mut all = Ok(());
-    for partner in along(scene, guest, target) {
-        match migratable(scene, partner) {
-            Err(Not::Bound(obstacle)) => {
+    for partner in along(ctx, guest, target) {
+        match migratable(ctx, partner) {
+            Err(Blocker::Intrinsic(obstacle)) => {
                 let who = cause!("partner_stays", kind = partner.kind, partner = partner.vmid);
-                return Err(Not::yet(format!("{who}, {}", obstacle.sentence)));
+                return Err(Blocker::temporary(format!("{who}, {}", obstacle.sentence)));
             }
             Err(unknown) => all = Err(unknown),
             Ok(_) => {}

@@ -4,6 +4,7 @@
 
 use spot_model::HostName;
 use spot_policy::WhenFull;
+
 use crate::reasons::{Facts, timed};
 
 /// How far below its limits a host is to stay, in percent of the whole host.

@@ -7,16 +7,20 @@
 
 use std::time::Duration;
 
+use spot_messages::cause;
+use spot_model::request::Migration;
+use spot_model::{
+    Answer, GuestFacts, GuestKind, HaMoveBack, HaStatus, HostName, Observation, Question,
+    REPORTED_WITHIN, RunState, StampedAnswer, Vmid,
+};
+use spot_policy::{LocalDisks, Qnetd, Serves};
+
 use super::processor;
 use super::rules::{asked_since, may_try_again, waits};
-use crate::plan::scene::Scene;
-use spot_model::{Answer, GuestFacts, GuestKind, HaMoveBack, HaStatus, HostName, Observation, Question, REPORTED_WITHIN, RunState, Stamped, Vmid};
-use crate::ledger::Tried;
-use spot_policy::{LocalDisks, Qnetd, Serves};
-use crate::reasons::obstacle::{has_disks, local_disks, may_restart, way};
-use crate::reasons::{Blocked, Guest, May, Not, blocked};
-use spot_model::request::Migration;
-use spot_messages::cause;
+use crate::ledger::AttemptKind;
+use crate::plan::context::PlanContext;
+use crate::reasons::obstacle::{has_disks, local_disks, may_restart, migration_method};
+use crate::reasons::{Blocked, Blocker, Guest, May, blocked};
 
 /// A guest's configuration is valid for planning up to this age. (PVE checks again.)
 const FACTS_AGE: Duration = Duration::from_secs(300);
@@ -29,35 +33,35 @@ const WITH_SNAPSHOTS: [&str; 2] = ["btrfs", "zfspool"];
 
 /// How a guest can leave its host, given its configuration and its rule, and whether its local
 /// disks are copied along.
-pub fn migratable(scene: &Scene<'_>, guest: Guest<'_>) -> May<(Migration, bool)> {
+pub fn migratable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<(Migration, bool)> {
     let runs = guest.status.may_run();
     // These obstacles do not depend on the guest's configuration, so they are checked before it is
     // read.
     if runs && guest.kind == GuestKind::Ct {
-        device_allows_stop(scene, guest.vmid, None)?;
+        device_allows_stop(ctx, guest.vmid, None)?;
     }
     may_restart(guest, runs)?;
-    let facts = facts(scene, guest).ok_or(Not::Asked)?;
-    let way = way(guest, runs, facts)?;
-    copied(scene.seen, guest, facts).map(|()| way)
+    let facts = facts(ctx, guest).ok_or(Blocker::AwaitingData)?;
+    let way = migration_method(guest, runs, facts)?;
+    copied(ctx.seen, guest, facts).map(|()| way)
 }
 
 /// No guest stops that may serve the QDevice while the remaining hosts need its votes. `leaving`:
 /// the host to be powered off.
-pub fn device_allows_stop(scene: &Scene<'_>, guest: Vmid, leaving: Option<&HostName>) -> May {
-    let on_host = || scene.policy.hosts().values().any(|host| host.serves.contains(&Serves::Qnetd));
+pub fn device_allows_stop(ctx: &PlanContext<'_>, guest: Vmid, leaving: Option<&HostName>) -> May {
+    let on_host = || ctx.policy.hosts().values().any(|host| host.serves.contains(&Serves::Qnetd));
     let needed = |device: u32| {
-        let mut stay = &scene.seen.members() - &scene.ledger.stopping();
+        let mut stay = &ctx.seen.members() - &ctx.ledger.stopping();
         stay.retain(|host| Some(host) != leaving);
-        let count = scene.ledger.vote_count(&stay, false);
+        let count = ctx.ledger.vote_count(&stay, false);
         count.is_some_and(|count| count.present.saturating_sub(device) < count.needed)
     };
-    match (scene.policy.quorum().qnetd, scene.ledger.device) {
+    match (ctx.policy.quorum().qnetd, ctx.ledger.device) {
         (Some(Qnetd::Guest(it)), _) if it == guest => {
-            blocked!("obstacle/qnetd").guest(guest).bound()
+            blocked!("obstacle/qnetd").guest(guest).intrinsic()
         }
         (None, Some((_, device, true))) if !on_host() && needed(device) => {
-            blocked!("obstacle/qnetd_maybe").guest(guest).bound()
+            blocked!("obstacle/qnetd_maybe").guest(guest).intrinsic()
         }
         (Some(_) | None, _) => Ok(()),
     }
@@ -73,9 +77,9 @@ fn copied(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts) -> May {
         let Some(kind) = storage.and_then(|it| it.kind.as_deref()) else { continue };
         let (guest, volume) = (guest.vmid, &volume.name);
         if !COPIED.contains(&kind) {
-            return blocked!("obstacle/storage", guest, volume, kind).bound();
+            return blocked!("obstacle/storage", guest, volume, kind).intrinsic();
         } else if snapshots && !WITH_SNAPSHOTS.contains(&kind) {
-            return blocked!("obstacle/snapshots", guest, volume).bound();
+            return blocked!("obstacle/snapshots", guest, volume).intrinsic();
         }
     }
     Ok(())
@@ -85,16 +89,16 @@ fn copied(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts) -> May {
 /// target that is off is never tried: PVE accepts that migration and fails it later.)
 fn fits_there(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts, target: &HostName) -> May {
     if let Some(why) = facts.barred.get(target) {
-        return Err(Not::never(cause!("pve_refuses/why", target, why)));
+        return Err(Blocker::lasting(cause!("pve_refuses/why", target, why)));
     }
     if facts.allowed.as_ref().is_some_and(|allowed| !allowed.contains(target)) {
-        return Err(Not::never(cause!("pve_refuses", target)));
+        return Err(Blocker::lasting(cause!("pve_refuses", target)));
     }
     if has_disks(facts)
         && local_disks(guest) == LocalDisks::Replicated
         && !facts.replicated_to.contains(target)
     {
-        return Err(Not::never(cause!("not_replicated", target)));
+        return Err(Blocker::lasting(cause!("not_replicated", target)));
     }
     // PVE's precondition call ignores a container's storages, and whether a storage is active.
 
@@ -104,9 +108,9 @@ fn fits_there(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts, target: 
             continue;
         }
         match listed.find(|one| one.host == *target) {
-            None => return Err(Not::never(cause!("no_storage", name, target))),
+            None => return Err(Blocker::lasting(cause!("no_storage", name, target))),
             Some(storage) if !seen.is_active(storage) => {
-                return Err(Not::yet(cause!("storage_inactive", name, target)));
+                return Err(Blocker::temporary(cause!("storage_inactive", name, target)));
             }
             Some(_) => {}
         }
@@ -120,26 +124,26 @@ const MANAGER_RENEWED: Duration = Duration::from_secs(20);
 
 /// The HA manager's view. The HA manager silently drops a request to move a guest to a host that it
 /// does not see online, so its view is checked first.
-fn manager<'a>(scene: &Scene<'a>) -> May<&'a HaStatus> {
+fn manager<'a>(ctx: &PlanContext<'a>) -> May<&'a HaStatus> {
     let question = Question::HaStatus;
-    if scene.seen.answer(&question, MANAGER_RENEWED).is_none() {
-        scene.ask(question.clone());
+    if ctx.seen.answer(&question, MANAGER_RENEWED).is_none() {
+        ctx.ask(question.clone());
     }
-    let known = scene.seen.answers.get(&question);
-    match known.filter(|one| scene.seen.turn_began.since(one.asked) <= scene.oldest(MANAGER_AGE)) {
-        Some(Stamped { answer: Ok(Answer::HaStatus(status)), .. }) => Ok(status),
-        Some(Stamped { answer: Err(gap), .. }) => Err(Not::yet(gap.to_string())),
-        Some(_) | None => Err(Not::Asked),
+    let known = ctx.seen.answers.get(&question);
+    match known.filter(|one| ctx.seen.turn_began.since(one.asked) <= ctx.oldest(MANAGER_AGE)) {
+        Some(StampedAnswer { answer: Ok(Answer::HaStatus(status)), .. }) => Ok(status),
+        Some(StampedAnswer { answer: Err(gap), .. }) => Err(Blocker::temporary(gap.to_string())),
+        Some(_) | None => Err(Blocker::AwaitingData),
     }
 }
 
 /// Whether the HA manager would leave a guest on `target`.
 fn left_by_ha(status: &HaStatus, guest: Guest<'_>, target: &HostName) -> May {
     if let Some(mode) = status.disarmed_mode() {
-        return blocked!("obstacle/disarmed", mode).guest(guest.vmid).bound();
+        return blocked!("obstacle/disarmed", mode).guest(guest.vmid).intrinsic();
     }
     let back = status.moved_back_by_ha(guest.kind, guest.vmid, target);
-    back.map_or(Ok(()), |back| moved_back(guest.vmid, &back).bound())
+    back.map_or(Ok(()), |back| moved_back(guest.vmid, &back).intrinsic())
 }
 
 /// The obstacle of a guest that the HA manager would move away again.
@@ -167,113 +171,118 @@ fn seen_by_manager(status: &HaStatus, target: &HostName) -> May {
     match status.hosts.get(target).map(String::as_str) {
         _ if status.ignores() => Ok(()),
         Some("online") => Ok(()),
-        Some("maintenance") => Err(Not::yet(cause!("ha_maintenance", target))),
-        Some(_) | None => Err(Not::yet(cause!("ha_unseen", target))),
+        Some("maintenance") => Err(Blocker::temporary(cause!("ha_maintenance", target))),
+        Some(_) | None => Err(Blocker::temporary(cause!("ha_unseen", target))),
     }
 }
 
 /// Whether the HA manager, the guest itself and its target allow that it goes there now.
-pub fn may_go(scene: &Scene<'_>, guest: Guest<'_>, how: Migration, target: &HostName) -> May {
-    let status = guest.ha.as_ref().map(|_| manager(scene)).transpose()?;
+pub fn may_go(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration, target: &HostName) -> May {
+    let status = guest.ha.as_ref().map(|_| manager(ctx)).transpose()?;
     status.map_or(Ok(()), |status| left_by_ha(status, guest, target))?;
-    may_enter(scene, guest, how, target)?;
+    may_enter(ctx, guest, how, target)?;
     status.map_or(Ok(()), |status| seen_by_manager(status, target))
 }
 
 /// The lasting obstacle that keeps a guest from migrating to `target`, as far as known.
-pub fn never_goes(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> Option<Not> {
-    let way = may_try_again(scene, guest.vmid, target).and_then(|()| migratable(scene, guest));
-    way.and_then(|(how, _)| may_go(scene, guest, how, target)).err().filter(Not::lasts)
+pub fn never_goes(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> Option<Blocker> {
+    let way = may_try_again(ctx, guest.vmid, target).and_then(|()| migratable(ctx, guest));
+    way.and_then(|(how, _)| may_go(ctx, guest, how, target)).err().filter(Blocker::is_lasting)
 }
 
-pub fn may_ever_go(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> bool {
-    !guest.pinned() && never_goes(scene, guest, target).is_none()
+pub fn may_ever_go(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> bool {
+    !guest.pinned() && never_goes(ctx, guest, target).is_none()
 }
 
 /// [`may_go`] without the HA manager. An unknown configuration counts as no obstacle; for a live
 /// migration the processors are compared too.
-fn may_enter(scene: &Scene<'_>, guest: Guest<'_>, how: Migration, target: &HostName) -> May {
+fn may_enter(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration, target: &HostName) -> May {
     let vmid = guest.vmid;
-    may_arrive(scene, vmid, how, target)?;
+    may_arrive(ctx, vmid, how, target)?;
     // PVE starts no VM with more processors than its host has, and a live migration starts it there
     // (`MAX 4 vcpus allowed per VM on this node`).
-    if let Some((own, host)) = guest.cpu.zip(scene.seen.hosts.get(target).and_then(|it| it.cpu))
+    if let Some((own, host)) = guest.cpu.zip(ctx.seen.hosts.get(target).and_then(|it| it.cpu))
         && guest.kind == GuestKind::Vm
         && own.cores > host.cores
     {
         let (has, needs) = (host.cores, own.cores);
-        return Err(Not::never(cause!("too_few_processors", target, has, needs)));
+        return Err(Blocker::lasting(cause!("too_few_processors", target, has, needs)));
     }
-    let answer = scene.seen.answer(&Question::Guest(vmid), scene.oldest(FACTS_AGE));
+    let answer = ctx.seen.answer(&Question::Guest(vmid), ctx.oldest(FACTS_AGE));
     let Some(Answer::Guest(facts)) = answer else {
         return Ok(());
     };
     if facts.replicating {
-        scene.ask_facts(vmid);
-        return Err(Not::yet(cause!("replicating")));
+        ctx.ask_facts(vmid);
+        return Err(Blocker::temporary(cause!("replicating")));
     }
-    fits_there(scene.seen, guest, facts, target)?;
+    fits_there(ctx.seen, guest, facts, target)?;
     if how != Migration::Live {
         return Ok(());
     }
     // PVE migrates a replicated VM live only to its replication targets.
     if !facts.replication_targets.is_empty() && !facts.replication_targets.contains(target) {
-        return Err(Not::never(cause!("replicated_elsewhere", target)));
+        return Err(Blocker::lasting(cause!("replicated_elsewhere", target)));
     }
-    continues_on(scene, guest, facts, target)
+    continues_on(ctx, guest, facts, target)
 }
 
 /// After a VM has died in its live migration to a host, no other is sent there for a while unless a
 /// person asks for it: the cause (another QEMU or kernel) is likely still there.
-pub fn may_arrive(scene: &Scene<'_>, vmid: Vmid, how: Migration, target: &HostName) -> May {
-    let died = scene.ledger.host(target).failure(Tried::Arrival);
-    let died = died.filter(|died| how == Migration::Live && !asked_since(scene, vmid, died.at));
-    let died = died.filter(|died| scene.before(died.until(Tried::Arrival)));
-    died.map_or(Ok(()), |_| Err(Not::yet(cause!("arrival_failed", target, vmid))))
+pub fn may_arrive(ctx: &PlanContext<'_>, vmid: Vmid, how: Migration, target: &HostName) -> May {
+    let died = ctx.ledger.host(target).failure(AttemptKind::Arrival);
+    let died = died.filter(|died| how == Migration::Live && !asked_since(ctx, vmid, died.at));
+    let died = died.filter(|died| ctx.waits_until(died.until(AttemptKind::Arrival)));
+    died.map_or(Ok(()), |_| Err(Blocker::temporary(cause!("arrival_failed", target, vmid))))
 }
 
 /// Whether a running VM can continue on the processor of `target`. If one of the two is unknown, it
 /// is asked for and the guest waits.
-fn continues_on(scene: &Scene<'_>, guest: Guest<'_>, facts: &GuestFacts, target: &HostName) -> May {
+fn continues_on(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    facts: &GuestFacts,
+    target: &HostName,
+) -> May {
     if !processor::matters(facts) {
         return Ok(());
     }
     let here = &guest.host;
-    let known = |host: &HostName| scene.ledger.host(host).processor.as_ref();
+    let known = |host: &HostName| ctx.ledger.host(host).processor.as_ref();
     let (Some(from), Some(to)) = (known(here), known(target)) else {
         let unseen = if known(here).is_none() { here } else { target };
-        scene.ask(Question::Readiness(unseen.clone()));
-        return Err(Not::yet(cause!("processor_unread", unseen)));
+        ctx.ask(Question::Readiness(unseen.clone()));
+        return Err(Blocker::temporary(cause!("processor_unread", unseen)));
     };
     let Some(processor) = processor::unlike(facts, from, to, target) else { return Ok(()) };
-    blocked!("obstacle/processor", guest = guest.vmid, processor).bound()
+    blocked!("obstacle/processor", guest = guest.vmid, processor).intrinsic()
 }
 
 /// Why the configuration of a guest is not known: it is being read, or could not be.
-pub fn unread(scene: &Scene<'_>, guest: Guest<'_>) -> Not {
-    let gap = scene.seen.gap(&Question::Guest(guest.vmid));
-    gap.map_or(Not::Asked, |why| Not::Yet(waits(guest.vmid, &guest.host, why)))
+pub fn unread(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocker {
+    let gap = ctx.seen.gap(&Question::Guest(guest.vmid));
+    gap.map_or(Blocker::AwaitingData, |why| Blocker::Temporary(waits(guest.vmid, &guest.host, why)))
 }
 
 /// A guest's configuration, if known; if it is missing or old, it is asked for.
-pub fn facts<'a>(scene: &Scene<'a>, guest: Guest<'_>) -> Option<&'a GuestFacts> {
+pub fn facts<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Option<&'a GuestFacts> {
     let question = Question::Guest(guest.vmid);
-    if scene.seen.answer(&question, FACTS_RENEWED).is_none() {
-        scene.ask_facts(guest.vmid);
+    if ctx.seen.answer(&question, FACTS_RENEWED).is_none() {
+        ctx.ask_facts(guest.vmid);
     }
     // Changes of the configuration apply from the next start on.
     let uptime = guest.uptime_seconds.filter(|_| guest.status == RunState::Running);
-    let started_since = scene.seen.age(&question).zip(uptime).is_some_and(|(age, uptime)| {
-        age > scene.oldest(Duration::from_secs(uptime) + REPORTED_WITHIN)
+    let started_since = ctx.seen.age(&question).zip(uptime).is_some_and(|(age, uptime)| {
+        age > ctx.oldest(Duration::from_secs(uptime) + REPORTED_WITHIN)
     });
-    let seen: &'a Observation = scene.seen;
-    let Some(Answer::Guest(facts)) = seen.answer(&question, scene.oldest(FACTS_AGE)) else {
+    let seen: &'a Observation = ctx.seen;
+    let Some(Answer::Guest(facts)) = seen.answer(&question, ctx.oldest(FACTS_AGE)) else {
         return None;
     };
     let here = facts.on.as_ref().is_none_or(|on| *on == guest.host);
     if started_since || !here {
         // The guest has migrated or restarted since.
-        scene.ask_facts(guest.vmid);
+        ctx.ask_facts(guest.vmid);
         return None;
     }
     Some(facts)

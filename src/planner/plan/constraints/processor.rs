@@ -13,9 +13,9 @@
 //! one vendor does not migrate to the other, but a virtual type may: homes with a frugal Intel host
 //! and a powerful AMD host depend on it. `spot check --live` says that this is not guaranteed.
 
-use spot_model::processor::{CpuModel, Maker};
-use spot_model::{GuestFacts, HostName};
 use spot_messages::cause;
+use spot_model::processor::{CpuModel, CpuVendor};
+use spot_model::{GuestFacts, HostName};
 
 /// What each level requires beyond the one before it, with Linux's names of the flags (x86-64
 /// psABI; `abm` is lzcnt).
@@ -50,11 +50,11 @@ const INTEL: [&str; 20] = [
 const AMD: [&str; 4] = ["EPYC", "Opteron", "athlon", "phenom"];
 
 /// What a VM's `cpu` setting requires of the processor.
-enum Asks {
+enum CpuRequirement {
     /// An identical processor.
     Alike,
     /// A processor of this vendor.
-    MadeBy(Maker),
+    MadeBy(CpuVendor),
     /// These flags.
     Flags(Vec<&'static str>),
     /// Nothing that a current processor lacks.
@@ -63,17 +63,17 @@ enum Asks {
 
 /// PVE's default is `kvm64`. A custom type (`custom-…`) may pass through the host's processor, and
 /// no token can read its definition, so it counts as `host`.
-fn asks(cpu: Option<&str>) -> Asks {
-    let Some(cpu) = cpu else { return Asks::Nothing };
+fn asks(cpu: Option<&str>) -> CpuRequirement {
+    let Some(cpu) = cpu else { return CpuRequirement::Nothing };
     if matches!(cpu, "host" | "max") || cpu.starts_with("custom-") {
-        return Asks::Alike;
+        return CpuRequirement::Alike;
     }
     let begins = |names: &[&str]| names.iter().any(|name| cpu.starts_with(name));
     if begins(&INTEL) {
-        return Asks::MadeBy(Maker::Intel);
+        return CpuRequirement::MadeBy(CpuVendor::Intel);
     }
     if begins(&AMD) {
-        return Asks::MadeBy(Maker::Amd);
+        return CpuRequirement::MadeBy(CpuVendor::Amd);
     }
     let levels: [(&str, &[&[&'static str]]); 4] = [
         ("x86-64-v2", &[&LEVEL_2]),
@@ -82,16 +82,16 @@ fn asks(cpu: Option<&str>) -> Asks {
         ("x86-64-v4", &[&LEVEL_2, &AES, &LEVEL_3, &LEVEL_4]),
     ];
     match levels.iter().find(|(name, _)| *name == cpu) {
-        Some((_, parts)) => Asks::Flags(parts.concat()),
-        None => Asks::Nothing,
+        Some((_, parts)) => CpuRequirement::Flags(parts.concat()),
+        None => CpuRequirement::Nothing,
     }
 }
 
 /// Whether a guest's processor type depends on the processor; if not, none is asked for.
 pub fn matters(facts: &GuestFacts) -> bool {
     match asks(facts.cpu.as_deref()) {
-        Asks::Nothing => false,
-        Asks::Alike | Asks::MadeBy(_) | Asks::Flags(_) => true,
+        CpuRequirement::Nothing => false,
+        CpuRequirement::Alike | CpuRequirement::MadeBy(_) | CpuRequirement::Flags(_) => true,
     }
 }
 
@@ -105,8 +105,8 @@ pub fn unlike(
 ) -> Option<String> {
     let cpu = facts.cpu.as_deref().unwrap_or("kvm64");
     match asks(facts.cpu.as_deref()) {
-        Asks::Nothing => None,
-        Asks::Alike => {
+        CpuRequirement::Nothing => None,
+        CpuRequirement::Alike => {
             let other = other(from, to)?;
             let whose = if cpu.starts_with("custom-") {
                 cause!("processor/own")
@@ -115,11 +115,11 @@ pub fn unlike(
             };
             Some(cause!("processor/other", whose, cpu, target, other))
         }
-        Asks::MadeBy(maker) => {
+        CpuRequirement::MadeBy(maker) => {
             let there = to.maker().filter(|there| *there != maker)?;
             Some(cause!("processor/maker", maker, cpu, target, there))
         }
-        Asks::Flags(flags) => {
+        CpuRequirement::Flags(flags) => {
             // A flag that the present host does not report either says nothing about the other one.
             let lacks = |flag: &&&str| from.flags.contains(**flag) && !to.flags.contains(**flag);
             let lacking: Vec<&str> = flags.iter().filter(lacks).copied().collect();

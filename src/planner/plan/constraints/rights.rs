@@ -6,9 +6,10 @@
 
 use std::time::Duration;
 
-use crate::plan::scene::Scene;
-use spot_model::rights::{Home, Missing, only_looks};
+use spot_model::rights::{MissingPrivilege, RightsScope, is_read_only};
 use spot_model::{Question, Tier};
+
+use crate::plan::context::PlanContext;
 use crate::reasons::{Blocked, blocked};
 
 /// Rights rarely change, and one request a day costs nothing.
@@ -17,17 +18,18 @@ const AGAIN: Duration = Duration::from_secs(24 * 3600);
 const AGAIN_WHEN_AMISS: Duration = Duration::from_secs(300);
 
 /// Each missing right. The rights are read when due.
-pub fn missing(scene: &Scene<'_>) -> Vec<Blocked> {
-    let permissions = scene.seen.permissions();
-    let missing = permissions.map(|permissions| home(scene).missing(permissions));
-    let amiss = missing.as_ref().is_none_or(|missing| !missing.is_empty()) || !scene.seen.whole();
+pub fn missing(ctx: &PlanContext<'_>) -> Vec<Blocked> {
+    let permissions = ctx.seen.permissions();
+    let missing = permissions.map(|permissions| home(ctx).missing(permissions));
+    let amiss =
+        missing.as_ref().is_none_or(|missing| !missing.is_empty()) || !ctx.seen.is_complete();
     let again = if amiss { AGAIN_WHEN_AMISS } else { AGAIN };
-    if scene.seen.quorate.is_some() {
-        scene.ask_every(Question::Permissions, again);
+    if ctx.seen.quorate.is_some() {
+        ctx.ask_every(Question::Permissions, again);
     }
-    let blind = missing.iter().flatten().any(|one: &Missing| only_looks(one.privilege));
+    let blind = missing.iter().flatten().any(|one: &MissingPrivilege| is_read_only(one.privilege));
     if permissions.is_some_and(|ours| ours.read_only()) && !blind {
-        return vec![blocked!("right_missing/read_only", hosts = home(scene).sleepers.join(" "))];
+        return vec![blocked!("right_missing/read_only", hosts = home(ctx).sleepers.join(" "))];
     }
     let token = permissions.map(|permissions| permissions.token.as_str()).unwrap_or_default();
     let told = missing.into_iter().flatten().map(|one| {
@@ -45,33 +47,32 @@ pub fn missing(scene: &Scene<'_>) -> Vec<Blocked> {
 
 /// A pool named by a rule whose members PVE does not show to the API token: its guests would match
 /// another rule.
-pub fn hidden_pool<'a>(scene: &Scene<'a>) -> Option<&'a str> {
-    let mut named =
-        scene.policy.guest_rules().iter().filter_map(|rule| rule.matches.pool.as_deref());
-    named.find(|pool| !shows_pool(scene, pool))
+pub fn hidden_pool<'a>(ctx: &PlanContext<'a>) -> Option<&'a str> {
+    let mut named = ctx.policy.guest_rules().iter().filter_map(|rule| rule.matches.pool.as_deref());
+    named.find(|pool| !shows_pool(ctx, pool))
 }
 
 /// Whether PVE shows the members of `pool` to the API token, judged by its rights or by a guest
 /// shown in it.
-pub fn shows_pool(scene: &Scene<'_>, pool: &str) -> bool {
-    let shown = || scene.seen.guests.values().any(|guest| guest.pool.as_deref() == Some(pool));
-    match scene.seen.permissions() {
+pub fn shows_pool(ctx: &PlanContext<'_>, pool: &str) -> bool {
+    let shown = || ctx.seen.guests.values().any(|guest| guest.pool.as_deref() == Some(pool));
+    match ctx.seen.permissions() {
         Some(ours) => ours.allow(&format!("/pool/{pool}"), "Pool.Audit"),
         None => shown(),
     }
 }
 
 /// The features in use that need rights, as far as observed.
-fn home(scene: &Scene<'_>) -> Home {
-    let mut home = Home::default();
-    for (host, look) in scene.seen.hosts.iter().filter(|(_, look)| look.listed) {
-        match scene.policy.host(host).map(|settings| settings.tier) {
+fn home(ctx: &PlanContext<'_>) -> RightsScope {
+    let mut home = RightsScope::default();
+    for (host, look) in ctx.seen.hosts.iter().filter(|(_, look)| look.listed) {
+        match ctx.policy.host(host).map(|settings| settings.tier) {
             Some(Tier::Medium | Tier::High) => home.sleepers.push(look.node.clone()),
             Some(Tier::Low) | None => home.always_on.push(look.node.clone()),
         }
     }
-    if scene.policy.guest_rules().iter().any(|rule| rule.otherwise.hibernates()) {
-        let names = scene.seen.storages.iter().map(|storage| storage.name.clone());
+    if ctx.policy.guest_rules().iter().any(|rule| rule.otherwise.hibernates()) {
+        let names = ctx.seen.storages.iter().map(|storage| storage.name.clone());
         let mut names: Vec<String> = names.collect();
         names.sort();
         names.dedup();

@@ -2,17 +2,17 @@
 //! it where it is for a while.
 
 use jiff::Timestamp;
-
-use crate::plan::scene::Scene;
-use spot_model::{HostName, Tier, Vmid};
-use crate::ledger::{Failure, Tried};
-use spot_policy::{Otherwise, Policy};
-use crate::reasons::{Blocked, Facts, Guest, May, blocked, for_guest};
 use spot_messages::{about, cause};
+use spot_model::{HostName, Tier, Vmid};
+use spot_policy::{Otherwise, Policy};
+
+use crate::ledger::{AttemptKind, Failure};
+use crate::plan::context::PlanContext;
+use crate::reasons::{Blocked, Facts, Guest, May, blocked, for_guest};
 
 /// Where a guest may go when its host sleeps: the hosts that it prefers, with their rank, then, if
 /// its rule allows it or it has none, any other, the cheapest tier first.
-pub fn refuges<'a>(
+pub fn fallback_hosts<'a>(
     policy: &'a Policy,
     guest: Guest<'a>,
 ) -> impl Iterator<Item = (&'a HostName, u32)> {
@@ -34,7 +34,7 @@ pub fn waits(guest: Vmid, host: &HostName, why: impl std::fmt::Display) -> Block
 
 /// Whether no lock is in the way.
 pub fn unlocked(guest: Guest<'_>, lock: Option<&str>) -> May {
-    lock.map_or(Ok(()), |lock| locked(guest, lock).yet())
+    lock.map_or(Ok(()), |lock| locked(guest, lock).temporary())
 }
 
 pub fn locked(guest: Guest<'_>, lock: &str) -> Blocked {
@@ -43,10 +43,10 @@ pub fn locked(guest: Guest<'_>, lock: &str) -> Blocked {
 }
 
 /// A guest whose last request failed waits, longer after each failure.
-pub fn backoff(scene: &Scene<'_>, guest: Vmid, host: &HostName) -> May {
-    let Some(failed) = failed(scene, guest, Tried::Guest) else { return Ok(()) };
-    scene.not_before(failed.until(Tried::Guest), || {
-        let pause = about(failed.pause(Tried::Guest));
+pub fn backoff(ctx: &PlanContext<'_>, guest: Vmid, host: &HostName) -> May {
+    let Some(failed) = failed(ctx, guest, AttemptKind::Guest) else { return Ok(()) };
+    ctx.not_before(failed.until(AttemptKind::Guest), || {
+        let pause = about(failed.pause(AttemptKind::Guest));
         let because = failed.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
         let times = failed.times;
         let times = if times == 1 { String::new() } else { format!(" {times} times in a row") };
@@ -55,8 +55,8 @@ pub fn backoff(scene: &Scene<'_>, guest: Vmid, host: &HostName) -> May {
 }
 
 /// A failure of a guest, unless a lease for it is newer.
-fn failed<'a>(scene: &Scene<'a>, guest: Vmid, tried: Tried) -> Option<&'a Failure> {
-    scene.ledger.guest(guest).failures.get(&tried).filter(|it| !asked_since(scene, guest, it.at))
+fn failed<'a>(ctx: &PlanContext<'a>, guest: Vmid, tried: AttemptKind) -> Option<&'a Failure> {
+    ctx.ledger.guest(guest).failures.get(&tried).filter(|it| !asked_since(ctx, guest, it.at))
 }
 
 /// Whether a person has asked for this guest since then.
@@ -68,36 +68,39 @@ pub fn asked_since(facts: &Facts<'_>, guest: Vmid, since: Timestamp) -> bool {
 /// was refused before is tried again.
 pub fn sent_off_since(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> bool {
     let asked = facts.ledger.host(host).down_since();
-    asked.max(facts.ledger.proving.get(host).copied()).is_some_and(|asked| asked >= since)
+    asked.max(facts.ledger.test_wakes.get(host).copied()).is_some_and(|asked| asked >= since)
 }
 
 /// A guest that could not be stopped, and when that is tried again: a person's command tries at
 /// once. One that ignored its shutdown for the whole time will do so again, so it waits until the
 /// next window closes.
 pub fn could_not_stop<'a>(
-    scene: &Scene<'a>,
+    ctx: &PlanContext<'a>,
     guest: Guest<'a>,
-    tried: Tried,
+    tried: AttemptKind,
 ) -> Option<(&'a Failure, Timestamp)> {
     let (failed, host) = (guest.record.failures.get(&tried)?, &guest.host);
     let closes = || {
-        let open = scene.policy.opening(host, failed.at, &scene.backups);
-        let next = || scene.policy.next_opening(host, failed.at, &scene.backups);
+        let open = ctx.policy.opening(host, failed.at, &ctx.backups);
+        let next = || ctx.policy.next_opening(host, failed.at, &ctx.backups);
         open.or_else(next).and_then(|(_, opening)| opening.closes)
     };
-    let closes = if tried == Tried::Stop { closes() } else { None };
+    let closes = if tried == AttemptKind::Stop { closes() } else { None };
     let until = closes.unwrap_or_else(|| failed.until(tried));
-    let stands = !sent_off_since(scene, host, failed.at) && scene.before(until);
+    let stands = !sent_off_since(ctx, host, failed.at) && ctx.waits_until(until);
     stands.then_some((failed, until))
 }
 
 /// A container that was stopped to migrate to `host` and did not start there is brought back and
 /// stays where it runs for a while: each further try is an outage.
-pub fn may_try_again(scene: &Scene<'_>, guest: Vmid, host: &HostName) -> May {
+pub fn may_try_again(ctx: &PlanContext<'_>, guest: Vmid, host: &HostName) -> May {
     let there = |it: &&Failure| {
-        it.to.as_ref().is_none_or(|to| to == host) && scene.before(it.until(Tried::Restart))
+        it.to.as_ref().is_none_or(|to| to == host)
+            && ctx.waits_until(it.until(AttemptKind::Restart))
     };
-    let Some(failed) = failed(scene, guest, Tried::Restart).filter(there) else { return Ok(()) };
+    let Some(failed) = failed(ctx, guest, AttemptKind::Restart).filter(there) else {
+        return Ok(());
+    };
     let why = cause!("restart_failed", host, times = failed.times);
-    waits(guest, host, why).until(failed.until(Tried::Restart)).never()
+    waits(guest, host, why).until(failed.until(AttemptKind::Restart)).lasting()
 }

@@ -1,32 +1,33 @@
 //! Whether a guest can be shut down while its host stays on: by the clock, in an outage, or to make
 //! room for another one.
 
-use super::migratable::device_allows_stop;
-use super::rules::{backoff, could_not_stop, unlocked};
-use crate::plan::scene::Scene;
-use crate::ledger::Tried;
-use crate::reasons::{Guest, May, blocked};
 use spot_messages::cause;
 
-pub fn may_shut_down(scene: &Scene<'_>, guest: Guest<'_>) -> May {
+use super::migratable::device_allows_stop;
+use super::rules::{backoff, could_not_stop, unlocked};
+use crate::ledger::AttemptKind;
+use crate::plan::context::PlanContext;
+use crate::reasons::{Guest, May, blocked};
+
+pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
     let (vmid, host) = (guest.vmid, &guest.host);
     let runs_on = |why: String| blocked!("guest_runs_on", guest = vmid, why).host(host);
-    if scene.ledger.at_work_on(vmid) {
+    if ctx.ledger.has_request_for(vmid) {
         return Ok(());
     }
     if guest.ha.is_some() {
-        return runs_on(cause!("ha")).yet();
+        return runs_on(cause!("ha")).temporary();
     }
     unlocked(guest, guest.lock.as_deref())?;
-    device_allows_stop(scene, vmid, None).or_else(|not| runs_on(not.to_string()).yet())?;
-    if let Some((failed, until)) = could_not_stop(scene, guest, Tried::Stop) {
+    device_allows_stop(ctx, vmid, None).or_else(|not| runs_on(not.to_string()).temporary())?;
+    if let Some((failed, until)) = could_not_stop(ctx, guest, AttemptKind::Stop) {
         let (why, at) = (failed.because.as_deref().unwrap_or("no answer"), format!("{until:.0}"));
-        return runs_on(cause!("unresponsive", why, at)).until(until).yet();
+        return runs_on(cause!("unresponsive", why, at)).until(until).temporary();
     }
-    backoff(scene, vmid, host)
+    backoff(ctx, vmid, host)
 }
 
 /// Whether a guest is batch work that ends when another one needs its room.
-pub fn finishes(scene: &Scene<'_>, guest: Guest<'_>) -> bool {
-    guest.preemptible() && !scene.asked_for(guest.vmid) && may_shut_down(scene, guest).is_ok()
+pub fn finishes(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    guest.preemptible() && !ctx.asked_for(guest.vmid) && may_shut_down(ctx, guest).is_ok()
 }

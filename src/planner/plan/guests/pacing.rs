@@ -9,17 +9,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_model::request::{Migration, Move, Request};
+use spot_model::{HostName, Vmid};
 
-use crate::plan::constraints::affinity::beside;
-use crate::plan::placement::capacity::local_bytes;
-use crate::plan::constraints::migratable::{may_go, migratable};
-use crate::plan::scene::{PlannedMove, Scene};
 use super::stopping::stop_seconds;
 use super::transfers::{Link, Network, Transfer};
-use spot_model::{HostName, Vmid};
 use crate::ledger::learned::OVERHEAD_SECONDS;
+use crate::plan::constraints::affinity::beside;
+use crate::plan::constraints::migratable::{may_go, migratable};
+use crate::plan::context::{PlanContext, PlannedMove};
+use crate::plan::placement::capacity::local_bytes;
 use crate::reasons::{Facts, Guest, May};
-use spot_model::request::{Migration, Move, Request};
 
 /// The assumed speed of an unmeasured link: gigabit, as in most homes.
 const UNMEASURED_BYTES_PER_SECOND: u64 = 110 << 20;
@@ -37,7 +37,7 @@ pub fn bandwidth(facts: &Facts<'_>) -> Option<u64> {
 
 /// The request to migrate a guest.
 pub fn migration(
-    scene: &Scene<'_>,
+    ctx: &PlanContext<'_>,
     guest: Guest<'_>,
     to: &HostName,
     (how, local_disks): (Migration, bool),
@@ -49,8 +49,8 @@ pub fn migration(
         to: to.clone(),
         how,
         local_disks,
-        bandwidth: bandwidth(scene),
-        timeout_seconds: stop_seconds(scene, guest.vmid, how),
+        bandwidth: bandwidth(ctx),
+        timeout_seconds: stop_seconds(ctx, guest.vmid, how),
     }
 }
 
@@ -69,35 +69,35 @@ pub fn overhead() -> Duration {
 
 /// Bytes that a migration transfers, as far as known.
 pub fn volume(
-    scene: &Scene<'_>,
+    ctx: &PlanContext<'_>,
     guest: Vmid,
     to: &HostName,
     how: Migration,
     local_disks: bool,
 ) -> u64 {
     let memory = match how {
-        Migration::Live => scene.guest(guest).map_or(0, |guest| {
-            let all = beside(scene, guest).into_iter().chain([guest]);
-            all.filter_map(|one| scene.memory(one)).sum()
+        Migration::Live => ctx.guest(guest).map_or(0, |guest| {
+            let all = beside(ctx, guest).into_iter().chain([guest]);
+            all.filter_map(|one| ctx.memory(one)).sum()
         }),
         // The guest is stopped, so only its disks are transferred.
         Migration::Restart | Migration::Offline => 0,
     };
-    let disks: u64 = if local_disks { local_bytes(scene, guest, [to]).values().sum() } else { 0 };
+    let disks: u64 = if local_disks { local_bytes(ctx, guest, [to]).values().sum() } else { 0 };
     memory.saturating_add(disks)
 }
 
 /// The request that takes a guest to `target`, if it may go there now.
-pub fn migrate(scene: &Scene<'_>, guest: Guest<'_>, target: &HostName) -> May<Request> {
-    let (how, local_disks) = migratable(scene, guest)?;
-    may_go(scene, guest, how, target)?;
-    Ok(migration(scene, guest, target, (how, local_disks)))
+pub fn migrate(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> May<Request> {
+    let (how, local_disks) = migratable(ctx, guest)?;
+    may_go(ctx, guest, how, target)?;
+    Ok(migration(ctx, guest, target, (how, local_disks)))
 }
 
 /// Keeps, of all planned migrations, those that begin now, and returns when all will have ended.
-pub fn begin(scene: &Scene<'_>, moves: &mut [PlannedMove]) -> Option<Timestamp> {
+pub fn begin(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) -> Option<Timestamp> {
     let planned = moves.iter().flat_map(|planned| &planned.requests);
-    let all = planned.chain(scene.ledger.requested()).filter(|request| request.migrates());
+    let all = planned.chain(ctx.ledger.requested()).filter(|request| request.migrates());
     let hosts: Vec<HostName> =
         all.flat_map(Request::hosts).collect::<BTreeSet<_>>().into_iter().cloned().collect();
     if hosts.is_empty() {
@@ -105,17 +105,17 @@ pub fn begin(scene: &Scene<'_>, moves: &mut [PlannedMove]) -> Option<Timestamp> 
     }
     let numbers: BTreeMap<&HostName, usize> =
         hosts.iter().enumerate().map(|(number, host)| (host, number)).collect();
-    let links: Vec<Link> = hosts.iter().map(|host| link(scene, host)).collect();
+    let links: Vec<Link> = hosts.iter().map(|host| link(ctx, host)).collect();
     let transfer = |request: &Request, class: u32| {
         let Request::Migrate { guest, from, to, how, local_disks, .. } = request else {
             return None;
         };
-        let bytes = volume(scene, *guest, to, *how, *local_disks) as f64;
+        let bytes = volume(ctx, *guest, to, *how, *local_disks) as f64;
         Some(Transfer { from: numbers[from], to: numbers[to], bytes, class })
     };
     let (mut waiting, mut where_from) = (Vec::new(), Vec::new());
     for (index, planned) in moves.iter().enumerate() {
-        let class = class(scene, &planned.purpose);
+        let class = class(ctx, &planned.purpose);
         for (at, request) in planned.requests.iter().enumerate() {
             if let Some(transfer) = transfer(request, class) {
                 waiting.push(transfer);
@@ -123,19 +123,19 @@ pub fn begin(scene: &Scene<'_>, moves: &mut [PlannedMove]) -> Option<Timestamp> 
             }
         }
     }
-    let running: Vec<Transfer> = scene
+    let running: Vec<Transfer> = ctx
         .ledger
         .in_flight()
         .filter_map(|(_, _, asked)| {
             let mut transfer = transfer(&asked.request, 0)?;
             let (from, to) = (links[transfer.from], links[transfer.to]);
-            let since = scene.now.duration_since(asked.asked).as_secs_f64().max(0.0);
+            let since = ctx.now.duration_since(asked.requested_at).as_secs_f64().max(0.0);
             let pace = from.bytes_per_second.min(to.bytes_per_second);
             transfer.bytes = (transfer.bytes - since * pace).max(transfer.bytes * LEFT_AT_LEAST);
             Some(transfer)
         })
         .collect();
-    let each = bandwidth(scene).map(|bytes| bytes as f64);
+    let each = bandwidth(ctx).map(|bytes| bytes as f64);
     let network = Network { links: &links, each, overhead: overhead() };
     let schedule = network.schedule(&waiting, &running);
     let now: BTreeSet<(usize, usize)> =
@@ -147,16 +147,16 @@ pub fn begin(scene: &Scene<'_>, moves: &mut [PlannedMove]) -> Option<Timestamp> 
             !request.migrates() || now.contains(&(index, at - 1))
         });
     }
-    scene.now.checked_add(schedule.lasts).ok()
+    ctx.now.checked_add(schedule.lasts).ok()
 }
 
 /// Drains first, then the guests of the first rule, of the second …
-fn class(scene: &Scene<'_>, purpose: &Move) -> u32 {
+fn class(ctx: &PlanContext<'_>, purpose: &Move) -> u32 {
     match purpose {
-        Move::Empty(_) | Move::Wake(_) | Move::Rest(_) | Move::Stop(..) => 0,
+        Move::Drain(_) | Move::Wake(_) | Move::PowerOff(_) | Move::Stop(..) => 0,
         Move::Place(guest, _) => {
-            let rule = scene.guest(*guest).and_then(|guest| guest.rule);
-            let number = rule.map_or(usize::MAX, |rule| scene.policy.rule_number(rule));
+            let rule = ctx.guest(*guest).and_then(|guest| guest.rule);
+            let number = rule.map_or(usize::MAX, |rule| ctx.policy.rule_number(rule));
             u32::try_from(number.saturating_add(1)).unwrap_or(u32::MAX)
         }
     }

@@ -7,83 +7,86 @@
 
 use std::collections::BTreeMap;
 
+use spot_messages::{cause, reason};
+use spot_model::request::{Migration, Move, Request};
+use spot_model::{GuestKind, HostName, RunState, Vmid};
+
+use super::pacing::migrate;
+use super::preempt;
+use super::start::{self, PendingStart};
+use crate::ledger::StopCause;
 use crate::plan::constraints::affinity::{along, partners_may_go};
-use crate::plan::placement::capacity::{Candidate, Placement, Promised, first_cause, fit, has_room, place_all};
 use crate::plan::constraints::inhibit::backed_up;
 use crate::plan::constraints::load::Margin;
 use crate::plan::constraints::migratable::{may_arrive, may_ever_go, may_go, migratable};
-use super::pacing::migrate;
-use super::preempt;
-use crate::plan::placement::relief;
 use crate::plan::constraints::rules::{asked_since, backoff, may_try_again, waits};
-use crate::plan::scene::{Scene, StageOutput};
-use super::start::{self, Waiting};
-use spot_model::{GuestKind, HostName, RunState, Vmid};
-use crate::ledger::StopCause;
-use crate::reasons::{Blocked, Guest, May, Not, Source, blocked};
-use spot_model::request::{Migration, Move, Request};
-use spot_messages::{cause, reason};
+use crate::plan::context::{PlanContext, StageOutput};
+use crate::plan::placement::capacity::{
+    Candidate, Placement, Reservations, first_cause, fit, has_room, place_all,
+};
+use crate::plan::placement::relief;
+use crate::reasons::{Blocked, Blocker, Guest, May, ReasonSource, blocked};
 
 /// Guests checked in detail for each target: more than ever begin at once.
 const HEADS: usize = 20;
 
 /// Moves every guest that has a better place, and starts every guest that should run. Hosts on
 /// their way off are drained as a whole.
-pub fn place(scene: &Scene<'_>, promised: &mut Promised) -> StageOutput {
-    let moving = scene.in_flight_guests();
-    let relieving = relief::leaving(scene, promised);
+pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput {
+    let moving = ctx.in_flight_guests();
+    let relieving = relief::leaving(ctx, promised);
     let mut part = StageOutput::default();
     let mut preferences: BTreeMap<usize, Vec<Preference<'_>>> = BTreeMap::new();
-    let mut starts: BTreeMap<&HostName, Vec<Waiting<'_>>> = BTreeMap::new();
-    let mut spare: Vec<Waiting<'_>> = Vec::new();
-    for guest in scene.guests() {
+    let mut starts: BTreeMap<&HostName, Vec<PendingStart<'_>>> = BTreeMap::new();
+    let mut spare: Vec<PendingStart<'_>> = Vec::new();
+    for guest in ctx.guests() {
         let vmid = guest.vmid;
         if moving.contains(&vmid) {
             continue;
         }
-        if !scene.seen.is_member(&guest.host) {
-            part.blocked.extend(start::report_host_off(scene, promised, guest));
+        if !ctx.seen.is_member(&guest.host) {
+            part.blocked.extend(start::report_host_off(ctx, promised, guest));
             continue;
         }
         let runs = guest.status == RunState::Running;
-        if scene.left_alone(&guest.host) || runs && scene.leaving(&guest.host) {
+        if ctx.left_alone(&guest.host) || runs && ctx.leaving(&guest.host) {
             continue;
         }
         let preference = match relieving.get(&vmid) {
             Some(helper) => Some(relieves(guest, helper)),
-            None => preference(scene, promised, guest),
+            None => preference(ctx, promised, guest),
         };
         if runs {
             if let Some(preference) = preference {
-                let number = guest.rule.map_or(usize::MAX, |rule| scene.policy.rule_number(rule));
+                let number = guest.rule.map_or(usize::MAX, |rule| ctx.policy.rule_number(rule));
                 preferences.entry(number).or_default().push(preference);
             }
         } else if let Some(one) =
-            start::wanted(scene, guest).filter(|one| one.asked || !guest.preemptible())
+            start::wanted(ctx, guest).filter(|one| one.asked || !guest.preemptible())
         {
             // A guest does not wait for a host that it cannot migrate to. It starts where it is.
             let takes = |host: &HostName| {
-                let deadly = may_arrive(scene, vmid, Migration::Live, host).is_err();
+                let deadly = may_arrive(ctx, vmid, Migration::Live, host).is_err();
                 let died = guest.record.stopped().is_some_and(|(_, how)| how == StopCause::Died);
-                may_ever_go(scene, guest, host)
-                    && has_room(scene, promised, guest, host)
+                may_ever_go(ctx, guest, host)
+                    && has_room(ctx, promised, guest, host)
                     && !(died && deadly)
             };
             let better = preference.into_iter().flat_map(|preference| preference.better);
             let better = better.into_iter().find(|(host, _)| takes(host));
             match better.map(|(host, _)| host).or(one.fetch_to.clone()) {
-                Some(host) => part.add(start::fetch(scene, promised, &one, &host)),
+                Some(host) => part.add(start::fetch(ctx, promised, &one, &host)),
                 None => starts.entry(&guest.seen.host).or_default().push(one),
             }
         } else {
-            spare.extend(preempt::wanted(scene, guest));
+            spare.extend(preempt::wanted(ctx, guest));
         }
     }
     for (host, waiting) in starts {
-        part.add(start::start(scene, promised, host, waiting));
+        part.add(start::start(ctx, promised, host, waiting));
     }
-    part.add(fill(scene, promised, preferences));
-    part.add(preempt::start(scene, promised, spare));
+    part.add(fill(ctx, promised, preferences));
+    part.add(preempt::start(ctx, promised, spare));
     part
 }
 
@@ -110,8 +113,8 @@ impl Preference<'_> {
 
 /// Whether a guest prefers another host, and which.
 fn preference<'a>(
-    scene: &Scene<'a>,
-    promised: &Promised,
+    ctx: &PlanContext<'a>,
+    promised: &Reservations,
     guest: Guest<'a>,
 ) -> Option<Preference<'a>> {
     if guest.pinned() || guest.preemptible() {
@@ -125,34 +128,39 @@ fn preference<'a>(
     let home = guest.record.home.as_ref();
     let put = home.filter(|home| home.host == guest.host).and_then(|home| home.since);
     let news = |host: &HostName| {
-        put.is_none_or(|put| scene.reasons(host).iter().any(|reason| reason.since > put))
+        put.is_none_or(|put| ctx.reasons(host).iter().any(|reason| reason.since > put))
     };
     let better: Vec<(HostName, u32)> = ranked()
-        .filter(|(rank, host)| *rank < here && news(host) && scene.takes(host, guest.vmid))
-        .filter(|(_, host)| !unsettles(scene, promised, guest, host))
+        .filter(|(rank, host)| *rank < here && news(host) && ctx.takes(host, guest.vmid))
+        .filter(|(_, host)| !unsettles(ctx, promised, guest, host))
         .map(|(rank, host)| (host.clone(), rank))
         .collect();
     let first = better.first()?;
     // If an even better host is coming up, the guest waits for it, so that it does not move twice.
     let mut liked_more = ranked().filter(|(rank, _)| *rank < first.1);
-    if liked_more.any(|(_, host)| scene.coming(host) && news(host)) {
+    if liked_more.any(|(_, host)| ctx.is_coming_up(host) && news(host)) {
         return None;
     }
     Some(Preference { guest, here, relieves: false, better })
 }
 
 /// Whether a move to a better host would work against the pool.
-fn unsettles(scene: &Scene<'_>, promised: &Promised, guest: Guest<'_>, to: &HostName) -> bool {
-    let mut brings = scene.reasons(to).iter().filter(|reason| reason.brings(guest.vmid));
-    let helps = brings.all(|reason| matches!(reason.source, Source::Pressure { .. }));
+fn unsettles(
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
+    guest: Guest<'_>,
+    to: &HostName,
+) -> bool {
+    let mut brings = ctx.reasons(to).iter().filter(|reason| reason.brings(guest.vmid));
+    let helps = brings.all(|reason| matches!(reason.source, ReasonSource::Pressure { .. }));
     // A guest does not return if that would fill the host and so wake a helper host.
     let fills = || {
-        let limited = scene.is_low(to) && scene.policy.limits(to).next().is_some();
+        let limited = ctx.is_low(to) && ctx.policy.limits(to).next().is_some();
         let within = || promised.clone().within_limits(Some(Margin::NONE));
         let candidate = || Candidate::new(guest, vec![(to.clone(), 0)]);
-        limited && guest.record.placed.is_some() && fit(scene, &within(), &[candidate()]).is_err()
+        limited && guest.record.placed.is_some() && fit(ctx, &within(), &[candidate()]).is_err()
     };
-    relief::helps(scene, &guest.host, to) || helps && relief::rests(scene, guest) || fills()
+    relief::helps(ctx, &guest.host, to) || helps && relief::moved_recently(ctx, guest) || fills()
 }
 
 /// A guest that leaves a full host.
@@ -163,8 +171,8 @@ fn relieves<'a>(guest: Guest<'a>, helper: &HostName) -> Preference<'a> {
 /// Fills hosts with the guests that prefer them: rule after rule in the policy's order, the guests
 /// of one rule as a set.
 fn fill<'a>(
-    scene: &Scene<'a>,
-    promised: &mut Promised,
+    ctx: &PlanContext<'a>,
+    promised: &mut Reservations,
     preferences: BTreeMap<usize, Vec<Preference<'a>>>,
 ) -> StageOutput {
     let mut part = StageOutput::default();
@@ -173,34 +181,34 @@ fn fill<'a>(
     let mut heads: BTreeMap<HostName, usize> = BTreeMap::new();
     for mut preferences in preferences.into_values() {
         preferences.retain_mut(|preference| {
-            let may = may_follow(scene, preference);
+            let may = may_follow(ctx, preference);
             part.add(StageOutput::objections(may.as_ref().err()));
             may.is_ok()
         });
-        preferences.iter_mut().for_each(|preference| keep_possible(scene, preference));
-        for (preference, placements) in improved(scene, promised, &preferences) {
+        preferences.iter_mut().for_each(|preference| keep_possible(ctx, preference));
+        for (preference, placements) in improved(ctx, promised, &preferences) {
             // Its rule keeps it away from there.
-            if matches!(placements, Ok(Placement::Stays)) && kept_apart(scene, preference) {
+            if matches!(placements, Ok(Placement::Stays)) && kept_apart(ctx, preference) {
                 continue;
             }
             let placed = placements.and_then(|placement| match placement {
                 Placement::At(target) => Ok(target),
-                Placement::Stays | Placement::Away => Err(tight(scene, promised, preference)),
+                Placement::Stays | Placement::Away => Err(tight(ctx, promised, preference)),
             });
             let target = match placed {
                 Ok(target) => target,
                 Err(why) => {
-                    part.add(report_unplaced(scene, preference, why));
+                    part.add(report_unplaced(ctx, preference, why));
                     continue;
                 }
             };
             let mut preferred = preference.better.iter().take_while(|(host, _)| *host != target);
-            if let Some((better, _)) = preferred.find(|(host, _)| scene.unmeasured(host)) {
+            if let Some((better, _)) = preferred.find(|(host, _)| ctx.unmeasured(host)) {
                 let purpose = Move::Place(preference.guest.vmid, better.clone());
                 part.add(StageOutput::moving(purpose, preference.because(better), vec![]));
                 continue;
             }
-            part.add(carry(scene, &mut heads, preference, target));
+            part.add(carry(ctx, &mut heads, preference, target));
         }
     }
     part
@@ -208,7 +216,7 @@ fn fill<'a>(
 
 /// Drops hosts that cannot take the guest while another one may. (The last one stays, so that its
 /// obstacle is reported.)
-fn keep_possible(scene: &Scene<'_>, preference: &mut Preference<'_>) {
+fn keep_possible(ctx: &PlanContext<'_>, preference: &mut Preference<'_>) {
     if preference.better.len() < 2 {
         return;
     }
@@ -218,8 +226,8 @@ fn keep_possible(scene: &Scene<'_>, preference: &mut Preference<'_>) {
     };
     let mut possible = preference.better.clone();
     possible.retain(|(host, _)| {
-        let never = may_go(scene, preference.guest, how, host).is_err_and(|not| not.lasts());
-        !never && may_arrive(scene, preference.guest.vmid, how, host).is_ok()
+        let never = may_go(ctx, preference.guest, how, host).is_err_and(|not| not.is_lasting());
+        !never && may_arrive(ctx, preference.guest.vmid, how, host).is_ok()
     });
     if !possible.is_empty() {
         preference.better = possible;
@@ -228,11 +236,15 @@ fn keep_possible(scene: &Scene<'_>, preference: &mut Preference<'_>) {
 
 /// Reports a guest without a place. While its configuration or the memory of its target is still
 /// unknown, the move stays planned instead.
-fn report_unplaced(scene: &Scene<'_>, preference: &Preference<'_>, why: Not) -> StageOutput {
+fn report_unplaced(
+    ctx: &PlanContext<'_>,
+    preference: &Preference<'_>,
+    why: Blocker,
+) -> StageOutput {
     let (vmid, target) = (preference.guest.vmid, preference.better[0].0.clone());
-    let unknown = match migratable(scene, preference.guest) {
-        Err(Not::Asked) => true,
-        Ok(_) => scene.unmeasured(&target),
+    let unknown = match migratable(ctx, preference.guest) {
+        Err(Blocker::AwaitingData) => true,
+        Ok(_) => ctx.unmeasured(&target),
         Err(_) => false,
     };
     if unknown {
@@ -242,50 +254,50 @@ fn report_unplaced(scene: &Scene<'_>, preference: &Preference<'_>, why: Not) -> 
     StageOutput::blocked(waits(vmid, &target, why))
 }
 
-fn candidate<'a>(scene: &Scene<'a>, preference: &Preference<'a>) -> Candidate<'a> {
+fn candidate<'a>(ctx: &PlanContext<'a>, preference: &Preference<'a>) -> Candidate<'a> {
     Candidate {
         stays: Some(preference.here),
-        along: along(scene, preference.guest, &preference.better[0].0),
+        along: along(ctx, preference.guest, &preference.better[0].0),
         ..Candidate::new(preference.guest, preference.better.clone())
     }
 }
 
 /// Where each of them goes. If they do not all fit, each is placed alone.
 fn improved<'w, 'a>(
-    scene: &Scene<'_>,
-    promised: &mut Promised,
+    ctx: &PlanContext<'_>,
+    promised: &mut Reservations,
     preferences: &'w [Preference<'a>],
 ) -> Vec<(&'w Preference<'a>, May<Placement>)> {
     let candidates: Vec<Candidate<'_>> =
-        preferences.iter().map(|preference| candidate(scene, preference)).collect();
-    if let Ok(placements) = place_all(scene, promised, &candidates) {
+        preferences.iter().map(|preference| candidate(ctx, preference)).collect();
+    if let Ok(placements) = place_all(ctx, promised, &candidates) {
         return preferences.iter().zip(placements.into_iter().map(Ok)).collect();
     }
     let alone = |candidate: &Candidate<'_>| {
-        let placed = place_all(scene, promised, std::slice::from_ref(candidate));
-        placed.map_err(first_cause)?.pop().ok_or(Not::Asked)
+        let placed = place_all(ctx, promised, std::slice::from_ref(candidate));
+        placed.map_err(first_cause)?.pop().ok_or(Blocker::AwaitingData)
     };
     preferences.iter().zip(candidates.iter().map(alone)).collect()
 }
 
 /// Whether another guest of its `apart` group runs on every better host.
-fn kept_apart(scene: &Scene<'_>, preference: &Preference<'_>) -> bool {
+fn kept_apart(ctx: &PlanContext<'_>, preference: &Preference<'_>) -> bool {
     let ours = preference.guest.apart();
     let other = |guest: Guest<'_>| guest.status.may_run() && guest.apart() == ours;
     let mut better = preference.better.iter();
-    ours.is_some() && better.all(|(host, _)| scene.guests_on(host).any(other))
+    ours.is_some() && better.all(|(host, _)| ctx.guests_on(host).any(other))
 }
 
 /// Why a guest stays although a better host is on.
-fn tight(scene: &Scene<'_>, promised: &Promised, preference: &Preference<'_>) -> Not {
-    let candidate = Candidate { stays: None, ..candidate(scene, preference) };
-    let unplaced = fit(scene, promised, &[candidate]).err();
-    unplaced.map_or_else(|| Not::never(cause!("memory_needed")), first_cause)
+fn tight(ctx: &PlanContext<'_>, promised: &Reservations, preference: &Preference<'_>) -> Blocker {
+    let candidate = Candidate { stays: None, ..candidate(ctx, preference) };
+    let unplaced = fit(ctx, promised, &[candidate]).err();
+    unplaced.map_or_else(|| Blocker::lasting(cause!("memory_needed")), first_cause)
 }
 
 /// Plans the migration of a guest, with its request if its turn has come.
 fn carry(
-    scene: &Scene<'_>,
+    ctx: &PlanContext<'_>,
     heads: &mut BTreeMap<HostName, usize>,
     preference: &Preference<'_>,
     target: HostName,
@@ -294,15 +306,15 @@ fn carry(
     let because = preference.because(&target);
     let purpose = Move::Place(vmid, target.clone());
     let ahead = heads.entry(target.clone()).or_default();
-    match request(scene, preference.guest, &target, *ahead) {
+    match request(ctx, preference.guest, &target, *ahead) {
         Ok(requests) => {
             *ahead += 1;
             StageOutput::moving(purpose, because, requests)
         }
         // The move is wanted, but waits for an answer or for its turn.
-        Err(Not::Asked) => StageOutput::moving(purpose, because, vec![]),
-        Err(Not::Bound(why)) => StageOutput::blocked(cannot_come(vmid, &target, &why)),
-        Err(Not::Yet(why) | Not::Never(why)) => {
+        Err(Blocker::AwaitingData) => StageOutput::moving(purpose, because, vec![]),
+        Err(Blocker::Intrinsic(why)) => StageOutput::blocked(cannot_come(vmid, &target, &why)),
+        Err(Blocker::Temporary(why) | Blocker::Lasting(why)) => {
             StageOutput::blocked(waits(vmid, &target, why.sentence))
         }
     }
@@ -310,7 +322,7 @@ fn carry(
 
 /// The request to migrate a guest; none while its configuration is being read.
 fn request(
-    scene: &Scene<'_>,
+    ctx: &PlanContext<'_>,
     guest: Guest<'_>,
     target: &HostName,
     ahead: usize,
@@ -320,23 +332,23 @@ fn request(
     let others = guest
         .lock
         .as_deref()
-        .filter(|_| !guest.locked_by_migration() && !scene.ledger.at_work_on(vmid));
+        .filter(|_| !guest.locked_by_migration() && !ctx.ledger.has_request_for(vmid));
     if let Some(lock) = others {
-        return Err(Not::yet(cause!("locked", lock)));
+        return Err(Blocker::temporary(cause!("locked", lock)));
     }
     // A guest that a person asked for does not wait for its backup.
     let last = guest.record.last.as_ref();
-    let asked = last.is_some_and(|last| asked_since(scene, vmid, last.at));
+    let asked = last.is_some_and(|last| asked_since(ctx, vmid, last.at));
     if !asked {
-        backed_up(scene, vmid, &guest)?;
+        backed_up(ctx, vmid, &guest)?;
     }
     if guest.lock.is_some() || ahead >= HEADS {
-        return Err(Not::Asked);
+        return Err(Blocker::AwaitingData);
     }
-    match migrate(scene, guest, target) {
+    match migrate(ctx, guest, target) {
         // One that waits for an answer counts among the first.
-        Err(Not::Asked) => Ok(vec![]),
-        request => request.and_then(|it| partners_may_go(scene, guest, target).map(|()| vec![it])),
+        Err(Blocker::AwaitingData) => Ok(vec![]),
+        request => request.and_then(|it| partners_may_go(ctx, guest, target).map(|()| vec![it])),
     }
 }
 
@@ -351,12 +363,12 @@ fn prefers(guest: Guest<'_>, host: &HostName) -> String {
 }
 
 /// Removes hosts where a recent migration by restart failed, and says why if none is left.
-fn may_follow(scene: &Scene<'_>, preference: &mut Preference<'_>) -> May {
+fn may_follow(ctx: &PlanContext<'_>, preference: &mut Preference<'_>) -> May {
     let (vmid, first) = (preference.guest.vmid, preference.better[0].0.clone());
 
-    preference.better.retain(|(host, _)| may_try_again(scene, vmid, host).is_ok());
+    preference.better.retain(|(host, _)| may_try_again(ctx, vmid, host).is_ok());
     match preference.better.first() {
-        Some((host, _)) => backoff(scene, vmid, host),
-        None => may_try_again(scene, vmid, &first),
+        Some((host, _)) => backoff(ctx, vmid, host),
+        None => may_try_again(ctx, vmid, &first),
     }
 }

@@ -2,42 +2,43 @@
 
 use std::collections::BTreeSet;
 
-use crate::plan::constraints::migratable::{facts, unread};
-use crate::plan::scene::{Scene, StageOutput};
-use crate::plan::constraints::shutdown::may_shut_down;
-use super::stopping::{shutdown, startup_order};
-use spot_model::{RunState, Vmid};
-use crate::reasons::{Guest, Not, timed};
 use spot_model::request::Move;
+use spot_model::{RunState, Vmid};
+
+use super::stopping::{shutdown, startup_order};
+use crate::plan::constraints::migratable::{facts, unread};
+use crate::plan::constraints::shutdown::may_shut_down;
+use crate::plan::context::{PlanContext, StageOutput};
+use crate::reasons::{Blocker, Guest, timed};
 
 /// The shutdowns, and the guests that no other stage touches meanwhile.
-pub fn stop(scene: &Scene<'_>) -> (StageOutput, BTreeSet<Vmid>) {
-    timed::edges(scene).for_each(|at| _ = scene.before(at));
+pub fn stop(ctx: &PlanContext<'_>) -> (StageOutput, BTreeSet<Vmid>) {
+    timed::edges(ctx).for_each(|at| _ = ctx.waits_until(at));
     let mut part = StageOutput::default();
     let mut going: Vec<(Guest<'_>, String)> = Vec::new();
-    for guest in scene.guests().filter(|guest| guest.status == RunState::Running) {
-        let Some(why) = timed::down(scene, guest) else { continue };
-        if !scene.state(&guest.host).serves() || scene.left_alone(&guest.host) {
+    for guest in ctx.guests().filter(|guest| guest.status == RunState::Running) {
+        let Some(why) = timed::down(ctx, guest) else { continue };
+        if !ctx.state(&guest.host).serves() || ctx.left_alone(&guest.host) {
             continue;
         }
-        match may_shut_down(scene, guest) {
+        match may_shut_down(ctx, guest) {
             Ok(()) => going.push((guest, why)),
             Err(not) => part.add(StageOutput::objections([&not])),
         }
     }
     // The configurations are needed first: they have the shutdown order and the timeouts.
     let asked = |(guest, _): &&(Guest<'_>, String)| {
-        facts(scene, *guest).is_none() && unread(scene, *guest) == Not::Asked
+        facts(ctx, *guest).is_none() && unread(ctx, *guest) == Blocker::AwaitingData
     };
     let read = going.iter().filter(asked).count() == 0;
     // A guest whose shutdown the safety check has refused does not delay the others.
-    let refused: BTreeSet<Vmid> = scene.ledger.refused().filter_map(|key| key.guest).collect();
+    let refused: BTreeSet<Vmid> = ctx.ledger.refused().filter_map(|key| key.guest).collect();
     let next = going.iter().filter(|(guest, _)| !refused.contains(&guest.vmid));
-    let turn = next.map(|(guest, _)| startup_order(scene, guest.vmid)).max();
+    let turn = next.map(|(guest, _)| startup_order(ctx, guest.vmid)).max();
     for (guest, why) in &going {
-        let begins = read && turn <= Some(startup_order(scene, guest.vmid));
+        let begins = read && turn <= Some(startup_order(ctx, guest.vmid));
         let request =
-            (begins && !scene.ledger.at_work_on(guest.vmid)).then(|| shutdown(scene, *guest));
+            (begins && !ctx.ledger.has_request_for(guest.vmid)).then(|| shutdown(ctx, *guest));
         let purpose = Move::Stop(guest.vmid, guest.host.clone());
         part.add(StageOutput::moving(purpose, why, request.into_iter().collect()));
     }

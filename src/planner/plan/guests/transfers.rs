@@ -48,20 +48,20 @@ const WORTH_BEGINNING: f64 = 0.2;
 const GOOD_ENOUGH: f64 = 1.005;
 
 /// A transfer that waits in the simulation.
-struct Waiting {
+struct QueuedTransfer {
     index: usize,
     transfer: Transfer,
     alone: f64,
 }
 
-struct Running {
+struct RunningTransfer {
     transfer: Transfer,
     left: f64,
     /// Remaining seconds of its overhead.
     idle: f64,
 }
 
-pub struct Schedule {
+pub struct TransferSchedule {
     /// How long it takes until the last transfer has ended.
     pub lasts: Duration,
     /// The indexes of the waiting transfers that begin now.
@@ -71,8 +71,8 @@ pub struct Schedule {
 impl Network<'_> {
     /// The schedule that ends first, given the transfers that are `running` (with their remaining
     /// bytes).
-    pub fn schedule(&self, waiting: &[Transfer], running: &[Transfer]) -> Schedule {
-        let begun: Vec<Running> = running.iter().map(|one| self.run(*one)).collect();
+    pub fn schedule(&self, waiting: &[Transfer], running: &[Transfer]) -> TransferSchedule {
+        let begun: Vec<RunningTransfer> = running.iter().map(|one| self.run(*one)).collect();
         // A lower bound: no order of transfers can end before the busiest host has finished.
         let least = self.loads(&self.queue(waiting), &begun).into_iter().fold(0.0, f64::max);
         let (seconds, begin) = if waiting.len() > TRIED {
@@ -84,7 +84,7 @@ impl Network<'_> {
                 (careful.0 > least * GOOD_ENOUGH).then(|| self.play(waiting, running, false));
             eager.filter(|eager| eager.0 < careful.0).unwrap_or(careful)
         };
-        Schedule { lasts: Duration::from_secs_f64(seconds.clamp(0.0, 1e9)), begin }
+        TransferSchedule { lasts: Duration::from_secs_f64(seconds.clamp(0.0, 1e9)), begin }
     }
 
     /// Simulates a schedule to its end and returns that end, with the transfers that begin at once.
@@ -94,7 +94,7 @@ impl Network<'_> {
         running: &[Transfer],
         small_steps: bool,
     ) -> (f64, Vec<usize>) {
-        let mut running: Vec<Running> = running.iter().map(|one| self.run(*one)).collect();
+        let mut running: Vec<RunningTransfer> = running.iter().map(|one| self.run(*one)).collect();
         let mut waiting = self.queue(waiting);
         let mut first: Option<Vec<usize>> = None;
         let mut now = 0.0;
@@ -106,8 +106,9 @@ impl Network<'_> {
                 return (now, first.unwrap_or_default());
             }
             let rates = self.rates(&running);
-            let ends =
-                |one: &Running, rate: f64| if one.idle > 0.0 { one.idle } else { one.left / rate };
+            let ends = |one: &RunningTransfer, rate: f64| {
+                if one.idle > 0.0 { one.idle } else { one.left / rate }
+            };
             let step = running
                 .iter()
                 .zip(&rates)
@@ -127,15 +128,15 @@ impl Network<'_> {
         }
     }
 
-    fn run(&self, transfer: Transfer) -> Running {
+    fn run(&self, transfer: Transfer) -> RunningTransfer {
         let left = transfer.bytes.max(1.0);
-        Running { transfer, left, idle: self.overhead.as_secs_f64() }
+        RunningTransfer { transfer, left, idle: self.overhead.as_secs_f64() }
     }
 
-    fn queue(&self, waiting: &[Transfer]) -> Vec<Waiting> {
+    fn queue(&self, waiting: &[Transfer]) -> Vec<QueuedTransfer> {
         let one = |(index, transfer): (usize, &Transfer)| {
             let alone = self.overhead.as_secs_f64() + transfer.bytes / self.pace(transfer);
-            Waiting { index, transfer: *transfer, alone }
+            QueuedTransfer { index, transfer: *transfer, alone }
         };
         waiting.iter().enumerate().map(one).collect()
     }
@@ -149,7 +150,7 @@ impl Network<'_> {
     }
 
     /// The speed of each running transfer: an equal share of the slower link.
-    fn rates(&self, running: &[Running]) -> Vec<f64> {
+    fn rates(&self, running: &[RunningTransfer]) -> Vec<f64> {
         let mut sharing = vec![0u32; self.links.len()];
         for one in running.iter().filter(|one| one.idle <= 0.0) {
             sharing[one.transfer.from] += 1;
@@ -157,7 +158,7 @@ impl Network<'_> {
         }
         let share =
             |host: usize| self.links[host].bytes_per_second / f64::from(sharing[host].max(1));
-        let rate = |one: &Running| {
+        let rate = |one: &RunningTransfer| {
             let links = share(one.transfer.from).min(share(one.transfer.to));
             self.each.map_or(links, |each| each.min(links)).max(1.0)
         };
@@ -166,7 +167,7 @@ impl Network<'_> {
 
     /// The minimum number of seconds that each host stays busy: its bytes over its link, or its
     /// transfers through its slots.
-    fn loads(&self, waiting: &[Waiting], running: &[Running]) -> Vec<f64> {
+    fn loads(&self, waiting: &[QueuedTransfer], running: &[RunningTransfer]) -> Vec<f64> {
         let mut bytes = vec![0.0; self.links.len()];
         let mut places = vec![0.0; self.links.len()];
         let mut add = |transfer: &Transfer, left: f64, alone: f64| {
@@ -189,7 +190,7 @@ impl Network<'_> {
     }
 
     /// The unused speed of each link.
-    fn left(&self, running: &[Running]) -> Vec<f64> {
+    fn left(&self, running: &[RunningTransfer]) -> Vec<f64> {
         let mut left: Vec<f64> = self.links.iter().map(|link| link.bytes_per_second).collect();
         for one in running {
             let Transfer { from, to, .. } = one.transfer;
@@ -204,24 +205,24 @@ impl Network<'_> {
     /// link: it would only slow down the others and occupy a slot that is more useful later.
     fn pick(
         &self,
-        waiting: &mut Vec<Waiting>,
-        running: &[Running],
+        waiting: &mut Vec<QueuedTransfer>,
+        running: &[RunningTransfer],
         small_steps: bool,
-    ) -> Vec<Waiting> {
+    ) -> Vec<QueuedTransfer> {
         let mut places: Vec<u32> = self.links.iter().map(|link| link.at_once).collect();
         for one in running {
             for host in [one.transfer.from, one.transfer.to] {
                 places[host] = places[host].saturating_sub(1);
             }
         }
-        let open = |places: &[u32], one: &Waiting| {
+        let open = |places: &[u32], one: &QueuedTransfer| {
             places[one.transfer.from] > 0 && places[one.transfer.to] > 0
         };
         if !waiting.iter().any(|one| open(&places, one)) {
             return Vec::new();
         }
         let loads = self.loads(waiting, running);
-        let urgency = |one: &Waiting| {
+        let urgency = |one: &QueuedTransfer| {
             let (from, to) = (loads[one.transfer.from], loads[one.transfer.to]);
             (from.max(to), from.min(to), one.alone)
         };

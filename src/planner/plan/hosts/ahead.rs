@@ -11,19 +11,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::reason;
+use spot_model::request::{Move, Request};
+use spot_model::{GuestKind, HostName, RunState, Tier};
+use spot_policy::{Host, ScheduledWindow, WakeAhead};
 
+use crate::ledger::{Entry, ExpectedWake, HALF_AN_HOUR, HostRecord};
+use crate::plan::context::{IncomingGuests, PlanContext, PlannedMove};
 use crate::plan::guests::pacing::{bandwidth, link, overhead};
-use crate::plan::scene::{Filling, PlannedMove, Scene};
 use crate::plan::guests::start::startall_runs;
 use crate::plan::guests::transfers::{Link, Network, Transfer};
-use spot_model::{GuestKind, HostName, RunState, Tier};
-use crate::ledger::{Entry, Expected, HALF_AN_HOUR, HostRecord};
-use spot_policy::{Ahead, Host, Scheduled};
 use crate::reasons::obstacle::may_restart;
 use crate::reasons::storage::servers;
-use crate::reasons::{Facts, Guest, Source};
-use spot_model::request::{Move, Request};
-use spot_messages::reason;
+use crate::reasons::{Facts, Guest, ReasonSource};
 
 /// How early a host is woken whose boot was never measured.
 const FIRST_BOOT: Duration = Duration::from_secs(300);
@@ -38,7 +38,7 @@ const RESTART_TAKES: Duration = Duration::from_secs(30);
 
 /// The planned wake ahead of a window.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Estimate {
+pub struct WakeEstimate {
     pub policy: String,
     /// When the window opens and all guests are there.
     pub opens: Timestamp,
@@ -53,7 +53,7 @@ pub struct Estimate {
     pub quiet_until: Option<Timestamp>,
 }
 
-impl Estimate {
+impl WakeEstimate {
     pub fn wakes_at(&self) -> Timestamp {
         self.begun.or_else(|| self.opens.checked_sub(self.lead()).ok()).unwrap_or(self.opens)
     }
@@ -65,9 +65,9 @@ impl Estimate {
 }
 
 /// How long before a window each host is woken.
-pub fn leads(
+pub fn lead_times(
     facts: &Facts<'_>,
-    fillings: &BTreeMap<HostName, Filling>,
+    fillings: &BTreeMap<HostName, IncomingGuests>,
 ) -> BTreeMap<HostName, Duration> {
     let hosts = facts.policy.hosts().iter();
     hosts.map(|(host, settings)| (host.clone(), lead(facts, host, settings, fillings))).collect()
@@ -77,15 +77,15 @@ fn lead(
     facts: &Facts<'_>,
     host: &HostName,
     settings: &Host,
-    fillings: &BTreeMap<HostName, Filling>,
+    fillings: &BTreeMap<HostName, IncomingGuests>,
 ) -> Duration {
     let record = facts.ledger.host(host);
     // Once the wake has begun, its estimate is fixed.
     let began = expected(facts, host).filter(|expected| expected.opens > facts.now);
     let began = began.map(|expected| expected.opens.duration_since(expected.began).unsigned_abs());
     let lead = match settings.ahead {
-        Ahead::By(lead) => lead,
-        Ahead::Auto => {
+        WakeAhead::By(lead) => lead,
+        WakeAhead::Auto => {
             let filling = fillings.get(host).map_or(0, |filling| filling.seconds);
             let more = Duration::from_secs(filling + record.late_seconds());
             (storage_boots_in(facts, host) + boots_in(record, settings) + more).min(LONGEST_LEAD)
@@ -116,23 +116,22 @@ fn boots_in(record: &HostRecord, settings: &Host) -> Duration {
 
 /// The estimate of a wake that has begun. It stays until the window opens, even if the host is
 /// ready earlier.
-fn expected<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a Expected> {
+fn expected<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a ExpectedWake> {
     let expected = facts.ledger.hosts.get(host)?.expected.as_ref()?;
     (!expected.served || facts.now < expected.opens).then_some(expected)
 }
 
 /// The estimate for the next window of every host that is woken for it.
-pub fn estimates(scene: &Scene<'_>) -> BTreeMap<HostName, Estimate> {
-    let one = |(host, settings): (&HostName, &Host)| {
-        Some((host.clone(), estimate(scene, host, settings)?))
-    };
-    scene.policy.hosts().iter().filter_map(one).collect()
+pub fn estimates(ctx: &PlanContext<'_>) -> BTreeMap<HostName, WakeEstimate> {
+    let one =
+        |(host, settings): (&HostName, &Host)| Some((host.clone(), estimate(ctx, host, settings)?));
+    ctx.policy.hosts().iter().filter_map(one).collect()
 }
 
-fn estimate(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Option<Estimate> {
-    let record = scene.ledger.hosts.get(host)?;
-    if let Some(expected) = expected(scene, host) {
-        return Some(Estimate {
+fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<WakeEstimate> {
+    let record = ctx.ledger.hosts.get(host)?;
+    if let Some(expected) = expected(ctx, host) {
+        return Some(WakeEstimate {
             policy: expected.policy.clone(),
             opens: expected.opens,
             boot_seconds: expected.boot_seconds,
@@ -144,15 +143,16 @@ fn estimate(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Option<Estim
         });
     }
 
-    if settings.ahead != Ahead::Auto || settings.tier == Tier::Low || !scene.seen.is_absent(host) {
+    if settings.ahead != WakeAhead::Auto || settings.tier == Tier::Low || !ctx.seen.is_absent(host)
+    {
         return None;
     }
     let boot = boots_in(record, settings);
-    let window = scene.next_opening(host).map(|it| (it.opening.opens, it.policy.to_owned()));
+    let window = ctx.next_opening(host).map(|it| (it.opening.opens, it.policy.to_owned()));
     let booked = record.bookings.iter().map(|it| (it.since, reason!("booked", by = it.by)));
     let (opens, policy) = booked.chain(window).min()?;
-    let filling = scene.filling(host);
-    let mut estimate = Estimate {
+    let filling = ctx.incoming_guests(host);
+    let mut estimate = WakeEstimate {
         policy,
         opens,
         boot_seconds: boot.as_secs(),
@@ -162,29 +162,26 @@ fn estimate(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Option<Estim
         begun: None,
         quiet_until: None,
     };
-    let quiet = scene.policy.quiet_now(host, estimate.wakes_at());
+    let quiet = ctx.policy.quiet_now(host, estimate.wakes_at());
     estimate.quiet_until = quiet.and_then(|quiet| quiet.closes);
     Some(estimate)
 }
 
 /// Journal entries for learning: a wake that began ahead of a window by an estimate, and one whose
 /// guests have all arrived.
-pub fn entries(scene: &Scene<'_>, moves: &[PlannedMove]) -> Vec<Entry> {
+pub fn entries(ctx: &PlanContext<'_>, moves: &[PlannedMove]) -> Vec<Entry> {
     let mut entries = Vec::new();
-    for (host, settings) in scene.policy.hosts() {
-        let record = scene.ledger.host(host);
+    for (host, settings) in ctx.policy.hosts() {
+        let record = ctx.ledger.host(host);
         // Guests wait for the host's first memory report before they move, and for PVE's own starts
         // before they start.
         let filled = || {
-            let starts = startall_runs(scene, host);
-            record.ready.is_some()
-                && !scene.unmeasured(host)
-                && !filling(scene, moves, host)
-                && !starts
+            let starts = startall_runs(ctx, host);
+            record.ready.is_some() && !ctx.unmeasured(host) && !filling(ctx, moves, host) && !starts
         };
-        match expected(scene, host) {
+        match expected(ctx, host) {
             Some(expected) if !expected.served && filled() => {
-                let took = scene.now.duration_since(expected.began).as_secs();
+                let took = ctx.now.duration_since(expected.began).as_secs();
                 entries.push(Entry::WakeServed {
                     host: host.clone(),
                     opens: expected.opens,
@@ -193,59 +190,64 @@ pub fn entries(scene: &Scene<'_>, moves: &[PlannedMove]) -> Vec<Entry> {
                 });
             }
             Some(_) => {}
-            None => entries.extend(beginning(scene, host, settings)),
+            None => entries.extend(beginning(ctx, host, settings)),
         }
     }
     entries
 }
 
 /// Whether a guest is on its way to the host, or waits for its turn.
-pub fn filling(scene: &Scene<'_>, moves: &[PlannedMove], host: &HostName) -> bool {
+pub fn filling(ctx: &PlanContext<'_>, moves: &[PlannedMove], host: &HostName) -> bool {
     let placed = |purpose: &Move| matches!(purpose, Move::Place(_, to) if to == host);
     let planned = moves.iter().any(|planned| placed(&planned.purpose));
 
-    planned || scene.ledger.requested().filter_map(Request::brings).any(|(_, to)| to == host)
+    planned
+        || ctx
+            .ledger
+            .requested()
+            .filter_map(Request::guest_and_destination)
+            .any(|(_, to)| to == host)
 }
 
-fn beginning(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Option<Entry> {
-    let record = scene.ledger.host(host);
-    let called = scene.ledger.waking(host);
-    let called = called.is_some_and(|wake| wake.print.is_some());
-    let reasons = scene.reasons(host);
-    let early = !reasons.is_empty() && reasons.iter().all(|one| one.source == Source::Ahead);
+fn beginning(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<Entry> {
+    let record = ctx.ledger.host(host);
+    let called = ctx.ledger.waking(host);
+    let called = called.is_some_and(|wake| wake.fingerprint.is_some());
+    let reasons = ctx.reasons(host);
+    let early = !reasons.is_empty() && reasons.iter().all(|one| one.source == ReasonSource::Ahead);
     if record.member || !called || !early {
         return None;
     }
-    let Estimate { policy, opens, boot_seconds, guests, move_seconds, late_seconds, .. } =
-        estimate(scene, host, settings)?;
+    let WakeEstimate { policy, opens, boot_seconds, guests, move_seconds, late_seconds, .. } =
+        estimate(ctx, host, settings)?;
     let (host, move_seconds) = (host.clone(), move_seconds + late_seconds);
     Some(Entry::WakeEstimated { host, policy, opens, boot_seconds, guests, move_seconds })
 }
 
 /// How many guests will move to each sleeping host whose window opens soon, and how long that
 /// takes.
-pub fn fillings(scene: &Facts<'_>) -> BTreeMap<HostName, Filling> {
-    let soon: BTreeSet<&HostName> = scene
+pub fn fillings(ctx: &Facts<'_>) -> BTreeMap<HostName, IncomingGuests> {
+    let soon: BTreeSet<&HostName> = ctx
         .policy
         .hosts()
         .iter()
-        .filter(|(host, settings)| settings.tier != Tier::Low && opens_soon(scene, host))
+        .filter(|(host, settings)| settings.tier != Tier::Low && opens_soon(ctx, host))
         .map(|(host, _)| host)
         .collect();
     if soon.is_empty() {
         return BTreeMap::new();
     }
     let mut coming: BTreeMap<&HostName, Vec<Guest<'_>>> = BTreeMap::new();
-    for guest in scene.guests() {
-        if let Some(to) = goes_to(scene, &soon, guest) {
+    for guest in ctx.guests() {
+        if let Some(to) = goes_to(ctx, &soon, guest) {
             coming.entry(to).or_default().push(guest);
         }
     }
     let mut parked: BTreeMap<&HostName, (u32, Duration)> = BTreeMap::new();
-    for (vmid, record) in &scene.ledger.guests {
+    for (vmid, record) in &ctx.ledger.guests {
         if let Some((last, _)) = record.stopped() {
             let (guests, delays) = parked.entry(&last.host).or_default();
-            let facts = scene.seen.guest_facts(*vmid);
+            let facts = ctx.seen.guest_facts(*vmid);
             let delay = facts.and_then(|facts| facts.startup_seconds).unwrap_or(0);
             *guests += 1;
             *delays += Duration::from_secs(delay.into());
@@ -255,31 +257,31 @@ pub fn fillings(scene: &Facts<'_>) -> BTreeMap<HostName, Filling> {
         let guests = coming.get(host).map(Vec::as_slice).unwrap_or_default();
         let (put_away, delays) = parked.get(host).copied().unwrap_or_default();
         let starts = if put_away > 0 { STARTS_TAKE + delays } else { Duration::ZERO };
-        Filling {
+        IncomingGuests {
             guests: u32::try_from(guests.len()).unwrap_or(u32::MAX).saturating_add(put_away),
-            seconds: (moves_take(scene, host, guests) + starts).as_secs(),
+            seconds: (moves_take(ctx, host, guests) + starts).as_secs(),
         }
     };
     soon.into_iter().map(|host| (host.clone(), filling(host))).collect()
 }
 
-fn opens_soon(scene: &Facts<'_>, host: &HostName) -> bool {
-    let next = || scene.next_opening(host);
+fn opens_soon(ctx: &Facts<'_>, host: &HostName) -> bool {
+    let next = || ctx.next_opening(host);
     // A window for backups brings no guests.
-    let soon = |one: &Scheduled<'_>| one.opening.opens <= scene.now + LOOKS_AHEAD;
-    scene.seen.is_absent(host) && next().is_some_and(|one| !one.for_backups && soon(&one))
+    let soon = |one: &ScheduledWindow<'_>| one.opening.opens <= ctx.now + LOOKS_AHEAD;
+    ctx.seen.is_absent(host) && next().is_some_and(|one| !one.for_backups && soon(&one))
 }
 
 /// The sleeping host to which a running guest will move, unless a better one is on.
 fn goes_to<'a>(
-    scene: &Facts<'a>,
+    ctx: &Facts<'a>,
     soon: &BTreeSet<&'a HostName>,
     guest: Guest<'a>,
 ) -> Option<&'a HostName> {
     if guest.status != RunState::Running || guest.pinned() || may_restart(guest, true).is_err() {
         return None;
     }
-    let wanted = |host: &HostName| scene.is_low(host) || !scene.open(host).is_empty();
+    let wanted = |host: &HostName| ctx.is_low(host) || !ctx.open(host).is_empty();
     for host in guest.preferred_hosts() {
         if let Some(host) = soon.get(host) {
             return Some(*host);
@@ -292,16 +294,16 @@ fn goes_to<'a>(
 }
 
 /// How long it takes until all of them have arrived.
-fn moves_take(scene: &Facts<'_>, target: &HostName, guests: &[Guest<'_>]) -> Duration {
+fn moves_take(ctx: &Facts<'_>, target: &HostName, guests: &[Guest<'_>]) -> Duration {
     let from: BTreeSet<&HostName> = guests.iter().map(|guest| &guest.host).collect();
     let sources: Vec<&HostName> = from.into_iter().collect();
-    let mut links: Vec<Link> = sources.iter().map(|host| link(scene, host)).collect();
-    links.push(link(scene, target));
+    let mut links: Vec<Link> = sources.iter().map(|host| link(ctx, host)).collect();
+    links.push(link(ctx, target));
     let mut restarts = Duration::ZERO;
     let mut transfers = Vec::new();
     for guest in guests {
         let bytes = match guest.kind {
-            GuestKind::Vm => scene.memory(*guest).unwrap_or(0),
+            GuestKind::Vm => ctx.memory(*guest).unwrap_or(0),
             GuestKind::Ct => {
                 restarts += RESTART_TAKES;
                 0
@@ -311,8 +313,8 @@ fn moves_take(scene: &Facts<'_>, target: &HostName, guests: &[Guest<'_>]) -> Dur
         let to = sources.len();
         transfers.push(Transfer { from, to, bytes: bytes as f64, class: 0 });
     }
-    let each = bandwidth(scene).map(|bytes| bytes as f64);
-    let at_once = scene.policy.migrations().per_host.max(1);
+    let each = bandwidth(ctx).map(|bytes| bytes as f64);
+    let at_once = ctx.policy.migrations().per_host.max(1);
     Network { links: &links, each, overhead: overhead() }.schedule(&transfers, &[]).lasts
         + restarts / at_once
 }

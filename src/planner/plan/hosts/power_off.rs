@@ -14,21 +14,22 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use crate::plan::placement::capacity::Promised;
-use crate::plan::guests::drain::{Drain, drain};
-use super::grounds::grounds;
-use crate::plan::constraints::inhibit::inhibitors;
-use super::questions::backups_unseen;
-use crate::plan::constraints::rules::sent_off_since;
-use crate::plan::scene::{Scene, StageOutput};
-use crate::plan::state::{HostState, under_way};
-use spot_model::{Answer, BackupJob, HostName, Question, RunState, Vmid};
-use crate::ledger::{HALF_AN_HOUR, StopCause, Tried, Wants};
-use spot_policy::Host;
-use crate::reasons::schedule::kept_off;
-use crate::reasons::{Blocked, Desired, Guest, May, Not, blocked, outage};
-use spot_model::request::{Move, Request};
 use spot_messages::{cause, reason};
+use spot_model::request::{Move, Request};
+use spot_model::{Answer, BackupJob, HostName, Question, RunState, Vmid};
+use spot_policy::Host;
+
+use super::questions::backups_unseen;
+use super::refusal_facts::fingerprint;
+use crate::ledger::{AttemptKind, HALF_AN_HOUR, StopCause, Wants};
+use crate::plan::constraints::inhibit::inhibitors;
+use crate::plan::constraints::rules::sent_off_since;
+use crate::plan::context::{PlanContext, StageOutput};
+use crate::plan::guests::drain::{DrainStep, drain};
+use crate::plan::placement::capacity::Reservations;
+use crate::plan::state::{HostState, under_way};
+use crate::reasons::schedule::kept_off;
+use crate::reasons::{Blocked, Blocker, DesiredState, Guest, May, blocked, outage};
 
 /// A power-off that takes longer is reported.
 const SLOW_STOP: Duration = Duration::from_secs(900);
@@ -36,8 +37,8 @@ const SLOW_STOP: Duration = Duration::from_secs(900);
 const RETURNS_WITHIN: Duration = Duration::from_secs(600);
 
 #[derive(Default)]
-pub struct Off {
-    pub part: StageOutput,
+pub struct PowerOffOutput {
+    pub output: StageOutput,
     /// Hosts on their way off.
     pub sleeping: BTreeSet<HostName>,
     /// What those wait for that do not go on in this turn.
@@ -46,50 +47,54 @@ pub struct Off {
 
 /// Plans the drain and power-off of every host without a reason to be on, and the drain of those
 /// that a person drained.
-pub fn power_off(scene: &Scene<'_>, promised: &mut Promised) -> Off {
-    let mut off = Off::default();
-    for (host, case) in &scene.desired {
-        let Some(drained) = case.drained.as_ref().filter(|_| scene.seen.is_member(host)) else {
+pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOffOutput {
+    let mut off = PowerOffOutput::default();
+    for (host, case) in &ctx.desired {
+        let Some(drained) = case.drained.as_ref().filter(|_| ctx.seen.is_member(host)) else {
             continue;
         };
-        if case.left_alone.is_some() || to_rest(scene, host, case) {
+        if case.left_alone.is_some() || to_rest(ctx, host, case) {
             continue;
         }
-        off.part.add(drain(scene, promised, host).planned(host, &drained.sentence));
-        off.part.add(StageOutput::objections(&votes_suffice(scene, host, &BTreeSet::new()).err()));
+        off.output.add(drain(ctx, promised, host).planned(host, &drained.sentence));
+        off.output.add(StageOutput::objections(&votes_suffice(ctx, host, &BTreeSet::new()).err()));
     }
     let mut going: BTreeSet<HostName> = BTreeSet::new();
-    for host in candidates(scene) {
-        let (Some(settings), Some(case)) = (scene.policy.host(&host), scene.case(&host)) else {
+    for host in candidates(ctx) {
+        let (Some(settings), Some(case)) = (ctx.policy.host(&host), ctx.desired_state(&host))
+        else {
             continue;
         };
-        let (part, step) = match stopping(scene, &host) {
-            Some(part) => (part, Step::Goes),
-            None => one(scene, promised, &host, settings, case, &going),
+        let (part, step) = match stopping(ctx, &host) {
+            Some(part) => (part, PowerOffStep::Goes),
+            None => one(ctx, promised, &host, settings, case, &going),
         };
-        let under_way = under_way(scene.ledger, &host);
+        let under_way = under_way(ctx.ledger, &host);
         let sleeps = match step {
-            Step::Goes => true,
-            Step::Waits | Step::Passes => under_way,
-            Step::Stays => false,
+            PowerOffStep::Goes => true,
+            PowerOffStep::Waits | PowerOffStep::Passes => under_way,
+            PowerOffStep::Stays => false,
         };
         if sleeps {
             off.sleeping.insert(host.clone());
-            let waits = part.blocked.first().filter(|_| matches!(step, Step::Waits | Step::Passes));
+            let waits = part
+                .blocked
+                .first()
+                .filter(|_| matches!(step, PowerOffStep::Waits | PowerOffStep::Passes));
             off.waits.extend(waits.map(|blocked| (host.clone(), blocked.clone())));
         }
         // While one host goes off, no other is drained for a power-off that the votes forbid.
-        let refused = !under_way && was_refused(scene, &host);
-        if sleeps && !refused || matches!(step, Step::Passes) && scene.empty(&host) {
+        let refused = !under_way && was_refused(ctx, &host);
+        if sleeps && !refused || matches!(step, PowerOffStep::Passes) && ctx.runs_no_guest(&host) {
             going.insert(host);
         }
-        off.part.add(part);
+        off.output.add(part);
     }
     off
 }
 
 /// What a host without a reason to be on does in this turn.
-enum Step {
+enum PowerOffStep {
     /// It goes on, or its answers are on their way.
     Goes,
     /// Something prevents it that may end …
@@ -102,162 +107,165 @@ enum Step {
 
 /// The next step for a host without a reason to be on.
 fn one(
-    scene: &Scene<'_>,
-    promised: &mut Promised,
+    ctx: &PlanContext<'_>,
+    promised: &mut Reservations,
     host: &HostName,
     settings: &Host,
-    case: &Desired,
+    case: &DesiredState,
     going: &BTreeSet<HostName>,
-) -> (StageOutput, Step) {
-    let rest = Move::Rest(host.clone());
-    let may =
-        may_go_off(scene, host, settings, case).and_then(|()| votes_suffice(scene, host, going));
-    if let Err(not) = may.and_then(|()| may_try_again(scene, host)) {
-        return (StageOutput::objections([&not]), Step::Waits);
+) -> (StageOutput, PowerOffStep) {
+    let rest = Move::PowerOff(host.clone());
+    let may = may_go_off(ctx, host, settings, case).and_then(|()| votes_suffice(ctx, host, going));
+    if let Err(not) = may.and_then(|()| may_try_again(ctx, host)) {
+        return (StageOutput::objections([&not]), PowerOffStep::Waits);
     }
     // A guest that stays keeps its host on. Nothing else needs to be read as long as it does.
     let mut with_guests = promised.clone();
-    let drain = drain(scene, &mut with_guests, host);
+    let drain = drain(ctx, &mut with_guests, host);
     let objections = &drain.objections;
     if drain.requests.is_none() && !objections.is_empty() {
-        let stays = scene.drained(host) || objections.iter().any(Not::lasts);
+        let stays = ctx.drained(host) || objections.iter().any(Blocker::is_lasting);
         return (
             StageOutput::objections(objections),
-            if stays { Step::Stays } else { Step::Waits },
+            if stays { PowerOffStep::Stays } else { PowerOffStep::Waits },
         );
     }
-    let inhibitors = inhibitors(scene, host, settings, scene.empty(host));
+    let inhibitors = inhibitors(ctx, host, settings, ctx.runs_no_guest(host));
     let part = StageOutput::objections(&inhibitors);
     if !part.blocked.is_empty() {
-        let passes = !inhibitors.iter().any(Not::lasts);
-        return (part, if passes { Step::Passes } else { Step::Waits });
+        let passes = !inhibitors.iter().any(Blocker::is_lasting);
+        return (part, if passes { PowerOffStep::Passes } else { PowerOffStep::Waits });
     }
     // What is under way for the host continues while answers are missing.
     if !inhibitors.is_empty() {
-        let requests = scene.ledger.emptying(host).then(Vec::new);
-        let (drain, because) = (Drain { requests, ..Drain::default() }, cause!("step/checks"));
+        let requests = ctx.ledger.draining(host).then(Vec::new);
+        let (drain, because) =
+            (DrainStep { requests, ..DrainStep::default() }, cause!("step/checks"));
         let drain = drain.planned(host, &because);
-        return (StageOutput::moving(rest, because, vec![]).and(drain), Step::Goes);
+        return (StageOutput::moving(rest, because, vec![]).and(drain), PowerOffStep::Goes);
     }
     // A pause is named as the cause of a power-off only during its first half hour.
-    let paused = scene.ledger.host(host).pause.as_ref();
-    let explains = paused.is_none_or(|pause| scene.now < pause.since + HALF_AN_HOUR);
+    let paused = ctx.ledger.host(host).pause.as_ref();
+    let explains = paused.is_none_or(|pause| ctx.now < pause.since + HALF_AN_HOUR);
     // A drain alone switches nothing off, so it is not named as the cause.
-    let told =
-        Desired { drained: None, ..case.clone() }.texts().into_iter().next().filter(|_| explains);
+    let told = DesiredState { drained: None, ..case.clone() }
+        .texts()
+        .into_iter()
+        .next()
+        .filter(|_| explains);
     let because = told.map_or_else(|| reason!("nothing"), |told| told.sentence);
     *promised = with_guests;
     let part = match drain.requests {
         None => StageOutput::moving(rest, because, vec![Request::PowerOff { host: host.clone() }]),
         Some(_) => drain.planned(host, &because),
     };
-    (part, Step::Goes)
+    (part, PowerOffStep::Goes)
 }
 
 /// The hosts that keep their stage in a turn that plans nothing.
-pub fn begun(scene: &Scene<'_>) -> BTreeSet<HostName> {
-    candidates(scene).into_iter().filter(|host| under_way(scene.ledger, host)).collect()
+pub fn begun(ctx: &PlanContext<'_>) -> BTreeSet<HostName> {
+    candidates(ctx).into_iter().filter(|host| under_way(ctx.ledger, host)).collect()
 }
 
 /// Whether the safety check has refused the power-off of a host, and may well do so again.
-fn was_refused(scene: &Scene<'_>, host: &HostName) -> bool {
+fn was_refused(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let refused =
-        scene.ledger.refused().any(|key| key.host.as_ref() == Some(host) && key.guest.is_none());
-    let declined = scene.ledger.host(host).declined.as_ref();
-    let declined = declined.is_some_and(|it| scene.now < it.again + HALF_AN_HOUR);
-    (refused || declined) && !scene.ledger.stopping().contains(host)
+        ctx.ledger.refused().any(|key| key.host.as_ref() == Some(host) && key.guest.is_none());
+    let declined = ctx.ledger.host(host).declined.as_ref();
+    let declined = declined.is_some_and(|it| ctx.now < it.again + HALF_AN_HOUR);
+    (refused || declined) && !ctx.ledger.stopping().contains(host)
 }
 
 /// The last refusal stands until the next try.
-fn may_try_again(scene: &Scene<'_>, host: &HostName) -> May {
-    let Some(declined) = &scene.ledger.host(host).declined else { return Ok(()) };
-    let changed = |on: u64| scene.seen.whole() && on != grounds(host, scene.seen, scene.ledger);
-    if sent_off_since(scene, host, declined.since) || declined.rests_on.is_some_and(changed) {
+fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> May {
+    let Some(declined) = &ctx.ledger.host(host).declined else { return Ok(()) };
+    let changed = |on: u64| ctx.seen.is_complete() && on != fingerprint(host, ctx.seen, ctx.ledger);
+    if sent_off_since(ctx, host, declined.since) || declined.rests_on.is_some_and(changed) {
         return Ok(());
     }
-    scene.not_before(declined.again, || Blocked::declined(host, declined))
+    ctx.not_before(declined.again, || Blocked::declined(host, declined))
 }
 
-fn to_rest(scene: &Scene<'_>, host: &HostName, case: &Desired) -> bool {
-    case.wants(scene.ledger.host(host)) == Some(Wants::Rest)
+fn to_rest(ctx: &PlanContext<'_>, host: &HostName, case: &DesiredState) -> bool {
+    case.wants(ctx.ledger.host(host)) == Some(Wants::Off)
 }
 
 /// Hosts that are on and should be off: those already on their way first, then the most expensive
 /// tier.
-fn candidates(scene: &Scene<'_>) -> Vec<HostName> {
-    let mut hosts: Vec<&HostName> = scene
+fn candidates(ctx: &PlanContext<'_>) -> Vec<HostName> {
+    let mut hosts: Vec<&HostName> = ctx
         .desired
         .iter()
-        .filter(|(host, case)| to_rest(scene, host, case) && !scene.is_low(host))
+        .filter(|(host, case)| to_rest(ctx, host, case) && !ctx.is_low(host))
         .map(|(host, _)| host)
-        .filter(|host| scene.seen.is_member(host))
+        .filter(|host| ctx.seen.is_member(host))
         .collect();
 
     hosts.sort_by_key(|host| {
-        (!scene.leaves(host), std::cmp::Reverse((scene.tier(host), (*host).clone())))
+        (!ctx.is_leaving(host), std::cmp::Reverse((ctx.tier(host), (*host).clone())))
     });
     hosts.into_iter().cloned().collect()
 }
 
 /// A power-off in flight; reported when it takes long.
-fn stopping(scene: &Scene<'_>, host: &HostName) -> Option<StageOutput> {
+fn stopping(ctx: &PlanContext<'_>, host: &HostName) -> Option<StageOutput> {
     let power_off = Request::PowerOff { host: host.clone() };
-    let mut in_flight = scene.ledger.in_flight();
-    let asked = in_flight.find(|(_, _, asked)| asked.request == power_off)?.2.asked;
+    let mut in_flight = ctx.ledger.in_flight();
+    let asked = in_flight.find(|(_, _, asked)| asked.request == power_off)?.2.requested_at;
     let mut part =
-        StageOutput::moving(Move::Rest(host.clone()), cause!("step/shutting_down"), vec![]);
-    if !scene.before(asked + SLOW_STOP) {
+        StageOutput::moving(Move::PowerOff(host.clone()), cause!("step/shutting_down"), vec![]);
+    if !ctx.waits_until(asked + SLOW_STOP) {
         part.add(StageOutput::blocked(blocked!("slow_stop", host, since = asked)));
     }
     Some(part)
 }
 
-fn may_go_off(scene: &Scene<'_>, host: &HostName, settings: &Host, case: &Desired) -> May {
-    let record = scene.ledger.host(host);
-    let busy = |with: String| blocked!("busy", host, with).yet();
-    match scene.state(host) {
-        HostState::ShutByOthers => return blocked!("busy/shut", host).yet(),
+fn may_go_off(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, case: &DesiredState) -> May {
+    let record = ctx.ledger.host(host);
+    let busy = |with: String| blocked!("busy", host, with).temporary();
+    match ctx.state(host) {
+        HostState::ShutByOthers => return blocked!("busy/shut", host).temporary(),
         HostState::Waking(_) => return busy(cause!("starting/it")),
         _ if record.undecided() => return busy(cause!("boot_unread")),
         HostState::On
-        | HostState::Sleeping(_)
+        | HostState::ShuttingDown(_)
         | HostState::Off
         | HostState::Lost
         | HostState::Unknown => {}
     }
-    crate::plan::constraints::machines::may_go_off(scene, host, settings, case)?;
+    crate::plan::constraints::machines::may_go_off(ctx, host, settings, case)?;
     let commanded = case.commanded();
-    if let Some((guest, on)) = may_return(scene, host) {
+    if let Some((guest, on)) = may_return(ctx, host) {
         return busy(cause!("arriving", guest, on));
-    } else if let Some(guest) = to_be_restarted(scene, host).filter(|_| !commanded) {
+    } else if let Some(guest) = to_be_restarted(ctx, host).filter(|_| !commanded) {
         return busy(cause!("arriving/again", guest));
     }
 
     if !commanded {
-        backups_known(scene, host)?;
+        backups_known(ctx, host)?;
     }
-    if !commanded && !scene.proven(host) {
+    if !commanded && !ctx.proven(host) {
         let changed = record.proof.is_some().then(|| cause!("wake_changed"));
         return match record.unproven_because.clone().or(changed) {
-            Some(why) => blocked!("unproven/lost", host, why).never(),
-            None => blocked!("unproven", host).never(),
+            Some(why) => blocked!("unproven/lost", host, why).lasting(),
+            None => blocked!("unproven", host).lasting(),
         };
     }
-    let at_once = case.sent_off(record) || outage::of(scene, host, None).is_some();
-    if let Some(since) = record.booted.max(record.came).filter(|_| !at_once) {
-        scene.not_before(since + settings.min_on, || blocked!("min_on", host))?;
+    let at_once = case.commanded_off(record) || outage::of(ctx, host, None).is_some();
+    if let Some(since) = record.booted.max(record.came_up).filter(|_| !at_once) {
+        ctx.not_before(since + settings.min_on, || blocked!("min_on", host))?;
     }
-    let Some(failed) = record.failure(Tried::PowerOff) else { return Ok(()) };
-    scene.not_before(failed.until(Tried::PowerOff), || blocked!("stop_failing", host))
+    let Some(failed) = record.failure(AttemptKind::PowerOff) else { return Ok(()) };
+    ctx.not_before(failed.until(AttemptKind::PowerOff), || blocked!("stop_failing", host))
 }
 
 /// A host that is on for PVE's backups stays on while their schedule is unknown.
-fn backups_known(scene: &Scene<'_>, host: &HostName) -> May {
+fn backups_known(ctx: &PlanContext<'_>, host: &HostName) -> May {
     let untimed = |job: &BackupJob| {
-        let mut wanted = scene.policy.backups(host);
+        let mut wanted = ctx.policy.backups(host);
         job.untimed() && wanted.any(|(_, wanted)| Some(&wanted.storage) == job.storage.as_ref())
     };
-    let why = match scene.seen.answers.get(&Question::BackupJobs).map(|read| &read.answer) {
+    let why = match ctx.seen.answers.get(&Question::BackupJobs).map(|read| &read.answer) {
         Some(Ok(Answer::BackupJobs(jobs))) if jobs.iter().any(untimed) => {
             "PVE names no next run of one"
         }
@@ -265,53 +273,54 @@ fn backups_known(scene: &Scene<'_>, host: &HostName) -> May {
         Some(Err(gap)) => &gap.why,
         None => "spot is reading them",
     };
-    backups_unseen(scene, host, why).map_or(Ok(()), Blocked::yet)
+    backups_unseen(ctx, host, why).map_or(Ok(()), Blocked::temporary)
 }
 
 /// A guest that stopped with `host` and may not stay down. For a while after the host is ready or
 /// its last reason has ended, it is started first, and then leaves like any other.
-fn to_be_restarted(scene: &Scene<'_>, host: &HostName) -> Option<Vmid> {
+fn to_be_restarted(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
     let restarts = |guest: &Guest<'_>| {
         let with_host = matches!(guest.record.stopped(), Some((_, StopCause::WithHost)));
         let stays_down = guest.rule.is_some_and(|rule| rule.otherwise.interrupts());
-        with_host && guest.lies() && !stays_down && !guest.preemptible() && scene.should_run(*guest)
+        with_host
+            && guest.is_plainly_stopped()
+            && !stays_down
+            && !guest.preemptible()
+            && ctx.should_run(*guest)
     };
-    let guest = scene.guests_on(host).find(restarts).filter(|_| scene.open_to_guests(host))?;
-    let since = scene.ledger.host(host).ready.max(scene.ends.get(host).and_then(|end| end.at))?;
-    let waits = !kept_off(scene, host) && !under_way(scene.ledger, host);
-    (waits && scene.before(since + RETURNS_WITHIN)).then_some(guest.vmid)
+    let guest = ctx.guests_on(host).find(restarts).filter(|_| ctx.open_to_guests(host))?;
+    let since = ctx.ledger.host(host).ready.max(ctx.ends.get(host).and_then(|end| end.at))?;
+    let waits = !kept_off(ctx, host) && !under_way(ctx.ledger, host);
+    (waits && ctx.waits_until(since + RETURNS_WITHIN)).then_some(guest.vmid)
 }
 
 /// A guest that was stopped to leave `host` and does not run on its target yet. It may have to come
 /// back, which is impossible once `host` is off.
-fn may_return(scene: &Scene<'_>, host: &HostName) -> Option<(Vmid, HostName)> {
-    scene.ledger.guests.iter().find_map(|(vmid, record)| {
+fn may_return(ctx: &PlanContext<'_>, host: &HostName) -> Option<(Vmid, HostName)> {
+    ctx.ledger.guests.iter().find_map(|(vmid, record)| {
         let placed = record.placed.as_ref().filter(|placed| placed.from == *host)?;
-        let look = scene.seen.guests.get(vmid)?;
+        let look = ctx.seen.guests.get(vmid)?;
         let lies = look.host == placed.to && look.status == RunState::Stopped;
-        let failed = record.failures.contains_key(&Tried::Restart) && record.should_run();
-        let lately = failed && lies && scene.before(placed.at + RETURNS_WITHIN);
+        let failed = record.failures.contains_key(&AttemptKind::Restart) && record.should_run();
+        let lately = failed && lies && ctx.waits_until(placed.at + RETURNS_WITHIN);
         lately.then(|| (*vmid, placed.to.clone()))
     })
 }
 
 /// A power-off that the votes forbid is not begun. This counts configured votes, and the QDevice as
 /// voting; the gate decides by the votes that count at that moment.
-fn votes_suffice(scene: &Scene<'_>, host: &HostName, going: &BTreeSet<HostName>) -> May {
-    let voteless =
-        scene.ledger.votes.as_ref().is_some_and(|(_, votes)| votes.get(host) == Some(&0));
-    let members = scene.seen.members();
+fn votes_suffice(ctx: &PlanContext<'_>, host: &HostName, going: &BTreeSet<HostName>) -> May {
+    let voteless = ctx.ledger.votes.as_ref().is_some_and(|(_, votes)| votes.get(host) == Some(&0));
+    let members = ctx.seen.members();
     let mut stay = &members - going;
-    stay.retain(|one| {
-        one != host && !scene.drained(one) && !scene.seen.in_maintenance.contains(one)
-    });
-    let Some(count) = scene.ledger.vote_count(&stay, true) else { return Ok(()) };
-    let needed = count.needed.saturating_add(scene.policy.quorum().spare);
-    if count.present >= needed || voteless || scene.seen.is_machine(host) {
+    stay.retain(|one| one != host && !ctx.drained(one) && !ctx.seen.in_maintenance.contains(one));
+    let Some(count) = ctx.ledger.vote_count(&stay, true) else { return Ok(()) };
+    let needed = count.needed.saturating_add(ctx.policy.quorum().spare);
+    if count.present >= needed || voteless || ctx.seen.is_machine(host) {
         return Ok(());
     }
     let gone = members.difference(&stay).filter(|one| *one != host);
     let gone: String = gone.map(|one| format!(" and {one}, which is leaving,")).collect();
     let remaining = spot_model::quorum::votes(count.present);
-    blocked!("votes_short", hosts = format!("{host}{gone}"), remaining, needed).host(host).never()
+    blocked!("votes_short", hosts = format!("{host}{gone}"), remaining, needed).host(host).lasting()
 }

@@ -3,15 +3,16 @@
 
 use std::time::Duration;
 
-use crate::plan::reports::missed::missed;
-use crate::plan::constraints::rights;
-use crate::plan::scene::{Scene, StageOutput};
-use crate::plan::state::is_outside;
 use spot_model::{Answer, BackupJob, DeviceLink, HostName, Question};
-use crate::ledger::Presence;
 use spot_policy::Host;
+
 use crate::detect::READY_TWICE_APART;
-use crate::reasons::{Blocked, Brings, blocked, knock};
+use crate::ledger::Presence;
+use crate::plan::constraints::rights;
+use crate::plan::context::{PlanContext, StageOutput};
+use crate::plan::reports::missed_backups::missed;
+use crate::plan::state::is_outside;
+use crate::reasons::{Blocked, GuestScope, blocked, knock};
 
 /// How often a quorum report is read again if it shows no active QDevice, or nothing: each runs
 /// dozens of commands on the host that writes it.
@@ -38,72 +39,72 @@ const SCHEDULED_WITHIN: Duration = Duration::from_secs(60);
 /// … and sooner after a failure to read them.
 const BACKUPS_AFTER_A_GAP: Duration = Duration::from_secs(120);
 
-pub fn ask(scene: &Scene<'_>) -> StageOutput {
-    votes(scene);
-    readiness(scene);
-    outside(scene);
-    crate::plan::constraints::machines::ask(scene);
-    knock::unread(scene).into_iter().for_each(|guest| scene.ask_facts(guest));
+pub fn ask(ctx: &PlanContext<'_>) -> StageOutput {
+    votes(ctx);
+    readiness(ctx);
+    outside(ctx);
+    crate::plan::constraints::machines::ask(ctx);
+    knock::unread(ctx).into_iter().for_each(|guest| ctx.ask_facts(guest));
     let unknown =
         |(guest, host): (spot_model::Vmid, &HostName)| blocked!("knock_unread", host, guest);
-    let mut blocked = rights::missing(scene);
-    super::ways::measure(scene);
-    blocked.extend(super::ways::unknown_ways(scene.policy, scene.seen));
-    blocked.extend(knock::unknown(scene).map(unknown));
-    StageOutput { blocked, ..StageOutput::default() }.and(backups(scene))
+    let mut blocked = rights::missing(ctx);
+    super::ways::measure(ctx);
+    blocked.extend(super::ways::unknown_ways(ctx.policy, ctx.seen));
+    blocked.extend(knock::unknown(ctx).map(unknown));
+    StageOutput { blocked, ..StageOutput::default() }.and(backups(ctx))
 }
 
 /// The configured votes are read again only when corosync.conf has changed.
-fn votes(scene: &Scene<'_>) {
-    let Some(version) = scene.seen.config_version else { return };
-    if scene.ledger.votes.as_ref().is_none_or(|(at, _)| *at != version) {
-        scene.ask(Question::ConfiguredVotes);
+fn votes(ctx: &PlanContext<'_>) {
+    let Some(version) = ctx.seen.config_version else { return };
+    if ctx.ledger.votes.as_ref().is_none_or(|(at, _)| *at != version) {
+        ctx.ask(Question::ConfiguredVotes);
     }
     // A QDevice that did not vote may have recovered, so it is asked about again.
-    let device_known = match scene.ledger.device {
+    let device_known = match ctx.ledger.device {
         Some((at, votes, cast)) => at == version && (votes == 0 || cast),
         None => false,
     };
-    let Some(host) = &scene.seen.seen_from else { return };
+    let Some(host) = &ctx.seen.seen_from else { return };
     let link = Question::Device(host.clone());
-    if let Some((_, 1.., cast)) = scene.ledger.device {
+    if let Some((_, 1.., cast)) = ctx.ledger.device {
         let again = if cast { DEVICE_AFTER } else { DEVICE_AWAITED };
-        scene.ask_every(link.clone(), again);
+        ctx.ask_every(link.clone(), again);
     }
     let report = Question::Evidence(host.clone());
     // This includes a failed or empty report: an immediate retry would not help.
-    let lately = scene.seen.answers.get(&report).is_some_and(|known| {
-        let of_this_version = scene.ledger.config_changed.is_none_or(|at| known.asked.civil >= at);
-        of_this_version && scene.seen.turn_began.since(known.asked) <= RECOUNTED_AFTER
+    let lately = ctx.seen.answers.get(&report).is_some_and(|known| {
+        let of_this_version = ctx.ledger.config_changed.is_none_or(|at| known.asked.civil >= at);
+        of_this_version && ctx.seen.turn_began.since(known.asked) <= RECOUNTED_AFTER
     });
-    let connected = scene.seen.last(&link) == Some(&Answer::Device(DeviceLink::Connected));
-    let again = scene.seen.age(&report).is_some_and(|age| age > REPORT_AWAITED);
-    let back = connected && again && scene.seen.age(&link) < scene.seen.age(&report);
+    let connected = ctx.seen.last_answer(&link) == Some(&Answer::Device(DeviceLink::Connected));
+    let again = ctx.seen.age(&report).is_some_and(|age| age > REPORT_AWAITED);
+    let back = connected && again && ctx.seen.age(&link) < ctx.seen.age(&report);
     if !device_known && (!lately || back) {
-        scene.ask(report);
+        ctx.ask(report);
     }
 }
 
 /// Hosts that are coming up are asked about their progress.
-fn readiness(scene: &Scene<'_>) {
-    for host in scene.seen.hosts.keys() {
-        let record = scene.ledger.host(host);
-        let settings = scene.policy.host(host);
+fn readiness(ctx: &PlanContext<'_>) {
+    for host in ctx.seen.hosts.keys() {
+        let record = ctx.ledger.host(host);
+        let settings = ctx.policy.host(host);
         let coming = record.member && (record.ready.is_none() || record.undecided());
-        if coming && due(scene, host, settings) {
-            scene.ask(Question::Readiness(host.clone()));
+        if coming && due(ctx, host, settings) {
+            ctx.ask(Question::Readiness(host.clone()));
             // PVE lists the guests of a host without their state until its first report.
-            if record.answering.is_some() && !scene.seen.is_machine(host) {
-                scene.ask(Question::LiveGuests(host.clone()));
+            if record.answering.is_some() && !ctx.seen.is_machine(host) {
+                ctx.ask(Question::LiveGuests(host.clone()));
             }
         }
         // A guest with a lease of its own starts as soon as its host is ready, so its configuration
         // is read beforehand.
-        for reason in scene.reasons(host).iter().filter(|_| coming && record.answering.is_some()) {
-            if let Brings::Only(guest) = reason.guests
-                && scene.seen.last(&Question::Guest(guest)).is_none()
+        for reason in ctx.reasons(host).iter().filter(|_| coming && record.answering.is_some()) {
+            if let GuestScope::Only(guest) = reason.guests
+                && ctx.seen.last_answer(&Question::Guest(guest)).is_none()
             {
-                scene.ask_facts(guest);
+                ctx.ask_facts(guest);
             }
         }
     }
@@ -111,82 +112,82 @@ fn readiness(scene: &Scene<'_>) {
 
 /// A host that is not a member may still be up, because its network was late. A sleeping host is
 /// not contacted, because some network cards wake on any packet.
-fn outside(scene: &Scene<'_>) {
-    for (host, look) in &scene.seen.hosts {
+fn outside(ctx: &PlanContext<'_>) {
+    for (host, look) in &ctx.seen.hosts {
         if look.member != Some(false) || !look.addressed {
             continue;
         }
-        let record = scene.ledger.host(host);
-        let called = scene.ledger.waking(host);
+        let record = ctx.ledger.host(host);
+        let called = ctx.ledger.waking(host);
         let again = match called {
-            Some(wake) if !scene.before(wake.since + CALLED_FOR) => UP_AGAIN,
-            None if is_outside(scene.seen, host) => UP_AGAIN,
+            Some(wake) if !ctx.waits_until(wake.since + CALLED_FOR) => UP_AGAIN,
+            None if is_outside(ctx.seen, host) => UP_AGAIN,
             None if record.presence() == Presence::Lost => STUCK_AGAIN,
             Some(_) | None => continue,
         };
-        scene.ask_every(Question::Up(host.clone()), again);
+        ctx.ask_every(Question::Up(host.clone()), again);
     }
 }
 
 /// Whether a host that is up is asked again about its progress: always while it is coming up, once
 /// more when it has answered, and occasionally once it is overdue.
-fn due(scene: &Scene<'_>, host: &HostName, settings: Option<&Host>) -> bool {
-    let record = scene.ledger.host(host);
+fn due(ctx: &PlanContext<'_>, host: &HostName, settings: Option<&Host>) -> bool {
+    let record = ctx.ledger.host(host);
     if let (Some(answering), None) = (record.answering, record.ready) {
-        return !scene.before(answering + READY_TWICE_APART);
+        return !ctx.waits_until(answering + READY_TWICE_APART);
     }
-    let overdue = settings.is_none_or(|settings| overdue(scene, host, settings));
+    let overdue = settings.is_none_or(|settings| overdue(ctx, host, settings));
     if !overdue {
         return true;
     }
     // No host gets ready in a cluster without quorum.
-    let asked = scene.seen.age(&Question::Readiness(host.clone()));
-    scene.seen.quorate != Some(false) && asked.is_none_or(|age| age >= STUCK_AGAIN)
+    let asked = ctx.seen.age(&Question::Readiness(host.clone()));
+    ctx.seen.quorate != Some(false) && asked.is_none_or(|age| age >= STUCK_AGAIN)
 }
 
 /// Whether a host has been up longer than it may take to get ready.
-pub fn overdue(scene: &Scene<'_>, host: &HostName, settings: &Host) -> bool {
-    let since = scene.ledger.host(host).since;
-    since.is_some_and(|since| scene.now >= since + settings.boot_within)
+pub fn overdue(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> bool {
+    let since = ctx.ledger.host(host).since;
+    since.is_some_and(|since| ctx.now >= since + settings.boot_within)
 }
 
 /// PVE's backup jobs are read often while a policy opens windows for them; otherwise occasionally,
 /// and whenever one was due. Once a job is due PVE names only its next run, so the job must have
 /// been read before; otherwise a host is drained just as its backup begins.
-fn backups(scene: &Scene<'_>) -> StageOutput {
-    let by_policy = scene.policy.rules().iter().any(|rule| rule.for_backups.is_some());
+fn backups(ctx: &PlanContext<'_>) -> StageOutput {
+    let by_policy = ctx.policy.rules().iter().any(|rule| rule.for_backups.is_some());
     let passed = |job: &BackupJob| {
-        job.enabled && job.next_run.is_some_and(|at| at + SCHEDULED_WITHIN < scene.now)
+        job.enabled && job.next_run.is_some_and(|at| at + SCHEDULED_WITHIN < ctx.now)
     };
-    let again = match scene.seen.last(&Question::BackupJobs) {
+    let again = match ctx.seen.last_answer(&Question::BackupJobs) {
         Some(_) if by_policy => BACKUPS_AGAIN,
         Some(Answer::BackupJobs(jobs)) if jobs.iter().any(passed) => BACKUPS_AGAIN,
         Some(_) => BACKUPS_SELDOM,
         None if by_policy => BACKUPS_AFTER_A_GAP,
         None => BACKUPS_AGAIN,
     };
-    if scene.seen.age(&Question::BackupJobs).is_none_or(|age| age >= again) {
-        scene.ask(Question::BackupJobs);
-        scene.ask(Question::Storages);
+    if ctx.seen.age(&Question::BackupJobs).is_none_or(|age| age >= again) {
+        ctx.ask(Question::BackupJobs);
+        ctx.ask(Question::Storages);
     }
-    let gap = scene.seen.gap(&Question::BackupJobs);
+    let gap = ctx.seen.gap(&Question::BackupJobs);
     let told = gap.into_iter().flat_map(|gap| {
-        scene.policy.hosts().keys().filter_map(move |host| backups_unseen(scene, host, &gap.why))
+        ctx.policy.hosts().keys().filter_map(move |host| backups_unseen(ctx, host, &gap.why))
     });
     let mut told: Vec<Blocked> = told.collect();
     if let (Some(Answer::BackupJobs(jobs)), Some(Answer::Storages(storages))) =
-        (scene.seen.last(&Question::BackupJobs), scene.seen.last(&Question::Storages))
+        (ctx.seen.last_answer(&Question::BackupJobs), ctx.seen.last_answer(&Question::Storages))
     {
-        let missed = missed(scene, jobs, storages);
+        let missed = missed(ctx, jobs, storages);
         // Hosts that are on for their votes are on at that time too.
-        let kept_on = |host: &HostName| scene.quorum_hosts.keeps_on(host);
+        let kept_on = |host: &HostName| ctx.quorum_hosts.keeps_on(host);
         told.extend(missed.into_iter().filter(|one| !one.host.as_ref().is_some_and(kept_on)));
     }
     StageOutput { blocked: told, ..StageOutput::default() }
 }
 
 /// The block of a host that a policy keeps on for backups whose schedule is unknown.
-pub fn backups_unseen(scene: &Scene<'_>, host: &HostName, why: &str) -> Option<Blocked> {
-    let (policy, _) = scene.policy.backups(host).next()?;
+pub fn backups_unseen(ctx: &PlanContext<'_>, host: &HostName, why: &str) -> Option<Blocked> {
+    let (policy, _) = ctx.policy.backups(host).next()?;
     Some(blocked!("backups_unseen", host, policy, why))
 }

@@ -7,15 +7,15 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use crate::plan::scene::Scene;
 use spot_model::machine::OFF_PROVEN_AFTER;
-use spot_model::{HostName, Observation, PACKET, Question, WayKind};
+use spot_model::request::{Request, WakeStep};
+use spot_model::undertaking::WakeAttempt;
+use spot_model::{HostName, Observation, PACKET, PowerDeviceKind, Question};
 use spot_policy::{Host, Policy};
+
+use crate::plan::context::PlanContext;
 use crate::reasons::ways::{untested, usable};
 use crate::reasons::{Blocked, Facts, blocked};
-use spot_model::request::{Request, WakeStep};
-use spot_model::undertaking::WayTry;
 
 /// When the first packets are sent, counted from the beginning of a wake.
 pub const FIRST_PACKETS: [Duration; 5] = [
@@ -39,11 +39,11 @@ const MEASURED_EVERY: Duration = Duration::from_secs(25);
 pub const MEASURED_FOR: Duration = Duration::from_secs(600);
 
 /// What a wake does in this turn.
-pub enum Next {
+pub enum NextWakeAction {
     Send(Request),
     Wait,
     /// Every way has had its time.
-    Spent,
+    Exhausted,
 }
 
 /// The pause after so many rounds of packets.
@@ -55,31 +55,36 @@ pub fn pause_after(rounds: u32) -> Duration {
     }
 }
 
-pub fn next(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Next {
-    let open = scene.ledger.waking(host);
+pub fn next(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWakeAction {
+    let open = ctx.ledger.waking(host);
     let tried = open.map_or(&[][..], |open| &open.ways);
-    let mut ways = usable(scene, host);
-    ways.sort_by_key(|way| !untested(scene, host, way));
-    let sees_off = |way: &&&String| scene.seen.ways.get(**way).is_some_and(|seen| seen.sees_off);
+    let mut ways = usable(ctx, host);
+    ways.sort_by_key(|way| !untested(ctx, host, way));
+    let sees_off = |way: &&&String| ctx.seen.ways.get(**way).is_some_and(|seen| seen.sees_off);
     let off: Vec<&&String> =
-        ways.iter().filter(sees_off).filter(|way| shows_off(scene, way)).collect();
+        ways.iter().filter(sees_off).filter(|way| shows_off(ctx, way)).collect();
     let following = ways.iter().find(|way| tried.iter().all(|tried| tried.way != ***way));
-    let send = |way: &str, cut| Next::Send(request(host, settings, way, cut));
-    let pass_on = || following.map_or(Next::Spent, |way| send(way, false));
+    let send = |way: &str, cut| NextWakeAction::Send(request(host, settings, way, cut));
+    let pass_on = || following.map_or(NextWakeAction::Exhausted, |way| send(way, false));
     let Some(now) = tried.last().filter(|now| now.is_cut() || ways.contains(&&now.way)) else {
         return pass_on();
     };
-    let kind = scene.seen.ways.get(&now.way).map(|seen| seen.kind);
-    let minute_after = |at: Timestamp| !scene.before(at + OFF_PROVEN_AFTER);
-    let in_vain = now.taken.is_some_and(minute_after);
-    if kind == Some(WayKind::Socket) && in_vain && now.cut.is_none() && off.contains(&&&now.way) {
+    let kind = ctx.seen.ways.get(&now.way).map(|seen| seen.kind);
+    let minute_after = |at: Timestamp| !ctx.waits_until(at + OFF_PROVEN_AFTER);
+    let in_vain = now.accepted_at.is_some_and(minute_after);
+    if kind == Some(PowerDeviceKind::Socket)
+        && in_vain
+        && now.cut.is_none()
+        && off.contains(&&&now.way)
+    {
         return send(&now.way, true);
     }
     let unreached = now.rounds == now.undelivered && minute_after(now.since);
     // Another way may see the host off a moment before this socket does.
-    let may_cut = now.cut.is_none() && kind == Some(WayKind::Socket) && sees_off(&&&now.way);
+    let may_cut =
+        now.cut.is_none() && kind == Some(PowerDeviceKind::Socket) && sees_off(&&&now.way);
     let failed = unreached || in_vain && !off.is_empty() && !may_cut;
-    let over = !scene.before(now.cut.unwrap_or(now.since) + settings.boot_within);
+    let over = !ctx.waits_until(now.cut.unwrap_or(now.since) + settings.boot_within);
     // A socket that was switched off is never given up: the request is repeated until it is on
     // again.
     if !now.is_cut() && (over || failed && following.is_some()) {
@@ -87,48 +92,48 @@ pub fn next(scene: &Scene<'_>, host: &HostName, settings: &Host) -> Next {
     }
     let last = open.and_then(|open| open.last_wake_round).unwrap_or(now.since);
     match pause(now, kind) {
-        Some(pause) if !scene.before(last + pause) => send(&now.way, false),
-        Some(_) | None => Next::Wait,
+        Some(pause) if !ctx.waits_until(last + pause) => send(&now.way, false),
+        Some(_) | None => NextWakeAction::Wait,
     }
 }
 
 /// The pause before a way is asked again; `None` if it is not.
-fn pause(tried: &WayTry, kind: Option<WayKind>) -> Option<Duration> {
+fn pause(tried: &WakeAttempt, kind: Option<PowerDeviceKind>) -> Option<Duration> {
     match kind {
         _ if tried.is_cut() => Some(CUT_FOR),
         None => Some(pause_after(tried.rounds)),
-        Some(WayKind::Bmc | WayKind::Socket) => Some(EVERY),
-        Some(WayKind::Button | WayKind::Meter) => {
+        Some(PowerDeviceKind::Bmc | PowerDeviceKind::Socket) => Some(EVERY),
+        Some(PowerDeviceKind::Button | PowerDeviceKind::Meter) => {
             (tried.rounds == tried.undelivered).then_some(EVERY)
         }
     }
 }
 
 fn request(host: &HostName, settings: &Host, way: &str, cut: bool) -> Request {
-    let step = WakeStep { way: way.to_owned(), cut, print: settings.wake_print() };
-    let ways = if step.switches() { Vec::new() } else { settings.ways() };
+    let step = WakeStep { way: way.to_owned(), cut, fingerprint: settings.wake_fingerprint() };
+    let ways = if step.uses_power_device() { Vec::new() } else { settings.ways() };
     Request::Wake { host: host.clone(), ways, by: Some(step) }
 }
 
 /// Whether `way` has shown its host off for a minute; it is read again in time.
-fn shows_off(scene: &Scene<'_>, way: &str) -> bool {
-    scene.ask_every(Question::Power(way.to_owned()), READ_EVERY);
-    scene.seen.power(way, READING_COUNTS).is_some_and(|power| power.proves_off())
+fn shows_off(ctx: &PlanContext<'_>, way: &str) -> bool {
+    ctx.ask_every(Question::Power(way.to_owned()), READ_EVERY);
+    ctx.seen.power(way, READING_COUNTS).is_some_and(|power| power.proves_off())
 }
 
 /// Whether a wake has switched the socket of `host` off. It is switched on again even if the reason
 /// has ended meanwhile: without it, not even the power button works.
 pub fn is_cut(facts: &Facts<'_>, host: &HostName) -> bool {
     let open = facts.ledger.waking(host);
-    open.and_then(|open| open.ways.last()).is_some_and(WayTry::is_cut)
+    open.and_then(|open| open.ways.last()).is_some_and(WakeAttempt::is_cut)
 }
 
 /// Reads the meters that the policy names.
-pub fn measure(scene: &Scene<'_>) {
-    let named = scene.policy.hosts().values().filter_map(|settings| settings.watts.from.as_ref());
+pub fn measure(ctx: &PlanContext<'_>) {
+    let named = ctx.policy.hosts().values().filter_map(|settings| settings.watts.from.as_ref());
     named
-        .filter(|way| measures(scene.seen, way))
-        .for_each(|way| scene.ask_every(Question::Power(way.clone()), MEASURED_EVERY));
+        .filter(|way| measures(ctx.seen, way))
+        .for_each(|way| ctx.ask_every(Question::Power(way.clone()), MEASURED_EVERY));
 }
 
 fn measures(seen: &Observation, way: &str) -> bool {
@@ -139,7 +144,8 @@ fn measures(seen: &Observation, way: &str) -> bool {
 pub fn unknown_ways(policy: &Policy, seen: &Observation) -> Vec<Blocked> {
     let mut blocked = Vec::new();
     for (host, settings) in policy.hosts() {
-        let switches = |way: &str| seen.ways.get(way).is_some_and(|way| way.kind != WayKind::Meter);
+        let switches =
+            |way: &str| seen.ways.get(way).is_some_and(|way| way.kind != PowerDeviceKind::Meter);
         for way in settings.wake.by.iter().filter(|way| *way != PACKET && !switches(way)) {
             blocked.push(blocked!(MACHINES, "way_unknown", host, way));
         }

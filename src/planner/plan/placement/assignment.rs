@@ -21,7 +21,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The free capacity of a host.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Room {
+pub struct HostCapacity {
     /// Memory for guests: what is free now, minus the reserve and what is promised to others.
     pub free_bytes: u64,
     /// Unused processor capacity, in thousandths of a core.
@@ -42,7 +42,7 @@ pub struct Workload {
     /// Workloads with the same group name stay in different rooms.
     pub apart: Option<String>,
     /// Where it may go; among equals the first one wins.
-    pub choices: Vec<Choice>,
+    pub choices: Vec<PlaceOption>,
 }
 
 impl Workload {
@@ -53,7 +53,7 @@ impl Workload {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Choice {
+pub struct PlaceOption {
     pub place: Place,
     /// 0 is the most preferred.
     pub rank: u32,
@@ -96,18 +96,18 @@ pub struct Shortfall {
     /// Workloads without a place, as few as were found.
     pub left_over: Vec<usize>,
     /// What each possible room lacks for each of them, with all others in place.
-    pub lacks: Vec<Lack>,
+    pub lacks: Vec<ResourceLack>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Lack {
+pub struct ResourceLack {
     pub workload: usize,
     pub room: usize,
-    pub what: Missing,
+    pub what: MissingResource,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Missing {
+pub enum MissingResource {
     Memory {
         bytes: u64,
     },
@@ -123,7 +123,7 @@ pub enum Missing {
 }
 
 /// A place for every workload, in their order; or the workloads left over, and what is missing.
-pub fn assign(rooms: &[Room], workloads: &[Workload]) -> Result<Vec<Place>, Shortfall> {
+pub fn assign(rooms: &[HostCapacity], workloads: &[Workload]) -> Result<Vec<Place>, Shortfall> {
     search::best(rooms, workloads)
 }
 
@@ -131,7 +131,7 @@ pub fn assign(rooms: &[Room], workloads: &[Workload]) -> Result<Vec<Place>, Shor
 /// out.
 #[derive(Clone)]
 struct Draft<'a> {
-    rooms: &'a [Room],
+    rooms: &'a [HostCapacity],
     workloads: &'a [Workload],
     free_bytes: Vec<u64>,
     taken_millicores: Vec<u64>,
@@ -141,8 +141,8 @@ struct Draft<'a> {
 }
 
 impl<'a> Draft<'a> {
-    fn new(rooms: &'a [Room], workloads: &'a [Workload]) -> Draft<'a> {
-        let disks = |room: &'a Room| {
+    fn new(rooms: &'a [HostCapacity], workloads: &'a [Workload]) -> Draft<'a> {
+        let disks = |room: &'a HostCapacity| {
             room.storages.iter().map(|(name, bytes)| (name.as_str(), *bytes)).collect()
         };
         Draft {
@@ -157,7 +157,7 @@ impl<'a> Draft<'a> {
     }
 
     /// Why a workload cannot go to a place; only the first cause.
-    fn missing(&self, workload: usize, place: Place) -> Option<Missing> {
+    fn missing(&self, workload: usize, place: Place) -> Option<MissingResource> {
         let wants = &self.workloads[workload];
         let room = match place {
             Place::Away => return None,
@@ -166,25 +166,27 @@ impl<'a> Draft<'a> {
         let met =
             wants.apart.as_ref().is_some_and(|name| self.groups[room].contains(name.as_str()));
         if met {
-            return Some(Missing::Apart);
+            return Some(MissingResource::Apart);
         }
         if matches!(place, Place::Stay(_)) {
             return None;
         }
         if wants.memory_bytes > self.free_bytes[room] {
-            return Some(Missing::Memory { bytes: wants.memory_bytes - self.free_bytes[room] });
+            return Some(MissingResource::Memory {
+                bytes: wants.memory_bytes - self.free_bytes[room],
+            });
         }
         let busy = self.taken_millicores[room].saturating_add(wants.millicores);
         if self.rooms[room].most_millicores.is_some_and(|most| busy > most) {
-            return Some(Missing::Processors);
+            return Some(MissingResource::Processors);
         }
         wants.disks.iter().find_map(|(name, bytes)| {
             let Some(free) = self.free_disks[room].get(name.as_str()) else {
                 // This also applies to a volume without a size, such as a container's directory.
-                return Some(Missing::Storage { name: name.clone(), bytes: None });
+                return Some(MissingResource::Storage { name: name.clone(), bytes: None });
             };
             let bytes = bytes.checked_sub(*free).filter(|missing| *missing > 0)?;
-            Some(Missing::Storage { name: name.clone(), bytes: Some(bytes) })
+            Some(MissingResource::Storage { name: name.clone(), bytes: Some(bytes) })
         })
     }
 
@@ -199,7 +201,7 @@ impl<'a> Draft<'a> {
     }
 
     /// The cost of putting the workload there now.
-    fn price(&self, workload: usize, choice: Choice) -> Cost {
+    fn price(&self, workload: usize, choice: PlaceOption) -> Cost {
         let strain = match choice.place {
             Place::Stay(_) | Place::Away => 0,
             Place::Room(room) => {
@@ -277,12 +279,12 @@ impl<'a> Draft<'a> {
     fn shortfall(&self) -> Shortfall {
         let left_over: Vec<usize> =
             (0..self.workloads.len()).filter(|workload| self.at[*workload].is_none()).collect();
-        let mut lacks: Vec<Lack> = Vec::new();
+        let mut lacks: Vec<ResourceLack> = Vec::new();
         for workload in &left_over {
             for choice in &self.workloads[*workload].choices {
                 let (Place::Room(room) | Place::Stay(room)) = choice.place else { continue };
                 let Some(what) = self.missing(*workload, choice.place) else { continue };
-                lacks.push(Lack { workload: *workload, room, what });
+                lacks.push(ResourceLack { workload: *workload, room, what });
             }
         }
         Shortfall { left_over, lacks }
@@ -290,7 +292,7 @@ impl<'a> Draft<'a> {
 }
 
 /// The cost of a choice, regardless of other workloads.
-fn bare_price(workload: &Workload, choice: Choice) -> Cost {
+fn bare_price(workload: &Workload, choice: PlaceOption) -> Cost {
     let bytes = match choice.place {
         Place::Stay(_) | Place::Away => 0,
         Place::Room(_) => workload.burden_bytes(),

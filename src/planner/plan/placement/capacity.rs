@@ -8,19 +8,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use crate::plan::constraints::affinity::along;
-use super::assignment::{Choice, Missing, Place, Room, Shortfall, Workload, assign};
-use crate::plan::constraints::cards::{gives_way, holders};
-use super::demand::Demand;
-use crate::plan::constraints::load::{Excess, Margin};
-
-use crate::plan::scene::Scene;
-use crate::plan::constraints::shutdown::finishes;
-use spot_model::{HostName, Memory, RunState, Vmid};
-use spot_policy::{LocalDisks, Reserve};
-use crate::reasons::{Guest, May, Not};
-use spot_model::request::Request;
 use spot_messages::cause;
+use spot_model::request::Request;
+use spot_model::{HostName, Memory, RunState, Vmid};
+use spot_policy::{LocalDisks, MemoryReserve};
+
+use super::assignment::{
+    HostCapacity, MissingResource, Place, PlaceOption, Shortfall, Workload, assign,
+};
+use super::demand::Demand;
+use crate::plan::constraints::affinity::along;
+use crate::plan::constraints::load::{Excess, Margin};
+use crate::plan::constraints::pci_cards::{gives_way, holders};
+use crate::plan::constraints::shutdown::finishes;
+use crate::plan::context::PlanContext;
+use crate::reasons::{Blocker, Guest, May};
 
 /// The minimum reserve on a target, if the reserve is given in percent.
 const LEAST_RESERVE_BYTES: u64 = 1 << 30;
@@ -33,7 +35,7 @@ const AWAY_RANK: u32 = 1_000;
 
 /// Capacity promised to guests that the hosts' own figures do not show yet.
 #[derive(Clone, Default)]
-pub struct Promised {
+pub struct Reservations {
     memory: BTreeMap<HostName, u64>,
     disks: BTreeMap<(HostName, String), u64>,
     /// Guests on their way to a host, or assigned to it in this turn.
@@ -44,27 +46,27 @@ pub struct Promised {
     margin: Option<Margin>,
 }
 
-impl Promised {
+impl Reservations {
     /// What guests need that are on their way or have just arrived.
-    pub fn in_flight(scene: &Scene<'_>) -> Promised {
-        let mut promised = Promised::default();
-        for request in scene.ledger.requested() {
-            let Some((vmid, target)) = request.brings() else { continue };
-            let Some(guest) = scene.guest(vmid) else { continue };
-            promised.take(target, scene.memory(guest).unwrap_or(0));
+    pub fn in_flight(ctx: &PlanContext<'_>) -> Reservations {
+        let mut promised = Reservations::default();
+        for request in ctx.ledger.requested() {
+            let Some((vmid, target)) = request.guest_and_destination() else { continue };
+            let Some(guest) = ctx.guest(vmid) else { continue };
+            promised.take(target, ctx.memory(guest).unwrap_or(0));
             promised.guests.entry(target.clone()).or_default().insert(vmid);
-            for partner in along(scene, guest, target) {
-                promised.take(target, scene.memory(partner).unwrap_or(0));
+            for partner in along(ctx, guest, target) {
+                promised.take(target, ctx.memory(partner).unwrap_or(0));
             }
             if matches!(request, Request::Migrate { local_disks: true, .. }) {
-                promised.take_disks(target, &local_bytes(scene, vmid, [target]));
+                promised.take_disks(target, &local_bytes(ctx, vmid, [target]));
             }
         }
-        for (vmid, record) in &scene.ledger.guests {
-            let placed = record.placed.as_ref().filter(|it| scene.now < it.at + SHOWN_WITHIN);
-            let there = placed.and_then(|placed| Some((placed, scene.guest(*vmid)?)));
+        for (vmid, record) in &ctx.ledger.guests {
+            let placed = record.placed.as_ref().filter(|it| ctx.now < it.at + SHOWN_WITHIN);
+            let there = placed.and_then(|placed| Some((placed, ctx.guest(*vmid)?)));
             if let Some((placed, guest)) = there.filter(|(placed, guest)| guest.host == placed.to) {
-                promised.take(&placed.to, scene.memory(guest).unwrap_or(0));
+                promised.take(&placed.to, ctx.memory(guest).unwrap_or(0));
             }
         }
         promised
@@ -72,18 +74,17 @@ impl Promised {
 
     /// With a `margin`, a host has room only that far below its `when_full:` limits. With `None` it
     /// can be filled up to its reserve.
-    pub fn within_limits(self, margin: Option<Margin>) -> Promised {
-        Promised { margin, ..self }
+    pub fn within_limits(self, margin: Option<Margin>) -> Reservations {
+        Reservations { margin, ..self }
     }
 
     /// Keeps room for stopped guests that should run on their present host and have no place yet.
-    pub fn keep_for_waiting(&mut self, scene: &Scene<'_>) {
-        for guest in scene.guests() {
-            let waits = guest.status == RunState::Stopped
-                && scene.should_run(guest)
-                && !guest.preemptible();
+    pub fn keep_for_waiting(&mut self, ctx: &PlanContext<'_>) {
+        for guest in ctx.guests() {
+            let waits =
+                guest.status == RunState::Stopped && ctx.should_run(guest) && !guest.preemptible();
             if waits && !self.guests.values().any(|placed| placed.contains(&guest.vmid)) {
-                self.take(&guest.host, scene.memory(guest).unwrap_or(0));
+                self.take(&guest.host, ctx.memory(guest).unwrap_or(0));
             }
         }
     }
@@ -107,62 +108,62 @@ impl Promised {
 
 /// Whether a guest is arriving somewhere. Until its host's figures settle, they may count its
 /// memory in addition to what was promised.
-pub fn arriving(scene: &Scene<'_>) -> bool {
-    let mut placed = scene.ledger.guests.values().filter_map(|record| record.placed.as_ref());
-    scene.ledger.requested().any(Request::migrates)
-        || placed.any(|placed| scene.before(placed.at + SHOWN_WITHIN))
+pub fn arriving(ctx: &PlanContext<'_>) -> bool {
+    let mut placed = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
+    ctx.ledger.requested().any(Request::migrates)
+        || placed.any(|placed| ctx.waits_until(placed.at + SHOWN_WITHIN))
 }
 
 /// Bytes of a guest's local disks, by storage, that migrate with it to any of `hosts`, as far as
 /// known.
 pub fn local_bytes<'a>(
-    scene: &Scene<'_>,
+    ctx: &PlanContext<'_>,
     vmid: Vmid,
     hosts: impl IntoIterator<Item = &'a HostName>,
 ) -> BTreeMap<String, u64> {
-    scene.seen.guest_facts(vmid).map_or_else(BTreeMap::new, |facts| facts.copied_volumes(hosts))
+    ctx.seen.guest_facts(vmid).map_or_else(BTreeMap::new, |facts| facts.copied_volumes(hosts))
 }
 
 /// The free capacity of a host, or why it is unknown.
 fn room(
-    scene: &Scene<'_>,
-    promised: &Promised,
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
     host: &HostName,
     (reserves, preempts): (bool, bool),
-) -> May<Room> {
-    let look = scene.seen.hosts.get(host);
+) -> May<HostCapacity> {
+    let look = ctx.seen.hosts.get(host);
     let expected = |total_bytes| Memory { total_bytes, used_bytes: OWN_USE_BYTES };
-    let memory = match scene.seen.is_member(host) {
+    let memory = match ctx.seen.is_member(host) {
         true => look.and_then(|look| look.memory),
-        false => scene.ledger.host(host).memory_bytes.map(expected),
+        false => ctx.ledger.host(host).memory_bytes.map(expected),
     };
-    let memory = memory.ok_or_else(|| Not::yet(cause!("memory_unread", host)))?;
-    let reserve = match scene.policy.host(host).map(|host| host.reserve) {
+    let memory = memory.ok_or_else(|| Blocker::temporary(cause!("memory_unread", host)))?;
+    let reserve = match ctx.policy.host(host).map(|host| host.reserve) {
         _ if !reserves => 0,
-        Some(Reserve::Bytes(bytes)) => bytes,
-        Some(Reserve::Percent(percent)) => {
+        Some(MemoryReserve::Bytes(bytes)) => bytes,
+        Some(MemoryReserve::Percent(percent)) => {
             (memory.total_bytes / 100 * u64::from(percent)).max(LEAST_RESERVE_BYTES)
         }
         None => LEAST_RESERVE_BYTES,
     };
     let taken = promised.memory.get(host).copied().unwrap_or(0);
     // Preemptible guests finish when another one needs their room.
-    let batch = if preempts { scene.preemptible_use(host, |it| finishes(scene, it)).0 } else { 0 };
+    let batch = if preempts { ctx.preemptible_use(host, |it| finishes(ctx, it)).0 } else { 0 };
     let used = memory.used_bytes.saturating_sub(batch);
     let free = memory.total_bytes.saturating_sub(reserve).saturating_sub(used);
-    let excess = promised.margin.map(|margin| Excess::of_all(scene, host, margin));
+    let excess = promised.margin.map(|margin| Excess::of_all(ctx, host, margin));
     // A host at its limit is full.
     let below = |over: i64| u64::try_from(-over - 1).unwrap_or(0);
     let free = excess.and_then(|it| it.bytes).map_or(free, |over| free.min(below(over)));
-    let here = scene.seen.storages.iter().filter(|storage| storage.host == *host);
-    let storages = here.filter(|storage| scene.seen.is_active(storage)).map(|storage| {
+    let here = ctx.seen.storages.iter().filter(|storage| storage.host == *host);
+    let storages = here.filter(|storage| ctx.seen.is_active(storage)).map(|storage| {
         let taken = promised.disks.get(&(host.clone(), storage.name.clone())).copied();
         // An unknown size does not count against the storage: PVE checks again before it copies.
         let free = storage.free_bytes.unwrap_or(u64::MAX);
         (storage.name.clone(), free.saturating_sub(taken.unwrap_or(0)))
     });
     let cpu = look.and_then(|look| look.cpu);
-    Ok(Room {
+    Ok(HostCapacity {
         free_bytes: free.saturating_sub(taken),
         most_millicores: excess.and_then(|it| it.millicores).map(below),
         // An unknown processor load limits nothing.
@@ -174,14 +175,19 @@ fn room(
 }
 
 /// The memory that is free on a host while all its guests run on; `None` if it is not known.
-pub fn free_bytes(scene: &Scene<'_>, promised: &Promised, host: &HostName) -> Option<u64> {
-    room(scene, promised, host, (true, false)).ok().map(|room| room.free_bytes)
+pub fn free_bytes(ctx: &PlanContext<'_>, promised: &Reservations, host: &HostName) -> Option<u64> {
+    room(ctx, promised, host, (true, false)).ok().map(|room| room.free_bytes)
 }
 
 /// Whether `host` has the memory for a guest, unless one of the two figures is unknown.
-pub fn has_room(scene: &Scene<'_>, promised: &Promised, guest: Guest<'_>, host: &HostName) -> bool {
-    let free = free_bytes(scene, promised, host);
-    free.zip(scene.memory(guest)).is_none_or(|(free, needs)| needs <= free)
+pub fn has_room(
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
+    guest: Guest<'_>,
+    host: &HostName,
+) -> bool {
+    let free = free_bytes(ctx, promised, host);
+    free.zip(ctx.memory(guest)).is_none_or(|(free, needs)| needs <= free)
 }
 
 /// A guest that needs a host.
@@ -230,11 +236,11 @@ pub enum Placement {
 
 /// The candidates without a place, by their indexes, and why: for now while a figure is missing,
 /// or because no host has room for them beside the others.
-pub type Unplaced = Vec<(usize, Not)>;
+pub type Unplaced = Vec<(usize, Blocker)>;
 
 /// Why the first of them has no place.
-pub fn first_cause(unplaced: Unplaced) -> Not {
-    unplaced.into_iter().next().map_or(Not::Asked, |(_, not)| not)
+pub fn first_cause(unplaced: Unplaced) -> Blocker {
+    unplaced.into_iter().next().map_or(Blocker::AwaitingData, |(_, not)| not)
 }
 
 /// A place for each candidate, with no capacity promised yet.
@@ -245,9 +251,9 @@ pub struct Fit {
 }
 
 /// The rooms of all hosts in question, and what each candidate needs or why it has no place.
-type Needs = (Vec<HostName>, Vec<May<Room>>, Vec<May<Workload>>);
+type Needs = (Vec<HostName>, Vec<May<HostCapacity>>, Vec<May<Workload>>);
 
-fn survey(scene: &Scene<'_>, promised: &Promised, candidates: &[Candidate<'_>]) -> Needs {
+fn survey(ctx: &PlanContext<'_>, promised: &Reservations, candidates: &[Candidate<'_>]) -> Needs {
     let wanted = candidates.iter().flat_map(|candidate| {
         candidate.hosts.iter().map(|(host, _)| host).chain([&candidate.guest.host])
     });
@@ -255,21 +261,21 @@ fn survey(scene: &Scene<'_>, promised: &Promised, candidates: &[Candidate<'_>]) 
         wanted.collect::<BTreeSet<&HostName>>().into_iter().cloned().collect();
     let reserves = !candidates.iter().all(|candidate| candidate.starts_in_place);
     let preempts = !candidates.iter().any(|candidate| candidate.guest.preemptible());
-    let room = |host| room(scene, promised, host, (reserves, preempts));
-    let known: Vec<May<Room>> = names.iter().map(room).collect();
-    let taken = companions(scene, promised, candidates);
-    let needs = |candidate| workload(scene, promised, candidate, (&names, &known), &taken);
+    let room = |host| room(ctx, promised, host, (reserves, preempts));
+    let known: Vec<May<HostCapacity>> = names.iter().map(room).collect();
+    let taken = companions(ctx, promised, candidates);
+    let needs = |candidate| workload(ctx, promised, candidate, (&names, &known), &taken);
     let workloads = candidates.iter().map(needs).collect();
     (names, known, workloads)
 }
 
 /// Whether all candidates fit.
 pub fn fit(
-    scene: &Scene<'_>,
-    promised: &Promised,
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
     candidates: &[Candidate<'_>],
 ) -> Result<Fit, Unplaced> {
-    let (names, known, needs) = survey(scene, promised, candidates);
+    let (names, known, needs) = survey(ctx, promised, candidates);
     let (mut unplaced, mut workloads) = (Vec::new(), Vec::new());
     for (index, needs) in needs.into_iter().enumerate() {
         match needs {
@@ -280,16 +286,21 @@ pub fn fit(
     if !unplaced.is_empty() {
         return Err(unplaced);
     }
-    let rooms: Vec<Room> = known.iter().map(|room| room.clone().unwrap_or_default()).collect();
+    let rooms: Vec<HostCapacity> =
+        known.iter().map(|room| room.clone().unwrap_or_default()).collect();
     let all = (names.as_slice(), known.as_slice());
     let places = assign(&rooms, &workloads)
-        .map_err(|short| sentences(scene, &short, candidates, &workloads, all))?;
+        .map_err(|short| sentences(ctx, &short, candidates, &workloads, all))?;
     Ok(Fit { names, workloads, places })
 }
 
 /// What candidates need and hosts offer, for trying many sets of both.
-pub fn demand(scene: &Scene<'_>, promised: &Promised, candidates: &[Candidate<'_>]) -> Demand {
-    let (names, known, needs) = survey(scene, promised, candidates);
+pub fn demand(
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
+    candidates: &[Candidate<'_>],
+) -> Demand {
+    let (names, known, needs) = survey(ctx, promised, candidates);
     let home = |one: &Candidate<'_>| names.binary_search(&one.guest.host).expect("collected");
     let workloads = needs.into_iter().map(Result::unwrap_or_default);
     let workloads = workloads.zip(candidates.iter().map(home)).collect();
@@ -298,18 +309,18 @@ pub fn demand(scene: &Scene<'_>, promised: &Promised, candidates: &[Candidate<'_
 
 /// A place for each candidate, in their order, with its capacity promised; or as [`fit`].
 pub fn place_all(
-    scene: &Scene<'_>,
-    promised: &mut Promised,
+    ctx: &PlanContext<'_>,
+    promised: &mut Reservations,
     candidates: &[Candidate<'_>],
 ) -> Result<Vec<Placement>, Unplaced> {
-    let Fit { names, workloads, places } = fit(scene, promised, candidates)?;
+    let Fit { names, workloads, places } = fit(ctx, promised, candidates)?;
     let mut placements = Vec::new();
     for ((place, workload), candidate) in places.into_iter().zip(&workloads).zip(candidates) {
         placements.push(match place {
             Place::Stay(_) => Placement::Stays,
             Place::Away => Placement::Away,
             Place::Room(room) => {
-                let had = if candidate.had_capacity { needs(scene, candidate).ok() } else { None };
+                let had = if candidate.had_capacity { needs(ctx, candidate).ok() } else { None };
                 promised.take(&names[room], had.unwrap_or(workload.memory_bytes));
                 promised.take_disks(&names[room], &workload.disks);
                 promised
@@ -330,24 +341,26 @@ pub fn place_all(
 }
 
 /// The memory of a guest and of its partners.
-fn needs(scene: &Scene<'_>, candidate: &Candidate<'_>) -> May<u64> {
-    let own =
-        scene.memory(candidate.guest).ok_or_else(|| Not::yet(cause!("memory_size_unread")))?;
+fn needs(ctx: &PlanContext<'_>, candidate: &Candidate<'_>) -> May<u64> {
+    let own = ctx
+        .memory(candidate.guest)
+        .ok_or_else(|| Blocker::temporary(cause!("memory_size_unread")))?;
     candidate.along.iter().try_fold(own, |bytes, one| {
-        let unread =
-            || Not::yet(cause!("partner_memory_unread", kind = one.kind, partner = one.vmid));
-        Ok(bytes.saturating_add(scene.memory(*one).ok_or_else(unread)?))
+        let unread = || {
+            Blocker::temporary(cause!("partner_memory_unread", kind = one.kind, partner = one.vmid))
+        };
+        Ok(bytes.saturating_add(ctx.memory(*one).ok_or_else(unread)?))
     })
 }
 
 fn workload(
-    scene: &Scene<'_>,
-    promised: &Promised,
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
     candidate: &Candidate<'_>,
-    (names, known): (&[HostName], &[May<Room>]),
+    (names, known): (&[HostName], &[May<HostCapacity>]),
     taken: &BTreeMap<String, BTreeSet<HostName>>,
 ) -> May<Workload> {
-    let memory_bytes = if candidate.had_capacity { 0 } else { needs(scene, candidate)? };
+    let memory_bytes = if candidate.had_capacity { 0 } else { needs(ctx, candidate)? };
     let all = candidate.along.iter().chain([&candidate.guest]);
     let millicores = all.filter_map(|look| look.cpu).map(|cpu| cpu.used_millicores).sum();
     let number = |host: &HostName| names.binary_search(host).expect("every host was collected");
@@ -359,31 +372,31 @@ fn workload(
             barred = Some(cause!("apart", name, host));
             continue;
         }
-        let keeps = |holder: &Guest<'_>| !gives_way(scene, *holder, candidate.guest);
-        let holders = holders(scene, candidate.guest.vmid, host, promised.comes(host));
+        let keeps = |holder: &Guest<'_>| !gives_way(ctx, *holder, candidate.guest);
+        let holders = holders(ctx, candidate.guest.vmid, host, promised.comes(host));
         if let Some(holder) = holders.into_iter().find(keeps) {
             barred = Some(cause!("card_taken", holder = holder.vmid, host));
             continue;
         }
         match &known[number(host)] {
-            Ok(_) => choices.push(Choice { place: Place::Room(number(host)), rank: *rank }),
+            Ok(_) => choices.push(PlaceOption { place: Place::Room(number(host)), rank: *rank }),
             Err(why) => unknown = Some(why.clone()),
         }
     }
     if let Some(rank) = candidate.stays {
-        choices.push(Choice { place: Place::Stay(number(&candidate.guest.host)), rank });
+        choices.push(PlaceOption { place: Place::Stay(number(&candidate.guest.host)), rank });
     }
     if candidate.away {
-        choices.push(Choice { place: Place::Away, rank: AWAY_RANK });
+        choices.push(PlaceOption { place: Place::Away, rank: AWAY_RANK });
     }
     match (choices.is_empty(), unknown, barred) {
         (true, Some(why), _) => return Err(why),
-        (true, None, Some(why)) => return Err(Not::never(why)),
+        (true, None, Some(why)) => return Err(Blocker::lasting(why)),
         (true, None, None) | (false, _, _) => {}
     }
     let hosts = candidate.hosts.iter().map(|(host, _)| host);
     let disks = if candidate.local_disks {
-        local_bytes(scene, candidate.guest.vmid, hosts)
+        local_bytes(ctx, candidate.guest.vmid, hosts)
     } else {
         BTreeMap::new()
     };
@@ -399,8 +412,8 @@ fn workload(
 /// Hosts on which another guest of an `apart` group runs, will run, or was placed earlier in this
 /// turn. The candidates themselves do not count.
 fn companions(
-    scene: &Scene<'_>,
-    promised: &Promised,
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
     candidates: &[Candidate<'_>],
 ) -> BTreeMap<String, BTreeSet<HostName>> {
     if candidates.iter().all(|candidate| candidate.guest.apart().is_none()) {
@@ -412,8 +425,8 @@ fn companions(
         let Request::Migrate { guest, to, .. } = request else { return None };
         Some((*guest, to.clone()))
     };
-    let bound: BTreeMap<Vmid, HostName> = scene.ledger.requested().filter_map(bound).collect();
-    for guest in scene.guests() {
+    let bound: BTreeMap<Vmid, HostName> = ctx.ledger.requested().filter_map(bound).collect();
+    for guest in ctx.guests() {
         if candidate_ids.contains(&guest.vmid) || !guest.status.may_run() {
             continue;
         }
@@ -430,18 +443,18 @@ fn companions(
 /// size.
 const CACHE_COUNTS: &str = " (ZFS's cache counts as used there; `zfs_arc_max` limits it)";
 
-fn has_zfs(scene: &Scene<'_>, host: &HostName) -> bool {
+fn has_zfs(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let zfs = |kind: &Option<String>| kind.as_deref() == Some("zfspool");
-    scene.seen.storages.iter().any(|storage| storage.host == *host && zfs(&storage.kind))
+    ctx.seen.storages.iter().any(|storage| storage.host == *host && zfs(&storage.kind))
 }
 
 /// For each guest left over: what every host lacks for it.
 fn sentences(
-    scene: &Scene<'_>,
+    ctx: &PlanContext<'_>,
     short: &Shortfall,
     candidates: &[Candidate<'_>],
     workloads: &[Workload],
-    (names, known): (&[HostName], &[May<Room>]),
+    (names, known): (&[HostName], &[May<HostCapacity>]),
 ) -> Unplaced {
     let beside = if candidates.len() > 1 { " beside the others" } else { "" };
     let lacks = |index: &usize| {
@@ -458,21 +471,21 @@ fn sentences(
             parts.push(match &lack.what {
                 // The message names the memory that the guest needs. The amount that is missing
                 // would change with every report.
-                Missing::Memory { .. } => {
+                MissingResource::Memory { .. } => {
                     let mib = workloads[*index].memory_bytes.div_ceil(1 << 20);
-                    let cached = if has_zfs(scene, host) { CACHE_COUNTS } else { "" };
+                    let cached = if has_zfs(ctx, host) { CACHE_COUNTS } else { "" };
                     cause!("memory_short", host, mib, it, cached)
                 }
-                Missing::Storage { name, bytes: Some(_) } => {
+                MissingResource::Storage { name, bytes: Some(_) } => {
                     let bytes = workloads[*index].disks.get(name).copied().unwrap_or(0);
                     let mib = bytes.div_ceil(1 << 20);
                     cause!("disk_short", name, host, mib)
                 }
-                Missing::Storage { name, bytes: None } => {
+                MissingResource::Storage { name, bytes: None } => {
                     cause!("disk_nowhere", host, name)
                 }
-                Missing::Apart => cause!("apart_goes", host),
-                Missing::Processors => cause!("cpu_short", host),
+                MissingResource::Apart => cause!("apart_goes", host),
+                MissingResource::Processors => cause!("cpu_short", host),
             });
         }
         let theirs = |host: &HostName| candidates[*index].hosts.iter().any(|(one, _)| one == host);
@@ -483,13 +496,13 @@ fn sentences(
             (_, Some(why)) => why,
             (true, None) => {
                 let mib = workloads[*index].memory_bytes >> 20;
-                Not::never(if along.is_empty() {
+                Blocker::lasting(if along.is_empty() {
                     cause!("too_big", mib)
                 } else {
                     cause!("too_big/together", it, mib)
                 })
             }
-            (false, None) => Not::never(format!("{}{beside}", parts.join(", "))),
+            (false, None) => Blocker::lasting(format!("{}{beside}", parts.join(", "))),
         }
     };
     short.left_over.iter().map(|index| (*index, lacks(index))).collect()

@@ -2,22 +2,23 @@
 
 use std::collections::BTreeSet;
 
-use super::assignment::{Choice, Missing, Place, Room, Workload, assign};
 use spot_model::HostName;
+
+use super::assignment::{HostCapacity, MissingResource, Place, PlaceOption, Workload, assign};
 
 /// The reserve and the limits keep part of any new memory free, too.
 const USABLE_PERCENT: u64 = 90;
 
 pub struct Demand {
     pub(crate) names: Vec<HostName>,
-    pub(crate) rooms: Vec<Room>,
+    pub(crate) rooms: Vec<HostCapacity>,
     /// Each with the room where it runs now.
     pub(crate) workloads: Vec<(Workload, usize)>,
 }
 
 /// What a set of hosts lacks.
 #[derive(Default)]
-pub struct Lack {
+pub struct CapacityLack {
     /// The guests without a place, by their indexes.
     pub guests: Vec<usize>,
     /// The hosts that they may use, the cheapest first.
@@ -38,10 +39,10 @@ impl Demand {
     }
 
     /// What the `open` hosts lack to take the guests that leave.
-    pub fn lack(&self, leaves: impl Fn(usize) -> bool, open: &BTreeSet<&HostName>) -> Lack {
+    pub fn lack(&self, leaves: impl Fn(usize) -> bool, open: &BTreeSet<&HostName>) -> CapacityLack {
         let (needed, free) = self.memory(&leaves, &self.open(open));
         let (indexes, workloads) = self.workloads(leaves, open);
-        let Err(short) = assign(&self.rooms, &workloads) else { return Lack::default() };
+        let Err(short) = assign(&self.rooms, &workloads) else { return CapacityLack::default() };
         let mut rooms: Vec<usize> = Vec::new();
         for lack in &short.lacks {
             rooms.extend((!rooms.contains(&lack.room)).then_some(lack.room));
@@ -50,14 +51,14 @@ impl Demand {
         // that is left over.
         let memory = |workload: &usize| {
             let mut lacks = short.lacks.iter().filter(|lack| lack.workload == *workload);
-            lacks.any(|it| it.room == rooms[0] && matches!(it.what, Missing::Memory { .. }))
+            lacks.any(|it| it.room == rooms[0] && matches!(it.what, MissingResource::Memory { .. }))
         };
         let bytes = match rooms.len() {
             _ if rooms.is_empty() || !short.left_over.iter().all(memory) => 0,
             1 if needed > free && open.len() == 1 => needed - free,
             1.. | 0 => short.left_over.iter().map(|one| workloads[*one].memory_bytes).sum(),
         };
-        Lack {
+        CapacityLack {
             guests: short.left_over.iter().map(|one| indexes[*one]).collect(),
             hosts: rooms.into_iter().map(|room| self.names[room].clone()).collect(),
             bytes: bytes / USABLE_PERCENT * 100,
@@ -97,7 +98,7 @@ impl Demand {
                 millicores: if limited { workload.millicores } else { 0 },
                 disks: workload.disks.clone(),
                 apart: workload.apart.clone(),
-                choices: places.into_iter().map(|place| Choice { place, rank: 0 }).collect(),
+                choices: places.into_iter().map(|place| PlaceOption { place, rank: 0 }).collect(),
             };
             Some((index, workload))
         };

@@ -6,33 +6,33 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::capacity::{Candidate, Promised, SHOWN_WITHIN, fit};
+use spot_model::{HostName, Vmid};
+use spot_policy::WhenFull;
+
+use super::capacity::{Candidate, Reservations, SHOWN_WITHIN, fit};
 use crate::plan::constraints::load::{Excess, Margin};
 use crate::plan::constraints::migratable::may_ever_go;
 use crate::plan::constraints::rules::backoff;
-use crate::plan::scene::Scene;
-use spot_model::{HostName, Vmid};
-use spot_policy::WhenFull;
-use crate::reasons::{Guest, Source};
+use crate::plan::context::PlanContext;
+use crate::reasons::{Guest, ReasonSource};
 
 /// No guest moves twice within this time for the sake of the pool, unless its host goes.
 const RESTS: Duration = Duration::from_hours(1);
 
 /// Whether `helper` is on because `host` is full.
-pub fn helps(scene: &Scene<'_>, helper: &HostName, host: &HostName) -> bool {
-    let helps =
-        |source: &Source| matches!(source, Source::Pressure { hosts, .. } if hosts.contains(host));
-    scene.reasons(helper).iter().any(|one| helps(&one.source))
+pub fn helps(ctx: &PlanContext<'_>, helper: &HostName, host: &HostName) -> bool {
+    let helps = |source: &ReasonSource| matches!(source, ReasonSource::Pressure { hosts, .. } if hosts.contains(host));
+    ctx.reasons(helper).iter().any(|one| helps(&one.source))
 }
 
 /// The next guest of each full host that goes to a helper, and where.
-pub fn leaving(scene: &Scene<'_>, promised: &Promised) -> BTreeMap<Vmid, HostName> {
+pub fn leaving(ctx: &PlanContext<'_>, promised: &Reservations) -> BTreeMap<Vmid, HostName> {
     let mut leaving = BTreeMap::new();
-    for helper in scene.policy.hosts().keys().filter(|helper| scene.open_to_guests(helper)) {
-        for when in scene.policy.helps(helper) {
-            let full = when.hosts.iter().filter(|host| helps(scene, helper, host));
-            for host in full.filter(|host| scene.seen.is_member(host) && !scene.left_alone(host)) {
-                let next = next(scene, promised, when, (host, helper));
+    for helper in ctx.policy.hosts().keys().filter(|helper| ctx.open_to_guests(helper)) {
+        for when in ctx.policy.when_full_rules(helper) {
+            let full = when.hosts.iter().filter(|host| helps(ctx, helper, host));
+            for host in full.filter(|host| ctx.seen.is_member(host) && !ctx.left_alone(host)) {
+                let next = next(ctx, promised, when, (host, helper));
                 leaving.extend(next.map(|vmid| (vmid, helper.clone())));
             }
         }
@@ -41,26 +41,26 @@ pub fn leaving(scene: &Scene<'_>, promised: &Promised) -> BTreeMap<Vmid, HostNam
 }
 
 fn next(
-    scene: &Scene<'_>,
-    promised: &Promised,
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
     when: &WhenFull,
     (host, helper): (&HostName, &HostName),
 ) -> Option<Vmid> {
-    let records = scene.ledger.guests.values().filter_map(|record| record.placed.as_ref());
+    let records = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
     let mut left = records.filter(|placed| placed.from == *host);
-    if !Excess::of(scene, host, when, Margin::NONE).full()
-        || left.any(|placed| scene.before(placed.at + SHOWN_WITHIN))
+    if !Excess::of(ctx, host, when, Margin::NONE).full()
+        || left.any(|placed| ctx.waits_until(placed.at + SHOWN_WITHIN))
     {
         return None;
     }
-    let moving = scene.in_flight_guests();
-    let runs = scene.guests_on(host).filter(|guest| guest.needs_room());
+    let moving = ctx.in_flight_guests();
+    let runs = ctx.guests_on(host).filter(|guest| guest.needs_room());
     let (goes, stays): (Vec<_>, Vec<_>) = runs
-        .partition(|guest| moving.contains(&guest.vmid) || prefers(scene, *guest, (host, helper)));
-    let memory = |guest: &Guest<'_>| scene.memory(*guest).unwrap_or(0).cast_signed();
+        .partition(|guest| moving.contains(&guest.vmid) || prefers(ctx, *guest, (host, helper)));
+    let memory = |guest: &Guest<'_>| ctx.memory(*guest).unwrap_or(0).cast_signed();
     let cores = |guest: &Guest<'_>| guest.cpu.map_or(0, |cpu| cpu.used_millicores).cast_signed();
     // The guests that prefer the helper may free enough room when they leave.
-    let over = Excess::of(scene, host, when, Margin::RELIEF);
+    let over = Excess::of(ctx, host, when, Margin::RELIEF);
     let bytes = over.bytes.map_or(0, |over| over - goes.iter().map(memory).sum::<i64>());
     let millicores = over.millicores.map_or(0, |over| over - goes.iter().map(cores).sum::<i64>());
     let needed = if bytes > 0 { bytes } else { millicores };
@@ -70,7 +70,7 @@ fn next(
     let weight = |guest: &Guest<'_>| if bytes > 0 { memory(guest) } else { cores(guest) };
     let mut able: Vec<(i64, Vmid)> = stays
         .into_iter()
-        .filter(|guest| able(scene, promised, *guest, helper))
+        .filter(|guest| able(ctx, promised, *guest, helper))
         .map(|guest| (weight(&guest), guest.vmid))
         .filter(|(weight, _)| *weight > 0)
         .collect();
@@ -80,33 +80,42 @@ fn next(
 }
 
 /// Whether a guest leaves `host` for `helper` by its own rule.
-fn prefers(scene: &Scene<'_>, guest: Guest<'_>, (host, helper): (&HostName, &HostName)) -> bool {
+fn prefers(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    (host, helper): (&HostName, &HostName),
+) -> bool {
     let first = guest.preferred_hosts().iter().find(|one| [host, helper].contains(one));
-    first == Some(helper) && moves(scene, guest, helper)
+    first == Some(helper) && moves(ctx, guest, helper)
 }
 
-fn able(scene: &Scene<'_>, promised: &Promised, guest: Guest<'_>, helper: &HostName) -> bool {
+fn able(
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
+    guest: Guest<'_>,
+    helper: &HostName,
+) -> bool {
     let candidate = Candidate::new(guest, vec![(helper.clone(), 0)]);
-    may_help(scene, guest, helper)
+    may_help(ctx, guest, helper)
         && guest.lock.is_none()
-        && scene.takes(helper, guest.vmid)
-        && fit(scene, promised, &[candidate]).is_ok()
+        && ctx.takes(helper, guest.vmid)
+        && fit(ctx, promised, &[candidate]).is_ok()
 }
 
 /// Whether a guest of a full host may go to `helper`, as far as known.
-pub fn may_help(scene: &Scene<'_>, guest: Guest<'_>, helper: &HostName) -> bool {
+pub fn may_help(ctx: &PlanContext<'_>, guest: Guest<'_>, helper: &HostName) -> bool {
     guest.needs_room()
         && guest.rule.is_none_or(|rule| rule.may_run_on(helper))
-        && moves(scene, guest, helper)
+        && moves(ctx, guest, helper)
 }
 
-fn moves(scene: &Scene<'_>, guest: Guest<'_>, helper: &HostName) -> bool {
-    !rests(scene, guest)
-        && backoff(scene, guest.vmid, helper).is_ok()
-        && may_ever_go(scene, guest, helper)
+fn moves(ctx: &PlanContext<'_>, guest: Guest<'_>, helper: &HostName) -> bool {
+    !moved_recently(ctx, guest)
+        && backoff(ctx, guest.vmid, helper).is_ok()
+        && may_ever_go(ctx, guest, helper)
 }
 
 /// Whether a guest has moved too recently to move again for the pool.
-pub fn rests(scene: &Scene<'_>, guest: Guest<'_>) -> bool {
-    guest.record.placed.as_ref().is_some_and(|placed| scene.before(placed.at + RESTS))
+pub fn moved_recently(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    guest.record.placed.as_ref().is_some_and(|placed| ctx.waits_until(placed.at + RESTS))
 }

@@ -7,13 +7,14 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::plan::placement::fate::{Departure, bound, otherwise};
-use crate::plan::constraints::rules::refuges;
-use crate::plan::scene::{Scene, Sight};
-use spot_model::{GuestKind, HostName, Question, RunState, Stamped, Tier, Vmid};
-use spot_policy::Policy;
-use crate::reasons::{Guest, Not};
 use spot_messages::cause;
+use spot_model::{GuestKind, HostName, Question, RunState, StampedAnswer, Tier, Vmid};
+use spot_policy::Policy;
+
+use crate::plan::constraints::rules::fallback_hosts;
+use crate::plan::context::{Freshness, PlanContext};
+use crate::plan::placement::evacuation::{Departure, intrinsic_obstacle, otherwise};
+use crate::reasons::{Blocker, Guest};
 
 /// This long before a window opens or closes, the facts of its guests are read …
 const BEFORE_AN_EDGE: Duration = Duration::from_secs(1800);
@@ -42,20 +43,23 @@ impl Forecast {
 }
 
 /// The forecast for a guest that has a reason to migrate some day and cannot.
-pub fn foresee(scene: &Scene<'_>, guest: Guest<'_>) -> Option<Forecast> {
-    if !may_have_to_move(scene.policy, guest) {
+pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
+    if !may_have_to_move(ctx.policy, guest) {
         return None;
     }
-    let (host, sleeps) = (guest.host.clone(), sleeps(scene.policy, &guest.host));
-    let (why, fate) = scene.by(Sight::Unasked, || {
-        Some((bound(scene, guest, targets(scene.policy, guest, sleeps))?, otherwise(scene, guest)))
+    let (host, sleeps) = (guest.host.clone(), sleeps(ctx.policy, &guest.host));
+    let (why, fate) = ctx.with_freshness(Freshness::CachedOnly, || {
+        Some((
+            intrinsic_obstacle(ctx, guest, targets(ctx.policy, guest, sleeps))?,
+            otherwise(ctx, guest),
+        ))
     })?;
     let restarted = guest.ha.is_some() && guest.rule.is_some_and(|it| it.otherwise.shuts_down());
     let (then, stops) = match fate {
         _ if !sleeps => (cause!("then/stays", host), false),
         Ok(Departure::Hibernate) => (cause!("then/hibernated"), true),
         Ok(_) => (cause!("then/shut_down"), true),
-        Err(Not::Asked | Not::Yet(_)) => (cause!("then/unknown"), true),
+        Err(Blocker::AwaitingData | Blocker::Temporary(_)) => (cause!("then/unknown"), true),
         Err(_) if restarted => (cause!("then/keeps_on_ha", host), false),
         Err(_) => (cause!("then/keeps_on", host), false),
     };
@@ -70,51 +74,52 @@ fn targets<'a>(
 ) -> impl Iterator<Item = &'a HostName> {
     let preferred = guest.rule.map_or(&[][..], |rule| &rule.prefer);
     let better = preferred.iter().take_while(|host| **host != guest.host).count();
-    let hosts = refuges(policy, guest).zip(0..);
+    let hosts = fallback_hosts(policy, guest).zip(0..);
     hosts.filter(move |(_, at)| sleeps || *at < better).map(|((host, _), _)| host)
 }
 
 /// Every guest that will not migrate. Missing facts are asked for.
-pub(crate) fn look_ahead(scene: &Scene<'_>) -> Vec<Forecast> {
+pub(crate) fn look_ahead(ctx: &PlanContext<'_>) -> Vec<Forecast> {
     let mut forecasts = Vec::new();
     // Without quorum no guest migrates, and PVE does not list possible targets.
-    let quorum = scene.seen.quorate != Some(false);
-    let young = |one: &Stamped| scene.seen.turn_began.since(one.asked) < YOUNG;
-    let manager = scene.seen.answers.get(&Question::HaStatus);
-    let hosts = scene.policy.hosts().keys();
-    let near: BTreeSet<&HostName> = hosts.filter(|host| edge_is_near(scene, host)).collect();
-    for guest in scene.guests() {
-        let up = scene.seen.is_member(&guest.host);
-        if guest.status == RunState::Stopped || !up || !may_have_to_move(scene.policy, guest) {
+    let quorum = ctx.seen.quorate != Some(false);
+    let young = |one: &StampedAnswer| ctx.seen.turn_began.since(one.asked) < YOUNG;
+    let manager = ctx.seen.answers.get(&Question::HaStatus);
+    let hosts = ctx.policy.hosts().keys();
+    let near: BTreeSet<&HostName> = hosts.filter(|host| edge_is_near(ctx, host)).collect();
+    for guest in ctx.guests() {
+        let up = ctx.seen.is_member(&guest.host);
+        if guest.status == RunState::Stopped || !up || !may_have_to_move(ctx.policy, guest) {
             continue;
         }
-        let known = guest.facts(scene.seen);
+        let known = guest.facts(ctx.seen);
         // PVE reports nothing about a locked guest.
         let matters = quorum
             && guest.lock.is_none()
-            && (may_sleep(scene, &guest.host) || prefers_another_host(guest));
+            && (may_sleep(ctx, &guest.host) || prefers_another_host(guest));
         let first = guest.rule.and_then(|rule| rule.prefer.first());
         let near = matters
             && (near.contains(&guest.host) || first.is_some_and(|first| near.contains(first)));
         if near {
-            let answered = |one: &&Stamped| young(one) && (known.is_some() || one.answer.is_err());
-            let stamped = scene.seen.answers.get(&Question::Guest(guest.vmid));
+            let answered =
+                |one: &&StampedAnswer| young(one) && (known.is_some() || one.answer.is_err());
+            let stamped = ctx.seen.answers.get(&Question::Guest(guest.vmid));
             if stamped.filter(answered).is_none() {
-                scene.ask_facts(guest.vmid);
+                ctx.ask_facts(guest.vmid);
             }
         }
         let due = matters && manager.is_none() || near && !manager.is_some_and(young);
         if guest.ha.is_some() && due {
-            scene.ask(Question::HaStatus);
+            ctx.ask(Question::HaStatus);
         }
-        forecasts.extend(foresee(scene, guest));
+        forecasts.extend(for_guest(ctx, guest));
     }
     forecasts
 }
 
-fn may_sleep(scene: &Scene<'_>, host: &HostName) -> bool {
-    let frozen = scene.left_alone(host);
-    !frozen && sleeps(scene.policy, host)
+fn may_sleep(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let frozen = ctx.left_alone(host);
+    !frozen && sleeps(ctx.policy, host)
 }
 
 /// Whether its host may sleep some day, or another one is better for it.
@@ -132,18 +137,22 @@ fn prefers_another_host(guest: Guest<'_>) -> bool {
 }
 
 /// Whether a window opens or closes soon, or a lease ends.
-fn edge_is_near(scene: &Scene<'_>, host: &HostName) -> bool {
-    let near = |at: jiff::Timestamp| at > scene.now && at <= scene.now + BEFORE_AN_EDGE;
-    let opens = scene.next_opening(host).map(|one| one.opening.opens);
-    let ends = scene.case(host).and_then(|case| case.until());
+fn edge_is_near(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let near = |at: jiff::Timestamp| at > ctx.now && at <= ctx.now + BEFORE_AN_EDGE;
+    let opens = ctx.next_opening(host).map(|one| one.opening.opens);
+    let ends = ctx.desired_state(host).and_then(|case| case.until());
     [opens, ends].into_iter().flatten().any(near)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use spot_model::{Answer, Device, GuestFacts, GuestSeen, LocalVolume, Moment, Observation, VolumeKind};
+    use spot_model::{
+        Answer, GuestFacts, LocalVolume, Moment, Observation, ObservedGuest, PassthroughDevice,
+        VolumeKind,
+    };
     use spot_policy::text::{PolicyFile, read};
+
+    use super::*;
 
     const POLICY: &str = r#"
 timezone: UTC
@@ -162,18 +171,19 @@ guests:
     fn said(tag: &str, kind: GuestKind, host: &str, ha: bool, facts: &GuestFacts) -> String {
         let reading = read(&[PolicyFile { name: "home.yaml".into(), text: POLICY.into() }]);
         let policy = reading.policy.unwrap();
-        let guest = GuestSeen {
+        let guest = ObservedGuest {
             tags: BTreeSet::from([tag.to_owned()]).into(),
             ha: ha.then(|| "started".into()),
-            ..GuestSeen::plain(kind, host.into(), RunState::Running)
+            ..ObservedGuest::plain(kind, host.into(), RunState::Running)
         };
         let asked = Moment { civil: jiff::Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO };
         let mut seen = Observation::blank(asked);
         seen.guests.insert(Vmid(201), guest);
         let answer = Ok(Answer::Guest(facts.clone().into()));
-        seen.answers.insert(Question::Guest(Vmid(201)), Stamped { asked, answer });
-        let found =
-            crate::plan::glance(&policy, &seen, |scene| foresee(scene, scene.guest(Vmid(201))?));
+        seen.answers.insert(Question::Guest(Vmid(201)), StampedAnswer { asked, answer });
+        let found = crate::plan::plan_without_journal(&policy, &seen, |ctx| {
+            for_guest(ctx, ctx.guest(Vmid(201))?)
+        });
         found.map_or("it moves".into(), |forecast| forecast.sentence())
     }
 
@@ -181,7 +191,7 @@ guests:
     fn the_forecast_names_guests_that_will_not_migrate() {
         let plain = GuestFacts::default();
         let pci = GuestFacts {
-            devices: vec![Device { key: "hostpci0".into(), mapped: false, holds: true }],
+            devices: vec![PassthroughDevice { key: "hostpci0".into(), mapped: false, holds: true }],
             ..GuestFacts::default()
         };
         let disk = GuestFacts {

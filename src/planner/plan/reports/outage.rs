@@ -2,29 +2,30 @@
 
 use std::collections::BTreeMap;
 
-use crate::plan::scene::Scene;
-use crate::ledger::Lease;
-use crate::reasons::outage::{self, Outage};
-use crate::reasons::{Blocked, blocked, standing};
 use spot_messages::list;
 
+use crate::ledger::Lease;
+use crate::plan::context::PlanContext;
+use crate::reasons::outage::{self, Outage};
+use crate::reasons::{Blocked, active, blocked};
+
 /// The blocks to report during an outage. `known` has the blocks of the other stages.
-pub fn tell(scene: &Scene<'_>, known: &[Blocked]) -> Vec<Blocked> {
+pub fn report(ctx: &PlanContext<'_>, known: &[Blocked]) -> Vec<Blocked> {
     let mut told = Vec::new();
-    for host in scene.policy.hosts().keys().filter(|host| !scene.left_alone(host)) {
+    for host in ctx.policy.hosts().keys().filter(|host| !ctx.left_alone(host)) {
         let suspended = |lease: &Lease| {
-            let outage = outage::suspension(scene, host, lease)?;
+            let outage = outage::suspension(ctx, host, lease)?;
             lease.origin.asked().then(|| (lease.by.clone(), outage.condition))
         };
-        let holders: BTreeMap<String, _> = standing(scene, host).filter_map(suspended).collect();
+        let holders: BTreeMap<String, _> = active(ctx, host).filter_map(suspended).collect();
         if let Some(condition) = holders.values().next() {
             told.push(blocked!("lease_suspended", host, by = list(holders.keys()), condition));
         }
-        let Some(Outage { condition, .. }) = outage::of(scene, host, None) else { continue };
+        let Some(Outage { condition, .. }) = outage::of(ctx, host, None) else { continue };
         let holds = |one: &&Blocked| {
-            one.host.as_ref() == Some(host) && (one.code.keeps_on() || one.code.lasts())
+            one.host.as_ref() == Some(host) && (one.code.keeps_on() || one.code.is_lasting())
         };
-        if let Some(held) = known.iter().find(holds).filter(|_| !scene.wanted(host)) {
+        if let Some(held) = known.iter().find(holds).filter(|_| !ctx.wanted(host)) {
             let blocked = blocked!("outage_held", host, condition, why = held.sentence);
             told.push(blocked.remedy(held.remedy.clone()));
         }

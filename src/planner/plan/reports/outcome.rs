@@ -5,13 +5,14 @@
 
 use std::collections::BTreeMap;
 
-use crate::plan::constraints::affinity::kept_together;
-use crate::plan::placement::capacity::Promised;
-use crate::plan::placement::fate::{Departure, departures};
-use crate::plan::scene::Scene;
-use spot_model::{HostName, Vmid};
-use crate::reasons::Not;
 use spot_model::request::{Migration, Request};
+use spot_model::{HostName, Vmid};
+
+use crate::plan::constraints::affinity::kept_together;
+use crate::plan::context::PlanContext;
+use crate::plan::placement::capacity::Reservations;
+use crate::plan::placement::evacuation::{Departure, departures};
+use crate::reasons::Blocker;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum GuestOutcome {
@@ -27,8 +28,8 @@ pub enum GuestOutcome {
     Unknown,
 }
 
-pub fn outcomes(scene: &Scene<'_>, host: &HostName) -> Vec<(Vmid, GuestOutcome)> {
-    let departures = departures(scene, &mut Promised::in_flight(scene), host);
+pub fn outcomes(ctx: &PlanContext<'_>, host: &HostName) -> Vec<(Vmid, GuestOutcome)> {
+    let departures = departures(ctx, &mut Reservations::in_flight(ctx), host);
     let moves = |guest: Vmid| {
         let (_, departure) = departures.iter().find(|(one, _)| one.vmid == guest)?;
         let Ok(Departure::Migrate { to, how, .. }) = departure else { return None };
@@ -38,7 +39,7 @@ pub fn outcomes(scene: &Scene<'_>, host: &HostName) -> Vec<(Vmid, GuestOutcome)>
         })
     };
     // Guests that are still on their way to it leave it as well.
-    let arriving = scene.ledger.requested().filter_map(|request| {
+    let arriving = ctx.ledger.requested().filter_map(|request| {
         let Request::Migrate { guest, to, .. } = request else { return None };
         (to == host).then_some((*guest, GuestOutcome::Unknown))
     });
@@ -47,17 +48,17 @@ pub fn outcomes(scene: &Scene<'_>, host: &HostName) -> Vec<(Vmid, GuestOutcome)>
         let outcome = match departure {
             Ok(Departure::Migrate { .. }) => moves(guest.vmid),
             Ok(Departure::WithPartner) => {
-                kept_together(scene, *guest).into_iter().find_map(|partner| moves(partner.vmid))
+                kept_together(ctx, *guest).into_iter().find_map(|partner| moves(partner.vmid))
             }
             Ok(Departure::Hibernate) => Some(GuestOutcome::Hibernates),
             Ok(Departure::ShutDown) => Some(GuestOutcome::ShutsDown),
-            Ok(Departure::Unassigned { .. }) | Err(Not::Asked) => None,
+            Ok(Departure::Unassigned { .. }) | Err(Blocker::AwaitingData) => None,
             Err(_) => Some(GuestOutcome::Stays),
         };
         (guest.vmid, outcome.unwrap_or(GuestOutcome::Unknown))
     }));
     // If one guest stays, no other is stopped, and unless the host is drained none migrates either.
-    let drained = scene.drained(host);
+    let drained = ctx.drained(host);
     if outcomes.values().any(|outcome| *outcome == GuestOutcome::Stays) {
         for outcome in outcomes.values_mut() {
             if !(drained && matches!(outcome, GuestOutcome::Moves(_) | GuestOutcome::Restarts(_))) {

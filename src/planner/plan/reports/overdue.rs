@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::{cause, text};
+use spot_model::{HostName, Vmid};
 
 use crate::plan::constraints::rules::waits;
-use crate::plan::scene::{Scene, StageOutput};
-use spot_model::{HostName, Vmid};
+use crate::plan::context::{PlanContext, StageOutput};
 use crate::reasons::{Blocked, Guest};
-use spot_messages::{cause, text};
 
 /// A guest without obstacles starts within this time.
 const STARTS_WITHIN: Duration = Duration::from_secs(600);
@@ -18,40 +18,40 @@ const STARTS_WITHIN: Duration = Duration::from_secs(600);
 const READY_WITHIN: Duration = Duration::from_secs(900);
 
 /// The blocks for overdue guests. `known` has the blocks and moves of the other stages.
-pub fn tell(scene: &Scene<'_>, known: &StageOutput) -> Vec<Blocked> {
+pub fn report(ctx: &PlanContext<'_>, known: &StageOutput) -> Vec<Blocked> {
     let told = known.blocked.iter().filter_map(|one| one.guest);
     let begun = known.moves.iter().filter_map(|one| one.purpose.guest());
     // It may have been started a moment ago, and PVE does not show it running yet.
-    let open = scene.ledger.undertakings.values().filter(|one| one.open());
+    let open = ctx.ledger.undertakings.values().filter(|one| one.open());
     let open = open.filter_map(|one| one.purpose.guest());
-    let at_work = open.chain(scene.in_flight_guests());
+    let at_work = open.chain(ctx.in_flight_guests());
     let known: BTreeSet<Vmid> = told.chain(begun).chain(at_work).collect();
-    let silent = scene.guests().filter(|one| !known.contains(&one.vmid) && scene.should_run(*one));
-    silent.filter_map(|guest| one(scene, guest)).collect()
+    let silent = ctx.guests().filter(|one| !known.contains(&one.vmid) && ctx.should_run(*one));
+    silent.filter_map(|guest| one(ctx, guest)).collect()
 }
 
-fn one(scene: &Scene<'_>, guest: Guest<'_>) -> Option<Blocked> {
+fn one(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
     let vmid = guest.vmid;
-    if guest.preemptible() || guest.status.may_run() && scene.seen.is_member(&guest.host) {
+    if guest.preemptible() || guest.status.may_run() && ctx.seen.is_member(&guest.host) {
         return None;
     }
-    let opened = guest.rule.and_then(|rule| rule.window_at(scene.now).0).map(|open| open.opens);
+    let opened = guest.rule.and_then(|rule| rule.window_at(ctx.now).0).map(|open| open.opens);
     let stopped = guest.record.last.as_ref().map(|last| last.at).max(opened)?;
-    let (host, since) = wants(scene, guest)?;
+    let (host, since) = wants(ctx, guest)?;
     // A guest is not fetched from a host that is off or frozen; both are reported elsewhere.
-    let frozen = scene.ledger.host(&guest.host).frozen().is_some();
-    if frozen || host != guest.host && !scene.seen.is_member(&guest.host) {
+    let frozen = ctx.ledger.host(&guest.host).frozen().is_some();
+    if frozen || host != guest.host && !ctx.seen.is_member(&guest.host) {
         return None;
     }
-    let ready = scene.ledger.host(&host).ready;
+    let ready = ctx.ledger.host(&host).ready;
     let since = match ready {
         Some(ready) => since.max(ready).max(stopped) + STARTS_WITHIN,
         None => since.max(stopped) + READY_WITHIN,
     };
-    if scene.before(since) {
+    if ctx.waits_until(since) {
         return None;
     }
-    let (why, remedy) = if scene.ledger.host(&host).drained().is_some() {
+    let (why, remedy) = if ctx.ledger.host(&host).drained().is_some() {
         (cause!("drained", host), text!(CAUSES, "remedy/undrain", host))
     } else if ready.is_none() {
         (cause!("not_ready", host), text!(CAUSES, "remedy/why", host))
@@ -62,10 +62,10 @@ fn one(scene: &Scene<'_>, guest: Guest<'_>) -> Option<Blocked> {
 }
 
 /// The first host with a reason that brings this guest, even if it cannot take it, and since when.
-fn wants(scene: &Scene<'_>, guest: Guest<'_>) -> Option<(HostName, Timestamp)> {
+fn wants(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Timestamp)> {
     let preferred_hosts = guest.preferred_hosts().iter().chain([&guest.host]);
     let mut reasons = preferred_hosts.filter_map(|host| {
-        let case = scene.case(host).filter(|case| case.left_alone.is_none())?;
+        let case = ctx.desired_state(host).filter(|case| case.left_alone.is_none())?;
         let brings = case.reasons.iter().filter(|reason| reason.brings(guest.vmid));
         Some((host.clone(), brings.map(|reason| reason.since).min()?))
     });

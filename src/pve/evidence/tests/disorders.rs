@@ -5,7 +5,7 @@
 //! names; the layout follows the recorded reports. In the comments E is the expected votes, V the
 //! votes counted and Q the quorum.
 
-use spot_model::quorum::disorder::{Disorder, recognise};
+use spot_model::quorum::disorder::{VoteProblem, recognise};
 
 use super::*;
 
@@ -118,7 +118,7 @@ fn report(shown: &Shown, local: u32) -> String {
 }
 
 /// The states identified when every member shows `all`, except those in `but`.
-fn recognised(all: &Shown, but: &[(u32, Shown)]) -> Vec<Disorder> {
+fn recognised(all: &Shown, but: &[(u32, Shown)]) -> Vec<VoteProblem> {
     let mut read_all = BTreeMap::new();
     for (id, _, _) in &all.rows {
         let own = but.iter().find(|(other, _)| other == id).map_or(all, |(_, shown)| shown);
@@ -130,7 +130,7 @@ fn recognised(all: &Shown, but: &[(u32, Shown)]) -> Vec<Disorder> {
     views(&read_all)
 }
 
-fn views(all: &BTreeMap<HostName, Evidence>) -> Vec<Disorder> {
+fn views(all: &BTreeMap<HostName, Evidence>) -> Vec<VoteProblem> {
     let views = all.iter().map(|(host, view)| (host.clone(), view)).collect();
     recognise(&views, &|host| host.as_str().replace("host", "pve"))
 }
@@ -142,8 +142,8 @@ fn changed(shown: &Shown, change: impl FnOnce(&mut Shown)) -> Shown {
 }
 
 /// Checks the codes in order, a part of the first sentence, and a part of its remedy.
-fn assert_disorders(found: &[Disorder], codes: &[&str], sentence: &str, command: &str) {
-    let shown: Vec<&str> = found.iter().map(Disorder::code).collect();
+fn assert_disorders(found: &[VoteProblem], codes: &[&str], sentence: &str, command: &str) {
+    let shown: Vec<&str> = found.iter().map(VoteProblem::code).collect();
     assert_eq!(shown, codes, "{found:?}");
     let first = found.first().expect("a disorder");
     assert!(first.to_string().contains(sentence), "{first}");

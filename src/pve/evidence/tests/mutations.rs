@@ -3,7 +3,7 @@
 //! If such a report can still be parsed, it must not claim more votes, a smaller majority or a
 //! quorum that does not exist, unless the other members' reports or corosync.conf contradict it.
 
-use spot_model::quorum::disorder::{About, recognise};
+use spot_model::quorum::disorder::{OpenQuestion, recognise};
 
 use super::*;
 
@@ -32,7 +32,9 @@ fn false_claim(spoiled: Evidence, truth: &Evidence, node: &str) -> Option<String
     let views: BTreeMap<HostName, &Evidence> =
         views.iter().map(|(host, view)| (host.clone(), view)).collect();
     let known = recognise(&views, &|host| host.as_str().replace("host", "pve"));
-    if known.iter().any(|one| matches!(one.about(), About::Views | About::Quorate | About::File)) {
+    if known.iter().any(|one| {
+        matches!(one.about(), OpenQuestion::Views | OpenQuestion::Quorate | OpenQuestion::File)
+    }) {
         return None;
     }
     let more = |(member, shown): (&HostName, &MemberVotes)| {

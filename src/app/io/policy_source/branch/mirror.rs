@@ -9,7 +9,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 
 use super::super::Commit;
-use super::super::program::{self, Failed, Limits, bytes_in, git};
+use super::super::program::{self, GitError, GitLimits, bytes_in, git};
 use super::{Branch, LISTING_BYTES, Signers};
 
 /// The branch's reference in the mirror.
@@ -26,14 +26,14 @@ const WORDS_CHARACTERS: usize = 200;
 
 /// Why a step failed, with its remedy.
 #[derive(Debug)]
-pub(super) struct Trouble {
+pub(super) struct MirrorError {
     pub(super) sentence: String,
     remedy: &'static str,
     /// The mirror's size limit was exceeded.
     pub(super) too_large: bool,
 }
 
-impl Trouble {
+impl MirrorError {
     pub(super) fn describe(&self) -> String {
         match self.remedy {
             "" => self.sentence.clone(),
@@ -65,24 +65,26 @@ const REMEDIES: &[(&str, &str)] = &[
     ("does not appear to be a git repository", "look at `git` in spot.yaml"),
 ];
 
-impl From<Failed> for Trouble {
-    fn from(failed: Failed) -> Trouble {
-        let too_large = matches!(failed, Failed::Large(_));
+impl From<GitError> for MirrorError {
+    fn from(failed: GitError) -> MirrorError {
+        let too_large = matches!(failed, GitError::TooLarge(_));
         let (sentence, remedy) = match failed {
-            Failed::Absent(why) => {
+            GitError::Absent(why) => {
                 (format!("git cannot be run: {why}"), "install it: apt install git")
             }
-            Failed::Late(within) => (format!("git did not end within {} s", within.as_secs()), ""),
-            Failed::Large(bytes) => (
+            GitError::TimedOut(within) => {
+                (format!("git did not end within {} s", within.as_secs()), "")
+            }
+            GitError::TooLarge(bytes) => (
                 format!("it is larger than {} MiB", bytes >> 20),
                 "keep the policies in a repository of their own",
             ),
-            Failed::Said { complaint, .. } => {
+            GitError::Exited { complaint, .. } => {
                 let known = REMEDIES.iter().find(|(part, _)| complaint.contains(part));
                 (complaint, known.map_or("", |(_, remedy)| remedy))
             }
         };
-        Trouble { sentence, remedy, too_large }
+        MirrorError { sentence, remedy, too_large }
     }
 }
 
@@ -93,7 +95,7 @@ pub(super) struct Mirror<'b> {
 }
 
 impl Mirror<'_> {
-    async fn git(&self, arguments: &[&str], limits: Limits<'_>) -> Result<Vec<u8>, Failed> {
+    async fn git(&self, arguments: &[&str], limits: GitLimits<'_>) -> Result<Vec<u8>, GitError> {
         self.git_with(arguments, &[], limits).await
     }
 
@@ -101,8 +103,8 @@ impl Mirror<'_> {
         &self,
         arguments: &[&str],
         more: &[(&'static str, OsString)],
-        limits: Limits<'_>,
-    ) -> Result<Vec<u8>, Failed> {
+        limits: GitLimits<'_>,
+    ) -> Result<Vec<u8>, GitError> {
         let mut here = OsString::from("--git-dir=");
         here.push(&self.folder);
         let mut words: Vec<&OsStr> = arguments.iter().map(OsStr::new).collect();
@@ -115,24 +117,24 @@ impl Mirror<'_> {
     }
 
     /// Runs a local git command that prints at most `bytes`.
-    pub(super) async fn ask(&self, arguments: &[&str], bytes: u64) -> Result<Vec<u8>, Failed> {
-        let limits = Limits { within: READ_WITHIN, output_bytes: bytes, folder: None };
+    pub(super) async fn ask(&self, arguments: &[&str], bytes: u64) -> Result<Vec<u8>, GitError> {
+        let limits = GitLimits { within: READ_WITHIN, output_bytes: bytes, folder: None };
         self.git(arguments, limits).await
     }
 
-    pub(super) async fn ask_line(&self, arguments: &[&str]) -> Result<String, Failed> {
+    pub(super) async fn ask_line(&self, arguments: &[&str]) -> Result<String, GitError> {
         let printed = self.ask(arguments, LISTING_BYTES).await?;
         Ok(String::from_utf8_lossy(&printed).trim().to_owned())
     }
 
     /// The length of the repository's object ids; an error if the branch does not exist.
-    pub(super) async fn remote_digits(&self) -> Result<usize, Trouble> {
+    pub(super) async fn remote_digits(&self) -> Result<usize, MirrorError> {
         let reference = format!("refs/heads/{}", self.branch.name);
         let arguments = ["ls-remote", "--exit-code", "--", &self.branch.url, &reference];
-        let limits = Limits { within: READ_WITHIN, output_bytes: LISTING_BYTES, folder: None };
+        let limits = GitLimits { within: READ_WITHIN, output_bytes: LISTING_BYTES, folder: None };
         match self.git(&arguments, limits).await {
             Ok(printed) => Ok(printed.iter().take_while(|b| b.is_ascii_hexdigit()).count()),
-            Err(Failed::Said { code: Some(2), .. }) => Err(Trouble {
+            Err(GitError::Exited { code: Some(2), .. }) => Err(MirrorError {
                 sentence: format!("the repository has no branch `{}`", self.branch.name),
                 remedy: "look at `branch` in spot.yaml, or push it",
                 too_large: false,
@@ -142,7 +144,7 @@ impl Mirror<'_> {
     }
 
     /// Creates the mirror if necessary, with the remote's object format.
-    async fn prepare(&self) -> Result<(), Trouble> {
+    async fn prepare(&self) -> Result<(), MirrorError> {
         if self.folder.join("HEAD").exists() {
             return Ok(());
         }
@@ -150,7 +152,7 @@ impl Mirror<'_> {
             64 => "--object-format=sha256",
             _ => "--object-format=sha1",
         };
-        let trouble = |why: std::io::Error| Trouble {
+        let trouble = |why: std::io::Error| MirrorError {
             sentence: format!("{} cannot be made: {why}", self.folder.display()),
             remedy: "look at the disk and at the rights of `state` in spot.yaml",
             too_large: false,
@@ -162,7 +164,7 @@ impl Mirror<'_> {
     }
 
     /// Fetches the branch with its whole history.
-    pub(super) async fn fetch(&self) -> Result<(), Trouble> {
+    pub(super) async fn fetch(&self) -> Result<(), MirrorError> {
         self.prepare().await?;
         if bytes_in(&self.folder) > LARGEST_MIRROR_BYTES {
             self.forget();
@@ -180,7 +182,7 @@ impl Mirror<'_> {
             &self.branch.url,
             &lines,
         ];
-        let limits = Limits {
+        let limits = GitLimits {
             within: FETCHED_WITHIN,
             output_bytes: LISTING_BYTES,
             folder: Some((&self.folder, LARGEST_MIRROR_BYTES)),
@@ -189,13 +191,13 @@ impl Mirror<'_> {
         let failed = match fetched {
             // The fetch may have ended between two measurements.
             Ok(_) if bytes_in(&self.folder) > LARGEST_MIRROR_BYTES => {
-                Failed::Large(LARGEST_MIRROR_BYTES)
+                GitError::TooLarge(LARGEST_MIRROR_BYTES)
             }
             Ok(_) => return Ok(()),
             Err(failed) => failed,
         };
-        let late = matches!(failed, Failed::Late(_));
-        let trouble = Trouble::from(failed);
+        let late = matches!(failed, GitError::TimedOut(_));
+        let trouble = MirrorError::from(failed);
         if trouble.too_large {
             self.forget();
         }
@@ -232,12 +234,12 @@ impl Mirror<'_> {
         }
     }
 
-    pub(super) async fn newest(&self) -> Result<String, Failed> {
+    pub(super) async fn newest(&self) -> Result<String, GitError> {
         self.ask_line(&["rev-parse", "--verify", "--end-of-options", NEWEST]).await
     }
 
     /// Describes the newest commit, and compares it with the one in use.
-    pub(super) async fn commit(&self, in_force: Option<&Commit>) -> Result<Commit, Trouble> {
+    pub(super) async fn commit(&self, in_force: Option<&Commit>) -> Result<Commit, MirrorError> {
         let id = self.newest().await?;
         let format = "--format=%an%x00%ct%x00%s";
         let arguments = ["log", "-1", "--no-notes", "--encoding=UTF-8", format, &id];
@@ -256,19 +258,23 @@ impl Mirror<'_> {
     }
 
     /// Whether `before` is part of the history of `id`; `false` if it is not in the mirror.
-    async fn descends(&self, id: &str, before: &str) -> Result<bool, Failed> {
+    async fn descends(&self, id: &str, before: &str) -> Result<bool, GitError> {
         if !before.bytes().all(|b| b.is_ascii_hexdigit()) {
             return Ok(false);
         }
         match self.ask(&["merge-base", "--is-ancestor", before, id], LISTING_BYTES).await {
             Ok(_) => Ok(true),
-            Err(Failed::Said { code: Some(1 | 128), .. }) => Ok(false),
+            Err(GitError::Exited { code: Some(1 | 128), .. }) => Ok(false),
             Err(other) => Err(other),
         }
     }
 
     /// Whether one of the signers has signed a commit; an error if this cannot be checked.
-    pub(super) async fn signed(&self, commit: &Commit, signers: &Signers) -> Result<bool, Trouble> {
+    pub(super) async fn signed(
+        &self,
+        commit: &Commit,
+        signers: &Signers,
+    ) -> Result<bool, MirrorError> {
         let home = self.folder.with_extension("gnupg");
         // Each kind of signature needs its own list; signatures of the other kind are never
         // accepted.
@@ -296,22 +302,24 @@ impl Mirror<'_> {
             keyring.push(("GNUPGHOME", home.clone().into_os_string()));
         }
         arguments.extend(["verify-commit", &commit.id]);
-        let limits = Limits { within: READ_WITHIN, output_bytes: LISTING_BYTES, folder: None };
+        let limits = GitLimits { within: READ_WITHIN, output_bytes: LISTING_BYTES, folder: None };
         let verdict = self.git_with(&arguments, &keyring, limits).await;
         let _cleared = fs::remove_dir_all(&home);
         match verdict {
             Ok(_) => Ok(true),
-            Err(Failed::Said { complaint, .. }) if !complaint.contains("cannot run") => Ok(false),
+            Err(GitError::Exited { complaint, .. }) if !complaint.contains("cannot run") => {
+                Ok(false)
+            }
             Err(other) => Err(other.into()),
         }
     }
 
     /// Creates a home directory for `gpg` that contains only the given public keys.
-    async fn import(&self, keys: &Path, home: &Path) -> Result<(), Trouble> {
+    async fn import(&self, keys: &Path, home: &Path) -> Result<(), MirrorError> {
         use std::os::unix::fs::DirBuilderExt;
 
         let _before = fs::remove_dir_all(home);
-        let trouble = |why: String| Trouble {
+        let trouble = |why: String| MirrorError {
             sentence: format!("the keys of {} cannot be read: {why}", keys.display()),
             remedy: "write them with gpg --export, and install gpg: apt install gpg",
             too_large: false,

@@ -6,12 +6,12 @@
 use std::os::unix::fs::symlink;
 use std::process::Command;
 
+use spot_policy::text::LARGEST_FILE_BYTES;
 use tempfile::TempDir;
 
-use super::super::{Origin, Source};
+use super::super::{PolicyOrigin, PolicySource};
 use super::mirror::NEWEST;
 use super::*;
-use spot_policy::text::LARGEST_FILE_BYTES;
 
 const GOOD: &str = "hosts: { host1: { tier: low } }\n";
 const OTHER: &str = "hosts: { host1: { tier: low } }\nquorum: { spare: 1 }\n";
@@ -92,11 +92,11 @@ impl Home {
         Branch::new(&url, "main", "policies/", Duration::from_secs(120)).unwrap()
     }
 
-    fn source_of(&self, branch: Branch) -> Source {
-        Source::new(&Origin::Branch(Box::new(branch)), &self.state())
+    fn source_of(&self, branch: Branch) -> PolicySource {
+        PolicySource::new(&PolicyOrigin::Branch(Box::new(branch)), &self.state())
     }
 
-    fn source(&self) -> Source {
+    fn source(&self) -> PolicySource {
         self.source_of(self.branch())
     }
 }
@@ -106,30 +106,32 @@ fn now<T>(work: impl Future<Output = T>) -> T {
     runtime.block_on(work)
 }
 
-fn poll(source: &mut Source) -> Option<News> {
+fn poll(source: &mut PolicySource) -> Option<SourceUpdate> {
     let news = now(source.poll());
     let reach = source.reach().unwrap();
     assert_eq!(reach.trouble, None, "it was reached");
     news
 }
 
-fn taken(source: &mut Source) -> (Commit, u32) {
+fn taken(source: &mut PolicySource) -> (Commit, u32) {
     match poll(source) {
-        Some(News::Valid { policy, commit, .. }) => (commit, policy.quorum().spare),
+        Some(SourceUpdate::Valid { policy, commit, .. }) => (commit, policy.quorum().spare),
         other => panic!("{other:?}"),
     }
 }
 
-fn refused(source: &mut Source) -> String {
+fn refused(source: &mut PolicySource) -> String {
     match poll(source) {
-        Some(News::Refused { sentence, .. }) => sentence,
+        Some(SourceUpdate::Refused { sentence, .. }) => sentence,
         other => panic!("{other:?}"),
     }
 }
 
-fn remembered(source: &Source) -> Option<(String, u32)> {
+fn remembered(source: &PolicySource) -> Option<(String, u32)> {
     match source.remembered() {
-        Some(News::Remembered { policy, commit }) => Some((commit.id, policy.quorum().spare)),
+        Some(SourceUpdate::Remembered { policy, commit }) => {
+            Some((commit.id, policy.quorum().spare))
+        }
         None => None,
         other => panic!("{other:?}"),
     }
@@ -268,7 +270,7 @@ fn special_files_are_refused_with_a_message() {
     home.write("policies/binary.yaml", "a: b\n");
     fs::write(home.work().join("policies/binary.yaml"), b"a: \xff\n").unwrap();
     home.commit_with("large, deep and binary", &[]);
-    let Some(News::Refused { faults, .. }) = poll(&mut source) else { panic!("refused") };
+    let Some(SourceUpdate::Refused { faults, .. }) = poll(&mut source) else { panic!("refused") };
     let told: Vec<String> = faults.iter().map(|f| format!("{}: {}", f.file, f.message)).collect();
     let told = told.join("\n");
     for part in [
@@ -352,14 +354,14 @@ fn addresses_that_git_would_misinterpret_are_refused() {
     let every = Duration::from_secs(60);
     let fits = |url: &str| Branch::new(url, "main", "policies", every);
     for (url, transport) in [
-        ("https://git.example.org/ada/home.git", Transport::Https),
-        ("http://git.lan:3000/ada/home.git", Transport::Http),
-        ("ssh://git@git.lan:2222/ada/home.git", Transport::Ssh),
-        ("git@git.lan:ada/home.git", Transport::Ssh),
-        ("git.lan:ada/home.git", Transport::Ssh),
-        ("/srv/git/home.git", Transport::File),
-        ("file:///srv/git/home.git", Transport::File),
-        ("git://git.lan/home.git", Transport::Git),
+        ("https://git.example.org/ada/home.git", GitTransport::Https),
+        ("http://git.lan:3000/ada/home.git", GitTransport::Http),
+        ("ssh://git@git.lan:2222/ada/home.git", GitTransport::Ssh),
+        ("git@git.lan:ada/home.git", GitTransport::Ssh),
+        ("git.lan:ada/home.git", GitTransport::Ssh),
+        ("/srv/git/home.git", GitTransport::File),
+        ("file:///srv/git/home.git", GitTransport::File),
+        ("git://git.lan/home.git", GitTransport::Git),
     ] {
         assert_eq!(fits(url).unwrap().transport(), transport, "{url}");
     }
@@ -396,7 +398,7 @@ fn only_the_transport_of_the_address_is_allowed() {
     let mut home = Home::new();
     home.commit("good", GOOD);
     // As if the owner's git configuration replaced an ssh URL by a local path.
-    let branch = Branch { transport: Transport::Ssh, ..home.branch() };
+    let branch = Branch { transport: GitTransport::Ssh, ..home.branch() };
     let mut source = home.source_of(branch);
     assert_eq!(now(source.poll()), None);
     let trouble = source.reach().unwrap().trouble.clone().unwrap();
@@ -488,7 +490,7 @@ fn an_unsigned_policy_is_dropped_once_signers_are_configured() {
 
     let branch = Branch { signers: Some(Signers::Ssh(signers)), ..home.branch() };
     assert_eq!(remembered(&home.source_of(branch.clone())), None);
-    let in_force = Origin::Branch(Box::new(branch.clone())).in_force(&home.state());
+    let in_force = PolicyOrigin::Branch(Box::new(branch.clone())).in_force(&home.state());
     let told = &in_force.faults[0].message;
     assert!(told.contains("were taken before signatures were asked for"), "{told}");
 
@@ -580,11 +582,11 @@ fn the_last_fetched_commit_can_be_inspected_even_if_invalid() {
     let newest = now(branch.newest(&home.state()));
     assert_eq!(newest.commit.subject.as_deref(), Some("typo"));
     assert!(newest.read().refused());
-    let origin = Origin::Branch(Box::new(branch.clone()));
+    let origin = PolicyOrigin::Branch(Box::new(branch.clone()));
     assert_eq!(origin.in_force(&home.state()).commit.subject.as_deref(), Some("good"));
-    now(branch.visit()).unwrap();
+    now(branch.check_remote()).unwrap();
     let gone =
         Branch::new(&home.work().display().to_string(), "gone", ".", Duration::from_secs(60));
-    let told = now(gone.unwrap().visit()).unwrap_err();
+    let told = now(gone.unwrap().check_remote()).unwrap_err();
     assert!(told.contains("the repository has no branch `gone`"), "{told}");
 }

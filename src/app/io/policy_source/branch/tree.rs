@@ -2,13 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
-use super::super::program::Failed;
-use super::super::{
-    Commit, Files, MOST_FILES, is_policy, none_there, passed_over, text_of, too_many,
-};
+use spot_policy::text::{self, Diagnostic, LARGEST_FILE_BYTES, PolicyFile};
+
+use super::super::program::GitError;
+use super::super::{Commit, MOST_FILES, PolicyRevision, is_policy, none_there, text_of, too_many};
 use super::LISTING_BYTES;
-use super::mirror::{Mirror, Trouble};
-use spot_policy::text::{self, Fault, LARGEST_FILE_BYTES, PolicyFile};
+use super::mirror::{Mirror, MirrorError};
+use crate::io::policy_source::ignored_files;
 
 /// The size limit for all policies of a commit together.
 const LARGEST_TREE_BYTES: u64 = 16 << 20;
@@ -17,30 +17,30 @@ const FOLDERS_LOOKED_INTO: usize = 10;
 
 impl Mirror<'_> {
     /// The policies of a commit, with a fault for each entry that is not a regular file.
-    pub(super) async fn files(&self, commit: Commit) -> Result<Files, Trouble> {
+    pub(super) async fn files(&self, commit: Commit) -> Result<PolicyRevision, MirrorError> {
         let root = format!("{}^{{tree}}", commit.id);
         let top = match self.branch.path.as_str() {
-            "" => Some(Leaf::folder(self.ask_line(&["rev-parse", "--verify", &root]).await?)),
+            "" => Some(TreeEntry::folder(self.ask_line(&["rev-parse", "--verify", &root]).await?)),
             path => self
                 .list(&["ls-tree", "-z", "--long", "--full-tree", &root, "--", path])
                 .await?
                 .pop(),
         };
         let shown = self.branch.path();
-        let mut files = Files { files: Vec::new(), faults: Vec::new(), commit };
+        let mut files = PolicyRevision { files: Vec::new(), faults: Vec::new(), commit };
         let leaves = match top {
             Some(top) if top.kind == "tree" => {
                 let leaves =
                     self.list(&["ls-tree", "-z", "--long", "--full-tree", &top.id]).await?;
-                let (ours, others): (Vec<Leaf>, Vec<Leaf>) =
+                let (ours, others): (Vec<TreeEntry>, Vec<TreeEntry>) =
                     leaves.into_iter().partition(|leaf| is_policy(Path::new(&leaf.name)));
                 files.faults = self.passed_over(others).await?;
-                let below = |leaf: Leaf| Leaf { name: self.below(&leaf.name), ..leaf };
+                let below = |leaf: TreeEntry| TreeEntry { name: self.below(&leaf.name), ..leaf };
                 ours.into_iter().map(below).collect()
             }
             Some(file) => vec![file],
             None => {
-                files.faults.push(Fault::of_file(
+                files.faults.push(Diagnostic::of_file(
                     shown,
                     "the commit has no such folder",
                     "look at `path` in spot.yaml, or commit the policies there",
@@ -57,7 +57,7 @@ impl Mirror<'_> {
         }
         let all: u64 = leaves.iter().filter_map(|leaf| leaf.bytes).sum();
         if all > LARGEST_TREE_BYTES {
-            files.faults.push(Fault::of_file(
+            files.faults.push(Diagnostic::of_file(
                 shown,
                 format!("the policies have {all} bytes together and were not read: at most 16 MiB"),
                 "a policy has a few hundred lines; keep other files out of this folder",
@@ -75,25 +75,27 @@ impl Mirror<'_> {
 
     /// Warnings about files beside the policies or one folder deeper that look like policies but
     /// are ignored.
-    async fn passed_over(&self, others: Vec<Leaf>) -> Result<Vec<Fault>, Failed> {
-        let (folders, mut files): (Vec<Leaf>, Vec<Leaf>) =
+    async fn passed_over(&self, others: Vec<TreeEntry>) -> Result<Vec<Diagnostic>, GitError> {
+        let (folders, mut files): (Vec<TreeEntry>, Vec<TreeEntry>) =
             others.into_iter().partition(|leaf| leaf.kind == "tree");
         for folder in
             folders.iter().filter(|one| !one.name.starts_with('.')).take(FOLDERS_LOOKED_INTO)
         {
             let leaves = self.list(&["ls-tree", "-z", "--long", "--full-tree", &folder.id]).await?;
-            let deeper =
-                |leaf: Leaf| Leaf { name: format!("{}/{}", folder.name, leaf.name), ..leaf };
+            let deeper = |leaf: TreeEntry| TreeEntry {
+                name: format!("{}/{}", folder.name, leaf.name),
+                ..leaf
+            };
             files.extend(leaves.into_iter().map(deeper));
         }
         let mut found = Vec::new();
-        let meant = |leaf: &Leaf| passed_over::may_be_meant(Path::new(&leaf.name));
-        for leaf in files.into_iter().filter(meant).take(passed_over::LOOKED_INTO) {
+        let meant = |leaf: &TreeEntry| ignored_files::may_be_meant(Path::new(&leaf.name));
+        for leaf in files.into_iter().filter(meant).take(ignored_files::LOOKED_INTO) {
             let path = PathBuf::from(&leaf.name);
-            let leaf = Leaf { name: self.below(&leaf.name), ..leaf };
+            let leaf = TreeEntry { name: self.below(&leaf.name), ..leaf };
             found.extend(self.read(leaf).await?.ok().map(|file| (path, file)));
         }
-        Ok(passed_over::named(found))
+        Ok(ignored_files::named(found))
     }
 
     fn below(&self, name: &str) -> String {
@@ -103,17 +105,17 @@ impl Mirror<'_> {
         }
     }
 
-    async fn list(&self, arguments: &[&str]) -> Result<Vec<Leaf>, Failed> {
+    async fn list(&self, arguments: &[&str]) -> Result<Vec<TreeEntry>, GitError> {
         let printed = self.ask(arguments, LISTING_BYTES).await?;
         let entries = printed.split(|byte| *byte == 0).filter(|entry| !entry.is_empty());
-        Ok(entries.filter_map(Leaf::read).collect())
+        Ok(entries.filter_map(TreeEntry::read).collect())
     }
 
-    async fn read(&self, leaf: Leaf) -> Result<Result<PolicyFile, Fault>, Failed> {
-        let Leaf { mode, kind, id, bytes, name } = leaf;
+    async fn read(&self, leaf: TreeEntry) -> Result<Result<PolicyFile, Diagnostic>, GitError> {
+        let TreeEntry { mode, kind, id, bytes, name } = leaf;
         let odd = |what: &str| {
             let help = "replace it by a plain file, or rename it";
-            Ok(Err(Fault::of_file(&name, what, help)))
+            Ok(Err(Diagnostic::of_file(&name, what, help)))
         };
         match (mode.as_str(), kind.as_str(), bytes) {
             ("120000", _, _) => odd("this is a symbolic link, and no link is followed"),
@@ -132,7 +134,7 @@ impl Mirror<'_> {
 
 /// One entry of a tree.
 #[derive(Debug)]
-struct Leaf {
+struct TreeEntry {
     mode: String,
     /// `blob`, `tree` or `commit`.
     kind: String,
@@ -141,19 +143,19 @@ struct Leaf {
     name: String,
 }
 
-impl Leaf {
-    fn folder(id: String) -> Leaf {
+impl TreeEntry {
+    fn folder(id: String) -> TreeEntry {
         let (mode, kind) = ("040000".to_owned(), "tree".to_owned());
-        Leaf { mode, kind, id, bytes: None, name: String::new() }
+        TreeEntry { mode, kind, id, bytes: None, name: String::new() }
     }
 
     /// `100644 blob 4b825d…    1234<tab>policies/homelab.yaml`
-    fn read(entry: &[u8]) -> Option<Leaf> {
+    fn read(entry: &[u8]) -> Option<TreeEntry> {
         let entry = String::from_utf8_lossy(entry);
         let (facts, name) = entry.split_once('\t')?;
         let mut facts = facts.split_ascii_whitespace().map(str::to_owned);
         let (mode, kind, id) = (facts.next()?, facts.next()?, facts.next()?);
         let bytes = facts.next().and_then(|bytes| bytes.parse().ok());
-        Some(Leaf { mode, kind, id, bytes, name: name.to_owned() })
+        Some(TreeEntry { mode, kind, id, bytes, name: name.to_owned() })
     }
 }

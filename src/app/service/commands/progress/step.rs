@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-
-use super::Turn;
-use spot_model::HostName;
-use spot_planner::plan::{HostState, Sleep, Wake};
-use spot_model::request::Request;
-use spot_planner::status::{CommandShown, CommandWant};
-use spot_model::undertaking::InFlight;
 use spot_messages::{about, phrase};
+use spot_model::HostName;
+use spot_model::request::Request;
+use spot_model::undertaking::InFlight;
+use spot_planner::plan::{HostState, PowerOffStage, WakeStage};
+use spot_planner::status::{CommandView, CommandWant};
+
+use super::TurnSnapshot;
 
 /// Times are shown to the minute.
 const A_MINUTE: Duration = Duration::from_mins(1);
@@ -21,32 +21,38 @@ const STOP_TAKES: Duration = Duration::from_secs(30);
 /// The speed at which a slow disk takes the memory of a guest.
 const WRITTEN_A_SECOND: u64 = 100 << 20;
 
-impl Turn<'_> {
+impl TurnSnapshot<'_> {
     /// What is being done for a command. The end time that was `told` before is kept while the new
     /// estimate is within a minute of it, so that the command line does not print the same step
     /// again.
-    pub(super) fn step(&self, one: &CommandShown, told: &mut Timestamp) -> String {
+    pub(super) fn step(&self, one: &CommandView, told: &mut Timestamp) -> String {
         let host = &one.host;
 
         let usual = self.ledger.host(host).boot_seconds().map_or(String::new(), |seconds| {
             format!("; it usually takes {}", about(Duration::from_secs(seconds)))
         });
         let step = match self.plan.state(host) {
-            HostState::On | HostState::Waking(Wake::Settling) if one.want == CommandWant::Up => {
+            HostState::On | HostState::Waking(WakeStage::Settling)
+                if one.want == CommandWant::Up =>
+            {
                 phrase!(COMMANDS, "step/guests", host)
             }
             HostState::On
-            | HostState::Sleeping(Sleep::Draining)
-            | HostState::Waking(Wake::Settling) => phrase!(COMMANDS, "step/leaves", host),
-            HostState::Sleeping(Sleep::Checking) => phrase!(COMMANDS, "step/checks", host),
-            HostState::Sleeping(Sleep::Confirming) => phrase!(COMMANDS, "step/confirms", host),
-            HostState::Sleeping(Sleep::PoweringOff) | HostState::ShutByOthers => {
+            | HostState::ShuttingDown(PowerOffStage::Draining)
+            | HostState::Waking(WakeStage::Settling) => phrase!(COMMANDS, "step/leaves", host),
+            HostState::ShuttingDown(PowerOffStage::Checking) => {
+                phrase!(COMMANDS, "step/checks", host)
+            }
+            HostState::ShuttingDown(PowerOffStage::Confirming) => {
+                phrase!(COMMANDS, "step/confirms", host)
+            }
+            HostState::ShuttingDown(PowerOffStage::PoweringOff) | HostState::ShutByOthers => {
                 phrase!(COMMANDS, "leaving", host)
             }
-            HostState::Off | HostState::Waking(Wake::Calling) => {
+            HostState::Off | HostState::Waking(WakeStage::SendingPackets) => {
                 return self.of_wake(host, phrase!(COMMANDS, "waking", host, usual));
             }
-            HostState::Waking(Wake::Booting) => {
+            HostState::Waking(WakeStage::Booting) => {
                 return self.of_wake(host, phrase!(COMMANDS, "step/boots", host));
             }
             HostState::Lost => return phrase!(COMMANDS, "missing", host),
@@ -63,7 +69,10 @@ impl Turn<'_> {
         }
     }
 
-    fn end_of(&self, InFlight { request, asked, .. }: &InFlight) -> Option<Timestamp> {
+    fn end_of(
+        &self,
+        InFlight { request, requested_at: asked, .. }: &InFlight,
+    ) -> Option<Timestamp> {
         let takes = match request {
             Request::Migrate { .. } => return self.plan.migrated_at,
             Request::ShutDownGuest { .. } if self.now < *asked + STOP_TAKES => STOP_TAKES,

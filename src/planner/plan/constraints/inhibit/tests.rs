@@ -4,12 +4,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use super::*;
-use spot_model::{CephSeen, GuestFacts, GuestKind, GuestSeen, HaStatus, HostSeen, Moment, Observation, ReplicationSeen, Replications, RunState, Stamped, StorageConfig, What, Who, Whose};
-use crate::ledger::{Entry, Ledger};
-use crate::plan::PreviousTurn;
+use spot_model::{
+    BackupSelection, GuestFacts, GuestKind, HaStatus, Moment, Observation, ObservedCeph,
+    ObservedGuest, ObservedHost, ObservedReplication, Replications, RunState, StampedAnswer,
+    StorageConfig, TaskKind, TaskStarter,
+};
 use spot_policy::Policy;
 use spot_policy::text::{PolicyFile, read};
+
+use super::*;
+use crate::ledger::{Entry, Ledger};
+use crate::plan::PreviousTurn;
 
 fn now() -> Moment {
     let civil = "2026-11-23T20:00:00Z".parse().unwrap();
@@ -25,12 +30,12 @@ fn policy(more: &str) -> Policy {
     read(&[PolicyFile { name: "home.yaml".into(), text }]).policy.unwrap()
 }
 
-fn guest(host: &str) -> GuestSeen {
-    GuestSeen::plain(GuestKind::Vm, host.into(), RunState::Running)
+fn guest(host: &str) -> ObservedGuest {
+    ObservedGuest::plain(GuestKind::Vm, host.into(), RunState::Running)
 }
 
 fn answer(seen: &mut Observation, question: Question, answer: Answer) {
-    seen.answers.insert(question, Stamped { asked: now(), answer: Ok(answer) });
+    seen.answers.insert(question, StampedAnswer { asked: now(), answer: Ok(answer) });
 }
 
 /// Guest 101 runs on host1 and 201 on host2; no inhibitor applies.
@@ -38,7 +43,7 @@ fn quiet() -> Observation {
     let mut seen = Observation::blank(now());
     seen.quorate = Some(true);
     for host in ["host1", "host2"] {
-        let look = HostSeen::plain(host, Some(true));
+        let look = ObservedHost::plain(host, Some(true));
         seen.hosts.insert(host.into(), look);
     }
     *seen.guests = [(Vmid(101), guest("host1")), (Vmid(201), guest("host2"))].into();
@@ -49,23 +54,23 @@ fn quiet() -> Observation {
     answer(&mut seen, check, Answer::Check(false));
     answer(&mut seen, Question::BackupJobs, Answer::BackupJobs(vec![]));
     answer(&mut seen, Question::Replications, Answer::Replications(Replications::default()));
-    answer(&mut seen, Question::Ceph("host2".into()), Answer::Ceph(CephSeen::default()));
+    answer(&mut seen, Question::Ceph("host2".into()), Answer::Ceph(ObservedCeph::default()));
     answer(&mut seen, Question::HaStatus, Answer::HaStatus(Box::default()));
     answer(&mut seen, Question::Storages, Answer::Storages(BTreeMap::new()));
     seen
 }
 
-fn task(host: &str, kind: &str, id: &str) -> TaskSeen {
-    TaskSeen {
+fn task(host: &str, kind: &str, id: &str) -> ObservedTask {
+    ObservedTask {
         upid: format!("UPID:{host}:{kind}"),
         host: host.into(),
-        who: Who::Person,
-        what: if kind == "vzdump" { What::Backup } else { What::Other },
+        starter: TaskStarter::Person,
+        kind: if kind == "vzdump" { TaskKind::Backup } else { TaskKind::Other },
         guest: id.parse().ok().map(Vmid),
         ha: false,
         label: format!("{kind} of eva@pve"),
         started: now().civil,
-        ended: None,
+        exit_status: None,
         ended_at: None,
     }
 }
@@ -79,7 +84,7 @@ fn due(guest: u32, storage: &str) -> Answer {
         node: None,
         enabled: true,
         next_run: Some(now().civil + Duration::from_secs(1200)),
-        whose: Whose::Only([Vmid(guest)].into()),
+        whose: BackupSelection::Only([Vmid(guest)].into()),
     }])
 }
 
@@ -87,11 +92,11 @@ fn due(guest: u32, storage: &str) -> Answer {
 fn said(more: &str, seen: &Observation, empty: bool) -> Option<Vec<String>> {
     let (policy, ledger) = (policy(more), Ledger::default());
     let before = PreviousTurn::default();
-    let scene = crate::plan::scene(&policy, seen, &ledger, now().civil, &before);
+    let ctx = crate::plan::build_context(&policy, seen, &ledger, now().civil, &before);
     let host = "host2".into();
     let settings = policy.host(&host).unwrap();
-    let objections = inhibitors(&scene, &host, settings, empty);
-    let blocked: Vec<&Blocked> = objections.iter().filter_map(Not::blocked).collect();
+    let objections = inhibitors(&ctx, &host, settings, empty);
+    let blocked: Vec<&Blocked> = objections.iter().filter_map(Blocker::blocked).collect();
     assert!(blocked.iter().all(|one| !one.remedy.is_empty()), "{blocked:?}");
     let codes = blocked.iter().map(|one| one.code.to_string()).collect();
     (objections.is_empty() || !blocked.is_empty()).then_some(codes)
@@ -116,11 +121,11 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, bool)> {
     };
     let ceph = |needed: Option<&str>| {
         let needed = needed.map(|words| ("osd.2".to_owned(), words.to_owned()));
-        let seen = CephSeen { daemons: vec!["osd.2".into()], noout: false, needed };
+        let seen = ObservedCeph { daemons: vec!["osd.2".into()], noout: false, needed };
         with(&|look| answer(look, Question::Ceph("host2".into()), Answer::Ceph(seen.clone())))
     };
     let replicated = Answer::Replications(Replications {
-        jobs: vec![ReplicationSeen {
+        jobs: vec![ObservedReplication {
             guest: Vmid(101),
             from: "host1".into(),
             to: "host2".into(),
@@ -276,7 +281,7 @@ fn a_reported_block_stands_until_the_new_answer() {
     let later = Moment { monotonic: now().monotonic + Duration::from_secs(540), ..now() };
     seen.turn_began = later;
     let code = "storage_mounted";
-    let reported = Entry::Held {
+    let reported = Entry::Blocked {
         code: code.into(),
         host: Some("host2".into()),
         guest: None,
@@ -286,12 +291,15 @@ fn a_reported_block_stands_until_the_new_answer() {
     let mut ledger = Ledger::default();
     for expected in [false, true] {
         {
-            let scene = crate::plan::scene(&policy, &seen, &ledger, now().civil, &before);
-            let said = mounted(&scene, &"host2".into(), "media");
-            assert_eq!(matches!(said, Err(Not::Never(one)) if one.code.as_str() == code), expected);
-            assert!(scene.noted().0.contains(&Question::Storages));
+            let ctx = crate::plan::build_context(&policy, &seen, &ledger, now().civil, &before);
+            let said = mounted(&ctx, &"host2".into(), "media");
+            assert_eq!(
+                matches!(said, Err(Blocker::Lasting(one)) if one.code.as_str() == code),
+                expected
+            );
+            assert!(ctx.into_questions_and_revisit().0.contains(&Question::Storages));
         }
-        crate::detect::take(&mut ledger, now().civil, &reported).unwrap();
+        crate::detect::apply(&mut ledger, now().civil, &reported).unwrap();
     }
 }
 
@@ -303,7 +311,7 @@ fn unreadable_data_counts_as_active() {
     for question in questions.iter().filter(|one| **one != Question::Guest(Vmid(201))) {
         let mut seen = quiet();
         let gap = spot_model::Gap { what: "it".into(), why: "no answer".into() };
-        seen.answers.insert(question.clone(), Stamped { asked: now(), answer: Err(gap) });
+        seen.answers.insert(question.clone(), StampedAnswer { asked: now(), answer: Err(gap) });
         let told = said(&serves, &seen, false);
         assert!(told.as_ref().is_some_and(|told| !told.is_empty()), "{question:?}: {told:?}");
         unread.push(told);

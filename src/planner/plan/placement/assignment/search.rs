@@ -4,7 +4,7 @@
 //! better. A search is needed only where capacity is tight, and each of its parts has a step limit,
 //! so that it cannot delay a turn.
 
-use super::{Cost, Draft, Place, Room, Shortfall, Workload, bare_price};
+use super::{Cost, Draft, HostCapacity, Place, Shortfall, Workload, bare_price};
 
 /// Step limit of the exact search. 6 guests on 4 hosts (4,096 assignments) take far fewer; 20
 /// guests on 4 hosts are usually decided within it.
@@ -21,7 +21,10 @@ const TOO_MANY: usize = 400;
 /// Rounds of improvement of a draft; each one visits every guest once.
 const ROUNDS: u32 = 8;
 
-pub(super) fn best(rooms: &[Room], workloads: &[Workload]) -> Result<Vec<Place>, Shortfall> {
+pub(super) fn best(
+    rooms: &[HostCapacity],
+    workloads: &[Workload],
+) -> Result<Vec<Place>, Shortfall> {
     let cheapest: Vec<Cost> = workloads.iter().map(least).collect();
     let bound = cheapest.iter().fold(Cost::default(), |sum, cost| sum.plus(*cost));
     let mut draft = first_draft(rooms, workloads);
@@ -66,7 +69,7 @@ fn by_size(workloads: &[Workload]) -> Vec<usize> {
 
 /// Puts each workload in its cheapest place and evicts others where it does not fit. The better
 /// result of two orders wins.
-fn first_draft<'a>(rooms: &'a [Room], workloads: &'a [Workload]) -> Draft<'a> {
+fn first_draft<'a>(rooms: &'a [HostCapacity], workloads: &'a [Workload]) -> Draft<'a> {
     let mut best: Option<Draft<'a>> = None;
     for order in [by_size(workloads), by_difficulty(workloads)] {
         let mut draft = Draft::new(rooms, workloads);
@@ -153,7 +156,7 @@ struct Search<'a> {
 
 impl<'a> Search<'a> {
     fn new(
-        rooms: &'a [Room],
+        rooms: &'a [HostCapacity],
         workloads: &'a [Workload],
         cheapest: &[Cost],
         found: Option<(Cost, Vec<Option<Place>>)>,
@@ -162,7 +165,7 @@ impl<'a> Search<'a> {
         let mut to_come = vec![(Cost::default(), 0u64)];
         for workload in order.iter().rev() {
             let (cost, bytes) = to_come[to_come.len() - 1];
-            let only_rooms = |choice: &super::Choice| matches!(choice.place, Place::Room(_));
+            let only_rooms = |choice: &super::PlaceOption| matches!(choice.place, Place::Room(_));
             let needs = workloads[*workload].choices.iter().all(only_rooms);
             let needed = if needs { workloads[*workload].memory_bytes } else { 0 };
             to_come.push((cost.plus(cheapest[*workload]), bytes.saturating_add(needed)));

@@ -11,7 +11,7 @@ use super::*;
 const GIB: u64 = 1 << 30;
 
 /// Whether every place is one of the workload's choices and no capacity is used twice.
-fn holds_up(rooms: &[Room], workloads: &[Workload], places: &[Place]) -> bool {
+fn holds_up(rooms: &[HostCapacity], workloads: &[Workload], places: &[Place]) -> bool {
     let chosen = workloads
         .iter()
         .zip(places)
@@ -56,7 +56,7 @@ fn cost(workloads: &[Workload], places: &[Place]) -> (u64, u64) {
 }
 
 /// The best assignment, found by trying all.
-fn best_of_all(rooms: &[Room], workloads: &[Workload]) -> Option<(u64, u64)> {
+fn best_of_all(rooms: &[HostCapacity], workloads: &[Workload]) -> Option<(u64, u64)> {
     let count: usize = workloads.iter().map(|workload| workload.choices.len()).product();
     let nth = |mut number: usize| -> Vec<Place> {
         let pick = |workload: &Workload| {
@@ -72,30 +72,30 @@ fn best_of_all(rooms: &[Room], workloads: &[Workload]) -> Option<(u64, u64)> {
 
 /// Up to 6 guests on 4 hosts: tight rooms, local disks, `apart` groups, guests that may stay or be
 /// stopped.
-fn drawn(rng: &mut Rng) -> (Vec<Room>, Vec<Workload>) {
+fn drawn(rng: &mut Rng) -> (Vec<HostCapacity>, Vec<Workload>) {
     let hosts = rng.usize(1..=4);
-    let room = |rng: &mut Rng| Room {
+    let room = |rng: &mut Rng| HostCapacity {
         most_millicores: None,
         free_bytes: rng.u64(0..20) * GIB,
         free_millicores: rng.u64(0..8000),
         storages: [("local".to_owned(), rng.u64(0..200) * GIB)].into(),
     };
-    let rooms: Vec<Room> = (0..hosts).map(|_| room(rng)).collect();
+    let rooms: Vec<HostCapacity> = (0..hosts).map(|_| room(rng)).collect();
     let workload = |rng: &mut Rng| {
         let mut choices = Vec::new();
         for room in 0..hosts {
             if rng.u8(..4) > 0 {
-                choices.push(Choice { place: Place::Room(room), rank: rng.u32(0..3) });
+                choices.push(PlaceOption { place: Place::Room(room), rank: rng.u32(0..3) });
             }
         }
         rng.shuffle(&mut choices);
         if rng.u8(..4) == 0 {
             let room = rng.usize(..hosts);
             choices.retain(|choice| choice.place != Place::Room(room));
-            choices.push(Choice { place: Place::Stay(room), rank: rng.u32(0..3) });
+            choices.push(PlaceOption { place: Place::Stay(room), rank: rng.u32(0..3) });
         }
         if rng.u8(..6) == 0 || choices.is_empty() {
-            choices.push(Choice { place: Place::Away, rank: 100 });
+            choices.push(PlaceOption { place: Place::Away, rank: 100 });
         }
         let disks = match rng.u8(..3) {
             0 => [("local".to_owned(), rng.u64(1..100) * GIB)].into(),
@@ -140,17 +140,17 @@ fn the_best_assignment_is_found_if_one_exists() {
 
 #[test]
 fn a_guest_is_not_moved_for_an_equal_one() {
-    let rooms = vec![Room { free_bytes: 64 * GIB, ..Room::default() }; 2];
-    let stay = Choice { place: Place::Stay(0), rank: 0 };
-    let go = Choice { place: Place::Room(1), rank: 0 };
+    let rooms = vec![HostCapacity { free_bytes: 64 * GIB, ..HostCapacity::default() }; 2];
+    let stay = PlaceOption { place: Place::Stay(0), rank: 0 };
+    let go = PlaceOption { place: Place::Room(1), rank: 0 };
     let workload = Workload { memory_bytes: GIB, choices: vec![go, stay], ..Workload::default() };
     assert_eq!(assign(&rooms, &[workload]), Ok(vec![Place::Stay(0)]));
 }
 
 #[test]
 fn every_guest_without_a_place_names_the_missing_capacity() {
-    let rooms = vec![Room { free_bytes: 10 * GIB, ..Room::default() }];
-    let choices = vec![Choice { place: Place::Room(0), rank: 0 }];
+    let rooms = vec![HostCapacity { free_bytes: 10 * GIB, ..HostCapacity::default() }];
+    let choices = vec![PlaceOption { place: Place::Room(0), rank: 0 }];
     let workload = |gib: u64| Workload {
         memory_bytes: gib * GIB,
         choices: choices.clone(),
@@ -159,50 +159,55 @@ fn every_guest_without_a_place_names_the_missing_capacity() {
     let short = assign(&rooms, &[workload(8), workload(3), workload(4)]).unwrap_err();
     assert_eq!(short.left_over, vec![1, 2]);
     let lack = |workload, gib| {
-        let what = Missing::Memory { bytes: gib * GIB };
-        Lack { workload, room: 0, what }
+        let what = MissingResource::Memory { bytes: gib * GIB };
+        ResourceLack { workload, room: 0, what }
     };
     assert_eq!(short.lacks, [lack(1, 1), lack(2, 2)]);
 }
 
 #[test]
 fn a_volume_of_unknown_size_still_needs_its_storage() {
-    let rooms = [Room { free_bytes: GIB, ..Room::default() }];
-    let choices = vec![Choice { place: Place::Room(0), rank: 0 }];
+    let rooms = [HostCapacity { free_bytes: GIB, ..HostCapacity::default() }];
+    let choices = vec![PlaceOption { place: Place::Room(0), rank: 0 }];
     let disks = BTreeMap::from([("media".to_owned(), 0)]);
     let short = assign(&rooms, &[Workload { choices, disks, ..Workload::default() }]).unwrap_err();
-    let what = Missing::Storage { name: "media".into(), bytes: None };
-    assert_eq!(short.lacks, [Lack { workload: 0, room: 0, what }]);
+    let what = MissingResource::Storage { name: "media".into(), bytes: None };
+    assert_eq!(short.lacks, [ResourceLack { workload: 0, room: 0, what }]);
 }
 
 #[test]
 fn busy_processors_are_avoided_but_not_forbidden() {
-    let room = |cores: u64| Room {
+    let room = |cores: u64| HostCapacity {
         free_bytes: 64 * GIB,
         free_millicores: cores * 1000,
         most_millicores: None,
         storages: BTreeMap::new(),
     };
     let rooms = vec![room(1), room(8)];
-    let choices = [0, 1].map(|room| Choice { place: Place::Room(room), rank: 0 }).to_vec();
+    let choices = [0, 1].map(|room| PlaceOption { place: Place::Room(room), rank: 0 }).to_vec();
     let workload = Workload { memory_bytes: GIB, millicores: 4000, choices, ..Workload::default() };
     assert_eq!(assign(&rooms, std::slice::from_ref(&workload)), Ok(vec![Place::Room(1)]));
     assert!(assign(&rooms, &vec![workload; 9]).is_ok(), "slow is better than off");
 }
 
 /// Rooms with a known solution in which all workloads fit, with `slack` percent to spare.
-fn planted(seed: u64, guests: usize, hosts: usize, slack: u64) -> (Vec<Room>, Vec<Workload>) {
+fn planted(
+    seed: u64,
+    guests: usize,
+    hosts: usize,
+    slack: u64,
+) -> (Vec<HostCapacity>, Vec<Workload>) {
     let mut rng = Rng::with_seed(seed);
-    let mut rooms = vec![Room::default(); hosts];
+    let mut rooms = vec![HostCapacity::default(); hosts];
     let mut workloads = Vec::new();
     for _ in 0..guests {
         let home = rng.usize(..hosts);
         let memory_bytes = [1, 2, 2, 4, 4, 8, 16, 32][rng.usize(..8)] * GIB / 2;
         rooms[home].free_bytes += memory_bytes;
-        let mut choices = vec![Choice { place: Place::Room(home), rank: rng.u32(0..2) }];
+        let mut choices = vec![PlaceOption { place: Place::Room(home), rank: rng.u32(0..2) }];
         for room in (0..hosts).filter(|room| *room != home) {
             if rng.u8(..3) > 0 {
-                choices.push(Choice { place: Place::Room(room), rank: rng.u32(0..2) });
+                choices.push(PlaceOption { place: Place::Room(room), rank: rng.u32(0..2) });
             }
         }
         workloads.push(Workload { memory_bytes, choices, ..Workload::default() });

@@ -6,20 +6,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use super::calm::{may_start, stayed};
-use super::cheapest::{cheapest, cost};
-use super::overflow::{helps, margin};
-use spot_model::{HostName, Tier, Vmid};
-use crate::ledger::{Failure, HALF_AN_HOUR, Tried};
-use crate::plan::placement::capacity::{Candidate, Promised, demand};
-use crate::plan::placement::demand::Demand;
-use crate::plan::placement::fate::{may_stop, reachable, stuck};
-use crate::plan::constraints::inhibit::{inhibitors, untagged};
-use crate::plan::scene::{Scene, Sight};
-use spot_policy::Inhibitor;
-use crate::reasons::schedule::{kept_off, openings};
-use crate::reasons::{Carries, Guest, Not};
 use spot_messages::BlockCode;
+use spot_model::{HostName, Tier, Vmid};
+use spot_policy::Inhibitor;
+
+use super::cheapest::{cheapest, cost};
+use super::hysteresis::{may_start, stayed};
+use super::overflow::{helps, margin};
+use crate::ledger::{AttemptKind, Failure, HALF_AN_HOUR};
+use crate::plan::constraints::inhibit::{inhibitors, untagged};
+use crate::plan::context::{Freshness, PlanContext};
+use crate::plan::placement::capacity::{Candidate, Reservations, demand};
+use crate::plan::placement::demand::Demand;
+use crate::plan::placement::evacuation::{may_stop, reachable, stuck};
+use crate::reasons::schedule::{kept_off, openings};
+use crate::reasons::{Blocker, CarriedGuests, Guest};
 
 /// Without `watts:`, any number of hosts of tier `medium` costs less than one of tier `high`.
 const HIGH_TIER: u64 = 1_000;
@@ -33,32 +34,32 @@ const EXCHANGE_LASTS: Duration = Duration::from_hours(2);
 const EXCHANGED_EVERY: Duration = Duration::from_hours(12);
 
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Choice {
+pub struct PoolChoice {
     /// The hosts that were on without a reason when it was made.
     pub free: BTreeSet<HostName>,
     /// Hosts that stay on whatever the pool chooses, and so may take guests.
     pub held: BTreeSet<HostName>,
-    pub carriers: BTreeMap<HostName, Carries>,
+    pub carriers: BTreeMap<HostName, CarriedGuests>,
     /// Whether the configurations of all guests in question were known.
     pub certain: bool,
 }
 
 /// The choice for now. `stays`: whether a host is on for long by its own reasons.
-pub fn now(scene: &Scene<'_>, stays: impl Fn(&HostName) -> bool) -> Choice {
-    let question = Question::new(scene, stays, |_| true);
+pub fn now(ctx: &PlanContext<'_>, stays: impl Fn(&HostName) -> bool) -> PoolChoice {
+    let question = PoolProblem::new(ctx, stays, |_| true);
     let on = question.cheapest(false);
     let mut carriers = question.carriers(&on);
     if let Some(all) = question.exchange(&on).filter(|all| question.lasts(&on, all)) {
         // The hosts that are on carry their guests until the others are ready.
         carriers.extend(question.carriers(&all));
     }
-    let Question { held, certain, .. } = question;
-    Choice { free: BTreeSet::new(), held, carriers, certain }
+    let PoolProblem { held, certain, .. } = question;
+    PoolChoice { free: BTreeSet::new(), held, carriers, certain }
 }
 
 /// The hosts to choose from, and the guests that need room.
-pub struct Question<'s, 'a> {
-    scene: &'s Scene<'a>,
+pub struct PoolProblem<'s, 'a> {
+    ctx: &'s PlanContext<'a>,
     /// Hosts that take guests in any case.
     base: BTreeSet<&'a HostName>,
     pub held: BTreeSet<HostName>,
@@ -71,78 +72,77 @@ pub struct Question<'s, 'a> {
     certain: bool,
 }
 
-impl<'s, 'a> Question<'s, 'a> {
+impl<'s, 'a> PoolProblem<'s, 'a> {
     /// Collects the hosts and guests to choose for. `runs` says whether a guest that runs now will
     /// still run.
     pub fn new(
-        scene: &'s Scene<'a>,
+        ctx: &'s PlanContext<'a>,
         stays: impl Fn(&HostName) -> bool,
         runs: impl Fn(Guest<'_>) -> bool,
-    ) -> Question<'s, 'a> {
+    ) -> PoolProblem<'s, 'a> {
         // The drain has the last word: a host that it cannot empty stays on, although the pool sees
         // room for its guests. If the pool sees none either, the host remains a choice.
-        let first = Question::asked(scene, &stays, &runs, &BTreeSet::new());
-        let kept = |host: &HostName| has_lasted(scene, host, |code| *code == BlockCode::GuestStays);
+        let first = PoolProblem::asked(ctx, &stays, &runs, &BTreeSet::new());
+        let kept = |host: &HostName| has_lasted(ctx, host, |code| *code == BlockCode::GuestStays);
         if !first.options.iter().any(|host| kept(host)) {
             return first;
         }
         let spared = first.options.iter().zip(first.cheapest(false)).filter(|(_, needed)| !needed);
         let kept = spared.map(|(host, _)| *host).filter(|host| kept(host)).collect();
-        Question::asked(scene, &stays, &runs, &kept)
+        PoolProblem::asked(ctx, &stays, &runs, &kept)
     }
 
     fn asked(
-        scene: &'s Scene<'a>,
+        ctx: &'s PlanContext<'a>,
         stays: &impl Fn(&HostName) -> bool,
         runs: &impl Fn(Guest<'_>) -> bool,
         kept: &BTreeSet<&HostName>,
-    ) -> Question<'s, 'a> {
-        let hosts = scene
+    ) -> PoolProblem<'s, 'a> {
+        let hosts = ctx
             .policy
             .hosts()
             .keys()
-            .filter(|host| !scene.left_alone(host) && !scene.seen.is_machine(host));
+            .filter(|host| !ctx.left_alone(host) && !ctx.seen.is_machine(host));
         let (on, off): (Vec<&HostName>, Vec<&HostName>) =
-            hosts.partition(|host| scene.state(host).serves());
+            hosts.partition(|host| ctx.state(host).serves());
         let (mut base, mut held, mut options) = (BTreeSet::new(), BTreeSet::new(), Vec::new());
         for host in on {
-            if stays(host) && scene.open_to_guests(host) {
+            if stays(host) && ctx.open_to_guests(host) {
                 base.insert(host);
-            } else if !kept.contains(host) && !is_held(scene, host) {
+            } else if !kept.contains(host) && !is_held(ctx, host) {
                 options.push(host);
-            } else if takes(scene, host) {
+            } else if takes(ctx, host) {
                 base.insert(host);
                 held.insert(host.clone());
             }
         }
-        options.extend(off.into_iter().filter(|host| may_wake(scene, host)));
-        let (options, costs) = by_cost(scene, options);
+        options.extend(off.into_iter().filter(|host| may_wake(ctx, host)));
+        let (options, costs) = by_cost(ctx, options);
         let open = base.iter().chain(&options).copied().collect();
         let mut candidates: Vec<Candidate<'a>> = Vec::new();
         let (mut guests, mut certain) = (Vec::new(), true);
-        for (option, host) in options.iter().enumerate().filter(|(_, it)| scene.seen.is_member(it))
-        {
-            for guest in scene.guests_on(host).filter(|guest| guest.needs_room() && runs(*guest)) {
-                if may_stop(scene, guest) {
+        for (option, host) in options.iter().enumerate().filter(|(_, it)| ctx.seen.is_member(it)) {
+            for guest in ctx.guests_on(host).filter(|guest| guest.needs_room() && runs(*guest)) {
+                if may_stop(ctx, guest) {
                     continue;
                 }
-                certain &= guest.facts(scene.seen).is_some();
+                certain &= guest.facts(ctx.seen).is_some();
                 guests.push((guest.vmid, option));
-                candidates.push(reachable(scene, guest, &open));
+                candidates.push(reachable(ctx, guest, &open));
             }
         }
         // Hosts are filled only to a margin below their limits. Otherwise they would be full at
         // once and wake their helper again.
-        let on = options.iter().filter(|host| scene.seen.is_member(host));
-        let margins = on.filter_map(|host| margin(scene, host));
-        let promised = Promised::in_flight(scene).within_limits(margins.max());
-        let demand = demand(scene, &promised, &candidates);
-        Question { scene, base, held, options, costs, guests, demand, certain }
+        let on = options.iter().filter(|host| ctx.seen.is_member(host));
+        let margins = on.filter_map(|host| margin(ctx, host));
+        let promised = Reservations::in_flight(ctx).within_limits(margins.max());
+        let demand = demand(ctx, &promised, &candidates);
+        PoolProblem { ctx: ctx, base, held, options, costs, guests, demand, certain }
     }
 
     /// The cheapest set of the options that are on, or of all.
     pub fn cheapest(&self, all: bool) -> Vec<bool> {
-        let counts = |option: &usize| all || self.scene.seen.is_member(self.options[*option]);
+        let counts = |option: &usize| all || self.ctx.seen.is_member(self.options[*option]);
         let among: Vec<usize> = (0..self.options.len()).filter(counts).collect();
         let widened = |some: &[bool]| {
             let mut set = vec![false; self.options.len()];
@@ -162,7 +162,7 @@ impl<'s, 'a> Question<'s, 'a> {
         let taken = self.options.iter().zip(on).filter(|(_, taken)| **taken);
         let mut taken = taken.map(|(host, _)| *host).peekable();
         // If a person or a signal keeps one of these hosts off, no other host is woken in exchange.
-        if taken.peek().is_none() || taken.any(|host| !takes(self.scene, host)) {
+        if taken.peek().is_none() || taken.any(|host| !takes(self.ctx, host)) {
             return None;
         }
         let all = self.cheapest(true);
@@ -172,23 +172,24 @@ impl<'s, 'a> Question<'s, 'a> {
 
     /// Whether the hosts that an exchange replaces can go off, and for long enough.
     fn lasts(&self, on: &[bool], all: &[bool]) -> bool {
-        let scene = self.scene;
+        let ctx = self.ctx;
         let may = |(host, (on, all)): (&&HostName, (&bool, &bool))| match (on, all) {
             (true, false) => {
-                let soon = openings(scene, host).any(|opens| opens < scene.now + EXCHANGE_LASTS);
-                let Some(settings) = scene.policy.host(host) else { return false };
-                let by = |sight| scene.by(sight, || inhibitors(scene, host, settings, false));
+                let soon = openings(ctx, host).any(|opens| opens < ctx.now + EXCHANGE_LASTS);
+                let Some(settings) = ctx.policy.host(host) else { return false };
+                let by =
+                    |sight| ctx.with_freshness(sight, || inhibitors(ctx, host, settings, false));
                 // The cached answers are checked first, so that a known inhibitor is not read again
                 // every time.
                 let clear = || {
-                    by(Sight::Last).iter().all(|not| *not == Not::Asked)
-                        && by(Sight::Fresh).is_empty()
+                    by(Freshness::Cached).iter().all(|not| *not == Blocker::AwaitingData)
+                        && by(Freshness::Fresh).is_empty()
                 };
-                !scene.wanted(host) && !soon && clear()
+                !ctx.wanted(host) && !soon && clear()
             }
-            (false, true) if !scene.seen.is_member(host) => {
-                let since = scene.now.checked_sub(EXCHANGED_EVERY).unwrap_or(scene.now);
-                scene.ledger.host(host).spells.starts_since(since) == 0
+            (false, true) if !ctx.seen.is_member(host) => {
+                let since = ctx.now.checked_sub(EXCHANGED_EVERY).unwrap_or(ctx.now);
+                ctx.ledger.host(host).on_periods.starts_since(since) == 0
             }
             (false, true) | (true, true) | (false, false) => true,
         };
@@ -196,91 +197,95 @@ impl<'s, 'a> Question<'s, 'a> {
     }
 
     /// The hosts of a set that the pool keeps on, with what each of them carries.
-    pub fn carriers(&self, set: &[bool]) -> BTreeMap<HostName, Carries> {
-        let taken = (0..set.len()).filter(|one| set[*one] && takes(self.scene, self.options[*one]));
+    pub fn carriers(&self, set: &[bool]) -> BTreeMap<HostName, CarriedGuests> {
+        let taken = (0..set.len()).filter(|one| set[*one] && takes(self.ctx, self.options[*one]));
         taken.map(|option| (self.options[option].clone(), self.carries(set, option))).collect()
     }
 
     /// The guests that would have no room without one host of a set.
-    fn carries(&self, set: &[bool], option: usize) -> Carries {
+    fn carries(&self, set: &[bool], option: usize) -> CarriedGuests {
         let mut without = set.to_vec();
         without[option] = false;
         let open = self.open(&without);
         let lack = self.demand.lack(|guest| !without[self.guests[guest].1], &open);
         let mut guests: Vec<Vmid> = lack.guests.iter().map(|guest| self.guests[*guest].0).collect();
         guests.sort_unstable();
-        Carries { guests, full: lack.hosts, bytes: lack.bytes }
+        CarriedGuests { guests, full: lack.hosts, bytes: lack.bytes }
     }
 
     /// The hosts that take guests if this set stays on.
     fn open(&self, set: &[bool]) -> BTreeSet<&'a HostName> {
         let taken = self.options.iter().zip(set).filter(|(_, taken)| **taken);
-        let taken = taken.map(|(host, _)| *host).filter(|host| takes(self.scene, host));
+        let taken = taken.map(|(host, _)| *host).filter(|host| takes(self.ctx, host));
         self.base.iter().copied().chain(taken).collect()
     }
 }
 
 /// Whether the pool may give guests to a host: nobody has sent it off or drained it.
-fn takes(scene: &Scene<'_>, host: &HostName) -> bool {
-    let proving = scene.case(host).is_none_or(|case| case.off_by_command);
-    !kept_off(scene, host) && scene.ledger.host(host).mark.is_none() && !proving
+fn takes(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let proving = ctx.desired_state(host).is_none_or(|case| case.off_by_command);
+    !kept_off(ctx, host) && ctx.ledger.host(host).mark.is_none() && !proving
 }
 
 /// Whether a block of this kind has stood for a while.
-fn has_lasted(scene: &Scene<'_>, host: &HostName, kind: impl Fn(&BlockCode) -> bool) -> bool {
-    let mut blocks = scene.ledger.blocked.iter().filter(|(key, _)| key.host.as_ref() == Some(host));
-    blocks.any(|(key, standing)| kind(&key.code) && standing.since + HALF_AN_HOUR <= scene.now)
+fn has_lasted(ctx: &PlanContext<'_>, host: &HostName, kind: impl Fn(&BlockCode) -> bool) -> bool {
+    let mut blocks = ctx.ledger.blocked.iter().filter(|(key, _)| key.host.as_ref() == Some(host));
+    blocks.any(|(key, standing)| kind(&key.code) && standing.since + HALF_AN_HOUR <= ctx.now)
 }
 
 /// Whether something other than room keeps a host on.
-fn is_held(scene: &Scene<'_>, host: &HostName) -> bool {
-    let Some(settings) = scene.policy.host(host) else { return false };
+fn is_held(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let Some(settings) = ctx.policy.host(host) else { return false };
     let holds =
-        |code: &BlockCode| *code != BlockCode::GuestStays && (code.keeps_on() || code.lasts());
-    has_lasted(scene, host, holds)
-        || !scene.proven(host) && takes(scene, host)
-        || !settings.uninhibited.contains(&Inhibitor::StayTag) && untagged(scene, host).is_err()
-        || stuck(scene, host).is_some()
+        |code: &BlockCode| *code != BlockCode::GuestStays && (code.keeps_on() || code.is_lasting());
+    has_lasted(ctx, host, holds)
+        || !ctx.proven(host) && takes(ctx, host)
+        || !settings.uninhibited.contains(&Inhibitor::StayTag) && untagged(ctx, host).is_err()
+        || stuck(ctx, host).is_some()
 }
 
 /// Whether a host that is off may be woken to carry guests.
-fn may_wake(scene: &Scene<'_>, host: &HostName) -> bool {
-    let record = scene.ledger.host(host);
-    let passed =
-        |(tried, it): (&Tried, &Failure)| *tried == Tried::Arrival && scene.now >= it.until(*tried);
-    let asleep = record.off.is_some_and(|off| !off.is_unwanted()) && !scene.seen.is_member(host);
+fn may_wake(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let record = ctx.ledger.host(host);
+    let passed = |(tried, it): (&AttemptKind, &Failure)| {
+        *tried == AttemptKind::Arrival && ctx.now >= it.until(*tried)
+    };
+    let asleep = record.off.is_some_and(|off| !off.is_unwanted()) && !ctx.seen.is_member(host);
     asleep
-        && !scene.is_low(host)
+        && !ctx.is_low(host)
         && record.memory_bytes.is_some()
         && record.failures.iter().all(passed)
-        && scene.proven(host)
-        && scene.policy.quiet_now(host, scene.now).is_none()
-        && takes(scene, host)
-        && may_start(scene, host)
+        && ctx.proven(host)
+        && ctx.policy.quiet_now(host, ctx.now).is_none()
+        && takes(ctx, host)
+        && may_start(ctx, host)
 }
 
 /// Hosts by what they cost while on: by `watts:` if all of them have it, else by tier. Among equals
 /// a host stays as it is, then the name decides.
-fn by_cost<'a>(scene: &Scene<'_>, mut hosts: Vec<&'a HostName>) -> (Vec<&'a HostName>, Vec<u64>) {
-    let metered = hosts.iter().all(|host| scene.watts(host).is_some());
+fn by_cost<'a>(
+    ctx: &PlanContext<'_>,
+    mut hosts: Vec<&'a HostName>,
+) -> (Vec<&'a HostName>, Vec<u64>) {
+    let metered = hosts.iter().all(|host| ctx.watts(host).is_some());
     let cost = |host: &HostName| {
-        let draining = scene.ledger.emptying(host);
-        let going = if draining || !takes(scene, host) { GOING } else { 0 };
+        let draining = ctx.ledger.draining(host);
+        let going = if draining || !takes(ctx, host) { GOING } else { 0 };
         going
-            + match scene.watts(host).filter(|_| metered) {
+            + match ctx.watts(host).filter(|_| metered) {
                 Some(watts) => watts.round().max(1.0) as u64,
-                None if scene.tier(host) == Some(Tier::High) => HIGH_TIER,
+                None if ctx.tier(host) == Some(Tier::High) => HIGH_TIER,
                 None => 1,
             }
     };
     hosts.sort_by_cached_key(|host| {
-        let off = !scene.seen.is_member(host);
+        let off = !ctx.seen.is_member(host);
         (
             cost(host),
             off,
-            !stayed(scene, host),
-            helps(scene, host).next().is_none(),
-            scene.tier(host),
+            !stayed(ctx, host),
+            helps(ctx, host).next().is_none(),
+            ctx.tier(host),
             *host,
         )
     });

@@ -2,20 +2,20 @@
 //! the host was lost. It is woken for them once: they start or move, and it sleeps again.
 
 use jiff::Timestamp;
-
-use spot_model::HostName;
-use crate::ledger::{HALF_AN_HOUR, StopCause};
-use crate::plan::placement::capacity::{Promised, has_room};
-use crate::plan::placement::fate::may_stop;
-use crate::plan::scene::Scene;
-use crate::reasons::schedule::kept_off;
-use crate::reasons::{Brings, Guest, Reason, Source};
 use spot_messages::coded;
+use spot_model::HostName;
 
-pub fn reasons(scene: &Scene<'_>) -> Vec<(HostName, Reason)> {
-    let reason = |guest: Guest<'_>| Some((reason(scene, guest)?, guest.host.clone()));
+use crate::ledger::{HALF_AN_HOUR, StopCause};
+use crate::plan::context::PlanContext;
+use crate::plan::placement::capacity::{Reservations, has_room};
+use crate::plan::placement::evacuation::may_stop;
+use crate::reasons::schedule::kept_off;
+use crate::reasons::{Guest, GuestScope, Reason, ReasonSource};
+
+pub fn reasons(ctx: &PlanContext<'_>) -> Vec<(HostName, Reason)> {
+    let reason = |guest: Guest<'_>| Some((reason(ctx, guest)?, guest.host.clone()));
     let mut reasons: Vec<(HostName, Reason)> = Vec::new();
-    for (reason, host) in scene.guests().filter_map(reason) {
+    for (reason, host) in ctx.guests().filter_map(reason) {
         if !reasons.iter().any(|(other, one)| *other == host && one.guests == reason.guests) {
             reasons.push((host, reason));
         }
@@ -23,55 +23,55 @@ pub fn reasons(scene: &Scene<'_>) -> Vec<(HostName, Reason)> {
     reasons
 }
 
-fn reason(scene: &Scene<'_>, guest: Guest<'_>) -> Option<Reason> {
+fn reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
     let (stopped, how) = guest.record.stopped().filter(|_| !guest.preemptible())?;
-    let (host, record) = (&guest.host, scene.ledger.host(&guest.host));
-    if record.mark.is_some() || kept_off(scene, host) || scene.wanted(host) {
+    let (host, record) = (&guest.host, ctx.ledger.host(&guest.host));
+    if record.mark.is_some() || kept_off(ctx, host) || ctx.wanted(host) {
         return None;
     }
     let since = match how {
-        StopCause::WithHost => Some(stopped.at).filter(|_| belongs_elsewhere(scene, guest)),
-        _ if guest.clocked() => None,
-        StopCause::ShutDown | StopCause::Hibernated => preferred_since(scene, guest),
-        StopCause::ByPolicy => resumed(scene, guest),
+        StopCause::WithHost => Some(stopped.at).filter(|_| belongs_elsewhere(ctx, guest)),
+        _ if guest.has_schedule() => None,
+        StopCause::ShutDown | StopCause::Hibernated => preferred_since(ctx, guest),
+        StopCause::ByPolicy => resumed(ctx, guest),
         StopCause::Died => None,
     };
-    let since = since.filter(|_| scene.should_run(guest))?.max(stopped.at);
+    let since = since.filter(|_| ctx.should_run(guest))?.max(stopped.at);
     let lost = how == StopCause::WithHost;
     // Once the host is back, a guest that does not start does not keep it on.
-    let tries = match (record.off, record.came) {
+    let tries = match (record.off, record.came_up) {
         (Some(off), _) if lost => off.is_unwanted(),
         (Some(off), _) => off.at < since,
-        (None, came) => came.is_some_and(|at| stopped.at < at && scene.now < at + HALF_AN_HOUR),
+        (None, came) => came.is_some_and(|at| stopped.at < at && ctx.now < at + HALF_AN_HOUR),
     };
-    let guests = if lost { Brings::None } else { Brings::Only(guest.vmid) };
+    let guests = if lost { GuestScope::None } else { GuestScope::Only(guest.vmid) };
     let said = coded!(REASONS, "left_behind", guest = guest.vmid);
-    tries.then(|| Reason { guests, ..Reason::new(Source::Fetch, said, since) })
+    tries.then(|| Reason { guests, ..Reason::new(ReasonSource::Fetch, said, since) })
 }
 
 /// Whether a host that a guest prefers is on.
-fn belongs_elsewhere(scene: &Scene<'_>, guest: Guest<'_>) -> bool {
-    let is_on = |other: &HostName| *other != guest.host && scene.open_to_guests(other);
+fn belongs_elsewhere(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let is_on = |other: &HostName| *other != guest.host && ctx.open_to_guests(other);
     !guest.pinned() && guest.preferred_hosts().iter().any(is_on)
 }
 
 /// Since when a better host has been ready for a guest that `spot` had moved to where it lies.
-fn preferred_since(scene: &Scene<'_>, guest: Guest<'_>) -> Option<Timestamp> {
+fn preferred_since(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp> {
     guest.record.placed.as_ref().filter(|placed| placed.to == guest.host)?;
     let better = guest.preferred_hosts().iter().take_while(|other| **other != guest.host);
-    let mut better = better.filter(|other| scene.takes(other, guest.vmid));
-    let to = better.find(|other| has_room(scene, &Promised::in_flight(scene), guest, other))?;
-    let brings = scene.reasons(to).iter().filter(|one| one.brings(guest.vmid));
+    let mut better = better.filter(|other| ctx.takes(other, guest.vmid));
+    let to = better.find(|other| has_room(ctx, &Reservations::in_flight(ctx), guest, other))?;
+    let brings = ctx.reasons(to).iter().filter(|one| one.brings(guest.vmid));
     brings
         .map(|one| one.since)
-        .filter(|since| *since <= scene.now)
+        .filter(|since| *since <= ctx.now)
         .max()
-        .max(scene.ledger.host(to).ready)
+        .max(ctx.ledger.host(to).ready)
 }
 
 /// When the outage ended that stopped a guest, which would have run on otherwise.
-fn resumed(scene: &Scene<'_>, guest: Guest<'_>) -> Option<Timestamp> {
-    let rested = scene.policy.resting_guest(guest.traits());
-    let ended = rested.filter_map(|(_, rest)| scene.ledger.conditions.turned(&rest.is)).max();
-    ended.filter(|_| !may_stop(scene, guest))
+fn resumed(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp> {
+    let rested = ctx.policy.guest_rest_conditions(guest.traits());
+    let ended = rested.filter_map(|(_, rest)| ctx.ledger.conditions.changed_at(&rest.is)).max();
+    ended.filter(|_| !may_stop(ctx, guest))
 }

@@ -3,30 +3,31 @@
 //!
 //! It is the pool's own choice, made for the guests as they are now.
 
-use super::choice::Question;
 use spot_model::HostName;
-use crate::plan::placement::fate::stuck;
-use crate::plan::scene::Scene;
-use crate::reasons::{Carries, Source};
+
+use super::choice::PoolProblem;
+use crate::plan::context::PlanContext;
+use crate::plan::placement::evacuation::stuck;
+use crate::reasons::{CarriedGuests, ReasonSource};
 
 /// A host that stays on at night.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Carrier {
     pub host: HostName,
-    pub carries: Carries,
+    pub carries: CarriedGuests,
 }
 
-pub fn carriers(scene: &Scene<'_>) -> Vec<Carrier> {
+pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
     let always = |host: &HostName| {
-        let mut reasons = scene.reasons(host).iter();
-        reasons.any(|one| matches!(one.source, Source::AlwaysOn | Source::Votes))
+        let mut reasons = ctx.reasons(host).iter();
+        reasons.any(|one| matches!(one.source, ReasonSource::AlwaysOn | ReasonSource::Votes))
     };
-    let question = Question::new(scene, always, |guest| !guest.clocked());
+    let question = PoolProblem::new(ctx, always, |guest| !guest.has_schedule());
     let on = question.cheapest(false);
     let mut carriers = question.carriers(&question.exchange(&on).unwrap_or(on));
     let held = question.held.iter().filter_map(|host| {
-        let guests = vec![stuck(scene, host)?];
-        Some((host.clone(), Carries { guests, full: Vec::new(), bytes: 0 }))
+        let guests = vec![stuck(ctx, host)?];
+        Some((host.clone(), CarriedGuests { guests, full: Vec::new(), bytes: 0 }))
     });
     carriers.extend(held);
     carriers.into_iter().map(|(host, carries)| Carrier { host, carries }).collect()

@@ -1,0 +1,456 @@
+//! The commands that change something: `up`, `down`, `drain`, `undrain`, `release`, `freeze`,
+//! `unfreeze` and `test-wake`.
+//!
+//! A command becomes a journal entry before anything happens, and the service carries it out even
+//! if the client disconnects. So Ctrl-C leaves the work to the service, and says so. The effects on
+//! guests are shown before the command is sent, and a question may stand for as long as its user
+//! thinks: each exchange with the service has a connection of its own.
+//!
+//! **Does not know:** whether a command can be carried out, or when it is done: the service judges
+//! that.
+
+use std::io::{IsTerminal, Write};
+use std::time::Duration;
+
+use anyhow::Context;
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use spot_messages::{Text, advice, phrase, reply};
+use spot_planner::status::{
+    CommandPreview, EntryView, GuestNames, GuestPreview, ModeCode, Status, guest_names,
+};
+
+use super::progress::CommandTracker;
+use super::{
+    Cli, DownArgs, Exit, LeaseArgs, UpArgs, check, hints, output, parse, query, standalone,
+};
+use crate::config::Config;
+use crate::control::{ControlError, FeedEvent, Subscription};
+use crate::service::{Command, CommandReply};
+
+/// How long a command waits for a service that was stopped, and how often it looks.
+const RESTART_TIMEOUT: Duration = Duration::from_secs(120);
+const RESTART_POLL: Duration = Duration::from_millis(250);
+
+/// The beginning and the end of a lease, in the form that the service accepts.
+struct LeaseTerm {
+    from: Option<Timestamp>,
+    until: Option<Timestamp>,
+    for_seconds: Option<u64>,
+}
+
+/// A time of day is in the time zone of the policies, as in `spot agenda`, because the machine of
+/// `spot` is often in UTC. The end is the first such time after the beginning.
+fn lease_term(
+    config: &Config,
+    from: Option<&String>,
+    lease: &LeaseArgs,
+) -> anyhow::Result<LeaseTerm> {
+    let named = from.or(lease.until.as_ref()).and_then(|_| check::zone(config));
+    let zone = named.unwrap_or_else(TimeZone::system);
+    let time = |flag: &str, text: &String, after: Timestamp| {
+        let at = parse::time(flag, text, &after.to_zoned(zone.clone()));
+        let at = at.map_err(anyhow::Error::msg)?;
+        let said = at.to_zoned(zone.clone()).strftime("%a %Y-%m-%d %H:%M");
+        let zone = zone.iana_name().unwrap_or("this machine's time zone");
+        output::remark(&format!("{flag} {said} ({zone})"));
+        anyhow::Ok(at)
+    };
+    let now = super::now();
+    // The present minute means now, not tomorrow.
+    let from = from.map(|text| time("from", text, now - Duration::from_mins(1))).transpose()?;
+    let from = from.filter(|from| *from > now);
+    let until = lease.until.as_ref().map(|text| time("until", text, from.unwrap_or(now)));
+    let for_seconds = lease.length.map(|length| length.as_secs());
+    Ok(LeaseTerm { from, until: until.transpose()?, for_seconds })
+}
+
+pub fn up(config: &Config, args: &UpArgs) -> anyhow::Result<Command> {
+    let LeaseTerm { from, until, for_seconds } =
+        lease_term(config, args.from.as_ref(), &args.lease)?;
+    let (hosts, guest, alone) = (args.hosts.clone(), args.guest.clone(), args.alone);
+    Ok(Command::Up { hosts, guest, from, until, for_seconds, because: args.because.clone(), alone })
+}
+
+pub fn down(config: &Config, args: &DownArgs) -> anyhow::Result<Command> {
+    let LeaseTerm { until, for_seconds, .. } = lease_term(config, None, &args.lease)?;
+    Ok(Command::Down { hosts: args.hosts.clone(), until, for_seconds, leave_others: false })
+}
+
+/// Sends the command to the service; with `wait`, waits until it is done.
+pub async fn execute(cli: &Cli, config: &Config, ask: Command, wait: bool) -> anyhow::Result<Exit> {
+    if query::connect_service(config).await?.is_none() {
+        if let Some((sentence, remedy)) = query::unresponsive_service(config) {
+            anyhow::bail!("{sentence}; {remedy}");
+        }
+        return standalone::execute(cli, ask, wait).await;
+    }
+    let put = async |ask: Command, yes: bool| {
+        let client = query::connect_service(config).await?;
+        let mut client = client.context("the service has stopped meanwhile")?;
+        client.submit(ask, yes).await.map_err(query::with_remedy)
+    };
+    let Submitted { reply: asked, other_leases_remain: others_stand } =
+        confirm_and_submit(ask, cli.yes, cli.yes, put).await?;
+    if print_reply(&asked)? == Exit::No || others_stand {
+        return Ok(Exit::No);
+    }
+    match asked {
+        CommandReply::Accepted { follow, .. } if wait && !follow.is_empty() => {
+            self::follow(config, follow).await
+        }
+        _ => Ok(Exit::Yes),
+    }
+}
+
+/// The service's reply to a command, after any confirmation.
+pub struct Submitted {
+    pub reply: CommandReply,
+    /// It was done only in part: leases of others keep the host on.
+    pub other_leases_remain: bool,
+}
+
+/// Sends a command with `put`. A user at a terminal must first confirm it if it interrupts a guest,
+/// if others have leases, or if `spot` only makes a dry run. `yes` is a confirmation given in
+/// advance. Without a terminal the leases of others stay.
+pub async fn confirm_and_submit(
+    ask: Command,
+    yes: bool,
+    sure: bool,
+    put: impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
+) -> anyhow::Result<Submitted> {
+    let whole = |asked| Submitted { reply: asked, other_leases_remain: false };
+    let unconfirmed = || {
+        let (sentence, remedy) = advice!(COMMANDS, "unconfirmed");
+        whole(CommandReply::Refused { sentence, remedy: remedy.into() })
+    };
+    let terminal = std::io::stdin().is_terminal();
+    if let Some(mut shown) = preview(&ask, &put).await? {
+        // After a test wake that fails, the host has to be switched on manually.
+        let proves = matches!(ask, Command::TestWake { .. });
+        let asks = terminal && !yes && (proves || shown.needs_confirmation());
+        // If there is no question, the reply contains these sentences.
+        let first = if asks { &shown.sentences[..] } else { &[] };
+        shown.print(first)?;
+        if asks {
+            loop {
+                if !prompt_yes_no("").await? {
+                    return Ok(unconfirmed());
+                }
+                // Someone may have started to need the host while the prompt was open. The user has
+                // not agreed to that, so a changed preview is confirmed again.
+                match preview(&ask, &put).await? {
+                    Some(now) if now.affected() != shown.affected() => {
+                        output::remark(&phrase!(COMMANDS, "meanwhile"));
+                        now.print(&now.sentences)?;
+                        shown = now;
+                    }
+                    Some(_) | None => break,
+                }
+            }
+            return Ok(match put(ask, true).await? {
+                // These sentences have already been shown.
+                CommandReply::Accepted { follow, .. } => {
+                    whole(CommandReply::Accepted { sentences: vec![], follow })
+                }
+                asked => whole(asked),
+            });
+        }
+    }
+    let sentence = match put(ask.clone(), sure).await? {
+        CommandReply::Confirm { sentence } => sentence,
+        asked @ (CommandReply::Accepted { .. }
+        | CommandReply::Refused { .. }
+        | CommandReply::Preview { .. }) => {
+            return Ok(whole(asked));
+        }
+    };
+    if !terminal
+        && let Some(less) = ask.clone().leaving_others()
+        && let asked @ CommandReply::Accepted { .. } = put(less, false).await?
+    {
+        let others_stand = matches!(ask, Command::Down { .. });
+        return Ok(Submitted { reply: asked, other_leases_remain: others_stand });
+    }
+    if confirm(&sentence).await? { Ok(whole(put(ask, true).await?)) } else { Ok(unconfirmed()) }
+}
+
+/// What a command that drains hosts would do.
+struct DrainPreview {
+    sentences: Vec<Text>,
+    /// The sentences that name other users who need the host.
+    others: Vec<Text>,
+    effects: Vec<CommandPreview>,
+}
+
+impl DrainPreview {
+    /// Prints the effects after these sentences.
+    fn print(&self, first: &[Text]) -> anyhow::Result<()> {
+        let guests = self.effects.iter().flat_map(|effect| &effect.guests);
+        let names = guest_names(guests.map(|one| (one.guest, one.name.as_deref())));
+        let sheet = output::Console::stdout(super::now()).with_guest_names(names);
+        print_on(&sheet, first.iter())?;
+        print_on(&sheet, self.effects.iter().flat_map(CommandPreview::sentences))
+    }
+
+    /// Whether it affects other users, or interrupts a guest as far as known.
+    fn needs_confirmation(&self) -> bool {
+        let matters = |effect: &CommandPreview| effect.interrupts() || effect.unknown();
+        !self.others.is_empty() || self.effects.iter().any(matters)
+    }
+
+    /// The users and guests that are affected, for comparing two previews. The other sentences are
+    /// left out, because the times in them keep changing.
+    fn affected(&self) -> (&[Text], Vec<&GuestPreview>) {
+        (&self.others, self.effects.iter().flat_map(|effect| &effect.guests).collect())
+    }
+}
+
+async fn preview(
+    ask: &Command,
+    put: &impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
+) -> anyhow::Result<Option<DrainPreview>> {
+    /// The configuration of guests may have to be read first, which takes a turn or two.
+    const LOOKS: usize = 4;
+    if ask.hosts_to_drain().is_empty() {
+        return Ok(None);
+    }
+    let mut seen = None;
+    for _ in 0..LOOKS {
+        let CommandReply::Preview { mut sentences, effects, plan, others } =
+            put(Command::Preview { of: Box::new(ask.clone()) }, false).await?
+        else {
+            // The command itself will be refused with the same sentence.
+            return Ok(None);
+        };
+        if plan.mode == ModeCode::DryRun {
+            sentences.push(reply!("dry/acts"));
+        }
+        let known = !effects.iter().any(CommandPreview::unknown);
+        seen = Some(DrainPreview { sentences, others, effects });
+        if known {
+            break;
+        }
+    }
+    Ok(seen)
+}
+
+/// Prints sentences of the service, with times in the local zone.
+fn print_sentences<'a>(sentences: impl Iterator<Item = &'a Text>) -> anyhow::Result<()> {
+    print_on(&output::Console::stdout(super::now()), sentences)
+}
+
+fn print_on(
+    sheet: &output::Console,
+    sentences: impl Iterator<Item = impl AsRef<str>>,
+) -> anyhow::Result<()> {
+    for sentence in sentences {
+        let text = sheet.localised(&hints::adapt_commands(&output::plain(sentence.as_ref())));
+        output::line(&sheet.wrapped("", "  ", &text))?;
+    }
+    Ok(())
+}
+
+/// Prints the service's reply to a command.
+pub fn print_reply(asked: &CommandReply) -> anyhow::Result<Exit> {
+    match asked {
+        CommandReply::Accepted { sentences, .. } => {
+            print_sentences(sentences.iter())?;
+            Ok(Exit::Yes)
+        }
+        CommandReply::Refused { sentence, remedy } => {
+            let sheet = output::Console::stdout(super::now());
+            let why = sheet.localised(&output::plain(sentence));
+            print_refusal(&phrase!(COMMANDS, "not_done", why), &sheet.localised(remedy));
+            Ok(Exit::No)
+        }
+        CommandReply::Confirm { sentence } => {
+            anyhow::bail!("it still wants a confirmation: {sentence}")
+        }
+        CommandReply::Preview { .. } => anyhow::bail!("it was only shown, and nothing was done"),
+    }
+}
+
+fn print_refusal(sentence: &str, remedy: &str) {
+    output::remark(sentence);
+    if !remedy.is_empty() {
+        output::remark(&format!("  → {}", output::plain(remedy)));
+    }
+}
+
+/// Asks the user at the terminal for a confirmation. Without a terminal this is an error.
+async fn confirm(sentence: &str) -> anyhow::Result<bool> {
+    let sheet = output::Console::stdout(super::now());
+    let mut sentence = sheet.localised(&hints::adapt_commands(&output::plain(sentence)));
+    if !sentence.ends_with('.') {
+        sentence.push('.');
+    }
+    if !std::io::stdin().is_terminal() {
+        anyhow::bail!(phrase!(COMMANDS, "no_terminal", question = sentence));
+    }
+    prompt_yes_no(&format!("{sentence} ")).await
+}
+
+/// Asks a yes-or-no question. The answer is read on another thread, because without a service the
+/// turns run in this process and must not be blocked.
+async fn prompt_yes_no(sentence: &str) -> anyhow::Result<bool> {
+    let mut err = std::io::stderr();
+    write!(err, "{sentence}Go on? [y/N] ")?;
+    err.flush()?;
+    let read = || {
+        let mut answer = String::new();
+        std::io::stdin().read_line(&mut answer).map(|_| answer)
+    };
+    let answer = tokio::task::spawn_blocking(read).await??;
+    Ok(matches!(answer.trim(), "y" | "Y" | "yes"))
+}
+
+async fn follow(config: &Config, follow: Vec<String>) -> anyhow::Result<Exit> {
+    let mut printer = ProgressPrinter::new(follow);
+    tokio::select! {
+        exit = print_progress(config, &mut printer) => exit,
+        _ = tokio::signal::ctrl_c() => {
+            printer.clear();
+            printer.print_undo_hint();
+            Ok(Exit::No)
+        }
+    }
+}
+
+async fn print_progress(config: &Config, printer: &mut ProgressPrinter) -> anyhow::Result<Exit> {
+    let mut news = subscribe(config).await?.context(phrase!(COMMANDS, "stopped/long"))?;
+    loop {
+        match news.next().await {
+            Ok(Some(FeedEvent::Entry(entry))) => printer.entry(&entry)?,
+            Ok(Some(FeedEvent::Status(status))) => {
+                if let Some(exit) = printer.update(&status)? {
+                    if printer.still_running() {
+                        printer.print_undo_hint();
+                    }
+                    return Ok(exit);
+                }
+            }
+            // The service was stopped, or restarted for an update.
+            Ok(None) | Err(ControlError::Broken(_)) => {
+                printer.clear();
+                let now = super::now();
+                let stopped =
+                    phrase!(COMMANDS, "stopped", until = format!("{:.0}", now + RESTART_TIMEOUT));
+                output::remark(&output::Console::stdout(now).localised(&stopped));
+                news = wait_for_restart(config).await?;
+            }
+            Err(fault) => return Err(query::with_remedy(fault)),
+        }
+    }
+}
+
+async fn subscribe(config: &Config) -> anyhow::Result<Option<Subscription>> {
+    match query::connect_service(config).await? {
+        Some(client) => Ok(Some(client.follow().await.map_err(query::with_remedy)?)),
+        None => Ok(None),
+    }
+}
+
+/// Waits for a service that was stopped.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "a real process starts, whatever a site's clock says"
+)]
+async fn wait_for_restart(config: &Config) -> anyhow::Result<Subscription> {
+    let again = async {
+        loop {
+            tokio::time::sleep(RESTART_POLL).await;
+            if let Ok(Some(news)) = subscribe(config).await {
+                return news;
+            }
+        }
+    };
+    let again = tokio::time::timeout(RESTART_TIMEOUT, again).await;
+    again.map_err(|_late| anyhow::anyhow!(phrase!(COMMANDS, "stopped/long")))
+}
+
+/// Prints the progress: new lines, and on a terminal one more line that is overwritten.
+pub struct ProgressPrinter {
+    progress: CommandTracker,
+    terminal: bool,
+    status_line_shown: bool,
+    names: GuestNames,
+}
+
+impl ProgressPrinter {
+    pub fn new(follow: Vec<String>) -> ProgressPrinter {
+        let terminal = std::io::stderr().is_terminal() && output::terminal();
+        let (progress, names) = (CommandTracker::new(follow), GuestNames::new());
+        ProgressPrinter { progress, terminal, status_line_shown: false, names }
+    }
+
+    /// Prints an entry of the journal that concerns the command.
+    pub fn entry(&mut self, entry: &EntryView) -> anyhow::Result<()> {
+        let line = self.progress.entry(entry);
+        self.print(entry.at, line.as_slice())
+    }
+
+    fn print(&mut self, at: Timestamp, lines: &[String]) -> anyhow::Result<()> {
+        if !lines.is_empty() {
+            self.clear();
+        }
+        print_on(&self.sheet(at), lines.iter())
+    }
+
+    fn sheet(&self, at: Timestamp) -> output::Console {
+        output::Console::stdout(at).with_guest_names(self.names.clone())
+    }
+
+    /// Processes the next status; returns the exit code once no command is under way any more.
+    pub fn update(&mut self, status: &Status) -> anyhow::Result<Option<Exit>> {
+        self.names = status.guest_names();
+        let lines = self.progress.update(status);
+        self.print(status.at, &lines)?;
+        let sheet = self.sheet(status.at);
+        let Some(undone) = self.progress.unfulfilled() else {
+            self.clear();
+            if self.terminal {
+                // If it were longer than one line it could not be overwritten.
+                let standing =
+                    sheet.localised(&output::plain(&self.progress.status_line(status.at)));
+                let standing: String = standing.chars().take(sheet.width - 1).collect();
+                let mut err = std::io::stderr();
+                let _ = write!(err, "\r\x1b[K{standing}");
+                let _ = err.flush();
+                self.status_line_shown = true;
+            }
+            return Ok(None);
+        };
+        for one in &undone {
+            let why = sheet.localised(&output::plain(&one.sentence));
+            let sentence = if one.over() {
+                phrase!(COMMANDS, "not_done", why)
+            } else {
+                phrase!(COMMANDS, "not_done/yet", why)
+            };
+            print_refusal(&sentence, &sheet.localised(&one.remedy));
+        }
+        Ok(Some(if undone.is_empty() { Exit::Yes } else { Exit::No }))
+    }
+
+    /// Whether the service continues with what is not done yet.
+    fn still_running(&self) -> bool {
+        self.progress.unfulfilled().is_none_or(|undone| undone.iter().any(|one| !one.over()))
+    }
+
+    /// Says how a command can be undone that the service continues to carry out.
+    fn print_undo_hint(&self) {
+        let undo: Vec<String> =
+            self.progress.hosts().map(|host| format!("spot release {host}")).collect();
+        output::remark(&phrase!(COMMANDS, "goes_on", undo = undo.join(" && ")));
+    }
+
+    /// Removes the overwritten line.
+    pub fn clear(&mut self) {
+        if std::mem::take(&mut self.status_line_shown) {
+            let mut err = std::io::stderr();
+            let _ = write!(err, "\r\x1b[K");
+            let _ = err.flush();
+        }
+    }
+}

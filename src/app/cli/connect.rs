@@ -1,0 +1,109 @@
+//! Builds the real cluster from `spot.yaml` and the policies, for every command that contacts it
+//! directly: `run`, `quorum`, `doctor`, and commands without a running service.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::Context;
+use spot_backend::{Backend, Clock};
+use spot_model::{HostName, Observation, Question};
+use spot_policy::Policy;
+use spot_pve::{CallCounts, CountingTransport, PveBackend, TlsTransport};
+
+use crate::config::Config;
+use crate::io::wol::NetworkWaker;
+
+/// The cluster of `spot.yaml`, with its calls counted.
+type ConnectedBackend<C> = PveBackend<CountingTransport<TlsTransport>, NetworkWaker, C>;
+
+/// The journal's name in the state folder.
+const JOURNAL: &str = "journal.db";
+
+/// Reads `spot.yaml`; reports all errors, each with its line.
+pub fn read_config(path: &Path) -> anyhow::Result<Config> {
+    ensure_exists(path)?;
+    Config::read(path).map_err(describe)
+}
+
+/// The same for commands that only contact the service: the secrets may be unreadable for this
+/// user, or in the service's own environment.
+pub fn read_config_without_secrets(path: &Path) -> anyhow::Result<Config> {
+    ensure_exists(path)?;
+    Config::read_without_secrets(path).map_err(describe)
+}
+
+fn ensure_exists(path: &Path) -> anyhow::Result<()> {
+    let absent =
+        std::fs::metadata(path).is_err_and(|why| why.kind() == std::io::ErrorKind::NotFound);
+    anyhow::ensure!(
+        !absent,
+        "{} does not exist: name yours with --config FILE, or make one with `spot init`",
+        path.display()
+    );
+    Ok(())
+}
+
+fn describe(faults: Vec<String>) -> anyhow::Error {
+    match faults.as_slice() {
+        [one] => anyhow::anyhow!("{one}"),
+        many => anyhow::anyhow!("spot.yaml has {} faults:\n  {}", many.len(), many.join("\n  ")),
+    }
+}
+
+pub fn journal_path(config: &Config) -> PathBuf {
+    config.state.join(JOURNAL)
+}
+
+/// The cluster as configured in `spot.yaml`; `policy` has PVE's names of its hosts.
+pub fn backend<C: Clock>(
+    config: &Config,
+    policy: Option<&Policy>,
+    clock: C,
+) -> anyhow::Result<ConnectedBackend<C>> {
+    Ok(counted_backend(config, policy, clock)?.0)
+}
+
+/// One observation, with the answers to `questions` that arrive `within` this time.
+pub async fn observe_once<C: Clock>(
+    backend: &mut ConnectedBackend<C>,
+    questions: &[Question],
+    within: Duration,
+) -> Observation {
+    let deadline = backend.now().plus(within);
+    let mut seen = backend.observe(questions).await;
+    // Some questions can be asked only after the first observation, and need another round.
+    for _ in 0..2 {
+        let open = questions.iter().filter(|question| !seen.answers.contains_key(question));
+        let open: Vec<Question> = open.cloned().collect();
+        if seen.quorate.is_some() && open.is_empty() || backend.now() >= deadline {
+            break;
+        }
+        backend.answered(deadline).await;
+        seen = backend.observe(&open).await;
+    }
+    seen
+}
+
+/// Builds the backend for the configured cluster, and also returns the counters of its API calls.
+pub fn counted_backend<C: Clock>(
+    config: &Config,
+    policy: Option<&Policy>,
+    clock: C,
+) -> anyhow::Result<(ConnectedBackend<C>, CallCounts)> {
+    let transport = TlsTransport::new(config)
+        .map_err(anyhow::Error::msg)
+        .context("cannot prepare the connections to the cluster")?;
+    let transport = CountingTransport::new(transport);
+    let calls = transport.calls();
+    let nodes: BTreeMap<HostName, String> = policy
+        .into_iter()
+        .flat_map(|policy| policy.hosts())
+        .filter(|(name, _)| !config.beside.machines.contains_key(*name))
+        .map(|(name, host)| (name.clone(), host.node.clone()))
+        .collect();
+    let keys = config.clone();
+    let passwords = move |name: &str| Ok(keys.credential(name)?.reveal().to_owned());
+    let waker = NetworkWaker::new(config.wake_only.clone(), passwords);
+    Ok((PveBackend::new(transport, waker, clock, config.endpoints(&nodes)), calls))
+}

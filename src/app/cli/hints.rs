@@ -1,0 +1,134 @@
+//! Commands in sentences, adapted so that they work when copied. A remedy without the user's
+//! `--config` would fail or concern another cluster. One that names systemd's unit does not help if
+//! `spot run` was started manually or in a container.
+
+use std::path::Path;
+use std::sync::OnceLock;
+
+use crate::config::DEFAULT_FILE;
+
+/// The commands that read `spot.yaml`.
+const READING: [&str; 19] = [
+    "agenda",
+    "check",
+    "doctor",
+    "down",
+    "drain",
+    "freeze",
+    "history",
+    "init",
+    "notify",
+    "plan",
+    "quorum",
+    "release",
+    "run",
+    "status",
+    "test-wake",
+    "undrain",
+    "unfreeze",
+    "up",
+    "why",
+];
+
+/// The options to insert after `spot`, if the service is not systemd's unit; set once, before the
+/// first output.
+static NAMED: OnceLock<Option<String>> = OnceLock::new();
+/// Exists while systemd manages services.
+const SYSTEMD: &str = "/run/systemd/system";
+
+/// Commands for systemd's unit, with their replacements without it.
+const BY_HAND: [(&str, &str); 5] = [
+    ("systemctl start spot", "spot run"),
+    ("systemctl restart spot", "end `spot run` and start it again"),
+    ("systemctl stop spot", "end `spot run`"),
+    ("systemctl status spot", "spot status"),
+    ("journalctl -u spot", "see what `spot run` has written"),
+];
+
+/// Whether systemd manages the services here.
+pub fn uses_systemd() -> bool {
+    Path::new(SYSTEMD).is_dir()
+}
+
+/// Sets the options to insert. `named`: the user gave `--config`, so every command needs it too.
+pub fn init(config: &Path, named: bool) {
+    // systemd's unit reads the default file.
+    let usual = config == Path::new(DEFAULT_FILE);
+    let named = match (usual, named) {
+        (false, true) => Some(format!("--config {} ", quoted(&config.display().to_string()))),
+        (true, _) if uses_systemd() => None,
+        (_, _) => Some(String::new()),
+    };
+    // An error means that it was set before, with the same arguments.
+    let _same = NAMED.set(named);
+}
+
+/// `text` with every command in the form that works here.
+pub fn adapt_commands(text: &str) -> String {
+    match NAMED.get() {
+        Some(Some(named)) => with(text, named),
+        Some(None) | None => text.to_owned(),
+    }
+}
+
+fn with(text: &str, named: &str) -> String {
+    let text = BY_HAND.iter().fold(text.to_owned(), |text, (unit, manually)| {
+        text.replace(&format!("`{unit}`"), manually).replace(unit, manually)
+    });
+    let mut out = String::with_capacity(text.len());
+    let mut rest = text.as_str();
+    while let Some(at) = rest.find("spot ") {
+        let (before, after) = (&rest[..at], &rest[at + "spot ".len()..]);
+        let whole = !before.ends_with(|c: char| c.is_alphanumeric() || "-_./@".contains(c));
+        let word = after.split(|c: char| !c.is_ascii_lowercase() && c != '-').next();
+        out += before;
+        out += "spot ";
+        if whole && word.is_some_and(|word| READING.contains(&word)) {
+            out += named;
+        }
+        rest = after;
+    }
+    out + rest
+}
+
+/// Quotes a path for a shell.
+fn quoted(path: &str) -> String {
+    let plain = |c: char| c.is_alphanumeric() || "/._-+:@".contains(c);
+    if path.chars().all(plain) {
+        path.to_owned()
+    } else {
+        format!("'{}'", path.replace('\'', r"'\''"))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_command_in_a_sentence_gets_the_config_option() {
+        for (text, typed) in [
+            (
+                "see spot status; `spot release host3`",
+                "see spot --config a status; `spot --config a release host3`",
+            ),
+            ("start it: systemctl start spot", "start it: spot --config a run"),
+            (
+                "restart the service: systemctl restart spot",
+                "restart the service: end `spot --config a run` and start it again",
+            ),
+            ("stop it first: systemctl stop spot", "stop it first: end `spot --config a run`"),
+            ("sudo -u spot spot doctor", "sudo -u spot spot --config a doctor"),
+            ("spot --config a run", "spot --config a run"),
+            (
+                "spot demo; spot wakes it, as spot uploads; /run/spot up",
+                "spot demo; spot wakes it, as spot uploads; /run/spot up",
+            ),
+        ] {
+            assert_eq!(with(text, "--config a "), typed);
+        }
+        // In a container, with the default file.
+        assert_eq!(with("start it: systemctl start spot", ""), "start it: spot run");
+        assert_eq!(quoted("my home/it's.yaml"), r"'my home/it'\''s.yaml'");
+    }
+}

@@ -1,0 +1,369 @@
+//! The commands that only read: from the service over its socket, or from its journal if no service
+//! runs. The output then says so, with the journal's age.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use spot_model::{GuestKind, HostName, Moment, Observation, RunState, Vmid};
+use spot_planner::ledger::{GuestRecord, Ledger};
+use spot_planner::plan::{HostState, Plan};
+use spot_planner::reasons::{Facts, active, in_force};
+use spot_planner::status::{
+    BlockView, EntryView, GuestLeaseView, GuestNames, GuestView, HereCode, History, HostView,
+    LeaseView, ModeCode, PlanView, PolicyView, Savings, Status, StoppedBySpotView, UndertakingView,
+    Usage, VotesView, WhyView, about, guest_names,
+};
+use spot_policy::Policy;
+
+use super::output::{self, Console, plain};
+use super::{Exit, HistoryArgs, OutputArgs, StatusArgs, WhyArgs, connect, show, watch};
+use crate::config::Config;
+use crate::control::{ControlClient, ControlError, Query};
+use crate::journal::{self, HistoryFilter, Journal, JournalError};
+use crate::service::entry_view;
+
+/// Connects to the service; `None` if there is no socket, which is no error for commands that work
+/// without a service.
+pub async fn connect_service(config: &Config) -> anyhow::Result<Option<ControlClient>> {
+    match ControlClient::connect(&config.socket).await {
+        Ok(client) => Ok(Some(client)),
+        Err(ControlError::NotRunning { .. }) => Ok(None),
+        Err(error) => Err(with_remedy(error)),
+    }
+}
+
+/// The error and its remedy if a process has the journal open but does not answer at the socket.
+pub fn unresponsive_service(config: &Config) -> Option<(String, &'static str)> {
+    let JournalError::Locked { by, .. } = journal::held(&connect::journal_path(config))? else {
+        return None;
+    };
+    let by = by.map(|by| format!(" (process {by})")).unwrap_or_default();
+    let socket = config.socket.display();
+    Some((
+        format!("spot runs{by} but does not answer at {socket}"),
+        "a service opens its socket again within a minute, and `up` without a service ends by itself; \
+         if neither happens: systemctl restart spot",
+    ))
+}
+
+/// The error with its remedy.
+pub fn with_remedy(error: ControlError) -> anyhow::Error {
+    let remedy = error.remedy();
+    if remedy.is_empty() {
+        error.into()
+    } else {
+        anyhow::anyhow!("{:#}; {remedy}", anyhow::Error::new(error))
+    }
+}
+
+pub async fn status(config: &Config, args: &StatusArgs) -> anyhow::Result<Exit> {
+    if args.watch {
+        return watch::watch(config, args.look).await;
+    }
+    let status: Status = match query_service(config, Query::Status).await? {
+        Some(status) => status,
+        None => remembered(config)?.status(),
+    };
+    print_status(&status, args.look)?;
+    Ok(Exit::Yes)
+}
+
+fn print_status(status: &Status, form: OutputArgs) -> anyhow::Result<()> {
+    if form.json {
+        output::json(status)
+    } else {
+        let sheet = Console::stdout(status.at).with_guest_names(status.guest_names());
+        Ok(output::raw(show::status(&sheet, status).as_bytes())?)
+    }
+}
+
+pub async fn plan(config: &Config, form: OutputArgs) -> anyhow::Result<Exit> {
+    let asked: Option<PlanView> = query_service(config, Query::Plan).await?;
+    let looked = asked.is_some();
+    let plan = match asked {
+        Some(plan) => plan,
+        None => remembered(config)?.plan(),
+    };
+    let sheet = Console::stdout(plan.at).with_guest_names(names(config).await);
+    match (form.json, looked) {
+        (true, _) => output::json(&plan)?,
+        (false, true) => output::raw(show::plan(&sheet, &plan).as_bytes())?,
+        (false, false) => output::raw(show::unplanned(&sheet, &plan).as_bytes())?,
+    }
+    Ok(Exit::Yes)
+}
+
+pub async fn why(config: &Config, args: &WhyArgs) -> anyhow::Result<Exit> {
+    let why: WhyView = match query_service(config, Query::Why { host: args.host.clone() }).await? {
+        Some(why) => why,
+        None => {
+            let status = remembered(config)?.status();
+            let known: Vec<&str> = status.hosts.iter().map(|host| host.name.as_str()).collect();
+            status.why(&args.host).ok_or_else(|| {
+                let known = known.join(", ");
+                anyhow::anyhow!("{} is unknown; the journal knows {known}", args.host)
+            })?
+        }
+    };
+    if args.look.json {
+        output::json(&why)?
+    } else {
+        let sheet = Console::stdout(why.at).with_guest_names(names(config).await);
+        output::raw(show::why(&sheet, &why).as_bytes())?;
+    }
+    Ok(Exit::Yes)
+}
+
+/// A row of the history as displayed.
+#[derive(Serialize)]
+struct HistoryRow {
+    seq: u64,
+    at: Timestamp,
+    who: String,
+    what: String,
+    kind: String,
+    host: Option<HostName>,
+    guest: Option<Vmid>,
+}
+
+#[derive(Serialize)]
+struct HistoryDocument {
+    version: u32,
+    cluster: Option<String>,
+    entries: Vec<HistoryRow>,
+}
+
+pub async fn history(config: &Config, args: &HistoryArgs) -> anyhow::Result<Exit> {
+    let look = Query::History { host: args.host.clone(), since: None, limit: Some(args.last) };
+    let history: History = match query_service(config, look).await? {
+        Some(history) => history,
+        None => remembered(config)?.history(args)?,
+    };
+    if let (Some(host), true) = (&args.host, history.entries.is_empty()) {
+        output::remark(&format!(
+            "The journal has nothing about {host}; spot status lists the hosts."
+        ));
+    }
+    if args.look.json {
+        output::json(&HistoryDocument {
+            version: history.version,
+            cluster: history.cluster,
+            entries: history.entries.into_iter().map(row).collect(),
+        })?
+    } else {
+        let sheet = Console::stdout(super::now()).with_guest_names(names(config).await);
+        let line = |one: &EntryView| {
+            // Times in a sentence are shown relative to its entry.
+            let then = sheet.clone().at(one.at);
+            vec![sheet.stamp(one.at), then.localised(&plain(&one.describe()))]
+        };
+        let rows: Vec<Vec<String>> = history.entries.iter().map(line).collect();
+        output::raw(output::table(&sheet, &rows).as_bytes())?;
+    }
+    Ok(Exit::Yes)
+}
+
+fn row(one: EntryView) -> HistoryRow {
+    let EntryView { seq, at, who, kind, sentence, host, guest, .. } = one;
+    HistoryRow { seq, at, who: who.into(), what: sentence, kind: kind.into(), host, guest }
+}
+
+/// The names of guests, from the service or its journal; without them, numbers are shown.
+async fn names(config: &Config) -> GuestNames {
+    if let Ok(Some(status)) = query_service::<Status>(config, Query::Status).await {
+        return status.guest_names();
+    }
+    let journal =
+        Journal::read_only(&connect::journal_path(config)).and_then(|journal| journal.replay());
+    journal.map_or_else(
+        |_| GuestNames::new(),
+        |ledger| {
+            guest_names(ledger.guests.iter().map(|(guest, one)| (*guest, one.name.as_deref())))
+        },
+    )
+}
+
+/// One document from the service; `None` if none runs.
+pub async fn query_service<D: DeserializeOwned>(
+    config: &Config,
+    look: Query,
+) -> anyhow::Result<Option<D>> {
+    let Some(mut client) = connect_service(config).await? else { return Ok(None) };
+    let document = client.query(look).await.map_err(with_remedy)?;
+    Ok(Some(serde_json::from_value(document).map_err(|error| {
+        anyhow::anyhow!("the service is of another version ({error}); restart it")
+    })?))
+}
+
+/// The content of the journal while no service runs.
+struct OfflineState {
+    journal: Journal,
+    ledger: Ledger,
+    /// Empty if there is no valid one.
+    policy: Policy,
+    mode: ModeCode,
+    here: Option<HereCode>,
+    /// Why the service could not be asked.
+    unasked: String,
+}
+
+/// Opens the journal for reading, and prints its age to standard error.
+fn remembered(config: &Config) -> anyhow::Result<OfflineState> {
+    let place = connect::journal_path(config);
+    let held = unresponsive_service(config).map(|(why, _)| why);
+    let unasked = held.clone().unwrap_or("no service runs".into());
+    let journal = Journal::read_only(&place).map_err(|fault| {
+        anyhow::anyhow!("{unasked}, and {}; {}", fault.sentence(), fault.remedy())
+    })?;
+    let ledger = journal.replay().map_err(journal_error)?;
+    let age = ledger.noted_at.map(|at| super::now().duration_since(at));
+    let age = match age.map(Duration::try_from) {
+        Some(Ok(age)) => format!("its last entry is {} old", about(age)),
+        Some(Err(_)) => "its last entry is in the future".into(),
+        None => "it is empty".into(),
+    };
+    let said = held.unwrap_or("No service runs".into());
+    output::remark(&format!("{said}; this is from its journal, and {age}."));
+    let mode = spot_planner::status::mode_word(config.mode);
+    let policy = config.policies.in_force(&config.state).read().policy.unwrap_or_default();
+    Ok(OfflineState {
+        journal,
+        ledger,
+        policy,
+        mode,
+        here: spot_planner::status::here_word(&config.here),
+        unasked,
+    })
+}
+
+pub fn journal_error(fault: crate::journal::JournalError) -> anyhow::Error {
+    anyhow::anyhow!("{}; {}", fault.sentence(), fault.remedy())
+}
+
+impl OfflineState {
+    /// Only the recorded state: without an observation there are no reasons and no votes.
+    fn status(&self) -> Status {
+        let now = Moment { civil: super::now(), monotonic: Duration::ZERO };
+        let unseen = Observation::blank(now);
+        let facts = Facts::new(&self.policy, &unseen, &self.ledger, now.civil);
+        Status {
+            version: spot_planner::status::VERSION,
+            cluster: self.journal.cluster().map(str::to_owned),
+            at: self.ledger.noted_at.unwrap_or_else(super::now),
+            mode: self.mode.clone(),
+            booked: spot_planner::status::booked(&self.ledger),
+            policy: PolicyView::remembered(&self.ledger),
+            quorate: None,
+            votes: VotesView::default(),
+            evidence: None,
+            evidence_weaker: None,
+            here: self.here.clone(),
+            hosts: self.ledger.hosts.keys().map(|name| self.host(&facts, name)).collect(),
+            guests: self.put_away(&facts),
+            doors: Vec::new(),
+            undertakings: self.ledger.undertakings.values().map(UndertakingView::from).collect(),
+            commands: None,
+            holds: self.holds(None),
+            forecasts: Vec::new(),
+            night: Vec::new(),
+            savings: Savings::default(),
+            energy: spot_planner::status::EnergyView::of(&self.ledger, None, None),
+            gaps: vec![format!("could not see the cluster: {}", self.unasked)],
+            trouble: None,
+        }
+    }
+
+    /// Without an observation it is unknown which guests run. The journal has those that `spot`
+    /// stopped, and those with a lease.
+    fn put_away(&self, facts: &Facts<'_>) -> Vec<GuestView> {
+        let leases = |host| active(facts, host).map(move |lease| (host, lease));
+        let shown = |(vmid, record): (&Vmid, &GuestRecord)| {
+            let put_away = StoppedBySpotView::of(record);
+            let asked = GuestLeaseView::of(self.ledger.hosts.keys().flat_map(leases), *vmid);
+            let last = record.last.as_ref();
+            if put_away.is_none() && asked.is_none() {
+                return None;
+            }
+            let lies = last.map(|last| &last.host).or(asked.as_ref().map(|asked| &asked.host))?;
+            Some(GuestView {
+                vmid: *vmid,
+                kind: record.kind.unwrap_or(GuestKind::Vm),
+                name: record.name.clone(),
+                host: lies.clone(),
+                status: RunState::Unknown.word().into(),
+                put_away,
+                left_off: None,
+                asked,
+                rule: None,
+            })
+        };
+        self.ledger.guests.iter().filter_map(shown).collect()
+    }
+
+    fn host(&self, facts: &Facts<'_>, name: &HostName) -> HostView {
+        let record = self.ledger.host(name);
+        let state = HostState::from(record.presence());
+        let leases = LeaseView::all(&in_force(facts, name), record);
+        HostView {
+            name: name.clone(),
+            node: None,
+            tier: None,
+            state: state.code(),
+            stage: state.stage(),
+            desired: None,
+            since: record.since,
+            reasons: Vec::new(),
+            holds: self.holds(Some(name)),
+            lease: leases.first().cloned(),
+            leases,
+            booked: record.bookings.iter().map(|lease| lease.since).min(),
+            ended: record.ended.clone(),
+            guests: Vec::new(),
+            frozen: record.frozen().is_some(),
+            draining: record.drained().is_some(),
+            testing_wake: self.ledger.test_wakes.contains_key(name),
+            proven: record.proof.is_some(),
+            answering: record.answering,
+            ready: record.ready,
+            wake: None,
+            ahead: None,
+            savings: Savings::default(),
+            usage: Usage::default(),
+        }
+    }
+
+    fn holds(&self, host: Option<&HostName>) -> Vec<BlockView> {
+        let told = self.ledger.blocked.iter();
+        let ours = told.filter(|(key, _)| host.is_none() || key.host.as_ref() == host);
+        ours.map(|(key, standing)| BlockView {
+            code: key.code.clone(),
+            host: key.host.clone(),
+            guest: key.guest,
+            sentence: standing.sentence.clone(),
+            remedy: "start the service: systemctl start spot".into(),
+            until: None,
+        })
+        .collect()
+    }
+
+    /// Without an observation there is no plan, but the last known blocks are still useful.
+    fn plan(&self) -> PlanView {
+        PlanView::of(&Plan::default(), &self.status())
+    }
+
+    fn history(&self, args: &HistoryArgs) -> anyhow::Result<History> {
+        let filter = HistoryFilter {
+            host: args.host.clone(),
+            limit: Some(args.last),
+            ..HistoryFilter::default()
+        };
+        let kept = self.journal.history(&filter).map_err(journal_error)?;
+        Ok(History {
+            version: spot_planner::status::VERSION,
+            cluster: self.journal.cluster().map(str::to_owned),
+            entries: kept.iter().map(entry_view).collect(),
+        })
+    }
+}

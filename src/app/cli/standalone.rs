@@ -1,0 +1,140 @@
+//! `up`, `down` and `test-wake` without a running service: the same turns run in this process, with
+//! the journal's lock, until the command has taken effect.
+//!
+//! They always run in mode `dry-run`, whatever `spot.yaml` says, so that only this command is
+//! carried out and no other host changes its state. The output says that no service will end the
+//! lease.
+
+use spot_backend::RealClock;
+use spot_model::Mode;
+use spot_policy::Policy;
+use tokio::sync::{mpsc, oneshot};
+
+use super::command::{ProgressPrinter, Submitted, confirm_and_submit, print_reply};
+use super::{Cli, Exit, connect, output, run};
+use crate::config::Config;
+use crate::io::policy_source::{Commit, PolicyOrigin, PolicySource, SourceUpdate};
+use crate::service::{Command, CommandReply, InboxReceivers, PolicyUpdate, Submission};
+
+const NO_SERVICE: &str = "no service runs; start it: systemctl start spot";
+
+pub async fn execute(cli: &Cli, ask: Command, wait: bool) -> anyhow::Result<Exit> {
+    match (&ask, wait) {
+        (Command::Up { from: Some(_), .. }, _) => anyhow::bail!(NO_SERVICE),
+        (Command::Up { .. } | Command::Down { .. } | Command::TestWake { .. }, true) => {}
+        (Command::Up { .. } | Command::Down { .. } | Command::TestWake { .. }, false) => {
+            anyhow::bail!("no service runs, so this command has to wait: leave out --no-wait")
+        }
+        (_, _) => anyhow::bail!(NO_SERVICE),
+    }
+    // This process contacts the cluster itself, so it needs the secrets.
+    let config = &connect::read_config(&cli.place.path)?;
+    let policy = load_policy(config).await;
+    // Fetched files belong to the service's user, even after a failure.
+    run::hand_over(&config.state);
+    let policy = policy?;
+    output::remark("No service runs; this command does the work itself.");
+    let clock = RealClock::new(config.clock_trusted);
+    // A power-off requires a clock known to be right, and there is no time to find out in the
+    // background.
+    clock.ask_state().await;
+    let mut backend = connect::backend(config, Some(&policy.0), clock)?;
+    let cluster = run::cluster_name(config, &mut backend).await;
+    let service = run::build_service(config, cluster, Mode::DryRun, backend)?;
+    let mut pictures = service.published();
+    let mut entries = service.entries().subscribe();
+
+    let (mailbox, asks) = mpsc::channel(1);
+    let (news, policies) = mpsc::channel(1);
+    let (policy, commit) = policy;
+    news.send(PolicyUpdate::Valid { policy, commit }).await?;
+    let (halt, halted) = oneshot::channel::<()>();
+    let stop = async {
+        // A dropped sender stops the service too.
+        let _ = halted.await;
+    };
+    let turning = tokio::task::spawn_local(service.run(InboxReceivers::new(asks, policies), stop));
+
+    // Commands are judged by the last observation, so the first turn comes before them.
+    pictures.changed().await?;
+    let put = async |ask: Command, confirmed: bool| -> anyhow::Result<CommandReply> {
+        let (answer, answered) = oneshot::channel();
+        let asking =
+            Submission { command: ask, by: user_name(), confirmed, reply_to: Some(answer) };
+        mailbox.send(asking).await.map_err(|_| anyhow::anyhow!("the turns have ended"))?;
+        Ok(answered.await?)
+    };
+    // These turns carry out only this command, so in mode `act` it needs no confirmation. Without
+    // `--yes` the leases of others stay.
+    let sure = cli.yes || config.mode == Mode::Act;
+    let polite = ask.clone().leaving_others().filter(|_| !cli.yes);
+    let ask = polite.unwrap_or(ask);
+    let Submitted { reply: asked, other_leases_remain: others_stand } =
+        confirm_and_submit(ask.clone(), cli.yes, sure, put).await?;
+    let exit = match (print_reply(&asked)?, asked) {
+        (Exit::Yes, CommandReply::Accepted { follow, .. }) if !others_stand => {
+            let mut printer = ProgressPrinter::new(follow);
+            // The reply came with a status that contains the command.
+            pictures.mark_changed();
+            loop {
+                tokio::select! {
+                    biased;
+                    Ok(entry) = entries.recv() => printer.entry(&entry)?,
+                    changed = pictures.changed() => {
+                        changed?;
+                        let status = pictures.borrow_and_update().status.clone();
+                        if let Some(exit) = printer.update(&status)? {
+                            break exit;
+                        }
+                    }
+                    _ = tokio::signal::ctrl_c() => {
+                        printer.clear();
+                        output::remark("Stopped. What has been requested already may still happen.");
+                        break Exit::No;
+                    }
+                }
+            }
+        }
+        (_, _) => Exit::No,
+    };
+    drop(halt);
+    turning.await?;
+    run::hand_over(&config.state);
+    if exit == Exit::Yes && !matches!(ask, Command::TestWake { .. }) {
+        output::remark("No service runs, so nothing ends this lease: start the service.");
+    }
+    Ok(exit)
+}
+
+/// The present policy of a folder, or the last valid one of a branch. The branch is fetched only if
+/// there is none, because the user is waiting.
+async fn load_policy(config: &Config) -> anyhow::Result<(Box<Policy>, Commit)> {
+    let mut source = PolicySource::new(&config.policies, &config.state);
+    let found = match &config.policies {
+        PolicyOrigin::Folder(_) => source.reload().await,
+        PolicyOrigin::Branch(_) => match source.remembered() {
+            Some(remembered) => Some(remembered),
+            None => source.reload().await,
+        },
+    };
+    let unreached = source.reach().and_then(|reach| reach.trouble.clone());
+    match found {
+        Some(
+            SourceUpdate::Valid { policy, commit, .. }
+            | SourceUpdate::Remembered { policy, commit },
+        ) => Ok((policy, commit)),
+        Some(SourceUpdate::Refused { sentence, .. }) => {
+            anyhow::bail!("{sentence}; spot check shows every fault")
+        }
+        None => anyhow::bail!(unreached.unwrap_or_else(|| "there are no policies".into())),
+    }
+}
+
+/// The user who runs this command.
+fn user_name() -> String {
+    let id = nix::unistd::getuid();
+    match nix::unistd::User::from_uid(id) {
+        Ok(Some(user)) => user.name,
+        Ok(None) | Err(_) => format!("user {id}"),
+    }
+}

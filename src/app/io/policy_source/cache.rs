@@ -1,0 +1,132 @@
+//! The last valid policies, stored in the state folder for a restart.
+//!
+//! One file serves every kind of source. It contains the text itself, because a mirror may be
+//! damaged by a power cut and a folder is edited in place. The file is replaced atomically (written
+//! beside, synced, renamed). It is used only for the source that it came from: another source in
+//! `spot.yaml` means other policies. Once signers are configured, policies stored without a
+//! signature are ignored.
+
+use std::fs::{self, File};
+use std::io::{Read, Write};
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+use spot_policy::text::PolicyFile;
+
+use super::{Commit, PolicyOrigin};
+
+const NAME: &str = "policies.json";
+/// The version of the file format; others are ignored.
+const VERSION: u32 = 1;
+/// The largest policy of any source, with JSON escapes.
+const LARGEST_BYTES: u64 = 256 << 20;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CachedPolicy {
+    origin: String,
+    /// One of the signers configured at that time had signed it.
+    verified: bool,
+    pub commit: Commit,
+    pub files: Vec<PolicyFile>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct CacheDocument {
+    version: u32,
+    origin: String,
+    #[serde(default)]
+    verified: bool,
+    commit: Commit,
+    files: Vec<CachedFile>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct CachedFile {
+    name: String,
+    text: String,
+}
+
+impl CachedPolicy {
+    /// An origin with signers accepts only signed policies, so these were verified.
+    pub fn new(origin: &PolicyOrigin, commit: Commit, files: Vec<PolicyFile>) -> CachedPolicy {
+        CachedPolicy { origin: origin.to_string(), verified: origin.signed(), commit, files }
+    }
+
+    /// The stored policies of this origin, if they may be used; an unreadable file counts as
+    /// missing. The error says why they may not be used.
+    pub fn read(state: &Path, origin: &PolicyOrigin) -> Result<Option<CachedPolicy>, String> {
+        let Some(kept) = CachedPolicy::whole(state, origin) else { return Ok(None) };
+        if origin.signed() && !kept.verified {
+            return Err(format!(
+                "the last good policies of {origin} were taken before signatures were asked for, and \
+                 are not gone by; sign a commit (git commit --allow-empty -S) and push it"
+            ));
+        }
+        Ok(Some(kept))
+    }
+
+    fn whole(state: &Path, origin: &PolicyOrigin) -> Option<CachedPolicy> {
+        let mut bytes = Vec::new();
+        File::open(place(state)).ok()?.take(LARGEST_BYTES).read_to_end(&mut bytes).ok()?;
+        let CacheDocument { version, origin: of, verified, commit, files } =
+            serde_json::from_slice(&bytes).ok()?;
+        let files = files.into_iter().map(|CachedFile { name, text }| PolicyFile { name, text });
+        let kept = CachedPolicy { origin: of, verified, commit, files: files.collect() };
+        (version == VERSION && kept.origin == origin.to_string()).then_some(kept)
+    }
+
+    /// Replaces the stored policies.
+    pub fn write(&self, state: &Path) -> std::io::Result<()> {
+        let files = self.files.iter();
+        let document = CacheDocument {
+            version: VERSION,
+            origin: self.origin.clone(),
+            verified: self.verified,
+            commit: self.commit.clone(),
+            files: files
+                .map(|f| CachedFile { name: f.name.clone(), text: f.text.clone() })
+                .collect(),
+        };
+        let text = serde_json::to_vec(&document).expect("text is always JSON");
+        let place = place(state);
+        if fs::read(&place).is_ok_and(|before| before == text) {
+            return Ok(());
+        }
+        fs::create_dir_all(state)?;
+        let beside = place.with_extension("json.new");
+        let mut file = File::create(&beside)?;
+        file.write_all(&text)?;
+        file.sync_all()?;
+        fs::rename(&beside, &place)
+    }
+}
+
+fn place(state: &Path) -> PathBuf {
+    state.join(NAME)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stored_policy_is_used_only_for_its_own_source() {
+        let state = tempfile::tempdir().unwrap();
+        let origin = |name: &str| PolicyOrigin::Folder(name.into());
+        let files = vec![PolicyFile { name: "a.yaml".into(), text: "hosts: {}\n".into() }];
+        assert_eq!(CachedPolicy::read(state.path(), &origin("/here")), Ok(None));
+        let kept = CachedPolicy::new(&origin("/here"), "abc".into(), files);
+        kept.write(state.path()).unwrap();
+        assert_eq!(CachedPolicy::read(state.path(), &origin("/here")), Ok(Some(kept.clone())));
+        assert_eq!(CachedPolicy::read(state.path(), &origin("/there")), Ok(None));
+        let torn = fs::read(place(state.path())).unwrap();
+        fs::write(place(state.path()), &torn[..torn.len() / 2]).unwrap();
+        assert_eq!(
+            CachedPolicy::read(state.path(), &origin("/here")),
+            Ok(None),
+            "torn by a bad disk"
+        );
+        kept.write(state.path()).unwrap();
+        assert_eq!(CachedPolicy::read(state.path(), &origin("/here")), Ok(Some(kept)));
+    }
+}

@@ -1,0 +1,118 @@
+//! The commands `drain` and `freeze`, and those that end them.
+
+use std::collections::BTreeSet;
+
+use spot_messages::{Text, reply, text};
+use spot_model::quorum::votes;
+use spot_model::{Here, HostName, ObservedHost};
+use spot_planner::ledger::{Entry, Presence};
+use spot_planner::status::CommandWant;
+
+use super::progress::host_id;
+use super::{Accepted, CommandContext, CommandReply, Requester};
+
+impl CommandContext<'_> {
+    pub(super) fn drain(
+        &self,
+        name: &HostName,
+        asker: Requester<'_>,
+        leave_others: bool,
+    ) -> Result<Accepted, CommandReply> {
+        self.known_host(name)?;
+        self.unfrozen(name)?;
+        let record = self.ledger.host(name);
+        let id = host_id(CommandWant::Drain, name);
+        if record.drained().is_some() {
+            return Ok(Accepted::said(reply!("drain/already", host = name)).followed(id));
+        }
+        // Guests that were started manually are not named: their user is probably the one who
+        // drains.
+        let (others, told) = self.others(name, asker.by, false);
+        let told = reply!("others/drain", leases = told);
+        if !others.is_empty() && !asker.confirmed && !leave_others {
+            return Err(CommandReply::Confirm { sentence: told.into() });
+        }
+        let leaves = self.ledger.stopping().contains(name);
+        let off = leaves || record.presence() != Presence::On;
+        let said =
+            if off { reply!("drain/off", host = name) } else { reply!("drain", host = name) };
+        let asked = Entry::DrainRequested { host: name.clone(), by: asker.by.to_owned() };
+        let mut granted = Accepted::one(asked, said);
+        if !others.is_empty() {
+            granted.names(told);
+        }
+        granted.sentences.extend(self.needed_by_quorum(name));
+        if let Here::Guest(own) = self.here
+            && let Some(guest) = self.seen.guests.get(own).filter(|guest| guest.host == *name)
+        {
+            granted.sentences.push(reply!("drain/own", kind = guest.kind, guest = own));
+        }
+        Ok(granted.followed(id))
+    }
+
+    /// A warning if the cluster would lose quorum without the host: after a drain its owner
+    /// switches it off, without a check by the gate.
+    fn needed_by_quorum(&self, name: &HostName) -> Option<Text> {
+        let seen = self.seen;
+        if seen.quorate != Some(true) || !seen.members().contains(name) {
+            return None;
+        }
+        let goes = |host: &HostName| host == name || self.ledger.host(host).drained().is_some();
+        let stay: BTreeSet<HostName> =
+            seen.members().into_iter().filter(|host| !goes(host)).collect();
+        let count = self.ledger.vote_count(&stay, true).filter(|it| it.present < it.needed)?;
+        let off = |(host, look): &(&HostName, &ObservedHost)| {
+            let known = self.policy.is_some_and(|policy| policy.host(host).is_some());
+            look.listed && look.member == Some(false) && known
+        };
+        let suffices = |(host, _): &(&HostName, &ObservedHost)| {
+            let with = stay.iter().chain([*host]).cloned().collect();
+            self.ledger.vote_count(&with, true).is_some_and(|it| it.present >= it.needed)
+        };
+        let wake = match seen.hosts.iter().filter(off).find(suffices) {
+            Some((host, _)) => text!(CAUSES, "remedy/up_first", host),
+            None => text!(CAUSES, "remedy/leave_on"),
+        };
+        Some(reply!(
+            "drain/quorum",
+            host = name,
+            votes = votes(count.present),
+            needed = count.needed,
+            wake
+        ))
+    }
+
+    /// Possible for a host that no policy names any more.
+    pub(super) fn undrain(&self, name: &HostName, by: &str) -> Result<Accepted, CommandReply> {
+        if self.ledger.host(name).drained().is_some() {
+            let ended = Entry::DrainReleased { host: name.clone(), by: by.to_owned() };
+            return Ok(Accepted::one(ended, reply!("undrain", host = name)));
+        }
+        self.known_host(name)?;
+        Ok(Accepted::said(reply!("undrain/not", host = name)))
+    }
+
+    pub(super) fn freeze(&self, name: &HostName, by: &str) -> Result<Accepted, CommandReply> {
+        self.known_host(name)?;
+        let record = self.ledger.host(name);
+        if let Some(mark) = record.frozen() {
+            let already = reply!("freeze/already", host = name, by = mark.by);
+            return Ok(Accepted::said(already));
+        }
+        let frozen = Entry::Frozen { host: name.clone(), by: by.to_owned() };
+        let mut granted = Accepted::one(frozen, reply!("freeze", host = name));
+        granted.sentences.extend(record.drained().map(|_| reply!("freeze/drained")));
+        Ok(granted)
+    }
+
+    /// Also possible for a host that is no longer in any policy; otherwise it would stay frozen
+    /// forever.
+    pub(super) fn unfreeze(&self, name: &HostName, by: &str) -> Result<Accepted, CommandReply> {
+        if self.ledger.host(name).frozen().is_some() {
+            let unfrozen = Entry::Unfrozen { host: name.clone(), by: by.to_owned() };
+            return Ok(Accepted::one(unfrozen, reply!("thaw", host = name)));
+        }
+        self.known_host(name)?;
+        Ok(Accepted::said(reply!("thaw/not", host = name)))
+    }
+}

@@ -1,0 +1,95 @@
+//! Abandons a host's power-off when the safety check refuses it, or after 20 minutes of waiting.
+//!
+//! Either case leaves one record in the journal, with the cause and the time of the next attempt. A
+//! refusal that is based on the members' reports is not checked again for a while, because each
+//! report runs dozens of commands on its host. A user's command, or a change in the facts behind
+//! the refusal, starts the next attempt sooner. A refusal that needed no reports is simply checked
+//! again in the next turn.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_gate::Ruling;
+use spot_messages::{BlockCode, about, advice};
+use spot_model::request::{Move, Request};
+use spot_model::{HostName, Observation};
+use spot_planner::ledger::{DeclinedPowerOff, Entry, Ledger};
+use spot_planner::plan::{Plan, fingerprint};
+use spot_planner::reasons::{Blocked, blocked};
+
+use super::block_log;
+
+/// How long a power-off may wait. The HA manager's watchdog alone can delay it by ten minutes.
+const PATIENCE: Duration = Duration::from_secs(1200);
+/// For this long after a refusal, the owner is likely to be removing its cause, and the host should
+/// go off soon after that.
+const RESOLVED_WITHIN: Duration = Duration::from_secs(900);
+
+#[derive(Default)]
+pub(super) struct PowerOffWatch {
+    /// Since when each host has only been waiting.
+    waits: BTreeMap<HostName, Timestamp>,
+}
+
+impl PowerOffWatch {
+    /// Removes from the plan every power-off that is abandoned in this turn, and returns the
+    /// entries that record it.
+    pub fn abandon_stalled(
+        &mut self,
+        plan: &mut Plan,
+        ruling: &Ruling,
+        (seen, ledger): (&Observation, &Ledger),
+        now: Timestamp,
+    ) -> Vec<Entry> {
+        let mut waits = std::mem::take(&mut plan.waits);
+        let mut ended: BTreeMap<HostName, Blocked> = BTreeMap::new();
+        for refusal in &ruling.refusals {
+            let Request::PowerOff { host } = &refusal.request else { continue };
+            let blocked = block_log::blocked(refusal);
+            let why = if refusal.waiting { contradicted(blocked) } else { blocked };
+            let ends = !refusal.waiting && refusal.costly;
+            if ends { &mut ended } else { &mut waits }.insert(host.clone(), why);
+        }
+        // The waiting time keeps counting while an answer is missing or is being read again.
+        let asks =
+            |host: &HostName| !seen.is_complete() || plan.awaits(&Move::PowerOff(host.clone()));
+        self.waits.retain(|host, _| waits.contains_key(host) || asks(host));
+        for (host, blocked) in waits {
+            let since = *self.waits.entry(host.clone()).or_insert(now);
+            let down = ledger.stopped_for_power_off(&host).is_some();
+            let in_vain = || blocked!("rest_in_vain", host, why = blocked.sentence);
+            if now >= since + PATIENCE && (down || blocked.code == BlockCode::Evidence) {
+                ended.insert(host.clone(), if down { in_vain() } else { blocked });
+            }
+        }
+        self.waits.retain(|host, _| !ended.contains_key(host));
+        let end = |(host, blocked): (HostName, Blocked)| {
+            plan.transitions.sleeping.remove(&host);
+            // If guests were stopped, no facts are recorded: starting them again would change those
+            // facts and trigger a new attempt at once.
+            let alone = ledger.stopped_for_power_off(&host).is_none();
+            let declined = DeclinedPowerOff {
+                code: blocked.code,
+                why: blocked.sentence,
+                remedy: blocked.remedy,
+                rests_on: alone.then(|| fingerprint(&host, seen, ledger)),
+                ..DeclinedPowerOff::after(ledger.host(&host).declined.as_ref(), now)
+            };
+            Entry::PowerOffDeclined { host, declined }
+        };
+        ended.into_iter().map(end).collect()
+    }
+
+    /// Whether a host was refused so recently that the cause may be removed at any moment.
+    pub fn recently_refused(ledger: &Ledger, now: Timestamp) -> bool {
+        let mut declined = ledger.hosts.values().filter_map(|record| record.declined.as_ref());
+        declined.any(|declined| now < declined.since + RESOLVED_WITHIN)
+    }
+}
+
+/// The block to report if the answers that the safety check needs never match the observation.
+fn contradicted(refused: Blocked) -> Blocked {
+    let (sentence, remedy) = advice!(REFUSALS, "never_fits", length = about(PATIENCE));
+    Blocked { code: BlockCode::Evidence, sentence, remedy: remedy.into(), ..refused }
+}

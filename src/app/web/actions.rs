@@ -1,0 +1,472 @@
+//! Actions on a host: a page that shows the effects, with the button that confirms them.
+//!
+//! The button is only on the page that shows the plan, so no action happens without it. The
+//! request goes into the same mailbox as those of the command line.
+//!
+//! **Does not know:** whether a request is possible; the plan and the safety check decide.
+
+use std::time::Duration;
+
+use axum::Router;
+use axum::extract::{Form, Path, Query, State};
+use axum::http::{HeaderMap, StatusCode};
+use axum::response::{IntoResponse, Redirect, Response};
+use axum::routing::get;
+use jiff::Timestamp;
+use maud::{Markup, html};
+use serde::Deserialize;
+use spot_messages::{BlockCode, advice, phrase};
+use spot_model::{HostName, Tier};
+use spot_planner::ledger::Wants;
+use spot_planner::status::{
+    BlockView, CommandPreview, CommandState, CommandView, DoorView, HostView, ModeCode,
+    ServiceTrouble, plain,
+};
+use tokio::sync::mpsc::error::TrySendError;
+use tokio::sync::oneshot;
+
+use super::auth::{Session, is_same_origin};
+use super::buttons::{HostAction, address, encoded};
+use super::page::{PageContext, host_path, refusal, refusal_with};
+use super::{Web, login};
+use crate::service::{Command, CommandReply, Submission};
+
+/// Longer than a request may wait for its turn.
+const TURN_WITHIN: Duration = Duration::from_secs(40);
+/// How often the preview is repeated while `spot` still has to read the configuration of guests.
+const READINGS: usize = 2;
+/// The durations offered, in hours.
+const HOURS: [(&str, &str); 6] =
+    [("1", "1 h"), ("2", "2 h"), ("4", "4 h"), ("8", "8 h"), ("24", "1 day"), ("72", "3 days")];
+
+impl HostAction {
+    fn ask(self, sheet: &PageContext<'_>, host: &HostName, given: &ActionForm) -> Command {
+        let host = host.clone();
+        let for_seconds = given.hours.parse().ok().map(|hours: u64| hours.saturating_mul(3600));
+        let because = (!given.because.trim().is_empty()).then(|| given.because.clone());
+        match self {
+            // Starting a refused door anyway starts only the door's guest or host, for as long as
+            // one request would have kept it on.
+            HostAction::Up if let Some(door) = given.door(sheet) => Command::Up {
+                hosts: door.guest.is_none().then_some(host).into_iter().collect(),
+                guest: door.guest.map(Into::into),
+                from: None,
+                until: None,
+                for_seconds: Some(door.idle_seconds),
+                because: because.or_else(|| Some(format!("door {}", door.name))),
+                alone: true,
+            },
+            HostAction::Up => {
+                let (hosts, guest, until, alone) = (vec![host], None, None, false);
+                Command::Up {
+                    hosts,
+                    guest,
+                    from: given.begins(sheet),
+                    until,
+                    for_seconds,
+                    because,
+                    alone,
+                }
+            }
+            HostAction::Down => {
+                Command::Down { hosts: vec![host], until: None, for_seconds, leave_others: false }
+            }
+            HostAction::Drain => Command::Drain { host, leave_others: false },
+            HostAction::Undrain => Command::Undrain { host },
+            HostAction::Release => Command::Release { host },
+            HostAction::TestWake => Command::TestWake { host },
+            HostAction::Freeze => Command::Freeze { host },
+            HostAction::Unfreeze => Command::Unfreeze { host },
+            HostAction::Undo => Command::Undo { host },
+        }
+    }
+}
+
+#[derive(Debug, Default, Deserialize)]
+struct ActionForm {
+    /// The CSRF token, which every form of the session repeats.
+    #[serde(default)]
+    form: String,
+    #[serde(default)]
+    hours: String,
+    /// When the lease begins, in the zone of the page; empty for now.
+    #[serde(default)]
+    from: String,
+    /// The beginning for which the effects were shown.
+    #[serde(default)]
+    shown_from: String,
+    #[serde(default)]
+    because: String,
+    /// The shown reasons of other people who need the host.
+    #[serde(default)]
+    others: String,
+    /// The refused door that is started anyway.
+    #[serde(default)]
+    door: String,
+}
+
+impl ActionForm {
+    fn begins(&self, sheet: &PageContext<'_>) -> Option<Timestamp> {
+        sheet.local.zone.to_timestamp(self.from.parse().ok()?).ok()
+    }
+
+    /// Refuses a start time that is not a valid future time, so that it is not taken for "now".
+    fn mistimed(&self, sheet: &PageContext<'_>) -> Option<Response> {
+        let later = self.begins(sheet).is_some_and(|at| at > sheet.status().at);
+        let (why, so) = advice!(PAGE, "mistimed");
+        (!self.from.is_empty() && !later).then(|| refusal(StatusCode::BAD_REQUEST, &why, &so))
+    }
+
+    fn door<'s>(&self, sheet: &'s PageContext<'_>) -> Option<&'s DoorView> {
+        sheet.status().doors.iter().find(|door| door.name == self.door)
+    }
+}
+
+pub(super) fn routes() -> Router<Web> {
+    Router::new().route("/ask/{want}/{host}", get(show).post(ask))
+}
+
+/// The main button of a host, or why it has none. Without a login it leads to the login first.
+pub(super) fn switch(sheet: &PageContext<'_>, host: &HostView) -> Markup {
+    let fixed = match host.tier {
+        Some(Tier::Low) => Some("always on"),
+        Some(Tier::Medium | Tier::High) => None,
+        None => Some("not managed"),
+    };
+    let first = HostAction::primary(sheet.status(), host)
+        .map(|want| (want, want.label_and_description(host)));
+    html! {
+        @if let Some((want, (title, meaning))) = first.filter(|_| sheet.offers_actions()) {
+            a.switch href=(address(want, host)) data-want=(want.url_name()) title=(meaning) {
+                (title) span.unseen { " " (plain(host.name.as_str())) }
+            }
+        } @else if let Some(fixed) = fixed { span.fixed { (fixed) } }
+    }
+}
+
+/// The button that ends the leases of a host, if it has any.
+pub(super) fn end_lease(sheet: &PageContext<'_>, host: &HostView) -> Markup {
+    let leased = !host.testing_wake && host.leases.iter().any(|lease| lease.wants == Wants::On);
+    html! {
+        @if (leased || host.booked.is_some()) && HostAction::Release.applies_to(host) && sheet.offers_actions() {
+            @let (title, meaning) = HostAction::Release.label_and_description(host);
+            p {
+                a.button href=(address(HostAction::Release, host)) title=(meaning) {
+                    (title) span.unseen { " " (plain(host.name.as_str())) }
+                }
+            }
+        }
+    }
+}
+
+/// What was asked of a host and is not done, or no longer.
+pub(super) fn commands(sheet: &PageContext<'_>, host: &HostView) -> Markup {
+    let its = || sheet.status().commands.iter().flatten().filter(|one| one.host == host.name);
+    let matters = |one: &&CommandView| match one.state {
+        CommandState::Done => false,
+        // The command that replaced it says what happens now.
+        CommandState::Cancelled => !its().any(|other| other.since > one.since),
+        CommandState::UnderWay | CommandState::Refused | CommandState::Late => true,
+    };
+    let shown = |code: &BlockCode| host.holds.iter().any(|hold| hold.code == *code);
+    let all: Vec<&CommandView> = its().filter(matters).collect();
+    html! {
+        @if !all.is_empty() {
+            ul.plain aria-label={ "Commands for " (plain(host.name.as_str())) } {
+                @for one in all {
+                    li.move {
+                        // The card shows a block by itself, with its remedy.
+                        @let held = one.hold.iter().any(shown);
+                        p {
+                            @if held { (phrase!(PAGE, "waits")) } @else { (sheet.words(&one.sentence)) }
+                            span.dim {
+                                @if let Some(by) = &one.by { " · " (plain(by)) }
+                                " · " (sheet.when(one.since))
+                            }
+                        }
+                        @let ended = one.state == CommandState::Cancelled;
+                        @if !held && !ended && !one.remedy.is_empty() {
+                            p.remedy { "→ " (sheet.text(&one.remedy)) }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// All actions on a host, with descriptions.
+pub(super) fn actions(sheet: &PageContext<'_>, host: &HostView) -> Markup {
+    let fitting = HostAction::all().filter(|want| want.applies_to(host));
+    let fitting: Vec<HostAction> = fitting.filter(|_| sheet.offers_actions()).collect();
+    html! {
+        section.card id="actions" data-live aria-labelledby="actions-title" {
+            h2 id="actions-title" { "What you can do" }
+            @if fitting.is_empty() { p.empty { "Nothing here." } }
+            ul.actions {
+                @for want in fitting {
+                    @let (title, meaning) = want.label_and_description(host);
+                    li {
+                        a.button href=(address(want, host)) {
+                            (title) span.unseen { " " (plain(host.name.as_str())) }
+                        }
+                        span.dim { (meaning) }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// The action and the host in a URL, if both exist.
+fn named(sheet: &PageContext<'_>, want: &str, host: &str) -> Option<(HostAction, HostView)> {
+    let want = HostAction::all().find(|one| one.url_name() == want)?;
+    let host = sheet.status().hosts.iter().find(|one| one.name.as_str() == host)?;
+    Some((want, host.clone()))
+}
+
+fn nothing_there() -> Response {
+    let (why, so) = advice!(PAGE, "nothing_there");
+    refusal(StatusCode::NOT_FOUND, &why, &so)
+}
+
+async fn show(
+    State(web): State<Web>,
+    headers: HeaderMap,
+    Path((want, host)): Path<(String, String)>,
+    Query(given): Query<ActionForm>,
+) -> Response {
+    let sheet = PageContext::new(&web, &headers);
+    let Some(session) = &sheet.session else { return unknown_asker(&web) };
+    let Some((want, host)) = named(&sheet, &want, &host) else { return nothing_there() };
+    if let Some(refused) = given.mistimed(&sheet) {
+        return refused;
+    }
+    let shown = preview(&web, want.ask(&sheet, &host.name, &given), &session.by).await;
+    confirmation(&sheet, session, want, &host, &given, &shown)
+}
+
+async fn ask(
+    State(web): State<Web>,
+    headers: HeaderMap,
+    Path((want, host)): Path<(String, String)>,
+    Form(given): Form<ActionForm>,
+) -> Response {
+    let sheet = PageContext::new(&web, &headers);
+    let Some(session) = &sheet.session else { return unknown_asker(&web) };
+    if !is_same_origin(&headers) || !session.has_token(&given.form) {
+        return login::invalid_form();
+    }
+    let Some((want, host)) = named(&sheet, &want, &host) else { return nothing_there() };
+    if let Some(refused) = given.mistimed(&sheet) {
+        return refused;
+    }
+    let ask = want.ask(&sheet, &host.name, &given);
+    // The button confirms the effect only on the people and for the time listed beside it.
+    let shown = preview(&web, ask.clone(), &session.by).await;
+    let others = others(&shown);
+    if !others.is_empty() && others != given.others || given.from != given.shown_from {
+        return confirmation(&sheet, session, want, &host, &given, &shown);
+    }
+    let alone = others.is_empty().then(|| ask.clone().leaving_others()).flatten();
+    match put(&web, alone.unwrap_or(ask), &session.by).await {
+        // The host's page now shows the result: lease, reasons, what is blocked.
+        Ok(CommandReply::Accepted { .. }) => Redirect::to(&host_path(&host.name)).into_response(),
+        Ok(CommandReply::Refused { sentence, remedy }) => {
+            refusal_with(StatusCode::CONFLICT, &sheet.localise(&sentence), &sheet.text(&remedy))
+        }
+        Ok(CommandReply::Confirm { sentence }) => {
+            let (why, so) = advice!(PAGE, "confirm", question = sheet.localise(&sentence));
+            refusal(StatusCode::CONFLICT, &why, &so)
+        }
+        Ok(CommandReply::Preview { .. }) => {
+            refusal(StatusCode::CONFLICT, &phrase!(PAGE, "undone"), "")
+        }
+        Err(trouble) => {
+            refusal(StatusCode::SERVICE_UNAVAILABLE, &trouble.sentence, &trouble.remedy)
+        }
+    }
+}
+
+fn unknown_asker(web: &Web) -> Response {
+    match web.0.settings.password {
+        Some(_) => login::login_required(Some(&phrase!(PAGE, "log_in"))),
+        None => login::read_only(),
+    }
+}
+
+/// Previews the effects. `spot` reads missing guest configurations before the next preview.
+async fn preview(web: &Web, of: Command, by: &str) -> Result<CommandReply, ServiceTrouble> {
+    let ask = Command::Preview { of: Box::new(of) };
+    let unread = |shown: &Result<CommandReply, ServiceTrouble>| match shown {
+        Ok(CommandReply::Preview { effects, .. }) => effects.iter().any(CommandPreview::unknown),
+        _ => false,
+    };
+    let mut shown = put(web, ask.clone(), by).await;
+    for _ in 0..READINGS {
+        if !unread(&shown) {
+            break;
+        }
+        shown = put(web, ask.clone(), by).await;
+    }
+    shown
+}
+
+/// Sends a request to the service and waits for the answer.
+async fn put(web: &Web, ask: Command, by: &str) -> Result<CommandReply, ServiceTrouble> {
+    let trouble = |(sentence, remedy)| ServiceTrouble { sentence, remedy };
+    let (answer, answered) = oneshot::channel();
+    // The page with the button was the confirmation.
+    let asking =
+        Submission { command: ask, by: by.to_owned(), confirmed: true, reply_to: Some(answer) };
+    match web.0.feed.mailbox.try_send(asking) {
+        Ok(()) => {}
+        Err(TrySendError::Closed(_)) => return Err(trouble(advice!(PAGE, "stopping"))),
+        Err(TrySendError::Full(_)) => return Err(trouble(advice!(PAGE, "too_many"))),
+    }
+    match tokio::time::timeout(TURN_WITHIN, answered).await {
+        Ok(Ok(asked)) => Ok(asked),
+        Ok(Err(_dropped)) => Err(trouble(advice!(PAGE, "stopping"))),
+        Err(_late) => Err(trouble(advice!(PAGE, "busy"))),
+    }
+}
+
+/// The reasons of other people who need the host.
+fn others(shown: &Result<CommandReply, ServiceTrouble>) -> String {
+    match shown {
+        Ok(CommandReply::Preview { others, .. }) => others.join("; "),
+        _ => String::new(),
+    }
+}
+
+/// The effects, and the button that confirms them.
+fn confirmation(
+    sheet: &PageContext<'_>,
+    session: &Session,
+    want: HostAction,
+    host: &HostView,
+    given: &ActionForm,
+    shown: &Result<CommandReply, ServiceTrouble>,
+) -> Response {
+    let name = plain(host.name.as_str());
+    let (title, _) = want.label_and_description(host);
+    let door = given.door(sheet).filter(|_| want == HostAction::Up);
+    let action = match door {
+        Some(door) => format!("Start {}", plain(&door.name)),
+        None if want == HostAction::Undo => phrase!(PAGE, "undo/title", host = name),
+        None => format!("{title} {name}"),
+    };
+    let possible = matches!(shown, Ok(CommandReply::Preview { .. }));
+    let body = html! {
+        nav.crumbs aria-label="Where this is" {
+            a href="/" { "Overview" } " / " a href=(host_path(&host.name)) { (name) }
+        }
+        h1 { (action) "?" }
+        section.card.ask {
+            @if let Some(why) = door.and_then(|door| door.why.as_ref()) {
+                p.note.warn { (sheet.words(why)) }
+            }
+            (what_happens(sheet, host, shown))
+            @if possible && sheet.status().mode == ModeCode::DryRun {
+                p.note.warn { (phrase!(PAGE, "dry/ask")) }
+            }
+            form.fields method="post" {
+                @if possible && door.is_none() && matches!(want, HostAction::Up | HostAction::Down) {
+                    (lengths(want, given))
+                }
+                @if door.is_none() && want == HostAction::Up { (later(given)) }
+                input type="hidden" name="door" value=(given.door);
+                input type="hidden" name="form" value=(session.form);
+                input type="hidden" name="hours" value=(given.hours);
+                input type="hidden" name="shown_from" value=(given.from);
+                input type="hidden" name="others" value=(others(shown));
+                @if possible && want == HostAction::Up {
+                    label for="because" { "Reason (optional)" }
+                    input id="because" name="because" type="text" maxlength="200" value=(given.because);
+                }
+                p.choice {
+                    button.primary type="submit" disabled[!possible && given.from.is_empty()] { (action) }
+                    a.button href="/" { "Cancel" }
+                }
+            }
+        }
+    };
+    sheet.draw(&action, "/ask", &body)
+}
+
+fn later(given: &ActionForm) -> Markup {
+    html! {
+        details.more open[!given.from.is_empty()] {
+            summary { "Begin later" }
+            label for="from" { "From " }
+            input id="from" name="from" type="datetime-local" value=(given.from);
+        }
+    }
+}
+
+/// Links, so that the effects are shown for the chosen duration before it is confirmed.
+fn lengths(want: HostAction, given: &ActionForm) -> Markup {
+    let usual = if want == HostAction::Up { "as usual" } else { "until its next window" };
+    let all = std::iter::once(("", usual)).chain(HOURS);
+    let from = match given.from.as_str() {
+        "" => String::new(),
+        from => format!("&from={}", encoded(from)),
+    };
+    html! {
+        p.label id="length" { "For how long" }
+        ul.lengths aria-labelledby="length" {
+            @for (hours, name) in all {
+                @let current = (hours == given.hours).then_some("true");
+                li { a href={ "?hours=" (hours) (from) } aria-current=[current] { (name) } }
+            }
+        }
+    }
+}
+
+fn what_happens(
+    sheet: &PageContext<'_>,
+    host: &HostView,
+    shown: &Result<CommandReply, ServiceTrouble>,
+) -> Markup {
+    let refused = |sentence: &str, remedy: Markup| {
+        html! { p.note.bad { strong { (sheet.words(sentence)) ". " } (remedy) } }
+    };
+    let (sentences, others, effects, plan) = match shown {
+        Ok(CommandReply::Preview { sentences, others, effects, plan }) => {
+            (sentences, others, effects, plan)
+        }
+        Ok(CommandReply::Refused { sentence, remedy }) => {
+            return refused(sentence, sheet.text(remedy));
+        }
+        Err(ServiceTrouble { sentence, remedy }) => return refused(sentence, sheet.words(remedy)),
+        Ok(CommandReply::Accepted { .. } | CommandReply::Confirm { .. }) => {
+            return html! { p.note.bad { (phrase!(PAGE, "unforeseen")) } };
+        }
+    };
+    let its = |hold: &&BlockView| hold.host.as_ref().is_none_or(|at| *at == host.name);
+    let holds: Vec<&BlockView> = plan.holds.iter().filter(its).collect();
+    // Blocked actions are listed below with their remedies.
+    let effects =
+        effects.iter().flat_map(|it| it.of_guests().into_iter().chain(it.reasons.clone()));
+    let own = sentences.iter().filter(|one| !others.contains(one));
+    html! {
+        @for one in others { p.note.warn { (sheet.text(one)) } }
+        ul.plain {
+            @for sentence in own { li.move { (sheet.text(sentence)) } }
+            @for sentence in effects { li.move { (sheet.words(&sentence)) } }
+        }
+        @if !holds.is_empty() {
+            h3 { "Blocked for now" }
+            ul.plain { @for hold in holds { (sheet.blocked(hold)) } }
+        }
+        @if !plan.moves.is_empty() {
+            details.more {
+                summary { "The next steps" }
+                ul.plain { @for one in &plan.moves { li.move {
+                    p { (sheet.purpose(&one.purpose)) ": " (sheet.words(&one.because)) }
+                    @for request in &one.requests { p.small { (sheet.words(request)) } }
+                } } }
+            }
+        }
+    }
+}

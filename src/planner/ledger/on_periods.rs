@@ -1,0 +1,120 @@
+//! When a host was on for the pool, because guests had no room elsewhere. From these periods follow
+//! its starts of a day, and how long room usually lasts.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+/// Older periods say little about today.
+const KEPT_FOR: Duration = Duration::from_hours(14 * 24);
+/// More than a host with the usual `starts_a_day` has in that time.
+const KEPT: usize = 120;
+/// Breaks that began this close to a time of day count for it …
+const NEAR_SECONDS: i64 = 2 * 3600;
+/// … if there were this many.
+const ENOUGH: usize = 3;
+const DAY_SECONDS: i64 = 24 * 3600;
+
+/// One period in which a host was needed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OnPeriod {
+    pub from: Timestamp,
+    /// `None` while it is needed.
+    pub until: Option<Timestamp>,
+    /// When the host came up for it, if it was off.
+    pub started: Option<Timestamp>,
+}
+
+/// The newest last.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct OnPeriods(VecDeque<OnPeriod>);
+
+impl OnPeriods {
+    pub fn last(&self) -> Option<&OnPeriod> {
+        self.0.back()
+    }
+
+    pub fn open(&self) -> Option<&OnPeriod> {
+        self.last().filter(|spell| spell.until.is_none())
+    }
+
+    /// How often the host has come up for the pool since then.
+    pub fn starts_since(&self, since: Timestamp) -> usize {
+        self.0.iter().filter(|spell| spell.started >= Some(since)).count()
+    }
+
+    /// The median length of the breaks that began at about this time of day; `None` while there
+    /// were too few.
+    pub fn usual_break(&self, at: Timestamp) -> Option<Duration> {
+        let near = |began: &Timestamp| {
+            let apart = (at.as_second() - began.as_second()).rem_euclid(DAY_SECONDS);
+            apart.min(DAY_SECONDS - apart) <= NEAR_SECONDS
+        };
+        let length = |(one, next): (&OnPeriod, &OnPeriod)| {
+            Some(next.from.duration_since(one.until.filter(near)?).unsigned_abs())
+        };
+        let mut breaks: Vec<Duration> =
+            self.0.iter().zip(self.0.iter().skip(1)).filter_map(length).collect();
+        breaks.sort_unstable();
+        (breaks.len() >= ENOUGH).then(|| breaks[(breaks.len() - 1) / 2])
+    }
+
+    pub(super) fn begin(&mut self, at: Timestamp) {
+        self.end(at);
+        self.0.retain(|spell| spell.until.is_some_and(|until| at < until + KEPT_FOR));
+        self.0.drain(..self.0.len().saturating_sub(KEPT));
+        self.0.push_back(OnPeriod { from: at, until: None, started: None });
+    }
+
+    pub(super) fn end(&mut self, at: Timestamp) {
+        if let Some(spell) = self.0.back_mut() {
+            spell.until.get_or_insert(at);
+        }
+    }
+
+    pub(super) fn came(&mut self, at: Timestamp) {
+        if let Some(spell) = self.0.back_mut().filter(|spell| spell.until.is_none()) {
+            spell.started.get_or_insert(at);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(day: u64, hour: u64) -> Timestamp {
+        Timestamp::UNIX_EPOCH + Duration::from_hours(24 * day + hour)
+    }
+
+    #[test]
+    fn a_lunch_break_is_expected_to_be_short_and_an_evening_long() {
+        let mut spells = OnPeriods::default();
+        let mut expected = Vec::new();
+        for day in 0..4 {
+            for (from, until) in [(8, 12), (13, 18)] {
+                spells.begin(at(day, from));
+                spells.end(at(day, until));
+            }
+            let hours = |hour| spells.usual_break(at(day + 1, hour)).map(|it| it.as_secs() / 3600);
+            expected.push([hours(11), hours(19), hours(3)]);
+        }
+        let lunch = [Some(1), None, None];
+        assert_eq!(expected, [[None; 3], [None; 3], lunch, [Some(1), Some(14), None]]);
+    }
+
+    #[test]
+    fn only_a_boot_while_it_is_needed_counts_as_a_start() {
+        let mut spells = OnPeriods::default();
+        spells.came(at(0, 1));
+        spells.begin(at(0, 2));
+        spells.end(at(0, 3));
+        spells.came(at(0, 4));
+        spells.begin(at(0, 5));
+        spells.came(at(0, 6));
+        assert_eq!([at(0, 0), at(0, 7)].map(|since| spells.starts_since(since)), [1, 0]);
+    }
+}

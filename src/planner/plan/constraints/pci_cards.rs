@@ -1,0 +1,64 @@
+//! PCI cards, which only one running guest can have.
+
+use spot_model::{GuestFacts, HostName, Question, RunState, Vmid};
+
+use super::inhibit::inhibitors;
+use super::shutdown::{finishes, may_shut_down};
+use crate::plan::context::PlanContext;
+use crate::reasons::{Guest, GuestScope, Reason};
+
+/// The guests on `host`, running or among those `coming`, that have a card which `vmid` needs.
+/// Where a configuration is unknown, PVE decides.
+pub fn holders<'a>(
+    ctx: &PlanContext<'a>,
+    vmid: Vmid,
+    host: &HostName,
+    coming: impl Iterator<Item = Vmid>,
+) -> Vec<Guest<'a>> {
+    let Some(needs) = needs(ctx, vmid) else { return Vec::new() };
+    let shares = |other: &Vmid| {
+        *other != vmid && ctx.seen.guest_facts(*other).is_some_and(|it| it.shares_card(needs))
+    };
+    let others = occupants(ctx, host).chain(coming).filter(shares);
+    others.filter_map(|other| ctx.guest(other)).collect()
+}
+
+/// Whether `holder` stops so that `guest` gets its card: it is batch work, or it would be shut down
+/// now anyway if its host were not on for `guest`.
+pub fn gives_way(ctx: &PlanContext<'_>, holder: Guest<'_>, guest: Guest<'_>) -> bool {
+    let host = &holder.host;
+    let unused = |settings| inhibitors(ctx, host, settings, false).is_empty();
+    let anyway = || {
+        ctx.reasons(host).iter().any(|one| one.guests == GuestScope::Only(guest.vmid))
+            && holder.status == RunState::Running
+            && left_over(ctx, holder)
+            && may_shut_down(ctx, holder).is_ok()
+            && ctx.policy.host(host).is_some_and(unused)
+    };
+    !guest.preemptible() && (finishes(ctx, holder) || anyway())
+}
+
+/// Whether the host of a guest is on only for other single guests, and its rule lets it stop.
+pub fn left_over(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let reasons = ctx.reasons(&guest.host);
+    let others =
+        |one: &Reason| matches!(one.guests, GuestScope::Only(other) if other != guest.vmid);
+    let stops = guest.rule.is_some_and(|rule| rule.otherwise.shuts_down()) && !guest.has_schedule();
+    stops && !reasons.is_empty() && reasons.iter().all(others)
+}
+
+/// Whether it is known who has the cards that `vmid` needs on `host`; if not, that is asked for.
+pub fn known(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> bool {
+    let unread = |other: &Vmid| !ctx.seen.answers.contains_key(&Question::Guest(*other));
+    let others = needs(ctx, vmid).into_iter().flat_map(|_| occupants(ctx, host));
+    others.filter(unread).inspect(|other| ctx.ask_facts(*other)).count() == 0
+}
+
+fn needs<'a>(ctx: &PlanContext<'a>, vmid: Vmid) -> Option<&'a GuestFacts> {
+    ctx.seen.guest_facts(vmid).filter(|facts| !facts.cards.is_empty())
+}
+
+/// The guests that run on `host` or are being started there.
+fn occupants(ctx: &PlanContext<'_>, host: &HostName) -> impl Iterator<Item = Vmid> {
+    ctx.running_on(host).map(|guest| guest.vmid).chain(ctx.starting(host))
+}

@@ -1,0 +1,362 @@
+//! The input of all stages of a plan, and what one stage passes to the next.
+//!
+//! A scene also collects the questions whose answers a stage lacks, and the next time at which a
+//! stage would decide differently, so that no stage has to pass them on.
+
+use std::cell::{Cell, RefCell};
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Deref;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::request::{Move, Request};
+use spot_model::undertaking::{UndertakingEvent, UndertakingId, UndertakingStage};
+use spot_model::{HostName, Question, Vmid};
+
+use super::state::{HostState, Transitions, is_outside};
+use crate::ledger::Entry;
+use crate::reasons::{
+    AnnouncedEnd, Blocked, Blocker, DesiredState, Facts, Guest, GuestScope, May, QuorumHosts,
+    Reason, ReasonSource, desires, timed,
+};
+
+/// Which answers of the cluster a judgement rests on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Freshness {
+    /// Fresh ones, for a request.
+    Fresh,
+    /// The last ones, which are renewed rarely: a judgement that every quiet turn makes.
+    Cached,
+    /// The last ones, and none is asked for: an outlook.
+    CachedOnly,
+}
+
+/// A move with its next requests (none while its requests are in flight).
+#[derive(Clone, Debug, PartialEq)]
+pub struct PlannedMove {
+    pub purpose: Move,
+    pub because: String,
+    pub requests: Vec<Request>,
+}
+
+/// The result of one stage.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct StageOutput {
+    pub moves: Vec<PlannedMove>,
+    pub entries: Vec<Entry>,
+    pub blocked: Vec<Blocked>,
+}
+
+impl StageOutput {
+    pub fn blocked(blocked: Blocked) -> StageOutput {
+        StageOutput { blocked: vec![blocked], ..StageOutput::default() }
+    }
+
+    pub fn moving(
+        purpose: Move,
+        because: impl Into<String>,
+        requests: Vec<Request>,
+    ) -> StageOutput {
+        let because = because.into();
+        StageOutput {
+            moves: vec![PlannedMove { purpose, because, requests }],
+            ..StageOutput::default()
+        }
+    }
+
+    /// Ends an undertaking that has not reached its purpose.
+    pub fn ending(id: UndertakingId, stage: UndertakingStage, because: String) -> StageOutput {
+        let entries =
+            vec![Entry::Progress { id, event: UndertakingEvent::Ended { stage, because } }];
+        StageOutput { entries, ..StageOutput::default() }
+    }
+
+    /// Reports what stands against something.
+    pub fn objections<'n>(objections: impl IntoIterator<Item = &'n Blocker>) -> StageOutput {
+        objections.into_iter().filter_map(Blocker::blocked).cloned().collect()
+    }
+
+    pub fn and(mut self, more: StageOutput) -> StageOutput {
+        self.add(more);
+        self
+    }
+
+    pub fn add(&mut self, more: StageOutput) {
+        self.moves.extend(more.moves);
+        self.entries.extend(more.entries);
+        for blocked in more.blocked {
+            if !self.blocked.contains(&blocked) {
+                self.blocked.push(blocked);
+            }
+        }
+    }
+}
+
+impl FromIterator<Blocked> for StageOutput {
+    fn from_iter<I: IntoIterator<Item = Blocked>>(blocked: I) -> StageOutput {
+        StageOutput { blocked: blocked.into_iter().collect(), ..StageOutput::default() }
+    }
+}
+
+/// The guests that will move to a host once it is on, and how long that takes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct IncomingGuests {
+    pub guests: u32,
+    pub seconds: u64,
+}
+
+/// The most configurations read for one plan: each takes two requests, and a drain may need
+/// hundreds.
+const FACTS_A_TURN: usize = 16;
+/// The last answers are renewed at this age.
+const RARELY: Duration = Duration::from_hours(3);
+/// A host reports its figures within this time after it is ready, or not at all.
+const MEASURED_WITHIN: Duration = Duration::from_secs(60);
+
+pub struct PlanContext<'a> {
+    facts: Facts<'a>,
+    pub desired: BTreeMap<HostName, DesiredState>,
+    pub ends: BTreeMap<HostName, AnnouncedEnd>,
+    pub quorum_hosts: QuorumHosts,
+    states: BTreeMap<HostName, HostState>,
+    /// Hosts that are being woken in this plan.
+    pub being_woken: BTreeSet<HostName>,
+    /// Hosts that stay on for guests, whether or not they have a reason.
+    pub stays: BTreeSet<HostName>,
+    /// Guests that are being shut down because a policy wants them down.
+    pub stopping: BTreeSet<Vmid>,
+    freshness: Cell<Freshness>,
+    questions: RefCell<BTreeSet<Question>>,
+    revisit: Cell<Option<Timestamp>>,
+    fillings: BTreeMap<HostName, IncomingGuests>,
+}
+
+impl<'a> Deref for PlanContext<'a> {
+    type Target = Facts<'a>;
+
+    fn deref(&self) -> &Facts<'a> {
+        &self.facts
+    }
+}
+
+impl<'a> PlanContext<'a> {
+    /// `fillings`: the guests that will move to each host before its next window opens.
+    pub fn new(
+        facts: Facts<'a>,
+        fillings: BTreeMap<HostName, IncomingGuests>,
+        ends: &BTreeMap<HostName, AnnouncedEnd>,
+    ) -> PlanContext<'a> {
+        let (desired, ends, quorum_hosts) = desires(&facts, ends);
+        let states =
+            Transitions::default().states(desired.keys(), facts.seen, facts.ledger, facts.now);
+        PlanContext {
+            facts,
+            desired,
+            ends,
+            quorum_hosts,
+            states,
+            being_woken: BTreeSet::new(),
+            stays: BTreeSet::new(),
+            stopping: BTreeSet::new(),
+            freshness: Cell::new(Freshness::Fresh),
+            questions: RefCell::default(),
+            revisit: Cell::new(None),
+            fillings,
+        }
+    }
+
+    /// The later stages see the hosts on these courses.
+    pub fn follow(&mut self, courses: &Transitions) {
+        self.states = courses.states(self.desired.keys(), self.seen, self.ledger, self.now);
+    }
+
+    pub fn incoming_guests(&self, host: &HostName) -> IncomingGuests {
+        self.fillings.get(host).copied().unwrap_or_default()
+    }
+
+    /// Notes that an answer is missing or about to expire, unless it is the configuration of a
+    /// guest and enough are being read already.
+    pub fn ask(&self, question: Question) {
+        let of_guest = |one: &&Question| matches!(one, Question::Guest(_));
+        let mut questions = self.questions.borrow_mut();
+        let many = || questions.iter().filter(of_guest).count() >= FACTS_A_TURN;
+        if self.wants(&question) && !(of_guest(&&question) && many()) {
+            questions.insert(question);
+        }
+    }
+
+    pub fn ask_facts(&self, guest: Vmid) {
+        self.ask(Question::Guest(guest));
+    }
+
+    /// Asks again when the last request is this old.
+    pub fn ask_every(&self, question: Question, every: Duration) {
+        if self.seen.age(&question).is_none_or(|age| age >= every) {
+            self.ask(question);
+        }
+    }
+
+    fn wants(&self, question: &Question) -> bool {
+        let moved = || {
+            let Question::Guest(vmid) = question else { return false };
+            let here = self.guest(*vmid).and_then(|guest| guest.facts(self.seen));
+            self.seen.guest_facts(*vmid).is_some() && here.is_none()
+        };
+        match self.freshness.get() {
+            Freshness::Fresh => true,
+            Freshness::Cached => self.seen.age(question).is_none_or(|age| age > RARELY) || moved(),
+            Freshness::CachedOnly => false,
+        }
+    }
+
+    /// Runs `judge` with the given demand on the age of answers, then restores the previous one.
+    pub fn with_freshness<T>(&self, sight: Freshness, judge: impl FnOnce() -> T) -> T {
+        let before = self.freshness.replace(sight);
+        let judged = judge();
+        self.freshness.set(before);
+        judged
+    }
+
+    /// How old an answer may be that has to be at most `fresh` for a request.
+    pub fn oldest(&self, fresh: Duration) -> Duration {
+        if self.freshness.get() == Freshness::Fresh { fresh } else { Duration::MAX }
+    }
+
+    /// Whether `at` is in the future; if so, the plan is made again then.
+    pub fn waits_until(&self, at: Timestamp) -> bool {
+        let ahead = self.now < at;
+        if ahead {
+            self.revisit.set(Some(self.revisit.get().map_or(at, |known| known.min(at))));
+        }
+        ahead
+    }
+
+    /// Blocks with `why` while `until` is in the future, and schedules a new plan for that time.
+    pub fn not_before(&self, until: Timestamp, why: impl FnOnce() -> Blocked) -> May {
+        if self.waits_until(until) { why().until(until).temporary() } else { Ok(()) }
+    }
+
+    /// The collected questions, and the latest time for the next look.
+    pub fn into_questions_and_revisit(&self) -> (BTreeSet<Question>, Option<Timestamp>) {
+        (self.questions.take(), self.revisit.get())
+    }
+
+    pub fn desired_state(&self, host: &HostName) -> Option<&DesiredState> {
+        self.desired.get(host)
+    }
+
+    /// The reasons of `host` to be on.
+    pub fn reasons(&self, host: &HostName) -> &[Reason] {
+        self.desired_state(host).map_or(&[], |case| &case.reasons)
+    }
+
+    /// Whether `host` has a reason to be on.
+    pub fn wanted(&self, host: &HostName) -> bool {
+        self.desired_state(host).is_some_and(DesiredState::wanted)
+    }
+
+    /// Whether a host is left exactly as it is: frozen, in maintenance, or not in any policy.
+    pub fn left_alone(&self, host: &HostName) -> bool {
+        self.desired_state(host).is_none_or(|case| case.left_alone.is_some())
+    }
+
+    /// Whether guests may move to `host` at all: it is ready, neither frozen nor drained.
+    pub fn open_to_guests(&self, host: &HostName) -> bool {
+        let ready = self.ledger.host(host).ready.is_some();
+        ready
+            && self.state(host).serves()
+            && !self.left_alone(host)
+            && !self.drained(host)
+            && !self.seen.is_machine(host)
+    }
+
+    pub fn state(&self, host: &HostName) -> HostState {
+        self.states.get(host).copied().unwrap_or(HostState::Unknown)
+    }
+
+    /// Whether all guests of `host` leave, for its power-off or because it is drained.
+    pub fn leaving(&self, host: &HostName) -> bool {
+        matches!(self.state(host), HostState::ShuttingDown(_))
+            || self.drained(host) && !self.left_alone(host)
+    }
+
+    /// Adds a reason whose end needs no announcement.
+    pub fn add_reason(&mut self, host: &HostName, reason: Reason) {
+        let reasons = &mut self.desired.entry(host.clone()).or_default().reasons;
+        let (seen, machine) = (self.facts.seen, self.facts.seen.is_machine(host));
+        reasons.retain(|one| !machine || one.source != ReasonSource::Notice);
+        if reasons.is_empty() && (machine || !seen.is_member(host)) {
+            let ended = AnnouncedEnd { at: Some(self.facts.now), ..AnnouncedEnd::default() };
+            self.ends.insert(host.clone(), ended);
+        }
+        reasons.push(reason);
+    }
+
+    /// Whether a reason keeps `host` on for longer than this, and at least long enough for guests.
+    pub fn lasts(&self, host: &HostName, length: Duration) -> bool {
+        let long = |one: &Reason| one.until.is_none_or(|until| until > self.now + length);
+        self.reasons(host).iter().any(|one| one.lasts(self.now) && long(one))
+    }
+
+    /// Whether `host` stays on for long enough to take guests of a host that goes off.
+    pub fn takes_in(&self, host: &HostName) -> bool {
+        self.open_to_guests(host)
+            && (self.lasts(host, Duration::ZERO)
+                || self.stays.contains(host) && !self.is_leaving(host))
+    }
+
+    /// Whether a host is ready but has not reported its memory yet. Guests that prefer it wait for
+    /// the report, so that they do not move twice.
+    pub fn unmeasured(&self, host: &HostName) -> bool {
+        let told = self.seen.hosts.get(host).is_some_and(|look| look.memory.is_some());
+        let ready = self.ledger.host(host).ready;
+        !told
+            && !self.seen.is_machine(host)
+            && ready.is_some_and(|ready| self.now < ready + MEASURED_WITHIN)
+    }
+
+    /// Whether a reason of `host` brings `guest` there.
+    pub fn takes(&self, host: &HostName, guest: Vmid) -> bool {
+        let brings = self.desired_state(host).is_some_and(|case| case.brings(guest, self.now));
+        brings && self.open_to_guests(host)
+    }
+
+    /// Whether a host has a reason to be on and is being woken or not quite ready.
+    pub fn is_coming_up(&self, host: &HostName) -> bool {
+        let open = !self.left_alone(host) && !self.drained(host) && !is_outside(self.seen, host);
+        let waking =
+            matches!(self.state(host), HostState::Waking(_)) || self.being_woken.contains(host);
+        open && self.wanted(host) && waking
+    }
+
+    /// Guests with a request in flight, or about to have one.
+    pub fn in_flight_guests(&self) -> BTreeSet<Vmid> {
+        self.ledger.requested().filter_map(Request::guest).chain(self.stopping.clone()).collect()
+    }
+
+    /// Whether a stopped guest is to be started.
+    pub fn should_run(&self, guest: Guest<'_>) -> bool {
+        timed::should_run(self, guest)
+    }
+
+    /// Whether a reason is for this guest alone.
+    pub fn asked_for(&self, guest: Vmid) -> bool {
+        self.desired
+            .values()
+            .flat_map(|case| &case.reasons)
+            .any(|it| it.guests == GuestScope::Only(guest))
+    }
+
+    /// The guests that are being started on `host`.
+    pub fn starting(&self, host: &HostName) -> impl Iterator<Item = Vmid> {
+        let starts = self.ledger.requested().filter(|request| !request.migrates());
+        starts
+            .filter_map(Request::guest_and_destination)
+            .filter(move |(_, on)| *on == host)
+            .map(|(guest, _)| guest)
+    }
+
+    pub fn drained(&self, host: &HostName) -> bool {
+        self.ledger.host(host).drained().is_some()
+    }
+}

@@ -1,0 +1,50 @@
+//! The observed facts behind a refused power-off, as far as every look shows them without the
+//! hosts' reports.
+//!
+//! Reports are expensive, so a refusal based on them stands for a while without new ones. It ends
+//! sooner when its cause may be gone: another host joined, the hidden guest is visible, its task
+//! has ended.
+
+use std::collections::BTreeSet;
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+use jiff::Timestamp;
+use spot_model::{HostName, Observation, ObservedTask, Vmid};
+
+use crate::ledger::Ledger;
+
+#[derive(Hash)]
+struct RefusalFacts<'a> {
+    /// The hosts that count for quorum; below, what else the votes depend on.
+    members: BTreeSet<HostName>,
+    aside: BTreeSet<&'a HostName>,
+    quorate: Option<bool>,
+    config_version: Option<u64>,
+    device: Option<(u64, u32, bool)>,
+    /// Guests on the host, with state and lock.
+    guests: Vec<(Vmid, &'a str, Option<&'a String>)>,
+    /// When the last task for a guest ended there. The guest itself may be hidden.
+    worked: Option<Timestamp>,
+    /// Whether some guests may be hidden from the API token.
+    blind: bool,
+}
+
+/// A hash of the observed facts behind a refused power-off of `host`. When it changes, the
+/// power-off is worth trying again.
+pub fn fingerprint(host: &HostName, seen: &Observation, ledger: &Ledger) -> u64 {
+    let there = |task: &&ObservedTask| task.host == *host && task.guest.is_some();
+    let guests = seen.guests_on(host);
+    let grounds = RefusalFacts {
+        members: seen.members(),
+        aside: ledger.drained().chain(&seen.in_maintenance).collect(),
+        quorate: seen.quorate,
+        config_version: seen.config_version,
+        device: ledger.device,
+        guests: guests.map(|(vmid, it)| (*vmid, it.status.word(), it.lock.as_ref())).collect(),
+        worked: seen.tasks.iter().filter(there).filter_map(|task| task.ended_at).max(),
+        blind: seen.permissions().is_some_and(|ours| !ours.blind_spots().is_empty()),
+    };
+    let mut hasher = DefaultHasher::new();
+    grounds.hash(&mut hasher);
+    hasher.finish()
+}

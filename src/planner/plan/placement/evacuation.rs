@@ -1,0 +1,472 @@
+//! What becomes of each guest when its host sleeps: it migrates, is stopped, or keeps the host on.
+
+use std::collections::BTreeSet;
+use std::fmt::Display;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_messages::{Text, cause, text};
+use spot_model::request::Migration;
+use spot_model::{GuestKind, HostName, Question, RunState, Vmid};
+use spot_policy::Otherwise;
+
+use super::capacity::{Candidate, Placement, Reservations, arriving, place_all};
+use crate::ledger::{AttemptKind, Failure, StopCause};
+use crate::plan::constraints::affinity::{beside, follows, kept_together};
+use crate::plan::constraints::load::Margin;
+use crate::plan::constraints::migratable::{
+    device_allows_stop, facts, may_ever_go, may_go, migratable, never_goes, unread,
+};
+use crate::plan::constraints::rules::{
+    backoff, could_not_stop, fallback_hosts, may_try_again, unlocked, waits,
+};
+use crate::plan::context::PlanContext;
+use crate::reasons::schedule::kept_off;
+use crate::reasons::{Blocked, Blocker, Guest, May, blocked, outage};
+
+/// After this, a host's report counts as missing instead of still to come.
+const REPORTS_WITHIN: Duration = Duration::from_secs(300);
+/// The number of hosts named, each with the reason why it cannot take a guest.
+const REASONS_TOLD: usize = 3;
+
+/// How one guest leaves a host that is being drained.
+pub enum Departure {
+    Migrate {
+        to: HostName,
+        how: Migration,
+        local_disks: bool,
+    },
+    /// It can migrate to one of these hosts; the choice is made for all guests together.
+    Unassigned {
+        how: Migration,
+        local_disks: bool,
+        hosts: Vec<(HostName, u32)>,
+        /// What to report if none of them takes it.
+        if_unplaced: Blocker,
+    },
+    /// It moves along with a partner, without a request of its own.
+    WithPartner,
+    Hibernate,
+    ShutDown,
+}
+
+/// What becomes of a guest. It is undecided while an answer is missing or a request for it is in
+/// flight; one that never leaves keeps its host on.
+pub type GuestEvacuation<'a> = (Guest<'a>, May<Departure>);
+
+/// A guest with those of `hosts` that it may go to when its own sleeps.
+pub fn reachable<'a>(
+    ctx: &PlanContext<'a>,
+    guest: Guest<'a>,
+    hosts: &BTreeSet<&HostName>,
+) -> Candidate<'a> {
+    let open = |(host, _): &(&HostName, u32)| hosts.contains(host) && may_ever_go(ctx, guest, host);
+    let open = fallback_hosts(ctx.policy, guest).filter(open);
+    Candidate::new(guest, open.map(|(host, rank)| (host.clone(), rank)).collect())
+}
+
+/// A guest that keeps `host` on, whichever other hosts are on.
+pub fn stuck(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
+    let hosts = |guest| fallback_hosts(ctx.policy, guest).map(|(other, _)| other);
+    let stays = || ctx.guests_on(host).filter(|one| one.needs_room() && !may_stop(ctx, *one));
+    // The rules are checked first, because that needs no request to PVE.
+    let by_rule = stays().find(|guest| guest.pinned() || hosts(*guest).next().is_none());
+    let by_any = || stays().find(|guest| intrinsic_obstacle(ctx, *guest, hosts(*guest)).is_some());
+    by_rule.or_else(by_any).map(|guest| guest.vmid)
+}
+
+/// Why a guest can migrate to none of `hosts`, whichever of them are on, as far as known: a
+/// predicate.
+pub fn intrinsic_obstacle<'h>(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    hosts: impl Iterator<Item = &'h HostName>,
+) -> Option<String> {
+    if guest.pinned() {
+        return Some(cause!("obstacle/pinned"));
+    } else if guest.preemptible() {
+        return Some(cause!("obstacle/preemptible"));
+    } else if halted(guest) {
+        return Some(cause!("obstacle/in_state", state = guest.status));
+    } else if let Err(Blocker::Intrinsic(obstacle)) = migratable(ctx, guest) {
+        return Some(obstacle.sentence);
+    }
+    let barred: Vec<Blocker> =
+        hosts.map(|host| never_goes(ctx, guest, host)).collect::<Option<_>>()?;
+    if let Some(Blocker::Intrinsic(obstacle)) =
+        barred.iter().find(|not| matches!(not, Blocker::Intrinsic(_)))
+    {
+        return Some(obstacle.sentence.clone());
+    }
+    let why = Vec::from_iter(barred.iter().take(REASONS_TOLD).map(Blocker::to_string)).join("; ");
+    Some(if why.is_empty() {
+        cause!("obstacle/no_other_host")
+    } else {
+        cause!("obstacle/nowhere", why)
+    })
+}
+
+/// Whether a guest is in a state in which PVE neither migrates it nor shuts it down.
+fn halted(guest: Guest<'_>) -> bool {
+    let moves = guest.kind == GuestKind::Vm && guest.status.moves_live();
+    matches!(guest.status, RunState::Other(_)) && !moves
+}
+
+/// What becomes of a guest that no other host takes.
+pub fn otherwise(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
+    apply_otherwise(ctx, guest, stays(guest, "", String::new()), true)
+}
+
+/// Whether its rule lets it stop, as far as known.
+pub fn may_stop(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    guest.rule.is_some_and(|rule| rule.otherwise.interrupts())
+        && matches!(otherwise(ctx, guest), Ok(_) | Err(Blocker::AwaitingData))
+}
+
+/// What would happen to each guest that uses `host` if the host were drained now.
+pub fn departures<'a>(
+    ctx: &PlanContext<'a>,
+    promised: &mut Reservations,
+    host: &HostName,
+) -> Vec<GuestEvacuation<'a>> {
+    let uses = |guest: &Guest<'_>| {
+        let stopped = stuck_after_move(*guest) || leaves_stopped(ctx, *guest);
+        guest.status.may_run() || stopped
+    };
+    let guests = ctx.guests_on(host).filter(uses);
+    let mut departures: Vec<_> = guests.map(|guest| (guest, departure(ctx, guest))).collect();
+    settle(ctx, promised, &mut departures, ctx.drained(host));
+    departures.retain(|(guest, departure)| {
+        let moves = matches!(departure, Ok(Departure::Migrate { .. }) | Err(Blocker::AwaitingData));
+        moves || guest.status.may_run() || stuck_after_move(*guest)
+    });
+    departures
+}
+
+/// Whether a stopped guest will run again but wakes no host for that: it is between its windows, or
+/// batch work that was asked to finish. So it leaves with the others if it can.
+fn leaves_stopped(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let unfinished = guest.preemptible() && guest.is_plainly_stopped() && guest.record.should_run();
+    (guest.awaits_window() || unfinished) && outage::of(ctx, &guest.host, None).is_none()
+}
+
+/// Whether a guest is stopped after a failed move although its rule does not allow stopping it.
+/// Until it has left, its host does not count as empty.
+fn stuck_after_move(guest: Guest<'_>) -> bool {
+    let how = guest.record.stopped().map(|(_, how)| how);
+    let died = how == Some(StopCause::Died);
+    let stopped = died || how == Some(StopCause::ShutDown);
+    guest.is_plainly_stopped()
+        && stopped
+        && guest.rule.map_or(died, |rule| !rule.otherwise.shuts_down())
+}
+
+/// Places all candidates together, or none of them; with `each`, as many as possible. Returns the
+/// reason for each guest that found no host; `None` if only the others lack a place.
+fn places(
+    ctx: &PlanContext<'_>,
+    promised: &mut Reservations,
+    candidates: Vec<Candidate<'_>>,
+    each: bool,
+) -> Vec<Result<Placement, Option<Blocker>>> {
+    // If it can be helped, the pool fills no host beyond the limits of `when_full:`.
+    let limited = ctx.policy.rules().iter().any(|rule| rule.when_full.is_some());
+    if limited && candidates.first().is_some_and(|one| !kept_off(ctx, &one.guest.host)) {
+        let mut within = promised.clone().within_limits(Some(Margin::NONE));
+        let placed = place_all(ctx, &mut within, &candidates).ok();
+        if let Some(placed) = placed.filter(|placed| !placed.contains(&Placement::Away)) {
+            *promised = within.within_limits(None);
+            return placed.into_iter().map(Ok).collect();
+        }
+    }
+    let mut places: Vec<_> = candidates.iter().map(|_| Err(None)).collect();
+    let (mut numbers, mut candidates): (Vec<usize>, Vec<Candidate<'_>>) =
+        candidates.into_iter().enumerate().unzip();
+    while !candidates.is_empty() {
+        let unplaced = match place_all(ctx, promised, &candidates) {
+            Ok(placements) => {
+                for (at, place) in numbers.iter().zip(placements) {
+                    places[*at] = Ok(place);
+                }
+                break;
+            }
+            Err(unplaced) => unplaced,
+        };
+        let mut left = BTreeSet::new();
+        for (index, why) in unplaced {
+            places[numbers[index]] = Err(Some(why));
+            left.insert(numbers[index]);
+        }
+        if !each || left.is_empty() {
+            break;
+        }
+        (numbers, candidates) =
+            numbers.into_iter().zip(candidates).filter(|(at, _)| !left.contains(at)).unzip();
+    }
+    places
+}
+
+/// Gives every guest that needs a host its outcome: a host, a stop, or staying.
+fn settle(
+    ctx: &PlanContext<'_>,
+    promised: &mut Reservations,
+    departures: &mut [GuestEvacuation<'_>],
+    each: bool,
+) {
+    bundle(ctx, departures);
+    let mut unassigned = Vec::new();
+    let mut candidates = Vec::new();
+    for (index, (guest, departure)) in departures.iter().enumerate() {
+        let Ok(Departure::Unassigned { local_disks, hosts, .. }) = departure else { continue };
+        unassigned.push(index);
+        candidates.push(Candidate {
+            away: may_stop(ctx, *guest) || leaves_stopped(ctx, *guest),
+            local_disks: *local_disks,
+            along: beside(ctx, *guest),
+            ..Candidate::new(*guest, hosts.clone())
+        });
+    }
+    let places = places(ctx, promised, candidates, each);
+    for (index, place) in unassigned.into_iter().zip(places) {
+        let (guest, departure) = &mut departures[index];
+        let Ok(Departure::Unassigned { how, local_disks, if_unplaced, .. }) =
+            std::mem::replace(departure, Err(Blocker::AwaitingData))
+        else {
+            continue;
+        };
+        let unplaced = match place {
+            Ok(Placement::At(to)) => {
+                *departure = Ok(Departure::Migrate { to, how, local_disks });
+                continue;
+            }
+            Ok(Placement::Stays | Placement::Away) => None,
+            // It may fit once all others have arrived.
+            Err(Some(_)) if !each && arriving(ctx) => continue,
+            Err(Some(why)) => Some(why),
+            // No guest moves; this one would have had a place, so there is nothing to report of it.
+            Err(None) => continue,
+        };
+        *departure = left_over(ctx, *guest, if_unplaced, unplaced);
+    }
+}
+
+/// Guests that the HA manager keeps together need one common target. The first of them chooses for
+/// all: a host that each may use, preferably one where a partner already runs.
+fn bundle(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>]) {
+    for first in 0..departures.len() {
+        let (guest, Ok(Departure::Unassigned { hosts, .. })) = &departures[first] else { continue };
+        let kept_together = kept_together(ctx, *guest);
+        if kept_together.is_empty() {
+            continue;
+        }
+        let mut hosts = hosts.clone();
+        for (partner, departure) in &mut departures[first + 1..] {
+            if let Ok(Departure::Unassigned { hosts: theirs, .. }) = departure
+                && kept_together.iter().any(|one| one.vmid == partner.vmid)
+            {
+                hosts.retain(|(host, _)| theirs.iter().any(|(other, _)| other == host));
+                *departure = Ok(Departure::WithPartner);
+            }
+        }
+        let there = |host: &HostName| kept_together.iter().any(|one| one.host == *host);
+        if hosts.iter().any(|(host, _)| there(host)) {
+            hosts.retain(|(host, _)| there(host));
+        }
+        if let Ok(Departure::Unassigned { hosts: open, .. }) = &mut departures[first].1 {
+            *open = hosts;
+        }
+    }
+}
+
+/// The outcome of a guest that found no host.
+fn left_over(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    if_unplaced: Blocker,
+    unplaced: Option<Blocker>,
+) -> May<Departure> {
+    match (if_unplaced, unplaced) {
+        (Blocker::AwaitingData, _) => Err(Blocker::AwaitingData),
+        (not @ Blocker::Intrinsic(_), _) => {
+            apply_otherwise(ctx, guest, held_by(guest, &not), false)
+        }
+        (Blocker::Temporary(why), _) | (Blocker::Lasting(_), Some(Blocker::Temporary(why))) => {
+            waits(guest.vmid, &guest.host, why.sentence).temporary()
+        }
+        (Blocker::Lasting(barred), unplaced) => {
+            let all = unplaced.iter().map(Blocker::to_string).chain([barred.sentence]);
+            let all: Vec<String> = all.filter(|why| !why.is_empty()).collect();
+            let why = if all.is_empty() { cause!("no_other_host") } else { all.join("; ") };
+            let remedy = cause!("remedy/another_host", vmid = guest.vmid);
+            apply_otherwise(ctx, guest, stays(guest, &why, remedy), true)
+        }
+    }
+}
+
+/// The guest keeps its host on.
+fn stays(guest: Guest<'_>, why: impl Display, remedy: impl Into<Text>) -> Blocked {
+    blocked!("guest_stays", host = guest.host, guest = guest.vmid, why).remedy(remedy)
+}
+
+fn held_by(guest: Guest<'_>, obstacle: &Blocker) -> Blocked {
+    stays(guest, obstacle, obstacle.blocked().map(|it| it.remedy.clone()).unwrap_or_default())
+}
+
+fn does_not_stop(
+    guest: Guest<'_>,
+    hibernates: bool,
+    (failed, until): (&Failure, Timestamp),
+) -> Blocked {
+    let why = failed.because.as_deref().unwrap_or("no reason given");
+    let (at, host) = (format!("{until:.0}"), &guest.host);
+    let why = if hibernates {
+        cause!("not_hibernated", why, at)
+    } else {
+        cause!("unresponsive", why, at)
+    };
+    stays(guest, why, text!(CAUSES, "remedy/stop_now", host)).until(until)
+}
+
+fn in_state(guest: Guest<'_>) -> Blocked {
+    let why = cause!("in_state", status = guest.status);
+    stays(guest, &why, cause!("remedy/in_state", vmid = guest.vmid))
+}
+
+fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
+    let vmid = guest.vmid;
+    if ctx.ledger.has_request_for(vmid) || ctx.stopping.contains(&vmid) {
+        return Err(Blocker::AwaitingData);
+    }
+    if follows(ctx, guest) {
+        return Ok(Departure::WithPartner);
+    }
+    backoff(ctx, vmid, &guest.host)?;
+    unlocked(guest, guest.lock.as_deref())?;
+    match &guest.status {
+        RunState::Running => {}
+        RunState::Other(_) if !halted(guest) => {}
+        RunState::Stopped if stuck_after_move(guest) || leaves_stopped(ctx, guest) => {}
+        RunState::Unknown => return Err(unreported(ctx, guest)),
+        RunState::Other(_) | RunState::Stopped => return in_state(guest).lasting(),
+    }
+    if guest.pinned() || guest.preemptible() && !guest.is_plainly_stopped() {
+        let pinned = stays(guest, cause!("pinned"), cause!("remedy/stop", vmid));
+        return apply_otherwise(ctx, guest, pinned, false);
+    }
+    // Its configuration need not be read: it would not leave in any case.
+    let keeps = guest.rule.is_some_and(|rule| rule.otherwise == Otherwise::KeepAwake);
+    if keeps && fallback_hosts(ctx.policy, guest).next().is_none() {
+        return keeps_awake(guest).lasting();
+    }
+    let (how, local_disks) = match migratable(ctx, guest) {
+        Ok(way) => way,
+        Err(Blocker::AwaitingData) => return Err(unread(ctx, guest)),
+        Err(not) => return left_over(ctx, guest, not, None),
+    };
+    let (hosts, if_unplaced) = destinations(ctx, guest, how);
+    if hosts.is_empty() {
+        return left_over(ctx, guest, if_unplaced, None);
+    }
+    Ok(Departure::Unassigned { how, local_disks, hosts, if_unplaced })
+}
+
+/// PVE has had no report of the guest for 5 minutes. The host itself is asked; the gate gets the
+/// same answer.
+fn unreported(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocker {
+    let host = &guest.host;
+    ctx.ask(Question::LiveGuests(host.clone()));
+    let late = ctx.ledger.host(host).ready.is_some_and(|ready| ctx.now >= ready + REPORTS_WITHIN);
+    let why = if late { cause!("unreported", host) } else { cause!("unreported/yet", host) };
+    Blocker::Temporary(waits(guest.vmid, host, why))
+}
+
+/// Where a guest can go now, and what to report if none of these hosts has room for it.
+fn destinations(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    how: Migration,
+) -> (Vec<(HostName, u32)>, Blocker) {
+    let mut barred_there = Vec::new();
+    let mut open: Vec<(HostName, u32)> = Vec::new();
+    let mut passing = None;
+    let mut obstacle = None;
+    for (host, rank) in fallback_hosts(ctx.policy, guest) {
+        if !ctx.takes_in(host) {
+            // The host is coming up: no guest is stopped while it is about to be ready.
+            if ctx.is_coming_up(host) {
+                return (open, Blocker::temporary(cause!("starting", host)));
+            }
+            continue;
+        }
+        if ctx.unmeasured(host) {
+            return (open, Blocker::temporary(cause!("memory_unread", host)));
+        }
+        match may_try_again(ctx, guest.vmid, host).and_then(|()| may_go(ctx, guest, how, host)) {
+            // Hosts that are on for a reason of their own are preferred to those that only stay on
+            // for guests.
+            Ok(()) => {
+                let any = !guest.preferred_hosts().contains(host) && ctx.stays.contains(host);
+                open.push((host.clone(), rank.saturating_add(any.into())));
+            }
+            Err(Blocker::AwaitingData) => return (Vec::new(), Blocker::AwaitingData),
+            Err(Blocker::Temporary(barred)) => _ = passing.get_or_insert(barred),
+            Err(Blocker::Intrinsic(barred)) => _ = obstacle.get_or_insert(barred),
+            Err(Blocker::Lasting(barred)) => barred_there.push(barred.sentence),
+        }
+    }
+    let nowhere = match (passing, obstacle) {
+        (Some(why), _) => Blocker::Temporary(why),
+        // If a host would take it, the lack of room is reported instead.
+        (None, Some(obstacle)) if open.is_empty() => Blocker::Intrinsic(obstacle),
+        (None, _) => {
+            barred_there.truncate(REASONS_TOLD);
+            Blocker::lasting(barred_there.join("; "))
+        }
+    };
+    (open, nowhere)
+}
+
+fn keeps_awake(guest: Guest<'_>) -> Blocked {
+    stays(guest, cause!("keep_awake"), cause!("remedy/stop", vmid = guest.vmid))
+}
+
+/// Applies `otherwise` to a guest that cannot migrate. `nowhere`: no other host takes it.
+fn apply_otherwise(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    closed: Blocked,
+    nowhere: bool,
+) -> May<Departure> {
+    let (vmid, Some(rule)) = (guest.vmid, guest.rule) else { return closed.lasting() };
+    if rule.otherwise.interrupts() {
+        // PVE cannot shut down a paused guest, and a hibernated one would run after its resume.
+        if matches!(guest.status, RunState::Other(_)) {
+            return in_state(guest).lasting();
+        }
+        let allowed = device_allows_stop(ctx, vmid, Some(&guest.host));
+        allowed.or_else(|not| held_by(guest, &not).lasting())?;
+    }
+    let fails = could_not_stop(ctx, guest, AttemptKind::Hibernate);
+    if rule.otherwise.hibernates() && fails.is_none() {
+        // PVE hibernates no container, no guest of the HA manager, and no device's state.
+        let facts = facts(ctx, guest).ok_or_else(|| unread(ctx, guest))?;
+        let able = guest.kind == GuestKind::Vm && facts.blocks_hibernation().is_none();
+        if able && guest.ha.is_none() {
+            return Ok(Departure::Hibernate);
+        }
+    }
+    // The HA manager would start its guest again.
+    let shuts_down = rule.otherwise.shuts_down();
+    Err(Blocker::Lasting(if shuts_down && guest.ha.is_none() {
+        let Some(fails) = could_not_stop(ctx, guest, AttemptKind::Stop) else {
+            return Ok(Departure::ShutDown);
+        };
+        does_not_stop(guest, false, fails)
+    } else if nowhere && shuts_down {
+        stays(guest, cause!("ha"), cause!("remedy/ha", vmid))
+    } else if nowhere && rule.otherwise == Otherwise::KeepAwake {
+        keeps_awake(guest)
+    } else {
+        fails.map_or(closed, |it| does_not_stop(guest, true, it))
+    }))
+}

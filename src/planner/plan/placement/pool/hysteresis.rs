@@ -1,0 +1,182 @@
+//! Calm: a host is woken for the pool only when the lack of room has lasted, and its guests are
+//! gathered elsewhere only when room is expected to last.
+//!
+//! How long room lasts is learned for each time of day, from the last two weeks. A host is started
+//! for the pool at most `starts_a_day` times.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use spot_model::HostName;
+
+use crate::ledger::Entry;
+use crate::plan::context::PlanContext;
+use crate::plan::state::HostState;
+use crate::reasons::schedule::kept_off;
+use crate::reasons::{Blocked, blocked};
+
+/// A host is woken to replace a dearer one when that has been possible for this long.
+const EXCHANGE_AFTER: Duration = Duration::from_mins(5);
+/// Room counts when it has lasted for this long. If it is expected to last, guests move then.
+const SETTLES: Duration = Duration::from_mins(10);
+/// Room that usually lasts this long is worth moving guests and another start.
+const WORTH_IT: Duration = Duration::from_hours(2);
+/// Otherwise it must outlast a lunch break, and the usual break by a few minutes.
+const A_BREAK: Duration = Duration::from_mins(65);
+const LONGER_BY: Duration = Duration::from_mins(5);
+
+/// Why the pool needs a host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PoolNeed {
+    /// The other hosts are full.
+    Full,
+    /// Guests would have no room without it.
+    Room,
+    /// The helper was lost, and its guests wait for it.
+    Lost,
+    /// The other hosts have had room again for a short time.
+    Past,
+}
+
+/// Whether a host is needed, and since when without a change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct NeedTimer {
+    pub need: Option<PoolNeed>,
+    since: Timestamp,
+}
+
+impl NeedTimer {
+    pub fn after(last: Option<&NeedTimer>, need: Option<PoolNeed>, now: Timestamp) -> NeedTimer {
+        let same = last.filter(|last| last.need.is_some() == need.is_some());
+        NeedTimer { need, since: same.map_or(now, |last| last.since.min(now)) }
+    }
+}
+
+/// A host is on for the pool.
+pub struct OnForPool {
+    pub need: PoolNeed,
+    pub since: Timestamp,
+    pub until: Option<Timestamp>,
+}
+
+#[derive(Default)]
+pub struct PoolVerdict {
+    pub on: Option<OnForPool>,
+    pub entry: Option<Entry>,
+    pub blocked: Option<Blocked>,
+}
+
+/// Decides whether `host` is on for the pool. `replaced` says that another host has begun to carry
+/// guests since this one did.
+pub fn judge(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    watch: NeedTimer,
+    replaced: bool,
+) -> PoolVerdict {
+    match watch.need {
+        Some(need) => needed(ctx, host, need, watch.since),
+        None => spared(ctx, host, watch.since, replaced),
+    }
+}
+
+fn needed(ctx: &PlanContext<'_>, host: &HostName, need: PoolNeed, since: Timestamp) -> PoolVerdict {
+    let on = |since| Some(OnForPool { need, since, until: None });
+    if let Some(spell) = ctx.ledger.host(host).on_periods.open() {
+        return PoolVerdict { on: on(spell.from), ..PoolVerdict::default() };
+    }
+    let is_on = is_on(ctx, host);
+    let waits = match need {
+        PoolNeed::Full if !stayed(ctx, host) => {
+            ctx.policy.when_full_rules(host).map(|when| when.lasts).min()
+        }
+        PoolNeed::Room if !is_on => Some(EXCHANGE_AFTER),
+        PoolNeed::Full | PoolNeed::Room | PoolNeed::Lost | PoolNeed::Past => None,
+    };
+    if waits.is_some_and(|waits| ctx.waits_until(since + waits)) {
+        return PoolVerdict::default();
+    }
+    if !is_on && !may_start(ctx, host) {
+        let starts = ctx.policy.host(host).map_or(0, |settings| settings.starts_a_day);
+        let blocked = blocked!("starts_a_day", host, starts).until(day(ctx, ctx.now).1);
+        return PoolVerdict { blocked: Some(blocked), ..PoolVerdict::default() };
+    }
+    PoolVerdict {
+        on: on(ctx.now),
+        entry: Some(Entry::PoolNeeds { host: host.clone() }),
+        blocked: None,
+    }
+}
+
+fn spared(ctx: &PlanContext<'_>, host: &HostName, since: Timestamp, replaced: bool) -> PoolVerdict {
+    let Some(spell) = ctx.ledger.host(host).on_periods.last() else {
+        return PoolVerdict::default();
+    };
+    let room = spell.until.unwrap_or(since);
+    let helps = ctx.policy.when_full_rules(host).next().is_some();
+    let stays = is_on(ctx, host) && !kept_off(ctx, host) && (helps || !replaced);
+    let until = Some(gathers_at(ctx, host, room)).filter(|until| stays && ctx.waits_until(*until));
+    let over = spell.until.is_none() && (until.is_none() || !ctx.waits_until(room + SETTLES));
+    // If the host has been off since that period, it is now on for another reason.
+    let since = spell.from;
+    let until = until.filter(|_| spell.until.is_none() || stayed(ctx, host));
+    PoolVerdict {
+        on: until.map(|until| OnForPool { need: PoolNeed::Past, since, until: Some(until) }),
+        entry: over.then(|| Entry::PoolSpares { host: host.clone(), since: room }),
+        blocked: None,
+    }
+}
+
+/// When the guests of `host` are gathered elsewhere, if they have had room there since `room`.
+fn gathers_at(ctx: &PlanContext<'_>, host: &HostName, room: Timestamp) -> Timestamp {
+    // Only a helper would be woken again.
+    if ctx.policy.when_full_rules(host).next().is_none() {
+        return room + SETTLES;
+    }
+    let usual = ctx.ledger.host(host).on_periods.usual_break(room);
+    // A host that has used its last start of the day could not be woken again, so it counts as
+    // needed until the day ends.
+    let (began, ends) = day(ctx, room);
+    let needed = if starts_left(ctx, host, began) { room + WORTH_IT } else { ends };
+    match usual {
+        Some(usual) if room + usual >= needed => room + SETTLES,
+        Some(_) | None if needed == ends => ends.max(room + A_BREAK),
+        Some(_) | None => room + A_BREAK.max(usual.unwrap_or_default() + LONGER_BY),
+    }
+}
+
+/// Whether a host is on for the pool, or has waited since then for room to last.
+pub fn stayed(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let record = ctx.ledger.host(host);
+    record.on_periods.last().is_some_and(|spell| {
+        spell.until.is_none_or(|room| {
+            let same_boot = record.member && record.came_up.is_some_and(|came| came <= room);
+            same_boot && ctx.now < gathers_at(ctx, host, room)
+        })
+    })
+}
+
+/// Whether a host may be started for the pool today.
+pub fn may_start(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    starts_left(ctx, host, day(ctx, ctx.now).0)
+}
+
+fn starts_left(ctx: &PlanContext<'_>, host: &HostName, since: Timestamp) -> bool {
+    let most = ctx.policy.host(host).map_or(0, |settings| settings.starts_a_day);
+    ctx.ledger.host(host).on_periods.starts_since(since) < most as usize
+}
+
+fn is_on(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let state = ctx.state(host);
+    state.serves() || matches!(state, HostState::Waking(_) | HostState::Unknown)
+}
+
+/// When the owner's day around `at` begins and ends.
+fn day(ctx: &PlanContext<'_>, at: Timestamp) -> (Timestamp, Timestamp) {
+    let zone = ctx.policy.zone().cloned().unwrap_or(TimeZone::UTC);
+    let begins = at.to_zoned(zone).start_of_day().ok();
+    let ends = begins.as_ref().and_then(|begins| begins.tomorrow().ok());
+    let instant = |edge: Option<jiff::Zoned>| edge.map_or(at, |edge| edge.timestamp());
+    (instant(begins), instant(ends))
+}

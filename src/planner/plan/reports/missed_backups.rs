@@ -1,0 +1,174 @@
+//! Backups that will be missed: guests whose host is off when their job runs, and jobs that PVE
+//! cannot run or reports nothing about.
+//!
+//! Each host that is on backs up its own guests; PVE silently skips the guests of all others. A
+//! guest that migrates before its host sleeps is backed up on its new host.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use spot_model::{BackupJob, HostName, RunState, StorageConfig, Tier};
+use spot_policy::{BusyWhen, Policy, Serves};
+
+use super::forecast::for_guest;
+use crate::plan::context::PlanContext;
+use crate::reasons::{Blocked, Guest, blocked};
+
+/// Everything that the jobs will miss in their next run. `storages` are those that the API token
+/// may see.
+pub fn missed(
+    ctx: &PlanContext<'_>,
+    jobs: &[BackupJob],
+    storages: &BTreeMap<String, StorageConfig>,
+) -> Vec<Blocked> {
+    let (policy, seen, mut missed) = (ctx.policy, ctx.seen, Vec::new());
+    for job in jobs.iter().filter(|job| job.enabled) {
+        let storage = job.storage.as_deref().unwrap_or_default();
+        if storages.get(storage).is_some_and(|config| config.disabled) {
+            missed.push(blocked!("backup_missed/disabled", job = job.id, storage));
+            continue;
+        }
+        let Some(at) = job.next_run else {
+            missed.push(blocked!("backup_missed/untimed", job = job.id));
+            continue;
+        };
+        missed.extend(seen.machines.keys().filter_map(|host| server_asleep(policy, host, job, at)));
+        if job.repeats {
+            continue;
+        }
+        missed.extend(policy.hosts().keys().filter_map(|host| asleep(ctx, host, job, at)));
+    }
+    missed
+}
+
+/// A job that fails because the machine with its storage is off at that time.
+fn server_asleep(
+    policy: &Policy,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+) -> Option<Blocked> {
+    let settings = policy.host(host).filter(|settings| settings.tier != Tier::Low)?;
+    let storage = job.storage.as_ref()?;
+    let busy_when = BusyWhen::Backups;
+    let serves = settings.serves.contains(&Serves::Storage { name: storage.clone(), busy_when });
+    let waits = policy.backups(host).any(|(_, wanted)| wanted.storage == *storage);
+    let (job, time) = (&job.id, format!("{at:.0}"));
+    (serves && !waits && policy.opening(host, at, &[]).is_none())
+        .then(|| blocked!(MACHINES, "backup_missed", host, job, time, storage))
+}
+
+/// The guests of `host` that a job skips because `host` is off at that time.
+fn asleep(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+) -> Option<Blocked> {
+    let policy = ctx.policy;
+    let sleeps = policy.host(host).is_some_and(|settings| settings.tier != Tier::Low);
+    let here = job.node.as_ref().is_none_or(|node| node == host);
+    let waits =
+        policy.backups(host).any(|(_, wanted)| Some(&wanted.storage) == job.storage.as_ref());
+    if !sleeps || !here || waits || policy.opening(host, at, &[]).is_some() {
+        return None;
+    }
+    let covered = ctx.guests_on(host).filter(|it| job.whose.includes(it.vmid, it.pool.as_deref()));
+    let left: Vec<String> = covered.filter(|guest| stays(ctx, *guest)).map(named).collect();
+    if left.is_empty() {
+        return None;
+    }
+    let storage = job.storage.as_deref().unwrap_or("STORAGE");
+    let (job, at, guests) = (&job.id, format!("{at:.0}"), left.join(", "));
+    Some(blocked!("backup_missed", host, job, at, guests, storage))
+}
+
+/// Whether a guest lies on its host while the host is off.
+fn stays(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let lies = !ctx.seen.is_member(&guest.host) || guest.status == RunState::Stopped;
+    lies || for_guest(ctx, guest).is_some_and(|ahead| ahead.stops)
+}
+
+fn named(guest: Guest<'_>) -> String {
+    let vmid = guest.vmid;
+    guest.name.as_ref().map_or_else(|| vmid.to_string(), |name| format!("{vmid} ({name})"))
+}
+
+#[cfg(test)]
+mod tests {
+    use spot_model::{
+        BackupSelection, GuestKind, Moment, Observation, ObservedGuest, ObservedHost, Vmid,
+    };
+    use spot_policy::text::{PolicyFile, read};
+
+    use super::*;
+
+    const POLICY: &str = "
+timezone: UTC
+hosts:
+  small: { tier: low }
+  big: { tier: medium, mac: 'a8:a1:59:00:00:01' }
+guests:
+  - { match: { vmid: [104] }, prefer: [big], otherwise: shutdown }
+policies:
+  - { name: daytime, hosts: [big], run: [{ from: '0 8 * * *', to: '0 23 * * *' }] }
+";
+
+    /// What a job of 02:00 or 10:00 misses, while `big` is on or off.
+    fn missed_by(job: &BackupJob, on: bool, more: &str, disabled: bool) -> Vec<String> {
+        let file = PolicyFile { name: "home.yaml".into(), text: format!("{POLICY}{more}") };
+        let policy = read(&[file]).policy.unwrap();
+        let civil = "2026-11-23T20:00:00Z".parse().unwrap();
+        let mut seen = Observation::blank(Moment { civil, monotonic: Default::default() });
+        for (host, member) in [("small", true), ("big", on)] {
+            let look = ObservedHost::plain(host, Some(member));
+            seen.hosts.insert(host.into(), look);
+        }
+        for (vmid, host) in [(104, "big"), (105, "big"), (200, "small")] {
+            let guest = ObservedGuest::plain(GuestKind::Ct, host.into(), RunState::Running);
+            seen.guests.insert(Vmid(vmid), guest);
+        }
+        let nas = StorageConfig { kind: "nfs".into(), disabled, hosts: None };
+        let storages = BTreeMap::from([("nas".to_owned(), nas)]);
+        let found = crate::plan::plan_without_journal(&policy, &seen, |it| {
+            missed(it, std::slice::from_ref(job), &storages)
+        });
+        found.into_iter().map(|one| format!("{}: {}", one.code, one.sentence)).collect()
+    }
+
+    #[test]
+    fn guests_on_a_sleeping_host_miss_their_backup_unless_it_keeps_the_host_on() {
+        let at = |time: &str| BackupJob {
+            id: "nightly".into(),
+            storage: Some("nas".into()),
+            schedule: "02:00".into(),
+            node: None,
+            enabled: true,
+            next_run: Some(format!("2026-11-24T{time}:00Z").parse().unwrap()),
+            whose: BackupSelection::default(),
+            repeats: false,
+        };
+        let night = at("02:00");
+        let one = missed_by(&night, true, "", false);
+        assert!(one.len() == 1 && one[0].contains("104") && !one[0].contains("105"), "{one:?}");
+        let both = missed_by(&night, false, "", false);
+        assert!(both.len() == 1 && both[0].contains("104") && both[0].contains("105"), "{both:?}");
+        let woken = "  - { name: backups, hosts: [big], for_backups: { storage: nas } }\n";
+        let none = Vec::<String>::new();
+        assert_eq!(missed_by(&night, false, woken, false), none);
+        assert_eq!(missed_by(&at("10:00"), false, "", false), none, "inside its window");
+        let only = |vmid| BackupSelection::Only([Vmid(vmid)].into());
+        for job in [
+            BackupJob { whose: only(200), ..night.clone() },
+            BackupJob { node: Some("small".into()), ..night.clone() },
+            BackupJob { repeats: true, ..night.clone() },
+            BackupJob { enabled: false, ..night.clone() },
+        ] {
+            assert_eq!(missed_by(&job, false, "", false), none, "{job:?}");
+        }
+        // Neither job is disabled: one cannot run, and the next run of the other is unknown.
+        assert!(missed_by(&night, true, "", true)[0].contains("disabled"));
+        let old = BackupJob { next_run: None, ..night };
+        assert!(missed_by(&old, true, "", false)[0].contains("next run"));
+    }
+}

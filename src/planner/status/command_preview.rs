@@ -1,0 +1,142 @@
+//! The effect of switching a host off or draining it, shown before it happens.
+//!
+//! The command line and the web page work alike. They send an `Ask::Preview` to the service and
+//! get one [`CommandPreview`] per host in `Asked::Shown`. They show [`CommandPreview::sentences`], and ask for
+//! confirmation if [`CommandPreview::interrupts`].
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use spot_messages::{codes, phrase};
+use spot_model::{HostName, Moment, Observation, Vmid};
+use spot_policy::Policy;
+
+use crate::ledger::{Ledger, Wants};
+use crate::plan::{GuestOutcome, Plan, PreviousTurn, outcomes};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CommandPreview {
+    pub host: HostName,
+    pub guests: Vec<GuestPreview>,
+    /// What keeps the host on for now, one sentence each.
+    pub needed: Vec<String>,
+    /// The part of it that is no block. It is known only in the service's process.
+    #[serde(skip)]
+    pub reasons: Vec<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GuestPreview {
+    pub guest: Vmid,
+    pub name: Option<String>,
+    pub outcome: OutcomeCode,
+    /// Where it runs afterwards.
+    pub to: Option<HostName>,
+}
+
+codes! {
+    /// What becomes of a guest when its host is emptied.
+    OutcomeCode {
+        Moves "moves"
+        Restarts "restarts"
+        Hibernates "hibernates"
+        ShutsDown "shuts_down"
+        Stays "stays"
+        Unknown "unknown"
+    }
+}
+
+impl GuestPreview {
+    fn of(guest: Vmid, name: Option<String>, outcome: GuestOutcome) -> GuestPreview {
+        let (outcome, to) = match outcome {
+            GuestOutcome::Moves(to) => (OutcomeCode::Moves, Some(to)),
+            GuestOutcome::Restarts(to) => (OutcomeCode::Restarts, Some(to)),
+            GuestOutcome::Hibernates => (OutcomeCode::Hibernates, None),
+            GuestOutcome::ShutsDown => (OutcomeCode::ShutsDown, None),
+            GuestOutcome::Stays => (OutcomeCode::Stays, None),
+            GuestOutcome::Unknown => (OutcomeCode::Unknown, None),
+        };
+        GuestPreview { guest, name, outcome, to }
+    }
+
+    fn interrupted(&self) -> bool {
+        use OutcomeCode::*;
+        matches!(self.outcome, Restarts | Hibernates | ShutsDown)
+    }
+}
+
+impl CommandPreview {
+    /// `ledger` and `plan` must already include the command.
+    pub fn of(
+        policy: &Policy,
+        seen: &Observation,
+        ledger: &Ledger,
+        now: Moment,
+        (before, plan): (&PreviousTurn, &Plan),
+        host: &HostName,
+    ) -> CommandPreview {
+        let name = |guest: Vmid| {
+            let known = || ledger.guests.get(&guest).and_then(|record| record.name.clone());
+            seen.guests.get(&guest).and_then(|look| look.name.clone()).or_else(known)
+        };
+        let on = seen.is_member(host);
+        let record = ledger.host(host);
+        // A host that stays on keeps its guests, unless it is drained.
+        let case = plan.desired.get(host);
+        let stays = case.is_some_and(|case| case.wants(record) == Some(Wants::On));
+        let emptied = on && (record.drained().is_some() || !stays);
+        let all =
+            if emptied { outcomes(policy, seen, ledger, now, before, host) } else { Vec::new() };
+        let guests =
+            all.into_iter().map(|(guest, what)| GuestPreview::of(guest, name(guest), what));
+        // The reply itself names the leases that remain.
+        let reasons = case.into_iter().flat_map(|case| &case.reasons);
+        let reasons = reasons.filter(|one| !one.commanded());
+        let reasons =
+            reasons.map(|one| phrase!(REPLIES, "needed", host, why = one.sentence.clone()));
+        let blocked = plan.blocked.iter().filter(|one| one.host.as_ref() == Some(host));
+        let matters = on && record.drained().is_none();
+        let reasons: Vec<String> = reasons.filter(|_| matters).collect();
+        let blocked = blocked.filter(|_| matters).map(|one| one.sentence.clone());
+        let needed = reasons.iter().cloned().chain(blocked).collect();
+        CommandPreview { host: host.clone(), guests: guests.collect(), needed, reasons }
+    }
+
+    /// Whether the command interrupts any guest, as far as known.
+    pub fn interrupts(&self) -> bool {
+        self.guests.iter().any(GuestPreview::interrupted)
+    }
+
+    /// Whether the configuration of a guest has not been read yet.
+    pub fn unknown(&self) -> bool {
+        self.guests.iter().any(|guest| guest.outcome == OutcomeCode::Unknown)
+    }
+
+    /// What becomes of the guests, and what keeps the host on.
+    pub fn sentences(&self) -> Vec<String> {
+        self.of_guests().into_iter().chain(self.needed.iter().cloned()).collect()
+    }
+
+    /// `guests on host2: spot hibernates desktop, moves web to host1`
+    pub fn of_guests(&self) -> Option<String> {
+        let host = &self.host;
+        let mut alike: BTreeMap<_, Vec<String>> = BTreeMap::new();
+        for one in &self.guests {
+            let name = one.name.clone().unwrap_or_else(|| format!("guest {}", one.guest));
+            alike.entry((&one.outcome, one.to.as_ref())).or_default().push(name);
+        }
+        let told = |((outcome, to), guests): (&(&OutcomeCode, Option<&HostName>), &Vec<String>)| {
+            let (guests, to) = (guests.join(" and "), to.map(HostName::as_str).unwrap_or_default());
+            match outcome {
+                OutcomeCode::Moves => phrase!(REPLIES, "leave/moves", guests, to),
+                OutcomeCode::Restarts => phrase!(REPLIES, "leave/restarts", guests, to),
+                OutcomeCode::Hibernates => phrase!(REPLIES, "leave/hibernates", guests),
+                OutcomeCode::ShutsDown => phrase!(REPLIES, "leave/shuts_down", guests),
+                OutcomeCode::Stays => phrase!(REPLIES, "leave/stays", guests),
+                _ => phrase!(REPLIES, "leave/unknown", guests),
+            }
+        };
+        let what: Vec<String> = alike.iter().map(told).collect();
+        (!what.is_empty()).then(|| phrase!(REPLIES, "leave", host, what = what.join(", ")))
+    }
+}

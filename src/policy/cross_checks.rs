@@ -1,0 +1,298 @@
+//! Checks across all files: duplicate and unknown names, hosts that need no window, rules that
+//! never match.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use spot_model::{HostName, Mac, Tier};
+use spot_yaml::diagnostic::Severity;
+use spot_yaml::reader::{Position, nearest};
+
+use super::guests::GuestDraft;
+use super::hosts::HostDraft;
+use super::rules::RuleDraft;
+use super::text::{Completeness, FileDraft, ParsedFile};
+use super::{Condition, GuestRule, Host, Match, Policy, Rule, outlook};
+
+/// PVE recommends at most 32 nodes; eight times that is a mistake.
+const MOST_HOSTS: usize = 256;
+
+/// The maximum number of windows over all hosts; each is evaluated in every turn.
+const MOST_WINDOWS: usize = 4_000;
+
+/// Combines all files into one policy and adds the faults that only show then.
+///
+/// `missing`: some file could not be read at all. `from`: the start of the look ahead, if any.
+pub(super) fn together(
+    pages: &mut [ParsedFile<'_>],
+    missing: bool,
+    from: Option<Timestamp>,
+) -> Policy {
+    let lost = missing || pages.iter().any(|page| page.known != Completeness::Whole);
+    // Such a file may describe any host.
+    let blank = missing || pages.iter().any(|page| page.known == Completeness::Nothing);
+    let hosts = hosts_of_all(pages);
+    names_are_unique(pages);
+    if !lost {
+        some_host_exists(pages, &hosts);
+    }
+    if !blank {
+        names_are_known(pages, &hosts);
+    }
+    low_hosts_need_no_window(pages, &hosts);
+    windows_are_countable(pages);
+    nothing_follows_any(pages);
+    helpers_take_guests(pages);
+    some_condition_wakes(pages);
+    let quorum = once(pages, "quorum", |draft| draft.quorum.as_ref());
+    let migrations = once(pages, "migrations", |draft| draft.migrations.as_ref());
+    let drafts = || pages.iter().map(|page| &page.draft);
+    let guests = drafts().flat_map(|draft| &draft.guests).map(|draft| draft.rule.clone());
+    let rules = drafts().flat_map(|draft| &draft.rules).map(|draft| draft.rule.clone());
+    let policy = Policy {
+        guests: guests.collect(),
+        rules: rules.collect(),
+        quorum: quorum.unwrap_or_default(),
+        migrations: migrations.unwrap_or_default(),
+        zone: zone(pages),
+        hosts,
+    };
+    if let Some(now) = from {
+        // What could not be read might have woken a host.
+        let mut faults = pages.iter().flat_map(|page| &page.reader.faults);
+        let lost = lost || faults.any(|fault| fault.severity == Severity::Error);
+        outlook::look(pages, &policy, now, lost);
+    }
+    policy
+}
+
+/// The time zone of a file takes precedence over that of a single policy.
+fn zone(pages: &[ParsedFile<'_>]) -> Option<TimeZone> {
+    let zones = || pages.iter().flat_map(|page| &page.reader.zones);
+    let whole = zones().find(|(_, place)| place.path == "timezone");
+    whole.or_else(|| zones().next()).map(|(zone, _)| zone.clone())
+}
+
+/// All hosts by name. Duplicate names, nodes and MAC addresses are errors.
+fn hosts_of_all(pages: &mut [ParsedFile<'_>]) -> BTreeMap<HostName, Host> {
+    let mut hosts = BTreeMap::new();
+    let mut nodes: BTreeMap<String, HostName> = BTreeMap::new();
+    let mut macs: BTreeMap<Mac, HostName> = BTreeMap::new();
+    let mut files: BTreeMap<HostName, String> = BTreeMap::new();
+    for ParsedFile { reader, draft, .. } in pages {
+        for HostDraft { name, place, host, node_place, macs: own, .. } in &draft.hosts {
+            if let Some(file) = files.get(name) {
+                let message = format!("{name} is described twice");
+                reader.error(place, message, format!("keep one of them; the other is in {file}"));
+                continue;
+            }
+            if hosts.len() == MOST_HOSTS {
+                reader.error(
+                    place,
+                    format!("more than {MOST_HOSTS} hosts"),
+                    "no cluster has so many",
+                );
+                return hosts;
+            }
+            if let Some(other) = nodes.insert(host.node.clone(), name.clone()) {
+                let message = format!("{other} is the node `{}` already", host.node);
+                reader.error(node_place, message, "write this host's own name in PVE under `node`");
+            }
+            for (mac, place) in own {
+                if let Some(other) = macs.insert(*mac, name.clone()) {
+                    let message = format!("{mac} is {other}'s already");
+                    reader.error(place, message, "no two cards have the same address: look again");
+                }
+            }
+            files.insert(name.clone(), reader.file().to_owned());
+            hosts.insert(name.clone(), host.clone());
+        }
+    }
+    hosts
+}
+
+fn names_are_unique(pages: &mut [ParsedFile<'_>]) {
+    let mut first: BTreeMap<String, String> = BTreeMap::new();
+    for ParsedFile { reader, draft, .. } in pages {
+        for RuleDraft { rule, name_place, .. } in &draft.rules {
+            if rule.name.is_empty() {
+                continue;
+            }
+            if let Some(other) = first.get(&rule.name) {
+                let message = format!("there are two policies named `{}`", rule.name);
+                let help = format!("rename one of them; the other is in {other}");
+                reader.error(name_place, message, help);
+            } else {
+                let at = format!("{}:{}", reader.file(), reader.mark(name_place).line);
+                first.insert(rule.name.clone(), at);
+            }
+        }
+    }
+}
+
+fn some_host_exists(pages: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
+    if hosts.is_empty()
+        && let Some(ParsedFile { reader, .. }) = pages.first_mut()
+    {
+        let help = "write `hosts:` with each host's tier, such as `host1: { tier: low }`";
+        reader.error(&Position { span: 0..0, path: String::new() }, "no host is described", help);
+    }
+}
+
+/// Every host that a rule, a guest or a relay refers to must be described in some file.
+fn names_are_known(pages: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
+    // An invalid file may describe further hosts after the point where parsing stopped.
+    let broken = pages.iter().filter(|page| page.known == Completeness::Part);
+    let perhaps: BTreeSet<String> =
+        broken.flat_map(|page| keys_in(page.reader.text())).map(str::to_owned).collect();
+    for ParsedFile { reader, draft, .. } in pages {
+        let preferred = draft.guests.iter().flat_map(|guest| &guest.prefer);
+        let wanted = draft.rules.iter().flat_map(|rule| rule.hosts.iter().chain(&rule.full));
+        let relays = draft.hosts.iter().filter_map(|host| host.relay.as_ref());
+        for (name, place) in preferred.chain(wanted).chain(relays) {
+            if hosts.contains_key(name) || perhaps.contains(name.as_str()) || reader.full() {
+                continue;
+            }
+            let near = nearest(name.as_str(), hosts.keys().map(HostName::as_str));
+            let help = match near {
+                _ if name.as_str().contains([',', ' ']) => {
+                    let names: Vec<&str> = name.as_str().split([',', ' ']).collect();
+                    let names = names.into_iter().filter(|name| !name.is_empty());
+                    format!("write a list: `[{}]`", names.collect::<Vec<_>>().join(", "))
+                }
+                Some(near) => format!("did you mean `{near}`?"),
+                None => {
+                    let known: Vec<&str> = hosts.keys().map(HostName::as_str).collect();
+                    format!("describe it under `hosts`, or name one of these: {}", known.join(", "))
+                }
+            };
+            reader.refuse(place, format!("no host is named `{name}`"), help);
+        }
+    }
+}
+
+/// All words before a colon in a text that cannot be parsed.
+fn keys_in(text: &str) -> impl Iterator<Item = &str> {
+    text.match_indices(':').map(|(colon, _)| {
+        let before = text[..colon].trim_end_matches(['"', '\'', ' ']);
+        let named = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
+        &before[before.trim_end_matches(named).len()..]
+    })
+}
+
+fn low_hosts_need_no_window(pages: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
+    for ParsedFile { reader, draft, .. } in pages {
+        for (name, place) in draft.rules.iter().flat_map(|rule| &rule.hosts) {
+            if hosts.get(name).is_some_and(|host| host.tier == Tier::Low) {
+                reader.error(
+                    place,
+                    format!("{name} is of tier low: it is always on and can have no window"),
+                    "remove it here, or give it the tier `medium` or `high`",
+                );
+            }
+        }
+    }
+}
+
+fn windows_are_countable(pages: &mut [ParsedFile<'_>]) {
+    let mut windows = 0;
+    for ParsedFile { reader, draft, .. } in pages {
+        for RuleDraft { rule, name_place, .. } in &draft.rules {
+            let before = windows;
+            windows += rule.run.len() * rule.hosts.len();
+            if before <= MOST_WINDOWS && windows > MOST_WINDOWS {
+                let message = format!("more than {MOST_WINDOWS} windows, counted for every host");
+                let help = "one cron expression can name many times: `0 8-18/2 * * Mon-Fri`";
+                reader.error(name_place, message, help);
+            }
+        }
+    }
+}
+
+/// Warns of guest rules that can never be the first to match.
+fn nothing_follows_any(pages: &mut [ParsedFile<'_>]) {
+    let everything = Match { any: true, ..Match::default() };
+    let mut seen: Vec<Match> = Vec::new();
+    for ParsedFile { reader, draft, .. } in pages {
+        for GuestDraft { rule, place, .. } in &draft.guests {
+            let blank = rule.matches == Match::default();
+            if seen.contains(&everything) {
+                let message = "the rule `match: { any: true }` before it takes every guest";
+                reader.warning(place, message, "move that rule to the end, or remove this one");
+            } else if !blank && seen.contains(&rule.matches) {
+                let message = "a rule before it matches the same guests";
+                reader.warning(place, message, "keep one of them: the first match wins");
+            } else if seen.len() < 1_000 {
+                seen.push(rule.matches.clone());
+            }
+        }
+    }
+}
+
+/// Warns about hosts that are on while others are full but may not run any of their guests.
+fn helpers_take_guests(pages: &mut [ParsedFile<'_>]) {
+    let drafts = pages.iter().flat_map(|page| &page.draft.guests);
+    let rules: Vec<GuestRule> = drafts.map(|draft| draft.rule.clone()).collect();
+    // A guest without a rule may go anywhere.
+    let Some(last) = rules.iter().position(|rule| rule.matches.any) else { return };
+    for ParsedFile { reader, draft, .. } in pages {
+        for RuleDraft { hosts, .. } in draft.rules.iter().filter(|it| it.rule.when_full.is_some()) {
+            for (host, place) in hosts {
+                if !rules[..=last].iter().any(|rule| rule.may_run_on(host)) {
+                    let message = format!("no guest may run on {host}, so it cannot help");
+                    reader.warning(place, message, "name it under `prefer` of a guest rule");
+                }
+            }
+        }
+    }
+}
+
+/// Warns about a `when` that never wakes a host, because a `rest_when` pauses its schedule whenever
+/// it holds.
+fn some_condition_wakes(pages: &mut [ParsedFile<'_>]) {
+    let rules = pages.iter().flat_map(|page| &page.draft.rules);
+    let rests =
+        rules.filter_map(|draft| Some((draft.rule.rest_when.clone()?.is, draft.rule.clone())));
+    // Real homes have a few; each is compared with every condition.
+    let rests: Vec<(Condition, Rule)> = rests.take(100).collect();
+    for ParsedFile { reader, draft, .. } in pages {
+        for RuleDraft { rule, when: place, .. } in &draft.rules {
+            let Some((when, place)) = rule.when.as_ref().zip(place.as_ref()) else { continue };
+            let paused = rests.iter().filter(|(rests, _)| when.implies(rests)).find_map(|found| {
+                Some((found, rule.hosts.iter().find(|host| found.1.hosts.contains(host))?))
+            });
+            if let Some(((rests, other), host)) = paused {
+                let message = format!(
+                    "whenever `{when}` holds, `{rests}` pauses it, so it never wakes {host}"
+                );
+                let help = if other.name == rule.name {
+                    "correct one of the two".to_owned()
+                } else {
+                    format!("correct one of the two; `{rests}` is in the policy {}", other.name)
+                };
+                reader.warning(place, message, help);
+            }
+        }
+    }
+}
+
+/// A section that may occur only once across all files.
+fn once<T: Clone>(
+    pages: &mut [ParsedFile<'_>],
+    key: &str,
+    section: impl Fn(&FileDraft) -> Option<&(T, Position)>,
+) -> Option<T> {
+    let mut first: Option<(T, String)> = None;
+    for ParsedFile { reader, draft, .. } in pages {
+        let Some((value, place)) = section(draft) else { continue };
+        match &first {
+            None => first = Some((value.clone(), reader.file().to_owned())),
+            Some((_, file)) => {
+                let message = format!("`{key}` is in two files");
+                reader.error(place, message, format!("keep one of them; the other is in {file}"));
+            }
+        }
+    }
+    first.map(|(value, _)| value)
+}

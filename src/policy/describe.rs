@@ -1,0 +1,99 @@
+//! Values of a policy in sentences: what changed, and what applies by default.
+
+use std::net::Ipv4Addr;
+use std::time::Duration;
+
+use jiff::tz::TimeZone;
+use spot_model::{HostName, Mac};
+
+use super::calendar::{Except, Window};
+
+pub(super) trait Describe {
+    /// For an optional value that is not given.
+    const NONE: &'static str = "none";
+
+    /// Empty if the value is too long for a sentence.
+    fn said(&self) -> String;
+}
+
+/// One of a few keywords.
+pub(super) trait Keyword: Copy + PartialEq + 'static {
+    const WORDS: &'static [(&'static str, Self)];
+}
+
+impl<T: Describe> Describe for Option<T> {
+    fn said(&self) -> String {
+        self.as_ref().map_or_else(|| T::NONE.to_owned(), T::said)
+    }
+}
+
+impl<T: Keyword> Describe for T {
+    fn said(&self) -> String {
+        let word = T::WORDS.iter().find(|(_, one)| one == self);
+        word.map_or_else(String::new, |(word, _)| (*word).to_owned())
+    }
+}
+
+impl Describe for Duration {
+    fn said(&self) -> String {
+        length(*self)
+    }
+}
+
+impl Describe for Vec<HostName> {
+    fn said(&self) -> String {
+        let hosts: Vec<&str> = self.iter().map(HostName::as_str).collect();
+        if hosts.is_empty() { "no host".into() } else { hosts.join(", ") }
+    }
+}
+
+impl Describe for Vec<String> {
+    fn said(&self) -> String {
+        if self.is_empty() { "nothing".into() } else { self.join(", ") }
+    }
+}
+
+macro_rules! said {
+    ($value:ident => $text:expr; $($type:ty),+) => {
+        $(impl Describe for $type {
+            fn said(&self) -> String {
+                let $value = self;
+                $text
+            }
+        })+
+    };
+}
+pub(super) use said;
+
+impl Describe for String {
+    const NONE: &'static str = "nothing";
+
+    fn said(&self) -> String {
+        self.clone()
+    }
+}
+
+said!(value => value.to_string(); bool, u32, f64, HostName, Ipv4Addr);
+said!(_value => String::new(); TimeZone, Vec<Except>, Vec<Mac>, Vec<Window>);
+
+/// A bandwidth in bytes per second.
+impl Describe for u64 {
+    const NONE: &'static str = "unlimited";
+
+    fn said(&self) -> String {
+        format!("{} MB/s", self / 1_000_000)
+    }
+}
+
+/// `45 s`, `30 min`, `2 h`, `1 h 30 min`: as precise as policy files.
+pub(super) fn length(length: Duration) -> String {
+    let seconds = length.as_secs();
+    let (hours, minutes, rest) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
+    let parts = [(hours, "h"), (minutes, "min"), (rest, "s")];
+    let parts: Vec<String> = parts
+        .iter()
+        .filter(|(count, _)| *count > 0)
+        .map(|(count, unit)| format!("{count} {unit}"))
+        .collect();
+    if parts.is_empty() { "0 s".into() } else { parts.join(" ") }
+}

@@ -1,0 +1,62 @@
+//! `rest_when` of a policy: a condition alone, or with a delay and what it overrides.
+
+use std::time::Duration;
+
+use serde_json::json;
+use spot_yaml::yaml::Value;
+
+use super::condition::{self, CONDITION, Condition};
+use super::guests::{MATCH, Match};
+use super::keys::{Notation, Section, nested, section};
+use super::notations::{FLAG, SOME_LENGTH};
+use crate::describe::Describe;
+
+/// No battery lasts longer, and a signal's earlier values are kept for this long at most.
+const LONGEST_DELAY: Duration = Duration::from_hours(12);
+
+section! {
+    /// The long form.
+    struct Written {
+        /// The condition.
+        "is" is: Option<Condition> = CONDITION, None, needs "write `is: \"mains = battery\"`";
+        /// It must have held for this long; a shorter outage changes nothing.
+        "for" lasts: Option<Duration> = SOME_LENGTH, None;
+        /// Leases are suspended, too, and `spot up` is refused.
+        "over_leases" over_leases: bool = FLAG, false;
+        /// Instead of `hosts`: these guests are shut down, and started again afterwards. The keys
+        /// are those of `match`.
+        "guests" guests: Option<Match> = MATCH, None;
+    }
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct RestWhen {
+    pub is: Condition,
+    pub over_leases: bool,
+    pub guests: Option<Match>,
+}
+
+impl Describe for RestWhen {
+    const NONE: &'static str = "nothing";
+
+    fn said(&self) -> String {
+        let guests = self.guests.as_ref().map(super::preview::guests_matching);
+        let guests = guests.map_or(String::new(), |guests| format!(" for {guests}"));
+        format!("{}{guests}{}", self.is.said(), if self.over_leases { ", over leases" } else { "" })
+    }
+}
+
+pub(super) const REST_WHEN: Notation<RestWhen> = Notation {
+    schema: || json!({"anyOf": [(CONDITION.schema)(), Written::schema()]}),
+    read: |reader, at, frame| {
+        if !matches!(at.node.value, Value::Map(_)) {
+            let is = reader.value(at, condition::FORM, Condition::read)?;
+            return Some(RestWhen { is, over_leases: false, guests: None });
+        }
+        let Written { is, lasts, over_leases, guests } = nested(reader, at, frame)?;
+        if lasts > Some(LONGEST_DELAY) {
+            reader.error(&at.place(), "`for` is longer than 12 h", "write a shorter time");
+        }
+        Some(RestWhen { is: is?.lasting(lasts), over_leases, guests })
+    },
+};

@@ -1,0 +1,355 @@
+//! The basic poll: three requests to one host, combined into an [`Observation`].
+//!
+//! A host that does not answer is skipped and then avoided for a while, so that the look stays at
+//! three requests while the preferred host is off. It is tried again when the others see it online.
+//! A host that answers without quorum may be partitioned, so another one is asked as well.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use spot_backend::{Clock, Transport};
+use spot_model::{
+    Answer, CowArc, Gap, GuestKind, Guests, HostName, LiveGuest, Memory, Moment, Observation,
+    ObservationPart, ObservedGuest, ObservedHost, ObservedStorage, Question, REPORTED_WITHIN,
+    ReportedStatus, RunState, TaskKind, Traffic, Vmid,
+};
+
+use super::client::ReadError;
+use super::tasks::TaskList;
+use super::wire::{ClusterStatus, GuestResource, NodeResource, Resources, StorageResource};
+use super::{Endpoints, ResultCache};
+use crate::questions::ApiJob;
+
+/// How long the basic poll skips a host that did not answer.
+const AVOID_FOR: Duration = Duration::from_secs(300);
+
+/// Until the first report after a boot, what a host says of its memory is used for this long.
+const SAID_ITSELF: Duration = Duration::from_secs(30);
+
+/// The result of a basic poll.
+pub struct PollResult {
+    pub began: Moment,
+    /// Whether an observation has included it. A look that was late for its own turn waits for the
+    /// next.
+    pub shown: bool,
+    from: Option<HostName>,
+    status: Option<ClusterStatus>,
+    nodes: Vec<NodeResource>,
+    guests: Option<CowArc<Guests>>,
+    storages: CowArc<Vec<ObservedStorage>>,
+    tasks: Option<TaskList>,
+    gaps: Vec<Gap>,
+    /// Hosts that did not answer, with the monotonic time of the next attempt.
+    silent: Vec<(HostName, Duration)>,
+}
+
+/// Asks the first host that answers; `began` is when the look was asked for.
+pub async fn look<T: Transport, C: Clock>(
+    asking: &mut ApiJob<'_, T, C>,
+    began: Moment,
+) -> PollResult {
+    let mut look = PollResult::blank(began);
+    let core = asking.core();
+    let client = &core.client;
+    let mut told = Vec::new();
+    let mut refused = Vec::new();
+    let hosts = core.likeliest(look.began);
+    for host in hosts {
+        if look.from.is_some() && core.board.borrow().avoids(&host, asking.now().monotonic) {
+            continue;
+        }
+        match asking.at(&host, client.cluster_status(&host)).await {
+            Ok(status) => {
+                let quorate = status.quorate;
+                if quorate || look.from.is_none() {
+                    look.from = Some(host.clone());
+                    look.status = Some(status);
+                }
+                if quorate {
+                    break;
+                }
+            }
+            Err(trouble) => {
+                let everywhere = matches!(trouble, ReadError::Refused { status: 403, .. });
+                told.push(trouble.to_string());
+                if matches!(trouble, ReadError::Refused { status: 401, .. }) {
+                    core.board.borrow_mut().refused.push(trouble.to_string());
+                    refused.push(host.clone());
+                }
+                // The same privilege is missing at every host.
+                if everywhere {
+                    break;
+                }
+                look.silent.push((host, asking.now().monotonic + AVOID_FOR));
+                // Without quorum most other hosts are off, and each costs seconds until the
+                // timeout; so one per look.
+                if look.from.is_some() {
+                    break;
+                }
+            }
+        }
+    }
+    let Some(host) = look.from.clone() else {
+        // Keep asking hosts that reject the token, so that the message stays the same and the same
+        // host gives it first.
+        look.silent.retain(|(host, _)| !refused.contains(host));
+        if told.is_empty() {
+            told.push("spot.yaml names no host with an address".into());
+        }
+        look.gap(ObservationPart::Status, told.join("; "));
+        look.gap(ObservationPart::Resources, "no host answered".into());
+        look.gap(ObservationPart::Tasks, "no host answered".into());
+        return look;
+    };
+    let resources = asking.at(&host, client.resources(&host)).await;
+    let endpoints = core.endpoints();
+    match resources {
+        Ok(resources) => look.take(resources, &endpoints, &core.board.borrow().guests),
+        Err(trouble) => look.gap(ObservationPart::Resources, trouble.to_string()),
+    }
+    let last = core.board.borrow().tasks.clone();
+    let read = |body: &[u8]| TaskList::read(body, last, &endpoints);
+    match asking.at(&host, client.cluster_tasks(&host, read)).await {
+        Ok(tasks) => look.tasks = Some(tasks),
+        Err(trouble) => look.gap(ObservationPart::Tasks, trouble.to_string()),
+    }
+    look
+}
+
+impl PollResult {
+    fn blank(began: Moment) -> PollResult {
+        PollResult {
+            began,
+            shown: false,
+            from: None,
+            status: None,
+            nodes: Vec::new(),
+            guests: None,
+            storages: CowArc::default(),
+            tasks: None,
+            gaps: Vec::new(),
+            silent: Vec::new(),
+        }
+    }
+
+    /// A look that has not finished. PVE delays the rejection of a token by 3 s, so two such
+    /// replies never arrive in time; the first one already tells the owner what is wrong.
+    pub fn late(began: Moment, limit: Duration, refused: &[String]) -> PollResult {
+        let mut look = PollResult::blank(began);
+        let why = match refused {
+            [] => format!("no answer within {} s", limit.as_secs()),
+            refused => refused.join("; "),
+        };
+        for what in [ObservationPart::Status, ObservationPart::Resources, ObservationPart::Tasks] {
+            look.gap(what, why.clone());
+        }
+        look
+    }
+
+    fn gap(&mut self, part: ObservationPart, why: String) {
+        self.gaps.push(Gap { what: part.name().into(), why });
+    }
+
+    /// Translates PVE's names, and compares the counters of guests with those `before`.
+    fn take(&mut self, resources: Resources, endpoints: &Endpoints, before: &Guests) {
+        let mut guests = BTreeMap::new();
+        for guest in resources.guests {
+            let vmid = Vmid(guest.vmid);
+            let host = endpoints.host(&guest.node);
+            let traffic = traffic(&guest, before.get(&vmid).filter(|last| last.host == host));
+            let guest = ObservedGuest { traffic, ..guest_seen(guest, host) };
+            if guests.insert(vmid, guest).is_some() {
+                self.gap(ObservationPart::Resources, format!("guest {vmid} is listed twice"));
+            }
+        }
+        let storage = |storage: StorageResource| ObservedStorage {
+            host: endpoints.host(&storage.node),
+            name: storage.storage,
+            kind: storage.kind,
+            shared: storage.shared,
+            available: storage.available,
+            free_bytes: storage.free_bytes,
+        };
+        self.storages = resources.storages.into_iter().map(storage).collect::<Vec<_>>().into();
+        self.guests = Some(Guests::from(guests).into());
+        self.nodes = resources.nodes;
+    }
+
+    /// Stores in the cache what later polls and questions need.
+    pub fn remember(&self, board: &mut ResultCache, endpoints: &Endpoints) {
+        if let Some(host) = &self.from {
+            board.avoid.remove(host);
+        }
+        board.avoid.extend(self.silent.iter().cloned());
+        if let Some(status) = &self.status {
+            board.listed = Some(status.nodes.iter().map(|node| node.node.clone()).collect());
+            let online = status.nodes.iter().filter(|node| node.online);
+            board.online = online.map(|node| endpoints.host(&node.node)).collect();
+        }
+        if let Some(guests) = &self.guests {
+            board.guests = guests.clone();
+            let shared = self.storages.iter().filter(|storage| storage.shared);
+            board.shared = shared.map(|storage| storage.name.clone()).collect();
+        }
+        if self.tasks.is_some() {
+            board.tasks.clone_from(&self.tasks);
+        }
+    }
+
+    /// The look as an observation.
+    pub fn observation(&self, endpoints: &Endpoints, board: &ResultCache) -> Observation {
+        let mut seen = Observation::blank(self.began);
+        seen.gaps = self.gaps.clone();
+        if let Some(status) = &self.status {
+            seen.cluster = status.name.clone();
+            seen.quorate = Some(status.quorate);
+            seen.config_version = status.config_version;
+            // The host states its own name; spot.yaml may list its address under the wrong one.
+            let local = status.nodes.iter().find(|node| node.local);
+            seen.seen_from =
+                local.map(|node| endpoints.host(&node.node)).or_else(|| self.from.clone());
+        }
+        self.hosts(endpoints, board, &mut seen);
+        seen.guests = self.guests.clone().unwrap_or_default();
+        for (vmid, own, age) in self.own_guests(board) {
+            if let Some(guest) = seen.guests.get_mut(&vmid) {
+                if guest.status == RunState::Stopped {
+                    guest.uptime_seconds = Some(age.as_secs());
+                    guest.lock = guest.lock.take().or(own.lock.clone());
+                }
+                guest.status = own.status.clone();
+                guest.memory_bytes = guest.memory_bytes.or(own.memory_bytes);
+            }
+        }
+        seen.storages = self.storages.clone();
+        seen.tasks = self.tasks.as_ref().map(|list| list.tasks.clone()).unwrap_or_default();
+        seen
+    }
+
+    /// The memory of a host that has booted and not yet reported to the cluster.
+    fn own_report(&self, board: &ResultCache, host: &HostName) -> Option<Memory> {
+        let stamped = board.answers.get(&Question::Readiness(host.clone()))?;
+        match &stamped.answer {
+            Ok(Answer::Readiness(ready)) if self.began.since(stamped.asked) < SAID_ITSELF => {
+                ready.memory
+            }
+            Ok(_) | Err(_) => None,
+        }
+    }
+
+    /// The guests whose state their host's own list knows better than its last report to the
+    /// cluster: it has booted and not reported yet, or they have started or stopped since.
+    fn own_guests<'a>(&self, board: &'a ResultCache) -> Vec<(Vmid, &'a LiveGuest, Duration)> {
+        let last_turn = |vmid: Vmid| {
+            let tasks = self.tasks.iter().flat_map(|list| list.tasks.iter());
+            let turns = tasks.filter(|task| {
+                let turns =
+                    matches!(task.kind, TaskKind::Start | TaskKind::Stop | TaskKind::Hibernate);
+                turns && task.guest == Some(vmid) && task.succeeded() != Some(false)
+            });
+            let last = turns.max_by_key(|task| (task.started, task.running(), task.ended_at));
+            last.map(|task| task.kind == TaskKind::Start)
+        };
+        let own = |(vmid, guest): (&Vmid, &ObservedGuest)| {
+            let stamped = board.answers.get(&Question::LiveGuests(guest.host.clone()))?;
+            let Ok(Answer::LiveGuests(live)) = &stamped.answer else { return None };
+            let (own, age) = (live.get(vmid)?, self.began.since(stamped.asked));
+            // The report may be older than the list, unless a task explains what it shows.
+            let unless = |started| {
+                age.is_zero() || age < REPORTED_WITHIN && last_turn(*vmid) != Some(started)
+            };
+            let newer = match (&guest.status, &own.status) {
+                (RunState::Unknown, _) => age < REPORTED_WITHIN,
+                (RunState::Stopped, RunState::Running) => unless(false),
+                // However late the report is: it may show a run that had begun before.
+                (RunState::Running | RunState::Other(_), RunState::Stopped) => {
+                    unless(true) || guest.uptime_seconds > Some(age.as_secs())
+                }
+                _ => false,
+            };
+            newer.then_some((*vmid, own, age))
+        };
+        let listed = |question: &Question| matches!(question, Question::LiveGuests(_));
+        let guests = self.guests.iter().filter(|_| board.answers.keys().any(listed));
+        guests.flat_map(|guests| guests.iter()).filter_map(own).collect()
+    }
+
+    /// Every host that `spot.yaml` or PVE names.
+    fn hosts(&self, endpoints: &Endpoints, board: &ResultCache, seen: &mut Observation) {
+        let nodes = self.status.as_ref().map(|status| &status.nodes);
+        let configured = endpoints.hosts.iter().map(|(host, end)| (host.clone(), end.node.clone()));
+        let found = nodes.into_iter().flatten().map(|node| &node.node);
+        let found = found.map(|node| (endpoints.host(node), node.clone()));
+        for (host, node) in configured.chain(found) {
+            let reported = self.nodes.iter().find(|entry| entry.node == node);
+            let member = nodes.and_then(|nodes| nodes.iter().find(|entry| entry.node == node));
+            // While no host answers, the last known node list applies.
+            let listed = board.listed.as_ref().is_none_or(|listed| listed.contains(&node));
+            // A shutdown may leave this mode set until the host is back, although no person asked
+            // for it.
+            let off = member.is_some_and(|entry| !entry.online);
+            if !off && reported.is_some_and(|entry| entry.maintenance) {
+                seen.in_maintenance.insert(host.clone());
+            }
+            let entry = ObservedHost {
+                member: member.map(|entry| entry.online),
+                listed: member.is_some() || (nodes.is_none() && listed),
+                addressed: endpoints.addressed(&host),
+                address: member.and_then(|entry| entry.address.clone()),
+                reported: reported.map_or(ReportedStatus::Unknown, reported_as),
+                uptime_seconds: reported.and_then(|entry| entry.uptime_seconds),
+                memory: reported.and_then(memory).or_else(|| {
+                    self.own_report(board, &host).filter(|_| member.is_some_and(|it| it.online))
+                }),
+                cpu: reported.and_then(|entry| entry.cpu),
+                node,
+            };
+            seen.hosts.insert(host, entry);
+        }
+    }
+}
+
+fn reported_as(entry: &NodeResource) -> ReportedStatus {
+    match entry.status.as_str() {
+        "online" => ReportedStatus::Online,
+        "offline" => ReportedStatus::Offline,
+        _ => ReportedStatus::Unknown,
+    }
+}
+
+fn memory(entry: &NodeResource) -> Option<Memory> {
+    Some(Memory { total_bytes: entry.memory_total_bytes?, used_bytes: entry.memory_used_bytes? })
+}
+
+/// The rate between two broadcasts of a guest's host, which count the guest's uptime too.
+fn traffic(guest: &GuestResource, before: Option<&ObservedGuest>) -> Option<Traffic> {
+    let bytes = guest.carried_bytes?;
+    let rate = || {
+        let (last, uptime) = before.and_then(|last| Some((last.traffic?, last.uptime_seconds?)))?;
+        match guest.uptime_seconds?.checked_sub(uptime)? {
+            // The same broadcast again.
+            0 => last.bytes_per_second,
+            passed => Some(bytes.checked_sub(last.bytes)? / passed),
+        }
+    };
+    Some(Traffic { bytes, bytes_per_second: rate() })
+}
+
+fn guest_seen(guest: GuestResource, host: HostName) -> ObservedGuest {
+    ObservedGuest {
+        kind: if guest.container { GuestKind::Ct } else { GuestKind::Vm },
+        host,
+        name: guest.name,
+        status: guest.status,
+        template: guest.template,
+        tags: guest.tags,
+        pool: guest.pool,
+        lock: guest.lock,
+        memory_bytes: guest.memory_bytes,
+        used_bytes: guest.used_bytes,
+        cpu: guest.cpu,
+        ha: guest.ha,
+        uptime_seconds: guest.uptime_seconds,
+        traffic: None,
+    }
+}

@@ -1,0 +1,84 @@
+//! Limits reads to two at a time per host.
+//!
+//! A host has only a few worker processes, and each is busy until its reply is complete; a report
+//! and a slow storage must not occupy them all. Requests that change something bypass the limit, so
+//! that a power-off never waits behind a report.
+//!
+//! A waiting task gives up its [`WorkGuard`], and a task that finishes its read hands a new one
+//! to the next task together with its permit. So a simulated clock can advance while tasks wait for
+//! a permit, but never between the end of one read and the start of the next.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, VecDeque};
+
+use spot_backend::{Clock, WorkGuard};
+use spot_model::HostName;
+use tokio::sync::oneshot;
+
+/// PVE runs three workers; one is left for the owner's browser.
+const READS_AT_ONCE: usize = 2;
+
+#[derive(Default)]
+pub struct ReadLimiter {
+    by_host: BTreeMap<HostName, HostQueue>,
+}
+
+#[derive(Default)]
+struct HostQueue {
+    taken: usize,
+    waiting: VecDeque<oneshot::Sender<WorkGuard>>,
+}
+
+/// The permit for one read at a host. When it is dropped, the next waiting task gets it.
+pub struct ReadPermit<'a, C: Clock> {
+    lanes: &'a RefCell<ReadLimiter>,
+    clock: &'a C,
+    host: HostName,
+}
+
+/// Waits for a permit at `host`. Returns the caller's guard, or the one that came with the permit.
+pub async fn enter<'a, C: Clock>(
+    lanes: &'a RefCell<ReadLimiter>,
+    clock: &'a C,
+    host: &HostName,
+    working: WorkGuard,
+) -> (ReadPermit<'a, C>, WorkGuard) {
+    let turn = {
+        let mut lanes = lanes.borrow_mut();
+        let lane = lanes.by_host.entry(host.clone()).or_default();
+        if lane.taken < READS_AT_ONCE {
+            lane.taken += 1;
+            None
+        } else {
+            let (turn, coming) = oneshot::channel();
+            lane.waiting.push_back(turn);
+            Some(coming)
+        }
+    };
+    let working = match turn {
+        None => working,
+        Some(coming) => {
+            drop(working);
+            coming.await.expect("a lane lives as long as those who wait in it")
+        }
+    };
+    (ReadPermit { lanes, clock, host: host.clone() }, working)
+}
+
+impl<C: Clock> Drop for ReadPermit<'_, C> {
+    fn drop(&mut self) {
+        let mut lanes = self.lanes.borrow_mut();
+        let Some(lane) = lanes.by_host.get_mut(&self.host) else {
+            return;
+        };
+        // A task that has stopped waiting returns the guard, and the next one is tried.
+        let mut working = self.clock.working();
+        while let Some(turn) = lane.waiting.pop_front() {
+            match turn.send(working) {
+                Ok(()) => return,
+                Err(back) => working = back,
+            }
+        }
+        lane.taken -= 1;
+    }
+}
