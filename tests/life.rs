@@ -8,23 +8,11 @@
 //!
 //! `SPOT_LIFE_DAYS` is the number of days; the default run has a few. `SPOT_LIFE_LOG` names a file
 //! for the whole log. Prints one line of JSON at the end.
-//!
-//! **Does not know:** the faults of a real month; storms have more of them per hour.
-
-#[expect(dead_code, reason = "the stage is shared, and this test needs only a part of it")]
-#[path = "stage/home.rs"]
-mod home;
-#[expect(dead_code, reason = "the stage is shared, and this test needs only a part of it")]
-#[path = "stage/log.rs"]
-mod log;
-#[path = "stage/story.rs"]
-mod story;
 
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use home::{Home, Life};
 use jiff::civil::{Date, date};
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Span, Timestamp};
@@ -33,9 +21,11 @@ use serde_json::{Value, json};
 use spot_model::{Here, HostName, Mode};
 use spot_sim::script::When;
 use spot_sim::{Event, FaultScope, Scripted, World, draw_faults};
+use spot_testkit::home::{Home, Life};
+use spot_testkit::{home, sample, story};
 
 /// The number of days in the default run.
-const DAYS: u32 = 4;
+const DAYS: u64 = 4;
 const DAY: Duration = Duration::from_secs(24 * 3600);
 /// All faults of a day begin within this time …
 const STORM: Duration = Duration::from_secs(8 * 3600);
@@ -66,9 +56,7 @@ const LATE_SECONDS_AT_MOST: i64 = 180;
 
 fn main() {
     let arguments = Arguments::from_args();
-    let days = std::env::var_os("SPOT_LIFE_DAYS");
-    let number = |text: std::ffi::OsString| text.to_str().and_then(|text| text.parse().ok());
-    let days = days.map_or(DAYS, |text| number(text).expect("SPOT_LIFE_DAYS: a number of days"));
+    let days = u32::try_from(sample::size("SPOT_LIFE_DAYS", 2, DAYS)).expect("a number of days");
     let name = format!("{days} days cost no more at their end than at their beginning");
     let trial = Trial::test(name, move || lives(days));
     libtest_mimic::run(&arguments, vec![trial]).exit();
@@ -227,7 +215,7 @@ fn home(days: u32) -> Home {
         world.add_script(shifted.collect());
         world.add_script(evening);
     }
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stage");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/testkit");
     let policy = story::policy(&folder.join("policies/reference.yaml"));
     Home {
         name: "a long life".into(),

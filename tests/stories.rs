@@ -2,15 +2,14 @@
 //!
 //! `PENDING` lists the stories that are known to fail, one per line. The list may only become
 //! shorter: a listed story that passes is an error until it is removed.
-//!
-//! **Does not know:** how `spot` decides; see `spot::story` for the format.
 
-#[path = "stage/files.rs"]
-mod files;
-
-use files::File;
 use libtest_mimic::{Arguments, Failed, Trial};
 use spot::story::{block_on_local, judge, record};
+use spot_testkit::files::File;
+use spot_testkit::{files, sample};
+
+/// The sample has every twelfth story, and those that have changed since the last commit.
+const SAMPLE_EVERY: usize = 12;
 
 fn main() {
     let arguments = Arguments::from_args();
@@ -22,7 +21,18 @@ fn main() {
     trials.push(Trial::test("PENDING names stories that there are", move || {
         if unknown.is_empty() { Ok(()) } else { Err(format!("there is no {unknown:?}").into()) }
     }));
+    let changed = changed_stories();
+    let trials = sample::of(&arguments, trials, |at, name| {
+        at % SAMPLE_EVERY == 0 || changed.contains(&format!("/{name}.yaml"))
+    });
     libtest_mimic::run(&arguments, trials).exit();
+}
+
+/// What `git status` lists of the stories; nothing outside a repository.
+fn changed_stories() -> String {
+    let mut git = std::process::Command::new("git");
+    git.current_dir(spot_testkit::root()).args(["status", "--porcelain", "--", "tests/stories"]);
+    git.output().map(|done| String::from_utf8_lossy(&done.stdout).into_owned()).unwrap_or_default()
 }
 
 fn ends_as_it_should(file: &File) -> Result<(), Failed> {

@@ -1,6 +1,4 @@
 //! Why a wanted action is blocked, and the remedy.
-//!
-//! **Does not know:** when a sentence applies.
 
 use super::Row;
 

@@ -1,6 +1,4 @@
 //! Parts of sentences: why a guest or host waits, stays or failed, and the remedy.
-//!
-//! **Does not know:** when a sentence applies.
 
 use super::Row;
 

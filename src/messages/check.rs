@@ -1,6 +1,4 @@
 //! What `spot check` finds where policies, cluster and machine disagree.
-//!
-//! **Does not know:** which of them is right.
 
 use super::Row;
 

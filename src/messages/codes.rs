@@ -2,8 +2,6 @@
 //!
 //! The JSON, the journal and the metrics have them as text. A code that no decision needs, or that
 //! comes from another version of `spot`, is `Other` and keeps its text.
-//!
-//! **Does not know:** the sentences.
 
 #[macro_export]
 macro_rules! codes {

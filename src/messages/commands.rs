@@ -1,6 +1,4 @@
 //! What the commands say: how far something is, how it ended, and how things stand.
-//!
-//! **Does not know:** colours, columns, time zones.
 
 use super::Row;
 

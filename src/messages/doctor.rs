@@ -1,8 +1,6 @@
 //! `spot doctor`: how each thing is checked, what was found, and what helps.
 //!
 //! The row `CODE` says how something is checked, the rows `CODE/…` what may come of it.
-//!
-//! **Does not know:** how anything is found out.
 
 use super::Row;
 

@@ -1,6 +1,4 @@
 //! The kinds of journal entries, as far as an interface selects entries by them.
-//!
-//! **Does not know:** the fields of an entry, or its sentence.
 
 use EntryKind::*;
 

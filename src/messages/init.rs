@@ -1,6 +1,4 @@
 //! What `spot init` asks and finds.
-//!
-//! **Does not know:** the text of the files that it writes.
 
 use super::Row;
 

@@ -1,8 +1,6 @@
 //! The sentences of the journal, by the names of its entries.
 //!
 //! They state only what was observed: `powering off host3`, later `host3 is off`.
-//!
-//! **Does not know:** colours, columns, time zones.
 
 use super::Row;
 

@@ -4,8 +4,6 @@
 //! The command line, the web page, the metrics and the journal use the same sentences. Each one is
 //! a row of a table, with `{names}` as placeholders, so that all can be read and corrected side by
 //! side. `tests/words.rs` prints them into one file.
-//!
-//! **Does not know:** when a sentence applies.
 
 mod blocked;
 mod causes;

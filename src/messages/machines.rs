@@ -1,6 +1,4 @@
 //! Machines beside the cluster, the ways to switch something on, and measured power.
-//!
-//! **Does not know:** when a sentence applies.
 
 use super::Row;
 

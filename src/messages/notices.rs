@@ -1,6 +1,4 @@
 //! The sentences of notifications, except those in `blocked`.
-//!
-//! **Does not know:** who is notified, or when.
 
 use super::Row;
 

@@ -1,8 +1,6 @@
 //! What the page says: the buttons with what they do, and the sentences between its figures.
 //!
 //! A button's remedy is what it does.
-//!
-//! **Does not know:** how anything is drawn.
 
 use super::Row;
 

@@ -1,6 +1,4 @@
 //! What a changed policy means, and what the calendar makes of a window.
-//!
-//! **Does not know:** what any policy says.
 
 use super::Row;
 

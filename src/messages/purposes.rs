@@ -1,6 +1,4 @@
 //! The purposes of undertakings, by the first word of their code in JSON.
-//!
-//! **Does not know:** what is in progress.
 
 use serde::{Deserialize, Serialize};
 

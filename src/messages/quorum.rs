@@ -1,6 +1,4 @@
 //! What is wrong with the votes, and which change of corosync.conf helps.
-//!
-//! **Does not know:** how votes are counted.
 
 use super::Row;
 

@@ -1,6 +1,4 @@
 //! Why a host is on, off or left alone, and what ends that.
-//!
-//! **Does not know:** when a sentence applies.
 
 use super::Row;
 

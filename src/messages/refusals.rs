@@ -1,6 +1,4 @@
 //! Why the safety check refuses a request, and the remedy.
-//!
-//! **Does not know:** when a sentence applies.
 
 use super::Row;
 

@@ -1,6 +1,4 @@
 //! The answers to requests: what will be done, or why not, and the remedy.
-//!
-//! **Does not know:** when a sentence applies.
 
 use super::Row;
 

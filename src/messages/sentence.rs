@@ -3,8 +3,6 @@
 //! The compiler checks each call: the row exists, and the call names exactly its placeholders. A
 //! value has the name of its placeholder (`host`), or is given one (`host = &one.host`).
 //! A row with a command in brackets can only become a [`Text`], and the command must exist.
-//!
-//! **Does not know:** the rows.
 
 use std::fmt::Display;
 

@@ -1,6 +1,4 @@
 //! Why the service's journal or socket cannot be used, and what helps.
-//!
-//! **Does not know:** who asks.
 
 use super::Row;
 

@@ -1,6 +1,4 @@
 //! The states of a host: their codes in JSON, their displayed names, and what follows from them.
-//!
-//! **Does not know:** the state of a host.
 
 use super::{Row, codes};
 

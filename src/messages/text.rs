@@ -3,8 +3,6 @@
 //! A row marks a command with brackets: `wait, or [spot up {host}]`. What follows the host inside
 //! them is for the command line alone, such as `--yes`, which on the page is the confirmation.
 //! JSON and the journal have only the text.
-//!
-//! **Does not know:** the rows, how a button is drawn.
 
 use std::fmt::{self, Display};
 use std::ops::Range;

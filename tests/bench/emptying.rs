@@ -6,8 +6,6 @@
 //! begins. Time is simulated by a small model: running transfers share the links of source and
 //! target max-min fairly. Whenever one ends, the order under test chooses the next. Prints one line
 //! of JSON at the end, and fails if the median exceeds the promised one.
-//!
-//! **Does not know:** how the planner chooses, or what it expects.
 
 use std::time::Duration;
 

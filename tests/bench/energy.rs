@@ -8,8 +8,6 @@
 //! guests than host1 holds; the least is the cheapest host that takes the rest.
 //!
 //! Ends standard output with one line of JSON, and fails if a host is started too often.
-//!
-//! **Does not know:** how the service decides.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;

@@ -5,8 +5,6 @@
 //! shows up on its new host, and the report that must be newer than the last migration. Prints one
 //! line of JSON at the end: for each wait its seconds, its physical part and their ratio, and the
 //! cost of the first plan after the first start.
-//!
-//! **Does not know:** how long anything takes on a real machine.
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;

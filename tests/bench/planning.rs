@@ -9,8 +9,6 @@
 //! at 32 hosts, and of such first turns, grows with the number of guests: 1 is linear. Times are means
 //! of CPU time, so that other work on the machine does not count. They are measured here and asserted
 //! nowhere; the exponents are.
-//!
-//! **Does not know:** what a turn does.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

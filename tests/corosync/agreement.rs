@@ -3,8 +3,6 @@
 //!
 //! The safety check is the real one. It gets an observation made from the members' own evidence,
 //! with a host that is empty, known and may be off, so that only the votes decide.
-//!
-//! **Does not know:** how either side counts votes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

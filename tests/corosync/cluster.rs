@@ -2,8 +2,6 @@
 //! corosync.conf.
 //!
 //! Both sides read one description, so any difference between them is one of behaviour.
-//!
-//! **Does not know:** how corosync or the model interpret it.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;

@@ -4,8 +4,6 @@
 //! A watcher per running member calls the tool twenty times a second. Its answers provide the
 //! views, and the most important result: whether a quorate member that was not being stopped ever
 //! lost quorum.
-//!
-//! **Does not know:** who stops hosts, and why.
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader};

@@ -23,8 +23,6 @@
 //!   expect its votes, the new ones have not, and the first host made quorate by the device tells
 //!   the others. In this case all hosts stop before any boots;
 //! - *a server that hangs*: its vote disappears node by node within 17 s. Here servers crash.
-//!
-//! **Does not know:** what a history leads to.
 
 use std::collections::{BTreeMap, BTreeSet};
 

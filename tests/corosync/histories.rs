@@ -3,8 +3,6 @@
 //! They are what-if files and use the same reader as an owner's, so that the exact input of `spot
 //! quorum --what-if` is tested. Each step begins once the last one has settled, because real
 //! corosync takes its own time; so no step has `after`.
-//!
-//! **Does not know:** the expected result.
 
 use serde_json::{Value, json};
 use spot_model::HostName;

@@ -7,8 +7,6 @@
 //!
 //! A service that sees corosync.conf for the first time powers no host off for ten minutes. The
 //! journal therefore begins with an earlier run, twenty minutes before by its own clock.
-//!
-//! **Does not know:** the expected behaviour.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};

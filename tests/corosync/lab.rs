@@ -9,8 +9,6 @@
 //! A machine has a permanent network namespace (its card), and further mount and host name
 //! namespaces while it runs. While it is off, its card is up without an address, like a network
 //! card that waits for a wake-up packet.
-//!
-//! **Does not know:** what is configured, what any figure means, and `spot`.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};

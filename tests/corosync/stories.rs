@@ -1,6 +1,4 @@
 //! Tests in homes with real corosync daemons: the main task, and the difficult cases.
-//!
-//! **Does not know:** how the homes are set up.
 
 use spot_sim::{Event, Phase};
 

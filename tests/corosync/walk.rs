@@ -3,8 +3,6 @@
 //! Settled is a state: every running host sees all the members it should, in one ring. A device's
 //! daemon has reached its server, or has lost it. And nothing has changed for as long as the
 //! slowest timer of this cluster takes.
-//!
-//! **Does not know:** the expected figures.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -6,9 +6,6 @@
 //! by SIGTERM. It must stop in time, with an answer to every request.
 //!
 //! `SPOT_CRASH_KILLS` is the number of kills, `SPOT_CRASH_SEED` chooses the moments.
-//!
-//! **Does not know:** the service's internals; it sees a process, a file, and the simulated
-//! cluster's counts.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -18,8 +15,7 @@ use fastrand::Rng;
 use jiff::Timestamp;
 use rusqlite::{Connection, OpenFlags};
 use spot::journal::Journal;
-
-use crate::running::Running;
+use spot_testkit::running::Running;
 
 /// Longer than any step takes, even on a busy machine.
 const LIMIT: Duration = Duration::from_secs(60);

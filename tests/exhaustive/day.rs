@@ -4,8 +4,6 @@
 //! the state consists only of the cluster and the ledger. At each point the service restarts from
 //! its journal as after a crash. A [`State`] is therefore complete, and equal states have equal
 //! futures.
-//!
-//! **Does not know:** which faults happen, and when.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -26,8 +24,7 @@ use spot_planner::ledger::{Entry, Ledger};
 use spot_policy::Policy;
 use spot_pve::{Endpoint, Endpoints, PveBackend};
 use spot_sim::{MemoryTransport, MemoryWaker, SharedWorld, SimClock, World};
-
-use crate::watch::{self, Watch};
+use spot_testkit::watch::{self, Watch};
 
 /// After a turn without changes the next one comes this many times later than in real use: changes
 /// are noticed too, only later.

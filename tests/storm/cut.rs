@@ -2,8 +2,6 @@
 //!
 //! Delta debugging (Zeller, Hildebrandt 2002): removes ever smaller parts while the rest still
 //! fails, until no single row can be removed.
-//!
-//! **Does not know:** what a row is, or what failing means.
 
 /// A script of forty rows needs about a hundred runs; this is the limit.
 const PLAYS_AT_MOST: usize = 300;

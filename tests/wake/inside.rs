@@ -2,8 +2,6 @@
 //!
 //! The senders here are plain sockets, used in the usual ways; [`send_wake_packets`] is `spot`'s
 //! own.
-//!
-//! **Does not know:** which machine it is in.
 
 use std::error::Error;
 use std::ffi::OsString;

@@ -2,16 +2,14 @@
 //!
 //! The guests are on host1, which is on, and belong to host2 and host3, which are off. `spot`'s own
 //! packets go only to the cluster and to the port on which it listens itself.
-//!
-//! **Does not know:** how the service reacts to a packet.
 
 use std::fs;
 use std::time::{Duration, Instant};
 
 use libtest_mimic::Failed;
+use spot_testkit::running::Running;
 use tempfile::TempDir;
 
-use super::running::Running;
 use super::wires::TestNetwork;
 
 const WORLD: &str = "

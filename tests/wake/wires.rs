@@ -6,8 +6,6 @@
 //!
 //! Commands inside a machine are this test's own program, started by `ip netns exec`: entering a
 //! namespace from the running process would need `unsafe`.
-//!
-//! **Does not know:** which packets should arrive.
 
 use std::io::{BufRead, BufReader, Read};
 use std::process::{Child, ChildStdout, Command, Stdio};

@@ -1,0 +1,324 @@
+//! Tests every pair of one fault and one command at every decision point of a short day with three
+//! hosts and two windows, and checks all safety rules after every turn.
+//!
+//! Storms choose randomly; this test is complete: every moment is tried, so it finds a pair that
+//! breaks a rule only at the worst one. Decision points are the turns of the undisturbed day in
+//! which a request was sent, or a host came up, became ready or left. Equal states are continued
+//! only once. A fault without an effect (a crash of a host that is off) is skipped.
+//!
+//! Prints one line of JSON at the end: `{points, faults, commands, states, merged, turns, seconds,
+//! broken}`.
+
+mod day;
+
+use std::collections::BTreeSet;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::{Condvar, Mutex};
+use std::time::{Duration, Instant};
+
+use day::{Day, State};
+use libtest_mimic::{Arguments, Failed, Trial};
+use serde_json::json;
+use spot::service::Command;
+use spot_model::Vmid;
+use spot_planner::ledger::Ledger;
+use spot_policy::text::{self, PolicyFile};
+use spot_sim::script::{AnswerFault, Span, When, Wrong};
+use spot_sim::{Event, Scripted, World};
+use spot_testkit::sample;
+
+/// The most decision points; `SPOT_EXHAUSTIVE_POINTS` overrides it.
+const POINTS: u64 = 8;
+/// Turns before this time are skipped, because the first observation is not a decision.
+const DAWN: Duration = Duration::from_secs(5 * 60);
+/// Decisions within this time count as one point.
+const APART: Duration = Duration::from_secs(15);
+/// The last window closes long before this time.
+const DAY: Duration = Duration::from_secs(75 * 60);
+
+const WORLD: &str = "
+cluster: home
+start: 2026-01-05T06:45:00Z
+hosts:
+  - { name: host1, votes: 3, always_on: true, memory_gib: 24 }
+  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02', boot_seconds: 60, state: off }
+  - { name: host3, votes: 1, mac: 'a8:a1:59:00:00:03', boot_seconds: 90, state: off }
+storages: [{ name: nas, shared: true, kind: nfs }]
+guests:
+  - { vmid: 100, kind: vm, name: router, host: host1, disks: [{ storage: nas }] }
+  - { vmid: 101, kind: vm, name: desktop, host: host1, tags: [desktop], disks: [{ storage: nas }] }
+";
+
+const POLICY: &str = "
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true }, min_on: 2m, min_off: 1m }
+  host3: { tier: high, mac: 'a8:a1:59:00:00:03', wake: { proven: true }, min_on: 2m, min_off: 1m }
+guests:
+  - { match: { vmid: [100] }, pinned: true }
+  - { match: { tag: desktop }, prefer: [host3, host2, host1] }
+policies:
+  - { name: morning, hosts: [host2], run: [{ from: '0 7 * * *', for: 15m }] }
+  - { name: render, hosts: [host3], run: [{ from: '7 7 * * *', for: 15m }] }
+";
+
+/// Each fault, with its later repair.
+fn faults() -> Vec<(Event, Option<(Duration, Event)>)> {
+    let minutes = |minutes: u64| Duration::from_secs(minutes * 60);
+    let (host1, host2, host3) = ("host1".into(), "host2".into(), "host3".into());
+    let (two, desktop) = (BTreeSet::from(["host2".into()]), Vmid(101));
+    let post = |how| {
+        let method = Some("POST".to_owned());
+        Event::Answers(AnswerFault { host: None, path: None, method, times: 1, how })
+    };
+    let lock = Event::LockGuest { guest: desktop, lock: "backup".into() };
+    vec![
+        (Event::Press(host2), None),
+        (Event::Cut("host2".into()), Some((minutes(4), Event::MainsBack("host2".into())))),
+        (Event::Crash(host3), Some((minutes(4), Event::Press("host3".into())))),
+        (Event::ApiHang { host: host1, lasting: Span(minutes(1)) }, None),
+        (post(Wrong::ActThenTimeOut), None),
+        (Event::TaskVanishes { kind: "qmigrate".into(), guest: None }, None),
+        (Event::Partition(vec![two]), Some((minutes(3), Event::Heal(true)))),
+        (Event::Migrate { guest: desktop, to: "host2".into() }, None),
+        (lock, Some((minutes(5), Event::UnlockGuest(desktop)))),
+    ]
+}
+
+fn commands() -> Vec<Command> {
+    let for_seconds = Some(600);
+    let up = |host: &str| Command::Up {
+        from: None,
+        hosts: vec![host.into()],
+        guest: None,
+        until: None,
+        for_seconds,
+        because: None,
+        alone: false,
+    };
+    let down = |host: &str| Command::Down {
+        hosts: vec![host.into()],
+        until: None,
+        for_seconds,
+        leave_others: true,
+    };
+    vec![
+        up("host2"),
+        up("host3"),
+        down("host2"),
+        down("host3"),
+        Command::Drain { host: "host3".into(), leave_others: true },
+        Command::Freeze { host: "host2".into() },
+    ]
+}
+
+/// A state on its way to the next point.
+#[derive(Clone)]
+struct Path {
+    state: State,
+    /// The point that it has reached.
+    point: usize,
+    fault: Option<(usize, usize)>,
+    command: Option<(usize, usize)>,
+}
+
+#[derive(Default)]
+struct Found {
+    states: BTreeSet<(usize, u64, u64)>,
+    merged: usize,
+    turns: usize,
+    broken: Vec<String>,
+}
+
+#[derive(Default)]
+struct Search {
+    open: Vec<Path>,
+    at_work: usize,
+    found: Found,
+}
+
+fn main() {
+    let arguments = Arguments::from_args();
+    let trial = Trial::test("no fault and no command at any moment breaks a promise", search);
+    libtest_mimic::run(&arguments, vec![trial]).exit();
+}
+
+fn search() -> Result<(), Failed> {
+    #[expect(clippy::disallowed_methods, reason = "it measures how long the search really takes")]
+    let began = Instant::now();
+    let file = PolicyFile { name: "policy.yaml".into(), text: POLICY.into() };
+    let day = Day { policy: text::read(&[file]).policy.ok_or("the policy is sound")? };
+    let morning =
+        State { world: World::read(WORLD)?, ledger: Ledger::default(), at: Duration::ZERO };
+    let undisturbed = day.live(morning.clone(), None, DAY);
+    let most = usize::try_from(sample::size("SPOT_EXHAUSTIVE_POINTS", 1, POINTS))?;
+    let points = points(&undisturbed.decisive, most);
+    let dawn = day.live(morning, None, points[0]);
+    let path = Path { state: dawn.state, point: 0, fault: None, command: None };
+    let search = Mutex::new(Search { open: vec![path], ..Search::default() });
+    let turn = Condvar::new();
+    let searchers = std::thread::available_parallelism().map_or(1, usize::from);
+    std::thread::scope(|scope| {
+        for _ in 0..searchers {
+            scope.spawn(|| walk(&day, &points, &search, &turn));
+        }
+    });
+    let Found { states, merged, turns, broken } = search.into_inner().expect("not poisoned").found;
+    println!(
+        "{}",
+        json!({
+            "points": points.len(),
+            "faults": faults().len(),
+            "commands": commands().len(),
+            "states": states.len(),
+            "merged": merged,
+            "turns": turns,
+            "seconds": began.elapsed().as_secs(),
+            "broken": broken.len(),
+        })
+    );
+    if broken.is_empty() { Ok(()) } else { Err(broken.join("\n").into()) }
+}
+
+/// The decision points, evenly reduced to at most `most`.
+fn points(decisive: &[Duration], most: usize) -> Vec<Duration> {
+    let mut all: Vec<Duration> = Vec::new();
+    for at in decisive.iter().filter(|at| **at >= DAWN) {
+        if all.last().is_none_or(|last| *at >= *last + APART) {
+            all.push(*at);
+        }
+    }
+    let count = all.len().min(most);
+    (0..count).map(|place| all[place * all.len() / count]).collect()
+}
+
+/// Processes open paths until none are left and no thread can add more.
+fn walk(day: &Day, points: &[Duration], search: &Mutex<Search>, turn: &Condvar) {
+    let lock = || search.lock().expect("not poisoned");
+    loop {
+        let path = {
+            let mut search = lock();
+            loop {
+                if let Some(path) = search.open.pop() {
+                    search.at_work += 1;
+                    break path;
+                }
+                if search.at_work == 0 {
+                    return;
+                }
+                search = turn.wait(search).expect("not poisoned");
+            }
+        };
+        for (path, ask) in branches(&path) {
+            follow(day, points, path, ask.as_ref(), search);
+            turn.notify_all();
+        }
+        lock().at_work -= 1;
+        turn.notify_all();
+    }
+}
+
+/// Every combination at this point: nothing, a fault, a command, or both.
+fn branches(path: &Path) -> Vec<(Path, Option<Command>)> {
+    let mut worlds = vec![path.clone()];
+    if path.fault.is_none() {
+        let before = path.state.world.state();
+        for (number, (event, mended)) in faults().into_iter().enumerate() {
+            let mut struck = path.clone();
+            let now = struck.state.world.now();
+            let line = |at, event| Scripted { when: When::At(at), event };
+            struck.state.world.add_script(vec![line(now, event)]);
+            struck.state.world.advance_to(now);
+            if struck.state.world.state() == before {
+                continue;
+            }
+            let mended = mended.map(|(after, event)| line(now + after, event));
+            struck.state.world.add_script(mended.into_iter().collect());
+            struck.fault = Some((number, path.point));
+            worlds.push(struck);
+        }
+    }
+    let mut all: Vec<(Path, Option<Command>)> =
+        worlds.iter().map(|world| (world.clone(), None)).collect();
+    if path.command.is_none() {
+        for world in worlds {
+            all.extend(commands().into_iter().enumerate().map(|(number, ask)| {
+                let command = Some((number, path.point));
+                (Path { command, ..world.clone() }, Some(ask))
+            }));
+        }
+    }
+    all
+}
+
+/// Continues to the next point, or to the end of the day.
+fn follow(
+    day: &Day,
+    points: &[Duration],
+    path: Path,
+    ask: Option<&Command>,
+    search: &Mutex<Search>,
+) {
+    let last = path.point + 1 == points.len();
+    let next = path.point + 1;
+    // A command at the last point is sent before the calm phase begins.
+    let until = if last { path.state.at } else { points[next] };
+    let lived = day.live(path.state.clone(), ask, until);
+    let mut path = Path { state: lived.state, point: next, ..path };
+    let key = (next, print(&path.state, path.fault.is_some(), path.command.is_some()));
+    let fresh = {
+        let mut search = search.lock().expect("not poisoned");
+        search.found.turns += lived.turns;
+        let fresh = search.found.states.insert((key.0, key.1.0, key.1.1));
+        search.found.merged += usize::from(!fresh);
+        fresh
+    };
+    let mut broken = lived.broken;
+    if fresh && last && broken.is_empty() {
+        let calm = day.calm(path.state.clone());
+        search.lock().expect("not poisoned").found.turns += calm.turns;
+        (path.state, broken) = (calm.state, calm.broken);
+    }
+    let mut search = search.lock().expect("not poisoned");
+    if !broken.is_empty() {
+        let told = describe(&path, points);
+        search.found.broken.push(format!("{told}: {}", broken.join("; ")));
+    } else if fresh && !last {
+        search.open.push(path);
+    }
+}
+
+/// A hash of a state: equal hashes mean the same future.
+fn print(state: &State, struck: bool, asked: bool) -> (u64, u64) {
+    let mut ledger = state.ledger.clone();
+    // Leaves out pure counters and the savings.
+    if ledger.undertakings.is_empty() {
+        (ledger.last_undertaking, ledger.last_request) = (0, 0);
+    }
+    ledger
+        .hosts
+        .values_mut()
+        .for_each(|record| record.off_times = spot_planner::ledger::OffTimes::default());
+    let ledger = serde_json::to_string(&ledger).expect("a ledger is always JSON");
+    let text = (state.world.state(), ledger, struck, asked);
+    let half = |salt: u8| {
+        let mut hasher = DefaultHasher::new();
+        (salt, &text).hash(&mut hasher);
+        hasher.finish()
+    };
+    (half(0), half(1))
+}
+
+/// The fault and the command of a path, as lines of a script.
+fn describe(path: &Path, points: &[Duration]) -> String {
+    let fault = path.fault.map(|(number, point)| {
+        let (event, _) = faults().swap_remove(number);
+        Scripted::after(points[point], event).to_string()
+    });
+    let command = path.command.map(|(number, point)| {
+        let ask = commands().swap_remove(number);
+        json!({ "after": format!("{}s", points[point].as_secs()), "ask": ask }).to_string()
+    });
+    fault.into_iter().chain(command).collect::<Vec<_>>().join(" and ")
+}

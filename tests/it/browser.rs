@@ -1,0 +1,672 @@
+//! The page in a real browser (Debian's chromium with its WebDriver), served by the built program
+//! with a simulated cluster on loopback.
+//!
+//! There are no sleeps: the browser waits until an element is on the page, with a time limit.
+//! Without a browser the tests print a message, and `tests/run` counts them as skipped.
+
+use std::fs;
+use std::io::Write;
+use std::path::Path;
+use std::process::{Command, Stdio};
+use std::sync::Mutex;
+use std::time::Duration;
+
+use fantoccini::key::Key;
+use fantoccini::wd::{Capabilities, WebDriverCompatibleCommand};
+use fantoccini::{Client, ClientBuilder, Locator};
+use hyper_util::client::legacy::connect::HttpConnector;
+use serde_json::{Value, json};
+use spot_testkit::running::Running;
+use tempfile::TempDir;
+use url::{ParseError, Url};
+
+/// Longer than any step takes, even on a busy machine.
+const LIMIT: Duration = Duration::from_secs(60);
+/// How long a script in the page waits at a time.
+const STRETCH: Duration = Duration::from_secs(1);
+const SPEED: u32 = 20;
+const START: &str = "2026-11-23T06:30:00Z";
+const PASSWORD: &str = "correct horse battery";
+
+/// host2 is on, with a guest that cannot migrate, so its power-off is blocked. host3 boots fast.
+/// The name of one guest contains markup.
+const WORLD: &str = "
+cluster: homelab
+start: 2026-11-23T06:30:00Z
+hosts:
+  - { name: host1, votes: 3, mac: 'a8:a1:59:00:00:01', always_on: true }
+  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02' }
+  - { name: host3, votes: 1, mac: 'a8:a1:59:00:00:03', state: off, boot_seconds: 30 }
+guests:
+  - { vmid: 100, kind: vm, name: '<b onclick=alert(1)>router</b>', host: host1 }
+  - { vmid: 202, kind: vm, name: nas, host: host2 }
+tokens:
+  - { id: 'root@pam!full', secret: '11111111-2222-3333-4444-555555555555' }
+";
+
+const POLICY: &str = "
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true } }
+  host3: { tier: high, mac: 'a8:a1:59:00:00:03', lease: 2h }
+guests:
+  - { match: { any: true }, pinned: true }
+policies:
+  - { name: evenings, hosts: [host3], run: [{ from: '0 18 * * *', for: 4h }] }
+";
+
+/// A simulated cluster, and the service with its page.
+struct Home {
+    folder: TempDir,
+    _cluster: Running,
+    service: Option<Running>,
+    address: String,
+}
+
+impl Home {
+    fn new() -> Home {
+        let folder = tempfile::tempdir().expect("a folder");
+        let write = |name: &str, text: &str| {
+            fs::write(folder.path().join(name), text).expect("written");
+        };
+        write("world.yaml", WORLD);
+        fs::create_dir(folder.path().join("policies")).expect("made");
+        write("policies/home.yaml", POLICY);
+        let mut cluster = Running::start(
+            spot(folder.path())
+                .args(["pretend", "--world", "world.yaml", "--listen", "127.0.0.1:0"])
+                .args(["--magic", "127.0.0.1:0", "--speed", &SPEED.to_string()]),
+        );
+        cluster.says("serving until");
+        let yaml = cluster.seen.iter().skip_while(|line| *line != "hosts:");
+        let yaml: Vec<&str> =
+            yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
+        // The page must have the same address after a restart, so its port is chosen once.
+        let free = std::net::TcpListener::bind("127.0.0.1:0").expect("a port is free");
+        let address = free.local_addr().expect("it is bound").to_string();
+        drop(free);
+        let page = format!("page: {{ listen: '{address}', password: {{ env: PAGE_PASSWORD }} }}");
+        write("spot.yaml", &format!("{}\n{page}\n", yaml.join("\n")));
+        let mut home = Home { folder, _cluster: cluster, service: None, address };
+        home.start(START);
+        home
+    }
+
+    fn start(&mut self, at: &str) {
+        let mut service = Running::start(
+            spot(self.folder.path())
+                .env("SPOT_TOKEN", "11111111-2222-3333-4444-555555555555")
+                .env("PAGE_PASSWORD", PASSWORD)
+                .args(["--config", "spot.yaml", "run", "--clock", &format!("{at}@{SPEED}")]),
+        );
+        service.says("the page is at");
+        self.service = Some(service);
+    }
+
+    fn url(&self, path: &str) -> String {
+        format!("http://{}{path}", self.address)
+    }
+}
+
+fn spot(folder: &Path) -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
+    command.current_dir(folder).env_remove("JOURNAL_STREAM").env("NO_COLOR", "1").env("TZ", "UTC");
+    command
+}
+
+/// One browser, and its driver.
+struct Browser {
+    client: Client,
+    _driver: Running,
+    _profile: TempDir,
+}
+
+/// A WebDriver command specific to Chromium: window size, colours, log.
+#[derive(Debug)]
+struct Own {
+    path: &'static str,
+    body: Value,
+}
+
+impl WebDriverCompatibleCommand for Own {
+    fn endpoint(&self, base: &Url, session: Option<&str>) -> Result<Url, ParseError> {
+        base.join(&format!("session/{}/{}", session.unwrap_or_default(), self.path))
+    }
+
+    fn method_and_body(&self, _url: &Url) -> (http::Method, Option<String>) {
+        (http::Method::POST, Some(self.body.to_string()))
+    }
+}
+
+impl Browser {
+    async fn new() -> Browser {
+        let profile = tempfile::tempdir().expect("a folder");
+        let mut driver = Running::start(Command::new("chromedriver").arg("--port=0"));
+        let line = driver.says("started successfully on port");
+        let port = line.rsplit(' ').next().unwrap_or_default().trim_end_matches('.').to_owned();
+        let user = format!("--user-data-dir={}", profile.path().display());
+        let arguments = [
+            "--headless",
+            "--no-sandbox",
+            "--disable-gpu",
+            "--disable-quic",
+            "--no-first-run",
+            "--disable-background-networking",
+            "--disable-component-update",
+            "--disable-sync",
+            "--disable-dev-shm-usage",
+            &user,
+        ];
+        let capabilities: Capabilities = serde_json::from_value(json!({
+            "goog:chromeOptions": { "args": arguments },
+            // A script that waits in a page never ends if the browser leaves the page.
+            "timeouts": { "script": 3 * STRETCH.as_millis(), "pageLoad": LIMIT.as_millis() },
+            "goog:loggingPrefs": { "browser": "ALL" },
+        }))
+        .expect("a mapping");
+        let client = ClientBuilder::new(HttpConnector::new())
+            .capabilities(capabilities)
+            .connect(&format!("http://127.0.0.1:{port}"))
+            .await
+            .expect("the browser starts");
+        Browser { client, _driver: driver, _profile: profile }
+    }
+
+    async fn goto(&self, url: &str) {
+        self.client.goto(url).await.expect("the page is there");
+    }
+
+    async fn script(&self, script: &str) -> Value {
+        self.client.execute(script, Vec::new()).await.expect(script)
+    }
+
+    /// Waits until an expression is true on the page. The wait is split, because a click may still
+    /// lead to another page, which would cancel it.
+    async fn until(&self, expression: &str) {
+        let script = format!(
+            "const done = arguments[0], end = Date.now() + {};
+             const look = () => {{
+                 let seen = false;
+                 try {{ seen = ({expression}); }} catch (_) {{}}
+                 if (seen) done(true); else if (Date.now() > end) done(false);
+                 else setTimeout(look, 100);
+             }};
+             look();",
+            STRETCH.as_millis()
+        );
+        let mut last = None;
+        for _ in 0..LIMIT.as_millis() / STRETCH.as_millis() {
+            let seen = self.client.execute_async(&script, Vec::new()).await;
+            if matches!(seen, Ok(Value::Bool(true))) {
+                return;
+            }
+            last = Some(seen);
+        }
+        let text = self.script("return document.body.innerText").await;
+        panic!("never true: {expression} ({last:?})\n{}", text.as_str().unwrap_or_default());
+    }
+
+    /// Reloads the page until it contains the text. At this speed a request's five seconds are a
+    /// quarter of a real one, so a single load may show a cluster that has not answered.
+    async fn loads(&self, text: &str) {
+        let said = format!("return document.body.innerText.includes('{text}')");
+        for _ in 0..100 {
+            if self.script(&said).await == json!(true) {
+                return;
+            }
+            self.client.refresh().await.expect("the page is there");
+        }
+        let shown = self.script("return document.body.innerText").await;
+        panic!("never said {text}: {}", shown.as_str().unwrap_or_default());
+    }
+
+    async fn click(&self, selector: &str) {
+        let element = self.client.find(Locator::Css(selector)).await.expect(selector);
+        element.click().await.expect(selector);
+    }
+
+    async fn log_in(&self, home: &Home) {
+        self.goto(&home.url("/login")).await;
+        self.fill_in_login().await;
+    }
+
+    async fn fill_in_login(&self) {
+        let field = |name| self.client.find(Locator::Id(name));
+        field("name").await.expect("a name").send_keys("anna").await.expect("typed");
+        field("password").await.expect("a password").send_keys(PASSWORD).await.expect("typed");
+        self.click("button.primary").await;
+        self.until("document.querySelector('form[action=\"/logout\"]')").await;
+    }
+
+    async fn chromium(&self, command: &str, params: Value) -> Value {
+        let body = json!({ "cmd": command, "params": params });
+        let own = Own { path: "goog/cdp/execute", body };
+        self.client.issue_cmd(own).await.expect(command)
+    }
+
+    /// Takes a screenshot of the whole page.
+    async fn picture(&self, place: &Path) {
+        let size = "return [innerWidth, document.documentElement.scrollHeight]";
+        let size = self.script(size).await;
+        let clip = json!({ "x": 0, "y": 0, "width": size[0], "height": size[1], "scale": 1 });
+        let params = json!({ "format": "png", "captureBeyondViewport": true, "clip": clip });
+        let shot = self.chromium("Page.captureScreenshot", params).await;
+        let file = fs::File::create(place).expect("a place for it");
+        let mut decoder = Command::new("base64");
+        let decoder = decoder.arg("--decode").stdin(Stdio::piped()).stdout(file).spawn();
+        let mut decoder = decoder.expect("coreutils have it");
+        let text = shot["data"].as_str().expect("a picture");
+        decoder.stdin.take().expect("piped").write_all(text.as_bytes()).expect("taken");
+        assert!(decoder.wait().expect("it ends").success());
+    }
+
+    async fn dressed(&self, width: u32, dress: &str) {
+        let media = json!({ "features": [{ "name": "prefers-color-scheme", "value": dress }] });
+        self.chromium("Emulation.setEmulatedMedia", media).await;
+        let size = json!({ "width": width, "height": 900, "deviceScaleFactor": 1,
+            "mobile": width < 600 });
+        self.chromium("Emulation.setDeviceMetricsOverride", size).await;
+    }
+
+    /// The browser's error messages since the last call.
+    async fn complaints(&self) -> Vec<String> {
+        let log = self.client.issue_cmd(Own { path: "se/log", body: json!({ "type": "browser" }) });
+        let log = log.await.expect("the browser's log");
+        let lines = log.as_array().cloned().unwrap_or_default();
+        lines.iter().map(|line| line["message"].as_str().unwrap_or_default().to_owned()).collect()
+    }
+}
+
+/// Runs a test with a home and a browser.
+fn play(story: impl AsyncFnOnce(&mut Home, &Browser)) {
+    browsed(async |browser| {
+        let mut home = Home::new();
+        story(&mut home, browser).await;
+    });
+}
+
+/// Runs a test alone: two browsers on two cores would slow each other down.
+fn browsed(story: impl AsyncFnOnce(&Browser)) {
+    static ALONE: Mutex<()> = Mutex::new(());
+    let _alone = ALONE.lock().unwrap_or_else(|poisoned| poisoned.into_inner());
+    let there = |program: &str| Command::new(program).arg("--version").output().is_ok();
+    if !there("chromedriver") || !there("chromium") {
+        // Written directly to stderr, because the test harness hides the output of passing tests.
+        let _ = writeln!(
+            std::io::stderr(),
+            "skipped: no chromium and chromedriver (apt-get install chromium chromium-driver)"
+        );
+        return;
+    }
+    let runtime =
+        tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
+    runtime.block_on(async {
+        let browser = Browser::new().await;
+        story(&browser).await;
+        browser.client.clone().close().await.expect("the browser closes");
+    });
+}
+
+fn host(name: &str) -> String {
+    format!("article.host:has(a[href='/host/{name}'])")
+}
+
+#[test]
+fn a_button_wakes_a_host_blocks_are_shown_and_a_restart_is_survived() {
+    play(async |home, browser| {
+        let host3 = host("host3");
+        browser.goto(&home.url("/")).await;
+        let resting = format!("document.querySelector(\"{host3}\").dataset.state === 'resting'");
+        browser.until(&resting).await;
+
+        // The login comes first if it is needed, then the effects, and only there the button.
+        browser.click(&format!("{host3} a.switch")).await;
+        browser.fill_in_login().await;
+        browser.until("location.pathname === '/ask/up/host3'").await;
+        browser.loads("host3 stays on for 2 h").await;
+        browser.click("a[href='?hours=4']").await;
+        browser.until("document.body.innerText.includes('stays on for 4 h')").await;
+        browser.click("button.primary").await;
+        browser.until("location.pathname === '/host/host3'").await;
+
+        // From here on the page is never reloaded: it updates itself.
+        browser.goto(&home.url("/")).await;
+        browser.script("window.sameAsBefore = true").await;
+        let awake = format!("document.querySelector(\"{host3}\").dataset.state === 'awake'");
+        browser.until(&awake).await;
+        assert_eq!(browser.script("return window.sameAsBefore").await, json!(true));
+        browser.until("document.getElementById('live').dataset.state === 'on'").await;
+        let said = browser.script("return document.getElementById('said').textContent").await;
+        assert!(said.as_str().unwrap_or_default().contains("host3 is"), "told aloud: {said}");
+
+        // A guest that cannot leave host2 blocks its power-off, and the page shows the remedy.
+        browser.goto(&home.url("/ask/down/host2")).await;
+        browser.click("button.primary").await;
+        // (Before that, the block is the service's own start: it powers no host off for ten
+        // minutes.)
+        let names_it = "hold.innerText.includes('nas') && hold.querySelector('.remedy')";
+        let holds = "[...document.querySelectorAll('article.host .hold')]";
+        browser.until(&format!("{holds}.some(hold => {names_it})")).await;
+        browser.goto(&home.url("/history?words=anna+host3")).await;
+        browser
+            .until("document.querySelector('#entries').innerText.includes('anna (at the page)')")
+            .await;
+
+        // The service stops and starts again: an open page notices both.
+        browser.goto(&home.url("/")).await;
+        browser.until("document.getElementById('live').dataset.state === 'on'").await;
+        browser.script("window.sameAsBefore = true").await;
+        let service = home.service.take().expect("it runs");
+        drop(service);
+        browser.until("document.getElementById('live').textContent === 'not live'").await;
+        let renewed = browser.script("return document.documentElement.dataset.renewed").await;
+        home.start("2026-11-23T07:30:00Z");
+        browser.until("document.getElementById('live').dataset.state === 'on'").await;
+        browser
+            .until(&format!(
+                "document.documentElement.dataset.renewed !== '{}'",
+                renewed.as_str().unwrap_or_default()
+            ))
+            .await;
+        assert_eq!(browser.script("return window.sameAsBefore").await, json!(true));
+        browser.until(&awake).await;
+    });
+}
+
+#[test]
+fn an_open_private_page_shows_the_login_once_its_session_has_ended() {
+    play(async |home, browser| {
+        drop(home.service.take());
+        let path = home.folder.path().join("spot.yaml");
+        let yaml = fs::read_to_string(&path).expect("it was written");
+        fs::write(&path, yaml.replace("page: {", "page: { private: true,")).expect("written");
+        home.start("2026-11-23T07:30:00Z");
+        browser.log_in(home).await;
+        browser.until("document.getElementById('live').dataset.state === 'on'").await;
+        // Logs out like another tab of the same browser, without touching this page.
+        browser
+            .script(
+                "const form = document.querySelector('form[action=\"/logout\"] [name=form]').value;
+                 fetch('/logout', { method: 'POST', body: new URLSearchParams({ form }) });",
+            )
+            .await;
+        // The page reloads meanwhile, which would cancel a script that waits in it.
+        let login = Locator::Css("main.alone form[action='/login']");
+        browser.client.wait().at_most(LIMIT).for_element(login).await.expect("the login");
+        assert_eq!(browser.script("return document.querySelectorAll('#live').length").await, 0);
+    });
+}
+
+#[test]
+fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
+    play(async |home, browser| {
+        browser.log_in(home).await;
+        let host2 = host("host2");
+        let says = async |part: &str, text: &str| {
+            let shown = format!("document.querySelector(\"{host2} {part}\")?.innerText");
+            browser.until(&format!("{shown}?.startsWith('{text}')")).await;
+        };
+        let press = async |part: &str, path: &str| {
+            browser.click(&format!("{host2} {part}")).await;
+            browser.until(&format!("location.pathname === '{path}'")).await;
+            let commands = "return /spot (up|down|release) /.test(document.body.innerText)";
+            assert_eq!(browser.script(commands).await, json!(false), "{path} names buttons");
+            browser.click("button.primary").await;
+            browser.until("location.pathname === '/host/host2'").await;
+        };
+        browser.goto(&home.url("/")).await;
+        says("a.switch", "Turn off").await;
+        browser.goto(&home.url("/ask/up/host2?hours=8&because=films")).await;
+        browser.click("button.primary").await;
+        browser.until("location.pathname === '/host/host2'").await;
+        let reasons = format!("return document.querySelector(\"{host2} .why\").innerText");
+        let before = browser.script(&reasons).await;
+        assert!(before.to_string().contains("(films) until"), "{before}");
+        press("a.switch", "/ask/down/host2").await;
+        says(".state", "turning off").await;
+        says("a.switch", "Undo").await;
+        press("a.switch", "/ask/undo/host2").await;
+        says("a.switch", "Turn off").await;
+        assert_eq!(browser.script(&reasons).await, before);
+        says("a.button", "End lease").await;
+        press("a.button", "/ask/release/host2").await;
+        browser.until(&format!("!document.querySelector(\"{host2} a.button\")")).await;
+    });
+}
+
+#[test]
+fn a_lease_is_begun_for_later_and_ended() {
+    play(async |home, browser| {
+        browser.log_in(home).await;
+        browser.goto(&home.url("/ask/up/host3?hours=2")).await;
+        browser.click("details:has(#from) summary").await;
+        let later = "const now = Date.parse(document.getElementById('clock').dateTime);
+            document.getElementById('from').value =
+                new Date(now + 30 * 3600 * 1000).toISOString().slice(0, 16);";
+        browser.script(later).await;
+        // Another duration keeps what was typed.
+        browser.click(".lengths a[href^='?hours=4']").await;
+        browser.until("location.search.includes('hours=4')").await;
+        browser.until("document.getElementById('from').value !== ''").await;
+        browser.script(&later.replace("30 *", "31 *")).await;
+        // The first press only shows what happens at that time.
+        browser.click("button.primary").await;
+        browser.until("document.body.innerText.includes('host3 will be on from')").await;
+        browser.click("button.primary").await;
+        browser.until("location.pathname === '/host/host3'").await;
+        let ends = "a[href='/ask/release/host3']";
+        browser.until(&format!("!!document.querySelector(\"{ends}\")")).await;
+        browser.click(ends).await;
+        browser.until("document.body.innerText.includes('is cancelled')").await;
+        browser.click("button.primary").await;
+        browser.until("location.pathname === '/host/host3'").await;
+        browser.until(&format!("!document.querySelector(\"{ends}\")")).await;
+    });
+}
+
+/// The width of most phones.
+const PHONE: u32 = 390;
+
+/// Text with a contrast below 4.5 by WCAG, worst first.
+const CONTRAST: &str = r#"
+const parse = (text) => (text.match(/[\d.]+/g) || []).map(Number);
+const light = ([r, g, b]) => [r, g, b].map((one) => {
+    const part = one / 255;
+    return part <= 0.03928 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4;
+}).reduce((sum, part, place) => sum + part * [0.2126, 0.7152, 0.0722][place], 0);
+const ground = (element) => {
+    for (let at = element; at; at = at.parentElement) {
+        const colour = parse(getComputedStyle(at).backgroundColor);
+        if (colour.length === 3 || colour[3] === 1) return colour;
+    }
+    return [255, 255, 255];
+};
+const found = [];
+const walk = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+while (walk.nextNode()) {
+    const element = walk.currentNode.parentElement;
+    if (!walk.currentNode.textContent.trim() || !element.checkVisibility()) continue;
+    const style = getComputedStyle(element);
+    if (element.closest(".unseen, title, [disabled]")) continue;
+    const colour = parse(element instanceof SVGElement ? style.fill : style.color);
+    const [one, other] = [light(colour), light(ground(element))];
+    const ratio = (Math.max(one, other) + 0.05) / (Math.min(one, other) + 0.05);
+    if (ratio < 4.5) found.push(ratio.toFixed(2) + " " + walk.currentNode.textContent.trim());
+}
+return found;
+"#;
+
+/// Elements without a name for screen readers.
+const NAMELESS: &str = r##"
+const named = (one) => one.getAttribute("aria-label") || one.getAttribute("aria-labelledby")
+    || one.textContent.trim() || one.title || one.alt;
+const found = [];
+for (const one of document.querySelectorAll("a, button, nav, [role=region], [role=img], progress"))
+    if (!named(one)) found.push(one.outerHTML);
+for (const one of document.querySelectorAll("input:not([type=hidden]), select"))
+    if (!one.labels.length) found.push(one.outerHTML);
+for (const one of document.querySelectorAll("img")) if (!one.hasAttribute("alt")) found.push(one.outerHTML);
+for (const id of [...document.querySelectorAll("[id]")].map((one) => one.id))
+    if (document.querySelectorAll("#" + CSS.escape(id)).length > 1) found.push("twice: " + id);
+if (document.querySelectorAll("h1").length !== 1) found.push("not one h1");
+return found;
+"##;
+
+#[test]
+fn the_page_is_readable_on_phone_and_desktop_in_light_and_dark() {
+    play(async |home, browser| {
+        browser.log_in(home).await;
+        // The most important parts are on a phone's first screen, and large enough for a thumb.
+        browser.dressed(PHONE, "light").await;
+        browser.goto(&home.url("/")).await;
+        let place = "const { bottom, height } =
+            document.querySelector('article.host a.switch').getBoundingClientRect();
+            return [bottom <= 844, height >= 44]";
+        assert_eq!(browser.script(place).await, json!([true, true]));
+        for (width, dress) in [(PHONE, "light"), (PHONE, "dark"), (1400, "light"), (1400, "dark")] {
+            browser.dressed(width, dress).await;
+            for path in ["/", "/host/host2", "/history", "/ask/up/host3", "/ask/down/host2"] {
+                let place = format!("{path} at {width} px, {dress}");
+                browser.goto(&home.url(path)).await;
+                let wide = browser
+                    .script("return document.documentElement.scrollWidth - innerWidth")
+                    .await;
+                assert!(wide.as_i64().unwrap_or(1) <= 0, "{place} is {wide} px too wide");
+                assert_eq!(browser.script(CONTRAST).await, json!([]), "{place}: contrast");
+                assert_eq!(browser.script(NAMELESS).await, json!([]), "{place}: names");
+            }
+        }
+        assert_eq!(browser.complaints().await, Vec::<String>::new(), "the browser's own log");
+        let asked =
+            "return performance.getEntriesByType('resource').map((one) => new URL(one.name).host)
+            .filter((host) => host !== location.host)";
+        assert_eq!(browser.script(asked).await, json!([]), "no other server is contacted");
+
+        // With the keyboard alone: first the link to the content, then everything in reading order.
+        browser.goto(&home.url("/")).await;
+        let all = "[...document.querySelectorAll('a[href], button, summary, [tabindex=\"0\"]')]";
+        let mut order = Vec::new();
+        for _ in 0..14 {
+            // A live update may replace the element before the key arrives.
+            for _ in 0..5 {
+                let active = browser.client.active_element().await.expect("one has the focus");
+                if active.send_keys(&Key::Tab.to_string()).await.is_ok() {
+                    break;
+                }
+            }
+            let place = format!("return {all}.indexOf(document.activeElement)");
+            order.push(browser.script(&place).await.as_i64().unwrap_or(-1));
+            let seen = "return getComputedStyle(document.activeElement).outlineStyle !== 'none'";
+            assert_eq!(browser.script(seen).await, json!(true), "the focus is seen");
+        }
+        assert_eq!(order, (0..14).collect::<Vec<i64>>());
+    });
+}
+
+/// `spot demo --page`: the reference day, watched live.
+///
+/// With `SPOT_PICTURES=FOLDER` it continues until the second morning, and stores the pictures for
+/// the README there.
+#[test]
+fn a_demo_can_be_watched_live_and_accepts_commands() {
+    browsed(async |browser| {
+        let folder = tempfile::tempdir().expect("a folder");
+        let mut demo = spot(folder.path());
+        demo.env("TMPDIR", folder.path()).args(["demo", "--page", "127.0.0.1:0"]);
+        let mut demo = Running::start(&mut demo);
+        let line = demo.says("The page is at ");
+        let url = line.split_whitespace().find(|word| word.starts_with("http://")).expect("where");
+        browser.goto(url).await;
+        browser.script("window.sameAsBefore = true").await;
+        // host2 comes up for its window, guests migrate to it, and the page shows their progress.
+        let host2 = host("host2");
+        browser
+            .until(&format!("document.querySelector(\"{host2}\").dataset.state === 'waking'"))
+            .await;
+        browser.until("document.querySelector('progress.guest')").await;
+        browser.until("/guest \\d+: .* of .* GB, \\d+ MB.s/.test(document.body.innerText)").await;
+        browser
+            .until(&format!("document.querySelector(\"{host2}\").dataset.state === 'awake'"))
+            .await;
+        assert_eq!(
+            browser.script("return window.sameAsBefore").await,
+            json!(true),
+            "never loaded anew"
+        );
+
+        let password = line.split('`').nth(1).expect("the password is printed");
+        browser.goto(&format!("{url}login")).await;
+        let field = browser.client.find(Locator::Id("password")).await.expect("a password");
+        field.send_keys(password).await.expect("typed");
+        browser.click("button.primary").await;
+        browser.until("document.querySelector('form[action=\"/logout\"]')").await;
+        if let Some(place) = std::env::var_os("SPOT_PICTURES") {
+            pictures(browser, url, Path::new(&place)).await;
+        }
+        browser.goto(&format!("{url}ask/freeze/host1")).await;
+        browser.click("button.primary").await;
+        browser.until("document.querySelector('a.switch').innerText.startsWith('Unfreeze')").await;
+        assert_eq!(browser.complaints().await, Vec::<String>::new(), "the browser's own log");
+
+        // Ctrl-C while the page is open: the program ends in order.
+        demo.signal("INT");
+        demo.says("all safety rules held");
+        assert_eq!(demo.child.wait().expect("it ends").code(), Some(0));
+        assert_eq!(fs::read_dir(folder.path()).expect("there").count(), 0, "the journal is gone");
+    });
+}
+
+/// Takes pictures on a desktop by day and on a phone by night, while something happens.
+async fn pictures(browser: &Browser, url: &str, place: &Path) {
+    browser.goto(url).await;
+    // This takes minutes of real time, but a wait is limited to one. So it waits hour by hour,
+    // until a person asks for host3 on the second day.
+    let hours = "(() => {
+        const [day, time] = document.getElementById('clock').innerText.split(' ');
+        const [hour, minute] = time.split(':').map(Number);
+        return ['Mon', 'Tue', 'Wed'].indexOf(day) * 24 + hour + minute / 60;
+    })()";
+    for hour in 9..=34 {
+        browser.until(&format!("{hours} >= {hour}")).await;
+    }
+    browser.until(&format!("{hours} >= 34.25")).await;
+    browser.until("document.querySelector('progress.guest')").await;
+    for (width, dress, name) in [(1400, "light", "page.png"), (400, "dark", "phone.png")] {
+        browser.dressed(width, dress).await;
+        // Reloaded at that width, because the timeline starts centred on the current time.
+        browser.goto(url).await;
+        browser.picture(&place.join(name)).await;
+    }
+}
+
+/// Only live updates need scripts; all else is plain pages and forms.
+#[test]
+fn without_scripts_a_host_can_be_woken() {
+    play(async |home, browser| {
+        let scripts = json!({ "value": true });
+        browser.chromium("Emulation.setScriptExecutionDisabled", scripts).await;
+        let find = async |selector: &str| {
+            let wait = browser.client.wait().at_most(LIMIT);
+            wait.for_element(Locator::Css(selector)).await.expect(selector)
+        };
+        browser.goto(&home.url("/login")).await;
+        find("#name").await.send_keys("anna").await.expect("typed");
+        find("#password").await.send_keys(PASSWORD).await.expect("typed");
+        find("button.primary").await.click().await.expect("sent");
+        find("article.host a[href='/ask/up/host3']").await.click().await.expect("followed");
+        find("a[href='?hours=2']").await.click().await.expect("followed");
+        find("a[href='?hours=2'][aria-current]").await;
+        find("button.primary").await.click().await.expect("sent");
+        find("#actions a[href='/ask/release/host3']").await;
+        // Without scripts, the page must be loaded again each time.
+        for _ in 0..200 {
+            browser.goto(&home.url("/host/host3")).await;
+            let awake = Locator::Css("article.host[data-state='awake']");
+            if browser.client.find(awake).await.is_ok() {
+                return;
+            }
+        }
+        panic!("host3 never came up: {}", browser.client.source().await.unwrap_or_default());
+    });
+}

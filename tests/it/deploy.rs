@@ -1,0 +1,560 @@
+//! Tests the promises of `deploy/`. The unit permits only what is needed. The service follows
+//! systemd's `Type=notify` protocol, handles SIGHUP and SIGTERM, and calls the URL of `dead_man`
+//! after its turns.
+//!
+//! There are no sleeps: each test waits for a datagram, a connection or a line, with a time limit.
+
+use std::fs;
+use std::io::{BufRead, BufReader, PipeWriter, Read, Write};
+use std::net::TcpListener;
+use std::os::unix::fs::PermissionsExt;
+use std::os::unix::net::UnixDatagram;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::sync::mpsc::channel;
+use std::time::Duration;
+
+use nix::fcntl::{FcntlArg, OFlag, fcntl};
+use spot_testkit::running::Running;
+use tempfile::TempDir;
+
+const LIMIT: Duration = Duration::from_secs(40);
+
+const WORLD: &str = "
+cluster: homelab
+hosts:
+  - { name: host1, votes: 3, mac: 'a8:a1:59:00:00:01', always_on: true }
+  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02', state: off }
+";
+const POLICY: &str = "
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
+";
+
+fn deploy(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("deploy").join(name)
+}
+
+fn spot() -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
+    command.env_remove("JOURNAL_STREAM").env("NO_COLOR", "1").env("TZ", "UTC");
+    command
+}
+
+/// A folder with all files of the service, and a simulated cluster.
+struct Home {
+    folder: TempDir,
+    _cluster: Running,
+}
+
+impl Home {
+    fn new(more: &str) -> Home {
+        let folder = tempfile::tempdir().expect("a folder");
+        let at = |name: &str| folder.path().join(name);
+        fs::write(at("world.yaml"), WORLD).expect("written");
+        fs::create_dir(at("policies")).expect("made");
+        fs::write(at("policies/home.yaml"), POLICY).expect("written");
+        let mut cluster =
+            Running::start(
+                spot()
+                    .current_dir(folder.path())
+                    .args(["pretend", "--world", "world.yaml"])
+                    .args(["--listen", "127.0.0.1:0", "--magic", "127.0.0.1:0"]),
+            );
+        cluster.says("serving until");
+        let yaml = cluster.seen.iter().skip_while(|line| *line != "hosts:");
+        let config: Vec<&str> =
+            yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
+        fs::write(at("spot.yaml"), config.join("\n") + "\n" + more).expect("written");
+        Home { folder, _cluster: cluster }
+    }
+
+    fn run(&self) -> Command {
+        let mut command = spot();
+        command
+            .current_dir(self.folder.path())
+            .env("SPOT_TOKEN", "00000000-0000-0000-0000-000000000000")
+            .args(["--config", "spot.yaml", "run"]);
+        command
+    }
+}
+
+/// Reads `sd_notify` messages until one begins with `wanted`.
+fn notified(socket: &UnixDatagram, wanted: &str) -> String {
+    let mut seen = Vec::new();
+    let mut bytes = [0; 4_096];
+    // A turn sends two or three messages, and this takes a few turns.
+    for _ in 0..200 {
+        let many = socket
+            .recv(&mut bytes)
+            .unwrap_or_else(|why| panic!("systemd never heard `{wanted}` ({why}), but {seen:?}"));
+        let text = String::from_utf8_lossy(&bytes[..many]).trim().to_owned();
+        if text.starts_with(wanted) {
+            return text;
+        }
+        seen.push(text);
+    }
+    panic!("systemd never heard `{wanted}`, but {seen:?}")
+}
+
+#[test]
+fn systemd_gets_ready_watchdog_and_stopping_notifications() {
+    let home = Home::new("");
+    let place = home.folder.path().join("notify");
+    let socket = UnixDatagram::bind(&place).expect("a socket");
+    socket.set_read_timeout(Some(LIMIT)).expect("set");
+    let mut service = Running::start(home.run().env("NOTIFY_SOCKET", &place));
+    notified(&socket, "READY=1");
+    notified(&socket, "WATCHDOG=1");
+    let status = notified(&socket, "STATUS=act: ");
+    assert!(status.contains("host1 ") && status.contains("host2 "), "{status}");
+
+    // SIGHUP reloads the policies, and reports a changed spot.yaml.
+    service.signal("HUP");
+    service.says("the policies are read again");
+    let config = home.folder.path().join("spot.yaml");
+    let text = fs::read_to_string(&config).expect("there");
+    fs::write(&config, text.replace("mode: act", "mode: rehearse")).expect("written");
+    service.signal("HUP");
+    service.says("has changed; restart spot to take that up");
+    fs::write(&config, text.replace("mode: act", "mode: often")).expect("written");
+    service.signal("HUP");
+    service.says("`often` is not known here");
+
+    service.signal("TERM");
+    notified(&socket, "STOPPING=1");
+    let status = service.child.wait().expect("it ends");
+    assert_eq!(status.code(), Some(0));
+}
+
+/// Writes until the pipe takes no more, as if its reader had stopped.
+fn fill(pipe: &mut PipeWriter) {
+    fcntl(&*pipe, FcntlArg::F_SETFL(OFlag::O_NONBLOCK)).expect("set");
+    while pipe.write_all(&[b'\n'; 4_096]).is_ok() {}
+    fcntl(&*pipe, FcntlArg::F_SETFL(OFlag::empty())).expect("set");
+}
+
+/// Ctrl-S in the terminal of `spot run` blocks it like this pipe.
+#[test]
+fn a_log_that_nobody_reads_stops_neither_the_service_nor_its_commands() {
+    let home = Home::new("");
+    let place = home.folder.path().join("notify");
+    let socket = UnixDatagram::bind(&place).expect("a socket");
+    socket.set_read_timeout(Some(LIMIT)).expect("set");
+    let (reader, mut writer) = std::io::pipe().expect("a pipe");
+    fill(&mut writer);
+    let log = writer.try_clone().expect("another end");
+    let mut service = home.run();
+    service.env("NOTIFY_SOCKET", &place).stdout(Stdio::null()).stderr(log);
+    let child = service.spawn().expect("it starts");
+    let mut service = Running { child, lines: channel().1, seen: Vec::new() };
+    notified(&socket, "WATCHDOG=1");
+    // At each SIGHUP the service reports 200 errors in its spot.yaml.
+    let config = home.folder.path().join("spot.yaml");
+    let good = fs::read_to_string(&config).expect("there");
+    fs::write(home.folder.path().join("good.yaml"), &good).expect("written");
+    let wrong: String = (0..300).map(|n| format!("wrong{n}: 1\n")).collect();
+    fs::write(&config, format!("{good}\n{wrong}")).expect("written");
+    for _ in 0..12 {
+        // systemd reads what it is told; a full socket would stop the service as well.
+        socket.set_nonblocking(true).expect("set");
+        while socket.recv(&mut [0; 4_096]).is_ok() {}
+        socket.set_nonblocking(false).expect("set");
+        service.signal("HUP");
+        let asked = spot()
+            .current_dir(home.folder.path())
+            .env("SPOT_TOKEN", "00000000-0000-0000-0000-000000000000")
+            .args(["--config", "good.yaml", "status"])
+            .output();
+        let asked = asked.expect("it runs");
+        assert_eq!(asked.status.code(), Some(0), "{}", String::from_utf8_lossy(&asked.stderr));
+    }
+    let mut lines = BufReader::new(reader).lines().map_while(Result::ok);
+    assert!(lines.any(|line| line.contains("lines are missing here")), "it says what is missing");
+    fill(&mut writer);
+    service.signal("TERM");
+    notified(&socket, "STOPPING=1");
+    assert_eq!(service.child.wait().expect("it ends").code(), Some(0));
+}
+
+/// systemd provides the folder of credentials, with the names from the unit.
+#[test]
+fn the_unit_reads_the_token_from_the_credentials_folder() {
+    let home = Home::new("");
+    let config = home.folder.path().join("spot.yaml");
+    let text = fs::read_to_string(&config).expect("there");
+    assert!(text.contains("env: SPOT_TOKEN"), "{text}");
+    let text = text.replace("env: SPOT_TOKEN", "credential: pve-token");
+    fs::write(&config, text).expect("written");
+    let handed = home.folder.path().join("handed");
+    fs::create_dir(&handed).expect("made");
+    let unit = fs::read_to_string(deploy("spot.service")).expect("there");
+    let folder = unit.lines().find_map(|line| line.strip_prefix("LoadCredential="));
+    let folder = folder.and_then(|folder| folder.split(':').next()).expect("a folder");
+    let token = handed.join(format!("{folder}_pve-token"));
+    fs::write(&token, "00000000-0000-0000-0000-000000000000").expect("written");
+    fs::set_permissions(&token, fs::Permissions::from_mode(0o400)).expect("set");
+    let mut service =
+        Running::start(home.run().env_remove("SPOT_TOKEN").env("CREDENTIALS_DIRECTORY", &handed));
+    service.says("host1 is ready");
+}
+
+#[test]
+fn the_monitor_is_pinged_after_each_turn_without_delaying_it() {
+    misses_one_ping("", 2);
+}
+
+#[test]
+fn a_ping_that_the_monitor_missed_is_repeated_soon() {
+    misses_one_ping(", every: 1h", 1);
+}
+
+/// A monitor that does not answer the first ping, but the `next` ones.
+fn misses_one_ping(every: &str, next: usize) {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let url = format!("http://{}/ping/secret-name", listener.local_addr().expect("bound"));
+    let home = Home::new(&format!("dead_man: {{ url: \"{url}\"{every} }}\n"));
+    let mut service = Running::start(&mut home.run());
+
+    // The first call gets no answer, and the turns continue.
+    let (mut silent, _) = listener.accept().expect("it calls");
+    let mut asked = [0; 1_024];
+    let many = silent.read(&mut asked).expect("it asks");
+    let asked = String::from_utf8_lossy(&asked[..many]).into_owned();
+    assert!(asked.starts_with("GET /ping/secret-name HTTP/1.1"), "{asked}");
+    service.says("host1 is ready");
+    service.says("the dead man's URL does not hear us");
+
+    for _ in 0..next {
+        let (mut caller, _) = listener.accept().expect("it calls again");
+        let _ = caller.read(&mut [0; 1_024]);
+        let answer = b"HTTP/1.1 200 OK\r\ncontent-length: 0\r\nconnection: close\r\n\r\n";
+        caller.write_all(answer).expect("it listens");
+    }
+    service.says("the dead man's URL hears us again");
+    assert!(!service.seen.join("\n").contains("secret-name"), "the URL is a secret of its own");
+}
+
+#[test]
+fn systemd_rates_the_exposure_of_the_unit_at_most_1_5() {
+    let unit = fs::read_to_string(deploy("spot.service")).expect("there");
+    for line in ["Type=notify", "WatchdogSec=", "LoadCredential=credentials:", "User=spot"] {
+        assert!(unit.contains(line), "{line}");
+    }
+    let rights = unit.lines().filter_map(|line| line.strip_prefix("CapabilityBoundingSet="));
+    assert!(rights.clone().all(|one| one == "CAP_NET_BIND_SERVICE"), "{unit}");
+    assert_eq!(rights.count(), 1, "without it every right would be there");
+    let judged = Command::new("systemd-analyze")
+        .args(["security", "--offline=true", "--threshold=15"])
+        .arg(deploy("spot.service"))
+        .output();
+    match judged {
+        Ok(judged) => {
+            let said = String::from_utf8_lossy(&judged.stdout).into_owned();
+            let last = said.lines().last().unwrap_or_default().to_owned();
+            assert!(judged.status.success(), "{last}");
+        }
+        Err(_) => println!("skipped: systemd-analyze is not here to judge the unit"),
+    }
+}
+
+/// Commands run before the first start are run by root, but the journal must belong to the service.
+#[test]
+fn files_created_by_root_are_handed_to_the_services_user() {
+    use std::os::unix::fs::{MetadataExt, chown};
+    let home = Home::new("");
+    let state = home.folder.path().join("state");
+    fs::create_dir(&state).expect("made");
+    let (user, group) = (65_534, 65_534);
+    if chown(&state, Some(user), Some(group)).is_err() {
+        println!("skipped: only root can leave anything behind for others");
+        return;
+    }
+    let done = spot()
+        .current_dir(home.folder.path())
+        .env("SPOT_TOKEN", "00000000-0000-0000-0000-000000000000")
+        .args(["--config", "spot.yaml", "--yes", "up", "host1", "--for", "10m"])
+        .output()
+        .expect("it runs");
+    let said = String::from_utf8_lossy(&done.stderr).into_owned();
+    assert!(said.contains("No service runs"), "{said}");
+    let mut left: Vec<String> = Vec::new();
+    for entry in fs::read_dir(&state).expect("there").flatten() {
+        let about = entry.metadata().expect("there");
+        let name = entry.file_name().to_string_lossy().into_owned();
+        assert_eq!((about.uid(), about.gid()), (user, group), "{name}");
+        left.push(name);
+    }
+    assert!(left.iter().any(|name| name == "journal.db"), "{left:?}: {said}");
+}
+
+/// The unit's commands are valid, and all files of the package exist.
+#[test]
+fn the_package_contains_existing_files() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let pages = folder.path().join("man");
+    let made = spot().args(["man", "--to"]).arg(&pages).status().expect("it runs");
+    assert!(made.success());
+    for page in ["spot.1", "spot-run.1", "spot-init.1", "spot-doctor.1"] {
+        assert!(pages.join(page).exists(), "{page}");
+    }
+    let manifest = fs::read_to_string(deploy("../Cargo.toml")).expect("there");
+    let assets = manifest.split("assets = [").nth(1).and_then(|rest| rest.split("\n]").next());
+    let sources = assets.expect("assets").lines().filter_map(|line| line.split('"').nth(1));
+    for source in sources.filter(|one| !one.starts_with("target/") && !one.contains('*')) {
+        assert!(deploy("..").join(source).exists(), "{source}");
+    }
+}
+
+/// No container engine is available here. So this checks what is possible without one: a Rust
+/// version that is new enough, valid commands, a user other than root, and the program's own
+/// folders.
+#[test]
+fn the_containerfile_matches_the_program() {
+    let text = fs::read_to_string(deploy("Containerfile")).expect("there");
+    let whole = text.replace("\\\n", " ");
+    let lines: Vec<Vec<&str>> = whole
+        .lines()
+        .filter(|line| !line.is_empty() && !line.starts_with('#'))
+        .map(|line| line.split_whitespace().collect())
+        .collect();
+    let known =
+        ["FROM", "WORKDIR", "COPY", "RUN", "USER", "VOLUME", "STOPSIGNAL", "ENTRYPOINT", "CMD"];
+    for line in &lines {
+        assert!(known.contains(&line[0]), "{line:?}");
+    }
+    let all = |word: &str| {
+        let named = lines.iter().filter(|line| line[0] == word);
+        named.map(|line| line[1..].join(" ")).collect::<Vec<String>>()
+    };
+    // Images include their registry, because Podman would otherwise ask for it.
+    assert!(all("FROM").iter().all(|image| image.starts_with("docker.io/library/")), "{whole}");
+    // Built and run with the same glibc.
+    assert!(all("FROM").iter().all(|image| image.contains("bookworm")), "{whole}");
+    assert_eq!(all("USER"), ["spot"]);
+    assert_eq!(
+        (all("VOLUME"), all("STOPSIGNAL")),
+        (vec!["/var/lib/spot".into()], vec!["SIGTERM".into()])
+    );
+    assert_eq!(all("ENTRYPOINT"), [r#"["/usr/bin/spot"]"#]);
+    assert!(all("COPY").iter().any(|copy| copy.ends_with("/target/dist/spot /usr/bin/spot")));
+    assert_eq!(all("CMD"), [r#"["run"]"#]);
+    assert!(spot().args(["run", "--help"]).output().expect("it runs").status.success());
+    let example = fs::read_to_string(deploy("spot.yaml")).expect("there");
+    for (key, folder) in [("state: ", "/var/lib/spot"), ("socket: ", "/run/spot/spot.sock")] {
+        assert!(example.contains(&format!("\n{key}{folder}\n")), "{key}");
+        let folder = folder.trim_end_matches("/spot.sock");
+        let made = all("RUN").iter().any(|run| {
+            run.contains("install -d") && run.contains(&format!("-o spot -g spot {folder}"))
+        });
+        assert!(made, "{folder} is made for the user spot");
+    }
+    // The engine would otherwise receive gigabytes of build files.
+    let ignored = fs::read_to_string(deploy("../.dockerignore")).expect("there");
+    let ignored: Vec<&str> = ignored.lines().map(|line| line.trim_matches('/')).collect();
+    assert!(ignored.contains(&"target"), "{ignored:?}");
+    // Cargo needs every test that the manifest names, and the program its included files.
+    for needed in ["Cargo.toml", "Cargo.lock", "src", "tests", "policies", "deploy", "README.md"] {
+        assert!(!ignored.contains(&needed), "{needed}");
+    }
+}
+
+/// Runs the very command of the workflow, whose machine has the image but not the sources.
+#[test]
+fn the_released_compose_file_uses_the_released_image() {
+    let workflow = deploy("../.github/workflows/release.yaml");
+    let workflow = fs::read_to_string(workflow).expect("there");
+    let line = workflow.lines().find(|line| line.contains("sed ")).expect("it is made by sed");
+    let line = line.replace(">release/compose.yaml", "");
+    let made = Command::new("bash")
+        .args(["-euc", line.trim()])
+        .current_dir(deploy(".."))
+        .envs([("image", "ghcr.io/ada/spot"), ("VERSION", "v1.2.3")])
+        .output()
+        .expect("a shell runs");
+    let released: serde_yaml::Value = serde_yaml::from_slice(&made.stdout).expect("it is YAML");
+    let service = &released["services"]["spot"];
+    assert_eq!(service["image"], "ghcr.io/ada/spot:1.2.3");
+    assert!(service.get("build").is_none(), "{service:?}");
+    // Wake-up packets leave only by the host's network.
+    assert_eq!(service["network_mode"], "host");
+}
+
+/// A repository with `deploy/pre-commit` as its hook and a good policy in it.
+struct Repository(TempDir);
+
+impl Repository {
+    fn new() -> Repository {
+        let repository = Repository(tempfile::tempdir().expect("a folder"));
+        repository.git(&["init", "--quiet", "--initial-branch=main"]);
+        repository.write("policies/home.yaml", POLICY);
+        let hooks = repository.0.path().join(".git/hooks");
+        fs::create_dir_all(&hooks).expect("made");
+        fs::copy(deploy("pre-commit"), hooks.join("pre-commit")).expect("copied");
+        repository
+    }
+
+    fn write(&self, name: &str, text: &str) {
+        let place = self.0.path().join(name);
+        fs::create_dir_all(place.parent().expect("a folder")).expect("made");
+        fs::write(place, text).expect("written");
+    }
+
+    /// A command in this repository, with `spot` on its path.
+    fn command(&self, program: &str) -> Command {
+        let ours = Path::new(env!("CARGO_BIN_EXE_spot")).parent().expect("a folder");
+        let path = std::env::var_os("PATH").unwrap_or_default();
+        let folders = std::iter::once(ours.to_owned()).chain(std::env::split_paths(&path));
+        let mut command = Command::new(program);
+        command
+            .current_dir(self.0.path())
+            .env("PATH", std::env::join_paths(folders).expect("a path"))
+            .env("NO_COLOR", "1")
+            .env("GIT_CONFIG_GLOBAL", "/dev/null")
+            .env_remove("GIT_DIR")
+            .args(match program {
+                "git" => &["-c", "user.name=Ada", "-c", "user.email=ada@example.org"][..],
+                _ => &[],
+            });
+        command
+    }
+
+    fn git(&self, arguments: &[&str]) -> String {
+        let output = self.command("git").args(arguments).output().expect("git runs");
+        let said = String::from_utf8_lossy(&output.stderr).into_owned();
+        assert!(output.status.success(), "{arguments:?}: {said}");
+        String::from_utf8_lossy(&output.stdout).into_owned()
+    }
+
+    fn commit(&self, subject: &str) -> (bool, String) {
+        let output = self.command("git").args(["commit", "-m", subject]).output();
+        let output = output.expect("git runs");
+        let said = [output.stdout, output.stderr].concat();
+        (output.status.success(), String::from_utf8_lossy(&said).into_owned())
+    }
+}
+
+#[test]
+fn the_pre_commit_hook_refuses_invalid_policies() {
+    let repository = Repository::new();
+    repository.git(&["add", "policies"]);
+    let (made, said) = repository.commit("good");
+    assert!(made, "{said}");
+
+    repository.write("policies/home.yaml", &POLICY.replace("medium", "middling"));
+    repository.git(&["add", "policies"]);
+    let (made, said) = repository.commit("bad");
+    assert!(!made, "{said}");
+    assert!(said.contains("`middling`") && said.contains("policies/home.yaml:5:"), "{said}");
+    // The hook checks the staged files, not those in the working tree …
+    repository.write("policies/home.yaml", POLICY);
+    assert!(!repository.commit("bad, though mended beside it").0);
+    repository.git(&["add", "policies"]);
+    repository.write("policies/home.yaml", &format!("# Mine.{POLICY}"));
+    repository.git(&["add", "policies"]);
+    // … so an unfinished edit does not prevent a commit.
+    repository.write("policies/home.yaml", "hosts: [");
+    let (made, said) = repository.commit("good, with an edit under way");
+    assert!(made, "{said}");
+    assert_eq!(repository.git(&["log", "--oneline"]).lines().count(), 2);
+}
+
+#[test]
+fn the_workflow_annotates_errors_at_their_line() {
+    let workflow = fs::read_to_string(deploy("policies-workflow.yaml")).expect("there");
+    let read: serde_json::Value = serde_yaml::from_str(&workflow).expect("it is YAML");
+    let steps = read["jobs"]["check"]["steps"].as_array().expect("steps");
+    let last = steps.last().and_then(|step| step["run"].as_str()).expect("it runs something");
+    assert!(last.starts_with("spot check "), "{last}");
+    let repository = Repository::new();
+    let run = || {
+        // Runs it like the workflow does.
+        let output = repository.command("bash").args(["-e", "-c", last]).output().expect("it runs");
+        (output.status.code(), String::from_utf8_lossy(&output.stdout).into_owned())
+    };
+    assert_eq!(run(), (Some(0), String::new()));
+    repository.write("policies/home.yaml", &POLICY.replace("medium", "middling"));
+    let (code, said) = run();
+    assert_eq!(code, Some(1));
+    assert!(said.starts_with("::error file=policies/home.yaml,line=5,col="), "{said}");
+}
+
+/// A repository, a commit, the reaction of the service, a bad commit, and a restart.
+#[test]
+fn the_service_follows_a_repository_and_accepts_webhooks() {
+    let repository = Repository::new();
+    repository.git(&["add", "policies"]);
+    assert!(repository.commit("as it was").0);
+    let home = Home::new("");
+    let config = home.folder.path().join("spot.yaml");
+    let page = {
+        // The port was free a moment ago, and no other process takes one here.
+        let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+        listener.local_addr().expect("bound")
+    };
+    let text = fs::read_to_string(&config).expect("there");
+    let git = format!(
+        "policies:\n  git: {}\n  every: 1h\n  hook: {{ env: HOOK_SECRET }}\n\
+         page: {{ listen: \"{page}\" }}\n",
+        repository.0.path().display()
+    );
+    assert!(text.contains("policies: policies\n"), "{text}");
+    fs::write(&config, text.replace("policies: policies\n", &git)).expect("written");
+    let mut service = Running::start(home.run().env("HOOK_SECRET", "0123456789abcdef"));
+    let line = service.says("is in force");
+    assert!(line.contains("(\"as it was\" by Ada)"), "{line}");
+    service.says("host1 is ready");
+
+    let push = |signature: &str| {
+        let mut caller = std::net::TcpStream::connect(page).expect("the page listens");
+        caller.set_read_timeout(Some(LIMIT)).expect("set");
+        let asked = format!(
+            "POST /hooks/policies HTTP/1.1\r\nhost: {page}\r\nconnection: close\r\n\
+             content-length: 2\r\nx-hub-signature-256: sha256={signature}\r\n\r\n{{}}"
+        );
+        caller.write_all(asked.as_bytes()).expect("sent");
+        let mut said = String::new();
+        caller.read_to_string(&mut said).expect("answered");
+        said.lines().next().unwrap_or_default().to_owned()
+    };
+    // HMAC-SHA256 of `{}` with that secret, computed by openssl.
+    let signature = "f91e3e9f05cc2df64ac1c26f8adccdffda8d1e4a7a8c50a1a08eeadac6ddfec5";
+    assert!(push(&signature.replace('a', "b")).contains("403"));
+
+    repository.write("policies/home.yaml", &format!("{POLICY}quorum: {{ spare: 1 }}\n"));
+    repository.git(&["add", "policies"]);
+    assert!(repository.commit("one to spare").0);
+    assert!(push(signature).contains("202"));
+    let line = service.says("it changes");
+    assert!(line.contains("(\"one to spare\" by Ada); it changes: spare votes 0 → 1"), "{line}");
+
+    repository.write("policies/home.yaml", &POLICY.replace("medium", "middling"));
+    repository.git(&["add", "policies"]);
+    repository.git(&["commit", "--quiet", "--no-verify", "-m", "oops"]);
+    service.signal("HUP");
+    let line = service.says("policy refused");
+    assert!(line.contains("\"oops\" by Ada: policies/home.yaml:5:"), "{line}");
+    service.signal("TERM");
+    assert_eq!(service.child.wait().expect("it ends").code(), Some(0));
+
+    // The repository no longer exists, but the last valid policy is still used.
+    fs::remove_dir_all(repository.0.path()).expect("removed");
+    let mut service = Running::start(home.run().env("HOOK_SECRET", "0123456789abcdef"));
+    service.says("the last good policies, of before the start, are in force for now");
+    service.says("cannot be followed");
+    let status = || {
+        let mut status = spot();
+        status.current_dir(home.folder.path()).args(["--config", "spot.yaml", "status"]);
+        status.env("SPOT_TOKEN", "00000000-0000-0000-0000-000000000000");
+        let shown = status.env("HOOK_SECRET", "0123456789abcdef").output().expect("it runs");
+        String::from_utf8_lossy(&shown.stdout).split_whitespace().collect::<Vec<_>>().join(" ")
+    };
+    // The message appears after the next turn, which begins at once.
+    let shown = (0..200).map(|_| status()).find(|shown| shown.contains("cannot be followed"));
+    let shown = shown.expect("it is shown in the end");
+    for part in ["policy: \"one to spare\" by Ada", "a newer policy was refused"] {
+        assert!(shown.contains(part), "{part} in {shown}");
+    }
+}

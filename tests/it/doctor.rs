@@ -1,0 +1,316 @@
+//! `spot doctor` on a simulated home with many faults: it finds each one, with the evidence and the
+//! line that fixes it.
+
+use std::fs;
+use std::io::{BufRead, BufReader, ErrorKind};
+use std::net::TcpListener;
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+
+use serde_json::Value;
+use tempfile::TempDir;
+
+/// Faults: a storage on a host that sleeps, HA that stops its guests, a backup while its host is
+/// off, votes that keep every host on, an old version, an invalid MAC address.
+const WORLD: &str = "
+cluster: homelab
+hosts:
+  - { name: host1, votes: 1, mac: 'a8:a1:59:00:00:01', version: '8.1.4' }
+  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02', wakeonlan: 'a8:a1:59:00:00:22' }
+storages:
+  - { name: nas, shared: true, kind: nfs, served_by: host2 }
+guests:
+  - { vmid: 100, kind: vm, name: router, host: host1, disks: [{ storage: nas }], ha: started }
+backups:
+  - { id: nightly, schedule: '02:30', storage: nas, node: host2, enabled: 1, next-run: 1798770600 }
+tokens:
+  - { id: 'spot@pve!spot', secret: '11111111-2222-3333-4444-555555555555', rights: suffices }
+  - id: 'own@pve!spot'
+    secret: '11111111-2222-3333-4444-555555555555'
+    rights: { by: { '/': [Sys.Audit, Datastore.Audit, Pool.Audit, VM.Audit, VM.PowerMgmt, VM.Config.Disk] } }
+  - id: 'ada@pve!spot'
+    secret: '11111111-2222-3333-4444-555555555555'
+    rights: { by: { '/': [Sys.Audit, Datastore.Audit, Pool.Audit, VM.Audit, VM.PowerMgmt] } }
+    user_rights: full
+  - id: 'bob@pve!spot'
+    secret: '11111111-2222-3333-4444-555555555555'
+    rights: { by: { '/': [Sys.Audit, Datastore.Audit, Pool.Audit, VM.Audit, VM.PowerMgmt] } }
+    user_rights: { by: { '/': [Sys.Audit, Datastore.Audit, Pool.Audit, VM.Audit, VM.PowerMgmt, VM.Allocate] } }
+";
+const POLICY: &str = "
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: high, mac: 'a8:a1:59:00:00:0f', busy_while: [users, sessions] }
+guests:
+  - match: { any: true }
+    prefer: [host2]
+    otherwise: { hibernate: { else: keep-awake } }
+";
+
+fn spot() -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
+    command.env("NO_COLOR", "1").env("TZ", "UTC").env("COLUMNS", "1000");
+    command
+}
+
+/// The simulated cluster and a `spot.yaml` for it.
+struct Home {
+    folder: TempDir,
+    cluster: Child,
+    config: String,
+}
+
+impl Home {
+    fn new() -> Home {
+        let folder = tempfile::tempdir().expect("a folder");
+        fs::write(folder.path().join("world.yaml"), WORLD).expect("written");
+        fs::create_dir(folder.path().join("policies")).expect("made");
+        fs::write(folder.path().join("policies/home.yaml"), POLICY).expect("written");
+        let mut cluster = spot()
+            .current_dir(folder.path())
+            .args(["pretend", "--world", "world.yaml"])
+            .args(["--listen", "127.0.0.1:0", "--magic", "127.0.0.1:0"])
+            .stdout(Stdio::piped())
+            .spawn()
+            .expect("the program starts");
+        let said = BufReader::new(cluster.stdout.take().expect("piped")).lines();
+        let said = said.map_while(Result::ok).take_while(|line| !line.starts_with("serving until"));
+        let config: Vec<String> = said.skip_while(|line| line != "hosts:").collect();
+        // The printed configuration contains the first token; this home uses that of `spot`.
+        let config = config.join("\n").replace("ada@pve!spot", "spot@pve!spot")
+            + "\nchecks:\n  users: { run: [/bin/sh, -c, exit 1] }\n  sessions: { run: [/bin/false-y] }\n";
+        let home = Home { folder, cluster, config };
+        home.configure(&home.config);
+        home
+    }
+
+    fn configure(&self, config: &str) {
+        fs::write(self.folder.path().join("spot.yaml"), config).expect("written");
+    }
+
+    fn doctor(&self, args: &[&str]) -> (i32, String) {
+        self.doctor_with(args, &[])
+    }
+
+    fn doctor_with(&self, args: &[&str], environment: &[(&str, &str)]) -> (i32, String) {
+        let output = spot()
+            .current_dir(self.folder.path())
+            .env("SPOT_TOKEN", "11111111-2222-3333-4444-555555555555")
+            .envs(environment.iter().copied())
+            .args(["--config", "spot.yaml", "doctor"])
+            .args(args)
+            .output()
+            .expect("it runs");
+        let said = String::from_utf8_lossy(&output.stdout).into_owned();
+        (output.status.code().unwrap_or(-1), said)
+    }
+}
+
+impl Drop for Home {
+    fn drop(&mut self) {
+        // The process may have ended already.
+        let _ = self.cluster.kill();
+        let _ = self.cluster.wait();
+    }
+}
+
+fn shape() -> jsonschema::Validator {
+    let shapes = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/shapes");
+    let text = fs::read_to_string(shapes.join("doctor.schema.json")).expect("there");
+    let schema: Value = serde_json::from_str(&text).expect("a schema is JSON");
+    jsonschema::validator_for(&schema).expect("a schema")
+}
+
+#[test]
+fn every_problem_is_reported_with_evidence_and_remedy() {
+    let home = Home::new();
+    let (code, out) = home.doctor(&["--json"]);
+    assert_eq!(code, 1, "{out}");
+    let document: Value = serde_json::from_str(&out).expect("JSON");
+    assert!(shape().is_valid(&document), "{document:#}");
+    let checks = document["checks"].as_array().expect("checks");
+    let users = checks.iter().find(|one| one["sentence"] == "`users` reports host2 as idle");
+    assert!(users.is_some_and(|one| one["state"] == "good"), "{document:#}");
+    for (code, state, sentence, remedy) in [
+        ("version", "warning", "host1 runs PVE 8.1.4", "full-upgrade"),
+        ("rights", "fault", "lacks VM.Config.Disk on /vms", "pveum acl modify /vms"),
+        ("rights_unused", "warning", "may power off host1", "pveum acl modify /nodes/host1"),
+        ("votes", "warning", "host2 can never be off", "spot quorum --advise"),
+        ("wake_mac", "warning", "PVE would wake host2 at a8:a1:59:00:00:22", "--wakeonlan"),
+        ("wake_mac", "fault", "host2 has no network card a8:a1:59:00:00:0f", "a8:a1:59:00:00:02"),
+        ("wake_proven", "warning", "is not proven", "ethtool -s IFACE wol g"),
+        ("busy_while", "fault", "`sessions` gives no clear answer, so host2", "exits with 0"),
+        ("ha", "warning", "runs vm:100", "shutdown_policy=migrate"),
+        ("backups", "warning", "backup nightly (`02:30`) needs host2", "for_backups"),
+        ("serves", "fault", "host2 serves storage nas", "serves: [{ storage: nas"),
+    ] {
+        let found = checks.iter().find(|one| {
+            let holds =
+                |key: &str, text: &str| one[key].as_str().is_some_and(|found| found.contains(text));
+            one["code"] == code && holds("sentence", sentence) && holds("remedy", remedy)
+        });
+        let found = found.unwrap_or_else(|| panic!("{code}: {sentence}\n{document:#}"));
+        assert_eq!(found["state"], state, "{found:#}");
+        assert_ne!(found["how"], "", "{found:#}");
+    }
+}
+
+#[test]
+fn a_host_missing_in_the_cluster_is_reported() {
+    let home = Home::new();
+    let host1 = home.config.lines().find(|line| line.starts_with("  host1:")).expect("there");
+    let host9 = host1.replace("host1:", "host9:").replace("127.0.0.1:", "127.0.0.2:");
+    home.configure(&home.config.replace(host1, &format!("{host1}\n{host9}")));
+    let (code, said) = home.doctor(&[]);
+    assert!(code == 1 && said.contains("spot.yaml names host9, which is no node"), "{said}");
+    assert!(said.contains("take host9 out of `hosts:`"), "{said}");
+}
+
+/// PVE renews certificates about every two years. The pinned one is then outdated, but the cluster
+/// knows the new one.
+#[test]
+fn a_renewed_certificate_is_reported_with_the_line_to_add() {
+    let home = Home::new();
+    let pin = |host: &str| {
+        let line = home.config.lines().find(|line| line.starts_with(host)).expect("there");
+        line.split('"').nth(3).expect("a pin").to_owned()
+    };
+    let (first, second) = (pin("  host1:"), pin("  host2:"));
+    let old = format!("{}:AB", &second[..92]);
+    home.configure(&home.config.replace(&second, &old));
+    let (code, said) = home.doctor(&[]);
+    assert_eq!(code, 1, "{said}");
+    assert!(said.contains("host2 at https://127.0.0.1"), "{said}");
+    assert!(said.contains("has a new certificate, which the cluster knows"), "{said}");
+    assert!(said.contains("add this line under `pins` of host2"), "{said}");
+    assert!(said.lines().any(|line| line.trim() == format!("- \"{second}\"")), "{said}");
+
+    // No trusted host is left to confirm the certificate, so a person must compare it.
+    home.configure(&home.config.replace(&second, &old).replace(&first, &old));
+    let (code, said) = home.doctor(&[]);
+    assert!(code == 1 && said.contains("`pvenode cert info` on host1"), "{said}");
+    assert!(said.lines().any(|line| line.trim() == format!("- \"{first}\"")), "{said}");
+}
+
+#[test]
+fn a_refused_token_is_reported_once_for_all_hosts() {
+    let home = Home::new();
+    let wrong = [("SPOT_TOKEN", "11111111-2222-3333-4444-000000000000")];
+    let (_, out) = home.doctor_with(&["--json"], &wrong);
+    let document: Value = serde_json::from_str(&out).expect("JSON");
+    let checks = document["checks"].as_array().expect("checks");
+    let told = |one: &&Value| {
+        let sentence = one["sentence"].as_str().unwrap_or_default();
+        sentence.contains("does not accept the token")
+    };
+    assert_eq!(checks.iter().filter(told).count(), 1, "{document:#}");
+}
+
+/// An entry on a path replaces the inherited ones, so the lines must include every right needed
+/// there. They must not change an account that can do more than `spot`.
+#[test]
+fn the_commands_that_grant_rights_fit_the_existing_roles() {
+    let home = Home::new();
+    let on_guests = |token: &str| -> (String, String) {
+        home.configure(&home.config.replace("spot@pve!spot", token));
+        let (_, out) = home.doctor(&["--json"]);
+        let document: Value = serde_json::from_str(&out).expect("JSON");
+        let checks = document["checks"].as_array().expect("checks").clone();
+        let text = |one: &Value, key: &str| one[key].as_str().unwrap_or_default().to_owned();
+        let found = checks.iter().find(|one| {
+            one["code"] == "rights" && text(one, "sentence").contains("VM.Migrate on /vms")
+        });
+        let found = found.unwrap_or_else(|| panic!("{document:#}"));
+        (text(found, "sentence"), text(found, "remedy"))
+    };
+    // An entry on /vms would replace the owner's role on `/`, so the new role must be complete.
+    let (_, remedy) = on_guests("own@pve!spot");
+    let whole = "role add SpotGuest --privs VM.Audit,VM.Migrate,VM.PowerMgmt";
+    assert!(remedy.contains(whole), "{remedy}");
+    for subject in ["--tokens 'own@pve!spot'", "--users 'own@pve'"] {
+        assert!(
+            remedy.contains(&format!("acl modify /vms --roles SpotGuest {subject}")),
+            "{remedy}"
+        );
+    }
+    // An account of another person that already has the right, and one that does not.
+    let (sentence, remedy) = on_guests("ada@pve!spot");
+    assert!(sentence.contains("VM.Config.Disk"), "{sentence}");
+    assert!(remedy.contains("--roles SpotHibernate --tokens 'ada@pve!spot'"), "{remedy}");
+    assert!(!remedy.contains("--users"), "the user would lose the rest: {remedy}");
+    let (_, remedy) = on_guests("bob@pve!spot");
+    assert!(!remedy.contains("--users"), "the user would lose the rest: {remedy}");
+    assert!(remedy.contains("--append --privs VM.Config.Disk,VM.Migrate"), "{remedy}");
+}
+
+/// The cluster is only contacted directly: a proxy would see the token, or could not reach hosts
+/// that are right beside `spot`.
+#[test]
+fn proxy_variables_are_ignored() {
+    let home = Home::new();
+    let proxy = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let place = format!("http://{}", proxy.local_addr().expect("bound"));
+    let names =
+        ["HTTPS_PROXY", "https_proxy", "ALL_PROXY", "all_proxy", "HTTP_PROXY", "http_proxy"];
+    let environment: Vec<(&str, &str)> = names.iter().map(|name| (*name, place.as_str())).collect();
+    let (_, said) = home.doctor_with(&[], &environment);
+    assert!(said.contains("host1 answers at https://127.0.0.1"), "{said}");
+    proxy.set_nonblocking(true).expect("set");
+    let called = proxy.accept().map(|_| ()).map_err(|why| why.kind());
+    assert_eq!(called, Err(ErrorKind::WouldBlock), "the proxy was contacted");
+}
+
+/// The output about the policies' repository: every line with that code, its sentence and its
+/// remedy.
+fn told_of_repository(home: &Home, policies: &str) -> String {
+    home.configure(
+        &home.config.replace("policies: policies\n", &format!("policies: {policies}\n")),
+    );
+    let (_, out) = home.doctor(&["--json"]);
+    let document: Value = serde_json::from_str(&out).expect("JSON");
+    let checks = document["checks"].as_array().expect("checks");
+    let told = checks.iter().filter(|one| one["code"] == "repository").map(|one| {
+        let text = |key: &str| one[key].as_str().unwrap_or("nothing").to_owned();
+        assert!(text("how").starts_with("git ls-remote"), "{one:#}");
+        format!("{}: {} → {}", text("state"), text("sentence"), text("remedy"))
+    });
+    told.collect::<Vec<String>>().join("\n")
+}
+
+#[test]
+fn a_repository_that_cannot_be_fetched_is_reported_with_a_remedy() {
+    let home = Home::new();
+    assert!(home.config.contains("policies: policies\n"), "{}", home.config);
+    let place = home.folder.path().join("home.git");
+    let git = |arguments: &[&str]| {
+        let mut git = Command::new("git");
+        git.env("GIT_CONFIG_GLOBAL", "/dev/null").env_remove("GIT_DIR").current_dir(&place);
+        let own = ["-c", "user.name=Ada", "-c", "user.email=ada@example.org"];
+        let output = git.args(own).args(arguments).output().expect("git runs");
+        assert!(output.status.success(), "{arguments:?}: {output:?}");
+    };
+    fs::create_dir(&place).expect("made");
+    git(&["init", "--quiet", "--initial-branch=main"]);
+    git(&["commit", "--quiet", "--allow-empty", "-m", "empty"]);
+    let place = place.display();
+
+    let told = told_of_repository(&home, &format!("{{ git: \"{place}\" }}"));
+    assert_eq!(told, format!("good: branch main of {place}, policies can be reached → nothing"));
+    let told = told_of_repository(&home, &format!("{{ git: \"{place}\", branch: trunk }}"));
+    assert!(told.starts_with("fault: ") && told.contains("no branch `trunk`"), "{told}");
+    assert!(told.ends_with("→ look at `branch` in spot.yaml, or push it"), "{told}");
+    // No process listens there, and HTTP can be read and changed on the way.
+    let told = told_of_repository(&home, "{ git: \"http://127.0.0.1:1/home.git\" }");
+    assert!(
+        told.contains("fault: branch main of http://127.0.0.1:1/home.git, policies cannot be"),
+        "{told}"
+    );
+    assert!(
+        told.contains("warning: policies come over a connection that others can tamper with"),
+        "{told}"
+    );
+    let told =
+        told_of_repository(&home, "{ git: \"ssh://git@127.0.0.1:1/home.git\", key: deploy-key }");
+    assert!(told.contains("deploy-key is not there → ssh-keygen -t ed25519"), "{told}");
+}

@@ -1,0 +1,366 @@
+//! Machines beside the cluster over many nights, and the ways to switch on against real parts:
+//! `sushy-emulator` for Redfish, `ipmi_sim` and `ipmitool` for IPMI. Everything is on loopback.
+
+use std::cell::RefCell;
+use std::fs;
+use std::io::{BufRead, BufReader, Write};
+use std::net::{TcpListener, UdpSocket};
+use std::os::unix::fs::PermissionsExt;
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+use std::rc::Rc;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use spot::config::Config;
+use spot::io::machines::{
+    MachinesConfig, ProbeResult, RealLink, WithMachines, probe_machine, read, switch_on,
+};
+use spot::story::play::{CompletedTurn, Hooks, Simulation, play};
+use spot::story::{STRIDE, Story, block_on_local, no_bundles};
+use spot_backend::Backend;
+use spot_model::request::{Request, RequestResult, WakeStep};
+use spot_model::{HostName, Moment, Observation, Question};
+use spot_planner::status::Status;
+use spot_policy::text::PolicyFile;
+use tempfile::TempDir;
+
+const DAY: Duration = Duration::from_secs(24 * 3600);
+const PASSWORD: &str = "open-sesame";
+
+/// Keeps what a run leaves behind.
+#[derive(Default)]
+struct Last {
+    status: RefCell<Option<Status>>,
+    switched: RefCell<Vec<String>>,
+}
+
+impl Hooks for Last {
+    fn turn_interval(&self) -> Option<Duration> {
+        Some(STRIDE)
+    }
+
+    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+        self.status.replace(Some(turn.report.status().clone()));
+        for kept in &turn.report.entries {
+            if let spot_planner::ledger::Entry::WayTried { way, woke: true, .. } = &kept.entry {
+                self.switched.borrow_mut().push(way.clone());
+            }
+        }
+        lasts
+    }
+}
+
+/// Plays a story of `tests/stories`, with one text replaced, for so long.
+fn played(name: &str, (old, new): (&str, &str), lasts: Duration) -> (Simulation, Rc<Last>) {
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/stories/{name}.yaml"));
+    let text = fs::read_to_string(file).expect("the story exists").replace(old, new);
+    let reading = Story::read(&PolicyFile { name: name.into(), text }, &no_bundles);
+    let mut home = reading.story.unwrap_or_else(|| panic!("{:?}", reading.faults)).home();
+    home.lasts = lasts;
+    let last = Rc::new(Last::default());
+    (block_on_local(play(home, &last)), last)
+}
+
+#[test]
+fn thirty_nights_miss_no_backup_and_waste_no_time() {
+    let (stage, _) = played("machine-backup-server", ("", ""), 30 * DAY);
+    let (world, backup) = (stage.world(), HostName::from("backup"));
+    let tally = world.tally();
+    assert_eq!((tally.backups, tally.backups_failed), (30, 0));
+    assert_eq!(tally.promises_broken, [""; 0]);
+    let edge = |what: &str| what.starts_with("is switched on") || what == "is off";
+    let edges = world.story().iter().filter(|one| one.who == backup.as_str() && edge(&one.what));
+    let edges: Vec<_> = edges.map(|one| one.at).collect();
+    let nights: Vec<i64> =
+        edges.chunks(2).map(|on| on[1].duration_since(on[0]).as_secs()).collect();
+    println!("seconds on, night by night: {nights:?}");
+    assert_eq!(nights.len(), 30);
+    // Its work, `before:`, and ten minutes.
+    assert!(nights.iter().all(|seconds| *seconds <= (40 + 10 + 10) * 60), "{nights:?}");
+}
+
+#[test]
+fn a_test_wake_tries_each_way() {
+    let (_, last) = played("machine-test-wake-tries-each-way", ("", ""), DAY / 8);
+    assert_eq!(*last.switched.borrow(), ["packet", "bmc3", "plug3"]);
+}
+
+#[test]
+fn the_counted_energy_is_what_the_socket_has_delivered() {
+    let later = ("{ at: \"Mon 13:00\", crash: host3 }", "{ at: \"Mon 13:00\", press: host2 }");
+    let (stage, last) = played("machine-socket-is-cycled-only-when-off", later, DAY);
+    let on = stage.world().tally().awake[&"host3".into()].as_secs_f64();
+    // A simulated host draws 60 W, and 1.5 W while it is off.
+    let kwh = |watts: f64, seconds: f64| watts * seconds / 3.6e6;
+    let off = DAY.as_secs_f64() - on;
+    let status = last.status.take().expect("a status");
+    let month = &status.energy.months[0];
+    assert_eq!((month.host.clone(), month.estimated), (Some("host3".into()), false));
+    let used = kwh(60.0, on) + kwh(1.5, off);
+    assert!((month.kwh.number() / used - 1.0).abs() < 0.05, "{month:?}, not {used}");
+    // Until the first average is known, nothing counts as saved.
+    assert!((0.8..=1.0).contains(&(month.saved_kwh.number() / kwh(58.5, off))), "{month:?}");
+}
+
+/// A program of a test, ended with it.
+struct Part(Child);
+
+impl Drop for Part {
+    fn drop(&mut self) {
+        // Errors mean that it has ended already.
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+/// `None` if it is not installed, which only CI does not forgive.
+fn started(command: &mut Command) -> Option<Part> {
+    let program = command.get_program().to_owned();
+    match command.spawn() {
+        Ok(child) => Some(Part(child)),
+        Err(why) if std::env::var_os("CI").is_some() => panic!("{program:?}: {why}"),
+        Err(why) => {
+            eprintln!("skipped: {program:?}: {why}");
+            None
+        }
+    }
+}
+
+fn write(folder: &TempDir, name: &str, text: &str, mode: u32) -> String {
+    let path = folder.path().join(name);
+    fs::write(&path, text).expect("the folder is ours");
+    fs::set_permissions(&path, fs::Permissions::from_mode(mode)).expect("the file is ours");
+    path.display().to_string()
+}
+
+/// Reads these lines as part of a `spot.yaml`, beside the files `password` and `wrong`.
+fn setup(lines: &str) -> (MachinesConfig, RealLink) {
+    let folder = TempDir::new().expect("a folder");
+    write(&folder, "password", PASSWORD, 0o600);
+    write(&folder, "wrong", "guess", 0o600);
+    let pin = "00".repeat(32);
+    let text = format!(
+        "hosts: {{ host1: {{ url: 'https://127.0.0.1:1', pins: ['{pin}'] }} }}\n\
+         token: {{ id: 'spot@pve!spot', file: password }}\nwake_only: ['127.0.0.1:9']\n{lines}"
+    );
+    let setup = Config::read(write(&folder, "spot.yaml", &text, 0o600)).expect("valid").beside;
+    let link = RealLink::new(&setup).expect("clients");
+    (setup, link)
+}
+
+/// Waits until a way shows its machine off, or on.
+async fn shows(link: &RealLink, setup: &MachinesConfig, way: &str, off: bool) {
+    let (mut ticks, mut last) = (tokio::time::interval(Duration::from_millis(250)), None);
+    for _ in 0..240 {
+        ticks.tick().await;
+        let reading = read(link, setup, way).await;
+        if reading.as_ref().is_ok_and(|reading| reading.off == Some(off)) {
+            return;
+        }
+        last = Some(reading);
+    }
+    panic!("{way} shows {last:?}");
+}
+
+#[tokio::test]
+async fn redfish_switches_on_a_system_of_sushy() {
+    let folder = TempDir::new().expect("a folder");
+    let port =
+        TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr()).expect("a port").port();
+    let users = write(
+        &folder,
+        "users",
+        "spot:$2b$04$QQUphU1Kb2I0b9ZSpSvNV.9Rjye6UYVm0d0c2pboMb8n.A0oSmU1C\n",
+        0o600,
+    );
+    let state = folder.path().display();
+    let settings =
+        format!("SUSHY_EMULATOR_STATE_DIR = '{state}'\nSUSHY_EMULATOR_AUTH_FILE = '{users}'\n");
+    let settings = write(&folder, "sushy.conf", &settings, 0o600);
+    let mut sushy = Command::new("sushy-emulator");
+    sushy.args(["--fake", "--config", &settings, "-i", "127.0.0.1", "-p", &port.to_string()]);
+    let Some(_sushy) = started(sushy.stdout(Stdio::null()).stderr(Stdio::null())) else { return };
+    let way = |file| {
+        format!(
+            "{{ redfish: 'http://127.0.0.1:{port}', user: spot, password: {{ file: {file} }} }}"
+        )
+    };
+    let (setup, link) =
+        setup(&format!("ways: {{ bmc: {}, guessed: {} }}", way("password"), way("wrong")));
+    shows(&link, &setup, "bmc", true).await;
+    let guessed = switch_on(&link, &setup, "guessed").await;
+    assert!(
+        matches!(&guessed, Err(RequestResult::Undelivered { sentence }) if sentence.contains("401")),
+        "{guessed:?}"
+    );
+    assert_eq!(switch_on(&link, &setup, "bmc").await, Ok(()));
+    shows(&link, &setup, "bmc", false).await;
+    assert_eq!(switch_on(&link, &setup, "bmc").await, Ok(()), "asking twice does no harm");
+}
+
+#[tokio::test]
+async fn ipmitool_switches_on_the_chassis_of_openipmi() {
+    let folder = TempDir::new().expect("a folder");
+    let port =
+        UdpSocket::bind("127.0.0.1:0").and_then(|it| it.local_addr()).expect("a port").port();
+    let power = write(&folder, "power", "0\n", 0o600);
+    let chassis = format!(
+        "#!/bin/sh\ncase \"$1 $2\" in\n'get power') echo power:$(cat {power});;\n'set power') echo $3 >{power};;\nesac\n"
+    );
+    let chassis = write(&folder, "chassis", &chassis, 0o700);
+    let lan = format!(
+        "name \"bmc\"\nset_working_mc 0x20\nstartlan 1\naddr 127.0.0.1 {port}\npriv_limit admin\n\
+         allowed_auths_admin md5\nguid a123456789abcdefa123456789abcdef\nendlan\n\
+         chassis_control \"{chassis}\"\nuser 2 true \"spot\" \"{PASSWORD}\" admin 10 md5\n"
+    );
+    let board =
+        "mc_setbmc 0x20\nmc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02\nmc_enable 0x20\n";
+    let mut bmc = Command::new("ipmi_sim");
+    bmc.args([
+        "-n",
+        "-c",
+        &write(&folder, "lan", &lan, 0o600),
+        "-f",
+        &write(&folder, "board", board, 0o600),
+    ]);
+    let Some(_bmc) = started(bmc.arg("-s").arg(folder.path()).stdout(Stdio::null())) else {
+        return;
+    };
+    let way =
+        |file| format!("{{ ipmi: '127.0.0.1:{port}', user: spot, password: {{ file: {file} }} }}");
+    let (setup, link) =
+        setup(&format!("ways: {{ bmc: {}, guessed: {} }}", way("password"), way("wrong")));
+    shows(&link, &setup, "bmc", true).await;
+    assert!(matches!(
+        switch_on(&link, &setup, "guessed").await,
+        Err(RequestResult::Undelivered { .. })
+    ));
+    assert_eq!(fs::read_to_string(&power).expect("it is there"), "0\n");
+    assert_eq!(switch_on(&link, &setup, "bmc").await, Ok(()));
+    assert_eq!(fs::read_to_string(&power).expect("it is there"), "1\n");
+    shows(&link, &setup, "bmc", false).await;
+}
+
+/// A web server with one answer for everything. It keeps the first line of each request, and that
+/// with its credential.
+struct StandIn {
+    url: String,
+    answer: Arc<Mutex<String>>,
+    heard: Arc<Mutex<Vec<String>>>,
+}
+
+fn stand_in() -> StandIn {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let url = format!("http://{}", listener.local_addr().expect("its address"));
+    let (answer, heard) = <(Arc<Mutex<String>>, Arc<Mutex<Vec<String>>>)>::default();
+    let stand_in = StandIn { url, answer: answer.clone(), heard: heard.clone() };
+    std::thread::spawn(move || {
+        for mut stream in listener.incoming().flatten() {
+            let head = BufReader::new(&stream)
+                .lines()
+                .map_while(Result::ok)
+                .take_while(|it| !it.is_empty());
+            let kept: Vec<String> = head
+                .filter(|line| line.contains("HTTP/") || line.starts_with("Authorization"))
+                .collect();
+            heard.lock().unwrap().push(kept.join(" "));
+            let body = answer.lock().unwrap().clone();
+            // The client may have gone.
+            let _ =
+                write!(stream, "HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+        }
+    });
+    stand_in
+}
+
+/// A cluster that is asked nothing here.
+struct NoCluster;
+
+impl Backend for NoCluster {
+    fn now(&self) -> Moment {
+        Moment { civil: jiff::Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO }
+    }
+
+    async fn wait_until(&self, _at: Moment) {}
+
+    async fn observe(&mut self, _questions: &[Question]) -> Observation {
+        Observation::blank(self.now())
+    }
+
+    fn name_nodes(&mut self, _nodes: &std::collections::BTreeMap<HostName, String>) {}
+
+    async fn perform(&self, request: &Request) -> RequestResult {
+        panic!("the cluster was asked to {request}")
+    }
+}
+
+#[tokio::test]
+async fn a_socket_is_switched_off_only_while_its_meter_shows_the_machine_off() {
+    let assistant = "on: 'URL/on', off: { url: 'URL/off', method: POST }, token: { file: password }, \
+                     watts: { url: 'URL/api/states/sensor.rack', json: /state }";
+    for (way, answer, off) in [
+        (
+            "tasmota: 'URL'",
+            r#"{"StatusSNS":{"ENERGY":{"Power":WATTS}}}"#,
+            "GET /cm?cmnd=Power%20Off HTTP/1.1",
+        ),
+        (
+            "shelly: 'URL'",
+            r#"{"id":0,"output":true,"apower":WATTS}"#,
+            "GET /rpc/Switch.Set?id=0&on=false HTTP/1.1",
+        ),
+        (assistant, r#"{"state":WATTS}"#, "POST /off HTTP/1.1 Authorization: Bearer open-sesame"),
+    ] {
+        let socket = stand_in();
+        let (setup, link) = setup(&format!(
+            "ways: {{ plug: {{ {}, off_below: 4 }} }}",
+            way.replace("URL", &socket.url)
+        ));
+        let backend = WithMachines::new(NoCluster, setup, link);
+        let by = Some(WakeStep { way: "plug".into(), cut: true, fingerprint: String::new() });
+        let cut = Request::Wake { host: "host3".into(), ways: Vec::new(), by };
+        for (watts, switched) in [
+            ("48.5", false),
+            ("4", false),
+            ("null", false),
+            ("\"unavailable\"", false),
+            ("-1", false),
+            ("\"1.2\"", true),
+        ] {
+            *socket.answer.lock().unwrap() = answer.replace("WATTS", watts);
+            let sent = matches!(backend.perform(&cut).await, RequestResult::Sent { .. });
+            let heard = socket.heard.lock().unwrap().clone();
+            assert_eq!(
+                (sent, heard.iter().any(|line| line == off)),
+                (switched, switched),
+                "{watts}: {heard:?}"
+            );
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_machine_is_seen_at_its_port_and_shut_down_by_a_program_without_a_shell() {
+    let (folder, port) =
+        (TempDir::new().expect("a folder"), TcpListener::bind("127.0.0.1:0").expect("a port"));
+    let ssh = write(&folder, "ssh", "#!/bin/sh\necho \"$SPOT_HOST: $2\" >&2\nexit $1\n", 0o700);
+    let address = port.local_addr().expect("its address");
+    let machine = |code| {
+        format!("m{code}: {{ tcp: '{address}', off: {{ run: [{ssh}, '{code}', '$(id); x'] }} }}")
+    };
+    let (setup, link) =
+        setup(&format!("machines: {{ {}, {}, {} }}", machine(0), machine(1), machine(255)));
+    let (name, first) = setup.machines.first_key_value().expect("three machines");
+    assert_eq!(probe_machine(&link, name, first).await, ProbeResult::Serves(None));
+    drop(port);
+    assert!(matches!(probe_machine(&link, name, first).await, ProbeResult::Silent(_)));
+    let backend = WithMachines::new(NoCluster, setup, link);
+    let off = async |name: &str| backend.perform(&Request::PowerOff { host: name.into() }).await;
+    assert_eq!(off("m0").await, RequestResult::Accepted { task: None });
+    assert_eq!(
+        off("m1").await,
+        RequestResult::Refused { sentence: format!("{ssh} ended with 1: m1: $(id); x") }
+    );
+    assert!(matches!(off("m255").await, RequestResult::Ambiguous { .. }));
+}

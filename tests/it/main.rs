@@ -1,0 +1,24 @@
+//! The tests that use `spot` from outside, in one program so that it is linked only once.
+
+mod browser;
+mod calendar;
+mod cli;
+mod completions;
+mod deploy;
+mod doctor;
+mod doors;
+mod init;
+mod machines;
+mod names;
+mod notices;
+mod odd_inputs;
+mod outage;
+mod policies;
+mod prices;
+mod readme;
+mod recorded;
+mod secrets;
+mod spellings;
+mod tidy;
+mod votequorum;
+mod words;

@@ -1,0 +1,445 @@
+//! Secrets stay secret: a home with known secrets runs for a while, with mistakes and refused
+//! requests. Then everything that the program wrote is searched for them.
+//!
+//! The search covers the output of commands as text and JSON, and the service's log with
+//! backtraces. It covers messages to systemd, every file including the journal and its logs, the
+//! page, the metrics, and a bundle. It also covers the environment of the owner's own programs, and
+//! the arguments of every process. A part of a secret counts too: any [`TELLING`] consecutive
+//! bytes.
+
+use std::fs;
+use std::io::{Read, Write};
+use std::net::{TcpListener, TcpStream};
+use std::os::unix::fs::PermissionsExt;
+use std::os::unix::net::UnixDatagram;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output, Stdio};
+use std::sync::mpsc::channel;
+use std::time::Duration;
+
+use spot_testkit::running::Running;
+use tempfile::TempDir;
+
+/// Longer than any step takes, even on a busy machine.
+const LIMIT: Duration = Duration::from_secs(60);
+const SPEED: u32 = 40;
+const START: &str = "2026-11-23T05:00:00Z";
+/// Shorter matches may be coincidence.
+const TELLING: usize = 10;
+
+const TOKEN: &str = "5ec2e7a1-0b5e-4c1d-9f3a-d0e5a1c7b2f9";
+const PASSWORD: &str = "heron umbrella 4711 lantern";
+const HOOK: &str = "quartz-pelican-8842-gravel";
+const DEAD_MAN: &str = "c0ffee5e-tulip-1188-anchor";
+const SECURE_ON: &str = "de:c0:5e:c4:e7:91";
+const WEBHOOK: &str = "T0pelican-B77-marble-9931";
+const NOTICE: &str = "tk_granite-otter-5520-plum";
+const MAIL: &str = "violet-harbour-3307-finch";
+const BROKER: &str = "cobalt-thicket-6642-wren";
+const DOOR: &str = "juniper-beacon-2290-moss";
+/// The secrets, and their names in a fault.
+const PLANTED: [(&str, &str); 11] = [
+    ("the token's secret", TOKEN),
+    ("the page's password", PASSWORD),
+    ("the hook's secret", HOOK),
+    ("the dead man's URL", DEAD_MAN),
+    ("the SecureOn password", SECURE_ON),
+    ("the SecureOn password", "dec05ec4e791"),
+    ("the webhook's URL", WEBHOOK),
+    ("the token of notices", NOTICE),
+    ("the mail server's password", MAIL),
+    ("the broker's password", BROKER),
+    ("the token of a door", DOOR),
+];
+/// The owner's own files, which may contain secrets.
+const OWNERS: [&str; 9] = [
+    "token",
+    "hook-secret",
+    "notice-token",
+    "mail-password",
+    "credentials/wol-host3",
+    "credentials/mqtt",
+    "credentials/door-llm",
+    "spot.yaml",
+    "made/credentials/pve-token",
+];
+
+const WORLD: &str = "
+cluster: homelab
+start: 2026-11-23T05:00:00Z
+hosts:
+  - { name: host1, votes: 3, mac: 'a8:a1:59:00:00:01', always_on: true }
+  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02', state: off }
+  - { name: host3, votes: 1, mac: 'a8:a1:59:00:00:03', state: off }
+storages: [{ name: shared, shared: true, kind: nfs }]
+guests:
+  - { vmid: 100, kind: vm, name: router, host: host1, disks: [{ storage: shared }] }
+  - { vmid: 201, kind: vm, name: desktop, host: host1, disks: [{ storage: shared }] }
+tokens:
+  - { id: 'spot@pve!spot', secret: 5ec2e7a1-0b5e-4c1d-9f3a-d0e5a1c7b2f9 }
+";
+
+const POLICY: &str = "
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
+  host3:
+    tier: high
+    mac: 'a8:a1:59:00:00:03'
+    wake: { password: { credential: wol-host3 } }
+    busy_while: [ssh-sessions]
+guests:
+  - match: { vmid: [100] }
+    pinned: true
+  - match: { any: true }
+    prefer: [host3, host1]
+";
+
+fn spot() -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
+    command
+        .env_remove("JOURNAL_STREAM")
+        .env("RUST_BACKTRACE", "full")
+        .env("NO_COLOR", "1")
+        .env("TZ", "UTC")
+        .env("COLUMNS", "1000");
+    command
+}
+
+/// A folder with a `spot.yaml` full of secrets, and a simulated cluster.
+struct Home {
+    folder: TempDir,
+    cluster: Running,
+    /// All output, with its names in a fault.
+    written: Vec<(String, Vec<u8>)>,
+}
+
+impl Home {
+    fn new() -> Home {
+        let folder = tempfile::tempdir().expect("a folder");
+        fs::write(folder.path().join("world.yaml"), WORLD).expect("written");
+        let mut cluster = Running::start(
+            spot()
+                .current_dir(folder.path())
+                .args(["pretend", "--world", "world.yaml", "--requests", "requests.jsonl"])
+                .args(["--listen", "127.0.0.1:0", "--magic", "127.0.0.1:0"])
+                .args(["--speed", &SPEED.to_string()]),
+        );
+        cluster.says("serving until");
+        fs::remove_file(folder.path().join("world.yaml")).expect("it is read");
+        let home = Home { folder, cluster, written: Vec::new() };
+        home.write("token", TOKEN, 0o600);
+        home.write("hook-secret", HOOK, 0o600);
+        fs::create_dir(home.path("credentials")).expect("made");
+        home.write("credentials/wol-host3", SECURE_ON, 0o600);
+        home.write("credentials/mqtt", BROKER, 0o600);
+        home.write("credentials/door-llm", DOOR, 0o600);
+        home.write("notice-token", NOTICE, 0o600);
+        home.write("mail-password", MAIL, 0o600);
+        fs::create_dir_all(home.path("repository/policies")).expect("made");
+        home.write("repository/policies/home.yaml", POLICY, 0o644);
+        for arguments in [
+            &["init", "--quiet", "--initial-branch=main"][..],
+            &["add", "policies"],
+            &["-c", "user.name=Ada", "-c", "user.email=ada@example.org", "commit", "-qm", "first"],
+        ] {
+            let mut git = Command::new("git");
+            git.current_dir(home.path("repository")).args(arguments);
+            assert!(git.status().expect("git runs").success(), "{arguments:?}");
+        }
+        home.configure(|config| config);
+        home
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.folder.path().join(name)
+    }
+
+    fn write(&self, name: &str, text: &str, mode: u32) {
+        fs::write(self.path(name), text).expect("written");
+        let mode = fs::Permissions::from_mode(mode);
+        fs::set_permissions(self.path(name), mode).expect("set");
+    }
+
+    /// Writes a `spot.yaml` with every kind of secret, edited by `change`.
+    fn configure(&self, change: impl Fn(String) -> String) {
+        let yaml = self.cluster.seen.iter().skip_while(|line| *line != "hosts:");
+        let lines: Vec<&str> =
+            yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
+        let unused = TcpListener::bind("127.0.0.1:0").expect("a port");
+        let unused = unused.local_addr().expect("bound");
+        let git = format!(
+            "policies: {{ git: {}, hook: {{ file: hook-secret }} }}",
+            self.path("repository").display()
+        );
+        let config = lines.join("\n").replace("env: SPOT_TOKEN", "file: token");
+        let config = config.replace("policies: policies", &git)
+            + &format!(
+                "\npage: {{ listen: \"127.0.0.1:0\", password: {{ env: PAGE_PASSWORD }} }}\n\
+                 doors: {{ llm: {{ guest: 201, token: {{ credential: door-llm }} }} }}\n\
+                 dead_man: {{ url: \"http://{unused}/ping/{DEAD_MAN}\" }}\n\
+                 home_assistant:\n  broker: \"{unused}\"\n  user: spot\n\
+                 \x20 password: {{ credential: mqtt }}\n\
+                 notices:\n\
+                 \x20 - {{ webhook: \"http://{unused}/{WEBHOOK}\", token: {{ file: notice-token }}, \
+                 severity: remark }}\n\
+                 \x20 - {{ gotify: \"http://{unused}\", token: {{ file: notice-token }} }}\n\
+                 \x20 - mail: {{ server: \"{unused}\", tls: wrapped, from: spot@example.org, \
+                 to: [me@example.org] }}\n\
+                 \x20   user: spot\n\x20   password: {{ file: mail-password }}\n\
+                 checks:\n  ssh-sessions: {{ run: [/bin/sh, -c, \"env > {}; exit 1\"] }}\n",
+                self.path("environment").display()
+            );
+        self.write("spot.yaml", &change(config), 0o644);
+    }
+
+    fn command(&self, args: &[&str]) -> Command {
+        let mut command = spot();
+        command
+            .current_dir(self.folder.path())
+            .env("PAGE_PASSWORD", PASSWORD)
+            .args(["--config", "spot.yaml"])
+            .args(args);
+        command
+    }
+
+    /// Runs a command to its end and stores its output.
+    fn spot(&mut self, args: &[&str]) -> (i32, String) {
+        let output = self.command(args).stdin(Stdio::null()).output().expect("it runs");
+        let (code, said) = exit_and_output(&output);
+        self.written.push((format!("spot {}", args.join(" ")), said.clone().into_bytes()));
+        (code, said)
+    }
+
+    /// Sends a request to the page and stores the whole answer.
+    fn page(&mut self, at: &str, method: &str, path: &str, more: &[&str], body: &str) -> String {
+        let mut page = TcpStream::connect(at).expect("the page listens");
+        page.set_read_timeout(Some(LIMIT)).expect("set");
+        let length = body.len();
+        let asked = format!(
+            "{method} {path} HTTP/1.1\r\nhost: {at}\r\norigin: http://{at}\r\nconnection: close\r\n\
+             content-type: application/x-www-form-urlencoded\r\ncontent-length: {length}\r\n{}\r\n",
+            more.iter().map(|line| format!("{line}\r\n")).collect::<String>()
+        );
+        page.write_all((asked + body).as_bytes()).expect("sent");
+        let mut said = String::new();
+        page.read_to_string(&mut said).expect("answered");
+        self.written.push((format!("the page's {method} {path}"), said.clone().into_bytes()));
+        said
+    }
+
+    /// Stores the arguments of every running process.
+    fn arguments(&mut self) {
+        for entry in fs::read_dir("/proc").expect("Linux").flatten() {
+            // A process may end meanwhile.
+            if let Ok(line) = fs::read(entry.path().join("cmdline")) {
+                self.written.push((format!("{}/cmdline", entry.path().display()), line));
+            }
+        }
+    }
+
+    /// Stores every file except those that may contain secrets.
+    fn files(&mut self) {
+        let mut folders = vec![self.folder.path().to_owned()];
+        while let Some(folder) = folders.pop() {
+            for entry in fs::read_dir(folder).expect("a folder").flatten() {
+                let (path, kind) = (entry.path(), entry.file_type().expect("a kind"));
+                let name = path.strip_prefix(self.folder.path()).expect("in it");
+                if kind.is_dir() {
+                    folders.push(path);
+                } else if kind.is_file() && !OWNERS.iter().any(|own| name == Path::new(own)) {
+                    let bytes = fs::read(&path).expect("readable");
+                    self.written.push((name.display().to_string(), bytes));
+                }
+            }
+        }
+    }
+
+    /// Fails with every place that contains a secret.
+    fn is_silent(&self) {
+        let mut found: Vec<String> = Vec::new();
+        for (place, bytes) in &self.written {
+            let bytes = bytes.to_ascii_lowercase();
+            let telling = PLANTED.iter().filter(|(_, secret)| tells(&bytes, secret));
+            found.extend(telling.map(|(name, _)| format!("{place} tells {name}")));
+        }
+        found.dedup();
+        assert!(found.is_empty(), "{}", found.join("\n"));
+    }
+}
+
+/// Whether the bytes contain [`TELLING`] consecutive bytes of a secret.
+fn tells(bytes: &[u8], secret: &str) -> bool {
+    let parts: Vec<&[u8]> = secret.as_bytes().windows(TELLING).collect();
+    bytes.windows(TELLING).any(|here| parts.contains(&here))
+}
+
+fn exit_and_output(output: &Output) -> (i32, String) {
+    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+    (output.status.code().unwrap_or(-1), text(&output.stdout) + &text(&output.stderr))
+}
+
+#[test]
+fn no_output_of_the_program_contains_a_secret() {
+    let mut home = Home::new();
+    let systemd = UnixDatagram::bind(home.path("notify")).expect("a socket");
+    let (sender, notices) = channel();
+    std::thread::spawn(move || {
+        let mut bytes = [0; 4_096];
+        while let Ok(many) = systemd.recv(&mut bytes) {
+            if sender.send(bytes[..many].to_vec()).is_err() {
+                return;
+            }
+        }
+    });
+    let clock = format!("{START}@{SPEED}");
+    let mut service = Running::start(
+        home.command(&["run", "--clock", &clock]).env("NOTIFY_SOCKET", home.path("notify")),
+    );
+    let page = service.says("the page is at http://");
+    let page = page.split("http://").nth(1).expect("an address").trim_end_matches('/').to_owned();
+    service.says("host1 is ready");
+
+    // Commands that act, and some that are refused.
+    let (code, said) = home.spot(&["up", "host3", "--for", "1h", "--because", "a test"]);
+    assert_eq!(code, 0, "{said}");
+    home.arguments();
+    for args in [
+        &["up", "host1"][..],
+        &["freeze", "host2"],
+        &["up", "host2"],
+        &["thaw", "host2"],
+        &["empty", "host3"],
+        &["release", "host3"],
+    ] {
+        home.spot(args);
+    }
+    for args in [
+        &["status"][..],
+        &["plan"],
+        &["why", "host3"],
+        &["agenda"],
+        &["history"],
+        &["quorum"],
+        &["quorum", "--advise"],
+        &["doctor"],
+    ] {
+        assert!(home.spot(args).0 <= 1, "{args:?}");
+        assert!(home.spot(&[args, &["--json"]].concat()).0 <= 1, "{args:?}");
+    }
+    // No server receives the notices, and every channel reports that.
+    let (code, said) = home.spot(&["notify"]);
+    assert_eq!((code, said.matches("not sent").count()), (1, 3), "{said}");
+    let (code, said) = home.spot(&["history", "--bundle", "bundle.json"]);
+    assert_eq!(code, 0, "{said}");
+    home.spot(&["check", "--live"]);
+    home.spot(&["check", "--live", "--format", "json"]);
+
+    // The page before and after the login, a wrong password, and both kinds of pushes.
+    home.page(&page, "POST", "/login", &[], "name=ada&password=wrong");
+    let body = format!("name=ada&password={}", PASSWORD.replace(' ', "+"));
+    let entered = home.page(&page, "POST", "/login", &[], &body);
+    let cookie = entered.lines().find_map(|line| line.strip_prefix("set-cookie: "));
+    let cookie = cookie.and_then(|line| line.split(';').next()).expect("logged in");
+    let cookie = format!("cookie: {cookie}");
+    for path in [
+        "/",
+        "/host/host3",
+        "/history",
+        "/ask/up/host3",
+        "/login",
+        "/metrics",
+        "/undertaking/1",
+        "/nowhere",
+        "/live.js",
+    ] {
+        home.page(&page, "GET", path, &[], "");
+        home.page(&page, "GET", path, &[&cookie], "");
+    }
+    let guess = home.page(&page, "POST", "/hooks/policies", &["x-gitlab-token: guess"], "{}");
+    assert!(guess.starts_with("HTTP/1.1 403"), "{guess}");
+    let signed = format!("x-gitlab-token: {HOOK}");
+    let pushed = home.page(&page, "POST", "/hooks/policies", &[&signed], "{}");
+    assert!(pushed.starts_with("HTTP/1.1 202"), "{pushed}");
+
+    // The owner's own program runs before the host is powered off.
+    let (code, said) = home.spot(&["down", "host3"]);
+    assert_eq!(code, 0, "{said}");
+    let environment = fs::read_to_string(home.path("environment")).expect("the check ran");
+    assert!(environment.contains("SPOT_HOST=host3"), "{environment}");
+
+    // An invalid SecureOn password fails the wake; a changed file and a bad policy are reported.
+    home.write("credentials/wol-host3", &format!("{SECURE_ON} {SECURE_ON}"), 0o600);
+    home.spot(&["up", "host3", "--no-wait"]);
+    service.says("is no SecureOn password");
+    home.configure(|config| config.replace("mode: act", "mode: rehearse"));
+    service.signal("HUP");
+    service.says("has changed; restart spot");
+    service.signal("TERM");
+    let (_, log) = service.ends();
+    assert!(log.contains("the dead man's URL does not hear us"), "{log}");
+    home.written.push(("the service's log".into(), log.into_bytes()));
+    home.written.extend(notices.try_iter().map(|text| ("sd_notify".to_owned(), text)));
+
+    // Without the service, and with mistakes in the configuration.
+    home.spot(&["status"]);
+    home.spot(&["history", "--json"]);
+    let pin = home.cluster.seen.iter().find(|line| line.starts_with("host1  https"));
+    let pin = pin.and_then(|line| line.split_whitespace().nth(2)).expect("a pin").to_owned();
+    let other_pin = "AB".to_owned() + &":AB".repeat(31);
+    let mistakes: [(&str, &str); 7] = [
+        (&pin, &other_pin),
+        ("spot@pve!spot", "spot@pve!other"),
+        ("spot@pve!spot", &format!("spot@pve!spot={TOKEN}")),
+        ("file: token", &format!("file: {TOKEN}")),
+        ("file: token", &format!("env: {TOKEN}")),
+        ("file: hook-secret", "file: nowhere"),
+        ("https://127.0.0.1", "https://192.0.2.1:1/"),
+    ];
+    for (place, instead) in mistakes {
+        home.configure(|config| config.replace(place, instead));
+        for args in [&["doctor"][..], &["doctor", "--json"], &["status"], &["run"]] {
+            // If a certificate or token is refused, the service keeps trying.
+            if args != ["run"] || !instead.contains("other") && *instead != *other_pin {
+                let (code, said) = home.spot(args);
+                // Read-only commands use the journal if the cluster does not answer.
+                assert!(code != 0 || args == ["status"], "{instead} {args:?}: {said}");
+            }
+        }
+    }
+    home.configure(|config| config);
+    home.write("token", TOKEN, 0o644);
+    // (`status` only asks the service, and reads no secret.)
+    let (code, said) = home.spot(&["doctor"]);
+    assert!(code == 2 && said.contains("chmod 600"), "{code}: {said}");
+    home.write("token", &format!("{TOKEN} {TOKEN}"), 0o600);
+    let (code, said) = home.spot(&["doctor"]);
+    assert!(code == 2 && said.contains("more than one word"), "{code}: {said}");
+
+    // `init`, from the address to its written files.
+    home.write("token", TOKEN, 0o600);
+    let url = home.cluster.seen.iter().find(|line| line.starts_with("host1  https"));
+    let url = url.and_then(|line| line.split_whitespace().nth(1)).expect("a URL").to_owned();
+    let (url, pin) = (format!("--url={url}"), format!("--fingerprint={pin}"));
+    let init = ["--config", "made/spot.yaml", "init", "--yes", &url, &pin];
+    let given = ["--token-id=spot@pve!spot", "--token-file=token", "--here=outside"];
+    let mut command = spot();
+    command.current_dir(home.folder.path()).args(init).args(given).stdin(Stdio::null());
+    let (_, said) = exit_and_output(&command.output().expect("it runs"));
+    home.written.push(("spot init".into(), said.into_bytes()));
+
+    home.files();
+    let names: Vec<&str> = home.written.iter().map(|(name, _)| name.as_str()).collect();
+    for file in ["state/journal.db", "requests.jsonl", "environment", "bundle.json"] {
+        assert!(names.contains(&file), "{file} is not among {names:?}");
+    }
+    home.is_silent();
+}
+
+#[test]
+fn a_leaked_secret_would_be_found() {
+    assert!(tells(b"a header PVEAPIToken=spot@pve!spot=5ec2e7a1-0b5e-4c1d", TOKEN));
+    assert!(tells(b"packet ff ff de:c0:5e:c4", SECURE_ON));
+    assert!(!tells(b"UPID:host1:0000B2F9:0B5E4C1D:", TOKEN));
+}

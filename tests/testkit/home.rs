@@ -1,0 +1,744 @@
+//! Plays the events of a [`Scenario`] like `spot::story`, with an observer that counts.
+//!
+//! The service can be stopped at any request, and restarts with the same journal as after a crash.
+//! The journal is therefore a file.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot::journal::{HistoryFilter, Journal, JournalStore};
+use spot::service::{
+    Command, Inbox, PolicyUpdate, Service, ServiceSettings, Submission, entry_view,
+};
+use spot::story::play::{self, CompletedTurn, Hooks, Simulation};
+use spot::story::{STRIDE, Story, Verdict, block_on_local, judge, record_beside};
+use spot_backend::{Backend, Call, Clock, Method};
+use spot_model::request::{Request, RequestResult};
+use spot_model::{Door, DoorTarget, Here, HostName, Mode, Period, SignalValues, Vmid};
+use spot_planner::ledger::Entry;
+use spot_planner::status::{Published, Status};
+use spot_policy::{GuestRule, GuestTraits, Policy};
+use spot_pve::PveBackend;
+use spot_sim::guests::Guest;
+use spot_sim::{Tally, World};
+use tokio::sync::Notify;
+
+use crate::log::{self, Line};
+use crate::watch::{self, Watch};
+
+/// How long nothing may change at the end: many quiet turns, and longer than any observation is
+/// kept, so that repeated messages are noticed.
+const QUIET_AT_THE_END: Duration = Duration::from_secs(7 * 60);
+/// The end of a state is reported within this time.
+const A_MOMENT: Duration = Duration::from_secs(60);
+/// A storm whose last minutes coincide with the end of a pause is extended by this time …
+const PUT_OFF: Duration = Duration::from_secs(20 * 60);
+/// … at most this often.
+const PUT_OFF_AT_MOST: usize = 6;
+/// If the service waits this long after a turn, nothing was in progress.
+const QUIET: Duration = Duration::from_secs(29);
+const DAY: Duration = Duration::from_secs(24 * 3600);
+/// The door of the guest that migrates.
+pub const GUEST_DOOR: &str = "desktop";
+/// The signals of every home, with their first values.
+pub const SIGNALS: [(&str, &str); 2] = [("builds", "0"), ("mains", "online")];
+/// The requests of a quiet turn.
+const LOOK: [&str; 3] = ["/cluster/status", "/cluster/resources", "/cluster/tasks"];
+
+/// The input of a run: a simulated cluster, its policies, and the requests to the service.
+pub struct Home {
+    pub name: String,
+    pub world: World,
+    /// By file name; `policy.yaml` is used from the start.
+    pub policies: BTreeMap<String, Result<Policy, String>>,
+    pub mode: Mode,
+    pub here: Here,
+    /// The journal is on a real disk, and every commit waits for it.
+    pub on_disk: bool,
+    pub lasts: Duration,
+    /// In order of time.
+    pub events: Vec<(Duration, Event)>,
+    /// Events from the cluster's own script, for the log; `None` uses the log of the simulated
+    /// cluster.
+    pub faults: Option<Vec<(Duration, String)>>,
+}
+
+/// An event that affects the service.
+#[derive(Clone)]
+pub enum Event {
+    Asked {
+        ask: Command,
+        by: String,
+        confirmed: bool,
+    },
+    /// A request at the door of a host or of the guest.
+    Visit {
+        door: String,
+    },
+    /// The value of a signal from now on; `None` if it cannot be read.
+    Signal {
+        name: &'static str,
+        value: Option<&'static str>,
+    },
+    /// A list of the signal `price` arrives.
+    Prices(Vec<Period>),
+    /// The service is killed, and started again after this time.
+    Down {
+        lasting: Duration,
+    },
+    /// The owner pushes another policy.
+    Policy {
+        file: String,
+    },
+    /// From now on the journal refuses entries of these kinds, like a full disk; `None` accepts all
+    /// again.
+    Disk {
+        refuses: Option<Refused>,
+    },
+    /// A second `spot` starts in the same cluster, with the same token, and its own journal and
+    /// policies.
+    SecondSpot {
+        policy: String,
+    },
+}
+
+/// The entries for which a full disk has no space.
+#[derive(Clone, Copy, Debug)]
+pub enum Refused {
+    Everything,
+    /// Intents; without them no request may be sent.
+    Intents,
+    /// Results; without them the outcome must be looked up.
+    Answers,
+}
+
+impl Refused {
+    /// The SQL condition of the trigger.
+    fn condition(self) -> &'static str {
+        match self {
+            Refused::Everything => "true",
+            Refused::Intents => "json_extract(NEW.entry, '$.event.event') = 'intended'",
+            Refused::Answers => "json_extract(NEW.entry, '$.event.event') = 'answered'",
+        }
+    }
+}
+
+/// The point at which the service is stopped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stop {
+    /// Before the intent is on disk.
+    Unmeant,
+    /// After the intent is on disk, and before the request is sent.
+    Unasked,
+    /// After the request is sent, and before its answer is on disk.
+    Unanswered,
+}
+
+/// The number of the request since the start of the story, and the point.
+#[derive(Clone, Copy, Debug)]
+pub struct Halt {
+    pub request: usize,
+    pub stop: Stop,
+}
+
+/// One request as it was sent.
+#[derive(Clone, Debug)]
+pub struct Asked {
+    pub words: String,
+    pub packets: bool,
+    pub first_of_turn: bool,
+}
+
+/// The costs of a long run.
+#[derive(Clone, Debug, Default)]
+pub struct Life {
+    /// Turns in which nothing was in progress and no answer was expected, and their API calls.
+    pub quiet_turns: usize,
+    pub quiet_calls: usize,
+    /// Further calls while nothing was in progress, by path.
+    pub beside: BTreeMap<String, usize>,
+    /// The state at the start of each day.
+    pub days: Vec<Day>,
+    /// When each host came up and left, in local time.
+    pub came: Vec<(HostName, Timestamp)>,
+    pub left: Vec<(HostName, Timestamp)>,
+}
+
+/// The resources of the process.
+#[derive(Clone, Copy, Debug)]
+pub struct Day {
+    pub resident_kib: u64,
+    pub descriptors: usize,
+    pub ledger_bytes: usize,
+    pub journal_bytes: u64,
+}
+
+impl Day {
+    fn now(journal: &Path, ledger_bytes: usize) -> Day {
+        /// The page size in `/proc/self/statm`, on every machine that runs these tests.
+        const PAGE_KIB: u64 = 4;
+        let pages = std::fs::read_to_string("/proc/self/statm").unwrap_or_default();
+        let resident = pages.split(' ').nth(1).and_then(|pages| pages.parse::<u64>().ok());
+        let descriptors = std::fs::read_dir("/proc/self/fd").map_or(0, Iterator::count);
+        let size = |path: &Path| std::fs::metadata(path).map_or(0, |file| file.len());
+        let journal_bytes = size(journal) + size(&journal.with_extension("sqlite-wal"));
+        let resident_kib = resident.unwrap_or(0) * PAGE_KIB;
+        Day { resident_kib, descriptors, ledger_bytes, journal_bytes }
+    }
+}
+
+/// The result of a run.
+pub struct Played {
+    name: String,
+    pub turns: usize,
+    /// The status of the last turn.
+    status: Option<Status>,
+    journaled: Vec<Line>,
+    events: Vec<Line>,
+    pub asked: Vec<Asked>,
+    /// Every API call that changes something.
+    pub posts: Vec<String>,
+    /// The final state of the simulated cluster: its hosts, and where each guest runs.
+    pub end: String,
+    pub tally: Tally,
+    /// Changes in the last turns, which should have none.
+    unrest: Vec<String>,
+    pub life: Life,
+    /// Broken safety rules found by the observer: the rule, and a sentence.
+    found: Vec<(&'static str, String)>,
+    pub halted: bool,
+}
+
+impl Played {
+    pub fn kept_its_promises(&self) -> Result<(), String> {
+        let lost = self.tally.guests_lost;
+        let lost = (lost > 0).then(|| format!("{lost} guests were lost by a power-off"));
+        let found = self.found.iter().map(|(promise, what)| format!("{promise}: {what}"));
+        let broken: Vec<String> =
+            self.tally.promises_broken.iter().cloned().chain(lost).chain(found).collect();
+        if broken.is_empty() { Ok(()) } else { Err(format!("broken: {}", broken.join("; "))) }
+    }
+
+    /// How often each safety rule was broken, by name.
+    pub fn broken(&self) -> BTreeMap<String, u32> {
+        let mut broken = BTreeMap::new();
+        for (promise, times) in &self.tally.broken {
+            let name = serde_json::to_value(promise).expect("a promise has a name");
+            broken.insert(name.as_str().expect("a word").to_owned(), *times);
+        }
+        if self.tally.guests_lost > 0 {
+            *broken.entry("guests".to_owned()).or_default() += self.tally.guests_lost;
+        }
+        for (promise, _) in &self.found {
+            *broken.entry((*promise).to_owned()).or_default() += 1;
+        }
+        broken
+    }
+
+    /// Undertakings that are still open without a reason.
+    pub fn never_ended(&self) -> Vec<String> {
+        self.status.as_ref().map(watch::never_ended).unwrap_or_default()
+    }
+
+    pub fn settled(&self) -> Result<(), String> {
+        if self.unrest.is_empty() {
+            return Ok(());
+        }
+        Err(format!("the last turns still change something: {}", self.unrest.join("; ")))
+    }
+
+    /// What is blocked at the end: each sentence and its remedy.
+    pub fn holds(&self) -> Vec<(String, String)> {
+        let holds = self.status.iter().flat_map(|status| {
+            let hosts = status.hosts.iter().flat_map(|host| &host.holds);
+            status.holds.iter().chain(hosts)
+        });
+        holds.map(|hold| (hold.sentence.clone(), hold.remedy.to_string())).collect()
+    }
+
+    /// What is wanted but not done, without a reason.
+    pub fn left_undone(&self) -> Vec<String> {
+        self.status.as_ref().map(watch::left_undone).unwrap_or_default()
+    }
+
+    pub fn log(&self) -> String {
+        let told = log::written(&self.events, &self.journaled);
+        let Tally { wakes, power_offs, migrations, restarts, hibernations, shutdowns, .. } =
+            &self.tally;
+        let lost = self.tally.guests_lost;
+        let without = self.tally.seconds_without_quorum();
+        format!(
+            "{}\n{told}\n\
+             the world saw: wakes {wakes}, power-offs {power_offs}, migrations {migrations}, \
+             restarts {restarts}, hibernations {hibernations}, shutdowns {shutdowns}, \
+             guests lost {lost}, seconds without quorum {without}, bad luck {}\n{}",
+            self.name, self.tally.bad_luck, self.end
+        )
+    }
+}
+
+/// Plays `home` to its end, and stops the service once where `halt` says. A broken safety rule ends
+/// the run at once.
+pub fn play(home: Home, halt: Option<Halt>) -> Played {
+    played(home, Recorder::new(halt))
+}
+
+/// The same, but the run ends as soon as all work is done, nothing is planned, and nothing has
+/// changed for long enough; at the earliest after `earliest`.
+pub fn play_until_calm(home: Home, halt: Option<Halt>, earliest: Duration) -> Played {
+    played(home, Recorder { calm_from: Some(earliest), ..Recorder::new(halt) })
+}
+
+/// Plays a story file, and returns the verdicts on its expectations.
+pub fn play_story(story: &Story, halt: Option<Halt>) -> (Played, Vec<Verdict>) {
+    let policies = match story.home().policy {
+        PolicyUpdate::Valid { policy, .. } | PolicyUpdate::Remembered { policy, .. } => {
+            [("policy.yaml".to_owned(), Ok(*policy))].into()
+        }
+        PolicyUpdate::Refused { .. } => BTreeMap::new(),
+    };
+    let (name, turn_interval) = (story.name.clone(), Some(STRIDE));
+    let recorder = Recorder { name, policies, turn_interval, ..Recorder::new(halt) };
+    let recorder = Rc::new(recorder);
+    let (record, stage) = block_on_local(record_beside(story, &recorder));
+    (recorder.result(&stage), judge(story, &record))
+}
+
+fn played(home: Home, recorder: Recorder) -> Played {
+    let Home { name, world, policies, mode, here, on_disk, lasts, events, faults } = home;
+    let settings =
+        ServiceSettings { cluster: "home".into(), mode, here: here.clone(), price: None };
+    let recorder = Recorder { name: name.clone(), settings, policies, faults, ..recorder };
+    let recorder = Rc::new(if on_disk { recorder.on_disk() } else { recorder });
+    let events = events.into_iter().map(|(after, event)| (after, recorder.event(event))).collect();
+    let policy = recorder.news("policy.yaml");
+    let standing = Vec::new();
+    let (doors, truth) = (doors(&world), None);
+    let signals =
+        SIGNALS.map(|(name, value)| (name.to_owned(), Some(value.to_owned().into()))).into();
+    let home = play::Scenario {
+        name,
+        world,
+        initial_entries: standing,
+        policy,
+        mode,
+        here,
+        doors,
+        signals,
+        lasts,
+        events,
+        truth,
+    };
+    let stage = block_on_local(play::play(home, &recorder));
+    recorder.result(&stage)
+}
+
+/// A door for each host, named like it, and one for the guest that migrates.
+fn doors(world: &World) -> BTreeMap<String, Door> {
+    let door = |behind| Door::new(behind, Duration::from_secs(300));
+    let hosts = world.hosts().map(|host| host.name.clone());
+    let hosts = hosts.map(|host| (host.to_string(), door(DoorTarget::Host(host))));
+    hosts.chain([(GUEST_DOOR.to_owned(), door(DoorTarget::Guest(Vmid(101))))]).collect()
+}
+
+/// Observes the service: counts its requests, and stops it at the chosen one.
+struct Recorder {
+    name: String,
+    settings: ServiceSettings,
+    policies: BTreeMap<String, Result<Policy, String>>,
+    faults: Option<Vec<(Duration, String)>>,
+    halt: Option<Halt>,
+    calm_from: Option<Duration>,
+    turn_interval: Option<Duration>,
+    journal: PathBuf,
+    _folder: tempfile::TempDir,
+    asked: RefCell<Vec<Asked>>,
+    posts: RefCell<Vec<String>>,
+    /// The paths of all API calls in this turn.
+    calls: RefCell<Vec<String>>,
+    /// How many changes had been requested before this turn.
+    posted: Cell<usize>,
+    /// Whether the first request of this turn has been sent.
+    turn_asked: Cell<bool>,
+    halted: Cell<bool>,
+    /// The service is being stopped: no further requests are sent.
+    stopping: Cell<bool>,
+    stopped: Notify,
+    watch: Watch,
+    turns: RefCell<Turns>,
+}
+
+/// The totals of all turns.
+#[derive(Default)]
+struct Turns {
+    count: usize,
+    unrest: Vec<String>,
+    life: Life,
+    status: Option<Status>,
+    /// When something last changed or a request was sent.
+    stirred: Duration,
+    /// The next turn comes early, because an answer is expected or work is in progress.
+    awaits: bool,
+    /// How often the end was postponed.
+    put_off: usize,
+    /// When work was last in progress.
+    busy: Option<Duration>,
+}
+
+impl Recorder {
+    fn new(halt: Option<Halt>) -> Recorder {
+        let folder = tempfile::tempdir_in(memory_folder()).expect("a folder for the journal");
+        let journal = folder.path().join("journal.sqlite");
+        let (mode, here) = (Mode::Act, Here::Unknown);
+        Recorder {
+            name: String::new(),
+            settings: ServiceSettings { cluster: "home".into(), mode, here, price: None },
+            policies: BTreeMap::new(),
+            faults: None,
+            halt,
+            calm_from: None,
+            turn_interval: None,
+            watch: Watch::new(&journal),
+            journal,
+            _folder: folder,
+            asked: RefCell::default(),
+            posts: RefCell::default(),
+            calls: RefCell::default(),
+            posted: Cell::new(0),
+            turn_asked: Cell::new(false),
+            halted: Cell::new(false),
+            stopping: Cell::new(false),
+            stopped: Notify::new(),
+            turns: RefCell::new(Turns { awaits: true, ..Turns::default() }),
+        }
+    }
+
+    /// Puts the journal on a real disk, so that every commit waits.
+    fn on_disk(self) -> Recorder {
+        let folder = tempfile::tempdir().expect("a folder for the journal");
+        let journal = folder.path().join("journal.sqlite");
+        Recorder { watch: Watch::new(&journal), journal, _folder: folder, ..self }
+    }
+
+    /// Converts an event for the player.
+    fn event(self: &Rc<Recorder>, event: Event) -> play::ScenarioEvent {
+        let recorder = self.clone();
+        match event {
+            Event::Asked { ask, by, confirmed } => {
+                play::ScenarioEvent::Command { ask, by, confirmed }
+            }
+            Event::Visit { door } => play::ScenarioEvent::Visit(door),
+            Event::Signal { name, value } => play::ScenarioEvent::Signal(
+                name.to_owned(),
+                value.map(|value| value.to_owned().into()),
+            ),
+            Event::Prices(list) => {
+                play::ScenarioEvent::Signal("price".into(), Some(SignalValues::List(list)))
+            }
+            Event::Down { lasting } => play::ScenarioEvent::Down { lasting },
+            Event::Policy { file } => play::ScenarioEvent::Policy(self.news(&file)),
+            Event::Disk { refuses } => {
+                play::ScenarioEvent::Custom(Rc::new(move |_| recorder.disk(refuses)))
+            }
+            Event::SecondSpot { policy } => play::ScenarioEvent::Custom(Rc::new(move |stage| {
+                recorder.second_spot(stage, &policy)
+            })),
+        }
+    }
+
+    /// Runs beside the first one until the end; only its requests appear in the log.
+    fn second_spot(&self, stage: &Simulation, policy: &str) {
+        let (transport, clock) = (stage.transport(), stage.clock.clone());
+        let live = PveBackend::new(transport, stage.waker(), clock, stage.endpoints());
+        let store = Journal::open(&self.second_journal(), "home", "second").expect("a journal");
+        let settings = self.settings.clone();
+        let mut inbox = Inbox { policy: Some(self.news(policy)), ..Inbox::default() };
+        tokio::task::spawn_local(async move {
+            let mut service = Service::new(live, store, settings);
+            loop {
+                let report = service.turn(std::mem::take(&mut inbox)).await;
+                service.backend().wait_until(report.revisit).await;
+            }
+        });
+    }
+
+    fn second_journal(&self) -> PathBuf {
+        self.journal.with_file_name("second.sqlite")
+    }
+
+    /// Guests that `spot` starts by their rule: batch work, and those with windows.
+    fn started_by_rule(&self, world: &World) -> Vec<Vmid> {
+        let starts = |rule: &GuestRule| rule.preemptible || !rule.run.is_empty();
+        let by_rule = |guest: &&Guest| {
+            let (vmid, kind, tags) = (guest.vmid, guest.kind, &guest.tags());
+            let (name, pool) = (Some(guest.name.as_str()), guest.pool());
+            let traits = GuestTraits { vmid, kind, name, tags, pool };
+            let mut policies = self.policies.values().flatten();
+            policies.any(|policy| policy.guest_rule(&traits).is_some_and(starts))
+        };
+        world.guests().filter(by_rule).map(|guest| guest.vmid).collect()
+    }
+
+    fn news(&self, file: &str) -> PolicyUpdate {
+        match self.policies.get(file).expect("the home has this policy") {
+            Ok(policy) => {
+                PolicyUpdate::Valid { policy: Box::new(policy.clone()), commit: file.into() }
+            }
+            Err(sentence) => PolicyUpdate::Refused { sentence: sentence.clone() },
+        }
+    }
+
+    /// Fills the disk for some entries, or frees it: a trigger refuses them during a turn, like a
+    /// full disk.
+    fn disk(&self, refuses: Option<Refused>) {
+        let journal = rusqlite::Connection::open(&self.journal).expect("the journal opens");
+        let free = "DROP TRIGGER IF EXISTS full;".to_owned();
+        let fill = refuses.map_or(String::new(), |refused| {
+            let condition = refused.condition();
+            format!(
+                "CREATE TRIGGER full BEFORE INSERT ON entries WHEN {condition}
+                 BEGIN SELECT RAISE(ABORT, 'the disk is full'); END;"
+            )
+        });
+        journal.execute_batch(&(free + &fill)).expect("the journal takes a trigger");
+    }
+
+    /// For a stop before the intents of a turn are on disk: removes them, as if they had never been
+    /// written.
+    fn lose_intents(&self) {
+        if self.halt.is_none_or(|halt| halt.stop != Stop::Unmeant) {
+            return;
+        }
+        let journal = rusqlite::Connection::open(&self.journal).expect("the journal opens");
+        // The batch is at the end: begun undertakings and intents with the same time.
+        let last_other = "SELECT coalesce(max(seq), 0) FROM entries WHERE NOT (
+                kind = 'begun'
+                OR (kind = 'progress' AND json_extract(entry, '$.event.event') = 'intended'))";
+        let lost = journal
+            .execute(&format!("DELETE FROM entries WHERE seq > ({last_other})"), [])
+            .expect("rows can be deleted");
+        assert!(lost > 0, "there was an intent at the journal's end");
+    }
+
+    fn result(&self, stage: &Simulation) -> Played {
+        let turns = self.turns.borrow();
+        let journal = Journal::read_only(&self.journal).expect("the journal opens");
+        let kept = journal.history(&HistoryFilter::default()).expect("the journal can be read");
+        let journaled = kept.iter().map(|kept| {
+            let shown = entry_view(kept);
+            Line::journaled(kept.monotonic, kept.at, shown.who.as_str(), &shown.sentence)
+        });
+        let world = stage.world();
+        let events: Vec<Line> = match &self.faults {
+            Some(lines) => lines
+                .iter()
+                .map(|(after, what)| Line::events(*after, stage.start + *after, what))
+                .collect(),
+            None => {
+                let told = world.story().iter().map(|told| {
+                    let after = Duration::try_from(told.at.duration_since(stage.start));
+                    let after = after.unwrap_or_default();
+                    Line::events(after, told.at, &format!("{}: {}", told.who, told.what))
+                });
+                told.collect()
+            }
+        };
+        let second = self.second_journal();
+        let second = second.exists().then(|| {
+            let journal = Journal::read_only(&second).expect("the journal opens");
+            journal.history(&HistoryFilter::default()).expect("the journal can be read")
+        });
+        let asked = second.iter().flatten().filter_map(|kept| {
+            let shown = entry_view(kept).sentence;
+            let asks = shown.strip_prefix("asks: ")?;
+            let after = Duration::try_from(kept.at.duration_since(stage.start)).ok()?;
+            Some(Line::events(after, kept.at, &format!("the second spot asks: {asks}")))
+        });
+        let events = events.into_iter().chain(asked).collect();
+        let came = kept.iter().filter_map(|kept| match &kept.entry {
+            Entry::HostJoined { host, .. } => Some((host.clone(), kept.at)),
+            _ => None,
+        });
+        let left = kept.iter().filter_map(|kept| match &kept.entry {
+            Entry::HostLeft { host, .. } => Some((host.clone(), kept.at)),
+            _ => None,
+        });
+        let life = Life { came: came.collect(), left: left.collect(), ..turns.life.clone() };
+        Played {
+            name: self.name.clone(),
+            turns: turns.count,
+            status: turns.status.clone(),
+            journaled: journaled.collect(),
+            events,
+            asked: self.asked.borrow().clone(),
+            posts: self.posts.borrow().clone(),
+            end: standing(&world),
+            tally: world.tally(),
+            unrest: turns.unrest.clone(),
+            life,
+            found: self.watch.found(),
+            halted: self.halted.get(),
+        }
+    }
+}
+
+impl Hooks for Recorder {
+    fn journal(&self, before: Option<JournalStore>) -> JournalStore {
+        drop(before);
+        if self.stopping.replace(false) {
+            self.lose_intents();
+        }
+        Journal::open(&self.journal, "home", "test").expect("the journal opens")
+    }
+
+    fn turn_interval(&self) -> Option<Duration> {
+        self.turn_interval
+    }
+
+    /// Records every call that changes something.
+    fn sends(&self, call: &Call) {
+        self.calls.borrow_mut().push(call.path.clone());
+        if call.method != Method::Get {
+            let params: Vec<String> =
+                call.params.iter().map(|(name, value)| format!("{name}={value}")).collect();
+            let method = call.method.as_str();
+            let post = format!("{method} {} {}", call.path, params.join(" "));
+            self.posts.borrow_mut().push(post);
+        }
+    }
+
+    async fn asks(
+        &self,
+        request: &Request,
+        asked: impl Future<Output = RequestResult>,
+    ) -> RequestResult {
+        if self.stopping.get() {
+            return std::future::pending().await;
+        }
+        self.watch.leaves(request);
+        let here = {
+            let mut asked = self.asked.borrow_mut();
+            let packets = matches!(request, Request::Wake { .. });
+            let first_of_turn = !self.turn_asked.replace(true);
+            asked.push(Asked { words: request.to_string(), packets, first_of_turn });
+            self.halt.filter(|halt| halt.request == asked.len() - 1)
+        };
+        match here.map(|halt| halt.stop) {
+            None => return asked.await,
+            Some(Stop::Unmeant | Stop::Unasked) => {}
+            Some(Stop::Unanswered) => drop(asked.await),
+        }
+        self.halted.set(true);
+        self.stopping.set(true);
+        self.stopped.notify_one();
+        std::future::pending().await
+    }
+
+    async fn stops(&self) {
+        self.stopped.notified().await;
+    }
+
+    fn begins(&self, stage: &Simulation, asks: &[Submission]) {
+        asks.iter().for_each(|asking| self.watch.asked(&asking.command));
+        self.watch.died(stage.world().died());
+        self.watch.died(self.started_by_rule(&stage.world()).into_iter());
+        self.watch.went_with_host(stage.world().went_with_host());
+        self.turn_asked.set(false);
+        self.posted.set(self.posts.borrow().len());
+        self.calls.borrow_mut().clear();
+    }
+
+    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+        let turns = &mut *self.turns.borrow_mut();
+        let (now, report) = (turn.at, turn.report);
+        let mut lasts = lasts;
+        // Energy is counted for ever.
+        let entries = report.entries.iter().map(|kept| &kept.entry);
+        let changes = entries.filter(|entry| !matches!(entry, Entry::EnergyCounted { .. }));
+        let changes = changes.map(ToString::to_string);
+        let asked = self.posts.borrow()[self.posted.get()..].to_vec();
+        let asked: Vec<String> = changes.chain(asked).collect();
+        let rests = report.revisit.monotonic.saturating_sub(stage.clock.now().monotonic);
+        let awaited = std::mem::replace(&mut turns.awaits, rests < QUIET);
+        if asked.is_empty() && rests >= QUIET {
+            let calls = self.calls.borrow();
+            // Without quorum, `spot` also asks another member, to find out which of them is cut
+            // off.
+            if !awaited && report.status().quorate != Some(false) {
+                turns.life.quiet_turns += 1;
+                turns.life.quiet_calls += calls.len();
+            }
+            for path in calls.iter().filter(|path| !LOOK.contains(&path.as_str())) {
+                *turns.life.beside.entry(path.clone()).or_default() += 1;
+            }
+        }
+        if !asked.is_empty() {
+            turns.stirred = now;
+        }
+        if now >= lasts.saturating_sub(QUIET_AT_THE_END) {
+            turns.unrest.extend(asked);
+            // A failed action is retried after a pause, which is no fault.
+            let left = lasts.saturating_sub(now);
+            let is_storm = self.faults.is_none();
+            // The end of recent work is no fault either.
+            let lately = turns.busy.is_some_and(|busy| now < busy + A_MOMENT);
+            let goes_on = lately || ends_within(&report.published, left);
+            if is_storm && turns.put_off < PUT_OFF_AT_MOST && goes_on {
+                lasts += PUT_OFF;
+                turns.put_off += 1;
+                turns.unrest.clear();
+            }
+        }
+        if !report.published.status.undertakings.is_empty() {
+            turns.busy = Some(now);
+        }
+        turns.count += 1;
+        if now >= DAY * u32::try_from(turns.life.days.len()).expect("some days") {
+            let ledger = serde_json::to_string(turn.store.ledger()).expect("JSON");
+            turns.life.days.push(Day::now(&self.journal, ledger.len()));
+        }
+        self.watch.turned(&report.published);
+        turns.status = Some(report.status().clone());
+        let broken =
+            !stage.world().tally().promises_broken.is_empty() || self.watch.found_something();
+        let calm = self.calm_from.is_some_and(|earliest| now >= earliest)
+            && !turn.more_to_come
+            && now >= turns.stirred + QUIET_AT_THE_END
+            && watch::is_idle(&report.published);
+        if broken || calm { now } else { lasts }
+    }
+}
+
+/// Whether something is in progress, or a pause or a host's reason ends within `left`.
+fn ends_within(picture: &Published, left: Duration) -> bool {
+    let (at, holds) = (picture.status.at, &picture.plan.holds);
+    let busy = !picture.status.undertakings.is_empty();
+    let reasons = picture.status.hosts.iter().flat_map(|host| &host.reasons);
+    let mut ends = holds.iter().map(|hold| hold.until).chain(reasons.map(|reason| reason.until));
+    busy || ends.any(|until| until.is_some_and(|until| until <= at + left))
+}
+
+/// The actual state of the simulated cluster.
+pub fn standing(world: &World) -> String {
+    let mut text = String::new();
+    for host in world.hosts() {
+        let mut guests = Vec::new();
+        for guest in world.guests().filter(|guest| guest.host == host.name) {
+            let lock = guest.lock.as_ref().map(|lock| format!(" ({lock})")).unwrap_or_default();
+            guests.push(format!("{} {}{lock}", guest.vmid, guest.run.word()));
+        }
+        let phase = format!("{:?}", host.phase).to_lowercase();
+        text += &format!("{} is {phase}: {}\n", host.name, guests.join(", "));
+    }
+    text
+}
+
+/// A test's journal need not survive a power cut, so it is kept in memory, where commits are fast.
+fn memory_folder() -> PathBuf {
+    let memory = Path::new("/dev/shm");
+    if memory.is_dir() { memory.to_owned() } else { std::env::temp_dir() }
+}
