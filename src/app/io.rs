@@ -1,6 +1,7 @@
 //! What `spot` reads and switches beside the PVE API: packets, programs, devices and git.
 
 pub mod checks;
+pub mod http;
 pub mod machines;
 pub mod policy_source;
 pub mod process;

@@ -53,14 +53,23 @@ impl Drop for Server {
     }
 }
 
-/// The output of `spot notify`; `trusted` is the file of accepted CAs.
+/// The output of `spot notify` for a mail; `trusted` is the file of accepted CAs.
 fn notify_output(folder: &Path, port: u16, tls: &str, trusted: &str) -> String {
+    let mail = format!(
+        "mail: {{ server: \"localhost:{port}\", tls: {tls}, from: \"spot@example.org\", to: \
+         [\"ada@example.org\"] }}"
+    );
+    notify_by(folder, &mail, trusted)
+}
+
+fn notify_by(folder: &Path, channel: &str, trusted: &str) -> String {
+    fs::write(folder.join("token"), "11111111-2222-3333-4444-555555555555").expect("written");
+    fs::set_permissions(folder.join("token"), fs::Permissions::from_mode(0o600)).expect("set");
     let pin = ["AB"; 32].join(":");
     let config = format!(
         "hosts:\n  host1: {{ url: \"https://127.0.0.1:1\", pins: [\"{pin}\"] }}\n\
          token: {{ id: \"spot@pve!spot\", file: token }}\npolicies: policies\nstate: state\n\
-         socket: spot.sock\nnotices:\n  - mail: {{ server: \"localhost:{port}\", tls: {tls}, from: \
-         \"spot@example.org\", to: [\"ada@example.org\"] }}\n"
+         socket: spot.sock\nwake_only: [\"127.0.0.1:9\"]\nnotices:\n  - {channel}\n"
     );
     fs::write(folder.join("spot.yaml"), config).expect("written");
     let output = Command::new(env!("CARGO_BIN_EXE_spot"))
@@ -82,6 +91,20 @@ fn papers(folder: &TempDir, name: &str) {
 }
 
 #[test]
+fn a_webhook_over_plain_http_needs_no_ca() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a port is free");
+    let webhook = format!("webhook: http://{}/", listener.local_addr().expect("it is bound"));
+    std::thread::spawn(move || {
+        let (mut peer, _) = listener.accept().expect("a client");
+        // The default template is one JSON object.
+        BufReader::new(&peer).read_until(b'}', &mut Vec::new()).expect("a request");
+        peer.write_all(b"HTTP/1.1 204 No Content\r\n\r\n").expect("it waits");
+    });
+    assert_eq!(notify_by(folder.path(), &webhook, "/dev/null"), "webhook: told");
+}
+
+#[test]
 fn a_real_mail_server_accepts_the_mail_and_is_verified() {
     if !Path::new(SERVER).exists() {
         // Written directly to stderr, because the test harness hides the output of passing tests.
@@ -90,8 +113,6 @@ fn a_real_mail_server_accepts_the_mail_and_is_verified() {
     }
     let folder = tempfile::tempdir().expect("a folder");
     let path = folder.path();
-    fs::write(path.join("token"), "11111111-2222-3333-4444-555555555555").expect("written");
-    fs::set_permissions(path.join("token"), fs::Permissions::from_mode(0o600)).expect("set");
     papers(&folder, "own");
     papers(&folder, "strange");
     for (tls, arguments) in [

@@ -20,6 +20,7 @@ use spot_model::{Answer, Gap, HostName, Moment, Observation, Question, StampedAn
 use tokio::process::Command;
 use tokio::task::JoinSet;
 
+use crate::io::http::{self, Proxy};
 use crate::io::process::ProcessGroup;
 
 /// The placeholder for the host's name in a command or URL.
@@ -189,13 +190,7 @@ async fn run(words: &[String], host: &HostName) -> Result<bool, String> {
 /// No message contains the URL, because it may include a secret and the web page shows the message.
 async fn get(url: &str, within: Duration) -> Result<bool, String> {
     let told = |why: reqwest::Error| format!("its URL gave no answer: {}", why.without_url());
-    // Fails if a provider is already installed, which is fine.
-    let _ = rustls::crypto::ring::default_provider().install_default();
-    let client = reqwest::Client::builder()
-        .timeout(within)
-        .redirect(reqwest::redirect::Policy::none())
-        .build()
-        .map_err(told)?;
+    let client = http::client(Proxy::FromEnvironment).timeout(within).build().map_err(told)?;
     let status = client.get(url).send().await.map_err(told)?.status().as_u16();
     match status {
         200 => Ok(true),

@@ -16,6 +16,7 @@ use serde_json::json;
 use spot_backend::connection_error::describe;
 
 use super::{Notice, Severity, Token};
+use crate::io::http::{Proxy, USER_AGENT, cause, client};
 
 /// The time limit of a request, which no channel needs in full.
 const LIMIT: Duration = Duration::from_secs(15);
@@ -195,7 +196,10 @@ async fn post(
     secret: Option<(&'static str, String)>,
     body: String,
 ) -> Result<(), SendError> {
-    let client = client().map_err(SendError::Later)?;
+    let later = |why| SendError::Later(cause(why));
+    // A new client each time: notices are rare, so open connections would be useless.
+    let client = client(Proxy::FromEnvironment).timeout(LIMIT).user_agent(USER_AGENT);
+    let client = client.build().map_err(later)?;
     let mut request = client.post(url).header("content-type", "application/json").body(body);
     if let Some((name, value)) = secret {
         let mut value = http::HeaderValue::from_str(&value)
@@ -203,8 +207,7 @@ async fn post(
         value.set_sensitive(true);
         request = request.header(name, value);
     }
-    let answer =
-        request.send().await.map_err(|why| SendError::Later(describe(&why.without_url())))?;
+    let answer = request.send().await.map_err(later)?;
     let status = answer.status();
     // Temporary refusals: too early, too many requests, timeout.
     let passes = matches!(status.as_u16(), 408 | 425 | 429);
@@ -218,19 +221,6 @@ async fn post(
         }
         status => Err(SendError::Later(format!("it answers {status}"))),
     }
-}
-
-/// A new client each time: notices are rare, so open connections would be useless.
-fn client() -> Result<reqwest::Client, String> {
-    // An error means that a provider is already installed.
-    let _ = rustls::crypto::ring::default_provider().install_default();
-    reqwest::Client::builder()
-        .timeout(LIMIT)
-        // A redirect would send the notice to a server that the owner has not chosen.
-        .redirect(reqwest::redirect::Policy::none())
-        .user_agent(concat!("spot/", env!("CARGO_PKG_VERSION")))
-        .build()
-        .map_err(|why| describe(&why))
 }
 
 impl Mail {

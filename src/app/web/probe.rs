@@ -12,6 +12,7 @@ use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout};
 
 use super::auth;
+use crate::io::http::{Proxy, cause, client};
 
 /// The service is in the same network, so a later answer is none.
 const WITHIN: Duration = Duration::from_secs(3);
@@ -65,18 +66,8 @@ pub(super) async fn connect(address: &str) -> Result<TcpStream, String> {
 /// A login page or a 401 is an answer; a service that still loads says 503. Errors omit the URL,
 /// because visitors read them.
 async fn get(url: &str) -> Result<(), String> {
-    let cause = |fault: reqwest::Error| {
-        let fault = fault.without_url();
-        let first: &dyn std::error::Error = &fault;
-        std::iter::successors(Some(first), |one| one.source()).last().unwrap_or(first).to_string()
-    };
-    // An error means that a provider is already installed.
-    let _ = rustls::crypto::ring::default_provider().install_default();
-    let client = reqwest::Client::builder()
-        .redirect(reqwest::redirect::Policy::none())
-        .no_proxy()
-        .timeout(WITHIN);
-    // Without TLS it also works on a machine that has no certificates of authorities.
+    let client = client(Proxy::Never).timeout(WITHIN);
+    // Plain HTTP is spared the loading of the system's CAs, twice a second.
     let client = if url.starts_with("http://") { client.tls_certs_only([]) } else { client };
     let status = client.build().map_err(cause)?.get(url).send().await.map_err(cause)?.status();
     if status.is_server_error() { Err(status.to_string()) } else { Ok(()) }

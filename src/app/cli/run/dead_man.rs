@@ -9,21 +9,22 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use spot_backend::connection_error::describe;
 use spot_backend::{Clock, RealClock, WorkGuard};
 use spot_planner::status::Published;
 use tokio::sync::watch;
 
 use crate::config::DeadMan;
+use crate::io::http::{Proxy, USER_AGENT, cause, client};
 
 /// Longer than any such service takes to answer; turns never wait for it.
 const LIMIT: Duration = Duration::from_secs(10);
 
 /// Calls the monitor after each turn, until the service ends.
 pub(super) async fn call(dead_man: DeadMan, mut turns: watch::Receiver<Arc<Published>>) {
-    let client = match client() {
+    let client = match client(Proxy::FromEnvironment).timeout(LIMIT).user_agent(USER_AGENT).build()
+    {
         Ok(client) => client,
-        Err(why) => return tracing::error!("the dead man's URL cannot be called: {why}"),
+        Err(why) => return tracing::error!("the dead man's URL cannot be called: {}", cause(why)),
     };
     let clock = RealClock::new(true);
     let mut heard = true;
@@ -34,7 +35,7 @@ pub(super) async fn call(dead_man: DeadMan, mut turns: watch::Receiver<Arc<Publi
         let now = match client.get(dead_man.url.reveal()).send().await {
             Ok(answer) if answer.status().is_success() => Ok(()),
             Ok(answer) => Err(format!("it answers {}", answer.status())),
-            Err(why) => Err(describe(&why.without_url())),
+            Err(why) => Err(cause(why)),
         };
         match (&now, heard) {
             (Err(why), true) => tracing::warn!("the dead man's URL does not hear us: {why}"),
@@ -48,17 +49,4 @@ pub(super) async fn call(dead_man: DeadMan, mut turns: watch::Receiver<Arc<Publi
             let _rested = clock.rest_until(began + every, WorkGuard::untracked()).await;
         }
     }
-}
-
-fn client() -> Result<reqwest::Client, String> {
-    // An error means that a provider is installed already.
-    let _ = rustls::crypto::ring::default_provider().install_default();
-    reqwest::Client::builder()
-        .timeout(LIMIT)
-        // The target of a redirect would learn the URL, and a login page is no monitor.
-        .redirect(reqwest::redirect::Policy::none())
-        .referer(false)
-        .user_agent(concat!("spot/", env!("CARGO_PKG_VERSION")))
-        .build()
-        .map_err(|why| describe(&why))
 }

@@ -20,6 +20,7 @@ use tokio::time::timeout;
 
 use super::setup::MachinesConfig;
 use crate::io::checks::HANDED_ON;
+use crate::io::http::{Proxy, cause};
 use crate::io::process::ProcessGroup;
 
 /// Shorter than the limit of any call, so that a machine that is off is never "lost".
@@ -38,8 +39,6 @@ pub struct RealLink {
 impl RealLink {
     /// Prepares the clients; sends nothing.
     pub fn new(setup: &MachinesConfig) -> Result<RealLink, String> {
-        // An error means that a provider is already installed.
-        let _ = rustls::crypto::ring::default_provider().install_default();
         let mut clients = BTreeMap::new();
         for (name, _) in setup.addresses() {
             let client = client(setup, name).map_err(|why| format!("{name}: {why}"))?;
@@ -50,24 +49,16 @@ impl RealLink {
 }
 
 fn client(setup: &MachinesConfig, name: &str) -> Result<reqwest::Client, String> {
-    let builder = || {
-        reqwest::Client::builder()
-            .no_proxy()
-            .redirect(reqwest::redirect::Policy::none())
-            .retry(reqwest::retry::never())
-            .connect_timeout(CONNECT_LIMIT)
-            .pool_max_idle_per_host(0)
-            .http1_title_case_headers()
-    };
-    let pinned = |pins| {
-        let tls = spot_pve::tls_config(&Trust::Pins(pins))?;
-        builder().tls_backend_preconfigured(tls).build().map_err(|why| describe(&why))
-    };
-    match setup.pins.get(name) {
-        Some(pins) => pinned(pins.clone()),
-        // On a system without any CA, plain HTTP works and no certificate is accepted.
-        None => builder().build().or_else(|_| pinned(Vec::new())),
+    let mut builder = crate::io::http::client(Proxy::Never)
+        .retry(reqwest::retry::never())
+        .connect_timeout(CONNECT_LIMIT)
+        .pool_max_idle_per_host(0)
+        .http1_title_case_headers();
+    if let Some(pins) = setup.pins.get(name) {
+        let tls = spot_pve::tls_config(&Trust::Pins(pins.clone()))?;
+        builder = builder.tls_backend_preconfigured(tls);
     }
+    builder.build().map_err(cause)
 }
 
 fn fault(to: &str, error: reqwest::Error) -> TransportError {

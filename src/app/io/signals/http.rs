@@ -2,10 +2,10 @@
 //! plug.
 
 use serde_json::Value;
-use spot_backend::connection_error::describe;
 use spot_pve::Secret;
 
 use super::SignalRequest;
+use crate::io::http::{Proxy, USER_AGENT, cause, client};
 
 /// The size limit of an answer.
 const LARGEST_BYTES: usize = 1 << 20;
@@ -18,14 +18,7 @@ const SECRET_AT_LEAST: usize = 6;
 
 /// Returns the body of the answer. Errors omit the URL, because it may contain a key.
 pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
-    // An error means that a provider is already installed.
-    let _ = rustls::crypto::ring::default_provider().install_default();
-    let client = reqwest::Client::builder()
-        // The target of a redirect would receive the token.
-        .redirect(reqwest::redirect::Policy::none())
-        .user_agent(concat!("spot/", env!("CARGO_PKG_VERSION")))
-        .build()
-        .map_err(failed)?;
+    let client = client(Proxy::FromEnvironment).user_agent(USER_AGENT).build().map_err(cause)?;
     let url = encoded(request.url.reveal());
     let asked = match &request.post {
         Some(body) => {
@@ -37,9 +30,9 @@ pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
     if let Some(token) = &request.token {
         asked = asked.bearer_auth(token.reveal());
     }
-    let mut answer = asked.send().await.map_err(failed)?;
+    let mut answer = asked.send().await.map_err(cause)?;
     let mut body = Vec::new();
-    while let Some(part) = answer.chunk().await.map_err(failed)? {
+    while let Some(part) = answer.chunk().await.map_err(cause)? {
         body.extend_from_slice(&part);
         if body.len() > LARGEST_BYTES {
             return Err("the answer is larger than 1 MiB".into());
@@ -102,10 +95,6 @@ fn explanation(body: &str) -> Option<String> {
     let said: Vec<&str> = said.split_whitespace().collect();
     let said: String = said.join(" ").chars().take(LONGEST_EXPLANATION).collect();
     (!said.is_empty()).then_some(said)
-}
-
-fn failed(error: reqwest::Error) -> String {
-    describe(&error.without_url())
 }
 
 /// The value at a JSON pointer, or the whole body without one. A list counts as its length.
