@@ -10,25 +10,22 @@
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::process::Stdio;
 use std::rc::Rc;
 use std::time::Duration;
 
 use spot_backend::Backend;
+use spot_backend::link::Program;
 use spot_model::request::{Request, RequestResult};
 use spot_model::{Answer, Gap, HostName, Moment, Observation, Question, StampedAnswer};
-use tokio::process::Command;
 use tokio::task::JoinSet;
 
 use crate::io::http::{self, Proxy};
-use crate::io::process::ProcessGroup;
+use crate::io::process;
 
 /// The placeholder for the host's name in a command or URL.
 const HOST: &str = "{host}";
 /// The maximum number of concurrent checks; others start with a later observation.
 const AT_ONCE: usize = 8;
-/// The environment variables passed to a program, in addition to `SPOT_HOST`.
-pub const HANDED_ON: [&str; 6] = ["PATH", "HOME", "LANG", "LC_ALL", "TZ", "SSH_AUTH_SOCK"];
 /// Older answers are dropped.
 const FORGET_AFTER: Duration = Duration::from_secs(600);
 
@@ -145,41 +142,18 @@ impl<S: Backend> Backend for WithChecks<S> {
 
 /// Whether a host is busy according to one check.
 pub async fn busy(check: &BusyCheck, host: &HostName) -> Result<bool, String> {
-    let work = async {
-        match &check.method {
-            CheckMethod::Run(words) => run(words, host).await,
-            CheckMethod::Url(url) => get(&url.replace(HOST, host.as_str()), check.timeout).await,
-        }
-    };
-    match tokio::time::timeout(check.timeout, work).await {
-        Ok(said) => said,
-        Err(_elapsed) => Err(format!("it did not end within {} s", check.timeout.as_secs())),
+    match &check.method {
+        CheckMethod::Run(words) => run(words, host, check.timeout).await,
+        CheckMethod::Url(url) => get(&url.replace(HOST, host.as_str()), check.timeout).await,
     }
 }
 
-async fn run(words: &[String], host: &HostName) -> Result<bool, String> {
+async fn run(words: &[String], host: &HostName, limit: Duration) -> Result<bool, String> {
     let words: Vec<String> = words.iter().map(|word| word.replace(HOST, host.as_str())).collect();
-    let Some((program, arguments)) = words.split_first() else {
-        return Err("it names no program".into());
-    };
-    // The service's full environment may contain the token's secret, so it is not passed on.
-    let handed_on = HANDED_ON.iter().filter_map(|name| Some((name, std::env::var_os(name)?)));
-    let mut child = Command::new(program)
-        .args(arguments)
-        .env_clear()
-        .envs(handed_on)
-        .env("SPOT_HOST", host.as_str())
-        .stdin(Stdio::null())
-        .stdout(Stdio::null())
-        .stderr(Stdio::null())
-        .process_group(0)
-        .kill_on_drop(true)
-        .spawn()
-        .map_err(|why| format!("{program} cannot be run: {why}"))?;
-    let mut group = ProcessGroup::of(&child);
-    let status = child.wait().await.map_err(|why| format!("{program} was lost: {why}"))?;
-    group.disarm();
-    match status.code() {
+    let program = words.first().cloned().unwrap_or_default();
+    let environment = vec![("SPOT_HOST", host.to_string())];
+    let ran = process::run(Program { words, environment, limit }).await;
+    match ran.map_err(|fault| fault.to_string())?.code {
         Some(0) => Ok(true),
         Some(1) => Ok(false),
         Some(code) => Err(format!("{program} ended with {code}, which is neither 0 nor 1")),
@@ -189,7 +163,10 @@ async fn run(words: &[String], host: &HostName) -> Result<bool, String> {
 
 /// No message contains the URL, because it may include a secret and the web page shows the message.
 async fn get(url: &str, within: Duration) -> Result<bool, String> {
-    let told = |why: reqwest::Error| format!("its URL gave no answer: {}", why.without_url());
+    let told = |why: reqwest::Error| match why.is_timeout() {
+        true => format!("it did not end within {} s", within.as_secs()),
+        false => format!("its URL gave no answer: {}", why.without_url()),
+    };
     let client = http::client(Proxy::FromEnvironment).timeout(within).build().map_err(told)?;
     let status = client.get(url).send().await.map_err(told)?.status().as_u16();
     match status {

@@ -1,12 +1,88 @@
-//! A program and all processes that it starts, ended together.
+//! The one runner of programs, beside that of git: a clean environment, a process group of its
+//! own, and a time limit.
 //!
 //! Processes that a script or `git` starts (`ssh`, `index-pack`, the other end of a pipe) are not
 //! children of `spot`. If only the program itself were killed they would remain, more at every try,
 //! until no new process or thread could be started.
 
+use std::pin::pin;
+use std::process::Stdio;
+use std::time::Duration;
+
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
-use tokio::process::Child;
+use spot_backend::TransportError;
+use spot_backend::link::{Program, ProgramOutput};
+use tokio::io::{AsyncRead, AsyncReadExt};
+use tokio::process::{Child, Command};
+use tokio::time::timeout;
+
+/// The variables that a program inherits. The others may contain the secret of the API token.
+const HANDED_ON: [&str; 6] = ["PATH", "HOME", "LANG", "LC_ALL", "TZ", "SSH_AUTH_SOCK"];
+/// Output beyond this is read and dropped.
+const LARGEST_BYTES: usize = 1 << 20;
+/// The rest of a program's error is cut off.
+const LONGEST_COMPLAINT: usize = 160;
+/// How long output is still read after a program has ended. What it has left running, such as the
+/// master connection of `ssh`, may keep the pipes open for hours.
+const OUTPUT_WITHIN: Duration = Duration::from_millis(200);
+
+/// Runs a program to its end. At its limit it is killed, with all that it has started.
+pub async fn run(program: Program) -> Result<ProgramOutput, TransportError> {
+    let Some((name, arguments)) = program.words.split_first() else {
+        return Err(TransportError::Unreached("no program is named".into()));
+    };
+    let handed_on = HANDED_ON.iter().filter_map(|name| Some((name, std::env::var_os(name)?)));
+    let mut child = Command::new(name)
+        .args(arguments)
+        .env_clear()
+        .envs(handed_on)
+        .envs(program.environment)
+        .stdin(Stdio::null())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .process_group(0)
+        .kill_on_drop(true)
+        .spawn()
+        .map_err(|why| TransportError::Unreached(format!("{name} cannot be run: {why}")))?;
+    let mut group = ProcessGroup::of(&child);
+    let (mut output, mut errors) = (Vec::new(), Vec::new());
+    let ended = {
+        let (stdout, stderr) = (child.stdout.take(), child.stderr.take());
+        let mut reading = pin!(async {
+            tokio::join!(collect(stdout, &mut output), collect(stderr, &mut errors));
+        });
+        let mut ending = pin!(timeout(program.limit, child.wait()));
+        tokio::select! {
+            () = &mut reading => ending.await,
+            ended = &mut ending => {
+                let _still_open = timeout(OUTPUT_WITHIN, reading).await;
+                ended
+            }
+        }
+    };
+    let seconds = program.limit.as_secs();
+    let late = |_| TransportError::Lost(format!("{name} did not end within {seconds} s"));
+    let lost = |why| TransportError::Lost(format!("{name} was lost: {why}"));
+    let status = ended.map_err(late)?.map_err(lost)?;
+    group.disarm();
+    let errors = String::from_utf8_lossy(&errors);
+    let last = errors.lines().rfind(|line| !line.trim().is_empty()).unwrap_or_default();
+    Ok(ProgramOutput {
+        code: status.code(),
+        output: String::from_utf8_lossy(&output).into_owned(),
+        complaint: last.trim().chars().take(LONGEST_COMPLAINT).collect(),
+    })
+}
+
+/// Reads until the pipe is closed or broken, so that the program never waits for its reader.
+async fn collect(pipe: Option<impl AsyncRead + Unpin>, kept: &mut Vec<u8>) {
+    let Some(mut pipe) = pipe else { return };
+    let mut part = vec![0; 8_192];
+    while let Ok(length @ 1..) = pipe.read(&mut part).await {
+        kept.extend_from_slice(&part[..length.min(LARGEST_BYTES - kept.len())]);
+    }
+}
 
 /// Killed as a whole when dropped, unless its program has ended by itself.
 pub struct ProcessGroup(Option<Pid>);
@@ -29,5 +105,30 @@ impl Drop for ProcessGroup {
             // An error means that the group has ended already.
             let _gone = killpg(group, Signal::SIGKILL);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    async fn ran(script: &str) -> ProgramOutput {
+        let words = ["/bin/sh", "-c", script].map(str::to_owned).to_vec();
+        let limit = Duration::from_secs(20);
+        run(Program { words, environment: Vec::new(), limit }).await.unwrap()
+    }
+
+    #[tokio::test]
+    async fn a_program_that_writes_too_much_still_ends_by_itself() {
+        let ran = ran("head -c 3000000 /dev/zero && echo done >&2").await;
+        assert_eq!((ran.code, ran.output.len()), (Some(0), LARGEST_BYTES));
+        assert_eq!(ran.complaint, "done");
+    }
+
+    #[tokio::test]
+    async fn a_process_that_is_left_behind_is_not_waited_for() {
+        // The loop ends when its pipe is closed.
+        let ran = ran("echo first; while echo more >&2; do sleep 1; done & exit 3").await;
+        assert_eq!((ran.code, ran.output.as_str()), (Some(3), "first\n"));
     }
 }

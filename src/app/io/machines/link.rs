@@ -5,7 +5,6 @@
 //! get the credentials. No error contains a URL.
 
 use std::collections::BTreeMap;
-use std::process::Stdio;
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -14,21 +13,16 @@ use spot_backend::connection_error::{describe, find};
 use spot_backend::link::{MachineLink, Program, ProgramOutput, WebCall, WebReply};
 use spot_backend::{Method, TransportError};
 use spot_pve::Trust;
-use tokio::io::{AsyncRead, AsyncReadExt};
-use tokio::process::Command;
 use tokio::time::timeout;
 
 use super::setup::MachinesConfig;
-use crate::io::checks::HANDED_ON;
 use crate::io::http::{Proxy, cause};
-use crate::io::process::ProcessGroup;
+use crate::io::process;
 
 /// Shorter than the limit of any call, so that a machine that is off is never "lost".
 const CONNECT_LIMIT: Duration = Duration::from_millis(2_500);
-/// The size limit of an answer, and of a program's output.
+/// The size limit of an answer.
 const LARGEST_BYTES: usize = 1 << 20;
-/// The rest of a program's error is cut off.
-const LONGEST_COMPLAINT: usize = 160;
 
 #[derive(Clone)]
 pub struct RealLink {
@@ -132,47 +126,6 @@ impl MachineLink for RealLink {
     }
 
     async fn run(&self, program: Program) -> Result<ProgramOutput, TransportError> {
-        let Some((name, arguments)) = program.words.split_first() else {
-            return Err(TransportError::Unreached("no program is named".into()));
-        };
-        // The service's full environment may contain the token's secret, so it is not passed on.
-        let handed_on = HANDED_ON.iter().filter_map(|name| Some((name, std::env::var_os(name)?)));
-        let mut child = Command::new(name)
-            .args(arguments)
-            .env_clear()
-            .envs(handed_on)
-            .envs(program.environment)
-            .stdin(Stdio::null())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped())
-            .process_group(0)
-            .kill_on_drop(true)
-            .spawn()
-            .map_err(|why| TransportError::Unreached(format!("{name} cannot be run: {why}")))?;
-        let mut group = ProcessGroup::of(&child);
-        let (output, errors) = (text(child.stdout.take()), text(child.stderr.take()));
-        let ended = timeout(program.limit, async { tokio::join!(child.wait(), output, errors) });
-        let seconds = program.limit.as_secs();
-        let late = || TransportError::Lost(format!("{name} did not end within {seconds} s"));
-        let (status, output, errors) = ended.await.map_err(|_| late())?;
-        group.disarm();
-        let code =
-            status.map_err(|why| TransportError::Lost(format!("{name} was lost: {why}")))?.code();
-        let last = errors.lines().rfind(|line| !line.trim().is_empty()).unwrap_or_default();
-        Ok(ProgramOutput {
-            code,
-            output,
-            complaint: last.trim().chars().take(LONGEST_COMPLAINT).collect(),
-        })
+        process::run(program).await
     }
-}
-
-/// What a program writes, up to the limit; one that writes more finds its pipe closed.
-async fn text(pipe: Option<impl AsyncRead + Unpin>) -> String {
-    let mut bytes = Vec::new();
-    if let Some(pipe) = pipe {
-        // What was read until then is still of use.
-        let _broken = pipe.take(LARGEST_BYTES as u64).read_to_end(&mut bytes).await;
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
 }
