@@ -21,6 +21,7 @@ use std::time::{Duration, Instant};
 use discovery::{HOSTS, Topics};
 use rumqttc::{AsyncClient, Event, EventLoop, LastWill, MqttOptions, Packet, Publish, QoS};
 use spot_planner::status::{Published, Status, plain};
+use spot_pve::Secret;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
 
@@ -45,7 +46,7 @@ pub struct MqttSettings {
     pub broker: String,
     pub port: u16,
     /// User and password.
-    pub login: Option<(String, String)>,
+    pub login: Option<(String, Secret)>,
     /// The topic prefix for MQTT discovery.
     pub discovery: String,
     /// Whether hosts can be switched, or are only shown.
@@ -90,7 +91,7 @@ async fn run(
     options.set_max_packet_size(LARGEST_BYTES, LARGEST_BYTES);
     options.set_last_will(LastWill::new(names.online(), "offline", QoS::AtLeastOnce, true));
     if let Some((user, password)) = &settings.login {
-        options.set_credentials(user, password);
+        options.set_credentials(user, password.reveal());
     }
     let (client, connection) = AsyncClient::new(options, QUEUE);
     let (reports, mut news) = mpsc::channel(QUEUE);

@@ -17,7 +17,6 @@ mod outbox;
 mod providers;
 
 use std::collections::{BTreeMap, VecDeque};
-use std::fmt;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -40,16 +39,6 @@ const AGAIN_AFTER: [u64; 8] = [5, 30, 120, 600, 1_800, 3_600, 3_600, 3_600];
 /// Some refusals may come from a proxy whose server is still starting. They count only after this
 /// many further attempts.
 const DOUBTED: usize = 3;
-
-/// A secret of a channel; never displayed.
-#[derive(Clone, PartialEq, Eq)]
-pub struct Token(pub String);
-
-impl fmt::Debug for Token {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Token(…)")
-    }
-}
 
 /// One channel, and the notices that it gets.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -38,7 +38,6 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 
-pub use auth::Password;
 use auth::{Authenticator, Session};
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, FromRequestParts, Request, State};
@@ -55,6 +54,7 @@ use jiff::tz::TimeZone;
 pub use metrics::{CountersFn, ProcessCounters};
 pub use socket::{bind, bind_when_available};
 use spot_planner::status::{ClusterHistory, Published, ServiceTrouble};
+use spot_pve::Secret;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::{Semaphore, mpsc, watch};
 
@@ -93,7 +93,7 @@ pub struct ServiceFeed {
 #[derive(Clone, Debug)]
 pub struct WebSettings {
     /// Without a password the page is read-only.
-    pub password: Option<Password>,
+    pub password: Option<Secret>,
     /// Host names under which the page may be called, beside addresses and names without a dot.
     pub names: Vec<String>,
     /// The whole page requires a login.

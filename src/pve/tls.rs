@@ -19,6 +19,7 @@ use http::header::{
     AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, DATE, HeaderValue, TRANSFER_ENCODING,
 };
 use jiff::fmt::rfc2822;
+use ring::hmac;
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::CryptoProvider;
@@ -49,6 +50,13 @@ impl Secret {
     /// The secret itself, for the one place that sends it.
     pub fn reveal(&self) -> &str {
         &self.0
+    }
+
+    /// Whether `given` is this secret. The time that it takes tells nothing about either.
+    pub fn is(&self, given: &str) -> bool {
+        let key = hmac::Key::new(hmac::HMAC_SHA256, b"spot");
+        let own = hmac::sign(&key, self.0.as_bytes());
+        hmac::verify(&key, given.as_bytes(), own.as_ref()).is_ok()
     }
 }
 

@@ -14,7 +14,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot::control::{ClientEnvelope, ClientMessage, Query};
 use spot::service::{SearchResults, Submission};
-use spot::web::{Password, ProcessCounters, ServiceFeed, Web, WebSettings};
+use spot::web::{ProcessCounters, ServiceFeed, Web, WebSettings};
 use spot_backend::{Call, Reply, Transport, TransportError};
 use spot_model::request::RequestResult;
 use spot_model::{Here, Mode, Moment};
@@ -190,7 +190,7 @@ fn page() -> (Web, mpsc::Receiver<Submission>) {
         past: Arc::new(|from| Ok(ClusterHistory { from, ..ClusterHistory::default() })),
         counting: Arc::new(ProcessCounters::default),
     };
-    let password = Some(Password::new("correct horse battery"));
+    let password = Some(spot_pve::Secret::new("correct horse battery"));
     let (names, zone) = (vec!["spot.example.org".into()], TimeZone::UTC);
     let (private, proxies) = (false, Vec::new());
     (Web::new(feed, WebSettings { password, names, private, proxies, zone }), asks)

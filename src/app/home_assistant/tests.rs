@@ -311,7 +311,7 @@ fn no_password_is_shown() {
     let settings = MqttSettings {
         broker: "mqtt".into(),
         port: 1883,
-        login: Some(("spot".into(), "s3cret".into())),
+        login: Some(("spot".into(), Secret::new("s3cret"))),
         discovery: "homeassistant".into(),
         switches: true,
     };

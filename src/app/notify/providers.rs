@@ -14,8 +14,9 @@ use lettre::{AsyncSmtpTransport, AsyncTransport, Tokio1Executor};
 use ring::digest;
 use serde_json::json;
 use spot_backend::connection_error::describe;
+use spot_pve::Secret;
 
-use super::{Notice, Severity, Token};
+use super::{Notice, Severity};
 use crate::io::http::{Proxy, USER_AGENT, cause, client};
 
 /// The time limit of a request, which no channel needs in full.
@@ -31,16 +32,16 @@ pub enum Provider {
     Ntfy {
         server: String,
         topic: String,
-        token: Option<Token>,
+        token: Option<Secret>,
     },
     Gotify {
         server: String,
-        token: Token,
+        token: Secret,
     },
     Webhook {
         url: String,
         template: String,
-        token: Option<Token>,
+        token: Option<Secret>,
     },
     Mail(Box<Mail>),
 }
@@ -53,7 +54,7 @@ pub struct Mail {
     pub from: Mailbox,
     /// One recipient per mail, so that a refused address does not affect others.
     pub to: Mailbox,
-    pub login: Option<(String, Token)>,
+    pub login: Option<(String, Secret)>,
 }
 
 /// The encryption of the connection to a mail server.
@@ -100,7 +101,7 @@ impl Provider {
                     "priority": ntfy_priority(notice),
                     "tags": [ntfy_tag(notice)],
                 });
-                let token = token.as_ref().map(|token| format!("Bearer {}", token.0));
+                let token = token.as_ref().map(|token| format!("Bearer {}", token.reveal()));
                 post(server, token.map(|token| ("authorization", token)), body.to_string()).await
             }
             Provider::Gotify { server, token } => {
@@ -110,10 +111,11 @@ impl Provider {
                     "priority": gotify_priority(notice),
                 });
                 let url = format!("{server}/message");
-                post(&url, Some(("x-gotify-key", token.0.clone())), body.to_string()).await
+                post(&url, Some(("x-gotify-key", token.reveal().to_owned())), body.to_string())
+                    .await
             }
             Provider::Webhook { url, template, token } => {
-                let token = token.as_ref().map(|token| format!("Bearer {}", token.0));
+                let token = token.as_ref().map(|token| format!("Bearer {}", token.reveal()));
                 let body = fill_template(template, notice);
                 post(url, token.map(|token| ("authorization", token)), body).await
             }
@@ -263,7 +265,8 @@ impl Mail {
         .port(self.port)
         .timeout(Some(LIMIT));
         if let Some((user, password)) = &self.login {
-            transport = transport.credentials(Credentials::new(user.clone(), password.0.clone()));
+            transport =
+                transport.credentials(Credentials::new(user.clone(), password.reveal().to_owned()));
         }
         match transport.build().send(message).await {
             Ok(_) => Ok(()),

@@ -3,6 +3,7 @@
 
 use serde_json::{Value, json};
 use spot_planner::status::{BlockView, PolicyView, ServiceTrouble, Status};
+use spot_pve::Secret;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
 
@@ -350,7 +351,7 @@ fn vanished() -> Notice {
 #[test]
 fn ntfy_gotify_and_a_webhook_get_their_formats() {
     in_time(async {
-        let token = || Token("s3cret".into());
+        let token = || Secret::new("s3cret");
         let (url, heard) = server(&[200]).await;
         let ntfy = Provider::Ntfy { server: url, topic: "home".into(), token: Some(token()) };
         assert_eq!(ntfy.send(&vanished()).await, Ok(()));
@@ -478,7 +479,7 @@ fn a_mail_has_all_required_headers() {
             tls: MailTls::None,
             from: "spot <spot@example.org>".parse().unwrap(),
             to: "a@example.org".parse().unwrap(),
-            login: Some(("spot".into(), Token("s3cret".into()))),
+            login: Some(("spot".into(), Secret::new("s3cret"))),
         }));
         assert_eq!(mail.send(&vanished()).await, Ok(()));
         let said = heard.await.unwrap();
@@ -516,7 +517,7 @@ fn no_mail_is_sent_without_tls_if_tls_is_required() {
 
 #[test]
 fn no_token_is_shown() {
-    assert_eq!(format!("{:?}", Token("s3cret".into())), "Token(…)");
+    assert_eq!(format!("{:?}", Secret::new("s3cret")), "Secret(not shown)");
 }
 
 #[test]

@@ -7,15 +7,14 @@
 //! **Does not know:** what is requested, or the cluster's time: attempts are limited in real time.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::fmt;
 use std::net::IpAddr;
-use std::sync::Arc;
 use std::time::Duration;
 
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use ring::digest;
 use ring::rand::{SecureRandom, SystemRandom};
-use ring::{digest, hmac};
+use spot_pve::Secret;
 use tokio::time::Instant;
 
 /// The cookie's name.
@@ -46,29 +45,6 @@ const NAME_CHARACTERS: usize = 40;
 /// Domains that cannot be registered on the internet, so no foreign site can use them.
 const HOME_DOMAINS: [&str; 6] =
     [".local", ".lan", ".home", ".home.arpa", ".internal", ".localhost"];
-
-/// The owner's password.
-#[derive(Clone)]
-pub struct Password(Arc<str>);
-
-impl Password {
-    pub fn new(text: &str) -> Password {
-        Password(text.into())
-    }
-
-    /// Compares in constant time.
-    pub(super) fn is(&self, given: &str) -> bool {
-        let key = hmac::Key::new(hmac::HMAC_SHA256, b"spot page");
-        let own = hmac::sign(&key, self.0.as_bytes());
-        hmac::verify(&key, given.as_bytes(), own.as_ref()).is_ok()
-    }
-}
-
-impl fmt::Debug for Password {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Password(not shown)")
-    }
-}
 
 /// The name and the port of an origin or a `Host` header.
 fn parts(place: &str) -> (&str, Option<&str>) {
@@ -185,7 +161,7 @@ impl Authenticator {
     /// Checks one login attempt.
     pub(super) fn check_login(
         &mut self,
-        password: &Password,
+        password: &Secret,
         given: &str,
         from: IpAddr,
         now: Instant,
@@ -352,7 +328,7 @@ mod tests {
 
     #[test]
     fn guessing_is_slowed_down_and_a_correct_login_after_a_typo_is_not() {
-        let password = Password::new("correct horse");
+        let password = Secret::new("correct horse");
         let mut guard = Authenticator::default();
         for _ in 0..4 {
             assert_eq!(
@@ -384,7 +360,7 @@ mod tests {
 
     #[test]
     fn many_addresses_give_no_advantage_in_guessing() {
-        let password = Password::new("correct horse");
+        let password = Secret::new("correct horse");
         let mut guard = Authenticator::default();
         let address = |n: u16| IpAddr::from([0x2001, 0xdb8, 0, n, 0, 0, 0, 1]);
         let guessed = (0..1_000)
@@ -513,7 +489,7 @@ mod tests {
         assert!(plain.contains("HttpOnly; SameSite=Strict") && !plain.contains("Secure"));
         assert!(set_cookie("abc", &headers(&[("x-forwarded-proto", "https")])).ends_with("Secure"));
         assert!(set_cookie("", &headers(&[])).contains("Max-Age=0"));
-        assert_eq!(format!("{:?}", Password::new("secret")), "Password(not shown)");
+        assert_eq!(format!("{:?}", Secret::new("secret")), "Secret(not shown)");
     }
 
     proptest::proptest! {

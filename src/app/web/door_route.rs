@@ -7,7 +7,6 @@
 
 use std::time::Duration;
 
-use auth::Password;
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{Html, IntoResponse, Response};
@@ -15,6 +14,7 @@ use maud::{DOCTYPE, Markup, html};
 use serde::Deserialize;
 use spot_messages::{ModeCode, phrase};
 use spot_planner::status::{DoorState, about, plain};
+use spot_pve::Secret;
 
 use super::doors::{DoorOutcome, Doors, WAITS_AT_MOST};
 use super::page::PageContext;
@@ -48,7 +48,7 @@ pub(super) async fn handle(
     // A proxy may pass on an `Authorization` header that its visitor sent to another service.
     let given = [asked.token.as_deref(), bearer().map(|(_, token)| token.trim())];
     let known = doors.and_then(|doors| Some((doors, doors.tokens.get(&name)?)));
-    let right = |token: &Password| given.iter().flatten().any(|given| token.is(given));
+    let right = |token: &Secret| given.iter().flatten().any(|given| token.is(given));
     let Some((doors, _)) = known.filter(|(_, token)| right(token)) else {
         let sentence = "there is no such door, or its token is another one\n";
         return (StatusCode::FORBIDDEN, sentence).into_response();

@@ -7,10 +7,11 @@ use std::time::Duration;
 
 use spot_model::door::DoorCheck;
 use spot_planner::status::{DoorState, DoorView, Published};
+use spot_pve::Secret;
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 
-use super::auth::{self, Password};
+use super::auth;
 use super::probe::{self, DoorProbe};
 use crate::service::DoorVisits;
 
@@ -23,7 +24,7 @@ const RINGS_EVERY: Duration = Duration::from_secs(3);
 #[derive(Clone)]
 pub struct Doors {
     /// The tokens of the doors that have an HTTP route, by the door's name.
-    pub(super) tokens: BTreeMap<String, Password>,
+    pub(super) tokens: BTreeMap<String, Secret>,
     /// Where visitors reach the page, if that is known.
     pub(super) page_url: Option<String>,
     pub(super) visits: DoorVisits,
@@ -54,7 +55,7 @@ impl Doors {
         }
     }
 
-    pub fn add(&mut self, name: &str, token: Option<Password>, answers: Option<DoorCheck>) {
+    pub fn add(&mut self, name: &str, token: Option<Secret>, answers: Option<DoorCheck>) {
         self.tokens.extend(token.map(|token| (name.to_owned(), token)));
         self.probes.extend(answers.map(|what| (name.to_owned(), Arc::new(DoorProbe::new(what)))));
     }

@@ -101,7 +101,7 @@ fn fixture_with(name: &str, password: bool, private: bool, search: SearchFn) -> 
         counting: Arc::new(ProcessCounters::default),
     };
     let settings = WebSettings {
-        password: password.then(|| Password::new(PASSWORD)),
+        password: password.then(|| Secret::new(PASSWORD)),
         names: vec!["spot.example.org".into()],
         private,
         proxies: vec!["127.0.0.1".parse().unwrap()],

@@ -14,11 +14,12 @@ use jiff::tz::TimeZone;
 use spot_backend::Backend;
 use spot_messages::phrase;
 use spot_planner::status::Price;
+use spot_pve::Secret;
 use tokio::sync::mpsc;
 
 use super::super::output;
 use crate::service::{self, Service, Submission};
-use crate::web::{self, Password, ProcessCounters, ServiceFeed, Web};
+use crate::web::{self, ProcessCounters, ServiceFeed, Web};
 
 const PASSWORD: &str = "demo";
 /// The interval of turns while something is in progress …
@@ -100,7 +101,7 @@ pub async fn open<S: Backend>(
     };
     let settings = web::WebSettings {
         // At full speed a command would be over before it is confirmed.
-        password: listen.map(|_| Password::new(PASSWORD)),
+        password: listen.map(|_| Secret::new(PASSWORD)),
         names: Vec::new(),
         private: false,
         proxies: Vec::new(),

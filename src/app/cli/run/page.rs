@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use jiff::tz::TimeZone;
+use spot_pve::Secret;
 use tokio::sync::Notify;
 
 use crate::cli::connect;
@@ -22,7 +23,7 @@ pub fn serve(
     let url = config.page.as_ref().and_then(|page| page.url.clone());
     let mut doors = web::Doors::new(visits.clone(), control.published.clone(), url);
     for (name, way) in &config.doors {
-        doors.add(name, way.route_token().map(web::Password::new), way.answers.clone());
+        doors.add(name, way.route_token().map(Secret::new), way.answers.clone());
     }
     let _followed = tokio::task::spawn_local(doors.clone().follow());
     let all = config.doors.iter();
@@ -57,7 +58,7 @@ fn page(
         counting,
     };
     let settings = web::WebSettings {
-        password: page.password.as_ref().map(|password| web::Password::new(password.reveal())),
+        password: page.password.clone(),
         names: page.names.clone(),
         private: page.private,
         proxies: page.proxies.clone(),

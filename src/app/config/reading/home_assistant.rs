@@ -22,7 +22,7 @@ impl ConfigReader<'_> {
                 let user = self.text(user)?.to_owned();
                 let places = self.entries(password, &SECRET_PLACES)?;
                 let (secret, _) = self.secret(&places, password)?;
-                Some((user, secret.reveal().to_owned()))
+                Some((user, secret))
             }
             (Some(at), None) | (None, Some(at)) => {
                 return self.fault(at, "`user` and `password` of `home_assistant` go together");

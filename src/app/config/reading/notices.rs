@@ -1,11 +1,12 @@
 //! The key `notices`: who is notified, how, of which events, and when not.
 
 use spot_policy::scalars::time_of_day;
+use spot_pve::Secret;
 
 use super::home_assistant::name_and_port;
 use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES};
 use crate::notify::{
-    AlertKind, Channel, KINDS, Mail, MailTls, Provider, QuietHours, SEVERITIES, Severity, Token,
+    AlertKind, Channel, KINDS, Mail, MailTls, Provider, QuietHours, SEVERITIES, Severity,
 };
 
 const WAYS: [&str; 4] = ["ntfy", "gotify", "webhook", "mail"];
@@ -178,17 +179,16 @@ impl ConfigReader<'_> {
     }
 
     /// `Some(None)` without one.
-    fn optional_token(&mut self, entries: &MappingEntries<'_>) -> Option<Option<Token>> {
+    fn optional_token(&mut self, entries: &MappingEntries<'_>) -> Option<Option<Secret>> {
         match entries.get("token") {
             Some(at) => self.token_at(at).map(Some),
             None => Some(None),
         }
     }
 
-    fn token_at(&mut self, at: &Located<'_>) -> Option<Token> {
+    fn token_at(&mut self, at: &Located<'_>) -> Option<Secret> {
         let entries = self.entries(at, &SECRET_PLACES)?;
-        let (secret, _) = self.secret(&entries, at)?;
-        Some(Token(secret.reveal().to_owned()))
+        self.secret(&entries, at).map(|(secret, _)| secret)
     }
 
     fn kinds(&mut self, at: &Located<'_>) -> Option<Vec<AlertKind>> {
