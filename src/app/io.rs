@@ -1,5 +1,6 @@
 //! What `spot` reads and switches beside the PVE API: packets, programs, devices and git.
 
+pub mod address;
 pub mod checks;
 pub mod http;
 pub mod machines;

@@ -142,9 +142,8 @@ impl Trust {
 
 /// The name or address that the certificate for `https://ADDRESS:PORT` must contain.
 pub(super) fn server_name(url: &str) -> Option<ServerName<'static>> {
-    let place = url.strip_prefix("https://").unwrap_or(url).trim_end_matches('/');
-    let (name, _) = place.rsplit_once(':')?;
-    ServerName::try_from(name.trim_start_matches('[').trim_end_matches(']').to_owned()).ok()
+    let url = reqwest::Url::parse(url).ok()?;
+    ServerName::try_from(url.host_str()?.trim_matches(['[', ']']).to_owned()).ok()
 }
 
 /// One host's own address.

@@ -4,7 +4,7 @@
 use std::cell::RefCell;
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
-use std::net::{TcpListener, UdpSocket};
+use std::net::{Ipv6Addr, TcpListener, ToSocketAddrs, UdpSocket};
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
@@ -16,6 +16,7 @@ use spot::config::Config;
 use spot::io::machines::{
     MachinesConfig, ProbeResult, RealLink, WithMachines, probe_machine, read, switch_on,
 };
+use spot::io::signals::SignalProtocol;
 use spot::story::play::{CompletedTurn, Hooks, Simulation, play};
 use spot::story::{STRIDE, Story, block_on_local, no_bundles};
 use spot_backend::Backend;
@@ -135,7 +136,7 @@ fn write(folder: &TempDir, name: &str, text: &str, mode: u32) -> String {
 }
 
 /// Reads these lines as part of a `spot.yaml`, beside the files `password` and `wrong`.
-fn setup(lines: &str) -> (MachinesConfig, RealLink) {
+fn config(lines: &str) -> Result<Config, Vec<String>> {
     let folder = TempDir::new().expect("a folder");
     write(&folder, "password", PASSWORD, 0o600);
     write(&folder, "wrong", "guess", 0o600);
@@ -144,9 +145,24 @@ fn setup(lines: &str) -> (MachinesConfig, RealLink) {
         "hosts: {{ host1: {{ url: 'https://127.0.0.1:1', pins: ['{pin}'] }} }}\n\
          token: {{ id: 'spot@pve!spot', file: password }}\nwake_only: ['127.0.0.1:9']\n{lines}"
     );
-    let setup = Config::read(write(&folder, "spot.yaml", &text, 0o600)).expect("valid").beside;
+    Config::read(write(&folder, "spot.yaml", &text, 0o600))
+}
+
+fn setup(lines: &str) -> (MachinesConfig, RealLink) {
+    let setup = config(lines).expect("valid").beside;
     let link = RealLink::new(&setup).expect("clients");
     (setup, link)
+}
+
+#[test]
+fn a_nut_server_may_have_an_ipv6_address() {
+    for (written, port) in [("[::1]:3494", 3494), ("[::1]", 3493), ("::1:3494", 3494)] {
+        let config = config(&format!("signals: {{ mains: {{ nut: 'ups@{written}' }} }}"));
+        let protocol = config.expect("valid").signals["mains"].protocol.clone();
+        let SignalProtocol::Nut { server, port: read, .. } = protocol else { panic!("{written}") };
+        let mut found = (server.as_str(), read).to_socket_addrs().expect("no name to look up");
+        assert_eq!(found.next(), Some((Ipv6Addr::LOCALHOST, port).into()), "{written}");
+    }
 }
 
 /// Waits until a way shows its machine off, or on.

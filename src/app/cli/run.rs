@@ -30,6 +30,7 @@ use tokio::sync::{Notify, mpsc, watch};
 use super::{Exit, RunArgs, check, connect, hints, local_machine, output, query};
 use crate::config::Config;
 use crate::control::{self, ControlServer};
+use crate::io::address::Address;
 use crate::io::checks::WithChecks;
 use crate::io::machines::{RealLink, WithMachines};
 use crate::io::policy_source::{PolicyOrigin, PolicySource, Reachability, SourceUpdate};
@@ -87,13 +88,7 @@ fn only_loopback(config: &Config) -> anyhow::Result<()> {
 }
 
 fn is_loopback(url: &str) -> bool {
-    let rest = url.strip_prefix("https://").unwrap_or(url);
-    let place = rest.split('/').next().unwrap_or(rest);
-    let name = match place.strip_prefix('[') {
-        Some(six) => six.split(']').next().unwrap_or(six),
-        None => place.rsplit_once(':').map_or(place, |(name, _)| name),
-    };
-    name.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
+    Address::of_url(url).is_some_and(|address| address.is_loopback())
 }
 
 /// The service as `spot.yaml` describes it, before its first turn.

@@ -3,6 +3,8 @@
 
 use std::net::{Ipv6Addr, SocketAddr};
 
+use crate::io::address::Address;
+
 /// PVE's default port.
 pub const PVE_PORT: u16 = 8006;
 
@@ -27,13 +29,9 @@ pub fn api(text: &str) -> Result<String, String> {
         return wrong("the address must be https://ADDRESS:8006 without a path");
     }
     let place = bracketed(place)?;
-    let uri = format!("https://{place}").parse::<http::Uri>().ok();
-    let authority =
-        uri.as_ref().and_then(http::Uri::authority).filter(|one| !one.host().is_empty());
-    match authority {
-        Some(authority) => {
-            let port = authority.port_u16().unwrap_or(PVE_PORT);
-            Ok(format!("https://{}:{port}", authority.host()))
+    match Address::parse(&place) {
+        Some(Address { host, port }) => {
+            Ok(format!("https://{}", Address { host, port: port.or(Some(PVE_PORT)) }))
         }
         None => {
             wrong("the address must be https://ADDRESS:8006, such as https://192.168.1.11:8006")
@@ -43,16 +41,27 @@ pub fn api(text: &str) -> Result<String, String> {
 
 /// Adds the brackets that an IPv6 address needs before a port.
 fn bracketed(place: &str) -> Result<String, String> {
-    let ported = place.rsplit_once(':').and_then(|(address, port)| {
-        Some((address.parse::<Ipv6Addr>().ok()?, port.parse::<u16>().ok()?))
-    });
-    match (place.parse::<Ipv6Addr>(), ported) {
+    match (place.parse::<Ipv6Addr>(), unbracketed(place)) {
         (Ok(_), Some((address, PVE_PORT))) => {
             Err(format!("`{place}` may end in a port: write https://[{address}]:{PVE_PORT}"))
         }
         (Ok(address), _) => Ok(format!("[{address}]")),
         (Err(_), Some((address, port))) => Ok(format!("[{address}]:{port}")),
         (Err(_), None) => Ok(place.to_owned()),
+    }
+}
+
+/// An IPv6 address and a port without the brackets between them, which no URL may have.
+fn unbracketed(place: &str) -> Option<(Ipv6Addr, u16)> {
+    let (address, port) = place.rsplit_once(':')?;
+    Some((address.parse().ok()?, port.parse().ok()?))
+}
+
+/// Parses the `NAME:PORT` of a server; `usual` is its port if none is written.
+pub fn server(text: &str, usual: Option<u16>) -> Option<(String, u16)> {
+    match Address::parse(text) {
+        Some(Address { host, port }) => Some((host, port.or(usual)?)),
+        None => unbracketed(text).map(|(address, port)| (address.to_string(), port)),
     }
 }
 

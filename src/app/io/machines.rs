@@ -24,7 +24,7 @@ pub use link::RealLink;
 pub use pbs::{may_power_off, tasks};
 pub use setup::{
     HttpAuth, HttpEndpoint, HttpSwitch, MachineConfig, MachineProbe, MachinesConfig, Meter,
-    PowerDevice, ShutdownMethod, address_of,
+    PowerDevice, ShutdownMethod,
 };
 use spot_backend::link::{MachineLink, Program};
 use spot_backend::{Backend, TransportError};

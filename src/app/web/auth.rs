@@ -17,6 +17,8 @@ use ring::rand::{SecureRandom, SystemRandom};
 use spot_pve::Secret;
 use tokio::time::Instant;
 
+use crate::io::address::Address;
+
 /// The cookie's name.
 const COOKIE: &str = "spot_session";
 /// The most sessions; a new one replaces the one unused for longest.
@@ -46,17 +48,9 @@ const NAME_CHARACTERS: usize = 40;
 const HOME_DOMAINS: [&str; 6] =
     [".local", ".lan", ".home", ".home.arpa", ".internal", ".localhost"];
 
-/// The name and the port of an origin or a `Host` header.
-fn parts(place: &str) -> (&str, Option<&str>) {
-    match place.rsplit_once(':') {
-        Some((name, port)) if !port.ends_with(']') => (name, Some(port)),
-        _ => (place, None),
-    }
-}
-
 /// Whether a request's `Host` is one of our names.
 pub(super) fn is_own_host(host: &str, names: &[String]) -> bool {
-    let name = parts(host).0.trim_matches(['[', ']']).to_ascii_lowercase();
+    let Some(Address { host: name, .. }) = Address::parse(host) else { return false };
     let at_home = || HOME_DOMAINS.iter().any(|domain| name.ends_with(domain));
     name.parse::<IpAddr>().is_ok() || !name.contains('.') || at_home() || names.contains(&name)
 }
@@ -68,14 +62,14 @@ pub(super) fn is_own_host(host: &str, names: &[String]) -> bool {
 /// token of the form still does, which every session has.
 pub(super) fn is_same_origin(headers: &HeaderMap) -> bool {
     let text = |name| headers.get(name).and_then(|value| value.to_str().ok());
-    let origin = text(header::ORIGIN).and_then(|origin| origin.split_once("://"));
-    let (Some((scheme, origin)), Some(host)) = (origin, text(header::HOST)) else { return false };
-    let ((name, port), (host, given)) = (parts(origin), parts(host));
     // Browsers omit the usual port, and a proxy may add it.
-    let port = port.unwrap_or(if scheme == "https" { "443" } else { "80" });
+    let origin = text(header::ORIGIN).and_then(Address::of_url);
+    let (Some(origin), Some(own)) = (origin, text(header::HOST).and_then(Address::parse)) else {
+        return false;
+    };
     let site = headers.get("sec-fetch-site");
-    name.eq_ignore_ascii_case(host)
-        && given.is_none_or(|given| given == port)
+    origin.host == own.host
+        && (own.port.is_none() || own.port == origin.port)
         && site.is_none_or(|site| site == "same-origin")
 }
 

@@ -15,6 +15,7 @@ use spot_planner::status::{
 use super::auth::Session;
 pub(super) use super::buttons::encoded;
 use super::{Web, buttons};
+use crate::io::address::Address;
 
 /// Up to this many hosts have a card each; in larger clusters each has a short entry.
 pub(super) const CARDS: usize = 8;
@@ -219,7 +220,8 @@ pub(super) fn refusal_with(status: StatusCode, sentence: &str, remedy: &Markup) 
 /// The answer to a request under a foreign host name.
 pub(super) fn unknown_host_name(host: Option<&str>) -> Response {
     let called = host.unwrap_or("no name");
-    let name = called.split(':').next().unwrap_or(called);
+    let address = Address::parse(called);
+    let name = address.as_ref().map_or(called, |address| &address.host);
     let body = html! {
         section.card {
             h1 { "spot does not know the name " (plain(name)) "." }

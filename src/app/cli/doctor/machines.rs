@@ -9,8 +9,9 @@ use spot_planner::plan::unknown_ways;
 
 use super::{DoctorContext, DoctorFindings, FindingState, candidates};
 use crate::cli::connect;
+use crate::io::address::host_of;
 use crate::io::machines::{
-    self, MachineConfig, MachineProbe, ProbeResult, RealLink, ShutdownMethod, address_of,
+    self, MachineConfig, MachineProbe, ProbeResult, RealLink, ShutdownMethod,
 };
 use crate::journal::Journal;
 
@@ -28,7 +29,7 @@ pub(super) async fn machines(
     }
     wakes(visit, checks);
     let Some(host) = visit.any_host() else { return Ok(()) };
-    let apis = visit.config.access.addresses.values().map(|api| address_of(&api.url));
+    let apis = visit.config.access.addresses.values().map(|api| host_of(&api.url));
     let hosts = visit.seen.hosts.values().flat_map(|look| look.address.iter().chain([&look.node]));
     let beside =
         setup.addresses().into_iter().flat_map(|(name, address)| [name.to_owned(), address]);

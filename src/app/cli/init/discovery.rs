@@ -21,6 +21,7 @@ use crate::cli::local_machine::LocalMachine;
 use crate::cli::output;
 use crate::config::address::PVE_PORT;
 use crate::config::{bare_token, secret_of};
+use crate::io::address::Address;
 
 /// The number of guests whose network cards are compared with this machine's, with one request
 /// each.
@@ -137,7 +138,7 @@ impl DiscoveredCluster {
     }
 
     fn port(&self) -> u16 {
-        self.url.rsplit_once(':').and_then(|(_, port)| port.parse().ok()).unwrap_or(PVE_PORT)
+        Address::of_url(&self.url).and_then(|address| address.port).unwrap_or(PVE_PORT)
     }
 
     fn address(&self) -> Option<IpAddr> {

@@ -12,6 +12,7 @@ use spot_pve::Secret;
 use super::page::web_address;
 use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES, Value};
 use crate::config::{DoorConfig, address};
+use crate::io::address::{Address, host_of};
 
 const KEYS: &[&str] = &["guest", "host", "idle", "token", "listen", "to", "answers"];
 /// The default idle time.
@@ -126,8 +127,10 @@ impl ConfigReader<'_> {
                 return web_address(text).map(|uri| DoorCheck::Url(uri.to_string()));
             }
             // A bare port refers to the machine that the door forwards connections to.
-            let host = forward.and_then(|forward| forward.to.rsplit_once(':'));
-            let beside = || host_and_port(&format!("{}:{text}", host?.0));
+            let beside = || {
+                let host = host_of(&forward?.to);
+                host_and_port(&Address { host, port: text.parse().ok() }.to_string())
+            };
             host_and_port(text).or_else(beside).map(DoorCheck::Port)
         })
     }
@@ -199,9 +202,7 @@ impl ConfigReader<'_> {
 
 /// A name or an address, with a port.
 fn host_and_port(text: &str) -> Option<String> {
-    let place: http::uri::Authority = text.parse().ok()?;
-    let whole = !place.host().is_empty() && !text.contains('@') && place.port_u16()? != 0;
-    whole.then(|| text.to_owned())
+    (Address::parse(text)?.port? != 0).then(|| text.to_owned())
 }
 
 /// Whether both cannot be listened at together.

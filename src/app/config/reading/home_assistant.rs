@@ -1,6 +1,7 @@
 //! The key `home_assistant`: the MQTT broker that receives the cluster's state.
 
 use super::{ConfigReader, Located, SECRET_PLACES};
+use crate::config::address;
 use crate::home_assistant::MqttSettings;
 
 /// Home Assistant's default discovery prefix.
@@ -15,7 +16,9 @@ impl ConfigReader<'_> {
             return self.fault(at, why);
         };
         let (broker, port) =
-            self.value(place, "it must be NAME:PORT such as 192.168.1.5:1883", name_and_port)?;
+            self.value(place, "it must be NAME:PORT such as 192.168.1.5:1883", |text| {
+                address::server(text, None)
+            })?;
         let login = match (entries.get("user"), entries.get("password")) {
             (None, None) => None,
             (Some(user), Some(password)) => {
@@ -43,10 +46,4 @@ impl ConfigReader<'_> {
         };
         Some(MqttSettings { broker, port, login, discovery, switches })
     }
-}
-
-/// `mqtt.lan:1883`
-pub(super) fn name_and_port(text: &str) -> Option<(String, u16)> {
-    let (name, port) = text.rsplit_once(':').filter(|(name, _)| !name.is_empty())?;
-    Some((name.to_owned(), port.parse().ok()?))
 }

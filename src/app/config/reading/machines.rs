@@ -1,5 +1,7 @@
 //! The keys `machines` and `ways`: what is beside the cluster, and how it is reached.
 
+use std::net::IpAddr;
+
 use spot_backend::Method;
 use spot_model::{HostName, PACKET};
 use spot_policy::scalars;
@@ -7,9 +9,10 @@ use spot_pve::{ApiAddress, Secret};
 use spot_yaml::yaml::Value;
 
 use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES, plain_name};
+use crate::io::address::{Address, host_of};
 use crate::io::machines::{
     HttpAuth, HttpEndpoint, HttpSwitch, MachineConfig, MachineProbe, MachinesConfig, Meter,
-    PowerDevice, ShutdownMethod, address_of,
+    PowerDevice, ShutdownMethod,
 };
 
 /// Each is asked in every turn.
@@ -49,7 +52,7 @@ impl ConfigReader<'_> {
             // Simulated hosts and machines share the loopback address.
             let address = Some(machine.seen().address).filter(|it| !is_loopback(it));
             let same = |(host, api): &&(&HostName, &ApiAddress)| {
-                host.as_str() == name || address == Some(address_of(&api.url))
+                host.as_str() == name || address == Some(host_of(&api.url))
             };
             if let Some((host, _)) = hosts.iter().find(same) {
                 let why = format!(
@@ -139,7 +142,7 @@ impl ConfigReader<'_> {
             _ => {
                 let form =
                     "write ADDRESS:PORT of something that it serves, such as 192.168.1.21:2049";
-                let port = |text: &str| split_port(text).1.map(|_| text.to_owned());
+                let port = |text: &str| named_address(text)?.port.map(|_| text.to_owned());
                 MachineProbe::Tcp(self.value(&entries[kind], form, port)?)
             }
         };
@@ -161,9 +164,9 @@ impl ConfigReader<'_> {
     fn pbs(&mut self, entries: &MappingEntries<'_>, at: &Located<'_>) -> Option<HttpEndpoint> {
         let place = |text: &str| {
             let place = text.strip_prefix("https://").unwrap_or(text).split(['/', '#']).next()?;
-            let (name, port) = split_port(place);
-            let fits = !text.starts_with("http://") && is_name(name);
-            fits.then(|| format!("https://{name}:{}", port.unwrap_or(PBS_PORT)))
+            let Address { host, port } = named_address(place)?;
+            let address = Address { host, port: port.or(Some(PBS_PORT)) };
+            (!text.starts_with("http://")).then(|| format!("https://{address}"))
         };
         let url = self.value(&entries["pbs"], "write https://ADDRESS:8007", place);
         let form = "write `token: { id: \"spot@pbs!spot\", credential: NAME }`";
@@ -192,8 +195,7 @@ impl ConfigReader<'_> {
         let mut switch = match (kind, login) {
             ("ipmi", HttpAuth::Basic(user, password)) => {
                 let place = |text: &str| {
-                    let (name, port) = split_port(text);
-                    is_name(name).then(|| (address_of(name), port.unwrap_or(IPMI_PORT)))
+                    named_address(text).map(|it| (it.host, it.port.unwrap_or(IPMI_PORT)))
                 };
                 let form = "write the address of the BMC, such as 192.168.1.32";
                 let (address, port) = self.value(&entries[kind], form, place)?;
@@ -310,24 +312,14 @@ impl ConfigReader<'_> {
     }
 }
 
-/// `NAME:PORT`, or a name alone.
-fn split_port(text: &str) -> (&str, Option<u16>) {
-    let split = text.rsplit_once(':').filter(|(name, _)| is_name(name));
-    let split = split.and_then(|(name, port)| Some((name, Some(port.parse().ok()?))));
-    split.unwrap_or((text, None))
-}
-
-/// A name or an IP address; one of version 6 stands in brackets.
-fn is_name(text: &str) -> bool {
-    let six = text.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
-    six.map_or_else(
-        || text.split('.').all(plain_name),
-        |six| six.parse::<std::net::Ipv6Addr>().is_ok(),
-    )
+/// `NAME:PORT`, or a name alone. No name can be taken for an option of a program.
+fn named_address(text: &str) -> Option<Address> {
+    let fits = |host: &str| host.parse::<IpAddr>().is_ok() || host.split('.').all(plain_name);
+    Address::parse(text).filter(|address| fits(&address.host))
 }
 
 fn is_loopback(address: &str) -> bool {
-    address.parse::<std::net::IpAddr>().is_ok_and(|address| address.is_loopback())
+    address.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
 }
 
 #[expect(

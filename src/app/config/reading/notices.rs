@@ -3,8 +3,8 @@
 use spot_policy::scalars::time_of_day;
 use spot_pve::Secret;
 
-use super::home_assistant::name_and_port;
 use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES};
+use crate::config::address;
 use crate::notify::{
     AlertKind, Channel, KINDS, Mail, MailTls, Provider, QuietHours, SEVERITIES, Severity,
 };
@@ -133,7 +133,7 @@ impl ConfigReader<'_> {
             None => None,
         };
         let form = "it must be NAME:PORT such as smtp.example.org:587";
-        let (server, port) = self.value(server, form, name_and_port)?;
+        let (server, port) = self.value(server, form, |text| address::server(text, None))?;
         let tls = tls.unwrap_or(if port == 465 { MailTls::Wrapped } else { MailTls::StartTls });
         let from = self.mailbox(from)?;
         let items = self.read.list_or_one(to, MAILBOX)?;
@@ -152,7 +152,7 @@ impl ConfigReader<'_> {
                 return self.fault(at, "`user` and `password` of a notice go together");
             }
         };
-        let here = ["localhost", "127.0.0.1", "::1", "[::1]"].contains(&server.as_str());
+        let here = ["localhost", "127.0.0.1", "::1"].contains(&server.as_str());
         if login.is_some() && tls == MailTls::None && !here {
             let why = "a password must not travel openly: give `mail` a `tls`, or no `password`";
             return self.fault(at, why);

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use spot_pve::Secret;
 
-use super::home_assistant::name_and_port;
 use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES};
+use crate::config::address;
 use crate::io::signals::{DATE, EVERY, ListFormat, SignalProtocol, SignalRequest, SignalSource};
 
 const KEYS: &[&str] = &["url", "json", "list", "post", "token", "nut", "variable", "every"];
@@ -138,11 +138,8 @@ impl ConfigReader<'_> {
             (!text.is_empty() && text.bytes().all(plain)).then(|| text.to_owned())
         };
         let place = |text: &str| {
-            let (ups, server) = text.split_once('@').filter(|(_, server)| !server.is_empty())?;
-            let (server, port) = match server.contains(':') {
-                true => name_and_port(server)?,
-                false => (server.to_owned(), NUT_PORT),
-            };
+            let (ups, server) = text.split_once('@')?;
+            let (server, port) = address::server(server, Some(NUT_PORT))?;
             Some((word(ups)?, server, port))
         };
         let (ups, server, port) = self.value(at, NUT, place)?;

@@ -27,7 +27,8 @@ async fn get(
 
 /// The system that the address names, or the only one of the BMC.
 async fn system(link: &impl MachineLink, name: &str, bmc: &HttpEndpoint) -> Result<Value, String> {
-    let named = bmc.parts().1.trim_end_matches('/');
+    let path = bmc.path();
+    let named = path.trim_end_matches('/');
     if named.len() > SYSTEMS.len() {
         return get(link, name, bmc, named).await;
     }

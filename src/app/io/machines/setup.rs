@@ -11,6 +11,9 @@ use spot_model::{
     Gap, HostName, MachineInfo, Observation, ObservedHost, PowerDeviceInfo, PowerDeviceKind,
 };
 use spot_pve::{Fingerprint, Secret};
+use url::{Position, Url};
+
+use crate::io::address::host_of;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MachinesConfig {
@@ -153,7 +156,7 @@ impl MachinesConfig {
 impl MachineConfig {
     pub fn seen(&self) -> MachineInfo {
         let address = match &self.probe {
-            MachineProbe::Tcp(address) => address_of(address),
+            MachineProbe::Tcp(address) => host_of(address),
             MachineProbe::Url(url) | MachineProbe::Pbs(url) => url.address(),
         };
         let pbs = matches!(self.probe, MachineProbe::Pbs(_));
@@ -201,17 +204,16 @@ impl HttpEndpoint {
         HttpEndpoint { url: Secret::new(url), method: Method::Get, body: None, login }
     }
 
-    /// Its scheme, name and port; and what follows them.
-    pub(super) fn parts(&self) -> (&str, &str) {
-        let url = self.url.reveal();
-        let name = url.find("://").map_or(0, |at| at + 3);
-        url.split_at(url[name..].find(['/', '?']).map_or(url.len(), |at| name + at))
+    /// The path in its URL.
+    pub(super) fn path(&self) -> String {
+        Url::parse(self.url.reveal()).map(|url| url.path().to_owned()).unwrap_or_default()
     }
 
     /// Another path of the same server, so that credentials go nowhere else.
     pub(super) fn at(&self, path: &str) -> HttpEndpoint {
-        let path = path.trim_start_matches('/');
-        HttpEndpoint::get(format!("{}/{path}", self.parts().0), self.login.clone())
+        let url = Url::parse(self.url.reveal());
+        let server = url.as_ref().map_or(self.url.reveal(), |url| &url[..Position::BeforePath]);
+        HttpEndpoint::get(format!("{server}/{}", path.trim_start_matches('/')), self.login.clone())
     }
 
     pub(super) fn post(self, body: &str) -> HttpEndpoint {
@@ -219,7 +221,7 @@ impl HttpEndpoint {
     }
 
     fn address(&self) -> String {
-        address_of(self.parts().0)
+        host_of(self.url.reveal())
     }
 
     pub(super) fn call(&self, to: &str, limit: Duration) -> WebCall {
@@ -234,14 +236,4 @@ impl HttpEndpoint {
         let (url, body) = (self.url.reveal().to_owned(), self.body.clone());
         WebCall { to: to.to_owned(), method: self.method, url, authorization, body, limit }
     }
-}
-
-/// The name or IP address in `NAME:PORT`, or in a URL without a path.
-pub fn address_of(place: &str) -> String {
-    let place = place.rsplit(['/', '@']).next().unwrap_or(place);
-    let name = match place.strip_prefix('[') {
-        Some(six) => six.split(']').next(),
-        None => place.split(':').next(),
-    };
-    name.unwrap_or(place).to_ascii_lowercase()
 }
