@@ -9,7 +9,21 @@ use crate::notify::{
     AlertKind, Channel, KINDS, Mail, MailTls, Provider, QuietHours, SEVERITIES, Severity,
 };
 
-const WAYS: [&str; 4] = ["ntfy", "gotify", "webhook", "mail"];
+/// The key that says which channel an entry is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ChannelKey {
+    Ntfy,
+    Gotify,
+    Webhook,
+    Mail,
+}
+
+const WAYS: [(&str, ChannelKey); 4] = [
+    ("ntfy", ChannelKey::Ntfy),
+    ("gotify", ChannelKey::Gotify),
+    ("webhook", ChannelKey::Webhook),
+    ("mail", ChannelKey::Mail),
+];
 const KEYS: [&str; 11] = [
     "ntfy", "gotify", "webhook", "mail", "token", "template", "severity", "only", "quiet", "user",
     "password",
@@ -35,23 +49,23 @@ impl ConfigReader<'_> {
     /// Parses one entry: a single way, or for mail one for each recipient.
     fn ways(&mut self, at: &Located<'_>) -> Option<Vec<Channel>> {
         let entries = self.entries(at, &KEYS)?;
-        let named: Vec<&str> = WAYS.into_iter().filter(|way| entries.contains_key(way)).collect();
-        let [name] = named.as_slice() else {
+        let named: Vec<_> = WAYS.into_iter().filter(|(way, _)| entries.contains_key(way)).collect();
+        let [(name, key)] = named.as_slice() else {
             return self.fault(
                 at,
                 "a notice needs exactly one way: `ntfy`, `gotify`, `webhook` or `mail`",
             );
         };
-        let for_webhooks = entries.get("template").filter(|_| *name != "webhook");
+        let for_webhooks = entries.get("template").filter(|_| *key != ChannelKey::Webhook);
         if let Some(template) = for_webhooks {
             return self.fault(template, "only a webhook has a `template`");
         }
         let place = &entries[name];
-        let hows = match *name {
-            "ntfy" => self.ntfy(place, &entries).map(|how| vec![how]),
-            "gotify" => self.gotify(place, &entries).map(|how| vec![how]),
-            "webhook" => self.webhook(place, &entries).map(|how| vec![how]),
-            _ => self.mail(place, &entries),
+        let hows = match key {
+            ChannelKey::Ntfy => self.ntfy(place, &entries).map(|how| vec![how]),
+            ChannelKey::Gotify => self.gotify(place, &entries).map(|how| vec![how]),
+            ChannelKey::Webhook => self.webhook(place, &entries).map(|how| vec![how]),
+            ChannelKey::Mail => self.mail(place, &entries),
         };
         let severity = match entries.get("severity") {
             Some(at) => self.read.one_of(at, &SEVERITIES),

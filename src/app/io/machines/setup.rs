@@ -166,8 +166,12 @@ impl MachineConfig {
 
 impl PowerDevice {
     pub fn seen(&self) -> PowerDeviceInfo {
-        let PowerDevice::Urls(switch) = self else {
-            return PowerDeviceInfo { kind: PowerDeviceKind::Bmc, sees_off: true, measures: true };
+        let switch = match self {
+            PowerDevice::Redfish(_) | PowerDevice::Ipmi { .. } => {
+                let kind = PowerDeviceKind::Bmc;
+                return PowerDeviceInfo { kind, sees_off: true, measures: true };
+            }
+            PowerDevice::Urls(switch) => switch,
         };
         let kind = match (&switch.on, &switch.off) {
             (Some(_), Some(_)) => PowerDeviceKind::Socket,

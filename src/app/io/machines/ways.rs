@@ -33,8 +33,11 @@ pub async fn read(
     setup: &MachinesConfig,
     name: &str,
 ) -> Result<PowerReading, String> {
-    let PowerDevice::Urls(switch) = way(setup, name)? else {
-        return read_bmc(link, setup, name).await;
+    let switch = match way(setup, name)? {
+        PowerDevice::Redfish(_) | PowerDevice::Ipmi { .. } => {
+            return read_bmc(link, setup, name).await;
+        }
+        PowerDevice::Urls(switch) => switch,
     };
     let by_bmc_alone = switch.bmc.is_some() && switch.off_below_milliwatts.is_none();
     let milliwatts = match &switch.meter {
