@@ -1,5 +1,5 @@
-//! Reopens the journal that release 0.1.0 left (`tests/journal-2`) beside its policy and cluster:
-//! every lease, pause, drain, freeze and door must still be in force.
+//! Reopens the journals that released versions left in `tests/`, each beside its policy and its
+//! cluster. Every lease, pause, drain, freeze and door must still be in force.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -52,6 +52,14 @@ const IN_FORCE: [&str; 30] = [
     "ledger: guest 215 should run",
 ];
 
+/// What the later journal has in addition: a machine, the pool and chosen hours.
+const ALSO_IN_FORCE: [&str; 4] = [
+    "filer is awake: lease_awake",
+    "filer awake for anna until 2030-08-01T12:00:00Z: a restore",
+    "host15 is awake: pool",
+    "host16 is awake: window",
+];
+
 /// Opens the journal, and keeps the last status and ledger.
 struct Reopened {
     journal: PathBuf,
@@ -70,9 +78,9 @@ impl Hooks for Reopened {
     }
 }
 
-#[test]
-fn what_the_released_version_left_in_force_is_in_force_again() {
-    let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/journal-2");
+/// The status and the ledger after a minute of the service on the journal in this folder.
+fn reopen(name: &str) -> (Status, Ledger) {
+    let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests").join(name);
     let read = |name: &str| std::fs::read_to_string(kept.join(name)).unwrap();
     let folder = tempfile::tempdir().unwrap();
     let journal = folder.path().join("journal.db");
@@ -95,10 +103,40 @@ fn what_the_released_version_left_in_force_is_in_force_again() {
     };
     let reopened = Rc::new(Reopened { journal, last: RefCell::default() });
     drop(super::block_on_local(play::play(home, &reopened)));
-    let (status, ledger) = reopened.last.take().unwrap();
-    let found = in_force(&status, &ledger);
-    let lost: Vec<&str> = IN_FORCE.into_iter().filter(|line| !found.contains(*line)).collect();
+    reopened.last.take().unwrap()
+}
+
+fn assert_in_force<'a>(expected: impl Iterator<Item = &'a str>, status: &Status, ledger: &Ledger) {
+    let found = in_force(status, ledger);
+    let lost: Vec<&str> = expected.filter(|line| !found.contains(*line)).collect();
     assert!(lost.is_empty(), "lost: {lost:#?}\nfound: {found:#?}");
+}
+
+#[test]
+fn what_the_released_version_left_in_force_is_in_force_again() {
+    let (status, ledger) = reopen("journal-2");
+    assert_in_force(IN_FORCE.into_iter(), &status, &ledger);
+}
+
+#[test]
+fn a_later_lease_chosen_hours_energy_a_machine_and_the_pool_are_kept() {
+    let (status, ledger) = reopen("journal-2-pool");
+    // The magic packet for host8 came at another moment.
+    let knock = "host8 awake for 127.0.0.1 until 2030-11-03T06:02:04.657843325Z, guest 208: games";
+    let same = IN_FORCE.into_iter().filter(|line| !line.starts_with("host8 awake for"));
+    assert_in_force(same.chain(ALSO_IN_FORCE).chain([knock]), &status, &ledger);
+
+    let host = |name: &str| ledger.host(&name.into());
+    let [later] = &host("host13").bookings[..] else { panic!("host13 has one later lease") };
+    assert_eq!(later.until, "2030-07-01T12:00:00Z".parse().ok());
+    let hours = serde_json::to_string(&ledger.hours).unwrap();
+    assert!(hours.contains("2030-01-07T12:30:00Z"), "{hours}");
+    for (name, watt_hours) in [("filer", 42), ("host1", 18), ("host16", 46), ("host7", 10)] {
+        let (month, used) = host(name).energy.months().next().unwrap();
+        let counted = used.all().millijoules / 3_600_000;
+        assert!(month == "2030-01" && counted.abs_diff(watt_hours) <= 1, "{name}: {counted} Wh");
+    }
+    assert_eq!((host("host4").boots.back(), host("host7").boots.back()), (Some(&73), Some(&124)));
 }
 
 fn word(value: &impl Serialize) -> String {
