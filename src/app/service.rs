@@ -8,8 +8,9 @@
 //! While the journal cannot be written, nothing is requested: `spot` reports that, keeps observing
 //! and tries again.
 //!
-//! The service must not use PVE, sockets or the system clock directly. It is generic over [`Backend`],
-//! which also provides the time, so that it runs unchanged against a simulated cluster.
+//! The service must not use PVE, sockets or the system clock directly. It is generic over
+//! [`Backend`], which also provides the time, so that it runs unchanged against a simulated
+//! cluster.
 
 mod block_log;
 mod bounds;

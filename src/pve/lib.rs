@@ -1,13 +1,13 @@
-//! The live [`Backend`]: observes and controls a cluster through PVE's API, and wakes hosts by magic
-//! packets.
+//! The live [`Backend`]: observes and controls a cluster through PVE's API, and wakes hosts by
+//! magic packets.
 //!
 //! A read that fails is repeated once, a few seconds later, and only then counts as failed. So the
 //! code that uses an answer needs no retry logic.
 //!
 //! Slow answers never hold up a turn. Polls and questions run as background jobs. Each job writes
-//! its result to a cache, stamped with the time its request began. [`PveBackend::observe`] starts the
-//! jobs, waits at most 5 s for the quick ones and copies the cache. A late result is a gap now and
-//! part of a later observation. A report (6 to 11 s) always arrives that way.
+//! its result to a cache, stamped with the time its request began. [`PveBackend::observe`] starts
+//! the jobs, waits at most 5 s for the quick ones and copies the cache. A late result is a gap now
+//! and part of a later observation. A report (6 to 11 s) always arrives that way.
 //!
 //! The basic poll asks *one* host, the first that answers, so it costs 3 requests whatever the
 //! cluster's size. A host's own state (guests, quorum, readiness) is read at that host's own

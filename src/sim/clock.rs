@@ -3,13 +3,14 @@
 //!
 //! [`LeapClock`] stands still while any task works and jumps to the earliest deadline once all
 //! tasks wait. A simulated day therefore takes only as long as its computation, always in the same
-//! order. A task declares its work by holding a [`WorkGuard`]. A sleeper that wakes *already holds* a
-//! new one, so time cannot leap again before it has run.
+//! order. A task declares its work by holding a [`WorkGuard`]. A sleeper that wakes *already holds*
+//! a new one, so time cannot leap again before it has run.
 //!
 //! A caller that waits for an answer over a socket keeps its [`WorkGuard`], because the clock must
 //! not leap while bytes are in transit. If the simulated server delays its answer, it sleeps *on
-//! behalf of the caller* ([`SimClock::pass_until`]): its sleep cancels one `WorkGuard` until it ends.
-//! Concurrent calls need a `WorkGuard` each; under a shared one they all end with the slowest.
+//! behalf of the caller* ([`SimClock::pass_until`]): its sleep cancels one `WorkGuard` until it
+//! ends. Concurrent calls need a `WorkGuard` each; under a shared one they all end with the
+//! slowest.
 //!
 //! tokio's paused time does not fit: it jumps while sockets still carry bytes.
 

@@ -1,8 +1,8 @@
 //! Power and membership of the simulated hosts: which run corosync, which see each other, and which
 //! are quorate.
 //!
-//! [`Hardware`] is the trait that lets one test use real corosync daemons; [`ComputedQuorum`] is the
-//! ordinary implementation. It counts votes as measured on real corosync 3.1.7 and deliberately
+//! [`Hardware`] is the trait that lets one test use real corosync daemons; [`ComputedQuorum`] is
+//! the ordinary implementation. It counts votes as measured on real corosync 3.1.7 and deliberately
 //! shares no code with the safety check: two counts from the same code would always agree and prove
 //! nothing.
 //!

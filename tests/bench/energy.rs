@@ -2,10 +2,10 @@
 //!
 //! The real service runs on the simulated cluster. In two months four VMs of host1 use more of
 //! their memory when they are at work: on working days, with breaks and a few evenings, and at any
-//! hour. The least is what an owner who knows the month beforehand could reach: host2 is on whenever
-//! host1 would be full without it, with the time it takes to boot, and is started no more often than
-//! `spot` may. In the third month two hosts have a window every day, and at night there are more
-//! guests than host1 holds; the least is the cheapest host that takes the rest.
+//! hour. The least is what an owner who knows the month beforehand could reach: host2 is on
+//! whenever host1 would be full without it, with the time it takes to boot, and is started no more
+//! often than `spot` may. In the third month two hosts have a window every day, and at night there
+//! are more guests than host1 holds; the least is the cheapest host that takes the rest.
 //!
 //! Ends standard output with one line of JSON, and fails if a host is started too often.
 

@@ -4,11 +4,11 @@
 //! Two times each: the plan alone, which is `spot`'s own thinking, and a whole turn with client,
 //! journal and status over the simulated cluster, whose own work is in it; and the most memory the
 //! process ever held until then, simulated cluster included. Then whole turns while 31 of 32 hosts
-//! are emptied, of up to 1,000 guests, a plan that chooses the hosts for 1,000 guests, and the first turns with a rule and a policy for each ten
-//! guests. Ends standard output with one line of JSON, with the exponents by which the time of a plan
-//! at 32 hosts, and of such first turns, grows with the number of guests: 1 is linear. Times are means
-//! of CPU time, so that other work on the machine does not count. They are measured here and asserted
-//! nowhere; the exponents are.
+//! are emptied, of up to 1,000 guests, a plan that chooses the hosts for 1,000 guests, and the
+//! first turns with a rule and a policy for each ten guests. Ends standard output with one line of
+//! JSON, with the exponents by which the time of a plan at 32 hosts, and of such first turns, grows
+//! with the number of guests: 1 is linear. Times are means of CPU time, so that other work on the
+//! machine does not count. They are measured here and asserted nowhere; the exponents are.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

@@ -1,9 +1,9 @@
 //! Plays a day in a small home from one decision point to the next.
 //!
-//! The simulated cluster is used directly as a backend: the real client gets every answer at once, so
-//! the state consists only of the cluster and the ledger. At each point the service restarts from
-//! its journal as after a crash. A [`State`] is therefore complete, and equal states have equal
-//! futures.
+//! The simulated cluster is used directly as a backend: the real client gets every answer at once,
+//! so the state consists only of the cluster and the ledger. At each point the service restarts
+//! from its journal as after a crash. A [`State`] is therefore complete, and equal states have
+//! equal futures.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;

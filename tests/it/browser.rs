@@ -290,15 +290,6 @@ fn play(story: impl AsyncFnOnce(&mut Home, &Browser)) {
 fn browsed(story: impl AsyncFnOnce(&Browser)) {
     static ALONE: Mutex<()> = Mutex::new(());
     let _alone = ALONE.lock().unwrap_or_else(|poisoned| poisoned.into_inner());
-    let there = |program: &str| Command::new(program).arg("--version").output().is_ok();
-    if !there("chromedriver") || !there("chromium") {
-        // Written directly to stderr, because the test harness hides the output of passing tests.
-        let _ = writeln!(
-            std::io::stderr(),
-            "skipped: no chromium and chromedriver (apt-get install chromium chromium-driver)"
-        );
-        return;
-    }
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
     runtime.block_on(async {
@@ -313,6 +304,7 @@ fn host(name: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs chromium; tests/run installs it"]
 fn a_button_wakes_a_host_blocks_are_shown_and_a_restart_is_survived() {
     play(async |home, browser| {
         let host3 = host("host3");
@@ -375,6 +367,7 @@ fn a_button_wakes_a_host_blocks_are_shown_and_a_restart_is_survived() {
 }
 
 #[test]
+#[ignore = "needs chromium; tests/run installs it"]
 fn an_open_private_page_shows_the_login_once_its_session_has_ended() {
     play(async |home, browser| {
         drop(home.service.take());
@@ -399,6 +392,7 @@ fn an_open_private_page_shows_the_login_once_its_session_has_ended() {
 }
 
 #[test]
+#[ignore = "needs chromium; tests/run installs it"]
 fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
     play(async |home, browser| {
         browser.log_in(home).await;
@@ -436,6 +430,7 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
 }
 
 #[test]
+#[ignore = "needs chromium; tests/run installs it"]
 fn a_lease_is_begun_for_later_and_ended() {
     play(async |home, browser| {
         browser.log_in(home).await;
@@ -514,6 +509,7 @@ return found;
 "##;
 
 #[test]
+#[ignore = "needs chromium; tests/run installs it"]
 fn the_page_is_readable_on_phone_and_desktop_in_light_and_dark() {
     play(async |home, browser| {
         browser.log_in(home).await;
@@ -569,6 +565,7 @@ fn the_page_is_readable_on_phone_and_desktop_in_light_and_dark() {
 /// With `SPOT_PICTURES=FOLDER` it continues until the second morning, and stores the pictures for
 /// the README there.
 #[test]
+#[ignore = "needs chromium; tests/run installs it"]
 fn a_demo_can_be_watched_live_and_accepts_commands() {
     browsed(async |browser| {
         let folder = tempfile::tempdir().expect("a folder");
@@ -642,6 +639,7 @@ async fn pictures(browser: &Browser, url: &str, place: &Path) {
 
 /// Only live updates need scripts; all else is plain pages and forms.
 #[test]
+#[ignore = "needs chromium; tests/run installs it"]
 fn without_scripts_a_host_can_be_woken() {
     play(async |home, browser| {
         let scripts = json!({ "value": true });

@@ -705,8 +705,8 @@ fn policies_are_compared_with_the_cluster() {
     assert!(code == 2 && out.is_empty() && !err.is_empty(), "{code}: {out}{err}");
 }
 
-/// `pvecm qdevice setup` writes no `votes` for lms. Corosync then gives the QDevice one vote fewer than
-/// there are hosts.
+/// `pvecm qdevice setup` writes no `votes` for lms. Corosync then gives the QDevice one vote fewer
+/// than there are hosts.
 #[test]
 fn a_qdevice_without_written_votes_lets_hosts_be_off_together() {
     let world = MISFIT_WORLD.to_owned() + "qdevice: { algorithm: lms }\n";

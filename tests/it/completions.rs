@@ -2,7 +2,6 @@
 //! shells complete the command line, as with TAB.
 
 use std::fs;
-use std::io::Write;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -59,8 +58,8 @@ impl Home {
         fs::write(self.path().join(name), output.stdout).expect("written");
     }
 
-    /// The output of a shell; `None` if it is not installed, with a message.
-    fn shell(&self, program: &str, arguments: &[&str]) -> Option<String> {
+    /// The output of a shell.
+    fn shell(&self, program: &str, arguments: &[&str]) -> String {
         #[expect(clippy::disallowed_methods, reason = "the shell finds its own programs by it")]
         let path = std::env::var("PATH").expect("a path");
         let mut command = Command::new(program);
@@ -71,18 +70,8 @@ impl Home {
             .env("HOME", self.path())
             .env("TERM", "xterm")
             .stdin(Stdio::null());
-        match command.output() {
-            Ok(output) => {
-                let text = [output.stdout, output.stderr].concat();
-                Some(String::from_utf8_lossy(&text).into_owned())
-            }
-            Err(_) => {
-                // Written directly to stderr, because the test harness would hide it from
-                // `tests/run`.
-                let _ = writeln!(std::io::stderr(), "\nskipped: {program} is not installed");
-                None
-            }
-        }
+        let output = command.output().unwrap_or_else(|why| panic!("{program}: {why}"));
+        String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned()
     }
 }
 
@@ -115,41 +104,43 @@ fn bash_completes_host_names() {
         home.shell("bash", &["--norc", "--noprofile", "-c", &script])
     };
     for words in HOSTS_BELONG {
-        let Some(told) = complete(words) else { return };
+        let told = complete(words);
         for host in ["host1", "host2", "host3"] {
             assert!(told.lines().any(|line| line == host), "{words:?}: {told}");
         }
     }
     for words in [&["status", ""][..], &["check", ""]] {
-        let told = complete(words).expect("it was there before");
+        let told = complete(words);
         assert!(!told.contains("host1"), "{words:?}: {told}");
     }
-    let commands = complete(&[""]).expect("it was there before");
+    let commands = complete(&[""]);
     assert!(commands.contains("freeze") && !commands.contains("host-names"), "{commands}");
     // Without any file there are no completions and no errors.
     fs::remove_file(home.path().join("spot.yaml")).expect("removed");
-    let told = complete(&["up", "hos"]).expect("it was there before");
+    let told = complete(&["up", "hos"]);
     assert_eq!(told.trim(), "");
 }
 
 #[test]
+#[ignore = "needs fish; tests/run installs it"]
 fn fish_completes_host_names() {
     let home = Home::new();
     home.completions("fish", "spot.fish");
     for words in HOSTS_BELONG {
         let line = format!("spot {}", words.join(" "));
         let script = format!("source ./spot.fish; complete -C '{line}'");
-        let Some(told) = home.shell("fish", &["--no-config", "-c", &script]) else { return };
+        let told = home.shell("fish", &["--no-config", "-c", &script]);
         for host in ["host2", "host3"] {
             assert!(told.lines().any(|line| line.starts_with(host)), "{line}: {told}");
         }
     }
     let script = "source ./spot.fish; complete -C 'spot status '";
-    let told = home.shell("fish", &["--no-config", "-c", script]).expect("it was there before");
+    let told = home.shell("fish", &["--no-config", "-c", script]);
     assert!(!told.contains("host1"), "{told}");
 }
 
 #[test]
+#[ignore = "needs zsh; tests/run installs it"]
 fn zsh_completes_host_names() {
     let home = Home::new();
     home.completions("zsh", "_spot");
@@ -167,11 +158,7 @@ fn zsh_completes_host_names() {
     "#;
     for line in ["up ", "why ", "history --host ", "quorum --off "] {
         let script = script.replace("LINE", line);
-        let Some(told) = home.shell("timeout", &["30", "zsh", "-f", "-c", &script]) else { return };
-        if told.contains("No such file") && told.contains("zsh") {
-            let _ = writeln!(std::io::stderr(), "\nskipped: zsh is not installed");
-            return;
-        }
+        let told = home.shell("timeout", &["30", "zsh", "-f", "-c", &script]);
         assert!(told.contains("host2") && told.contains("host3"), "{line}: {told:?}");
     }
 }

@@ -238,6 +238,7 @@ fn misses_one_ping(every: &str, next: usize) {
 }
 
 #[test]
+#[ignore = "needs systemd-analyze; tests/run installs it"]
 fn systemd_rates_the_exposure_of_the_unit_at_most_1_5() {
     let unit = fs::read_to_string(deploy("spot.service")).expect("there");
     for line in ["Type=notify", "WatchdogSec=", "LoadCredential=credentials:", "User=spot"] {
@@ -249,29 +250,22 @@ fn systemd_rates_the_exposure_of_the_unit_at_most_1_5() {
     let judged = Command::new("systemd-analyze")
         .args(["security", "--offline=true", "--threshold=15"])
         .arg(deploy("spot.service"))
-        .output();
-    match judged {
-        Ok(judged) => {
-            let said = String::from_utf8_lossy(&judged.stdout).into_owned();
-            let last = said.lines().last().unwrap_or_default().to_owned();
-            assert!(judged.status.success(), "{last}");
-        }
-        Err(_) => println!("skipped: systemd-analyze is not here to judge the unit"),
-    }
+        .output()
+        .expect("systemd-analyze runs");
+    let said = String::from_utf8_lossy(&judged.stdout);
+    assert!(judged.status.success(), "{}", said.lines().last().unwrap_or_default());
 }
 
 /// Commands run before the first start are run by root, but the journal must belong to the service.
 #[test]
+#[ignore = "needs root"]
 fn files_created_by_root_are_handed_to_the_services_user() {
     use std::os::unix::fs::{MetadataExt, chown};
     let home = Home::new("");
     let state = home.folder.path().join("state");
     fs::create_dir(&state).expect("made");
     let (user, group) = (65_534, 65_534);
-    if chown(&state, Some(user), Some(group)).is_err() {
-        println!("skipped: only root can leave anything behind for others");
-        return;
-    }
+    chown(&state, Some(user), Some(group)).expect("root may give a folder away");
     let done = spot()
         .current_dir(home.folder.path())
         .env("SPOT_TOKEN", "00000000-0000-0000-0000-000000000000")

@@ -281,17 +281,6 @@ fn lines(kind: &str, proxy: SocketAddr, home: &Home, model: SocketAddr) -> Strin
     block.replace("127.0.0.1:8010", &home.spot.to_string()).replace("TOKEN", TOKEN)
 }
 
-fn installed(program: &str) -> bool {
-    let there =
-        ["/usr/sbin", "/usr/bin"].iter().any(|folder| Path::new(folder).join(program).exists());
-    if !there {
-        println!(
-            "skipped: {program} is not installed (as root: apt-get install nginx-light caddy)"
-        );
-    }
-    there
-}
-
 fn nginx(home: &Home, model: SocketAddr) -> (Running, SocketAddr) {
     let (at, folder) = (free(), home.folder.path());
     let scratch: String = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
@@ -458,20 +447,16 @@ fn the_first_response_comes_three_seconds_after_boot_and_start() {
 }
 
 #[test]
+#[ignore = "needs nginx; tests/run installs it"]
 fn the_first_request_through_nginx_wakes_the_model_and_the_page_waits() {
-    if !installed("nginx") {
-        return;
-    }
     let (home, model) = (Home::new(), Model::start());
     let (mut proxy, at) = nginx(&home, model.at);
     a_visit(&home, &mut proxy, at, &model);
 }
 
 #[test]
+#[ignore = "needs caddy; tests/run installs it"]
 fn the_first_request_through_caddy_wakes_the_model_and_the_page_waits() {
-    if !installed("caddy") {
-        return;
-    }
     let (home, model) = (Home::new(), Model::start());
     let (mut proxy, at) = caddy(&home, model.at);
     a_visit(&home, &mut proxy, at, &model);

@@ -116,16 +116,9 @@ impl Drop for Part {
 }
 
 /// `None` if it is not installed, which only CI does not forgive.
-fn started(command: &mut Command) -> Option<Part> {
+fn started(command: &mut Command) -> Part {
     let program = command.get_program().to_owned();
-    match command.spawn() {
-        Ok(child) => Some(Part(child)),
-        Err(why) if std::env::var_os("CI").is_some() => panic!("{program:?}: {why}"),
-        Err(why) => {
-            eprintln!("skipped: {program:?}: {why}");
-            None
-        }
-    }
+    Part(command.spawn().unwrap_or_else(|why| panic!("{program:?}: {why}")))
 }
 
 fn write(folder: &TempDir, name: &str, text: &str, mode: u32) -> String {
@@ -180,6 +173,7 @@ async fn shows(link: &RealLink, setup: &MachinesConfig, way: &str, off: bool) {
 }
 
 #[tokio::test]
+#[ignore = "needs sushy-tools; tests/run installs it"]
 async fn redfish_switches_on_a_system_of_sushy() {
     let folder = TempDir::new().expect("a folder");
     let port =
@@ -196,7 +190,7 @@ async fn redfish_switches_on_a_system_of_sushy() {
     let settings = write(&folder, "sushy.conf", &settings, 0o600);
     let mut sushy = Command::new("sushy-emulator");
     sushy.args(["--fake", "--config", &settings, "-i", "127.0.0.1", "-p", &port.to_string()]);
-    let Some(_sushy) = started(sushy.stdout(Stdio::null()).stderr(Stdio::null())) else { return };
+    let _sushy = started(sushy.stdout(Stdio::null()).stderr(Stdio::null()));
     let way = |file| {
         format!(
             "{{ redfish: 'http://127.0.0.1:{port}', user: spot, password: {{ file: {file} }} }}"
@@ -216,6 +210,7 @@ async fn redfish_switches_on_a_system_of_sushy() {
 }
 
 #[tokio::test]
+#[ignore = "needs OpenIPMI; tests/run installs it"]
 async fn ipmitool_switches_on_the_chassis_of_openipmi() {
     let folder = TempDir::new().expect("a folder");
     let port =
@@ -240,9 +235,7 @@ async fn ipmitool_switches_on_the_chassis_of_openipmi() {
         "-f",
         &write(&folder, "board", board, 0o600),
     ]);
-    let Some(_bmc) = started(bmc.arg("-s").arg(folder.path()).stdout(Stdio::null())) else {
-        return;
-    };
+    let _bmc = started(bmc.arg("-s").arg(folder.path()).stdout(Stdio::null()));
     let way =
         |file| format!("{{ ipmi: '127.0.0.1:{port}', user: spot, password: {{ file: {file} }} }}");
     let (setup, link) =

@@ -18,6 +18,7 @@ mod prices;
 mod readme;
 mod recorded;
 mod secrets;
+mod serialized;
 mod spellings;
 mod tidy;
 mod votequorum;

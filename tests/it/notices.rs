@@ -105,12 +105,8 @@ fn a_webhook_over_plain_http_needs_no_ca() {
 }
 
 #[test]
+#[ignore = "needs aiosmtpd; tests/run installs it"]
 fn a_real_mail_server_accepts_the_mail_and_is_verified() {
-    if !Path::new(SERVER).exists() {
-        // Written directly to stderr, because the test harness hides the output of passing tests.
-        let _ = writeln!(std::io::stderr(), "skipped: no aiosmtpd (python3-aiosmtpd)");
-        return;
-    }
     let folder = tempfile::tempdir().expect("a folder");
     let path = folder.path();
     papers(&folder, "own");

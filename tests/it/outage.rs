@@ -171,11 +171,8 @@ expect:
 "#;
 
 #[test]
+#[ignore = "needs NUT; tests/run installs it"]
 fn upsmon_ends_what_spot_has_left_on_and_all_returns_with_the_mains() {
-    if !Path::new(NUT).join("dummy-ups").exists() {
-        println!("skipped: NUT is not installed (as root: apt-get install nut-server nut-client)");
-        return;
-    }
     let ups = Ups::new();
     let [driver, mut server] = ups.boot(100);
     let first = ups.signals(100);

@@ -6,7 +6,9 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::path::Path;
 
-use spot_messages::{BLOCKED, CAUSES, PAGE, REASONS, REFUSALS, REPLIES, TABLES, Verb};
+use spot_messages::{
+    BLOCKED, BlockCode, CAUSES, PAGE, REASONS, REFUSALS, REPLIES, ReasonCode, Row, TABLES, Verb,
+};
 
 /// What is understood at first reading. Commands to paste (in backticks) may be longer.
 const CHARACTERS_AT_MOST: usize = 90;
@@ -51,6 +53,19 @@ fn each_sentence_has_a_unique_name_and_is_short() {
             }
         }
     }
+}
+
+/// A misspelt code would silently become `Other`, and the decisions that depend on it would not
+/// apply.
+#[test]
+fn every_code_has_a_message() {
+    let has =
+        |rows: &[Row], code: &str| rows.iter().any(|row| row.0.split('/').next() == Some(code));
+    let all = [BLOCKED, REFUSALS].concat();
+    let blocks = BlockCode::KNOWN.iter().map(BlockCode::as_str).filter(|code| !has(&all, code));
+    let reasons =
+        ReasonCode::KNOWN.iter().map(ReasonCode::as_str).filter(|code| !has(REASONS, code));
+    assert_eq!(blocks.chain(reasons).collect::<Vec<_>>(), Vec::<&str>::new());
 }
 
 #[test]

@@ -1,7 +1,6 @@
 //! Tests with Debian's mosquitto: announcements, commands, and removed entities.
 
 use std::cell::RefCell;
-use std::io::Write;
 use std::process::Stdio;
 use std::rc::Rc;
 
@@ -20,17 +19,13 @@ struct Broker {
 
 impl Broker {
     /// `None` if mosquitto is not installed, with a message.
-    async fn start() -> Option<Broker> {
+    async fn start() -> Broker {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let port = listener.local_addr().unwrap().port();
         drop(listener);
         let folder = tempfile::tempdir().unwrap();
-        let process = Broker::run(port, &folder).await;
-        if process.is_none() {
-            // Written directly to stderr, because the test harness would hide it from `tests/run`.
-            let _ = writeln!(std::io::stderr(), "\nskipped: mosquitto is not installed");
-        }
-        Some(Broker { port, folder, process: process? })
+        let process = Broker::run(port, &folder).await.expect("mosquitto runs");
+        Broker { port, folder, process }
     }
 
     async fn run(port: u16, folder: &tempfile::TempDir) -> Option<tokio::process::Child> {
@@ -178,9 +173,10 @@ const SWITCH: &str = "homeassistant/switch/spot_home/host3/config";
 const STATE: &str = "spot_home/host/host3/state";
 
 #[test]
+#[ignore = "needs mosquitto; tests/run installs it"]
 fn each_host_is_announced_and_its_switch_sends_a_command() {
     in_time(async {
-        let Some(broker) = Broker::start().await else { return };
+        let broker = Broker::start().await;
         let mut fixture = Fixture::open(broker.port, true);
         let mut watcher = Watcher::connect(broker.port);
         fixture.pictures.send_replace(picture(all()));
@@ -228,9 +224,10 @@ fn each_host_is_announced_and_its_switch_sends_a_command() {
 }
 
 #[test]
+#[ignore = "needs mosquitto; tests/run installs it"]
 fn commands_are_ignored_unless_switching_is_allowed() {
     in_time(async {
-        let Some(broker) = Broker::start().await else { return };
+        let broker = Broker::start().await;
         let mut fixture = Fixture::open(broker.port, false);
         let mut watcher = Watcher::connect(broker.port);
         fixture.pictures.send_replace(picture(all()));
@@ -249,9 +246,10 @@ fn commands_are_ignored_unless_switching_is_allowed() {
 }
 
 #[test]
+#[ignore = "needs mosquitto; tests/run installs it"]
 fn a_retained_command_is_ignored() {
     in_time(async {
-        let Some(broker) = Broker::start().await else { return };
+        let broker = Broker::start().await;
         let mut watcher = Watcher::connect(broker.port);
         watcher
             .client
@@ -268,9 +266,10 @@ fn a_retained_command_is_ignored() {
 }
 
 #[test]
+#[ignore = "needs mosquitto; tests/run installs it"]
 fn a_removed_host_is_deleted_from_home_assistant_after_a_reconnect() {
     in_time(async {
-        let Some(broker) = Broker::start().await else { return };
+        let broker = Broker::start().await;
         let mut watcher = Watcher::connect(broker.port);
         // Retained by an earlier run that still had a host9, and by another program.
         let old = "homeassistant/switch/spot_home/host9/config";
@@ -290,9 +289,10 @@ fn a_removed_host_is_deleted_from_home_assistant_after_a_reconnect() {
 }
 
 #[test]
+#[ignore = "needs mosquitto; tests/run installs it"]
 fn everything_is_published_again_after_a_broker_restart() {
     in_time(async {
-        let Some(mut broker) = Broker::start().await else { return };
+        let mut broker = Broker::start().await;
         let fixture = Fixture::open(broker.port, true);
         fixture.pictures.send_replace(picture(all()));
         let mut before = Watcher::connect(broker.port);

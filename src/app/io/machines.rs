@@ -1,4 +1,5 @@
-//! A [`Backend`] that also sees the machines beside the cluster, and switches by BMC, socket or URL.
+//! A [`Backend`] that also sees the machines beside the cluster, and switches by BMC, socket or
+//! URL.
 //!
 //! Each observation asks every machine whether it serves, and adds it to the hosts. It waits only
 //! for those that answered last time: one that is off answers by a timeout. A machine counts as off

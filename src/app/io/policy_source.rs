@@ -1,9 +1,9 @@
 //! The sources of policies: a folder of YAML files, or a branch of a git repository.
 //!
-//! A [`PolicySource`] is polled and returns [`SourceUpdate`]. A valid policy is always complete: all its files
-//! come from one state and are checked together. An invalid state is reported once and replaces
-//! nothing. The last valid policy is stored in the state folder, so `spot` can restart despite a
-//! broken commit or an unreachable repository.
+//! A [`PolicySource`] is polled and returns [`SourceUpdate`]. A valid policy is always complete:
+//! all its files come from one state and are checked together. An invalid state is reported once
+//! and replaces nothing. The last valid policy is stored in the state folder, so `spot` can restart
+//! despite a broken commit or an unreachable repository.
 
 mod branch;
 mod cache;

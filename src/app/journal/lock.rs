@@ -19,8 +19,8 @@ pub(super) fn was_here(path: &Path) -> bool {
     std::fs::metadata(lock_path(path)).is_ok_and(|file| file.len() > 0)
 }
 
-/// [`JournalError::Locked`] while another process has the journal at `path` open for writing. This check
-/// releases the lock at once.
+/// [`JournalError::Locked`] while another process has the journal at `path` open for writing. This
+/// check releases the lock at once.
 pub fn held(path: &Path) -> Option<JournalError> {
     let mut file = File::open(lock_path(path)).ok()?;
     match file.try_lock_shared() {

@@ -1,4 +1,5 @@
-//! Turns a command ([`Command`]) into the entries that carry it out, or into a refusal with its cause.
+//! Turns a command ([`Command`]) into the entries that carry it out, or into a refusal with its
+//! cause.
 //!
 //! Everything that can be judged at once is judged here: unknown, `low` and frozen hosts,
 //! impossible times. The plan and the gate decide whether it *works*, and report that turn by turn.

@@ -1,7 +1,7 @@
 //! Doors of `spot.yaml`: their requests, and what follows from them.
 //!
-//! The server notes each request in [`DoorVisits`] and wakes the loop only if something must be done.
-//! While a door is open, its requests cost no turn and no entry.
+//! The server notes each request in [`DoorVisits`] and wakes the loop only if something must be
+//! done. While a door is open, its requests cost no turn and no entry.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};

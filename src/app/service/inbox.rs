@@ -1,4 +1,5 @@
-//! Commands and their results: an [`Command`] is either refused with a remedy or turned into entries.
+//! Commands and their results: an [`Command`] is either refused with a remedy or turned into
+//! entries.
 //!
 //! The command line, the page and the tests all use the same commands. A command does not contain
 //! the user's name: the socket gets it from the kernel, so no user can act as another.
@@ -162,8 +163,8 @@ pub enum CommandReply {
     Confirm {
         sentence: String,
     },
-    /// The reply to an [`Command::Preview`]: the sentences, the effects on the guests of each host that
-    /// would go off or be drained, and the resulting plan.
+    /// The reply to an [`Command::Preview`]: the sentences, the effects on the guests of each host
+    /// that would go off or be drained, and the resulting plan.
     #[serde(rename = "shown")]
     Preview {
         sentences: Vec<Text>,

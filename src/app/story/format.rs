@@ -823,8 +823,8 @@ fn moment(
     Some(after)
 }
 
-/// What a signal's source gives: one value, or a list such as `{ "Mon 22:00": 0.30 }`, in which each
-/// value holds until the next, and the last for a day.
+/// What a signal's source gives: one value, or a list such as `{ "Mon 22:00": 0.30 }`, in which
+/// each value holds until the next, and the last for a day.
 fn values(
     reader: &mut Reader<'_>,
     at: &Located<'_>,

@@ -1,5 +1,5 @@
-//! Plays the events of a [`Scenario`]: the simulated cluster in memory, the real client and service,
-//! and a clock that leaps from one deadline to the next.
+//! Plays the events of a [`Scenario`]: the simulated cluster in memory, the real client and
+//! service, and a clock that leaps from one deadline to the next.
 //!
 //! The [`Hooks`] observe the run: they receive every call, request and turn, and can stop the
 //! service in the middle of a turn, as a crash would.

@@ -1,8 +1,8 @@
 //! The effect of switching a host off or draining it, shown before it happens.
 //!
 //! The command line and the web page work alike. They send an `Ask::Preview` to the service and
-//! get one [`CommandPreview`] per host in `Asked::Shown`. They show [`CommandPreview::sentences`], and ask for
-//! confirmation if [`CommandPreview::interrupts`].
+//! get one [`CommandPreview`] per host in `Asked::Shown`. They show [`CommandPreview::sentences`],
+//! and ask for confirmation if [`CommandPreview::interrupts`].
 
 use std::collections::BTreeMap;
 

@@ -223,40 +223,36 @@ fn the_number_of_series_is_limited() {
     assert_eq!(series(HOSTS), series(HOSTS * 4));
 }
 
-fn promtool(arguments: &[&str], input: &str) -> Option<String> {
+fn promtool(arguments: &[&str], input: &str) -> String {
     let mut command = Command::new("promtool");
     command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let Ok(mut child) = command.spawn() else {
-        // Written directly to stderr, because the test harness would hide it from `tests/run`.
-        let _ = writeln!(std::io::stderr(), "\nskipped: promtool is not installed (prometheus)");
-        return None;
-    };
+    let mut child = command.spawn().expect("promtool runs");
     child.stdin.take().expect("piped").write_all(input.as_bytes()).unwrap();
     let output = child.wait_with_output().unwrap();
     let said = [output.stdout, output.stderr].concat();
     let said = String::from_utf8_lossy(&said).into_owned();
     assert!(output.status.success(), "promtool {arguments:?}: {said}\n{input}");
-    Some(said)
+    said
 }
 
 #[test]
+#[ignore = "needs promtool; tests/run installs it"]
 fn promtool_accepts_the_metrics() {
-    if let Some(said) = promtool(&["check", "metrics"], &shown(MetricsFormat::Prometheus)) {
-        assert_eq!(said, "");
-    }
+    assert_eq!(promtool(&["check", "metrics"], &shown(MetricsFormat::Prometheus)), "");
     let blank =
         exposition(Arc::new(blank()), ProcessCounters::default(), MetricsFormat::Prometheus)
             .unwrap();
-    let _checked = promtool(&["check", "metrics"], &blank);
+    promtool(&["check", "metrics"], &blank);
 }
 
 const RULES: &str = include_str!("../../../../deploy/prometheus-rules.yaml");
 const DASHBOARD: &str = include_str!("../../../../deploy/grafana-dashboard.json");
 
 #[test]
+#[ignore = "needs promtool; tests/run installs it"]
 fn promtool_accepts_the_alert_rules() {
     let place = concat!(env!("CARGO_MANIFEST_DIR"), "/deploy/prometheus-rules.yaml");
-    let _checked = promtool(&["check", "rules", place], "");
+    promtool(&["check", "rules", place], "");
 }
 
 /// Dashboards and alerts with an outdated metric name would silently show nothing.

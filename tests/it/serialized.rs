@@ -1,0 +1,43 @@
+//! The names under which released versions wrote journals and sent commands must stay readable,
+//! whatever the variants are called in the code.
+
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+use spot::service::Command;
+use spot_model::request::Move;
+use spot_planner::ledger::{Entry, Wants};
+
+const ENTRIES: &str = "\
+    started stopped lease_granted lease_booked booking_ended lease_ended door_quiet \
+    schedule_resumed lease_followed guest_asked guest_ask_over emptying_asked emptying_released \
+    frozen thawed proof_asked proof_ended host_came way_tried energy_counted host_up \
+    power_was_out host_answered host_processor host_ready host_left wake_estimated wake_served \
+    pool_needs pool_spares host_wanted wake_proven wake_unproven wake_vouched wake_failed \
+    guest_moved guest_survived guest_started_late guest_left_paused guest_moved_away \
+    guest_parked guest_back guest_left_alone guest_gone guest_unlisted guest_known guest_cards \
+    signal_turned hours_chosen config_version votes_seen device_seen backup_jobs backup_began \
+    backup_over stop_failed sleep_declined rest_in_vain clock_stepped clock_settled \
+    stranger_seen begun progress held hold_lifted refused policy_taken policy_refused \
+    policies_unreached policies_reached";
+const COMMANDS: &str = "up down undo empty undrain release freeze thaw prove preview";
+const MOVES: &str = "wake empty rest place stop";
+const WANTS: &str = "awake rest";
+
+/// Those of `names` that are no variant of `T`. Missing fields of a known variant do not matter.
+fn unknown<T: DeserializeOwned>(names: &str, written: impl Fn(&str) -> Value) -> Vec<&str> {
+    let is_unknown = |name: &&str| {
+        let read = serde_json::from_value::<T>(written(name));
+        read.is_err_and(|why| why.to_string().contains("unknown variant"))
+    };
+    names.split_whitespace().filter(is_unknown).collect()
+}
+
+#[test]
+fn every_released_name_is_still_a_variant() {
+    let none = Vec::<&str>::new();
+    assert_eq!(unknown::<Entry>(ENTRIES, |name| json!({ "entry": name })), none);
+    assert_eq!(unknown::<Command>(COMMANDS, |name| json!({ "want": name })), none);
+    assert_eq!(unknown::<Move>(MOVES, |name| json!({ name: null })), none);
+    assert_eq!(unknown::<Wants>(WANTS, |name| json!(name)), none);
+    assert_eq!(unknown::<Entry>("stopped nonsense", |name| json!({ "entry": name })), ["nonsense"]);
+}
