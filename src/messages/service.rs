@@ -21,7 +21,7 @@ pub const ROWS: &[Row] = &[
     (
         "journal/newer",
         "{place} was written by a newer spot ({what})",
-        "install the newer spot again, or move the journal away",
+        "install the newer spot again, or restore the copy in the folder before-VERSION beside it",
     ),
     (
         "journal/foreign",

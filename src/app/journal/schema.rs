@@ -1,4 +1,7 @@
-//! The tables of the journal: created, recognised, checked, and converted from schema 1.
+//! The tables of the journal: created, recognised, checked, and converted from older schemas.
+
+use std::fs;
+use std::path::Path;
 
 use jiff::Timestamp;
 use rusqlite::params;
@@ -7,8 +10,11 @@ use super::{BUSY, Journal, JournalError, nanoseconds};
 
 /// "spot" in ASCII: a file with another id is not a journal of `spot`.
 const APPLICATION_ID: i32 = 0x7370_6f74;
-/// The schema of this version. A journal with a higher number is refused.
-const SCHEMA: i32 = 2;
+/// The schema of this version. A journal with a higher number is refused. Schema 3 has the tables
+/// of schema 2, and entries that older versions would refuse or silently misread.
+const SCHEMA: i32 = 3;
+/// The folder beside the journal that keeps the state of the older version, for going back.
+const COPY: &str = concat!("before-", env!("CARGO_PKG_VERSION"));
 /// The last entry written in schema 1, if there is one.
 const CONVERTED: &str = "CREATE TABLE converted (seq INTEGER PRIMARY KEY) STRICT;";
 
@@ -61,9 +67,36 @@ impl Journal {
     fn migrate(&self) -> Result<(), JournalError> {
         match self.number("PRAGMA user_version")? {
             0 => self.create(),
-            1 => self.convert(),
+            1 => self.keep_a_copy().and_then(|()| self.convert()),
+            2 => {
+                self.keep_a_copy()?;
+                let marked = self.connection.pragma_update(None, "user_version", SCHEMA);
+                marked.map_err(|fault| self.fault(fault))
+            }
             _ => Ok(()),
         }
+    }
+
+    /// Copies the journal and the cached policy before the first write to them. An older copy is
+    /// replaced, because the owner has gone back to it and worked on.
+    fn keep_a_copy(&self) -> Result<(), JournalError> {
+        self.check_integrity()?;
+        let journal = Path::new(&self.place);
+        let folder = journal.with_file_name(COPY);
+        let copy = folder.join(journal.file_name().unwrap_or_default());
+        let unwritable = |fault| JournalError::unwritable(&folder.display().to_string(), &fault);
+        fs::create_dir_all(&folder).map_err(unwritable)?;
+        // SQLite fills an empty file, and includes what is still in the write-ahead log.
+        let file = fs::File::create(&copy).map_err(unwritable)?;
+        let copied = self.connection.execute("VACUUM INTO ?1", [copy.to_string_lossy()]);
+        copied.map_err(|fault| self.fault(fault))?;
+        file.sync_all().map_err(unwritable)?;
+        let policy = journal.with_file_name("policies.json");
+        if policy.exists() {
+            fs::copy(&policy, folder.join("policies.json")).map_err(unwritable)?;
+        }
+        tracing::info!("the state of the older version is kept in {}", folder.display());
+        Ok(())
     }
 
     /// Schema 1 described hosts and guests differently. Its entries stay unchanged for the history;

@@ -416,6 +416,32 @@ fn released(last: i64) -> (tempfile::TempDir, Ledger) {
 }
 
 #[test]
+fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
+    let schema = |path: &Path| -> i64 {
+        let journal = Connection::open(path).unwrap();
+        journal.query_row("PRAGMA user_version", [], |row| row.get(0)).unwrap()
+    };
+    let history =
+        |path: &Path| Journal::read_only(path).unwrap().history(&HistoryFilter::default());
+    for (name, old, entries) in [("journal-1", 1, 1085), ("journal-2-pool", 2, 1287)] {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("journal.db");
+        let released = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests").join(name);
+        std::fs::write(&path, std::fs::read(released.join("journal.db")).unwrap()).unwrap();
+        std::fs::write(folder.path().join("policies.json"), "{}").unwrap();
+        // The second start must not replace the copy by the converted journal.
+        for _ in 0..2 {
+            drop(Journal::open(&path, "home", "host1").unwrap());
+        }
+        let kept = folder.path().join(concat!("before-", env!("CARGO_PKG_VERSION")));
+        assert_eq!((schema(&kept.join("journal.db")), schema(&path)), (old, 3));
+        assert_eq!(history(&kept.join("journal.db")).unwrap().len(), entries);
+        assert_eq!(history(&path).unwrap().len(), entries);
+        assert_eq!(std::fs::read_to_string(kept.join("policies.json")).unwrap(), "{}");
+    }
+}
+
+#[test]
 fn a_journal_of_schema_1_is_converted_completely() {
     let (host2, host3) = (HostName::from("host2"), HostName::from("host3"));
     let (folder, ledger) = released(i64::MAX);
