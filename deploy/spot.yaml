@@ -102,7 +102,7 @@ clock: check
 #   ssh-sessions: { run: [/usr/local/lib/spot/ssh-sessions, "{host}"], within: 10s }
 
 # Machines beside the cluster: how to see that each serves (`pbs`, `tcp` or `url`), and how it is shut down.
-# A policy names them under `hosts:`. deploy/machines.md explains this key and the next.
+# A policy names them under `hosts:`. docs/machines.md explains this key and the next.
 # machines:
 #   backup: { pbs: "https://192.168.1.20:8007", token: { id: "spot@pbs!spot", file: pbs-token } }
 #   filer: { tcp: "192.168.1.21:2049", off: { run: [/usr/bin/ssh, root@192.168.1.21, poweroff] } }
@@ -136,7 +136,7 @@ clock: check
 #   # proxies: 127.0.0.1
 
 # Doors: a guest or a host that is on while it is used. A reverse proxy requests `/door/llm` at the page's
-# address before each request, and scripts can, too; deploy/README.md has the configuration for nginx, Caddy and
+# address before each request, and scripts can, too; docs/doors.md has the configuration for nginx, Caddy and
 # Traefik. The first request wakes the host and starts the guest, each one renews its lease, and `idle` after
 # the last one the host sleeps again. Each door has its own token (16 characters or more, for example from
 # `openssl rand -hex 16`), in a file, in the environment, in a credential, or here.
@@ -151,8 +151,8 @@ clock: check
 # Signals: values for `when: "builds > 0"` and `rest_when: "mains = battery"` in policies. Each is read
 # every 10 s (GitHub without a token 5m, aWATTar 20m), or at the interval in `every` (5s to 1h). `json` is a pointer
 # to the value in the response (RFC 6901), `token` is sent as bearer token. `nut` is a UPS and its server (port 3493), by default its
-# `ups.status`, which is `online` or `battery`; `variable` selects another. deploy/README.md has more sources.
-# `list` reads a list with times, and `post` sends a body: deploy/prices.md.
+# `ups.status`, which is `online` or `battery`; `variable` selects another. docs/recipes.md has more sources.
+# `list` reads a list with times, and `post` sends a body: docs/prices.md.
 # signals:
 #   builds: { url: "https://gitlab.example.org/api/v4/projects/7/jobs?scope[]=pending&scope[]=running", token: { file: ci-token } }
 #   price: { url: "http://192.168.1.5:8123/api/states/sensor.price", json: /state, token: { file: ci-token }, every: 1m }

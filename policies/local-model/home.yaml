@@ -10,7 +10,7 @@
 #   page: { listen: "127.0.0.1:8010" }
 #   doors: { llm: { guest: 200, idle: 20m, token: { file: door-llm } } }
 #
-# The configuration for nginx, Caddy and Traefik is in deploy/README.md, "Doors: on while it is used".
+# The configuration for nginx, Caddy and Traefik is in docs/doors.md.
 #
 # Check this file with `spot check policies/local-model`; try it with
 # `spot demo --policies policies/local-model --world policies/worlds/local-model.yaml`.

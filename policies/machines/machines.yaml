@@ -7,7 +7,7 @@
 #   backup   a Proxmox Backup Server: on for the nightly job and its own work
 #   filer    the NAS: on while office is
 #
-# spot.yaml says how they are reached (deploy/machines.md):
+# spot.yaml says how they are reached (docs/machines.md):
 #
 #   machines:
 #     backup: { pbs: "https://192.168.1.20:8007", pins: ["AB:CD:…"], token: { id: "spot@pbs!spot", credential: pbs } }

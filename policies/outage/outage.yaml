@@ -6,7 +6,7 @@
 #   office   on during working hours                                    1 vote
 #   trainer  runs a model's training at night, when power is cheapest   1 vote
 #
-# spot.yaml says where the values are read; deploy/outage.md and deploy/prices.md explain the lines:
+# spot.yaml says where the values are read; docs/outage.md and docs/prices.md explain the lines:
 #
 #   signals:
 #     mains: { nut: ups@192.168.1.10 }

@@ -13,7 +13,7 @@
 #     price: { url: "http://192.168.1.10:8123/api/states/sensor.price", json: /state, token: { file: ha-token }, every: 1m }
 #     mains: { nut: ups@192.168.1.10 }
 #
-# deploy/prices.md has the lines for several tariffs.
+# docs/prices.md has the lines for several tariffs.
 #
 # Check this file with `spot check policies/signals`; play it with
 # `spot demo --policies policies/signals --world policies/worlds/signals.yaml`.

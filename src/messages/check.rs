@@ -81,6 +81,6 @@ pub const ROWS: &[Row] = &[
     (
         "signal/no_list",
         "spot.yaml has no signal {signal} with a `list`, so policy {policy} finds no prices",
-        "copy the lines for your tariff from deploy/prices.md",
+        "copy the lines for your tariff from docs/prices.md",
     ),
 ];

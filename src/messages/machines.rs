@@ -137,7 +137,7 @@ pub const ROWS: &[Row] = &[
     (
         "machine_offer",
         "{server} serves {storages}, and could be off while that is not needed",
-        "in spot.yaml:\n{config}\nin a policy (deploy/machines.md explains both):\n{policy}",
+        "in spot.yaml:\n{config}\nin a policy (docs/machines.md explains both):\n{policy}",
     ),
     ("machine_offer/how", "the servers of PVE's storages", ""),
     ("way/how", "a reading of {way}; nothing is switched", ""),

@@ -2,7 +2,7 @@
 //!
 //! [`section!`] turns such rows into a struct. From the same rows follow its reader, the schema for
 //! editors, what a support bundle keeps, the sentences about a changed policy, and the tables of
-//! `policies/README.md`.
+//! `docs/reference/policy.md`.
 
 use serde_json::{Map, Value, json};
 use spot_yaml::reader::{Fields, Located, Reader};

@@ -4,7 +4,7 @@
 //! It follows from the rows of the keys ([`section!`](super::keys)). The reader remains
 //! authoritative. The schema may miss errors (it cannot check calendar dates) and may demand plain
 //! notations where the reader is lenient, but it never suggests anything that the reader rejects.
-//! Tests keep the two consistent, and the tables of `policies/README.md` equal to the rows.
+//! Tests keep the two consistent, and the tables of `docs/reference/policy.md` equal to the rows.
 
 use serde_json::{Value, json};
 
@@ -215,8 +215,8 @@ mod tests {
         let schema = schema();
         let of = |section: &str| &schema["properties"][section];
         let (guests, policies) = (&of("guests")["items"], &of("policies")["items"]);
-        let place = concat!(env!("CARGO_MANIFEST_DIR"), "/../../policies/README.md");
-        let known = std::fs::read_to_string(place).expect("policies/README.md");
+        let place = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/policy.md");
+        let known = std::fs::read_to_string(place).expect("docs/reference/policy.md");
         let mut manual = known.clone();
         for (head, keys, schema) in [
             ("hosts: { NAME: … }", Host::KEYS, &of("hosts")["additionalProperties"]),
@@ -237,7 +237,7 @@ mod tests {
         if std::env::var_os("SPOT_BLESS").is_some() {
             std::fs::write(place, &manual).expect("it can be written");
         } else {
-            assert!(known == manual, "policies/README.md has other keys than the program");
+            assert!(known == manual, "docs/reference/policy.md has other keys than the program");
         }
     }
 }

@@ -1,5 +1,5 @@
 //! Doors behind real reverse proxies: Debian's nginx and caddy with the configuration from
-//! `deploy/README.md`, the built program and a simulated cluster, all on loopback.
+//! `docs/doors.md`, the built program and a simulated cluster, all on loopback.
 //!
 //! Only addresses and the token are inserted into that configuration. There are no sleeps: a
 //! waiting client repeats its request, like a browser. Without a proxy the tests print a message,
@@ -266,9 +266,9 @@ fn send(at: SocketAddr, line: &str, more: &str, body: &str) -> Answer {
     Answer { status, head: head.to_owned(), body: body.to_owned() }
 }
 
-/// The configuration of that proxy in `deploy/README.md`, with the addresses of this home.
+/// The configuration of that proxy in `docs/doors.md`, with the addresses of this home.
 fn lines(kind: &str, proxy: SocketAddr, home: &Home, model: SocketAddr) -> String {
-    let readme = Path::new(env!("CARGO_MANIFEST_DIR")).join("deploy/README.md");
+    let readme = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/doors.md");
     let readme = fs::read_to_string(readme).expect("there is a page");
     let (_, after) = readme.split_once(&format!("```{kind}\n")).expect("the lines are there");
     let (block, _) = after.split_once("```").expect("they end");

@@ -9,6 +9,7 @@ mod doctor;
 mod doors;
 mod init;
 mod machines;
+mod manual;
 mod names;
 mod notices;
 mod odd_inputs;

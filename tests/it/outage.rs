@@ -1,5 +1,5 @@
 //! An outage with Debian's NUT on loopback: its dummy driver, its server and two `upsmon`, with the
-//! files of `deploy/outage.md`. Their shutdown command only writes a file.
+//! files of `docs/outage.md`. Their shutdown command only writes a file.
 //!
 //! NUT lives in real time, and an outage takes hours. So the UPS is first led through its states,
 //! and what `spot` reads and `upsmon` does in each becomes the events of a story. Without NUT the
@@ -21,7 +21,7 @@ use spot_policy::text::PolicyFile;
 use spot_testkit::running::Running;
 use tempfile::TempDir;
 
-const MANUAL: &str = include_str!("../../deploy/outage.md");
+const MANUAL: &str = include_str!("../../docs/outage.md");
 const NUT: &str = "/lib/nut";
 const NOBODY: u32 = 65_534;
 /// Shorter waits than those of NUT.

@@ -1,4 +1,4 @@
-//! The providers' lines in `deploy/prices.md`, each read from a stand-in on loopback that answers
+//! The providers' lines in `docs/prices.md`, each read from a stand-in on loopback that answers
 //! in that provider's form. Only the server's address is replaced in them.
 
 use std::fs;
@@ -13,7 +13,7 @@ use spot::config::Config;
 use spot_model::SignalValues;
 use tempfile::TempDir;
 
-const MANUAL: &str = include_str!("../../deploy/prices.md");
+const MANUAL: &str = include_str!("../../docs/prices.md");
 const NOW: &str = "2027-01-04T22:40:00Z";
 
 /// What a stand-in was asked.

@@ -19,7 +19,7 @@ const LIMIT: Duration = Duration::from_secs(120);
 
 /// The `sh` blocks of the section, in order.
 fn steps() -> Vec<String> {
-    let manual = Path::new(env!("CARGO_MANIFEST_DIR")).join("deploy/README.md");
+    let manual = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/getting-started.md");
     let text = fs::read_to_string(manual).expect("there is a manual");
     let (_, section) = text.split_once(SECTION).expect("the section is there");
     let section = section.split("\n## ").next().expect("it has an end");

@@ -1,0 +1,73 @@
+//! The manual is checked like code: its links lead somewhere, and its example policies are valid.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use serde_json::{Value, json};
+use spot_testkit::root;
+use spot_testkit::story::policy_of;
+
+/// All pages, with their texts.
+fn pages() -> Vec<(PathBuf, String)> {
+    let folders = ["", "docs", "docs/reference", "policies"].map(|folder| root().join(folder));
+    let entries = folders.iter().flat_map(|folder| fs::read_dir(folder).expect("a folder"));
+    let paths = entries.map(|entry| entry.expect("an entry").path());
+    let pages = paths.filter(|path| path.extension().is_some_and(|ending| ending == "md"));
+    pages.map(|path| (path.clone(), fs::read_to_string(path).expect("a page"))).collect()
+}
+
+/// Whether the page has a heading with this anchor, as GitHub forms it.
+fn has_anchor(page: &Path, anchor: &str) -> bool {
+    let text = fs::read_to_string(page).unwrap_or_default();
+    text.lines().filter(|line| line.starts_with('#')).any(|heading| {
+        let words = heading.trim_start_matches(['#', ' ']).to_lowercase().replace(' ', "-");
+        words.replace(|c: char| !(c.is_alphanumeric() || "-_".contains(c)), "") == anchor
+    })
+}
+
+#[test]
+fn every_link_leads_to_a_file_and_a_heading() {
+    let mut broken = Vec::new();
+    for (page, text) in pages() {
+        let links = text.split("](").skip(1).filter_map(|rest| Some(rest.split_once(')')?.0));
+        for link in links.filter(|link| !link.contains("://")) {
+            let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
+            let target = if file.is_empty() { page.clone() } else { page.with_file_name(file) };
+            if !target.exists() || !(anchor.is_empty() || has_anchor(&target, anchor)) {
+                broken.push(format!("{}: {link}", page.display()));
+            }
+        }
+    }
+    assert!(broken.is_empty(), "{broken:#?}");
+}
+
+#[test]
+fn the_readme_links_to_every_page() {
+    let readme = fs::read_to_string(root().join("README.md")).expect("a README");
+    for (page, _) in pages().iter().filter(|(page, _)| page.starts_with(root().join("docs"))) {
+        let link = format!("]({})", page.strip_prefix(root()).expect("below it").display());
+        assert!(readme.contains(&link), "{link}");
+    }
+}
+
+#[test]
+fn the_example_policies_are_valid() {
+    for page in ["README.md", "docs/recipes.md"] {
+        let text = fs::read_to_string(root().join(page)).expect("a page");
+        let blocks: Vec<&str> =
+            text.split("```").filter_map(|it| it.strip_prefix("yaml\n")).collect();
+        assert!(!blocks.is_empty(), "{page} has examples");
+        for block in blocks {
+            let mut policy: Value = serde_yaml::from_str(block).expect(block);
+            policy["timezone"] = json!("Europe/Berlin");
+            for (number, tier) in [(1, "low"), (2, "medium"), (3, "high")] {
+                let host = &mut policy["hosts"][format!("host{number}")];
+                if host.is_null() {
+                    *host = json!({ "tier": tier, "mac": format!("a8:a1:59:00:00:0{number}") });
+                }
+            }
+            let text = serde_yaml::to_string(&policy).expect("it is YAML");
+            assert_eq!(policy_of(page, &text).err(), None, "{block}");
+        }
+    }
+}
