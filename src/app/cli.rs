@@ -21,7 +21,6 @@ mod manual;
 mod notify;
 mod output;
 mod parse;
-mod progress;
 mod query;
 mod quorum;
 mod rights;
@@ -30,6 +29,7 @@ mod schema;
 mod show;
 mod simulate;
 mod standalone;
+mod target;
 mod watch;
 
 use std::path::PathBuf;
@@ -40,7 +40,9 @@ use clap::{Args, FromArgMatches, Parser, Subcommand};
 use config_path::ConfigPath;
 use jiff::Timestamp;
 use output::OutputError;
+use spot_messages::advice;
 use spot_model::HostName;
+use target::{Remote, Target};
 
 use crate::service::{Command, GuestRef};
 
@@ -109,6 +111,8 @@ pub enum ClusterCommand {
     /// Switch hosts off until their next window
     #[command(visible_aliases = ["sleep", "off"])]
     Down(DownArgs),
+    /// Take back `down` while the host is still on; the leases that it ended stand again
+    Undo(HostArgs),
     /// End your lease, a pause or a drain of a host
     Release(HostArgs),
     /// Move all guests off a host, keep it on and let no guest enter
@@ -439,39 +443,59 @@ fn block_on<T>(work: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<
 
 async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Result<Exit> {
     let place = &cli.place.path;
-    cli.place.print_if_unusual();
-    let config = &match command {
-        // These commands use the service's socket, so they need no secret of the cluster.
+    let only_asks = match command {
+        // These commands ask the service, so they need no secret of the cluster.
         ClusterCommand::Status(_)
         | ClusterCommand::Plan(_)
         | ClusterCommand::Why(_)
         | ClusterCommand::History(HistoryArgs { bundle: None, .. })
         | ClusterCommand::Up(_)
         | ClusterCommand::Down(_)
+        | ClusterCommand::Undo(_)
         | ClusterCommand::Drain(_)
         | ClusterCommand::Undrain(_)
         | ClusterCommand::Release(_)
         | ClusterCommand::Freeze(_)
         | ClusterCommand::Unfreeze(_)
-        | ClusterCommand::TestWake(_) => connect::read_config_without_secrets(place)?,
+        | ClusterCommand::TestWake(_) => true,
         ClusterCommand::History(_)
         | ClusterCommand::Run(_)
         | ClusterCommand::Quorum(_)
         | ClusterCommand::Doctor(_)
-        | ClusterCommand::Notify => connect::read_config(place)?,
+        | ClusterCommand::Notify => false,
     };
-    check::zone(config).into_iter().for_each(output::set_time_zone);
-    let ask = |ask, wait| command::execute(cli, config, ask, wait);
+    let (remote, config);
+    let named = Remote::is_named(&cli.place);
+    let service = if named && only_asks {
+        remote = Remote::open().await?;
+        remote.target()
+    } else if named && place.try_exists().is_ok_and(|exists| !exists) {
+        return Err(local_only());
+    } else {
+        cli.place.print_if_unusual();
+        config = if only_asks {
+            connect::read_config_without_secrets(place)?
+        } else {
+            connect::read_config(place)?
+        };
+        Target::Local(&config)
+    };
+    service.zone().into_iter().for_each(output::set_time_zone);
+    let config = || service.config().ok_or_else(local_only);
+    let ask = |ask, wait| command::execute(cli, service, ask, wait);
     match command {
-        ClusterCommand::Status(args) => query::status(config, args).await,
-        ClusterCommand::Plan(args) => query::plan(config, *args).await,
-        ClusterCommand::Why(args) => query::why(config, args).await,
+        ClusterCommand::Status(args) => query::status(service, args).await,
+        ClusterCommand::Plan(args) => query::plan(service, *args).await,
+        ClusterCommand::Why(args) => query::why(service, args).await,
         ClusterCommand::History(HistoryArgs { bundle: Some(place), names, .. }) => {
-            bundle::write(config, place, *names).await
+            bundle::write(config()?, place, *names).await
         }
-        ClusterCommand::History(args) => query::history(config, args).await,
-        ClusterCommand::Up(args) => ask(command::up(config, args)?, !args.no_wait).await,
-        ClusterCommand::Down(args) => ask(command::down(config, args)?, !args.no_wait).await,
+        ClusterCommand::History(args) => query::history(service, args).await,
+        ClusterCommand::Up(args) => ask(command::up(service, args)?, !args.no_wait).await,
+        ClusterCommand::Down(args) => ask(command::down(service, args)?, !args.no_wait).await,
+        ClusterCommand::Undo(HostArgs { host }) => {
+            ask(Command::Undo { host: host.clone() }, false).await
+        }
         ClusterCommand::Drain(HostWaitArgs { host, no_wait }) => {
             ask(Command::Drain { host: host.clone(), leave_others: false }, !no_wait).await
         }
@@ -490,9 +514,14 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         ClusterCommand::Unfreeze(HostArgs { host }) => {
             ask(Command::Unfreeze { host: host.clone() }, false).await
         }
-        ClusterCommand::Notify => notify::notify(config).await,
-        ClusterCommand::Doctor(form) => doctor::doctor(config, *form).await,
-        ClusterCommand::Quorum(args) => quorum::quorum(config, args).await,
-        ClusterCommand::Run(args) => run::run(place, config, args).await,
+        ClusterCommand::Notify => notify::notify(config()?).await,
+        ClusterCommand::Doctor(form) => doctor::doctor(config()?, *form).await,
+        ClusterCommand::Quorum(args) => quorum::quorum(config()?, args).await,
+        ClusterCommand::Run(args) => run::run(place, config()?, args).await,
     }
+}
+
+fn local_only() -> anyhow::Error {
+    let (sentence, remedy) = advice!(API, "remote/local_only");
+    anyhow::anyhow!("{sentence}; {remedy}")
 }

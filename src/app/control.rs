@@ -14,17 +14,25 @@
 //!     {"v":1,"error":{"sentence":…,"remedy":…}}
 //! ```
 //!
+//! The HTTP API carries the same lines, for a command line on another machine.
+//!
 //! Every input gets a sentence as its answer and never causes a panic. All lengths, numbers and
 //! waits are limited. A connection that is silent for a minute is closed, and sooner if others need
 //! its place: a client that waits for a person opens a new one afterwards.
 
 mod client;
+mod history;
+mod progress;
+mod remote;
 mod server;
 
 pub use client::{ControlClient, Subscription};
+pub use history::HistoryDocument;
 use jiff::Timestamp;
+pub use progress::CommandTracker;
+pub use remote::RemoteService;
 use serde::{Deserialize, Serialize};
-pub use server::{ControlServer, bind};
+pub use server::{ControlServer, EventFeed, bind, parse_request};
 use spot_model::HostName;
 use spot_planner::status::{EntryView, ServiceTrouble, Status};
 
@@ -66,6 +74,8 @@ pub enum Query {
     Plan,
     /// Why a restart is needed to use the current spot.yaml; null if it is not.
     Settings,
+    /// The name of the time zone of the policy in force; null without one.
+    Zone,
     Why {
         host: HostName,
     },
@@ -83,6 +93,13 @@ pub enum Query {
         #[serde(default)]
         limit: Option<u32>,
     },
+}
+
+impl Query {
+    /// Whether its answer is read from the disk.
+    pub fn reads_journal(&self) -> bool {
+        matches!(self, Query::History { .. } | Query::Agenda { .. })
+    }
 }
 
 /// A message from the service.
@@ -133,7 +150,7 @@ pub enum ControlError {
     Closed,
     #[error("the service did not answer in time")]
     TimedOut,
-    #[error("talking to the service over its socket")]
+    #[error("talking to the service")]
     Broken(#[source] std::io::Error),
     #[error("the service answered something this version does not understand: {0}")]
     Unexpected(String),

@@ -226,7 +226,7 @@ impl<S: Backend> Service<S> {
         let taken = self.process_inbox(inbox);
         let questions: Vec<Question> = self.questions.iter().cloned().collect();
         let mut seen = self.backend.observe(&questions).await;
-        seen.doors.clone_from(&self.doors);
+        seen.doors = self.observed_doors(&seen);
         seen.signals = self.signals.seen(self.policy(), seen.at.civil);
         let concluded = match taken {
             // While stopping, the state is published but nothing new is requested.

@@ -6,9 +6,11 @@
 //!
 //! All requests are untrusted. Connections, sizes and times are limited, and the templates escape
 //! names. Requests under a foreign host name are refused, because a foreign site could read the
-//! page through its visitors (DNS rebinding). Every action needs the owner's password.
+//! page through its visitors (DNS rebinding). Every action needs the owner's password,
+//! or a token of the API.
 
 mod actions;
+mod api;
 mod assets;
 mod auth;
 mod buttons;
@@ -38,7 +40,8 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 
-use auth::{Authenticator, Session};
+pub use api::{Api, ApiToken, ApiTokens, ValueParsers};
+use auth::{Authenticator, LoginRefusal, Session};
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, FromRequestParts, Request, State};
 use axum::http::request::Parts;
@@ -49,10 +52,11 @@ use axum::routing::{get, post};
 pub use doors::Doors;
 pub use forward::listen as listen_at_doors;
 pub use hooks::PushHook;
-use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use jiff::{Timestamp, Zoned};
 pub use metrics::{CountersFn, ProcessCounters};
 pub use socket::{bind, bind_when_available};
+use spot_messages::{advice, phrase};
 use spot_planner::status::{ClusterHistory, Published, ServiceTrouble};
 use spot_pve::Secret;
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -122,11 +126,14 @@ struct WebState {
     followers: Arc<Semaphore>,
     /// Slots for requests that wait at a door.
     waiters: Arc<Semaphore>,
+    /// The same for the API, so that doors and scripts cannot keep each other out.
+    api_waiters: Arc<Semaphore>,
     clients: socket::ClientLimits,
     /// Slots for journal reads.
     reads: Arc<Semaphore>,
     pushes: OnceLock<PushHook>,
     doors: OnceLock<Doors>,
+    api: OnceLock<Api>,
     watch: monitors::HealthTracker,
 }
 
@@ -135,19 +142,42 @@ struct WebState {
 pub(crate) struct PeerAddress(pub IpAddr);
 
 /// The headers of a client that may read. Scripts have no session: if the page is private, they
-/// send the password with every request.
+/// send the password or an API token with every request.
 struct ReadAccess(HeaderMap);
 
 impl FromRequestParts<Web> for ReadAccess {
     type Rejection = Response;
 
     async fn from_request_parts(parts: &mut Parts, web: &Web) -> Result<ReadAccess, Response> {
-        let bearer = |PeerAddress(from): &PeerAddress| web.has_password(&parts.headers, *from);
-        if web.may_read(&parts.headers) || parts.extensions.get().is_some_and(bearer) {
-            return Ok(ReadAccess(parts.headers.clone()));
-        }
-        Err(auth::unauthorised("the page is private: give its password as bearer\n"))
+        let from = parts.extensions.get::<PeerAddress>();
+        let checked = match from {
+            _ if web.may_read(&parts.headers) => BearerCheck::Right,
+            Some(PeerAddress(from)) => web.check_bearer(&parts.headers, *from),
+            None => BearerCheck::Missing,
+        };
+        Err(match checked {
+            BearerCheck::Right => return Ok(ReadAccess(parts.headers.clone())),
+            BearerCheck::Missing => auth::unauthorised(phrase!(PAGE, "bearer/missing") + "\n"),
+            BearerCheck::Wrong => auth::unauthorised(phrase!(PAGE, "bearer/wrong") + "\n"),
+            BearerCheck::Waits(from, wait) => locked_out(from, wait),
+        })
     }
+}
+
+/// What the bearer of a monitor's request is worth.
+enum BearerCheck {
+    Right,
+    Missing,
+    Wrong,
+    /// This address has given too many wrong ones, so none is checked for this long.
+    Waits(IpAddr, Duration),
+}
+
+fn locked_out(from: IpAddr, wait: Duration) -> Response {
+    let seconds = wait.as_secs() + 1;
+    let (sentence, remedy) = advice!(PAGE, "bearer/wait", from, seconds);
+    let later = [(header::RETRY_AFTER, seconds.to_string())];
+    (StatusCode::TOO_MANY_REQUESTS, later, format!("{sentence}; {remedy}\n")).into_response()
 }
 
 impl Web {
@@ -161,10 +191,12 @@ impl Web {
             past: Mutex::default(),
             followers,
             waiters: Arc::new(Semaphore::new(WAITERS)),
+            api_waiters: Arc::new(Semaphore::new(WAITERS)),
             clients: socket::ClientLimits::default(),
             reads: Arc::new(Semaphore::new(READS)),
             pushes: OnceLock::new(),
             doors: OnceLock::new(),
+            api: OnceLock::new(),
             watch: monitors::HealthTracker::default(),
         }))
     }
@@ -179,6 +211,12 @@ impl Web {
     /// Adds the doors of `spot.yaml`.
     pub fn with_doors(self, doors: Doors) -> Web {
         let _named = self.0.doors.set(doors);
+        self
+    }
+
+    /// Opens `/api/v1` to its tokens.
+    pub fn with_api(self, api: Api) -> Web {
+        let _named = self.0.api.set(api);
         self
     }
 
@@ -213,6 +251,13 @@ impl Web {
     /// The status of the last turn.
     fn picture(&self) -> Arc<Published> {
         self.0.feed.published.borrow().clone()
+    }
+
+    /// The time of the last turn, in the zone of the policies.
+    fn local_now(&self) -> Zoned {
+        let published = self.picture();
+        let zone = published.policy.as_ref().and_then(|policy| policy.zone());
+        published.status.at.to_zoned(zone.unwrap_or(&self.0.settings.zone).clone())
     }
 
     /// The history of the week before `at`, read once for each status.
@@ -264,14 +309,21 @@ impl Web {
         !self.0.settings.private || self.session(headers).is_some()
     }
 
-    fn has_password(&self, headers: &HeaderMap, from: IpAddr) -> bool {
-        let given = headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
-        let given = given.and_then(|value| value.strip_prefix("Bearer "));
-        let (Some(given), Some(password)) = (given, &self.0.settings.password) else {
-            return false;
-        };
+    fn check_bearer(&self, headers: &HeaderMap, from: IpAddr) -> BearerCheck {
+        let Some(given) = auth::bearer(headers) else { return BearerCheck::Missing };
+        if self.0.api.get().is_some_and(|api| api.tokens.find(given).is_some()) {
+            return BearerCheck::Right;
+        }
+        let Some(password) = &self.0.settings.password else { return BearerCheck::Wrong };
         let mut bearers = self.0.bearers.lock().expect("no code panics while it holds the guard");
-        bearers.check_login(password, given, from, auth::now()).is_ok()
+        match bearers.check_login(password, given, from, auth::now()) {
+            Ok(()) => BearerCheck::Right,
+            Err(LoginRefusal::Waits(wait)) => BearerCheck::Waits(from, wait),
+            Err(LoginRefusal::Wrong) => {
+                tracing::warn!("{}", phrase!(PAGE, "bearer/logged", from));
+                BearerCheck::Wrong
+            }
+        }
     }
 
     fn router(&self) -> Router {
@@ -294,6 +346,8 @@ impl Web {
             .layer(DefaultBodyLimit::max(FORM_BYTES))
             .layer(middleware::from_fn_with_state(self.clone(), only_by_our_name))
             .layer(middleware::from_fn(in_time))
+            // The API has its own tokens, so any host name will do, and it may wait long.
+            .merge(api::routes())
             .layer(middleware::from_fn(strictly))
             // Doors have their own tokens, are called under foreign host names, and may wait long.
             .route("/door/{name}", get(door_route::handle).post(door_route::handle))
@@ -308,7 +362,8 @@ async fn strictly(request: Request, next: Next) -> Response {
         (
             header::CONTENT_SECURITY_POLICY,
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; \
-             connect-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'",
+             connect-src 'self'; manifest-src 'self'; form-action 'self'; \
+             frame-ancestors 'none'; base-uri 'none'",
         ),
         (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
         (header::X_FRAME_OPTIONS, "DENY"),
@@ -359,21 +414,19 @@ async fn resolve_client(State(web): State<Web>, mut request: Request, next: Next
 /// not send its origin, and it may run on this machine.
 async fn only_by_our_name(State(web): State<Web>, request: Request, next: Next) -> Response {
     let host = request.headers().get(header::HOST).and_then(|value| value.to_str().ok());
+    let path = request.uri().path();
     if host.is_some_and(|host| auth::is_own_host(host, &web.0.settings.names))
-        || is_trusted_machine(&web, &request)
+        || path == "/hooks/policies"
     {
         return next.run(request).await;
     }
-    page::unknown_host_name(host)
-}
-
-fn is_trusted_machine(web: &Web, request: &Request) -> bool {
-    match (request.uri().path(), request.extensions().get()) {
-        ("/hooks/policies", _) => true,
-        (path, Some(PeerAddress(from))) if path == "/metrics" || monitors::serves(path) => {
-            web.has_password(request.headers(), *from)
-        }
-        (_, _) => false,
+    let monitor = path == "/metrics" || monitors::serves(path);
+    let from = request.extensions().get::<PeerAddress>().filter(|_| monitor);
+    let checked = from.map(|PeerAddress(from)| web.check_bearer(request.headers(), *from));
+    match checked {
+        Some(BearerCheck::Right) => next.run(request).await,
+        Some(BearerCheck::Waits(from, wait)) => locked_out(from, wait),
+        Some(BearerCheck::Missing | BearerCheck::Wrong) | None => page::unknown_host_name(host),
     }
 }
 

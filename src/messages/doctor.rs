@@ -404,6 +404,16 @@ pub const ROWS: &[Row] = &[
         "door {door} opens guest {guest}, which spot's API token cannot see",
         "correct `guest:` of door {door}, or give the token VM.Audit on /vms",
     ),
+    (
+        "door/nameless",
+        "door {door} opens guest {guest}, but no guest that can be seen now has that name",
+        "correct the name, or write its number: PVE names no guest of a host that is off",
+    ),
+    (
+        "door/ambiguous",
+        "door {door} opens guest {guest}, but several guests have that name",
+        "write the number of one as `guest:` of door {door} in spot.yaml",
+    ),
     ("door/host", "door {door} opens {host}", ""),
     (
         "door/unmanaged",

@@ -5,6 +5,7 @@
 //! a row of a table, with `{names}` as placeholders, so that all can be read and corrected side by
 //! side. `tests/words.rs` prints them into one file.
 
+mod api;
 mod blocked;
 mod causes;
 mod check;
@@ -31,6 +32,7 @@ pub mod text;
 use std::fmt::Display;
 use std::time::Duration;
 
+pub use api::ROWS as API;
 pub use blocked::ROWS as BLOCKED;
 pub use causes::ROWS as CAUSES;
 pub use check::ROWS as CHECK;
@@ -58,7 +60,7 @@ pub use text::{SuggestedCommand, Text, Verb};
 pub type Row = (&'static str, &'static str, &'static str);
 
 /// All tables with their names.
-pub const TABLES: [(&str, &[Row]); 18] = [
+pub const TABLES: [(&str, &[Row]); 19] = [
     ("blocked", BLOCKED),
     ("causes", CAUSES),
     ("refusals", REFUSALS),
@@ -75,6 +77,7 @@ pub const TABLES: [(&str, &[Row]); 18] = [
     ("commands", COMMANDS),
     ("init", INIT),
     ("page", PAGE),
+    ("api", API),
     ("states", states::ROWS),
     ("purposes", purposes::ROWS),
 ];

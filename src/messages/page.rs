@@ -23,6 +23,9 @@ pub const ROWS: &[Row] = &[
     ("thaw", "Unfreeze", "spot manages it again."),
     ("undo", "Undo", "Its leases and its schedule are again as they were."),
     ("undo/title", "Undo turning off {host}", ""),
+    ("start", "Start", "It runs on the first host that its rule prefers, which is woken for it."),
+    ("start/title", "Start {guest}", ""),
+    ("start/other", "Start a guest by its name or number", ""),
     ("start_anyway", "Start anyway", ""),
     ("until_pressed", "until you press", ""),
     ("untested", "not tested yet: [spot test-wake {host}]", ""),
@@ -56,8 +59,13 @@ pub const ROWS: &[Row] = &[
         "door {door} cannot listen at {listen}: {fault}",
         "give it another `listen` in spot.yaml, or stop what listens there",
     ),
-    ("door/full", "door {door} refuses connections: all doors together have {most}", ""),
+    (
+        "door/full",
+        "door {door} refuses connections: it has its own {own}, and the shared {shared} are taken",
+        "",
+    ),
     ("door/dropped", "door {door} closed a connection of {from}: {why}", ""),
+    ("door/left", "the client had closed its side, and the service did not answer soon after", ""),
     ("door/late", "it did not open within {time}; `spot status` says why", ""),
     // Logging in.
     ("log_in", "Log in to turn hosts on and off.", ""),
@@ -73,6 +81,18 @@ pub const ROWS: &[Row] = &[
     ),
     ("wrong_password", "The password is wrong.", ""),
     ("wrong_password/wait", "Too many wrong passwords. Try again in {seconds} s.", ""),
+    ("bearer/missing", "the page is private: give its password or an API token as bearer", ""),
+    (
+        "bearer/wrong",
+        "the page is private, and this bearer is neither its password nor an API token",
+        "",
+    ),
+    (
+        "bearer/wait",
+        "a client at {from} gave too many wrong passwords, so none is checked for {seconds} s",
+        "correct the password in that client, or use an API token, which is never locked out",
+    ),
+    ("bearer/logged", "{from} gave a wrong password as bearer; after five, it has to wait", ""),
     // The headline.
     ("trouble", "spot switches nothing at the moment", ""),
     ("quorum/lost", "The cluster has lost its quorum", ""),

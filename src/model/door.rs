@@ -11,6 +11,8 @@ use super::{HostName, Vmid};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DoorTarget {
     Guest(Vmid),
+    /// A guest by its name in PVE. In an observation it means that no single guest has that name.
+    GuestNamed(String),
     Host(HostName),
 }
 
@@ -48,7 +50,7 @@ impl Door {
     pub fn guest(&self) -> Option<Vmid> {
         match self.behind {
             DoorTarget::Guest(guest) => Some(guest),
-            DoorTarget::Host(_) => None,
+            DoorTarget::GuestNamed(_) | DoorTarget::Host(_) => None,
         }
     }
 

@@ -40,6 +40,7 @@ hosts:
 guests:
   - { vmid: 100, kind: vm, name: '<b onclick=alert(1)>router</b>', host: host1 }
   - { vmid: 202, kind: vm, name: nas, host: host2 }
+  - { vmid: 203, kind: vm, name: games, host: host2, state: stopped }
 tokens:
   - { id: 'root@pam!full', secret: '11111111-2222-3333-4444-555555555555' }
 ";
@@ -66,13 +67,17 @@ struct Home {
 
 impl Home {
     fn new() -> Home {
+        Home::of(WORLD, POLICY)
+    }
+
+    fn of(world: &str, policy: &str) -> Home {
         let folder = tempfile::tempdir().expect("a folder");
         let write = |name: &str, text: &str| {
             fs::write(folder.path().join(name), text).expect("written");
         };
-        write("world.yaml", WORLD);
+        write("world.yaml", world);
         fs::create_dir(folder.path().join("policies")).expect("made");
-        write("policies/home.yaml", POLICY);
+        write("policies/home.yaml", policy);
         let mut cluster = Running::start(
             spot(folder.path())
                 .args(["pretend", "--world", "world.yaml", "--listen", "127.0.0.1:0"])
@@ -423,9 +428,12 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
         press("a.switch", "/ask/undo/host2").await;
         says("a.switch", "Turn off").await;
         assert_eq!(browser.script(&reasons).await, before);
-        says("a.button", "End lease").await;
-        press("a.button", "/ask/release/host2").await;
-        browser.until(&format!("!document.querySelector(\"{host2} a.button\")")).await;
+        let ends = "#actions a[href='/ask/release/host2']";
+        browser.click(ends).await;
+        browser.until("location.pathname === '/ask/release/host2'").await;
+        browser.click("button.primary").await;
+        browser.until("location.pathname === '/host/host2'").await;
+        browser.until(&format!("!document.querySelector(\"{ends}\")")).await;
     });
 }
 
@@ -460,6 +468,63 @@ fn a_lease_is_begun_for_later_and_ended() {
     });
 }
 
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
+fn a_guest_is_started_by_its_name() {
+    play(async |home, browser| {
+        browser.log_in(home).await;
+        browser.until("document.getElementById('guests').innerText.includes('nas')").await;
+        let field = browser.client.find(Locator::Id("guest")).await.expect("a field");
+        field.send_keys(&format!("games{}", Key::Enter)).await.expect("typed");
+        browser.until("location.pathname === '/ask/guest/games'").await;
+        browser.loads("starts on host2").await;
+        browser.click("button.primary").await;
+        browser.until("/games.*running/.test(document.getElementById('guests').innerText)").await;
+    });
+}
+
+/// The policy has a wrong address for host5, so its wake fails.
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
+fn five_hosts_fit_on_a_phone_and_a_failed_wake_is_red() {
+    let more = "  - { name: host4, votes: 1, mac: 'a8:a1:59:00:00:04', state: off }
+  - { name: host5, votes: 1, mac: 'a8:a1:59:00:00:05', state: off }\nguests:";
+    let world = WORLD.replace("votes: 3", "votes: 5").replace("guests:", more);
+    let more = "  host4: { tier: high, mac: 'a8:a1:59:00:00:04' }
+  host5: { tier: high, mac: 'a8:a1:59:00:00:55', boot_within: 1m }\nguests:";
+    browsed(async |browser| {
+        let home = Home::of(&world, &POLICY.replace("guests:", more));
+        browser.log_in(&home).await;
+        browser.dressed(PHONE, "light").await;
+        browser.until("document.querySelectorAll('[data-state=resting].host').length === 3").await;
+        browser.goto(&home.url("/ask/up/host5")).await;
+        browser.click("button.primary").await;
+        browser.until("location.pathname === '/host/host5'").await;
+        browser.goto(&home.url("/")).await;
+        browser
+            .until("document.querySelector('.headline.bad h1').innerText.includes('host5')")
+            .await;
+        let red =
+            "return [...document.querySelectorAll('[data-fault]')].map((it) => it.dataset.host)";
+        assert_eq!(browser.script(red).await, json!(["host5"]));
+        let lowest = "return document.querySelector('.hosts').getBoundingClientRect().bottom";
+        let lowest = browser.script(lowest).await.as_f64().expect("a number");
+        assert!(lowest <= PHONE_SHOWS, "the cards end at {lowest} px");
+        for dress in ["light", "dark"] {
+            browser.dressed(PHONE, dress).await;
+            for path in ["/", "/host/host5"] {
+                browser.goto(&home.url(path)).await;
+                assert_eq!(browser.script(CONTRAST).await, json!([]), "{path}, {dress}");
+            }
+        }
+        let manifest = browser.chromium("Page.getAppManifest", json!({})).await;
+        assert!(manifest["data"].as_str().is_some_and(|text| text.contains("standalone")));
+        assert_eq!(manifest["errors"], json!([]), "it can be put on the home screen");
+    });
+}
+
+/// The height that a phone's browser leaves to the page.
+const PHONE_SHOWS: f64 = 664.0;
 /// The width of most phones.
 const PHONE: u32 = 390;
 

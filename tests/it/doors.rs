@@ -68,7 +68,7 @@ guests:
 struct Home {
     folder: TempDir,
     _cluster: Running,
-    _service: Running,
+    service: Running,
     spot: SocketAddr,
 }
 
@@ -112,7 +112,7 @@ impl Home {
                 .args(["--config", "spot.yaml", "run", "--clock", &format!("{START}@{SPEED}")]),
         );
         service.says("the page is at");
-        Home { folder, _cluster: cluster, _service: service, spot: spot_at }
+        Home { folder, _cluster: cluster, service, spot: spot_at }
     }
 
     /// The output of a read-only command as JSON.
@@ -537,6 +537,49 @@ fn a_connection_wakes_the_host_is_held_and_keeps_it_on_while_it_is_open() {
     drop(silent);
     home.until(|status| status["doors"][0]["until"].is_null());
     assert_eq!(home.count("door_quiet"), 1);
+}
+
+#[test]
+fn a_door_whose_service_is_down_closes_no_other() {
+    let (dead, healthy, nobody, model) = (free(), free(), free(), Model::start());
+    let door =
+        |name, listen, to| format!("{name}: {{ host: host1, listen: '{listen}', to: '{to}' }}");
+    let mut home =
+        Home::with(&[door("dead", dead, nobody), door("fine", healthy, model.at)].join(", "));
+    home.until(|status| status["quorate"] == true);
+    let visit = |_| {
+        let mut stream = TcpStream::connect(dead).expect("it listens");
+        stream.write_all(b"GET / HTTP/1.1\r\n\r\n").expect("sent");
+        stream
+    };
+    // Its own 64 places, the shared 128, and one more.
+    let waiting: Vec<TcpStream> = (0..193).map(visit).collect();
+    home.service.says("door dead refuses connections");
+    assert_eq!(get(healthy, "/", "").body, HELLO);
+    // Clients that have gone give way to one that is there.
+    drop(waiting);
+    home.until(|status| status["quorate"] == true);
+    let mut patient = visit(0);
+    home.service.says("the client had closed its side");
+    let late = Model::at(nobody);
+    let mut answer = String::new();
+    patient.set_read_timeout(Some(LIMIT)).expect("a limit");
+    patient.read_to_string(&mut answer).expect("an answer");
+    assert!(answer.ends_with(HELLO), "{answer}");
+    assert_eq!(late.heard().matches("GET /").count(), 1, "no abandoned request arrives");
+}
+
+#[test]
+fn a_door_names_its_guest_by_name() {
+    let token = "token: { env: DOOR_TOKEN }";
+    let home =
+        Home::with(&format!("a: {{ guest: router, {token} }}, b: {{ guest: ruter, {token} }}"));
+    home.until(|status| status["doors"][0]["guest"] == 100);
+    let ask = |name: &str| get(home.spot, &format!("/door/{name}?token={TOKEN}&wait=5m"), "");
+    assert_eq!(ask("a").status, 200);
+    home.until(|status| !status["doors"][0]["until"].is_null());
+    let misspelt = ask("b");
+    assert!(misspelt.status == 503 && misspelt.body.contains("no guest is called ruter"));
 }
 
 #[test]

@@ -17,6 +17,7 @@ use spot_policy::Policy;
 
 use super::config_path::ConfigPath;
 use super::output::{Console, Style, plain, table};
+use super::target::{Remote, Target};
 use super::{AgendaArgs, Exit, check, connect, output, query};
 use crate::control::Query;
 
@@ -69,14 +70,24 @@ async fn asked(
     config: &ConfigPath,
     args: &AgendaArgs,
 ) -> anyhow::Result<Option<(Agenda, Option<TimeZone>)>> {
+    if Remote::is_named(config) {
+        return of_service(Remote::open().await?.target(), args).await;
+    }
     if !config.path.exists() {
         return Ok(None);
     }
     config.print_if_unusual();
     let config = connect::read_config_without_secrets(&config.path)?;
-    let zone = check::zone(&config);
+    of_service(Target::Local(&config), args).await
+}
+
+async fn of_service(
+    service: Target<'_>,
+    args: &AgendaArgs,
+) -> anyhow::Result<Option<(Agenda, Option<TimeZone>)>> {
+    let zone = service.zone();
     let ask = Query::Agenda { days: u32::from(args.days), from: begins(args, zone.as_ref()) };
-    let agenda: Option<Agenda> = query::query_service(&config, ask).await?;
+    let agenda: Option<Agenda> = query::query_service(service, ask).await?;
     Ok(agenda.map(|agenda| (agenda, zone)))
 }
 

@@ -1,5 +1,5 @@
-//! The commands that change something: `up`, `down`, `drain`, `undrain`, `release`, `freeze`,
-//! `unfreeze` and `test-wake`.
+//! The commands that change something: `up`, `down`, `undo`, `drain`, `undrain`, `release`,
+//! `freeze`, `unfreeze` and `test-wake`.
 //!
 //! A command becomes a journal entry before anything happens, and the service carries it out even
 //! if the client disconnects. So Ctrl-C leaves the work to the service, and says so. The effects on
@@ -17,15 +17,12 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_messages::{Text, advice, phrase, reply};
 use spot_planner::status::{
-    CommandPreview, EntryView, GuestNames, GuestPreview, ModeCode, Status, guest_names,
+    CommandPreview, CommandView, EntryView, GuestNames, GuestPreview, ModeCode, Status, guest_names,
 };
 
-use super::progress::CommandTracker;
-use super::{
-    Cli, DownArgs, Exit, LeaseArgs, UpArgs, check, hints, output, parse, query, standalone,
-};
-use crate::config::Config;
-use crate::control::{ControlError, FeedEvent, Subscription};
+use super::target::Target;
+use super::{Cli, DownArgs, Exit, LeaseArgs, UpArgs, hints, output, parse, query, standalone};
+use crate::control::{CommandTracker, ControlError, FeedEvent, Subscription};
 use crate::service::{Command, CommandReply};
 
 /// How long a command waits for a service that was stopped, and how often it looks.
@@ -42,11 +39,11 @@ struct LeaseTerm {
 /// A time of day is in the time zone of the policies, as in `spot agenda`, because the machine of
 /// `spot` is often in UTC. The end is the first such time after the beginning.
 fn lease_term(
-    config: &Config,
+    service: Target<'_>,
     from: Option<&String>,
     lease: &LeaseArgs,
 ) -> anyhow::Result<LeaseTerm> {
-    let named = from.or(lease.until.as_ref()).and_then(|_| check::zone(config));
+    let named = from.or(lease.until.as_ref()).and_then(|_| service.zone());
     let zone = named.unwrap_or_else(TimeZone::system);
     let time = |flag: &str, text: &String, after: Timestamp| {
         let at = parse::time(flag, text, &after.to_zoned(zone.clone()));
@@ -65,28 +62,33 @@ fn lease_term(
     Ok(LeaseTerm { from, until: until.transpose()?, for_seconds })
 }
 
-pub fn up(config: &Config, args: &UpArgs) -> anyhow::Result<Command> {
+pub fn up(service: Target<'_>, args: &UpArgs) -> anyhow::Result<Command> {
     let LeaseTerm { from, until, for_seconds } =
-        lease_term(config, args.from.as_ref(), &args.lease)?;
+        lease_term(service, args.from.as_ref(), &args.lease)?;
     let (hosts, guest, alone) = (args.hosts.clone(), args.guest.clone(), args.alone);
     Ok(Command::Up { hosts, guest, from, until, for_seconds, because: args.because.clone(), alone })
 }
 
-pub fn down(config: &Config, args: &DownArgs) -> anyhow::Result<Command> {
-    let LeaseTerm { until, for_seconds, .. } = lease_term(config, None, &args.lease)?;
+pub fn down(service: Target<'_>, args: &DownArgs) -> anyhow::Result<Command> {
+    let LeaseTerm { until, for_seconds, .. } = lease_term(service, None, &args.lease)?;
     Ok(Command::Down { hosts: args.hosts.clone(), until, for_seconds, leave_others: false })
 }
 
 /// Sends the command to the service; with `wait`, waits until it is done.
-pub async fn execute(cli: &Cli, config: &Config, ask: Command, wait: bool) -> anyhow::Result<Exit> {
-    if query::connect_service(config).await?.is_none() {
-        if let Some((sentence, remedy)) = query::unresponsive_service(config) {
+pub async fn execute(
+    cli: &Cli,
+    service: Target<'_>,
+    ask: Command,
+    wait: bool,
+) -> anyhow::Result<Exit> {
+    if query::connect_service(service).await?.is_none() {
+        if let Some((sentence, remedy)) = query::unresponsive_service(service) {
             anyhow::bail!("{sentence}; {remedy}");
         }
         return standalone::execute(cli, ask, wait).await;
     }
     let put = async |ask: Command, yes: bool| {
-        let client = query::connect_service(config).await?;
+        let client = query::connect_service(service).await?;
         let mut client = client.context("the service has stopped meanwhile")?;
         client.submit(ask, yes).await.map_err(query::with_remedy)
     };
@@ -97,7 +99,7 @@ pub async fn execute(cli: &Cli, config: &Config, ask: Command, wait: bool) -> an
     }
     match asked {
         CommandReply::Accepted { follow, .. } if wait && !follow.is_empty() => {
-            self::follow(config, follow).await
+            self::follow(service, follow).await
         }
         _ => Ok(Exit::Yes),
     }
@@ -305,10 +307,10 @@ async fn prompt_yes_no(sentence: &str) -> anyhow::Result<bool> {
     Ok(matches!(answer.trim(), "y" | "Y" | "yes"))
 }
 
-async fn follow(config: &Config, follow: Vec<String>) -> anyhow::Result<Exit> {
+async fn follow(service: Target<'_>, follow: Vec<String>) -> anyhow::Result<Exit> {
     let mut printer = ProgressPrinter::new(follow);
     tokio::select! {
-        exit = print_progress(config, &mut printer) => exit,
+        exit = print_progress(service, &mut printer) => exit,
         _ = tokio::signal::ctrl_c() => {
             printer.clear();
             printer.print_undo_hint();
@@ -317,8 +319,11 @@ async fn follow(config: &Config, follow: Vec<String>) -> anyhow::Result<Exit> {
     }
 }
 
-async fn print_progress(config: &Config, printer: &mut ProgressPrinter) -> anyhow::Result<Exit> {
-    let mut news = subscribe(config).await?.context(phrase!(COMMANDS, "stopped/long"))?;
+async fn print_progress(
+    service: Target<'_>,
+    printer: &mut ProgressPrinter,
+) -> anyhow::Result<Exit> {
+    let mut news = subscribe(service).await?.context(phrase!(COMMANDS, "stopped/long"))?;
     loop {
         match news.next().await {
             Ok(Some(FeedEvent::Entry(entry))) => printer.entry(&entry)?,
@@ -337,15 +342,15 @@ async fn print_progress(config: &Config, printer: &mut ProgressPrinter) -> anyho
                 let stopped =
                     phrase!(COMMANDS, "stopped", until = format!("{:.0}", now + RESTART_TIMEOUT));
                 output::remark(&output::Console::stdout(now).localised(&stopped));
-                news = wait_for_restart(config).await?;
+                news = wait_for_restart(service).await?;
             }
             Err(fault) => return Err(query::with_remedy(fault)),
         }
     }
 }
 
-async fn subscribe(config: &Config) -> anyhow::Result<Option<Subscription>> {
-    match query::connect_service(config).await? {
+async fn subscribe(service: Target<'_>) -> anyhow::Result<Option<Subscription>> {
+    match query::connect_service(service).await? {
         Some(client) => Ok(Some(client.follow().await.map_err(query::with_remedy)?)),
         None => Ok(None),
     }
@@ -356,11 +361,11 @@ async fn subscribe(config: &Config) -> anyhow::Result<Option<Subscription>> {
     clippy::disallowed_methods,
     reason = "a real process starts, whatever a site's clock says"
 )]
-async fn wait_for_restart(config: &Config) -> anyhow::Result<Subscription> {
+async fn wait_for_restart(service: Target<'_>) -> anyhow::Result<Subscription> {
     let again = async {
         loop {
             tokio::time::sleep(RESTART_POLL).await;
-            if let Ok(Some(news)) = subscribe(config).await {
+            if let Ok(Some(news)) = subscribe(service).await {
                 return news;
             }
         }
@@ -440,8 +445,11 @@ impl ProgressPrinter {
 
     /// Says how a command can be undone that the service continues to carry out.
     fn print_undo_hint(&self) {
-        let undo: Vec<String> =
-            self.progress.hosts().map(|host| format!("spot release {host}")).collect();
+        // Only `undo` brings back the leases that a `down` has ended.
+        let undo = |one: &CommandView| {
+            format!("spot {} {}", if one.undoable { "undo" } else { "release" }, one.host)
+        };
+        let undo: Vec<String> = self.progress.commands().map(undo).collect();
         output::remark(&phrase!(COMMANDS, "goes_on", undo = undo.join(" && ")));
     }
 

@@ -8,7 +8,7 @@ use std::sync::OnceLock;
 use crate::config::DEFAULT_FILE;
 
 /// The commands that read `spot.yaml`.
-const READING: [&str; 19] = [
+const READING: [&str; 20] = [
     "agenda",
     "check",
     "doctor",
@@ -24,6 +24,7 @@ const READING: [&str; 19] = [
     "run",
     "status",
     "test-wake",
+    "undo",
     "undrain",
     "unfreeze",
     "up",

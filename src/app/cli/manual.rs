@@ -29,6 +29,7 @@ const MANUAL: &[(&str, &[&str], &str)] = &[
         DONE,
     ),
     ("down", &["spot down host3", "spot down host3 --for 8h"], DONE),
+    ("undo", &["spot undo host3"], DONE),
     ("release", &["spot release host3"], DONE),
     ("drain", &["spot drain host3"], DONE),
     ("undrain", &["spot undrain host3"], DONE),

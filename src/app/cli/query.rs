@@ -3,8 +3,6 @@
 
 use std::time::Duration;
 
-use jiff::Timestamp;
-use serde::Serialize;
 use serde::de::DeserializeOwned;
 use spot_model::{GuestKind, HostName, Moment, Observation, RunState, Vmid};
 use spot_planner::ledger::{GuestRecord, Ledger};
@@ -18,16 +16,19 @@ use spot_planner::status::{
 use spot_policy::Policy;
 
 use super::output::{self, Console, plain};
+use super::target::Target;
+pub use super::target::with_remedy;
 use super::{Exit, HistoryArgs, OutputArgs, StatusArgs, WhyArgs, connect, show, watch};
-use crate::config::Config;
-use crate::control::{ControlClient, ControlError, Query};
+use crate::control::{ControlClient, ControlError, HistoryDocument, Query};
 use crate::journal::{self, HistoryFilter, Journal, JournalError};
 use crate::service::entry_view;
 
 /// Connects to the service; `None` if there is no socket, which is no error for commands that work
 /// without a service.
-pub async fn connect_service(config: &Config) -> anyhow::Result<Option<ControlClient>> {
-    match ControlClient::connect(&config.socket).await {
+pub async fn connect_service(
+    service: impl Into<Target<'_>>,
+) -> anyhow::Result<Option<ControlClient>> {
+    match service.into().connect().await {
         Ok(client) => Ok(Some(client)),
         Err(ControlError::NotRunning { .. }) => Ok(None),
         Err(error) => Err(with_remedy(error)),
@@ -35,7 +36,8 @@ pub async fn connect_service(config: &Config) -> anyhow::Result<Option<ControlCl
 }
 
 /// The error and its remedy if a process has the journal open but does not answer at the socket.
-pub fn unresponsive_service(config: &Config) -> Option<(String, &'static str)> {
+pub fn unresponsive_service<'a>(service: impl Into<Target<'a>>) -> Option<(String, &'static str)> {
+    let config = service.into().config()?;
     let JournalError::Locked { by, .. } = journal::held(&connect::journal_path(config))? else {
         return None;
     };
@@ -48,23 +50,13 @@ pub fn unresponsive_service(config: &Config) -> Option<(String, &'static str)> {
     ))
 }
 
-/// The error with its remedy.
-pub fn with_remedy(error: ControlError) -> anyhow::Error {
-    let remedy = error.remedy();
-    if remedy.is_empty() {
-        error.into()
-    } else {
-        anyhow::anyhow!("{:#}; {remedy}", anyhow::Error::new(error))
-    }
-}
-
-pub async fn status(config: &Config, args: &StatusArgs) -> anyhow::Result<Exit> {
+pub async fn status(service: Target<'_>, args: &StatusArgs) -> anyhow::Result<Exit> {
     if args.watch {
-        return watch::watch(config, args.look).await;
+        return watch::watch(service, args.look).await;
     }
-    let status: Status = match query_service(config, Query::Status).await? {
+    let status: Status = match query_service(service, Query::Status).await? {
         Some(status) => status,
-        None => remembered(config)?.status(),
+        None => remembered(service)?.status(),
     };
     print_status(&status, args.look)?;
     Ok(Exit::Yes)
@@ -79,14 +71,14 @@ fn print_status(status: &Status, form: OutputArgs) -> anyhow::Result<()> {
     }
 }
 
-pub async fn plan(config: &Config, form: OutputArgs) -> anyhow::Result<Exit> {
-    let asked: Option<PlanView> = query_service(config, Query::Plan).await?;
+pub async fn plan(service: Target<'_>, form: OutputArgs) -> anyhow::Result<Exit> {
+    let asked: Option<PlanView> = query_service(service, Query::Plan).await?;
     let looked = asked.is_some();
     let plan = match asked {
         Some(plan) => plan,
-        None => remembered(config)?.plan(),
+        None => remembered(service)?.plan(),
     };
-    let sheet = Console::stdout(plan.at).with_guest_names(names(config).await);
+    let sheet = Console::stdout(plan.at).with_guest_names(names(service).await);
     match (form.json, looked) {
         (true, _) => output::json(&plan)?,
         (false, true) => output::raw(show::plan(&sheet, &plan).as_bytes())?,
@@ -95,11 +87,11 @@ pub async fn plan(config: &Config, form: OutputArgs) -> anyhow::Result<Exit> {
     Ok(Exit::Yes)
 }
 
-pub async fn why(config: &Config, args: &WhyArgs) -> anyhow::Result<Exit> {
-    let why: WhyView = match query_service(config, Query::Why { host: args.host.clone() }).await? {
+pub async fn why(service: Target<'_>, args: &WhyArgs) -> anyhow::Result<Exit> {
+    let why: WhyView = match query_service(service, Query::Why { host: args.host.clone() }).await? {
         Some(why) => why,
         None => {
-            let status = remembered(config)?.status();
+            let status = remembered(service)?.status();
             let known: Vec<&str> = status.hosts.iter().map(|host| host.name.as_str()).collect();
             status.why(&args.host).ok_or_else(|| {
                 let known = known.join(", ");
@@ -110,36 +102,17 @@ pub async fn why(config: &Config, args: &WhyArgs) -> anyhow::Result<Exit> {
     if args.look.json {
         output::json(&why)?
     } else {
-        let sheet = Console::stdout(why.at).with_guest_names(names(config).await);
+        let sheet = Console::stdout(why.at).with_guest_names(names(service).await);
         output::raw(show::why(&sheet, &why).as_bytes())?;
     }
     Ok(Exit::Yes)
 }
 
-/// A row of the history as displayed.
-#[derive(Serialize)]
-struct HistoryRow {
-    seq: u64,
-    at: Timestamp,
-    who: String,
-    what: String,
-    kind: String,
-    host: Option<HostName>,
-    guest: Option<Vmid>,
-}
-
-#[derive(Serialize)]
-struct HistoryDocument {
-    version: u32,
-    cluster: Option<String>,
-    entries: Vec<HistoryRow>,
-}
-
-pub async fn history(config: &Config, args: &HistoryArgs) -> anyhow::Result<Exit> {
+pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<Exit> {
     let look = Query::History { host: args.host.clone(), since: None, limit: Some(args.last) };
-    let history: History = match query_service(config, look).await? {
+    let history: History = match query_service(service, look).await? {
         Some(history) => history,
-        None => remembered(config)?.history(args)?,
+        None => remembered(service)?.history(args)?,
     };
     if let (Some(host), true) = (&args.host, history.entries.is_empty()) {
         output::remark(&format!(
@@ -147,13 +120,9 @@ pub async fn history(config: &Config, args: &HistoryArgs) -> anyhow::Result<Exit
         ));
     }
     if args.look.json {
-        output::json(&HistoryDocument {
-            version: history.version,
-            cluster: history.cluster,
-            entries: history.entries.into_iter().map(row).collect(),
-        })?
+        output::json(&HistoryDocument::from(history))?
     } else {
-        let sheet = Console::stdout(super::now()).with_guest_names(names(config).await);
+        let sheet = Console::stdout(super::now()).with_guest_names(names(service).await);
         let line = |one: &EntryView| {
             // Times in a sentence are shown relative to its entry.
             let then = sheet.clone().at(one.at);
@@ -165,16 +134,12 @@ pub async fn history(config: &Config, args: &HistoryArgs) -> anyhow::Result<Exit
     Ok(Exit::Yes)
 }
 
-fn row(one: EntryView) -> HistoryRow {
-    let EntryView { seq, at, who, kind, sentence, host, guest, .. } = one;
-    HistoryRow { seq, at, who: who.into(), what: sentence, kind: kind.into(), host, guest }
-}
-
 /// The names of guests, from the service or its journal; without them, numbers are shown.
-async fn names(config: &Config) -> GuestNames {
-    if let Ok(Some(status)) = query_service::<Status>(config, Query::Status).await {
+async fn names(service: Target<'_>) -> GuestNames {
+    if let Ok(Some(status)) = query_service::<Status>(service, Query::Status).await {
         return status.guest_names();
     }
+    let Some(config) = service.config() else { return GuestNames::new() };
     let journal =
         Journal::read_only(&connect::journal_path(config)).and_then(|journal| journal.replay());
     journal.map_or_else(
@@ -187,10 +152,10 @@ async fn names(config: &Config) -> GuestNames {
 
 /// One document from the service; `None` if none runs.
 pub async fn query_service<D: DeserializeOwned>(
-    config: &Config,
+    service: impl Into<Target<'_>>,
     look: Query,
 ) -> anyhow::Result<Option<D>> {
-    let Some(mut client) = connect_service(config).await? else { return Ok(None) };
+    let Some(mut client) = connect_service(service).await? else { return Ok(None) };
     let document = client.query(look).await.map_err(with_remedy)?;
     Ok(Some(serde_json::from_value(document).map_err(|error| {
         anyhow::anyhow!("the service is of another version ({error}); restart it")
@@ -210,7 +175,8 @@ struct OfflineState {
 }
 
 /// Opens the journal for reading, and prints its age to standard error.
-fn remembered(config: &Config) -> anyhow::Result<OfflineState> {
+fn remembered(service: Target<'_>) -> anyhow::Result<OfflineState> {
+    let Some(config) = service.config() else { anyhow::bail!("the service does not answer") };
     let place = connect::journal_path(config);
     let held = unresponsive_service(config).map(|(why, _)| why);
     let unasked = held.clone().unwrap_or("no service runs".into());

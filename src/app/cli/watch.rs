@@ -14,8 +14,8 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Notify;
 
 use super::output::{self, Console};
+use super::target::Target;
 use super::{Exit, OutputArgs, query, show};
-use crate::config::Config;
 use crate::control::FeedEvent;
 use crate::service;
 
@@ -73,9 +73,9 @@ impl Drop for Screen {
     }
 }
 
-pub async fn watch(config: &Config, form: OutputArgs) -> anyhow::Result<Exit> {
-    let Some(client) = query::connect_service(config).await? else {
-        if let Some((sentence, remedy)) = query::unresponsive_service(config) {
+pub async fn watch(target: Target<'_>, form: OutputArgs) -> anyhow::Result<Exit> {
+    let Some(client) = query::connect_service(target).await? else {
+        if let Some((sentence, remedy)) = query::unresponsive_service(target) {
             anyhow::bail!("{sentence}; {remedy}");
         }
         anyhow::bail!(

@@ -1,9 +1,12 @@
 //! The settings of the web page and of its doors.
 
+use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 
 use spot_model::door::{Door, DoorCheck, DoorForward};
 use spot_pve::Secret;
+
+use crate::web::ApiToken;
 
 /// The web page and all other HTTP endpoints.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,6 +22,8 @@ pub struct PageConfig {
     pub proxies: Vec<IpAddr>,
     /// Where browsers reach it, without a `/` at the end; for links on other sites.
     pub url: Option<String>,
+    /// The tokens of the HTTP API, by the names that hold their leases.
+    pub tokens: BTreeMap<String, ApiToken>,
 }
 
 /// A door, and its access rules.

@@ -9,6 +9,7 @@ mod machines;
 mod page;
 pub mod policies;
 mod signals;
+mod tokens;
 
 mod home_assistant;
 mod notices;
@@ -205,8 +206,10 @@ impl<'f> ConfigReader<'f> {
         let policies = get("policies").map_or_else(usual, |at| self.policies(at));
         let wake_only = get("wake_only").map_or(Some(Vec::new()), |at| self.wake_only(at));
         let page = get("page").and_then(|at| self.page(at));
-        let opened = get("doors")
-            .map_or_else(BTreeMap::new, |at| self.doors(at, &names, get("page").is_some()));
+        let listens = page.as_ref().map(|page| page.listen);
+        let opened = get("doors").map_or_else(BTreeMap::new, |at| {
+            self.doors(at, &names, get("page").is_some(), listens)
+        });
         let signals = get("signals").map_or_else(BTreeMap::new, |at| self.signals(at));
         let (price, price_signal) = get("price").and_then(|at| self.price(at, &signals)).unzip();
         let checks = get("checks").map_or_else(BTreeMap::new, |at| self.checks(at));

@@ -437,7 +437,7 @@ fn a_door_starts_one_guest_or_host_for_requests_with_its_token() {
         ("{ guest: 200, token: { file: open } }", "others may read it"),
         ("{ token: { file: hook-secret } }", "opens nothing"),
         ("{ guest: 200, host: host1, token: { file: hook-secret } }", "opens one thing"),
-        ("{ guest: llm, token: { file: hook-secret } }", "is not a whole number"),
+        ("{ guest: 2.5, token: { file: hook-secret } }", "is not a whole number"),
         ("{ host: host9, token: { file: hook-secret } }", "no host of this file"),
         ("{ guest: 200, idle: 5s, token: { file: hook-secret } }", "between 1m and 24h"),
         ("{ guest: 200, idel: 5m, token: { file: hook-secret } }", "did you mean `idle`"),

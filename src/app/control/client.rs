@@ -1,4 +1,4 @@
-//! The client of the control socket.
+//! The client of the control protocol, at the socket or over the HTTP API.
 
 use std::io::ErrorKind;
 use std::path::Path;
@@ -7,6 +7,7 @@ use std::time::Duration;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
 
+use super::remote::{RemoteAnswer, RemoteService};
 use super::{
     ClientEnvelope, ClientMessage, ControlError, FeedEvent, Query, ServerEnvelope, ServerMessage,
     VERSION,
@@ -19,19 +20,30 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(45);
 
 /// One connection to the service, for any number of requests, one at a time.
 pub struct ControlClient {
-    pub(super) stream: BufReader<UnixStream>,
+    pub(super) line: Line,
+}
+
+pub(super) enum Line {
+    Socket(BufReader<UnixStream>),
+    /// With the answer to the last request.
+    Remote(Box<(RemoteService, Option<RemoteAnswer>)>),
 }
 
 impl ControlClient {
     pub async fn connect(path: &Path) -> Result<ControlClient, ControlError> {
         let shown = || path.display().to_string();
         match UnixStream::connect(path).await {
-            Ok(stream) => Ok(ControlClient { stream: BufReader::new(stream) }),
+            Ok(stream) => Ok(ControlClient { line: Line::Socket(BufReader::new(stream)) }),
             Err(source) if source.kind() == ErrorKind::PermissionDenied => {
                 Err(ControlError::Forbidden { path: shown(), source })
             }
             Err(source) => Err(ControlError::NotRunning { path: shown(), source }),
         }
+    }
+
+    /// A client of the service on another machine; it connects with its first request.
+    pub fn remote(service: RemoteService) -> ControlClient {
+        ControlClient { line: Line::Remote(Box::new((service, None))) }
     }
 
     /// Sends a request; the answer comes with the service's next turn.
@@ -76,7 +88,14 @@ impl ControlClient {
         let sent = ClientEnvelope { v: VERSION, what, confirmed };
         let mut line = serde_json::to_string(&sent).expect("our own words are always JSON");
         line.push('\n');
-        match self.stream.get_mut().write_all(line.as_bytes()).await {
+        let stream = match &mut self.line {
+            Line::Socket(stream) => stream,
+            Line::Remote(remote) => {
+                remote.1 = Some(remote.0.send(line).await?);
+                return Ok(());
+            }
+        };
+        match stream.get_mut().write_all(line.as_bytes()).await {
             Ok(()) => Ok(()),
             // The service may have sent a reason before it closed the connection, which is more
             // helpful than "broken pipe".
@@ -89,10 +108,18 @@ impl ControlClient {
 
     /// The next line; `None` when the service closed the connection.
     async fn receive(&mut self) -> Result<Option<ServerMessage>, ControlError> {
-        let mut line = String::new();
-        if self.stream.read_line(&mut line).await.map_err(ControlError::Broken)? == 0 {
-            return Ok(None);
-        }
+        let line = match &mut self.line {
+            Line::Socket(stream) => {
+                let mut line = String::new();
+                let read = stream.read_line(&mut line).await.map_err(ControlError::Broken)?;
+                (read > 0).then_some(line)
+            }
+            Line::Remote(remote) => match &mut remote.1 {
+                Some(answer) => answer.next_line().await?,
+                None => None,
+            },
+        };
+        let Some(line) = line else { return Ok(None) };
         let reply: ServerEnvelope = serde_json::from_str(&line)
             .map_err(|fault| ControlError::Unexpected(fault.to_string()))?;
         match reply.what {

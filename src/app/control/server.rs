@@ -228,24 +228,29 @@ impl ControlServer {
                 }
                 Some(ReadLine::End) | None => return,
             };
-            let sent = match parse(&line) {
+            let sent = match parse_request(&line) {
                 Ok(sent) => sent,
-                Err(said) => match send_message(&mut write, *said).await {
+                Err(said) => match send_message(&mut write, ServerMessage::Error(said)).await {
                     Ok(()) => continue,
                     Err(_) => return,
                 },
             };
-            let said = match sent.what {
-                ClientMessage::Follow(true) => {
-                    return self.stream_events(&mut read, &mut write).await;
-                }
-                ClientMessage::Follow(false) => error(advice!(SERVICE, "follow")),
-                ClientMessage::Command(ask) => self.submit(ask, &by, sent.confirmed).await,
-                ClientMessage::Query(look) => self.query(look),
-            };
+            if sent.what == ClientMessage::Follow(true) {
+                return self.stream_events(&mut read, &mut write).await;
+            }
+            let said = self.answer(sent.what, &by, sent.confirmed).await;
             if send_message(&mut write, said).await.is_err() {
                 return;
             }
+        }
+    }
+
+    /// The one answer to a message of the user `by`. A follower reads [`Self::feed`] instead.
+    pub async fn answer(&self, what: ClientMessage, by: &str, confirmed: bool) -> ServerMessage {
+        match what {
+            ClientMessage::Follow(_) => error(advice!(SERVICE, "follow")),
+            ClientMessage::Command(ask) => self.submit(ask, by, confirmed).await,
+            ClientMessage::Query(look) => self.query(look),
         }
     }
 
@@ -271,13 +276,17 @@ impl ControlServer {
         }
     }
 
-    fn query(&self, look: Query) -> ServerMessage {
+    pub fn query(&self, look: Query) -> ServerMessage {
         let picture = self.published.borrow().clone();
         let status = &picture.status;
         let document = match look {
             Query::Status => serde_json::to_value(status),
             Query::Plan => serde_json::to_value(&picture.plan),
             Query::Settings => serde_json::to_value((self.outdated)()),
+            Query::Zone => {
+                let zone = picture.policy.as_ref().and_then(|policy| policy.zone());
+                serde_json::to_value(zone.and_then(|zone| zone.iana_name()))
+            }
             Query::Why { host } => match picture.why(&host) {
                 Some(why) => serde_json::to_value(why),
                 None => {
@@ -316,35 +325,58 @@ impl ControlServer {
         ServerMessage::QueryResult(document.expect("our documents are always JSON"))
     }
 
-    /// Sends the current status, then every new entry and status, until the peer disconnects.
-    async fn stream_events(&self, read: &mut BufReader<OwnedReadHalf>, write: &mut OwnedWriteHalf) {
+    /// The current status, then every new entry and status.
+    pub fn feed(&self) -> EventFeed {
         // Subscribes before it reads the first status, so that no entry is missed.
-        let mut entries = self.entries.subscribe();
-        let mut pictures = self.published.clone();
-        pictures.mark_changed();
+        let entries = self.entries.subscribe();
+        let mut published = self.published.clone();
+        published.mark_changed();
+        EventFeed { entries, published }
+    }
+
+    /// Sends the feed until the peer disconnects.
+    async fn stream_events(&self, read: &mut BufReader<OwnedReadHalf>, write: &mut OwnedWriteHalf) {
+        let mut feed = self.feed();
         let mut ignored = [0u8; 1];
         loop {
             let said = tokio::select! {
                 biased;
-                // Entries come first: a status follows the entries that led to it.
-                entry = entries.recv() => match entry {
-                    Ok(entry) => ServerMessage::Entry(entry),
-                    // A slow follower misses old entries, which the history contains.
-                    Err(broadcast::error::RecvError::Lagged(_)) => continue,
-                    Err(broadcast::error::RecvError::Closed) => return,
-                },
-                changed = pictures.changed() => match changed {
-                    Ok(()) => {
-                        let picture = pictures.borrow_and_update().clone();
-                        ServerMessage::Status(Box::new(picture.status.clone()))
-                    }
-                    Err(_ended) => return,
-                },
+                said = feed.next() => said,
                 // A follower sends no further requests, so any input ends the connection.
-                _ = read.read(&mut ignored) => return,
+                _ = read.read(&mut ignored) => None,
             };
+            let Some(said) = said else { return };
             if send_message(write, said).await.is_err() {
                 return;
+            }
+        }
+    }
+}
+
+/// What one follower has not yet read.
+pub struct EventFeed {
+    entries: broadcast::Receiver<EntryView>,
+    published: watch::Receiver<Arc<Published>>,
+}
+
+impl EventFeed {
+    /// `None` when the service has ended.
+    pub async fn next(&mut self) -> Option<ServerMessage> {
+        loop {
+            tokio::select! {
+                biased;
+                // Entries come first: a status follows the entries that led to it.
+                entry = self.entries.recv() => match entry {
+                    Ok(entry) => return Some(ServerMessage::Entry(entry)),
+                    // A slow follower misses old entries, which the history contains.
+                    Err(broadcast::error::RecvError::Lagged(_)) => {}
+                    Err(broadcast::error::RecvError::Closed) => return None,
+                },
+                changed = self.published.changed() => {
+                    changed.ok()?;
+                    let status = self.published.borrow_and_update().status.clone();
+                    return Some(ServerMessage::Status(Box::new(status)));
+                }
             }
         }
     }
@@ -373,20 +405,16 @@ async fn next_line(read: &mut BufReader<OwnedReadHalf>) -> io::Result<ReadLine> 
     })
 }
 
-fn parse(line: &[u8]) -> Result<ClientEnvelope, Box<ServerMessage>> {
+/// Reads one request of a peer.
+pub fn parse_request(line: &[u8]) -> Result<ClientEnvelope, ServiceTrouble> {
     #[derive(serde::Deserialize)]
     struct Versioned {
         v: u32,
     }
-    let strange = |why: serde_json::Error| Box::new(error(advice!(SERVICE, "not_understood", why)));
+    let strange = |why: serde_json::Error| trouble(advice!(SERVICE, "not_understood", why));
     let versioned: Versioned = serde_json::from_slice(line).map_err(strange)?;
     if versioned.v != VERSION {
-        return Err(Box::new(error(advice!(
-            SERVICE,
-            "version",
-            ours = VERSION,
-            theirs = versioned.v
-        ))));
+        return Err(trouble(advice!(SERVICE, "version", ours = VERSION, theirs = versioned.v)));
     }
     serde_json::from_slice(line).map_err(strange)
 }

@@ -261,7 +261,8 @@ async fn silent_connections_hold_up_nobody() {
         let mut client = ControlClient::connect(&fixture.path).await.unwrap();
         client.query(Query::Plan).await.unwrap();
         // It stays open, and is silent from now on.
-        silent.push(client.stream);
+        let client::Line::Socket(stream) = client.line else { unreachable!("it is the socket") };
+        silent.push(stream);
     }
     let mut line = String::new();
     assert_eq!(silent[0].read_line(&mut line).await.unwrap(), 0, "the first one gave way");

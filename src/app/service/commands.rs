@@ -404,7 +404,9 @@ impl CommandContext<'_> {
                 ));
             }
             let ended = booked.unbooked(name, reason!("over/by", by = asker.by));
-            granted.add(Accepted::one(ended, reply!("release/booking", by, host, from)));
+            let said = reply!("release/booking", by, host, from);
+            granted.others.extend((!own).then(|| said.clone()));
+            granted.add(Accepted::one(ended, said));
         }
         Ok(granted)
     }

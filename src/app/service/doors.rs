@@ -84,6 +84,13 @@ impl<S: Backend> Service<S> {
         self.doors = doors.iter().map(holder).collect();
     }
 
+    /// The doors for an observation: guests that `spot.yaml` names by name have their numbers.
+    pub(super) fn observed_doors(&self, seen: &Observation) -> BTreeMap<String, Door> {
+        let context = self.context(seen, seen.at);
+        let numbered = |(by, door): (&String, &Door)| (by.clone(), context.numbered(by, door));
+        self.doors.iter().map(numbered).collect()
+    }
+
     /// After a restart the last request at each door in use is unknown, so it counts as made now.
     pub(super) fn resume_doors(&mut self, now: Moment) {
         for door in self.store.ledger().in_use.doors() {

@@ -1,4 +1,4 @@
-//! Actions on a host: a page that shows the effects, with the button that confirms them.
+//! Actions on a host or a guest: a page with the effects, and the button that confirms them.
 //!
 //! The button is only on the page that shows the plan, so no action happens without it. The
 //! request goes into the same mailbox as those of the command line.
@@ -16,8 +16,7 @@ use jiff::Timestamp;
 use maud::{Markup, html};
 use serde::Deserialize;
 use spot_messages::{BlockCode, advice, phrase};
-use spot_model::{HostName, Tier};
-use spot_planner::ledger::Wants;
+use spot_model::{HostName, Tier, Vmid};
 use spot_planner::status::{
     BlockView, CommandPreview, CommandState, CommandView, DoorView, HostView, ModeCode,
     ServiceTrouble, plain,
@@ -26,10 +25,10 @@ use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::oneshot;
 
 use super::auth::{Session, is_same_origin};
-use super::buttons::{HostAction, address, encoded};
+use super::buttons::{HostAction, address, encoded, start_guest};
 use super::page::{PageContext, host_path, refusal, refusal_with};
 use super::{Web, login};
-use crate::service::{Command, CommandReply, Submission};
+use crate::service::{Command, CommandReply, GuestRef, Submission};
 
 /// Longer than a request may wait for its turn.
 const TURN_WITHIN: Duration = Duration::from_secs(40);
@@ -42,8 +41,7 @@ const HOURS: [(&str, &str); 6] =
 impl HostAction {
     fn ask(self, sheet: &PageContext<'_>, host: &HostName, given: &ActionForm) -> Command {
         let host = host.clone();
-        let for_seconds = given.hours.parse().ok().map(|hours: u64| hours.saturating_mul(3600));
-        let because = (!given.because.trim().is_empty()).then(|| given.because.clone());
+        let (for_seconds, because) = (given.seconds(), given.because());
         match self {
             // Starting a refused door anyway starts only the door's guest or host, for as long as
             // one request would have kept it on.
@@ -56,18 +54,7 @@ impl HostAction {
                 because: because.or_else(|| Some(format!("door {}", door.name))),
                 alone: true,
             },
-            HostAction::Up => {
-                let (hosts, guest, until, alone) = (vec![host], None, None, false);
-                Command::Up {
-                    hosts,
-                    guest,
-                    from: given.begins(sheet),
-                    until,
-                    for_seconds,
-                    because,
-                    alone,
-                }
-            }
+            HostAction::Up => given.lease(sheet, vec![host], None),
             HostAction::Down => {
                 Command::Down { hosts: vec![host], until: None, for_seconds, leave_others: false }
             }
@@ -78,6 +65,28 @@ impl HostAction {
             HostAction::Freeze => Command::Freeze { host },
             HostAction::Unfreeze => Command::Unfreeze { host },
             HostAction::Undo => Command::Undo { host },
+        }
+    }
+}
+
+/// What an address asks for.
+enum Action {
+    Host(HostAction, Box<HostView>),
+    Start(GuestRef),
+}
+
+impl Action {
+    fn command(&self, sheet: &PageContext<'_>, given: &ActionForm) -> Command {
+        match self {
+            Action::Host(want, host) => want.ask(sheet, &host.name, given),
+            Action::Start(guest) => given.lease(sheet, Vec::new(), Some(guest.clone())),
+        }
+    }
+
+    fn host(&self) -> Option<&HostView> {
+        match self {
+            Action::Host(_, host) => Some(host),
+            Action::Start(_) => None,
         }
     }
 }
@@ -106,6 +115,24 @@ struct ActionForm {
 }
 
 impl ActionForm {
+    fn seconds(&self) -> Option<u64> {
+        self.hours.parse().ok().map(|hours: u64| hours.saturating_mul(3600))
+    }
+
+    fn because(&self) -> Option<String> {
+        (!self.because.trim().is_empty()).then(|| self.because.clone())
+    }
+
+    fn lease(
+        &self,
+        sheet: &PageContext<'_>,
+        hosts: Vec<HostName>,
+        guest: Option<GuestRef>,
+    ) -> Command {
+        let (from, for_seconds, because) = (self.begins(sheet), self.seconds(), self.because());
+        Command::Up { hosts, guest, from, until: None, for_seconds, because, alone: false }
+    }
+
     fn begins(&self, sheet: &PageContext<'_>) -> Option<Timestamp> {
         sheet.local.zone.to_timestamp(self.from.parse().ok()?).ok()
     }
@@ -123,7 +150,21 @@ impl ActionForm {
 }
 
 pub(super) fn routes() -> Router<Web> {
-    Router::new().route("/ask/{want}/{host}", get(show).post(ask))
+    Router::new().route("/ask/{want}/{host}", get(show).post(ask)).route("/ask/guest", get(typed))
+}
+
+#[derive(Deserialize)]
+struct TypedGuest {
+    #[serde(default)]
+    name: String,
+}
+
+/// A form cannot put what was typed into a path by itself.
+async fn typed(Query(TypedGuest { name }): Query<TypedGuest>) -> Redirect {
+    match name.trim() {
+        "" => Redirect::to("/"),
+        name => Redirect::to(&start_guest(name)),
+    }
 }
 
 /// The main button of a host, or why it has none. Without a login it leads to the login first.
@@ -141,21 +182,6 @@ pub(super) fn switch(sheet: &PageContext<'_>, host: &HostView) -> Markup {
                 (title) span.unseen { " " (plain(host.name.as_str())) }
             }
         } @else if let Some(fixed) = fixed { span.fixed { (fixed) } }
-    }
-}
-
-/// The button that ends the leases of a host, if it has any.
-pub(super) fn end_lease(sheet: &PageContext<'_>, host: &HostView) -> Markup {
-    let leased = !host.testing_wake && host.leases.iter().any(|lease| lease.wants == Wants::On);
-    html! {
-        @if (leased || host.booked.is_some()) && HostAction::Release.applies_to(host) && sheet.offers_actions() {
-            @let (title, meaning) = HostAction::Release.label_and_description(host);
-            p {
-                a.button href=(address(HostAction::Release, host)) title=(meaning) {
-                    (title) span.unseen { " " (plain(host.name.as_str())) }
-                }
-            }
-        }
     }
 }
 
@@ -195,13 +221,14 @@ pub(super) fn commands(sheet: &PageContext<'_>, host: &HostView) -> Markup {
     }
 }
 
-/// All actions on a host, with descriptions.
+/// The actions on a host beside its main button, with descriptions.
 pub(super) fn actions(sheet: &PageContext<'_>, host: &HostView) -> Markup {
-    let fitting = HostAction::all().filter(|want| want.applies_to(host));
+    let main = HostAction::primary(sheet.status(), host);
+    let fitting = HostAction::all().filter(|want| want.applies_to(host) && Some(*want) != main);
     let fitting: Vec<HostAction> = fitting.filter(|_| sheet.offers_actions()).collect();
     html! {
         section.card id="actions" data-live aria-labelledby="actions-title" {
-            h2 id="actions-title" { "What you can do" }
+            h2 id="actions-title" { "What else you can do" }
             @if fitting.is_empty() { p.empty { "Nothing here." } }
             ul.actions {
                 @for want in fitting {
@@ -218,11 +245,15 @@ pub(super) fn actions(sheet: &PageContext<'_>, host: &HostView) -> Markup {
     }
 }
 
-/// The action and the host in a URL, if both exist.
-fn named(sheet: &PageContext<'_>, want: &str, host: &str) -> Option<(HostAction, HostView)> {
+/// The action in a URL, if it and its host exist. The service judges the name of a guest.
+fn named(sheet: &PageContext<'_>, want: &str, host: &str) -> Option<Action> {
+    if want == "guest" {
+        let number = host.parse().ok().map(|number| GuestRef::Number(Vmid(number)));
+        return Some(Action::Start(number.unwrap_or_else(|| GuestRef::Name(host.to_owned()))));
+    }
     let want = HostAction::all().find(|one| one.url_name() == want)?;
     let host = sheet.status().hosts.iter().find(|one| one.name.as_str() == host)?;
-    Some((want, host.clone()))
+    Some(Action::Host(want, Box::new(host.clone())))
 }
 
 fn nothing_there() -> Response {
@@ -238,12 +269,12 @@ async fn show(
 ) -> Response {
     let sheet = PageContext::new(&web, &headers);
     let Some(session) = &sheet.session else { return unknown_asker(&web) };
-    let Some((want, host)) = named(&sheet, &want, &host) else { return nothing_there() };
+    let Some(action) = named(&sheet, &want, &host) else { return nothing_there() };
     if let Some(refused) = given.mistimed(&sheet) {
         return refused;
     }
-    let shown = preview(&web, want.ask(&sheet, &host.name, &given), &session.by).await;
-    confirmation(&sheet, session, want, &host, &given, &shown)
+    let shown = preview(&web, action.command(&sheet, &given), &session.by).await;
+    confirmation(&sheet, session, &action, &given, &shown)
 }
 
 async fn ask(
@@ -257,21 +288,24 @@ async fn ask(
     if !is_same_origin(&headers) || !session.has_token(&given.form) {
         return login::invalid_form();
     }
-    let Some((want, host)) = named(&sheet, &want, &host) else { return nothing_there() };
+    let Some(action) = named(&sheet, &want, &host) else { return nothing_there() };
     if let Some(refused) = given.mistimed(&sheet) {
         return refused;
     }
-    let ask = want.ask(&sheet, &host.name, &given);
+    let ask = action.command(&sheet, &given);
     // The button confirms the effect only on the people and for the time listed beside it.
     let shown = preview(&web, ask.clone(), &session.by).await;
     let others = others(&shown);
     if !others.is_empty() && others != given.others || given.from != given.shown_from {
-        return confirmation(&sheet, session, want, &host, &given, &shown);
+        return confirmation(&sheet, session, &action, &given, &shown);
     }
     let alone = others.is_empty().then(|| ask.clone().leaving_others()).flatten();
     match put(&web, alone.unwrap_or(ask), &session.by).await {
         // The host's page now shows the result: lease, reasons, what is blocked.
-        Ok(CommandReply::Accepted { .. }) => Redirect::to(&host_path(&host.name)).into_response(),
+        Ok(CommandReply::Accepted { .. }) => {
+            let path = action.host().map_or_else(|| "/".to_owned(), |host| host_path(&host.name));
+            Redirect::to(&path).into_response()
+        }
         Ok(CommandReply::Refused { sentence, remedy }) => {
             refusal_with(StatusCode::CONFLICT, &sheet.localise(&sentence), &sheet.text(&remedy))
         }
@@ -343,23 +377,32 @@ fn others(shown: &Result<CommandReply, ServiceTrouble>) -> String {
 fn confirmation(
     sheet: &PageContext<'_>,
     session: &Session,
-    want: HostAction,
-    host: &HostView,
+    asked: &Action,
     given: &ActionForm,
     shown: &Result<CommandReply, ServiceTrouble>,
 ) -> Response {
-    let name = plain(host.name.as_str());
-    let (title, _) = want.label_and_description(host);
-    let door = given.door(sheet).filter(|_| want == HostAction::Up);
-    let action = match door {
-        Some(door) => format!("Start {}", plain(&door.name)),
-        None if want == HostAction::Undo => phrase!(PAGE, "undo/title", host = name),
-        None => format!("{title} {name}"),
+    let want = match asked {
+        Action::Host(want, _) => *want,
+        Action::Start(_) => HostAction::Up,
     };
+    let host = asked.host();
+    let door = given.door(sheet).filter(|_| want == HostAction::Up && host.is_some());
+    let action = plain(&match (asked, door) {
+        (_, Some(door)) => phrase!(PAGE, "start/title", guest = door.name),
+        (Action::Start(GuestRef::Name(guest)), _) => phrase!(PAGE, "start/title", guest),
+        (Action::Start(GuestRef::Number(vmid)), _) => {
+            phrase!(PAGE, "start/title", guest = sheet.localise(&format!("guest {vmid}")))
+        }
+        (Action::Host(HostAction::Undo, host), _) => phrase!(PAGE, "undo/title", host = host.name),
+        (Action::Host(want, host), _) => {
+            format!("{} {}", want.label_and_description(host).0, host.name)
+        }
+    });
     let possible = matches!(shown, Ok(CommandReply::Preview { .. }));
     let body = html! {
         nav.crumbs aria-label="Where this is" {
-            a href="/" { "Overview" } " / " a href=(host_path(&host.name)) { (name) }
+            a href="/" { "Overview" }
+            @if let Some(host) = host { " / " a href=(host_path(&host.name)) { (plain(host.name.as_str())) } }
         }
         h1 { (action) "?" }
         section.card.ask {
@@ -425,7 +468,7 @@ fn lengths(want: HostAction, given: &ActionForm) -> Markup {
 
 fn what_happens(
     sheet: &PageContext<'_>,
-    host: &HostView,
+    host: Option<&HostView>,
     shown: &Result<CommandReply, ServiceTrouble>,
 ) -> Markup {
     let refused = |sentence: &str, remedy: Markup| {
@@ -443,7 +486,9 @@ fn what_happens(
             return html! { p.note.bad { (phrase!(PAGE, "unforeseen")) } };
         }
     };
-    let its = |hold: &&BlockView| hold.host.as_ref().is_none_or(|at| *at == host.name);
+    let its = |hold: &&BlockView| {
+        hold.host.as_ref().is_none_or(|at| host.is_none_or(|host| *at == host.name))
+    };
     let holds: Vec<&BlockView> = plan.holds.iter().filter(its).collect();
     // Blocked actions are listed below with their remedies.
     let effects =

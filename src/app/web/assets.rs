@@ -1,4 +1,4 @@
-//! The static files of the page, compiled into the binary: style, script, icon.
+//! The static files of the page, compiled into the binary: style, script, icons, manifest.
 
 use axum::Router;
 use axum::http::{HeaderMap, StatusCode, header};
@@ -7,24 +7,26 @@ use axum::routing::get;
 
 use super::Web;
 
-const STYLE: &str = include_str!("page/style.css");
-const SCRIPT: &str = include_str!("page/live.js");
-const ICON: &str = include_str!("page/icon.svg");
+/// What a phone needs to put the page on its home screen.
+const MANIFEST: &[u8] = include_bytes!("page/manifest.json");
 
 pub(super) fn routes() -> Router<Web> {
-    let file = |kind: &'static str, text: &'static str| {
-        get(move |headers: HeaderMap| async move { asset(&headers, kind, text) })
+    let file = |kind: &'static str, bytes: &'static [u8]| {
+        get(move |headers: HeaderMap| async move { asset(&headers, kind, bytes) })
     };
     Router::new()
-        .route("/style.css", file("text/css; charset=utf-8", STYLE))
-        .route("/live.js", file("text/javascript; charset=utf-8", SCRIPT))
-        .route("/icon.svg", file("image/svg+xml", ICON))
+        .route("/style.css", file("text/css; charset=utf-8", include_bytes!("page/style.css")))
+        .route("/live.js", file("text/javascript; charset=utf-8", include_bytes!("page/live.js")))
+        .route("/icon.svg", file("image/svg+xml", include_bytes!("page/icon.svg")))
+        .route("/icon-192.png", file("image/png", include_bytes!("page/icon-192.png")))
+        .route("/icon-512.png", file("image/png", include_bytes!("page/icon-512.png")))
+        .route("/manifest.json", file("application/manifest+json", MANIFEST))
 }
 
 /// The browser revalidates it with every page and downloads it only after a change, so a new page
 /// never uses an old style sheet.
-fn asset(headers: &HeaderMap, kind: &'static str, text: &'static str) -> Response {
-    let digest = ring::digest::digest(&ring::digest::SHA256, text.as_bytes());
+fn asset(headers: &HeaderMap, kind: &'static str, bytes: &'static [u8]) -> Response {
+    let digest = ring::digest::digest(&ring::digest::SHA256, bytes);
     let print: String = digest.as_ref().iter().take(8).map(|byte| format!("{byte:02x}")).collect();
     let tag = format!("\"{print}\"");
     // A compressing proxy turns the tag into a weak one.
@@ -39,6 +41,6 @@ fn asset(headers: &HeaderMap, kind: &'static str, text: &'static str) -> Respons
     if known {
         (StatusCode::NOT_MODIFIED, meta).into_response()
     } else {
-        (meta, text).into_response()
+        (meta, bytes).into_response()
     }
 }

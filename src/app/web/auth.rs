@@ -73,6 +73,14 @@ pub(super) fn is_same_origin(headers: &HeaderMap) -> bool {
         && site.is_none_or(|site| site == "same-origin")
 }
 
+/// The secret in `Authorization: Bearer …`; the scheme may be written in any case (RFC 9110).
+pub(super) fn bearer(headers: &HeaderMap) -> Option<&str> {
+    // A password may contain more than ASCII.
+    let value = std::str::from_utf8(headers.get(header::AUTHORIZATION)?.as_bytes()).ok()?;
+    let (scheme, secret) = value.split_once(' ')?;
+    scheme.eq_ignore_ascii_case("bearer").then(|| secret.trim())
+}
+
 /// The answer to an unauthorised request, with the header that RFC 9110 demands.
 pub(super) fn unauthorised(body: impl IntoResponse) -> Response {
     let how = [(header::WWW_AUTHENTICATE, "Bearer realm=\"spot\"")];

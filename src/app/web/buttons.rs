@@ -120,6 +120,11 @@ pub(super) fn address(want: HostAction, host: &HostView) -> String {
     format!("/ask/{}/{}", want.url_name(), encoded(host.name.as_str()))
 }
 
+/// The address that starts a guest, given by its number or its name.
+pub(super) fn start_guest(guest: &str) -> String {
+    format!("/ask/guest/{}", encoded(guest))
+}
+
 /// The address that starts what a refused door is for.
 pub(super) fn start_anyway(door: &DoorView) -> Option<String> {
     let host = door.host.as_ref().filter(|_| door.state == DoorState::Refused)?;

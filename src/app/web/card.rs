@@ -1,93 +1,79 @@
-//! A host as a card: its state, the reasons, its load, and its main button.
+//! A host as a card: its state, what is wrong with it, one line of why, and one button.
 
 use maud::{Markup, html};
-use spot_messages::phrase;
+use spot_messages::{BlockCode, phrase};
 use spot_planner::ledger::Wants;
-use spot_planner::status::{ClusterHistory, HostView, ReasonView, Usage, WindowView, plain};
+use spot_planner::status::{BlockView, HostView, ReasonView, StateCode, WindowView, plain};
 
-use super::page::{PageContext, counted, host_path};
-use super::{actions, buttons, under_way};
+use super::page::{PageContext, host_path};
+use super::{actions, buttons};
 
-/// How many guests a card names; the others are only counted.
-const GUESTS: usize = 8;
-/// How many undertakings a card shows.
-const OPEN: usize = 4;
-/// How many reasons a card shows; the host's page has all.
-const REASONS: usize = 3;
-
-pub(super) fn card(
-    sheet: &PageContext<'_>,
-    host: &HostView,
-    past: &ClusterHistory,
-    windows: &[WindowView],
-) -> Markup {
-    let open = sheet.status().undertakings.iter().filter(|one| one.host == host.name);
-    let open: Vec<_> = open.collect();
-    let going = buttons::turning_off(sheet.status(), host).is_some();
-    html! {
-        article.host data-state=(host.state) data-going[going]
-            data-host=(plain(host.name.as_str())) {
-            (head(sheet, host))
-            div.why {
-                @for one in host.reasons.iter().take(REASONS) { p { (reason(sheet, one)) } }
-                @if let Some(next) = next(sheet, host, windows) { p { (next) } }
-            }
-            (actions::end_lease(sheet, host))
-            (actions::commands(sheet, host))
-            (usage(&host.usage))
-            @if !open.is_empty() {
-                ul.plain {
-                    @for one in open.iter().take(OPEN) { (under_way::row(sheet, one, past)) }
-                }
-            }
-            @if !host.holds.is_empty() {
-                ul.plain { @for hold in &host.holds { (sheet.blocked(hold)) } }
-            }
-            (guests(sheet, host))
-        }
-    }
+/// The card of the overview; the host's page has the rest.
+pub(super) fn card(sheet: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup {
+    let body = html! {
+        @if let Some(fault) = sheet.fault(host) { p.fault { (sheet.words(&fault)) } }
+        p.why { (why(sheet, host, windows)) }
+    };
+    framed(sheet, host, &body)
 }
 
-/// A short entry for clusters with many hosts; the host's page has the details.
-pub(super) fn briefly(sheet: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup {
-    html! {
-        li data-state=(host.state) data-host=(plain(host.name.as_str())) {
-            (head(sheet, host))
-            p.small {
-                @match host.reasons.first() {
-                    Some(first) => (reason(sheet, first)),
-                    None => (next(sheet, host, windows).unwrap_or_default())
-                }
-            }
-            p.small {
-                (counted(host.guests.len(), "guest"))
-                @if !host.holds.is_empty() { " · " (host.holds.len()) " blocked" }
-            }
-        }
-    }
-}
-
-/// Name, state and main button.
-fn head(sheet: &PageContext<'_>, host: &HostView) -> Markup {
-    let name = plain(host.name.as_str());
-    let status = sheet.status();
-    let (word, since) = if let Some(down) = buttons::turning_off(status, host) {
-        (phrase!(PAGE, "turning_off"), Some(down.since))
-    } else {
-        (host.state.word().to_owned(), host.state_since(&status.undertakings))
+/// The name, the state and the main button of a host, with `body` below them.
+pub(super) fn framed(sheet: &PageContext<'_>, host: &HostView, body: &Markup) -> Markup {
+    let (name, status) = (plain(host.name.as_str()), sheet.status());
+    let down = buttons::turning_off(status, host);
+    let (word, since) = match down {
+        Some(down) => (phrase!(PAGE, "turning_off"), Some(down.since)),
+        None => (host.state.word().to_owned(), host.state_since(&status.undertakings)),
     };
     html! {
-        header {
-            div.grow {
+        article.host data-state=(host.state) data-going[down.is_some()]
+            data-fault[sheet.fault(host).is_some()] data-host=(name) {
+            header {
                 h3 { a href=(host_path(&host.name)) { (name) } }
                 p.standing {
                     span.dot aria-hidden="true" {}
                     span.state { (word) }
-                    @if let Some(since) = since { span.dim { " since " (sheet.when(since)) } }
+                    @if let Some(since) = since { span.since { " since " (sheet.when(since)) } }
                 }
             }
+            div.lines { (body) }
             (actions::switch(sheet, host))
         }
+    }
+}
+
+/// Whether the block only suggests something, and nothing that was asked for waits for it.
+pub(super) fn is_hint(hold: &BlockView) -> bool {
+    matches!(hold.code, BlockCode::Unproven | BlockCode::DrainedLong)
+}
+
+/// What explains the host's state best: the block that keeps it from the state that it should
+/// have, or the reason that lasts longest, or its next window.
+fn why(sheet: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup {
+    let waits = host.should_be_off() || host.state.is_down() && host.desired == Some(Wants::On);
+    // What is wrong stands above this line already.
+    let holds = host.holds.iter().filter(|hold| waits && !sheet.is_fault(hold));
+    // A hint explains only why a host stays on.
+    let holds = holds.filter(|hold| host.should_be_off() || !is_hint(hold));
+    let down = buttons::turning_off(sheet.status(), host);
+    let awaited = |hold: &BlockView| down.is_some_and(|it| it.hold.as_ref() == Some(&hold.code));
+    if let Some(hold) = holds.min_by_key(|hold| (!awaited(hold), is_hint(hold))) {
+        return html! {
+            (sheet.words(&hold.sentence))
+            @if let Some(until) = hold.until { span.dim { " · until " (sheet.when(until)) } }
+        };
+    }
+    if let Some(down) = down {
+        return sheet.words(&down.sentence);
+    }
+    // Of reasons that last equally long, the first one counts.
+    let longest = host.reasons.iter().rev().max_by_key(|one| (one.until.is_none(), one.until));
+    let by_schedule = host.state == StateCode::Off && !host.frozen && !host.draining;
+    let by_schedule = by_schedule && longest.is_none_or(|one| one.until.is_none());
+    match (next(sheet, host, windows), longest) {
+        (Some(next), _) if by_schedule => next,
+        (_, Some(longest)) => reason(sheet, longest),
+        (next, None) => next.unwrap_or_default(),
     }
 }
 
@@ -107,49 +93,5 @@ fn next(sheet: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Opt
     let next = windows.iter().find(|one| one.host == host.name && one.opens > now)?;
     let wakes = host.ahead.as_ref().map_or(next.opens, |ahead| ahead.wakes_at.max(now));
     let kind = if host.booked == Some(next.opens) { "the " } else { "policy " };
-    Some(html! {
-        span.dim { "next on " (sheet.when(wakes)) " for " (kind) (plain(&next.named())) }
-    })
-}
-
-/// CPU, memory and power, as far as known.
-fn usage(usage: &Usage) -> Markup {
-    const GIB: u64 = 1 << 30;
-    let memory = usage.memory_used_bytes.zip(usage.memory_total_bytes);
-    html! {
-        @if usage.cpu_percent.is_some() || memory.is_some() || usage.watts.is_some() {
-            ul.usage aria-label="Load" {
-                @if let Some(percent) = usage.cpu_percent { li { "CPU " (percent) " %" } }
-                @if let Some((used, total)) = memory {
-                    li { "memory " (used.div_ceil(GIB)) " of " (total.div_ceil(GIB)) " GiB" }
-                }
-                @if let Some(watts) = usage.watts {
-                    @if usage.measured { li title="measured" { (watts) " W" } } @else {
-                        li title="worked out from `watts` in the policy and the CPU load" { "≈ " (watts) " W" }
-                    }
-                }
-            }
-        }
-    }
-}
-
-fn guests(sheet: &PageContext<'_>, host: &HostView) -> Markup {
-    let guests = &sheet.status().guests;
-    let name = |vmid| {
-        let known = guests.iter().find(|guest| guest.vmid == vmid);
-        known.and_then(|guest| guest.name.clone()).unwrap_or_default()
-    };
-    // Guests that spot stopped are listed separately, with the method and the time.
-    let stopped = |vmid| guests.iter().any(|one| one.vmid == vmid && one.put_away.is_some());
-    let here: Vec<_> = host.guests.iter().copied().filter(|vmid| !stopped(*vmid)).collect();
-    html! {
-        @if !here.is_empty() {
-            ul.chips aria-label={ "Guests on " (plain(host.name.as_str())) } {
-                @for vmid in here.iter().take(GUESTS) {
-                    li { span.vmid { (vmid.to_string()) } " " (plain(&name(*vmid))) }
-                }
-                @if here.len() > GUESTS { li { "and " (here.len() - GUESTS) " more" } }
-            }
-        }
-    }
+    Some(html! { "next on " (sheet.when(wakes)) " for " (kind) (plain(&next.named())) })
 }

@@ -41,12 +41,8 @@ pub(super) async fn handle(
     headers: HeaderMap,
 ) -> Response {
     let doors = web.doors();
-    let bearer = || {
-        let value = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
-        value.split_once(' ').filter(|(kind, _)| kind.eq_ignore_ascii_case("bearer"))
-    };
     // A proxy may pass on an `Authorization` header that its visitor sent to another service.
-    let given = [asked.token.as_deref(), bearer().map(|(_, token)| token.trim())];
+    let given = [asked.token.as_deref(), auth::bearer(&headers)];
     let known = doors.and_then(|doors| Some((doors, doors.tokens.get(&name)?)));
     let right = |token: &Secret| given.iter().flatten().any(|given| token.is(given));
     let Some((doors, _)) = known.filter(|(_, token)| right(token)) else {

@@ -8,7 +8,12 @@ const MONTHS_BEFORE: usize = 2;
 
 /// Nothing, if no host has `watts`.
 pub(super) fn energy(status: &Status) -> Markup {
-    let rows = status.energy_rows(MONTHS_BEFORE);
+    let mut rows = status.energy_rows(MONTHS_BEFORE);
+    // Hosts have the order of the status here too; the sum stays last.
+    let place = |name: &str| status.hosts.iter().position(|host| host.name.as_str() == name);
+    for month in rows.chunk_by_mut(|one, other| one[0] == other[0]) {
+        month.sort_by_key(|row| place(&row[1]).unwrap_or(usize::MAX));
+    }
     html! {
         @if !rows.is_empty() {
             section.card id="energy" data-live aria-labelledby="energy-title" {

@@ -11,17 +11,24 @@ use socket2::{SockRef, TcpKeepalive};
 use spot_messages::phrase;
 use spot_model::door::DoorForward;
 use spot_planner::status::{DoorState, about, plain};
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::io::{AsyncReadExt, AsyncWriteExt, Interest};
 use tokio::net::tcp::{ReadHalf, WriteHalf};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::Semaphore;
+use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
+use tokio::time::timeout;
 
 use super::doors::{DoorOutcome, Doors, WAITS_AT_MOST};
 use super::{auth, probe, socket};
 
-/// The connections of all doors together; further ones are closed at once. Each takes two of the
-/// 1024 files that systemd allows.
-const CONNECTIONS: usize = 256;
+/// The places for connections that all doors share, and as many again that are divided among them,
+/// so that no door can take those of another. Each connection takes two of the 1024 files that
+/// systemd allows.
+const SHARED_PLACES: usize = 128;
+/// How long a new connection waits for the place of a client that has closed; then it is refused.
+const PLACE_WITHIN: Duration = Duration::from_millis(100);
+/// A held client that has sent something and closed its side may wait for the answer, or may have
+/// gone; TCP does not tell which. It keeps its place for this long.
+const CLOSED_WAITS: Duration = Duration::from_secs(30);
 /// What a client may send while it is held; the rest waits in the kernel.
 const EARLY_BYTES: usize = 16 * 1024;
 /// A peer that has vanished, like a laptop that was closed, must not keep a host on. It is asked
@@ -33,13 +40,44 @@ const ASKED_TIMES: u32 = 12;
 
 /// Serves each door at its address, in tasks of the current `LocalSet`.
 pub fn listen(doors: &Doors, all: impl Iterator<Item = (String, DoorForward)>) {
-    let places = Arc::new(Semaphore::new(CONNECTIONS));
+    let all: Vec<(String, DoorForward)> = all.collect();
+    let each = (SHARED_PLACES / all.len().max(1)).max(1);
+    let (shared, crowded) = (Arc::new(Semaphore::new(SHARED_PLACES)), Arc::new(Notify::new()));
     for (name, forward) in all {
-        let _served = tokio::task::spawn_local(serve(doors.clone(), name, forward, places.clone()));
+        let own = Arc::new(Semaphore::new(each));
+        let places = Places { own, each, shared: shared.clone(), crowded: crowded.clone() };
+        let _served = tokio::task::spawn_local(serve(doors.clone(), name, forward, places));
     }
 }
 
-async fn serve(doors: Doors, door: String, forward: DoorForward, places: Arc<Semaphore>) {
+/// The places for the connections of one door.
+struct Places {
+    own: Arc<Semaphore>,
+    /// How many are its own.
+    each: usize,
+    shared: Arc<Semaphore>,
+    /// Tells held clients that have closed their side to give their places up.
+    crowded: Arc<Notify>,
+}
+
+impl Places {
+    async fn take(&self) -> Option<OwnedSemaphorePermit> {
+        let free = |places: &Arc<Semaphore>| places.clone().try_acquire_owned().ok();
+        if let Some(place) = free(&self.own).or_else(|| free(&self.shared)) {
+            return Some(place);
+        }
+        self.crowded.notify_waiters();
+        let freed = async {
+            tokio::select! {
+                place = self.own.clone().acquire_owned() => place,
+                place = self.shared.clone().acquire_owned() => place,
+            }
+        };
+        timeout(PLACE_WITHIN, freed).await.ok()?.ok()
+    }
+}
+
+async fn serve(doors: Doors, door: String, forward: DoorForward, places: Places) {
     let listener = bound(&door, &forward).await;
     let mut full = false;
     loop {
@@ -47,16 +85,18 @@ async fn serve(doors: Doors, door: String, forward: DoorForward, places: Arc<Sem
             socket::pause().await;
             continue;
         };
-        let Ok(place) = places.clone().try_acquire_owned() else {
+        let Some(place) = places.take().await else {
             if !std::mem::replace(&mut full, true) {
-                tracing::warn!("{}", phrase!(PAGE, "door/full", door, most = CONNECTIONS));
+                let (own, shared) = (places.each, SHARED_PLACES);
+                tracing::warn!("{}", phrase!(PAGE, "door/full", door, own, shared));
             }
             continue;
         };
         full = false;
         let (doors, door, to) = (doors.clone(), door.clone(), forward.to.clone());
+        let crowded = places.crowded.clone();
         tokio::task::spawn_local(async move {
-            if let Err(why) = pass(&doors, &door, client, &to).await {
+            if let Err(why) = pass(&doors, &door, client, &to, &crowded).await {
                 let from = from.ip();
                 tracing::warn!("{}", plain(&phrase!(PAGE, "door/dropped", door, from, why)));
             }
@@ -77,7 +117,13 @@ async fn bound(door: &str, DoorForward { listen, to }: &DoorForward) -> TcpListe
 }
 
 /// One connection, from its beginning to its end; an error says why it was not passed on.
-async fn pass(doors: &Doors, door: &str, mut client: TcpStream, to: &str) -> Result<(), String> {
+async fn pass(
+    doors: &Doors,
+    door: &str,
+    mut client: TcpStream,
+    to: &str,
+    crowded: &Notify,
+) -> Result<(), String> {
     let _in_use = doors.visits.open_connection(door);
     tune(&client);
     let mut early = Vec::new();
@@ -85,7 +131,9 @@ async fn pass(doors: &Doors, door: &str, mut client: TcpStream, to: &str) -> Res
         // The door is asked first, so that even a client that disconnects at once wakes the host.
         biased;
         service = reach(doors, door, to) => service?,
-        () = leaves(&mut client, &mut early) => return Ok(()),
+        () = leaves(&mut client, &mut early, CLOSED_WAITS, crowded) => {
+            return if early.is_empty() { Ok(()) } else { Err(phrase!(PAGE, "door/left")) };
+        }
     };
     tune(&service);
     // An error from here on means that one of the two has gone.
@@ -98,20 +146,27 @@ async fn pass(doors: &Doors, door: &str, mut client: TcpStream, to: &str) -> Res
 /// Passes bytes both ways. A client may wait long for its answer; but one that leaves its side open
 /// after the service has closed must not keep the host on.
 async fn copy(client: &mut TcpStream, service: &mut TcpStream) -> std::io::Result<()> {
-    let ((asks, hears), (answers, listens)) = (client.split(), service.split());
-    let one_way = async |mut from: ReadHalf<'_>, mut to: WriteHalf<'_>| {
+    async fn one_way<'a>(
+        mut from: ReadHalf<'a>,
+        mut to: WriteHalf<'_>,
+    ) -> std::io::Result<ReadHalf<'a>> {
         tokio::io::copy(&mut from, &mut to).await?;
-        to.shutdown().await
-    };
+        to.shutdown().await.map(|()| from)
+    }
+    let ((asks, hears), (answers, listens)) = (client.split(), service.split());
     let (mut up, mut down) = (pin!(one_way(asks, listens)), pin!(one_way(answers, hears)));
     tokio::select! {
         sent = &mut up => {
-            sent?;
-            down.await
+            let asks = sent?;
+            tokio::select! {
+                answered = down => answered.map(drop),
+                // The keepalive has found that the client is gone, while its service is silent.
+                gone = asks.ready(Interest::ERROR) => gone.map(drop),
+            }
         }
         answered = &mut down => {
             answered?;
-            tokio::time::timeout(ASKED_AFTER, up).await?
+            timeout(ASKED_AFTER, up).await?.map(drop)
         }
     }
 }
@@ -140,16 +195,25 @@ async fn reach(doors: &Doors, door: &str, to: &str) -> Result<TcpStream, String>
 }
 
 /// Keeps what a held client sends, and ends when it has gone. One that has sent something and then
-/// closes its side may still wait for the answer.
-async fn leaves(client: &mut TcpStream, early: &mut Vec<u8>) {
-    while early.len() < EARLY_BYTES {
-        match client.read_buf(early).await {
-            Ok(1..) => {}
-            Ok(0) if !early.is_empty() => break,
-            Ok(0) | Err(_) => return,
+/// closes its side counts as gone after `patience`, or as soon as its place is needed.
+async fn leaves(client: &mut TcpStream, early: &mut Vec<u8>, patience: Duration, crowded: &Notify) {
+    loop {
+        if early.len() < EARLY_BYTES {
+            match client.read_buf(early).await {
+                Ok(1..) => {}
+                Ok(0) if !early.is_empty() => break,
+                Ok(0) | Err(_) => return,
+            }
+            continue;
+        }
+        // The rest stays unread, so its end is known only from the socket's state.
+        match client.ready(Interest::READABLE).await {
+            Ok(state) if state.is_read_closed() => break,
+            Ok(_) => socket::pause().await,
+            Err(_) => return,
         }
     }
-    std::future::pending().await
+    let _either = timeout(patience, crowded.notified()).await;
 }
 
 fn tune(stream: &TcpStream) {
@@ -159,4 +223,23 @@ fn tune(stream: &TcpStream) {
         .with_retries(ASKED_TIMES);
     // These fail only on a connection that has ended.
     let _ended = (SockRef::from(stream).set_tcp_keepalive(&alive), stream.set_nodelay(true));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_client_that_has_closed_keeps_its_place_only_briefly() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        for bytes in [5, 2 * EARLY_BYTES] {
+            let mut client = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
+            let (mut held, _) = listener.accept().await.unwrap();
+            client.write_all(&vec![b'x'; bytes]).await.unwrap();
+            drop(client);
+            let (mut early, never) = (Vec::new(), Notify::new());
+            let left = leaves(&mut held, &mut early, Duration::from_millis(1), &never);
+            timeout(Duration::from_secs(20), left).await.expect("it has gone");
+        }
+    }
 }

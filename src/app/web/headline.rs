@@ -1,4 +1,4 @@
-//! The state of the whole home in one sentence, and the next change.
+//! What is wrong, or else the state of the whole home in one sentence; and the next change.
 
 use std::collections::BTreeMap;
 
@@ -19,9 +19,21 @@ const PRESSING: [StateCode; 3] = [StateCode::Lost, StateCode::Starting, StateCod
 
 pub(super) fn headline(sheet: &PageContext<'_>, windows: &[WindowView]) -> Markup {
     let status = sheet.status();
+    let mut faults = sheet.faults();
+    if status.trouble.is_some() {
+        // Its cause and its remedy stand right below.
+        faults[0] = whole(status);
+    }
     html! {
-        header.headline id="headline" data-live {
-            h1 { (whole(status)) }
+        header.headline.bad[!faults.is_empty()] id="headline" data-live {
+            @match faults.split_first() {
+                None => { h1 { (whole(status)) } },
+                Some((first, more)) => {
+                    h1 { (sheet.words(first)) }
+                    @for fault in more.iter().take(NAMED) { p.fault { (sheet.words(fault)) } }
+                    @if more.len() > NAMED { p.fault { "and " (more.len() - NAMED) " more" } }
+                }
+            }
             p {
                 @if status.mode != ModeCode::Act { (phrase!(PAGE, "dry")) " " }
                 @match status.holds.len() {

@@ -7,15 +7,17 @@ use maud::{Markup, html};
 use spot_messages::text;
 use spot_model::{HostName, Tier};
 use spot_planner::ledger::Wants;
-use spot_planner::status::{HostView, WindowView, plain};
+use spot_planner::status::{BlockView, ClusterHistory, HostView, Usage, WindowView, plain};
 
-use super::card::{card, reason};
+use super::card::{framed, is_hint, reason};
 use super::page::{PageContext, encoded, refusal};
-use super::{Web, actions, history, login, overview, timeline};
+use super::{Web, actions, history, login, overview, timeline, under_way};
 use crate::service::HistorySearch;
 
 /// How many journal entries the page shows.
 const ENTRIES: usize = 50;
+/// How many undertakings it shows.
+const OPEN: usize = 12;
 
 pub(super) async fn page(
     State(web): State<Web>,
@@ -44,37 +46,23 @@ pub(super) async fn page(
     let body = html! {
         nav.crumbs aria-label="Where this is" { a href="/" { "Overview" } " / " (name) }
         h1.unseen { (name) }
-        (sheet.visitor())
         div.pair {
-            section id="hosts" data-live { (card(&sheet, shown, &past, &windows)) }
+            section.whole id="hosts" data-live { (framed(&sheet, shown, &details(&sheet, shown, &past))) }
             (actions::actions(&sheet, shown))
         }
-        div.pair {
-            section.card id="why" data-live aria-labelledby="why-title" {
-                h2 id="why-title" {
-                    // Reasons to be off do not explain why the host is on.
-                    @if shown.should_be_off() {
-                        "Why it powers off"
-                    } @else { "Why it is " (shown.state.word()) }
-                }
-                ul.plain {
-                    @for one in &shown.reasons { li.move { (reason(&sheet, one)) } }
-                }
-                @if shown.reasons.is_empty() { p.empty { "No reason is known." } }
-                @if !why.changes.is_empty() {
-                    h3 { "What would change that" }
-                    ul { @for change in &why.changes { li { (sheet.text(change)) } } }
-                }
-                @if !why.holds.is_empty() {
-                    h3 { "Blocked for the whole cluster" }
+        div.pair id="why" data-live {
+            @if !why.holds.is_empty() {
+                section.card aria-labelledby="why-title" {
+                    h2 id="why-title" { "Blocked for the whole cluster" }
                     ul.plain { @for hold in &why.holds { (sheet.blocked(hold)) } }
                 }
             }
-            section.card id="facts" data-live aria-labelledby="facts-title" {
+            section.card id="facts" aria-labelledby="facts-title" {
                 h2 id="facts-title" { "Facts" }
                 (facts(&sheet, shown, why.next_window.as_ref()))
             }
         }
+        (sheet.visitor())
         (timeline::of_one(&sheet, &past, &windows, shown))
         section.card id="events" data-live aria-labelledby="events-title" {
             h2 id="events-title" { "History" }
@@ -83,6 +71,72 @@ pub(super) async fn page(
         }
     };
     sheet.draw(&name, "/host", &body)
+}
+
+/// What is wrong, what is under way, the reasons, the blocks, the load, and last the hints.
+fn details(sheet: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Markup {
+    let (wrong, others): (Vec<&BlockView>, Vec<&BlockView>) =
+        host.holds.iter().partition(|hold| sheet.is_fault(hold));
+    let (hints, holds): (Vec<&BlockView>, Vec<&BlockView>) =
+        others.into_iter().partition(|hold| is_hint(hold));
+    let listed = |holds: &[&BlockView]| {
+        html! { @if !holds.is_empty() { ul.plain { @for hold in holds { (sheet.blocked(hold)) } } } }
+    };
+    let open = sheet.status().undertakings.iter().filter(|one| one.host == host.name);
+    let open: Vec<_> = open.take(OPEN).collect();
+    html! {
+        @if wrong.is_empty() && let Some(fault) = sheet.fault(host) { p.fault { (sheet.words(&fault)) } }
+        (listed(&wrong))
+        div.why {
+            @for one in &host.reasons {
+                p { (reason(sheet, one)) }
+                // Only the end of its freeze changes anything for a frozen host.
+                @if !one.remedy.is_empty() && !host.frozen { p.small { "→ " (sheet.text(&one.remedy)) } }
+            }
+        }
+        (actions::commands(sheet, host))
+        @if !open.is_empty() { ul.plain { @for one in &open { (under_way::row(sheet, one, past)) } } }
+        (listed(&holds))
+        (usage(&host.usage))
+        (guests(sheet, host))
+        (listed(&hints))
+    }
+}
+
+/// CPU, memory and power, as far as known.
+fn usage(usage: &Usage) -> Markup {
+    const GIB: u64 = 1 << 30;
+    let memory = usage.memory_used_bytes.zip(usage.memory_total_bytes);
+    html! {
+        @if usage.cpu_percent.is_some() || memory.is_some() || usage.watts.is_some() {
+            ul.usage aria-label="Load" {
+                @if let Some(percent) = usage.cpu_percent { li { "CPU " (percent) " %" } }
+                @if let Some((used, total)) = memory {
+                    li { "memory " (used.div_ceil(GIB)) " of " (total.div_ceil(GIB)) " GiB" }
+                }
+                @if let Some(watts) = usage.watts {
+                    @if usage.measured { li title="measured" { (watts) " W" } } @else {
+                        li title="worked out from `watts` in the policy and the CPU load" { "≈ " (watts) " W" }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// The guests that run on it.
+fn guests(sheet: &PageContext<'_>, host: &HostView) -> Markup {
+    let known = |vmid| sheet.status().guests.iter().find(|guest| guest.vmid == vmid);
+    let name = |vmid| known(vmid).and_then(|guest| guest.name.as_deref()).unwrap_or_default();
+    let stopped = |vmid| known(vmid).is_some_and(|guest| guest.put_away.is_some());
+    let here: Vec<_> = host.guests.iter().copied().filter(|vmid| !stopped(*vmid)).collect();
+    html! {
+        @if !here.is_empty() {
+            ul.chips aria-label={ "Guests on " (plain(host.name.as_str())) } {
+                @for vmid in here { li { span.vmid { (vmid.to_string()) } " " (plain(name(vmid))) } }
+            }
+        }
+    }
 }
 
 fn facts(sheet: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> Markup {
@@ -105,7 +159,8 @@ fn facts(sheet: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) ->
         }
         @if let Some(at) = host.answering { (row("API answers since", sheet.when(at))) }
         @if let Some(at) = host.ready { (row("Ready since", sheet.when(at))) }
-        @for lease in &host.leases {
+        // The reasons above name the leases that count now.
+        @for lease in host.leases.iter().filter(|lease| host.desired != Some(lease.wants)) {
             (row(
                 match lease.wants { Wants::On => "Lease", Wants::Off => "Schedule paused" },
                 html! {

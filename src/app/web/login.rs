@@ -67,7 +67,11 @@ async fn log_in(
                     (StatusCode::TOO_MANY_REQUESTS, why)
                 }
             };
-            (status, form(Some(&why), to)).into_response()
+            let mut answer = (status, form(Some(&why), to)).into_response();
+            if let LoginRefusal::Waits(wait) = kept {
+                answer.headers_mut().insert(header::RETRY_AFTER, (wait.as_secs() + 1).into());
+            }
+            answer
         }
     }
 }

@@ -72,11 +72,20 @@ impl HealthTracker {
     }
 
     fn of_host(&self, status: &Status, host: &HostView) -> Option<String> {
-        self.blind(status).or_else(|| self.watched().fault(status, host))
+        self.blind(status).or_else(|| self.own_fault(status, host))
+    }
+
+    /// What is wrong with this host itself. The page shows the same as the monitors.
+    pub(super) fn own_fault(&self, status: &Status, host: &HostView) -> Option<String> {
+        self.watched().fault(status, host)
+    }
+
+    pub(super) fn is_fault(&self, status: &Status, hold: &BlockView) -> bool {
+        is_fault(status, hold)
     }
 
     /// Everything that is not as it should be, the most urgent first.
-    fn of_all(&self, status: &Status) -> Vec<String> {
+    pub(super) fn of_all(&self, status: &Status) -> Vec<String> {
         let trouble = status.trouble.iter().map(|trouble| trouble.sentence.clone());
         if let Some(blind) = self.blind(status) {
             return trouble.chain([blind]).collect();

@@ -1,8 +1,7 @@
 //! What is in progress or blocked, and what comes next.
 //!
-//! If every host has a card, the cards show what concerns a single host, and this part only the
-//! rest. In clusters with too many hosts for cards, this part shows everything and groups similar
-//! items.
+//! In a small cluster, what blocks a single host is on its card and its page, and this part shows
+//! only the rest. In a large one it shows all blocks, and groups similar ones.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +24,7 @@ pub(super) fn now(sheet: &PageContext<'_>, past: &ClusterHistory) -> Markup {
             && hold.host.as_ref().is_some_and(|at| status.hosts.iter().any(|one| one.name == *at))
     };
     let holds: Vec<&BlockView> = status.holds.iter().filter(|hold| !told(hold)).collect();
-    let open: Vec<&UndertakingView> = status.undertakings.iter().filter(|_| !carded).collect();
+    let open: Vec<&UndertakingView> = status.undertakings.iter().collect();
     let begun =
         |planned: &&MoveView| status.undertakings.iter().any(|one| one.purpose == planned.purpose);
     let planned: Vec<&MoveView> =
@@ -33,6 +32,15 @@ pub(super) fn now(sheet: &PageContext<'_>, past: &ClusterHistory) -> Markup {
     html! {
         // Always present, so that live updates can fill it.
         div.pair id="present" data-live {
+            @if !holds.is_empty() {
+                section.card aria-labelledby="blocked-title" {
+                    h2 id="blocked-title" {
+                        @if carded { "Blocked for the whole cluster " } @else { "Blocked " }
+                        span.count { (holds.len()) }
+                    }
+                    (blocked(sheet, &holds))
+                }
+            }
             @if !open.is_empty() {
                 section.card aria-labelledby="under-way-title" {
                     h2 id="under-way-title" { "In progress" }
@@ -56,23 +64,19 @@ pub(super) fn now(sheet: &PageContext<'_>, past: &ClusterHistory) -> Markup {
                     (more(planned.len()))
                 }
             }
-            @if !holds.is_empty() {
-                section.card aria-labelledby="blocked-title" {
-                    h2 id="blocked-title" {
-                        @if carded { "Blocked for the whole cluster " } @else { "Blocked " }
-                        span.count { (holds.len()) }
-                    }
-                    (blocked(sheet, &holds))
-                }
-            }
-            @if !status.forecasts.is_empty() {
+        }
+    }
+}
+
+/// What will happen to guests that cannot migrate: a hint, so it comes last.
+pub(super) fn forecasts(sheet: &PageContext<'_>) -> Markup {
+    let all = &sheet.status().forecasts;
+    html! {
+        div.notes id="forecasts" data-live {
+            @if !all.is_empty() {
                 section.card aria-labelledby="forecasts-title" {
                     h2 id="forecasts-title" { "Guests that cannot migrate" }
-                    ul.plain {
-                        @for one in &status.forecasts {
-                            li.forecast { (sheet.words(&one.sentence)) }
-                        }
-                    }
+                    ul.plain { @for one in all { li.forecast { (sheet.words(&one.sentence)) } } }
                 }
             }
         }
@@ -87,10 +91,11 @@ fn more(all: usize) -> Markup {
 fn blocked(sheet: &PageContext<'_>, holds: &[&BlockView]) -> Markup {
     let mut kinds: BTreeMap<_, Vec<&BlockView>> = BTreeMap::new();
     for hold in holds {
-        kinds.entry(&hold.code).or_default().push(hold);
+        // What is wrong comes first.
+        kinds.entry((!sheet.is_fault(hold), &hold.code)).or_default().push(hold);
     }
     html! {
-        @for (code, holds) in &kinds {
+        @for ((_, code), holds) in &kinds {
             @let (first, more) = holds.split_at(OF_A_KIND.min(holds.len()));
             ul.plain { @for hold in first { (sheet.blocked(hold)) } }
             @if !more.is_empty() {

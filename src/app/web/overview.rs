@@ -9,8 +9,8 @@ use axum::response::Response;
 use maud::{Markup, html};
 use spot_messages::phrase;
 use spot_planner::status::{
-    Agenda, HereCode, HostView, PeriodSavings, Savings, ServiceTrouble, StateCode, Status,
-    VotesView, WindowView, about, plain,
+    Agenda, HereCode, PeriodSavings, Savings, ServiceTrouble, StateCode, Status, VotesView,
+    WindowView, about, plain,
 };
 
 use super::headline::headline;
@@ -35,27 +35,21 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
     };
     let windows = windows(&sheet);
     let status = sheet.status();
-    // Hosts that can be switched come first.
-    let mut hosts: Vec<&HostView> = status.hosts.iter().collect();
-    hosts.sort_by_key(|host| host.always_on());
+    let hosts = &status.hosts;
     let body = html! {
         (headline(&sheet, &windows))
         (alarms(&sheet, trouble.as_ref()))
-        (sheet.visitor())
         section id="hosts" data-live aria-labelledby="hosts-title" {
             h2.unseen id="hosts-title" { "Hosts" }
-            @match hosts.len() {
-                0 => p.card.empty { (phrase!(PAGE, "no_hosts")) },
-                1..=CARDS => div.hosts {
-                    @for shown in hosts { (card::card(&sheet, shown, &past, &windows)) }
-                },
-                _ => ul.many {
-                    @for shown in hosts { (card::briefly(&sheet, shown, &windows)) }
+            @if hosts.is_empty() { p.card.empty { (phrase!(PAGE, "no_hosts")) } } @else {
+                div.hosts.many[hosts.len() > CARDS] {
+                    @for shown in hosts { (card::card(&sheet, shown, &windows)) }
                 }
             }
         }
         (now::now(&sheet, &past))
         (warnings(&sheet))
+        (sheet.visitor())
         (figures(&sheet))
         (timeline::draw(&sheet, &past, &windows))
         div.pair {
@@ -63,6 +57,7 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
             (tables::guests(&sheet))
         }
         (super::energy::energy(sheet.status()))
+        (now::forecasts(&sheet))
         (foot(&sheet))
     };
     sheet.draw("Overview", "/", &body)
@@ -101,7 +96,7 @@ fn warnings(sheet: &PageContext<'_>) -> Markup {
     html! {
         div.notes id="notes" data-live {
             @if let Some(refused) = &status.policy.refused {
-                p.note.warn {
+                p.note.bad {
                     strong { (phrase!(PAGE, "refused")) " " }
                     (sheet.words(refused))
                 }

@@ -6,10 +6,10 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::{Html, IntoResponse, Response};
 use jiff::Timestamp;
 use maud::{DOCTYPE, Markup, html};
-use spot_messages::{Text, phrase};
+use spot_messages::{BlockCode, Text, phrase};
 use spot_model::HostName;
 use spot_planner::status::{
-    BlockView, GuestNames, LocalClock, Published, Purpose, Status, plain, with_names,
+    BlockView, GuestNames, HostView, LocalClock, Published, Purpose, Status, plain, with_names,
 };
 
 use super::auth::Session;
@@ -17,7 +17,7 @@ pub(super) use super::buttons::encoded;
 use super::{Web, buttons};
 use crate::io::address::Address;
 
-/// Up to this many hosts have a card each; in larger clusters each has a short entry.
+/// With more hosts than this, cards and the timeline are smaller, and blocks are grouped by kind.
 pub(super) const CARDS: usize = 8;
 /// Days that the timeline covers, back and ahead.
 pub(super) const DAYS: u32 = 7;
@@ -43,6 +43,27 @@ impl<'a> PageContext<'a> {
 
     pub(super) fn status(&self) -> &Status {
         &self.published.status
+    }
+
+    /// Where a host stands in every list: the order is that of the status, as in `spot status`.
+    pub(super) fn place_of(&self, host: &HostName) -> usize {
+        let hosts = &self.status().hosts;
+        hosts.iter().position(|one| one.name == *host).unwrap_or(hosts.len())
+    }
+
+    /// Everything that is wrong, the most urgent first; `/ok` says the same.
+    pub(super) fn faults(&self) -> Vec<String> {
+        self.web.0.watch.of_all(self.status())
+    }
+
+    /// What is wrong with this host.
+    pub(super) fn fault(&self, host: &HostView) -> Option<String> {
+        self.web.0.watch.own_fault(self.status(), host)
+    }
+
+    /// Whether the block is shown in red. The loss of a host is a fault by its state.
+    pub(super) fn is_fault(&self, hold: &BlockView) -> bool {
+        hold.code == BlockCode::HostMissing || self.web.0.watch.is_fault(self.status(), hold)
     }
 
     /// Whether the page offers actions, possibly after a login.
@@ -110,7 +131,7 @@ impl<'a> PageContext<'a> {
 
     pub(super) fn blocked(&self, hold: &BlockView) -> Markup {
         html! {
-            li.hold {
+            li.hold.bad[self.is_fault(hold)] {
                 p {
                     (self.words(&hold.sentence))
                     @if let Some(until) = hold.until { span.dim { " · until " (self.when(until)) } }
@@ -184,6 +205,11 @@ fn whole(title: &str, body: &Markup) -> Response {
                 title { (title) }
                 link rel="stylesheet" href="/style.css";
                 link rel="icon" href="/icon.svg" type="image/svg+xml";
+                link rel="apple-touch-icon" href="/icon-192.png";
+                // A proxy in front of the page may ask for a login.
+                link rel="manifest" href="/manifest.json" crossorigin="use-credentials";
+                meta name="theme-color" media="(prefers-color-scheme: light)" content="#ffffff";
+                meta name="theme-color" media="(prefers-color-scheme: dark)" content="#1a2027";
                 script src="/live.js" defer {}
             }
             body { (body) }

@@ -1,15 +1,13 @@
 //! Coming windows and guests as tables: the timeline in words, and where each guest runs.
 
-use std::collections::BTreeMap;
-
 use jiff::Timestamp;
 use maud::{Markup, html};
-use spot_messages::phrase;
+use spot_messages::{advice, phrase};
 use spot_model::HostName;
 use spot_planner::ledger::StopCause;
-use spot_planner::status::{GuestView, OtherwiseCode, WindowView, plain};
+use spot_planner::status::{GuestView, OtherwiseCode, RunCode, WindowView, plain};
 
-use super::buttons::start_anyway;
+use super::buttons::{start_anyway, start_guest};
 use super::page::{PageContext, encoded, host_path};
 
 /// How many windows the list beside the timeline shows.
@@ -33,6 +31,9 @@ pub(super) fn coming(sheet: &PageContext<'_>, windows: &[WindowView]) -> Markup 
             Some((_, hosts)) => hosts.push(&one.host),
             None => rows.push((one, vec![&one.host])),
         }
+    }
+    for (_, hosts) in &mut rows {
+        hosts.sort_by_key(|host| sheet.place_of(host));
     }
     html! {
         section.card id="coming" data-live aria-labelledby="coming-title" {
@@ -87,27 +88,40 @@ fn stretch(sheet: &PageContext<'_>, one: &WindowView, now: Timestamp) -> Markup 
 }
 
 pub(super) fn guests(sheet: &PageContext<'_>) -> Markup {
-    let guests = &sheet.status().guests;
-    let mut homes: BTreeMap<&HostName, Vec<&GuestView>> = BTreeMap::new();
-    for guest in guests {
-        homes.entry(&guest.host).or_default().push(guest);
-    }
-    html! {
-        section.card id="guests" data-live aria-labelledby="guests-title" {
-            h2 id="guests-title" { "Guests" }
+    let mut guests: Vec<&GuestView> = sheet.status().guests.iter().collect();
+    guests.sort_by_key(|guest| (sheet.place_of(&guest.host), &guest.host));
+    let listed = html! {
+        div id="guests" data-live {
             @if guests.is_empty() {
                 p.empty { "No guest runs." }
             } @else if guests.len() <= GUESTS {
-                (table(sheet, &guests.iter().collect::<Vec<_>>(), "Guests"))
+                (table(sheet, &guests, "Guests"))
             } @else {
                 div.homes {
-                    @for (host, guests) in &homes {
+                    @for guests in guests.chunk_by(|one, other| one.host == other.host) {
+                        @let host = &guests[0].host;
                         @let name = plain(host.as_str());
                         details id={ "guests-of-" (encoded(host.as_str())) } {
                             summary { (name) " " span.dim { (guests.len()) } }
                             (table(sheet, guests, &format!("Guests on {name}")))
                         }
                     }
+                }
+            }
+        }
+    };
+    html! {
+        section.card aria-labelledby="guests-title" {
+            h2 id="guests-title" { "Guests" }
+            (listed)
+            // Outside the live part, which would lose what is being typed. The list lacks guests
+            // that have never been seen running.
+            @if sheet.offers_actions() {
+                form.search.other method="get" action="/ask/guest" {
+                    label.small for="guest" { (phrase!(PAGE, "start/other")) }
+                    input id="guest" name="name" type="text" maxlength="63" required
+                        autocapitalize="none" autocomplete="off";
+                    button type="submit" { (phrase!(PAGE, "start")) }
                 }
             }
         }
@@ -152,6 +166,13 @@ fn row(sheet: &PageContext<'_>, guest: &GuestView) -> Markup {
         td {
             (state)
             @if let Some(asked) = &guest.asked { ", will run on " (plain(asked.host.as_str())) }
+            @let stopped = guest.put_away.is_some() || guest.left_off.is_some();
+            @if stopped && guest.status != RunCode::Running && guest.asked.is_none() && sheet.offers_actions() {
+                @let (label, meaning) = advice!(PAGE, "start");
+                " " a.button href=(start_guest(&guest.vmid.to_string())) title=(meaning) {
+                    (label) span.unseen { " guest " (guest.vmid.to_string()) }
+                }
+            }
         }
         td { (goes_to(guest)) }
     } }

@@ -460,16 +460,19 @@ fn a_scraper_with_an_old_password_locks_out_no_user() {
     });
     inside(async {
         let fixture = fixture("host1", true, true);
-        for _ in 0..7 {
+        let small = format!("\nAuthorization: bearer {PASSWORD}");
+        assert_eq!(fixture.get("/metrics", &small).await.status, 200);
+        for _ in 0..5 {
             let old = fixture.get("/metrics", "\nAuthorization: Bearer old").await;
             assert_eq!(old.status, 401);
         }
         let right = format!("\nAuthorization: Bearer {PASSWORD}");
-        assert_eq!(
-            fixture.get("/metrics", &right).await.status,
-            401,
-            "guessing is slowed here too"
-        );
+        for host in ["", "\nHost: any.example.net"] {
+            let Answer { status, head, body } =
+                fixture.get("/metrics", &(right.clone() + host)).await;
+            assert_eq!(status, 429, "guessing is slowed here too");
+            assert!(head.contains("retry-after: ") && body.contains("too many wrong passwords"));
+        }
         fixture.logged_in().await;
     });
 }
@@ -740,6 +743,24 @@ fn monitors_of_a_private_page_send_its_password() {
             assert_eq!(fixture.get(path, "").await.status, 401, "{path}");
             assert_eq!(fixture.get(path, &bearer).await.status, 200, "{path}");
         }
+    });
+}
+
+#[test]
+fn the_page_of_a_host_says_each_thing_once_with_faults_first_and_hints_last() {
+    inside(async {
+        let fixture = fixture("host3", true, false);
+        let mut status =
+            with_host3("resting", &["unproven", "min_off", "wake_failing"]).status.clone();
+        status.hosts[0].reasons[0].sentence = "its only reason".into();
+        status.hosts[0].usage.cpu_percent = Some(7);
+        fixture.pictures.send_replace(Arc::new(Published::unplanned(status)));
+        let page = fixture.get("/host/host3", "").await.body;
+        let parts = ["wake_failing", "its only reason", "min_off", "CPU 7 %", "unproven"];
+        for part in parts.iter().chain(&["href=\"/ask/up/host3\""]) {
+            assert_eq!(page.matches(part).count(), 1, "{part}: {page}");
+        }
+        assert!(parts.map(|part| page.find(part)).is_sorted(), "{page}");
     });
 }
 

@@ -34,6 +34,7 @@ pub fn quiet(facts: &Facts<'_>) -> Vec<Entry> {
         let leads = |door: &&Door| {
             held.is_none_or(|(host, lease)| match &door.behind {
                 DoorTarget::Guest(guest) => lease.guest == Some(*guest),
+                DoorTarget::GuestNamed(_) => false,
                 DoorTarget::Host(name) => lease.guest.is_none() && host == name,
             })
         };

@@ -52,12 +52,14 @@ impl DoorView {
         let host = match (&door.behind, leases) {
             (DoorTarget::Host(host), _) => Some(host),
             (DoorTarget::Guest(_), Some((host, _))) => Some(host),
+            (DoorTarget::GuestNamed(_), _) => None,
             (DoorTarget::Guest(_), None) => guest.map(|guest| &guest.host),
         };
         let on = match &door.behind {
             DoorTarget::Host(host) => {
                 plan.state(host).serves() && ledger.host(host).ready.is_some()
             }
+            DoorTarget::GuestNamed(_) => false,
             DoorTarget::Guest(vmid) => guest.is_some_and(|guest| {
                 seen.is_member(&guest.host) && runs(*vmid, guest, seen, ledger)
             }),

@@ -18,6 +18,16 @@ pub(super) fn http_doors(visit: &DoctorContext<'_>, checks: &mut DoctorFindings)
                 }
                 None => by.fault(told!("door/hidden", guest, door = name)),
             },
+            DoorTarget::GuestNamed(guest) => {
+                let all = visit.seen.guests.values();
+                let called: Vec<_> = all.filter(|look| look.name.as_ref() == Some(guest)).collect();
+                match called[..] {
+                    [look] if look.template => by.fault(told!("door/template", guest, door = name)),
+                    [_] => by.good(told!("door/guest", guest, door = name)),
+                    [] => by.unknown(told!("door/nameless", guest, door = name)),
+                    _ => by.fault(told!("door/ambiguous", guest, door = name)),
+                }
+            }
             DoorTarget::Host(host) => match visit.policy.map(|policy| policy.host(host)) {
                 Some(None) => by.fault(told!("door/unmanaged", host, door = name)),
                 Some(Some(_)) | None => by.good(told!("door/host", host, door = name)),

@@ -7,7 +7,7 @@ use jiff::tz::TimeZone;
 use spot_pve::Secret;
 use tokio::sync::Notify;
 
-use crate::cli::connect;
+use crate::cli::{connect, parse};
 use crate::config::{Config, PageConfig};
 use crate::control::ControlServer;
 use crate::{service, web};
@@ -64,7 +64,12 @@ fn page(
         proxies: page.proxies.clone(),
         zone: TimeZone::system(),
     };
-    let web = web::Web::new(feed, settings);
+    let tokens = web::ApiTokens::default();
+    tokens.replace(page.tokens.clone());
+    let parsers =
+        web::ValueParsers { time: parse::time, duration: parse::duration, guest: parse::guest };
+    let api = web::Api { control: control.clone(), tokens, parsers };
+    let web = web::Web::new(feed, settings).with_api(api);
     match pushes {
         Some(pushes) => web.with_push_hook(pushes),
         None => web,

@@ -30,6 +30,7 @@ impl ConfigReader<'_> {
         at: &Located<'_>,
         hosts: &[&HostName],
         page: bool,
+        page_listens: Option<SocketAddr>,
     ) -> BTreeMap<String, DoorConfig> {
         let mut doors: BTreeMap<String, DoorConfig> = BTreeMap::new();
         let Some(fields) = self.read.open_fields(at) else { return doors };
@@ -46,6 +47,10 @@ impl ConfigReader<'_> {
             if let Some((other, _)) = doors.iter().find(|(_, other)| same(other)) {
                 let why =
                     format!("doors `{other}` and `{name}` listen at the same port: change one");
+                self.fault::<()>(&at, why);
+            }
+            if page_listens.zip(listen(&door)).is_some_and(overlap) {
+                let why = format!("door `{name}` and the page listen at the same port: change one");
                 self.fault::<()>(&at, why);
             }
             doors.insert(name.to_owned(), door);
@@ -144,8 +149,13 @@ impl ConfigReader<'_> {
     ) -> Option<DoorTarget> {
         match (entries.get("guest"), entries.get("host")) {
             (Some(at), None) => {
+                let text = self.text(at)?;
+                let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
+                if text.bytes().all(plain) && text.bytes().any(|b| b.is_ascii_alphabetic()) {
+                    return Some(DoorTarget::GuestNamed(text.to_owned()));
+                }
                 let guest = |text: &str| scalars::whole(text, 0, u32::MAX).map(Vmid);
-                self.read.value(at, "write a VMID", guest).map(DoorTarget::Guest)
+                self.read.value(at, "write a VMID, or a name in PVE", guest).map(DoorTarget::Guest)
             }
             (None, Some(at)) => {
                 let text = self.text(at)?;
@@ -235,6 +245,15 @@ mod tests {
         let door = &config.unwrap().doors["ssh"];
         assert_eq!(door.route_token(), None);
         assert_eq!(door.answers, Some(DoorCheck::Port("pc.lan:80".into())));
+    }
+
+    #[test]
+    fn a_door_at_the_port_of_the_page_is_refused() {
+        let door = "{ ssh: { guest: llm, listen: '0.0.0.0:8010', to: 'pc:22' } }";
+        let faults = read(&format!("{door}\npage: {{ listen: '127.0.0.1:8010' }}")).unwrap_err();
+        assert!(faults.contains("`ssh` and the page listen at the same port"), "{faults}");
+        let config = read(&format!("{door}\npage: {{ listen: '127.0.0.1:8011' }}")).unwrap();
+        assert_eq!(config.doors["ssh"].door.behind, DoorTarget::GuestNamed("llm".into()));
     }
 
     #[test]

@@ -5,7 +5,7 @@ use std::net::{IpAddr, SocketAddr};
 use super::{ConfigReader, Located, SECRET_PLACES};
 use crate::config::PageConfig;
 
-const KEYS: &[&str] = &["listen", "password", "names", "private", "proxies", "url"];
+const KEYS: &[&str] = &["listen", "password", "names", "private", "proxies", "url", "tokens"];
 /// Shorter passwords can be guessed even at a limited rate.
 const PASSWORD_CHARACTERS: usize = 8;
 
@@ -48,6 +48,7 @@ impl ConfigReader<'_> {
             let read = |text: &str| web_address(text).filter(bare).map(|_| text.to_owned());
             self.value(at, help, read).map(|url| url.trim_end_matches('/').to_owned())
         });
+        let tokens = entries.get("tokens").map(|at| self.api_tokens(at)).unwrap_or_default();
         // An inner `None` is a fault that was already reported.
         let password = match password {
             Some(password) => Some(password?),
@@ -64,7 +65,7 @@ impl ConfigReader<'_> {
         let own = url.as_deref().and_then(web_address);
         let own = own.and_then(|uri| uri.host().map(str::to_ascii_lowercase));
         let names = names.into_iter().chain(own.filter(|_| entries.contains_key("url"))).collect();
-        Some(PageConfig { listen, password, names, private, proxies, url })
+        Some(PageConfig { listen, password, names, private, proxies, url, tokens })
     }
 
     fn proxies(&mut self, at: &Located<'_>) -> Option<Vec<IpAddr>> {

@@ -11,9 +11,18 @@ use spot_model::{Door, DoorTarget, HostName, RunState, Vmid};
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, PausedBy};
 use spot_planner::reasons::{Blocked, blocked, paused};
 
-use super::{CommandContext, CommandReply, LeaseRequest};
+use super::{CommandContext, CommandReply, GuestRef, LeaseRequest};
 
 impl CommandContext<'_> {
+    /// The door with the number of its guest in place of a name. While the name cannot be seen, a
+    /// door that is in use keeps its guest.
+    pub(in crate::service) fn numbered(&self, holder: &str, door: &Door) -> Door {
+        let DoorTarget::GuestNamed(name) = &door.behind else { return door.clone() };
+        let held = || self.ledger.door_lease(holder)?.1.guest;
+        let guest = self.number(&GuestRef::Name(name.clone())).ok().or_else(held);
+        Door { behind: guest.map_or_else(|| door.behind.clone(), DoorTarget::Guest), ..*door }
+    }
+
     /// The entries that open a door (none if it is open already), or why it stays closed.
     pub(in crate::service) fn visit(
         &self,
@@ -31,6 +40,7 @@ impl CommandContext<'_> {
             let blocked = blocked!("door", door = holder, why).remedy(remedy).until(until);
             match &door.behind {
                 DoorTarget::Guest(guest) => blocked.guest(*guest),
+                DoorTarget::GuestNamed(_) => blocked,
                 DoorTarget::Host(host) => blocked.host(host),
             }
         })
@@ -81,6 +91,9 @@ impl CommandContext<'_> {
         let lease_request = lease_request(holder);
         let granted = match &door.behind {
             DoorTarget::Guest(guest) => self.up_guest(*guest, &lease_request)?,
+            DoorTarget::GuestNamed(name) => {
+                self.up_guest(self.number(&GuestRef::Name(name.clone()))?, &lease_request)?
+            }
             DoorTarget::Host(host) => {
                 self.lease(host, self.known_host(host)?, &lease_request, None)?
             }
@@ -113,6 +126,7 @@ impl CommandContext<'_> {
         let idle = about(door.idle);
         Err(match &door.behind {
             DoorTarget::Guest(guest) => refused!("door/ended/guest", idle, guest),
+            DoorTarget::GuestNamed(guest) => refused!("door/ended/guest", idle, guest),
             DoorTarget::Host(host) => refused!("door/ended", idle, host),
         })
     }

@@ -164,13 +164,12 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
             "4 of 5 votes, 3 needed · 1 to spare",
             "host1 on since 09:00",
             "it is always on (tier low)",
-            "CPU 7 % memory 12 of 32 GiB ≈ 9 W",
             "policy office-hours until 18:00",
             "starting for 60 s; usually ready after 90 s",
             "✓ 2 wake-up packets sent · API answers · ready",
             "3 of 7 guests gone",
             "guest 201: 2.1 of 8.5 GB, 118 MB/s",
-            "host3 may sleep, but it came up only just now · until 11:10 → wait, or spot up host3",
+            "host3 may sleep, but it came up only just now · until 11:10",
             "host2 and host3 can never rest together",
             "5.0 kWh · 1.60 EUR saved 4 days off since 16 Nov",
         ],
@@ -212,6 +211,26 @@ fn the_headline_is_the_most_urgent_alert_or_the_hosts_that_are_on() {
             .collect();
     });
     says(&many, &["9 of 32 hosts are on"]);
+}
+
+#[test]
+fn a_failed_wake_is_red_in_the_headline_and_first_on_its_card() {
+    let failed = "host3 did not come up after 3 tries";
+    let holds =
+        [hold("unproven", Some("host3"), "a hint"), hold("wake_failing", Some("host3"), failed)];
+    let reasons = json!([{ "code": "window", "sentence": "policy evenings", "until": null }]);
+    let mut picture = blank();
+    picture.status.hosts = vec![
+        host("host1", "awake", &json!({ "tier": "low" })),
+        host("host2", "resting", &json!({ "desired": "rest" })),
+        host("host3", "resting", &json!({ "holds": holds, "reasons": reasons })),
+    ];
+    let page = drawn(picture, ClusterHistory::default());
+    assert!(page.contains("class=\"headline bad\"") && page.contains(&format!("<h1>{failed}")));
+    let cards: Vec<&str> = page.split("<article").skip(1).collect();
+    let red = |card: &&str| card.contains(" data-fault");
+    assert_eq!(cards.iter().map(red).collect::<Vec<_>>(), [false, false, true], "{page}");
+    says(&read(cards[2]), &[&format!("host3 off since 09:00 {failed} policy evenings")]);
 }
 
 #[test]
@@ -270,8 +289,8 @@ fn many_hosts_and_guests_are_summarised() {
         .collect();
     status.guests = serde_json::from_value(json!(guests)).unwrap();
     let page = drawn(picture, ClusterHistory::default());
-    assert_eq!(page.matches("<li data-state=\"awake\" data-host=").count(), 32);
-    assert_eq!(page.matches("<article").count(), 0, "no card");
+    assert_eq!(page.matches("<article").count(), 32);
+    assert!(page.contains("class=\"hosts many\""), "their cards are small");
     assert_eq!(page.matches("<details id=\"guests-of-").count(), 32);
     says(&read(&page), &["Blocked 20", "19 more like this"]);
 }

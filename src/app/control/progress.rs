@@ -77,8 +77,9 @@ impl CommandTracker {
         Some(all.into_iter().filter(|one| one.state != CommandState::Done).collect())
     }
 
-    pub fn hosts(&self) -> impl Iterator<Item = &HostName> {
-        self.known.values().map(|one| &one.host)
+    /// The followed commands, as last told by the service.
+    pub fn commands(&self) -> impl Iterator<Item = &CommandView> {
+        self.known.values()
     }
 }
 

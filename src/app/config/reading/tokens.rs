@@ -1,0 +1,99 @@
+//! The key `page.tokens`: who may use the HTTP API, and under which name.
+
+use std::collections::BTreeMap;
+
+use super::{ConfigReader, Located};
+use crate::web::ApiToken;
+
+const KEYS: &[&str] = &["file", "env", "credential", "read_only"];
+/// Wrong tokens are not slowed down, so that an old one never locks out a right one. A token must
+/// therefore be too long to guess.
+const SHORTEST_TOKEN: usize = 16;
+/// The name stands in sentences, like that of a user.
+const LONGEST_NAME: usize = 40;
+
+impl ConfigReader<'_> {
+    pub(super) fn api_tokens(&mut self, at: &Located<'_>) -> BTreeMap<String, ApiToken> {
+        let mut tokens: BTreeMap<String, ApiToken> = BTreeMap::new();
+        let Some(fields) = self.read.open_fields(at) else { return tokens };
+        for (name, at) in fields.all() {
+            let Some(token) = self.api_token(name, &at) else { continue };
+            // Secrets that were not read are all alike.
+            let same = tokens.iter().find(|(_, other)| other.secret == token.secret);
+            if let Some((other, _)) = same.filter(|_| !self.secretless) {
+                let why = format!(
+                    "the API tokens `{other}` and `{name}` have the same secret, so spot cannot \
+                     tell them apart; give each its own"
+                );
+                self.fault::<()>(&at, why);
+            }
+            tokens.insert(name.to_owned(), token);
+        }
+        tokens
+    }
+
+    fn api_token(&mut self, name: &str, at: &Located<'_>) -> Option<ApiToken> {
+        let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
+        if !(1..=LONGEST_NAME).contains(&name.len()) || !name.bytes().all(plain) {
+            let why = format!(
+                "`{name}` is no name of an API token: up to {LONGEST_NAME} letters, digits, `-` \
+                 and `_`"
+            );
+            return self.fault(at, why);
+        }
+        let entries = self.entries(at, KEYS)?;
+        let read_only = entries.get("read_only").map_or(Some(false), |at| self.read.yes_or_no(at));
+        let (secret, place) = self.secret(&entries, at)?;
+        let text = secret.reveal();
+        if text.len() < SHORTEST_TOKEN || !text.bytes().all(|b| b.is_ascii_graphic()) {
+            let why = format!(
+                "the API token `{name}` must be one word of {SHORTEST_TOKEN} or more ASCII \
+                 characters; make one with `openssl rand -hex 16`"
+            );
+            return self.fault(&place, why);
+        }
+        Some(ApiToken { secret, read_only: read_only? })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::os::unix::fs::PermissionsExt;
+
+    use crate::config::Config;
+
+    fn read(tokens: &str) -> Result<Config, String> {
+        let folder = tempfile::tempdir().unwrap();
+        for (name, text) in [("one", "0123456789abcdef"), ("short", "hunter2")] {
+            let path = folder.path().join(name);
+            std::fs::write(&path, text).unwrap();
+            std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o600)).unwrap();
+        }
+        let pin = ["AB"; 32].join(":");
+        let text = format!(
+            "hosts: {{ host3: {{ url: 'https://127.0.0.1:8006', pins: ['{pin}'] }} }}\n\
+             token: {{ id: 'spot@pve!spot', env: CARGO_PKG_NAME }}\n\
+             page: {{ listen: '127.0.0.1:8010', tokens: {tokens} }}\n"
+        );
+        let path = folder.path().join("spot.yaml");
+        std::fs::write(&path, text).unwrap();
+        Config::read(path).map_err(|faults| faults.join("\n"))
+    }
+
+    #[test]
+    fn a_token_that_cannot_work_is_refused_without_showing_it() {
+        let page = read("{ ci: { file: one, read_only: true } }").unwrap().page.unwrap();
+        assert!(page.tokens["ci"].read_only);
+        for (tokens, why) in [
+            ("{ ci: { file: short } }", "16 or more"),
+            ("{ ci: { file: one }, phone: { file: one } }", "the same secret"),
+            ("{ 'door llm': { file: one } }", "no name of an API token"),
+            ("{ ci: { file: one, readonly: true } }", "read_only"),
+            ("{ ci: { read_only: true } }", "exactly one place"),
+            ("{ ci: hunter2 }", "page.tokens.ci"),
+        ] {
+            let faults = read(tokens).unwrap_err();
+            assert!(faults.contains(why) && !faults.contains("hunter2"), "{tokens}: {faults}");
+        }
+    }
+}

@@ -1,0 +1,39 @@
+//! The history as `spot history --json` and the API show it.
+
+use jiff::Timestamp;
+use serde::Serialize;
+use spot_model::{HostName, Vmid};
+use spot_planner::status::{EntryView, History};
+
+#[derive(Debug, Serialize)]
+pub struct HistoryDocument {
+    version: u32,
+    cluster: Option<String>,
+    entries: Vec<HistoryRow>,
+}
+
+#[derive(Debug, Serialize)]
+struct HistoryRow {
+    seq: u64,
+    at: Timestamp,
+    who: String,
+    what: String,
+    kind: String,
+    host: Option<HostName>,
+    guest: Option<Vmid>,
+}
+
+impl From<History> for HistoryDocument {
+    fn from(History { version, cluster, entries }: History) -> HistoryDocument {
+        let row = |EntryView { seq, at, who, kind, sentence, host, guest, .. }| HistoryRow {
+            seq,
+            at,
+            who: who.into(),
+            what: sentence,
+            kind: kind.into(),
+            host,
+            guest,
+        };
+        HistoryDocument { version, cluster, entries: entries.into_iter().map(row).collect() }
+    }
+}

@@ -1,0 +1,60 @@
+//! `/api/v1`: what the command line can do, for phones, scripts and other machines.
+//!
+//! Every request is answered by the code that answers the control socket, so documents, previews
+//! and refusals are the same. A request needs a token, whose name stands in the journal and holds
+//! its leases. Cookies count for nothing here, so another site cannot act through a browser.
+
+mod access;
+mod commands;
+mod description;
+mod options;
+mod reading;
+mod relay;
+
+use access::{ApiCaller, ApiError};
+pub use access::{ApiToken, ApiTokens};
+use axum::Router;
+use axum::extract::DefaultBodyLimit;
+use axum::http::{Method, StatusCode, Uri};
+use axum::routing::{any, get, post};
+pub use options::ValueParsers;
+use spot_messages::advice;
+
+use super::Web;
+use crate::control::ControlServer;
+
+/// The size limit of a request's body, as at the socket.
+const BODY_BYTES: usize = 64 * 1024;
+
+/// What the API needs beside the page's own data.
+#[derive(Clone)]
+pub struct Api {
+    pub control: ControlServer,
+    pub tokens: ApiTokens,
+    pub parsers: ValueParsers,
+}
+
+pub(super) fn routes() -> Router<Web> {
+    Router::new()
+        .route("/api/v1/openapi.json", get(description::serve))
+        .route("/api/v1/status", get(reading::status))
+        .route("/api/v1/plan", get(reading::plan))
+        .route("/api/v1/agenda", get(reading::agenda))
+        .route("/api/v1/history", get(reading::history))
+        .route("/api/v1/hosts/{host}", get(reading::host))
+        .route("/api/v1/hosts/{host}/{command}", post(commands::for_host))
+        .route("/api/v1/guests/{guest}/up", post(commands::for_guest))
+        .route("/api/v1/control", post(relay::control))
+        .method_not_allowed_fallback(wrong_method)
+        .route("/api/{*rest}", any(unknown))
+        .layer(DefaultBodyLimit::max(BODY_BYTES))
+}
+
+async fn unknown(_caller: ApiCaller, method: Method, uri: Uri) -> ApiError {
+    ApiError::new(StatusCode::NOT_FOUND, advice!(API, "no_route", method, path = uri.path()))
+}
+
+async fn wrong_method(method: Method, uri: Uri) -> ApiError {
+    let said = advice!(API, "no_route", method, path = uri.path());
+    ApiError::new(StatusCode::METHOD_NOT_ALLOWED, said)
+}

@@ -1,0 +1,44 @@
+//! `POST /api/v1/control`: one line of the control socket's protocol, and the lines that answer it.
+//!
+//! The command line uses it from other machines, so it behaves there as it does at the socket.
+
+use std::convert::Infallible;
+
+use axum::body::{Body, Bytes};
+use axum::http::StatusCode;
+use axum::response::{IntoResponse, Response};
+use futures_util::stream;
+use spot_messages::advice;
+use tokio::sync::OwnedSemaphorePermit;
+
+use super::access::{ApiCaller, ApiError, json};
+use crate::control::{self, ClientMessage, EventFeed, ServerEnvelope, VERSION};
+
+pub(super) async fn control(caller: ApiCaller, body: Bytes) -> Result<Response, ApiError> {
+    let malformed = |trouble| ApiError { status: StatusCode::BAD_REQUEST, trouble };
+    let sent = control::parse_request(&body).map_err(malformed)?;
+    if sent.what != ClientMessage::Follow(true) {
+        let what = caller.ask(sent.what, sent.confirmed).await?;
+        return Ok(json(StatusCode::OK, &ServerEnvelope { v: VERSION, what }));
+    }
+    let Ok(place) = caller.web.0.api_waiters.clone().try_acquire_owned() else {
+        return Err(ApiError::new(StatusCode::SERVICE_UNAVAILABLE, advice!(API, "too_many")));
+    };
+    let follower = Follower { feed: caller.api.control.feed(), caller, _place: place };
+    // nginx would otherwise buffer the stream.
+    let headers = [("content-type", "application/x-ndjson"), ("x-accel-buffering", "no")];
+    Ok((headers, Body::from_stream(stream::unfold(follower, next_line))).into_response())
+}
+
+struct Follower {
+    feed: EventFeed,
+    caller: ApiCaller,
+    _place: OwnedSemaphorePermit,
+}
+
+/// `None` when the service stops, or the token is no longer in force.
+async fn next_line(mut follower: Follower) -> Option<(Result<String, Infallible>, Follower)> {
+    let what = follower.feed.next().await.filter(|_| follower.caller.still_valid())?;
+    let line = serde_json::to_string(&ServerEnvelope { v: VERSION, what }).expect("always JSON");
+    Some((Ok(line + "\n"), follower))
+}

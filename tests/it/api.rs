@@ -1,0 +1,182 @@
+//! The HTTP API, and the command line that uses it from another machine: the built program with a
+//! simulated cluster on loopback. Every answer is compared with the description that it serves.
+
+mod home;
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+
+use home::{ANNA, CI, Home, PASSWORD, READER, spot};
+use serde_json::{Value, json};
+
+fn host<'s>(status: &'s Value, name: &str) -> &'s Value {
+    let mut hosts = status["hosts"].as_array().expect("hosts").iter();
+    hosts.find(|host| host["name"] == name).expect(name)
+}
+
+/// Who holds the leases of a host.
+fn holders(home: &Home, name: &str) -> Vec<String> {
+    let status = home.get("/api/v1/status", READER).json();
+    let leases = host(&status, name)["leases"].as_array().expect("leases").iter();
+    let leases = leases.filter(|lease| lease["wants"] == "awake");
+    leases.map(|lease| lease["by"].as_str().expect("a name").to_owned()).collect()
+}
+
+/// The paths that the sources below `folder` give to the router.
+fn routed(folder: &Path, found: &mut BTreeSet<String>) {
+    for path in fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("there").path()) {
+        if path.is_dir() {
+            routed(&path, found);
+        } else if path.extension().is_some_and(|kind| kind == "rs") {
+            let text = fs::read_to_string(&path).expect("a source");
+            let paths = text.split(".route(").skip(1).filter_map(|rest| rest.split('"').nth(1));
+            found.extend(paths.map(str::to_owned));
+        }
+    }
+}
+
+#[test]
+fn every_route_is_described_and_answers_as_described() {
+    let home = Home::start();
+    let paths = home.description["paths"].as_object().expect("paths");
+    let mut routes = BTreeSet::new();
+    routed(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src/app"), &mut routes);
+    assert!(routes.len() > 20, "{routes:?}");
+    for route in routes.iter().filter(|route| !route.contains("{*")) {
+        assert!(paths.contains_key(&route.replace("{command}", "up")), "{route} is not described");
+    }
+    let values = [("{host}", "host2"), ("{name}", "host2"), ("{guest}", "games"), ("{id}", "1")];
+    for (path, item) in paths.iter().filter(|(path, _)| *path != "/events") {
+        let filled = values.iter().fold(path.clone(), |path, (name, to)| path.replace(name, to));
+        let filled = filled.replace("{want}", "up");
+        for method in ["get", "post"].into_iter().filter(|method| item.get(method).is_some()) {
+            let is_command = item[method]["tags"][0] == "commands" && !path.ends_with("control");
+            let path = if is_command { format!("{filled}?preview") } else { filled.clone() };
+            // `send` compares each answer with the description.
+            home.send(method, &path, "", "");
+            let answer = home.send(method, &path, ANNA, "");
+            let works = [200, 409].contains(&answer.status) || !is_command;
+            assert!(works, "{path}: {}", answer.body);
+            if item[method]["tags"][0] == "reading" {
+                assert_eq!(answer.status, 200, "{path}: {}", answer.body);
+            }
+        }
+    }
+    assert_eq!(home.commands(), 0, "previews change nothing");
+    // The page is private; monitors have its password or a token.
+    for path in ["/metrics", "/ok", "/ok/host3", "/summary"] {
+        assert_eq!([PASSWORD, READER, ""].map(|it| home.get(path, it).status), [200, 200, 401]);
+    }
+}
+
+#[test]
+fn a_wrong_token_or_option_is_refused_and_changes_nothing() {
+    let home = Home::start();
+    let up = "/api/v1/hosts/host3/up";
+    let ask = r#"{"v":1,"ask":{"want":"up","hosts":["host3"]}}"#;
+    for (path, token, body, status, why) in [
+        (up, "", "", 401, "has no API token"),
+        (up, "0123456789abcdef", "", 401, "none of those in spot.yaml"),
+        (up, PASSWORD, "", 401, "none of those in spot.yaml"),
+        (up, READER, "", 403, "dashboard may only read"),
+        ("/api/v1/control", READER, ask, 403, "dashboard may only read"),
+        ("/api/v1/control", ANNA, "{}", 400, "not understood"),
+        (up, ANNA, "fro=4h", 400, "`fro` is no option"),
+        (up, ANNA, "for=soon", 400, "`for` does not fit"),
+        (up, ANNA, r#"{"until":"teatime"}"#, 400, "`until` does not fit"),
+        (up, ANNA, r#"{"for":"#, 400, "not understood"),
+        (up, ANNA, "wait=2h", 400, "at most"),
+        ("/api/v1/hosts/host3/up?for=1h", ANNA, "for=2h", 400, "twice"),
+        ("/api/v1/hosts/host3/freeze", ANNA, "for=2h", 400, "`for` is no option"),
+        ("/api/v1/hosts/host9/up", ANNA, "", 409, "no policy names a host host9"),
+        ("/api/v1/hosts/host1/down", ANNA, "", 409, "always on"),
+    ] {
+        let answer = home.send("post", path, token, body);
+        assert_eq!(answer.status, status, "{path} {body}: {}", answer.body);
+        assert!(answer.body.contains(why), "{path} {body}: {}", answer.body);
+    }
+    for (method, path, status) in [("get", up, 405), ("post", "/api/v1/hosts/host3/fence", 404)] {
+        let answer = home.send_undescribed(method, path, ANNA, "");
+        assert!(answer.status == status && answer.json()["error"].is_object(), "{}", answer.body);
+    }
+    for _ in 0..10 {
+        assert_eq!(home.get("/api/v1/status", "an-old-token-of-a-script").status, 401);
+    }
+    assert_eq!(home.commands(), 0, "and the right token still reads this");
+}
+
+#[test]
+fn tokens_hold_leases_and_a_repeated_request_does_no_harm() {
+    let home = Home::start();
+    let post = |path: &str, token, body| home.send("post", &format!("/api/v1/{path}"), token, body);
+    let woken = post("hosts/host3/up?wait=2m", CI, r#"{"for":"4h","because":"builds"}"#);
+    assert_eq!((woken.status, &woken.json()["commands"][0]["state"]), (200, &json!("done")));
+    assert_eq!(host(&home.get("/api/v1/status", CI).json(), "host3")["state"], "awake");
+    assert_eq!(post("hosts/host3/up?for=4h", CI, "").status, 200);
+    assert_eq!(holders(&home, "host3"), ["ci"]);
+
+    // Another's lease ends only with a confirmation, and comes back with `undo`.
+    assert_eq!(post("hosts/host2/up?for=4h", CI, "").status, 200);
+    let shown = post("hosts/host2/down?preview", ANNA, "").json();
+    assert!(shown["others"][0].as_str().is_some_and(|it| it.contains("ci's lease")), "{shown}");
+    assert_eq!(post("hosts/host2/down", ANNA, "").status, 428);
+    assert_eq!(holders(&home, "host2"), ["ci"]);
+    // A guest that cannot leave keeps host2 on, whoever asks.
+    assert_eq!(post("hosts/host2/down?yes&wait=1s", ANNA, "").json()["said"], "taken");
+    assert_eq!(holders(&home, "host2"), [""; 0]);
+    assert_eq!(home.laptop(ANNA, &["undo", "host2"]).0, 0);
+    assert_eq!(holders(&home, "host2"), ["ci"]);
+
+    assert_eq!(post("hosts/host3/up", CI, "from=2026-11-25+09:00&until=11:00").status, 200);
+    for _ in 0..2 {
+        assert_eq!(post("hosts/host3/release", CI, "").status, 200);
+    }
+    assert_eq!(holders(&home, "host3"), [""; 0]);
+    let booked = &home.get("/api/v1/status", CI).json()["booked"][0];
+    assert_eq!(booked["closes"], "2026-11-25T10:00:00Z", "it stands, in the policy's zone");
+    // The page warns of the sentences in `others`.
+    let shown = post("hosts/host3/release?preview", ANNA, "").json();
+    assert!(shown["others"][0].as_str().is_some_and(|it| it.contains("lease of ci")), "{shown}");
+
+    let started = post("guests/games/up?wait=2m", ANNA, "");
+    assert_eq!(started.status, 200, "{}", started.body);
+    assert_eq!(started.json()["commands"][0]["guest"], 203);
+}
+
+#[test]
+fn a_laptop_without_spot_yaml_gets_what_the_socket_gives() {
+    let home = Home::start();
+    let (code, said) = home.laptop(ANNA, &["up", "host3", "--for", "4h"]);
+    assert!(
+        code == 0 && said.contains("waking host3") && said.contains("is on and ready"),
+        "{said}"
+    );
+    assert!(!said.contains("unencrypted"), "loopback needs no warning: {said}");
+    assert_eq!(holders(&home, "host3"), ["anna"]);
+    for arguments in [
+        &["down", "host1"][..],
+        &["undo", "host3"],
+        &["why", "host9"],
+        &["unfreeze", "host3"],
+        &["agenda", "--from", "2026-12-01", "--days", "2"],
+    ] {
+        assert_eq!(home.laptop(ANNA, arguments), home.at_socket(arguments), "{arguments:?}");
+    }
+    let (code, said) = home.laptop(READER, &["history", "--json"]);
+    assert!(code == 0 && said.contains("anna"), "{said}");
+    for (token, arguments, why) in [
+        (READER, &["down", "host3"][..], "may only read"),
+        ("0123456789abcdef", &["status"], "none of those in spot.yaml"),
+        ("", &["status"], "SPOT_API_TOKEN"),
+    ] {
+        let (code, said) = home.laptop(token, arguments);
+        assert!(code == 2 && said.contains(why), "{arguments:?}: {said}");
+    }
+    // The simulated PVE has a certificate that no CA has signed.
+    let folder = tempfile::tempdir().expect("a folder");
+    let mut command = spot(folder.path());
+    command.env("SPOT_URL", &home.pve_url).env("SPOT_API_TOKEN", ANNA).arg("status");
+    let (code, said) = home::run(&mut command);
+    assert!(code == 2 && said.contains("is not accepted") && !said.contains(ANNA), "{said}");
+}

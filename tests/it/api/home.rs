@@ -1,0 +1,210 @@
+//! A service with API tokens, and a client that holds each answer against the served description.
+
+use std::fs;
+use std::io::{Read, Write};
+use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::path::Path;
+use std::process::Command;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+use spot_testkit::running::Running;
+use tempfile::TempDir;
+
+pub const ANNA: &str = "5b0c1de7a4f2496e";
+pub const CI: &str = "77e3a90c51bd4c08";
+pub const READER: &str = "c2f86d1409ab4e57";
+pub const PASSWORD: &str = "correct-horse-battery";
+
+/// Longer than any answer takes, even on a busy machine.
+const LIMIT: Duration = Duration::from_secs(150);
+const SPEED: u32 = 10;
+
+const WORLD: &str = "
+cluster: homelab
+start: 2026-11-23T06:30:00Z
+hosts:
+  - { name: host1, votes: 3, mac: 'a8:a1:59:00:00:01', always_on: true }
+  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02' }
+  - { name: host3, votes: 1, mac: 'a8:a1:59:00:00:03', state: off, boot_seconds: 30 }
+guests:
+  - { vmid: 202, kind: vm, name: nas, host: host2 }
+  - { vmid: 203, kind: vm, name: games, host: host2, state: stopped }
+tokens:
+  - { id: 'root@pam!full', secret: '11111111-2222-3333-4444-555555555555' }
+";
+
+const POLICY: &str = "
+timezone: Europe/Berlin
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true } }
+  host3: { tier: high, mac: 'a8:a1:59:00:00:03' }
+guests:
+  - { match: { any: true }, pinned: true }
+policies:
+  - { name: evenings, hosts: [host3], run: [{ from: '0 18 * * *', for: 4h }] }
+";
+
+pub struct Home {
+    folder: TempDir,
+    _programs: [Running; 2],
+    address: SocketAddr,
+    /// Where the first simulated host answers.
+    pub pve_url: String,
+    pub description: Value,
+}
+
+pub struct Answer {
+    pub status: u16,
+    kind: String,
+    pub body: String,
+}
+
+impl Answer {
+    pub fn json(&self) -> Value {
+        serde_json::from_str(&self.body).unwrap_or_else(|why| panic!("{why}: {}", self.body))
+    }
+}
+
+impl Home {
+    /// Returns once the service has seen the cluster.
+    pub fn start() -> Home {
+        let folder = tempfile::tempdir().expect("a folder");
+        let write = |name: &str, text: &str| {
+            fs::write(folder.path().join(name), text).expect("written");
+        };
+        write("world.yaml", WORLD);
+        fs::create_dir(folder.path().join("policies")).expect("made");
+        write("policies/home.yaml", POLICY);
+        let mut cluster = Running::start(
+            spot(folder.path())
+                .args(["simulate", "--world", "world.yaml", "--listen", "127.0.0.1:0"])
+                .args(["--magic", "127.0.0.1:0", "--speed", &SPEED.to_string()]),
+        );
+        cluster.says("serving until");
+        let yaml = cluster.seen.iter().skip_while(|line| *line != "hosts:");
+        let yaml: Vec<&str> =
+            yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
+        let yaml = yaml.join("\n");
+        assert!(yaml.contains("wake_only"), "{yaml}");
+        let (_, port) = yaml.split_once("https://127.0.0.1:").expect("a host");
+        let port: String = port.chars().take_while(char::is_ascii_digit).collect();
+        let free = TcpListener::bind("127.0.0.1:0").and_then(|free| free.local_addr());
+        let address = free.expect("a port is free");
+        let page = format!(
+            "page:\n  listen: '{address}'\n  password: {{ env: PAGE_PASSWORD }}\n  private: true\n  \
+             tokens:\n    anna: {{ env: OF_ANNA }}\n    ci: {{ env: OF_CI }}\n    \
+             dashboard: {{ env: OF_READER, read_only: true }}\n"
+        );
+        write("spot.yaml", &format!("{yaml}\n{page}"));
+        let mut service = Running::start(
+            spot(folder.path())
+                .env("SPOT_TOKEN", "11111111-2222-3333-4444-555555555555")
+                .envs([("OF_ANNA", ANNA), ("OF_CI", CI), ("OF_READER", READER)])
+                .env("PAGE_PASSWORD", PASSWORD)
+                .args(["--config", "spot.yaml", "run", "--clock"])
+                .arg(format!("2026-11-23T06:30:00Z@{SPEED}")),
+        );
+        service.says("the page is at");
+        let (_programs, pve_url) = ([service, cluster], format!("https://127.0.0.1:{port}"));
+        let mut home = Home { folder, _programs, address, pve_url, description: Value::Null };
+        home.description = home.send_undescribed("get", "/api/v1/openapi.json", "", "").json();
+        let mut watch = home.remote(READER);
+        Running::start(watch.args(["status", "--watch", "--json"])).says("\"quorate\":true");
+        home
+    }
+
+    pub fn get(&self, path: &str, token: &str) -> Answer {
+        self.send("get", path, token, "")
+    }
+
+    /// Fails unless the description has the route, the answer's status, its type and its shape.
+    pub fn send(&self, method: &str, path: &str, token: &str, body: &str) -> Answer {
+        let answer = self.send_undescribed(method, path, token, body);
+        let place = format!("{method} {path}: {} {} {}", answer.status, answer.kind, answer.body);
+        let parts: Vec<&str> = path.split('?').next().unwrap_or_default().split('/').collect();
+        let fits = |known: &str| {
+            let known: Vec<&str> = known.split('/').collect();
+            let same = |(known, part): (&&str, &&str)| known == part || known.starts_with('{');
+            known.len() == parts.len() && known.iter().zip(&parts).all(same)
+        };
+        let mut paths = self.description["paths"].as_object().expect("paths").iter();
+        let (_, item) = paths.find(|(known, _)| fits(known)).expect(&place);
+        let mut described = item[method]["responses"].get(answer.status.to_string()).expect(&place);
+        if let Some(target) = described["$ref"].as_str() {
+            described = self.description.pointer(&target[1..]).expect(target);
+        }
+        let Some(content) = described.get("content") else {
+            assert!(answer.body.is_empty(), "{place}");
+            return answer;
+        };
+        if let Some(schema) = content.get(&answer.kind).expect(&place).get("schema") {
+            let whole = json!({ "allOf": [schema], "components": self.description["components"] });
+            let shape = jsonschema::validator_for(&whole).expect("a schema");
+            let faults: Vec<String> =
+                shape.iter_errors(&answer.json()).map(|fault| fault.to_string()).collect();
+            assert!(faults.is_empty(), "{faults:?} in {place}");
+        }
+        answer
+    }
+
+    /// Sends a request as `curl` does.
+    pub fn send_undescribed(&self, method: &str, path: &str, token: &str, body: &str) -> Answer {
+        let mut stream = TcpStream::connect(self.address).expect("it listens");
+        stream.set_read_timeout(Some(LIMIT)).expect("a limit");
+        let bearer = Some(token).filter(|token| !token.is_empty());
+        let bearer = bearer.map(|token| format!("Authorization: Bearer {token}\r\n"));
+        let request = format!(
+            "{} {path} HTTP/1.1\r\nHost: spot\r\n{}Connection: close\r\nContent-Length: {}\r\n\
+             Content-Type: application/x-www-form-urlencoded\r\n\r\n{body}",
+            method.to_uppercase(),
+            bearer.unwrap_or_default(),
+            body.len()
+        );
+        stream.write_all(request.as_bytes()).expect("sent");
+        let mut bytes = Vec::new();
+        stream.read_to_end(&mut bytes).expect("an answer");
+        let text = String::from_utf8_lossy(&bytes);
+        let (head, body) = text.split_once("\r\n\r\n").expect("a head and a body");
+        let kind = head.lines().find_map(|line| line.strip_prefix("content-type: "));
+        let kind = kind.and_then(|kind| kind.split(';').next()).unwrap_or_default().to_owned();
+        Answer { status: head[9..12].parse().expect("a status"), kind, body: body.to_owned() }
+    }
+
+    /// How many entries of the journal name a token that may act.
+    pub fn commands(&self) -> usize {
+        self.get("/api/v1/history", ANNA).body.matches("anna").count()
+    }
+
+    /// The command line in a folder without `spot.yaml`.
+    fn remote(&self, token: &str) -> Command {
+        let mut command = spot(&self.folder.path().join("policies"));
+        command.env("SPOT_URL", format!("http://{}", self.address)).env("SPOT_API_TOKEN", token);
+        command
+    }
+
+    pub fn laptop(&self, token: &str, arguments: &[&str]) -> (i32, String) {
+        run(self.remote(token).args(arguments))
+    }
+
+    /// The same beside the service, without the line that names the `spot.yaml` it has found.
+    pub fn at_socket(&self, arguments: &[&str]) -> (i32, String) {
+        let (code, said) = run(spot(self.folder.path()).args(arguments));
+        (code, said.replace("Using ./spot.yaml\n", ""))
+    }
+}
+
+pub fn spot(folder: &Path) -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
+    command.current_dir(folder).env_remove("JOURNAL_STREAM").env_remove("SPOT_URL");
+    command.env("NO_COLOR", "1").env("TZ", "UTC");
+    command
+}
+
+/// The exit code, and both outputs.
+pub fn run(command: &mut Command) -> (i32, String) {
+    let output = command.output().expect("it runs");
+    let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+    (output.status.code().unwrap_or(-1), said)
+}
