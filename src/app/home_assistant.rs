@@ -19,8 +19,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use discovery::{HOSTS, Topics};
+use jiff::tz::TimeZone;
 use rumqttc::{AsyncClient, Event, EventLoop, LastWill, MqttOptions, Packet, Publish, QoS};
-use spot_planner::status::{Published, Status, plain};
+use spot_planner::status::{LocalClock, Published, plain};
 use spot_pve::Secret;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
@@ -113,12 +114,12 @@ async fn run(
                 Some(MqttEvent::Connected) => {
                     publisher.publish_all();
                     if seen {
-                        publisher.show(&pictures.borrow().status);
+                        publisher.show(&pictures.borrow());
                     }
                 }
                 Some(MqttEvent::Received(message)) => {
                     let picture = pictures.borrow().clone();
-                    publisher.receive(&message, seen.then_some(&picture.status)).await;
+                    publisher.receive(&message, seen.then_some(&*picture)).await;
                 }
                 Some(MqttEvent::Lost) => publisher.connected = false,
                 None => return,
@@ -128,7 +129,7 @@ async fn run(
                     return;
                 }
                 seen = true;
-                publisher.show(&pictures.borrow_and_update().status);
+                publisher.show(&pictures.borrow_and_update());
             }
         }
     }
@@ -211,11 +212,12 @@ impl Publisher {
         self.publish_if_changed(self.names.online(), "online".into());
     }
 
-    fn show(&mut self, status: &Status) {
+    fn show(&mut self, picture: &Published) {
         if !self.connected {
             return;
         }
-        let messages = self.names.messages(status, self.settings.switches);
+        let messages =
+            self.names.messages(&picture.status, &clock(picture), self.settings.switches);
         let gone: Vec<String> = self
             .published
             .keys()
@@ -242,14 +244,14 @@ impl Publisher {
         }
     }
 
-    async fn receive(&mut self, message: &Publish, status: Option<&Status>) {
+    async fn receive(&mut self, message: &Publish, picture: Option<&Published>) {
         if self.names.is_announcement(&message.topic) {
             // Retained by an earlier run: whatever is outdated is removed later.
             if message.retain && !message.payload.is_empty() && self.published.len() < QUEUE {
                 let payload = String::from_utf8_lossy(&message.payload).into_owned();
                 self.published.entry(message.topic.clone()).or_insert(payload);
-                if let Some(status) = status {
-                    self.show(status);
+                if let Some(picture) = picture {
+                    self.show(picture);
                 }
             }
             return;
@@ -257,11 +259,11 @@ impl Publisher {
         if message.retain || !self.settings.switches {
             return;
         }
-        let Some(status) = status else { return };
+        let Some(picture) = picture else { return };
         let named = |host: &&spot_planner::status::HostView| {
             self.names.command(&host.name) == message.topic && host.may_sleep()
         };
-        let Some(host) = status.hosts.iter().find(named) else { return };
+        let Some(host) = picture.status.hosts.iter().find(named) else { return };
         let hosts = vec![host.name.clone()];
         let (until, for_seconds) = (None, None);
         let ask = match message.payload.as_ref() {
@@ -291,7 +293,7 @@ impl Publisher {
         let topic = self.names.answer(&host.name);
         let answer = self.submit(ask).await;
         tracing::info!("{BY}: {}", plain(&answer));
-        self.publish_if_changed(topic, answer);
+        self.publish_if_changed(topic, clock(picture).localised(&answer));
     }
 
     /// Sends a request to the shared inbox and returns the answer as one sentence.
@@ -316,6 +318,12 @@ impl Publisher {
             Err(_gone) => "the service is stopping".into(),
         }
     }
+}
+
+/// Times are shown in the zone of the policies.
+fn clock(picture: &Published) -> LocalClock {
+    let zone = picture.policy.as_ref().and_then(|policy| policy.zone().cloned());
+    LocalClock { now: picture.status.at, zone: zone.unwrap_or_else(TimeZone::system) }
 }
 
 #[cfg(test)]

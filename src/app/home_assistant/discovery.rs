@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 use spot_model::HostName;
-use spot_planner::status::{BlockView, HostView, StateCode, Status, plain};
+use spot_planner::status::{BlockView, HostView, LocalClock, StateCode, Status, plain};
 
 /// The most hosts; a PVE cluster has 32 at most.
 pub const HOSTS: usize = 64;
@@ -79,7 +79,12 @@ impl Topics {
     }
 
     /// All retained messages that should exist, by topic.
-    pub fn messages(&self, status: &Status, switches: bool) -> BTreeMap<String, String> {
+    pub fn messages(
+        &self,
+        status: &Status,
+        clock: &LocalClock,
+        switches: bool,
+    ) -> BTreeMap<String, String> {
         let mut messages = BTreeMap::new();
         for host in status.hosts.iter().take(HOSTS) {
             let state = format!("{}/state", self.host(&host.name));
@@ -92,11 +97,19 @@ impl Topics {
             if switch {
                 announced["command_topic"] = json!(self.command(&host.name));
                 announced["icon"] = json!("mdi:server");
+                // A switch that is refused only jumps back, so this sensor shows why.
+                let (what, name) = (format!("{slug}_answer"), plain(host.name.as_str()));
+                let mut answer =
+                    self.entity(&what, &format!("{name} answer"), &self.answer(&host.name));
+                // Home Assistant drops a longer state.
+                answer["value_template"] = json!("{{ value | truncate(250) }}");
+                answer["icon"] = json!("mdi:message-text-outline");
+                messages.insert(self.announcement("sensor", &what), answer.to_string());
             } else {
                 announced["device_class"] = json!("running");
             }
             messages.insert(self.announcement(component, &slug), announced.to_string());
-            messages.insert(state, host_state(status, host).to_string());
+            messages.insert(state, host_state(status, host, clock).to_string());
         }
         let state = self.cluster_state();
         for (component, what, name, more) in [
@@ -125,7 +138,7 @@ impl Topics {
             }
             messages.insert(self.announcement(component, what), announced.to_string());
         }
-        messages.insert(state, self.cluster_payload(status).to_string());
+        messages.insert(state, self.cluster_payload(status, clock).to_string());
         messages
     }
 
@@ -145,7 +158,7 @@ impl Topics {
         })
     }
 
-    fn cluster_payload(&self, status: &Status) -> Value {
+    fn cluster_payload(&self, status: &Status, clock: &LocalClock) -> Value {
         json!({
             "quorate": on(status.quorate),
             "trouble": on(Some(status.trouble.is_some())),
@@ -158,7 +171,7 @@ impl Topics {
                 "expected": status.votes.expected,
             },
             "about_trouble": { "sentence": status.trouble.as_ref().map(|one| &one.sentence) },
-            "about_holds": { "sentences": sentences(&status.holds) },
+            "about_holds": { "sentences": sentences(&status.holds, clock) },
             "about_saved": {
                 "money": status.savings.total.money.map(spot_planner::status::Thousandths::number),
                 "currency": status.savings.currency,
@@ -167,7 +180,7 @@ impl Topics {
     }
 }
 
-fn host_state(status: &Status, host: &HostView) -> Value {
+fn host_state(status: &Status, host: &HostView, clock: &LocalClock) -> Value {
     let its = status.commands.iter().flatten().filter(|one| one.host == host.name);
     let command = its.max_by_key(|one| one.since);
     let state = &host.state;
@@ -181,11 +194,11 @@ fn host_state(status: &Status, host: &HostView) -> Value {
         // Home Assistant drops an attribute that is called `state`.
         "host_state": state,
         "desired": host.desired.map(|desired| desired.to_string()),
-        "reason": host.reasons.first().map(|reason| plain(&reason.sentence)),
+        "reason": host.reasons.first().map(|reason| clock.localised(&plain(&reason.sentence))),
         "until": host.reasons.first().and_then(|reason| reason.until),
-        "holds": sentences(&host.holds),
+        "holds": sentences(&host.holds, clock),
         // The newest command for it, whoever gave it.
-        "command": command.map(|one| plain(&one.sentence)),
+        "command": command.map(|one| clock.localised(&plain(&one.sentence))),
         "command_state": command.map(|one| one.state),
         "command_by": command.and_then(|one| one.by.as_deref()).map(plain),
         "guests": host.guests.len(),
@@ -194,8 +207,8 @@ fn host_state(status: &Status, host: &HostView) -> Value {
     })
 }
 
-fn sentences(holds: &[BlockView]) -> Vec<String> {
-    holds.iter().take(HOLDS).map(|hold| plain(&hold.sentence)).collect()
+fn sentences(holds: &[BlockView], clock: &LocalClock) -> Vec<String> {
+    holds.iter().take(HOLDS).map(|hold| clock.localised(&plain(&hold.sentence))).collect()
 }
 
 fn on(value: Option<bool>) -> &'static str {
@@ -233,6 +246,21 @@ mod tests {
         assert_eq!(slug("a/+#\n"), "a_2f__2b__23__a_");
         let names = Topics::of("home", "homeassistant");
         assert_eq!(names.command(&"a/b".into()), "spot_home/host/a_2f_b/set");
+    }
+
+    #[test]
+    fn the_answer_to_a_switch_is_a_sensor_and_times_are_local() {
+        let mut status = Status::blank("2026-11-23T11:00:00Z".parse().unwrap());
+        let mut host = super::super::tests::host("host3", "high", "awake");
+        host.reasons[0].sentence = "anna needs it until 2026-11-23T12:00:00Z".into();
+        status.hosts = vec![host];
+        let zone = jiff::tz::TimeZone::get("Europe/Berlin").unwrap();
+        let clock = LocalClock { now: status.at, zone };
+        let messages = Topics::of("home", "ha").messages(&status, &clock, true);
+        let sensor = &messages["ha/sensor/spot_home/host3_answer/config"];
+        assert!(sensor.contains(r#""state_topic":"spot_home/host/host3/answer""#), "{sensor}");
+        let state = &messages["spot_home/host/host3/state"];
+        assert!(state.contains("anna needs it until 13:00"), "{state}");
     }
 
     #[test]

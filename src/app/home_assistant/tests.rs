@@ -118,7 +118,7 @@ impl Watcher {
     }
 }
 
-fn host(name: &str, tier: &str, state: &str) -> HostView {
+pub(super) fn host(name: &str, tier: &str, state: &str) -> HostView {
     serde_json::from_value(json!({
         "name": name, "node": name, "tier": tier, "state": state, "desired": "awake",
         "since": null, "holds": [], "lease": null, "guests": [201],
