@@ -26,5 +26,6 @@ services:
     environment: { HOME: /var/lib/spot }
     volumes:
       - ./config:/etc/spot
+      # It is the home folder too: ssh keeps its keys and known hosts in ./journal/.ssh.
       - ./journal:/var/lib/spot
     tmpfs: [/run/spot, /tmp]

@@ -327,6 +327,9 @@ fn the_containerfile_matches_the_program() {
     assert!(all("FROM").iter().all(|image| image.starts_with("docker.io/library/")), "{whole}");
     // Built and run with the same glibc.
     assert!(all("FROM").iter().all(|image| image.contains("bookworm")), "{whole}");
+    // The programs that spot runs itself.
+    let packages = all("RUN").join(" ");
+    assert!([" git ", " ipmitool ", " openssh-client "].iter().all(|it| packages.contains(it)));
     assert_eq!(all("USER"), ["spot"]);
     assert_eq!(
         (all("VOLUME"), all("STOPSIGNAL")),
