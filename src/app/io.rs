@@ -2,6 +2,7 @@
 
 pub mod address;
 pub mod checks;
+pub mod explanation;
 pub mod http;
 pub mod machines;
 pub mod policy_source;

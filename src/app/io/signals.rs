@@ -64,6 +64,8 @@ pub struct SignalRequest {
     pub url: Secret,
     /// Sent as a bearer token.
     pub token: Option<Secret>,
+    /// Further headers by their names. A value is often a key.
+    pub headers: BTreeMap<String, Secret>,
     /// JSON to send by POST.
     pub post: Option<String>,
 }
@@ -152,7 +154,7 @@ async fn periods(
         let date = now.to_zoned(TimeZone::UTC).date().saturating_add(days.days()).to_string();
         let url = Secret::new(request.url.reveal().replace(DATE, &date));
         let post = request.post.as_ref().map(|post| post.replace(DATE, &date));
-        SignalRequest { url, post, token: request.token.clone() }
+        SignalRequest { url, post, ..request.clone() }
     };
     let body = http::fetch(&on(0)).await?;
     let mut answers = vec![http::document(&body)?];
@@ -223,8 +225,8 @@ mod tests {
     }
 
     fn get(url: &str, token: Option<&str>, json: Option<&str>) -> SignalProtocol {
-        let request =
-            SignalRequest { url: Secret::new(url), token: token.map(Secret::new), post: None };
+        let (url, token) = (Secret::new(url), token.map(Secret::new));
+        let request = SignalRequest { url, token, headers: BTreeMap::new(), post: None };
         SignalProtocol::Http(request, json.map(str::to_owned))
     }
 
@@ -309,13 +311,15 @@ mod tests {
 
     #[test]
     fn an_explanation_that_repeats_a_secret_is_not_shown() {
-        for said in ["no key hunter2 here", "a-token is too old"] {
+        for (said, shown) in
+            [("no key hunter2 here", "no key … here"), ("a-token is too old", "… is too old")]
+        {
             let answer =
                 format!("HTTP/1.1 403 Forbidden\r\ncontent-length: {}\r\n\r\n{said}", said.len());
             let (read, _) = from(&answer, |port| {
                 get(&format!("http://127.0.0.1:{port}/api?key=hunter2"), Some("a-token"), None)
             });
-            assert_eq!(read.unwrap_err(), "the source answers 403 Forbidden");
+            assert_eq!(read.unwrap_err(), format!("the source answers 403 Forbidden: {shown}"));
         }
     }
 

@@ -3,13 +3,15 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use http::header::{AUTHORIZATION, CONTENT_LENGTH, HeaderName, HeaderValue, TRANSFER_ENCODING};
 use spot_pve::Secret;
 
 use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES};
 use crate::config::address;
 use crate::io::signals::{DATE, EVERY, ListFormat, SignalProtocol, SignalRequest, SignalSource};
 
-const KEYS: &[&str] = &["url", "json", "list", "post", "token", "nut", "variable", "every"];
+const KEYS: &[&str] =
+    &["url", "json", "list", "post", "token", "headers", "nut", "variable", "every"];
 const LIST_KEYS: &[&str] = &["at", "start", "end", "value", "factor"];
 const EVERY_AT_LEAST: Duration = Duration::from_secs(5);
 const EVERY_AT_MOST: Duration = Duration::from_secs(3600);
@@ -78,8 +80,10 @@ impl ConfigReader<'_> {
             let places = self.entries(at, &SECRET_PLACES)?;
             self.secret(&places, at).map(|(secret, _)| secret)
         });
+        let headers = entries.get("headers").map(|at| self.headers(at, token.is_some(), what));
         let url = Secret::new(self.web_address(entries, at)?);
-        let request = SignalRequest { url, token: sound(token)?, post: sound(post)? };
+        let headers = sound(headers)?.unwrap_or_default();
+        let request = SignalRequest { url, headers, token: sound(token)?, post: sound(post)? };
         let dated = request.post.iter().any(|post| post.contains(DATE))
             || request.url.reveal().contains(DATE);
         match (sound(json)?, sound(list)?) {
@@ -90,6 +94,38 @@ impl ConfigReader<'_> {
             (json, None) => Some(SignalProtocol::Http(request, json)),
             (None, Some(list)) => Some(SignalProtocol::List(request, list)),
         }
+    }
+
+    /// Each value is a text, or the place where it is stored.
+    fn headers(
+        &mut self,
+        at: &Located<'_>,
+        has_token: bool,
+        what: &str,
+    ) -> Option<BTreeMap<String, Secret>> {
+        let mut headers = BTreeMap::new();
+        for (name, at) in self.read.open_fields(at)?.all() {
+            let value = self.address(&at)?;
+            let why = match HeaderName::try_from(name) {
+                Err(_) => "is no name of a header: write one such as `X-Api-Key`",
+                Ok(name) if name == CONTENT_LENGTH || name == TRANSFER_ENCODING => {
+                    "is set by spot itself: remove it"
+                }
+                Ok(name) if name == AUTHORIZATION && has_token => {
+                    "would replace its `token`: keep one"
+                }
+                Ok(name) if headers.contains_key(name.as_str()) => "stands twice: keep one",
+                Ok(_) if HeaderValue::from_str(&value).is_err() => {
+                    "has a line break or another control character in its value"
+                }
+                Ok(name) => {
+                    headers.insert(name.as_str().to_owned(), Secret::new(value));
+                    continue;
+                }
+            };
+            return self.fault(&at, format!("the header `{name}` of {what} {why}"));
+        }
+        Some(headers)
     }
 
     fn pointer(&mut self, at: &Located<'_>, key: &str, what: &str) -> Option<String> {
@@ -128,7 +164,7 @@ impl ConfigReader<'_> {
         at: &Located<'_>,
         what: &str,
     ) -> Option<SignalProtocol> {
-        for key in ["json", "list", "post", "token"] {
+        for key in ["json", "list", "post", "token", "headers"] {
             if let Some(at) = entries.get(key) {
                 self.fault::<()>(at, format!("`{key}` of {what} goes with `url`"));
             }

@@ -1,20 +1,18 @@
 //! Reads a value from an HTTP API: Prometheus, Home Assistant, a CI, an electricity tariff, a smart
 //! plug.
 
+use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
 use serde_json::Value;
 use spot_pve::Secret;
 
 use super::SignalRequest;
+use crate::io::explanation;
 use crate::io::http::{Proxy, USER_AGENT, cause, client};
 
 /// The size limit of an answer.
 const LARGEST_BYTES: usize = 1 << 20;
-/// Longer explanations are cut off.
-const LONGEST_EXPLANATION: usize = 200;
 /// The operators of PromQL that are words.
 const OPERATORS: [&str; 7] = ["or", "and", "unless", "by", "without", "on", "ignoring"];
-/// A shorter part of a URL is a common word, and no secret.
-const SECRET_AT_LEAST: usize = 6;
 
 /// Returns the body of the answer. Errors omit the URL, because it may contain a key.
 pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
@@ -30,7 +28,15 @@ pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
     if let Some(token) = &request.token {
         asked = asked.bearer_auth(token.reveal());
     }
-    let mut answer = asked.send().await.map_err(cause)?;
+    let mut own = HeaderMap::new();
+    for (name, value) in &request.headers {
+        let unfit = || format!("its header `{name}` cannot be sent");
+        let mut value = HeaderValue::from_str(value.reveal()).map_err(|_| unfit())?;
+        value.set_sensitive(true);
+        own.insert(HeaderName::try_from(name).map_err(|_| unfit())?, value);
+    }
+    // They replace the usual ones of the same name.
+    let mut answer = asked.headers(own).send().await.map_err(cause)?;
     let mut body = Vec::new();
     while let Some(part) = answer.chunk().await.map_err(cause)? {
         body.extend_from_slice(&part);
@@ -48,12 +54,11 @@ pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
     })
 }
 
-/// The server's explanation, unless it repeats a secret that it was sent.
+/// The server's explanation, without the secrets that it was sent.
 pub(super) fn refusal(request: &SignalRequest, body: &str) -> Option<String> {
-    let url = request.url.reveal().split(['/', '?', '&', '=', '@']);
-    let mut sent = url.chain(request.token.as_ref().map(Secret::reveal));
-    explanation(body)
-        .filter(|why| !sent.any(|part| part.len() >= SECRET_AT_LEAST && why.contains(part)))
+    let secrets = [&request.url].into_iter().chain(&request.token).chain(request.headers.values());
+    let sent: Vec<&str> = secrets.map(Secret::reveal).chain(request.post.as_deref()).collect();
+    explanation::in_body(body, &sent)
 }
 
 pub(super) fn document(body: &str) -> Result<Value, String> {
@@ -73,28 +78,6 @@ fn encoded(url: &str) -> String {
     } else {
         url.to_owned()
     }
-}
-
-/// What a server says about its refusal, on one line.
-fn explanation(body: &str) -> Option<String> {
-    const PLACES: [&str; 7] = [
-        "/error_description",
-        "/message",
-        "/error",
-        "/detail",
-        "/reason",
-        "/errors/0/message",
-        "/message/text",
-    ];
-    let document: Option<Value> = serde_json::from_str(body).ok();
-    let said = match &document {
-        Some(document) => PLACES.iter().find_map(|at| document.pointer(at)?.as_str())?,
-        // An HTML page says no more than its status.
-        None => Some(body).filter(|body| !body.contains('<'))?,
-    };
-    let said: Vec<&str> = said.split_whitespace().collect();
-    let said: String = said.join(" ").chars().take(LONGEST_EXPLANATION).collect();
-    (!said.is_empty()).then_some(said)
 }
 
 /// The value at a JSON pointer, or the whole body without one. A list counts as its length.
@@ -132,24 +115,6 @@ mod tests {
         }
         let search = "https://api.github.com/search/issues?q=repo:ada/app+is:open";
         assert_eq!(encoded(search), search);
-    }
-
-    #[test]
-    fn the_explanation_of_a_refusal_is_one_short_line() {
-        let prometheus = r#"{"status":"error","errorType":"bad_data","error":"invalid parameter"}"#;
-        let revoked = r#"{"error":"invalid_token","error_description":"Token was revoked."}"#;
-        for (body, said) in [
-            (prometheus, Some("invalid parameter")),
-            (revoked, Some("Token was revoked.")),
-            ("401: Unauthorized\n", Some("401: Unauthorized")),
-            ("two\n lines", Some("two lines")),
-            ("<html>Bad Gateway</html>", None),
-            ("[]", None),
-            ("", None),
-        ] {
-            assert_eq!(explanation(body).as_deref(), said, "{body}");
-        }
-        assert_eq!(explanation(&"x".repeat(5_000)).map(|said| said.len()), Some(200));
     }
 
     #[test]

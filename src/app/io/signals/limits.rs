@@ -78,7 +78,8 @@ mod tests {
             ("https://api.tibber.com/v1-beta/gql", 100, 300),
             ("https://api.github.com/repos/a/b", 60, hour),
         ] {
-            let request = SignalRequest { url: Secret::new(url), token: None, post: None };
+            let headers = Default::default();
+            let request = SignalRequest { url: Secret::new(url), token: None, headers, post: None };
             let (limits, start) = (RateLimiter::default(), Duration::from_secs(7));
             // Two signals, each of which asks again as soon as it has read.
             let mut next = [start; 2];
