@@ -6,7 +6,7 @@
 //! journal entry before it has any effect.
 //!
 //! While the journal cannot be written, nothing is requested: `spot` reports that, keeps observing
-//! and tries again.
+//! and tries again. Only a socket that it has switched off is switched on all the same.
 //!
 //! The service must not use PVE, sockets or the system clock directly. It is generic over
 //! [`Backend`], which also provides the time, so that it runs unchanged against a simulated
@@ -26,6 +26,7 @@ mod policies;
 mod power_off_watch;
 mod run_loop;
 mod signals;
+mod sockets;
 mod timekeeping;
 mod turn;
 
@@ -115,6 +116,7 @@ pub struct Service<S: Backend> {
     /// The last observation, by which commands are judged.
     last_observation: Option<Observation>,
     power_off_watch: power_off_watch::PowerOffWatch,
+    sockets: sockets::OwedSockets,
     energy: energy::EnergyCounter,
     commands: commands::ProgressTracker,
     /// The hosts that the quorum never allows to be off together, cached with the policy and the
@@ -157,6 +159,7 @@ impl<S: Backend> Service<S> {
             questions: BTreeSet::new(),
             last_observation: None,
             power_off_watch: power_off_watch::PowerOffWatch::default(),
+            sockets: sockets::OwedSockets::default(),
             energy: energy::EnergyCounter::default(),
             commands: commands::ProgressTracker::default(),
             never_off_together: None,
@@ -223,6 +226,7 @@ impl<S: Backend> Service<S> {
     /// Runs one turn. It never fails: problems are part of the published picture.
     pub async fn turn(&mut self, inbox: Inbox) -> TurnReport {
         let began = self.backend.now();
+        self.restore_due_sockets().await;
         let taken = self.process_inbox(inbox);
         let questions: Vec<Question> = self.questions.iter().cloned().collect();
         let mut seen = self.backend.observe(&questions).await;
@@ -234,7 +238,7 @@ impl<S: Backend> Service<S> {
             Ok(()) => self.decide_and_act(&seen).await,
             Err(fault) => Err(fault),
         };
-        let concluded = match concluded {
+        let mut concluded = match concluded {
             Ok(concluded) => {
                 self.trouble = self.without_policy();
                 concluded
@@ -249,6 +253,7 @@ impl<S: Backend> Service<S> {
                 self.display_only(&seen)
             }
         };
+        self.await_sockets(&seen, &mut concluded);
         self.tally.record_turn(self.backend.now().since(began));
         self.publish(seen, concluded)
     }

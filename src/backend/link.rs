@@ -9,6 +9,7 @@ use std::time::Duration;
 use super::{Method, TransportError};
 
 /// One HTTP request.
+#[derive(Clone)]
 pub struct WebCall {
     /// The name of the machine or way in `spot.yaml`, which says how its certificate is checked.
     pub to: String,
@@ -16,6 +17,8 @@ pub struct WebCall {
     pub url: String,
     /// The value of the header.
     pub authorization: Option<String>,
+    /// The header by which Tasmota tells its own pages from foreign ones.
+    pub referer: Option<String>,
     /// JSON if it begins with a brace, else a form.
     pub body: Option<String>,
     pub limit: Duration,
@@ -25,6 +28,8 @@ pub struct WebCall {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WebReply {
     pub status: u16,
+    /// Where a redirect leads.
+    pub location: Option<String>,
     pub body: String,
 }
 

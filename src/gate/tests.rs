@@ -89,7 +89,12 @@ fn cut(off_seconds: Option<u64>) -> World {
         w.request = Request::Wake { host: host("host3"), ways: vec![], by };
         w.seen.ways.insert(
             "plug3".into(),
-            PowerDeviceInfo { kind: PowerDeviceKind::Socket, sees_off: true, measures: true },
+            PowerDeviceInfo {
+                kind: PowerDeviceKind::Socket,
+                sees_off: true,
+                measures: true,
+                asks_bmc: false,
+            },
         );
         let power =
             ObservedPower { milliwatts: None, off_for: off_seconds.map(Duration::from_secs) };
@@ -115,6 +120,14 @@ fn dangers_beside() -> Vec<(&'static str, World)> {
     vec![
         ("proven_off", cut(None)),
         ("proven_off", cut(Some(59))),
+        (
+            "proven_off",
+            changed(cut(Some(60)), |w| {
+                let off_for = Some(Duration::from_secs(60));
+                let power = ObservedPower { milliwatts: Some(35_000), off_for };
+                w.answer(Question::Power("plug3".into()), Answer::Power(power));
+            }),
+        ),
         ("proven_off", changed(cut(Some(60)), older(Question::Power("plug3".into())))),
         ("absent", changed(cut(Some(60)), |w| w.look("host3").member = Some(true))),
         ("not_here", changed(machine_off(), |w| w.bounds.here = Here::Host(host("filer")))),

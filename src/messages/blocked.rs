@@ -168,6 +168,11 @@ pub const ROWS: &[Row] = &[
         "check the API of {host}, its quorum (`pvecm status`) and its storages (`pvesm status`)",
     ),
     (
+        "socket_off",
+        "socket {way} of {host} was switched off for a wake and is not on again: {why}",
+        "switch {way} on by its button or its app; spot keeps trying until {host} has power",
+    ),
+    (
         "stop_failing",
         "{host} did not power off when asked; spot tries again",
         "check the console of {host}",

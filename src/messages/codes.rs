@@ -119,6 +119,7 @@ codes! {
         ShutByHand "shut_by_hand"
         SignalUnread "signal_unread"
         SlowStop "slow_stop"
+        SocketOff "socket_off"
         SpotStay "spot_stay"
         StopFailing "stop_failing"
         StorageMounted "storage_mounted"

@@ -45,6 +45,11 @@ pub const ROWS: &[Row] = &[
         "{host} cannot be switched on by {way}: {why}",
         "`spot doctor` checks address, certificate and credential of {way}",
     ),
+    (
+        "stop_failing",
+        "{host} did not shut down: {why}",
+        "`spot doctor` checks the login and its rights; [spot down {host}] tries again at once",
+    ),
     // Refusals of the safety check.
     (
         "proven_off",
@@ -92,6 +97,7 @@ pub const ROWS: &[Row] = &[
     ("done/off", "{host} no longer answers", ""),
     ("way/woke", "{host} woke by {way}", ""),
     ("way/failed", "{host} did not wake by {way}", ""),
+    ("way/restored", "socket {way} of {host} is switched on again", ""),
     ("way/none", "{host} did not come up by {ways}", ""),
     ("tested", "{host} woke by {ways}: the test wake has passed", ""),
     (
@@ -106,7 +112,7 @@ pub const ROWS: &[Row] = &[
     (
         "machine/stranger",
         "{why}",
-        "compare the fingerprint with the machine's own, then write it under its `pins`",
+        "pin a fingerprint only after comparing it with the one that the machine itself shows",
     ),
     (
         "machine/host",
@@ -122,6 +128,17 @@ pub const ROWS: &[Row] = &[
         "machine/no_program",
         "{program}, which should shut {host} down, does not exist",
         "install it, or correct `off.run` of {host} in spot.yaml",
+    ),
+    ("machine_login", "the user {user} can log in to {host} by ssh; no command was run", ""),
+    (
+        "machine_login/failed",
+        "the user {user} cannot log in to {host} by ssh: {why}",
+        "give {user} a key that {host} accepts, and confirm the host key once: `{command}`",
+    ),
+    (
+        "machine_login/untried",
+        "the login to {host} by ssh was not tried, because the service runs as {user}",
+        "run spot doctor as root",
     ),
     ("machine_tasks", "spot can read the tasks of {host}; running now: {count}", ""),
     (
@@ -142,6 +159,7 @@ pub const ROWS: &[Row] = &[
     ("machine_offer/how", "the servers of PVE's storages", ""),
     ("way/how", "a reading of {way}; nothing is switched", ""),
     ("way/shows", "{way} shows {what}", ""),
+    ("way/answers", "{way} answers", ""),
     ("way/silent", "{way} cannot be read: {why}", "check {way} under `ways:` in spot.yaml"),
     ("way/unread", "{way} can only switch, so only a test wake shows that it works", ""),
     (
@@ -155,6 +173,8 @@ pub const ROWS: &[Row] = &[
         "check {way}, then spot test-wake {host}",
     ),
     ("way/untried", "{host} was never woken by {way}", "spot test-wake {host}"),
+    ("way_unknown/near", "did you mean `{near}`?", ""),
+    ("way_unknown/list", "write a list: `by: [{way}]`", ""),
     ("way_unknown/how", "the ways of the policies, compared with spot.yaml", ""),
     ("wake_proven", "{host} was seen to wake, or its policy says that it does", ""),
     ("wake_proven/how", "the wakes of {host} in the journal", ""),

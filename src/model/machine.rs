@@ -10,6 +10,10 @@ use std::time::Duration;
 pub const PACKET: &str = "packet";
 /// A machine must be measured as off for this long before its socket may be switched off.
 pub const OFF_PROVEN_AFTER: Duration = Duration::from_secs(60);
+/// How long a socket stays off in a wake. A power supply notices the loss of its mains by then.
+pub const CUT_FOR: Duration = Duration::from_secs(15);
+/// Whatever draws more is at work, and its socket is never switched off.
+pub const OFF_AT_MOST_MILLIWATTS: u64 = 30_000;
 
 /// What `spot.yaml` says about a machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,6 +34,8 @@ pub struct PowerDeviceInfo {
     pub sees_off: bool,
     /// It may be asked for watts.
     pub measures: bool,
+    /// Each reading logs in to a BMC.
+    pub asks_bmc: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -150,11 +150,6 @@ pub struct WakeAttempt {
 }
 
 impl WakeAttempt {
-    /// Whether its socket may be off, and has to be switched on again.
-    pub fn is_cut(&self) -> bool {
-        self.cut.is_some() && self.accepted_at.is_none()
-    }
-
     fn intend(ways: &mut Vec<WakeAttempt>, step: &WakeStep, at: Timestamp) {
         let (way, since) = (step.way.clone(), at);
         let first =

@@ -26,6 +26,7 @@ pub mod legacy;
 mod off_times;
 mod on_periods;
 mod sentences;
+mod sockets;
 #[cfg(test)]
 mod tests;
 
@@ -51,6 +52,7 @@ pub use learned::{ExpectedWake, LastMigration};
 pub use lease::{Lease, LeaseOrigin};
 pub use off_times::OffTimes;
 use serde::{Deserialize, Serialize};
+pub use sockets::{CutSocket, CutSockets};
 use spot_messages::{BlockCode, Text};
 use spot_model::request::{Move, Request};
 use spot_model::undertaking::{RequestId, Undertaking, UndertakingId};
@@ -128,6 +130,8 @@ pub struct Ledger {
     pub claims: LeaseTally,
     pub in_use: DoorsInUse,
     pub conditions: Conditions,
+    #[serde(skip_serializing_if = "CutSockets::is_empty")]
+    pub cut_sockets: CutSockets,
     /// The hours chosen for policies with `cheapest:`, those of the last week included.
     pub hours: Vec<Hours>,
     /// Open undertakings, and ended ones that still have requests in flight.

@@ -3,11 +3,16 @@
 //! A backup server answers like a Proxmox Backup Server, a BMC speaks Redfish, and a socket has the
 //! commands of Tasmota. Any other machine answers at `/` and shuts down at `/poweroff`. All accept
 //! the secret of the cluster's first token, as token or password.
+//!
+//! They have the quirks of real ones. The BMC redirects to a slash at the end of a path, as iLO 4
+//! does. Tasmota hangs up without a `Referer`, and any command ends the delay of its `Backlog`.
+//! Home Assistant accepts a request for a switch that is unavailable.
 
 use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use jiff::Timestamp;
 use serde_json::{Value, json};
 use spot_backend::TransportError;
 use spot_backend::link::{MachineLink, Program, ProgramOutput, WebCall, WebReply};
@@ -32,10 +37,16 @@ pub struct DeviceRequest<'a> {
     /// With its query.
     pub path: &'a str,
     pub authorization: Option<&'a str>,
+    pub referer: Option<&'a str>,
     pub body: &'a str,
 }
 
+/// The status and the body; for a redirect, its target in place of the body.
 type DeviceReply = (u16, Value);
+
+pub(crate) fn location((status, body): &DeviceReply) -> Option<&str> {
+    body.as_str().filter(|_| *status == 308)
+}
 
 impl World {
     /// The names of all machines and ways.
@@ -48,6 +59,7 @@ impl World {
         match self.ways().get(device) {
             Some(WayFile::Redfish(host)) => self.has_power(host),
             Some(WayFile::Plug(host)) => !self.beside.powerless.contains(host),
+            Some(WayFile::Assistant(_)) => true,
             None => self.machines().any(|it| it.name.as_str() == device && it.answers(self.now)),
         }
     }
@@ -67,7 +79,14 @@ impl World {
         let (name, by) = (HostName::from(device), request.authorization.unwrap_or_default());
         let said = match self.ways().get(device).cloned() {
             Some(WayFile::Redfish(host)) if by == basic => self.redfish(&host, request),
+            Some(WayFile::Plug(_)) if request.referer.is_none() => return None,
             Some(WayFile::Plug(host)) => self.tasmota(&host, request),
+            Some(WayFile::Assistant(host)) => self.assistant(&host, request),
+            None if request.method == "POST"
+                && self.beside.machines[&name].file.refuses_shutdown =>
+            {
+                Some((403, json!({ "message": "permission check failed" })))
+            }
             None if !self.beside.machines[&name].is_pbs() => self.plain(&name, request),
             None if by == token => self.pbs(&name, request),
             Some(WayFile::Redfish(_)) | None => Some((401, Value::Null)),
@@ -95,9 +114,18 @@ impl World {
                 self.ask_machine_off(name);
                 Value::Null
             }
+            ("GET", "/nodes/localhost/time") => json!({ "time": self.now.as_second() }),
             ("GET", "/nodes/localhost/tasks") => {
-                let task = |(kind, since): (&str, jiff::Timestamp)| json!({ "worker_type": kind, "worker_id": "store", "starttime": since.as_second() });
-                machine.running(self.now).map(task).collect()
+                let listed = |(kind, since, until): &(String, Timestamp, Timestamp)| {
+                    let (began, ended) = (since.as_second(), *until <= self.now);
+                    let mut task =
+                        json!({ "worker_type": kind, "worker_id": "store", "starttime": began });
+                    if ended {
+                        task["endtime"] = until.as_second().into();
+                    }
+                    (!ended || !query.contains("running=1")).then_some(task)
+                };
+                machine.tasks.iter().rev().filter_map(listed).collect()
             }
             ("GET", "/access/permissions") => {
                 json!({ query.strip_prefix("path=")?: { "Sys.Audit": true, "Sys.PowerManagement": true } })
@@ -109,7 +137,11 @@ impl World {
 
     fn redfish(&mut self, host: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
         let off = self.phase(host) == Some(Phase::Off);
-        let body = match (request.method, request.path) {
+        self.beside.bmc_logins += 1;
+        let Some(path) = request.path.strip_suffix('/') else {
+            return Some((308, format!("{}/", request.path).into()));
+        };
+        let body = match (request.method, path) {
             ("GET", "/redfish/v1/Systems") => json!({ "Members": [{ "@odata.id": SYSTEM }] }),
             ("GET", SYSTEM) => json!({
                 "PowerState": if off { "Off" } else { "On" },
@@ -135,16 +167,41 @@ impl World {
     }
 
     fn tasmota(&mut self, host: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
-        let body = match request.path.strip_prefix("/cm?cmnd=")? {
-            command @ ("Power%20On" | "Power%20Off") => {
-                let on = command.ends_with("On");
-                self.switch_socket(host, on);
-                json!({ "POWER": if on { "ON" } else { "OFF" } })
+        self.end_socket_timer(host);
+        let command = request.path.strip_prefix("/cm?cmnd=")?;
+        let cycle = command.strip_prefix("Backlog%20Power1%20Off%3BDelay%20");
+        if let Some(tenths) = cycle.and_then(|rest| rest.strip_suffix("%3BPower1%20On")) {
+            self.switch_socket(host, false);
+            self.start_socket_timer(host, Duration::from_millis(100) * tenths.parse().ok()?);
+            return Some((200, json!({})));
+        }
+        let body = match command {
+            "Power1%20On" => {
+                self.switch_socket(host, true);
+                json!({ "POWER": "ON" })
             }
+            "State" => json!({ "POWER": if self.has_power(host) { "ON" } else { "OFF" } }),
             "Status%208" => json!({ "StatusSNS": { "ENERGY": { "Power": self.watts(host) } } }),
             _ => json!({ "Command": "Unknown" }),
         };
         Some((200, body))
+    }
+
+    fn assistant(&mut self, host: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
+        let available = !self.beside.powerless.contains(host);
+        let state = match (request.method, request.path.strip_prefix("/api/")?) {
+            ("POST", service @ ("services/switch/turn_on" | "services/switch/turn_off")) => {
+                if available {
+                    self.switch_socket(host, service.ends_with("on"));
+                }
+                return Some((200, json!([])));
+            }
+            ("GET", _) if !available => "unavailable".to_owned(),
+            ("GET", "states/switch.plug") => if self.has_power(host) { "on" } else { "off" }.into(),
+            ("GET", "states/sensor.plug_power") => self.watts(host).to_string(),
+            _ => return None,
+        };
+        Some((200, json!({ "state": state })))
     }
 }
 
@@ -166,11 +223,13 @@ impl MachineLink for MemoryLink {
         let (method, authorization) = (call.method.as_str(), call.authorization.as_deref());
         let body = call.body.as_deref().unwrap_or_default();
         let mut world = self.0.lock().expect("no code panics while it holds the world");
+        let request =
+            DeviceRequest { method, path, authorization, referer: call.referer.as_deref(), body };
+        let said = world.answer_device(&call.to, &request);
         let said =
-            world.answer_device(&call.to, &DeviceRequest { method, path, authorization, body });
-        let (status, body) =
             said.ok_or_else(|| TransportError::Unreached(format!("{} does not answer", call.to)))?;
-        Ok(WebReply { status, body: body.to_string() })
+        let location = location(&said).map(str::to_owned);
+        Ok(WebReply { status: said.0, location, body: said.1.to_string() })
     }
 
     async fn run(&self, _program: Program) -> Result<ProgramOutput, TransportError> {

@@ -149,6 +149,9 @@ pub struct MachineFile {
     pub bmc: bool,
     #[serde(default)]
     pub plug: bool,
+    /// It answers every request to shut down with 403.
+    #[serde(default)]
+    pub refuses_shutdown: bool,
     /// The own jobs of a backup server: `{ id: garbage_collection, schedule: daily, lasts: 20m }`.
     #[serde(default)]
     pub jobs: Vec<serde_json::Map<String, serde_json::Value>>,
@@ -171,6 +174,8 @@ pub enum MachineKind {
 pub enum WayFile {
     Redfish(HostName),
     Plug(HostName),
+    /// The same socket through Home Assistant, and so without a timer of its own.
+    Assistant(HostName),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
@@ -523,7 +528,11 @@ impl WorldFile {
             }
         }
         let switches = self.switches();
-        if let Some((name, _)) = self.ways.iter().find(|(_, way)| !switches.contains(way)) {
+        let fitted = |way: &WayFile| match way {
+            WayFile::Assistant(host) => switches.contains(&WayFile::Plug(host.clone())),
+            WayFile::Redfish(_) | WayFile::Plug(_) => switches.contains(way),
+        };
+        if let Some((name, _)) = self.ways.iter().find(|(_, way)| !fitted(way)) {
             return Err(format!(
                 "`ways`: give the host of `{name}` its `bmc: true` or `plug: true`"
             ));

@@ -22,6 +22,8 @@ use super::world::{QueuedEvent, World};
 /// What anything draws while it is off and has power, and while it is on.
 const WATTS_OFF: f64 = 1.5;
 const WATTS_ON: f64 = 60.0;
+/// How long a task is listed after its end.
+const TASKS_KEPT: Duration = Duration::from_secs(3_600);
 
 /// Everything that is no part of the cluster.
 #[derive(Clone, Debug, Default)]
@@ -32,6 +34,10 @@ pub(crate) struct ExternalDevices {
     pub switched_off: BTreeSet<HostName>,
     /// … and those without power at their wall outlet.
     pub powerless: BTreeSet<HostName>,
+    /// Those whose socket will switch itself on again, and when.
+    pub timers: BTreeMap<HostName, Timestamp>,
+    /// How many requests BMCs have had; each is a login.
+    pub bmc_logins: u64,
 }
 
 #[derive(Clone, Debug)]
@@ -43,8 +49,8 @@ pub struct Machine {
     /// Counts boots; steps queued for an earlier one are dropped.
     boot: u64,
     pub(crate) booted_at: Timestamp,
-    /// Each with its kind, its start and its end.
-    tasks: Vec<(String, Timestamp, Timestamp)>,
+    /// Each with its kind, its start and its end; the newest last.
+    pub(crate) tasks: Vec<(String, Timestamp, Timestamp)>,
     /// Its own jobs, and when each last began.
     jobs: Vec<(Job, Timestamp)>,
     packets_to_lose: u32,
@@ -60,6 +66,8 @@ pub(crate) enum MachineStage {
     Serves,
     Scheduler,
     PowerGone,
+    /// The timer of the socket of a host or machine.
+    SocketTimer,
 }
 
 impl Machine {
@@ -85,7 +93,7 @@ impl ExternalDevices {
         {
             let name = match &way {
                 WayFile::Redfish(host) => format!("bmc-{host}"),
-                WayFile::Plug(host) => format!("plug-{host}"),
+                WayFile::Plug(host) | WayFile::Assistant(host) => format!("plug-{host}"),
             };
             beside.ways.insert(name, way);
         }
@@ -207,6 +215,22 @@ impl World {
         }
     }
 
+    pub(crate) fn start_socket_timer(&mut self, name: &HostName, after: Duration) {
+        self.beside.timers.insert(name.clone(), self.now + after);
+        self.after(after, QueuedEvent::Machine(name.clone(), 0, MachineStage::SocketTimer));
+    }
+
+    /// Switches the socket on, if its timer runs. One without power has forgotten it.
+    pub(crate) fn end_socket_timer(&mut self, name: &HostName) {
+        if self.beside.timers.remove(name).is_some() && !self.beside.powerless.contains(name) {
+            self.switch_socket(name, true);
+        }
+    }
+
+    pub fn bmc_logins(&self) -> u64 {
+        self.beside.bmc_logins
+    }
+
     fn stage_after(&mut self, name: &HostName, after: Duration, stage: MachineStage) {
         let boot = self.machine(name).boot;
         self.after(after, QueuedEvent::Machine(name.clone(), boot, stage));
@@ -230,7 +254,11 @@ impl World {
 
     pub(crate) fn machine_stage(&mut self, name: &HostName, boot: u64, stage: MachineStage) {
         let now = self.now;
-        let machine = self.machine(name);
+        if matches!(stage, MachineStage::SocketTimer) && self.beside.timers.get(name) == Some(&now)
+        {
+            return self.end_socket_timer(name);
+        }
+        let Some(machine) = self.beside.machines.get_mut(name) else { return };
         if machine.boot != boot {
             return;
         }
@@ -252,6 +280,7 @@ impl World {
                 begun.iter().for_each(|(kind, lasts)| self.machine_works(name, kind, *lasts));
                 self.await_jobs(name);
             }
+            MachineStage::SocketTimer => {}
             MachineStage::PowerGone => {
                 let reboots = std::mem::take(&mut machine.reboots);
                 self.machine_stops(name, Phase::Off);
@@ -268,7 +297,7 @@ impl World {
         let now = self.now;
         let up = self.beside.machines.get_mut(name).filter(|machine| machine.phase == Phase::Up);
         let Some(machine) = up else { return };
-        machine.tasks.retain(|(_, _, until)| now < *until);
+        machine.tasks.retain(|(_, _, until)| now < *until + TASKS_KEPT);
         machine.tasks.push((kind.to_owned(), now, now + lasts));
         self.tell(name.as_str(), format!("begins a task: {kind}"));
     }

@@ -16,7 +16,7 @@ use spot::config::Config;
 use spot::io::machines::{
     MachinesConfig, ProbeResult, RealLink, WithMachines, probe_machine, read, switch_on,
 };
-use spot::io::signals::SignalProtocol;
+use spot::io::signals::{self, SignalProtocol};
 use spot::story::play::{CompletedTurn, Hooks, Simulation, play};
 use spot::story::{STRIDE, Story, block_on_local, no_bundles};
 use spot_backend::Backend;
@@ -102,6 +102,27 @@ fn the_counted_energy_is_what_the_socket_has_delivered() {
     assert!((month.kwh.number() / used - 1.0).abs() < 0.05, "{month:?}, not {used}");
     // Until the first average is known, nothing counts as saved.
     assert!((0.8..=1.0).contains(&(month.saved_kwh.number() / kwh(58.5, off))), "{month:?}");
+}
+
+#[test]
+fn a_refused_shutdown_names_its_cause_at_once_in_the_status_and_the_command() {
+    let (_, last) = played("machine-refuses-to-shut-down", ("", ""), Duration::from_secs(1_830));
+    let status = last.status.take().expect("a status");
+    let cause = "(403); it says: permission check failed";
+    assert!(status.holds.iter().any(|hold| hold.sentence.contains(cause)), "{:?}", status.holds);
+    let commands = status.commands.expect("commands");
+    assert!(commands.iter().any(|it| it.over() && it.sentence.contains(cause)), "{commands:?}");
+}
+
+#[test]
+fn a_bmc_that_measures_is_asked_twice_every_few_minutes() {
+    let measured = ("host3: { tier: high,", "host3: { watts: { from: bmc3 }, tier: high,");
+    let logins = |minutes: u64| {
+        let lasts = Duration::from_secs(60 * minutes);
+        played("machine-test-wake-tries-each-way", measured, lasts).0.world().bmc_logins()
+    };
+    let half_hour = logins(50) - logins(20);
+    assert!((4..=16).contains(&half_hour), "{half_hour}");
 }
 
 /// A program of a test, ended with it.
@@ -222,8 +243,8 @@ async fn ipmitool_switches_on_the_chassis_of_openipmi() {
     let chassis = write(&folder, "chassis", &chassis, 0o700);
     let lan = format!(
         "name \"bmc\"\nset_working_mc 0x20\nstartlan 1\naddr 127.0.0.1 {port}\npriv_limit admin\n\
-         allowed_auths_admin md5\nguid a123456789abcdefa123456789abcdef\nendlan\n\
-         chassis_control \"{chassis}\"\nuser 2 true \"spot\" \"{PASSWORD}\" admin 10 md5\n"
+         allowed_auths_operator md5\nallowed_auths_admin md5\nguid a123456789abcdefa123456789abcdef\nendlan\n\
+         chassis_control \"{chassis}\"\nuser 2 true \"spot\" \"{PASSWORD}\" operator 10 md5\n"
     );
     let board =
         "mc_setbmc 0x20\nmc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02\nmc_enable 0x20\n";
@@ -251,36 +272,61 @@ async fn ipmitool_switches_on_the_chassis_of_openipmi() {
     shows(&link, &setup, "bmc", false).await;
 }
 
-/// A web server with one answer for everything. It keeps the first line of each request, and that
-/// with its credential.
+/// A web server that keeps the first line of each request, with the headers that matter here.
 struct StandIn {
     url: String,
+    /// The body for every request, unless `refusals` has a status and headers for it.
     answer: Arc<Mutex<String>>,
+    refusals: Arc<Mutex<Vec<(&'static str, String)>>>,
     heard: Arc<Mutex<Vec<String>>>,
 }
 
 fn stand_in() -> StandIn {
+    const KEPT: [&str; 4] = ["authorization", "referer", "x-api-key", "accept: text"];
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let url = format!("http://{}", listener.local_addr().expect("its address"));
-    let (answer, heard) = <(Arc<Mutex<String>>, Arc<Mutex<Vec<String>>>)>::default();
-    let stand_in = StandIn { url, answer: answer.clone(), heard: heard.clone() };
+    let (answer, refusals, heard) = Default::default();
+    let stand_in = StandIn { url, answer, refusals, heard };
+    let (answer, refusals, heard) =
+        (stand_in.answer.clone(), stand_in.refusals.clone(), stand_in.heard.clone());
     std::thread::spawn(move || {
         for mut stream in listener.incoming().flatten() {
             let head = BufReader::new(&stream)
                 .lines()
                 .map_while(Result::ok)
                 .take_while(|it| !it.is_empty());
-            let kept: Vec<String> = head
-                .filter(|line| line.contains("HTTP/") || line.starts_with("Authorization"))
-                .collect();
-            heard.lock().unwrap().push(kept.join(" "));
+            let matters = |line: &str| KEPT.iter().any(|it| line.to_lowercase().starts_with(it));
+            let kept: Vec<String> =
+                head.filter(|line| line.contains("HTTP/") || matters(line)).collect();
+            let request = kept.join(" ");
+            let refusals = refusals.lock().unwrap().clone();
+            let refusal = refusals.iter().find(|(part, _)| request.contains(part));
+            let status = refusal.map_or("200 OK", |(_, status)| status);
+            heard.lock().unwrap().push(request);
             let body = answer.lock().unwrap().clone();
+            let head = format!("HTTP/1.1 {status}\r\nContent-Length: {}", body.len());
             // The client may have gone.
-            let _ =
-                write!(stream, "HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+            let _ = stream.write_all(format!("{head}\r\n\r\n{body}").as_bytes());
         }
     });
     stand_in
+}
+
+impl StandIn {
+    fn answering(body: &str) -> StandIn {
+        let stand_in = stand_in();
+        *stand_in.answer.lock().unwrap() = body.to_owned();
+        stand_in
+    }
+
+    fn has_heard(&self, part: &str) -> bool {
+        self.heard.lock().unwrap().iter().any(|line| line.contains(part))
+    }
+}
+
+fn cut() -> Request {
+    let by = Some(WakeStep { way: "plug".into(), cut: true, fingerprint: String::new() });
+    Request::Wake { host: "host3".into(), ways: Vec::new(), by }
 }
 
 /// A cluster that is asked nothing here.
@@ -311,13 +357,14 @@ async fn a_socket_is_switched_off_only_while_its_meter_shows_the_machine_off() {
     for (way, answer, off) in [
         (
             "tasmota: 'URL'",
-            r#"{"StatusSNS":{"ENERGY":{"Power":WATTS}}}"#,
-            "GET /cm?cmnd=Power%20Off HTTP/1.1",
+            r#"{"POWER":"ON","StatusSNS":{"ENERGY":{"Power":WATTS}}}"#,
+            "GET /cm?cmnd=Backlog%20Power1%20Off%3BDelay%20150%3BPower1%20On HTTP/1.1 \
+             Referer: http://127.0.0.1/",
         ),
         (
             "shelly: 'URL'",
-            r#"{"id":0,"output":true,"apower":WATTS}"#,
-            "GET /rpc/Switch.Set?id=0&on=false HTTP/1.1",
+            r#"{"switch:0":{"id":0,"output":true,"apower":WATTS}}"#,
+            "GET /rpc/Switch.Set?id=0&on=false&toggle_after=15 HTTP/1.1",
         ),
         (assistant, r#"{"state":WATTS}"#, "POST /off HTTP/1.1 Authorization: Bearer open-sesame"),
     ] {
@@ -327,8 +374,6 @@ async fn a_socket_is_switched_off_only_while_its_meter_shows_the_machine_off() {
             way.replace("URL", &socket.url)
         ));
         let backend = WithMachines::new(NoCluster, setup, link);
-        let by = Some(WakeStep { way: "plug".into(), cut: true, fingerprint: String::new() });
-        let cut = Request::Wake { host: "host3".into(), ways: Vec::new(), by };
         for (watts, switched) in [
             ("48.5", false),
             ("4", false),
@@ -338,7 +383,7 @@ async fn a_socket_is_switched_off_only_while_its_meter_shows_the_machine_off() {
             ("\"1.2\"", true),
         ] {
             *socket.answer.lock().unwrap() = answer.replace("WATTS", watts);
-            let sent = matches!(backend.perform(&cut).await, RequestResult::Sent { .. });
+            let sent = matches!(backend.perform(&cut()).await, RequestResult::Sent { .. });
             let heard = socket.heard.lock().unwrap().clone();
             assert_eq!(
                 (sent, heard.iter().any(|line| line == off)),
@@ -349,11 +394,208 @@ async fn a_socket_is_switched_off_only_while_its_meter_shows_the_machine_off() {
     }
 }
 
+/// The answer of a BMC whose only system is off, at any path.
+const SYSTEM: &str = r##"{"PowerState":"Off","Members":[{"@odata.id":"/redfish/v1/Systems/1"}],
+    "Actions":{"#ComputerSystem.Reset":{"target":"/redfish/v1/Systems/1/Reset"}}}"##;
+
+fn redfish(url: &str) -> String {
+    format!("{{ redfish: '{url}', user: spot, password: {{ file: password }} }}")
+}
+
+#[tokio::test]
+async fn of_a_power_strip_only_the_named_outlet_is_switched_and_none_that_draws_over_30_watts() {
+    let bmc = StandIn::answering(SYSTEM);
+    let shelly =
+        r#"{"switch:0":{"output":true,"apower":35},"switch:1":{"output":true,"apower":2}}"#;
+    let tasmota = r#"{"POWER1":"ON","POWER2":"ON","StatusSNS":{"ENERGY":{"Power":[35,2]}}}"#;
+    for (kind, answer, outlet, result) in [
+        ("shelly", shelly, "", Err("has the outlets 0 and 1")),
+        ("shelly", shelly, ", outlet: 0", Err("no longer shows its machine off")),
+        ("shelly", shelly, ", outlet: 2", Err("has no outlet 2")),
+        ("shelly", shelly, ", outlet: 1", Ok("Switch.Set?id=1&on=false")),
+        ("tasmota", tasmota, "", Err("has the outlets 1 and 2")),
+        ("tasmota", tasmota, ", outlet: 1", Err("no longer shows its machine off")),
+        ("tasmota", tasmota, ", outlet: 2", Ok("Backlog%20Power2%20Off")),
+    ] {
+        let strip = StandIn::answering(answer);
+        let plug = format!("{{ {kind}: '{}', bmc: bmc{outlet} }}", strip.url);
+        let (setup, link) = setup(&format!("ways: {{ bmc: {}, plug: {plug} }}", redfish(&bmc.url)));
+        if outlet.is_empty() {
+            assert!(switch_on(&link, &setup, "plug").await.is_err(), "{plug}");
+        }
+        let said = WithMachines::new(NoCluster, setup, link).perform(&cut()).await.to_string();
+        match result {
+            Ok(request) => assert!(strip.has_heard(request), "{plug}: {said}"),
+            Err(why) => {
+                assert!(said.contains(why), "{plug}: {said}");
+                assert!(!strip.has_heard("Switch.Set") && !strip.has_heard("Power"), "{plug}");
+            }
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_socket_is_on_only_when_its_state_says_so() {
+    let assistant = r#"on: { url: 'URL/api/services/switch/turn_on', body: '{"entity_id": "switch.rack"}' }, off: 'URL/off'"#;
+    let other = "on: 'URL/on', off: 'URL/off', state: 'URL/state'";
+    for (way, answer, why) in [
+        (assistant, r#"{"state":"on"}"#, ""),
+        (assistant, r#"{"state":"unavailable"}"#, "the state of plug is unavailable"),
+        (assistant, r#"{"state":"off"}"#, "is still off"),
+        (other, "ON", ""),
+        (other, "0", "is still off"),
+        ("tasmota: 'URL'", r#"{"POWER":"OFF"}"#, "is still off"),
+        ("tasmota: 'URL'", r#"{"WARNING":"Need user=<username>"}"#, "`user` and `password`"),
+        ("shelly: 'URL'", r#"{"switch:0":{"output":false}}"#, "is still off"),
+    ] {
+        let socket = StandIn::answering(answer);
+        let (setup, link) =
+            setup(&format!("ways: {{ plug: {{ {} }} }}", way.replace("URL", &socket.url)));
+        let said = switch_on(&link, &setup, "plug").await.err().map(|it| it.to_string());
+        assert!(
+            said.as_ref().map_or(why.is_empty(), |it| !why.is_empty() && it.contains(why)),
+            "{answer}: {said:?}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn the_bmc_of_a_socket_does_not_hide_that_the_socket_refuses() {
+    let (bmc, socket) = (StandIn::answering(SYSTEM), stand_in());
+    socket.refusals.lock().unwrap().push(("GET", "401 Unauthorized".into()));
+    for (kind, why) in [("tasmota", "asks for a login"), ("shelly", "cannot log in to a Shelly")] {
+        let plug = format!("{{ {kind}: '{}', bmc: bmc }}", socket.url);
+        let (setup, link) = setup(&format!("ways: {{ bmc: {}, plug: {plug} }}", redfish(&bmc.url)));
+        let said = read(&link, &setup, "plug").await.expect_err(kind);
+        assert!(said.contains(why), "{said}");
+    }
+}
+
+#[tokio::test]
+async fn redfish_follows_a_redirect_only_to_its_own_server() {
+    let (bmc, other) = (StandIn::answering(SYSTEM), StandIn::answering(SYSTEM));
+    let moved = |to: &str| format!("308 Moved\r\nLocation: {to}");
+    *bmc.refusals.lock().unwrap() = vec![
+        ("/Systems HTTP", moved(&format!("{}/redfish/v1/Systems/", bmc.url))),
+        ("/Systems/1 HTTP", moved("/redfish/v1/Systems/1/")),
+        ("/Reset HTTP", moved("/redfish/v1/Systems/1/Reset/")),
+        ("/Systems/2/ HTTP", moved(&format!("{}/redfish/v1/Systems/1/", other.url))),
+        ("/Systems/3 HTTP", moved("/redfish/v1/Systems/3")),
+    ];
+    let way = |path: &str| redfish(&format!("{}{path}", bmc.url));
+    let (own, away, circle) =
+        (way(""), way("/redfish/v1/Systems/2/"), way("/redfish/v1/Systems/3"));
+    let (setup, link) = setup(&format!("ways: {{ own: {own}, away: {away}, circle: {circle} }}"));
+    assert_eq!(switch_on(&link, &setup, "own").await, Ok(()));
+    assert!(bmc.has_heard("POST /redfish/v1/Systems/1/Reset/ "));
+    for name in ["away", "circle"] {
+        assert!(read(&link, &setup, name).await.expect_err(name).contains("redirects elsewhere"));
+    }
+    assert!(!other.has_heard("GET"));
+}
+
+#[tokio::test]
+#[ignore = "needs openssl; tests/run installs it"]
+async fn a_certificate_that_is_refused_is_refused_with_its_real_cause() {
+    let folder = TempDir::new().expect("a folder");
+    // Newer versions of `openssl` make version 1 only when they are asked to.
+    let version_1 = "openssl req -x509v1 -newkey rsa:2048 -nodes -subj /CN=bmc -keyout key -out cert || \
+                     openssl req -newkey rsa:2048 -nodes -subj /CN=bmc -keyout key -out request && \
+                     { test -s cert || openssl x509 -req -in request -signkey key -out cert; }";
+    let short = "openssl req -x509 -newkey rsa:1024 -nodes -subj /CN=bmc -keyout key -out cert";
+    for (make, cause) in [(version_1, "X.509 version 1"), (short, "shorter than 2048 bits")] {
+        let serve = "exec openssl s_server -accept 127.0.0.1:0 -www -cert cert -key key \
+                     -cipher DEFAULT:@SECLEVEL=0";
+        let mut server = Command::new("sh");
+        server.args(["-c", &format!("{make} && {serve}")]).current_dir(folder.path());
+        let mut server = started(server.stdout(Stdio::piped()).stderr(Stdio::null()));
+        let mut lines = BufReader::new(server.0.stdout.as_mut().expect("piped")).lines();
+        let url =
+            lines.find_map(|line| Some(format!("https://{}", line.ok()?.strip_prefix("ACCEPT ")?)));
+        let way = redfish(&url.expect("it listens"));
+        let refusal = async |way: &str| {
+            let (setup, link) = setup(&format!("ways: {{ bmc: {way} }}"));
+            read(&link, &setup, "bmc").await.expect_err("it cannot be verified")
+        };
+        let unpinned = refusal(&way).await;
+        let line = &unpinned[unpinned.find("pins: [").unwrap_or_else(|| panic!("{unpinned}"))..];
+        let pinned = refusal(&way.replacen('{', &format!("{{ {line},"), 1)).await;
+        assert!(pinned.contains(cause) && pinned.contains("a new certificate"), "{pinned}");
+    }
+}
+
+#[tokio::test]
+async fn a_signal_sends_its_own_headers_and_no_refusal_repeats_a_secret() {
+    let source = StandIn::answering(r#"{"message":"no open-sesame, s3cr/t or hunter2 is known"}"#);
+    source.refusals.lock().unwrap().push(("POST", "403 Forbidden".into()));
+    let config = config(&format!(
+        r#"signals: {{ jobs: {{ url: '{}/?k=s3cr%2Ft', post: '{{"key": "hunter2"}}',
+            headers: {{ X-Api-Key: {{ file: password }}, Accept: text/csv }} }} }}"#,
+        source.url
+    ));
+    let signal = &config.expect("valid").signals["jobs"];
+    let why = signals::read(signal, jiff::Timestamp::UNIX_EPOCH).await.expect_err("403");
+    assert_eq!(why, "the source answers 403 Forbidden: no … or … is known");
+    assert!(source.has_heard("x-api-key: open-sesame") && source.has_heard("accept: text/csv"));
+}
+
+#[test]
+fn check_warns_of_a_way_that_spot_yaml_does_not_have() {
+    let folder = TempDir::new().expect("a folder");
+    let pin = "00".repeat(32);
+    let config = format!(
+        "hosts: {{ host1: {{ url: 'https://127.0.0.1:1', pins: ['{pin}'] }} }}\n\
+         token: {{ id: 'spot@pve!spot', file: token }}\nwake_only: ['127.0.0.1:9']\n\
+         ways: {{ kvm: {{ on: 'http://127.0.0.1:1/on' }} }}\n"
+    );
+    let policy = "timezone: UTC\nhosts:\n  host1: { tier: low }\n  \
+                  host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { by: [Packet, kvm] } }\n  \
+                  host3: { tier: high, wake: { by: 'packet, kvm' } }\n";
+    let output = Command::new(env!("CARGO_BIN_EXE_spot"))
+        .args(["--config", &write(&folder, "spot.yaml", &config, 0o600), "check"])
+        .arg(write(&folder, "home.yaml", policy, 0o600))
+        .output()
+        .expect("it runs");
+    let said = String::from_utf8_lossy(&output.stdout);
+    assert!(output.status.success(), "{said}");
+    assert!(
+        said.contains("did you mean `packet`?") && said.contains("`by: [packet, kvm]`"),
+        "{said}"
+    );
+    assert_eq!(said.matches("cannot be woken by").count(), 2, "{said}");
+}
+
+#[tokio::test]
+async fn a_program_that_never_reached_its_machine_is_a_refusal_without_its_secrets() {
+    let folder = TempDir::new().expect("a folder");
+    let ssh = write(
+        &folder,
+        "ssh",
+        "#!/bin/sh\necho \"$2: Host key verification failed.\" >&2\nexit 255\n",
+        0o700,
+    );
+    let machine = |program: &str| {
+        format!("{{ tcp: '127.0.0.1:1', off: {{ run: [{program}, -p, hunter2] }} }}")
+    };
+    let (setup, link) =
+        setup(&format!("machines: {{ nas: {}, pc: {} }}", machine(&ssh), machine("/nowhere")));
+    let backend = WithMachines::new(NoCluster, setup, link);
+    let off = async |name: &str| backend.perform(&Request::PowerOff { host: name.into() }).await;
+    let sentence = format!("{ssh} ended with 255: … Host key verification failed.");
+    assert_eq!(off("nas").await, RequestResult::Refused { sentence });
+    assert!(matches!(off("pc").await, RequestResult::Refused { .. }));
+}
+
 #[tokio::test]
 async fn a_machine_is_seen_at_its_port_and_shut_down_by_a_program_without_a_shell() {
     let (folder, port) =
         (TempDir::new().expect("a folder"), TcpListener::bind("127.0.0.1:0").expect("a port"));
-    let ssh = write(&folder, "ssh", "#!/bin/sh\necho \"$SPOT_HOST: $2\" >&2\nexit $1\n", 0o700);
+    let ssh = write(
+        &folder,
+        "ssh",
+        "#!/bin/sh\necho \"$SPOT_HOST: ${#2} characters\" >&2\nexit $1\n",
+        0o700,
+    );
     let address = port.local_addr().expect("its address");
     let machine = |code| {
         format!("m{code}: {{ tcp: '{address}', off: {{ run: [{ssh}, '{code}', '$(id); x'] }} }}")
@@ -369,7 +611,7 @@ async fn a_machine_is_seen_at_its_port_and_shut_down_by_a_program_without_a_shel
     assert_eq!(off("m0").await, RequestResult::Accepted { task: None });
     assert_eq!(
         off("m1").await,
-        RequestResult::Refused { sentence: format!("{ssh} ended with 1: m1: $(id); x") }
+        RequestResult::Refused { sentence: format!("{ssh} ended with 1: m1: 8 characters") }
     );
     assert!(matches!(off("m255").await, RequestResult::Ambiguous { .. }));
 }

@@ -40,6 +40,8 @@ pub struct Watch {
 /// which guests must run again.
 #[derive(Default)]
 struct Own {
+    /// The ways whose sockets it has switched off.
+    cut_sockets: BTreeSet<String>,
     /// Hosts with a valid lease or a manual start, by the last status.
     needed: BTreeSet<HostName>,
     /// Guests that ran when their host went off, that `spot` stopped, or that were requested.
@@ -131,6 +133,15 @@ impl Watch {
 
     /// Checks a request before it is sent.
     pub fn leaves(&self, request: &Request) {
+        // Giving mains power back needs no intent, and is owed to a frozen host too.
+        if let Request::Wake { by: Some(step), .. } = request {
+            let cut = &mut self.own.borrow_mut().cut_sockets;
+            if step.cut {
+                cut.insert(step.way.clone());
+            } else if cut.contains(&step.way) && step.fingerprint.is_empty() {
+                return;
+            }
+        }
         if !self.is_meant(request) {
             self.find("intent", format!("{request} left before its intent was on disk"));
         }

@@ -4,6 +4,7 @@
 mod cluster;
 pub mod signals;
 pub mod warnings;
+mod ways;
 pub mod zones;
 
 use std::path::{Path, PathBuf};
@@ -71,6 +72,10 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
         (&reading.policy, Config::read_without_secrets(&config.path))
     {
         faults.extend(signals::warnings_of(policy, &reading.marks, &config.signals));
+        // The comparison with the cluster has them too.
+        if !args.live {
+            faults.extend(ways::warnings_of(policy, &reading.marks, &config.beside));
+        }
     }
     let survey = match (&reading.policy, args.live) {
         (Some(policy), true) => {

@@ -9,6 +9,7 @@ mod handover;
 mod knocks;
 mod log;
 mod page;
+mod sockets;
 
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
@@ -136,7 +137,11 @@ async fn serve<C: Clock>(
     let ear_clock = clock.clone();
     let (mut backend, calls) = connect::counted_backend(config, policy.as_ref(), clock)?;
     let cluster = cluster_name(config, &mut backend).await;
-    let mut service = self::build_service(config, cluster.clone(), config.mode, backend)?;
+    let built = self::build_service(config, cluster.clone(), config.mode, backend);
+    if built.is_err() {
+        sockets::restore(config).await;
+    }
+    let mut service = built?;
     let readings = service.signals();
     signals::follow(&config.signals, &ear_clock, move |name, reading| readings.note(name, reading));
     let visits = service::DoorVisits::default();

@@ -87,6 +87,18 @@ fn beside(world: &SharedWorld, serving: &RunningServer) -> String {
             line(name, "redfish", &|_| format!("user: {BMC_USER}, password: {{ env: SPOT_TOKEN }}"))
         }
         WayFile::Plug(_) => line(name, "tasmota", &|_| "off_below: 5".into()),
+        WayFile::Assistant(_) => {
+            let (url, pin) = &serving.devices[name];
+            let turn = |how: &str| {
+                let body = r#"'{"entity_id": "switch.plug"}'"#;
+                format!("{how}: {{ url: \"{url}/api/services/switch/turn_{how}\", body: {body} }}")
+            };
+            let (on, off) = (turn("on"), turn("off"));
+            let watts = format!("{{ url: \"{url}/api/states/sensor.plug_power\", json: /state }}");
+            format!(
+                "  {name}: {{ {on}, {off}, watts: {watts}, off_below: 5, pins: [\"{pin}\"] }}\n"
+            )
+        }
     });
     let sections: [(&str, String); 2] =
         [("machines", machines.collect()), ("ways", ways.collect())];

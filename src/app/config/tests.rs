@@ -485,6 +485,29 @@ fn machines_and_ways_that_cannot_work_are_refused_with_their_cause() {
             "ways: { plug: { on: 'http://p/on', off: 'http://p/off', off_below: 3 } }",
             "needs a meter",
         ),
+        ("ways: { plug: { tasmota: 'http://p/cm?user=a&password=hunter2' } }", "`user` and `pass"),
+        ("ways: { plug: { shelly: 'http://p/rpc/Switch.Set?id=1' } }", "an outlet as `outlet`"),
+        ("ways: { plug: { shelly: 'http://p/relay/1' } }", "a path that spot would not use"),
+        ("ways: { plug: { shelly: 'http://p', password: { file: token } } }", "cannot log in"),
+        ("ways: { plug: { tasmota: 'http://p', outlet: 0 } }", "counts from 1"),
+        ("ways: { plug: { on: 'http://p/on', state: 'http://p/is' } }", "only a socket"),
+        (
+            "ways: { b: { redfish: 'https://b/node2', user: a, password: { file: token } } }",
+            "a path that spot would not use",
+        ),
+        (
+            "ways: { b: { ipmi: b, user: a, password: { file: token }, options: [power, cycle] } }",
+            "a word without an option",
+        ),
+        ("machines: { pbs: { pbs: 'https://10.0.0.7/two' } }", "write https://ADDRESS:8007"),
+        (
+            "signals: { a: { url: 'http://x', headers: { 'X Key': hunter2 } } }",
+            "no name of a header",
+        ),
+        (
+            "signals: { a: { url: 'http://x', token: { file: token }, headers: { Authorization: hunter2 } } }",
+            "would replace its `token`",
+        ),
         ("ways: { plug: { tasmota: 'http://p', off_below: 200 } }", "at most 30"),
         ("ways: { plug: { tasmota: 'http://p', bmc: plug } }", "`redfish` or `ipmi`"),
     ] {

@@ -6,10 +6,14 @@
 //! when it has been silent for half a minute, so a lost packet or a restarted service is no
 //! shutdown. BMCs are slow, and no turn waits for their readings.
 
+mod ipmi;
 mod link;
 mod pbs;
+mod plug;
 mod redfish;
 mod setup;
+mod shutdown;
+mod socket;
 #[cfg(test)]
 mod tests;
 mod ways;
@@ -23,18 +27,22 @@ use std::time::Duration;
 use jiff::Timestamp;
 pub use link::RealLink;
 pub use pbs::{may_power_off, tasks};
+pub use redfish::SYSTEMS as REDFISH_SYSTEMS;
 pub use setup::{
-    HttpAuth, HttpEndpoint, HttpSwitch, MachineConfig, MachineProbe, MachinesConfig, Meter,
-    PowerDevice, ShutdownMethod,
+    HttpAuth, HttpEndpoint, HttpSwitch, HttpValue, MachineConfig, MachineProbe, MachinesConfig,
+    PlugFirmware, PowerDevice, ShutdownMethod, SmartPlug, SwitchControl, SwitchUrls,
 };
-use spot_backend::link::{MachineLink, Program};
+pub use shutdown::{ssh_login, try_login};
+use spot_backend::link::MachineLink;
 use spot_backend::{Backend, TransportError};
+use spot_model::machine::CUT_FOR;
 use spot_model::request::{Request, RequestResult, WakeStep};
 use spot_model::{
     Answer, Gap, HostName, Moment, Observation, ObservedHost, ObservedPower, Question, Readiness,
     ReportedStatus, StampedAnswer,
 };
 use tokio::task::JoinSet;
+use ways::Ways;
 pub use ways::{PowerReading, read, switch_on};
 
 /// A machine in the same network answers within milliseconds.
@@ -43,14 +51,10 @@ const ANSWERS_WITHIN: Duration = Duration::from_secs(3);
 const ASKED_EVERY: Duration = Duration::from_secs(2);
 /// A machine is off once it has been silent for this long, and at least twice.
 const SILENT_FOR: Duration = Duration::from_secs(30);
-/// For a request to shut down; without an answer by then it is ambiguous.
-const REQUEST_LIMIT: Duration = Duration::from_secs(10);
 /// Readings further apart prove nothing about the time between them.
 const READINGS_APART: Duration = Duration::from_secs(30);
 /// Older answers are dropped.
 const FORGET_AFTER: Duration = Duration::from_secs(600);
-/// How `ssh` ends when the other side closes the connection, as a machine does that shuts down.
-const CONNECTION_CLOSED: i32 = 255;
 
 /// The result of probing a machine once.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -117,6 +121,9 @@ struct MachineReadings {
     reading: BTreeSet<String>,
     /// The first and the last of the readings in a row that show a way's machine off.
     off: BTreeMap<String, (Moment, Moment)>,
+    /// When each socket was last switched off.
+    cut: BTreeMap<String, Moment>,
+    paths: redfish::KnownPaths,
 }
 
 impl MachineReadings {
@@ -195,13 +202,16 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
     }
 
     fn read_way(&mut self, way: &str, asked: Moment) {
-        if !self.board.borrow_mut().reading.insert(way.to_owned()) {
+        // Any command, even one that only reads, may end the delay that Tasmota is counting.
+        let cut = self.board.borrow().cut.get(way).is_some_and(|at| asked.since(*at) < CUT_FOR);
+        if cut || !self.board.borrow_mut().reading.insert(way.to_owned()) {
             return;
         }
         let (way, setup) = (way.to_owned(), self.setup.clone());
         let (link, board) = (self.link.clone(), self.board.clone());
         self.jobs.spawn_local(async move {
-            let reading = read(&link, &setup, &way).await;
+            let paths = board.borrow().paths.clone();
+            let reading = Ways { link: &link, setup: &setup, paths: &paths }.read(&way).await;
             board.borrow_mut().read(&way, asked, reading);
         });
     }
@@ -232,10 +242,15 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
     }
 
     async fn switch(&self, step: &WakeStep) -> RequestResult {
+        let paths = self.board.borrow().paths.clone();
+        let ways = Ways { link: &self.link, setup: &self.setup, paths: &paths };
         let switched = match step.cut {
-            true => ways::cut_power(&self.link, &self.setup, &step.way).await,
-            false => switch_on(&self.link, &self.setup, &step.way).await,
+            true => ways.cut_power(&step.way).await,
+            false => ways.switch_on(&step.way).await,
         };
+        if step.cut {
+            self.board.borrow_mut().cut.insert(step.way.clone(), self.backend.now());
+        }
         let by = vec![step.way.clone()];
         switched
             .map_or_else(|not| not, |()| RequestResult::Sent { packets: 0, by, but: Vec::new() })
@@ -299,7 +314,7 @@ impl<S: Backend, L: MachineLink> Backend for WithMachines<S, L> {
                 self.switch(step).await
             }
             Request::PowerOff { host } if let Some(machine) = self.setup.machines.get(host) => {
-                let asked = shut_down(&self.link, host, machine).await;
+                let asked = shutdown::shut_down(&self.link, host, machine).await;
                 asked.map_or_else(|not| not, |()| RequestResult::Accepted { task: None })
             }
             _ => self.backend.perform(request).await,
@@ -334,34 +349,4 @@ pub async fn probe_machine(
         TransportError::Unreached(why) | TransportError::Lost(why) => ProbeResult::Silent(why),
         TransportError::Untrusted(why) => ProbeResult::Stranger(why),
     })
-}
-
-/// Asks a machine to shut down in order.
-async fn shut_down(
-    link: &impl MachineLink,
-    name: &HostName,
-    machine: &MachineConfig,
-) -> Result<(), RequestResult> {
-    match (&machine.off, &machine.probe) {
-        (Some(ShutdownMethod::Url(url)), _) => {
-            web::request(link, url.call(name.as_str(), REQUEST_LIMIT)).await
-        }
-        (Some(ShutdownMethod::Run(words)), _) => {
-            let environment = vec![("SPOT_HOST", name.to_string())];
-            let program = Program { words: words.clone(), environment, limit: REQUEST_LIMIT };
-            let ran = link.run(program).await.map_err(web::unanswered)?;
-            let sentence = ways::failure(words.first().map_or("", String::as_str), &ran);
-            match ran.code {
-                Some(0) => Ok(()),
-                Some(CONNECTION_CLOSED) | None => Err(RequestResult::Ambiguous { sentence }),
-                Some(_) => Err(RequestResult::Refused { sentence }),
-            }
-        }
-        (None, MachineProbe::Pbs(api)) => {
-            pbs::shut_down(link, name.as_str(), api, REQUEST_LIMIT).await
-        }
-        (None, MachineProbe::Tcp(_) | MachineProbe::Url(_)) => {
-            Err(RequestResult::Refused { sentence: format!("spot.yaml names no `off` for {name}") })
-        }
-    }
 }

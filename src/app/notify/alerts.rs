@@ -297,11 +297,11 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
             (AlertKind::Quorum, Severity::Urgent, AT_ONCE)
         }
         BlockCode::DeviceSilent => (AlertKind::Quorum, Severity::Warning, A_MINUTE),
+        BlockCode::SocketOff => (AlertKind::Hosts, Severity::Urgent, AT_ONCE),
         BlockCode::ConfigRose => (AlertKind::Hosts, Severity::Urgent, AT_ONCE),
         BlockCode::WakeFailing => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
-        BlockCode::StopFailing | BlockCode::NotSent => {
-            (AlertKind::Hosts, Severity::Warning, A_MINUTE)
-        }
+        BlockCode::StopFailing => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
+        BlockCode::NotSent => (AlertKind::Hosts, Severity::Warning, A_MINUTE),
         BlockCode::LowAbsent | BlockCode::NotReady | BlockCode::SlowStop | BlockCode::Outside => {
             (AlertKind::Hosts, Severity::Warning, TEN_MINUTES)
         }

@@ -7,7 +7,7 @@
 //! journaled as it arrives.
 //!
 //! This module must not know the policy or the plan. It chooses nothing, and accepts only requests
-//! that the gate has cleared.
+//! that the gate has cleared. The one exception gives mains power back.
 
 #[cfg(test)]
 mod tests;
@@ -19,9 +19,9 @@ use std::task::Poll;
 
 use spot_backend::Backend;
 use spot_gate::Cleared;
-use spot_model::Moment;
-use spot_model::request::{Move, Request, RequestResult};
+use spot_model::request::{Move, Request, RequestResult, WakeStep};
 use spot_model::undertaking::{RequestId, UndertakingEvent, UndertakingId};
+use spot_model::{HostName, Moment};
 use spot_planner::ledger::{Entry, Ledger};
 
 use crate::journal::{JournalError, JournalStore};
@@ -76,6 +76,22 @@ pub async fn advance<S: Backend>(
         written = written.and(noted);
     }
     written
+}
+
+/// Switches a socket on again, without a clearance and without an intent on disk. It may be
+/// repeated at will. The error says why the socket is not known to be on.
+pub async fn restore_power(
+    host: &HostName,
+    way: &str,
+    backend: &impl Backend,
+) -> Result<(), String> {
+    let by = Some(WakeStep { way: way.to_owned(), cut: false, fingerprint: String::new() });
+    match backend.perform(&Request::Wake { host: host.clone(), ways: Vec::new(), by }).await {
+        RequestResult::Sent { .. } | RequestResult::Accepted { .. } => Ok(()),
+        RequestResult::Refused { sentence }
+        | RequestResult::Undelivered { sentence }
+        | RequestResult::Ambiguous { sentence } => Err(sentence),
+    }
 }
 
 /// The entries that record the intents, and the requests with their numbers.

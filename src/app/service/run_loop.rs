@@ -66,6 +66,7 @@ impl<S: Backend> Service<S> {
             }
         }
         notify_systemd(NotifyState::Stopping);
+        self.restore_all_sockets().await;
         self.stop();
         (self.backend, self.store)
     }
@@ -90,7 +91,8 @@ impl<S: Backend> Service<S> {
 
     /// Journals an orderly stop.
     fn stop(&mut self) {
-        let entries: Vec<Entry> = self.energy.take().into_iter().chain([Entry::Stopped]).collect();
+        let mut entries = self.sockets.restored();
+        entries.extend(self.energy.take().into_iter().chain([Entry::Stopped]));
         if let Err(fault) = self.store.record(self.backend.now(), &entries) {
             tracing::warn!("the end could not be written down: {}", fault.sentence());
         }

@@ -2,6 +2,8 @@
 //! what is sent, and what happens while nothing can be written. Whole stories are played on the
 //! simulated cluster.
 
+mod sockets;
+
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -48,6 +50,8 @@ struct Tiny {
     /// By how many hours the clocks of the other hosts are ahead.
     ahead: Cell<i64>,
     written_before: RefCell<Vec<String>>,
+    /// No request arrives.
+    deaf: Cell<bool>,
 }
 
 fn start() -> Moment {
@@ -65,6 +69,7 @@ impl Tiny {
             journal: None,
             ahead: Cell::new(0),
             written_before: RefCell::default(),
+            deaf: Cell::new(false),
         }
     }
 
@@ -114,6 +119,9 @@ impl Backend for Tiny {
                 Journal::read_only(path).unwrap().history(&HistoryFilter::default()).unwrap();
             let last = written.last().unwrap();
             self.written_before.borrow_mut().push(last.entry.to_string());
+        }
+        if self.deaf.get() {
+            return RequestResult::Undelivered { sentence: "nothing answers".into() };
         }
         RequestResult::Sent { packets: 1, by: vec!["vmbr0".into()], but: vec![] }
     }

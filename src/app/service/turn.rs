@@ -83,6 +83,7 @@ impl<S: Backend> Service<S> {
     /// Journals what has changed since the last observation, and returns whether anything has.
     fn journal_changes(&mut self, seen: &Observation, now: Moment) -> Result<bool, JournalError> {
         self.store.heartbeat(now.civil)?;
+        self.store.record(now, &self.sockets.restored())?;
         let policy = self.policy.as_ref().map(|in_force| &*in_force.policy);
         let news = detect::changes(
             policy,

@@ -5,8 +5,8 @@ use spot_pve::Secret;
 use spot_sim::{BMC_USER, MemoryLink, PBS_TOKEN, SharedWorld, WayFile, World};
 
 use crate::io::machines::{
-    HttpAuth, HttpEndpoint, HttpSwitch, MachineConfig, MachineProbe, MachinesConfig, PowerDevice,
-    ShutdownMethod, WithMachines,
+    HttpAuth, HttpEndpoint, HttpSwitch, HttpValue, MachineConfig, MachineProbe, MachinesConfig,
+    PlugFirmware, PowerDevice, ShutdownMethod, SmartPlug, SwitchControl, SwitchUrls, WithMachines,
 };
 
 /// Between what a simulated machine draws off and on.
@@ -43,12 +43,29 @@ fn setup(world: &World) -> MachinesConfig {
             WayFile::Redfish(_) => {
                 PowerDevice::Redfish(url(name, HttpAuth::Basic(BMC_USER.into(), secret.clone())))
             }
-            WayFile::Plug(_) => PowerDevice::Urls(Box::new(HttpSwitch {
-                off_below_milliwatts: Some(OFF_BELOW_MILLIWATTS),
-                ..HttpSwitch::tasmota(&url(name, HttpAuth::None))
-            })),
+            WayFile::Plug(_) => {
+                let (firmware, url) = (PlugFirmware::Tasmota, url(name, HttpAuth::None));
+                socket(SwitchControl::Plug(SmartPlug { firmware, url, outlet: None }))
+            }
+            WayFile::Assistant(_) => {
+                let api = |path: &str| url(&format!("{name}/api/{path}"), HttpAuth::None);
+                let turn = |how: &str| HttpEndpoint {
+                    method: Method::Post,
+                    body: Some(r#"{"entity_id": "switch.plug"}"#.into()),
+                    ..api(&format!("services/switch/turn_{how}"))
+                };
+                let json = Some("/state".into());
+                let meter = Some(HttpValue { url: api("states/sensor.plug_power"), json });
+                let (on, off) = (Some(turn("on")), Some(turn("off")));
+                socket(SwitchControl::Urls(Box::new(SwitchUrls { on, off, state: None, meter })))
+            }
         };
         setup.ways.insert(name.clone(), way);
     }
     setup
+}
+
+fn socket(control: SwitchControl) -> PowerDevice {
+    let off_below_milliwatts = Some(OFF_BELOW_MILLIWATTS);
+    PowerDevice::Urls(Box::new(HttpSwitch { control, off_below_milliwatts, bmc: None }))
 }

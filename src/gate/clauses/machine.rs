@@ -6,6 +6,7 @@
 use std::time::Duration;
 
 use spot_messages::advice;
+use spot_model::machine::OFF_AT_MOST_MILLIWATTS;
 use spot_model::request::{Move, Request};
 use spot_model::{Answer, HostName, PowerDeviceKind, Question, TaskKind};
 
@@ -53,7 +54,10 @@ pub(crate) fn proven_off(case: &ClauseInput<'_>) -> ClauseResult {
     };
     let way = &step.way;
     let socket = case.seen.ways.get(way).is_some_and(|it| it.kind == PowerDeviceKind::Socket);
-    let off = case.seen.power(way, READING_AGE).is_some_and(|power| power.proves_off());
+    let power = case.seen.power(way, READING_AGE);
+    // The BMC that shows it off may be that of another machine.
+    let off =
+        power.is_some_and(|it| it.proves_off() && it.milliwatts <= Some(OFF_AT_MOST_MILLIWATTS));
     refuse_if(!socket || !off, || refusal(advice!(MACHINES, "proven_off", host, way)))
 }
 

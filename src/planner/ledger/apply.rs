@@ -41,6 +41,7 @@ impl Ledger {
         self.claims.apply(entry);
         self.in_use.apply(at, entry);
         self.conditions.apply(at, entry);
+        self.cut_sockets.apply(entry);
         match entry {
             Entry::Started { term, alive, .. } => {
                 self.started = Some(at);
@@ -76,6 +77,12 @@ impl Ledger {
             | Entry::WakeFailed { host, .. }
             | Entry::PowerOffFailed { host, .. }
             | Entry::PowerOffDeclined { host, .. } => self.host_mut(host).apply(at, entry),
+            Entry::SocketRestored { way, .. } => {
+                let attempts = self.undertakings.values_mut().filter_map(|it| it.ways.last_mut());
+                for tried in attempts.filter(|tried| tried.way == *way) {
+                    tried.accepted_at.get_or_insert(at);
+                }
+            }
             Entry::DoorQuiet { door, .. } => {
                 let its = |lease: &Lease| lease.origin == LeaseOrigin::Door && lease.by == *door;
                 self.hosts.values_mut().for_each(|record| record.leases.retain(|one| !its(one)));

@@ -226,6 +226,11 @@ pub enum Entry {
         #[serde(default)]
         same_boot: bool,
     },
+    /// A socket that was switched off for a wake has been seen on again.
+    SocketRestored {
+        host: HostName,
+        way: String,
+    },
     /// A host whose policy names its ways is up after a wake: by this way, or although it failed.
     WayTried {
         host: HostName,

@@ -148,6 +148,7 @@ impl fmt::Display for Entry {
             Entry::PoolNeeds { host } => entry!("pool_needs", host),
             Entry::PoolSpares { host, .. } => entry!("pool_spares", host),
             Entry::HostWanted { host, because, .. } => entry!("host_wanted", host, because),
+            Entry::SocketRestored { host, way } => phrase!(MACHINES, "way/restored", host, way),
             Entry::WayTried { host, way, woke: true } => phrase!(MACHINES, "way/woke", host, way),
             Entry::WayTried { host, way, woke: false } => {
                 phrase!(MACHINES, "way/failed", host, way)

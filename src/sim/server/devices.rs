@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::body::{Bytes, Incoming};
-use hyper::header::AUTHORIZATION;
+use hyper::header::{AUTHORIZATION, LOCATION, REFERER};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{Request, Response, StatusCode};
@@ -14,7 +14,7 @@ use tokio_rustls::TlsAcceptor;
 
 use super::{IDLE, ServerState, Silenced};
 use crate::clock::SimClock;
-use crate::devices::DeviceRequest;
+use crate::devices::{DeviceRequest, location};
 
 const BODY_AT_MOST: usize = 64 * 1024;
 
@@ -60,12 +60,16 @@ impl<C: SimClock> DevicePort<C> {
             method: head.method.as_str(),
             path: head.uri.path_and_query().map_or("/", |path| path.as_str()),
             authorization: head.headers.get(AUTHORIZATION).and_then(|value| value.to_str().ok()),
+            referer: head.headers.get(REFERER).and_then(|value| value.to_str().ok()),
             body: &String::from_utf8_lossy(&body),
         };
         let said = self.rooms.with_world(|world| world.answer_device(&self.name, &request));
-        let (status, body) = said.ok_or(Silenced)?;
-        let mut response = Response::new(Full::new(Bytes::from(body.to_string())));
-        *response.status_mut() = StatusCode::from_u16(status).map_err(|_| Silenced)?;
+        let said = said.ok_or(Silenced)?;
+        let mut response = Response::new(Full::new(Bytes::from(said.1.to_string())));
+        *response.status_mut() = StatusCode::from_u16(said.0).map_err(|_| Silenced)?;
+        if let Some(target) = location(&said) {
+            response.headers_mut().insert(LOCATION, target.parse().map_err(|_| Silenced)?);
+        }
         Ok(response)
     }
 }

@@ -115,7 +115,7 @@ pub fn warnings(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     warnings.extend(unsaved(policy, seen));
     warnings.extend(missing_hibernation_rights(policy, seen));
     warnings.extend(mixed(policy, seen));
-    warnings.extend(unknown_ways(policy, seen).into_iter().filter_map(|one| {
+    warnings.extend(unknown_ways(policy, seen).into_iter().filter_map(|(_, one)| {
         Some(PolicyWarning {
             about: WarningSubject::Host(one.host?),
             sentence: one.sentence,

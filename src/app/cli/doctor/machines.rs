@@ -1,13 +1,15 @@
 //! Machines beside the cluster, and ways: whether each answers, may be shut down and was seen to
 //! wake; and which servers of storages could be machines. Nothing is switched.
 
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
+use nix::unistd::{Uid, User};
 use spot_messages::{list, remedied, row};
 use spot_model::{HostName, PowerDeviceKind};
 use spot_planner::plan::unknown_ways;
 
-use super::{DoctorContext, DoctorFindings, FindingState, candidates};
+use super::{CheckRecorder, DoctorContext, DoctorFindings, FindingState, candidates};
 use crate::cli::connect;
 use crate::io::address::host_of;
 use crate::io::machines::{
@@ -66,6 +68,11 @@ async fn machine(
         ProbeResult::Silent(why) => return by.unknown(row!(MACHINES, "machine/silent", host, why)),
         ProbeResult::Stranger(why) => return by.fault(row!(MACHINES, "machine/stranger", why)),
     }
+    if let Some(ShutdownMethod::Run(words)) = &machine.off
+        && let Some(login) = machines::ssh_login(words)
+    {
+        ssh(&visit.config.state, link, (host, login), &mut by).await;
+    }
     let MachineProbe::Pbs(api) = &machine.probe else { return };
     match machines::tasks(link, host.as_str(), api).await {
         Ok(tasks) => by.good(row!(MACHINES, "machine_tasks", host, count = tasks.len())),
@@ -77,12 +84,41 @@ async fn machine(
     }
 }
 
+/// Keys and known hosts are those of a user, so the login is tried as the one that the service runs
+/// as: the owner of the `state` folder.
+async fn ssh(
+    state: &Path,
+    link: &RealLink,
+    (host, login): (&HostName, &[String]),
+    by: &mut CheckRecorder<'_>,
+) {
+    let own = Uid::effective();
+    let owner = state.metadata().map_or(own, |folder| Uid::from_raw(folder.uid()));
+    let known = User::from_uid(owner).ok().flatten();
+    let user = known.as_ref().map_or_else(|| owner.to_string(), |user| user.name.clone());
+    let (as_user, sudo) = match known {
+        _ if owner == own => (Vec::new(), String::new()),
+        Some(User { gid, .. }) if own.is_root() => {
+            let words = format!("setpriv --reuid={owner} --regid={gid} --init-groups");
+            (words.split(' ').map(str::to_owned).collect(), format!("runuser -u {user} -- "))
+        }
+        Some(_) | None => return by.unknown(row!(MACHINES, "machine_login/untried", host, user)),
+    };
+    match machines::try_login(link, &as_user, login).await {
+        Ok(()) => by.good(row!(MACHINES, "machine_login", host, user)),
+        Err(why) => {
+            let command = format!("{sudo}{} -N", login.join(" "));
+            by.fault(row!(MACHINES, "machine_login/failed", host, user, why, command));
+        }
+    }
+}
+
 async fn way(visit: &DoctorContext<'_>, link: &RealLink, way: &str, checks: &mut DoctorFindings) {
     let (mut by, seen) = (checks.by(row!(MACHINES, "way/how", way)), visit.seen.ways[way]);
     if seen.kind == PowerDeviceKind::Socket && !seen.sees_off {
         by.warning(row!(MACHINES, "way/blind", way));
     }
-    if !seen.sees_off && !seen.measures {
+    if !visit.config.beside.ways[way].is_readable() {
         return by.unknown(row!(MACHINES, "way/unread", way));
     }
     match machines::read(link, &visit.config.beside, way).await {
@@ -91,7 +127,10 @@ async fn way(visit: &DoctorContext<'_>, link: &RealLink, way: &str, checks: &mut
                 reading.off.map(|off| format!("its machine {}", if off { "off" } else { "on" }));
             let watts =
                 reading.milliwatts.map(|milliwatts| format!("{} W", (milliwatts + 500) / 1_000));
-            by.good(row!(MACHINES, "way/shows", way, what = list(state.into_iter().chain(watts))));
+            by.good(match list(state.into_iter().chain(watts)) {
+                what if what.is_empty() => row!(MACHINES, "way/answers", way),
+                what => row!(MACHINES, "way/shows", way, what),
+            });
         }
         Err(why) => by.fault(row!(MACHINES, "way/silent", way, why)),
     }
@@ -100,7 +139,7 @@ async fn way(visit: &DoctorContext<'_>, link: &RealLink, way: &str, checks: &mut
 /// What the journal knows about the wakes of machines, and of each way of a host.
 fn wakes(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let Some(policy) = visit.policy else { return };
-    for unknown in unknown_ways(policy, &visit.seen) {
+    for (_, unknown) in unknown_ways(policy, &visit.seen) {
         checks
             .by(row!(MACHINES, "way_unknown/how"))
             .add(FindingState::Fault, (unknown.sentence, unknown.remedy.into()));

@@ -3,24 +3,25 @@
 use std::net::IpAddr;
 
 use spot_backend::Method;
+use spot_model::machine::OFF_AT_MOST_MILLIWATTS;
 use spot_model::{HostName, PACKET};
 use spot_policy::scalars;
 use spot_pve::{ApiAddress, Secret};
 use spot_yaml::yaml::Value;
+use url::Url;
 
-use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES, plain_name};
+use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES, UNREAD_URL, plain_name};
 use crate::io::address::{Address, host_of};
 use crate::io::machines::{
-    HttpAuth, HttpEndpoint, HttpSwitch, MachineConfig, MachineProbe, MachinesConfig, Meter,
-    PowerDevice, ShutdownMethod,
+    HttpAuth, HttpEndpoint, HttpSwitch, HttpValue, MachineConfig, MachineProbe, MachinesConfig,
+    PlugFirmware, PowerDevice, REDFISH_SYSTEMS, ShutdownMethod, SmartPlug, SwitchControl,
+    SwitchUrls,
 };
 
 /// Each is asked in every turn.
 const MACHINES_AT_MOST: usize = 32;
 const PBS_PORT: u16 = 8007;
 const IPMI_PORT: u16 = 623;
-/// A machine that draws this much is at work, whatever it is.
-const OFF_BELOW_AT_MOST: f64 = 30.0;
 
 /// The key that says what an entry is, and the other keys that go with it.
 type KeysByKind = &'static [(&'static str, &'static [&'static str])];
@@ -32,10 +33,10 @@ const MACHINES: KeysByKind = &[
 ];
 const WAYS: KeysByKind = &[
     ("redfish", &["user", "password", "pins"]),
-    ("ipmi", &["user", "password"]),
-    ("tasmota", &["user", "password", "pins", "off_below", "bmc"]),
-    ("shelly", &["pins", "off_below", "bmc"]),
-    ("on", &["off", "watts", "token", "user", "password", "pins", "off_below", "bmc"]),
+    ("ipmi", &["user", "password", "options"]),
+    ("tasmota", &["outlet", "user", "password", "pins", "off_below", "bmc"]),
+    ("shelly", &["outlet", "user", "password", "pins", "off_below", "bmc"]),
+    ("on", &["off", "state", "watts", "token", "user", "password", "pins", "off_below", "bmc"]),
     ("watts", &["token", "user", "password", "pins"]),
 ];
 
@@ -163,10 +164,12 @@ impl ConfigReader<'_> {
 
     fn pbs(&mut self, entries: &MappingEntries<'_>, at: &Located<'_>) -> Option<HttpEndpoint> {
         let place = |text: &str| {
-            let place = text.strip_prefix("https://").unwrap_or(text).split(['/', '#']).next()?;
+            // Its web interface adds `#…` to the address.
+            let place = text.strip_prefix("https://").unwrap_or(text).split('#').next()?;
+            let place = place.trim_end_matches('/').trim_end_matches("/api2/json");
             let Address { host, port } = named_address(place)?;
             let address = Address { host, port: port.or(Some(PBS_PORT)) };
-            (!text.starts_with("http://")).then(|| format!("https://{address}"))
+            Some(format!("https://{address}"))
         };
         let url = self.value(&entries["pbs"], "write https://ADDRESS:8007", place);
         let form = "write `token: { id: \"spot@pbs!spot\", credential: NAME }`";
@@ -191,21 +194,33 @@ impl ConfigReader<'_> {
         setup: &mut MachinesConfig,
     ) -> Option<PowerDevice> {
         let (kind, entries) = self.kind((name, at), WAYS, setup)?;
+        if let Some(at) =
+            entries.get("user").or(entries.get("password")).filter(|_| kind == "shelly")
+        {
+            let why = "spot cannot log in to a Shelly; turn off its authentication, or switch it \
+                       through Home Assistant";
+            return self.fault(at, why);
+        }
         let login = self.login(&entries, at)?;
-        let mut switch = match (kind, login) {
+        let control = match (kind, login) {
             ("ipmi", HttpAuth::Basic(user, password)) => {
                 let place = |text: &str| {
                     named_address(text).map(|it| (it.host, it.port.unwrap_or(IPMI_PORT)))
                 };
                 let form = "write the address of the BMC, such as 192.168.1.32";
                 let (address, port) = self.value(&entries[kind], form, place)?;
-                return Some(PowerDevice::Ipmi { address, port, user, password });
+                let options = entries.get("options");
+                let options = options.map_or(Some(Vec::new()), |at| self.ipmi_options(at))?;
+                return Some(PowerDevice::Ipmi { address, port, user, password, options });
             }
             ("redfish", login @ HttpAuth::Basic(..)) => {
-                return Some(PowerDevice::Redfish(HttpEndpoint::get(
-                    self.any_url(&entries[kind])?,
-                    login,
-                )));
+                let fits = |path: &str| {
+                    format!("{REDFISH_SYSTEMS}/").starts_with(&format!("{path}/"))
+                        || path.contains(&format!("{REDFISH_SYSTEMS}/"))
+                };
+                let form = "write https://ADDRESS, or https://ADDRESS/redfish/v1/Systems/NAME";
+                let url = self.device_url(&entries[kind], &fits, form)?;
+                return Some(PowerDevice::Redfish(HttpEndpoint::get(url, login)));
             }
             ("ipmi" | "redfish", _) => {
                 return self.fault(
@@ -213,19 +228,16 @@ impl ConfigReader<'_> {
                     format!("way `{name}` needs `user` and `password: {{ credential: NAME }}`"),
                 );
             }
-            ("tasmota", login) => {
-                HttpSwitch::tasmota(&HttpEndpoint::get(self.any_url(&entries[kind])?, login))
-            }
-            ("shelly", login) => {
-                HttpSwitch::shelly(&HttpEndpoint::get(self.any_url(&entries[kind])?, login))
-            }
-            (_, login) => self.switch(&entries, &login)?,
+            ("tasmota", login) => self.plug(PlugFirmware::Tasmota, &entries, login)?,
+            ("shelly", login) => self.plug(PlugFirmware::Shelly, &entries, login)?,
+            (_, login) => SwitchControl::Urls(Box::new(self.switch(&entries, &login)?)),
         };
+        let mut switch = HttpSwitch { control, off_below_milliwatts: None, bmc: None };
         if let Some(at) = entries.get("bmc") {
             switch.bmc = Some(self.text(at)?.to_owned());
         }
         if let Some(at) = entries.get("off_below") {
-            if switch.meter.is_none() {
+            if matches!(&switch.control, SwitchControl::Urls(urls) if urls.meter.is_none()) {
                 return self
                     .fault(at, format!("`off_below` of way `{name}` needs a meter under `watts`"));
             }
@@ -235,21 +247,92 @@ impl ConfigReader<'_> {
         Some(PowerDevice::Urls(Box::new(switch)))
     }
 
-    fn switch(&mut self, entries: &MappingEntries<'_>, login: &HttpAuth) -> Option<HttpSwitch> {
-        let mut switch = HttpSwitch::default();
+    fn plug(
+        &mut self,
+        firmware: PlugFirmware,
+        entries: &MappingEntries<'_>,
+        login: HttpAuth,
+    ) -> Option<SwitchControl> {
+        let (key, root, first, form) = match firmware {
+            PlugFirmware::Tasmota => (
+                "tasmota",
+                "/cm",
+                1,
+                "write http://ADDRESS, a login as `user` and `password`, and an outlet as `outlet`",
+            ),
+            PlugFirmware::Shelly => {
+                ("shelly", "/rpc", 0, "write http://ADDRESS, and an outlet as `outlet`")
+            }
+        };
+        let url = self.device_url(&entries[key], &|path| path.is_empty() || path == root, form)?;
+        let number = |text: &str| text.parse().ok().filter(|outlet: &u8| *outlet >= first);
+        let form = format!("write the number of the outlet; this device counts from {first}");
+        let outlet = match entries.get("outlet") {
+            Some(at) => Some(self.value(at, &form, number)?),
+            None => None,
+        };
+        let url = HttpEndpoint::get(url, login);
+        Some(SwitchControl::Plug(SmartPlug { firmware, url, outlet }))
+    }
+
+    /// The address of a device whose requests `spot` makes itself. Whatever else stood in it would
+    /// be dropped. It is not quoted, because it may contain a password.
+    fn device_url(
+        &mut self,
+        at: &Located<'_>,
+        fits: &dyn Fn(&str) -> bool,
+        form: &str,
+    ) -> Option<String> {
+        let text = self.any_url(at)?;
+        let why = match Url::parse(&text) {
+            _ if text == UNREAD_URL => return Some(text),
+            Err(_) => "is no URL",
+            Ok(url) if url.query().is_some() => "has a part after `?`, which spot would not send",
+            Ok(url) if !fits(url.path().trim_end_matches('/')) => {
+                "has a path that spot would not use"
+            }
+            Ok(_) => return Some(text),
+        };
+        self.fault(at, format!("`{}` {why}; {form}", at.path))
+    }
+
+    /// Only options and their values: any other word would be a command.
+    fn ipmi_options(&mut self, at: &Located<'_>) -> Option<Vec<String>> {
+        const FORM: &str = "write options of ipmitool and their values, such as `[-C, 3]`";
+        let mut words: Vec<String> = Vec::new();
+        for item in self.read.list(at, FORM)? {
+            let word = self.text(&item)?;
+            if word.starts_with("-P") {
+                return self.fault(at, "`-P` shows the password to every user; write `password`");
+            }
+            if !word.starts_with('-') && words.last().is_none_or(|last| !last.starts_with('-')) {
+                return self
+                    .fault(at, format!("`{}` has a word without an option; {FORM}", at.path));
+            }
+            words.push(word.to_owned());
+        }
+        Some(words)
+    }
+
+    fn switch(&mut self, entries: &MappingEntries<'_>, login: &HttpAuth) -> Option<SwitchUrls> {
+        let mut switch = SwitchUrls::default();
+        if let Some(at) = entries.get("state").filter(|_| !entries.contains_key("off")) {
+            return self.fault(at, "only a socket has a `state`; add `off`, or remove `state`");
+        }
         for (key, url) in [("on", &mut switch.on), ("off", &mut switch.off)] {
             if let Some(at) = entries.get(key) {
                 *url = Some(self.request(at, login, &[])?.0);
             }
         }
-        if let Some(at) = entries.get("watts") {
+        for (key, value) in [("state", &mut switch.state), ("watts", &mut switch.meter)] {
+            let Some(at) = entries.get(key) else { continue };
             let (url, entries) = self.request(at, login, &["json"])?;
             let pointer = |text: &str| text.starts_with('/').then(|| text.to_owned());
             let json = match entries.get("json") {
                 Some(at) => Some(self.value(at, "write a path that begins with `/`", pointer)?),
                 None => None,
             };
-            switch.meter = Some(Meter { url, json });
+            *value = Some(HttpValue { url, json });
         }
         Some(switch)
     }
@@ -325,10 +408,9 @@ fn is_loopback(address: &str) -> bool {
 #[expect(
     clippy::cast_possible_truncation,
     clippy::cast_sign_loss,
-    reason = "it is between 0 and 30"
+    reason = "it is positive, and a large one is refused"
 )]
 fn milliwatts(text: &str) -> Option<u64> {
-    let watts =
-        scalars::watts(text).ok().filter(|watts| *watts > 0.0 && *watts <= OFF_BELOW_AT_MOST)?;
-    Some((watts * 1_000.0) as u64)
+    let watts = scalars::watts(text).ok().filter(|watts| *watts > 0.0)?;
+    Some((watts * 1_000.0) as u64).filter(|it| *it <= OFF_AT_MOST_MILLIWATTS)
 }

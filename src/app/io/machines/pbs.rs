@@ -18,6 +18,11 @@ use super::web;
 const READ_LIMIT: Duration = Duration::from_secs(4);
 /// Its scheduler begins overdue jobs at the first full minute after its start.
 const SCHEDULED_AFTER_SECONDS: u64 = 180;
+/// A client's job has one task for each snapshot, and so has the pull of another backup server.
+/// Between two of them nothing runs here. A job counts as over after this long without one.
+const NEXT_SNAPSHOT_WITHIN_SECONDS: i64 = 180;
+/// The tasks that clients begin: to write a snapshot, and to read one.
+const OF_CLIENTS: [&str; 2] = ["backup", "reader"];
 const STATUS: &str = "/api2/json/nodes/localhost/status";
 
 /// The seconds since its boot; `None` if it answers without telling them.
@@ -41,10 +46,11 @@ pub async fn tasks(
     api: &HttpEndpoint,
 ) -> Result<Vec<String>, String> {
     let read = |path: &str| web::json(link, api.at(path).call(name, READ_LIMIT));
-    let (sees_all, status, tasks) = tokio::join!(
+    let (sees_all, status, tasks, clock) = tokio::join!(
         allowed(link, name, api, "/system/tasks", "Sys.Audit"),
         read(STATUS),
         read("/api2/json/nodes/localhost/tasks?running=1&limit=0"),
+        read("/api2/json/nodes/localhost/time"),
     );
     // Without this right the list shows only the token's own tasks, and no error.
     if !sees_all? {
@@ -60,6 +66,19 @@ pub async fn tasks(
         tasks["data"].as_array().ok_or_else(unknown)?.iter().map(label).collect();
     if status["data"]["uptime"].as_u64().ok_or_else(unknown)? < SCHEDULED_AFTER_SECONDS {
         running.push("its first look for overdue jobs".into());
+    }
+    // Read after the running ones, so that a task that ends in between is in one of the lists.
+    // `since=` would drop the tasks that began before it.
+    let newest = read("/api2/json/nodes/localhost/tasks?limit=50").await?;
+    let now = clock?["data"]["time"].as_i64().ok_or_else(unknown)?;
+    let lately = |task: &Value| {
+        let ago =
+            task["endtime"].as_i64().map_or(0, |end| now.saturating_sub(end).saturating_abs());
+        let of_client = task["worker_type"].as_str().is_some_and(|it| OF_CLIENTS.contains(&it));
+        of_client && ago < NEXT_SNAPSHOT_WITHIN_SECONDS
+    };
+    if running.is_empty() && newest["data"].as_array().ok_or_else(unknown)?.iter().any(lately) {
+        running.push("a client's job, which may go on with its next snapshot".into());
     }
     Ok(running)
 }

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use serde_json::Value;
 use spot_backend::Method;
 use spot_backend::link::WebCall;
 use spot_model::{
@@ -57,17 +58,16 @@ pub enum PowerDevice {
         port: u16,
         user: String,
         password: Secret,
+        /// Further arguments of `ipmitool`.
+        options: Vec<String>,
     },
     Urls(Box<HttpSwitch>),
 }
 
 /// A socket, a button or a meter.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HttpSwitch {
-    pub on: Option<HttpEndpoint>,
-    /// Takes the machine's power away.
-    pub off: Option<HttpEndpoint>,
-    pub meter: Option<Meter>,
+    pub control: SwitchControl,
     /// The machine is off while the meter shows less.
     pub off_below_milliwatts: Option<u64>,
     /// The way whose BMC is in the machine behind this socket.
@@ -75,9 +75,43 @@ pub struct HttpSwitch {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Meter {
+pub enum SwitchControl {
+    Plug(SmartPlug),
+    Urls(Box<SwitchUrls>),
+}
+
+/// A socket whose commands `spot` knows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SmartPlug {
+    pub firmware: PlugFirmware,
     pub url: HttpEndpoint,
-    /// Where the watts are in the answer; without it, the answer is the number.
+    /// As the device counts: Shelly from 0, Tasmota from 1. Without it, it must have only one.
+    pub outlet: Option<u8>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PlugFirmware {
+    Tasmota,
+    /// Of the second generation or later.
+    Shelly,
+}
+
+/// Any other device, by the requests that the owner has written.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SwitchUrls {
+    pub on: Option<HttpEndpoint>,
+    /// Takes the machine's power away.
+    pub off: Option<HttpEndpoint>,
+    /// Tells whether the socket is on.
+    pub state: Option<HttpValue>,
+    pub meter: Option<HttpValue>,
+}
+
+/// One value in the answer to a request.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HttpValue {
+    pub url: HttpEndpoint,
+    /// Where it is in the answer; without it, the answer is the value.
     pub json: Option<String>,
 }
 
@@ -136,16 +170,14 @@ impl MachinesConfig {
             let addresses = match way {
                 PowerDevice::Redfish(url) => vec![url.address()],
                 PowerDevice::Ipmi { address, .. } => vec![address.clone()],
-                PowerDevice::Urls(switch) => {
-                    let meter = switch.meter.iter().map(|meter| &meter.url);
-                    switch
-                        .on
-                        .iter()
-                        .chain(&switch.off)
-                        .chain(meter)
-                        .map(HttpEndpoint::address)
-                        .collect()
-                }
+                PowerDevice::Urls(switch) => match &switch.control {
+                    SwitchControl::Plug(plug) => vec![plug.url.address()],
+                    SwitchControl::Urls(urls) => {
+                        let read = urls.state.iter().chain(&urls.meter).map(|value| &value.url);
+                        let all = urls.on.iter().chain(&urls.off).chain(read);
+                        all.map(HttpEndpoint::address).collect()
+                    }
+                },
             };
             all.extend(addresses.into_iter().map(|address| (name.as_str(), address)));
         }
@@ -169,37 +201,53 @@ impl PowerDevice {
         let switch = match self {
             PowerDevice::Redfish(_) | PowerDevice::Ipmi { .. } => {
                 let kind = PowerDeviceKind::Bmc;
-                return PowerDeviceInfo { kind, sees_off: true, measures: true };
+                return PowerDeviceInfo { kind, sees_off: true, measures: true, asks_bmc: true };
             }
             PowerDevice::Urls(switch) => switch,
         };
-        let kind = match (&switch.on, &switch.off) {
-            (Some(_), Some(_)) => PowerDeviceKind::Socket,
-            (Some(_), None) => PowerDeviceKind::Button,
-            (None, _) => PowerDeviceKind::Meter,
+        let (kind, measures) = match &switch.control {
+            SwitchControl::Plug(_) => (PowerDeviceKind::Socket, true),
+            SwitchControl::Urls(urls) => {
+                let kind = match (&urls.on, &urls.off) {
+                    (Some(_), Some(_)) => PowerDeviceKind::Socket,
+                    (Some(_), None) => PowerDeviceKind::Button,
+                    (None, _) => PowerDeviceKind::Meter,
+                };
+                (kind, urls.meter.is_some())
+            }
         };
-        let sees_off = switch.bmc.is_some() || switch.off_below_milliwatts.is_some();
-        PowerDeviceInfo { kind, sees_off, measures: switch.meter.is_some() }
+        let asks_bmc = switch.bmc.is_some();
+        let sees_off = asks_bmc || switch.off_below_milliwatts.is_some();
+        PowerDeviceInfo { kind, sees_off, measures, asks_bmc }
+    }
+
+    /// Whether a reading asks the device itself, and so shows that it answers.
+    pub fn is_readable(&self) -> bool {
+        match self {
+            PowerDevice::Redfish(_) | PowerDevice::Ipmi { .. } => true,
+            PowerDevice::Urls(switch) => match &switch.control {
+                SwitchControl::Plug(_) => true,
+                SwitchControl::Urls(urls) => urls.meter.is_some() || urls.state().is_some(),
+            },
+        }
     }
 }
 
-impl HttpSwitch {
-    /// A socket with Tasmota at `base`, by its documented commands.
-    pub fn tasmota(base: &HttpEndpoint) -> HttpSwitch {
-        let paths = ["/cm?cmnd=Power%20On", "/cm?cmnd=Power%20Off", "/cm?cmnd=Status%208"];
-        HttpSwitch::socket(base, paths, "/StatusSNS/ENERGY/Power")
-    }
-
-    /// A Shelly of the second generation or later.
-    pub fn shelly(base: &HttpEndpoint) -> HttpSwitch {
-        let (on, off) = ("/rpc/Switch.Set?id=0&on=true", "/rpc/Switch.Set?id=0&on=false");
-        HttpSwitch::socket(base, [on, off, "/rpc/Switch.GetStatus?id=0"], "/apower")
-    }
-
-    fn socket(base: &HttpEndpoint, paths: [&str; 3], json: &str) -> HttpSwitch {
-        let [on, off, url] = paths.map(|path| base.at(path));
-        let meter = Some(Meter { url, json: Some(json.to_owned()) });
-        HttpSwitch { on: Some(on), off: Some(off), meter, ..HttpSwitch::default() }
+impl SwitchUrls {
+    /// Where the state of a socket is read. For one behind Home Assistant it follows from `on`.
+    pub(super) fn state(&self) -> Option<HttpValue> {
+        let of_assistant = || {
+            let on = self.on.as_ref().filter(|_| self.off.is_some())?;
+            let path = on.path();
+            let (root, service) = path.split_once("/api/services/")?;
+            let body: Value = serde_json::from_str(on.body.as_deref()?).ok()?;
+            let entity = body["entity_id"].as_str().or(body["entity_id"][0].as_str())?;
+            // A script or a scene has a state too, but not that of a socket.
+            let switches = service.ends_with("/turn_on") && entity.starts_with("switch.");
+            let url = on.at(&format!("{root}/api/states/{entity}"));
+            switches.then(|| HttpValue { url, json: Some("/state".into()) })
+        };
+        self.state.clone().or_else(of_assistant)
     }
 }
 
@@ -224,7 +272,7 @@ impl HttpEndpoint {
         HttpEndpoint { method: Method::Post, body: Some(body.to_owned()), ..self }
     }
 
-    fn address(&self) -> String {
+    pub(super) fn address(&self) -> String {
         host_of(self.url.reveal())
     }
 
@@ -238,6 +286,7 @@ impl HttpEndpoint {
             HttpAuth::PbsToken(id, secret) => Some(format!("PBSAPIToken {id}:{}", secret.reveal())),
         };
         let (url, body) = (self.url.reveal().to_owned(), self.body.clone());
-        WebCall { to: to.to_owned(), method: self.method, url, authorization, body, limit }
+        let (to, method) = (to.to_owned(), self.method);
+        WebCall { to, method, url, authorization, referer: None, body, limit }
     }
 }

@@ -44,3 +44,20 @@ fn only_an_unbroken_row_of_readings_proves_a_machine_off() {
         );
     }
 }
+
+#[test]
+fn the_login_of_ssh_ends_before_its_command() {
+    for (run, login) in [
+        ("/usr/bin/ssh root@nas poweroff", Some("/usr/bin/ssh root@nas")),
+        (
+            "/bin/ssh -qi key -p22 nas -l me shutdown -h now",
+            Some("/bin/ssh -qi key -p22 nas -l me"),
+        ),
+        ("/bin/ssh -oBatchMode=yes nas", Some("/bin/ssh -oBatchMode=yes nas")),
+        ("/bin/ssh -i key", None),
+        ("/usr/local/bin/nas-off root@nas", None),
+    ] {
+        let words: Vec<String> = run.split(' ').map(str::to_owned).collect();
+        assert_eq!(ssh_login(&words).map(|words| words.join(" ")).as_deref(), login, "{run}");
+    }
+}

@@ -15,7 +15,7 @@ use spot_messages::{BlockCode, Text, about, ends_by, list, phrase, remedied, tex
 use spot_model::request::Move;
 use spot_model::undertaking::InFlight;
 use spot_model::{HostName, Observation, Question, RunState, Vmid};
-use spot_planner::ledger::{Entry, Ledger, PausedBy, Wants};
+use spot_planner::ledger::{AttemptKind, Entry, Ledger, PausedBy, Wants};
 use spot_planner::plan::{HostState, Plan};
 use spot_planner::reasons::{ActivePause, Blocked, GuestScope, Reason, ReasonSource};
 use spot_planner::status::{CommandState, CommandView, CommandWant, HostView};
@@ -353,6 +353,13 @@ impl TurnSnapshot<'_> {
     fn blocked(&self, one: &CommandView, calm: bool) -> Option<(&Blocked, Timestamp)> {
         if let Some(failing) =
             self.its_blocks(one).find(|blocked| blocked.code == BlockCode::WakeFailing)
+        {
+            return Some((failing, self.now));
+        }
+        let failed = self.ledger.host(&one.host).failure(AttemptKind::PowerOff);
+        let its_own = failed.is_some_and(|failed| failed.at >= one.since);
+        if let Some(failing) =
+            self.its_blocks(one).find(|blocked| its_own && blocked.code == BlockCode::StopFailing)
         {
             return Some((failing, self.now));
         }

@@ -256,7 +256,15 @@ fn may_go_off(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, case: &De
         ctx.not_before(since + settings.min_on, || blocked!("min_on", host))?;
     }
     let Some(failed) = record.failure(AttemptKind::PowerOff) else { return Ok(()) };
-    ctx.not_before(failed.until(AttemptKind::PowerOff), || blocked!("stop_failing", host))
+    // The owner may have removed the cause, so a command after the failure does not wait.
+    if sent_off_since(ctx, host, failed.at + Duration::from_millis(1)) {
+        return Ok(());
+    }
+    let why = failed.because.as_ref().filter(|_| ctx.seen.is_machine(host));
+    ctx.not_before(failed.until(AttemptKind::PowerOff), || match why {
+        Some(why) => blocked!(MACHINES, "stop_failing", host, why),
+        None => blocked!("stop_failing", host),
+    })
 }
 
 /// A host that is on for PVE's backups stays on while their schedule is unknown.

@@ -49,7 +49,7 @@ pub fn ask(ctx: &PlanContext<'_>) -> StageOutput {
         |(guest, host): (spot_model::Vmid, &HostName)| blocked!("knock_unread", host, guest);
     let mut blocked = rights::missing(ctx);
     super::ways::measure(ctx);
-    blocked.extend(super::ways::unknown_ways(ctx.policy, ctx.seen));
+    blocked.extend(super::ways::unknown_ways(ctx.policy, ctx.seen).into_iter().map(|(_, it)| it));
     blocked.extend(knock::unknown(ctx).map(unknown));
     StageOutput { blocked, ..StageOutput::default() }.and(backups(ctx))
 }

@@ -33,8 +33,7 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
     let mut hosts: Vec<_> = ctx.policy.hosts().iter().collect();
     hosts.sort_by_key(|(host, _)| !ctx.seen.is_machine(host));
     for (host, settings) in hosts {
-        let wanted = |case: &&DesiredState| case.wanted() || ways::is_cut(ctx, host);
-        let Some(case) = ctx.desired_state(host).filter(wanted) else { continue };
+        let Some(case) = ctx.desired_state(host).filter(|case| case.wanted()) else { continue };
         if case.left_alone.is_some() || left_to_owner(ctx, host) {
             continue;
         }
@@ -154,9 +153,7 @@ fn call(
     if is_outside(ctx.seen, host) {
         return up_already(ctx, host, settings, case);
     }
-    if let Err(not) = may_wake(ctx, host, settings, case)
-        && !ways::is_cut(ctx, host)
-    {
+    if let Err(not) = may_wake(ctx, host, settings, case) {
         return StageOutput::objections([&not]);
     }
     let purpose = Move::Wake(host.clone());

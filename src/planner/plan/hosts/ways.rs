@@ -2,7 +2,8 @@
 //!
 //! Each way has the host's `boot_within`. The next one gets its turn sooner if this one cannot be
 //! reached, or if a BMC or meter still shows the host off after a minute. A socket that is on
-//! already starts nothing: once the host is proven off, it is switched off and on again.
+//! already starts nothing: once the host is proven off, it is switched off. Switching it on again
+//! is not planned: the service owes it, whatever becomes of the wake.
 
 use std::time::Duration;
 
@@ -15,7 +16,7 @@ use spot_policy::{Host, Policy};
 
 use crate::plan::context::PlanContext;
 use crate::reasons::ways::{untested, usable};
-use crate::reasons::{Blocked, Facts, blocked};
+use crate::reasons::{Blocked, blocked};
 
 /// When the first packets are sent, counted from the beginning of a wake.
 pub const FIRST_PACKETS: [Duration; 5] = [
@@ -27,14 +28,14 @@ pub const FIRST_PACKETS: [Duration; 5] = [
 ];
 /// The interval of all later packets, and of the requests to a BMC or socket.
 pub const EVERY: Duration = Duration::from_secs(30);
-/// A power supply notices the loss of its mains within this time.
-const CUT_FOR: Duration = Duration::from_secs(15);
 /// How often BMCs and meters are read during a wake …
 const READ_EVERY: Duration = Duration::from_secs(10);
 /// … and how long their reading counts.
 const READING_COUNTS: Duration = Duration::from_secs(20);
 /// How often a meter is read for the energy that a host uses …
 const MEASURED_EVERY: Duration = Duration::from_secs(25);
+/// … or a BMC, which writes every login to its log, …
+const BMC_MEASURED_EVERY: Duration = Duration::from_secs(240);
 /// … and how long its figure stands without a newer one.
 pub const MEASURED_FOR: Duration = Duration::from_secs(600);
 
@@ -66,7 +67,7 @@ pub fn next(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWake
     let following = ways.iter().find(|way| tried.iter().all(|tried| tried.way != ***way));
     let send = |way: &str, cut| NextWakeAction::Send(request(host, settings, way, cut));
     let pass_on = || following.map_or(NextWakeAction::Exhausted, |way| send(way, false));
-    let Some(now) = tried.last().filter(|now| now.is_cut() || ways.contains(&&now.way)) else {
+    let Some(now) = tried.last().filter(|now| ways.contains(&&now.way)) else {
         return pass_on();
     };
     let kind = ctx.seen.ways.get(&now.way).map(|seen| seen.kind);
@@ -85,24 +86,26 @@ pub fn next(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWake
         now.cut.is_none() && kind == Some(PowerDeviceKind::Socket) && sees_off(&&&now.way);
     let failed = unreached || in_vain && !off.is_empty() && !may_cut;
     let over = !ctx.waits_until(now.cut.unwrap_or(now.since) + settings.boot_within);
-    // A socket that was switched off is never given up: the request is repeated until it is on
-    // again.
-    if !now.is_cut() && (over || failed && following.is_some()) {
+    if over || failed && following.is_some() {
         return pass_on();
     }
+    if ctx.ledger.cut_sockets.contains(&now.way) {
+        return NextWakeAction::Wait;
+    }
     let last = open.and_then(|open| open.last_wake_round).unwrap_or(now.since);
-    match pause(now, kind) {
+    let still_off = ctx.seen.power(&now.way, READING_COUNTS).is_some_and(|it| it.off_for.is_some());
+    match pause(now, kind, still_off) {
         Some(pause) if !ctx.waits_until(last + pause) => send(&now.way, false),
         Some(_) | None => NextWakeAction::Wait,
     }
 }
 
 /// The pause before a way is asked again; `None` if it is not.
-fn pause(tried: &WakeAttempt, kind: Option<PowerDeviceKind>) -> Option<Duration> {
+fn pause(tried: &WakeAttempt, kind: Option<PowerDeviceKind>, still_off: bool) -> Option<Duration> {
     match kind {
-        _ if tried.is_cut() => Some(CUT_FOR),
         None => Some(pause_after(tried.rounds)),
-        Some(PowerDeviceKind::Bmc | PowerDeviceKind::Socket) => Some(EVERY),
+        Some(PowerDeviceKind::Bmc) => (tried.accepted_at.is_none() || still_off).then_some(EVERY),
+        Some(PowerDeviceKind::Socket) => tried.accepted_at.is_none().then_some(EVERY),
         Some(PowerDeviceKind::Button | PowerDeviceKind::Meter) => {
             (tried.rounds == tried.undelivered).then_some(EVERY)
         }
@@ -121,36 +124,35 @@ fn shows_off(ctx: &PlanContext<'_>, way: &str) -> bool {
     ctx.seen.power(way, READING_COUNTS).is_some_and(|power| power.proves_off())
 }
 
-/// Whether a wake has switched the socket of `host` off. It is switched on again even if the reason
-/// has ended meanwhile: without it, not even the power button works.
-pub fn is_cut(facts: &Facts<'_>, host: &HostName) -> bool {
-    let open = facts.ledger.waking(host);
-    open.and_then(|open| open.ways.last()).is_some_and(WakeAttempt::is_cut)
-}
-
 /// Reads the meters that the policy names.
 pub fn measure(ctx: &PlanContext<'_>) {
-    let named = ctx.policy.hosts().values().filter_map(|settings| settings.watts.from.as_ref());
-    named
-        .filter(|way| measures(ctx.seen, way))
-        .for_each(|way| ctx.ask_every(Question::Power(way.clone()), MEASURED_EVERY));
+    for (host, settings) in ctx.policy.hosts() {
+        let Some(way) = settings.watts.from.as_ref().filter(|way| measures(ctx.seen, way)) else {
+            continue;
+        };
+        let bmc = ctx.seen.ways.get(way).is_some_and(|way| way.asks_bmc);
+        // The draw changes most when the host has just gone on or off.
+        let steady = ctx.ledger.host(host).since.is_none_or(|at| at + BMC_MEASURED_EVERY < ctx.now);
+        let every = if bmc && steady { BMC_MEASURED_EVERY } else { MEASURED_EVERY };
+        ctx.ask_every(Question::Power(way.clone()), every);
+    }
 }
 
 fn measures(seen: &Observation, way: &str) -> bool {
     seen.ways.get(way).is_some_and(|way| way.measures)
 }
 
-/// The ways that a policy names, and `spot.yaml` does not.
-pub fn unknown_ways(policy: &Policy, seen: &Observation) -> Vec<Blocked> {
+/// The ways that a policy names, and `spot.yaml` does not, each with its block.
+pub fn unknown_ways<'p>(policy: &'p Policy, seen: &Observation) -> Vec<(&'p String, Blocked)> {
     let mut blocked = Vec::new();
     for (host, settings) in policy.hosts() {
         let switches =
             |way: &str| seen.ways.get(way).is_some_and(|way| way.kind != PowerDeviceKind::Meter);
         for way in settings.wake.by.iter().filter(|way| *way != PACKET && !switches(way)) {
-            blocked.push(blocked!(MACHINES, "way_unknown", host, way));
+            blocked.push((way, blocked!(MACHINES, "way_unknown", host, way)));
         }
         if let Some(way) = settings.watts.from.as_ref().filter(|way| !measures(seen, way)) {
-            blocked.push(blocked!(MACHINES, "way_unknown/meter", host, way));
+            blocked.push((way, blocked!(MACHINES, "way_unknown/meter", host, way)));
         }
     }
     blocked

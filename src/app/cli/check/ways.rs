@@ -1,0 +1,35 @@
+//! Compares the ways that the policies name with those of `spot.yaml`; no device is asked.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_messages::phrase;
+use spot_model::{Moment, Observation, PACKET};
+use spot_planner::plan::unknown_ways;
+use spot_planner::reasons::Blocked;
+use spot_policy::Policy;
+use spot_policy::text::{Diagnostic, SourceMarks};
+use spot_yaml::reader::nearest;
+
+use crate::io::machines::MachinesConfig;
+
+/// A warning for each way that `spot.yaml` lacks, at its host.
+pub fn warnings_of(
+    policy: &Policy,
+    marks: &SourceMarks,
+    setup: &MachinesConfig,
+) -> Vec<Diagnostic> {
+    let mut seen =
+        Observation::blank(Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO });
+    setup.describe(&mut seen);
+    let warning = |(way, unknown): (&String, Blocked)| {
+        let known = setup.ways.keys().map(String::as_str).chain([PACKET]);
+        let help = match nearest(way, known) {
+            _ if way.contains(',') => phrase!(MACHINES, "way_unknown/list", way),
+            Some(near) if near != way => phrase!(MACHINES, "way_unknown/near", near),
+            Some(_) | None => unknown.remedy.into(),
+        };
+        Some(marks.hosts.get(unknown.host.as_ref()?)?.warning(unknown.sentence, help))
+    };
+    unknown_ways(policy, &seen).into_iter().filter_map(warning).collect()
+}

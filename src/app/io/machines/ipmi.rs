@@ -1,0 +1,65 @@
+//! A BMC that speaks IPMI, through `ipmitool`, which gets the password in its environment.
+
+use std::time::Duration;
+
+use spot_backend::link::{MachineLink, Program};
+use spot_pve::Secret;
+
+use super::{shutdown, web};
+
+/// Enough for a login whose every step needs its second try.
+const LIMIT: Duration = Duration::from_secs(30);
+/// An operator may switch on, and so the user need not be an administrator. Each packet gets two
+/// tries of some seconds, because checking a password takes some BMCs more than one.
+const OPTIONS: [&str; 8] = ["-I", "lanplus", "-L", "OPERATOR", "-N", "3", "-R", "2"];
+
+pub struct IpmiBmc<'a, L> {
+    pub link: &'a L,
+    pub name: &'a str,
+    pub address: &'a str,
+    pub port: u16,
+    pub user: &'a str,
+    pub password: &'a Secret,
+    /// The owner's; they come last, and so replace the usual ones.
+    pub options: &'a [String],
+}
+
+impl<L: MachineLink> IpmiBmc<'_, L> {
+    /// Whether the machine is off; and its milliwatts, if they are wanted and measured.
+    pub async fn read(&self, with_watts: bool) -> Result<(bool, Option<u64>), String> {
+        let off = match self.run("chassis power status").await?.trim() {
+            "Chassis Power is off" => true,
+            "Chassis Power is on" => false,
+            _ => return Err(format!("{} shows no power state", self.name)),
+        };
+        Ok((off, if with_watts { self.milliwatts().await } else { None }))
+    }
+
+    pub async fn switch_on(&self) -> Result<(), String> {
+        self.run("chassis power on").await.map(drop)
+    }
+
+    /// Many BMCs have no DCMI, and so no watts.
+    async fn milliwatts(&self) -> Option<u64> {
+        let report = self.run("dcmi power reading").await.ok()?;
+        let mut lines = report.lines().map(str::trim);
+        let line = lines.find_map(|line| line.strip_prefix("Instantaneous power reading:"))?;
+        let watts = line.split_whitespace().next().filter(|_| !report.contains("deactivated"))?;
+        web::milliwatts(&watts.into())
+    }
+
+    async fn run(&self, command: &str) -> Result<String, String> {
+        let port = self.port.to_string();
+        let login = ["-H", self.address, "-p", &port, "-U", self.user, "-E"];
+        let own = self.options.iter().map(String::as_str);
+        let words = ["ipmitool"].into_iter().chain(OPTIONS).chain(login).chain(own);
+        let words = words.chain(command.split(' ')).map(str::to_owned).collect();
+        let environment = vec![("IPMI_PASSWORD", self.password.reveal().to_owned())];
+        let ran = self.link.run(Program { words, environment, limit: LIMIT }).await;
+        let ran = ran.map_err(|fault| fault.to_string())?;
+        match ran.code {
+            Some(0) => Ok(ran.output),
+            _ => Err(shutdown::failure("ipmitool", self.options, &ran)),
+        }
+    }
+}

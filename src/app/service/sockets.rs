@@ -1,0 +1,118 @@
+//! Switches on again every socket that a wake has switched off.
+//!
+//! This needs no wake, no policy, no journal that can be written and no sound wall clock, and the
+//! safety check is not asked: giving power back harms nothing.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use spot_backend::Backend;
+use spot_model::machine::CUT_FOR;
+use spot_model::undertaking::RequestId;
+use spot_model::{HostName, Observation};
+use spot_planner::ledger::Entry;
+use spot_planner::reasons::{Blocked, blocked};
+use spot_planner::status::plain;
+
+use super::turn::TurnResult;
+use super::{Service, execute};
+
+/// Home Assistant may show the new state a moment late, so the first failure is no fault yet.
+const AGAIN_SOON: Duration = Duration::from_secs(3);
+/// The pause after every further failure. It is never given up.
+const AGAIN_AFTER: Duration = Duration::from_secs(15);
+
+/// By the request that switched each off.
+#[derive(Default)]
+pub(super) struct OwedSockets(BTreeMap<RequestId, OwedSocket>);
+
+struct OwedSocket {
+    host: HostName,
+    way: String,
+    /// The monotonic time of the next attempt.
+    due: Duration,
+    stage: Restoring,
+}
+
+#[derive(PartialEq, Eq)]
+enum Restoring {
+    Untried,
+    FailedOnce,
+    Failing(String),
+    /// It is on, and the journal does not say so yet.
+    Done,
+}
+
+impl OwedSockets {
+    /// The entries for those that are on again.
+    pub fn restored(&self) -> Vec<Entry> {
+        let done = self.0.values().filter(|owed| owed.stage == Restoring::Done);
+        done.map(|it| Entry::SocketRestored { host: it.host.clone(), way: it.way.clone() })
+            .collect()
+    }
+}
+
+impl<S: Backend> Service<S> {
+    /// Begins a turn. A socket that an earlier service has left off is due at once.
+    pub(super) async fn restore_due_sockets(&mut self) {
+        self.note_cut_sockets(Duration::ZERO);
+        self.restore_sockets(self.backend.now().monotonic).await;
+    }
+
+    /// Before an orderly stop ends, no socket waits for its time.
+    pub(super) async fn restore_all_sockets(&mut self) {
+        self.note_cut_sockets(Duration::ZERO);
+        for _attempt in 0..2 {
+            self.restore_sockets(Duration::MAX).await;
+        }
+    }
+
+    /// Ends a turn: the time without power counts from the socket's answer, which has come by now.
+    /// Every socket that should be on and is not is named first in the status.
+    pub(super) fn await_sockets(&mut self, seen: &Observation, turn: &mut TurnResult) {
+        self.note_cut_sockets(CUT_FOR);
+        let now = self.backend.now().monotonic;
+        for owed in self.sockets.0.values().filter(|owed| owed.stage != Restoring::Done) {
+            turn.pace = turn.pace.min(owed.due.saturating_sub(now));
+            if let Restoring::Failing(why) = &owed.stage {
+                let blocked = blocked!("socket_off", host = owed.host, way = owed.way, why);
+                // The blocks of a host that is no longer known would be shown nowhere.
+                let host = blocked.host.clone().filter(|host| seen.hosts.contains_key(host));
+                turn.plan.blocked.insert(0, Blocked { host, ..blocked });
+            }
+        }
+    }
+
+    /// Follows the ledger; a socket that is new in it is due `after` this time.
+    fn note_cut_sockets(&mut self, after: Duration) {
+        let (cut, owed) = (&self.store.ledger().cut_sockets, &mut self.sockets.0);
+        owed.retain(|request, _| cut.iter().any(|(_, socket)| socket.cut_by == *request));
+        for (way, socket) in cut.iter() {
+            owed.entry(socket.cut_by).or_insert_with(|| OwedSocket {
+                host: socket.host.clone(),
+                way: way.clone(),
+                due: self.backend.now().monotonic + after,
+                stage: Restoring::Untried,
+            });
+        }
+    }
+
+    async fn restore_sockets(&mut self, due_by: Duration) {
+        let waiting = self.sockets.0.values_mut().filter(|owed| owed.stage != Restoring::Done);
+        for owed in waiting.filter(|owed| owed.due <= due_by) {
+            let restored = execute::restore_power(&owed.host, &owed.way, &self.backend).await;
+            let (stage, pause) = match restored {
+                Ok(()) => (Restoring::Done, Duration::ZERO),
+                Err(_) if owed.stage == Restoring::Untried => (Restoring::FailedOnce, AGAIN_SOON),
+                Err(why) => (Restoring::Failing(why), AGAIN_AFTER),
+            };
+            if let Restoring::Failing(why) = &stage
+                && stage != owed.stage
+            {
+                let blocked = blocked!("socket_off", host = owed.host, way = owed.way, why);
+                tracing::error!("{}", plain(&blocked.sentence));
+            }
+            (owed.stage, owed.due) = (stage, self.backend.now().monotonic + pause);
+        }
+    }
+}
