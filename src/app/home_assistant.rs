@@ -22,10 +22,10 @@ use discovery::{HOSTS, Topics};
 use jiff::tz::TimeZone;
 use rumqttc::{AsyncClient, Event, EventLoop, LastWill, MqttOptions, Packet, Publish, QoS};
 use spot_planner::status::{LocalClock, Published, plain};
-use spot_pve::Secret;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
 
+use crate::io::Secret;
 use crate::service::{Command, CommandReply, Submission};
 
 /// The pause after each failed attempt; the last one repeats.

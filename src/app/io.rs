@@ -9,3 +9,5 @@ pub mod policy_source;
 pub mod process;
 pub mod signals;
 pub mod wol;
+
+pub use spot_pve::Secret;

@@ -58,10 +58,10 @@ pub use metrics::{CountersFn, ProcessCounters};
 pub use socket::{bind, bind_when_available};
 use spot_messages::{advice, phrase};
 use spot_planner::status::{ClusterHistory, Published, ServiceTrouble};
-use spot_pve::Secret;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::{Semaphore, mpsc, watch};
 
+use crate::io::Secret;
 use crate::service::{HistorySearch, SearchResults, Submission};
 
 /// The time limit of an answer; requests to `spot` wait for a turn.

@@ -8,10 +8,10 @@ use std::time::Duration;
 use http::header::{AUTHORIZATION, CONTENT_TYPE, HeaderValue, LOCATION};
 use spot_messages::advice;
 use spot_planner::status::ServiceTrouble;
-use spot_pve::Secret;
 use url::{Host, Url};
 
 use super::{ControlError, ServerEnvelope, ServerMessage};
+use crate::io::Secret;
 use crate::io::http::{Proxy, USER_AGENT, cause, client};
 
 const CONNECTS_WITHIN: Duration = Duration::from_secs(10);

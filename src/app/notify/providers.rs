@@ -14,9 +14,9 @@ use lettre::{AsyncSmtpTransport, AsyncTransport, Tokio1Executor};
 use ring::digest;
 use serde_json::json;
 use spot_backend::connection_error::describe;
-use spot_pve::Secret;
 
 use super::{Notice, Severity};
+use crate::io::Secret;
 use crate::io::http::{Proxy, USER_AGENT, cause, client};
 
 /// The time limit of a request, which no channel needs in full.

@@ -3,11 +3,11 @@
 
 use serde_json::{Value, json};
 use spot_planner::status::{BlockView, PolicyView, ServiceTrouble, Status};
-use spot_pve::Secret;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
 
 use super::*;
+use crate::io::Secret;
 
 const BEGAN: i64 = 1_763_892_000;
 

@@ -14,9 +14,9 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use ring::digest;
 use ring::rand::{SecureRandom, SystemRandom};
-use spot_pve::Secret;
 use tokio::time::Instant;
 
+use crate::io::Secret;
 use crate::io::address::Address;
 
 /// The cookie's name.

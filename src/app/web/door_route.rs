@@ -14,11 +14,11 @@ use maud::{DOCTYPE, Markup, html};
 use serde::Deserialize;
 use spot_messages::{ModeCode, phrase};
 use spot_planner::status::{DoorState, about, plain};
-use spot_pve::Secret;
 
 use super::doors::{DoorOutcome, Doors, WAITS_AT_MOST};
 use super::page::PageContext;
 use super::{Web, auth, buttons};
+use crate::io::Secret;
 
 /// How often the waiting page reloads. That does not trigger a turn.
 const COMES_BACK_SECONDS: u64 = 3;

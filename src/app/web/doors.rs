@@ -7,12 +7,12 @@ use std::time::Duration;
 
 use spot_model::door::DoorCheck;
 use spot_planner::status::{DoorState, DoorView, Published};
-use spot_pve::Secret;
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 
 use super::auth;
 use super::probe::{self, DoorProbe};
+use crate::io::Secret;
 use crate::service::DoorVisits;
 
 /// The longest wait of a client.

@@ -12,11 +12,11 @@ use axum::response::{IntoResponse, Response};
 use serde::Serialize;
 use spot_messages::{advice, phrase};
 use spot_planner::status::ServiceTrouble;
-use spot_pve::Secret;
 use tokio::time::Instant;
 
 use super::Api;
 use crate::control::{ClientMessage, ServerEnvelope, ServerMessage, VERSION};
+use crate::io::Secret;
 use crate::web::{PeerAddress, Web, auth};
 
 /// Wrong tokens are logged this often at most, so that they cannot fill the log.
