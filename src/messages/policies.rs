@@ -108,6 +108,16 @@ pub const ROWS: &[Row] = &[
     ),
     ("ahead/past", "this window of {day} is over", "remove it, or correct its year"),
     (
+        "window/comment",
+        "`{place}` after a blank is a comment, so this means every week",
+        "write `{text}{place}`; if it is meant as a comment, put a blank after the `#`",
+    ),
+    (
+        "except/unused",
+        "this file has no windows of policies or guests, so `except` has no effect",
+        "write it at the top of each file whose windows it is meant for",
+    ),
+    (
         "window/week",
         "in some months the day of `to` comes before that of `from`, and the window stays open for {longest}",
         "leave out the `#` in `to`: the first such day after `from` closes it",

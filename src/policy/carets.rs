@@ -83,7 +83,11 @@ fn group<'a>(fault: &'a Diagnostic, file: Option<&'a PolicyFile>) -> Group<'a> {
             group.element(origin.line(fault.line).char_column(fault.column))
         }
     };
-    group.element(Level::HELP.message(fault.help.as_str()))
+    if fault.help.is_empty() {
+        group
+    } else {
+        group.element(Level::HELP.message(fault.help.as_str()))
+    }
 }
 
 /// The first line of the fault, and the range within it.

@@ -8,16 +8,24 @@ use std::time::Duration;
 
 use spot_yaml::yaml::brief;
 
-use super::keys::{Notation, value};
+use super::keys::Notation;
 use super::patterns::defined;
-use super::scalars::{ValueError, fault};
+use super::scalars::{ValueError, decimal, fault};
 use crate::describe::{Describe, length};
 
-pub(crate) const FORM: &str =
+const FORM: &str =
     "write a signal of spot.yaml, a comparison and a value: `builds > 0` or `mains = battery`";
 
-pub(super) const CONDITION: Notation<Condition> =
-    value!(defined("condition"), FORM, Condition::read);
+pub(super) const CONDITION: Notation<Condition> = Notation {
+    schema: || defined("condition"),
+    read: |reader, at, _| {
+        let condition = reader.value(at, FORM, Condition::read)?;
+        if let Some(ValueError { message, help }) = condition.doubt() {
+            reader.warning(&at.place(), message, help);
+        }
+        Some(condition)
+    },
+};
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Condition {
@@ -114,11 +122,8 @@ impl Condition {
         }
         if comparison.orders() && number(value).is_none() {
             let sign = comparison.sign();
-            let point = value.replacen(',', ".", 1);
-            let help = match number(&point) {
-                Some(_) => format!("write `{signal} {sign} {point}`"),
-                None => format!("write a number without a unit: `{signal} {sign} 10`"),
-            };
+            let help = number_meant(&format!("{signal} {sign}"), value)
+                .unwrap_or_else(|| format!("write a number, such as `{signal} {sign} 10`"));
             let message = format!("`{}` is no number, and `{sign}` compares numbers", brief(value));
             return fault(message, help);
         }
@@ -128,6 +133,20 @@ impl Condition {
             value: value.to_owned(),
             lasts: None,
         })
+    }
+
+    /// A warning if the value is compared as a text that its source will hardly send.
+    fn doubt(&self) -> Option<ValueError> {
+        let left = format!("{} {}", self.signal, self.comparison.sign());
+        let value = brief(&self.value);
+        let bare = value.trim_matches(['"', '\'']);
+        if bare != value {
+            let message = format!("the quotes in `{value}` are compared, too");
+            return Some(ValueError { message, help: format!("write `{left} {bare}`") });
+        }
+        let help = number_meant(&left, &value).filter(|_| number(&self.value).is_none())?;
+        let message = format!("`{value}` is no number, so it is compared as a text");
+        Some(ValueError { message, help })
     }
 
     /// Whether the condition holds for this value; `None` if the values cannot be compared.
@@ -165,6 +184,30 @@ impl Condition {
         }
         samples.iter().all(|one| self.holds(one) != Some(true) || other.holds(one) == Some(true))
     }
+}
+
+/// What to write for a number with a comma or a unit; `left` is the signal with its operator.
+fn number_meant(left: &str, value: &str) -> Option<String> {
+    let figure = |c: char| c.is_ascii_digit() || matches!(c, '.' | ',' | '-');
+    let (figures, unit) = value.split_at(value.find(|c| !figure(c)).unwrap_or(value.len()));
+    // `12:30` is a time, and no number with a unit.
+    if unit.contains(|c: char| c.is_ascii_digit()) {
+        return None;
+    }
+    let (whole, point) = (figures.replace(',', ""), figures.replace(',', "."));
+    let meant = match decimal(figures) {
+        Some(plain) => vec![plain],
+        // In `1.500,5` the comma is the decimal sign.
+        None if figures.rfind(',') > figures.rfind('.') && figures.contains('.') => {
+            vec![figures.replace('.', "").replace(',', ".")]
+        }
+        None => vec![whole, point],
+    };
+    let meant = meant.iter().filter(|one| number(one).is_some());
+    let meant: Vec<String> = meant.map(|one| format!("`{left} {one}`")).collect();
+    let unit =
+        if unit.is_empty() { "" } else { ": the number as the source sends it, without a unit" };
+    (!meant.is_empty()).then(|| format!("write {}{unit}", meant.join(" or ")))
 }
 
 /// A plain decimal number, as in JSON.
@@ -212,6 +255,10 @@ mod tests {
             ("builds >", "compares with nothing", "`builds > 0`"),
             ("price < 0,18", "is no number", "write `price < 0.18`"),
             ("price < 18 ct", "is no number", "without a unit"),
+            ("charge < 60%", "is no number", "write `charge < 60`: the number as the source"),
+            ("sun > 1,500", "is no number", "write `sun > 1500` or `sun > 1.500`"),
+            ("sun > 1,500,000", "is no number", "write `sun > 1500000`"),
+            ("sun > 1.500,5", "is no number", "write `sun > 1500.5`"),
             ("mains < battery", "is no number", "`mains < 10`"),
             ("builds > 0 and price < 1", "more than once", "one policy for each"),
             ("0 < builds < 9", "more than once", "one policy for each"),

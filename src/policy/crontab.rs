@@ -6,7 +6,8 @@
 //! explains what the crate refuses. It also searches the resulting sets. The search is limited by a
 //! date and ignores time zones, so clock changes cannot affect it.
 //!
-//! Beyond crontab, `Sat#1` is the first Saturday of a month, and a date is a set of one time.
+//! Beyond crontab, `Sat#1` is the first Saturday of a month, and a date is a set of one time. A
+//! calendar event of PVE with a time of day, such as `mon..fri 07:30`, is translated.
 
 mod date;
 mod nth;
@@ -56,8 +57,13 @@ impl FromStr for Crontab {
         if let Some(date) = date::read(text) {
             return date.map(Crontab::at);
         }
+        if let Some(cron) = dialects::pve_event(text) {
+            return plain(&cron);
+        }
+        let valid =
+            |text: &str| date::read(text).map_or_else(|| plain(text).is_ok(), |it| it.is_ok());
         plain(text).map_err(|fault| {
-            let meant = dialects::readings(text).into_iter().find(|one| plain(&one.cron).is_ok());
+            let meant = dialects::readings(text).into_iter().find(|one| valid(&one.cron));
             meant.map_or(fault, |dialects::Suggestion { message, cron }| CronError {
                 message,
                 help: format!("write `{cron}`"),
@@ -582,6 +588,13 @@ mod tests {
             ("0 8 1 Jan-3,12 *", "0 8 1 1-3,dec *"),
             ("0 8 * * Mon-5", "0 8 * * 1-Fri"),
             ("5-59/15 8 * * *", "5,20,35,50 8 * * *"),
+            ("30 7 * * Mon-Fri", "Mon-Fri 07:30"),
+            ("0 8 * * Mon-Fri", "mon..fri 08:00"),
+            ("30 9 * * Sat,Sun", "Sat,Sun *-*-* 09:30:00"),
+            ("0 2 1 * *", "*-*-1 02:00"),
+            ("*/15 8-17 * * *", "8..17:0/15"),
+            ("5 8 * * *", "08:05"),
+            ("0 9 * * Sat#1", "Sat#1 09:00"),
         ] {
             assert_eq!(read(one), read(other), "{one} | {other}");
         }
@@ -608,7 +621,6 @@ mod tests {
             ("0 8 * * Mo", "`Mo` does not fit the field for the day of the week"),
             ("@daily", "write `0 0 * * *`"),
             ("0 0 8 * * * 2027", "seven fields"),
-            ("08:05", "write `5 8 * * *`"),
             ("8 pm", "write `0 20 * * *`"),
             (
                 "0 8 * * 1-5 /usr/bin/wakeonlan a8:a1:59:00:00:02",
@@ -628,10 +640,19 @@ mod tests {
             ("CRON_TZ=Asia/Tokyo 0 8 * * *", "under `timezone`; write `0 8 * * *`"),
             ("cron(0 8 ? * MON-FRI *)", "write `0 8 ? * MON-FRI`"),
             ("0 0 8 ? * MON-FRI 2027", "years are not accepted; write `0 0 8 ? * MON-FRI`"),
-            ("mon..fri 08:00", "write `0 8 * * Mon-Fri`"),
-            ("Sat,Sun *-*-* 09:30:00", "write `30 9 * * Sat,Sun`"),
-            ("*-*-1 02:00", "write `0 2 1 * *`"),
-            ("8..17:0/15", "write `*/15 8-17 * * *`"),
+            ("mon..fri", "write `0 0 * * Mon-Fri`"),
+            ("Mo-Fr 08:00", "write `0 8 * * Mon-Fri`"),
+            ("Mon Wed 08:00", "instead of five or six"),
+            ("Sat 2026-12-26 08:00", "instead of five or six"),
+            ("Sat *-*-1..7 02:30", "and `Sat#1`"),
+            ("Fri-Mon 08:00", "`Fri-Sat,Sun-Mon`"),
+            ("Mon 25:00", "`25` does not fit the field for the hour"),
+            ("first saturday", "write `0 9 * * Sat#1`"),
+            ("last Friday of the month at 6 pm", "write `0 18 * * Fri#L`"),
+            ("every Sunday at 7:30", "write `30 7 * * Sun`"),
+            ("weekdays 8:00", "write `0 8 * * Mon-Fri`"),
+            ("31 Dec 2026 20:00", "write `2026-12-31 20:00`"),
+            ("December 31st, 2026 8 pm", "write `2026-12-31 20:00`"),
             ("weekly", "write `0 0 * * Mon`"),
             ("58 11", "five fields"),
             ("0 8 * * Mo-Fr", "write `Mon`"),

@@ -1,8 +1,11 @@
 //! Recognises the syntax of other schedulers and suggests a cron expression: crontab lines with
 //! their command, calendar events of systemd and PVE, Quartz with its year, `@daily`.
 //!
-//! None of it is accepted; the error names the syntax and the expression to write instead. The
-//! caller must check that the suggestion is valid.
+//! Only calendar events with a time of day are accepted, because PVE's own jobs use them. For all
+//! others the error names the syntax and the expression to write instead. The caller must check
+//! that the suggestion is valid.
+
+mod in_words;
 
 use spot_yaml::reader::nearest;
 use spot_yaml::yaml::brief;
@@ -39,10 +42,33 @@ pub(super) fn readings(text: &str) -> Vec<Suggestion> {
             format!("`{shown}` is a calendar event of systemd or PVE, not a cron expression"),
             calendar_event(&words),
         ),
+        meant(format!("`{shown}` is a schedule in words"), in_words::schedule(quoted, weekday)),
+        meant(format!("`{shown}` is a date in words"), in_words::date(quoted)),
     ]
     .into_iter()
     .flatten()
     .collect()
+}
+
+/// The cron expression of a calendar event that can mean only one thing: days of the week in
+/// English, if any, and a time with a colon.
+pub(super) fn pve_event(text: &str) -> Option<String> {
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let (time, before) = words.split_last()?;
+    let english = |days: &str| {
+        let mut names = days.split(|c: char| !c.is_alphabetic()).filter(|name| name.len() > 1);
+        let begins = |day: &str, name: &str| name.to_lowercase().starts_with(&day.to_lowercase());
+        named_days(days).is_some()
+            && names.all(|name| weekday(name).is_some_and(|day| begins(day, name)))
+    };
+    let every_year = |date: &str| date.starts_with("*-");
+    let fits = match before {
+        [] => true,
+        [one] => english(one) || every_year(one),
+        [days, date] => english(days) && every_year(date),
+        _ => false,
+    };
+    (fits && (1..=2).contains(&time.matches(':').count())).then(|| calendar_event(&words))?
 }
 
 /// Joins `Mon - Fri` or `Mon, Wed` into one field.
@@ -109,6 +135,14 @@ fn calendar_event(words: &[&str]) -> Option<String> {
     let mut weekdays = "*".to_owned();
     let (mut month, mut day) = ("*".to_owned(), "*".to_owned());
     let (mut hour, mut minute) = ("0".to_owned(), "0".to_owned());
+    // A part that is given twice, or a year, would be lost in the translation.
+    let count = |is: fn(&str) -> bool| words.iter().filter(|word| is(word)).count();
+    if count(|word| named_days(word).is_some()) > 1
+        || count(|word| word.contains(':')) > 1
+        || count(|word| word.matches('-').count() > 1 && word.starts_with(char::is_numeric)) > 0
+    {
+        return None;
+    }
     for word in words {
         if let Some(named) = named_days(word) {
             weekdays = named;
@@ -130,6 +164,9 @@ fn calendar_event(words: &[&str]) -> Option<String> {
 /// Converts `mon..fri,sun` to `Mon-Fri,Sun`.
 fn named_days(word: &str) -> Option<String> {
     let range = |part: &str| {
+        if let Some((day, place)) = part.split_once('#') {
+            return Some(format!("{}#{place}", weekday(day)?));
+        }
         let ends: Option<Vec<&str>> =
             part.split("..").flat_map(|one| one.split('-')).map(weekday).collect();
         ends.filter(|ends| ends.len() <= 2).map(|ends| ends.join("-"))

@@ -16,6 +16,7 @@ pub(crate) struct ParseContext {
     pub zone: Option<TimeZone>,
     /// The missing time zone has been reported.
     warned: bool,
+    /// Those of the file, and of the policy being read.
     pub except: Vec<Except>,
     /// The number of windows in the file.
     pub windows: usize,

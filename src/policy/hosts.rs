@@ -69,7 +69,7 @@ section! {
         "busy_while" busy_while: Vec<String> = CHECKS, Vec::new();
         /// What it provides to others: a storage, or the QDevice's server.
         "serves" serves: Vec<Serves> = SERVES, Vec::new();
-        /// What it draws: figures for estimates, or the way of `spot.yaml` that measures it.
+        /// What it draws: one figure for when it is on, such as `45`, or the keys below.
         "watts" watts: PowerModel = WATTS, PowerModel::default();
     }
 }
@@ -617,9 +617,17 @@ const WATTS: Notation<PowerModel> = Notation {
         let figures = json!(["off", "idle", "busy"]);
         let together = json!({"off": figures, "idle": figures, "busy": figures});
         let some = with(Drawn::schema(), "minProperties", json!(1));
-        with(some, "dependentRequired", together)
+        let or_one = with(some, "type", json!(["object", "number"]));
+        with(with(or_one, "minimum", json!(0)), "dependentRequired", together)
     },
     read: |reader, at, frame| {
+        if let Value::Scalar { .. } = at.node.value {
+            let on = (POWER.read)(reader, at, frame)?;
+            return Some(PowerModel {
+                figures: Some(Watts { off: 0.0, idle: on, busy: on }),
+                from: None,
+            });
+        }
         let before = reader.errors();
         let fields = reader.fields(at, Drawn::KEYS)?;
         let Drawn { off, idle, busy, from } = Drawn::take(reader, &fields, frame);

@@ -121,6 +121,8 @@ fn cron() -> Value {
     let clock = r"([01]?[0-9]|2[0-3])(:[0-5]?[0-9]){1,2}|24:00(:00)?";
     let half = r"(0?[1-9]|1[0-2])(:[0-5]?[0-9]){0,2}\s*[AaPp][Mm]";
     let once = format!(r"^\s*(19|2[0-9])[0-9]{{2}}-{DAY}(T|,? +)({clock}|{half})\s*$");
+    let days = format!(r"({weekdays})((-|\.\.)({weekdays})|#[1-5Ll])?");
+    let event = format!(r"^\s*({days}(,{days})*\s+)?([01]?[0-9]|2[0-3]):[0-5]?[0-9](:00)?\s*$");
     let whole = |day: &str, weekday: &str| {
         json!({"pattern":
             format!(r"^\s*({minute}\s+)?{minute}\s+{hour}\s+{day}\s+{month}\s+{weekday}\s*$")})
@@ -131,8 +133,8 @@ fn cron() -> Value {
                         such as `0 8 * * Mon-Fri`; or six with the seconds first. Set the day of \
                         the month or the day of the week, not both. `Sat#1` is the first \
                         Saturday of a month, `Fri#L` the last Friday. Or one date with its time: \
-                        `2026-12-24 18:00`.",
-        "anyOf": [whole(any, &weekday), whole(&day, any), {"pattern": once}],
+                        `2026-12-24 18:00`. Or days and a time as in PVE's jobs: `Mon-Fri 07:30`.",
+        "anyOf": [whole(any, &weekday), whole(&day, any), {"pattern": once}, {"pattern": event}],
     })
 }
 
@@ -165,6 +167,11 @@ mod tests {
             ("2026-12-24T18:00:30", true),
             ("2026-12-24 6:30 pm", true),
             ("2026-12-31 24:00", true),
+            ("Mon-Fri 07:30", true),
+            ("mon..wed,Sat#1 7:30", true),
+            ("22:00", true),
+            ("Mon Wed 07:30", false),
+            ("Mon-Fri", false),
             ("2026-12-24", false),
             ("2026-12-24 24:30", false),
             ("2026-11-31 18:00", false),

@@ -5,7 +5,7 @@ use std::time::Duration;
 use serde_json::json;
 use spot_yaml::yaml::Value;
 
-use super::condition::{self, CONDITION, Condition};
+use super::condition::{CONDITION, Condition};
 use super::guests::{MATCH, Match};
 use super::keys::{Notation, Section, nested, section};
 use super::notations::{FLAG, SOME_LENGTH};
@@ -50,7 +50,7 @@ pub(super) const REST_WHEN: Notation<RestWhen> = Notation {
     schema: || json!({"anyOf": [(CONDITION.schema)(), Written::schema()]}),
     read: |reader, at, frame| {
         if !matches!(at.node.value, Value::Map(_)) {
-            let is = reader.value(at, condition::FORM, Condition::read)?;
+            let is = (CONDITION.read)(reader, at, frame)?;
             return Some(RestWhen { is, over_leases: false, guests: None });
         }
         let Written { is, lasts, over_leases, guests } = nested(reader, at, frame)?;

@@ -53,6 +53,7 @@ section! {
         /// The time zone of its windows, if not that of the file.
         "timezone" zone: Option<TimeZone> = ZONE, None;
         /// Dates on which no window opens, once or yearly: `2026-12-24..2027-01-02`, `05-01`.
+        /// They add to those at the top of its file.
         "except" except: Vec<Except> = EXCEPT, Vec::new();
     }
 }
@@ -136,9 +137,12 @@ fn rule(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> 
     } else {
         frame.zone.clone()
     };
-    (frame.except, frame.placed) = (times.except, Default::default());
+    let of_file = frame.except.len();
+    frame.except.extend(times.except);
+    frame.placed = Default::default();
     let rule = Rule::take(reader, &fields, frame);
-    (frame.zone, frame.except) = (zone, Vec::new());
+    frame.zone = zone;
+    frame.except.truncate(of_file);
     let placed = std::mem::take(&mut frame.placed);
     let mut hosts = placed.hosts;
     let full = hosts.split_off(rule.hosts.len());
@@ -236,7 +240,7 @@ const NAME: Notation<String> =
 const ZONE: Notation<TimeZone> =
     Notation { schema: || defined("zone"), read: |reader, at, _| frame::zone(reader, at) };
 
-const EXCEPT: Notation<Vec<Except>> = Notation {
+pub(super) const EXCEPT: Notation<Vec<Except>> = Notation {
     schema: || one_or_more(json!({"type": "string", "pattern": dates()})),
     read: |reader, at, _| {
         const HELP: &str = "write a list such as `[\"2026-12-24..2027-01-02\", \"05-01\"]`";

@@ -73,6 +73,14 @@ pub(super) fn written_otherwise(text: &str) -> Option<String> {
         ('.', [day, month, year]) => (Some(*year), *month, *day),
         ('.', [day, month]) => (None, *month, *day),
         ('-' | '/', [year, month, day]) if year.len() == 4 => (Some(*year), *month, *day),
+        // A number above 12 can only be the day.
+        ('-' | '/', [one, other, year]) if year.len() == 4 => {
+            match [one, other].map(|number| number.parse().is_ok_and(|number: u8| number > 12)) {
+                [true, false] => (Some(*year), *other, *one),
+                [false, true] => (Some(*year), *one, *other),
+                _ => return None,
+            }
+        }
         _ => return None,
     };
     let date = format!("{}-{month:0>2}-{day:0>2}", year.unwrap_or("2028")).parse::<Date>().ok()?;
@@ -107,6 +115,8 @@ mod tests {
             ("2026/12/24", "`2026-12-24`"),
             ("2026-5-1", "`2026-05-01`"),
             ("3/4/2026", DATE_FORM),
+            ("27/12/2026", "`2026-12-27`"),
+            ("12/27/2026", "`2026-12-27`"),
             ("2026-12-24 - 2027-01-02", "`2026-12-24..2027-01-02`"),
             ("24.12.2026 to 2.1.2027", "`2026-12-24..2027-01-02`"),
         ] {

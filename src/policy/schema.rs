@@ -24,6 +24,10 @@ pub fn schema() -> Value {
         "additionalProperties": false,
         "properties": {
             "timezone": defined("zone"),
+            "except": said(
+                (rules::EXCEPT.schema)(),
+                "Dates on which no window of this file's policies and guests opens.",
+            ),
             "hosts": {
                 "type": "object",
                 "description": "Every host of the cluster, by the name you use for it.",

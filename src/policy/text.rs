@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use spot_messages::advice;
 use spot_model::HostName;
 pub use spot_yaml::diagnostic::{Diagnostic, Severity, SourceMark};
 use spot_yaml::reader::{Located, Position, Reader};
@@ -29,7 +30,8 @@ use crate::cross_checks::together;
 pub const LARGEST_FILE_BYTES: usize = 1 << 20;
 
 /// The top-level keys of a policy file.
-pub const SECTIONS: &[&str] = &["timezone", "hosts", "guests", "policies", "quorum", "migrations"];
+pub const SECTIONS: &[&str] =
+    &["timezone", "except", "hosts", "guests", "policies", "quorum", "migrations"];
 
 /// The text of one file, as returned by a source.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -249,13 +251,24 @@ impl FileDraft {
         let rules = fields.get(reader, "policies");
         let quorum = fields.get(reader, "quorum");
         let migrations = fields.get(reader, "migrations");
-        FileDraft {
-            hosts: hosts.map(|at| hosts::read(reader, &at, &mut frame)).unwrap_or_default(),
+        let hosts = hosts.map(|at| hosts::read(reader, &at, &mut frame)).unwrap_or_default();
+        // Quiet hours also apply on holidays, so the hosts are read without the exceptions.
+        let except = fields.get(reader, "except");
+        let dates = except.as_ref().and_then(|at| (rules::EXCEPT.read)(reader, at, &mut frame));
+        frame.except = dates.unwrap_or_default();
+        let quiet_windows = frame.windows;
+        let draft = FileDraft {
+            hosts,
             guests: guests.map(|at| guests::read(reader, &at, &mut frame)).unwrap_or_default(),
             rules: rules.map(|at| rules::read(reader, &at, &mut frame)).unwrap_or_default(),
             quorum: quorum.map(|at| whole(reader, &at, &mut frame)),
             migrations: migrations.map(|at| whole(reader, &at, &mut frame)),
+        };
+        if let Some(at) = except.filter(|_| frame.windows == quiet_windows) {
+            let (message, help) = advice!(POLICIES, "except/unused");
+            reader.warning(&at.key_place(), message, help);
         }
+        draft
     }
 }
 

@@ -28,14 +28,28 @@ const CRON: Notation<String> = Notation {
         if let Some(CronError { message, help }) = crontab::ambiguity_warning(&text) {
             reader.warning(&at.place(), message, help);
         }
+        if let Some(place) = place_in_comment(reader, at) {
+            let (message, help) = advice!(POLICIES, "window/comment", place, text = text.trim());
+            reader.warning(&at.place(), message, help);
+        }
         Some(text)
     },
 };
 
+/// The `#1` of an unquoted `0 9 * * Sat #1`, which YAML takes for a comment.
+fn place_in_comment<'f>(reader: &Reader<'f>, at: &Located<'_>) -> Option<&'f str> {
+    let (value, rest) = reader.text().split_at_checked(at.node.span.end)?;
+    let word = rest.lines().next()?.split_whitespace().next()?;
+    let place = word.split(',').next()?.strip_prefix('#')?;
+    let names_a_day = value.ends_with(char::is_alphanumeric);
+    (names_a_day && ["1", "2", "3", "4", "5", "L", "l"].contains(&place)).then_some(word)
+}
+
 section! {
     /// A period that recurs, or one with a date. It ends by `for` or `to`.
     struct Written {
-        /// When it opens: `0 8 * * Mon-Fri`, `0 9 * * Sat#1`, or once, `2026-12-24 18:00`.
+        /// When it opens: `0 8 * * Mon-Fri`, `Mon-Fri 08:00`, `0 9 * * Sat#1`, or once,
+        /// `2026-12-24 18:00`.
         "from" from: String = CRON, String::new(), needs HELP;
         /// How long it is open, in elapsed time: `10h`. Beside `to`: how much of it is needed.
         "for" lasts: Option<Duration> = SOME_LENGTH, None;

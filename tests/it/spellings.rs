@@ -53,6 +53,7 @@ const READ: &[(&str, &[&str])] = &[
             "PT4H30M",
         ],
     ),
+    ("0 8 * * Mon-Fri", &["Mon-Fri 08:00", "mon..fri 8:00", "Mon..Fri *-*-* 08:00:00"]),
     ("10h", &["10 Hours", "10hrs", "600m", "10.0h"]),
     ("enforce: true", &["enforce: True", "enforce: TRUE", "enforce: yes", "enforce: on"]),
     ("1.5 GiB", &["1.5gib", "1536 MiB", "\"1,5 GiB\"", "1.5G"]),
@@ -67,6 +68,10 @@ const DOUBTED: &[(&str, &str, &str)] = &[
     ("Europe/Berlin", "GMT", "Europe/London has"),
     ("Europe/Berlin", "Etc/GMT-1", "1 h east of Greenwich"),
     ("0 8 * * Mon-Fri", "0 0 8 ? * 2-6", "Mon-Fri"),
+    ("\"0 8 * * Mon-Fri\",", "0 9 * * Sat #1\n      ,", "write `0 9 * * Sat#1`"),
+    ("office,", "office, when: 'price = 0,32',", "write `price = 0.32`"),
+    ("office,", "office, rest_when: charge != 100%,", "write `charge != 100`"),
+    ("office,", "office, rest_when: mains = 'battery',", "write `mains = battery`"),
     ("tag: gpu", "tag: gpu;lab", "never matches"),
     ("tag: gpu", "tag: \"gpu, lab\"", "never matches"),
     ("tag: gpu", "tag: “gpu”", "typographic quote"),
@@ -96,9 +101,10 @@ const REFUSED: &[(&str, &str, &str, &str)] = &[
     ),
     ("0 8 * * Mon-Fri", "0 8 * * 1-5 root shutdown -h now", FROM, "write `0 8 * * 1-5`"),
     ("0 8 * * Mon-Fri", "10 12 * * * /sbin/poweroff", FROM, "write `10 12 * * *`"),
-    ("0 8 * * Mon-Fri", "mon..fri 08:00", FROM, "write `0 8 * * Mon-Fri`"),
-    ("0 8 * * Mon-Fri", "Mon..Fri *-*-* 08:00:00", FROM, "write `0 8 * * Mon-Fri`"),
-    ("0 8 * * Mon-Fri", "8:00", FROM, "write `0 8 * * *`"),
+    ("0 8 * * Mon-Fri", "first saturday", FROM, "write `0 9 * * Sat#1`"),
+    ("0 8 * * Mon-Fri", "31 Dec 2026 20:00", FROM, "write `2026-12-31 20:00`"),
+    ("office,", "office, when: 'sun > 1,500',", WHEN, "write `sun > 1500` or `sun > 1.500`"),
+    ("office,", "office, when: charge < 60%,", WHEN, "write `charge < 60`"),
     ("0 8 * * Mon-Fri", "@daily", FROM, "write `0 0 * * *`"),
     ("0 8 * * Mon-Fri", "0 0 8 ? * MON-FRI *", FROM, "write `0 0 8 ? * MON-FRI`"),
     ("0 8 * * Mon-Fri", "58 11", FROM, "minute hour"),
@@ -110,11 +116,13 @@ const REFUSED: &[(&str, &str, &str, &str)] = &[
     ("for: 10h", "for: 10:30", "policies[0].run[0].for", "`10h30m`"),
     ("for: 10h", "for: 10", "policies[0].run[0].for", "`4h30m`"),
     ("[host2], run", "\"host1, host2\", run", "policies[0].hosts", "`[host1, host2]`"),
+    ("12-24", "12/24/2026", "policies[0].except[0]", "write `2026-12-24`"),
     ("12-24", "24.12.", "policies[0].except[0]", "write `12-24`"),
     ("12-24", "24.12.2026", "policies[0].except[0]", "write `2026-12-24`"),
     ("125 MB/s", "100 Mb/s", "migrations.bandwidth", "`100 Mbit/s`"),
     ("1.5 GiB", "\"1,500 MiB\"", "hosts.host2.reserve", "thousands"),
 ];
+const WHEN: &str = "policies[0].when";
 const FROM: &str = "policies[0].run[0].from";
 
 fn written(old: &str, new: &str) -> String {
@@ -169,6 +177,41 @@ fn invalid_notations_are_refused_with_the_right_cause() {
     }
 }
 
+#[test]
+fn one_figure_of_watts_is_the_draw_while_on() {
+    let with = |watts: &str| policy(written("enforce: true", &format!("watts: {watts}")));
+    for short in ["45", "45 W"] {
+        assert!(with(short) == with("{ off: 0, idle: 45, busy: 45 }"), "{short}");
+    }
+}
+
+#[test]
+fn exceptions_at_the_top_close_the_windows_of_policies_and_guests_but_not_quiet_hours() {
+    let home = policy(
+        "timezone: UTC
+except: [12-25]
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: a8:a1:59:00:00:02, quiet: [{ from: '1:00', for: 1h }] }
+  host3: { tier: high, mac: a8:a1:59:00:00:03 }
+guests: [{ match: { tag: kids }, run: [{ from: '8:00', for: 4h }] }]
+policies:
+  - { name: a, hosts: [host2], run: [{ from: '8:00', for: 4h }], except: [12-24] }
+  - { name: b, hosts: [host3], run: [{ from: '8:00', for: 4h }] }
+"
+        .into(),
+    );
+    for (day, open) in [(23, [true; 3]), (24, [false, true, true]), (25, [false; 3])] {
+        let at = |time: &str| format!("2026-12-{day}T{time}:00Z").parse().expect("a time");
+        let host = |name: &str| home.opening(&name.into(), at("09:00"), &[]).is_some();
+        let guest = home.guest_rules()[0].window_at(at("09:00")).0.is_some();
+        assert_eq!([host("host2"), host("host3"), guest], open, "December {day}");
+        assert!(home.quiet_now(&"host2".into(), at("01:30")).is_some(), "December {day}");
+    }
+    let faults = reading("except: 12-25\nhosts: { host1: { tier: low } }\n".into()).faults;
+    assert!(matches!(&faults[..], [one] if one.message.contains("has no effect")), "{faults:?}");
+}
+
 fn here(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/spellings").join(path)
 }
@@ -203,7 +246,7 @@ fn common_files_are_accepted_or_refused_with_the_right_cause() {
         ("for-4hrs.yaml", 0, 0, ""),
         ("mac-a8a159000002.yaml", 0, 0, ""),
         ("nbsp-value.yaml", 1, 2, "no-break space"),
-        ("pve-calendar.yaml", 1, 3, "write `0 8 * * Mon-Fri`"),
+        ("pve-calendar.yaml", 0, 0, ""),
         ("quartz.yaml", 0, 3, "Mon-Fri"),
         ("tag-list.yaml", 0, 4, "never matches"),
         ("zone-CST.yaml", 1, 1, "America/Chicago"),

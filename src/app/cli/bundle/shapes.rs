@@ -273,7 +273,9 @@ impl Anonymiser {
             };
             return self.keep_known(&shape, value);
         }
-        if let Some(keys) = schema["properties"].as_object() {
+        // `watts` is a mapping or a single figure.
+        let figure = schema["type"].is_array() && !value.is_object();
+        if let Some(keys) = schema["properties"].as_object().filter(|_| !figure) {
             let given = value.as_object()?;
             let kept = keys.iter().filter_map(|(key, schema)| {
                 Some((key.clone(), self.keep_described(schema, defined, given.get(key)?)?))
