@@ -1,5 +1,7 @@
 # /etc/spot/spot.yaml: how spot reaches the cluster and acts on it. When hosts are on is
 # defined in the policies. Relative paths start at this file's folder. An unknown key is refused.
+# After a change: `spot check /etc/spot/spot.yaml`, then `systemctl reload spot`. `state`, `socket`, `clock` and
+# new or changed credentials need a restart. `spot schema config` prints a schema of this file for editors.
 
 # Every host by the owner's name, with its own address: spot asks each host itself for its guests and its
 # quorum, and sends it its own power-off. A host of the cluster that is missing here is never powered off.
@@ -161,6 +163,7 @@ clock: check
 
 # What a kilowatt-hour costs, for the savings that `spot status` and the page show. The energy is measured or
 # estimated, as the `watts` of each host's policy say. `per_kwh` may also be the name of a signal.
+# The short forms are `0.32` and `0.32 EUR`.
 # price: { per_kwh: 0.32, currency: EUR }
 
 # Home Assistant, by MQTT: each host with its reason, quorum, spare votes and blocks, announced by discovery.

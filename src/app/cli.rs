@@ -18,11 +18,13 @@ mod hints;
 mod init;
 mod local_machine;
 mod manual;
+mod narrow;
 mod notify;
 mod output;
 mod parse;
 mod query;
 mod quorum;
+mod reference;
 mod rights;
 mod run;
 mod schema;
@@ -31,6 +33,7 @@ mod simulate;
 mod standalone;
 mod target;
 mod watch;
+mod why;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -40,6 +43,7 @@ use clap::{Args, FromArgMatches, Parser, Subcommand};
 use config_path::ConfigPath;
 use jiff::Timestamp;
 use output::OutputError;
+pub use reference::reference;
 use spot_messages::advice;
 use spot_model::HostName;
 use target::{Remote, Target};
@@ -50,7 +54,8 @@ use crate::service::{Command, GuestRef};
 #[derive(Debug, Parser)]
 #[command(name = "spot", version, disable_help_subcommand = true)]
 pub struct Cli {
-    /// How to reach the cluster [./spot.yaml, ~/.config/spot/spot.yaml or /etc/spot/spot.yaml]
+    /// The configuration file [default: ./spot.yaml, ~/.config/spot/spot.yaml or
+    /// /etc/spot/spot.yaml]
     #[arg(long, global = true, value_name = "FILE")]
     pub config: Option<PathBuf>,
     /// Where that is
@@ -69,7 +74,7 @@ pub enum CliCommand {
     Cluster(ClusterCommand),
     /// Show the coming windows of every host
     Agenda(AgendaArgs),
-    /// Check policy files, for pre-commit hooks and CI
+    /// Check policy files or spot.yaml for mistakes
     Check(CheckArgs),
     /// Create spot.yaml and a first policy
     Init(Box<init::InitArgs>),
@@ -78,24 +83,29 @@ pub enum CliCommand {
     /// Serve a simulated cluster that answers like PVE's API
     #[command(alias = "pretend")]
     Simulate(SimulateArgs),
-    /// Write completions for a shell to standard output
+    /// Print the completions for a shell
     Completions {
+        /// The shell
         #[arg(value_enum)]
         shell: clap_complete::Shell,
     },
     /// List the names of all hosts, for completions
     #[command(hide = true)]
     HostNames,
-    /// Write the manual page to standard output, or the pages of all commands into a folder
+    /// Print the manual page, or write all pages into a folder
     Man {
-        /// Where `spot.1`, `spot-run.1` and the others go
+        /// The folder for `spot.1`, `spot-run.1` and the others
         #[arg(long, value_name = "DIR")]
         to: Option<PathBuf>,
     },
-    /// Print the commands that create spot's user, token and rights in PVE, to paste on any host
+    /// Print the commands that create spot's API token in PVE
     Rights(rights::RightsArgs),
-    /// Write the JSON Schema of policy files to standard output, for editors
-    Schema,
+    /// Print the JSON Schema of policies or spot.yaml, for editors
+    Schema {
+        /// The kind of file
+        #[arg(value_enum, value_name = "KIND", default_value = "policy")]
+        of: schema::FileKind,
+    },
 }
 
 /// The commands that need `spot.yaml` to reach the service, its journal or the cluster.
@@ -103,7 +113,7 @@ pub enum CliCommand {
 pub enum ClusterCommand {
     /// Show hosts, guests and what is under way
     Status(StatusArgs),
-    /// Explain why a host is on or off, and what would change that
+    /// Explain why a host or a guest is on or off
     Why(WhyArgs),
     /// Switch hosts on and keep them on for a while
     #[command(visible_aliases = ["wake", "on"])]
@@ -111,11 +121,11 @@ pub enum ClusterCommand {
     /// Switch hosts off until their next window
     #[command(visible_aliases = ["sleep", "off"])]
     Down(DownArgs),
-    /// Take back `down` while the host is still on; the leases that it ended stand again
+    /// Take back `down`, and restore the leases that it ended
     Undo(HostArgs),
     /// End your lease, a pause or a drain of a host
     Release(HostArgs),
-    /// Move all guests off a host, keep it on and let no guest enter
+    /// Move all guests off a host and keep it empty
     #[command(alias = "empty")]
     Drain(HostWaitArgs),
     /// End the drain of a host; its guests may return
@@ -125,7 +135,7 @@ pub enum ClusterCommand {
     /// End the freeze of a host
     #[command(alias = "thaw")]
     Unfreeze(HostArgs),
-    /// Power a host off and wake it once, to see that it wakes by packet
+    /// Power a host off and on once, to test that it wakes
     #[command(alias = "prove")]
     TestWake(HostWaitArgs),
     /// Show what spot does next, and what is blocked
@@ -135,8 +145,8 @@ pub enum ClusterCommand {
     /// Show the votes, and which hosts may be off together
     Quorum(QuorumArgs),
     /// Check the installation, and say how to fix what is wrong
-    Doctor(OutputArgs),
-    /// Send a test notification by every configured way
+    Doctor(DoctorArgs),
+    /// Send a test notification to every channel
     Notify,
     /// Run the service
     Run(RunArgs),
@@ -158,7 +168,8 @@ pub struct UpArgs {
     /// Run this guest, named by number or name, on the first host that its rule prefers
     #[arg(long, value_name = "GUEST", value_parser = parse::guest)]
     pub guest: Option<GuestRef>,
-    /// Begin later, woken in time: 18:00, 2026-11-24 07:30, or an RFC 3339 instant
+    /// Begin later; the host is ready by then: 18:00, "tomorrow 8:00", "Sat 09:00",
+    /// "2026-11-24 07:30", or an RFC 3339 time
     #[arg(long, value_name = "TIME")]
     pub from: Option<String>,
     #[command(flatten)]
@@ -192,7 +203,7 @@ pub struct LeaseArgs {
     #[arg(long = "for", value_name = "DURATION", conflicts_with = "until")]
     #[arg(value_parser = parse::duration, allow_hyphen_values = true)]
     pub length: Option<Duration>,
-    /// The end: 18:00, 2026-11-24 07:30, or an RFC 3339 instant
+    /// The end: 18:00, "tomorrow 8:00", "Sat 09:00", "2026-11-24 07:30", or an RFC 3339 time
     #[arg(long, value_name = "TIME")]
     pub until: Option<String>,
 }
@@ -222,8 +233,20 @@ pub struct OutputArgs {
     pub json: bool,
 }
 
+#[derive(Clone, Copy, Debug, Args)]
+pub struct DoctorArgs {
+    /// Also list the checks that passed or are not possible now
+    #[arg(long, short)]
+    pub verbose: bool,
+    #[command(flatten)]
+    pub look: OutputArgs,
+}
+
 #[derive(Debug, Args)]
 pub struct StatusArgs {
+    /// Show only this host and its guests
+    #[arg(value_name = "HOST", value_parser = parse::host)]
+    pub host: Option<HostName>,
     /// Keep showing it as it changes, until q or Ctrl-C
     #[arg(long)]
     pub watch: bool,
@@ -233,8 +256,8 @@ pub struct StatusArgs {
 
 #[derive(Debug, Args)]
 pub struct WhyArgs {
-    /// A host, as its policy names it
-    #[arg(value_name = "HOST", value_parser = parse::host)]
+    /// A host as its policy names it, or a guest by its number or name
+    #[arg(value_name = "HOST|GUEST", value_parser = parse::host)]
     pub host: HostName,
     #[command(flatten)]
     pub look: OutputArgs,
@@ -245,7 +268,7 @@ pub struct AgendaArgs {
     /// Read policies from this folder (or file) instead of those in spot.yaml
     #[arg(long, value_name = "DIR")]
     pub policies: Option<PathBuf>,
-    /// The start: an RFC 3339 instant, or a date [and time]; now if not given
+    /// The start: tomorrow, Sat, a date with or without a time, or an RFC 3339 time [default: now]
     #[arg(long, value_name = "INSTANT", value_parser = parse::start, allow_hyphen_values = true)]
     pub from: Option<parse::StartTime>,
     /// Number of days
@@ -277,9 +300,11 @@ pub struct QuorumArgs {
 
 #[derive(Debug, Args)]
 pub struct CheckArgs {
-    /// A policy file or folder; the policies of spot.yaml if not given, else ./policies
+    /// A policy file, a folder of them, or a spot.yaml [default: the policies that spot.yaml
+    /// names, or ./policies]
     #[arg(value_name = "PATH")]
     pub path: Option<PathBuf>,
+    /// The form of the output
     #[arg(long, value_enum, default_value = "human")]
     pub format: check::CheckFormat,
     /// Compare with the cluster too: names, addresses, votes, guests that no rule matches
@@ -427,7 +452,7 @@ fn dispatch(cli: &Cli) -> anyhow::Result<Exit> {
         CliCommand::Man { to } => manual::pages(to.as_deref()),
         CliCommand::HostNames => block_on(completions::host_names(&cli.place.path)),
         CliCommand::Rights(args) => rights::rights(args),
-        CliCommand::Schema => schema::schema(),
+        CliCommand::Schema { of } => schema::schema(*of),
         CliCommand::Cluster(ClusterCommand::Quorum(args)) if quorum::needs_no_cluster(args) => {
             quorum::from_file(&cli.place, args)
         }
@@ -474,7 +499,7 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
     } else {
         cli.place.print_if_unusual();
         config = if only_asks {
-            connect::read_config_without_secrets(place)?
+            connect::read_config_for_service(place)?
         } else {
             connect::read_config(place)?
         };
@@ -515,7 +540,7 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
             ask(Command::Unfreeze { host: host.clone() }, false).await
         }
         ClusterCommand::Notify => notify::notify(config()?).await,
-        ClusterCommand::Doctor(form) => doctor::doctor(config()?, *form).await,
+        ClusterCommand::Doctor(args) => doctor::doctor(config()?, *args).await,
         ClusterCommand::Quorum(args) => quorum::quorum(config()?, args).await,
         ClusterCommand::Run(args) => run::run(place, config()?, args).await,
     }

@@ -8,8 +8,13 @@
 //! `Debug` output.
 
 pub mod address;
+pub mod changes;
+pub mod keys;
 mod page;
 mod reading;
+pub mod reference;
+mod salvage;
+pub mod schema;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
@@ -20,10 +25,11 @@ use std::time::Duration;
 
 pub use page::*;
 use reading::ConfigReader;
+use spot_messages::advice;
 use spot_model::{Here, HostName, Mode};
 use spot_planner::status::Price;
 use spot_pve::{Access, Endpoint, Endpoints, Secret};
-use spot_yaml::diagnostic::Diagnostic;
+use spot_yaml::diagnostic::{Diagnostic, Severity};
 use spot_yaml::text::{HELP, decoded};
 
 use crate::home_assistant;
@@ -127,13 +133,39 @@ impl Config {
 
     fn read_by(path: &Path, secretless: bool) -> Result<Config, Vec<String>> {
         let text = text_of(path).map_err(|why| vec![why])?;
+        Config::parse(path, &text, secretless)
+            .map_err(|faults| faults.iter().map(|fault| describe(path, fault)).collect())
+    }
+
+    /// The faults and warnings of `path`, judged without its secrets; an error if it cannot be
+    /// read. None of them quotes a token.
+    pub fn check(path: &Path) -> Result<Vec<Diagnostic>, String> {
+        let file = path.display().to_string();
+        let warning = |(message, help): (String, String)| Diagnostic {
+            severity: Severity::Warning,
+            ..Diagnostic::of_file(&file, message, help)
+        };
+        let fault = |fault: Diagnostic| Diagnostic {
+            file: file.clone(),
+            path: redacted(&fault.path),
+            message: redacted(&fault.message),
+            help: redacted(&fault.help),
+            ..fault
+        };
+        Ok(match Config::parse(path, &text_of(path)?, true) {
+            Ok(config) => config.warnings.into_iter().map(warning).collect(),
+            Err(faults) => faults.into_iter().map(fault).collect(),
+        })
+    }
+
+    fn parse(path: &Path, text: &str, secretless: bool) -> Result<Config, Vec<Diagnostic>> {
         let folder = path.parent().unwrap_or(Path::new("")).to_owned();
-        let mut reader = ConfigReader::new(&text, folder, secretless);
+        let mut reader = ConfigReader::new(text, folder, secretless);
         let config = reader.config();
         let faults = reader.faults();
         match config {
             Some(config) if faults.is_empty() => Ok(config),
-            Some(_) | None => Err(faults.iter().map(|fault| describe(path, fault)).collect()),
+            Some(_) | None => Err(faults),
         }
     }
 
@@ -212,7 +244,11 @@ fn credential_file(name: &str, folder: &Path) -> Result<PathBuf, String> {
             folder.display(),
             path.display()
         )),
-        Ok(false) | Err(_) => Err(format!(
+        Err(_) => {
+            let (why, remedy) = advice!(SERVICE, "config/credential", name, path = path.display());
+            Err(format!("{why}; {remedy}"))
+        }
+        Ok(false) => Err(format!(
             "there is no credential `{name}`: write it to {} (mode 0600), and restart the service",
             path.display()
         )),

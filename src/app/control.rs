@@ -72,7 +72,7 @@ pub enum ClientMessage {
 pub enum Query {
     Status,
     Plan,
-    /// Why a restart is needed to use the current spot.yaml; null if it is not.
+    /// Why the service does not run with the current spot.yaml; null if it does.
     Settings,
     /// The name of the time zone of the policy in force; null without one.
     Zone,

@@ -24,6 +24,7 @@ mod intake;
 mod pace;
 mod policies;
 mod power_off_watch;
+mod reload;
 mod run_loop;
 mod signals;
 mod sockets;
@@ -39,6 +40,7 @@ pub use doors::DoorVisits;
 pub use history::{HistorySearch, SearchResults, backup_took, entry_view, history, past, search};
 pub use inbox::{Command, CommandReply, GuestRef, Inbox, PolicyUpdate, Submission};
 use jiff::Timestamp;
+pub use reload::{Reload, ReloadSender};
 pub use run_loop::{InboxReceivers, hangups, terminated};
 pub use signals::Signals;
 use spot_backend::Backend;
@@ -129,6 +131,7 @@ pub struct Service<S: Backend> {
     watched_macs: watch::Sender<BTreeMap<Mac, KnockTarget>>,
     /// Why magic packets cannot be received, if so.
     listen_error: watch::Sender<Option<String>>,
+    reloads: reload::ReloadQueue<S>,
     started: bool,
     trouble: Option<ServiceTrouble>,
     halting: Arc<AtomicBool>,
@@ -166,6 +169,7 @@ impl<S: Backend> Service<S> {
             pending_replies: Vec::new(),
             watched_macs: watch::Sender::default(),
             listen_error: watch::Sender::default(),
+            reloads: reload::ReloadQueue::new(),
             started: false,
             trouble: None,
             halting: Arc::new(AtomicBool::new(false)),

@@ -32,6 +32,7 @@ mod overview;
 mod page;
 mod probe;
 mod socket;
+mod successor;
 mod tables;
 mod timeline;
 mod under_way;
@@ -135,6 +136,8 @@ struct WebState {
     doors: OnceLock<Doors>,
     api: OnceLock<Api>,
     watch: monitors::HealthTracker,
+    /// Set by a reload: the page that answers instead, if there still is one.
+    successor: OnceLock<Option<Web>>,
 }
 
 /// The address of a connection's client.
@@ -198,6 +201,7 @@ impl Web {
             doors: OnceLock::new(),
             api: OnceLock::new(),
             watch: monitors::HealthTracker::default(),
+            successor: OnceLock::new(),
         }))
     }
 
@@ -352,6 +356,7 @@ impl Web {
             // Doors have their own tokens, are called under foreign host names, and may wait long.
             .route("/door/{name}", get(door_route::handle).post(door_route::handle))
             .layer(middleware::from_fn_with_state(self.clone(), resolve_client))
+            .layer(middleware::from_fn_with_state(self.clone(), successor::hand_on))
             .with_state(self.clone())
     }
 }

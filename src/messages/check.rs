@@ -6,6 +6,8 @@ pub const ROWS: &[Row] = &[
     ("no_path", "there is no {path}", ""),
     ("invalid", "the policies in {place} are not valid; see {show}", ""),
     ("unnamed", "which policies? There is no {config} and no ./{here}: name a file or folder", ""),
+    ("config/valid", "{path}: valid (its secrets were not read)", ""),
+    ("config/live", "--live is for policies; `spot doctor` compares {path} with the cluster", ""),
     // The cluster.
     ("asks", "Asking the cluster about its hosts and guests; that takes up to 11 seconds.", ""),
     ("silent", "no member of the cluster could be asked: {why}", ""),

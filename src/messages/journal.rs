@@ -146,6 +146,7 @@ pub const ROWS: &[Row] = &[
     ("policy_taken", "policy {commit} is in force{by}{rewritten}{changes}", ""),
     ("policy_refused", "policy refused: {sentence}", ""),
     ("policies_unreached", "{sentence}; the policy in force stays", ""),
+    ("config_reloaded", "spot.yaml was reloaded; it changes: {changes}", ""),
     ("policies_reached", "the policies can be fetched again", ""),
     ("intended", "{request}", ""),
     ("intended/configured", "{request} (quorum judged by configured votes only)", ""),

@@ -54,6 +54,42 @@ pub const ROWS: &[Row] = &[
         "check the disk (journalctl -k); a running spot continues by itself when it can write",
     ),
     (
+        "config/changed",
+        "{place} has changed ({keys}), and the service still runs on the old one",
+        "systemctl reload spot",
+    ),
+    (
+        "config/restart",
+        "{place} has a change that only a restart takes up ({keys})",
+        "systemctl restart spot",
+    ),
+    (
+        "config/faulty",
+        "the service still runs on the old {place}, because the new one has a fault: {why}",
+        "correct it before the next restart; `spot check {place}` shows every fault",
+    ),
+    (
+        "config/refused",
+        "the service still runs on the old {place}, because it refused the new one: {why}",
+        "correct it, and then: systemctl reload spot",
+    ),
+    (
+        "config/cluster",
+        "its hosts belong to the cluster `{other}`, and the journal is that of `{cluster}`",
+        "",
+    ),
+    ("config/hangup", "SIGHUP: spot.yaml and the policies are read again", ""),
+    (
+        "config/salvaged",
+        "{place} has faults (see `spot check {place}`); the running service is asked anyway.",
+        "",
+    ),
+    (
+        "config/credential",
+        "there is no credential `{name}` among those that the service got at its start",
+        "write it to {path} (mode 0600), and then: systemctl restart spot",
+    ),
+    (
         "socket/no_socket",
         "{path} is in the way: it is not a socket",
         "give another path as `socket:` in spot.yaml, or move that file away",

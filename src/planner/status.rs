@@ -124,6 +124,9 @@ pub struct Status {
     pub gaps: Vec<String>,
     /// Why the running service does not act (its disk is full, …).
     pub trouble: Option<ServiceTrouble>,
+    /// Why the service does not run with `spot.yaml` as it is now; absent if it does.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub config_change: Option<ServiceTrouble>,
 }
 
 /// A fault of the service itself, and its remedy.
@@ -309,6 +312,7 @@ impl Status {
             energy: EnergyView::of(ledger, None, price.map(|price| price.currency.clone())),
             gaps: seen.gaps.iter().map(ToString::to_string).collect(),
             trouble: service_state.trouble.clone(),
+            config_change: None,
         }
     }
 

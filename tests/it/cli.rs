@@ -3,6 +3,9 @@
 //! There are no sleeps: each test waits for printed lines, with a time limit. Simulated time runs
 //! forty times as fast as real time, so a boot takes two seconds.
 
+mod one_subject;
+mod reload;
+
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
@@ -469,7 +472,7 @@ fn an_unreachable_or_outdated_service_is_reported() {
     let (code, out, _) = home.spot(&["doctor"]);
     assert!(code == 1 && out.contains("still runs on the old one"), "{code}: {out}");
     // With --config there is no systemd unit to restart.
-    assert!(out.contains("end `spot --config spot.yaml run` and start it again"), "{out}");
+    assert!(out.contains("send SIGHUP to `spot --config spot.yaml run`"), "{out}");
 
     home.configure(|config| config.replace("socket: spot.sock", "socket: other.sock"));
     for (args, exit) in [(&["status"][..], 0), (&["up", "host3", "--yes"], 2), (&["doctor"], 1)] {
@@ -711,7 +714,7 @@ fn policies_are_compared_with_the_cluster() {
 fn a_qdevice_without_written_votes_lets_hosts_be_off_together() {
     let world = MISFIT_WORLD.to_owned() + "qdevice: { algorithm: lms }\n";
     let home = Home::of(&world, MISFIT_POLICY);
-    for command in [&["check", "--live"][..], &["doctor"]] {
+    for command in [&["check", "--live"][..], &["doctor", "-v"]] {
         let (_, out, err) = home.spot(command);
         assert!(out.contains("host2") && !out.contains("can never be off"), "{out}{err}");
     }

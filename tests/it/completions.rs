@@ -80,7 +80,8 @@ fn mode(path: &Path, mode: u32) {
 }
 
 /// Command lines that need a host name at the end.
-const HOSTS_BELONG: [&[&str]; 5] = [
+const HOSTS_BELONG: [&[&str]; 6] = [
+    &["status", ""],
     &["up", ""],
     &["up", "host1", "hos"],
     &["why", ""],
@@ -109,7 +110,7 @@ fn bash_completes_host_names() {
             assert!(told.lines().any(|line| line == host), "{words:?}: {told}");
         }
     }
-    for words in [&["status", ""][..], &["check", ""]] {
+    for words in [&["plan", ""][..], &["check", ""]] {
         let told = complete(words);
         assert!(!told.contains("host1"), "{words:?}: {told}");
     }
@@ -134,7 +135,7 @@ fn fish_completes_host_names() {
             assert!(told.lines().any(|line| line.starts_with(host)), "{line}: {told}");
         }
     }
-    let script = "source ./spot.fish; complete -C 'spot status '";
+    let script = "source ./spot.fish; complete -C 'spot plan '";
     let told = home.shell("fish", &["--no-config", "-c", script]);
     assert!(!told.contains("host1"), "{told}");
 }
@@ -156,7 +157,7 @@ fn zsh_completes_host_names() {
         zpty -r -m prompt line '*host[23]*host[23]*' && print -r -- "$line"
         zpty -d prompt
     "#;
-    for line in ["up ", "why ", "history --host ", "quorum --off "] {
+    for line in ["up ", "status ", "why ", "history --host ", "quorum --off "] {
         let script = script.replace("LINE", line);
         let told = home.shell("timeout", &["30", "zsh", "-f", "-c", &script]);
         assert!(told.contains("host2") && told.contains("host3"), "{line}: {told:?}");

@@ -111,14 +111,14 @@ fn systemd_gets_ready_watchdog_and_stopping_notifications() {
     let status = notified(&socket, "STATUS=act: ");
     assert!(status.contains("host1 ") && status.contains("host2 "), "{status}");
 
-    // SIGHUP reloads the policies, and reports a changed spot.yaml.
+    // SIGHUP reloads the policies, and spot.yaml.
     service.signal("HUP");
     service.says("the policies are read again");
     let config = home.folder.path().join("spot.yaml");
     let text = fs::read_to_string(&config).expect("there");
     fs::write(&config, text.replace("mode: act", "mode: rehearse")).expect("written");
     service.signal("HUP");
-    service.says("has changed; restart spot to take that up");
+    service.says("spot.yaml was reloaded; it changes: mode (now dry-run)");
     fs::write(&config, text.replace("mode: act", "mode: often")).expect("written");
     service.signal("HUP");
     service.says("`often` is not known here");

@@ -254,7 +254,7 @@ fn proxy_variables_are_ignored() {
     let names =
         ["HTTPS_PROXY", "https_proxy", "ALL_PROXY", "all_proxy", "HTTP_PROXY", "http_proxy"];
     let environment: Vec<(&str, &str)> = names.iter().map(|name| (*name, place.as_str())).collect();
-    let (_, said) = home.doctor_with(&[], &environment);
+    let (_, said) = home.doctor_with(&["-v"], &environment);
     assert!(said.contains("host1 answers at https://127.0.0.1"), "{said}");
     proxy.set_nonblocking(true).expect("set");
     let called = proxy.accept().map(|_| ()).map_err(|why| why.kind());

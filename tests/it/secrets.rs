@@ -375,7 +375,7 @@ fn no_output_of_the_program_contains_a_secret() {
     service.says("is no SecureOn password");
     home.configure(|config| config.replace("mode: act", "mode: rehearse"));
     service.signal("HUP");
-    service.says("has changed; restart spot");
+    service.says("spot.yaml was reloaded");
     service.signal("TERM");
     let (_, log) = service.ends();
     assert!(log.contains("the dead man's URL does not hear us"), "{log}");

@@ -77,7 +77,7 @@ async fn asked(
         return Ok(None);
     }
     config.print_if_unusual();
-    let config = connect::read_config_without_secrets(&config.path)?;
+    let config = connect::read_config_for_service(&config.path)?;
     of_service(Target::Local(&config), args).await
 }
 

@@ -1,7 +1,8 @@
 //! `spot check`: all errors of the policies at once, for people, scripts and CI; with `--live`,
-//! also a comparison with the cluster.
+//! also a comparison with the cluster. It also checks `spot.yaml`.
 
 mod cluster;
+mod config_file;
 pub mod signals;
 pub mod warnings;
 mod ways;
@@ -58,6 +59,9 @@ struct DiagnosticView<'a> {
 }
 
 pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit> {
+    if let Some(path) = args.path.as_deref().filter(|path| config_file::is_one(path, config)) {
+        return check_config(path, args);
+    }
     let (origin, state) = place(config, args.path.as_deref())?;
     if let PolicyOrigin::Folder(path) = &origin {
         let shown = plain(&path.display().to_string());
@@ -88,6 +92,7 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
         // An invalid policy cannot be compared with the cluster.
         (None, true | false) | (Some(_), false) => None,
     };
+    faults.extend(config_file::warnings(&config.path));
     // Later findings are sorted in by their place, too.
     faults.sort_by(|one, other| {
         (&one.file, one.line, one.column).cmp(&(&other.file, other.line, other.column))
@@ -109,6 +114,30 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
         }
     }
     Ok(if errors == 0 { Exit::Yes } else { Exit::No })
+}
+
+/// Checks a `spot.yaml`. Its lines are never shown, because a secret may have been pasted there.
+fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
+    let name = path.display().to_string();
+    anyhow::ensure!(!args.live, phrase!(CHECK, "config/live", path = plain(&name)));
+    let faults = Config::check(path).map_err(anyhow::Error::msg)?;
+    let valid = faults.iter().all(|fault| fault.severity != Severity::Error);
+    match args.format {
+        CheckFormat::Json => output::json(&CheckReport {
+            version: 1,
+            files: vec![&name],
+            faults: faults.iter().map(shape).collect(),
+            live: None,
+        })?,
+        CheckFormat::Github => output::raw(annotations(&faults).as_bytes())?,
+        CheckFormat::Human => {
+            output::raw(drawn(&faults, &[]).as_bytes())?;
+            if valid {
+                output::line(&phrase!(CHECK, "config/valid", path = plain(&name)))?;
+            }
+        }
+    }
+    Ok(if valid { Exit::Yes } else { Exit::No })
 }
 
 /// The policy in force without a service; if it has errors, returns the first one.
@@ -186,12 +215,7 @@ fn say(
     faults: &[Diagnostic],
     errors: usize,
 ) -> anyhow::Result<()> {
-    let drawn = if output::colourful() {
-        text::render_coloured(faults, files)
-    } else {
-        text::render(faults, files)
-    };
-    output::raw(drawn.as_bytes())?;
+    output::raw(drawn(faults, files).as_bytes())?;
     if errors == 0 {
         let many = match files.len() {
             1 => "1 file".to_owned(),
@@ -200,6 +224,14 @@ fn say(
         output::line(&format!("{}: {many}, valid", plain(&origin.to_string())))?;
     }
     Ok(())
+}
+
+fn drawn(faults: &[Diagnostic], files: &[PolicyFile]) -> String {
+    if output::colourful() {
+        text::render_coloured(faults, files)
+    } else {
+        text::render(faults, files)
+    }
 }
 
 fn shape(fault: &Diagnostic) -> DiagnosticView<'_> {

@@ -45,7 +45,7 @@ pub fn completions(grammar: &mut clap::Command, shell: Shell) -> anyhow::Result<
 fn host_command(command: &clap::Command) -> Option<HostCommand> {
     let takes_host = |arg: &&clap::Arg| {
         let names = arg.get_value_names().unwrap_or_default();
-        names.iter().any(|name| matches!(name.as_str(), "HOST" | "HOST,…"))
+        names.iter().any(|name| matches!(name.as_str(), "HOST" | "HOST,…" | "HOST|GUEST"))
     };
     let takes: Vec<&clap::Arg> = command.get_arguments().filter(takes_host).collect();
     let host_command = HostCommand {
@@ -111,7 +111,8 @@ const ZSH_HOSTS: &str = r#"_spot_hosts() {
 /// Replaces the default completion of each host argument by the names of hosts.
 fn zsh(text: &str) -> String {
     let takes = |line: &str| {
-        let positional = ["'*::hosts", "':host"].iter().any(|name| line.trim().starts_with(name));
+        let positional =
+            ["'*::hosts", "':host", "'::host"].iter().any(|name| line.trim().starts_with(name));
         positional || line.contains(":HOST:_default'") || line.contains(":HOST,…:_default'")
     };
     let line = |line: &str| {
@@ -145,7 +146,7 @@ fn fish(mut text: String, host_commands: &[HostCommand]) -> String {
 
 /// All known hosts, one on each line; nothing if none are known.
 pub async fn host_names(place: &Path) -> anyhow::Result<Exit> {
-    let Ok(config) = Config::read(place) else { return Ok(Exit::Yes) };
+    let Ok(config) = Config::read_without_secrets(place) else { return Ok(Exit::Yes) };
     let told =
         tokio::time::timeout(LIMIT, query::query_service::<Status>(&config, Query::Status)).await;
     let mut names: BTreeSet<String> = match told {

@@ -2,20 +2,23 @@
 //! directly: `run`, `quorum`, `doctor`, and commands without a running service.
 
 use std::collections::BTreeMap;
+use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::Context;
 use spot_backend::{Backend, Clock};
+use spot_messages::phrase;
 use spot_model::{HostName, Observation, Question};
 use spot_policy::Policy;
 use spot_pve::{CallCounts, CountingTransport, PveBackend, TlsTransport};
 
+use super::output;
 use crate::config::Config;
 use crate::io::wol::NetworkWaker;
 
 /// The cluster of `spot.yaml`, with its calls counted.
-type ConnectedBackend<C> = PveBackend<CountingTransport<TlsTransport>, NetworkWaker, C>;
+pub type ConnectedBackend<C> = PveBackend<CountingTransport<TlsTransport>, NetworkWaker, C>;
 
 /// The journal's name in the state folder.
 const JOURNAL: &str = "journal.db";
@@ -31,6 +34,16 @@ pub fn read_config(path: &Path) -> anyhow::Result<Config> {
 pub fn read_config_without_secrets(path: &Path) -> anyhow::Result<Config> {
     ensure_exists(path)?;
     Config::read_without_secrets(path).map_err(describe)
+}
+
+/// The same, but faults of the file do not matter while its service runs and can be asked.
+pub fn read_config_for_service(path: &Path) -> anyhow::Result<Config> {
+    read_config_without_secrets(path).or_else(|faults| {
+        let answers = |config: &Config| UnixStream::connect(&config.socket).is_ok();
+        let config = Config::salvage(path).filter(answers).ok_or(faults)?;
+        output::remark(&phrase!(SERVICE, "config/salvaged", place = path.display()));
+        Ok(config)
+    })
 }
 
 fn ensure_exists(path: &Path) -> anyhow::Result<()> {

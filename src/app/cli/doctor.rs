@@ -36,7 +36,7 @@ use spot_policy::Policy;
 use spot_pve::{ReportFacts, Survey, TlsTransport};
 
 use super::output::{Console, Style, plain};
-use super::{Exit, OutputArgs, connect, hints, output};
+use super::{DoctorArgs, Exit, connect, hints, output};
 use crate::config::Config;
 
 /// A host that has not answered within this time counts as unreachable.
@@ -124,7 +124,7 @@ impl CheckRecorder<'_> {
     }
 }
 
-pub async fn doctor(config: &Config, form: OutputArgs) -> anyhow::Result<Exit> {
+pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
     let mut checks = DoctorFindings::default();
     let (policy, blind) = installation::installation(config, &mut checks).await;
     let visit = DoctorContext::observe(config, policy.as_ref()).await?;
@@ -141,10 +141,10 @@ pub async fn doctor(config: &Config, form: OutputArgs) -> anyhow::Result<Exit> {
     signals::signals(&visit, &mut checks).await;
     backups::backups(&visit, &mut checks);
     jobs::jobs(&visit, &mut checks).await;
-    if form.json {
+    if args.look.json {
         output::json(&DoctorReport { version: 1, checks: &checks.0 })?
     } else {
-        output::raw(draw(&Console::stdout(super::now()), &checks.0).as_bytes())?
+        output::raw(draw(&Console::stdout(super::now()), &checks.0, args.verbose).as_bytes())?
     }
     Ok(if checks.any(FindingState::Fault) { Exit::No } else { Exit::Yes })
 }
@@ -266,9 +266,11 @@ fn answer<'s>(seen: &'s Observation, question: &Question) -> Option<Result<&'s A
     Some(stamped.answer.as_ref().map_err(|gap| gap.why.clone()))
 }
 
-fn draw(sheet: &Console, checks: &[DoctorFinding]) -> String {
+/// Faults and warnings, and one line for the other results unless `all` are asked for.
+fn draw(sheet: &Console, checks: &[DoctorFinding], all: bool) -> String {
     let mut out = String::new();
-    for one in checks {
+    let wrong = |state| matches!(state, FindingState::Fault | FindingState::Warning);
+    for one in checks.iter().filter(|one| all || wrong(one.state)) {
         let mark = match one.state {
             FindingState::Good => sheet.style(Style::Green, "good   "),
             FindingState::Fault => sheet.style(Style::Red, "FAULT  "),
@@ -295,7 +297,9 @@ fn draw(sheet: &Console, checks: &[DoctorFinding]) -> String {
     let count = |state| checks.iter().filter(|one| one.state == state).count();
     let (faults, warnings) = (count(FindingState::Fault), count(FindingState::Warning));
     let unknown = count(FindingState::Unknown);
-    out += "\n";
+    if !out.is_empty() {
+        out += "\n";
+    }
     out += &match faults {
         0 => "No faults".to_owned(),
         1 => "1 fault".to_owned(),
@@ -307,9 +311,13 @@ fn draw(sheet: &Console, checks: &[DoctorFinding]) -> String {
         many => format!(", {many} warnings"),
     };
     out += &match unknown {
-        0 => ".\n".to_owned(),
-        1 => ", 1 check not possible now.\n".to_owned(),
-        many => format!(", {many} checks not possible now.\n"),
+        0 => ".".to_owned(),
+        1 => ", 1 check not possible now.".to_owned(),
+        many => format!(", {many} checks not possible now."),
     };
-    out
+    if !all {
+        let passed = phrase!(COMMANDS, "doctor/passed", count = count(FindingState::Good));
+        out += &format!(" {}", hints::adapt_commands(&passed));
+    }
+    out + "\n"
 }

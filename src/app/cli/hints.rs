@@ -38,7 +38,8 @@ static NAMED: OnceLock<Option<String>> = OnceLock::new();
 const SYSTEMD: &str = "/run/systemd/system";
 
 /// Commands for systemd's unit, with their replacements without it.
-const BY_HAND: [(&str, &str); 5] = [
+const BY_HAND: [(&str, &str); 6] = [
+    ("systemctl reload spot", "send SIGHUP to `spot run`"),
     ("systemctl start spot", "spot run"),
     ("systemctl restart spot", "end `spot run` and start it again"),
     ("systemctl stop spot", "end `spot run`"),

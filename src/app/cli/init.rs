@@ -28,7 +28,9 @@ use spot_policy::zones;
 use spot_pve::{Fingerprint, Secret, SurveyedNode};
 use writing::{HostAnswers, InitAnswers, InitPaths};
 
-use super::{Cli, Exit, OutputArgs, QuorumArgs, check, connect, doctor, hints, output, quorum};
+use super::{
+    Cli, DoctorArgs, Exit, OutputArgs, QuorumArgs, check, connect, doctor, hints, output, quorum,
+};
 use crate::config::{Config, address};
 
 /// The name of user and token in the README.
@@ -157,7 +159,8 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
     }
     let config = connect::read_config(&places.config)?;
     say(&format!("{}\n", phrase!(INIT, "doctor")));
-    let exit = doctor::doctor(&config, OutputArgs { json: false }).await?;
+    let look = OutputArgs { json: false };
+    let exit = doctor::doctor(&config, DoctorArgs { verbose: true, look }).await?;
     votes(&config, &draft, args, &mut ask).await?;
     let start = if places.usual() && hints::uses_systemd() {
         "start the service (`systemctl enable --now spot`)"

@@ -10,15 +10,27 @@ use spot_yaml::reader::nearest;
 
 use super::{Cli, Exit, output};
 
-const ANSWERED: &str = "0 answered, 2 could not answer";
-const DONE: &str = "0 done, 1 refused or not done, 2 could not ask";
-const CLEAN: &str = "0 no fault, 1 faults found, 2 could not check";
-const PLAIN: &str = "0 done, 2 could not be done";
+/// The commands by task, in the order of `--help` and of the reference.
+const GROUPS: [(&str, &[&str]); 6] = [
+    ("See what is going on", &["status", "why", "plan", "agenda", "history", "quorum"]),
+    ("Switch hosts on and off", &["up", "down", "undo", "release"]),
+    ("Work on a host", &["drain", "undrain", "freeze", "unfreeze"]),
+    ("Set up and check", &["init", "rights", "check", "doctor", "test-wake", "notify", "run"]),
+    ("Try it without a cluster", &["demo", "simulate"]),
+    ("Files for shells and editors", &["completions", "schema", "man"]),
+];
+
+/// The meanings of the exit codes 0 and 1, separated by `; `. That of 2 is the same everywhere.
+const ANSWERED: &str = "0: success";
+const DONE: &str = "0: done; 1: refused or not done";
+const CLEAN: &str = "0: no faults; 1: faults were found";
+const PLAIN: &str = "0: done";
+const FAILED: &str = "2: usage, configuration or connection error";
 
 /// Examples, and the meaning of the exit code.
 const MANUAL: &[(&str, &[&str], &str)] = &[
-    ("status", &["spot status", "spot status --watch"], ANSWERED),
-    ("why", &["spot why host3"], ANSWERED),
+    ("status", &["spot status", "spot status host3", "spot status --watch"], ANSWERED),
+    ("why", &["spot why host3", "spot why desktop"], ANSWERED),
     (
         "up",
         &[
@@ -41,23 +53,23 @@ const MANUAL: &[(&str, &[&str], &str)] = &[
     (
         "quorum",
         &["spot quorum", "spot quorum --off host2,host3", "spot quorum --advise"],
-        "0 answered, 1 with --off: the quorum would be lost, 2 could not answer",
+        "0: success; 1: with --off, the quorum would be lost",
     ),
-    ("doctor", &["spot doctor"], CLEAN),
-    ("notify", &["spot notify"], "0 all were sent, 1 one was not, 2 could not try"),
-    ("run", &["spot --config spot.yaml run"], "0 stopped, 2 could not start"),
+    ("doctor", &["spot doctor", "spot doctor -v"], CLEAN),
+    ("notify", &["spot notify"], "0: all were sent; 1: at least one was not sent"),
+    ("run", &["spot --config spot.yaml run"], "0: the service was stopped"),
     ("agenda", &["spot agenda", "spot agenda --policies policies --days 14"], ANSWERED),
-    ("check", &["spot check policies", "spot check --live"], CLEAN),
+    ("check", &["spot check policies", "spot check spot.yaml", "spot check --live"], CLEAN),
     (
         "init",
         &["spot init", "spot --config try/spot.yaml init"],
-        "0 written, 1 faults, 2 could not",
+        "0: the files were written; 1: faults were found",
     ),
     ("rights", &["spot rights host2 host3"], PLAIN),
     (
         "demo",
         &["spot demo", "spot demo --page 127.0.0.1:8080", "spot demo --story evening.yaml"],
-        "0 all safety rules held, 1 one was broken or a story failed, 2 could not play",
+        "0: all safety rules held; 1: a rule was broken or a story failed",
     ),
     (
         "simulate",
@@ -66,25 +78,64 @@ const MANUAL: &[(&str, &[&str], &str)] = &[
     ),
     ("completions", &["spot completions bash > /etc/bash_completion.d/spot"], PLAIN),
     ("man", &["spot man | man -l -", "spot man --to man"], PLAIN),
-    ("schema", &["spot schema > policies/schema.json"], PLAIN),
+    (
+        "schema",
+        &["spot schema > policies/schema.json", "spot schema config > spot.schema.json"],
+        PLAIN,
+    ),
 ];
 const WHOLE: (&[&str], &str) = (
     &["spot demo", "spot init", "spot status", "spot up host3 --for 4h"],
-    "0 yes or done, 1 no or not done, 2 could not be asked",
+    "0: success; 1: refused, not done, or faults were found",
 );
 
-fn of(command: &str) -> (&'static [&'static str], &'static str) {
+/// The examples of a command, and the meanings of its exit codes.
+pub fn of(command: &str) -> (&'static [&'static str], Vec<&'static str>) {
     let found = MANUAL.iter().find(|(name, ..)| *name == command);
-    found.map_or(WHOLE, |(_, examples, codes)| (examples, codes))
+    let (examples, codes) = found.map_or(WHOLE, |(_, examples, codes)| (examples, codes));
+    (examples, codes.split("; ").chain([FAILED]).collect())
+}
+
+/// The visible commands by task; one that is in no group comes last.
+pub fn grouped(grammar: &Command) -> Vec<(&'static str, Vec<&Command>)> {
+    let named = |names: &[&str]| -> Vec<&Command> {
+        names.iter().filter_map(|name| grammar.find_subcommand(name)).collect()
+    };
+    let in_a_group = |one: &Command| GROUPS.iter().any(|(_, all)| all.contains(&one.get_name()));
+    let others = grammar.get_subcommands().filter(|one| !one.is_hide_set() && !in_a_group(one));
+    let groups = GROUPS.iter().map(|(title, names)| (*title, named(names)));
+    groups
+        .chain([("Other commands", others.collect())])
+        .filter(|(_, all)| !all.is_empty())
+        .collect()
+}
+
+/// The layout of `spot --help`: clap would list all commands under one heading.
+fn overview(grammar: &Command) -> String {
+    let styles = grammar.get_styles();
+    let (header, literal) = (styles.get_header(), styles.get_literal());
+    let mut text = "{about-with-newline}\n{usage-heading} {usage}\n\n".to_owned();
+    for (title, commands) in grouped(grammar) {
+        text += &format!("{header}{title}:{header:#}\n");
+        for command in commands {
+            let about = command.get_about().map(ToString::to_string).unwrap_or_default();
+            text += &format!("  {literal}{:<13}{literal:#}{about}\n", command.get_name());
+        }
+        text.push('\n');
+    }
+    format!("{text}{header}Options:{header:#}\n{{options}}{{after-help}}")
 }
 
 /// The grammar as `--help` shows it.
 pub fn grammar() -> Command {
     let told = |command: Command| {
         let (examples, codes) = of(command.get_name());
-        command.after_help(format!("Examples:\n  {}\n\nExit code: {codes}", examples.join("\n  ")))
+        let (examples, codes) = (examples.join("\n  "), codes.join("\n  "));
+        command.after_help(format!("Examples:\n  {examples}\n\nExit code:\n  {codes}"))
     };
-    told(Cli::command()).mut_subcommands(told)
+    let grammar = told(Cli::command()).mut_subcommands(told);
+    let overview = overview(&grammar);
+    grammar.help_template(overview)
 }
 
 /// Writes the page of `spot` to standard output, or those of all commands into a folder.
@@ -111,7 +162,7 @@ fn page(command: &Command) -> anyhow::Result<Vec<u8>> {
     // A plain `-` would become a typographic hyphen, which does not work when copied into a shell.
     let literal = |text: &str| text.replace('\\', "\\e").replace('-', "\\-");
     let examples: Vec<String> = examples.iter().map(|one| literal(one)).collect();
-    let codes = codes.replace(", ", "\n.br\n");
+    let codes = codes.join("\n.br\n");
     let more =
         format!(".SH EXAMPLES\n.nf\n{}\n.fi\n.SH \"EXIT STATUS\"\n{codes}\n", examples.join("\n"));
     text.extend(more.into_bytes());

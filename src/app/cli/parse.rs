@@ -3,10 +3,11 @@
 
 use std::time::Duration;
 
-use jiff::civil::{Date, DateTime, Time};
+use jiff::civil::{Date, DateTime, Time, Weekday};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan, Zoned};
 use spot_model::{HostName, Vmid};
+use spot_policy::scalars::time_of_day;
 
 use crate::service::GuestRef;
 
@@ -49,6 +50,47 @@ pub fn duration(text: &str) -> Result<Duration, String> {
 pub enum StartTime {
     At(Timestamp),
     Civil(DateTime),
+    Coming(ComingDay, Time),
+}
+
+/// A day that is counted from today.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ComingDay {
+    Today,
+    Tomorrow,
+    Next(Weekday),
+}
+
+impl ComingDay {
+    fn named(word: &str) -> Option<ComingDay> {
+        const DAYS: [&str; 7] =
+            ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
+        match word.trim_end_matches([',', '.']).to_lowercase().as_str() {
+            "today" => Some(ComingDay::Today),
+            "tomorrow" => Some(ComingDay::Tomorrow),
+            word => {
+                let mut days = DAYS.into_iter().zip(Weekday::Monday.cycle_forward());
+                let found = days.find(|(name, _)| word.len() >= 3 && name.starts_with(word));
+                found.map(|(_, day)| ComingDay::Next(day))
+            }
+        }
+    }
+
+    /// `tomorrow 8:00`, `Sat 09:00`; `24:00` is the end of that day.
+    fn with_time(text: &str) -> Option<(ComingDay, Time, bool)> {
+        let (day, time) = text.trim().split_once(' ')?;
+        let time = time.trim().trim_start_matches("at ");
+        Some((ComingDay::named(day)?, time_of_day(time)?, time.starts_with("24")))
+    }
+
+    /// Its date, if a day of the week may be `first` at the earliest.
+    fn date(self, today: Date, first: Date) -> Option<Date> {
+        match self {
+            ComingDay::Today => Some(today),
+            ComingDay::Tomorrow => today.tomorrow().ok(),
+            ComingDay::Next(day) => first.yesterday().ok()?.nth_weekday(1, day).ok(),
+        }
+    }
 }
 
 impl StartTime {
@@ -56,6 +98,10 @@ impl StartTime {
         match self {
             StartTime::At(at) => Some(at),
             StartTime::Civil(civil) => Some(civil.to_zoned(zone.clone()).ok()?.timestamp()),
+            StartTime::Coming(day, time) => {
+                let today = super::now().to_zoned(zone.clone()).date();
+                StartTime::Civil(day.date(today, today)?.to_datetime(time)).within(zone)
+            }
         }
     }
 
@@ -68,13 +114,19 @@ impl StartTime {
     }
 }
 
-/// An RFC 3339 time, or a date [and time].
+/// An RFC 3339 time, or a date or a coming day [and time].
 ///
 /// Only the years 1970 to 8999: RFC 3339 has no years before 0, and 400 days ahead must still be
 /// possible.
 pub fn start(text: &str) -> Result<StartTime, String> {
-    let start = StartTime::named(text).ok_or_else(|| {
-        "write an instant such as 2026-11-23T06:00:00Z, or a date such as 2026-11-23".to_owned()
+    let timed = ComingDay::with_time(text).filter(|(.., at_its_end)| !at_its_end);
+    let coming = timed.map(|(day, time, _)| (day, time));
+    let coming = coming.or_else(|| Some((ComingDay::named(text)?, Time::midnight())));
+    let coming = coming.map(|(day, time)| StartTime::Coming(day, time));
+    let start = coming.or_else(|| StartTime::named(text)).ok_or_else(|| {
+        "write a day such as tomorrow or Sat, a date such as 2026-11-23, or an instant such as \
+         2026-11-23T06:00:00Z"
+            .to_owned()
     })?;
     match start.within(&TimeZone::UTC).map(|at| at.to_zoned(TimeZone::UTC).year()) {
         Some(1970..9000) => Ok(start),
@@ -89,9 +141,22 @@ fn absolute(text: &str, zone: &TimeZone) -> Option<Timestamp> {
 /// The time given by `--from` or `--until`: the next occurrence of a time of day in `now`'s zone,
 /// or the exact time.
 pub fn time(flag: &str, text: &str, now: &Zoned) -> Result<Timestamp, String> {
-    let at = match spot_policy::scalars::time_of_day(text) {
-        Some(time) => next(time, now),
-        None => absolute(text, now.time_zone()),
+    time_on(flag, text, super::now().to_zoned(now.time_zone().clone()).date(), now)
+}
+
+/// `now` may be the later beginning of a lease; `tomorrow` still counts from `today`.
+fn time_on(flag: &str, text: &str, today: Date, now: &Zoned) -> Result<Timestamp, String> {
+    let at = match (time_of_day(text), ComingDay::with_time(text)) {
+        (Some(time), _) => next(time, now),
+        (None, Some((day, time, at_its_end))) => {
+            let from = |first: Date| {
+                let date = day.date(today, first)?.checked_add(i8::from(at_its_end).days()).ok()?;
+                StartTime::Civil(date.to_datetime(time)).within(now.time_zone())
+            };
+            let first = from(now.date()).filter(|at| *at > now.timestamp());
+            first.or_else(|| from(now.date().tomorrow().ok()?))
+        }
+        (None, None) => absolute(text, now.time_zone()),
     };
     match at {
         Some(at) if at > now.timestamp() => Ok(at),
@@ -99,8 +164,8 @@ pub fn time(flag: &str, text: &str, now: &Zoned) -> Result<Timestamp, String> {
             Err(format!("--{flag} {text} is not after {}", now.strftime("%a %Y-%m-%d %H:%M")))
         }
         None => Err(format!(
-            "--{flag} {text}: write a time such as 18:00, a date and time such as \
-             `2026-11-24 07:30`, or an instant such as 2026-11-24T06:30:00Z"
+            "--{flag} {text}: write a time such as 18:00, a day and time such as \
+             `tomorrow 8:00`, `Sat 09:00` or `2026-11-24 07:30`, or an instant such as 2026-11-24T06:30:00Z"
         )),
     }
 }
@@ -151,14 +216,23 @@ mod tests {
             ("6 pm", "2026-11-23T17:00:00Z"),
             ("24:00", "2026-11-23T23:00:00Z"),
             ("2026-11-24 07:30", "2026-11-24T06:30:00Z"),
+            ("tomorrow 8:00", "2026-11-24T07:00:00Z"),
+            ("Today at 6 pm", "2026-11-23T17:00:00Z"),
+            ("Sat 09:00", "2026-11-28T08:00:00Z"),
+            ("saturday 24:00", "2026-11-28T23:00:00Z"),
+            ("Mon 18:00", "2026-11-23T17:00:00Z"),
+            ("Mon 17:00", "2026-11-30T16:00:00Z"),
             ("2026-12-01", "2026-11-30T23:00:00Z"),
             ("2026-11-24T06:30:00Z", "2026-11-24T06:30:00Z"),
         ] {
-            assert_eq!(time("until", text, &now), Ok(at.parse().unwrap()), "{text}");
+            assert_eq!(time_on("until", text, now.date(), &now), Ok(at.parse().unwrap()), "{text}");
         }
-        for bad in ["25:00", "soon", "2026-11-01", "18", ""] {
-            assert!(time("until", bad, &now).is_err(), "{bad}");
+        for bad in ["25:00", "soon", "2026-11-01", "18", "", "today 8:00", "Sat", "s 9:00"] {
+            assert!(time_on("until", bad, now.date(), &now).is_err(), "{bad}");
         }
+        let begins: Zoned = "2026-11-24T08:00:00+01:00[Europe/Berlin]".parse().unwrap();
+        let ends = time_on("until", "tomorrow 18:00", now.date(), &begins);
+        assert_eq!(ends, Ok("2026-11-24T17:00:00Z".parse().unwrap()));
     }
 
     #[test]

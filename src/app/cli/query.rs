@@ -18,7 +18,7 @@ use spot_policy::Policy;
 use super::output::{self, Console, plain};
 use super::target::Target;
 pub use super::target::with_remedy;
-use super::{Exit, HistoryArgs, OutputArgs, StatusArgs, WhyArgs, connect, show, watch};
+use super::{Exit, HistoryArgs, OutputArgs, StatusArgs, WhyArgs, connect, narrow, show, watch};
 use crate::control::{ControlClient, ControlError, HistoryDocument, Query};
 use crate::journal::{self, HistoryFilter, Journal, JournalError};
 use crate::service::entry_view;
@@ -52,13 +52,13 @@ pub fn unresponsive_service<'a>(service: impl Into<Target<'a>>) -> Option<(Strin
 
 pub async fn status(service: Target<'_>, args: &StatusArgs) -> anyhow::Result<Exit> {
     if args.watch {
-        return watch::watch(service, args.look).await;
+        return watch::watch(service, args.host.as_ref(), args.look).await;
     }
     let status: Status = match query_service(service, Query::Status).await? {
         Some(status) => status,
         None => remembered(service)?.status(),
     };
-    print_status(&status, args.look)?;
+    print_status(&narrow::to_host(status, args.host.as_ref())?, args.look)?;
     Ok(Exit::Yes)
 }
 
@@ -88,21 +88,23 @@ pub async fn plan(service: Target<'_>, form: OutputArgs) -> anyhow::Result<Exit>
 }
 
 pub async fn why(service: Target<'_>, args: &WhyArgs) -> anyhow::Result<Exit> {
-    let why: WhyView = match query_service(service, Query::Why { host: args.host.clone() }).await? {
-        Some(why) => why,
-        None => {
-            let status = remembered(service)?.status();
-            let known: Vec<&str> = status.hosts.iter().map(|host| host.name.as_str()).collect();
-            status.why(&args.host).ok_or_else(|| {
-                let known = known.join(", ");
-                anyhow::anyhow!("{} is unknown; the journal knows {known}", args.host)
-            })?
-        }
+    let (status, runs): (Status, bool) = match query_service(service, Query::Status).await? {
+        Some(status) => (status, true),
+        None => (remembered(service)?.status(), false),
     };
+    let Some(known) = status.why(&args.host) else {
+        return super::why::guest(&status, args.host.as_str(), args.look);
+    };
+    // Only the service knows the next window.
+    let asked: Option<WhyView> = match runs {
+        true => query_service(service, Query::Why { host: args.host.clone() }).await?,
+        false => None,
+    };
+    let why = asked.unwrap_or(known);
     if args.look.json {
         output::json(&why)?
     } else {
-        let sheet = Console::stdout(why.at).with_guest_names(names(service).await);
+        let sheet = Console::stdout(why.at).with_guest_names(status.guest_names());
         output::raw(show::why(&sheet, &why).as_bytes())?;
     }
     Ok(Exit::Yes)
@@ -238,6 +240,7 @@ impl OfflineState {
             energy: spot_planner::status::EnergyView::of(&self.ledger, None, None),
             gaps: vec![format!("could not see the cluster: {}", self.unasked)],
             trouble: None,
+            config_change: None,
         }
     }
 

@@ -2,43 +2,44 @@
 //!
 //! Every error at the start is reported in one sentence and ends the program, because the owner is
 //! still watching. Only the page's address may become available later, as after a power cut. Later,
-//! an invalid policy is refused and the last valid one stays in force.
+//! an invalid policy or `spot.yaml` is refused and the last valid one stays in force.
 
 mod dead_man;
 mod handover;
 mod knocks;
 mod log;
 mod page;
+mod parts;
+mod policies;
+mod reload;
 mod sockets;
 
 use std::net::IpAddr;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
 pub use handover::hand_over;
 use jiff::Timestamp;
-use jiff::tz::TimeZone;
 use log::ServiceLog;
+use parts::{Links, Parts};
+use reload::{Reloader, RunningConfig};
 use spot_backend::{Backend, Clock, RealClock};
 use spot_model::{HostName, Mode};
-use spot_planner::status::ServiceTrouble;
-use spot_policy::text::Diagnostic;
 use spot_sim::ScaledClock;
 use tokio::sync::{Notify, mpsc, watch};
 
-use super::{Exit, RunArgs, check, connect, hints, local_machine, output, query};
+use super::{Exit, RunArgs, check, connect, local_machine, output, query};
 use crate::config::Config;
 use crate::control::{self, ControlServer};
 use crate::io::address::Address;
 use crate::io::checks::WithChecks;
 use crate::io::machines::{RealLink, WithMachines};
-use crate::io::policy_source::{PolicyOrigin, PolicySource, Reachability, SourceUpdate};
-use crate::io::signals;
+use crate::io::policy_source::{PolicyOrigin, PolicySource, Reachability};
 use crate::journal::{Journal, JournalStore};
-use crate::service::{self, InboxReceivers, PolicyUpdate, Service, ServiceSettings};
-use crate::{home_assistant, notify, web};
+use crate::service::{self, InboxReceivers, Service, ServiceSettings};
+use crate::{notify, web};
 
 /// The number of commands that wait for the next turn; further ones are refused and must be
 /// repeated.
@@ -55,13 +56,13 @@ pub async fn run(place: &Path, config: &Config, args: &RunArgs) -> anyhow::Resul
             None => {
                 let clock = RealClock::new(config.clock_trusted);
                 clock.ask_state().await;
-                serve(place, config, clock, &log).await
+                serve(place, config, clock, |_| Ok(()), &log).await
             }
             Some(clock) => {
                 only_loopback(config)?;
                 let clock =
                     ScaledClock::new(clock.start, clock.speed).map_err(anyhow::Error::msg)?;
-                serve(place, config, clock, &log).await
+                serve(place, config, clock, only_loopback, &log).await
             }
         }
     };
@@ -108,19 +109,16 @@ pub fn build_service<S: Backend>(
     let doors = config.doors.iter().map(|(name, way)| (name.clone(), way.door.clone())).collect();
     service.set_doors(&doors);
     service.set_price_signal(config.price_signal.clone());
-    service.signals().name(config.signals.keys());
-    let ups = config
-        .signals
-        .iter()
-        .filter(|(_, it)| matches!(it.protocol, signals::SignalProtocol::Nut { .. }));
-    ups.for_each(|(name, _)| service.signals().of_ups(name));
+    parts::name_signals(&service.signals(), config.signals.iter());
     Ok(service)
 }
 
+/// `allowed` judges each `spot.yaml` that is reloaded later.
 async fn serve<C: Clock>(
     place: &Path,
     config: &Config,
     clock: C,
+    allowed: fn(&Config) -> anyhow::Result<()>,
     log: &ServiceLog,
 ) -> anyhow::Result<Exit> {
     for (sentence, remedy) in &config.warnings {
@@ -142,8 +140,7 @@ async fn serve<C: Clock>(
         sockets::restore(config).await;
     }
     let mut service = built?;
-    let readings = service.signals();
-    signals::follow(&config.signals, &ear_clock, move |name, reading| readings.note(name, reading));
+    let running = RunningConfig::new(place, config, calls);
     let visits = service::DoorVisits::default();
 
     let (mailbox, asks) = mpsc::channel(MAILBOX);
@@ -161,20 +158,19 @@ async fn serve<C: Clock>(
             Arc::new(move |now: Timestamp| service::backup_took(&journal, now - BACKUPS_OF))
         },
         outdated: {
-            let (place, config) = (place.to_owned(), config.clone());
-            Arc::new(move || outdated(&place, &config))
+            let running = running.clone();
+            Arc::new(move || running.outdated())
         },
     };
     let told = notify::NoticeCounts::default();
-    let (counts, log) = (told.clone(), log.clone());
+    let (counts, log, counted) = (told.clone(), log.clone(), running.clone());
     let counting: web::CountersFn = Arc::new(move || web::ProcessCounters {
-        calls: calls.counts(),
+        calls: counted.calls().counts(),
         notices: counts.counts(),
         dropped_lines: log.dropped(),
     });
     let reload = Arc::new(Notify::new());
-    page::serve(config, &control, counting, &reload, &visits);
-    let _served = tokio::task::spawn_local(control.serve(listener));
+    let _served = tokio::task::spawn_local(control.clone().serve(listener));
     let mut source = PolicySource::new(&config.policies, &config.state);
     let (reach, reached) = watch::channel(Reachability::default());
     service.watch_policy_source(reached);
@@ -185,23 +181,22 @@ async fn serve<C: Clock>(
         (None, PolicyOrigin::Branch(_)) => (None, false),
     };
     if let Some(first) = first {
-        news.send(self::policy_news(first)).await?;
+        news.send(policies::policy_news(first)).await?;
     }
-    let _read = tokio::task::spawn_local(follow(source, looked, news, reach, reload.clone()));
-    let _rung = tokio::task::spawn_local(service::hangups(reload));
-    let _reread = tokio::task::spawn_local(reread(place.to_owned(), config.clone()));
-    if let Some(dead_man) = config.dead_man.clone() {
-        let _called = tokio::task::spawn_local(dead_man::call(dead_man, service.published()));
-    }
-    if let Some(settings) = config.home_assistant.clone() {
-        let work = home_assistant::serve(settings, cluster, mailbox, service.published());
-        let _assisted = tokio::task::spawn_local(work);
-    }
-    if !config.notices.is_empty() {
-        let ways = config.notices.clone();
-        let telling = notify::send_notices(ways, TimeZone::system(), service.published(), told);
-        let _told = tokio::task::spawn_local(telling);
-    }
+    let _rung = tokio::task::spawn_local(service::hangups(reload.clone()));
+    let links = Links {
+        cluster,
+        clock: ear_clock.clone(),
+        control,
+        counting,
+        told,
+        visits: visits.clone(),
+        signals: service.signals(),
+        policies: policies::PolicyFeed { news, reach, reload },
+    };
+    let parts = Parts::start(config, links, source, looked);
+    let reloader = Reloader { running, parts, service: service.reloads(), allowed };
+    let _reloaded = tokio::task::spawn_local(reloader.follow());
     let (heard, knocks) = mpsc::channel(MAILBOX);
     let _heard = tokio::task::spawn_local(knocks::listen(
         service.watched_macs(),
@@ -261,107 +256,6 @@ fn listen(config: &Config) -> anyhow::Result<tokio::net::UnixListener> {
     }
     control::bind(&config.socket)
         .map_err(|trouble| anyhow::anyhow!("{}; {}", trouble.sentence, trouble.remedy))
-}
-
-/// Polls the source of policies and forwards its news; never ends by itself. `looked`: the source
-/// was polled a moment ago.
-async fn follow(
-    mut source: PolicySource,
-    looked: bool,
-    news: mpsc::Sender<PolicyUpdate>,
-    reach: watch::Sender<Reachability>,
-    reload: Arc<Notify>,
-) {
-    let mut found = None;
-    let mut begun = looked;
-    loop {
-        if let Some(found) = found.take()
-            && news.send(policy_news(found)).await.is_err()
-        {
-            return;
-        }
-        let asked = !begun || tokio::time::timeout(source.pause(), reload.notified()).await.is_ok();
-        begun = true;
-        found = if asked { source.reload().await } else { source.poll().await };
-        if let Some(now) = source.reach() {
-            // Only a change that is displayed is worth a turn of its own.
-            reach.send_if_modified(|before| {
-                let told = before.trouble.is_some() != now.trouble.is_some();
-                *before = now.clone();
-                told
-            });
-        }
-    }
-}
-
-/// SIGHUP reloads the policies. spot.yaml cannot be reloaded, because undertakings in progress
-/// depend on it. So changes are only reported, and errors are reported before a restart fails
-/// because of them.
-async fn reread(place: PathBuf, config: Config) {
-    let notify = Arc::new(Notify::new());
-    let _rung = tokio::task::spawn_local(service::hangups(notify.clone()));
-    loop {
-        notify.notified().await;
-        tracing::info!("SIGHUP: the policies are read again");
-        match Config::read(&place) {
-            Ok(read) if read == config => {}
-            Ok(_) => {
-                tracing::warn!("{} has changed; restart spot to take that up", place.display())
-            }
-            Err(faults) => {
-                for fault in faults {
-                    tracing::error!("{}", output::plain(&fault));
-                }
-            }
-        }
-    }
-}
-
-/// Why the service does not run with the present spot.yaml, if so.
-fn outdated(place: &Path, config: &Config) -> Option<ServiceTrouble> {
-    let place_shown = place.display();
-    match Config::read(place) {
-        Ok(read) if read == *config => None,
-        Ok(_) => Some(ServiceTrouble {
-            sentence: format!(
-                "{place_shown} has changed since the service started, which still runs on the old \
-                 one"
-            ),
-            remedy: hints::adapt_commands("restart the service: systemctl restart spot"),
-        }),
-        Err(faults) => Some(ServiceTrouble {
-            sentence: format!(
-                "the service could not start again as {place_shown} is now: {}",
-                faults.join("; ")
-            ),
-            remedy: "mend that before it is restarted".into(),
-        }),
-    }
-}
-
-/// The source's news for the service; the log has all errors.
-pub fn policy_news(news: SourceUpdate) -> PolicyUpdate {
-    match news {
-        SourceUpdate::Valid { policy, commit, warnings } => {
-            for Diagnostic { file, line, message, .. } in warnings {
-                tracing::warn!("{}", output::plain(&format!("{file}:{line}: {message}")));
-            }
-            PolicyUpdate::Valid { policy, commit }
-        }
-        SourceUpdate::Remembered { policy, commit } => {
-            tracing::warn!("the last good policies, of before the start, are in force for now");
-            PolicyUpdate::Remembered { policy, commit }
-        }
-        SourceUpdate::Refused { sentence, faults, files: _ } => {
-            if faults.is_empty() {
-                tracing::error!("{}", output::plain(&sentence));
-            }
-            for Diagnostic { file, line, message, help, .. } in faults {
-                tracing::error!("{}", output::plain(&format!("{file}:{line}: {message}; {help}")));
-            }
-            PolicyUpdate::Refused { sentence }
-        }
-    }
 }
 
 #[cfg(test)]

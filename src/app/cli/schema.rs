@@ -1,10 +1,19 @@
-//! `spot schema`: the JSON Schema with which an editor completes and checks policy files.
-
-use spot_policy::schema;
+//! `spot schema`: the JSON Schemas with which an editor completes and checks policy files and
+//! `spot.yaml`.
 
 use super::{Exit, output};
 
-pub fn schema() -> anyhow::Result<Exit> {
-    output::json(&schema::schema())?;
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum FileKind {
+    Policy,
+    #[value(alias = "spot.yaml")]
+    Config,
+}
+
+pub fn schema(of: FileKind) -> anyhow::Result<Exit> {
+    output::json(&match of {
+        FileKind::Policy => spot_policy::schema::schema(),
+        FileKind::Config => crate::config::schema::schema(),
+    })?;
     Ok(Exit::Yes)
 }

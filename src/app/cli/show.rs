@@ -89,7 +89,7 @@ fn head(sheet: &Console, status: &Status, seen: Timestamp) -> String {
         let text = phrase!(NOTICES, "unreached", why = plain(unreached));
         out += &format!("{}\n", sheet.wrapped("! ", "  ", &text));
     }
-    if let Some(trouble) = &status.trouble {
+    for trouble in status.trouble.iter().chain(&status.config_change) {
         let text =
             format!("{}. {}", plain(&trouble.sentence), adapt_commands(&plain(&trouble.remedy)));
         out += &format!("{}\n", sheet.wrapped("! ", "  ", &text));
@@ -145,6 +145,13 @@ fn hosts(sheet: &Console, status: &Status) -> String {
         ]);
     }
     table(sheet, &rows)
+}
+
+/// `host3 is on: its strongest reason`
+pub fn host_briefly(sheet: &Console, host: &HostView) -> String {
+    let why = why_briefly(sheet, host);
+    let why = if why.is_empty() { why } else { format!(": {why}") };
+    format!("{} is {}{}{why}", plain(host.name.as_str()), state(sheet, host), should(host))
 }
 
 fn state(sheet: &Console, host: &HostView) -> String {
@@ -224,18 +231,22 @@ fn guest(one: &GuestView) -> String {
 fn put_away(sheet: &Console, one: &GuestView) -> String {
     let name = one.name.as_deref().map_or(String::new(), |name| format!(" {}", plain(name)));
     let away = one.put_away.as_ref();
-    let how = away.map_or("stopped by spot", |away| match away.how {
+    let how = away.map_or("stopped by spot", |away| how_stopped(away.how));
+    let since = away.map_or(String::new(), |away| format!(" since {}", sheet.when(away.since)));
+    format!("{}{name} ({how}{since})", one.vmid)
+}
+
+pub fn how_stopped(cause: StopCause) -> &'static str {
+    match cause {
         StopCause::Hibernated => "hibernated by spot",
         StopCause::ShutDown => "shut down by spot",
         StopCause::ByPolicy => "shut down by its policy",
         StopCause::Died => "stopped during its migration",
         StopCause::WithHost => "stopped with its host",
-    });
-    let since = away.map_or(String::new(), |away| format!(" since {}", sheet.when(away.since)));
-    format!("{}{name} ({how}{since})", one.vmid)
+    }
 }
 
-fn under_way(sheet: &Console, undertakings: &[UndertakingView]) -> String {
+pub fn under_way(sheet: &Console, undertakings: &[UndertakingView]) -> String {
     if undertakings.is_empty() {
         return String::new();
     }
@@ -284,7 +295,7 @@ fn commands(sheet: &Console, commands: &[CommandView]) -> String {
     if out.is_empty() { out } else { heading(sheet, "COMMANDS") + &out }
 }
 
-fn held(sheet: &Console, holds: &[BlockView]) -> String {
+pub fn held(sheet: &Console, holds: &[BlockView]) -> String {
     if holds.is_empty() {
         return String::new();
     }
@@ -292,7 +303,7 @@ fn held(sheet: &Console, holds: &[BlockView]) -> String {
 }
 
 /// Guests that will not migrate when a window opens or closes.
-fn ahead(sheet: &Console, forecasts: &[ForecastView]) -> String {
+pub fn ahead(sheet: &Console, forecasts: &[ForecastView]) -> String {
     if forecasts.is_empty() {
         return String::new();
     }
@@ -369,7 +380,7 @@ fn spared_briefly(spared: &PeriodSavings, currency: &str) -> String {
     let mut parts = vec![hours];
     parts.extend(spared.kwh.map(|kwh| format!("{:.1} kWh", kwh.number())));
     parts.extend(spared.money.map(|money| format!("{:.2} {currency}", money.number())));
-    parts.join(", ")
+    parts.join(", ").trim_end().to_owned()
 }
 
 /// One block: its cause, and below it the remedy.

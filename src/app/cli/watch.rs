@@ -9,13 +9,14 @@ use std::io::{IsTerminal, Read};
 use std::sync::Arc;
 
 use nix::sys::termios::{LocalFlags, SetArg, Termios, tcgetattr, tcsetattr};
+use spot_model::HostName;
 use spot_planner::status::Status;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Notify;
 
 use super::output::{self, Console};
 use super::target::Target;
-use super::{Exit, OutputArgs, query, show};
+use super::{Exit, OutputArgs, narrow, query, show};
 use crate::control::FeedEvent;
 use crate::service;
 
@@ -73,7 +74,11 @@ impl Drop for Screen {
     }
 }
 
-pub async fn watch(target: Target<'_>, form: OutputArgs) -> anyhow::Result<Exit> {
+pub async fn watch(
+    target: Target<'_>,
+    host: Option<&HostName>,
+    form: OutputArgs,
+) -> anyhow::Result<Exit> {
     let Some(client) = query::connect_service(target).await? else {
         if let Some((sentence, remedy)) = query::unresponsive_service(target) {
             anyhow::bail!("{sentence}; {remedy}");
@@ -104,9 +109,10 @@ pub async fn watch(target: Target<'_>, form: OutputArgs) -> anyhow::Result<Exit>
         match heard {
             None => anyhow::bail!("the service has ended"),
             Some(FeedEvent::Entry(_)) => continue,
-            Some(FeedEvent::Status(status)) if form.json => output::json_line(&status)?,
             Some(FeedEvent::Status(status)) => {
+                let status = Box::new(narrow::to_host(*status, host)?);
                 match &screen {
+                    _ if form.json => output::json_line(&status)?,
                     Some(_) => draw(&status)?,
                     None => say(&status, &mut said)?,
                 }

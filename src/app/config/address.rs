@@ -65,6 +65,20 @@ pub fn server(text: &str, usual: Option<u16>) -> Option<(String, u16)> {
     }
 }
 
+/// The URL with its scheme in small letters, because `HTTPS://` means the same.
+pub fn small_scheme(url: &str) -> String {
+    match url.split_once("://") {
+        Some((scheme, rest)) if scheme.eq_ignore_ascii_case("https") => format!("https://{rest}"),
+        Some((scheme, rest)) if scheme.eq_ignore_ascii_case("http") => format!("http://{rest}"),
+        Some(_) | None => url.to_owned(),
+    }
+}
+
+/// A bare IPv6 address in brackets; any other text as it is.
+pub fn with_brackets(text: &str) -> String {
+    text.parse::<Ipv6Addr>().map_or_else(|_| text.to_owned(), |address| format!("[{address}]"))
+}
+
 /// Parses `ADDRESS:PORT`; `localhost` is accepted as an address.
 pub fn socket(text: &str) -> Option<SocketAddr> {
     let text = text.trim();

@@ -327,6 +327,8 @@ impl<'f> ConfigReader<'f> {
             (Some(pins), _) => pins.map(Trust::Pins),
             // The faulty `ca` key was already reported.
             (None, Some(authority)) => authority.clone().map(Trust::Authority),
+            // So was a `pins` without a value.
+            (None, None) if self.read.open_fields(at).is_some_and(|all| all.has("pins")) => None,
             (None, None) => self.fault(
                 at,
                 format!(
@@ -486,22 +488,29 @@ impl<'f> ConfigReader<'f> {
         at: &Located<'_>,
         signals: &BTreeMap<String, S>,
     ) -> Option<(Price, Option<String>)> {
+        let read = |text: &str| match signals.contains_key(text) {
+            true => Some((0, Some(text.to_owned()))),
+            false => Some((millionths(text)?, None)),
+        };
+        let form = "write a number such as 0.32, or the name of a signal";
+        let short = |text: &str| {
+            let fits = text.chars().count() <= LONGEST_CURRENCY;
+            (fits && !text.chars().any(|c| c.is_ascii_digit())).then(|| text.to_owned())
+        };
+        if let Value::Scalar { .. } = at.node.value {
+            let (amount, currency) = self.value(at, form, |text| {
+                let (amount, currency) = text.split_once(' ').unwrap_or((text, ""));
+                read(amount).zip(short(currency.trim()))
+            })?;
+            return Some((Price { per_kwh_millionths: amount.0, currency }, amount.1));
+        }
         let entries = self.entries(at, &["per_kwh", "currency"])?;
         let missing = "`price` needs both: `price: { per_kwh: 0.32, currency: EUR }`";
         let (Some(per_kwh), Some(currency)) = (entries.get("per_kwh"), entries.get("currency"))
         else {
             return self.fault(at, missing);
         };
-        let read = |text: &str| match signals.contains_key(text) {
-            true => Some((0, Some(text.to_owned()))),
-            false => Some((millionths(text)?, None)),
-        };
-        let form = "write a number such as 0.32, or the name of a signal";
         let (per_kwh_millionths, signal) = self.value(per_kwh, form, read)?;
-        let short = |text: &str| {
-            let fits = text.chars().count() <= LONGEST_CURRENCY;
-            (fits && !text.chars().any(|c| c.is_ascii_digit())).then(|| text.to_owned())
-        };
         let currency = self.value(currency, "write a short word such as EUR or €", short)?;
         Some((Price { per_kwh_millionths, currency }, signal))
     }
@@ -561,10 +570,10 @@ impl<'f> ConfigReader<'f> {
                 let places = self.entries(at, &SECRET_PLACES)?;
                 let (secret, _) = self.secret(&places, at)?;
                 let unread = self.secretless.then(|| UNREAD_URL.to_owned());
-                Some(unread.unwrap_or_else(|| secret.reveal().to_owned()))
+                Some(unread.unwrap_or_else(|| address::small_scheme(secret.reveal())))
             }
             Value::Scalar { .. } | Value::List(_) | Value::Refused => {
-                self.text(at).map(str::to_owned)
+                self.text(at).map(address::small_scheme)
             }
         }
     }

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use spot_messages::advice;
-use spot_planner::status::{Agenda, EntryView, History, Published, ServiceTrouble};
+use spot_planner::status::{Agenda, EntryView, History, Published, ServiceTrouble, Status};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{UnixListener, UnixStream};
@@ -40,7 +40,7 @@ pub type HistoryReader = Arc<
 /// How long backups took since an instant, if any did.
 pub type BackupDurationReader = Arc<dyn Fn(jiff::Timestamp) -> Option<Duration> + Send + Sync>;
 
-/// Returns why a restart is needed to use the current spot.yaml.
+/// Returns why the service does not run with the current spot.yaml.
 pub type RestartCheck = Arc<dyn Fn() -> Option<ServiceTrouble> + Send + Sync>;
 
 /// The parts of the service that the socket uses.
@@ -280,7 +280,7 @@ impl ControlServer {
         let picture = self.published.borrow().clone();
         let status = &picture.status;
         let document = match look {
-            Query::Status => serde_json::to_value(status),
+            Query::Status => serde_json::to_value(with_config_change(status, &self.outdated)),
             Query::Plan => serde_json::to_value(&picture.plan),
             Query::Settings => serde_json::to_value((self.outdated)()),
             Query::Zone => {
@@ -331,7 +331,7 @@ impl ControlServer {
         let entries = self.entries.subscribe();
         let mut published = self.published.clone();
         published.mark_changed();
-        EventFeed { entries, published }
+        EventFeed { entries, published, outdated: self.outdated.clone() }
     }
 
     /// Sends the feed until the peer disconnects.
@@ -357,6 +357,7 @@ impl ControlServer {
 pub struct EventFeed {
     entries: broadcast::Receiver<EntryView>,
     published: watch::Receiver<Arc<Published>>,
+    outdated: RestartCheck,
 }
 
 impl EventFeed {
@@ -374,12 +375,18 @@ impl EventFeed {
                 },
                 changed = self.published.changed() => {
                     changed.ok()?;
-                    let status = self.published.borrow_and_update().status.clone();
+                    let picture = self.published.borrow_and_update().clone();
+                    let status = with_config_change(&picture.status, &self.outdated);
                     return Some(ServerMessage::Status(Box::new(status)));
                 }
             }
         }
     }
+}
+
+/// The file is compared now, because its owner may have saved it since the last turn.
+fn with_config_change(status: &Status, outdated: &RestartCheck) -> Status {
+    Status { config_change: outdated(), ..status.clone() }
 }
 
 fn stopping() -> ServerMessage {

@@ -70,6 +70,20 @@ impl<S: Backend> WithChecks<S> {
         WithChecks { backend, checks, hosts, answers: Rc::default(), jobs: JoinSet::new() }
     }
 
+    /// Takes the checks of a new `spot.yaml`, and returns the backend below. Answers of the former
+    /// checks no longer count.
+    pub fn reconfigure(
+        &mut self,
+        checks: BTreeMap<String, BusyCheck>,
+        hosts: BTreeSet<HostName>,
+    ) -> &mut S {
+        if checks != self.checks {
+            (self.answers, self.jobs) = (Rc::default(), JoinSet::new());
+        }
+        (self.checks, self.hosts) = (checks, hosts);
+        &mut self.backend
+    }
+
     /// Starts a check unless it is already running.
     fn begin(&mut self, question: &Question, host: &HostName, name: &str, asked: Moment) {
         let mut answers = self.answers.borrow_mut();

@@ -164,6 +164,25 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
         }
     }
 
+    /// Takes the machines and ways of a new `spot.yaml`, and returns the backend below. What is
+    /// known stays only for machines that are seen as before.
+    pub fn reconfigure(&mut self, setup: MachinesConfig, link: L) -> &mut S {
+        if setup != *self.setup {
+            let mut machines = std::mem::take(&mut self.board.borrow_mut().machines);
+            let probe = |all: &MachinesConfig, name: &HostName| {
+                all.machines.get(name).map(|machine| machine.probe.clone())
+            };
+            machines.retain(|name, _| probe(&setup, name) == probe(&self.setup, name));
+            // Jobs that are under way write to the former board.
+            machines.values_mut().for_each(|known| known.asking = false);
+            let cut = self.board.borrow().cut.clone();
+            let board = MachineReadings { machines, cut, ..MachineReadings::default() };
+            self.board = Rc::new(RefCell::new(board));
+            (self.setup, self.link) = (Rc::new(setup), link);
+        }
+        &mut self.backend
+    }
+
     fn probe_machines(&mut self, now: Moment, awaited: &mut JoinSet<()>) {
         for (name, machine) in &self.setup.machines {
             let mut board = self.board.borrow_mut();

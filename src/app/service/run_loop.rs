@@ -56,6 +56,7 @@ impl<S: Backend> Service<S> {
             tokio::select! {
                 biased;
                 () = &mut stop => break,
+                Some(reload) = self.reloads.next() => self.reload(reload).await,
                 Some(asking) = channels.commands.recv() => inbox.commands.push(asking),
                 Some(news) = channels.policies.recv() => inbox.policy = Some(news),
                 Some(knock) = channels.knocks.recv() => inbox.knocks.push(knock),

@@ -34,6 +34,11 @@ impl Signals {
         self.known().signals.extend(blank);
     }
 
+    /// Drops what is known of a signal whose source has changed or is gone.
+    pub fn forget(&self, name: &str) {
+        self.known().signals.remove(name);
+    }
+
     /// Marks a signal as read from a UPS.
     pub fn of_ups(&self, name: &str) {
         self.known().signals.entry(name.to_owned()).or_default().ups = true;

@@ -15,6 +15,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt, Interest};
 use tokio::net::tcp::{ReadHalf, WriteHalf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
+use tokio::task::JoinSet;
 use tokio::time::timeout;
 
 use super::doors::{DoorOutcome, Doors, WAITS_AT_MOST};
@@ -38,16 +39,19 @@ const ASKED_EVERY: Duration = Duration::from_secs(10);
 /// … and this is how often.
 const ASKED_TIMES: u32 = 12;
 
-/// Serves each door at its address, in tasks of the current `LocalSet`.
-pub fn listen(doors: &Doors, all: impl Iterator<Item = (String, DoorForward)>) {
+/// Serves each door at its address, in tasks of the current `LocalSet`. Ending the returned tasks
+/// closes the addresses, but no connection.
+pub fn listen(doors: &Doors, all: impl Iterator<Item = (String, DoorForward)>) -> JoinSet<()> {
+    let mut listeners = JoinSet::new();
     let all: Vec<(String, DoorForward)> = all.collect();
     let each = (SHARED_PLACES / all.len().max(1)).max(1);
     let (shared, crowded) = (Arc::new(Semaphore::new(SHARED_PLACES)), Arc::new(Notify::new()));
     for (name, forward) in all {
         let own = Arc::new(Semaphore::new(each));
         let places = Places { own, each, shared: shared.clone(), crowded: crowded.clone() };
-        let _served = tokio::task::spawn_local(serve(doors.clone(), name, forward, places));
+        listeners.spawn_local(serve(doors.clone(), name, forward, places));
     }
+    listeners
 }
 
 /// The places for the connections of one door.

@@ -210,6 +210,7 @@ impl Ledger {
                     changes: changes.clone(),
                 });
             }
+            Entry::ConfigReloaded { .. } => {}
             Entry::PolicyRefused { sentence } => self.policy_refused = Some(sentence.clone()),
             Entry::PoliciesUnreached { .. } => self.policies_unreached = Some(at),
             Entry::PoliciesReached => self.policies_unreached = None,

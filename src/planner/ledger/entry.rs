@@ -566,6 +566,11 @@ pub enum Entry {
     },
     /// The source answers again.
     PoliciesReached,
+    /// The running service took up a changed `spot.yaml`.
+    ConfigReloaded {
+        /// The keys that have changed.
+        changes: Vec<String>,
+    },
 }
 
 /// Older journals say `it runs`, which the sentence says anyway.

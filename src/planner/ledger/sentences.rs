@@ -266,6 +266,9 @@ impl fmt::Display for Entry {
                 let (commit, by) = (short(commit), by.unwrap_or_default());
                 entry!("policy_taken", commit, by, rewritten, changes)
             }
+            Entry::ConfigReloaded { changes } => {
+                entry!("config_reloaded", changes = changes.join(", "))
+            }
             Entry::PolicyRefused { sentence } => entry!("policy_refused", sentence),
             Entry::PoliciesUnreached { sentence } => entry!("policies_unreached", sentence),
             Entry::PoliciesReached => entry!("policies_reached"),

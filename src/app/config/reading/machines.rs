@@ -11,6 +11,7 @@ use spot_yaml::yaml::Value;
 use url::Url;
 
 use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES, UNREAD_URL, plain_name};
+use crate::config::address;
 use crate::io::address::{Address, host_of};
 use crate::io::machines::{
     HttpAuth, HttpEndpoint, HttpSwitch, HttpValue, MachineConfig, MachineProbe, MachinesConfig,
@@ -133,6 +134,11 @@ impl ConfigReader<'_> {
         at: &Located<'_>,
         setup: &mut MachinesConfig,
     ) -> Option<MachineConfig> {
+        if matches!(&at.node.value, Value::Map(keys) if keys.iter().any(|one| one.key == "ping")) {
+            let why = "spot does not ping, because a machine answers pings before it serves; write \
+                       `tcp: ADDRESS:PORT` with a port that it serves, such as 22";
+            return self.fault(at, why);
+        }
         let (kind, entries) = self.kind((name, at), MACHINES, setup)?;
         let login = if kind == "pbs" { HttpAuth::None } else { self.login(&entries, at)? };
         let probe = match kind {
@@ -164,6 +170,7 @@ impl ConfigReader<'_> {
 
     fn pbs(&mut self, entries: &MappingEntries<'_>, at: &Located<'_>) -> Option<HttpEndpoint> {
         let place = |text: &str| {
+            let text = &address::small_scheme(text);
             // Its web interface adds `#…` to the address.
             let place = text.strip_prefix("https://").unwrap_or(text).split('#').next()?;
             let place = place.trim_end_matches('/').trim_end_matches("/api2/json");
@@ -398,7 +405,7 @@ impl ConfigReader<'_> {
 /// `NAME:PORT`, or a name alone. No name can be taken for an option of a program.
 fn named_address(text: &str) -> Option<Address> {
     let fits = |host: &str| host.parse::<IpAddr>().is_ok() || host.split('.').all(plain_name);
-    Address::parse(text).filter(|address| fits(&address.host))
+    Address::parse(&address::with_brackets(text)).filter(|address| fits(&address.host))
 }
 
 fn is_loopback(address: &str) -> bool {

@@ -1,0 +1,85 @@
+//! `docs/reference/cli.md`: every command with its options, from the grammar that `--help` shows.
+
+use clap::{Arg, Command};
+
+use super::manual;
+
+/// The whole page, in Markdown.
+pub fn reference() -> String {
+    let mut grammar = manual::grammar();
+    grammar.build();
+    let mut out =
+        "# Commands\n\n<!-- Generated from src/app/cli.rs: SPOT_BLESS=1 cargo test --test it \
+                   reference -->\n\n`spot --help` and `spot COMMAND --help` show the same.\n\n\
+                   | task | commands |\n|---|---|\n"
+            .to_owned();
+    let groups = manual::grouped(&grammar);
+    for (title, commands) in &groups {
+        let link = |one: &&Command| format!("[`{0}`](#spot-{0})", one.get_name());
+        out += &format!(
+            "| {title} | {} |\n",
+            commands.iter().map(link).collect::<Vec<_>>().join(", ")
+        );
+    }
+    out += "\nThese options go with every command:\n";
+    out += &arguments(grammar.get_arguments().filter(|arg| arg.is_global_set()));
+    for (title, commands) in groups {
+        out += &format!("\n## {title}\n");
+        out.extend(commands.into_iter().map(section));
+    }
+    out
+}
+
+fn section(command: &Command) -> String {
+    let name = command.get_name();
+    let about = command.get_about().map(ToString::to_string).unwrap_or_default();
+    let mut out = format!("\n### spot {name}\n\n{}.", about.trim_end_matches('.'));
+    let aliases: Vec<String> = command.get_visible_aliases().map(|it| format!("`{it}`")).collect();
+    if !aliases.is_empty() {
+        out += &format!(" Other names: {}.", aliases.join(", "));
+    }
+    let usage = command.clone().render_usage().to_string();
+    out += &format!("\n\n```text\n{}\n```\n", usage.trim_start_matches("Usage: "));
+    let own = |arg: &&Arg| !arg.is_global_set() && !arg.is_hide_set() && arg.get_id() != "help";
+    out += &arguments(command.get_arguments().filter(own));
+    for arg in command.get_arguments().filter(own) {
+        if let Some(long) = arg.get_long_help() {
+            out += &format!(
+                "\n`{}`:\n\n```text\n{}\n```\n",
+                spelled(arg),
+                long.to_string().trim_end()
+            );
+        }
+    }
+    let (examples, codes) = manual::of(name);
+    out + &format!("\n```sh\n{}\n```\n\nExit code {}.\n", examples.join("\n"), codes.join("; "))
+}
+
+/// A table; nothing if there are no arguments.
+fn arguments<'a>(all: impl Iterator<Item = &'a Arg>) -> String {
+    let row = |arg: &Arg| {
+        let mut help = arg.get_help().map(ToString::to_string).unwrap_or_default();
+        if arg.get_action().takes_values() {
+            let values = arg.get_possible_values();
+            let values: Vec<String> =
+                values.iter().map(|it| format!("`{}`", it.get_name())).collect();
+            if !values.is_empty() {
+                help += &format!(": {}", values.join(", "));
+            }
+            if let Some(default) = arg.get_default_values().first() {
+                help += &format!(" [default: {}]", default.to_string_lossy());
+            }
+        }
+        format!("| `{}` | {} |\n", spelled(arg).replace('|', "\\|"), help.replace('|', "\\|"))
+    };
+    let rows: String = all.map(row).collect();
+    if rows.is_empty() { rows } else { format!("\n| argument | meaning |\n|---|---|\n{rows}") }
+}
+
+/// `-y, --yes`, `--for <DURATION>`, `<HOST>`
+fn spelled(arg: &Arg) -> String {
+    match arg.get_short() {
+        Some(short) => format!("-{short}, {arg}"),
+        None => arg.to_string(),
+    }
+}

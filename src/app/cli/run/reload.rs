@@ -1,0 +1,182 @@
+//! SIGHUP: the running service takes up a changed `spot.yaml`.
+//!
+//! Everything that can fail is prepared first, so a faulty file changes nothing. The keys that
+//! need a restart keep their values, and the others are taken.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use spot_backend::Clock;
+use spot_messages::{advice, phrase};
+use spot_model::Mode;
+use spot_planner::status::ServiceTrouble;
+use spot_pve::CallCounts;
+use tokio::sync::Notify;
+
+use super::parts::Parts;
+use super::{NAMELESS, cluster_name};
+use crate::cli::connect::{self, ConnectedBackend};
+use crate::cli::{hints, local_machine, output};
+use crate::config::Config;
+use crate::config::changes::ConfigChanges;
+use crate::io::checks::WithChecks;
+use crate::io::machines::{RealLink, WithMachines};
+use crate::service::{self, Reload, ReloadSender, ServiceSettings};
+
+type LiveBackend<C> = WithChecks<WithMachines<ConnectedBackend<C>, RealLink>>;
+
+/// The settings with which the service runs, and the file that they came from.
+#[derive(Clone)]
+pub struct RunningConfig {
+    place: PathBuf,
+    state: Arc<Mutex<RunningState>>,
+}
+
+struct RunningState {
+    config: Config,
+    /// The counters of the present connections to the cluster.
+    calls: CallCounts,
+    /// A valid file that the last reload could not use, and why.
+    refused: Option<(Config, String)>,
+}
+
+impl RunningConfig {
+    pub fn new(place: &Path, config: &Config, calls: CallCounts) -> RunningConfig {
+        let state = RunningState { config: config.clone(), calls, refused: None };
+        RunningConfig { place: place.to_owned(), state: Arc::new(Mutex::new(state)) }
+    }
+
+    fn state(&self) -> MutexGuard<'_, RunningState> {
+        self.state.lock().expect("no code panics while it holds the settings")
+    }
+
+    pub fn calls(&self) -> CallCounts {
+        self.state().calls.clone()
+    }
+
+    /// Why the service does not run with the file as it is now, if so.
+    pub fn outdated(&self) -> Option<ServiceTrouble> {
+        let (place, state) = (self.place.display(), self.state());
+        let (sentence, remedy) = match (Config::read(&self.place), &state.refused) {
+            (Err(faults), _) => advice!(SERVICE, "config/faulty", place, why = faults.first()?),
+            (Ok(read), Some((refused, why))) if read == *refused => {
+                advice!(SERVICE, "config/refused", place, why)
+            }
+            (Ok(read), _) => {
+                let ConfigChanges { taken, restart, .. } = ConfigChanges::of(&state.config, &read);
+                if !restart.is_empty() {
+                    advice!(SERVICE, "config/restart", place, keys = restart.join(", "))
+                } else if !taken.is_empty() {
+                    advice!(SERVICE, "config/changed", place, keys = taken.join(", "))
+                } else {
+                    return None;
+                }
+            }
+        };
+        Some(ServiceTrouble { sentence, remedy: hints::adapt_commands(&remedy) })
+    }
+}
+
+pub struct Reloader<C> {
+    pub running: RunningConfig,
+    pub parts: Parts<C>,
+    pub service: ReloadSender<LiveBackend<C>>,
+    /// Refuses settings that do not go with the command line.
+    pub allowed: fn(&Config) -> anyhow::Result<()>,
+}
+
+impl<C: Clock> Reloader<C> {
+    /// Never ends by itself.
+    pub async fn follow(mut self) {
+        let hangup = Arc::new(Notify::new());
+        let _rung = tokio::task::spawn_local(service::hangups(hangup.clone()));
+        loop {
+            hangup.notified().await;
+            tracing::info!("{}", phrase!(SERVICE, "config/hangup"));
+            match Config::read(&self.running.place) {
+                Ok(read) => {
+                    let refused = self.take(&read).await.err();
+                    self.running.state().refused = refused.map(|why| (read, format!("{why:#}")));
+                }
+                Err(faults) => {
+                    faults.iter().for_each(|fault| tracing::error!("{}", output::plain(fault)));
+                }
+            }
+            if let Some(ServiceTrouble { sentence, remedy }) = self.running.outdated() {
+                tracing::warn!("{}", output::plain(&format!("{sentence}; {remedy}")));
+            }
+        }
+    }
+
+    async fn take(&mut self, read: &Config) -> anyhow::Result<()> {
+        let old = self.running.state().config.clone();
+        let ConfigChanges { next, taken, .. } = ConfigChanges::of(&old, read);
+        if taken.is_empty() {
+            return Ok(());
+        }
+        (self.allowed)(&next)?;
+        let link = RealLink::new(&next.beside).map_err(anyhow::Error::msg)?;
+        let (cluster, calls) = self.reconnect(&old, &next).await?.unzip();
+
+        for (sentence, remedy) in next.warnings.iter().filter(|one| !old.warnings.contains(one)) {
+            tracing::warn!("{}; {}", output::plain(sentence), output::plain(remedy));
+        }
+        let with_value = |key: &&str| match *key {
+            "mode" if next.mode == Mode::Act => "mode (now act)".to_owned(),
+            "mode" => "mode (now dry-run)".to_owned(),
+            key => key.to_owned(),
+        };
+        let config = next.clone();
+        let reload = Reload {
+            changes: taken.iter().map(with_value).collect(),
+            settings: ServiceSettings {
+                cluster: self.parts.links.cluster.clone(),
+                mode: next.mode,
+                here: local_machine::here(&next),
+                price: next.price.clone(),
+            },
+            doors: next.doors.iter().map(|(name, one)| (name.clone(), one.door.clone())).collect(),
+            price_signal: next.price_signal.clone(),
+            new_ways: old.beside.ways != next.beside.ways,
+            new_source: old.policies != next.policies,
+            backend: Box::new(move |backend: &mut LiveBackend<C>| {
+                let machines = backend.reconfigure(config.checks.clone(), config.host_names());
+                let present = machines.reconfigure(config.beside, link);
+                if let Some(cluster) = cluster {
+                    *present = cluster;
+                }
+            }),
+        };
+        // An error means that the service is stopping.
+        let _stopping = self.service.send(reload).await;
+        self.parts.renew(&old, &next).await;
+        let mut state = self.running.state();
+        state.config = next;
+        if let Some(calls) = calls {
+            state.calls = calls;
+        }
+        Ok(())
+    }
+
+    /// New connections to the cluster, if their settings have changed.
+    async fn reconnect(
+        &self,
+        old: &Config,
+        next: &Config,
+    ) -> anyhow::Result<Option<(ConnectedBackend<C>, CallCounts)>> {
+        if (&old.hosts, &old.access, &old.wake_only, &old.here)
+            == (&next.hosts, &next.access, &next.wake_only, &next.here)
+        {
+            return Ok(None);
+        }
+        let links = &self.parts.links;
+        let policy = links.control.published.borrow().policy.clone();
+        let (mut backend, calls) =
+            connect::counted_backend(next, policy.as_deref(), links.clock.clone())?;
+        // Frozen hosts and stopped guests of one cluster mean nothing in another.
+        let (cluster, other) = (links.cluster.as_str(), cluster_name(next, &mut backend).await);
+        let same = cluster == other || [cluster, other.as_str()].contains(&NAMELESS);
+        anyhow::ensure!(same, phrase!(SERVICE, "config/cluster", cluster, other));
+        Ok(Some((backend, calls)))
+    }
+}

@@ -1,0 +1,138 @@
+//! `spot why GUEST`: where a guest is, what its rule says, and what stands in its way.
+
+use jiff::Timestamp;
+use serde::Serialize;
+use spot_messages::{advice, list, phrase};
+use spot_model::{HostName, RunState};
+use spot_planner::status::{
+    BlockView, ForecastView, GuestView, ModeCode, OtherwiseCode, RunCode, Status, UndertakingView,
+};
+
+use super::hints::adapt_commands;
+use super::output::{self, Console, plain};
+use super::{Exit, OutputArgs, narrow, show};
+
+/// What the status says about one guest.
+#[derive(Serialize)]
+struct GuestReport<'s> {
+    version: u32,
+    cluster: Option<&'s str>,
+    at: Timestamp,
+    mode: &'s ModeCode,
+    guest: &'s GuestView,
+    /// Its migration, if one is under way.
+    undertakings: Vec<UndertakingView>,
+    holds: Vec<BlockView>,
+    forecasts: Vec<ForecastView>,
+}
+
+/// `name` is a guest's number or its name in PVE.
+pub fn guest(status: &Status, name: &str, form: OutputArgs) -> anyhow::Result<Exit> {
+    let guest = find(status, name)?;
+    let moves_it = |one: &&UndertakingView| one.carried.iter().any(|it| it.guest == guest.vmid);
+    let report = GuestReport {
+        version: status.version,
+        cluster: status.cluster.as_deref(),
+        at: status.at,
+        mode: &status.mode,
+        guest,
+        undertakings: status.undertakings.iter().filter(moves_it).cloned().collect(),
+        holds: status.holds.iter().filter(|one| one.guest == Some(guest.vmid)).cloned().collect(),
+        forecasts: status.forecasts.iter().filter(|one| one.guest == guest.vmid).cloned().collect(),
+    };
+    if form.json {
+        output::json(&report)?;
+    } else {
+        let sheet = Console::stdout(status.at).with_guest_names(status.guest_names());
+        output::raw(draw(&sheet, status, &report).as_bytes())?;
+    }
+    Ok(Exit::Yes)
+}
+
+fn find<'s>(status: &'s Status, name: &str) -> anyhow::Result<&'s GuestView> {
+    let numbered = status.guests.iter().find(|one| one.vmid.to_string() == name);
+    let named = |one: &&GuestView| one.name.iter().any(|own| own.eq_ignore_ascii_case(name));
+    let named: Vec<&GuestView> = status.guests.iter().filter(named).collect();
+    let (why, remedy) = match (numbered, named.as_slice()) {
+        (Some(guest), _) | (None, &[guest]) => return Ok(guest),
+        (None, []) => advice!(COMMANDS, "guest/unknown", name, known = narrow::host_names(status)),
+        (None, all) => {
+            advice!(COMMANDS, "guest/ambiguous", name, numbers = list(all.iter().map(|it| it.vmid)))
+        }
+    };
+    anyhow::bail!("{why}; {remedy}")
+}
+
+fn draw(sheet: &Console, status: &Status, report: &GuestReport<'_>) -> String {
+    let one = report.guest;
+    let (guest, host) = (sheet.guest(one.vmid), plain(one.host.as_str()));
+    let unseen = RunCode::from(RunState::Unknown.word());
+    let mut out = match &one.status {
+        RunCode::Running => phrase!(COMMANDS, "guest/runs", guest, host),
+        state if *state == unseen => {
+            phrase!(COMMANDS, "guest/unseen", guest, host)
+        }
+        state => phrase!(COMMANDS, "guest/is", guest, state = plain(state.as_str()), host),
+    } + "\n";
+    for line in causes(sheet, status, one).into_iter().chain(placement(sheet, status, one)) {
+        out += &format!("{}\n", sheet.wrapped("  ", "    ", &line));
+    }
+    out + &show::under_way(sheet, &report.undertakings)
+        + &show::held(sheet, &report.holds)
+        + &show::ahead(sheet, &report.forecasts)
+}
+
+/// Why it is off, and who needs it.
+fn causes(sheet: &Console, status: &Status, one: &GuestView) -> Vec<String> {
+    let mut lines = Vec::new();
+    if let Some(away) = &one.put_away {
+        let (how, since) = (show::how_stopped(away.how), sheet.when(away.since));
+        lines.push(phrase!(COMMANDS, "guest/put_away", how, since));
+    } else if let Some(since) = one.left_off {
+        lines.push(phrase!(COMMANDS, "guest/left_off", since = sheet.when(since)));
+    }
+    if !lines.is_empty() && one.asked.is_none() {
+        lines.push(adapt_commands(&phrase!(COMMANDS, "guest/start", guest = one.vmid)));
+    }
+    for host in &status.hosts {
+        for lease in host.leases.iter().filter(|lease| lease.guest == Some(one.vmid)) {
+            let until =
+                lease.until.map_or(String::new(), |at| format!(" until {}", sheet.when(at)));
+            let (by, host) = (plain(&lease.by), plain(host.name.as_str()));
+            lines.push(phrase!(COMMANDS, "guest/lease", by, host, until));
+        }
+    }
+    let doors = status.doors.iter().filter(|door| door.guest == Some(one.vmid));
+    lines.extend(doors.map(|door| sheet.localised(&plain(&door.describe()))));
+    lines
+}
+
+/// Its rule, and the state of its own host and of those that it would prefer to it.
+fn placement(sheet: &Console, status: &Status, one: &GuestView) -> Vec<String> {
+    let mut lines = Vec::new();
+    let mut prefer: &[HostName] = &[];
+    match &one.rule {
+        // Without an observation it is unknown which rule matches.
+        None if status.quorate.is_none() => {}
+        None => lines.push(phrase!(COMMANDS, "guest/no_rule")),
+        Some(rule) => {
+            if rule.pinned {
+                lines.push(phrase!(COMMANDS, "guest/pinned"));
+            } else if !rule.prefer.is_empty() {
+                prefer = &rule.prefer;
+                lines.push(phrase!(COMMANDS, "guest/prefers", hosts = plain(&list(prefer))));
+            }
+            lines.extend(match rule.otherwise {
+                OtherwiseCode::Migrate => Some(phrase!(COMMANDS, "guest/migrate")),
+                OtherwiseCode::Hibernate => Some(phrase!(COMMANDS, "guest/hibernate")),
+                OtherwiseCode::ShutDown => Some(phrase!(COMMANDS, "guest/shutdown")),
+                OtherwiseCode::KeepAwake => Some(phrase!(COMMANDS, "guest/keep_awake")),
+                OtherwiseCode::Other(_) => None,
+            });
+        }
+    }
+    let names = prefer.iter().take_while(|host| **host != one.host).chain([&one.host]);
+    let hosts = names.filter_map(|name| status.hosts.iter().find(|host| host.name == *name));
+    lines.extend(hosts.map(|host| show::host_briefly(sheet, host)));
+    lines
+}

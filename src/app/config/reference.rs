@@ -1,0 +1,47 @@
+//! `docs/reference/config.md`: the table of [`keys`](super::keys) as a page of the manual.
+
+use spot_yaml::reader::either;
+
+use super::keys::{FILE, Form, Key};
+
+const HEAD: &str = "# spot.yaml
+
+<!-- Generated from src/app/config/keys.rs: SPOT_BLESS=1 cargo test --test it reference -->
+
+`spot check spot.yaml` checks the file without reading its secrets, and `spot schema config` prints a
+JSON Schema for editors. `systemctl reload spot` (SIGHUP) takes up a change without ending leases or
+connections at doors; a faulty file changes nothing. `state`, `socket`, `clock`, and new or changed
+systemd credentials and environment variables need a restart. [deploy/spot.yaml](../../deploy/spot.yaml)
+is a commented example.
+
+Relative paths start at the folder of the file. An unknown key is an error. A duration is a number with
+its unit, such as `90s`, `10m` or `4h30m`.
+";
+
+/// The whole page, in Markdown.
+pub fn reference() -> String {
+    let mut out = HEAD.to_owned();
+    for section in FILE.all() {
+        out += &format!("\n## {}\n\n{}\n\n", section.title, section.about);
+        out += "| key | value | default | meaning |\n|---|---|---|---|\n";
+        for Key(name, form, default, help) in section.keys {
+            let row = format!("| `{name}` | {} | {default} | {help} |\n", described(form));
+            out += &row.replace("|  |", "| |");
+        }
+    }
+    out
+}
+
+fn described(form: &Form) -> String {
+    match form {
+        Form::Text(what) => (*what).to_owned(),
+        Form::Duration => "duration".to_owned(),
+        Form::Flag => "`true` or `false`".to_owned(),
+        Form::Words(words) => either(words),
+        Form::Keys(section) => format!("[{}](#{})", section.title, section.anchor()),
+        Form::List(item) => format!("list: {}", described(item)),
+        Form::OneOrMore(item) => format!("one or more: {}", described(item)),
+        Form::Named(each) => format!("by name: {}", described(each)),
+        Form::Either(forms) => forms.iter().map(described).collect::<Vec<_>>().join(", or "),
+    }
+}

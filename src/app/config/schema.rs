@@ -1,0 +1,58 @@
+//! The JSON Schema of `spot.yaml` for editors: completion, descriptions and unknown keys.
+//!
+//! It follows from the table of [`keys`](super::keys). The reader remains authoritative: the schema
+//! does not know which keys go together, or what a text must look like.
+
+use serde_json::{Map, Value, json};
+
+use super::keys::{FILE, Form, Key, REQUIRED, Section};
+
+/// As JSON Schema draft 2020-12.
+pub fn schema() -> Value {
+    let mut schema = mapping(&FILE);
+    schema["$schema"] = json!("https://json-schema.org/draft/2020-12/schema");
+    schema["title"] = json!("spot.yaml");
+    schema["description"] = json!(FILE.about);
+    let inner = FILE.all().into_iter().skip(1);
+    schema["$defs"] = inner.map(|section| (id(section), mapping(section))).collect();
+    schema
+}
+
+fn id(section: &Section) -> String {
+    section.anchor().replace('-', "_")
+}
+
+fn mapping(section: &Section) -> Value {
+    let described = |Key(name, form, default, help): &Key| {
+        let mut schema = of(form);
+        schema["description"] = match *default {
+            "" | REQUIRED => json!(help),
+            default => json!(format!("{help} Default: {default}.")),
+        };
+        ((*name).to_owned(), schema)
+    };
+    let required = section.keys.iter().filter(|key| key.2 == REQUIRED).map(|key| key.0);
+    json!({
+        "type": "object",
+        "additionalProperties": false,
+        "required": required.collect::<Vec<_>>(),
+        "properties": section.keys.iter().map(described).collect::<Map<_, _>>(),
+    })
+}
+
+fn of(form: &Form) -> Value {
+    match form {
+        // The reader takes a number for its text: a port, a user, a name.
+        Form::Text(_) => json!({"type": ["string", "number"], "minLength": 1}),
+        Form::Duration => json!({"type": "string", "pattern": r"^\s*[0-9P]"}),
+        Form::Flag => json!({"type": "boolean"}),
+        Form::Words(words) => json!({"enum": words}),
+        Form::Keys(section) => json!({"$ref": format!("#/$defs/{}", id(section))}),
+        Form::List(item) => json!({"type": "array", "items": of(item)}),
+        Form::OneOrMore(item) => {
+            json!({"anyOf": [of(item), {"type": "array", "minItems": 1, "items": of(item)}]})
+        }
+        Form::Named(each) => json!({"type": "object", "additionalProperties": of(each)}),
+        Form::Either(forms) => json!({"anyOf": forms.iter().map(of).collect::<Vec<_>>()}),
+    }
+}

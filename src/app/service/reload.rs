@@ -1,0 +1,88 @@
+//! Takes up a changed `spot.yaml` between two turns. Leases and undertakings are in the journal,
+//! so they carry on.
+
+use std::collections::BTreeMap;
+
+use spot_backend::Backend;
+use spot_model::{Door, Mode};
+use spot_planner::ledger::Entry;
+use tokio::sync::mpsc;
+
+use super::{Service, ServiceSettings};
+
+/// What the service itself takes from a new `spot.yaml`.
+pub struct Reload<S> {
+    /// The keys that have changed, for the journal.
+    pub changes: Vec<String>,
+    pub settings: ServiceSettings,
+    pub doors: BTreeMap<String, Door>,
+    pub price_signal: Option<String>,
+    /// Whether the policies come from another source now.
+    pub new_source: bool,
+    /// Whether the ways to switch hosts have changed.
+    pub new_ways: bool,
+    /// Gives the backend its new addresses, machines and checks.
+    pub backend: Box<dyn FnOnce(&mut S)>,
+}
+
+pub type ReloadSender<S> = mpsc::Sender<Reload<S>>;
+
+pub(super) struct ReloadQueue<S> {
+    sender: ReloadSender<S>,
+    receiver: mpsc::Receiver<Reload<S>>,
+}
+
+impl<S> ReloadQueue<S> {
+    pub fn new() -> ReloadQueue<S> {
+        let (sender, receiver) = mpsc::channel(1);
+        ReloadQueue { sender, receiver }
+    }
+
+    pub async fn next(&mut self) -> Option<Reload<S>> {
+        self.receiver.recv().await
+    }
+}
+
+impl<S: Backend> Service<S> {
+    /// Where a running service takes new settings.
+    pub fn reloads(&self) -> ReloadSender<S> {
+        self.reloads.sender.clone()
+    }
+
+    pub(super) async fn reload(&mut self, reload: Reload<S>) {
+        let Reload { changes, settings, doors, price_signal, new_source, new_ways, backend } =
+            reload;
+        if new_ways {
+            // The way of a socket that is off may be gone afterwards.
+            self.restore_all_sockets().await;
+        }
+        backend(&mut self.backend);
+        if let Some(in_force) = &self.policy {
+            let hosts = in_force.policy.hosts().iter();
+            let nodes = hosts.map(|(name, host)| (name.clone(), host.node.clone())).collect();
+            self.backend.name_nodes(&nodes);
+        }
+        // What was announced while nothing could be powered off has warned nobody.
+        let armed = settings.mode == Mode::Act && self.settings.mode != Mode::Act;
+        if armed || settings.here != self.settings.here {
+            for ends in self.previous_turn.ends.values_mut() {
+                (ends.at, ends.notice) = (None, None);
+            }
+        }
+        self.settings = settings;
+        let former = std::mem::take(&mut self.doors);
+        self.set_doors(&doors);
+        for (holder, door) in &mut self.doors {
+            door.asked = former.get(holder).and_then(|former| former.asked);
+        }
+        self.set_price_signal(price_signal);
+        if new_source {
+            self.reached = (0, None);
+        }
+        if let Err(fault) =
+            self.store.record(self.backend.now(), &[Entry::ConfigReloaded { changes }])
+        {
+            tracing::warn!("the reload could not be written down: {}", fault.sentence());
+        }
+    }
+}

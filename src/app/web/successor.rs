@@ -1,0 +1,31 @@
+//! Connections that were opened before a reload: their next requests are answered by the new page.
+
+use axum::extract::{Request, State};
+use axum::http::{HeaderValue, StatusCode, header};
+use axum::middleware::Next;
+use axum::response::{IntoResponse, Response};
+use hyper::service::Service;
+use hyper_util::service::TowerToHyperService;
+
+use super::Web;
+
+impl Web {
+    /// From now on `successor` answers instead. Requests that are under way are finished.
+    pub fn hand_over_to(&self, successor: Option<Web>) {
+        // A page is replaced only once.
+        let _first = self.0.successor.set(successor);
+    }
+}
+
+pub(super) async fn hand_on(State(web): State<Web>, request: Request, next: Next) -> Response {
+    let mut response = match web.0.successor.get() {
+        None => return next.run(request).await,
+        Some(None) => StatusCode::SERVICE_UNAVAILABLE.into_response(),
+        Some(Some(successor)) => {
+            let answer = TowerToHyperService::new(successor.router()).call(request);
+            answer.await.into_response()
+        }
+    };
+    response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
+    response
+}

@@ -1,0 +1,39 @@
+//! Commands that show less: one host, one guest, or only what is wrong.
+
+use super::{Home, Shape};
+
+#[test]
+fn status_and_why_show_one_host_or_guest() {
+    let home = Home::new();
+    let _service = home.service();
+    let one = home.json(&["status", "host3", "--json"]);
+    Shape::named("status").holds(&one);
+    assert_eq!(one["hosts"].as_array().expect("hosts").len(), 1);
+    assert!(one["hosts"][0]["name"] == "host3" && one["guests"] == serde_json::json!([]), "{one}");
+    let (_, out, _) = home.spot(&["status", "host1"]);
+    assert!(out.contains("100 router") && !out.contains("host2"), "{out}");
+
+    let router = home.json(&["why", "router", "--json"]);
+    Shape::named("why-guest").holds(&router);
+    assert_eq!(router["guest"]["vmid"], 100);
+    let (_, out, _) = home.spot(&["why", "201"]);
+    for part in ["runs on host1", "prefers host3 and host1", "host3 is off", "host1 is on"] {
+        assert!(out.contains(part) && !out.contains('\u{1b}'), "{part}: {out}");
+    }
+    for command in ["status", "why"] {
+        let (code, _, err) = home.spot(&[command, "host9"]);
+        assert!(code == 2 && err.contains("known hosts: host1, host2, host3"), "{err}");
+    }
+}
+
+#[test]
+fn doctor_lists_passed_checks_only_on_request() {
+    let home = Home::new();
+    let lines = |args: &[&str], mark: &str| {
+        home.spot(args).1.lines().filter(|line| line.starts_with(mark)).count()
+    };
+    let (passed, (_, short, _)) = (lines(&["doctor", "-v"], "good"), home.spot(&["doctor"]));
+    assert!(passed > 5 && short.contains(&format!("{passed} checks passed")), "{passed}: {short}");
+    assert!(!short.lines().any(|line| line.starts_with("good")), "{short}");
+    assert!(short.lines().any(|line| line.starts_with("warning")), "no service runs: {short}");
+}

@@ -1,0 +1,130 @@
+//! A changed `spot.yaml` under a running service.
+
+use std::fs;
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::os::unix::fs::PermissionsExt;
+use std::time::Duration;
+
+use serde_json::Value;
+
+use super::{Home, POLICY, Shape, WORLD};
+
+const RELOADED: &str = "spot.yaml was reloaded";
+
+fn listener() -> (TcpListener, SocketAddr) {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a port is free");
+    let at = listener.local_addr().expect("it is bound");
+    (listener, at)
+}
+
+fn connect(at: SocketAddr) -> TcpStream {
+    let stream = TcpStream::connect(at).expect("it listens");
+    stream.set_read_timeout(Some(Duration::from_secs(60))).expect("a limit");
+    stream
+}
+
+/// The status line of the answer, on a connection that stays open.
+fn metrics(mut stream: &TcpStream, password: &str) -> String {
+    let request = "HEAD /metrics HTTP/1.1\r\nHost: spot\r\nAuthorization: Bearer";
+    write!(stream, "{request} {password}\r\n\r\n").expect("sent");
+    let head = BufReader::new(stream).lines().map_while(Result::ok);
+    head.take_while(|line| !line.is_empty()).collect::<Vec<_>>().remove(0)
+}
+
+#[test]
+fn a_reload_keeps_leases_and_connections_at_doors() {
+    let home = Home::new();
+    let ((behind, to), page, door, added) = (listener(), listener().1, listener().1, listener().1);
+    let configure = |password: &str, doors: &[SocketAddr]| {
+        fs::write(home.path("password"), password).expect("written");
+        fs::set_permissions(home.path("password"), fs::Permissions::from_mode(0o600)).expect("set");
+        let door = |at: &SocketAddr| {
+            format!("  d{}: {{ host: host1, listen: '{at}', to: '{to}' }}\n", at.port())
+        };
+        let doors: String = doors.iter().map(door).collect();
+        let page = format!("{{ listen: '{page}', private: true, password: {{ file: password }} }}");
+        home.configure(|config| format!("{config}page: {page}\ndoors:\n{doors}"));
+    };
+    configure("the-first-one", &[door]);
+    let mut service = home.service();
+    assert_eq!(home.spot(&["up", "host3", "--no-wait"]).0, 0);
+    let lease = home.json(&["status", "host3", "--json"])["hosts"][0]["lease"].clone();
+    let (mut client, browser) = (connect(door), connect(page));
+    let (mut passed_on, _) = behind.accept().expect("the door passes it on");
+    assert!(metrics(&browser, "the-first-one").contains("200"));
+
+    configure("the-second-one", &[door, added]);
+    let status = home.json(&["status", "--json"]);
+    Shape::named("status").holds(&status);
+    let change = status["config_change"]["sentence"].as_str().expect("it says so");
+    assert!(change.contains("has changed (page, doors)"), "{change}");
+    service.signal("HUP");
+    service.says(&format!("{RELOADED}; it changes: page, doors"));
+
+    let status = home.json(&["status", "host3", "--json"]);
+    assert!(lease.is_object() && status["hosts"][0]["lease"] == lease, "{status}");
+    assert_eq!(status["config_change"], Value::Null);
+    client.write_all(b"still").expect("sent");
+    let mut heard = [0; 5];
+    passed_on.read_exact(&mut heard).expect("the connection is still open");
+    for at in [door, added] {
+        connect(at).write_all(b"x").expect("sent");
+        behind.accept().expect("the door passes it on");
+    }
+    assert!(metrics(&browser, "the-first-one").contains("401"), "also on an old connection");
+    assert!(metrics(&connect(page), "the-second-one").contains("200"));
+}
+
+#[test]
+fn a_faulty_file_changes_nothing_and_commands_still_work() {
+    let home = Home::new();
+    let mut service = home.service();
+    // The syntax error stands before the socket.
+    home.configure(|config| format!("price: [\n{}", config.replace("mode: act", "mode: dry-run")));
+    fs::write(home.path("policies/home.yaml"), POLICY.replace("2h", "3h")).expect("written");
+    let (code, out, err) = home.spot(&["status"]);
+    assert!(code == 0 && out.contains("because the new one has a fault"), "{out}{err}");
+    service.signal("HUP");
+    service.says("still runs on the old");
+    assert_eq!(home.spot(&["up", "host3", "--no-wait"]).0, 0, "it is no dry run");
+
+    home.configure(|config| config.replace("socket:", "sokcet:"));
+    let (code, _, err) = home.spot(&["up", "host3", "--no-wait"]);
+    assert!(code == 2 && err.contains("did you mean `socket`?"), "{err}");
+
+    // What needs no restart is taken all the same.
+    home.configure(|config| config.replace("state: state", "state: other") + "price: 0.32 EUR\n");
+    service.signal("HUP");
+    service.says(&format!("{RELOADED}; it changes: price"));
+    let status = home.json(&["status", "--json"]);
+    assert_eq!(status["savings"]["currency"], "EUR");
+    let change = status["config_change"]["sentence"].as_str().expect("it says so");
+    assert!(change.contains("only a restart takes up (state)"), "{change}");
+}
+
+#[test]
+fn a_reload_takes_new_hosts_signals_and_policies_but_no_other_cluster() {
+    let home = Home::new();
+    let lines = home.config.lines().filter(|line| !line.starts_with("  host3:"));
+    let without_host3: String = lines.map(|line| format!("{line}\n")).collect();
+    home.configure(|_| without_host3.clone());
+    let mut service = home.service();
+
+    let other = Home::of(&WORLD.replace("homelab", "elsewhere"), POLICY);
+    home.configure(|_| other.config.clone());
+    service.signal("HUP");
+    service.says("belong to the cluster `elsewhere`");
+
+    let (source, at) = listener();
+    fs::write(home.path("more.yaml"), POLICY.replace("2h", "3h")).expect("written");
+    home.configure(|config| {
+        let signals = format!("signals: {{ builds: {{ url: 'http://{at}/' }} }}\n");
+        config.replace("policies: policies", "policies: more.yaml") + &signals
+    });
+    service.signal("HUP");
+    service.says("lease 2 h → 3 h");
+    source.accept().expect("the new signal is read");
+    let (code, out, err) = home.spot(&["up", "host3"]);
+    assert!(code == 0 && out.contains("host3 is on and ready"), "{out}{err}");
+}

@@ -1,0 +1,199 @@
+//! `spot.yaml` without a cluster: its table of keys, its schema, its notations and `spot check`.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::process::Command;
+
+use serde_json::{Value, json};
+use spot::config::Config;
+use spot::config::keys::{FILE, Form, Key, REQUIRED, Section};
+use spot::config::schema::schema;
+use tempfile::TempDir;
+
+const EVERY_MAPPING: &str = include_str!("config/every-mapping.yaml");
+/// A key that is similar to no other, so that a reader answers with all keys that it knows.
+const STRANGE: &str = "qqqqqqqq";
+
+fn parsed(yaml: &str) -> Value {
+    serde_yaml::from_str(yaml).expect("it is YAML")
+}
+
+/// Compares the table with the readers, by asking them.
+struct Comparison {
+    folder: TempDir,
+    reached: BTreeSet<&'static str>,
+    differences: Vec<String>,
+}
+
+impl Comparison {
+    /// The keys that the reader lists if `key` of the mapping at `pointer` is set to `value`.
+    fn known(&self, pointer: &str, key: &str, value: Value) -> Option<BTreeSet<String>> {
+        let mut file = parsed(EVERY_MAPPING);
+        file.pointer_mut(pointer).expect("a mapping")[key] = value;
+        let path = self.folder.path().join("spot.yaml");
+        fs::write(&path, file.to_string()).expect("written");
+        let faults = Config::check(&path).expect("it can be read");
+        let unknown = format!("unknown key `{STRANGE}`");
+        let fault = faults.iter().find(|fault| fault.message == unknown)?;
+        Some(fault.help.split('`').skip(1).step_by(2).map(str::to_owned).collect())
+    }
+
+    fn section(&mut self, section: &'static Section, value: &Value, pointer: &str) {
+        self.reached.insert(section.title);
+        let table: BTreeSet<String> = section.keys.iter().map(|key| key.0.to_owned()).collect();
+        let reader = self.known(pointer, STRANGE, json!(1)).unwrap_or_default();
+        for key in reader.symmetric_difference(&table) {
+            let side = if table.contains(key) { "the table" } else { "the reader" };
+            self.differences.push(format!("{}: only {side} has `{key}`", section.title));
+        }
+        for Key(name, form, ..) in section.keys {
+            if !takes_a_mapping(form) && self.known(pointer, name, json!({STRANGE: 1})).is_some() {
+                self.differences.push(format!("{}: `{name}` may be a mapping", section.title));
+            }
+            if let Some(value) = value.get(name) {
+                self.form(form, value, &format!("{pointer}/{name}"));
+            }
+        }
+    }
+
+    fn form(&mut self, form: &Form, value: &Value, pointer: &str) {
+        match (form, value) {
+            (Form::Keys(section), Value::Object(given)) => {
+                let known = given.keys().all(|name| section.keys.iter().any(|key| key.0 == name));
+                let mut required = section.keys.iter().filter(|key| key.2 == REQUIRED);
+                if known && required.all(|key| given.contains_key(key.0)) {
+                    self.section(section, value, pointer);
+                }
+            }
+            (Form::Named(each), Value::Object(all)) => {
+                all.iter().for_each(|(name, it)| self.form(each, it, &format!("{pointer}/{name}")));
+            }
+            (Form::List(each) | Form::OneOrMore(each), Value::Array(all)) => {
+                for (index, item) in all.iter().enumerate() {
+                    self.form(each, item, &format!("{pointer}/{index}"));
+                }
+            }
+            (Form::Either(forms), _) => forms.iter().for_each(|it| self.form(it, value, pointer)),
+            (_, _) => {}
+        }
+    }
+}
+
+fn takes_a_mapping(form: &Form) -> bool {
+    match form {
+        Form::Keys(_) | Form::Named(_) => true,
+        Form::Either(forms) => forms.iter().any(takes_a_mapping),
+        _ => false,
+    }
+}
+
+#[test]
+fn the_table_has_exactly_the_keys_that_the_readers_take() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let mut comparison = Comparison { folder, reached: BTreeSet::new(), differences: Vec::new() };
+    comparison.section(&FILE, &parsed(EVERY_MAPPING), "");
+    assert_eq!(comparison.differences, [""; 0], "see src/app/config/keys.rs");
+    let all: BTreeSet<&str> = FILE.all().iter().map(|section| section.title).collect();
+    assert_eq!(comparison.reached, all, "see tests/it/config/every-mapping.yaml");
+}
+
+#[test]
+fn the_schema_accepts_valid_files_and_finds_mistakes() {
+    let validator = jsonschema::draft202012::new(&schema()).expect("it is a schema");
+    for text in [EVERY_MAPPING, include_str!("../../deploy/spot.yaml")] {
+        let file = parsed(text);
+        let faults: Vec<String> = validator.iter_errors(&file).map(|it| it.to_string()).collect();
+        assert_eq!(faults, [""; 0]);
+    }
+    for (right, wrong) in [
+        ("here:", "mode: armed\nhere:"),
+        ("pins:", "pinz:"),
+        ("listen: \"127.0.0.1:8010\",", ""),
+        ("{ file: page }", "hunter2"),
+        ("guest: 200", "guest: 200, idle: 20"),
+    ] {
+        assert!(!validator.is_valid(&parsed(&EVERY_MAPPING.replace(right, wrong))), "{right}");
+    }
+}
+
+fn read(old: &str, new: &str) -> Result<Config, String> {
+    assert!(EVERY_MAPPING.contains(old), "{old}");
+    let folder = tempfile::tempdir().expect("a folder");
+    let path = folder.path().join("spot.yaml");
+    fs::write(&path, EVERY_MAPPING.replace(old, new)).expect("written");
+    Config::read_without_secrets(path).map_err(|faults| faults.join("\n"))
+}
+
+#[test]
+fn addresses_are_taken_in_capitals_and_without_brackets() {
+    for (old, new, plain) in [
+        ("https://127.0.0.1:8007", "HTTPS://127.0.0.1:8007", "https://127.0.0.1:8007"),
+        ("http://127.0.0.1:82", "HTTP://127.0.0.1:82", "http://127.0.0.1:82"),
+        ("ipmi: 127.0.0.1", "ipmi: '::1'", "ipmi: '[::1]'"),
+    ] {
+        assert_eq!(read(old, new).expect(new).beside, read(old, plain).expect(plain).beside);
+    }
+    let why = read("tcp: \"127.0.0.1:2049\"", "ping: 127.0.0.1").expect_err("there is no ping");
+    assert!(why.contains("does not ping") && why.contains("`tcp: ADDRESS:PORT`"), "{why}");
+}
+
+#[test]
+fn pins_without_a_value_are_one_fault() {
+    let faults = read(&format!("\"{}\"", ["11"; 32].join(":")), "").expect_err("there is no pin");
+    assert!(faults.contains("`pins` has no value") && faults.lines().count() == 1, "{faults}");
+}
+
+#[test]
+fn a_price_may_be_a_number_or_a_signal_alone() {
+    let price = |text: &str| {
+        let config = read("{ per_kwh: 0.32, currency: EUR }", text)?;
+        let price = config.price.expect("a price");
+        Ok::<_, String>((price.per_kwh_millionths, price.currency, config.price_signal))
+    };
+    assert_eq!(price("0.32"), Ok((320_000, String::new(), None)));
+    assert_eq!(price("0,32 €"), Ok((320_000, "€".into(), None)));
+    assert_eq!(price("tariff EUR"), Ok((0, "EUR".into(), Some("tariff".into()))));
+    assert!(price("dear").is_err_and(|why| why.contains("a number such as 0.32")));
+}
+
+#[test]
+fn spot_check_judges_the_file_without_its_secrets() {
+    const SECRET: &str = "5ec2e7a1-0b5e-4c1d-9a55-0123456789ab";
+    let folder = tempfile::tempdir().expect("a folder");
+    let write =
+        |name: &str, text: &str| fs::write(folder.path().join(name), text).expect("written");
+    let check = |args: &[&str]| {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
+        let output = command.current_dir(folder.path()).arg("check").args(args).output();
+        let output = output.expect("it runs");
+        let said = String::from_utf8([output.stdout, output.stderr].concat()).expect("UTF-8");
+        (output.status.code().expect("a code"), said)
+    };
+    fs::create_dir(folder.path().join("policies")).expect("made");
+    write("policies/spot.yaml", "hosts: { host1: { tier: low } }\n");
+    write("spot.yaml", EVERY_MAPPING);
+    write("other.yaml", EVERY_MAPPING);
+    for (name, says) in [
+        ("spot.yaml", "its secrets were not read"),
+        ("other.yaml", "its secrets were not read"),
+        ("policies/spot.yaml", "1 file, valid"),
+    ] {
+        let (code, said) = check(&[name]);
+        assert!(code == 0 && said.contains(says), "{name}: {said}");
+    }
+
+    let pasted = EVERY_MAPPING.replace("file: token", &format!("{SECRET}: 1"));
+    write("spot.yaml", &pasted.replace("here:", "moed: act\nhere:"));
+    for (args, exit, severity) in [(&["spot.yaml"][..], 1, "error"), (&[], 0, "warning")] {
+        let (code, said) = check(args);
+        assert!(
+            code == exit && said.contains(&format!("{severity}: unknown key `moed`")),
+            "{said}"
+        );
+        assert!(said.contains("spot.yaml:7:1") && !said.contains(&SECRET[..8]), "{said}");
+    }
+    let report: Value =
+        serde_json::from_str(&check(&["spot.yaml", "--format=json"]).1).expect("JSON");
+    let faults = report["faults"].as_array().expect("faults");
+    assert!(faults.iter().any(|one| one["path"] == "moed" && one["line"] == 7), "{report}");
+}
