@@ -20,7 +20,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-pub use alerts::{AlertKind, KINDS, SEVERITIES, Severity};
+pub use alerts::{Alert, AlertKind, AlertTopic, KINDS, SEVERITIES, Severity};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 pub use outbox::{NoticeContent, Outbox, QuietHours};

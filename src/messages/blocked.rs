@@ -3,7 +3,7 @@
 use super::Row;
 
 pub const ROWS: &[Row] = &[
-    ("door", "{door} starts nothing: {why}", ""),
+    ("door", "requests at {door} wake nothing: {why}", ""),
     (
         "unseen",
         "{what}; nothing is moved or powered off",
@@ -12,7 +12,7 @@ pub const ROWS: &[Row] = &[
     (
         "pool_hidden",
         "spot's API token cannot see the guests of pool {pool}; nothing is moved or powered off",
-        "`spot doctor` names the right that is missing",
+        "`spot doctor` names the missing permission",
     ),
     (
         "clock_unsure",
@@ -26,12 +26,17 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "signal_unread",
-        "{host} goes by {signal}, which cannot be read, so it changes nothing: {why}",
-        "spot doctor reads each signal of spot.yaml once",
+        "signal {signal} cannot be read, so its last value still applies to {host}: {why}",
+        "spot doctor reads each signal of spot.yaml and shows the error",
+    ),
+    (
+        "signal_asleep",
+        "{signals} cannot be read since a host went off, so the last value still applies to {host}",
+        "this is normal if the source runs on that host; otherwise spot doctor shows the error",
     ),
     (
         "signal_unread/odd",
-        "{host} goes by {signal}, which is {reading}; that cannot be compared by `{condition}`",
+        "signal {signal} is {reading}, which does not fit the condition `{condition}` for {host}",
         "correct the policy, or the signal in spot.yaml",
     ),
     ("right_missing", "spot's API token lacks {privilege} on {path}, needed {what}", "{grant}"),
@@ -57,12 +62,12 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "knock_deaf",
-        "magic packets for guests and hosts with `knock` are not heard: {why}",
-        "give spot the right CAP_NET_BIND_SERVICE, as deploy/spot.service does, or free the port",
+        "magic packets for guests and hosts with `knock` cannot be received: {why}",
+        "give spot the capability CAP_NET_BIND_SERVICE, as deploy/spot.service does, or free the port",
     ),
     (
         "knock_unread",
-        "magic packets for guest {guest} are unknown: its configuration on {host} was never read",
+        "magic packets cannot start guest {guest} until spot has read its MAC address on {host}",
         "[spot up {host}] once, or `spot up --guest {guest}`",
     ),
     (
@@ -95,7 +100,11 @@ pub const ROWS: &[Row] = &[
         "{host} is needed, but it is frozen and stays off",
         "[spot unfreeze {host}]",
     ),
-    ("quiet", "{host} has quiet hours; its schedule does not wake it", "wait, or [spot up {host}]"),
+    (
+        "quiet",
+        "{host} is in its quiet hours, so its schedule does not wake it",
+        "wait, or [spot up {host}]",
+    ),
     (
         "no_mac",
         "{host} cannot be woken, because its MAC address is not configured",
@@ -122,6 +131,11 @@ pub const ROWS: &[Row] = &[
         "[spot up {host}] wakes it now",
     ),
     (
+        "shut_by_hand/lately",
+        "{host} was shut down or rebooted manually; spot does not wake it before its next window",
+        "[spot up {host}] wakes it now",
+    ),
+    (
         "off_while_emptied",
         "{host} is drained and off; it stays off until you wake it or end the drain",
         "[spot up {host}] wakes it, [spot undrain {host}] ends the drain",
@@ -138,12 +152,12 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "unproven",
-        "{host} stays on, because its wake is not proven",
+        "{host} stays on, because it is not proven yet that spot can wake it",
         "[spot test-wake {host}], or `wake: {proven: true}` in its policy",
     ),
     (
         "unproven/lost",
-        "{host} stays on, because it may no longer wake ({why})",
+        "{host} stays on, because spot may no longer be able to wake it ({why})",
         "[spot test-wake {host}]",
     ),
     (
@@ -193,7 +207,7 @@ pub const ROWS: &[Row] = &[
         "wake another host first; `spot quorum` shows which hosts may be off together",
     ),
     ("busy", "{host} stays on for now: {with}", "spot continues when that is over"),
-    ("busy/shut", "{host} is being shut down manually", ""),
+    ("busy/shut", "{host} is being shut down or rebooted manually", ""),
     ("busy/leaving", "{host} is needed, but {with}", "spot continues when it is off"),
     (
         "host_missing",
@@ -210,11 +224,15 @@ pub const ROWS: &[Row] = &[
         "{host} stays off: it has had its {starts} starts of a day for lack of room",
         "[spot up {host}], or raise its `starts_a_day`",
     ),
-    ("guest_runs_on", "guest {guest} should be down, and runs on: {why}", "shut it down yourself"),
+    (
+        "guest_runs_on",
+        "guest {guest} should be stopped but is still running: {why}",
+        "shut it down yourself",
+    ),
     (
         "lease_suspended",
         "the lease of {by} for {host} is suspended while {condition}",
-        "it goes on afterwards, until its own end",
+        "the lease continues afterwards, unless it has expired by then",
     ),
     (
         "off_on_battery",
@@ -251,7 +269,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "guest_off",
-        "guest {guest} was stopped manually or died; spot does not start it",
+        "guest {guest} was shut down or has crashed; spot does not start it again",
         "start guest {guest} yourself, or spot up --guest {guest}",
     ),
     (
@@ -271,13 +289,13 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "backup_missed",
-        "{host} is off when backup job {job} runs ({at}), so PVE leaves out guests {guests}",
+        "{host} is off when backup job {job} runs ({at}), so PVE does not back up guests {guests}",
         "write a policy: `{ name: backups-{host}, hosts: [{host}], for_backups: { storage: {storage} } }`",
     ),
     (
         "backup_missed/disabled",
-        "backup job {job} fails: its storage {storage} is disabled",
-        "`pvesm set {storage} --disable 0`, or give {job} another storage",
+        "storage {storage} is disabled, so backup job {job} fails unless a hook script enables it",
+        "with such a hook script, do nothing; otherwise `pvesm set {storage} --disable 0`, or give {job} another storage",
     ),
     (
         "backup_missed/untimed",
@@ -361,7 +379,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "unread",
-        "{what} of {host} cannot be read, so it counts as active: {why}",
+        "{host} stays on, because spot cannot read {what}: {why}",
         "spot asks again; `spot doctor` shows what does not answer",
     ),
     (

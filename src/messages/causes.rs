@@ -4,7 +4,7 @@ use super::Row;
 
 pub const ROWS: &[Row] = &[
     ("apart", "another guest of `apart: {name}` runs on {host}", ""),
-    ("apart_goes", "another guest it stays apart from goes to {host}", ""),
+    ("apart_goes", "a guest with the same `apart` value is moving to {host}", ""),
     (
         "arrival_failed",
         "a VM stopped after its last live migration to {target} (try `qm migrate {vmid} {target} --online`)",
@@ -34,7 +34,7 @@ pub const ROWS: &[Row] = &[
     ("ha_maintenance", "{target} is in the HA manager's maintenance mode", ""),
     ("ha_unseen", "the HA manager does not see {target} online yet", ""),
     ("in_state", "it is {status} and can neither be moved nor stopped", ""),
-    ("keep_awake", "its rule says keep-awake", ""),
+    ("keep_awake", "its rule says `otherwise: keep-awake`", ""),
     ("lease/replaced", "another one took its place", ""),
     ("lies_off", "it cannot move to {on} from {host}, which {off}", ""),
     ("locked", "it is locked ({lock})", ""),
@@ -162,8 +162,8 @@ pub const ROWS: &[Row] = &[
     ("then/shut_down", "it will be shut down, not migrated", ""),
     ("then/stays", "it stays on {host}", ""),
     ("then/unknown", "what happens to it is not known yet", ""),
-    ("too_big", "no host takes its {mib} MiB", ""),
-    ("too_big/together", "no host takes {it} ({mib} MiB)", ""),
+    ("too_big", "no host has enough free memory for it ({mib} MiB)", ""),
+    ("too_big/together", "no host has enough free memory for {it} ({mib} MiB)", ""),
     ("too_few_processors", "{target} has {has} processors, and it needs {needs}", ""),
     ("unanswered", "it has not answered yet", ""),
     ("unreported", "{host} has not reported its state for 5 minutes (pvestatd)", ""),

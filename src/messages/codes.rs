@@ -117,6 +117,7 @@ codes! {
         ServesGuests "serves_guests"
         ServesQnetd "serves_qnetd"
         ShutByHand "shut_by_hand"
+        SignalAsleep "signal_asleep"
         SignalUnread "signal_unread"
         SlowStop "slow_stop"
         SocketOff "socket_off"

@@ -263,6 +263,11 @@ pub const ROWS: &[Row] = &[
     ),
     ("qdevice/votes", "the QDevice votes for every member", ""),
     (
+        "qdevice/unlocated",
+        "no policy says where the QDevice runs, so no guest is stopped while its vote is needed",
+        "write `quorum: { qnetd: outside }` in a policy, or the VMID of the guest that runs corosync-qnetd",
+    ),
+    (
         "wait_for_all/guest",
         "spot runs in a guest; with wait_for_all it starts only after all hosts, so it wakes none",
         "run spot on the always-on host itself, or do without wait_for_all (`two_node` turns it on)",

@@ -5,46 +5,51 @@ use super::Row;
 pub const ROWS: &[Row] = &[
     (
         "quorate",
-        "the cluster is not quorate: nothing can be started or changed",
+        "the cluster has lost its quorum, so no guest can be started or changed",
         "spot quorum shows whose votes are missing",
     ),
     (
         "refused",
         "a newer policy was refused, the last valid one stays: {why}",
-        "spot check shows every fault with its line",
+        "spot check shows every error with its line",
     ),
     (
         "unreached",
         "{why}; the policy in force stays",
-        "spot doctor shows what is asked, and what it answers",
+        "spot doctor tries to fetch the policies and shows the error",
     ),
     ("missing", "{host} went off unexpectedly", "check {host}; switch it on, or spot up {host}"),
     ("missing/always_on", "{host} went off unexpectedly", "check {host}, and switch it on"),
-    ("rescue", "{host} is woken: {why}", ""),
+    ("rescue", "spot is waking {host}, because {why}", ""),
     (
         "sleeps",
-        "{host} goes off at {until}; it is on because {why}",
-        "spot up {host} keeps it on, spot freeze {host} leaves it as it is",
+        "{host} will be powered off at {until}, when its last reason to be on ends: {why}",
+        "to keep it on longer, run spot up {host}",
+    ),
+    (
+        "sleeps/unneeded",
+        "{host} is no longer needed and will be powered off at {until}",
+        "to keep it on longer, run spot up {host}",
     ),
     (
         "found_on",
-        "{host} stays on until {until}: {why}",
-        "spot up {host} keeps it on, spot freeze {host} leaves it as it is",
+        "{host} stays on until {until}, because {why}",
+        "to keep it on longer, run spot up {host}; after spot freeze {host}, spot leaves it alone",
     ),
     (
         "came_back",
-        "{host} stays on until {until}: {why}",
+        "{host} stays on until {until}, because {why}",
         "if it was not switched on manually, check its firmware's wake-up and power-loss settings",
     ),
     (
         "lease_ended",
         "{ended_by} ended the lease of {by} for {host}",
-        "spot up {host} takes a new one",
+        "if it is still needed, run spot up {host}",
     ),
     (
         "lease_ended/shut",
         "{host} was shut down manually, which ended the lease of {by}",
-        "spot up {host} takes a new one",
+        "if it is still needed, run spot up {host}",
     ),
-    ("taken", "\"{subject}\" by {author} is in force: {changes}", ""),
+    ("taken", "the commit \"{subject}\" by {author} is in force: {changes}", ""),
 ];

@@ -68,6 +68,8 @@ impl BackupSelection {
 pub struct BackupRun {
     pub storage: String,
     pub stage: BackupStage,
+    /// The schedule of its job, if this is the job's next run.
+    pub schedule: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,6 +5,7 @@
 //! unknown values are `null`, never 0. Fields may be added, never renamed.
 
 mod agenda;
+mod backup_runs;
 pub mod cluster_history;
 mod command_preview;
 mod commands;
@@ -307,7 +308,7 @@ impl Status {
             commands: None,
             holds: plan.blocked.iter().map(BlockView::from).collect(),
             forecasts: plan.forecasts.iter().map(ForecastView::from).collect(),
-            night: plan.pool.night.iter().map(CarrierView::from).collect(),
+            night: plan.pool.night.iter().map(|one| CarrierView::of(one, &view)).collect(),
             savings,
             energy: EnergyView::of(ledger, None, price.map(|price| price.currency.clone())),
             gaps: seen.gaps.iter().map(ToString::to_string).collect(),

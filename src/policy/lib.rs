@@ -88,6 +88,12 @@ impl Policy {
         &self.quorum
     }
 
+    /// Whether it says where the server of the QDevice runs.
+    pub fn locates_qnetd(&self) -> bool {
+        self.quorum().qnetd.is_some()
+            || self.hosts().values().any(|host| host.serves.contains(&Serves::Qnetd))
+    }
+
     pub fn migrations(&self) -> &Migrations {
         &self.migrations
     }

@@ -3,15 +3,19 @@
 //!
 //! A blocked action becomes an alert only if waiting does not solve it. Blocks that end by
 //! themselves or are intended (quiet hours, `min_on`, a frozen host) are never sent; other blocks
-//! are sent after a day.
+//! are sent after a day. What the owner asked for is a remark at most, so that an ordinary week
+//! sends no warning.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode, StateCode, advice};
-use spot_planner::ledger::BY_HAND;
-use spot_planner::status::{BlockView, HostView, NOTHING, PolicyView, ReasonView, Status};
+use spot_planner::ledger::{BY_HAND, StopCause, Wants};
+use spot_planner::status::{
+    BlockView, GuestView, HostView, ModeCode, NOTHING, OtherwiseCode, PolicyView, ReasonView,
+    Status,
+};
 
 /// The kind of an alert, as named in `only:`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -77,6 +81,8 @@ pub struct Alert {
     pub after: Duration,
     /// It is an event and not a state: it is sent however late, and has no end.
     pub is_event: bool,
+    /// The event is still to come, so it is not sent once it is no longer expected.
+    pub is_forecast: bool,
 }
 
 /// What an alert is about. An alert is sent once for each key.
@@ -118,6 +124,24 @@ impl AlertTopic {
         AlertKey { host: Some(host.name.to_string()), ..self.of_all() }
     }
 
+    /// Its name in a story.
+    pub fn code(&self) -> &str {
+        match self {
+            AlertTopic::Blocked(code) => code.as_str(),
+            AlertTopic::Lost => "host_lost",
+            AlertTopic::NoQuorum => "no_quorum",
+            AlertTopic::Rescue => "rescue",
+            AlertTopic::Trouble => "trouble",
+            AlertTopic::PolicyRefused => "policy_refused",
+            AlertTopic::PolicyUnreached => "policy_unreached",
+            AlertTopic::PolicyTaken { .. } => "policy_taken",
+            AlertTopic::FoundOn => "found_on",
+            AlertTopic::CameBack => "came_back",
+            AlertTopic::Sleeps => "goes_off",
+            AlertTopic::LeaseEnded { .. } => "lease_ended",
+        }
+    }
+
     /// Whether only an observation of the cluster can show that it is over.
     pub fn needs_observation(&self) -> bool {
         !matches!(
@@ -139,11 +163,12 @@ const AN_HOUR: Duration = Duration::from_secs(3_600);
 const NEWS_FOR: Duration = TEN_MINUTES;
 const A_DAY: Duration = Duration::from_secs(24 * 3_600);
 
-/// Every alert in this status.
-pub fn alerts(status: &Status) -> Vec<Alert> {
+/// Every alert in this status. `began` is the first turn of the running service.
+pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
     let mut found = Vec::new();
     let mut alert = |key, kind, severity, (sentence, remedy), after| {
-        found.push(Alert { key, kind, severity, sentence, remedy, after, is_event: false });
+        let (is_event, is_forecast) = (false, false);
+        found.push(Alert { key, kind, severity, sentence, remedy, after, is_event, is_forecast });
     };
     if status.quorate == Some(false) {
         let said = advice!(NOTICES, "quorate");
@@ -205,11 +230,13 @@ pub fn alerts(status: &Status) -> Vec<Alert> {
     }
     for hold in &status.holds {
         if let Some((key, kind, severity, after)) = classify(hold) {
+            let severity = if is_intended(hold, status) { Severity::Remark } else { severity };
             alert(key, kind, severity, (hold.sentence.clone(), hold.remedy.to_string()), after);
         }
     }
     let lately = |at: Timestamp| status.at.duration_since(at).unsigned_abs() < NEWS_FOR;
-    found.extend(status.hosts.iter().flat_map(|host| event_alerts(host, status.at, &lately)));
+    found.extend(status.hosts.iter().flat_map(|host| event_alerts(host, began, &lately)));
+    found.extend(status.hosts.iter().filter_map(|host| power_off_alert(host, status)));
     found.extend(commit_alert(&status.policy, &lately));
     found
 }
@@ -217,29 +244,36 @@ pub fn alerts(status: &Status) -> Vec<Alert> {
 /// An event that is sent once.
 fn happened(key: AlertKey, kind: AlertKind, severity: Severity, said: (String, String)) -> Alert {
     let (sentence, remedy) = said;
-    Alert { key, kind, severity, sentence, remedy, after: AT_ONCE, is_event: true }
+    Alert {
+        key,
+        kind,
+        severity,
+        sentence,
+        remedy,
+        after: AT_ONCE,
+        is_event: true,
+        is_forecast: false,
+    }
 }
 
-/// Events that may need a reaction: a host will power off, started by itself, or lost a lease that
+/// Events that may need a reaction: a host was found on, started by itself, or lost a lease that
 /// another person or program ended.
-fn event_alerts(host: &HostView, now: Timestamp, lately: &dyn Fn(Timestamp) -> bool) -> Vec<Alert> {
+fn event_alerts(
+    host: &HostView,
+    began: Timestamp,
+    lately: &dyn Fn(Timestamp) -> bool,
+) -> Vec<Alert> {
     let name = &host.name;
-    let last = host.reasons_end();
     let one = |reason: &ReasonView| {
-        let (since, until) = (reason.since?, reason.until?);
-        let long = until.duration_since(since).unsigned_abs() >= AN_HOUR;
-        let soon = until.duration_since(now).unsigned_abs() <= HALF_AN_HOUR;
-        let ends = last == Some(until) && long && soon && host.state == StateCode::On;
+        let (since, until) = (reason.since.filter(|since| lately(*since))?, reason.until?);
         let (until, why) = (format!("{until:.0}"), &reason.sentence);
         let (topic, said) = match &reason.code {
-            ReasonCode::FoundOn if lately(since) => {
+            // The service is often restarted while it is set up, and this is news only once.
+            ReasonCode::FoundOn if since >= began => {
                 (AlertTopic::FoundOn, advice!(NOTICES, "found_on", host = name, until, why))
             }
-            ReasonCode::CameBack if lately(since) => {
+            ReasonCode::CameBack => {
                 (AlertTopic::CameBack, advice!(NOTICES, "came_back", host = name, until, why))
-            }
-            code if *code == ReasonCode::Notice || ends && code.by_person() => {
-                (AlertTopic::Sleeps, advice!(NOTICES, "sleeps", host = name, until, why))
             }
             _ => return None,
         };
@@ -247,15 +281,57 @@ fn event_alerts(host: &HostView, now: Timestamp, lately: &dyn Fn(Timestamp) -> b
     };
     let ended = host.ended.iter().filter(|ended| lately(ended.at)).map(|ended| {
         let (by, ended_by) = (&ended.by, &ended.ended_by);
-        let said = if ended_by == BY_HAND {
-            advice!(NOTICES, "lease_ended/shut", host = name, by)
+        let (severity, said) = if ended_by == BY_HAND {
+            (Severity::Remark, advice!(NOTICES, "lease_ended/shut", host = name, by))
         } else {
-            advice!(NOTICES, "lease_ended", ended_by, by, host = name)
+            (Severity::Warning, advice!(NOTICES, "lease_ended", ended_by, by, host = name))
         };
         let key = AlertTopic::LeaseEnded { holder: by.clone() }.of(host);
-        happened(key, AlertKind::Hosts, Severity::Warning, said)
+        happened(key, AlertKind::Hosts, severity, said)
     });
     host.reasons.iter().filter_map(one).chain(ended).collect()
+}
+
+/// Announces that a host will be powered off within half an hour, other than at the end of a
+/// window. That is a warning only if it may interrupt somebody's work.
+fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
+    let goes_off = status.mode == ModeCode::Act
+        && host.state == StateCode::On
+        && host.switchable()
+        && host.proven
+        && !host.draining;
+    let soon = |end: &Timestamp| end.duration_since(status.at).unsigned_abs() <= HALF_AN_HOUR;
+    let end = host.reasons_end().filter(|end| goes_off && soon(end))?;
+    let reason = host.reasons.iter().find(|reason| {
+        let long = reason.since.is_some_and(|since| since + AN_HOUR <= end);
+        let announced = reason.code == ReasonCode::Notice || long && reason.code.by_person();
+        reason.until == Some(end) && announced
+    })?;
+    let guests = || status.guests.iter().filter(|guest| guest.host == host.name);
+    // The guest for which it is on was shut down, so its user has finished.
+    let for_guest = reason.code == ReasonCode::GuestByHand
+        || host.leases.iter().any(|lease| lease.guest.is_some() && lease.until == Some(end));
+    if for_guest && guests().any(|guest| guest.left_off >= reason.since) {
+        return None;
+    }
+    let is_stopped = |guest: &GuestView| {
+        let otherwise = guest.rule.as_ref().map(|rule| &rule.otherwise);
+        host.guests.contains(&guest.vmid)
+            && matches!(otherwise, Some(OtherwiseCode::ShutDown | OtherwiseCode::Hibernate))
+    };
+    // A person who pressed the power button was never told when the host goes off.
+    let untold = reason.code == ReasonCode::ByHand;
+    let severity =
+        if untold || guests().any(is_stopped) { Severity::Warning } else { Severity::Remark };
+    let (name, until, why) = (&host.name, format!("{end:.0}"), &reason.sentence);
+    let (said, after) = if reason.code == ReasonCode::Notice {
+        // A service that has just started needs a few turns to find every reason.
+        (advice!(NOTICES, "sleeps/unneeded", host = name, until), A_MINUTE)
+    } else {
+        (advice!(NOTICES, "sleeps", host = name, until, why), AT_ONCE)
+    };
+    let alert = happened(AlertTopic::Sleeps.of(host), AlertKind::Hosts, severity, said);
+    Some(Alert { after, is_forecast: true, ..alert })
 }
 
 /// A commit that changes when hosts run or where guests go, sent while it can still be reverted.
@@ -269,10 +345,27 @@ fn commit_alert(policy: &PolicyView, lately: &dyn Fn(Timestamp) -> bool) -> Opti
         happened(
             key,
             AlertKind::Policies,
-            Severity::Warning,
+            Severity::Remark,
             advice!(NOTICES, "taken", subject, author, changes = changes.join("; ")),
         )
     })
+}
+
+/// Whether a guest waits only because its host is off as the policy says, for example on a date in
+/// `except`. A guest that went down with its host was not meant to stop.
+fn is_intended(hold: &BlockView, status: &Status) -> bool {
+    let off = |host: &HostView| {
+        hold.host.as_ref() == Some(&host.name)
+            && host.state == StateCode::Off
+            && host.desired == Some(Wants::Off)
+    };
+    let interrupted = |guest: &GuestView| {
+        let how = guest.put_away.as_ref().map(|stopped| stopped.how);
+        hold.guest == Some(guest.vmid) && matches!(how, Some(StopCause::WithHost | StopCause::Died))
+    };
+    hold.code == BlockCode::GuestWaits
+        && status.hosts.iter().any(off)
+        && !status.guests.iter().any(interrupted)
 }
 
 /// The alert for a blocked action; `None` if the block is intended.
@@ -289,6 +382,7 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
         | BlockCode::Busy
         | BlockCode::HostMissing
         | BlockCode::OffWhileEmptied => return None,
+        BlockCode::SignalAsleep => (AlertKind::Service, Severity::Remark, A_DAY),
         BlockCode::ShutByHand => (AlertKind::Hosts, Severity::Remark, TEN_MINUTES),
         // The host stays on and costs power. After a day would be too late: a daily window resets
         // the time.
@@ -312,6 +406,11 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
         BlockCode::DrainedLong => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
         BlockCode::GuestOff => (AlertKind::Guests, Severity::Remark, TEN_MINUTES),
         BlockCode::GuestWaits => (AlertKind::Guests, Severity::Warning, HALF_AN_HOUR),
+        // No host causes it: a hook script may enable the job's storage, which the API does not
+        // always show. PVE itself reports a job that fails.
+        BlockCode::BackupMissed if host.is_none() => {
+            (AlertKind::Service, Severity::Remark, AN_HOUR)
+        }
         BlockCode::BackupMissed => (AlertKind::Service, Severity::Warning, AN_HOUR),
         BlockCode::AnotherSpot => (AlertKind::Service, Severity::Urgent, AT_ONCE),
         BlockCode::Unseen

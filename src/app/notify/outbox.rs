@@ -8,6 +8,7 @@
 //! even while the rest of its first incident continues.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -50,8 +51,8 @@ pub struct NoticeContent {
     pub over: bool,
     /// Each with its remedy.
     pub sentences: Vec<(String, String)>,
-    /// The hosts and guests that it concerns; empty if it reports an end.
-    pub about: BTreeSet<String>,
+    /// The alerts that begin with it; empty if it reports an end.
+    pub alerts: Vec<Alert>,
 }
 
 struct OpenAlert {
@@ -63,7 +64,9 @@ struct OpenAlert {
 }
 
 pub struct Outbox {
-    severity: Severity,
+    severities: RangeInclusive<Severity>,
+    /// When it saw its first status.
+    began: Option<Timestamp>,
     only: Vec<AlertKind>,
     quiet: Option<QuietHours>,
     zone: TimeZone,
@@ -82,7 +85,8 @@ impl Outbox {
     /// An outbox for all kinds of alerts at any time, from this severity on.
     pub fn for_all(severity: Severity, zone: TimeZone) -> Outbox {
         Outbox {
-            severity,
+            severities: severity..=Severity::Urgent,
+            began: None,
             only: Vec::new(),
             quiet: None,
             zone,
@@ -90,6 +94,12 @@ impl Outbox {
             over: BTreeMap::new(),
             incidents: 0,
         }
+    }
+
+    /// An outbox for the alerts that a channel with the default severity leaves out.
+    pub fn for_remarks(zone: TimeZone) -> Outbox {
+        let severities = Severity::Remark..=Severity::Remark;
+        Outbox { severities, ..Outbox::for_all(Severity::Remark, zone) }
     }
 
     /// Changes the time zone.
@@ -116,18 +126,20 @@ impl Outbox {
     }
 
     fn follow(&mut self, status: &Status, now: Timestamp) {
+        let began = *self.began.get_or_insert(now);
         let wanted = |alert: &Alert| {
-            alert.severity >= self.severity
+            self.severities.contains(&alert.severity)
                 && (self.only.is_empty() || self.only.contains(&alert.kind))
         };
-        let standing: BTreeMap<AlertKey, Alert> = alerts(status)
+        let standing: BTreeMap<AlertKey, Alert> = alerts(status, began)
             .into_iter()
             .filter(wanted)
             .map(|alert| (alert.key.clone(), alert))
             .collect();
         let undecided = undecided(status);
         for (key, one) in &mut self.open {
-            if standing.contains_key(key) || (one.alert.is_event && one.told.is_none()) {
+            let owed = one.alert.is_event && !one.alert.is_forecast && one.told.is_none();
+            if standing.contains_key(key) || owed {
                 continue;
             }
             if key.topic.needs_observation()
@@ -178,8 +190,8 @@ impl Outbox {
             }
             let sentences = parts.map(|(_, sentence)| (sentence.clone(), String::new())).collect();
             self.over.retain(|key, _| !its(key));
-            let (sentences, about) = (limit(sentences), BTreeSet::new());
-            contents.push(NoticeContent { severity, over: true, sentences, about });
+            let (sentences, alerts) = (limit(sentences), Vec::new());
+            contents.push(NoticeContent { severity, over: true, sentences, alerts });
         }
         contents
     }
@@ -211,9 +223,8 @@ impl Outbox {
         let severity = told.iter().map(|alert| alert.severity).max()?;
         let sentences =
             told.iter().map(|alert| (alert.sentence.clone(), alert.remedy.clone())).collect();
-        let about =
-            told.iter().flat_map(|it| [&it.key.host, &it.key.guest]).flatten().cloned().collect();
-        Some(NoticeContent { severity, over: false, sentences: limit(sentences), about })
+        let alerts = told.into_iter().cloned().collect();
+        Some(NoticeContent { severity, over: false, sentences: limit(sentences), alerts })
     }
 }
 

@@ -248,15 +248,17 @@ fn a_commit_with_effects_is_reported_once_in_local_time_after_quiet_hours() {
         ..well(seconds)
     };
     let mut berlin =
-        Outbox::new(&way(Severity::Warning, &[], None), TimeZone::get("Europe/Berlin").unwrap());
+        Outbox::new(&way(Severity::Remark, &[], None), TimeZone::get("Europe/Berlin").unwrap());
     let title = "home: \"shorter days\" by Ada is in force: the next power-off of host2 comes 2 h \
                  earlier, at 16:00";
     let lines = describe(&mut berlin, every(0..3_600, taken));
     assert_eq!(lines, [format!("0 {title}")], "and its end is no news");
+    let warnings = describe(&mut outbox(Severity::Warning), every(0..900, taken));
+    assert_eq!(warnings, [""; 0], "a good commit is no warning");
 
     // 10:00 in UTC: quiet for another hour.
     let mut quiet =
-        Outbox::new(&way(Severity::Warning, &[], Some(("09:00", "11:00"))), TimeZone::UTC);
+        Outbox::new(&way(Severity::Remark, &[], Some(("09:00", "11:00"))), TimeZone::UTC);
     let lines = describe(&mut quiet, every(0..7_200, taken));
     assert_eq!(lines.len(), 1, "{lines:?}");
     assert!(lines[0].starts_with("3600 "), "{lines:?}");
@@ -528,7 +530,7 @@ fn only_hosts_that_are_being_woken_are_reported_as_waking() {
         let reason = json!({ "code": "rescue", "sentence": why, "until": null });
         status.hosts[0].reasons = vec![serde_json::from_value(reason).unwrap()];
         status.hosts[0].wake = serde_json::from_value(wake).unwrap();
-        alerts::alerts(&status).len()
+        alerts::alerts(&status, status.at).len()
     };
     assert_eq!(rescued(Value::Null), 0, "frozen, or without an address");
     let calls = json!({
@@ -555,18 +557,47 @@ fn told_of(story: impl IntoIterator<Item = Status>) -> Vec<String> {
     describe(&mut outbox(Severity::Remark), story)
 }
 
+/// A host that `spot` may power off, with one reason from the start until `until`.
+fn on_for(minute: i64, code: &str, until: Timestamp) -> Status {
+    let mut status = missing(60 * minute, "awake");
+    let reason = json!({ "code": code, "sentence": "why", "since": at(0), "until": until });
+    let host = &mut status.hosts[0];
+    host.reasons = vec![serde_json::from_value(reason).unwrap()];
+    (host.tier, host.proven) = (Some(spot_model::Tier::High), true);
+    status
+}
+
 #[test]
 fn a_lease_is_announced_once_half_an_hour_before_it_ends() {
-    let leased = |minute: i64| {
-        let mut status = missing(60 * minute, "awake");
-        let (since, until) = (at(0), at(3 * 3_600));
-        let why = "anna keeps it on";
-        let reason =
-            json!({ "code": "lease_awake", "sentence": why, "since": since, "until": until });
-        status.hosts[0].reasons = vec![serde_json::from_value(reason).unwrap()];
-        status
-    };
-    let lines = describe(&mut outbox(Severity::Warning), (0..180).map(leased));
+    let day = |code| (0..180).map(move |minute| on_for(minute, code, at(3 * 3_600)));
+    let lines = told_of(day("lease_awake"));
     assert_eq!(lines.len(), 1, "{lines:?}");
     assert!(lines[0].starts_with(&(150 * 60).to_string()), "{lines:?}");
+    let warnings = |code| describe(&mut outbox(Severity::Warning), day(code)).len();
+    assert_eq!(warnings("lease_awake"), 0, "its holder knows the end, and no guest is stopped");
+    assert_eq!(warnings("by_hand"), 1);
+}
+
+#[test]
+fn no_power_off_is_announced_that_will_not_happen() {
+    let sent = |change: fn(&mut Status)| {
+        told_of((0..30).map(|minute| {
+            let mut status = on_for(minute, "notice", at(1_800));
+            change(&mut status);
+            status
+        }))
+        .len()
+    };
+    assert_eq!(sent(|_| ()), 1);
+    assert_eq!(sent(|status| status.hosts[0].frozen = true), 0);
+    assert_eq!(sent(|status| status.hosts[0].draining = true), 0);
+    assert_eq!(sent(|status| status.hosts[0].proven = false), 0);
+    assert_eq!(sent(|status| status.mode = spot_messages::ModeCode::DryRun), 0);
+    let found_later = |status: &mut Status| {
+        let pool = json!({ "code": "pool", "sentence": "why", "until": null });
+        if status.at > at(0) {
+            status.hosts[0].reasons.push(serde_json::from_value(pool).unwrap());
+        }
+    };
+    assert_eq!(sent(found_later), 0);
 }

@@ -138,6 +138,11 @@ impl Backups {
         let due = self.slots.iter().filter(waits).map(|slot| BackupRun {
             storage: slot.storage.clone(),
             stage: BackupStage::Due(slot.at),
+            schedule: self
+                .jobs
+                .iter()
+                .find(|job| job.id == slot.job && job.next_run == Some(slot.at))
+                .map(|job| job.schedule.clone()),
         });
         let running = self.running.values().flat_map(|backup| {
             backup.storages.iter().map(|storage| {
@@ -148,7 +153,7 @@ impl Backups {
                 });
                 let since = due.map(|slot| slot.at).min().unwrap_or(backup.started);
                 let stage = BackupStage::Running { since: since.min(backup.started) };
-                BackupRun { storage: storage.clone(), stage }
+                BackupRun { storage: storage.clone(), stage, schedule: None }
             })
         });
         due.chain(running).collect()

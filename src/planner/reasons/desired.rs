@@ -1,6 +1,7 @@
 //! The result for one host: its reasons, and what else decides about it.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{ReasonCode, coded};
@@ -11,6 +12,9 @@ use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::{ActivePause, paused};
 use super::signal;
 use crate::ledger::{Entry, HALF_AN_HOUR, HostRecord, Lease, PausedBy, Wants};
+
+/// A host that is rebooted is back within this time.
+const REBOOTS_WITHIN: Duration = Duration::from_mins(10);
 
 /// Everything that decides whether one host is on.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -24,6 +28,8 @@ pub struct DesiredState {
     /// Set if its guests leave and none enters.
     pub drained: Option<ReasonText>,
     pub paused: Option<ActivePause>,
+    /// It was shut down manually so recently that this may be a reboot.
+    pub may_be_rebooting: bool,
     /// Set if a signal pauses its schedule, with the name of that signal.
     pub paused_by_signal: Option<ReasonText>,
     /// A person wants it off now, whatever its reasons: a test wake begins this way.
@@ -101,6 +107,9 @@ impl DesiredState {
             left_alone: left_alone.map(ReasonText::of),
             drained: drained.map(ReasonText::of),
             paused: paused(facts, host),
+            may_be_rebooting: facts
+                .shut_down_manually(host)
+                .is_some_and(|at| facts.now < at + REBOOTS_WITHIN),
             paused_by_signal: signal::schedule_pause(facts, host).map(ReasonText::of),
             off_by_command: facts.ledger.test_wakes.get(host).is_some_and(|asked| {
                 let again = record.ready.is_some() && super::ways::test_goes_on(facts, host);
@@ -220,6 +229,9 @@ impl DesiredState {
                 // It is on for another reason.
                 PausedBy::Command(by) if self.wanted() => coded!(REASONS, "lease_rest/on", by),
                 PausedBy::Command(by) => coded!(REASONS, "lease_rest", by),
+                PausedBy::Shutdown if self.may_be_rebooting => {
+                    coded!(REASONS, "shut_by_hand/lately")
+                }
                 PausedBy::Shutdown => coded!(REASONS, "shut_by_hand"),
             };
             // While it is drained, no window wakes it.

@@ -14,6 +14,7 @@ use spot_policy::calendar::Opening;
 use spot_policy::preview::guests_matching;
 use spot_policy::{ForBackups, GuestRule, Host, Policy, Rule, stretches};
 
+use super::backup_runs::later_runs;
 use super::{CarrierView, DoorView, VERSION};
 use crate::ledger::Lease;
 
@@ -196,7 +197,7 @@ impl Agenda {
     /// opening, host and policy.
     ///
     /// `backups` holds the next known run of each PVE job. It opens a window of `for_backups`,
-    /// whose end is unknown.
+    /// whose end is unknown, and so do the later runs by its schedule.
     pub fn of(
         policy: &Policy,
         backups: &[BackupRun],
@@ -208,10 +209,12 @@ impl Agenda {
         let end = from
             .checked_add(Duration::from_secs(u64::from(days) * 24 * 3600))
             .unwrap_or(Timestamp::MAX);
+        let later = backups.iter().flat_map(|next| later_runs(next, policy.zone(), from, end));
+        let backups: Vec<BackupRun> = backups.iter().cloned().chain(later).collect();
         let mut list = WindowList { windows: Vec::new(), end, most: WINDOWS };
         for rule in policy.rules().iter().filter(|rule| rule.when.is_none()) {
             let jobs =
-                rule.for_backups.iter().flat_map(|jobs| for_backups(jobs, backups, from, end));
+                rule.for_backups.iter().flat_map(|jobs| for_backups(jobs, &backups, from, end));
             // One more than fits, which gives the time at which the list ends.
             let run = stretches::between(&rule.run, from, list.end).take(list.most + 1);
             for one in joined(run.collect(), jobs.collect()) {
@@ -420,7 +423,7 @@ policies:
 
     fn due(storage: &str, at: &str) -> BackupRun {
         let stage = spot_model::BackupStage::Due(at.parse().expect("an instant"));
-        BackupRun { storage: storage.into(), stage }
+        BackupRun { storage: storage.into(), stage, schedule: None }
     }
 
     #[test]
@@ -456,6 +459,10 @@ policies:
         assert_eq!(nightly(&inside), ["host2 nightly 24T02:00-?"]);
         let touching = [due("pbs", "2026-11-24T03:10:00Z")];
         assert_eq!(nightly(&touching), ["host2 nightly 24T02:00-?"]);
+        let daily =
+            BackupRun { schedule: Some("05:00".into()), ..due("pbs", "2026-11-24T05:00:00Z") };
+        let fortnight = shown_windows(&[daily], "2026-11-23T21:00:00Z", 14);
+        assert_eq!(fortnight.iter().filter(|one| one.ends_with("T04:50-?")).count(), 14);
         let beyond = [due("pbs", "2026-11-25T05:00:00Z")];
         assert_eq!(nightly(&beyond), ["host2 nightly 24T02:00-24T03:00"]);
     }

@@ -9,7 +9,7 @@ use spot_messages::codes;
 use spot_model::{GuestKind, HostName, Observation, ObservedGuest, Vmid};
 use spot_policy::{GuestRule, GuestTraits, Otherwise, Policy};
 
-use crate::ledger::{GuestRecord, GuestState, Lease, LeaseOrigin, Ledger, StopCause};
+use crate::ledger::{GuestRecord, GuestState, Lease, Ledger, StopCause};
 use crate::plan::{Forecast, Plan};
 
 codes! {
@@ -92,13 +92,12 @@ impl StoppedBySpotView {
 }
 
 impl GuestLeaseView {
-    /// The last lease for `guest` to end.
+    /// The last lease to end that a person or program took for `guest`.
     pub fn of<'a>(
         leases: impl Iterator<Item = (&'a HostName, &'a Lease)>,
         guest: Vmid,
     ) -> Option<GuestLeaseView> {
-        let its = leases
-            .filter(|(_, lease)| lease.guest == Some(guest) && lease.origin != LeaseOrigin::Door);
+        let its = leases.filter(|(_, lease)| lease.guest == Some(guest) && lease.origin.asked());
         let its = its.filter_map(|(host, lease)| Some((lease.until?, host, &lease.by)));
         let (until, host, by) = its.max_by_key(|(until, ..)| *until)?;
         Some(GuestLeaseView { host: host.clone(), until, by: by.clone() })

@@ -116,9 +116,10 @@ impl HostView {
         undertakings.iter().find(its).map(|one| one.since).or(joined)
     }
 
-    /// When the last of its reasons ends; `None` if one has no end.
+    /// When the last of its reasons to be on ends; `None` if one has no end.
     pub fn reasons_end(&self) -> Option<Timestamp> {
-        let ends: Option<Vec<Timestamp>> = self.reasons.iter().map(|one| one.until).collect();
+        let to_be_on = self.reasons.iter().filter(|one| !one.keeps_off());
+        let ends: Option<Vec<Timestamp>> = to_be_on.map(|one| one.until).collect();
         ends?.into_iter().max()
     }
 

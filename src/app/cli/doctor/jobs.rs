@@ -17,6 +17,20 @@ pub(super) async fn jobs(visit: &DoctorContext<'_>, checks: &mut DoctorFindings)
     replication(visit, policy, to, checks).await;
     backups(visit, policy, to, checks).await;
     serving(visit, policy, checks);
+    qdevice_server(visit, policy, checks);
+}
+
+/// Unless a policy says where the QDevice's server runs, any guest may be that server. So none is
+/// stopped while the QDevice's votes are needed.
+fn qdevice_server(visit: &DoctorContext<'_>, policy: &Policy, checks: &mut DoctorFindings) {
+    let mut evidence = visit.reports.values().flatten().flat_map(|report| &report.evidence);
+    let mut rules = policy.guest_rules().iter();
+    if !policy.locates_qnetd()
+        && evidence.any(|one| one.conf.device.is_some())
+        && rules.any(|rule| rule.otherwise.interrupts() || !rule.run.is_empty())
+    {
+        checks.by(told!("quorum")).warning(told!("qdevice/unlocated"));
+    }
 }
 
 async fn high_availability(visit: &DoctorContext<'_>, to: &HostName, checks: &mut DoctorFindings) {

@@ -1,22 +1,26 @@
 //! Blocks that are reported regardless of the plan: hosts that are unknown, lost or cannot rejoin,
 //! guests locked by a failed migration, missing votes.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
-use spot_messages::{about, cause};
-use spot_model::{HostName, RunState};
+use spot_messages::{about, cause, list};
+use spot_model::{HostName, RunState, Signal};
+use spot_policy::{Otherwise, Rule};
 
 use super::wake::left_to_owner;
-use crate::ledger::{AttemptKind, GuestState, PausedBy, Presence};
+use crate::ledger::{AttemptKind, GuestState, LeaveCause, PausedBy, Presence};
 use crate::plan::constraints::rules::locked;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::state::{HostState, is_outside};
-use crate::reasons::{Blocked, GuestScope, Reason, blocked, cheapest, signal};
+use crate::reasons::{Blocked, Guest, GuestScope, Reason, blocked, cheapest, signal, timed};
 
 /// A request that takes longer is reported.
 const SLOW_REQUEST: Duration = Duration::from_secs(3600);
 /// A host drained for longer may have been forgotten.
 const A_DAY: Duration = Duration::from_secs(24 * 3600);
+/// The guests of a host stop at most this long before it is off.
+const DRAINS_WITHIN: Duration = Duration::from_mins(20);
 
 pub fn report(ctx: &PlanContext<'_>) -> StageOutput {
     let mut blocked = Vec::new();
@@ -57,7 +61,7 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         let days = about(ctx.now.duration_since(mark.since).unsigned_abs());
         blocked.push(blocked!("drained_long", host, length = days));
     }
-    blocked.extend(signal::unread(ctx, host));
+    blocked.extend(unread_signals(ctx, host));
     blocked.extend(cheapest::unpriced(ctx, host));
     let state = ctx.state(host);
     let gone = matches!(state, HostState::Off | HostState::Lost);
@@ -99,11 +103,59 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         let drained = ctx.drained(host);
         blocked.push(if drained {
             blocked!("off_while_emptied", host)
+        } else if ctx.desired_state(host).is_some_and(|case| case.may_be_rebooting) {
+            blocked!("shut_by_hand/lately", host).until(paused.until)
         } else {
             blocked!("shut_by_hand", host).until(paused.until)
         });
     }
     blocked
+}
+
+/// The signals of a host that cannot be read. It is no fault if all of them fell silent as a host of
+/// their policy went off: then their server runs there.
+fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
+    let unread = signal::unread(ctx, host);
+    if unread.is_empty() {
+        return unread;
+    }
+    let mut asleep = BTreeSet::new();
+    for rule in ctx.policy.rules().iter().filter(|rule| rule.hosts.contains(host)) {
+        for name in rule.conditions().map(|condition| &condition.signal) {
+            match ctx.seen.signals.get(name).filter(|signal| signal.fault.is_some()) {
+                Some(signal) if sleeps_with_host(ctx, rule, signal) => _ = asleep.insert(name),
+                Some(_) => return unread,
+                None => {}
+            }
+        }
+    }
+    if asleep.is_empty() {
+        unread
+    } else {
+        vec![blocked!("signal_asleep", host, signals = list(asleep))]
+    }
+}
+
+fn sleeps_with_host(ctx: &PlanContext<'_>, rule: &Rule, signal: &Signal) -> bool {
+    let (Some((_, read)), Some((_, silent))) = (&signal.last, &signal.fault) else { return false };
+    let mut offs = rule.hosts.iter().filter_map(|host| ctx.ledger.host(host).off);
+    !signal.ups
+        && offs.any(|off| {
+            let intended = matches!(off.by, LeaveCause::BySpot | LeaveCause::ByOthers);
+            intended && *read <= off.gone.unwrap_or(off.at) && off.at <= *silent + DRAINS_WITHIN
+        })
+}
+
+/// Whether a guest would run now if it had not been stopped. One that runs only on demand, or only
+/// while its host is on, is not missed at other times.
+fn is_missed(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let Some(rule) = guest.rule else { return true };
+    if guest.has_schedule() {
+        return timed::down(ctx, guest).is_none();
+    }
+    let mut hosts = guest.preferred_hosts().iter().chain([&guest.host]);
+    let brings = |host: &HostName| ctx.desired_state(host).is_some_and(|case| case.brings_guests());
+    !rule.knock && (rule.otherwise == Otherwise::Migrate && !rule.pinned || hosts.any(brings))
 }
 
 fn guests(ctx: &PlanContext<'_>) -> Vec<Blocked> {
@@ -125,7 +177,7 @@ fn guests(ctx: &PlanContext<'_>) -> Vec<Blocked> {
         let asked = ctx.asked_for(*guest);
         // Batch work that is done starts again by itself.
         let batch = look.preemptible();
-        let stays_off = off && !asked && !batch && !ctx.should_run(look);
+        let stays_off = off && !asked && !batch && !ctx.should_run(look) && is_missed(ctx, look);
         if stays_off && matches!(look.status, RunState::Stopped | RunState::Unknown) {
             blocked.push(blocked!("guest_off", guest = *guest).host(&look.host));
         }

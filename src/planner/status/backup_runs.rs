@@ -1,0 +1,75 @@
+//! The runs of a backup job after its next one, for display only.
+//!
+//! PVE reports only the next run. Later ones are calculated from the job's schedule, and only if
+//! that calculation also yields the run that PVE reported.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use spot_model::{BackupRun, BackupStage};
+use spot_policy::calendar::Window;
+
+/// Enough for a nightly job in the longest agenda.
+const RUNS_AT_MOST: usize = 400;
+const A_SECOND: Duration = Duration::from_secs(1);
+
+/// The runs after this one that begin between `from` and `end`. PVE does not report the time zone of a
+/// schedule, so that of the policy and UTC are tried.
+pub(super) fn later_runs(
+    run: &BackupRun,
+    zone: Option<&TimeZone>,
+    from: Timestamp,
+    end: Timestamp,
+) -> Vec<BackupRun> {
+    let line = run.schedule.as_deref().and_then(crontab);
+    let (BackupStage::Due(next), Some(line)) = (run.stage, line) else { return Vec::new() };
+    let after = |window: &Window, at: Timestamp| Some(window.next_after(at)?.opens);
+    let zones = zone.and_then(TimeZone::iana_name).into_iter().chain(["UTC"]);
+    let mut windows = zones.filter_map(|zone| Window::parse(&line, "1s", zone).ok());
+    let before = next.checked_sub(A_SECOND).unwrap_or(next);
+    let Some(window) = windows.find(|window| after(window, before) == Some(next)) else {
+        return Vec::new();
+    };
+    let runs = std::iter::successors(after(&window, next.max(from)), |at| after(&window, *at));
+    let due = |at| BackupRun {
+        storage: run.storage.clone(),
+        stage: BackupStage::Due(at),
+        schedule: None,
+    };
+    runs.take_while(|at| *at < end).take(RUNS_AT_MOST).map(due).collect()
+}
+
+/// A schedule of weekdays and a time, such as `mon..fri 02:30`, as a crontab line.
+fn crontab(schedule: &str) -> Option<String> {
+    let schedule = if schedule == "daily" { "0:0".to_owned() } else { schedule.replace("..", "-") };
+    let (days, time) = schedule.split_once(' ').unwrap_or(("*", schedule.as_str()));
+    let (hour, minute) = time.split_once(':')?;
+    Some(format!("{minute} {hour} * * {days}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn later_runs_follow_a_schedule_that_explains_the_next_one() {
+        let berlin = TimeZone::get("Europe/Berlin").unwrap();
+        // A Monday.
+        let from: Timestamp = "2026-11-23T12:00:00Z".parse().unwrap();
+        for (schedule, next, later) in [
+            ("02:30", "2026-11-24T01:30:00Z", 13),
+            ("02:30", "2026-11-24T02:30:00Z", 13),
+            ("daily", "2026-11-23T23:00:00Z", 13),
+            ("mon..fri 21:00", "2026-11-23T20:00:00Z", 9),
+            ("sun 01:00", "2026-11-29T00:00:00Z", 1),
+            ("02:30", "2026-11-24T07:30:00Z", 0),
+            ("monthly", "2026-11-30T23:00:00Z", 0),
+        ] {
+            let stage = BackupStage::Due(next.parse().unwrap());
+            let run = BackupRun { storage: "pbs".into(), stage, schedule: Some(schedule.into()) };
+            let runs = later_runs(&run, Some(&berlin), from, from + Duration::from_hours(14 * 24));
+            assert_eq!(runs.len(), later, "{schedule} {next}");
+        }
+    }
+}
