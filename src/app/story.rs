@@ -36,6 +36,7 @@
 //!   - { at: "Mon 08:15", on: [host2], running: { 130: host2 } }
 //!   - { from: "Mon 23:00", until: "Tue 07:45", off: [host2], stopped: [130] }
 //!   - { at: "Tue 08:15", running: [130], or: told }
+//!   - { on_for: { host2: { at_least: 10h, at_most: 16h } } }     # also: backed_up, warned
 //!   - { at_most: { moves: 0, shutdowns: 3, notices: 1, seconds_without_quorum: 0 }, of: [130] }
 //! ```
 
@@ -47,6 +48,7 @@ pub mod play;
 mod record;
 mod times;
 mod truth;
+mod warnings;
 
 pub use format::{BundleLoader, ParsedStory, Story};
 use jiff::Timestamp;
@@ -58,6 +60,7 @@ use serde_json::{Map, Value};
 use spot_model::Here;
 use spot_planner::ledger::Entry;
 use spot_policy::Policy;
+pub use warnings::unexpected_warnings;
 
 /// A home read from a bundle.
 pub struct BundledHome {
@@ -66,6 +69,8 @@ pub struct BundledHome {
     /// All its policy files merged into one.
     pub policy: Map<String, Value>,
     pub here: Here,
+    /// When it was written; the story plays in the days that follow.
+    pub at: Timestamp,
     pub initial_entries: InitialEntries,
 }
 

@@ -110,6 +110,20 @@ impl World {
         self.backups.iter().map(shown).collect()
     }
 
+    /// The guests of the backups that have ended well, each with that time. Old tasks are forgotten.
+    pub fn completed_backups(&self) -> impl Iterator<Item = (Timestamp, Vmid)> {
+        let backups = self.tasks.values().filter(|task| task.kind == "vzdump");
+        let ended = backups.filter_map(|task| {
+            let (at, _) = task.ended.as_ref().filter(|(_, how)| how == "OK")?;
+            Some((*at, &task.log))
+        });
+        ended.flat_map(|(at, log)| {
+            let guests =
+                log.iter().filter_map(|line| line.strip_prefix("INFO: Starting Backup of VM "));
+            guests.filter_map(move |vmid| Some((at, Vmid(vmid.parse().ok()?))))
+        })
+    }
+
     /// Queues the next run of each job.
     pub(crate) fn schedule_backups(&mut self) {
         for at in 0..self.backups.len() {

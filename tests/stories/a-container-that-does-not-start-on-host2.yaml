@@ -27,3 +27,4 @@ expect:
   - { from: "Mon 14:15", until: "Mon 15:55", running: { 102: host3 } }
   - { at: "Mon 16:45", off: [host3], running: { 102: host1 } }
   - { at: "Mon 18:45", off: [host2], running: { 102: host1 } }
+  - { warned: [guest_waits], of: [102] }

@@ -84,6 +84,9 @@ struct BundleState {
     proven: Vec<HostName>,
     /// Hosts that are on, and for which `spot` has already decided how they came to be on.
     ours: Vec<HostName>,
+    /// When those hosts came up.
+    #[serde(default)]
+    came_up: BTreeMap<HostName, Timestamp>,
     awake: Vec<HostName>,
     #[serde(default)]
     missing: Vec<HostName>,
@@ -363,9 +366,9 @@ impl Bundle {
                 }
             }
         }
-        let (world, here) = (self.world.clone(), self.here());
+        let (world, here, at) = (self.world.clone(), self.here(), self.at);
         let standing = Box::new(move |policy: &Policy, at| self.entries_at(policy, at));
-        BundledHome { world, policy, here, initial_entries: standing }
+        BundledHome { world, policy, here, at, initial_entries: standing }
     }
 
     /// The journal entries at the beginning of the replay.
@@ -373,12 +376,12 @@ impl Bundle {
         self.entries_at(policy, self.at)
     }
 
-    /// The same for another time: from `at`, leases last as long as they did from the bundle's own
-    /// time.
+    /// The same for another time: at `at`, hosts have been on and leases last for as long as at the
+    /// bundle's own time.
     fn entries_at(&self, policy: &Policy, at: Timestamp) -> Vec<Entry> {
         let later = at.duration_since(self.at);
         let BundleState { leases, frozen, emptying, proven, ours, awake, .. } = &self.standing;
-        let BundleState { missing, parked, failed_wakes, .. } = &self.standing;
+        let BundleState { missing, parked, failed_wakes, came_up, .. } = &self.standing;
         let by = || OWNER.to_owned();
         let mut entries: Vec<Entry> = Vec::new();
         entries.extend(awake.iter().map(|host| Entry::HostJoined {
@@ -396,7 +399,7 @@ impl Bundle {
         }));
         entries.extend(ours.iter().map(|host| Entry::HostUp {
             host: host.clone(),
-            booted: self.at,
+            booted: came_up.get(host).map_or(at, |came_up| *came_up + later),
             how: BootCause::Woken,
             until: None,
         }));

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeSet;
 use std::fmt;
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
+use spot_messages::exactly;
 use spot_model::{HostName, Vmid};
 
 use super::times::StoryCalendar;
@@ -91,6 +93,26 @@ impl fmt::Display for CountedEvent {
     }
 }
 
+/// For how long a host draws power.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TimeOn {
+    pub host: HostName,
+    pub at_least: Option<Duration>,
+    pub at_most: Option<Duration>,
+}
+
+impl fmt::Display for TimeOn {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let host = &self.host;
+        match (self.at_least.map(exactly), self.at_most.map(exactly)) {
+            (Some(least), Some(most)) => write!(f, "{host} on for {least} to {most}"),
+            (Some(least), None) => write!(f, "{host} on for at least {least}"),
+            (None, Some(most)) => write!(f, "{host} on for at most {most}"),
+            (None, None) => write!(f, "{host} on for any time"),
+        }
+    }
+}
+
 /// One item under `expect:`. Times count from the start of the story.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Expectation {
@@ -103,12 +125,24 @@ pub struct Expectation {
     pub told: Vec<Subject>,
     /// A deviation from `states` is accepted if the owner is told about it.
     pub or_told: bool,
+    /// A backup of each of these guests must have been completed.
+    pub backed_up: Vec<Vmid>,
+    pub on_for: Vec<TimeOn>,
+    /// The codes of warnings that must have been sent, about each subject in `of`.
+    pub warned: Vec<String>,
     pub at_most: Vec<(CountedEvent, u64)>,
     /// Only these are counted; all, if empty.
     pub of: BTreeSet<Subject>,
 }
 
 impl Expectation {
+    /// The period in which backups, hours and warnings count. For one moment, it is the whole story
+    /// until then.
+    pub fn period(&self) -> RangeInclusive<Duration> {
+        let from = if self.from == self.until { Duration::ZERO } else { self.from };
+        from..=self.until
+    }
+
     /// As one line of text.
     pub fn shown(&self, times: &StoryCalendar) -> String {
         let when = if self.from == self.until {
@@ -123,6 +157,9 @@ impl Expectation {
         parts.extend(self.told.iter().map(|subject| format!("told of {subject}")));
         let of: Vec<String> = self.of.iter().map(Subject::to_string).collect();
         let of = if of.is_empty() { String::new() } else { format!(" of {}", of.join(", ")) };
+        parts.extend(self.backed_up.iter().map(|guest| format!("{guest} backed up")));
+        parts.extend(self.on_for.iter().map(TimeOn::to_string));
+        parts.extend(self.warned.iter().map(|code| format!("warning {code}{of}")));
         let counts = self.at_most.iter();
         parts.extend(counts.map(|(count, most)| format!("at most {most} {count}{of}")));
         format!("{when}: {}", parts.join(", "))

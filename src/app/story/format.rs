@@ -4,6 +4,8 @@
 //! the file lists only the differences. The policy is read by the reader of policy files, so its
 //! faults have the same text, with the line in the story.
 
+mod totals;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::time::Duration;
@@ -125,6 +127,11 @@ impl Story {
         ParsedStory { story, faults: reader.faults }
     }
 
+    /// What happens in the home itself.
+    pub(super) fn home_events(&self) -> impl Iterator<Item = &spot_sim::Event> {
+        self.home_event.iter().map(|scripted| &scripted.event)
+    }
+
     /// The home at the start of the story.
     pub fn home(&self) -> Scenario {
         let mut world = World::read(&self.world.to_string()).expect("it was read before");
@@ -193,7 +200,9 @@ impl StoryDraft {
         let zone = self.policy.get("timezone").and_then(Value::as_str).and_then(zones::zone);
         let zone = zone.unwrap_or(TimeZone::UTC);
         let begins = fields.need(reader, "begins", times::FORM)?;
-        let times = reader.value(&begins, times::FORM, |text| StoryCalendar::read(text, zone))?;
+        let written = bundled.as_ref().map(|bundled| bundled.at);
+        let times =
+            reader.value(&begins, times::FORM, |text| StoryCalendar::read(text, zone, written))?;
         let ends = fields.need(reader, "ends", times::FORM)?;
         let lasts = reader.value(&ends, times::FORM, |text| times.after(text))?;
         if lasts.is_zero() {
@@ -642,8 +651,21 @@ impl StoryDraft {
         lasts: Duration,
     ) -> Option<Expectation> {
         let known = [
-            "at", "from", "until", "on", "off", "running", "stopped", "saved", "told", "or",
-            "at_most", "of",
+            "at",
+            "from",
+            "until",
+            "on",
+            "off",
+            "running",
+            "stopped",
+            "saved",
+            "told",
+            "or",
+            "at_most",
+            "of",
+            "backed_up",
+            "on_for",
+            "warned",
         ];
         let fields = reader.fields(at, &known)?;
         let moment_of = |reader: &mut Reader<'_>, key: &str, otherwise: Duration| match fields
@@ -720,7 +742,14 @@ impl StoryDraft {
                 }
             }
         }
-        if expects.states.is_empty() && expects.told.is_empty() && expects.at_most.is_empty() {
+        self.totals(reader, &fields, &mut expects);
+        let no_totals =
+            expects.backed_up.is_empty() && expects.on_for.is_empty() && expects.warned.is_empty();
+        if no_totals
+            && expects.states.is_empty()
+            && expects.told.is_empty()
+            && expects.at_most.is_empty()
+        {
             let help = "write what must hold, such as `off: [host2]`";
             reader.error(&fields.place(), "this expects nothing", help);
         }
@@ -833,6 +862,10 @@ fn values(
     let Value::Object(given) = plain(at.node) else {
         return answer(&plain(at.node)).map(SignalValues::One);
     };
+    // A source as in `spot.yaml`, which a story cannot read.
+    if given.contains_key("url") || given.contains_key("nut") {
+        return None;
+    }
     let price = |(time, value): (&String, &Value)| Some((times.after(time).ok()?, value.as_f64()?));
     let Some(mut prices) = given.iter().map(price).collect::<Option<Vec<_>>>() else {
         let help = "write times and numbers: `{ \"Mon 22:00\": 0.30, \"Tue 01:00\": 0.10 }`";

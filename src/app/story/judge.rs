@@ -3,14 +3,16 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use spot_messages::exactly;
 use spot_model::request::Request;
 use spot_sim::Phase;
 use spot_sim::guests::GuestRunState;
 
-use super::expect::{CountedEvent, Expectation, ExpectedState, Subject};
+use super::expect::{CountedEvent, Expectation, ExpectedState, Subject, TimeOn};
 use super::format::Story;
 use super::record::Recording;
 use super::truth::TruthRow;
+use super::warnings;
 
 /// One expectation and its violations.
 #[derive(Clone, Debug)]
@@ -42,7 +44,7 @@ pub fn judge(story: &Story, record: &Recording) -> Vec<Verdict> {
 
 impl Recording {
     fn against(&self, expects: &Expectation, story: &Story) -> Vec<String> {
-        let Expectation { from, until, states, told, or_told, at_most, of } = expects;
+        let Expectation { from, until, states, told, or_told, at_most, of, .. } = expects;
         let mut but = Vec::new();
         for state in states {
             if *or_told && self.is_told(&state.subject(), *from) {
@@ -63,6 +65,20 @@ impl Recording {
                 but.push(format!("{counted} {count}"));
             }
         }
+        let (period, begins) = (expects.period(), story.times.begins);
+        for guest in &expects.backed_up {
+            let within = begins + *period.start()..=begins + *period.end();
+            if !self.backups.iter().any(|(at, one)| one == guest && within.contains(at)) {
+                but.push(format!("no backup of {guest} was completed"));
+            }
+        }
+        for TimeOn { host, at_least, at_most } in &expects.on_for {
+            let on = self.truth.time_on(host, *period.start(), *period.end());
+            if at_least.is_some_and(|least| on < least) || at_most.is_some_and(|most| on > most) {
+                but.push(format!("{host} was on for {}", exactly(on)));
+            }
+        }
+        but.extend(warnings::missing(expects, self));
         but
     }
 

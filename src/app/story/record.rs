@@ -7,8 +7,10 @@ use std::rc::Rc;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_backend::{Call, Clock};
+use spot_model::Vmid;
 use spot_model::request::{Request, RequestResult};
 use spot_planner::status::{BlockView, EntryView, ReasonView, Status};
 use spot_sim::{LoggedEvent, Tally};
@@ -17,7 +19,7 @@ use super::format::Story;
 use super::play::{self, CompletedTurn, Hooks, Scenario, Simulation};
 use super::truth::GroundTruth;
 use crate::journal::{JournalStore, StoredEntry};
-use crate::notify::{Outbox, Severity};
+use crate::notify::{Alert, NoticeContent, Outbox, Severity};
 use crate::service::{Command, CommandReply, Submission, entry_view};
 
 /// The interval of turns while nothing happens: ten times as long as in real use, with the same
@@ -28,7 +30,7 @@ pub const STRIDE: Duration = Duration::from_secs(300);
 #[derive(Clone, Debug)]
 pub struct LogLine {
     pub at: Duration,
-    /// `None` for an event in the home.
+    /// `None` for an event in the home, and for a notification.
     pub entry: Option<EntryView>,
     pub who: String,
     pub what: String,
@@ -40,12 +42,16 @@ pub struct Recording {
     pub lines: Vec<LogLine>,
     pub tally: Tally,
     pub(super) truth: GroundTruth,
+    /// The guests that were backed up, each with the end of its job.
+    pub(super) backups: BTreeSet<(Timestamp, Vmid)>,
     /// Requests to the cluster, and when they were sent.
     pub(super) requests: Vec<(Duration, Request)>,
     /// The hosts and guests that the status showed as blocked or wrong, from each time on.
     pub(super) shown: Vec<(Duration, BTreeSet<String>)>,
     /// Notices of severity warning or higher, with the hosts and guests that they concern.
     pub(super) notices: Vec<(Duration, BTreeSet<String>)>,
+    /// The alerts in those notices.
+    pub(super) warnings: Vec<(Duration, Alert)>,
 }
 
 /// Plays the story once.
@@ -57,11 +63,14 @@ pub async fn record(story: &Story) -> Recording {
 pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Recording, Simulation) {
     let notes = Rc::new(RecordingHooks {
         other: other.clone(),
-        outbox: RefCell::new(Outbox::for_all(Severity::Warning, TimeZone::UTC)),
+        outboxes: RefCell::new(outboxes()),
+        interrupted: Cell::default(),
         lines: RefCell::default(),
+        backups: RefCell::default(),
         asked: RefCell::default(),
         shown: RefCell::default(),
         notices: RefCell::default(),
+        warnings: RefCell::default(),
         now: Cell::default(),
     });
     let truth = Arc::new(Mutex::new(GroundTruth::default()));
@@ -81,11 +90,28 @@ pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Recording
         lines,
         tally: stage.world().tally(),
         truth,
+        backups: notes.backups.take(),
         requests: notes.asked.take(),
         shown: notes.shown.take(),
         notices: notes.notices.take(),
+        warnings: notes.warnings.take(),
     };
     (record, stage)
+}
+
+/// A channel with the default severity, and one for the remarks that it leaves out.
+fn outboxes() -> [Outbox; 2] {
+    [Outbox::for_all(Severity::Warning, TimeZone::UTC), Outbox::for_remarks(TimeZone::UTC)]
+}
+
+/// A notification as lines of the log, one for each of its sentences.
+fn notice_lines(at: Duration, notice: &NoticeContent) -> impl Iterator<Item = LogLine> {
+    let kind = if notice.over { "over" } else { notice.severity.word() };
+    notice.sentences.iter().map(move |(sentence, remedy)| {
+        let remedy = if remedy.is_empty() { String::new() } else { format!(" → {remedy}") };
+        let what = format!("({kind}) {sentence}{remedy}");
+        LogLine { at, entry: None, who: "notification".into(), what }
+    })
 }
 
 /// Observes nothing, and so allows quiet turns to be skipped.
@@ -100,17 +126,26 @@ impl Hooks for NoHooks {
 struct RecordingHooks<K> {
     /// The further observer.
     other: Rc<K>,
-    outbox: RefCell<Outbox>,
+    outboxes: RefCell<[Outbox; 2]>,
+    /// The further observer has stopped the service.
+    interrupted: Cell<bool>,
     lines: RefCell<Vec<LogLine>>,
+    backups: RefCell<BTreeSet<(Timestamp, Vmid)>>,
     asked: RefCell<Vec<(Duration, Request)>>,
     shown: RefCell<Vec<(Duration, BTreeSet<String>)>>,
     notices: RefCell<Vec<(Duration, BTreeSet<String>)>>,
+    warnings: RefCell<Vec<(Duration, Alert)>>,
     /// When the current turn began.
     now: Cell<Duration>,
 }
 
 impl<K: Hooks> Hooks for RecordingHooks<K> {
     fn journal(&self, before: Option<JournalStore>) -> JournalStore {
+        // A real service forgets at a restart what it has sent. An interruption that is not part of
+        // the story must not add to the story's count of notices.
+        if !self.interrupted.take() {
+            self.outboxes.replace(outboxes());
+        }
         self.other.journal(before)
     }
 
@@ -136,6 +171,7 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
 
     async fn stops(&self) {
         self.other.stops().await;
+        self.interrupted.set(true);
     }
 
     fn begins(&self, stage: &Simulation, asks: &[Submission]) {
@@ -164,14 +200,23 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
             LogLine { at: kept.monotonic, entry: Some(entry), who, what }
         };
         self.lines.borrow_mut().extend(turn.report.entries.iter().map(line));
+        self.backups.borrow_mut().extend(stage.world().completed_backups());
         let status = turn.report.status();
         let about = problems(status);
         let mut shown = self.shown.borrow_mut();
         if shown.last().is_none_or(|(_, last)| *last != about) {
             shown.push((turn.at, about));
         }
-        let told = self.outbox.borrow_mut().contents(status).into_iter().filter(|one| !one.over);
-        self.notices.borrow_mut().extend(told.map(|one| (turn.at, one.about)));
+        let sent = self.outboxes.borrow_mut().each_mut().map(|outbox| outbox.contents(status));
+        for notice in sent.into_iter().flatten() {
+            self.lines.borrow_mut().extend(notice_lines(stage.clock.now().monotonic, &notice));
+            if notice.over || notice.severity == Severity::Remark {
+                continue;
+            }
+            let about = notice.alerts.iter().flat_map(|alert| [&alert.key.host, &alert.key.guest]);
+            self.notices.borrow_mut().push((turn.at, about.flatten().cloned().collect()));
+            self.warnings.borrow_mut().extend(notice.alerts.into_iter().map(|one| (turn.at, one)));
+        }
         self.other.turned(stage, turn, lasts)
     }
 }

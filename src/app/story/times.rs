@@ -1,18 +1,18 @@
-//! The times of a story: a weekday and a local time, always in the same winter week.
+//! The times of a story: a weekday and a local time.
 //!
-//! Every story begins in the week of 5 January 2026 and lasts less than seven days. A weekday and a
-//! time therefore mean exactly one moment, and daylight saving time never begins or ends.
+//! A story lasts less than seven days, so a weekday and a time mean exactly one moment. It begins in
+//! the week of 5 January 2026, in which daylight saving time never begins or ends. A story on a
+//! bundle begins in the week after the bundle was written, so that the dates of its policy apply.
 
 use std::time::Duration;
 
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
-use jiff::{SignedDuration, Timestamp};
+use jiff::{Timestamp, ToSpan};
 use spot_policy::scalars::ValueError;
 
 const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 const MONDAY: Date = Date::constant(2026, 1, 5);
-const WEEK: SignedDuration = SignedDuration::from_hours(7 * 24);
 
 pub(super) const FORM: &str = "write a weekday and a time, such as `Mon 07:30`";
 
@@ -24,16 +24,20 @@ pub struct StoryCalendar {
 }
 
 impl StoryCalendar {
-    pub(super) fn read(begins: &str, zone: TimeZone) -> Result<StoryCalendar, ValueError> {
-        let begins = in_the_week(begins, &zone)?;
+    /// `written` is the time of the story's bundle, if it has one.
+    pub(super) fn read(
+        begins: &str,
+        zone: TimeZone,
+        written: Option<Timestamp>,
+    ) -> Result<StoryCalendar, ValueError> {
+        let monday = || MONDAY.to_zoned(zone.clone()).expect("an ordinary day").timestamp();
+        let begins = first_from(begins, written.unwrap_or_else(monday), &zone)?;
         Ok(StoryCalendar { zone, begins })
     }
 
     /// The time from the start until this moment first occurs.
     pub(super) fn after(&self, text: &str) -> Result<Duration, ValueError> {
-        let at = in_the_week(text, &self.zone)?.duration_since(self.begins);
-        let at = if at.is_negative() { at + WEEK } else { at };
-        Ok(at.unsigned_abs())
+        Ok(first_from(text, self.begins, &self.zone)?.duration_since(self.begins).unsigned_abs())
     }
 
     /// A moment in the notation of a story.
@@ -44,13 +48,16 @@ impl StoryCalendar {
     }
 }
 
-fn in_the_week(text: &str, zone: &TimeZone) -> Result<Timestamp, ValueError> {
+/// The first moment with this weekday and time that is not before `from`.
+fn first_from(text: &str, from: Timestamp, zone: &TimeZone) -> Result<Timestamp, ValueError> {
     let read = || {
         let (day, time) = text.trim().split_once(' ')?;
-        let days = DAYS.iter().position(|known| *known == day)?;
-        let date = MONDAY.checked_add(SignedDuration::from_hours(24 * i64::try_from(days).ok()?));
+        let weekday = i8::try_from(DAYS.iter().position(|known| *known == day)?).ok()?;
         let time: Time = time.trim().parse().ok()?;
-        Some(date.ok()?.to_datetime(time).to_zoned(zone.clone()).ok()?.timestamp())
+        let dates = zone.to_datetime(from).date().series(1.day()).take(8);
+        let dates = dates.filter(|date| date.weekday().to_monday_zero_offset() == weekday);
+        let moments = dates.filter_map(|date| date.to_datetime(time).to_zoned(zone.clone()).ok());
+        moments.map(|at| at.timestamp()).find(|at| *at >= from)
     };
     read().ok_or_else(|| ValueError {
         message: format!("`{text}` is not a moment of a story"),
@@ -65,7 +72,7 @@ mod tests {
     #[test]
     fn a_weekday_before_the_start_is_in_the_next_week() {
         let zone = TimeZone::get("Europe/Berlin").unwrap();
-        let times = StoryCalendar::read("Fri 17:30", zone).unwrap();
+        let times = StoryCalendar::read("Fri 17:30", zone, None).unwrap();
         assert_eq!(times.begins.to_string(), "2026-01-09T16:30:00Z");
         let hours = |text: &str| times.after(text).unwrap().as_secs() / 3600;
         assert_eq!([hours("Fri 17:30"), hours("Fri 18:30"), hours("Fri 16:30")], [0, 1, 167]);
@@ -74,5 +81,14 @@ mod tests {
         for text in ["Mon", "07:30", "Mo 07:30", "Mon 25:00", "Mon 7.30", ""] {
             assert!(times.after(text).is_err(), "{text}");
         }
+    }
+
+    #[test]
+    fn a_story_on_a_bundle_follows_it_through_a_change_of_the_clocks() {
+        let zone = TimeZone::get("Europe/Berlin").unwrap();
+        let written = "2026-10-21T12:00:00Z".parse().ok();
+        let times = StoryCalendar::read("Sat 12:00", zone, written).unwrap();
+        assert_eq!(times.begins.to_string(), "2026-10-24T10:00:00Z");
+        assert_eq!(times.after("Sun 12:00").unwrap(), Duration::from_hours(25));
     }
 }

@@ -61,6 +61,20 @@ impl GroundTruth {
         });
     }
 
+    /// For how long `host` drew power in this period.
+    pub fn time_on(&self, host: &HostName, from: Duration, until: Duration) -> Duration {
+        let rows = self.during(from, until);
+        let ends = rows.iter().skip(1).map(|row| row.at).chain([until]);
+        let on = |(row, _): &(&TruthRow, Duration)| {
+            row.hosts.iter().any(|(name, phase)| name == host && phase.draws_power())
+        };
+        rows.iter()
+            .zip(ends)
+            .filter(on)
+            .map(|(row, end)| end.saturating_sub(row.at.max(from)))
+            .sum()
+    }
+
     /// The state at `from`, and every change until `until`.
     pub fn during(&self, from: Duration, until: Duration) -> &[TruthRow] {
         let first = self.0.partition_point(|row| row.at <= from).saturating_sub(1);

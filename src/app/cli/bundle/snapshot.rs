@@ -268,13 +268,16 @@ pub(super) fn bundle_state(found: &BundleInput<'_>, names: &mut Anonymiser) -> B
     let failed: Vec<_> = failed.map(|(host, failure)| (host, failure.times)).collect();
     let unwakeable = all(failed.iter().map(|(host, _)| *host).collect());
     let proven = ledger.hosts.iter().filter(|(_, record)| record.proof.is_some());
-    let ours = ledger.hosts.iter().filter(|(_, record)| record.came_up.is_some());
+    let ours = ledger.hosts.iter().filter_map(|(host, record)| Some((host, record.came_up?)));
+    let (ours, came_up): (Vec<_>, Vec<_>) = ours.filter(|(host, _)| member(host)).unzip();
+    let ours = all(ours);
     BundleState {
         leases: taken.collect(),
         frozen: all(ledger.frozen().collect()),
         emptying: all(ledger.drained().collect()),
         proven: all(proven.map(|(host, _)| host).collect()),
-        ours: all(ours.map(|(host, _)| host).filter(member).collect()),
+        came_up: ours.iter().cloned().zip(came_up).collect(),
+        ours,
         missing: all(missing.map(|(host, _)| host).filter(|host| !member(host)).collect()),
         parked: parked.collect(),
         failed_wakes: unwakeable.into_iter().zip(failed.iter().map(|(_, times)| *times)).collect(),

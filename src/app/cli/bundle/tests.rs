@@ -272,7 +272,10 @@ fn a_bundle_can_be_replayed() {
 
 #[test]
 fn with_real_names_a_bundle_becomes_a_story() {
-    let (bundle, text) = bundle_with(Anonymiser::new(true));
+    let (mut bundle, text) = bundle_with(Anonymiser::new(true));
+    let (written, hours) = (bundle.at, std::time::Duration::from_hours);
+    bundle.standing.ours = vec!["host1".into()];
+    bundle.standing.came_up = [("host1".into(), written - hours(5))].into();
     for secret in ["192.168.7.13", "ada@example.org"] {
         assert!(!text.contains(secret), "{secret} in {text}");
     }
@@ -289,7 +292,14 @@ fn with_real_names_a_bundle_becomes_a_story() {
         Entry::LeaseGranted { until, .. } => *until,
         _ => None,
     });
-    assert_eq!(ends.map(|ends| ends.to_string()).as_deref(), Some("2026-01-05T08:30:00Z"));
+    let begins = home.world.start();
+    assert!((written..written + hours(7 * 24)).contains(&begins), "it begins at {begins}");
+    assert_eq!(ends, Some(begins + hours(2)));
+    let booted = home.initial_entries.iter().find_map(|entry| match entry {
+        Entry::HostUp { booted, .. } => Some(*booted),
+        _ => None,
+    });
+    assert_eq!(booted, Some(begins - hours(5)));
 }
 
 #[test]
