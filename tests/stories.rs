@@ -1,10 +1,14 @@
-//! Plays every story of `tests/stories` and checks its expectations.
+//! Plays every story of `tests/stories` and checks its expectations. A story that injects no fault
+//! must also expect every warning that it sends. The cases of `tests/remedies` are played, too.
 //!
 //! `PENDING` lists the stories that are known to fail, one per line. The list may only become
 //! shorter: a listed story that passes is an error until it is removed.
 
+#[path = "remedies/carry_out.rs"]
+mod remedies;
+
 use libtest_mimic::{Arguments, Failed, Trial};
-use spot::story::{block_on_local, judge, record};
+use spot::story::{block_on_local, judge, record, unexpected_warnings};
 use spot_testkit::files::File;
 use spot_testkit::{files, sample};
 
@@ -21,6 +25,7 @@ fn main() {
     trials.push(Trial::test("PENDING names stories that there are", move || {
         if unknown.is_empty() { Ok(()) } else { Err(format!("there is no {unknown:?}").into()) }
     }));
+    trials.extend(remedies::trials());
     let changed = changed_stories();
     let trials = sample::of(&arguments, trials, |at, name| {
         at % SAMPLE_EVERY == 0 || changed.contains(&format!("/{name}.yaml"))
@@ -38,7 +43,8 @@ fn changed_stories() -> String {
 fn ends_as_it_should(file: &File) -> Result<(), Failed> {
     let story = file.read()?;
     let record = block_on_local(record(&story));
-    let failed = files::failed(&judge(&story, &record));
+    let mut failed = files::failed(&judge(&story, &record));
+    failed.extend(unexpected_warnings(&story, &record));
     match (failed.is_empty(), file.pending) {
         (true, false) | (false, true) => Ok(()),
         (true, true) => Err("it ends well: take its name off tests/stories/PENDING".into()),

@@ -1,0 +1,229 @@
+//! Carries out the remedies of blocks on the simulated cluster, and sees that the blocks go away.
+//!
+//! Each case of `cases.yaml` brings about the block of one row of the message tables. Left alone,
+//! the block must stay until the end. Then each command of `spot` and each line of policy in the
+//! remedy, as the status showed it, is applied in a run of its own, and the block must be gone.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::time::Duration;
+
+use libtest_mimic::{Failed, Trial};
+use serde::Deserialize;
+use serde_json::{Map, Value, json};
+use spot::story::play::{CompletedTurn, Hooks, Simulation};
+use spot::story::{STRIDE, Story, block_on_local, judge, no_bundles, record_beside};
+use spot_messages::{Row, TABLES, Verb};
+use spot_planner::status::BlockView;
+use spot_policy::text::{PolicyFile, render};
+use spot_testkit::files;
+
+/// The tables whose rows appear in blocks.
+const OF_BLOCKS: [&str; 4] = ["blocked", "causes", "machines", "refusals"];
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct CaseFile {
+    /// The story that every case changes.
+    base: Value,
+    /// By table and row, such as `blocked quiet`.
+    cases: BTreeMap<String, Case>,
+    /// The rows without a case, each with the reason.
+    not_played: BTreeMap<String, String>,
+}
+
+#[derive(Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Case {
+    /// When the remedy is read and carried out.
+    at: String,
+    /// What every remedy must have achieved at the end, as an expectation of a story.
+    then: Map<String, Value>,
+    /// Other commands in the remedy, each with the event that it is.
+    #[serde(default)]
+    commands: BTreeMap<String, Value>,
+    story: Value,
+}
+
+pub fn trials() -> Vec<Trial> {
+    let path = spot_testkit::root().join("tests/remedies/cases.yaml");
+    let text = std::fs::read_to_string(path).expect("the cases can be read");
+    let file: CaseFile = serde_yaml::from_str(&text).expect("the cases are valid");
+    let trial = |(name, case): (&String, &Case)| {
+        let (name, mut case, mut story) = (name.clone(), case.clone(), file.base.clone());
+        merge(&mut story, &case.story);
+        case.story = story;
+        Trial::test(format!("remedy of {name}"), move || helps(&name, &case))
+    };
+    let mut trials: Vec<Trial> = file.cases.iter().map(trial).collect();
+    trials.push(Trial::test("remedy of every row has a case", move || is_complete(&file)));
+    trials
+}
+
+fn rows() -> impl Iterator<Item = (String, Row)> {
+    let tables = TABLES.into_iter().filter(|(table, _)| OF_BLOCKS.contains(table));
+    tables
+        .flat_map(|(table, rows)| rows.iter().map(move |row| (format!("{table} {}", row.0), *row)))
+}
+
+fn is_complete(file: &CaseFile) -> Result<(), Failed> {
+    let mut faults = Vec::new();
+    for (name, (code, sentence, remedy)) in rows() {
+        // A remedy that several blocks share is a row of its own.
+        let remedy = if code.starts_with("remedy/") { sentence } else { remedy };
+        let acts = !commands(remedy).is_empty() || !policy_lines(remedy).is_empty();
+        if acts && !file.cases.contains_key(&name) && !file.not_played.contains_key(&name) {
+            faults.push(format!("add `{name}` to tests/remedies/cases.yaml: {remedy}"));
+        }
+    }
+    let listed = file.not_played.keys().filter(|name| rows().all(|(row, _)| row != **name));
+    faults.extend(listed.map(|name| format!("no table has the row `{name}`")));
+    if faults.is_empty() { Ok(()) } else { Err(faults.join("\n").into()) }
+}
+
+fn helps(name: &str, case: &Case) -> Result<(), Failed> {
+    let (_, row) = rows().find(|(row, _)| row == name).ok_or("no table has this row")?;
+    let alone = play(case, None)?;
+    let block = alone.shown.iter().find(|block| is_of(block, row));
+    let block = block.ok_or_else(|| format!("the block is not among {:#?}", alone.shown))?;
+    let stands = |blocks: &[BlockView]| {
+        let key = (&block.code, &block.host, block.guest);
+        blocks.iter().any(|other| (&other.code, &other.host, other.guest) == key)
+    };
+    if !stands(&alone.last) {
+        return Err("the block ends by itself, so the case shows nothing".into());
+    }
+    let mut events = commands(&format!("{} {}", block.sentence, block.remedy));
+    let lines = policy_lines(&block.remedy).into_iter();
+    events.extend(
+        lines.map(|line| json!({ "policy": with_line(&case.story["policy"], block, line) })),
+    );
+    for (command, event) in &case.commands {
+        if !block.remedy.contains(command.as_str()) {
+            return Err(format!("`{command}` is not in the remedy: {}", block.remedy).into());
+        }
+        events.push(event.clone());
+    }
+    if events.is_empty() {
+        return Err(format!("there is nothing to carry out in: {}", block.remedy).into());
+    }
+    for event in events {
+        let outcome = play(case, Some(event.clone()))?;
+        if stands(&outcome.last) || !outcome.failed.is_empty() {
+            let Outcome { last, failed, .. } = outcome;
+            let remedy = &block.remedy;
+            return Err(format!("{remedy}\ndid not help: {event}\n{failed:?}\n{last:#?}").into());
+        }
+    }
+    Ok(())
+}
+
+/// Whether a block contains all fixed words of a row.
+fn is_of(block: &BlockView, (_, sentence, remedy): Row) -> bool {
+    let shown = format!("{} {}", block.sentence, block.remedy);
+    let row = format!("{sentence}{{}}{remedy}").replace("[spot", "spot").replace(']', "{}");
+    let is_placeholder = |piece: &&str| piece.bytes().all(|b| b.is_ascii_lowercase() || b == b'_');
+    row.split(['{', '}']).filter(|piece| !is_placeholder(piece)).all(|piece| shown.contains(piece))
+}
+
+/// The commands of `spot` that change something, as events of a story.
+fn commands(remedy: &str) -> Vec<Value> {
+    let words =
+        remedy.split(' ').map(|word| word.trim_matches(['`', ',', ';', '(', ')', '[', ']']));
+    let words: Vec<&str> = words.collect();
+    let command = |at: usize| match &words[at..] {
+        ["spot", "up", "--guest", guest, ..] => Some(json!({ "up": guest })),
+        ["spot", "up", host, "--for", length, ..] => Some(json!({ "up": host, "for": length })),
+        ["spot", verb, host, ..] if Verb::ALL.iter().any(|known| known.typed() == *verb) => {
+            Some(json!({ (*verb): host, "yes": true }))
+        }
+        _ => None,
+    };
+    (0..words.len()).filter_map(command).collect()
+}
+
+/// What stands in backticks and gives a value to a key.
+fn policy_lines(remedy: &str) -> Vec<Value> {
+    let quoted = remedy.split('`').skip(1).step_by(2).filter(|text| text.contains(": "));
+    // A row with placeholders is not valid YAML yet.
+    quoted.map(|text| serde_yaml::from_str(text).unwrap_or(Value::Null)).collect()
+}
+
+/// The policy with this line in the place to which its key belongs.
+fn with_line(policy: &Value, block: &BlockView, line: Value) -> Value {
+    let mut policy = policy.clone();
+    let has = |keys: &[&str]| keys.iter().any(|key| line.get(key).is_some());
+    if has(&["name"]) {
+        policy["policies"].as_array_mut().expect("the base has policies").push(line);
+    } else if has(&["quorum"]) {
+        merge(&mut policy, &line);
+    } else if has(&["wake", "inhibit", "tier"]) {
+        let host = block.host.as_ref().expect("the line is for a host");
+        merge(&mut policy["hosts"][host.as_str()], &line);
+    } else {
+        merge(&mut policy["guests"][0], &line);
+    }
+    policy
+}
+
+fn merge(base: &mut Value, over: &Value) {
+    match (base, over) {
+        (Value::Object(base), Value::Object(over)) => {
+            for (key, value) in over {
+                merge(base.entry(key.clone()).or_insert(Value::Null), value);
+            }
+        }
+        (base, over) => base.clone_from(over),
+    }
+}
+
+struct Outcome {
+    /// The blocks at the case's `at`, and at the end.
+    shown: Vec<BlockView>,
+    last: Vec<BlockView>,
+    /// The expectations that are not met.
+    failed: Vec<String>,
+}
+
+/// The blocks after each turn.
+#[derive(Default)]
+struct BlockLog(RefCell<Vec<(Duration, Vec<BlockView>)>>);
+
+impl Hooks for BlockLog {
+    fn turn_interval(&self) -> Option<Duration> {
+        Some(STRIDE)
+    }
+
+    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+        self.0.borrow_mut().push((turn.at, turn.report.status().holds.clone()));
+        lasts
+    }
+}
+
+fn play(case: &Case, remedy: Option<Value>) -> Result<Outcome, Failed> {
+    let (mut story, mut then) = (case.story.clone(), case.then.clone());
+    if let Some(mut event) = remedy {
+        event["at"] = case.at.as_str().into();
+        story["events"].as_array_mut().expect("the base has events").push(event);
+    }
+    then.insert("at".into(), story["ends"].clone());
+    // The first expectation only gives the time of `at`.
+    story["expect"] = json!([{ "at": case.at, "on": ["host1"] }, then]);
+    let file = PolicyFile { name: "case.yaml".into(), text: story.to_string() };
+    let reading = Story::read(&file, &no_bundles);
+    // A policy that `spot` refuses is only a warning in a story.
+    let story = reading.story.filter(|_| reading.faults.is_empty());
+    let story = story.ok_or_else(|| render(&reading.faults, &[file]))?;
+    let log = Rc::new(BlockLog::default());
+    let (record, _) = block_on_local(record_beside(&story, &log));
+    let turns = log.0.take();
+    let blocks_at = |at: Duration| {
+        turns.iter().rfind(|(began, _)| *began <= at).map(|(_, blocks)| blocks.clone())
+    };
+    Ok(Outcome {
+        shown: blocks_at(story.expects[0].from).unwrap_or_default(),
+        last: blocks_at(Duration::MAX).unwrap_or_default(),
+        failed: files::failed(&judge(&story, &record)),
+    })
+}

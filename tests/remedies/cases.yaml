@@ -1,0 +1,404 @@
+# One case for each block whose remedy names a command of spot or a line of policy; carry_out.rs
+# plays them. A line for a guest goes into the first rule under `guests`.
+
+# host2 is on, and has no reason to be on after 08:00.
+base:
+  home: reference
+  policy:
+    timezone: Europe/Berlin
+    hosts:
+      host1: { tier: low }
+      host2: { tier: medium, mac: "a8:a1:59:00:00:02", enforce: true }
+      host3: { tier: high, mac: "a8:a1:59:00:00:03" }
+    policies:
+      - &night { name: night, hosts: [host2], run: [{ from: "0 4 * * *", for: 4h }] }
+  begins: Mon 07:57
+  events: []
+  ends: Mon 08:15
+
+cases:
+  # A host stays off.
+  blocked quiet:
+    at: Mon 08:05
+    then: { on: [host3] }
+    story:
+      policy:
+        hosts: { host3: { quiet: [{ from: "0 7 * * *", for: 3h }] } }
+        policies: [&day { name: day, hosts: [host3], run: [{ from: "0 7 * * *", for: 8h }] }]
+  blocked host_frozen/off:
+    at: Mon 08:05
+    then: { on: [host3] }
+    story:
+      policy: { policies: [*day] }
+      events: [{ at: Mon 07:57, freeze: host3 }]
+  blocked min_off:
+    at: Mon 08:07
+    then: { on: [host2] }
+    story:
+      begins: Mon 07:40
+      settings: { signals: { builds: 0 } }
+      policy:
+        hosts: { host2: { min_off: 1h } }
+        policies: [*night, { name: builds, hosts: [host2], when: "builds > 0" }]
+      events: [{ at: Mon 08:05, signal: { builds: 1 } }]
+  blocked shut_by_hand/lately:
+    at: Mon 08:02
+    then: { on: [host2] }
+    story: &shut
+      policy:
+        hosts: { host2: { enforce: false } }
+        policies: [&long { name: long, hosts: [host2], run: [{ from: "0 4 * * *", for: 8h }] }]
+      events: [{ at: Mon 07:59, press: host2 }]
+  blocked shut_by_hand:
+    at: Mon 08:11
+    then: { on: [host2] }
+    story: *shut
+  blocked off_while_emptied:
+    at: Mon 08:05
+    then: { off: [host3] }
+    story:
+      policy: { hosts: { host2: { enforce: false } }, policies: [*long] }
+      events: [{ at: Mon 07:58, drain: host2 }, { at: Mon 08:00, press: host2 }]
+  blocked wake_failing:
+    at: Mon 08:02
+    then: { on: [host3] }
+    story:
+      hosts: [{ name: host3, boot_seconds: 45 }]
+      policy: { hosts: { host3: { boot_within: 2m } }, policies: [*day] }
+      events:
+        - { at: Mon 07:57, change_mac: { host: host3, mac: "a8:a1:59:00:00:33" } }
+        - { at: Mon 08:01:50, change_mac: { host: host3, mac: "a8:a1:59:00:00:03" } }
+      ends: Mon 08:03:30
+  blocked host_missing:
+    at: Mon 08:05
+    then: { on: [host2] }
+    story:
+      events: [{ at: Mon 08:00:01, cut: host2 }, { at: Mon 08:01, mains_back: host2 }]
+  blocked off_on_battery:
+    at: Mon 08:05
+    then: { on: [host2] }
+    story:
+      settings: { signals: { mains: online } }
+      policy:
+        policies: [*long, { name: ups, hosts: [host2], rest_when: { is: "mains = battery", for: 1h } }]
+      events: [{ at: Mon 07:58, signal: { mains: battery } }, { at: Mon 08:01, press: host2 }]
+  blocked rescue_told:
+    at: Mon 08:05
+    then: { on: [host2] }
+    story:
+      home: equals
+      hosts: [{ name: host2, state: off }, { name: host3, state: off }]
+      policy: { quorum: { rescue: tell }, policies: [] }
+  blocked rescue_impossible/by_hand:
+    at: Mon 08:05
+    then: { on: [host2] }
+    story:
+      hosts: [{ name: host1, votes: 1 }, { name: host3, votes: 0 }]
+      policy: { hosts: { host2: { enforce: false } }, policies: [*long] }
+      events: [{ at: Mon 08:00, press: host2 }]
+
+  # A host stays on.
+  blocked host_frozen:
+    at: Mon 08:05
+    then: &off { off: [host2] }
+    story:
+      events: [{ at: Mon 07:58, freeze: host2 }]
+  blocked drained_long:
+    at: Tue 08:05
+    then: *off
+    story:
+      events: [{ at: Mon 07:58, drain: host2 }]
+      ends: Tue 08:15
+  blocked min_on:
+    at: Mon 08:07
+    then: { off: [host3] }
+    story:
+      policy: { hosts: { host3: { min_on: 2h } } }
+      events: [{ at: Mon 07:57, up: host3, for: 5m }]
+  blocked unproven:
+    at: Mon 08:05
+    then: *off
+    story:
+      policy: { hosts: { host2: { wake: { proven: false }, min_on: 1m } } }
+      ends: Mon 08:20
+  blocked backup_running:
+    at: Mon 08:05
+    then: { off: [host3] }
+    story:
+      guests: [{ vmid: 130, kind: ct, host: host2, state: stopped, disks: [{ storage: nas }] }]
+      events: [{ at: Mon 07:58, backup: { host: host2, guests: [130], for: 1h } }]
+  blocked backup_soon:
+    at: Mon 08:05
+    then: *off
+    story:
+      guests: [&office { vmid: 130, kind: vm, host: host2, memory_mib: 512, disks: [{ storage: nas }] }]
+      backups: [{ id: morning, schedule: "08:25", storage: nas, vmid: "130" }]
+  blocked backup_missed:
+    at: Mon 08:05
+    then: { on: [host3], backed_up: [130] }
+    story:
+      guests: [{ vmid: 130, kind: ct, host: host3, state: stopped, disks: [{ storage: nas }] }]
+      backups: [{ id: morning, schedule: "08:25", storage: nas, vmid: "130", lasts: 1m }]
+      ends: Mon 08:28
+  blocked backup_missed/disabled:
+    at: Mon 08:05
+    then: { backed_up: [100] }
+    commands:
+      pvesm set pbs --disable 0: { disable_storage: { storage: pbs, disabled: false } }
+    story:
+      storages: [{ name: pbs, kind: pbs, content: backup, shared: true, disabled: true }]
+      backups: [{ id: morning, schedule: "08:25", storage: pbs, vmid: "100", lasts: 1m }]
+      ends: Mon 09:15
+  blocked replication_running:
+    at: Mon 08:05
+    then: *off
+    story:
+      storages: [{ name: zfs, kind: zfspool, shared: false }]
+      guests: [{ vmid: 130, kind: vm, host: host1, disks: [{ storage: zfs }], replicated_to: [host2] }]
+      events: [{ at: Mon 07:58, replicate: { guest: 130, to: host2, for: 1h } }]
+  blocked task_running:
+    at: Mon 08:05
+    then: *off
+    story:
+      events: [{ at: Mon 07:58, task: { host: host2, kind: imgcopy, for: 1h } }]
+  blocked ceph:
+    at: Mon 08:05
+    then: *off
+    story:
+      hosts: &ceph [{ name: host1, ceph: [mon, "0"] }, { name: host2, ceph: [mon, "1"] }]
+      events: [{ at: Mon 07:58, ceph_needed: true }]
+  blocked ceph/flag:
+    at: Mon 08:05
+    then: *off
+    commands: { ceph osd set noout: { noout: true } }
+    story: { hosts: *ceph }
+  blocked ha/armed:
+    at: Mon 08:03
+    then: *off
+    story:
+      begins: Mon 07:40
+      guests: [{ vmid: 130, kind: vm, host: host2, memory_mib: 512, ha: started, disks: [{ storage: nas }] }]
+      ends: Mon 08:08
+  blocked maintenance:
+    at: Mon 08:05
+    then: *off
+    commands:
+      node-maintenance disable host2: { maintenance: { host: host2, on: false } }
+    story:
+      events: [{ at: Mon 07:58, maintenance: { host: host2, on: true } }]
+  blocked spot_stay:
+    at: Mon 08:05
+    then: *off
+    story:
+      guests: [{ vmid: 130, kind: vm, host: host2, tags: [spot-stay], disks: [{ storage: nas }] }]
+  machines unwatched:
+    at: Mon 08:05
+    then: { off: [studio] }
+    story:
+      machines: [{ name: studio, kind: pc, mac: "a8:a1:59:00:00:09" }]
+      policy:
+        hosts: { studio: { tier: high, mac: "a8:a1:59:00:00:09", enforce: true } }
+        policies: [{ name: night, hosts: [host2, studio], run: [{ from: "0 4 * * *", for: 4h }] }]
+  machines backup_missed:
+    at: Mon 08:05
+    then: { backed_up: [100] }
+    story:
+      machines: [{ name: backup, kind: pbs, state: off, mac: "a8:a1:59:00:00:07", boot_seconds: 40 }]
+      storages: [{ name: pbs, kind: pbs, content: backup, shared: true, served_by: backup }]
+      backups: [{ id: morning, schedule: "08:25", storage: pbs, vmid: "100", lasts: 1m }]
+      policy:
+        hosts:
+          backup: { tier: medium, mac: "a8:a1:59:00:00:07", serves: [{ storage: pbs, busy_when: backups }] }
+      ends: Mon 08:28
+  blocked unproven/lost:
+    at: Mon 08:20
+    then: { off: [host3] }
+    story:
+      hosts: [{ name: host3, boot_seconds: 45 }]
+      policy:
+        hosts: { host3: { boot_within: 2m, min_on: 1m, enforce: true } }
+        policies: [{ name: short, hosts: [host3], run: [{ from: "0 7 * * *", for: 70m }] }]
+      events:
+        - { at: Mon 07:57, change_mac: { host: host3, mac: "a8:a1:59:00:00:33" } }
+        - { at: Mon 08:10, change_mac: { host: host3, mac: "a8:a1:59:00:00:03" } }
+        - { at: Mon 08:15, press: host3 }
+      ends: Mon 08:55
+  machines host_missing:
+    at: Mon 08:12
+    then: { on: [filer] }
+    story:
+      machines: [{ name: filer, mac: "a8:a1:59:00:00:08", boot_seconds: 40 }]
+      storages: [{ name: tank, kind: nfs, shared: true, served_by: filer, hosts: [host2] }]
+      guests: [{ vmid: 130, kind: vm, host: host2, disks: [{ storage: tank }] }]
+      policy:
+        hosts:
+          filer: { tier: medium, mac: "a8:a1:59:00:00:08", enforce: true, serves: [{ storage: tank, busy_when: guests }] }
+        guests: [{ match: { vmid: [130] }, prefer: [host2], otherwise: shutdown }]
+      events: [{ at: Mon 07:59, cut: filer }, { at: Mon 08:11, mains_back: filer }]
+      ends: Mon 08:20
+  machines no_device_server/unknown:
+    at: Mon 08:12
+    then: { off: [studio] }
+    story:
+      home: pair
+      machines: [{ name: studio, kind: pc, state: off, mac: "a8:a1:59:00:00:09" }]
+      policy: { hosts: { studio: { tier: high, mac: "a8:a1:59:00:00:09", min_on: 1m } } }
+      events: [{ at: Mon 07:58, up: studio, for: 10m }]
+      ends: Mon 08:20
+
+  # A guest keeps its host on.
+  blocked obstacle/no_restart:
+    at: Mon 08:05
+    then: *off
+    story:
+      guests: [{ vmid: 130, kind: ct, host: host2, disks: [{ storage: nas }] }]
+      policy: &rule { guests: [{ match: { vmid: [130] }, prefer: [host2, host1] }] }
+  blocked obstacle/device:
+    at: Mon 08:05
+    then: *off
+    story:
+      guests: [{ vmid: 130, kind: vm, host: host2, hostpci: ["0000:01:00.0"], disks: [{ storage: nas }] }]
+      policy: *rule
+  blocked obstacle/processor:
+    at: Mon 08:05
+    then: *off
+    story:
+      hosts: [{ name: host2, processor: { model: Other, vendor: AuthenticAMD, flags: "fpu vme de pse tsc msr avx2" } }]
+      guests: [{ vmid: 130, kind: vm, host: host2, config: { cpu: host }, disks: [{ storage: nas }] }]
+      policy: *rule
+      events: [{ at: Mon 08:00, down: host2, yes: true }]
+  blocked obstacle/disk:
+    at: Mon 08:05
+    then: *off
+    story:
+      storages: &zfs [{ name: zfs, shared: false, kind: zfspool }]
+      guests: &local
+        - { vmid: 130, kind: vm, host: host2, disks: [{ storage: nas }], config: { scsi1: "zfs:vm-130-disk-1,size=1G" } }
+      policy: *rule
+  blocked obstacle/disk_stays:
+    at: Mon 08:05
+    then: *off
+    story:
+      storages: *zfs
+      guests: *local
+      policy: { guests: [{ match: { vmid: [130] }, prefer: [host2, host1], local_disks: stay }] }
+  blocked obstacle/disk_file:
+    at: Mon 08:05
+    then: *off
+    story:
+      storages: [{ name: files, shared: false, kind: dir }]
+      guests:
+        - { vmid: 130, kind: vm, host: host2, disks: [{ storage: nas }], config: { scsi1: "files:130/vm-130-disk-1.qcow2,size=1G" } }
+      policy: *rule
+  blocked obstacle/unused:
+    at: Mon 08:05
+    then: *off
+    story:
+      storages: *zfs
+      guests:
+        - { vmid: 130, kind: vm, host: host2, disks: [{ storage: nas }], config: { unused0: "zfs:vm-130-disk-1" } }
+      policy: *rule
+  blocked obstacle/mount:
+    at: Mon 08:05
+    then: *off
+    story:
+      guests: [{ vmid: 130, kind: ct, host: host2, disks: [{ storage: nas }], config: { mp0: "/srv/media,mp=/media" } }]
+      policy: &restarts { guests: [{ match: { vmid: [130] }, prefer: [host2, host1], restart: true }] }
+  blocked obstacle/storage:
+    at: Mon 08:05
+    then: *off
+    story:
+      storages: [{ name: san, shared: false, kind: iscsi }]
+      guests: [{ vmid: 130, kind: vm, host: host2, disks: [{ storage: san, gib: 1 }] }]
+      policy: { guests: [{ match: { vmid: [130] }, prefer: [host2, host1], local_disks: move }] }
+  blocked obstacle/qnetd_maybe:
+    at: Mon 08:05
+    then: *off
+    story:
+      home: pair
+      guests: [*office]
+      policy: { guests: [{ match: { vmid: [130] }, prefer: [host2], otherwise: shutdown }] }
+  causes remedy/stop:
+    at: Mon 08:05
+    then: *off
+    story:
+      guests: [*office]
+      policy: { guests: [{ match: { vmid: [130] }, pinned: true }] }
+  causes remedy/stop_now:
+    at: Mon 08:15
+    then: *off
+    story:
+      begins: Mon 07:40
+      guests: [*office]
+      policy: { guests: [{ match: { vmid: [130] }, prefer: [host2], otherwise: { hibernate: { else: keep-awake } } }] }
+      events: [{ at: Mon 07:58, hibernation_fails: 130 }]
+      ends: Mon 08:20
+  causes remedy/ha:
+    at: Mon 08:05
+    then: *off
+    story:
+      guests: [{ vmid: 130, kind: vm, host: host2, memory_mib: 512, ha: started, disks: [{ storage: nas }] }]
+      policy: { guests: [{ match: { vmid: [130] }, prefer: [host2], otherwise: shutdown }] }
+      ends: Mon 08:25
+
+  # A guest does not run where it should.
+  blocked guest_off:
+    at: Mon 08:05
+    then: { running: [101] }
+    story:
+      events: [{ at: Mon 08:00, stop_guest: 101 }]
+  blocked guest_cannot_come/short:
+    at: Mon 08:05
+    then: { running: { 101: host3 } }
+    story:
+      policy:
+        guests: [{ match: { vmid: [101] }, prefer: [host3, host1] }]
+        policies: [{ name: short, hosts: [host3], run: [{ from: "0 8 * * *", for: 20m }] }]
+  blocked knock_unread:
+    at: Mon 08:05
+    then: { on: [host3] }
+    story:
+      guests: [{ vmid: 160, kind: vm, host: host3, state: stopped, disks: [{ storage: nas }] }]
+      events:
+        - { at: Mon 07:58, policy: { guests: [{ match: { vmid: [160] }, prefer: [host3], otherwise: shutdown, knock: true }] } }
+  causes remedy/up_guest:
+    at: Mon 08:05
+    then: { running: [160] }
+    story:
+      guests: [{ vmid: 160, kind: vm, host: host3, state: stopped, disks: [{ storage: nas }] }]
+      policy:
+        guests: [{ match: { vmid: [160] }, prefer: [host3], otherwise: shutdown, run: [{ from: "0 8 * * *", for: 8h }] }]
+  causes remedy/undrain:
+    at: Mon 08:15
+    then: { running: [130] }
+    story:
+      guests: [*office]
+      policy: { guests: [{ match: { vmid: [130] }, prefer: [host2], otherwise: shutdown }], policies: [*long] }
+      events: [{ at: Mon 07:59, drain: host2, yes: true }]
+      ends: Mon 08:20
+
+# Nothing shows yet that these remedies work.
+not_played:
+  blocked no_url: a story cannot change spot.yaml
+  blocked frozen_unknown: a story cannot rename a host
+  blocked right_missing/read_only: a story cannot change spot.yaml
+  blocked ha: no story is known that leaves a service of the HA manager on an empty host
+  blocked ha/disarmed: a story cannot disarm the HA manager
+  blocked starts_a_day: it takes a day of changing load
+  blocked rest_in_vain: its remedy is to remove a cause, which has a block of its own
+  causes remedy/another_host: the owner chooses the host
+  causes remedy/undrain/other: it joins `remedy/undrain` with another remedy
+  causes remedy/up: it needs a guest whose rule does not name the host on which it is stopped
+  causes remedy/up_first: it is part of the answer to a command
+  machines no_device_server: the QDevice would have to run on a simulated machine
+  machines way/in_vain: a finding of doctor
+  machines way/untried: a finding of doctor
+  refusals rehearsal: a story cannot change spot.yaml
+  refusals frozen: &planned the plan does not make a request that is refused for this
+  refusals hosts_up: *planned
+  refusals may_stop_guest: *planned
+  refusals live_container: *planned
+  refusals may_start_guest: *planned
+  refusals qnetd/any: *planned
+  refusals qnetd/unsaid: it lasts only while a host shuts down
+  refusals qnetd/interrupted: it lasts only while a guest is interrupted
