@@ -110,7 +110,7 @@ impl World {
         self.backups.iter().map(shown).collect()
     }
 
-    /// The guests of the backups that have ended well, each with that time. Old tasks are forgotten.
+    /// The guests of the remembered backups that ended well, each with that time.
     pub fn completed_backups(&self) -> impl Iterator<Item = (Timestamp, Vmid)> {
         let backups = self.tasks.values().filter(|task| task.kind == "vzdump");
         let ended = backups.filter_map(|task| {

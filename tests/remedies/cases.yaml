@@ -391,6 +391,7 @@ not_played:
   causes remedy/up: it needs a guest whose rule does not name the host on which it is stopped
   causes remedy/up_first: it is part of the answer to a command
   machines no_device_server: the QDevice would have to run on a simulated machine
+  machines stop_failing: a simulated machine that refuses its shutdown does so every time
   machines way/in_vain: a finding of doctor
   machines way/untried: a finding of doctor
   refusals rehearsal: a story cannot change spot.yaml

@@ -1,7 +1,7 @@
 //! The times of a story: a weekday and a local time.
 //!
-//! A story lasts less than seven days, so a weekday and a time mean exactly one moment. It begins in
-//! the week of 5 January 2026, in which daylight saving time never begins or ends. A story on a
+//! A story lasts less than seven days, so a weekday and a time mean exactly one moment. It begins
+//! in the week of 5 January 2026, in which daylight saving time never begins or ends. A story on a
 //! bundle begins in the week after the bundle was written, so that the dates of its policy apply.
 
 use std::time::Duration;

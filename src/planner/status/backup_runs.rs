@@ -14,8 +14,8 @@ use spot_policy::calendar::Window;
 const RUNS_AT_MOST: usize = 400;
 const A_SECOND: Duration = Duration::from_secs(1);
 
-/// The runs after this one that begin between `from` and `end`. PVE does not report the time zone of a
-/// schedule, so that of the policy and UTC are tried.
+/// The runs after this one that begin between `from` and `end`. PVE does not report the time
+/// zone of a schedule, so that of the policy and UTC are tried.
 pub(super) fn later_runs(
     run: &BackupRun,
     zone: Option<&TimeZone>,

@@ -112,8 +112,8 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
     blocked
 }
 
-/// The signals of a host that cannot be read. It is no fault if all of them fell silent as a host of
-/// their policy went off: then their server runs there.
+/// The signals of a host that cannot be read. It is no fault if all of them fell silent as a host
+/// of their policy went off: then their server runs there.
 fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
     let unread = signal::unread(ctx, host);
     if unread.is_empty() {
