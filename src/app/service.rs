@@ -45,8 +45,9 @@ pub use run_loop::{InboxReceivers, hangups, terminated};
 pub use signals::Signals;
 use spot_backend::Backend;
 use spot_messages::cause;
-use spot_model::{Door, Here, Mac, Mode, Moment, Observation, Question};
+use spot_model::{Door, GuestActivity, Here, Mac, Mode, Moment, Observation, Question};
 use spot_planner::plan::PreviousTurn;
+use spot_planner::reasons::in_use;
 pub use spot_planner::reasons::knock::KnockTarget;
 use spot_planner::status::{
     Counters, EntryView, PlanView, PolicyView, Price, Published, ServiceState, ServiceTrouble,
@@ -112,6 +113,7 @@ pub struct Service<S: Backend> {
     previous_turn: PreviousTurn,
     /// Doors of `spot.yaml`, by the holders of their leases.
     doors: BTreeMap<String, Door>,
+    activity: GuestActivity,
     signals: Signals,
     /// What the last plan and safety check still need to know; the next observation reads it.
     questions: BTreeSet<Question>,
@@ -158,6 +160,7 @@ impl<S: Backend> Service<S> {
             reached: (0, None),
             previous_turn: PreviousTurn::default(),
             doors: BTreeMap::new(),
+            activity: GuestActivity::default(),
             signals: Signals::default(),
             questions: BTreeSet::new(),
             last_observation: None,
@@ -235,6 +238,10 @@ impl<S: Backend> Service<S> {
         let questions: Vec<Question> = self.questions.iter().cloned().collect();
         let mut seen = self.backend.observe(&questions).await;
         seen.doors = self.observed_doors(&seen);
+        if let Some(policy) = self.policy() {
+            self.activity = in_use::observe(policy, self.store.ledger(), &seen, &self.activity);
+        }
+        seen.activity.clone_from(&self.activity);
         seen.signals = self.signals.seen(self.policy(), seen.at.civil);
         let concluded = match taken {
             // While stopping, the state is published but nothing new is requested.

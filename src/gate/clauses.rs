@@ -123,6 +123,7 @@ fn stopped_by(request: &Request) -> Option<&HostName> {
         | Request::Migrate { .. }
         | Request::Hibernate { .. }
         | Request::ShutDownGuest { .. }
+        | Request::ResumeGuest { .. }
         | Request::StartGuest { .. } => None,
     }
 }
@@ -265,6 +266,7 @@ pub(super) fn nothing_in_flight(case: &ClauseInput<'_>) -> ClauseResult {
         Request::Migrate { .. }
         | Request::Hibernate { .. }
         | Request::ShutDownGuest { .. }
+        | Request::ResumeGuest { .. }
         | Request::StartGuest { .. } => other.hosts().contains(&host),
     };
     match case.others().find(touches) {
@@ -321,6 +323,7 @@ pub(super) fn nobody_arrives(case: &ClauseInput<'_>) -> ClauseResult {
             Request::Wake { .. }
             | Request::Hibernate { .. }
             | Request::ShutDownGuest { .. }
+            | Request::ResumeGuest { .. }
             | Request::StartGuest { .. }
             | Request::PowerOff { .. } => false,
         })

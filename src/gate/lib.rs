@@ -242,7 +242,7 @@ impl RequestClass {
             Request::Wake { .. } => RequestClass::Wake,
             Request::Migrate { .. } => RequestClass::Migrate,
             Request::Hibernate { .. } | Request::ShutDownGuest { .. } => RequestClass::StopGuest,
-            Request::StartGuest { .. } => RequestClass::StartGuest,
+            Request::StartGuest { .. } | Request::ResumeGuest { .. } => RequestClass::StartGuest,
             Request::PowerOff { .. } => RequestClass::PowerOff,
         }
     }

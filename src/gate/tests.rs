@@ -986,6 +986,24 @@ fn a_hibernated_guest_is_locked_and_its_host_may_power_off() {
     assert_eq!(world.verdict(), "cleared");
 }
 
+#[test]
+fn only_a_suspended_vm_is_resumed_and_only_for_a_request_or_its_stop() {
+    let resume = |state: &str| {
+        let mut world = home(Request::ResumeGuest { guest: Vmid(201), host: host("host2") });
+        world.guest(201).status = RunState::parse(state);
+        world
+    };
+    assert_eq!(resume("suspended").verdict(), "cleared");
+    assert_ne!(resume("paused").verdict(), "cleared");
+    let mut world = resume("suspended");
+    world.bounds.may_stop_guests.clear();
+    world.bounds.may_hibernate_guests.clear();
+    world.bounds.may_start_guests.clear();
+    assert_ne!(world.verdict(), "cleared");
+    world.bounds.may_start_guests.insert(Vmid(201));
+    assert_eq!(world.verdict(), "cleared");
+}
+
 /// A disorder of the votes: its code, how it arises, and a part of its remedy.
 type Named = (&'static str, fn(&mut World), &'static str);
 

@@ -88,6 +88,16 @@ pub const ROWS: &[Row] = &[
     ("guest_moved_away", "guest {guest} was moved {from} → {to} manually or by the HA manager", ""),
     ("guest_survived", "guest {guest} runs on {host} after its migration; others may follow", ""),
     ("guest_started_late", "guest {guest} was started on {host}, which nothing needed", ""),
+    (
+        "guest_in_use",
+        "guest {guest} is in use, and is not stopped while that lasts, until {until} at the latest",
+        "",
+    ),
+    (
+        "guest_start_failed",
+        "guest {guest} did not start with {host} ({why}); it is started once its storage is there",
+        "",
+    ),
     ("guest_left_paused", "guest {guest} arrived on {host}, but is paused there", ""),
     ("guest_parked/hibernated", "guest {guest} hibernated on {host}; it will be started again", ""),
     ("guest_parked/shut_down", "guest {guest} shut down on {host}; it will be started again", ""),

@@ -79,6 +79,7 @@ pub const ROWS: &[Row] = &[
     ("leave/unknown", "still has to check {guests}", ""),
     ("needed", "{host} stays on for now: {why}", ""),
     // Where a guest will run.
+    ("guest/resumes", "guest {guest} has suspended itself on {to}, and is resumed", ""),
     ("guest/runs", "guest {guest} runs on {to}", ""),
     ("guest/starts", "guest {guest} starts on {to} when the host is ready", ""),
     ("guest/moves", "guest {guest} runs on {from} and moves to {to} when the host is ready", ""),

@@ -33,8 +33,8 @@ use std::time::Duration;
 pub use backup::{BackupJob, BackupRun, BackupSelection, BackupStage};
 pub use door::{Door, DoorTarget};
 pub use guest::{
-    GuestFacts, GuestKind, LiveGuest, LocalVolume, ObservedGuest, PassthroughDevice, RunState,
-    Traffic, Vmid, VolumeKind,
+    GuestActivity, GuestFacts, GuestKind, LiveGuest, LocalVolume, ObservedGuest, PassthroughDevice,
+    RunState, Traffic, Vmid, VolumeKind,
 };
 pub use guests::Guests;
 pub use host::{
@@ -405,6 +405,7 @@ pub struct Observation {
     pub signals: BTreeMap<String, Signal>,
     /// Doors of `spot.yaml` by the holder of their leases, with the time of the last request.
     pub doors: BTreeMap<String, Door>,
+    pub activity: GuestActivity,
     pub gaps: Vec<Gap>,
 }
 
@@ -430,6 +431,7 @@ impl Observation {
             answers: Answers::default(),
             signals: BTreeMap::new(),
             doors: BTreeMap::new(),
+            activity: GuestActivity::default(),
             gaps: Vec::new(),
         }
     }

@@ -137,6 +137,11 @@ pub enum Request {
         kind: GuestKind,
         host: HostName,
     },
+    /// Wakes a VM that has suspended itself.
+    ResumeGuest {
+        guest: Vmid,
+        host: HostName,
+    },
     PowerOff {
         host: HostName,
     },
@@ -149,6 +154,7 @@ impl Request {
             Request::Migrate { guest, .. }
             | Request::Hibernate { guest, .. }
             | Request::ShutDownGuest { guest, .. }
+            | Request::ResumeGuest { guest, .. }
             | Request::StartGuest { guest, .. } => Some(*guest),
         }
     }
@@ -174,7 +180,7 @@ impl Request {
             Request::Migrate { .. } => Some(TaskKind::Migrate),
             Request::Hibernate { .. } => Some(TaskKind::Hibernate),
             Request::ShutDownGuest { .. } => Some(TaskKind::Stop),
-            Request::StartGuest { .. } => Some(TaskKind::Start),
+            Request::StartGuest { .. } | Request::ResumeGuest { .. } => Some(TaskKind::Start),
             Request::Wake { .. } | Request::PowerOff { .. } => None,
         }
     }
@@ -191,6 +197,7 @@ impl Request {
             | Request::Hibernate { host, .. }
             | Request::ShutDownGuest { host, .. }
             | Request::StartGuest { host, .. }
+            | Request::ResumeGuest { host, .. }
             | Request::PowerOff { host } => vec![host],
         }
     }
@@ -222,6 +229,7 @@ impl fmt::Display for Request {
             Request::StartGuest { guest, kind, host } => {
                 write!(f, "start {kind} {guest} on {host}")
             }
+            Request::ResumeGuest { guest, host } => write!(f, "resume vm {guest} on {host}"),
             Request::PowerOff { host } => write!(f, "power off {host}"),
         }
     }

@@ -36,7 +36,7 @@ pub use self::proofs::{SILENT_FOR, wake_failed};
 use crate::ledger::{Entry, Ledger, known_tasks};
 use crate::reasons::desired::{AnnouncedEnd, end_now};
 use crate::reasons::facts::Facts;
-use crate::reasons::{booking, cheapest, idle, knock, signal};
+use crate::reasons::{booking, cheapest, idle, in_use, knock, signal};
 
 /// An empty host that has not begun to stop after this time has ignored the request.
 const STOP_BEGINS_WITHIN: Duration = Duration::from_secs(600);
@@ -65,7 +65,7 @@ pub fn changes(
         // end one that was just granted.
         ending::over(facts),
         arrival::follows(facts, &noticed),
-        ending::goes_on(facts),
+        in_use::begun(facts),
         booking::begun(facts),
         cheapest::chosen(facts),
         knock::learned(facts),
@@ -111,6 +111,7 @@ pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
             Request::Migrate { from, .. } => from,
             Request::Hibernate { host, .. }
             | Request::ShutDownGuest { host, .. }
+            | Request::ResumeGuest { host, .. }
             | Request::StartGuest { host, .. } => host,
             Request::PowerOff { host } => {
                 if seen.at.civil >= asked.requested_at + STOP_BEGINS_WITHIN {

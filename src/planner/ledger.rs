@@ -42,7 +42,7 @@ pub use effect::Effect;
 pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};
 pub use entry::{BootCause, Entry, LeaveCause, StopCause, Wants};
 pub use failure::{AttemptKind, Failure};
-pub use guest::{GuestRecord, GuestState, Home, LastGuestEvent};
+pub use guest::{BroughtUp, GuestRecord, GuestState, Home, LastGuestEvent};
 pub use host::{
     BY_HAND, EndedLease, HALF_AN_HOUR, HoldRecord, HostHold, HostRecord, OffRecord, Pause,
     PausedBy, Presence, WayAttempt,

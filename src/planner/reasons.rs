@@ -12,6 +12,7 @@ pub(crate) mod desired;
 pub mod door;
 pub(crate) mod facts;
 pub mod idle;
+pub mod in_use;
 pub mod knock;
 pub(crate) mod lease;
 pub mod obstacle;
@@ -43,8 +44,14 @@ pub use crate::blocked;
 type Reasons = fn(&Facts<'_>, &HostName) -> Vec<Reason>;
 
 /// The sources, in the order in which their reasons are shown.
-const SOURCES: &[Reasons] =
-    &[always_on, schedule::reasons, signal::reasons, lease::reasons, booking::reasons];
+const SOURCES: &[Reasons] = &[
+    always_on,
+    schedule::reasons,
+    signal::reasons,
+    lease::reasons,
+    booking::reasons,
+    in_use::reasons,
+];
 
 /// The state of every host in the policy and in the cluster. `before` holds the last known ends of
 /// their reasons; the updated ends are returned.

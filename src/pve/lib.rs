@@ -599,6 +599,7 @@ impl<T: Transport, W: Waker, C: Clock> Backend for PveBackend<T, W, C> {
             Request::Migrate { .. }
             | Request::Hibernate { .. }
             | Request::ShutDownGuest { .. }
+            | Request::ResumeGuest { .. }
             | Request::StartGuest { .. }
             | Request::PowerOff { .. } => match self.core.endpoints().api_call(request) {
                 Ok((about, path, params)) => {
@@ -708,6 +709,10 @@ impl Endpoints {
             }
             Request::StartGuest { guest, kind, host } => {
                 Ok((host.clone(), path_of(host, *kind, *guest, "status/start")?, Vec::new()))
+            }
+            Request::ResumeGuest { guest, host } => {
+                let path = path_of(host, GuestKind::Vm, *guest, "status/resume")?;
+                Ok((host.clone(), path, Vec::new()))
             }
             Request::PowerOff { host } => {
                 if !self.addressed(host) {

@@ -703,7 +703,7 @@ fn facts(
         // PVE lists a VM's local resources itself, except those that the owner passes to QEMU in
         // `args`.
         GuestKind::Vm => (
-            seen.local_disks.into_iter().map(volume).collect(),
+            seen.local_disks.into_iter().map(|disk| volume(disk, config)).collect(),
             seen.devices.into_iter().map(device).chain(device_in_args(args, shared)).collect(),
         ),
         // PVE does not check the storages of containers.
@@ -768,10 +768,16 @@ fn macs(config: &BTreeMap<String, String>) -> BTreeSet<Mac> {
     values.filter_map(|(_, value)| value.parse().ok()).collect()
 }
 
-fn volume(disk: wire::LocalDisk) -> LocalVolume {
+fn volume(disk: wire::LocalDisk, config: &BTreeMap<String, String>) -> LocalVolume {
+    let is = |key: &str| {
+        let mut parts = config.get(key).into_iter().flat_map(|line| line.split(','));
+        !disk.in_snapshot && parts.any(|part| part.trim_start_matches("file=") == disk.volume)
+    };
     let kind = match (disk.cdrom, disk.cloud_init, disk.unused) {
         // A disk of the host, passed through by its path.
         _ if disk.volume.starts_with('/') => VolumeKind::Mount,
+        _ if is("efidisk0") => VolumeKind::EfiVariables,
+        _ if is("tpmstate0") => VolumeKind::TpmState,
         (true, _, _) => VolumeKind::Iso,
         (false, true, _) => VolumeKind::CloudInit,
         (false, false, true) => VolumeKind::Unused,
@@ -781,7 +787,8 @@ fn volume(disk: wire::LocalDisk) -> LocalVolume {
         linked: is_linked(&disk.volume),
         // PVE replicates used disks and unused ones (`get_replicatable_volumes`), but none of the
         // volumes that it generates anew.
-        replicated: matches!(kind, VolumeKind::Disk | VolumeKind::Unused) && !disk.unreplicated,
+        replicated: !matches!(kind, VolumeKind::CloudInit | VolumeKind::Iso | VolumeKind::Mount)
+            && !disk.unreplicated,
         name: disk.volume,
         kind,
         bytes: disk.bytes,

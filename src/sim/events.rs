@@ -232,6 +232,7 @@ impl World {
             | Event::TokenStartsGuest(_)
             | Event::StopGuest(_)
             | Event::PauseGuest(_)
+            | Event::SuspendGuest(_)
             | Event::Backup { .. } => self.apply_guest_event(event),
         }
     }
@@ -293,6 +294,17 @@ impl World {
                 }
                 format!("paused guest {}", there.vmid)
             }),
+            Event::SuspendGuest(guest) => {
+                let able = |there: &&mut Guest| {
+                    there.kind == spot_model::GuestKind::Vm && there.run == GuestRunState::Running
+                };
+                if let Some(there) = self.guests.get_mut(guest).filter(able) {
+                    there.run = GuestRunState::Suspended;
+                    self.tell(format!("vm {guest}"), "suspended itself");
+                    self.device_server_follows();
+                    self.membership_changed();
+                }
+            }
             Event::StartGuest(guest) => {
                 let Some(host) = self.guests.get(guest).map(|there| there.host.clone()) else {
                     return;

@@ -28,6 +28,8 @@ pub enum GuestRunState {
     Stopped,
     Running,
     Paused,
+    /// A VM has suspended itself to its memory.
+    Suspended,
 }
 
 impl GuestRunState {
@@ -37,6 +39,7 @@ impl GuestRunState {
             GuestRunState::Stopped => "stopped",
             GuestRunState::Running => "running",
             GuestRunState::Paused => "paused",
+            GuestRunState::Suspended => "suspended",
         }
     }
 
@@ -44,7 +47,7 @@ impl GuestRunState {
     pub fn live_word(self) -> &'static str {
         match self {
             GuestRunState::Stopped => "stopped",
-            GuestRunState::Running | GuestRunState::Paused => "running",
+            GuestRunState::Running | GuestRunState::Paused | GuestRunState::Suspended => "running",
         }
     }
 }
@@ -141,7 +144,7 @@ impl Guest {
     pub fn uptime_seconds(&self, now: Timestamp) -> u64 {
         match self.run {
             GuestRunState::Stopped => 0,
-            GuestRunState::Running | GuestRunState::Paused => {
+            GuestRunState::Running | GuestRunState::Paused | GuestRunState::Suspended => {
                 u64::try_from(now.duration_since(self.since).as_secs()).unwrap_or(0)
             }
         }
@@ -155,6 +158,7 @@ impl Guest {
         let passed = u64::try_from(now.duration_since(from).as_millis()).unwrap_or(0);
         let runs = self.run != GuestRunState::Stopped;
         let carried = |before: fn(&Figures) -> u64, rate: u64| {
+            let rate = if self.run == GuestRunState::Suspended { 0 } else { rate };
             if runs { last.as_ref().map_or(0, before) + rate * passed / 1_000 } else { 0 }
         };
         Figures {
@@ -164,6 +168,11 @@ impl Guest {
             network: carried(|last| last.network, self.network_rate),
             disk: carried(|last| last.disk, self.disk_rate),
         }
+    }
+
+    /// The share of its processors that it uses now.
+    pub(crate) fn cpu_share(&self) -> f64 {
+        if self.run == GuestRunState::Suspended { 0.0 } else { self.cpu }
     }
 
     /// `VM` or `CT`, as error texts write it.
@@ -272,6 +281,11 @@ impl World {
             known.then_some((key.as_str(), volume, line.as_str()))
         };
         guest.config.iter().filter_map(local).collect()
+    }
+
+    /// Unlike the state of a TPM and a cloud-init drive, PVE counts EFI variables as a local disk.
+    pub(crate) fn has_local_efi_disk(&self, guest: &Guest) -> bool {
+        self.local_lines(guest).iter().any(|(key, ..)| *key == "efidisk0")
     }
 
     pub(crate) fn is_shared(&self, storage: &str) -> bool {

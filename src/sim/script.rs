@@ -310,6 +310,8 @@ pub enum Event {
     /// A manual hard stop.
     StopGuest(Vmid),
     PauseGuest(Vmid),
+    /// A running VM suspends itself to its memory, as Windows may.
+    SuspendGuest(Vmid),
     /// A backup of the guests on one host, one at a time.
     Backup {
         host: HostName,
@@ -572,6 +574,7 @@ impl Event {
             | Event::TokenStartsGuest(_)
             | Event::StopGuest(_)
             | Event::PauseGuest(_)
+            | Event::SuspendGuest(_)
             | Event::Qdevice(_)
             | Event::ExpectedVotes(_)
             | Event::RaiseConfig(_)

@@ -514,7 +514,8 @@ impl World {
             self.stamped(id, &format!("ERROR: online migrate failure - {error}"));
             return self.then(id, OTHER_SIDE_STARTS, Step::Fail("migration aborted".into()));
         }
-        let has_local = there.disks.iter().any(|disk| !self.is_shared(&disk.storage));
+        let has_local = there.disks.iter().any(|disk| !self.is_shared(&disk.storage))
+            || self.has_local_efi_disk(there);
         if running && there.kind == GuestKind::Vm && has_local && local_bytes == 0 {
             let error = "can't live migrate attached local disks without with-local-disks option";
             self.stamped(id, &format!("ERROR: Problem found while scanning volumes - {error}"));
@@ -821,9 +822,10 @@ impl World {
                 let moved = if restart { "by a restart" } else { "live" };
                 let how = match there.run {
                     GuestRunState::Stopped if !there.to_start_again => "stopped",
-                    GuestRunState::Stopped | GuestRunState::Running | GuestRunState::Paused => {
-                        moved
-                    }
+                    GuestRunState::Stopped
+                    | GuestRunState::Running
+                    | GuestRunState::Paused
+                    | GuestRunState::Suspended => moved,
                 };
                 if std::mem::take(&mut there.to_start_again) {
                     if starts && !by_manager {

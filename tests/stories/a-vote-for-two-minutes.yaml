@@ -1,4 +1,4 @@
-# host3 was switched on by its button, which brings no guests. host2 reboots for two minutes.
+# host3 was switched on by its button, which moves no guests there. host2 reboots for two minutes.
 home: equals
 hosts:
   - { name: host3, state: off }

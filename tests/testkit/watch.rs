@@ -153,7 +153,7 @@ impl Watch {
     pub fn undoes_its_own(&self, request: &Request) {
         let mut own = self.own.borrow_mut();
         let strange = match request {
-            Request::Wake { .. } => false,
+            Request::Wake { .. } | Request::ResumeGuest { .. } => false,
             Request::Hibernate { guest, .. } | Request::ShutDownGuest { guest, .. } => {
                 own.guests.insert(*guest);
                 false

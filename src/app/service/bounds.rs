@@ -185,11 +185,16 @@ fn may_power_off(
         let wanted = policy.opening(name, now, &backups).is_some()
             || policy.signalled(name, now).any(|one| counts(one.condition));
         // There is no way to see whether such a machine is in use. It may go off only if `spot`
-        // woke it, or on a user's command.
+        // woke it, on a user's command, or while a UPS is on battery.
         let blind = seen.machines.get(name).is_some_and(|machine| !machine.lists_tasks)
             && host.busy_while.is_empty();
         let since_boot = down.iter().any(|pause| Some(pause.since) >= record.came_up);
-        let unwatched = blind && !record.woken && !since_boot && !proving;
+        let on_battery = policy.rest_conditions(name).any(|(_, rest)| {
+            let ups = seen.signals.get(&rest.is.signal).is_some_and(|signal| signal.ups);
+            let counting = ledger.conditions.counting(&rest.is);
+            counting.is_some_and(|it| ups || it.reading.to_lowercase().contains("battery"))
+        });
+        let unwatched = blind && !record.woken && !since_boot && !proving && !on_battery;
         let by_itself = (!shut.is_empty() || rested || !wanted)
             && policy.backups(name).all(|(_, wanted)| jobs_known(wanted))
             && proven(host, record);

@@ -133,6 +133,7 @@ fn moves(request: &Request) -> Option<Subject> {
         Request::Wake { .. }
         | Request::Hibernate { .. }
         | Request::ShutDownGuest { .. }
+        | Request::ResumeGuest { .. }
         | Request::StartGuest { .. }
         | Request::PowerOff { .. } => None,
     }
@@ -150,6 +151,7 @@ fn shuts_down(request: &Request) -> Option<Subject> {
         Request::Wake { .. }
         | Request::Migrate { .. }
         | Request::Hibernate { .. }
+        | Request::ResumeGuest { .. }
         | Request::StartGuest { .. } => None,
     }
 }

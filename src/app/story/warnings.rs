@@ -99,6 +99,7 @@ fn is_ordinary(event: &Event) -> bool {
             | Event::StartGuest(_)
             | Event::StopGuest(_)
             | Event::PauseGuest(_)
+            | Event::SuspendGuest(_)
             | Event::CreateGuest(_)
             | Event::DeleteGuest(_)
             | Event::Migrate { .. }

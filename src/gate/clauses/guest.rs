@@ -54,6 +54,7 @@ pub(crate) fn guest_as_said(case: &ClauseInput<'_>) -> ClauseResult {
         Request::Migrate { how: Migration::Offline, .. } | Request::StartGuest { .. } => {
             RunState::Stopped
         }
+        Request::ResumeGuest { .. } => RunState::parse("suspended"),
         Request::Migrate { how: Migration::Live | Migration::Restart, .. }
         | Request::Hibernate { .. }
         | Request::ShutDownGuest { .. }
@@ -93,6 +94,7 @@ pub(crate) fn may_stop_guest(case: &ClauseInput<'_>) -> ClauseResult {
         Request::Migrate { how: Migration::Live | Migration::Offline, .. }
         | Request::Wake { .. }
         | Request::StartGuest { .. }
+        | Request::ResumeGuest { .. }
         | Request::PowerOff { .. } => false,
     };
     refuse_if(denied, || {
@@ -105,7 +107,10 @@ pub(super) fn interrupts(request: &Request) -> bool {
     match request {
         Request::Migrate { how, .. } => *how == Migration::Restart,
         Request::Hibernate { .. } | Request::ShutDownGuest { .. } => true,
-        Request::Wake { .. } | Request::StartGuest { .. } | Request::PowerOff { .. } => false,
+        Request::Wake { .. }
+        | Request::StartGuest { .. }
+        | Request::ResumeGuest { .. }
+        | Request::PowerOff { .. } => false,
     }
 }
 
@@ -152,15 +157,19 @@ pub(crate) fn live_only_for_vms(case: &ClauseInput<'_>) -> ClauseResult {
         | Request::Hibernate { .. }
         | Request::ShutDownGuest { .. }
         | Request::StartGuest { .. }
+        | Request::ResumeGuest { .. }
         | Request::PowerOff { .. } => false,
     };
     refuse_if(live_ct, || refuse!("live_container"))
 }
 
 /// A guest that a person or another program stopped is not started, unless a person has asked for
-/// it since.
+/// it since. A suspended VM is also resumed if it may be stopped.
 pub(crate) fn may_start_guest(case: &ClauseInput<'_>) -> ClauseResult {
-    let allowed =
-        case.request.guest().is_some_and(|guest| case.bounds.may_start_guests.contains(&guest));
+    let among =
+        |guests: &BTreeSet<_>| case.request.guest().is_some_and(|guest| guests.contains(&guest));
+    let stops = among(&case.bounds.may_stop_guests) || among(&case.bounds.may_hibernate_guests);
+    let allowed = among(&case.bounds.may_start_guests)
+        || stops && matches!(case.request, Request::ResumeGuest { .. });
     refuse_if(!allowed, || refuse!("may_start_guest"))
 }

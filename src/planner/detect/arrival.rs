@@ -15,10 +15,7 @@ use super::effects::{TEN_MINUTES, near};
 use super::{BOOT_MARGIN, proofs};
 use crate::ledger::{BY_HAND, BootCause, Entry, Lease, LeaseOrigin, LeaveCause, Ledger, OffRecord};
 use crate::reasons::votes::quorum_hosts;
-use crate::reasons::{Facts, Guest, GuestScope, ReasonSource, lease, schedule, signal};
-
-/// A guest that was started manually is not interrupted for this long.
-const AT_WORK: Duration = Duration::from_secs(24 * 3600);
+use crate::reasons::{Facts, Guest, GuestScope, ReasonSource, in_use, lease, schedule, signal};
 
 /// Entries that follow from those just noticed, which the ledger already contains.
 pub(super) fn follows(facts: &Facts<'_>, noticed: &[Entry]) -> Vec<Entry> {
@@ -177,7 +174,7 @@ fn started(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
     let batch = seen.is_some_and(Guest::preemptible);
     let started = seen.and_then(|guest| guest.up_since(facts.now)).unwrap_or(facts.now);
     let (by, origin) = (BY_HAND.to_owned(), LeaseOrigin::Start);
-    let lasts = if window { settings.lease } else { AT_WORK };
+    let lasts = if window { settings.lease } else { in_use::LONGEST };
     let (until, guest) = (Some(started + lasts), Some(*guest));
     (settings.tier != Tier::Low && !asked && !batch)
         .then(|| Lease { by, origin, until, guest, ..Lease::default() }.granted(host))

@@ -14,8 +14,8 @@ use spot_model::{HostName, Vmid};
 
 use super::links::paces;
 use crate::ledger::{
-    AttemptKind, BY_HAND, BootCause, Effect, Entry, Lease, LeaseOrigin, LeaveCause, Ledger,
-    OffRecord, Pause, RunningBackup, StopCause, Wants,
+    AttemptKind, BY_HAND, BootCause, BroughtUp, Effect, Entry, Lease, LeaseOrigin, LeaveCause,
+    Ledger, OffRecord, Pause, RunningBackup, StopCause, Wants,
 };
 
 /// A host that was off for less has only been interrupted. What a host does this close to a wake-up
@@ -73,15 +73,26 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
         }
         Entry::PowerWasOut { from, until } => outage(ledger, *from, *until),
         Entry::LeaseGranted { host, wants: Wants::On, .. } => {
-            entry.lease(at).map(|lease| granted(ledger, host, lease)).into_iter().collect()
+            let Some(lease) = entry.lease(at) else { return Vec::new() };
+            let asked = asked_for(ledger, &lease);
+            [granted(ledger, host, lease)].into_iter().chain(asked).collect()
+        }
+        Entry::GuestRunning { guest, by_others, host: Some(host), .. } => {
+            Vec::from_iter(brought_up(ledger, at, (*guest, host), *by_others))
         }
         Entry::GuestMoved { guest, from, to, bytes, seconds, beside } => {
             let paces = bytes.zip(*seconds).map(|it| paces(ledger, [from, to], it, *beside));
-            [moved(ledger, *guest, from, to), paces.unwrap_or_default()].concat()
+            let tested = left_for_test(ledger, *guest, Some(from));
+            [moved(ledger, *guest, from, to), paces.unwrap_or_default(), tested].concat()
         }
-        Entry::GuestMovedAway { guest, from, to } => moved(ledger, *guest, from, to),
+        Entry::GuestMovedAway { guest, from, to } => {
+            [moved(ledger, *guest, from, to), left_for_test(ledger, *guest, None)].concat()
+        }
         Entry::GuestStopped { host, how: StopCause::Died, .. } => {
             vec![Effect::MigrationKilledGuest(host.clone())]
+        }
+        Entry::GuestStopped { guest, host, .. } if ledger.test_wakes.contains_key(host) => {
+            left_for_test(ledger, *guest, Some(host))
         }
         Entry::GuestLeftPaused { guest, host } => {
             let failed = Effect::Failed(*guest, AttemptKind::Arrival, None, Some(host.clone()));
@@ -127,7 +138,10 @@ fn came(ledger: &Ledger, host: &HostName, how: BootCause, booted: Timestamp) -> 
     let shut = record.off.is_some_and(|off| off.is_manual()) && how != BootCause::Woken;
     let resumes = shut || matches!(how, BootCause::ByHand | BootCause::CameBack);
     let anew = how != BootCause::Reboot || record.came_up.is_none();
-    let came = anew.then(|| Effect::CameUp(host.clone(), booted, how == BootCause::Woken));
+    // What the returning mains start is in nobody's use if it slept before, or `spot` had woken it.
+    let slept = record.off.is_some_and(|off| !off.is_unwanted());
+    let woken = how == BootCause::Woken || how == BootCause::PowerBack && (slept || record.woken);
+    let came = anew.then(|| Effect::CameUp(host.clone(), booted, woken));
     resumed(ledger, host).filter(|_| resumes).into_iter().chain(came).collect()
 }
 
@@ -191,6 +205,44 @@ fn granted(ledger: &Ledger, host: &HostName, mut new: Lease) -> Effect {
     Effect::Leases(host.clone(), kept.chain([&new]).cloned().collect())
 }
 
+/// Whoever asks for a running guest without naming an end has brought it up anew.
+fn asked_for(ledger: &Ledger, lease: &Lease) -> Option<Effect> {
+    let guest = lease.guest.filter(|_| lease.origin != LeaseOrigin::Requested)?;
+    let record = ledger.guest(guest);
+    let used = record.brought_up.is_some_and(|it| it.used);
+    record.runs().map(|_| Effect::BroughtUp(guest, Some(BroughtUp { at: lease.since, used })))
+}
+
+/// Whether a person is behind the start of a guest: they started it, or it came up during a lease
+/// for it or its host whose end nobody named. One that stopped with its host stays what it was.
+fn brought_up(
+    ledger: &Ledger,
+    at: Timestamp,
+    (guest, host): (Vmid, &HostName),
+    by_others: bool,
+) -> Option<Effect> {
+    let record = ledger.guest(guest);
+    let stands = |lease: &&Lease| lease.until.is_none_or(|until| at < until);
+    let leases = || ledger.host(host).leases.iter().filter(stands);
+    let named_end = |lease: &Lease| lease.origin == LeaseOrigin::Requested;
+    let open = leases().any(|one| !named_end(one) && one.guest.is_none_or(|it| it == guest));
+    let limited = leases().any(|one| named_end(one) && one.guest == Some(guest));
+    let brought = match record.stopped() {
+        _ if limited && leases().all(|one| named_end(one) || one.guest != Some(guest)) => None,
+        _ if by_others || open => Some(BroughtUp { at, used: false }),
+        Some((_, StopCause::WithHost)) => record.brought_up,
+        Some(_) | None => None,
+    };
+    (brought != record.brought_up).then_some(Effect::BroughtUp(guest, brought))
+}
+
+/// Notes whether a guest that `spot` took from `host` left for a test wake.
+fn left_for_test(ledger: &Ledger, guest: Vmid, host: Option<&HostName>) -> Vec<Effect> {
+    let tested = host.filter(|host| ledger.test_wakes.contains_key(*host));
+    let news = tested.is_some() || ledger.guest(guest).left_for_test.is_some();
+    Vec::from_iter(news.then(|| Effect::LeftForTest(guest, tested.cloned())))
+}
+
 /// A guest that was started manually keeps the host on to which it has moved.
 fn moved(ledger: &Ledger, guest: Vmid, from: &HostName, to: &HostName) -> Vec<Effect> {
     let its = |one: &Lease| one.origin == LeaseOrigin::Start && one.guest == Some(guest);
@@ -218,6 +270,7 @@ fn settled(at: Timestamp, asked: &InFlight, outcome: &Outcome) -> Option<Vec<Eff
             (Some(AttemptKind::Restart), Some(to.clone()), !refused)
         }
         Request::Migrate { .. }
+        | Request::ResumeGuest { .. }
         | Request::StartGuest { .. }
         | Request::Wake { .. }
         | Request::PowerOff { .. } => (None, None, false),

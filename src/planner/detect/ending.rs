@@ -1,54 +1,14 @@
-//! Leases, pauses of a schedule and test wakes that have ended, or go on.
+//! Leases, pauses of a schedule and test wakes that have ended.
 //!
 //! They are derived anew in every turn from the ledger, so a missed turn has no effect.
 
-use std::time::Duration;
-
 use spot_messages::{about, reason};
-use spot_model::{Cpu, HostName, Tier};
+use spot_model::Tier;
 
 use super::effects::TEN_MINUTES;
 use crate::ledger::{BY_HAND, Entry, Lease, LeaseOrigin};
 use crate::reasons::lease::{ended, is_over, is_shut, stays_after};
-use crate::reasons::{Facts, Guest, door, paused, ways};
-
-/// The longest duration of a test wake, which takes a drain, a shutdown and a boot; after this it
-/// has failed.
-const PROOF_WITHIN: Duration = Duration::from_secs(3 * 3600);
-/// A guest that uses more than this share of its processors is at work.
-const AT_WORK_PERCENT: u64 = 10;
-/// A host goes on for this long after the last work of a guest that came up with it …
-const GOES_ON: Duration = Duration::from_secs(50 * 60);
-/// … which is noted this long before its end: earlier than that end is announced.
-const NOTED_BEFORE: Duration = Duration::from_secs(35 * 60);
-/// … and for at most this long after its boot.
-const LONGEST: Duration = Duration::from_secs(24 * 3600);
-
-/// PVE started the guests of a host that was switched on manually, so nobody asked for them. One is
-/// a reason only while it is at work: a game goes on, an idle mail server keeps no host on.
-pub(super) fn goes_on(facts: &Facts<'_>) -> Vec<Entry> {
-    facts.policy.hosts().keys().filter_map(|host| goes_on_with(facts, host)).collect()
-}
-
-fn goes_on_with(facts: &Facts<'_>, host: &HostName) -> Option<Entry> {
-    let record = facts.ledger.host(host);
-    let lease = record.leases.iter().find(|lease| lease.origin.is_manual())?;
-    let (came, until) = record.came_up.zip(lease.until)?;
-    let later = (facts.now + GOES_ON).min(came + LONGEST);
-    if facts.now + NOTED_BEFORE < until || later <= until {
-        return None;
-    }
-    let at_work =
-        |cpu: Cpu| cpu.used_millicores * 100 > u64::from(cpu.cores) * 1000 * AT_WORK_PERCENT;
-    let came_along = |guest: &Guest<'_>| {
-        let moved = guest.record.placed.as_ref().is_some_and(|placed| placed.at > came);
-        guest.status.may_run() && !moved && !guest.preemptible()
-    };
-    let mut guests = facts.guests_on(host).filter(came_along);
-    let guest = guests.find(|guest| guest.cpu.is_some_and(at_work))?;
-    let (until, because) = (Some(later), Some(guest.vmid.to_string()));
-    Some(Lease { until, because, ..lease.clone() }.granted(host))
-}
+use crate::reasons::{Facts, door, paused, ways};
 
 pub(super) fn over(facts: &Facts<'_>) -> Vec<Entry> {
     let mut entries = door::quiet(facts);
@@ -99,7 +59,7 @@ pub(super) fn over(facts: &Facts<'_>) -> Vec<Entry> {
         let proven = record.proven_at.is_some_and(|proven| proven >= *since)
             && record.ready.is_some()
             && !ways::test_goes_on(facts, host);
-        let late = *since + PROOF_WITHIN <= facts.now;
+        let late = *since + ways::PROOF_WITHIN <= facts.now;
         if proven || late {
             let why = if proven { reason!("over/proven") } else { reason!("over/late") };
             entries.push(Entry::TestWakeEnded { host: host.clone(), why });

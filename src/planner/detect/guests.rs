@@ -29,6 +29,8 @@ const STOPS_LATE: Duration = Duration::from_secs(3600);
 const SETTLES: Duration = Duration::from_secs(30);
 /// A host that came up has reported its guests by then.
 const FIRST_REPORT: Duration = Duration::from_secs(60);
+/// A failed start at boot that is older than this when it is first seen is left to the owner.
+const RETRIED_WITHIN: Duration = Duration::from_secs(3600);
 /// Guests that the HA manager moves along with one of ours arrive within this time.
 const ALONG_WITHIN: Duration = Duration::from_secs(900);
 
@@ -87,7 +89,9 @@ impl ChangeDetector<'_> {
         let moved_lately = placed.is_some_and(|placed| self.at < placed.at + SETTLES);
         match &look.status {
             RunState::Running
-                if !ran && self.decided(&look.host) && runs(&self.ledger, self.seen, look) =>
+                if !ran
+                    && self.decided(&look.host)
+                    && runs(&self.ledger, self.seen, guest, look) =>
             {
                 // PVE starts a stopped VM for its backup, paused, and stops it again.
                 let backup = look.locked_by_backup();
@@ -109,7 +113,9 @@ impl ChangeDetector<'_> {
             {
                 self.stopped(guest, look, last?)
             }
-            RunState::Stopped => self.meanwhile(guest, &look.host),
+            RunState::Stopped => {
+                self.meanwhile(guest, &look.host).or_else(|| self.missed_storage(guest, &look.host))
+            }
             RunState::Running | RunState::Unknown | RunState::Other(_) => None,
         }
     }
@@ -222,6 +228,25 @@ impl ChangeDetector<'_> {
             })?;
         let why = cause!("shut/again", label = task.label);
         Some(Entry::GuestLeftAlone { guest, why })
+    }
+
+    /// A guest whose "Start at boot" has just failed, because a storage was not there yet.
+    fn missed_storage(&self, guest: Vmid, host: &HostName) -> Option<Entry> {
+        let starts = self.of_guest(guest, |what| what == TaskKind::Start);
+        let task = starts.max_by_key(|task| task.started)?;
+        let why = task.exit_status.as_ref().filter(|_| task.succeeded() == Some(false))?;
+        let record = self.ledger.guest(guest);
+        let known = matches!(record.stopped(), Some((_, StopCause::WithHost)))
+            || record.last.as_ref().is_some_and(|last| last.at >= task.started);
+        let missed = task.starter == TaskStarter::System
+            && task.host == *host
+            && self.at < task.started + RETRIED_WITHIN
+            && ["storage", "mount"].iter().any(|word| why.contains(*word));
+        (missed && !known && record.runs().is_none()).then(|| Entry::GuestStartFailed {
+            guest,
+            host: host.clone(),
+            why: why.clone(),
+        })
     }
 
     /// The task that stopped all guests of `host` by then, if no shutdown of the host followed.
@@ -339,7 +364,7 @@ impl ChangeDetector<'_> {
         let guest = self.seen.tasks.iter().find_map(|task| {
             let guest = task.guest.filter(|_| task.moves() && !task.ha && task.started > died)?;
             let look = self.seen.guests.get(&guest).filter(|look| look.host == *host)?;
-            let runs = look.lock.is_none() && runs(&self.ledger, self.seen, look);
+            let runs = look.lock.is_none() && runs(&self.ledger, self.seen, guest, look);
             (task.succeeded() == Some(true) && runs && look.kind == GuestKind::Vm).then_some(guest)
         });
         if let Some(guest) = guest {
@@ -454,6 +479,10 @@ impl ChangeDetector<'_> {
                     self.note(Entry::GuestRunning { guest, why, by_others: false, host });
                 }
             }
+            Request::ResumeGuest { guest, host } => {
+                let (guest, host, why) = (*guest, Some(host.clone()), cause!("started/resumed"));
+                self.note(Entry::GuestRunning { guest, why, by_others: false, host });
+            }
             Request::Wake { .. } | Request::PowerOff { .. } => {}
         }
     }
@@ -491,14 +520,19 @@ fn beside(ledger: &Ledger, hosts: [&HostName; 2]) -> u32 {
 }
 
 /// Whether a guest that PVE shows as running does run. PVE shows the last report of a lost host for
-/// five minutes, and that of a host that came back until it reports again.
-fn runs(ledger: &Ledger, seen: &Observation, look: &ObservedGuest) -> bool {
+/// five minutes, and that of a host that came back until it reports again. An old report may show
+/// an uptime of seconds, so until then only a task proves a start.
+fn runs(ledger: &Ledger, seen: &Observation, guest: Vmid, look: &ObservedGuest) -> bool {
     let up = seen.is_member(&look.host);
     let began = look.up_since(seen.at.civil);
-    let old_report = ledger.hosts.get(&look.host).is_some_and(|record| {
-        record.since.is_some_and(|came| {
-            seen.at.civil < came + FIRST_REPORT && began.is_none_or(|began| began < came)
+    let started = |came: Timestamp| {
+        let its = |task: &&ObservedTask| task.guest == Some(guest);
+        seen.tasks.iter().filter(its).any(|task| {
+            (task.kind == TaskKind::Start || task.moves()) && task.started + REPORTED_WITHIN >= came
         })
+    };
+    let old_report = ledger.host(&look.host).since.is_some_and(|came| {
+        seen.at.civil < came + FIRST_REPORT && !(began >= Some(came) && started(came))
     });
     look.status == RunState::Running && up && !old_report
 }

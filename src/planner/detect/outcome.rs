@@ -70,7 +70,9 @@ pub(super) fn outcome(sight: PendingRequest<'_>) -> Option<Outcome> {
         Request::Hibernate { guest, host } | Request::ShutDownGuest { guest, host, .. } => {
             guest_outcome(sight, *guest, host, false)
         }
-        Request::StartGuest { guest, host, .. } => guest_outcome(sight, *guest, host, true),
+        Request::StartGuest { guest, host, .. } | Request::ResumeGuest { guest, host } => {
+            guest_outcome(sight, *guest, host, true)
+        }
     }
 }
 
@@ -394,7 +396,7 @@ fn arrived(
     failed(cause!("outcome/arrived_so", guest, to, how))
 }
 
-/// The outcome of a start, a shutdown or a hibernation: whether the guest is seen running or not.
+/// The outcome of a start, resume, shutdown or hibernation: whether the guest is seen running.
 fn guest_outcome(
     sight: PendingRequest<'_>,
     guest: Vmid,
@@ -412,7 +414,8 @@ fn guest_outcome(
         return lost(cause!("outcome/host_left", host, guest));
     }
     let known = look.status != RunState::Unknown;
-    let runs = look.status.may_run() && known;
+    let asleep = should_run && look.status.is_suspended();
+    let runs = look.status.may_run() && known && !asleep;
     let starts = |task: &ObservedTask| task.guest == Some(guest) && task.kind == TaskKind::Start;
     match task_of(sight, host) {
         TaskState::Running | TaskState::Unknown => None,

@@ -127,6 +127,17 @@ impl Ledger {
                     record.happened(at, &host, GuestState::Runs);
                 }
             }
+            Entry::GuestInUse { guest, .. } => {
+                self.guest_mut(*guest).brought_up.iter_mut().for_each(|it| it.used = true);
+            }
+            Entry::GuestStartFailed { guest, host, .. } => {
+                let record = self.guest_mut(*guest);
+                let beside = match record.last.take().map(|last| last.what) {
+                    Some(GuestState::Stopped { beside, .. }) => beside,
+                    Some(GuestState::Runs | GuestState::Off) | None => Default::default(),
+                };
+                record.happened(at, host, GuestState::Stopped { how: StopCause::WithHost, beside });
+            }
             Entry::GuestLeftAlone { guest, .. } => {
                 let record = self.guest_mut(*guest);
                 if let Some(host) = record.last.as_ref().map(|last| last.host.clone()) {
@@ -250,6 +261,10 @@ impl Ledger {
                     let what = GuestState::Stopped { how: StopCause::WithHost, beside };
                     self.guest_mut(*guest).happened(at, &host, what);
                 }
+            }
+            Effect::BroughtUp(guest, brought) => self.guest_mut(guest).brought_up = brought,
+            Effect::LeftForTest(guest, host) => {
+                self.guest_mut(guest).left_for_test = host.map(|host| (host, at));
             }
             Effect::MigrationKilledGuest(host) => {
                 self.host_mut(&host).failed(at, AttemptKind::Arrival, None)

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use spot_model::{HostName, Vmid};
 
 use super::failure::AttemptKind;
+use super::guest::BroughtUp;
 use super::host::{OffRecord, Pause};
 use super::lease::Lease;
 
@@ -30,6 +31,9 @@ pub enum Effect {
     LinkSpeed(HostName, u64),
     /// These guests stopped with their host.
     WentDown(HostName, Timestamp, BTreeSet<Vmid>),
+    BroughtUp(Vmid, Option<BroughtUp>),
+    /// The host for whose test wake a guest was moved or stopped.
+    LeftForTest(Vmid, Option<HostName>),
     /// A VM did not survive its migration to this host.
     #[serde(rename = "deadly")]
     MigrationKilledGuest(HostName),

@@ -399,6 +399,18 @@ pub enum Entry {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         host: Option<HostName>,
     },
+    /// A guest that a person brought up was seen in use for the first time.
+    GuestInUse {
+        guest: Vmid,
+        /// Until when its use keeps it running at the longest.
+        until: Timestamp,
+    },
+    /// PVE could not start it at boot, because a storage was missing. It will be started.
+    GuestStartFailed {
+        guest: Vmid,
+        host: HostName,
+        why: String,
+    },
     /// It was shut down or died, and stays off until it is started manually.
     GuestLeftAlone {
         guest: Vmid,

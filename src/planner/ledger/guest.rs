@@ -45,6 +45,14 @@ pub struct Home {
     pub since: Option<Timestamp>,
 }
 
+/// That a person brought a guest up: by a start, a power button, a packet, a door or a command.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BroughtUp {
+    pub at: Timestamp,
+    /// It has been seen in use.
+    pub used: bool,
+}
+
 /// What is remembered of a guest.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -59,6 +67,12 @@ pub struct GuestRecord {
     pub last: Option<LastGuestEvent>,
     /// Its last start was by a person or another program.
     pub started_manually: bool,
+    /// Set if a person brought it up for its last run, without naming an end.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub brought_up: Option<BroughtUp>,
+    /// The host for whose test wake it was moved or stopped, and when.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub left_for_test: Option<(HostName, Timestamp)>,
     pub home: Option<Home>,
     /// Its last migration by `spot`, unless it has been moved since.
     pub placed: Option<LastMigration>,

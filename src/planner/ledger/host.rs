@@ -243,7 +243,7 @@ pub struct HostRecord {
     /// How long it was seen off.
     #[serde(rename = "rests")]
     pub off_times: OffTimes,
-    /// Whether it is on because `spot` woke it.
+    /// Whether no person is behind its start: `spot` woke it, or the returning mains did.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub woken: bool,
     /// The ways that its policy names, as far as they were tried.

@@ -33,6 +33,8 @@ impl Entry {
             | Entry::GuestSurvived { guest, .. }
             | Entry::GuestStartedLate { guest, .. }
             | Entry::GuestLeftPaused { guest, .. }
+            | Entry::GuestInUse { guest, .. }
+            | Entry::GuestStartFailed { guest, .. }
             | Entry::GuestMovedAway { guest, .. }
             | Entry::GuestStopped { guest, .. }
             | Entry::GuestRunning { guest, .. }
@@ -167,6 +169,12 @@ impl fmt::Display for Entry {
             Entry::GuestSurvived { guest, host } => entry!("guest_survived", guest, host),
             Entry::GuestStartedLate { guest, host, .. } => {
                 entry!("guest_started_late", guest, host)
+            }
+            Entry::GuestInUse { guest, until } => {
+                entry!("guest_in_use", guest, until = end(Some(*until)))
+            }
+            Entry::GuestStartFailed { guest, host, why } => {
+                entry!("guest_start_failed", guest, host, why)
             }
             Entry::GuestLeftPaused { guest, host } => entry!("guest_left_paused", guest, host),
             Entry::GuestMovedAway { guest, from, to } => {

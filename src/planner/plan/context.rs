@@ -15,6 +15,7 @@ use spot_model::{HostName, Question, Vmid};
 
 use super::state::{HostState, Transitions, is_outside};
 use crate::ledger::Entry;
+use crate::reasons::ways::PROOF_WITHIN;
 use crate::reasons::{
     AnnouncedEnd, Blocked, Blocker, DesiredState, Facts, Guest, GuestScope, May, QuorumHosts,
     Reason, ReasonSource, desires, timed,
@@ -318,7 +319,15 @@ impl<'a> PlanContext<'a> {
     /// Whether a reason of `host` brings `guest` there.
     pub fn takes(&self, host: &HostName, guest: Vmid) -> bool {
         let brings = self.desired_state(host).is_some_and(|case| case.brings(guest, self.now));
-        brings && self.open_to_guests(host)
+        (brings || self.returns_after_test(host, guest)) && self.open_to_guests(host)
+    }
+
+    /// Whether `guest` was moved or stopped for a test wake of `host`, which is over and stays on.
+    pub fn returns_after_test(&self, host: &HostName, guest: Vmid) -> bool {
+        let left = self.ledger.guest(guest).left_for_test.as_ref();
+        left.is_some_and(|(from, at)| from == host && self.now < *at + PROOF_WITHIN)
+            && !self.ledger.test_wakes.contains_key(host)
+            && self.lasts(host, Duration::ZERO)
     }
 
     /// Whether a host has a reason to be on and is being woken or not quite ready.

@@ -4,6 +4,7 @@ pub(super) mod drain;
 pub(super) mod pacing;
 pub(super) mod place;
 pub(super) mod preempt;
+mod resume;
 pub(super) mod start;
 pub(super) mod stopping;
 pub(super) mod timed;

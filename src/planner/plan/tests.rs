@@ -256,6 +256,7 @@ fn every_plan_is_valid_and_explains_every_omission() {
                 }
                 Request::Hibernate { host, .. }
                 | Request::ShutDownGuest { host, .. }
+                | Request::ResumeGuest { host, .. }
                 | Request::StartGuest { host, .. } => {
                     assert!(seen.members().contains(host), "{host} is off; {}", story());
                 }

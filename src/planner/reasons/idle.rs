@@ -5,7 +5,6 @@
 //! come from the observation that every turn makes anyway.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{about, coded, reason};
@@ -13,17 +12,12 @@ use spot_model::{Cpu, HostName, Tier};
 use spot_policy::Idle;
 
 use super::desired::{Activity, AnnouncedEnd};
-use super::facts::{Facts, Guest};
+use super::facts::Facts;
+use super::in_use::{COMES_UP, at_work, measured_from, reaches};
 use super::lease::{active, ended};
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::{self, paused};
 use crate::ledger::{Entry, Lease, PausedBy};
-
-/// A host that has just come up is busy with its own start.
-const COMES_UP: Duration = Duration::from_secs(300);
-/// A guest whose network cards and disks carry this much is in use, whatever its processors do: a
-/// backup, a copy, a film. An idle one writes its logs.
-const IN_USE_BYTES_PER_SECOND: u64 = 1_000_000;
 
 /// Whether `host` is in use, if its policy defines that.
 pub(super) fn work(
@@ -78,8 +72,11 @@ fn over_on(facts: &Facts<'_>, host: &HostName, before: Option<&AnnouncedEnd>) ->
         Some(Activity::Until(idle_since)) => Some(idle_since),
         None => None,
     };
-    // Use before the service started is unknown, so the idle time counts from then.
-    let since = idle_since.max(facts.ledger.started).max(Some(ready)).unwrap_or(ready);
+    // Time that is not measured is not idle: before the service started, and during a start.
+    let guests = facts.guests_on(host).filter(|guest| !guest.preemptible());
+    let started = guests.filter_map(|guest| measured_from(guest.record)).max();
+    let measured = started.max(facts.ledger.started).max(Some(ready + COMES_UP));
+    let since = idle_since.max(measured).unwrap_or(ready);
     let long = |from: Timestamp| from.max(since) + idle.lasts <= facts.now;
     let ends = |lease: &Lease| lease.origin.open() && long(lease.since);
     let leases: Vec<&Lease> = active(facts, host).collect();
@@ -102,17 +99,12 @@ fn rule(facts: &Facts<'_>, host: &HostName) -> Option<Idle> {
 /// Whether the host or one of its guests uses at least this share of its own processors, or a guest
 /// carries much data. An unknown load of the host counts as use.
 fn busy(facts: &Facts<'_>, host: &HostName, percent: u32) -> bool {
-    let uses =
-        |cpu: Cpu| cpu.used_millicores * 100 >= u64::from(cpu.cores) * 1000 * u64::from(percent);
     let own = facts.seen.hosts.get(host).and_then(|look| look.cpu);
     // Preemptible guests do not keep a host on.
     let batch = facts.preemptible_use(host, |_| true).1;
     let own =
         own.map(|cpu| Cpu { used_millicores: cpu.used_millicores.saturating_sub(batch), ..cpu });
-    let carries = |guest: Guest<'_>| {
-        let rate = guest.traffic.and_then(|traffic| traffic.bytes_per_second);
-        rate.is_some_and(|rate| rate >= IN_USE_BYTES_PER_SECOND)
-    };
     let mut guests = facts.guests_on(host).filter(|guest| !guest.preemptible());
-    own.is_none_or(uses) || guests.any(|guest| guest.cpu.is_some_and(uses) || carries(guest))
+    own.is_none_or(|cpu| reaches(cpu, percent))
+        || guests.any(|guest| at_work((guest.seen, guest.record), percent, facts.now))
 }

@@ -2,64 +2,182 @@
 //!
 //! Every obstacle is a predicate of its guest: `has a PCI device (hostpci0)`.
 
+use spot_messages::{cause, list};
 use spot_model::request::Migration;
-use spot_model::{GuestFacts, GuestKind, LocalVolume, VolumeKind};
+use spot_model::{GuestFacts, GuestKind, LocalVolume, Observation, VolumeKind};
 use spot_policy::LocalDisks;
 
 use super::blocked::{Blocked, May};
 use super::facts::Guest;
 use crate::blocked;
 
-/// How a guest can leave its host by its rule and its configuration, and whether its local disks
-/// are copied along.
+/// Storage types whose volumes PVE can copy between hosts.
+const COPIED: [&str; 5] = ["dir", "btrfs", "zfspool", "lvm", "lvmthin"];
+/// Of these, the types that also copy the snapshots of a container.
+const WITH_SNAPSHOTS: [&str; 2] = ["btrfs", "zfspool"];
+
+/// What keeps a guest in place. Each is named once, with the first device or volume that it is
+/// true of.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Obstacle {
+    Container,
+    Device,
+    Image,
+    Mount,
+    LinkedClone,
+    Disk,
+    Snapshots,
+    Storage,
+}
+
+impl Obstacle {
+    /// The key of a rule that lets the guest migrate in spite of it.
+    fn lifted_by(self) -> Option<&'static str> {
+        match self {
+            Obstacle::Container => Some("restart: true"),
+            Obstacle::Disk => Some("local_disks: move"),
+            Obstacle::Device
+            | Obstacle::Image
+            | Obstacle::Mount
+            | Obstacle::LinkedClone
+            | Obstacle::Snapshots
+            | Obstacle::Storage => None,
+        }
+    }
+}
+
+/// How a guest can leave its host by its rule and its configuration, and whether PVE must be told
+/// to copy its local disks along.
 pub fn migration_method(
+    seen: &Observation,
     guest: Guest<'_>,
     runs: bool,
     facts: &GuestFacts,
 ) -> May<(Migration, bool)> {
-    may_restart(guest, runs)?;
-    if let Some(device) = facts.devices.iter().find(|device| device.holds) {
-        return blocked!("obstacle/device", guest = guest.vmid, device = device.described())
-            .intrinsic();
+    let restart = may_restart(guest, runs).err().and_then(|not| not.blocked().cloned());
+    let device =
+        facts.devices.iter().find(|device| device.holds).map(|device| {
+            blocked!("obstacle/device", guest = guest.vmid, device = device.described())
+        });
+    let mut found = Vec::from_iter(restart.map(|it| (Obstacle::Container, it)));
+    found.extend(device.map(|it| (Obstacle::Device, it)));
+    for volume in &facts.local {
+        found.extend(kept_by_rule(guest, facts, volume));
+        found.extend(kept_by_pve(seen, guest, facts, volume));
     }
-    facts.local.iter().try_for_each(|one| may_take_along(guest, facts, one))?;
+    found.sort_by_key(|(obstacle, _)| *obstacle);
+    found.dedup_by_key(|(obstacle, _)| *obstacle);
+    if let Some(all) = together(guest, &found) {
+        return all.intrinsic();
+    }
     let how = match (runs, guest.kind) {
         (true, GuestKind::Vm) => Migration::Live,
         (true, GuestKind::Ct) => Migration::Restart,
         (false, GuestKind::Vm | GuestKind::Ct) => Migration::Offline,
     };
-    Ok((how, has_disks(facts)))
+    // PVE copies a cloud-init drive and the state of a TPM in every migration (`QemuMigrate.pm`).
+    let unasked =
+        |one: &LocalVolume| matches!(one.kind, VolumeKind::CloudInit | VolumeKind::TpmState);
+    Ok((how, !facts.local.iter().all(unasked)))
 }
 
-/// Whether local disks are copied along. A cloud-init drive does not count: PVE copies it in every
-/// migration (`QemuMigrate.pm`, "generated").
-pub fn has_disks(facts: &GuestFacts) -> bool {
-    facts.local.iter().any(|volume| volume.kind != VolumeKind::CloudInit)
+/// All obstacles in one sentence, with the one rule that removes them all.
+fn together(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> Option<Blocked> {
+    let ((_, first), more) = found.split_first()?;
+    if more.is_empty() {
+        return Some(first.clone());
+    }
+    let keys: Option<Vec<&str>> = found.iter().map(|(one, _)| one.lifted_by()).collect();
+    let (vmid, keys) = (guest.vmid, keys.unwrap_or_else(|| vec!["otherwise: shutdown"]));
+    let remedy = if guest.rule.is_some() {
+        cause!("remedy/rule_keys", keys = list(keys.iter().map(|key| format!("`{key}`"))), vmid)
+    } else {
+        let rule = format!("- {{ match: {{ vmid: [{vmid}] }}, {} }}", keys.join(", "));
+        cause!("remedy/rule_new", rule)
+    };
+    let more = list(more.iter().map(|(_, one)| &one.sentence));
+    let sentence = cause!("obstacle/also", first = first.sentence, more);
+    Some(Blocked { sentence, ..first.clone() }.remedy(remedy))
 }
 
-pub fn local_disks(guest: Guest<'_>) -> LocalDisks {
+/// Whether a guest may go only where PVE has replicated its disks.
+pub fn needs_replica(guest: Guest<'_>, facts: &GuestFacts) -> bool {
+    local_disks(guest) == LocalDisks::Replicated && !only_small(facts)
+}
+
+/// Whether a guest has no local volumes of its own but a few megabytes, which go along.
+fn only_small(facts: &GuestFacts) -> bool {
+    let foreign = |kind| matches!(kind, VolumeKind::Iso | VolumeKind::Mount);
+    facts.local.iter().all(|volume| volume.kind.is_small() || foreign(volume.kind))
+}
+
+fn local_disks(guest: Guest<'_>) -> LocalDisks {
     guest.rule.map_or(LocalDisks::Replicated, |rule| rule.local_disks)
 }
 
-fn may_take_along(its: Guest<'_>, facts: &GuestFacts, local: &LocalVolume) -> May {
-    let (guest, volume) = (its.vmid, &local.name);
-    let (disks, copied) = (local_disks(its), local.replicated && !facts.replicated_to.is_empty());
-    let stays = disks == LocalDisks::Stay || disks == LocalDisks::Replicated && !copied;
-    // For a running VM, PVE mirrors disks without their snapshots, unless replication has copied
-    // them already.
-    let snapshots = its.kind == GuestKind::Vm && facts.snapshots && !copied;
-    Blocked::intrinsic(match local.kind {
-        VolumeKind::Iso => blocked!("obstacle/iso", guest, volume),
-        VolumeKind::Mount => blocked!("obstacle/mount", guest, volume),
-        VolumeKind::CloudInit => return Ok(()),
-        _ if local.linked => blocked!("obstacle/linked_clone", guest, volume),
-        VolumeKind::Unused if stays => blocked!("obstacle/unused", guest, volume),
-        _ if disks == LocalDisks::Stay => blocked!("obstacle/disk_stays", guest, volume),
+fn is_replicated(facts: &GuestFacts, local: &LocalVolume) -> bool {
+    local.replicated && !facts.replicated_to.is_empty()
+}
+
+/// A volume that `local_disks:` does not let go along.
+fn kept_by_rule(
+    its: Guest<'_>,
+    facts: &GuestFacts,
+    local: &LocalVolume,
+) -> Option<(Obstacle, Blocked)> {
+    let (guest, volume, kind) = (its.vmid, &local.name, local.kind);
+    let stays = match local_disks(its) {
+        _ if matches!(kind, VolumeKind::Iso | VolumeKind::Mount) || local.linked => false,
+        LocalDisks::Stay => true,
+        LocalDisks::Replicated => {
+            kind != VolumeKind::CloudInit && !only_small(facts) && !is_replicated(facts, local)
+        }
+        LocalDisks::Move => false,
+    };
+    let blocked = if !stays {
+        return None;
+    } else if kind == VolumeKind::Unused {
+        blocked!("obstacle/unused", guest, volume)
+    } else if local_disks(its) == LocalDisks::Stay {
+        blocked!("obstacle/disk_stays", guest, volume)
+    } else if volume.contains('/') {
         // PVE replicates only ZFS, whose volumes are not files.
-        _ if stays && volume.contains('/') => blocked!("obstacle/disk_file", volume).guest(guest),
-        _ if stays => blocked!("obstacle/disk", guest, volume),
-        _ if snapshots => blocked!("obstacle/snapshots", guest, volume),
-        VolumeKind::Disk | VolumeKind::Unused => return Ok(()),
+        blocked!("obstacle/disk_file", volume).guest(guest)
+    } else {
+        blocked!("obstacle/disk", guest, volume)
+    };
+    Some((Obstacle::Disk, blocked))
+}
+
+/// A volume that PVE does not take along, whatever the rule says.
+fn kept_by_pve(
+    seen: &Observation,
+    its: Guest<'_>,
+    facts: &GuestFacts,
+    local: &LocalVolume,
+) -> Option<(Obstacle, Blocked)> {
+    let (guest, volume) = (its.vmid, &local.name);
+    let storage = seen.storages.iter().find(|it| Some(it.name.as_str()) == local.storage());
+    let kind = storage.and_then(|it| it.kind.as_deref());
+    let loses_snapshots = match its.kind {
+        // For a running VM, PVE mirrors disks without their snapshots, unless replication has
+        // copied them already.
+        GuestKind::Vm => !local.kind.is_small() && !is_replicated(facts, local),
+        // PVE notices this only after it has stopped the container (`PVE::LXC::Migrate`).
+        GuestKind::Ct => kind.is_some_and(|kind| !WITH_SNAPSHOTS.contains(&kind)),
+    };
+    Some(if local.kind == VolumeKind::Iso {
+        (Obstacle::Image, blocked!("obstacle/iso", guest, volume))
+    } else if local.kind == VolumeKind::Mount {
+        (Obstacle::Mount, blocked!("obstacle/mount", guest, volume))
+    } else if local.linked {
+        (Obstacle::LinkedClone, blocked!("obstacle/linked_clone", guest, volume))
+    } else if let Some(kind) = kind.filter(|kind| !COPIED.contains(kind)) {
+        (Obstacle::Storage, blocked!("obstacle/storage", guest, volume, kind))
+    } else if facts.snapshots && loses_snapshots {
+        (Obstacle::Snapshots, blocked!("obstacle/snapshots", guest, volume))
+    } else {
+        return None;
     })
 }
 
@@ -69,4 +187,59 @@ pub fn may_restart(guest: Guest<'_>, runs: bool) -> May {
         return blocked!("obstacle/no_restart", guest = guest.vmid).intrinsic();
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use jiff::Timestamp;
+    use spot_model::{Moment, ObservedGuest, RunState, Vmid};
+    use spot_policy::text::{PolicyFile, read};
+
+    use super::*;
+    use crate::ledger::Ledger;
+    use crate::reasons::Facts;
+
+    /// How guest 201 with these local volumes leaves under these rules, or what the owner is to do.
+    fn leaves(kind: GuestKind, volumes: &[VolumeKind], rules: &str) -> Result<bool, String> {
+        let now = Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO };
+        let text = format!("timezone: UTC\nhosts:\n  host1: {{ tier: low }}\n{rules}\n");
+        let policy = read(&[PolicyFile { name: "home.yaml".into(), text }]).policy.unwrap();
+        let (mut seen, ledger) = (Observation::blank(now), Ledger::default());
+        let look = ObservedGuest::plain(kind, "host1".into(), RunState::Running);
+        seen.guests.insert(Vmid(201), look);
+        let volume = |kind: &VolumeKind| LocalVolume {
+            name: "local-lvm:vm-201-disk-0".into(),
+            kind: *kind,
+            replicated: true,
+            linked: false,
+            bytes: None,
+        };
+        let config =
+            GuestFacts { local: volumes.iter().map(volume).collect(), ..GuestFacts::default() };
+        let guest = Facts::new(&policy, &seen, &ledger, now.civil).guest(Vmid(201)).unwrap();
+        let way = migration_method(&seen, guest, true, &config);
+        way.map(|(_, disks)| disks).map_err(|not| not.blocked().unwrap().remedy.to_string())
+    }
+
+    #[test]
+    fn the_rule_that_is_proposed_removes_every_obstacle() {
+        let remedy = leaves(GuestKind::Ct, &[VolumeKind::Disk], "").unwrap_err();
+        let rule = remedy.split('`').nth(3).unwrap();
+        let rules = format!("guests:\n  {rule}");
+        assert_eq!(leaves(GuestKind::Ct, &[VolumeKind::Disk], &rules), Ok(true), "{remedy}");
+        let bound = leaves(GuestKind::Ct, &[VolumeKind::Disk, VolumeKind::Mount], "").unwrap_err();
+        assert!(bound.contains("otherwise: shutdown") && !bound.contains("restart"), "{bound}");
+    }
+
+    #[test]
+    fn small_volumes_go_along_if_they_are_the_only_ones() {
+        use VolumeKind::{CloudInit, Disk, EfiVariables, TpmState};
+        assert_eq!(leaves(GuestKind::Vm, &[TpmState, CloudInit], ""), Ok(false));
+        assert_eq!(leaves(GuestKind::Vm, &[EfiVariables, TpmState], ""), Ok(true));
+        assert!(leaves(GuestKind::Vm, &[EfiVariables, Disk], "").is_err());
+        let stay = "guests: [{ match: { any: true }, local_disks: stay }]";
+        assert!(leaves(GuestKind::Vm, &[TpmState], stay).is_err());
+    }
 }

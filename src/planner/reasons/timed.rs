@@ -10,6 +10,7 @@ use spot_messages::reason;
 use spot_model::HostName;
 
 use super::facts::{Facts, Guest};
+use super::in_use::keeps_running;
 use super::lease::for_guest;
 use crate::ledger::LeaseOrigin;
 
@@ -75,7 +76,8 @@ fn closed(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     // It has just started, and it is not known yet by whom.
     let runs = guest.status.may_run() && facts.seen.is_member(&guest.host);
     let unknown = runs && guest.record.runs().is_none();
-    (!goes_on && !unknown && !asked(facts, guest)).then(|| reason!("timed/closed"))
+    (!goes_on && !unknown && !asked(facts, guest) && !keeps_running(facts, guest))
+        .then(|| reason!("timed/closed"))
 }
 
 /// Whether a lease for the guest stands: of a person, a magic packet or a door.

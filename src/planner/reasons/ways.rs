@@ -1,8 +1,14 @@
 //! The ways that can switch a host on, and which of them a test wake has yet to try.
 
+use std::time::Duration;
+
 use spot_model::{HostName, PACKET, PowerDeviceKind};
 
 use super::facts::Facts;
+
+/// The longest duration of a test wake, which takes a drain, a shutdown and a boot; after this it
+/// has failed.
+pub(crate) const PROOF_WITHIN: Duration = Duration::from_hours(3);
 
 /// The ways of its policy that can switch `host` on, in their order.
 pub fn usable<'a>(facts: &Facts<'a>, host: &HostName) -> Vec<&'a String> {

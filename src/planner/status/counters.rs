@@ -235,6 +235,7 @@ fn request_word(request: &Request) -> &'static str {
         Request::Hibernate { .. } => "hibernate",
         Request::ShutDownGuest { .. } => "shut_down_guest",
         Request::StartGuest { .. } => "start_guest",
+        Request::ResumeGuest { .. } => "resume_guest",
         Request::PowerOff { .. } => "power_off",
     }
 }

@@ -245,7 +245,7 @@ impl<'a> GuestEntry<'a> {
                 name: &guest.name,
                 template: guest.template.into(),
                 uptime: known.uptime,
-                cpu: if runs { guest.cpu } else { 0.0 },
+                cpu: if runs { guest.cpu_share() } else { 0.0 },
                 maxcpu: guest.cores,
                 mem: used,
                 maxmem: memory,

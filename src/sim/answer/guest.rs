@@ -367,11 +367,16 @@ fn precondition(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Ans
     let lines = asking.world.local_lines(guest);
     let further = lines.into_iter().map(|(key, volume, line)| {
         let image = u8::from(line.split(',').any(|option| option == "media=cdrom"));
-        json!({
+        let mut entry = json!({
             "cdrom": image, "drivename": key, "is_attached": u8::from(!key.starts_with("unused")),
-            "is_tpmstate": 0, "is_unused": u8::from(key.starts_with("unused")), "is_vmstate": 0,
+            "is_tpmstate": u8::from(key == "tpmstate0"), "is_vmstate": 0,
+            "is_unused": u8::from(key.starts_with("unused")),
             "replicate": u8::from(!line.contains("replicate=0")), "shared": 0, "volid": volume,
-        })
+        });
+        if let Some(snapshot) = guest.config.get("parent").filter(|_| image == 0) {
+            entry["referenced_in_snapshot"] = json!({ snapshot: 1 });
+        }
+        entry
     });
     let local_disks: Vec<Value> = local_disks.into_iter().chain(further).collect();
     let mut resources: Vec<String> =
@@ -460,6 +465,7 @@ fn migrate(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
         .filter(|disk| !asking.world.is_shared(&disk.storage))
         .map(|disk| disk.gib << 30)
         .sum();
+    let local = local + if asking.world.has_local_efi_disk(&guest) { 4 << 20 } else { 0 };
     let takes_disks = with_disks || !running || kind == GuestKind::Ct;
     // A replica needs only the changes of the last minutes.
     let local = if guest.replicated_to.contains(&to) { 1 } else { local };
@@ -538,7 +544,7 @@ fn shut_down(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer
     if kind == GuestKind::Ct && guest.run == GuestRunState::Stopped {
         return Err(failed(format!("CT {vmid} not running")));
     }
-    if guest.run == GuestRunState::Paused && !force {
+    if matches!(guest.run, GuestRunState::Paused | GuestRunState::Suspended) && !force {
         return Err(failed("VM is paused - cannot shutdown"));
     }
     if force {

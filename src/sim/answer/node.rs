@@ -641,7 +641,7 @@ impl World {
         let mut by_guests: BTreeMap<&HostName, (f64, u64)> = BTreeMap::new();
         for guest in self.guests.values().filter(|guest| guest.run != GuestRunState::Stopped) {
             let (cores, memory) = by_guests.entry(&guest.host).or_default();
-            *cores += guest.cpu * f64::from(guest.cores);
+            *cores += guest.cpu_share() * f64::from(guest.cores);
             *memory += ((guest.memory_mib << 20) as f64 * guest.memory) as u64;
         }
         let used = |host: &Host| {

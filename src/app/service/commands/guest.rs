@@ -104,6 +104,7 @@ impl CommandContext<'_> {
         let runs = match &guest.status {
             RunState::Running | RunState::Unknown => true,
             RunState::Stopped => false,
+            status if status.is_suspended() => true,
             RunState::Other(_) => return Err(odd_state(vmid, guest)),
         };
         // Whether a container may restart depends only on its rule, everything else on its
@@ -111,7 +112,7 @@ impl CommandContext<'_> {
         let unknown = GuestFacts::default();
         let record = self.ledger.guest(vmid);
         let guest = Guest { vmid, seen: guest, record, rule: Some(rule) };
-        match migration_method(guest, runs, guest.facts(self.seen).unwrap_or(&unknown)) {
+        match migration_method(self.seen, guest, runs, guest.facts(self.seen).unwrap_or(&unknown)) {
             Err(why) if runs || known => there(Some(why.to_string().into())),
             Err(Blocker::Intrinsic(why)) => Err(refused!(
                 "cannot_move",
@@ -136,6 +137,7 @@ impl CommandContext<'_> {
             return Err(refused!("drained", host, by = mark.by, guest = vmid));
         }
         match &guest.status {
+            status if status.is_suspended() => Ok(()),
             RunState::Other(_) if guest.host == *host && self.seen.is_member(host) => {
                 Err(odd_state(vmid, guest))
             }
@@ -153,8 +155,10 @@ fn odd_state(vmid: Vmid, guest: &ObservedGuest) -> CommandReply {
 
 /// What happens to the guest once its host is ready.
 fn describe(vmid: Vmid, guest: &ObservedGuest, runs: bool, goal: &TargetHost) -> Text {
+    let suspended = guest.status.is_suspended();
     let (guest, from, to) = (vmid, &guest.host, &goal.host);
-    let what = match (from == to, runs) {
+    let what = match (from == to, runs || suspended) {
+        (true, true) if suspended => reply!("guest/resumes", guest, to),
         (true, true) => reply!("guest/runs", guest, to),
         (true, false) => reply!("guest/starts", guest, to),
         (false, true) => reply!("guest/moves", guest, from, to),

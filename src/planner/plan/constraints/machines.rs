@@ -10,7 +10,7 @@ use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
 use crate::reasons::storage::{is_mounted, served, servers};
-use crate::reasons::{DesiredState, May, Urgency, blocked};
+use crate::reasons::{DesiredState, May, Urgency, blocked, outage};
 
 /// How old the configuration of a guest may be that could need a sleeping storage.
 const CONFIGURATION_FOR: Duration = Duration::from_secs(1800);
@@ -25,9 +25,12 @@ pub fn may_go_off(
     let Some(machine) = ctx.seen.machines.get(host) else { return Ok(()) };
     let watched = machine.lists_tasks || !settings.busy_while.is_empty();
     let record = ctx.ledger.host(host);
+    // The battery would cut it off, whoever uses it.
+    let on_battery = outage::of(ctx, host, None).is_some()
+        && outage::mains_fail(ctx.policy, ctx.ledger, ctx.seen, host);
     if !machine.stoppable {
         blocked!(MACHINES, "no_off", host).lasting()
-    } else if !watched && !record.woken && !case.commanded_off(record) {
+    } else if !watched && !record.woken && !on_battery && !case.commanded_off(record) {
         blocked!(MACHINES, "unwatched", host).lasting()
     } else {
         Ok(())

@@ -13,37 +13,40 @@ use spot_model::{
     Answer, GuestFacts, GuestKind, HaMoveBack, HaStatus, HostName, Observation, Question,
     REPORTED_WITHIN, RunState, StampedAnswer, Vmid,
 };
-use spot_policy::{LocalDisks, Qnetd, Serves};
+use spot_policy::{Qnetd, Serves};
 
 use super::processor;
 use super::rules::{asked_since, may_try_again, waits};
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
-use crate::reasons::obstacle::{has_disks, local_disks, may_restart, migration_method};
+use crate::reasons::obstacle::{may_restart, migration_method, needs_replica};
 use crate::reasons::{Blocked, Blocker, Guest, May, blocked};
 
 /// A guest's configuration is valid for planning up to this age. (PVE checks again.)
 const FACTS_AGE: Duration = Duration::from_secs(300);
 /// From this age on it is read again, so that a plan never has to wait for an expired answer.
 const FACTS_RENEWED: Duration = Duration::from_secs(200);
-/// Storage types whose volumes PVE can copy between hosts.
-const COPIED: [&str; 5] = ["dir", "btrfs", "zfspool", "lvm", "lvmthin"];
-/// Of these, the types that also copy the snapshots of a container.
-const WITH_SNAPSHOTS: [&str; 2] = ["btrfs", "zfspool"];
+/// The configuration of a container that stays anyway is read this often, for its other obstacles.
+const FACTS_RARELY: Duration = Duration::from_hours(3);
 
 /// How a guest can leave its host, given its configuration and its rule, and whether its local
 /// disks are copied along.
 pub fn migratable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<(Migration, bool)> {
     let runs = guest.status.may_run();
-    // These obstacles do not depend on the guest's configuration, so they are checked before it is
-    // read.
     if runs && guest.kind == GuestKind::Ct {
         device_allows_stop(ctx, guest.vmid, None)?;
     }
-    may_restart(guest, runs)?;
+    // A container that may not restart stays whatever its configuration says, so nothing waits
+    // for that.
+    if may_restart(guest, runs).is_err() {
+        if guest.lock.is_none() && ctx.seen.is_member(&guest.host) {
+            ctx.ask_every(Question::Guest(guest.vmid), FACTS_RARELY);
+        }
+        let unknown = GuestFacts::default();
+        return migration_method(ctx.seen, guest, runs, guest.facts(ctx.seen).unwrap_or(&unknown));
+    }
     let facts = facts(ctx, guest).ok_or(Blocker::AwaitingData)?;
-    let way = migration_method(guest, runs, facts)?;
-    copied(ctx.seen, guest, facts).map(|()| way)
+    migration_method(ctx.seen, guest, runs, facts)
 }
 
 /// No guest stops that may serve the QDevice while the remaining hosts need its votes. `leaving`:
@@ -67,24 +70,6 @@ pub fn device_allows_stop(ctx: &PlanContext<'_>, guest: Vmid, leaving: Option<&H
     }
 }
 
-/// Whether PVE can copy every local volume of a guest. It copies those of a container with
-/// snapshots only from ZFS and Btrfs, and notices that only after it has stopped the container
-/// (`PVE::LXC::Migrate`).
-fn copied(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts) -> May {
-    let snapshots = guest.kind == GuestKind::Ct && facts.snapshots;
-    for volume in &facts.local {
-        let storage = seen.storages.iter().find(|it| Some(it.name.as_str()) == volume.storage());
-        let Some(kind) = storage.and_then(|it| it.kind.as_deref()) else { continue };
-        let (guest, volume) = (guest.vmid, &volume.name);
-        if !COPIED.contains(&kind) {
-            return blocked!("obstacle/storage", guest, volume, kind).intrinsic();
-        } else if snapshots && !WITH_SNAPSHOTS.contains(&kind) {
-            return blocked!("obstacle/snapshots", guest, volume).intrinsic();
-        }
-    }
-    Ok(())
-}
-
 /// Whether a guest may go to `target`, judged by its configuration and the storages there. (A
 /// target that is off is never tried: PVE accepts that migration and fails it later.)
 fn fits_there(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts, target: &HostName) -> May {
@@ -94,10 +79,7 @@ fn fits_there(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts, target: 
     if facts.allowed.as_ref().is_some_and(|allowed| !allowed.contains(target)) {
         return Err(Blocker::lasting(cause!("pve_refuses", target)));
     }
-    if has_disks(facts)
-        && local_disks(guest) == LocalDisks::Replicated
-        && !facts.replicated_to.contains(target)
-    {
+    if needs_replica(guest, facts) && !facts.replicated_to.contains(target) {
         return Err(Blocker::lasting(cause!("not_replicated", target)));
     }
     // PVE's precondition call ignores a container's storages, and whether a storage is active.

@@ -1,6 +1,6 @@
 //! PCI cards, which only one running guest can have.
 
-use spot_model::{GuestFacts, HostName, Question, RunState, Vmid};
+use spot_model::{GuestFacts, HostName, Question, Vmid};
 
 use super::inhibit::inhibitors;
 use super::shutdown::{finishes, may_shut_down};
@@ -30,7 +30,7 @@ pub fn gives_way(ctx: &PlanContext<'_>, holder: Guest<'_>, guest: Guest<'_>) -> 
     let unused = |settings| inhibitors(ctx, host, settings, false).is_empty();
     let anyway = || {
         ctx.reasons(host).iter().any(|one| one.guests == GuestScope::Only(guest.vmid))
-            && holder.status == RunState::Running
+            && holder.status.can_shut_down()
             && left_over(ctx, holder)
             && may_shut_down(ctx, holder).is_ok()
             && ctx.policy.host(host).is_some_and(unused)

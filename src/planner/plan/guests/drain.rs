@@ -8,7 +8,7 @@ use spot_model::request::{Move, Request};
 use spot_model::{HostName, Vmid};
 
 use super::pacing::migration;
-use super::stopping::{shutdown, startup_order, stopping_turn, unresponsive};
+use super::stopping::{hibernation, shutdown, startup_order, stopping_turn, unresponsive};
 use crate::plan::constraints::affinity::kept_together;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::Reservations;
@@ -116,9 +116,7 @@ fn next(ctx: &PlanContext<'_>, host: &HostName, fates: &[GuestEvacuation<'_>]) -
                 requests.push(migration(ctx, *guest, to, (*how, *local_disks)));
                 continue;
             }
-            Ok(Departure::Hibernate) => {
-                Request::Hibernate { guest: guest.vmid, host: host.clone() }
-            }
+            Ok(Departure::Hibernate) => hibernation(*guest),
             Ok(Departure::ShutDown) => shutdown(ctx, *guest),
             Ok(_) | Err(_) => continue,
         };

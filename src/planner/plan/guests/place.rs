@@ -13,6 +13,7 @@ use spot_model::{GuestKind, HostName, RunState, Vmid};
 
 use super::pacing::migrate;
 use super::preempt;
+use super::resume::resume;
 use super::start::{self, PendingStart};
 use crate::ledger::StopCause;
 use crate::plan::constraints::affinity::{along, partners_may_go};
@@ -50,6 +51,10 @@ pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput 
         }
         let runs = guest.status == RunState::Running;
         if ctx.left_alone(&guest.host) || runs && ctx.leaving(&guest.host) {
+            continue;
+        }
+        if guest.status.is_suspended() {
+            part.add(resume(ctx, guest));
             continue;
         }
         let preference = match relieving.get(&vmid) {
@@ -152,7 +157,8 @@ fn unsettles(
     to: &HostName,
 ) -> bool {
     let mut brings = ctx.reasons(to).iter().filter(|reason| reason.brings(guest.vmid));
-    let helps = brings.all(|reason| matches!(reason.source, ReasonSource::Pressure { .. }));
+    let helps = brings.all(|reason| matches!(reason.source, ReasonSource::Pressure { .. }))
+        && !ctx.returns_after_test(to, guest.vmid);
     // A guest does not return if that would fill the host and so wake a helper host.
     let fills = || {
         let limited = ctx.is_low(to) && ctx.policy.limits(to).next().is_some();

@@ -15,13 +15,13 @@ use spot_model::{HostName, Question, REPORTED_WITHIN, RunState, TaskKind, Vmid};
 
 use super::pacing::migrate;
 use super::stopping::startup_order;
-use crate::ledger::{AttemptKind, GuestState, StopCause};
+use crate::ledger::{AttemptKind, GuestState, HALF_AN_HOUR, Lease, LeaseOrigin, StopCause};
 use crate::plan::constraints::affinity::along;
 use crate::plan::constraints::pci_cards;
 use crate::plan::constraints::rules::{backoff, unlocked, waits};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
-use crate::reasons::{Blocked, Blocker, Guest, GuestScope, May, timed};
+use crate::reasons::{Blocked, Blocker, Guest, GuestScope, May, lease, timed};
 
 /// A host that has been up for this long without a `startall` task will not run one.
 const STARTALL_BEGINS_WITHIN: Duration = Duration::from_secs(900);
@@ -32,6 +32,9 @@ const STARTALL_AGAIN: Duration = Duration::from_secs(2);
 /// How many guests with the same order number are started at once on one host, as in PVE's own bulk
 /// calls.
 const STARTS_AT_ONCE: usize = 4;
+/// After the power button a hibernated guest waits for this long: the owner may only be changing a
+/// disk, and a shutdown of the host would lose what the guest had saved.
+const HIBERNATED_WAITS: Duration = Duration::from_mins(20);
 
 /// A stopped guest that should run.
 pub struct PendingStart<'a> {
@@ -79,11 +82,32 @@ pub fn wanted<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStar
     });
     // If the host stays on, the guests that were stopped there are started again.
     let starts = case.wanted() && case.brings_guests()
-        || (!ctx.leaving(host) || moved_in_vain) && stopped_here;
+        || (!ctx.leaving(host) || moved_in_vain) && stopped_here
+        || ctx.returns_after_test(host, guest.vmid)
+        || is_back(ctx, host, how);
     let open = ctx.open_to_guests(host);
     let fetch_to = elsewhere(ctx, guest);
     let starts = (starts || fetch_to.is_some()) && open;
     starts.then_some(PendingStart { guest, asked: false, fetch_to })
+}
+
+/// Whether `host` stays on for more than half an hour because a person switched it on or uses its
+/// door. That moves no guest there, but those that `spot` stopped on it run again.
+fn is_back(ctx: &PlanContext<'_>, host: &HostName, how: Option<StopCause>) -> bool {
+    let lasts = |lease: &Lease| {
+        let whole = lease.origin.is_manual() || lease.origin == LeaseOrigin::Door;
+        let long = lease::end(ctx, lease).is_none_or(|end| end > ctx.now + HALF_AN_HOUR);
+        whole && lease.guest.is_none() && long
+    };
+    let leases: Vec<&Lease> = lease::effective(ctx, host).filter(|one| lasts(one)).collect();
+    if leases.is_empty() || ctx.ledger.test_wakes.contains_key(host) {
+        return false;
+    }
+    let record = ctx.ledger.host(host);
+    let fragile =
+        how == Some(StopCause::Hibernated) && leases.iter().all(|one| one.origin.is_manual());
+    let on_since = record.booted.max(record.came_up).filter(|_| fragile);
+    on_since.is_none_or(|since| !ctx.waits_until(since + HIBERNATED_WAITS))
 }
 
 /// A guest that did not start on the host `spot` moved it to goes back, or to the next host it

@@ -51,14 +51,26 @@ pub fn startup_order(ctx: &PlanContext<'_>, vmid: Vmid) -> u32 {
     ctx.seen.guest_facts(vmid).and_then(|facts| facts.startup_order).unwrap_or(u32::MAX)
 }
 
-/// The request to shut a guest down.
+/// The next request to hibernate a VM.
+pub fn hibernation(guest: Guest<'_>) -> Request {
+    let host = guest.host.clone();
+    resume_first(guest).unwrap_or(Request::Hibernate { guest: guest.vmid, host })
+}
+
+/// PVE refuses to shut down a VM that has suspended itself, so that is resumed first.
+fn resume_first(guest: Guest<'_>) -> Option<Request> {
+    let resume = || Request::ResumeGuest { guest: guest.vmid, host: guest.host.clone() };
+    guest.status.is_suspended().then(resume)
+}
+
+/// The next request to shut a guest down.
 pub fn shutdown(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Request {
-    Request::ShutDownGuest {
+    resume_first(guest).unwrap_or_else(|| Request::ShutDownGuest {
         guest: guest.vmid,
         kind: guest.kind,
         host: guest.host.clone(),
         timeout_seconds: shutdown_seconds(ctx, guest.vmid),
-    }
+    })
 }
 
 /// How long a guest may take to shut down, by its own `startup: down=`.

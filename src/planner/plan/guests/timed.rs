@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use spot_model::Vmid;
 use spot_model::request::Move;
-use spot_model::{RunState, Vmid};
 
 use super::stopping::{shutdown, startup_order};
 use crate::plan::constraints::migratable::{facts, unread};
@@ -16,7 +16,7 @@ pub fn stop(ctx: &PlanContext<'_>) -> (StageOutput, BTreeSet<Vmid>) {
     timed::edges(ctx).for_each(|at| _ = ctx.waits_until(at));
     let mut part = StageOutput::default();
     let mut going: Vec<(Guest<'_>, String)> = Vec::new();
-    for guest in ctx.guests().filter(|guest| guest.status == RunState::Running) {
+    for guest in ctx.guests().filter(|guest| guest.status.can_shut_down()) {
         let Some(why) = timed::down(ctx, guest) else { continue };
         if !ctx.state(&guest.host).serves() || ctx.left_alone(&guest.host) {
             continue;

@@ -440,7 +440,7 @@ fn apply_otherwise(
     let (vmid, Some(rule)) = (guest.vmid, guest.rule) else { return closed.lasting() };
     if rule.otherwise.interrupts() {
         // PVE cannot shut down a paused guest, and a hibernated one would run after its resume.
-        if matches!(guest.status, RunState::Other(_)) {
+        if matches!(guest.status, RunState::Other(_)) && !guest.status.is_suspended() {
             return in_state(guest).lasting();
         }
         let allowed = device_allows_stop(ctx, vmid, Some(&guest.host));

@@ -226,6 +226,7 @@ guests:
             said("game", vm, "host3", false, &pci),
             said("pinned", vm, "host2", false, &plain),
             said("none", ct, "host2", false, &plain),
+            said("none", ct, "host2", false, &disk),
             said("none", vm, "host2", false, &plain),
             said("desktop", vm, "host1", false, &pci),
             said("none", vm, "host1", false, &pci),
@@ -249,6 +250,8 @@ vm 201 has no other host by its rule: it will be hibernated, not migrated
 vm 201 has a PCI device (hostpci0): it keeps host3 on while it runs
 vm 201 is pinned: it keeps host2 on while it runs
 ct 201 is a container, and its rule does not allow a restart: it keeps host2 on while it runs
+ct 201 is a container, and its rule does not allow a restart; it also has a local disk without \
+replication (local-zfs:vm-201-disk-0): it keeps host2 on while it runs
 it moves
 vm 201 has a PCI device (hostpci0): it stays on host1
 it moves

@@ -86,7 +86,9 @@ impl TurnSnapshot<'_> {
                 let slowest = self.ledger.host(host).shutdowns.iter().max().copied();
                 slowest.map_or(STOP_TAKES * 2, Duration::from_secs)
             }
-            Request::StartGuest { .. } | Request::Wake { .. } => return None,
+            Request::StartGuest { .. } | Request::ResumeGuest { .. } | Request::Wake { .. } => {
+                return None;
+            }
         };
         asked.checked_add(takes).ok()
     }

@@ -1,0 +1,44 @@
+//! Resumes a VM that has suspended itself when a magic packet, a door or a command asks for it.
+//!
+//! A lease from before it fell asleep does not wake it: its user may have sent it to sleep.
+
+use std::time::Duration;
+
+use spot_messages::cause;
+use spot_model::request::{Move, Request};
+
+use crate::ledger::{Lease, LeaseOrigin};
+use crate::plan::constraints::rules::{backoff, unlocked};
+use crate::plan::context::{PlanContext, StageOutput};
+use crate::reasons::{Guest, for_guest, outage};
+
+/// A VM is seen suspended at most this long after it fell asleep.
+const SEEN_WITHIN: Duration = Duration::from_secs(60);
+
+pub fn resume(ctx: &PlanContext<'_>, guest: Guest<'_>) -> StageOutput {
+    let (vmid, host) = (guest.vmid, &guest.host);
+    if !asked(ctx, guest) || ctx.leaving(host) {
+        return StageOutput::default();
+    }
+    if let Err(not) = backoff(ctx, vmid, host).and_then(|()| unlocked(guest, guest.busy_lock())) {
+        return StageOutput::objections([&not]);
+    }
+    let request = Request::ResumeGuest { guest: vmid, host: host.clone() };
+    StageOutput::moving(Move::Place(vmid, host.clone()), cause!("step/resumes"), vec![request])
+}
+
+/// Whether it was asked for since it fell asleep, and not started or resumed for that already.
+fn asked(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let asleep = ctx.seen.activity.suspended.get(&guest.vmid).copied().unwrap_or(ctx.now);
+    let woke = guest.record.runs().map(|last| last.at);
+    let request = |lease: &Lease| {
+        if lease.origin == LeaseOrigin::Door {
+            ctx.seen.doors.get(&lease.by)?.asked
+        } else {
+            lease.origin.asked().then_some(lease.since)
+        }
+    };
+    let leases = for_guest(ctx, guest.vmid);
+    let leases = leases.filter(|lease| outage::suspension(ctx, &guest.host, lease).is_none());
+    leases.filter_map(request).any(|at| at + SEEN_WITHIN >= asleep && Some(at) > woke)
+}
