@@ -486,8 +486,11 @@ fn what_happens(
             return html! { p.note.bad { (phrase!(PAGE, "unforeseen")) } };
         }
     };
-    let its = |hold: &&BlockView| {
-        hold.host.as_ref().is_none_or(|at| host.is_none_or(|host| *at == host.name))
+    let its = |hold: &&BlockView| match (&hold.host, host) {
+        (None, _) => true,
+        (Some(at), Some(host)) => *at == host.name,
+        // The service chooses the host of a guest, so what the start adds is shown.
+        (Some(_), None) => !sheet.status().holds.contains(hold),
     };
     let holds: Vec<&BlockView> = plan.holds.iter().filter(its).collect();
     // Blocked actions are listed below with their remedies.

@@ -4,11 +4,12 @@ use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use maud::{Markup, html};
-use spot_messages::text;
+use spot_messages::{Text, text};
 use spot_model::{HostName, Tier};
 use spot_planner::ledger::Wants;
 use spot_planner::status::{BlockView, ClusterHistory, HostView, Usage, WindowView, plain};
 
+use super::buttons::HostAction;
 use super::card::{framed, is_hint, reason};
 use super::page::{PageContext, encoded, refusal};
 use super::{Web, actions, history, login, overview, timeline, under_way};
@@ -84,14 +85,21 @@ fn details(sheet: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> M
     };
     let open = sheet.status().undertakings.iter().filter(|one| one.host == host.name);
     let open: Vec<_> = open.take(OPEN).collect();
+    // A remedy that is only the main button again is left out. For a frozen host no other has an
+    // effect.
+    let main = HostAction::primary(sheet.status(), host);
+    let adds = |remedy: &Text| {
+        let mut offers = remedy.pieces().into_iter().filter_map(|(_, offer)| offer);
+        let repeats = offers.next().is_some_and(|offer| Some(HostAction::from(offer.verb)) == main);
+        !remedy.is_empty() && !host.frozen && (!repeats || offers.next().is_some())
+    };
     html! {
         @if wrong.is_empty() && let Some(fault) = sheet.fault(host) { p.fault { (sheet.words(&fault)) } }
         (listed(&wrong))
         div.why {
             @for one in &host.reasons {
                 p { (reason(sheet, one)) }
-                // Only the end of its freeze changes anything for a frozen host.
-                @if !one.remedy.is_empty() && !host.frozen { p.small { "→ " (sheet.text(&one.remedy)) } }
+                @if adds(&one.remedy) { p.small { "→ " (sheet.text(&one.remedy)) } }
             }
         }
         (actions::commands(sheet, host))
