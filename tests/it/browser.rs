@@ -311,7 +311,9 @@ fn host(name: &str) -> String {
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
 fn a_button_wakes_a_host_blocks_are_shown_and_a_restart_is_survived() {
-    play(async |home, browser| {
+    browsed(async |browser| {
+        // The boot must outlast the loading of two pages, also on a busy machine.
+        let home = &mut Home::of(&WORLD.replace("boot_seconds: 30", "boot_seconds: 300"), POLICY);
         let host3 = host("host3");
         browser.goto(&home.url("/")).await;
         let resting = format!("document.querySelector(\"{host3}\").dataset.state === 'resting'");
