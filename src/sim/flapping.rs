@@ -21,6 +21,8 @@ const TOGETHER: Duration = Duration::from_secs(3600);
 const AT_ONCE: Duration = Duration::from_secs(60);
 /// The same failure within this time is no new reason.
 const SAME_FAILURE: Duration = Duration::from_secs(600);
+/// A migration that has failed may be tried again after this time.
+const RETRIED_AFTER: Duration = Duration::from_secs(30);
 
 /// What a token requested for a guest.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,6 +50,8 @@ pub(crate) struct Flapping {
     told: BTreeSet<Vmid>,
     /// When each kind of task last failed for a guest.
     failures: BTreeMap<(String, Option<Vmid>), Timestamp>,
+    /// From when each guest's failed migration may be tried again.
+    retries: BTreeMap<Vmid, Timestamp>,
     /// A caller reports what the simulated cluster cannot see.
     pub informed: bool,
 }
@@ -59,12 +63,18 @@ impl Flapping {
         self.told.clear();
     }
 
-    /// A task of this kind has failed. A failed start interrupts nobody, so it may be repeated.
+    /// A task of this kind has failed. A failed start interrupts nobody, so it may be repeated. So
+    /// may a VM's migration, after a pause.
     pub fn failed(&mut self, now: Timestamp, kind: String, guest: Option<Vmid>) {
         if kind.ends_with("start")
             && let Some(acts) = guest.and_then(|guest| self.acts.get_mut(&guest))
         {
             acts.retain(|(_, act)| *act != GuestAction::Start);
+        }
+        if kind == "qmigrate"
+            && let Some(guest) = guest
+        {
+            self.retries.insert(guest, now + RETRIED_AFTER);
         }
         let last = self.failures.insert((kind, guest), now);
         if last.is_none_or(|last| last + SAME_FAILURE < now) {
@@ -77,6 +87,10 @@ impl Flapping {
         let span = if self.informed { TOGETHER } else { AT_ONCE };
         let acts = self.acts.entry(guest).or_default();
         acts.retain(|(at, _)| *at + span > now);
+        let retried = self.retries.remove(&guest).is_some_and(|from| from <= now);
+        if retried && matches!(act, GuestAction::Move { .. }) {
+            acts.pop_if(|(_, last)| *last == act);
+        }
         let before = acts.iter().rfind(|(_, one)| *one == act).map(|(at, _)| *at);
         acts.push((now, act.clone()));
         let (before, again) = (before?.strftime("%H:%M:%S"), now.strftime("%H:%M:%S"));
