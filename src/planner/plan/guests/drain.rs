@@ -94,7 +94,12 @@ fn next(ctx: &PlanContext<'_>, host: &HostName, fates: &[GuestEvacuation<'_>]) -
     // before it has arrived.)
     let leaving = moves_away(ctx, host)
         || fates.iter().any(|(_, departure)| {
-            matches!(departure, Ok(Departure::Migrate { .. } | Departure::WithPartner))
+            matches!(
+                departure,
+                Ok(Departure::Migrate { .. }
+                    | Departure::Unassigned { .. }
+                    | Departure::WithPartner)
+            )
         });
     // Guests stop in PVE's reverse start order, so that none loses a guest it depends on.
     let turn = stopping_turn(ctx, fates);
@@ -104,9 +109,8 @@ fn next(ctx: &PlanContext<'_>, host: &HostName, fates: &[GuestEvacuation<'_>]) -
         None => turn.is_none_or(|turn| startup_order(ctx, vmid) >= turn),
     };
     let mut stops = if leaving { STOPS_AT_ONCE } else { stopping.count() };
-    // A guest between its windows goes first: while the others arrive, their memory counts twice,
-    // and it would be left behind for lack of room.
-
+    // A guest between its windows goes first: it moves in seconds, and after the others it would
+    // have to wait until their memory no longer counts twice.
     let first = fates
         .iter()
         .any(|(one, how)| one.awaits_window() && matches!(how, Ok(Departure::Migrate { .. })));

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use spot_messages::{cause, reason};
+use spot_messages::{BlockCode, cause, reason};
 use spot_model::request::{Migration, Move, Request};
 use spot_model::{GuestKind, HostName, RunState, Vmid};
 
@@ -15,7 +15,7 @@ use super::pacing::migrate;
 use super::preempt;
 use super::resume::resume;
 use super::start::{self, PendingStart};
-use crate::ledger::StopCause;
+use crate::ledger::{AttemptKind, StopCause};
 use crate::plan::constraints::affinity::{along, partners_may_go};
 use crate::plan::constraints::inhibit::backed_up;
 use crate::plan::constraints::load::Margin;
@@ -23,7 +23,8 @@ use crate::plan::constraints::migratable::{may_arrive, may_ever_go, may_go, migr
 use crate::plan::constraints::rules::{asked_since, backoff, may_try_again, waits};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{
-    Candidate, Placement, Reservations, first_cause, fit, has_room, place_all,
+    Candidate, Placement, Reservations, first_cause, fit, has_room, is_reported, place_all,
+    room_in_doubt,
 };
 use crate::plan::placement::relief;
 use crate::reasons::{Blocked, Blocker, Guest, May, ReasonSource, blocked};
@@ -77,9 +78,18 @@ pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput 
                     && has_room(ctx, promised, guest, host)
                     && !(died && deadly)
             };
+            // A guest that was asked for starts on the host of its lease, which would fetch it back
+            // from any other.
+            let preference = preference.filter(|_| !one.asked);
             let better = preference.into_iter().flat_map(|preference| preference.better);
-            let better = better.into_iter().find(|(host, _)| takes(host));
-            match better.map(|(host, _)| host).or(one.fetch_to.clone()) {
+            let target = better.map(|(host, _)| host).find(takes).or(one.fetch_to.clone());
+            let next = target.as_ref().unwrap_or(&guest.host);
+            if let Some(host) = awaited(ctx, &one, next).find(|host| takes(host)) {
+                let purpose = Move::Place(vmid, host.clone());
+                part.add(StageOutput::moving(purpose, prefers(guest, host), vec![]));
+                continue;
+            }
+            match target {
                 Some(host) => part.add(start::fetch(ctx, promised, &one, &host)),
                 None => starts.entry(&guest.seen.host).or_default().push(one),
             }
@@ -93,6 +103,24 @@ pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput 
     part.add(fill(ctx, promised, preferences));
     part.add(preempt::start(ctx, promised, spare));
     part
+}
+
+/// The hosts that a guest with windows of its own prefers to `next`, and that are being woken. It
+/// waits for them, because a container that has started elsewhere may have to stay there all day.
+/// It does not wait for a host whose last wake has failed.
+fn awaited<'a>(
+    ctx: &PlanContext<'_>,
+    one: &PendingStart<'a>,
+    next: &HostName,
+) -> impl Iterator<Item = &'a HostName> {
+    let guest = one.guest;
+    let waits = guest.has_schedule() && !one.asked && !guest.pinned();
+    let better = guest.preferred_hosts().iter().take_while(move |host| waits && *host != next);
+    better.filter(move |host| {
+        let brings = ctx.desired_state(host).is_some_and(|case| case.brings(guest.vmid, ctx.now));
+        let failed = ctx.ledger.host(host).failure(AttemptKind::Wake).is_some();
+        brings && !failed && ctx.is_coming_up(host)
+    })
 }
 
 /// A guest that prefers another host.
@@ -250,7 +278,10 @@ fn report_unplaced(
     let (vmid, target) = (preference.guest.vmid, preference.better[0].0.clone());
     let unknown = match migratable(ctx, preference.guest) {
         Err(Blocker::AwaitingData) => true,
-        Ok(_) => ctx.unmeasured(&target),
+        Ok(_) => {
+            let told = is_reported(ctx, vmid, &BlockCode::GuestWaits);
+            ctx.unmeasured(&target) || !told && room_in_doubt(ctx, preference.guest, &target)
+        }
         Err(_) => false,
     };
     if unknown {

@@ -1,7 +1,7 @@
 //! Wakes ahead of a window: how early a wake begins so that all guests are there when the window
 //! opens.
 //!
-//! The lead is learned: the slowest of the latest boots, plus the transfer time of the guests at
+//! The lead is learned: the slowest of the latest boots with a margin, plus the transfer time of the guests at
 //! the measured speed of their links, plus the delay of the last estimates. A host whose boot was
 //! never measured is woken five minutes ahead. The estimate is fixed once the
 //! first packet is sent: as guests arrive fewer are left to move, and a shrinking lead would cancel
@@ -27,6 +27,8 @@ use crate::reasons::{Facts, Guest, ReasonSource};
 
 /// How early a host is woken whose boot was never measured.
 const FIRST_BOOT: Duration = Duration::from_secs(300);
+/// A measured boot time gets this margin, because no two boots take equally long.
+const BOOT_VARIES: Duration = Duration::from_secs(15);
 /// Windows that open later than this are ignored for now.
 const LOOKS_AHEAD: Duration = Duration::from_secs(12 * 3600);
 /// A wake begins at most this long before its window.
@@ -110,7 +112,7 @@ fn storage_boots_in(facts: &Facts<'_>, host: &HostName) -> Duration {
 
 /// The expected boot time of a host.
 fn boots_in(record: &HostRecord, settings: &Host) -> Duration {
-    let known = record.boot_seconds().map(Duration::from_secs);
+    let known = record.boot_seconds().map(|seconds| Duration::from_secs(seconds) + BOOT_VARIES);
     known.unwrap_or(FIRST_BOOT).min(settings.boot_within)
 }
 

@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use spot_messages::cause;
+use spot_messages::{BlockCode, cause};
 use spot_model::request::Request;
 use spot_model::{HostName, Memory, RunState, Vmid};
 use spot_policy::{LocalDisks, MemoryReserve};
@@ -112,6 +112,23 @@ pub fn arriving(ctx: &PlanContext<'_>) -> bool {
     let mut placed = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
     ctx.ledger.requested().any(Request::migrates)
         || placed.any(|placed| ctx.waits_until(placed.at + SHOWN_WITHIN))
+}
+
+/// Whether `host` may have room for `guest` although its figures show none, because they may count
+/// a guest that is arriving there in addition to what was promised to it.
+pub fn room_in_doubt(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> bool {
+    let unpromised = room(ctx, &Reservations::default(), host, (true, !guest.preemptible()));
+    let fits = |room: HostCapacity| ctx.memory(guest).is_some_and(|needs| needs <= room.free_bytes);
+    let mut coming = ctx.ledger.requested().filter_map(Request::guest_and_destination);
+    let mut placed = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
+    unpromised.is_ok_and(fits)
+        && (coming.any(|(_, to)| to == host)
+            || placed.any(|it| it.to == *host && ctx.waits_until(it.at + SHOWN_WITHIN)))
+}
+
+/// Whether a block of this kind stands for `guest`. A doubt about the room does not lift it.
+pub fn is_reported(ctx: &PlanContext<'_>, guest: Vmid, code: &BlockCode) -> bool {
+    ctx.ledger.blocked.keys().any(|key| key.guest == Some(guest) && key.code == *code)
 }
 
 /// Bytes of a guest's local disks, by storage, that migrate with it to any of `hosts`, as far as

@@ -5,12 +5,14 @@ use std::fmt::Display;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{Text, cause, text};
+use spot_messages::{BlockCode, Text, cause, text};
 use spot_model::request::Migration;
 use spot_model::{GuestKind, HostName, Question, RunState, Vmid};
 use spot_policy::Otherwise;
 
-use super::capacity::{Candidate, Placement, Reservations, arriving, place_all};
+use super::capacity::{
+    Candidate, Placement, Reservations, arriving, is_reported, place_all, room_in_doubt,
+};
 use crate::ledger::{AttemptKind, Failure, StopCause};
 use crate::plan::constraints::affinity::{beside, follows, kept_together};
 use crate::plan::constraints::load::Margin;
@@ -36,7 +38,8 @@ pub enum Departure {
         how: Migration,
         local_disks: bool,
     },
-    /// It can migrate to one of these hosts; the choice is made for all guests together.
+    /// It can migrate to one of these hosts; the choice is made for all guests together. It stays
+    /// unassigned while it has no room by figures that may count an arriving guest twice.
     Unassigned {
         how: Migration,
         local_disks: bool,
@@ -137,7 +140,11 @@ pub fn departures<'a>(
     let mut departures: Vec<_> = guests.map(|guest| (guest, departure(ctx, guest))).collect();
     settle(ctx, promised, &mut departures, ctx.drained(host));
     departures.retain(|(guest, departure)| {
-        let moves = matches!(departure, Ok(Departure::Migrate { .. }) | Err(Blocker::AwaitingData));
+        let moves = matches!(
+            departure,
+            Ok(Departure::Migrate { .. } | Departure::Unassigned { .. })
+                | Err(Blocker::AwaitingData)
+        );
         moves || guest.status.may_run() || stuck_after_move(*guest)
     });
     departures
@@ -229,6 +236,17 @@ fn settle(
     let places = places(ctx, promised, candidates, each);
     for (index, place) in unassigned.into_iter().zip(places) {
         let (guest, departure) = &mut departures[index];
+        let no_room = match &place {
+            Ok(Placement::Away) => true,
+            Err(Some(_)) => each && !is_reported(ctx, guest.vmid, &BlockCode::GuestStays),
+            Ok(Placement::At(_) | Placement::Stays) | Err(None) => false,
+        };
+        if let Ok(Departure::Unassigned { hosts, .. }) = departure
+            && no_room
+            && hosts.iter().any(|(host, _)| room_in_doubt(ctx, *guest, host))
+        {
+            continue;
+        }
         let Ok(Departure::Unassigned { how, local_disks, if_unplaced, .. }) =
             std::mem::replace(departure, Err(Blocker::AwaitingData))
         else {
