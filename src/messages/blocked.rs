@@ -235,6 +235,16 @@ pub const ROWS: &[Row] = &[
         "the lease continues afterwards, unless it has expired by then",
     ),
     (
+        "lease_suspended/hours",
+        "{host} misses the cheapest hours of policy {policy} while {condition}",
+        "they are not made up for; afterwards [spot up {host}] lets it work",
+    ),
+    (
+        "off_on_battery/waits",
+        "{host} is not woken by its schedule while its UPS reports an outage",
+        "wait, or [spot up {host}]",
+    ),
+    (
         "off_on_battery",
         "{host} was shut down on battery, and stays off until the outage is over",
         "[spot up {host}]",
@@ -291,6 +301,31 @@ pub const ROWS: &[Row] = &[
         "backup_missed",
         "{host} is off when backup job {job} runs ({at}), so PVE does not back up guests {guests}",
         "write a policy: `{ name: backups-{host}, hosts: [{host}], for_backups: { storage: {storage} } }`",
+    ),
+    (
+        "backup_missed/paused",
+        "backup job {job} ({time}) needs {host}, which is to stay off then",
+        "[spot release {host}] lets it be woken for the backup",
+    ),
+    (
+        "backup_missed/rested",
+        "backup job {job} ({time}) needs {host}, which stays off while {condition}",
+        "[spot up {host}] wakes it anyway",
+    ),
+    (
+        "backup_missed/frozen",
+        "backup job {job} ({time}) needs {host}, which is frozen and off",
+        "[spot unfreeze {host}]",
+    ),
+    (
+        "backup_missed/drained",
+        "backup job {job} ({time}) needs {host}, which is drained and off",
+        "[spot undrain {host}]",
+    ),
+    (
+        "backup_missed/past",
+        "backup job {job} failed or left guests out, because {host} was off ({time})",
+        "[spot up {host}], then in PVE: Datacenter → Backup → Run now",
     ),
     (
         "backup_missed/disabled",

@@ -120,6 +120,11 @@ impl Backups {
         watched && self.slots.iter().any(fits)
     }
 
+    /// When the runs of a job were or are due, the earliest first.
+    pub fn due_times(&self, job: &str) -> impl Iterator<Item = Timestamp> {
+        self.slots.iter().filter(move |slot| slot.job == job).map(|slot| slot.at)
+    }
+
     /// Jobs that are due and that PVE's scheduler may not have begun yet.
     pub fn awaited(&self, now: Timestamp) -> impl Iterator<Item = (&BackupJob, Timestamp)> {
         let due = self

@@ -1,17 +1,19 @@
 //! The cheapest hours of each window, by a signal's list of prices.
 //!
 //! They are chosen as soon as the list covers them, and anew when cheaper ones appear. The choice
-//! is journaled: hours that have begun never move, whatever a later list or a restart brings.
+//! is journaled: hours that have begun never move, whatever a later list or a restart brings. They
+//! do not begin in the quiet hours of a host, which could not be woken for them.
 
 use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::{HostName, Hours, Period};
-use spot_policy::Rule;
 use spot_policy::calendar::Opening;
+use spot_policy::{Rule, stretches};
 
 use super::blocked::Blocked;
 use super::facts::Facts;
+use super::outage;
 use crate::blocked;
 use crate::ledger::Entry;
 
@@ -44,6 +46,28 @@ pub fn unpriced(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
     facts.policy.rules().iter().filter_map(unpriced).collect()
 }
 
+/// Policies of `host` whose hours pass while an outage keeps it off.
+pub fn lost(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
+    let lost = |rule: &Rule| {
+        let its = rule.cheapest.is_some() && rule.hosts.contains(host);
+        let condition = its.then(|| outage::of(facts, host, None))??.condition;
+        let hours = rule.open_at(facts.now).0.filter(|_| !facts.seen.is_member(host))?;
+        let lost = blocked!("lease_suspended/hours", host, policy = rule.name, condition);
+        Some(lost.until(hours.closes))
+    };
+    facts.policy.rules().iter().filter_map(lost).collect()
+}
+
+/// The quiet hours of the hosts of `rule` in this time.
+fn quiet_hours(facts: &Facts<'_>, rule: &Rule, from: Timestamp, end: Timestamp) -> Vec<Opening> {
+    let hosts = rule.hosts.iter().filter_map(|host| facts.policy.host(host));
+    hosts.flat_map(|host| stretches::between(&host.quiet, from, end)).collect()
+}
+
+fn is_quiet(quiet: &[Opening], at: Timestamp) -> bool {
+    quiet.iter().any(|one| one.opens <= at && one.closes.is_none_or(|closes| at < closes))
+}
+
 fn windows(facts: &Facts<'_>, rule: &Rule) -> impl Iterator<Item = Opening> + use<> {
     let (open, next) = rule.window_at(facts.now);
     open.into_iter().chain(next)
@@ -65,13 +89,17 @@ fn choose(facts: &Facts<'_>, rule: &Rule, window: Opening) -> Option<Hours> {
         price: price.map(|price| ((price * 1e4).round() / 1e4).to_string()),
     };
     let earliest = window.opens.max(facts.now);
-    let Some((from, price)) = cheapest(&signal.list, earliest, window.closes?, needs) else {
+    let closes = window.closes?;
+    let quiet = quiet_hours(facts, rule, window.opens, closes);
+    let Some((from, price)) = cheapest(&signal.list, earliest, closes, needs, &quiet) else {
         // A list of prices may still arrive, so hours without prices are chosen only shortly before
         // the window opens.
         let matters = stands.is_none() && window.opens <= facts.now + TOLD_BEFORE;
-        return matters.then(|| hours(window.opens, None));
+        let starts = quiet.iter().filter_map(|one| one.closes).chain([window.opens]);
+        let first = starts.filter(|from| *from + needs <= closes && !is_quiet(&quiet, *from)).min();
+        return matters.then(|| hours(first.unwrap_or(window.opens), None));
     };
-    let priced = stands.filter(|hours| hours.price.is_some());
+    let priced = stands.filter(|hours| hours.price.is_some() && !is_quiet(&quiet, hours.from));
     // After a restart the list may no longer cover what was chosen.
     let as_good =
         |hours: &Hours| mean(&signal.list, hours.from, needs).is_none_or(|it| it <= price + EQUAL);
@@ -79,18 +107,20 @@ fn choose(facts: &Facts<'_>, rule: &Rule, window: Opening) -> Option<Hours> {
 }
 
 /// The beginning and the mean price of the cheapest piece of this length; among equals the first.
-/// Such a piece begins or ends at an edge of the list or of the window.
+/// Such a piece begins or ends at an edge of the list or of the window, or when `quiet` hours end.
 fn cheapest(
     list: &[Period],
     earliest: Timestamp,
     closes: Timestamp,
     needs: Duration,
+    quiet: &[Opening],
 ) -> Option<(Timestamp, f64)> {
     let edges =
         list.iter().flat_map(|period| [period.from, period.until]).chain([earliest, closes]);
     let mut starts: Vec<Timestamp> =
         edges.flat_map(|edge| [Some(edge), edge.checked_sub(needs).ok()]).flatten().collect();
-    starts.retain(|from| earliest <= *from && *from + needs <= closes);
+    starts.extend(quiet.iter().filter_map(|one| one.closes));
+    starts.retain(|from| earliest <= *from && *from + needs <= closes && !is_quiet(quiet, *from));
     starts.sort_unstable();
     starts.dedup();
     let priced = starts.into_iter().filter_map(|from| Some((from, mean(list, from, needs)?)));
@@ -134,7 +164,7 @@ mod tests {
             let sum = |from: &usize| by_minute[*from..from + length].iter().sum::<f64>() as i64;
             let first = (opens..=closes - length).min_by_key(sum).unwrap();
             let minutes = Duration::from_mins(length as u64);
-            let found = cheapest(&list, at(opens as u64), at(closes as u64), minutes).unwrap();
+            let found = cheapest(&list, at(opens as u64), at(closes as u64), minutes, &[]).unwrap();
             assert_eq!(found.0, at(first as u64), "{length} min in {opens}..{closes} of {list:?}");
         }
     }
@@ -144,7 +174,7 @@ mod tests {
         let period = |from, until, value| Period { from: at(from), until: at(until), value };
         let list = [period(0, 30, 1.0), period(60, 120, 5.0)];
         let hour = Duration::from_hours(1);
-        assert_eq!(cheapest(&list, at(0), at(240), hour), Some((at(60), 5.0)));
-        assert_eq!(cheapest(&list, at(0), at(100), hour), None);
+        assert_eq!(cheapest(&list, at(0), at(240), hour, &[]), Some((at(60), 5.0)));
+        assert_eq!(cheapest(&list, at(0), at(100), hour, &[]), None);
     }
 }

@@ -16,7 +16,7 @@ use spot_policy::{Condition, Rule};
 
 use super::blocked::Blocked;
 use super::facts::Facts;
-use super::outage::on_battery;
+use super::outage::{mains_fail, on_battery};
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::kept_off;
 use crate::blocked;
@@ -55,6 +55,14 @@ pub(super) fn schedule_pause(facts: &Facts<'_>, host: &HostName) -> Option<(&'st
     } else {
         coded!(REASONS, "rested/was", signal, reading, ago, policy)
     })
+}
+
+/// Whether the UPS of `host` reports an outage now, even one that does not count yet. The delay of
+/// a `rest_when` spares hosts that run, and is no time to boot another.
+pub(super) fn reports_outage(facts: &Facts<'_>, host: &HostName) -> bool {
+    let mut signals = facts.policy.rest_conditions(host).map(|(_, rest)| &rest.is.signal);
+    let read = |name| facts.seen.signals.get(name).is_some_and(|signal| signal.fault.is_none());
+    signals.any(read) && mains_fail(facts.policy, facts.ledger, facts.seen, host)
 }
 
 /// The value because of which a condition counts, how long ago that was read or ended, and whether

@@ -92,7 +92,9 @@ fn need(
     let wanted = reasons.iter().map(|reason| reason.since).min();
     let wanted = wanted.filter(|_| on || wake_blocks::may_wake(facts, host, reasons).is_ok());
     let left = record.since.filter(|_| !record.member && record.came_up.is_some());
-    let unmounts = left.is_some_and(|left| facts.now < left + UNMOUNTS_WITHIN);
+    // That keeps a server on, but wakes none.
+    let serves = facts.seen.is_member(server) || facts.ledger.host(server).member;
+    let unmounts = serves && left.is_some_and(|left| facts.now < left + UNMOUNTS_WITHIN);
     let came = record.came_up.filter(|_| record.off.is_none()).or(record.since);
     let since: Timestamp =
         if on { came.or(wanted)? } else { wanted.or(record.came_up.filter(|_| unmounts))? };

@@ -4,7 +4,7 @@ use spot_model::HostName;
 
 use super::facts::Facts;
 use super::reason::{Reason, Urgency};
-use super::{May, blocked, outage};
+use super::{May, blocked, outage, signal};
 
 pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> May {
     let asked_after = |at| reasons.iter().any(|one| one.commanded() && one.since > at);
@@ -16,6 +16,9 @@ pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> May {
         return blocked!("off_on_battery", host).temporary();
     }
     let by_schedule = |reason: &Reason| reason.source.urgency() <= Urgency::Scheduled;
+    if reasons.iter().all(by_schedule) && signal::reports_outage(facts, host) {
+        return blocked!("off_on_battery/waits", host).temporary();
+    }
     let quiet = facts.policy.quiet_now(host, facts.now);
     let quiet = quiet.filter(|_| reasons.iter().all(by_schedule));
     quiet.map_or(Ok(()), |quiet| blocked!("quiet", host).until(quiet.closes).temporary())

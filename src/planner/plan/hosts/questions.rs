@@ -1,10 +1,10 @@
 //! Questions asked regardless of the plan: votes, PVE's backup jobs, the progress of hosts that are
-//! coming up.
+//! coming up, and the reports that a drain will begin with.
 
 use std::time::Duration;
 
 use spot_model::{Answer, BackupJob, DeviceLink, HostName, Question};
-use spot_policy::Host;
+use spot_policy::{EvidencePolicy, Host};
 
 use crate::detect::READY_TWICE_APART;
 use crate::ledger::Presence;
@@ -12,7 +12,7 @@ use crate::plan::constraints::rights;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::reports::missed_backups::missed;
 use crate::plan::state::is_outside;
-use crate::reasons::{Blocked, GuestScope, blocked, knock};
+use crate::reasons::{Blocked, GuestScope, blocked, cheapest, knock};
 
 /// How often a quorum report is read again if it shows no active QDevice, or nothing: each runs
 /// dozens of commands on the host that writes it.
@@ -38,11 +38,16 @@ const BACKUPS_SELDOM: Duration = Duration::from_secs(6 * 3600);
 const SCHEDULED_WITHIN: Duration = Duration::from_secs(60);
 /// … and sooner after a failure to read them.
 const BACKUPS_AFTER_A_GAP: Duration = Duration::from_secs(120);
+/// While a host that is woken for backups is off, a new job is noticed within this time.
+const NEW_JOB_WITHIN: Duration = Duration::from_secs(120);
+/// The reports that a drain begins with are asked for this long before it: they take up to 11 s.
+const REPORTS_AHEAD: Duration = Duration::from_secs(20);
 
 pub fn ask(ctx: &PlanContext<'_>) -> StageOutput {
     votes(ctx);
     readiness(ctx);
     outside(ctx);
+    before_a_drain(ctx);
     crate::plan::constraints::machines::ask(ctx);
     knock::unread(ctx).into_iter().for_each(|guest| ctx.ask_facts(guest));
     let unknown =
@@ -51,6 +56,7 @@ pub fn ask(ctx: &PlanContext<'_>) -> StageOutput {
     super::ways::measure(ctx);
     blocked.extend(super::ways::unknown_ways(ctx.policy, ctx.seen).into_iter().map(|(_, it)| it));
     blocked.extend(knock::unknown(ctx).map(unknown));
+    blocked.extend(ctx.policy.hosts().keys().flat_map(|host| cheapest::lost(ctx, host)));
     StageOutput { blocked, ..StageOutput::default() }.and(backups(ctx))
 }
 
@@ -82,6 +88,25 @@ fn votes(ctx: &PlanContext<'_>) {
     let back = connected && again && ctx.seen.age(&link) < ctx.seen.age(&report);
     if !device_known && (!lately || back) {
         ctx.ask(report);
+    }
+}
+
+/// The safety check wants the members' reports before the first guest leaves a host. They are read
+/// shortly before the host's last reason ends, so that its drain does not wait for them.
+fn before_a_drain(ctx: &PlanContext<'_>) {
+    for (host, case) in &ctx.desired {
+        let Some(from) = case.until().and_then(|end| end.checked_sub(REPORTS_AHEAD).ok()) else {
+            continue;
+        };
+        if !ctx.open_to_guests(host) || ctx.runs_no_guest(host) || ctx.waits_until(from) {
+            continue;
+        }
+        let all = ctx.policy.quorum().evidence == EvidencePolicy::Runtime;
+        for member in ctx.seen.members().into_iter().filter(|member| all || member == host) {
+            ctx.ask_every(Question::Evidence(member), REPORTS_AHEAD);
+        }
+        // A question is sent with the next look.
+        ctx.waits_until(from + Duration::from_secs(1));
     }
 }
 
@@ -166,9 +191,14 @@ fn backups(ctx: &PlanContext<'_>) -> StageOutput {
         None if by_policy => BACKUPS_AFTER_A_GAP,
         None => BACKUPS_AGAIN,
     };
-    if ctx.seen.age(&Question::BackupJobs).is_none_or(|age| age >= again) {
-        ctx.ask(Question::BackupJobs);
-        ctx.ask(Question::Storages);
+    // Jobs are also read for other reasons, so the age of either answer counts.
+    let both = [Question::BackupJobs, Question::Storages];
+    if both.iter().any(|question| ctx.seen.age(question).is_none_or(|age| age >= again)) {
+        both.into_iter().for_each(|question| ctx.ask(question));
+    }
+    let sleeps = |host| ctx.seen.is_absent(host) && ctx.policy.backups(host).next().is_some();
+    if ctx.policy.hosts().keys().any(sleeps) {
+        ctx.ask_every(Question::BackupJobs, NEW_JOB_WITHIN);
     }
     let gap = ctx.seen.gap(&Question::BackupJobs);
     let told = gap.into_iter().flat_map(|gap| {

@@ -1,10 +1,12 @@
 //! Backups that will be missed: guests whose host is off when their job runs, and jobs that PVE
-//! cannot run or reports nothing about.
+//! cannot run or reports nothing about. A host that its policy would wake for a job is reported if
+//! something keeps it off, and afterwards until it is on again.
 //!
 //! Each host that is on backs up its own guests; PVE silently skips the guests of all others. A
 //! guest that migrates before its host sleeps is backed up on its new host.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::{BackupJob, HostName, RunState, StorageConfig, Tier};
@@ -12,7 +14,14 @@ use spot_policy::{BusyWhen, Policy, Serves};
 
 use super::forecast::for_guest;
 use crate::plan::context::PlanContext;
-use crate::reasons::{Blocked, Guest, blocked};
+use crate::reasons::{Blocked, Guest, blocked, paused};
+
+/// PVE's scheduler has begun a job this long after it was due.
+const BEGINS_WITHIN: Duration = Duration::from_mins(1);
+/// Nobody knows how long a signal will keep a host off, so only a job this near is reported.
+const SIGNAL_LASTS: Duration = Duration::from_hours(1);
+/// A run that was missed is reported for this long at most.
+const TOLD_FOR: Duration = Duration::from_hours(24);
 
 /// Everything that the jobs will miss in their next run. `storages` are those that the API token
 /// may see.
@@ -33,12 +42,73 @@ pub fn missed(
             continue;
         };
         missed.extend(seen.machines.keys().filter_map(|host| server_asleep(policy, host, job, at)));
+        for host in policy.hosts().keys() {
+            missed.extend(was_off(ctx, host, job));
+            missed.extend(held_off(ctx, host, job, at));
+        }
         if job.repeats {
             continue;
         }
         missed.extend(policy.hosts().keys().filter_map(|host| asleep(ctx, host, job, at)));
     }
     missed
+}
+
+/// Whether the policy has `host` on for the run of a job at this time, and the job needs it: for its
+/// storage, or for guests that lie there.
+fn relies_on(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob, at: Timestamp) -> bool {
+    let settings = ctx.policy.host(host).filter(|settings| settings.tier != Tier::Low);
+    let (Some(settings), Some(storage)) = (settings, &job.storage) else { return false };
+    let waits = ctx.policy.backups(host).any(|(_, wanted)| wanted.storage == *storage);
+    let served = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Backups };
+    let here = !job.repeats && job.node.as_ref().is_none_or(|node| node == host);
+    let needed = |guest: Guest<'_>| {
+        let serves = guest.rule.is_some_and(|rule| rule.serves.as_ref() == Some(storage));
+        (serves || here && job.whose.includes(guest.vmid, guest.pool.as_deref()))
+            && stays(ctx, guest)
+    };
+    (waits || ctx.policy.opening(host, at, &[]).is_some())
+        && (waits && ctx.seen.is_machine(host)
+            || settings.serves.contains(&served)
+            || ctx.guests_on(host).any(needed))
+}
+
+/// A run that will miss `host`, because a person or a signal keeps it off.
+fn held_off(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+) -> Option<Blocked> {
+    let record = ctx.ledger.host(host);
+    let lasts = |until: Option<Timestamp>| until.is_none_or(|until| at < until);
+    let booked = record.bookings.iter().any(|one| one.since <= at && lasts(one.until));
+    let on = booked || ctx.reasons(host).iter().any(|one| one.until.is_some_and(|end| at < end));
+    let (id, time) = (&job.id, format!("{at:.0}"));
+    let blocked = if !record.member && record.frozen().is_some() {
+        blocked!("backup_missed/frozen", host, job = id, time)
+    } else if !record.member && record.drained().is_some() {
+        blocked!("backup_missed/drained", host, job = id, time)
+    } else if on || record.frozen().is_some() {
+        return None;
+    } else if paused(ctx, host).is_some_and(|pause| lasts(pause.until)) {
+        blocked!("backup_missed/paused", host, job = id, time)
+    } else {
+        let near = at <= ctx.now + SIGNAL_LASTS && !ctx.wanted(host);
+        let (_, condition, _) = ctx.pausing_signal(host).filter(|_| near)?;
+        blocked!("backup_missed/rested", host, job = id, time, condition)
+    };
+    (ctx.now < at + BEGINS_WITHIN && relies_on(ctx, host, job, at)).then_some(blocked)
+}
+
+/// The last run of a job, if `host` has been off since before it.
+fn was_off(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> Option<Blocked> {
+    let record = ctx.ledger.host(host);
+    let left = record.since.filter(|_| !record.member)?;
+    let past = ctx.ledger.backups.due_times(&job.id).filter(|at| *at + BEGINS_WITHIN <= ctx.now);
+    let at = past.last().filter(|at| left < *at && ctx.now < *at + TOLD_FOR)?;
+    let time = format!("{at:.0}");
+    relies_on(ctx, host, job, at).then(|| blocked!("backup_missed/past", host, job = job.id, time))
 }
 
 /// A job that fails because the machine with its storage is off at that time.
