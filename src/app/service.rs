@@ -231,9 +231,10 @@ impl<S: Backend> Service<S> {
     }
 
     /// Runs one turn. It never fails: problems are part of the published picture.
-    pub async fn turn(&mut self, inbox: Inbox) -> TurnReport {
+    pub async fn turn(&mut self, mut inbox: Inbox) -> TurnReport {
         let began = self.backend.now();
         self.restore_due_sockets().await;
+        let previews = self.take_previews(&mut inbox);
         let taken = self.process_inbox(inbox);
         let questions: Vec<Question> = self.questions.iter().cloned().collect();
         let mut seen = self.backend.observe(&questions).await;
@@ -265,6 +266,7 @@ impl<S: Backend> Service<S> {
             }
         };
         self.await_sockets(&seen, &mut concluded);
+        self.answer_previews(previews, &seen);
         self.tally.record_turn(self.backend.now().since(began));
         self.publish(seen, concluded)
     }

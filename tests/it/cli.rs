@@ -864,6 +864,37 @@ fn in_a_dry_run_a_command_needs_a_confirmation() {
 }
 
 #[test]
+fn in_an_outage_a_script_wakes_a_host_with_a_warning() {
+    use std::io::{BufRead, BufReader, Write};
+    let ups = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
+    let signals = format!(
+        "signals: {{ mains: {{ url: 'http://{}/' }} }}\n",
+        ups.local_addr().expect("bound")
+    );
+    std::thread::spawn(move || {
+        for mut asker in ups.incoming().flatten() {
+            BufReader::new(&asker).lines().map_while(Result::ok).find(String::is_empty);
+            let _gone = asker.write_all(
+                b"HTTP/1.1 200 OK\r\nContent-Length: 7\r\nConnection: close\r\n\r\nbattery",
+            );
+        }
+    });
+    let rules = "  - { name: ups, hosts: [host3], rest_when: mains = battery }
+  - { name: strict, hosts: [host2], rest_when: { is: mains = battery, over_leases: true } }
+";
+    let home = Home::of(WORLD, &format!("{POLICY}{rules}"));
+    home.configure(|config| format!("{config}{signals}"));
+    let _service = home.service();
+    let rests = |_| home.spot(&["why", "host3", "--json"]).1.contains("\"rested\"");
+    assert!((0..1_000).any(rests), "the outage begins to count");
+
+    let (code, out, err) = home.spot(&["up", "host3", "--for", "10m"]);
+    assert!(code == 0 && out.contains("host3 will use the battery"), "{code}: {out}{err}");
+    let (code, out, err) = home.spot(&["up", "host2"]);
+    assert!(code == 1 && err.contains("over_leases"), "{code}: {out}{err}");
+}
+
+#[test]
 fn up_and_down_work_without_the_service() {
     let home = Home::new();
     // This service uses the real clock; the cluster still runs forty times as fast.

@@ -4,6 +4,7 @@ mod api;
 mod browser;
 mod calendar;
 mod cli;
+mod commands;
 mod completions;
 mod config;
 mod deploy;

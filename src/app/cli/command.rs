@@ -114,7 +114,7 @@ pub struct Submitted {
 
 /// Sends a command with `put`. A user at a terminal must first confirm it if it interrupts a guest,
 /// if others have leases, or if `spot` only makes a dry run. `yes` is a confirmation given in
-/// advance. Without a terminal the leases of others stay.
+/// advance. Without a terminal the leases of others stay, and an outage only earns a warning.
 pub async fn confirm_and_submit(
     ask: Command,
     yes: bool,
@@ -173,6 +173,15 @@ pub async fn confirm_and_submit(
     {
         let others_stand = matches!(ask, Command::Down { .. });
         return Ok(Submitted { reply: asked, other_leases_remain: others_stand });
+    }
+    // `up` needs a confirmation only in a dry run and in an outage, which its reply then names.
+    if !terminal
+        && matches!(ask, Command::Up { .. })
+        && let CommandReply::Preview { plan, .. } =
+            put(Command::Preview { of: Box::new(ask.clone()) }, false).await?
+        && plan.mode == ModeCode::Act
+    {
+        return Ok(whole(put(ask, true).await?));
     }
     if confirm(&sentence).await? { Ok(whole(put(ask, true).await?)) } else { Ok(unconfirmed()) }
 }

@@ -27,6 +27,7 @@ use jiff::Timestamp;
 use progress::host_id;
 pub(super) use progress::{ProgressTracker, TurnSnapshot};
 use spot_messages::{Text, reason, reply};
+use spot_model::request::Request;
 use spot_model::{Here, HostName, Mode, Moment, Observation, Question, Tier, Vmid};
 use spot_planner::ledger::{Entry, HALF_AN_HOUR, Lease, LeaseOrigin, Ledger};
 use spot_planner::reasons::{Facts, active};
@@ -260,9 +261,33 @@ impl CommandContext<'_> {
         Some(Facts::new(self.policy?, self.seen, self.ledger, self.now.civil))
     }
 
-    /// The leases of a host that are in force.
+    /// The leases of a host that are in force, or arrive with a guest.
     fn active_leases(&self, name: &HostName) -> Vec<Lease> {
-        self.facts().map_or_else(Vec::new, |facts| active(&facts, name).cloned().collect())
+        let Some(facts) = self.facts() else { return Vec::new() };
+        let arriving = self.arriving_leases(name).map(|(_, lease)| lease);
+        let arriving = arriving.filter(|lease| lease.until.is_none_or(|end| facts.now < end));
+        active(&facts, name).chain(arriving).cloned().collect()
+    }
+
+    /// The leases of manually started guests that are migrating to `name`, each with the host that
+    /// holds it until the guest has arrived.
+    fn arriving_leases(&self, name: &HostName) -> impl Iterator<Item = (&HostName, &Lease)> {
+        let coming = self.ledger.requested().filter_map(move |request| {
+            let Request::Migrate { guest, from, to, .. } = request else { return None };
+            (to == name).then_some((*guest, from))
+        });
+        coming.flat_map(move |(guest, from)| {
+            let its =
+                move |one: &&Lease| one.origin == LeaseOrigin::Start && one.guest == Some(guest);
+            self.ledger.host(from).leases.iter().filter(its).map(move |lease| (from, lease))
+        })
+    }
+
+    /// The entry by which the user `by` ends a lease of `name`.
+    fn end_lease(&self, name: &HostName, lease: &Lease, by: &str) -> Entry {
+        let arriving = self.arriving_leases(name).find(|(_, one)| *one == lease);
+        let other = Some(by.to_owned()).filter(|by| *by != lease.by);
+        lease.ended(arriving.map_or(name, |(from, _)| from), reason!("over/by", by), other)
     }
 
     /// The leases of users other than `by`, and the text that names them; with `starts`, also those
@@ -298,8 +323,10 @@ impl CommandContext<'_> {
         }
         let ends_others = asker.confirmed && !leave_others;
         let spared = |lease: &Lease| !ends_others && others.contains(lease);
-        let leases = self.ledger.host(name).leases.iter().filter(|lease| !spared(lease));
-        granted.entries.extend(leases.map(|lease| ended(name, lease, by)));
+        let arriving = self.arriving_leases(name).map(|(_, lease)| lease);
+        let leases = self.ledger.host(name).leases.iter().chain(arriving);
+        let leases = leases.filter(|lease| !spared(lease));
+        granted.entries.extend(leases.map(|lease| self.end_lease(name, lease, by)));
         let taken = self.active_leases(name).into_iter().filter(|lease| !spared(lease));
         granted.downs = self.undo_record(name, taken.collect());
         let backups = self.ledger.backups.runs(self.now.civil);
@@ -356,7 +383,7 @@ impl CommandContext<'_> {
         let (others, told) = self.others(name, by, true);
         let own: Vec<&Lease> = record.leases.iter().filter(|lease| lease.by == by).collect();
         if !own.is_empty() {
-            granted.entries.extend(own.iter().map(|lease| ended(name, lease, by)));
+            granted.entries.extend(own.iter().map(|lease| self.end_lease(name, lease, by)));
             granted.sentences.push(reply!("release/lease", host = name));
         }
         if granted.entries.is_empty() && !record.bookings.is_empty() {
@@ -370,7 +397,7 @@ impl CommandContext<'_> {
             granted.sentences.push(reply!("release/later", host = name, from));
         }
         if !others.is_empty() && asker.confirmed {
-            granted.entries.extend(others.iter().map(|lease| ended(name, lease, by)));
+            granted.entries.extend(others.iter().map(|lease| self.end_lease(name, lease, by)));
             granted.names(reply!("others/end", leases = told));
         } else if !others.is_empty() && granted.entries.is_empty() {
             return Err(refused!("only_others", host = name, leases = told));
@@ -441,13 +468,14 @@ impl CommandContext<'_> {
     }
 }
 
-/// The questions to ask again for a command that drains hosts, because the user may just have
-/// removed what kept a guest from leaving.
+/// The questions to ask again for a command, because the user may just have granted a right,
+/// created a backup job, or removed what kept a guest from leaving.
 pub(super) fn questions_to_refresh(ask: &Command, seen: &Observation) -> BTreeSet<Question> {
     let hosts = ask.hosts_to_drain();
     let on = |guest: &Vmid| seen.guests.get(guest).is_some_and(|one| hosts.contains(&one.host));
     let may_have_changed = |question: &&Question| match question {
         Question::Guest(guest) => on(guest),
+        Question::Permissions | Question::BackupJobs => true,
         Question::HaStatus | Question::Replications | Question::Storages => !hosts.is_empty(),
         Question::Ceph(host) | Question::Check { host, .. } | Question::MachineTasks(host) => {
             hosts.contains(host)
@@ -473,11 +501,6 @@ fn described(host: &HostName, lease: &Lease) -> Text {
             reply!("others/button", until)
         }
     }
-}
-
-fn ended(host: &HostName, lease: &Lease, by: &str) -> Entry {
-    let other = Some(by.to_owned()).filter(|by| *by != lease.by);
-    lease.ended(host, reason!("over/by", by), other)
 }
 
 /// A reason on one line, without control characters, which could corrupt a terminal.

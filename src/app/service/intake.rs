@@ -1,12 +1,14 @@
 //! What a turn takes in before it observes: the start of the service, policies, commands and magic
-//! packets. Each is journaled before it has any effect.
+//! packets. Each is journaled before it has any effect. A preview has none, and is answered after
+//! the observation.
 
 use std::time::Duration;
 
 use spot_backend::Backend;
-use spot_messages::advice;
-use spot_model::{Here, HostName, Knock, Moment, Observation};
-use spot_planner::ledger::{Entry, HALF_AN_HOUR, Wants};
+use spot_messages::{BlockCode, Text, advice};
+use spot_model::{Here, HostName, Knock, Moment, Observation, Question};
+use spot_planner::ledger::{Entry, HALF_AN_HOUR, Lease, Ledger, Wants};
+use spot_planner::plan::{Plan, PreviousTurn};
 use spot_planner::reasons::{AnnouncedEnd, end_now};
 use spot_planner::status::{CommandPreview, PlanView, Status, mode_word};
 use spot_planner::{detect, plan};
@@ -29,10 +31,21 @@ impl<S: Backend> Service<S> {
         if self.policy_updates.len() > NEWS_AT_MOST {
             self.policy_updates.pop_front();
         }
+        let in_force = self.policy.as_ref().map(|in_force| in_force.commit.clone());
         let started = self
             .start()
             .and_then(|()| self.handle_policy_update())
             .and_then(|()| self.report_reachability());
+        match (in_force, &self.policy) {
+            (None, Some(_)) => self.end_past_windows(),
+            // A new policy often comes with a new backup job, or with the rights that it needs.
+            (Some(before), Some(now)) if before != now.commit => self.questions.extend([
+                Question::Permissions,
+                Question::BackupJobs,
+                Question::Storages,
+            ]),
+            (Some(_) | None, _) => {}
+        }
         self.visited(&inbox.visits, self.backend.now());
         // Commands are answered even if the journal cannot be written: they are refused then.
         for asking in inbox.commands {
@@ -75,6 +88,23 @@ impl<S: Backend> Service<S> {
             self.started = true;
         }
         Ok(())
+    }
+
+    /// A window that closed while the service was down ended when its policy had said it would, so
+    /// its host needs no further notice, unless a lease has lasted longer.
+    fn end_past_windows(&mut self) {
+        let (now, ledger) = (self.backend.now().civil, self.store.ledger());
+        let alive = ledger.noted_before.filter(|at| ledger.policy_in_force_since() <= Some(*at));
+        let (Some(alive), Some(in_force)) = (alive, &self.policy) else { return };
+        for (host, record) in ledger.hosts.iter().filter(|(_, record)| record.member) {
+            let open = in_force.policy.opening(host, alive, &[]);
+            let window = open.or_else(|| in_force.policy.next_opening(host, alive, &[]));
+            let Some(closes) = window.and_then(|(_, window)| window.closes) else { continue };
+            let shorter = |lease: &Lease| lease.until.is_some_and(|until| until <= closes);
+            if closes <= now && record.leases.iter().all(shorter) {
+                self.previous_turn.ends.entry(host.clone()).or_default().at = Some(now);
+            }
+        }
     }
 
     /// A magic packet gets no reply; a refusal is only logged.
@@ -121,13 +151,17 @@ impl<S: Backend> Service<S> {
     fn handle_command(&mut self, asking: Submission) {
         let now = self.backend.now();
         let blank = Observation::blank(now);
-        let context = self.context(self.last_observation.as_ref().unwrap_or(&blank), now);
-        let asker = Requester { by: &asking.by, confirmed: asking.confirmed };
-        let judged = context.evaluate(&asking.command, asker);
-        let said = match judged {
-            Ok(granted) if matches!(asking.command, Command::Preview { .. }) => {
-                self.preview(granted, now)
+        let seen = self.last_observation.as_ref().unwrap_or(&blank);
+        let anew = questions_to_refresh(&asking.command, seen);
+        let judged = self.judge(&asking, seen, now).map(|mut granted| {
+            if matches!(asking.command, Command::Down { .. })
+                && let Ok(Some(after)) = self.foresee(&granted.entries, seen, now)
+            {
+                granted.sentences.extend(missed_backups(&after.plan, &asking.command));
             }
+            granted
+        });
+        let said = match judged {
             Ok(Accepted { entries, sentences, follow, downs, .. }) => {
                 match self.store.record(now, &entries) {
                     Ok(()) => {
@@ -144,43 +178,112 @@ impl<S: Backend> Service<S> {
             }
             Err(said) => said,
         };
-        let anew = self
-            .last_observation
-            .iter()
-            .flat_map(|seen| questions_to_refresh(&asking.command, seen));
         self.questions.extend(anew);
-        if let Some(answer) = asking.reply_to {
-            self.pending_replies.push((answer, said));
+        self.pending_replies.extend(asking.reply_to.map(|answer| (answer, said)));
+    }
+
+    fn judge(
+        &self,
+        asking: &Submission,
+        seen: &Observation,
+        now: Moment,
+    ) -> Result<Accepted, CommandReply> {
+        let asker = Requester { by: &asking.by, confirmed: asking.confirmed };
+        self.context(seen, now).evaluate(&asking.command, asker)
+    }
+
+    /// Takes the previews out of the inbox. They are answered after this turn's observation, which
+    /// reads again what they depend on.
+    pub(super) fn take_previews(&mut self, inbox: &mut Inbox) -> Vec<Submission> {
+        let is_preview = |one: &mut Submission| matches!(one.command, Command::Preview { .. });
+        let previews: Vec<Submission> = inbox.commands.extract_if(.., is_preview).collect();
+        if let Some(seen) = &self.last_observation {
+            for Submission { command, .. } in &previews {
+                self.questions.extend(questions_to_refresh(command, seen));
+                // PVE's report shows a guest up to ten seconds after its start.
+                let hosts = command.hosts_to_drain().iter();
+                let on = hosts.filter(|host| seen.is_member(host) && !seen.is_machine(host));
+                self.questions.extend(on.cloned().map(Question::LiveGuests));
+            }
+        }
+        previews
+    }
+
+    pub(super) fn answer_previews(&mut self, previews: Vec<Submission>, seen: &Observation) {
+        for asking in previews {
+            let said = self.preview(&asking, seen).unwrap_or_else(|refused| refused);
+            self.pending_replies.extend(asking.reply_to.map(|answer| (answer, said)));
         }
     }
 
-    /// The plan as it would be after `granted`, made from the last observation and then discarded.
     /// The gate is not involved, because it judges by evidence taken for the request itself.
-    fn preview(&mut self, granted: Accepted, now: Moment) -> CommandReply {
-        let Accepted { entries, sentences, others, .. } = granted;
-        let (Some(policy), Some(seen)) = (self.policy(), &self.last_observation) else {
+    fn preview(
+        &mut self,
+        asking: &Submission,
+        seen: &Observation,
+    ) -> Result<CommandReply, CommandReply> {
+        let now = self.backend.now();
+        let Accepted { entries, mut sentences, others, .. } = self.judge(asking, seen, now)?;
+        let (Some(policy), Some(after)) = (self.policy(), self.foresee(&entries, seen, now)?)
+        else {
             let (effects, plan) = Default::default();
-            return CommandReply::Preview { sentences, others, effects, plan };
+            return Ok(CommandReply::Preview { sentences, others, effects, plan });
         };
+        let Foreseen { ledger, before, plan } = after;
+        let status = Status::of(Some(policy), seen, &ledger, &plan, &self.service_state());
+        let missed = missed_backups(&plan, &asking.command);
+        let effect = |host| {
+            let mut effect = CommandPreview::of(policy, seen, &ledger, now, (&before, &plan), host);
+            effect.needed.retain(|sentence| !missed.iter().any(|told| told == sentence));
+            effect
+        };
+        let effects = entries.iter().filter_map(host_to_drain).map(effect).collect();
+        sentences.extend(missed);
+        // The missing guest configurations are read with the next look, for the next preview.
+        self.questions.extend(plan.questions.iter().cloned());
+        let plan = Box::new(PlanView::of(&plan, &status));
+        Ok(CommandReply::Preview { sentences, others, effects, plan })
+    }
+
+    /// Plans as if `entries` were journaled; `None` without a policy.
+    fn foresee(
+        &self,
+        entries: &[Entry],
+        seen: &Observation,
+        now: Moment,
+    ) -> Result<Option<Foreseen>, CommandReply> {
+        let Some(policy) = self.policy() else { return Ok(None) };
         let mut ledger = self.store.ledger().clone();
-        for entry in &entries {
+        for entry in entries {
             if let Err(fault) = detect::apply(&mut ledger, now.civil, entry) {
                 let (sentence, remedy) = advice!(REPLIES, "out_of_order", why = fault);
-                return CommandReply::Refused { sentence, remedy: remedy.into() };
+                return Err(CommandReply::Refused { sentence, remedy: remedy.into() });
             }
         }
         let mut before = self.previous_turn.clone();
-        end_now(&mut before.ends, &entries, now.civil);
+        end_now(&mut before.ends, entries, now.civil);
         let plan = plan::plan(policy, seen, &ledger, now, &before);
-        let status = Status::of(Some(policy), seen, &ledger, &plan, &self.service_state());
-        let host_to_drain = entries.iter().filter_map(host_to_drain);
-        let effect = |host| CommandPreview::of(policy, seen, &ledger, now, (&before, &plan), host);
-        let effects = host_to_drain.map(effect).collect();
-        // The missing guest configurations are read now, so the next preview is complete.
-        self.questions.extend(plan.questions.iter().cloned());
-        let plan = Box::new(PlanView::of(&plan, &status));
-        CommandReply::Preview { sentences, others, effects, plan }
+        Ok(Some(Foreseen { ledger, before, plan }))
     }
+}
+
+/// The state after a command that is not journaled yet.
+struct Foreseen {
+    ledger: Ledger,
+    before: PreviousTurn,
+    plan: Plan,
+}
+
+/// The backups that will miss the hosts which a `down` switches off.
+fn missed_backups(plan: &Plan, command: &Command) -> Vec<Text> {
+    let hosts = match command {
+        Command::Preview { of } => return missed_backups(plan, of),
+        Command::Down { hosts, .. } => hosts,
+        _ => return Vec::new(),
+    };
+    let missed = plan.blocked.iter().filter(|one| one.code == BlockCode::BackupMissed);
+    let theirs = missed.filter(|one| one.host.as_ref().is_some_and(|host| hosts.contains(host)));
+    theirs.map(|one| one.sentence.as_str().into()).collect()
 }
 
 /// The host that a command will drain.

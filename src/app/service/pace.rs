@@ -6,7 +6,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_backend::Backend;
 use spot_model::request::{Move, Request};
-use spot_model::undertaking::InFlight;
+use spot_model::undertaking::{InFlight, Undertaking};
 use spot_model::{HostName, Observation, Question};
 use spot_planner::detect;
 use spot_planner::ledger::HostRecord;
@@ -86,7 +86,13 @@ impl<S: Backend> Service<S> {
         let unanswered =
             self.questions.iter().any(|one| grown_old(one) && !self.can_wait(one, seen));
         let refused = PowerOffWatch::recently_refused(ledger, seen.at.civil);
-        if waiting || waking || in_flight || unanswered || refused {
+        // A drain that is between two requests goes on as soon as it can.
+        let pauses = |one: &Undertaking| {
+            matches!(one.purpose, Move::Drain(_))
+                && one.in_flight.is_empty()
+                && plan.awaits(&one.purpose)
+        };
+        if waiting || waking || in_flight || unanswered || refused || open().any(pauses) {
             return LIVELY;
         }
         if open().next().is_some() || plan.states.values().any(|state| state.in_transition()) {
@@ -119,5 +125,7 @@ fn is_watched(asked: &InFlight, seen: &Observation) -> bool {
         Some(known) => known.task_runs(),
         None => asked.requested_at >= seen.turn_began.civil,
     };
-    runs && seen.guests_on(from).filter(|(_, guest)| guest.status.may_run()).count() > 1
+    // A task that the cluster lists as ended is no longer asked about, so its answer stays old.
+    let ended = seen.tasks.iter().any(|task| task.upid == *upid && !task.running());
+    runs && !ended && seen.guests_on(from).filter(|(_, guest)| guest.status.may_run()).count() > 1
 }

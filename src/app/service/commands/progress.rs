@@ -334,10 +334,10 @@ impl TurnSnapshot<'_> {
 
     fn its_blocks(&self, one: &CommandView) -> impl Iterator<Item = &Blocked> {
         // If the command was for one guest, blocks of other guests do not matter. No command waits
-        // for a door.
+        // for a door, or for a backup that will be missed.
         let concerns = |blocked: &&Blocked| {
             blocked.host.as_ref() == Some(&one.host)
-                && blocked.code != BlockCode::Door
+                && !matches!(blocked.code, BlockCode::Door | BlockCode::BackupMissed)
                 && (one.guest.is_none() || blocked.guest.is_none() || blocked.guest == one.guest)
         };
         self.plan.blocked.iter().filter(concerns)

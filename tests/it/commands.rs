@@ -1,0 +1,119 @@
+//! What a command, its preview and a new policy are judged by: the cluster as it is at that moment.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+use std::time::Duration;
+
+use spot::service::{Command, CommandReply, Submission};
+use spot::story::play::{Hooks, ScenarioEvent, Simulation, play};
+use spot::story::{Story, block_on_local, no_bundles};
+use spot_backend::{Call, Clock};
+use spot_policy::text::PolicyFile;
+
+const HOME: &str = r#"
+home: reference
+machines: [{ name: backup, kind: pbs, state: off, mac: "a8:a1:59:00:00:07" }]
+storages: [{ name: pbs, kind: pbs, content: backup, shared: true, served_by: backup }]
+backups: [{ id: nightly, schedule: "02:00", storage: pbs, all: 1, lasts: 20m }]
+guests: [{ vmid: 130, kind: vm, host: host2, state: stopped, disks: [{ storage: nas }] }]
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+    backup: { tier: medium, mac: "a8:a1:59:00:00:07", wake: { proven: true } }
+  guests: [{ match: { vmid: [130] }, prefer: [host2], otherwise: shutdown }]
+  policies: [{ name: nightly, hosts: [backup], for_backups: { storage: pbs } }]
+begins: Mon 09:00
+ends: Mon 09:10
+expect: []
+"#;
+
+/// The replies of a run, and the paths that were read with their times.
+#[derive(Default)]
+struct Heard {
+    replies: RefCell<Vec<CommandReply>>,
+    now: Cell<Duration>,
+    reads: RefCell<Vec<(Duration, String)>>,
+}
+
+impl Hooks for Heard {
+    fn begins(&self, stage: &Simulation, _asks: &[Submission]) {
+        self.now.set(stage.clock.now().monotonic);
+    }
+
+    fn sends(&self, call: &Call) {
+        self.reads.borrow_mut().push((self.now.get(), call.path.clone()));
+    }
+
+    fn says(&self, _stage: &Simulation, _by: &str, _ask: &Command, said: &CommandReply) {
+        self.replies.borrow_mut().push(said.clone());
+    }
+}
+
+/// Plays the home with these events. With `previews`, the commands are only shown.
+fn played(events: &str, previews: bool) -> Rc<Heard> {
+    let file = PolicyFile { name: "home.yaml".into(), text: format!("{HOME}events: [{events}]") };
+    let reading = Story::read(&file, &no_bundles);
+    let mut home = reading.story.unwrap_or_else(|| panic!("{:?}", reading.faults)).home();
+    for (_, event) in &mut home.events {
+        if let ScenarioEvent::Command { ask, .. } = event
+            && previews
+        {
+            *ask = Command::Preview { of: Box::new(ask.clone()) };
+        }
+    }
+    let heard = Rc::new(Heard::default());
+    block_on_local(play(home, &heard));
+    heard
+}
+
+#[test]
+fn a_preview_knows_a_guest_that_was_started_seconds_ago() {
+    let events = "{ at: 'Mon 09:05:11', start_guest: 130 }, \
+        { at: 'Mon 09:05:14', drain: host2 }, { at: 'Mon 09:05:15', drain: host2 }";
+    let replies = played(events, true).replies.take();
+    let [CommandReply::Preview { effects: first, .. }, CommandReply::Preview { effects, .. }] =
+        &replies[..]
+    else {
+        panic!("{replies:?}")
+    };
+    // The command line and the page ask again while a guest's configuration is being read.
+    assert!(first[0].unknown() || first[0].interrupts(), "{first:?}");
+    assert!(effects[0].interrupts(), "{effects:?}");
+}
+
+#[test]
+fn down_and_its_preview_name_the_backup_that_will_fail() {
+    for (length, previews, named) in [("2d", true, 1), ("2d", false, 1), ("2h", false, 0)] {
+        let down = format!("{{ at: 'Mon 09:05', down: backup, for: {length} }}");
+        let replies = played(&down, previews).replies.take();
+        let [CommandReply::Preview { sentences, .. } | CommandReply::Accepted { sentences, .. }] =
+            &replies[..]
+        else {
+            panic!("{replies:?}")
+        };
+        let told = sentences.iter().filter(|one| one.contains("backup job nightly"));
+        assert_eq!(told.count(), named, "{sentences:?}");
+    }
+}
+
+#[test]
+fn a_command_and_a_new_policy_read_rights_and_backup_jobs_again() {
+    for event in ["up: host2", "policy: { migrations: { per_host: 1 } }"] {
+        let reads = played(&format!("{{ at: 'Mon 09:04', {event} }}"), false).reads.take();
+        for path in ["/access/permissions", "/cluster/backup"] {
+            let read = (Duration::from_mins(4), path.to_owned());
+            assert!(reads.contains(&read), "{path} after {event}");
+        }
+    }
+}
+
+#[test]
+fn a_new_backup_job_is_noticed_within_three_minutes_while_its_server_is_off() {
+    let reads = played("", false).reads.take();
+    let jobs = reads.iter().filter(|(_, path)| path == "/cluster/backup");
+    let times: Vec<u64> = jobs.map(|(at, _)| at.as_secs()).chain([600]).collect();
+    assert!(times.len() > 3 && times.windows(2).all(|two| two[1] - two[0] <= 180), "{times:?}");
+}
