@@ -1,11 +1,11 @@
 //! Wakes ahead of a window: how early a wake begins so that all guests are there when the window
 //! opens.
 //!
-//! The lead is learned: the slowest of the latest boots with a margin, plus the transfer time of the guests at
-//! the measured speed of their links, plus the delay of the last estimates. A host whose boot was
-//! never measured is woken five minutes ahead. The estimate is fixed once the
-//! first packet is sent: as guests arrive fewer are left to move, and a shrinking lead would cancel
-//! the wake.
+//! The lead is learned: the slowest of the latest boots with a margin, plus the transfer time of
+//! the guests at the measured speed of their links, plus the delay of the last estimates. A host
+//! whose boot was never measured is woken five minutes ahead. The estimate is fixed once the first
+//! packet is sent: as guests arrive fewer are left to move, and a shrinking lead would cancel the
+//! wake.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -54,8 +54,8 @@ pub fn missed(
     missed
 }
 
-/// Whether the policy has `host` on for the run of a job at this time, and the job needs it: for its
-/// storage, or for guests that lie there.
+/// Whether the policy has `host` on for the run of a job at this time, and the job needs it: for
+/// its storage, or for guests that lie there.
 fn relies_on(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob, at: Timestamp) -> bool {
     let settings = ctx.policy.host(host).filter(|settings| settings.tier != Tier::Low);
     let (Some(settings), Some(storage)) = (settings, &job.storage) else { return false };
