@@ -237,7 +237,7 @@ pub const ROWS: &[Row] = &[
     (
         "lease_suspended/hours",
         "{host} misses the cheapest hours of policy {policy} while {condition}",
-        "they are not made up for; afterwards [spot up {host}] lets it work",
+        "they are not made up for; a lease lets {host} do its work afterwards",
     ),
     (
         "off_on_battery/waits",

@@ -82,6 +82,16 @@ cases:
       policy:
         policies: [*long, { name: ups, hosts: [host2], rest_when: { is: "mains = battery", for: 1h } }]
       events: [{ at: Mon 07:58, signal: { mains: battery } }, { at: Mon 08:01, press: host2 }]
+  blocked off_on_battery/waits:
+    at: Mon 08:05
+    then: { on: [host3] }
+    story:
+      settings: { signals: { mains: online } }
+      policy:
+        policies:
+          - { name: late, hosts: [host3], run: [{ from: "4 8 * * *", for: 4h }] }
+          - { name: ups, hosts: [host3], rest_when: { is: "mains = battery", for: 1h } }
+      events: [{ at: Mon 07:58, signal: { mains: battery } }]
   blocked rescue_told:
     at: Mon 08:05
     then: { on: [host2] }
@@ -140,6 +150,57 @@ cases:
       guests: [{ vmid: 130, kind: ct, host: host3, state: stopped, disks: [{ storage: nas }] }]
       backups: [{ id: morning, schedule: "08:25", storage: nas, vmid: "130", lasts: 1m }]
       ends: Mon 08:28
+  blocked backup_missed/paused:
+    at: Mon 08:05
+    then: { backed_up: [130] }
+    story:
+      guests: [{ vmid: 130, kind: ct, host: host3, state: stopped, disks: [{ storage: nas }] }]
+      backups: [{ id: morning, schedule: "08:25", storage: nas, vmid: "130", lasts: 1m }]
+      policy:
+        policies: [{ name: backups, hosts: [host3], for_backups: { storage: nas } }]
+      events: [{ at: Mon 07:58, down: host3, for: 2h }]
+      ends: Mon 08:28
+  blocked backup_missed/rested:
+    at: Mon 08:05
+    then: { backed_up: [130] }
+    story:
+      settings: { signals: { price: 0.2 } }
+      guests: [{ vmid: 130, kind: ct, host: host3, state: stopped, disks: [{ storage: nas }] }]
+      backups: [{ id: morning, schedule: "08:25", storage: nas, vmid: "130", lasts: 1m }]
+      policy:
+        policies: [{ name: backups, hosts: [host3], for_backups: { storage: nas }, rest_when: "price > 0.5" }]
+      events: [{ at: Mon 07:58, signal: { price: 0.9 } }]
+      ends: Mon 08:28
+  blocked backup_missed/frozen:
+    at: Mon 08:05
+    then: { backed_up: [130] }
+    story:
+      guests: [{ vmid: 130, kind: ct, host: host3, state: stopped, disks: [{ storage: nas }] }]
+      backups: [{ id: morning, schedule: "08:25", storage: nas, vmid: "130", lasts: 1m }]
+      policy:
+        policies: [{ name: backups, hosts: [host3], for_backups: { storage: nas } }]
+      events: [{ at: Mon 07:58, freeze: host3 }]
+      ends: Mon 08:28
+  blocked backup_missed/drained:
+    at: Mon 08:05
+    then: { backed_up: [130] }
+    story:
+      guests: [{ vmid: 130, kind: ct, host: host3, state: stopped, disks: [{ storage: nas }] }]
+      backups: [{ id: morning, schedule: "08:25", storage: nas, vmid: "130", lasts: 1m }]
+      policy:
+        policies: [{ name: backups, hosts: [host3], for_backups: { storage: nas } }]
+      events: [{ at: Mon 07:58, drain: host3 }]
+      ends: Mon 08:28
+  blocked backup_missed/past:
+    at: Mon 08:30
+    then: { on: [host3] }
+    story:
+      guests: [{ vmid: 130, kind: ct, host: host3, state: stopped, disks: [{ storage: nas }] }]
+      backups: [{ id: morning, schedule: "08:25", storage: nas, vmid: "130", lasts: 1m }]
+      policy:
+        policies: [{ name: backups, hosts: [host3], for_backups: { storage: nas } }]
+      events: [{ at: Mon 07:58, down: host3, for: 2h }]
+      ends: Mon 08:40
   blocked backup_missed/disabled:
     at: Mon 08:05
     then: { backed_up: [100] }
