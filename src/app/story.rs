@@ -7,7 +7,7 @@
 //!
 //! ```yaml
 //! # The comment at the top tells the story.
-//! home: reference                  # or pair, equals, or the path of a bundle with real names
+//! home: reference                  # or stock, pair, equals, or a bundle with real names
 //! guests:                          # merged into the home, as are hosts, storages and backups
 //!   - { vmid: 130, kind: vm, host: host2, tags: [office], disks: [{ storage: nas }] }
 //! policy:                          # as in a policy file

@@ -221,7 +221,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "starts_a_day",
-        "{host} stays off: it has had its {starts} starts of a day for lack of room",
+        "{host} stays off: it has had its {starts} starts of a day for room or for a vote",
         "[spot up {host}], or raise its `starts_a_day`",
     ),
     (

@@ -207,6 +207,7 @@ codes! {
         Knock "knock"
         LeaseAwake "lease_awake"
         LeaseRest "lease_rest"
+        NextVoter "next_voter"
         Nothing "nothing"
         Notice "notice"
         Pool "pool"
@@ -218,6 +219,8 @@ codes! {
         Signal "signal"
         Storage "storage"
         Unmanaged "unmanaged"
+        VotePassed "vote_passed"
+        Votes "votes"
         Window "window"
     }
 }
@@ -239,6 +242,8 @@ impl ReasonCode {
                 | Rested
                 | Pool
                 | Pressure
+                | NextVoter
+                | VotePassed
                 | Storage
                 | Idle
                 | LeaseRest

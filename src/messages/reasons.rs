@@ -92,9 +92,16 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "votes",
-        "the cluster needs its votes at all times",
-        "spot quorum --advise names votes with which {host} may be off",
+        "the cluster needs its votes for the quorum",
+        "wake another host that has votes; spot quorum --advise names other set-ups",
     ),
+    ("votes/turn", "the cluster needs its votes until they pass to {next}", ""),
+    (
+        "vote_passed",
+        "it has passed its vote on, and goes off half an hour after that",
+        "[spot down {host}]",
+    ),
+    ("next_voter", "it is to take the vote over from a dearer host", "[spot down {host}]"),
     (
         "notice",
         "it is no longer needed, and spot waits half an hour before it powers it off",

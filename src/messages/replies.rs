@@ -18,6 +18,7 @@ pub const ROWS: &[Row] = &[
     ("down", "{host} is to stay off until {until}", ""),
     ("down/window", "{host} is to stay off until policy {policy} opens at {until}", ""),
     ("down/booked", "the lease of {by} from {from} stands, and wakes {host} then", ""),
+    ("down/voter", "{voter} stays on until another host can take its vote: [spot up {host}]", ""),
     ("down/then", "after that, {off}", ""),
     ("down/open", "{host} is to stay off until you wake it: [spot up {host}]", ""),
     (

@@ -29,6 +29,7 @@ mod sentences;
 mod sockets;
 #[cfg(test)]
 mod tests;
+mod voters;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
@@ -57,6 +58,7 @@ use spot_messages::{BlockCode, Text};
 use spot_model::request::{Move, Request};
 use spot_model::undertaking::{RequestId, Undertaking, UndertakingId};
 use spot_model::{CowArc, HostName, Hours, Vmid};
+pub use voters::Voters;
 
 /// The number of measured durations kept per host and kind.
 pub const SAMPLES: usize = 20;
@@ -147,6 +149,11 @@ pub struct Ledger {
     /// The votes of the QDevice and whether it casts them, with the config_version they were read
     /// at.
     pub device: Option<(u64, u32, bool)>,
+    /// Whether a majority is always quorate, with no option of corosync.conf that changes this.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub plain_majority: Option<bool>,
+    #[serde(skip_serializing_if = "Voters::is_empty")]
+    pub voters: Voters,
     pub backups: Backups,
     /// Tasks that belong to `spot`, or were reported as another `spot`'s.
     pub tasks: known_tasks::KnownTasks,

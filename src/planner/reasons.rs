@@ -8,6 +8,7 @@
 mod blocked;
 pub(crate) mod booking;
 pub mod cheapest;
+pub mod cost;
 pub(crate) mod desired;
 pub mod door;
 pub(crate) mod facts;

@@ -55,7 +55,7 @@ pub use spot_policy::preview::NOTHING;
 use under_way::undertakings;
 pub use under_way::{MigrationProgressView, UndertakingView};
 pub use usage::{PowerDraw, Usage, drawing};
-pub use votes::{EvidenceCode, VotesView};
+pub use votes::{EvidenceCode, VoterView, VotesView};
 use votes::{evidence_word, votes, weaker};
 
 use crate::ledger::Ledger;

@@ -79,7 +79,7 @@ policies:
     cheapest: price
   - name: outage
     rest_when: { is: "mains = battery", for: 5m, over_leases: true, guests: { tag: kids } }
-quorum: { spare: 1, evidence: configured, rescue: tell, qnetd: 105 }
+quorum: { spare: 1, voters: [host1], evidence: configured, rescue: tell, qnetd: 105 }
 migrations: { per_host: 2, bandwidth: 110 MiB/s }
 "#;
 
@@ -213,6 +213,7 @@ pub(crate) const WRONG: &[(&str, &str, &str, &str)] = &[
         "did you mean `host1`?",
         "hots1",
     ),
+    ("policies:", "quorum: { voters: [hots2] }\npolicies:", "no host is named", "hots2"),
     ("policies:", "quorum: { spare: -1 }\npolicies:", "whole number", "-1"),
     ("policies:", "quorum: { evidence: runtme }\npolicies:", "did you mean `runtime`?", "runtme"),
     ("policies:", "quorum: { qnetd: inside }\npolicies:", "whole number", "inside"),

@@ -2,10 +2,10 @@
 //! `migrations`.
 
 use serde_json::json;
-use spot_model::EvidenceKind;
+use spot_model::{EvidenceKind, HostName};
 
 use super::keys::{Notation, section, value};
-use super::notations::{vmid, word};
+use super::notations::{HOSTS, vmid, word};
 use super::patterns::BANDWIDTH;
 use super::{EvidencePolicy, Qnetd, Rescue, scalars};
 use crate::describe::{Describe, Keyword};
@@ -15,6 +15,8 @@ section! {
     pub struct QuorumPolicy {
         /// Votes kept above the majority after every power-off.
         "spare" spare: u32 = SPARE, 0;
+        /// Hosts that are always on for their votes. Without it, hosts take turns.
+        "voters" voters: Vec<HostName> = HOSTS, Vec::new();
         /// What to do when votes are short: `wake` hosts that can help, or only `tell` you.
         "rescue" rescue: Rescue = word::<Rescue>(), Rescue::Wake;
         /// Where the QDevice's server runs: `outside` the cluster, or the VMID of its guest, which

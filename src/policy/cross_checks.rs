@@ -140,7 +140,7 @@ fn some_host_exists(pages: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Hos
     }
 }
 
-/// Every host that a rule, a guest or a relay refers to must be described in some file.
+/// Every host that a rule, a guest, a relay or `voters` refers to must be described in some file.
 fn names_are_known(pages: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
     // An invalid file may describe further hosts after the point where parsing stopped.
     let broken = pages.iter().filter(|page| page.known == Completeness::Part);
@@ -150,7 +150,7 @@ fn names_are_known(pages: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host
         let preferred = draft.guests.iter().flat_map(|guest| &guest.prefer);
         let wanted = draft.rules.iter().flat_map(|rule| rule.hosts.iter().chain(&rule.full));
         let relays = draft.hosts.iter().filter_map(|host| host.relay.as_ref());
-        for (name, place) in preferred.chain(wanted).chain(relays) {
+        for (name, place) in preferred.chain(wanted).chain(relays).chain(&draft.voters) {
             if hosts.contains_key(name) || perhaps.contains(name.as_str()) || reader.full() {
                 continue;
             }

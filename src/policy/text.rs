@@ -170,6 +170,8 @@ pub(super) struct FileDraft {
     pub guests: Vec<GuestDraft>,
     pub rules: Vec<RuleDraft>,
     pub quorum: Option<(QuorumPolicy, Position)>,
+    /// The hosts that `quorum.voters` names.
+    pub voters: Vec<(HostName, Position)>,
     pub migrations: Option<(Migrations, Position)>,
 }
 
@@ -261,7 +263,11 @@ impl FileDraft {
             hosts,
             guests: guests.map(|at| guests::read(reader, &at, &mut frame)).unwrap_or_default(),
             rules: rules.map(|at| rules::read(reader, &at, &mut frame)).unwrap_or_default(),
-            quorum: quorum.map(|at| whole(reader, &at, &mut frame)),
+            quorum: {
+                frame.placed.hosts.clear();
+                quorum.map(|at| whole(reader, &at, &mut frame))
+            },
+            voters: std::mem::take(&mut frame.placed.hosts),
             migrations: migrations.map(|at| whole(reader, &at, &mut frame)),
         };
         if let Some(at) = except.filter(|_| frame.windows == quiet_windows) {

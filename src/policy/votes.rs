@@ -98,14 +98,15 @@ pub fn never_off(policy: &Policy, votes: &Votes, now: Timestamp) -> Vec<NeverOff
 /// Every set of hosts without an open window at some time in the 400 days from `now`; the largest
 /// first.
 ///
-/// Hosts without an address for waking are never powered off, so they are in none of the sets.
+/// Fixed voters and hosts without an address for waking are never powered off, so they are in none
+/// of the sets.
 pub fn off_together(policy: &Policy, now: Timestamp) -> Vec<BTreeSet<&HostName>> {
     let may_sleep = |host: &Host| host.tier != Tier::Low && host.can_wake();
     // The number of open windows for each host.
     let mut open: BTreeMap<&HostName, u32> = policy
         .hosts()
         .iter()
-        .filter(|(_, host)| may_sleep(host))
+        .filter(|(name, host)| may_sleep(host) && !policy.quorum().voters.contains(name))
         .map(|(name, _)| (name, 0))
         .collect();
     let mut found: BTreeSet<BTreeSet<&HostName>> = BTreeSet::new();
@@ -248,6 +249,12 @@ hosts:
         assert!(describe(&home("2027-12-20"), &votes, 0).contains("host2 and host3"));
         assert_eq!(describe(&home("2026-11-20"), &votes, 0), "");
         assert_eq!(describe(&home("2028-02-20"), &votes, 0), "");
+    }
+
+    #[test]
+    fn a_fixed_voter_is_not_expected_to_be_off() {
+        let fixed = format!("{HOSTS}quorum: {{ voters: [host2] }}\n");
+        assert_eq!(describe(&fixed, &[("host1", 1), ("host2", 1), ("host3", 1)], 0), "");
     }
 
     #[test]

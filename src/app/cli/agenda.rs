@@ -101,6 +101,7 @@ fn draw(sheet: &Console, agenda: &Agenda) -> String {
     let doors: String =
         agenda.doors.iter().map(|door| format!("\n{}\n", plain(&door.describe()))).collect();
     let doors = doors + &super::show::night(sheet, &agenda.night);
+    let doors = doors + &super::show::voters(sheet, &agenda.voters);
     if agenda.windows.is_empty() && agenda.on_demand.is_empty() {
         return format!("No window opens within {} days.\n{doors}", agenda.days);
     }

@@ -6,7 +6,7 @@ use spot_planner::ledger::{StopCause, Wants};
 use spot_planner::status::{
     BlockView, CarrierView, CommandState, CommandView, EvidenceCode, ForecastView, GuestView,
     HostView, ModeCode, MoveView, PeriodSavings, PlanView, Purpose, ReasonView, RunCode, Savings,
-    StateCode, Status, UndertakingView, VotesView, WhyView, WindowView,
+    StateCode, Status, UndertakingView, VoterView, VotesView, WhyView, WindowView,
 };
 
 use super::hints::adapt_commands;
@@ -25,6 +25,7 @@ pub fn status_seen(sheet: &Console, status: &Status, seen: Timestamp) -> String 
     out += &guests(sheet, status);
     out += &under_way(sheet, &status.undertakings);
     out += &booked(sheet, &status.booked);
+    out += &voters(sheet, &VoterView::all(&status.hosts));
     out += &commands(sheet, status.commands.as_deref().unwrap_or_default());
     out += &held(sheet, &status.holds);
     out += &ahead(sheet, &status.forecasts);
@@ -312,6 +313,16 @@ pub fn ahead(sheet: &Console, forecasts: &[ForecastView]) -> String {
     };
     let rows: Vec<Vec<String>> = forecasts.iter().map(row).collect();
     heading(sheet, "CANNOT MIGRATE") + &table(sheet, &rows)
+}
+
+/// Hosts that are on for their votes, and when they pass them on.
+pub fn voters(sheet: &Console, voters: &[VoterView]) -> String {
+    let row = |one: &VoterView| {
+        let until = one.until.map_or(String::new(), |until| format!(" ({})", sheet.when(until)));
+        vec![format!("  {}", plain(one.host.as_str())), format!("{}{until}", plain(&one.sentence))]
+    };
+    let rows: Vec<Vec<String>> = voters.iter().map(row).collect();
+    if rows.is_empty() { String::new() } else { heading(sheet, "VOTERS") + &table(sheet, &rows) }
 }
 
 /// Hosts that stay on for guests, and what would let each of them sleep.

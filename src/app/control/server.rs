@@ -299,6 +299,7 @@ impl ControlServer {
                 Some(policy) => serde_json::to_value(Agenda {
                     doors: status.doors.clone(),
                     night: status.night.clone(),
+                    voters: spot_planner::status::VoterView::all(&status.hosts),
                     backup_seconds: (self.backup_took)(status.at).map(|took| took.as_secs()),
                     ..Agenda::of(
                         policy,

@@ -30,6 +30,7 @@ use spot_messages::{Text, reason, reply};
 use spot_model::request::Request;
 use spot_model::{Here, HostName, Mode, Moment, Observation, Question, Tier, Vmid};
 use spot_planner::ledger::{Entry, HALF_AN_HOUR, Lease, LeaseOrigin, Ledger};
+use spot_planner::reasons::votes::stand_in;
 use spot_planner::reasons::{Facts, active};
 use spot_planner::status::CommandWant;
 use spot_policy::{Host, Policy};
@@ -355,6 +356,9 @@ impl CommandContext<'_> {
         }
         if ends_others && !others.is_empty() {
             granted.names(reply!("others/end", leases = told));
+        }
+        if let Some(other) = self.facts().and_then(|facts| stand_in(&facts, name)) {
+            granted.sentences.push(reply!("down/voter", voter = name, host = other));
         }
         if !self.facts().is_some_and(|facts| facts.proven(name)) {
             granted.sentences.push(reply!("down/unproven", host = name));

@@ -27,8 +27,9 @@ use super::play::{Scenario, ScenarioEvent};
 use super::times::{self, StoryCalendar};
 use crate::service::{Command, PolicyUpdate};
 
-const SHAPES: [(&str, &str); 3] = [
+const SHAPES: [(&str, &str); 4] = [
     ("reference", include_str!("shapes/reference.yaml")),
+    ("stock", include_str!("shapes/stock.yaml")),
     ("pair", include_str!("shapes/pair.yaml")),
     ("equals", include_str!("shapes/equals.yaml")),
 ];

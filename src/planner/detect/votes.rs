@@ -6,6 +6,10 @@ use spot_model::{Answer, DeviceLink, Question};
 use super::ChangeDetector;
 use crate::ledger::Entry;
 
+/// The flags of votequorum with which the quorum depends on more than the votes present.
+const SPECIAL: [&str; 5] =
+    ["WaitForAll", "2Node", "LastManStanding", "AutoTieBreaker", "AllowDownscale"];
+
 impl ChangeDetector<'_> {
     pub(super) fn config_version(&mut self) {
         if let Some(version) = self.seen.config_version
@@ -56,15 +60,17 @@ impl ChangeDetector<'_> {
             if let Some((at, votes, true)) = self.ledger.device
                 && at == version
             {
-                self.note(Entry::DeviceSeen { version, votes, cast: false });
+                self.note(Entry::DeviceSeen { version, votes, cast: false, plain_majority: None });
             }
         } else if let Some((_, newest)) = evidence
             && newest.conf.config_version == Some(version)
         {
             let cast = newest.device_votes.is_some_and(|votes| votes > 0);
             let votes = written_device_votes(&newest.conf);
-            if self.ledger.device != Some((version, votes, cast)) {
-                self.note(Entry::DeviceSeen { version, votes, cast });
+            let plain_majority = Some(!SPECIAL.iter().any(|flag| newest.flags.contains(*flag)));
+            let known = (self.ledger.device, self.ledger.plain_majority);
+            if known != (Some((version, votes, cast)), plain_majority) {
+                self.note(Entry::DeviceSeen { version, votes, cast, plain_majority });
             }
         }
     }

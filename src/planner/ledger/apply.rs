@@ -164,8 +164,14 @@ impl Ledger {
                 self.config_version = Some(*version);
             }
             Entry::VotesSeen { version, votes } => self.votes = Some((*version, votes.clone())),
-            Entry::DeviceSeen { version, votes, cast } => {
+            Entry::DeviceSeen { version, votes, cast, plain_majority } => {
                 self.device = Some((*version, *votes, *cast));
+                self.plain_majority = plain_majority.or(self.plain_majority);
+            }
+            Entry::VotersChosen { hosts, called } => {
+                self.voters.choose(at, hosts, called, |host| {
+                    self.hosts.get(host).filter(|record| record.member)?.since
+                });
             }
             Entry::BackupJobs { jobs } => self.backups.listed(at, jobs),
             Entry::BackupBegan { host, upid, started, storages } => {

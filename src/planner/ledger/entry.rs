@@ -461,6 +461,15 @@ pub enum Entry {
         version: u64,
         votes: u32,
         cast: bool,
+        /// Whether a majority is always quorate; older entries do not say.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        plain_majority: Option<bool>,
+    },
+    /// These hosts are on for their votes, and the `called` ones are to take a vote over.
+    VotersChosen {
+        hosts: BTreeSet<HostName>,
+        #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+        called: BTreeSet<HostName>,
     },
     /// PVE's backup jobs, with the next run of each.
     BackupJobs {

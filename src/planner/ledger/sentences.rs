@@ -4,7 +4,7 @@ use std::fmt;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{ModeCode, about, entry, phrase, purpose, takes};
+use spot_messages::{ModeCode, about, entry, list, phrase, purpose, takes};
 use spot_model::request::Request;
 use spot_model::undertaking::UndertakingEvent;
 use spot_model::{BackupJob, Hours};
@@ -225,6 +225,13 @@ impl fmt::Display for Entry {
                 let votes = votes.iter().map(|(host, votes)| format!("{host} {votes}"));
                 entry!("votes_seen", votes = votes.collect::<Vec<_>>().join(", "))
             }
+            Entry::VotersChosen { hosts, called } => match (hosts.is_empty(), called.is_empty()) {
+                (true, _) => entry!("voters_chosen/none"),
+                (false, true) => entry!("voters_chosen", hosts = list(hosts)),
+                (false, false) => {
+                    entry!("voters_chosen/next", hosts = list(hosts), next = list(called))
+                }
+            },
             Entry::DeviceSeen { votes: 0, .. } => entry!("device_seen/none"),
             Entry::DeviceSeen { votes, cast, .. } => {
                 let votes = spot_model::quorum::votes(*votes);

@@ -93,6 +93,7 @@ fn policy(rng: &mut Rng) -> Policy {
         evidence: EvidencePolicy::Runtime,
         rescue: one_of(rng, &[Rescue::Wake, Rescue::Tell]),
         qnetd: None,
+        voters: Vec::new(),
     };
     Policy {
         hosts,

@@ -211,7 +211,13 @@ impl DesiredState {
         let since = known.notice.unwrap_or(facts.now);
         let until = since + HALF_AN_HOUR;
         if facts.now < until {
-            let notice = Reason::new(ReasonSource::Notice, coded!(REASONS, "notice"), since);
+            // A turn with the vote is as ordinary as the end of a window, so nobody is warned.
+            let passed = facts.ledger.voters.passed.get(host);
+            let said = match passed.is_some_and(|at| since < *at + HALF_AN_HOUR) {
+                true => coded!(REASONS, "vote_passed"),
+                false => coded!(REASONS, "notice"),
+            };
+            let notice = Reason::new(ReasonSource::Notice, said, since);
             self.reasons.push(Reason { until: Some(until), ..notice });
         }
         AnnouncedEnd { notice: Some(since), ..known }

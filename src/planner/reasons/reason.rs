@@ -84,6 +84,8 @@ pub enum ReasonSource {
     /// Without its votes there is no quorum.
     Rescue,
     Votes,
+    /// It is to take the vote over from a dearer host.
+    NextVoter,
     /// Half an hour, because the end was not announced.
     Notice,
     TestWake,
@@ -107,7 +109,9 @@ pub enum Urgency {
 impl ReasonSource {
     pub fn urgency(&self) -> Urgency {
         match self {
-            ReasonSource::Ahead | ReasonSource::Signal { .. } => Urgency::Early,
+            ReasonSource::Ahead | ReasonSource::Signal { .. } | ReasonSource::NextVoter => {
+                Urgency::Early
+            }
             ReasonSource::Window
             | ReasonSource::Pressure { .. }
             | ReasonSource::Pool

@@ -15,7 +15,7 @@ use spot_policy::preview::guests_matching;
 use spot_policy::{ForBackups, GuestRule, Host, Policy, Rule, stretches};
 
 use super::backup_runs::later_runs;
-use super::{CarrierView, DoorView, VERSION};
+use super::{CarrierView, DoorView, VERSION, VoterView};
 use crate::ledger::Lease;
 
 /// The longest agenda in days, which is also how far windows are computed.
@@ -47,6 +47,9 @@ pub struct Agenda {
     /// The hosts that stay on for guests when all windows and leases have ended.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub night: Vec<CarrierView>,
+    /// The hosts that are on for their votes now.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub voters: Vec<VoterView>,
 }
 
 /// One such rule for one host.
@@ -236,6 +239,7 @@ impl Agenda {
             cut_at,
             on_demand,
             night: Vec::new(),
+            voters: Vec::new(),
         }
     }
 }

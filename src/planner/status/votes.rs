@@ -1,13 +1,15 @@
-//! The current votes, and how reliable they are.
+//! The current votes, how reliable they are, and the hosts that are on for them.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{codes, phrase};
-use spot_model::{Answer, EvidenceKind, Observation, Question};
+use spot_messages::{ReasonCode, codes, phrase};
+use spot_model::{Answer, EvidenceKind, HostName, Observation, Question};
 use spot_policy::EvidencePolicy;
 
+use super::hosts::HostView;
 use crate::ledger::{Ledger, VoteCount};
 
 /// Older runtime votes are ignored; the configured ones are then shown and marked as such.
@@ -26,6 +28,28 @@ pub struct VotesView {
     /// How many votes exceed the majority; negative without quorum.
     pub spare: Option<i64>,
     pub source: Option<EvidenceCode>,
+}
+
+/// A host that is on for its vote, or is to take one over.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct VoterView {
+    pub host: HostName,
+    pub sentence: String,
+    /// When it passes the vote on; `null` if that is not foreseen.
+    pub until: Option<Timestamp>,
+}
+
+impl VoterView {
+    pub fn all(hosts: &[HostView]) -> Vec<VoterView> {
+        let of_host = |host: &HostView| {
+            let mut reasons = host.reasons.iter();
+            let reason = reasons
+                .find(|one| matches!(one.code, ReasonCode::Votes | ReasonCode::NextVoter))?;
+            let sentence = reason.sentence.clone();
+            Some(VoterView { host: host.name.clone(), sentence, until: reason.until })
+        };
+        hosts.iter().filter_map(of_host).collect()
+    }
 }
 
 /// The votes as the members count them, otherwise the configured ones, otherwise unknown.

@@ -22,7 +22,7 @@ service plays it on a simulated cluster, a day in a fraction of a second. Of a s
 whole log is shown, of several files or of a folder only what became of each expectation. The last \
 line counts the stories: `N passed, N failed`. The exit code is 1 if one failed.
 
-  home: reference               # or pair, equals, or the path of a bundle
+  home: reference               # or stock, pair, equals, or the path of a bundle
   policy: { … }                 # as in a policy file
   begins: Mon 07:30
   events:

@@ -209,8 +209,9 @@ fn backups(ctx: &PlanContext<'_>) -> StageOutput {
         (ctx.seen.last_answer(&Question::BackupJobs), ctx.seen.last_answer(&Question::Storages))
     {
         let missed = missed(ctx, jobs, storages);
-        // Hosts that are on for their votes are on at that time too.
-        let kept_on = |host: &HostName| ctx.quorum_hosts.keeps_on(host);
+        // The usual voters are on at that time too, unless another host has the vote.
+        let quorum = &ctx.quorum_hosts;
+        let kept_on = |host: &HostName| quorum.keeps_on(host) && quorum.is_usual(host);
         told.extend(missed.into_iter().filter(|one| !one.host.as_ref().is_some_and(kept_on)));
     }
     StageOutput { blocked: told, ..StageOutput::default() }

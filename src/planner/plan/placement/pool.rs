@@ -2,7 +2,8 @@
 //!
 //! One question a turn: beside the hosts that are on for reasons of their own, which further ones
 //! carry the guests that fit nowhere else? The answer is a reason for each of them. Drains, returns
-//! and relief follow from it as from any other reason.
+//! and relief follow from it as from any other reason. Where hosts are needed for their votes, the
+//! same search is made with the votes first, and the voters that it finds stay on.
 
 mod cheapest;
 mod choice;
@@ -10,6 +11,8 @@ mod fetch;
 mod hysteresis;
 mod night;
 mod overflow;
+mod stay;
+mod voters;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -50,9 +53,9 @@ pub struct PoolState {
 /// Gives the hosts that the pool needs their reasons, and notes which others stay on anyway.
 pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageOutput) {
     let measured = measured(ctx) && !begins_in_motion(ctx, before);
+    let mut pooled = if measured { voters::choose(ctx) } else { StageOutput::default() };
     let pool = PoolState { watches: BTreeMap::new(), ..before.clone() };
     let mut pool = if measured { chosen(ctx, pool) } else { pool };
-    let mut pooled = StageOutput::default();
     let mut reasons = fetch::reasons(ctx);
     for (host, settings) in ctx.policy.hosts() {
         if settings.tier == Tier::Low || ctx.left_alone(host) {

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use spot_messages::BlockCode;
-use spot_model::{HostName, Tier, Vmid};
+use spot_model::{HostName, Vmid};
 use spot_policy::Inhibitor;
 
 use super::cheapest::{cheapest, cost};
@@ -19,11 +19,10 @@ use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::capacity::{Candidate, Reservations, demand};
 use crate::plan::placement::demand::Demand;
 use crate::plan::placement::evacuation::{may_stop, reachable, stuck};
+use crate::reasons::cost::costs;
 use crate::reasons::schedule::{kept_off, openings};
 use crate::reasons::{Blocker, CarriedGuests, Guest};
 
-/// Without `watts:`, any number of hosts of tier `medium` costs less than one of tier `high`.
-const HIGH_TIER: u64 = 1_000;
 /// A host that is going off, or was told to, stays only if no other set is enough.
 const GOING: u64 = 1 << 40;
 /// Hosts are exchanged only if that saves a tenth …
@@ -69,7 +68,8 @@ pub struct PoolProblem<'s, 'a> {
     /// Each guest, with its host among the options.
     guests: Vec<(Vmid, usize)>,
     demand: Demand,
-    certain: bool,
+    /// Whether the configurations of all guests in question are known.
+    pub certain: bool,
 }
 
 impl<'s, 'a> PoolProblem<'s, 'a> {
@@ -117,6 +117,16 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
             }
         }
         options.extend(off.into_iter().filter(|host| may_wake(ctx, host)));
+        PoolProblem { held, ..PoolProblem::among(ctx, base, options, runs) }
+    }
+
+    /// The choice among `options`, beside the hosts in `base` that take guests in any case.
+    pub fn among(
+        ctx: &'s PlanContext<'a>,
+        base: BTreeSet<&'a HostName>,
+        options: Vec<&'a HostName>,
+        runs: &impl Fn(Guest<'_>) -> bool,
+    ) -> PoolProblem<'s, 'a> {
         let (options, costs) = by_cost(ctx, options);
         let open = base.iter().chain(&options).copied().collect();
         let mut candidates: Vec<Candidate<'a>> = Vec::new();
@@ -137,7 +147,16 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         let margins = on.filter_map(|host| margin(ctx, host));
         let promised = Reservations::in_flight(ctx).within_limits(margins.max());
         let demand = demand(ctx, &promised, &candidates);
-        PoolProblem { ctx: ctx, base, held, options, costs, guests, demand, certain }
+        PoolProblem { ctx, base, held: BTreeSet::new(), options, costs, guests, demand, certain }
+    }
+
+    /// Whether all guests have room if of the options only `hosts` are on.
+    pub fn has_room(&self, hosts: &BTreeSet<&HostName>) -> bool {
+        self.fits(&Vec::from_iter(self.options.iter().map(|host| hosts.contains(*host))))
+    }
+
+    fn fits(&self, set: &[bool]) -> bool {
+        self.demand.fits(|guest| !set[self.guests[guest].1], &self.open(set))
     }
 
     /// The cheapest set of the options that are on, or of all.
@@ -150,11 +169,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
             set
         };
         let costs: Vec<u64> = among.iter().map(|option| self.costs[*option]).collect();
-        let enough = |some: &[bool]| {
-            let set = widened(some);
-            self.demand.fits(|guest| !set[self.guests[guest].1], &self.open(&set))
-        };
-        widened(&cheapest(&costs, enough))
+        widened(&cheapest(&costs, |some| self.fits(&widened(some))))
     }
 
     /// A set with hosts that are off, if it is clearly cheaper than `on`.
@@ -166,8 +181,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
             return None;
         }
         let all = self.cheapest(true);
-        let (new, old) = (cost(&self.costs, &all), cost(&self.costs, on));
-        (new * 100 <= old * (100 - SAVES_PERCENT)).then_some(all)
+        saves(cost(&self.costs, &all), cost(&self.costs, on)).then_some(all)
     }
 
     /// Whether the hosts that an exchange replaces can go off, and for long enough.
@@ -176,16 +190,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         let may = |(host, (on, all)): (&&HostName, (&bool, &bool))| match (on, all) {
             (true, false) => {
                 let soon = openings(ctx, host).any(|opens| opens < ctx.now + EXCHANGE_LASTS);
-                let Some(settings) = ctx.policy.host(host) else { return false };
-                let by =
-                    |sight| ctx.with_freshness(sight, || inhibitors(ctx, host, settings, false));
-                // The cached answers are checked first, so that a known inhibitor is not read again
-                // every time.
-                let clear = || {
-                    by(Freshness::Cached).iter().all(|not| *not == Blocker::AwaitingData)
-                        && by(Freshness::Fresh).is_empty()
-                };
-                !ctx.wanted(host) && !soon && clear()
+                !ctx.wanted(host) && !soon && is_uninhibited(ctx, host)
             }
             (false, true) if !ctx.seen.is_member(host) => {
                 let since = ctx.now.checked_sub(EXCHANGED_EVERY).unwrap_or(ctx.now);
@@ -219,6 +224,20 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         let taken = taken.map(|(host, _)| *host).filter(|host| takes(self.ctx, host));
         self.base.iter().copied().chain(taken).collect()
     }
+}
+
+/// Whether an exchange of hosts saves enough.
+pub fn saves(new: u64, old: u64) -> bool {
+    old > 0 && new * 100 <= old * (100 - SAVES_PERCENT)
+}
+
+/// Whether no inhibitor would keep a host on.
+pub fn is_uninhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let Some(settings) = ctx.policy.host(host) else { return false };
+    let by = |sight| ctx.with_freshness(sight, || inhibitors(ctx, host, settings, false));
+    // The cached answers are checked first, so that a known inhibitor is not read again every time.
+    by(Freshness::Cached).iter().all(|not| *not == Blocker::AwaitingData)
+        && by(Freshness::Fresh).is_empty()
 }
 
 /// Whether the pool may give guests to a host: nobody has sent it off or drained it.
@@ -267,16 +286,10 @@ fn by_cost<'a>(
     ctx: &PlanContext<'_>,
     mut hosts: Vec<&'a HostName>,
 ) -> (Vec<&'a HostName>, Vec<u64>) {
-    let metered = hosts.iter().all(|host| ctx.watts(host).is_some());
+    let plain = costs(ctx, &hosts);
     let cost = |host: &HostName| {
-        let draining = ctx.ledger.draining(host);
-        let going = if draining || !takes(ctx, host) { GOING } else { 0 };
-        going
-            + match ctx.watts(host).filter(|_| metered) {
-                Some(watts) => watts.round().max(1.0) as u64,
-                None if ctx.tier(host) == Some(Tier::High) => HIGH_TIER,
-                None => 1,
-            }
+        let going = ctx.ledger.draining(host) || !takes(ctx, host);
+        plain[host] + if going { GOING } else { 0 }
     };
     hosts.sort_by_cached_key(|host| {
         let off = !ctx.seen.is_member(host);

@@ -98,9 +98,7 @@ fn needed(ctx: &PlanContext<'_>, host: &HostName, need: PoolNeed, since: Timesta
         return PoolVerdict::default();
     }
     if !is_on && !may_start(ctx, host) {
-        let starts = ctx.policy.host(host).map_or(0, |settings| settings.starts_a_day);
-        let blocked = blocked!("starts_a_day", host, starts).until(day(ctx, ctx.now).1);
-        return PoolVerdict { blocked: Some(blocked), ..PoolVerdict::default() };
+        return PoolVerdict { blocked: Some(out_of_starts(ctx, host)), ..PoolVerdict::default() };
     }
     PoolVerdict {
         on: on(ctx.now),
@@ -157,14 +155,21 @@ pub fn stayed(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     })
 }
 
-/// Whether a host may be started for the pool today.
+/// The block of a host that has had all its starts of today.
+pub fn out_of_starts(ctx: &PlanContext<'_>, host: &HostName) -> Blocked {
+    let starts = ctx.policy.host(host).map_or(0, |settings| settings.starts_a_day);
+    blocked!("starts_a_day", host, starts).until(day(ctx, ctx.now).1)
+}
+
+/// Whether a host may be started for the pool or for a vote today.
 pub fn may_start(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     starts_left(ctx, host, day(ctx, ctx.now).0)
 }
 
 fn starts_left(ctx: &PlanContext<'_>, host: &HostName, since: Timestamp) -> bool {
     let most = ctx.policy.host(host).map_or(0, |settings| settings.starts_a_day);
-    ctx.ledger.host(host).on_periods.starts_since(since) < most as usize
+    let for_room = ctx.ledger.host(host).on_periods.starts_since(since);
+    for_room + ctx.ledger.voters.starts_since(host, since) < most as usize
 }
 
 fn is_on(ctx: &PlanContext<'_>, host: &HostName) -> bool {

@@ -20,7 +20,10 @@ pub struct Carrier {
 pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
     let always = |host: &HostName| {
         let mut reasons = ctx.reasons(host).iter();
-        reasons.any(|one| matches!(one.source, ReasonSource::AlwaysOn | ReasonSource::Votes))
+        reasons.any(|one| {
+            matches!(one.source, ReasonSource::AlwaysOn | ReasonSource::Votes)
+                && one.until.is_none()
+        })
     };
     let question = PoolProblem::new(ctx, always, |guest| !guest.has_schedule());
     let on = question.cheapest(false);

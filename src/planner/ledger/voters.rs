@@ -1,0 +1,53 @@
+//! The voters as last chosen: the hosts that are on for their votes, and those that are called to
+//! take a vote over.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use spot_model::HostName;
+
+/// Older starts and handovers no longer matter.
+const KEPT_FOR: Duration = Duration::from_hours(48);
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Voters {
+    pub hosts: BTreeSet<HostName>,
+    /// The hosts that are to take a vote over as soon as they are ready, and since when.
+    pub called: BTreeMap<HostName, Timestamp>,
+    /// When each former voter passed its vote on.
+    pub passed: BTreeMap<HostName, Timestamp>,
+    /// The calls for which a host came up.
+    starts: Vec<(HostName, Timestamp)>,
+}
+
+impl Voters {
+    pub fn is_empty(&self) -> bool {
+        *self == Voters::default()
+    }
+
+    /// How often `host` has been started to take a vote over since then.
+    pub fn starts_since(&self, host: &HostName, since: Timestamp) -> usize {
+        self.starts.iter().filter(|(started, at)| started == host && *at >= since).count()
+    }
+
+    /// Notes a new choice. `came_up` says when a host joined the cluster, if it is a member.
+    pub(super) fn choose(
+        &mut self,
+        at: Timestamp,
+        hosts: &BTreeSet<HostName>,
+        called: &BTreeSet<HostName>,
+        came_up: impl Fn(&HostName) -> Option<Timestamp>,
+    ) {
+        let ended = self.called.keys().filter(|host| !called.contains(*host));
+        self.starts.extend(ended.filter_map(|host| Some((host.clone(), came_up(host)?))));
+        self.starts.retain(|(_, started)| at < *started + KEPT_FOR);
+        let since = |host: &HostName| self.called.get(host).copied().unwrap_or(at);
+        self.called = called.iter().map(|host| (host.clone(), since(host))).collect();
+        self.passed.extend(self.hosts.difference(hosts).map(|host| (host.clone(), at)));
+        self.passed.retain(|host, passed| !hosts.contains(host) && at < *passed + KEPT_FOR);
+        self.hosts.clone_from(hosts);
+    }
+}
