@@ -7,7 +7,13 @@
 //! often than `spot` may. In the third month two hosts have a window every day, and at night there
 //! are more guests than host1 holds; the least is the cheapest host that takes the rest.
 //!
+//! Three more homes have one vote for each host ([`equal_votes`]). `SPOT_ENERGY_DAYS` plays only
+//! these, for so many days.
+//!
 //! Ends standard output with one line of JSON, and fails if a host is started too often.
+
+#[path = "energy/equal_votes.rs"]
+mod equal_votes;
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -17,7 +23,7 @@ use std::time::Duration;
 use fastrand::Rng;
 use spot::service::PolicyUpdate;
 use spot::story::block_on_local;
-use spot::story::play::{CompletedTurn, Hooks, Scenario, Simulation, play};
+use spot::story::play::{CompletedTurn, Hooks, Scenario, ScenarioEvent, Simulation, play};
 use spot_model::{Here, Mode};
 use spot_policy::text::must_read;
 use spot_sim::World;
@@ -94,8 +100,9 @@ type Loads = Vec<[u64; GUESTS]>;
 struct Figures {
     last: Duration,
     /// Of each host in turn.
-    on: [bool; 3],
-    on_seconds: [u64; 3],
+    on: [bool; 5],
+    on_seconds: [u64; 5],
+    without_quorum: u64,
     /// How often host2 was woken, by day.
     wakes: BTreeMap<u64, u32>,
 }
@@ -119,6 +126,7 @@ impl Hooks for Meter {
             }
             figures.on[host] = on;
         }
+        figures.without_quorum = stage.world().tally().seconds_without_quorum();
         figures.last = turn.at;
         lasts
     }
@@ -187,11 +195,16 @@ fn any_hour(random: &mut Rng) -> Loads {
 }
 
 fn main() {
+    if std::env::var_os("SPOT_ENERGY_DAYS").is_some() {
+        let days = spot_testkit::sample::size("SPOT_ENERGY_DAYS", DAYS, DAYS);
+        return println!("{}", serde_json::json!({ "equal_votes": equal_votes::all(days) }));
+    }
     let mut random = Rng::with_seed(1);
     let line = serde_json::json!({
         "working_days": month(&working_days(&mut random)),
         "any_hour": month(&any_hour(&mut random)),
         "full_nights": nights(),
+        "equal_votes": equal_votes::all(DAYS),
     });
     println!("{line}");
 }
@@ -207,7 +220,7 @@ fn month(loads: &Loads) -> serde_json::Value {
             );
         }
     }
-    let figures = played(&home, POLICY);
+    let figures = played(&home, POLICY, Vec::new(), MONTH);
     let most = figures.wakes.values().max().copied().unwrap_or(0);
     assert!(most <= STARTS_A_DAY, "host2 came on {most} times on one day");
     let (on, least) = (figures.on_seconds[1], least(loads));
@@ -224,11 +237,11 @@ fn month(loads: &Loads) -> serde_json::Value {
 
 /// A month in which host2 has to carry every night.
 fn nights() -> serde_json::Value {
-    let figures = played(NIGHTS_HOME, NIGHTS_POLICY);
+    let figures = played(NIGHTS_HOME, NIGHTS_POLICY, Vec::new(), MONTH);
     let least = [MONTH, MONTH, DAYS * (12 * HOUR + BOOT_SECONDS)];
     serde_json::json!({
         "energy_percent_of_the_least": energy(&figures.on_seconds) * 100 / energy(&least),
-        "hours_on": figures.on_seconds.map(|seconds| seconds / HOUR),
+        "hours_on": Vec::from_iter(figures.on_seconds[..3].iter().map(|seconds| seconds / HOUR)),
     })
 }
 
@@ -238,7 +251,12 @@ fn energy(on_seconds: &[u64]) -> u64 {
     on_seconds.iter().zip(WATTS).map(host).sum()
 }
 
-fn played(home: &str, policy: &str) -> Figures {
+fn played(
+    home: &str,
+    policy: &str,
+    events: Vec<(Duration, ScenarioEvent)>,
+    seconds: u64,
+) -> Figures {
     let meter = Rc::new(Meter::default());
     let home = Scenario {
         name: "energy".into(),
@@ -252,8 +270,8 @@ fn played(home: &str, policy: &str) -> Figures {
         here: Here::Host("host1".into()),
         doors: BTreeMap::new(),
         signals: BTreeMap::new(),
-        lasts: Duration::from_secs(MONTH),
-        events: Vec::new(),
+        lasts: Duration::from_secs(seconds),
+        events,
         truth: None,
     };
     drop(block_on_local(play(home, &meter)));

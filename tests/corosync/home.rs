@@ -182,8 +182,12 @@ impl Home {
     }
 
     pub fn up(&self, hosts: &[&str]) {
+        self.up_for(hosts, 3_600);
+    }
+
+    pub fn up_for(&self, hosts: &[&str], seconds: u64) {
         let hosts = hosts.iter().map(|host| HostName::from(*host)).collect();
-        let for_seconds = Some(3_600);
+        let for_seconds = Some(seconds);
         self.ask(Command::Up {
             from: None,
             hosts,

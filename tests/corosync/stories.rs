@@ -1,5 +1,6 @@
 //! Tests in homes with real corosync daemons: the main task, and the difficult cases.
 
+use spot::service::Command;
 use spot_sim::{Event, Phase};
 
 use crate::cluster::Device;
@@ -34,6 +35,7 @@ pub const ALL: &[(&str, Story)] = &[
     ("a_home_of_three_one_one_wakes_and_rests_host_after_host", three_one_one),
     ("a_pair_with_a_device_wakes_and_rests_its_second_host", pair),
     ("of_three_equal_hosts_one_rests_and_the_other_is_held", equals),
+    ("three_equal_hosts_take_turns_with_the_vote", turns),
     ("a_device_that_dies_before_the_power_off_keeps_the_host_on", device_dies),
     ("a_host_killed_beside_a_power_off_costs_nothing_where_votes_suffice", killed_beside),
     ("lowered_expected_votes_hold_a_power_off_until_a_host_rejoins", lowered),
@@ -95,6 +97,25 @@ fn equals() -> Result<(), String> {
     home.stayed_quorate()
 }
 
+/// `down` saves the half hour for which a host stays on after it has passed the vote on.
+fn turns() -> Result<(), String> {
+    let home = Home::open(&EQUALS)?;
+    let release = |host: &str| home.ask(Command::Release { host: host.into() });
+    home.down(&["host2"]);
+    home.wait("host2 is on for its votes", || home.votes_keep("host2"))?;
+    release("host2");
+    home.up_for(&["host3"], 3 * 3_600);
+    home.wait("host3 has taken the vote", || home.votes_keep("host3"))?;
+    home.down(&["host2"]);
+    home.wait("host2 rests", || off(&home, "host2"))?;
+    home.wait("two are left", || home.is_up("host1", 2) && home.is_up("host3", 2))?;
+    release("host2");
+    home.down(&["host3"]);
+    home.wait("host2 is woken, and host3 rests", || off(&home, "host3"))?;
+    home.wait("host2 has the vote", || home.is_up("host2", 2) && home.votes_keep("host2"))?;
+    home.stayed_quorate()
+}
+
 /// The server fails after the members have reported, and before the host is told to shut down.
 fn device_dies() -> Result<(), String> {
     let home = Home::open(&DEVICE)?;
@@ -133,7 +154,7 @@ fn lowered() -> Result<(), String> {
     home.wait("two are up", || home.is_up("host1", 2) && home.is_up("host3", 2))?;
     home.apply_event(Event::ExpectedVotes(2));
     home.down(&["host3"]);
-    home.wait("host3 is held", || !home.holds("host3").is_empty())?;
+    home.wait("host3 is held", || home.votes_keep("host3") || !home.holds("host3").is_empty())?;
     home.wait("host2 joins for its vote", || home.is_up("host2", 3) && home.is_up("host1", 3))?;
     home.wait("host3 rests", || off(&home, "host3"))?;
     home.wait("two are left", || home.is_up("host1", 2) && home.is_up("host2", 2))?;

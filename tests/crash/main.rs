@@ -33,7 +33,7 @@ const KILLS: u64 = 20;
 const STOPS_OF_A_STORY: usize = 3;
 
 /// Stories that are stopped at each of their requests; together they contain every kind of request.
-const STORIES: [&str; 8] = [
+const STORIES: [&str; 9] = [
     "a-backup-on-a-drained-host",
     "a-container-arrives-as-its-host-leaves",
     "a-database-that-stops-slowly",
@@ -41,6 +41,7 @@ const STORIES: [&str; 8] = [
     "drained-for-an-upgrade",
     "guests-asked-for-by-number",
     "key-lease",
+    "votes-a-turn-on-a-stock-cluster",
     "woken-together-and-moved-once",
 ];
 

@@ -1,13 +1,14 @@
 //! Tests every pair of one fault and one command at every decision point of a short day with three
-//! hosts and two windows, and checks all safety rules after every turn.
+//! hosts, and checks all safety rules after every turn. One day has uneven votes and two windows.
+//! The other is on a stock cluster, where the vote passes to another host and back.
 //!
 //! Storms choose randomly; this test is complete: every moment is tried, so it finds a pair that
 //! breaks a rule only at the worst one. Decision points are the turns of the undisturbed day in
 //! which a request was sent, or a host came up, became ready or left. Equal states are continued
 //! only once. A fault without an effect (a crash of a host that is off) is skipped.
 //!
-//! Prints one line of JSON at the end: `{points, faults, commands, states, merged, turns, seconds,
-//! broken}`.
+//! Prints one line of JSON for each home: `{home, points, faults, commands, states, merged, turns,
+//! seconds, broken}`.
 
 mod day;
 
@@ -27,14 +28,25 @@ use spot_sim::script::{AnswerFault, Span, When, Wrong};
 use spot_sim::{Event, Scripted, World};
 use spot_testkit::sample;
 
-/// The most decision points; `SPOT_EXHAUSTIVE_POINTS` overrides it.
+/// The most decision points of both days together; `SPOT_EXHAUSTIVE_POINTS` overrides it.
 const POINTS: u64 = 8;
 /// Turns before this time are skipped, because the first observation is not a decision.
 const DAWN: Duration = Duration::from_secs(5 * 60);
 /// Decisions within this time count as one point.
 const APART: Duration = Duration::from_secs(15);
-/// The last window closes long before this time.
-const DAY: Duration = Duration::from_secs(75 * 60);
+
+struct Home {
+    name: &'static str,
+    world: &'static str,
+    policy: &'static str,
+    /// The last window closes long before this time.
+    day: Duration,
+}
+
+const REFERENCE: Home =
+    Home { name: "reference", world: WORLD, policy: POLICY, day: Duration::from_mins(75) };
+const STOCK: Home =
+    Home { name: "stock", world: STOCK_WORLD, policy: STOCK_POLICY, day: Duration::from_mins(170) };
 
 const WORLD: &str = "
 cluster: home
@@ -61,6 +73,32 @@ guests:
 policies:
   - { name: morning, hosts: [host2], run: [{ from: '0 7 * * *', for: 15m }] }
   - { name: render, hosts: [host3], run: [{ from: '7 7 * * *', for: 15m }] }
+";
+
+const STOCK_WORLD: &str = "
+cluster: home
+start: 2026-01-05T06:45:00Z
+hosts:
+  - { name: host1, votes: 1, always_on: true, memory_gib: 24 }
+  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02', boot_seconds: 60 }
+  - { name: host3, votes: 1, mac: 'a8:a1:59:00:00:03', boot_seconds: 90, state: off }
+storages: [{ name: local-lvm, kind: lvmthin }]
+guests:
+  - { vmid: 100, kind: ct, name: router, host: host1, disks: [{ storage: local-lvm, gib: 1 }] }
+  - { vmid: 101, kind: vm, name: desktop, host: host2, tags: [desktop], disks: [{ storage: local-lvm, gib: 1 }] }
+";
+
+const STOCK_POLICY: &str = "
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true }, lease: 5m, min_on: 2m, min_off: 1m }
+  host3: { tier: high, mac: 'a8:a1:59:00:00:03', wake: { proven: true }, lease: 5m, min_on: 2m, min_off: 1m }
+guests:
+  - { match: { vmid: [100] }, pinned: true }
+  - { match: { tag: desktop }, prefer: [host2, host1], local_disks: move }
+policies:
+  - { name: render, hosts: [host3], run: [{ from: '0 7 * * *', for: 125m }] }
 ";
 
 /// Each fault, with its later repair.
@@ -140,20 +178,25 @@ struct Search {
 
 fn main() {
     let arguments = Arguments::from_args();
-    let trial = Trial::test("no fault and no command at any moment breaks a promise", search);
-    libtest_mimic::run(&arguments, vec![trial]).exit();
+    let points = sample::size("SPOT_EXHAUSTIVE_POINTS", 1, POINTS);
+    let trial = |(home, most): (Home, u64)| {
+        let name = format!("{}: no fault and no command at any moment breaks a promise", home.name);
+        Trial::test(name, move || search(&home, most))
+    };
+    let homes = [(REFERENCE, points / 2), (STOCK, points.div_ceil(2))];
+    let trials = homes.into_iter().filter(|(_, most)| *most > 0).map(trial).collect();
+    libtest_mimic::run(&arguments, trials).exit();
 }
 
-fn search() -> Result<(), Failed> {
+fn search(home: &Home, most: u64) -> Result<(), Failed> {
     #[expect(clippy::disallowed_methods, reason = "it measures how long the search really takes")]
     let began = Instant::now();
-    let file = PolicyFile { name: "policy.yaml".into(), text: POLICY.into() };
+    let file = PolicyFile { name: "policy.yaml".into(), text: home.policy.into() };
     let day = Day { policy: text::read(&[file]).policy.ok_or("the policy is sound")? };
     let morning =
-        State { world: World::read(WORLD)?, ledger: Ledger::default(), at: Duration::ZERO };
-    let undisturbed = day.live(morning.clone(), None, DAY);
-    let most = usize::try_from(sample::size("SPOT_EXHAUSTIVE_POINTS", 1, POINTS))?;
-    let points = points(&undisturbed.decisive, most);
+        State { world: World::read(home.world)?, ledger: Ledger::default(), at: Duration::ZERO };
+    let undisturbed = day.live(morning.clone(), None, home.day);
+    let points = points(&undisturbed.decisive, usize::try_from(most)?);
     let dawn = day.live(morning, None, points[0]);
     let path = Path { state: dawn.state, point: 0, fault: None, command: None };
     let search = Mutex::new(Search { open: vec![path], ..Search::default() });
@@ -168,6 +211,7 @@ fn search() -> Result<(), Failed> {
     println!(
         "{}",
         json!({
+            "home": home.name,
             "points": points.len(),
             "faults": faults().len(),
             "commands": commands().len(),

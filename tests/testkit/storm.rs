@@ -85,18 +85,19 @@ pub struct Drawn {
 /// The storm of a seed, except for when it ends.
 pub fn drawn(seed: u64) -> Drawn {
     let mut random = Rng::with_seed(seed);
-    let shapes = ["reference", "pair", "equals"];
+    let shapes = ["reference", "pair", "equals", "stock"];
     let shape = shapes[random.usize(..shapes.len())];
+    let disks = json!([{ "storage": if shape == "stock" { "local-lvm" } else { "nas" } }]);
     let night = (random.u8(..8) == 0).then(|| NIGHTS[random.usize(..NIGHTS.len())]);
     let mut guests = vec![desktop(&mut random)];
     let batch = seed % BATCH_EVERY == 3;
     if batch {
-        guests.extend(batch_guests());
+        guests.extend(batch_guests(&disks));
     }
     let staged = seed % STAGED_EVERY == 6;
     if staged {
         guests.push(json!({ "vmid": 302, "kind": "ct", "name": "games", "host": "host1",
-            "state": "stopped", "memory_mib": 512, "tags": ["kids"], "disks": [{ "storage": "nas" }] }));
+            "state": "stopped", "memory_mib": 512, "tags": ["kids"], "disks": disks }));
     }
     let mut world = json!({ "shape": shape, "seed": seed, "guests": guests });
     if let Some(night) = night {
@@ -254,8 +255,7 @@ fn with_machines(written: &str) -> String {
 }
 
 /// The guests of a home with batch work.
-fn batch_guests() -> [Value; 2] {
-    let disks = json!([{ "storage": "nas" }]);
+fn batch_guests(disks: &Value) -> [Value; 2] {
     [
         json!({ "vmid": BATCH, "kind": "vm", "name": "batch", "host": "host1", "state": "stopped",
                 "memory_mib": 8192, "tags": ["batch"], "disks": disks }),
