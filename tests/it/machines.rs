@@ -22,7 +22,7 @@ use spot::story::{STRIDE, Story, block_on_local, no_bundles};
 use spot_backend::Backend;
 use spot_model::request::{Request, RequestResult, WakeStep};
 use spot_model::{HostName, Moment, Observation, Question};
-use spot_planner::status::Status;
+use spot_planner::status::{CommandState, Status};
 use spot_policy::text::PolicyFile;
 use tempfile::TempDir;
 
@@ -111,7 +111,8 @@ fn a_refused_shutdown_names_its_cause_at_once_in_the_status_and_the_command() {
     let cause = "(403); it says: permission check failed";
     assert!(status.holds.iter().any(|hold| hold.sentence.contains(cause)), "{:?}", status.holds);
     let commands = status.commands.expect("commands");
-    assert!(commands.iter().any(|it| it.over() && it.sentence.contains(cause)), "{commands:?}");
+    let refused = commands.iter().find(|it| it.state == CommandState::Refused);
+    assert!(refused.is_some_and(|it| it.sentence.contains(cause)), "{commands:?}");
 }
 
 #[test]
