@@ -30,6 +30,11 @@ hosts:
 # Verification cannot be disabled.
 # ca: pve-root-ca.pem
 
+# For a single host that is in no cluster. It has no votes to keep, so it may be powered off if spot runs on
+# another machine. Before each power-off the host must confirm that it is in no cluster. Each further
+# standalone host gets a file of its own, such as /etc/spot/lab/spot.yaml for the service `spot@lab`.
+standalone: false
+
 # An API token of PVE, preferably of a separate user (`spot rights` prints the commands that create both). Its secret
 # is in a credential, in another file or in an environment variable; exactly one of the three.
 # A credential is a file in the folder `credentials` beside this one, which only root can read (chmod 600):
@@ -102,6 +107,14 @@ clock: check
 # gets only PATH, HOME, LANG, LC_ALL, TZ and SSH_AUTH_SOCK of the service's environment, and no secrets.
 # checks:
 #   ssh-sessions: { run: [/usr/local/lib/spot/ssh-sessions, "{host}"], within: 10s }
+
+# Commands and URLs that a policy may name as `before_off` and `after_on` of a host. A command succeeds with exit
+# code 0; a URL gets a POST and succeeds with a status of 2xx. `within` is 2m by default and 30m at most.
+# `{host}` and the environment are as for checks, and $SPOT_HOOK is `before_off` or `after_on`. After a
+# restart of spot a hook may run a second time, so write it such that this does no harm.
+# hooks:
+#   drain-node: { run: [/usr/local/lib/spot/drain-node, "{host}"], within: 10m }
+#   mount-disks: { url: "https://automation.example.org/hooks/mount-{host}" }
 
 # Machines beside the cluster: how to see that each serves (`pbs`, `tcp` or `url`), and how it is shut down.
 # A policy names them under `hosts:`. docs/machines.md explains this key and the next.

@@ -58,6 +58,7 @@ lists() { grep -q "$1" "$work/contents"; }
 for path in ./usr/bin/spot ./usr/share/man/man1/spot.1.gz ./usr/share/man/man1/spot-run.1.gz \
     ./usr/share/bash-completion/completions/spot ./usr/share/zsh/vendor-completions/_spot \
     ./usr/share/fish/vendor_completions.d/spot.fish ./usr/lib/systemd/system/spot.service \
+    ./usr/lib/systemd/system/spot@.service \
     ./usr/lib/sysusers.d/spot.conf ./usr/lib/tmpfiles.d/spot.conf ./etc/default/spot; do
     claim "the package has $path" lists " $path\$"
 done

@@ -34,6 +34,7 @@ use spot_yaml::text::{HELP, decoded};
 
 use crate::home_assistant;
 use crate::io::checks::{BusyCheck, CheckMethod};
+use crate::io::hooks::HostHook;
 use crate::io::machines::MachinesConfig;
 use crate::io::policy_source::PolicyOrigin;
 use crate::io::signals;
@@ -52,6 +53,8 @@ const LARGEST_FILE_BYTES: u64 = 1 << 20;
 pub struct Config {
     /// Hosts in the order of the file, with the node name if it differs.
     pub hosts: Vec<(HostName, Option<String>)>,
+    /// The one host is in no cluster.
+    pub standalone: bool,
     /// Addresses, certificates and the token.
     pub access: Access,
     pub mode: Mode,
@@ -82,6 +85,8 @@ pub struct Config {
     pub beside: MachinesConfig,
     /// Commands and URLs that `busy_while` may name.
     pub checks: BTreeMap<String, BusyCheck>,
+    /// Commands and URLs that `before_off` and `after_on` may name.
+    pub host_hooks: BTreeMap<String, HostHook>,
     /// The recipients of notifications, and the ways to reach them.
     pub notices: Vec<Channel>,
     /// The MQTT broker through which Home Assistant shows and switches hosts.

@@ -3,6 +3,7 @@
 pub mod address;
 pub mod checks;
 pub mod explanation;
+pub mod hooks;
 pub mod http;
 pub mod machines;
 pub mod policy_source;

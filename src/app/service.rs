@@ -19,6 +19,7 @@ mod doors;
 mod energy;
 mod execute;
 mod history;
+mod hooks;
 mod inbox;
 mod intake;
 mod pace;
@@ -238,6 +239,7 @@ impl<S: Backend> Service<S> {
         let taken = self.process_inbox(inbox);
         let questions: Vec<Question> = self.questions.iter().cloned().collect();
         let mut seen = self.backend.observe(&questions).await;
+        spot_planner::detect::complete_standalone(&mut seen, self.store.ledger());
         seen.doors = self.observed_doors(&seen);
         if let Some(policy) = self.policy() {
             self.activity = in_use::observe(policy, self.store.ledger(), &seen, &self.activity);

@@ -42,6 +42,7 @@
 
 mod expect;
 mod format;
+mod host_hooks;
 mod judge;
 mod machines;
 pub mod play;

@@ -17,6 +17,7 @@ macro_rules! refuse {
 mod guest;
 mod machine;
 mod quorum;
+mod standalone;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -41,6 +42,7 @@ pub(super) use self::quorum::{
     can_return, configured_agrees, counted, device_still_votes, every_member_quorate, evidence,
     same_view, survivors_agree, votes, what_would_stay,
 };
+pub(super) use self::standalone::{in_no_cluster, still_in_no_cluster};
 use super::{ClauseInput, ClauseResult};
 
 /// For this long after a change of corosync.conf, a host that goes off may be unable to rejoin.
@@ -414,11 +416,22 @@ pub(super) fn sees_every_guest(case: &ClauseInput<'_>) -> ClauseResult {
     }
 }
 
+/// The question whose answer has the host's own report.
+fn own_report(case: &ClauseInput<'_>) -> Question {
+    match case.seen.standalone {
+        Some(_) => Question::ReportedGuests(case.host().clone()),
+        None => Question::Evidence(case.host().clone()),
+    }
+}
+
 /// Every guest on a host by its own report, including those hidden from the API token.
 fn listed_by_itself<'a>(
     case: &ClauseInput<'a>,
 ) -> Result<&'a BTreeMap<Vmid, RunState>, ClauseResult> {
     let host = case.host();
+    if case.seen.standalone.is_some() {
+        return standalone::reported_guests(case);
+    }
     // This host is always asked, whatever evidence the policy chose for the votes: only its report
     // lists every guest.
     let view = match fresh_evidence(case.seen, host) {
@@ -447,7 +460,7 @@ pub(super) fn no_hidden_guest(case: &ClauseInput<'_>) -> ClauseResult {
 
 fn older_than_its_emptying(case: &ClauseInput<'_>) -> bool {
     let host = case.host();
-    let asked = case.seen.answers.get(&Question::Evidence(host.clone())).map(|one| one.asked.civil);
+    let asked = case.seen.answers.get(&own_report(case)).map(|one| one.asked.civil);
     asked.zip(case.bounds.last_left.get(host)).is_some_and(|(asked, left)| asked <= *left)
 }
 
@@ -461,7 +474,7 @@ pub(super) fn no_running_guest(case: &ClauseInput<'_>) -> ClauseResult {
     match listed.iter().find(|(vmid, state)| state.may_run() && !template(vmid)) {
         // The report is older than the departure of the last guest; only a newer one shows who is
         // there.
-        Some(_) if older_than_its_emptying(case) => ask([Question::Evidence(host.clone())]),
+        Some(_) if older_than_its_emptying(case) => ask([own_report(case)]),
         Some((vmid, _)) => refuse!("no_guest/reported", vmid, host),
         None => ClauseResult::Pass,
     }

@@ -13,6 +13,8 @@
 //! unknown is a refusal. What remains is the time between that last look and the power-off: a crash
 //! in that interval cannot be ruled out without fencing.
 //!
+//! A standalone host has no votes. In their place it must itself say that it is in no cluster.
+//!
 //! **Does not know:** policy, plan, ledger, money, time of day. No reason of the plan can override
 //! it.
 
@@ -70,6 +72,8 @@ pub struct Bounds {
     /// Hosts that are never powered off: those of tier low, and those that no policy names.
     pub never: BTreeSet<HostName>,
     pub frozen: BTreeSet<HostName>,
+    /// Hosts that may be powered off, but whose hooks have not all ended well yet.
+    pub hooks_open: BTreeSet<HostName>,
     /// Drained hosts, which their owner may be about to switch off.
     pub drained: BTreeSet<HostName>,
     /// Hosts whose policy allows a power-off to interrupt tasks or backups, or to leave locked
@@ -181,6 +185,8 @@ pub struct Refusal {
 pub struct Ruling {
     pub cleared: Vec<Cleared>,
     pub refusals: Vec<Refusal>,
+    /// Hosts to whose sleep nothing objects, and whose hooks must run before any request for it.
+    pub hooks_cleared: BTreeSet<HostName>,
     /// What must be known before a refusal can become a clearance.
     pub questions: BTreeSet<Question>,
 }
@@ -229,6 +235,8 @@ enum RequestClass {
     StopGuest,
     StartGuest,
     PowerOff,
+    /// Power off a host that `spot.yaml` calls standalone.
+    StandaloneOff,
     /// Shut down a machine beside the cluster.
     MachineOff,
     /// Switch a socket off, during a wake.
@@ -248,8 +256,16 @@ impl RequestClass {
     }
 
     fn among(request: &Request, seen: &Observation) -> RequestClass {
-        let (kind, machine) = (RequestClass::of(request), seen.is_machine(request.hosts()[0]));
-        if kind == RequestClass::PowerOff && machine { RequestClass::MachineOff } else { kind }
+        let kind = RequestClass::of(request);
+        if kind != RequestClass::PowerOff {
+            kind
+        } else if seen.is_machine(request.hosts()[0]) {
+            RequestClass::MachineOff
+        } else if seen.standalone.is_some() {
+            RequestClass::StandaloneOff
+        } else {
+            kind
+        }
     }
 }
 
@@ -294,6 +310,7 @@ const ALL: &[RequestClass] = &[
     RequestClass::StopGuest,
     RequestClass::StartGuest,
     RequestClass::PowerOff,
+    RequestClass::StandaloneOff,
     RequestClass::MachineOff,
 ];
 const GUESTS: &[RequestClass] =
@@ -303,18 +320,26 @@ const BUT_WAKE: &[RequestClass] = &[
     RequestClass::StopGuest,
     RequestClass::StartGuest,
     RequestClass::PowerOff,
+    RequestClass::StandaloneOff,
     RequestClass::MachineOff,
 ];
-const STOPS: &[RequestClass] =
-    &[RequestClass::StopGuest, RequestClass::PowerOff, RequestClass::MachineOff];
+const STOPS: &[RequestClass] = &[
+    RequestClass::StopGuest,
+    RequestClass::PowerOff,
+    RequestClass::StandaloneOff,
+    RequestClass::MachineOff,
+];
 const MIGRATE: &[RequestClass] = &[RequestClass::Migrate];
 const INTERRUPTS: &[RequestClass] = &[RequestClass::Migrate, RequestClass::StopGuest];
 const START_GUEST: &[RequestClass] = &[RequestClass::StartGuest];
 const WAKE: &[RequestClass] = &[RequestClass::Wake, RequestClass::Cut];
 const CUT: &[RequestClass] = &[RequestClass::Cut];
 const MACHINE_OFF: &[RequestClass] = &[RequestClass::MachineOff];
-const ANY_OFF: &[RequestClass] = &[RequestClass::PowerOff, RequestClass::MachineOff];
-const POWER_OFF: &[RequestClass] = &[RequestClass::PowerOff];
+const ANY_OFF: &[RequestClass] =
+    &[RequestClass::PowerOff, RequestClass::StandaloneOff, RequestClass::MachineOff];
+const POWER_OFF: &[RequestClass] = &[RequestClass::PowerOff, RequestClass::StandaloneOff];
+const MEMBER_OFF: &[RequestClass] = &[RequestClass::PowerOff];
+const STANDALONE_OFF: &[RequestClass] = &[RequestClass::StandaloneOff];
 
 /// The name of a clause is stored in the journal and in the metrics, so it never changes.
 macro_rules! clause {
@@ -366,21 +391,23 @@ const CLAUSES: &[Clause] = &[
     clause!(no_lock, POWER_OFF, AtOnce),
     clause!(nobody_arrives, POWER_OFF, AtOnce),
     clause!(no_guest_runs, POWER_OFF, AtOnce),
-    clause!(config_settled, POWER_OFF, AtOnce, Host),
+    clause!(config_settled, MEMBER_OFF, AtOnce, Host),
     clause!(sees_every_guest, POWER_OFF, OnEvidence, Host),
+    clause!(in_no_cluster, STANDALONE_OFF, OnEvidence, Host),
     // Does the cluster keep its quorum?
-    clause!(evidence, POWER_OFF, OnEvidence, Counting),
-    clause!(same_view, POWER_OFF, OnEvidence, Counting),
-    clause!(every_member_quorate, POWER_OFF, OnEvidence, Counting),
-    clause!(configured_agrees, POWER_OFF, OnEvidence, Counting),
-    clause!(votes, POWER_OFF, OnEvidence, Staying),
-    clause!(can_return, POWER_OFF, OnEvidence, Counting),
+    clause!(evidence, MEMBER_OFF, OnEvidence, Counting),
+    clause!(same_view, MEMBER_OFF, OnEvidence, Counting),
+    clause!(every_member_quorate, MEMBER_OFF, OnEvidence, Counting),
+    clause!(configured_agrees, MEMBER_OFF, OnEvidence, Counting),
+    clause!(votes, MEMBER_OFF, OnEvidence, Staying),
+    clause!(can_return, MEMBER_OFF, OnEvidence, Counting),
     clause!(no_hidden_guest, POWER_OFF, OnEvidence, Host),
     clause!(no_running_guest, POWER_OFF, OnEvidence),
     // The last look, in the turn of the request.
     clause!(empty_itself, POWER_OFF, LastLook),
-    clause!(survivors_agree, POWER_OFF, LastLook),
-    clause!(device_still_votes, POWER_OFF, LastLook),
+    clause!(survivors_agree, MEMBER_OFF, LastLook),
+    clause!(device_still_votes, MEMBER_OFF, LastLook),
+    clause!(still_in_no_cluster, STANDALONE_OFF, LastLook),
     // Machines beside the cluster: is this one in use?
     clause!(machine_answers, MACHINE_OFF, AtOnce),
     clause!(no_backup_to_it, MACHINE_OFF, AtOnce),
@@ -424,6 +451,9 @@ fn check_by(
                 }
                 ruling.questions.extend(questions);
             }
+            None if awaits_hooks(purpose, bounds) => {
+                ruling.hooks_cleared.insert(purpose.host().clone());
+            }
             None => {
                 let by_configured_votes = bounds.evidence == EvidenceKind::Configured
                     && RequestClass::among(request, seen) == RequestClass::PowerOff;
@@ -434,6 +464,13 @@ fn check_by(
         }
     }
     ruling
+}
+
+fn awaits_hooks(purpose: &Move, bounds: &Bounds) -> bool {
+    match purpose {
+        Move::Drain(host) | Move::PowerOff(host) => bounds.hooks_open.contains(host),
+        Move::Wake(_) | Move::Place(..) | Move::Stop(..) => false,
+    }
 }
 
 /// The objection to a request, and what must be known before it can be lifted.

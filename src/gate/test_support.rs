@@ -89,6 +89,7 @@ pub(crate) fn home(request: Request) -> World {
         may_start_guests: BTreeSet::from([Vmid(203)]),
         never: BTreeSet::from([host("host1")]),
         frozen: BTreeSet::new(),
+        hooks_open: BTreeSet::new(),
         drained: BTreeSet::new(),
         tasks_ignored: BTreeSet::new(),
         backups_ignored: BTreeSet::new(),

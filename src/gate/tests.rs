@@ -78,6 +78,48 @@ fn machine_off() -> World {
     })
 }
 
+/// host3 is the only host, and there is no evidence of any votes.
+fn standalone_off() -> World {
+    changed(power_off(), |w| {
+        w.seen.standalone =
+            Some(spot_model::StandaloneHost { host: host("host3"), silent_for: None });
+        w.seen.hosts.retain(|name, _| *name == host("host3"));
+        w.seen.answers.retain(|question, _| !matches!(question, Question::Evidence(_)));
+        w.answer(other_nodes(), Answer::OtherNodes(BTreeSet::new()));
+        w.reports(&[(203, RunState::Stopped)]);
+    })
+}
+
+fn other_nodes() -> Question {
+    Question::OtherNodes(host("host3"))
+}
+
+/// The dangers of a standalone host, by the clause that prevents each.
+fn dangers_alone() -> Vec<(&'static str, World)> {
+    let alone = |change: fn(&mut World)| changed(standalone_off(), change);
+    vec![
+        ("no_hidden_guest", alone(|w| w.reports(&[(666, RunState::Stopped)]))),
+        ("no_running_guest", alone(|w| w.reports(&[(203, RunState::Running)]))),
+        (
+            "still_in_no_cluster",
+            alone(|w| w.seen.answers.get_mut(&other_nodes()).unwrap().asked = at(NOW - 30)),
+        ),
+    ]
+}
+
+#[test]
+fn a_member_that_looks_standalone_is_refused_before_its_guests_stop() {
+    let mut world = standalone_off();
+    world.answer(other_nodes(), Answer::OtherNodes(["host1".to_owned()].into()));
+    assert_eq!(world.verdict(), "in_no_cluster");
+    let (guest, kind, host3) = (Vmid(203), GuestKind::Vm, host("host3"));
+    world.guest(203).status = RunState::Running;
+    world.bounds.may_stop_guests.insert(guest);
+    let stop = Request::ShutDownGuest { guest, kind, host: host3.clone(), timeout_seconds: 60 };
+    let ruling = check(&[(Move::Drain(host3), stop)], &[], &world.seen, &world.bounds);
+    assert_eq!((ruling.cleared.len(), ruling.refusals[0].clause), (0, "in_no_cluster"));
+}
+
 fn users() -> Question {
     Question::Check { host: host("filer"), check: "users".into() }
 }
@@ -199,6 +241,11 @@ fn a_clearance_expires_with_its_observation() {
 }
 
 impl World {
+    fn reports(&mut self, guests: &[(u32, RunState)]) {
+        let guests = guests.iter().map(|(vmid, state)| (Vmid(*vmid), state.clone())).collect();
+        self.answer(Question::ReportedGuests(host("host3")), Answer::ReportedGuests(guests));
+    }
+
     fn tank(&mut self, kind: &str) {
         let tank = StorageConfig {
             kind: kind.into(),
@@ -568,6 +615,7 @@ fn a_safe_request_is_cleared() {
         wake(),
         machine_off(),
         cut(Some(60)),
+        standalone_off(),
     ] {
         assert_eq!(world.verdict(), "cleared", "{}", world.request);
     }
@@ -576,7 +624,7 @@ fn a_safe_request_is_cleared() {
 #[test]
 fn each_clause_prevents_its_own_danger() {
     let mut needed: BTreeSet<&str> = BTreeSet::new();
-    for (clause, world) in dangers().into_iter().chain(dangers_beside()) {
+    for (clause, world) in dangers().into_iter().chain(dangers_beside()).chain(dangers_alone()) {
         assert_eq!(world.verdict(), clause, "{}", world.request);
         let without = world.ruling(&|name| name != clause);
         assert_eq!(
@@ -587,8 +635,20 @@ fn each_clause_prevents_its_own_danger() {
         );
         needed.insert(clause);
     }
+    // The last look repeats it; only a drain depends on it alone, which has a test of its own.
+    needed.insert("in_no_cluster");
     let all: BTreeSet<&str> = CLAUSES.iter().map(|clause| clause.name).collect();
     assert_eq!(needed, all, "every clause has a world that needs it");
+}
+
+#[test]
+fn open_hooks_are_cleared_in_place_of_a_power_off_and_only_if_that_would_be() {
+    let mut world = power_off();
+    world.bounds.hooks_open.insert(host("host3"));
+    let ruling = world.ruling(&|_| true);
+    assert_eq!((ruling.cleared, ruling.hooks_cleared), (vec![], [host("host3")].into()));
+    world.bounds.spare = 2;
+    assert!(world.ruling(&|_| true).hooks_cleared.is_empty());
 }
 
 #[test]

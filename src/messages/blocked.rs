@@ -215,6 +215,11 @@ pub const ROWS: &[Row] = &[
         "check {host}; switch it on, or [spot up {host}]",
     ),
     (
+        "host_missing/standalone",
+        "{host} does not answer: it was shut down manually, has crashed or lost its network",
+        "check {host}; switch it on, or [spot up {host}]",
+    ),
+    (
         "config_rose",
         "corosync.conf changed while {host} was off ({then} → {now}); {host} needs a copy to rejoin",
         "when {host} is on, at its console: `scp MEMBER:/etc/pve/corosync.conf /etc/corosync/corosync.conf && systemctl restart corosync`, with the name of a member",
@@ -406,6 +411,16 @@ pub const ROWS: &[Row] = &[
         "spot_stay",
         "guest {guest} on {host} has the tag `spot-stay`",
         "remove the tag from guest {guest}, or set `inhibit: {stay_tag: false}` for {host}",
+    ),
+    (
+        "hook_failed",
+        "{host} stays on, because its hook {hook} failed: {why}",
+        "remove the cause; [spot down {host}] tries again at once",
+    ),
+    (
+        "hook_failed/after_on",
+        "hook {hook} of {host} failed {times}: {why}",
+        "remove the cause; after {most} failures, do manually what the hook does",
     ),
     (
         "busy_while",

@@ -42,6 +42,7 @@ pub const ROWS: &[Row] = &[
     ("memory_short", "{host} has too little free memory for {it} ({mib} MiB){cached}", ""),
     ("memory_size_unread", "its memory size is not known", ""),
     ("memory_unread", "the memory of {host} is not known yet", ""),
+    ("hook_runs", "its hook {hook} runs", ""),
     ("no_other_host", "no other host that stays on can take it", ""),
     ("no_policy", "no policy is in force yet", ""),
     ("no_policy/why", "no policy is in force: {sentence}", ""),

@@ -11,6 +11,11 @@ pub const ROWS: &[Row] = &[
     // The cluster.
     ("asks", "Asking the cluster about its hosts and guests; that takes up to 11 seconds.", ""),
     ("silent", "no member of the cluster could be asked: {why}", ""),
+    (
+        "silent/standalone",
+        "{host} is off or does not answer, and only it can be asked; spot up {host} --for 1h",
+        "",
+    ),
     ("guest_late", "the configuration of guest {guest} was not seen in time", ""),
     (
         "host/unknown",

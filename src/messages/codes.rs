@@ -90,6 +90,7 @@ codes! {
         GuestStays "guest_stays"
         GuestWaits "guest_waits"
         Ha "ha"
+        HookFailed "hook_failed"
         HostFrozen "host_frozen"
         HostMissing "host_missing"
         LeaseSuspended "lease_suspended"
@@ -151,6 +152,7 @@ impl BlockCode {
                 | Ha
                 | SpotStay
                 | BusyWhile
+                | HookFailed
                 | Unread
                 | GuestStays
                 | GuestCannotCome

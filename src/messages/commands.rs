@@ -13,6 +13,7 @@ pub const ROWS: &[Row] = &[
     ("missing", "{host} is lost: it left without a shutdown", ""),
     ("step/guests", "{host} is on, and its guests follow", ""),
     ("step/boots", "{host} is on, and not ready yet", ""),
+    ("step/hook", "hook {hook} of {host} runs", ""),
     ("step/checks", "{host} is checked before any guest leaves", ""),
     ("step/confirms", "{host} has no guests, and is checked before its power-off", ""),
     ("step/leaves", "guests leave {host}", ""),

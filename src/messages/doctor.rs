@@ -249,6 +249,23 @@ pub const ROWS: &[Row] = &[
         "let it only read there:{lines}",
     ),
     // The votes.
+    ("standalone", "GET /cluster/config/join of {host}", ""),
+    ("standalone/alone", "{host} is in no cluster, so it has no quorum to keep", ""),
+    (
+        "standalone/member",
+        "{host} is standalone by spot.yaml, but is in a cluster with {others}",
+        "remove `standalone: true` from spot.yaml, and name every host of the cluster there",
+    ),
+    (
+        "standalone/unread",
+        "it is not known whether {host} is in a cluster, so it stays on: {why}",
+        "`pvesh get /cluster/config/join` on {host} shows what PVE answers",
+    ),
+    (
+        "standalone/inside",
+        "spot does not run outside {host}, so it never powers {host} off",
+        "run spot on another machine, with `here: outside` in spot.yaml",
+    ),
     ("evidence", "GET /nodes/{node}/report of {host}", ""),
     (
         "evidence/none",
@@ -396,6 +413,18 @@ pub const ROWS: &[Row] = &[
         "`{check}` gives no clear answer, so {host} is never powered off: {why}",
         "a command exits with 0 for in use and with 1 for idle; a URL answers 200, or 204 for idle",
     ),
+    ("hook", "hook `{hook}` of spot.yaml, without running it", ""),
+    (
+        "hook/undefined",
+        "the policy gives {host} the hook `{hook}`, but spot.yaml has no such hook",
+        "add `{hook}` under `hooks:` in spot.yaml",
+    ),
+    (
+        "hook/no_program",
+        "{program} of hook `{hook}` is not a program that can be run",
+        "correct its path under `hooks:` in spot.yaml, or `chmod +x {program}`",
+    ),
+    ("hook/defined", "the hook `{hook}` of {host} is defined", ""),
     ("door", "door `{door}` of spot.yaml, and the cluster", ""),
     ("door/guest", "door {door} opens guest {guest}", ""),
     (

@@ -26,6 +26,7 @@ codes! {
         GuestParked "guest_parked"
         Held "held"
         HoldLifted "hold_lifted"
+        HooksDue "hooks_due"
         HostAnswered "host_answered"
         HostCame "host_came"
         HostLeft "host_left"
@@ -33,6 +34,7 @@ codes! {
         HostReady "host_ready"
         HostUp "host_up"
         HostWanted "host_wanted"
+        InventorySeen "inventory_seen"
         LeaseEnded "lease_ended"
         LeaseGranted "lease_granted"
         PowerWasOut "power_was_out"
@@ -80,6 +82,8 @@ impl EntryKind {
         WakeServed,
         GuestKnown,
         GuestCards,
+        InventorySeen,
+        HooksDue,
         ConfigVersion,
         VotesSeen,
         DeviceSeen,

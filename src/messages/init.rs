@@ -54,8 +54,8 @@ pub const ROWS: &[Row] = &[
     ("no_hosts", "{url} names no host of its cluster", ""),
     (
         "no_cluster",
-        "the host at {url} is in no cluster, or its cluster file system does not run",
-        "spot needs hosts that can take each other's guests (`pvecm create NAME`, then `pvecm add` on the others)",
+        "the host at {url} shows no cluster, but is not known to be standalone: {why}",
+        "`pvecm status` and `systemctl status pve-cluster corosync` there show what is wrong",
     ),
     (
         "no_certificate",
@@ -63,6 +63,8 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("cluster", "This is the cluster {cluster}: {members}.", ""),
+    ("no_cluster/others", "its corosync.conf also names {others}", ""),
+    ("standalone", "This is {host}, which is in no cluster.", ""),
     ("flag/twice", "{flag} is given twice for {host}; give it once", ""),
     ("flag/unknown", "{flag} names {host}, but the cluster has {known}", ""),
     ("door/found", "{host} is at {url}, with the certificate that the cluster knows.", ""),
@@ -96,6 +98,11 @@ pub const ROWS: &[Row] = &[
         "tier/none_low",
         "no host is of tier low, so none would stay on; give --tier HOST=low to the always-on one",
         "",
+    ),
+    (
+        "tier/standalone",
+        "spot cannot wake {host} while it runs on it; run it on another machine",
+        "or give --tier {host}=low to keep {host} on",
     ),
     ("mac", "MAC address of {host} for Wake-on-LAN ({why}), or {none}", ""),
     ("mac/asks", "Asking {host} for its network cards; that takes up to 11 seconds.", ""),

@@ -113,6 +113,8 @@ pub const ROWS: &[Row] = &[
     ("unreached", "The policy repository does not answer; the last policy stays in force.", ""),
     ("gaps", "{many} things could not be read; until they can, hosts stay on", ""),
     ("saved/nothing", "all hosts together were off for less than an hour", ""),
+    ("standalone", "Standalone", ""),
+    ("standalone/label", "the host is in no cluster and needs no quorum", ""),
     ("votes/unknown", "the votes are not known", ""),
     ("votes/edge", "one more lost host stops the cluster", ""),
     ("votes/kept", "spot keeps the hosts on that are needed", ""),

@@ -231,6 +231,7 @@ pub const ROWS: &[Row] = &[
     ),
     // What `spot quorum` shows.
     ("no_host", "the cluster has no host {host}; it has {known}", ""),
+    ("standalone", "spot.yaml says `standalone: true`, and a host in no cluster has no votes", ""),
     ("late", "{host} has not sent its report in time", ""),
     ("absent_unknown", "whether an absent host is off is not known: {why}", ""),
     ("no_votes", "neither runtime nor configured votes are known: {why}", ""),

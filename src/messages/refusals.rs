@@ -103,6 +103,11 @@ pub const ROWS: &[Row] = &[
     ),
     ("evidence", "{why}", "{remedy}"),
     (
+        "in_no_cluster",
+        "{host} is standalone by spot.yaml, but is in a cluster with {others}",
+        "remove `standalone: true` from spot.yaml, and name every host of the cluster there",
+    ),
+    (
         "guest_list",
         "the list of all guests on {host} could not be read: {why}",
         "`qm list` and `pct list` on {host} must answer",

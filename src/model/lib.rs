@@ -10,6 +10,7 @@ pub mod backup;
 pub mod door;
 pub mod guest;
 pub mod guests;
+mod hook;
 pub mod host;
 pub mod host_services;
 mod hours;
@@ -37,6 +38,7 @@ pub use guest::{
     RunState, Traffic, Vmid, VolumeKind,
 };
 pub use guests::Guests;
+pub use hook::{HookPoint, HookRun};
 pub use host::{
     Cpu, HostName, Mac, Memory, ObservedHost, Readiness, ReportedStatus, Tier, WolTarget,
 };
@@ -159,6 +161,12 @@ pub enum Question {
     /// The host's own connection to the QDevice's server (`/cluster/config/qdevice`). Quick;
     /// decisions use it only if it was asked in the same turn.
     Device(HostName),
+    /// The other nodes that the host's corosync.conf names (`/cluster/config/join`). Only this
+    /// tells a standalone host from a member whose corosync has never started.
+    OtherNodes(HostName),
+    /// Every guest of a standalone host, hidden ones included, from its own report. Such a host has
+    /// no votes, so its report is no [`Evidence`].
+    ReportedGuests(HostName),
     /// Does a host that is not a member answer at its own address?
     Up(HostName),
     /// Is the host's API up, does it see quorum, are its storages active?
@@ -183,6 +191,9 @@ pub enum Question {
     Storages,
     /// A check from `spot.yaml`: is this host in use?
     Check { host: HostName, check: String },
+    /// The end of a hook whose start is in the journal. It runs once, when this is first asked; a
+    /// failure is a gap.
+    Hook(HookRun),
     /// The tasks that run on a machine beside the cluster, by its own list.
     MachineTasks(HostName),
     /// What the BMC or the meter of this way shows.
@@ -205,6 +216,8 @@ pub enum Answer {
     LiveGuests(BTreeMap<Vmid, LiveGuest>),
     Membership(Membership),
     Device(DeviceLink),
+    OtherNodes(BTreeSet<String>),
+    ReportedGuests(BTreeMap<Vmid, RunState>),
     Up(bool),
     Readiness(Readiness),
     Permissions(Permissions),
@@ -219,6 +232,7 @@ pub enum Answer {
     Storages(BTreeMap<String, StorageConfig>),
     /// Whether the host is busy.
     Check(bool),
+    HookSucceeded,
     MachineTasks(Vec<String>),
     Power(ObservedPower),
     Task(Option<ObservedTask>),
@@ -369,6 +383,14 @@ impl Permissions {
     }
 }
 
+/// The host of a `spot.yaml` with `standalone: true`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StandaloneHost {
+    pub host: HostName,
+    /// For how long nothing has answered at its address; `None` while something does.
+    pub silent_for: Option<Duration>,
+}
+
 /// Everything observed of the cluster in one look.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Observation {
@@ -383,7 +405,9 @@ pub struct Observation {
     pub cluster: Option<String>,
     /// The host that was asked; this is its view.
     pub seen_from: Option<HostName>,
-    /// Whether that host is quorate; `None` is a gap (and never "standalone").
+    /// Set if `spot.yaml` says that its one host is in no cluster.
+    pub standalone: Option<StandaloneHost>,
+    /// Whether that host is quorate; `None` is a gap. A standalone host has no quorum to lose.
     pub quorate: Option<bool>,
     pub config_version: Option<u64>,
     /// Every host that is configured in `spot.yaml` or listed by PVE.
@@ -419,6 +443,7 @@ impl Observation {
             clocks: BTreeMap::new(),
             cluster: None,
             seen_from: None,
+            standalone: None,
             quorate: None,
             config_version: None,
             hosts: BTreeMap::new(),
@@ -442,7 +467,25 @@ impl Observation {
         match self.clock {
             ClockState::Vouched | ClockState::Synchronised => true,
             ClockState::Unsynchronised => false,
-            ClockState::Unknown => self.clocks.len() > 1,
+            // In a cluster, one of the hosts may be this machine.
+            ClockState::Unknown => self.clocks.len() > usize::from(self.standalone.is_none()),
+        }
+    }
+
+    /// Whether the one host is standalone and known not to be up, so that PVE cannot be asked.
+    pub fn standalone_is_off(&self) -> bool {
+        self.standalone.as_ref().is_some_and(|it| self.is_absent(&it.host))
+    }
+
+    /// Whether anything is there to answer `question`.
+    pub fn can_answer(&self, question: &Question) -> bool {
+        match question {
+            Question::Check { .. }
+            | Question::Hook(_)
+            | Question::MachineTasks(_)
+            | Question::Power(_) => true,
+            Question::Readiness(host) if self.is_machine(host) => true,
+            _of_pve => !self.standalone_is_off(),
         }
     }
 

@@ -15,6 +15,7 @@ mod hosts;
 mod links;
 mod outcome;
 mod proofs;
+mod standalone;
 mod votes;
 
 use std::borrow::Cow;
@@ -33,6 +34,7 @@ pub use self::effects::apply;
 pub use self::hosts::READY_TWICE_APART;
 use self::outcome::{PendingRequest, outcome};
 pub use self::proofs::{SILENT_FOR, wake_failed};
+pub use self::standalone::complete_standalone;
 use crate::ledger::{Entry, Ledger, known_tasks};
 use crate::reasons::desired::{AnnouncedEnd, end_now};
 use crate::reasons::facts::Facts;
@@ -94,6 +96,7 @@ pub fn notice<'a>(
     }
     if seen.has_part(ObservationPart::Resources) {
         changes.guests();
+        changes.inventory();
     }
     changes.backups();
     changes.other_instances();
@@ -102,9 +105,10 @@ pub fn notice<'a>(
     (changes.entries, changes.ledger)
 }
 
-/// The questions whose answers show the outcome of the requests in flight.
+/// The questions whose answers show the outcome of the hooks and requests in flight.
 pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
-    let mut questions = BTreeSet::new();
+    let hooks = ledger.hosts.values().filter_map(|record| record.hooks.running.clone());
+    let mut questions: BTreeSet<Question> = hooks.map(Question::Hook).collect();
     for (_, _, asked) in ledger.in_flight() {
         let sight = PendingRequest { asked, ledger, seen };
         let runs_on = match &asked.request {
@@ -256,7 +260,7 @@ fn fulfilled(purpose: &Move, ledger: &Ledger, seen: &Observation) -> Option<Stri
         Move::Wake(host) => ledger.host(host).ready.map(|_| cause!("done/ready", host)),
         Move::PowerOff(host) => {
             let record = ledger.host(host);
-            let done = match seen.is_machine(host) {
+            let done = match seen.is_machine(host) || seen.standalone.is_some() {
                 true => phrase!(MACHINES, "done/off", host),
                 false => cause!("done/left", host),
             };

@@ -18,7 +18,9 @@ mod energy;
 mod entry;
 mod failure;
 mod guest;
+mod hooks;
 mod host;
+mod inventory;
 pub mod known_tasks;
 pub mod learned;
 mod lease;
@@ -44,10 +46,12 @@ pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};
 pub use entry::{BootCause, Entry, LeaveCause, StopCause, Wants};
 pub use failure::{AttemptKind, Failure};
 pub use guest::{BroughtUp, GuestRecord, GuestState, Home, LastGuestEvent};
+pub use hooks::{AFTER_ON_TRIES, HookRecord};
 pub use host::{
     BY_HAND, EndedLease, HALF_AN_HOUR, HoldRecord, HostHold, HostRecord, OffRecord, Pause,
     PausedBy, Presence, WayAttempt,
 };
+pub use inventory::{Inventory, ListedGuest, ListedStorage};
 use jiff::Timestamp;
 pub use learned::{ExpectedWake, LastMigration};
 pub use lease::{Lease, LeaseOrigin};
@@ -155,6 +159,9 @@ pub struct Ledger {
     #[serde(skip_serializing_if = "Voters::is_empty")]
     pub voters: Voters,
     pub backups: Backups,
+    /// What a standalone host has; no other host tells that while it is off.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub inventory: Option<Inventory>,
     /// Tasks that belong to `spot`, or were reported as another `spot`'s.
     pub tasks: known_tasks::KnownTasks,
     /// When another `spot` was last seen using the same API token, and what it did.

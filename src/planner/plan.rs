@@ -24,7 +24,7 @@ pub use context::{PlanContext, PlannedMove, StageOutput};
 use guests::{pacing, place, preempt, timed};
 pub use hosts::refusal_facts::fingerprint;
 pub use hosts::ways::{MEASURED_FOR, unknown_ways};
-use hosts::{ahead, power_off, questions, wake, warnings};
+use hosts::{ahead, hooks, power_off, questions, wake, warnings};
 use jiff::Timestamp;
 use placement::capacity::Reservations;
 use placement::pool;
@@ -126,6 +126,7 @@ pub fn plan(
     let mut ctx = build_context(policy, seen, ledger, now.civil, before);
     let (pool, pooled) = pool::pool(&mut ctx, &before.pool);
     let mut all = questions::ask(&ctx).and(warnings::report(&ctx)).and(pooled);
+    all.add(hooks::report(&ctx));
     let wakes = wake::wake(&mut ctx);
     all.add(wakes.output);
     let mut plan = Plan { pool, next_packets: wakes.next, ..Plan::default() };
@@ -214,7 +215,9 @@ fn may_act(ctx: &PlanContext<'_>) -> May {
         let what = gap.map_or("the cluster was not seen".into(), ToString::to_string);
         return blocked!("unseen", what).temporary();
     }
-    if !ctx.seen.clock_is_trusted() {
+    // A standalone host that is off shows no time to compare with, and nothing is left to stop.
+    let idle = ctx.seen.standalone_is_off() && ctx.seen.machines.is_empty();
+    if !ctx.seen.clock_is_trusted() && !idle {
         return blocked!("clock_unsure").temporary();
     }
     if let Some((at, what)) = &ctx.ledger.other_instance {

@@ -84,6 +84,9 @@ pub struct Status {
     pub mode: ModeCode,
     pub policy: PolicyView,
     pub quorate: Option<bool>,
+    /// Present if the one host is in no cluster; `quorate` is then true while its state is known.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub standalone: bool,
     pub votes: VotesView,
     /// How the safety check counts votes.
     pub evidence: Option<EvidenceCode>,
@@ -296,6 +299,7 @@ impl Status {
             mode: mode_word(service_state.mode),
             policy: service_state.policy.clone(),
             quorate: seen.quorate,
+            standalone: seen.standalone.is_some(),
             votes: votes(seen, ledger),
             evidence: policy.map(|policy| evidence_word(policy.quorum().evidence)),
             evidence_weaker: policy.and_then(|policy| weaker(policy.quorum().evidence)),

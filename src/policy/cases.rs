@@ -39,6 +39,8 @@ hosts:
     lease: 4h30m
     quiet: [{ from: "0 22 * * *", to: "0 7 * * *" }]
     busy_while: [ssh-sessions]
+    before_off: [drain-node, set-noout]
+    after_on: unset-noout
     enforce: true
     knock: true
     idle: { below: 5%, for: 20m }

@@ -67,6 +67,12 @@ section! {
         "inhibit" uninhibited: BTreeSet<Inhibitor> = INHIBIT, BTreeSet::new();
         /// Checks of `spot.yaml` that keep it on.
         "busy_while" busy_while: Vec<String> = CHECKS, Vec::new();
+        /// Hooks of `spot.yaml` that run one after the other before its guests leave for a sleep.
+        /// If one fails, the host stays on.
+        "before_off" before_off: Vec<String> = HOOKS, Vec::new();
+        /// Hooks of `spot.yaml` that run when it is ready, and when a sleep is given up after
+        /// `before_off`.
+        "after_on" after_on: Vec<String> = HOOKS, Vec::new();
         /// What it provides to others: a storage, or the QDevice's server.
         "serves" serves: Vec<Serves> = SERVES, Vec::new();
         /// What it draws: one figure for when it is on, such as `45`, or the keys below.
@@ -528,6 +534,30 @@ const CHECKS: Notation<Vec<String>> = Notation {
         let items = reader.list_or_one(at, help)?;
         let words = items.iter().filter_map(|item| reader.word(item, help));
         Some(words.map(str::to_owned).collect())
+    },
+};
+
+const HOOKS: Notation<Vec<String>> = Notation {
+    schema: || one_or_more(text()),
+    read: |reader, at, _| {
+        let help = "write the name of a hook that spot.yaml defines under `hooks:`, such as \
+                    `drain-node`; a policy cannot name a program or URL itself";
+        let name = |text: &str| match names_a_host(text) {
+            true => Ok(text.to_owned()),
+            false => {
+                scalars::fault(format!("`{}` cannot be the name of a hook", brief(text)), help)
+            }
+        };
+        let mut hooks: Vec<String> = Vec::new();
+        for item in reader.list_or_one(at, help)? {
+            match reader.value(&item, help, name) {
+                Some(hook) if hooks.contains(&hook) => {
+                    reader.warning(&item.place(), format!("{hook} is given twice"), "keep one");
+                }
+                hook => hooks.extend(hook),
+            }
+        }
+        Some(hooks)
     },
 };
 

@@ -5,7 +5,8 @@
 //! remedy. For a request that changes something, the outcome says whether it *may have been carried
 //! out*: refused, never delivered, or ambiguous and to be looked up.
 
-use std::collections::BTreeMap;
+use std::cell::Cell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use spot_backend::{Call, Method, Reply, Transport, TransportError};
@@ -63,11 +64,13 @@ pub struct Client<T> {
     transport: T,
     /// `user@realm!name`, for messages; the transport holds the secret.
     token: String,
+    /// `spot.yaml` says that the host is in no cluster.
+    pub standalone: Cell<bool>,
 }
 
 impl<T: Transport> Client<T> {
     pub fn new(transport: T, token: String) -> Client<T> {
-        Client { transport, token }
+        Client { transport, token, standalone: Cell::new(false) }
     }
 
     /// A GET whose reply is read by `parse`; any status but 200 is an error.
@@ -151,7 +154,24 @@ impl<T: Transport> Client<T> {
     }
 
     pub async fn cluster_status(&self, to: &HostName) -> Result<wire::ClusterStatus, ReadError> {
-        self.get(to, "/cluster/status".into(), &[], READ_LIMIT, wire::cluster_status).await
+        let parse =
+            if self.standalone.get() { wire::standalone_status } else { wire::cluster_status };
+        self.get(to, "/cluster/status".into(), &[], READ_LIMIT, parse).await
+    }
+
+    /// The nodes besides `node` that the host's corosync.conf names. Without that file PVE answers
+    /// 424 (`pve-cluster`, `ClusterConfig.pm`).
+    pub async fn other_nodes(
+        &self,
+        to: &HostName,
+        node: &str,
+    ) -> Result<BTreeSet<String>, ReadError> {
+        let path = "/cluster/config/join".into();
+        match self.get(to, path, &[], READ_LIMIT, wire::joined_nodes).await {
+            Ok(nodes) => Ok(nodes.into_iter().filter(|other| other != node).collect()),
+            Err(ReadError::Refused { status: 424, .. }) => Ok(BTreeSet::new()),
+            Err(trouble) => Err(trouble),
+        }
     }
 
     pub async fn resources(&self, to: &HostName) -> Result<wire::Resources, ReadError> {

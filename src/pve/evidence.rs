@@ -505,7 +505,7 @@ fn about_storages(line: &str) -> bool {
 
 /// `qm list` and `pct list`: every guest on the host, including those that `spot`'s token cannot
 /// see.
-fn guests(report: &str) -> Result<BTreeMap<Vmid, RunState>, String> {
+pub(crate) fn guests(report: &str) -> Result<BTreeMap<Vmid, RunState>, String> {
     let section = section(report, "info about virtual guests")?;
     let mut guests = BTreeMap::new();
     for (name, status_of) in

@@ -227,6 +227,8 @@ struct ResultCache {
     listener: Option<mpsc::UnboundedSender<WorkGuard>>,
     /// Hosts that did not answer the basic poll, each with the monotonic time of the next attempt.
     avoid: BTreeMap<HostName, Duration>,
+    /// Since when nothing has answered at the address of a standalone host.
+    silent_since: Option<Moment>,
     /// From the last look that saw them: nodes listed in corosync.conf, and members online.
     listed: Option<BTreeSet<String>>,
     online: BTreeSet<HostName>,
@@ -285,6 +287,13 @@ impl<T: Transport, W: Waker, C: Clock> PveBackend<T, W, C> {
         };
         let turn = RefCell::new(Some(clock.working()));
         PveBackend { core: Rc::new(core), waker, clock, turn, jobs: RefCell::default() }
+    }
+
+    /// With `standalone`, the one host with an address is in no cluster.
+    #[must_use]
+    pub fn standalone(self, standalone: bool) -> PveBackend<T, W, C> {
+        self.core.client.standalone.set(standalone);
+        self
     }
 
     fn begin_look(&mut self) {
@@ -424,6 +433,10 @@ impl<T: Transport, W: Waker, C: Clock> PveBackend<T, W, C> {
         seen.clock = self.clock.state();
         seen.clocks = self.core.dates.ahead(self.clock.now());
         seen.answers = board.answers.clone();
+        let only = self.core.endpoints().in_order().into_iter().next();
+        if let Some(host) = only.filter(|_| self.core.client.standalone.get()) {
+            poll::as_standalone(&mut seen, host, &board);
+        }
         for question in late {
             let seconds = OBSERVE_LIMIT.as_secs();
             let why = format!("no answer within {seconds} s");
@@ -441,7 +454,7 @@ fn not_awaited(question: &Question) -> bool {
 /// Whether the observation that asks waits for the answer; other answers appear in a later one.
 fn quick(question: &Question) -> bool {
     match question {
-        Question::Evidence(_) => false,
+        Question::Evidence(_) | Question::ReportedGuests(_) => false,
         // Ceph's commands take seconds each.
         Question::Ceph(_) => false,
         // A host that is off answers only by a timeout of several seconds.
@@ -451,6 +464,7 @@ fn quick(question: &Question) -> bool {
         Question::LiveGuests(_)
         | Question::Membership(_)
         | Question::Device(_)
+        | Question::OtherNodes(_)
         | Question::Readiness(_)
         | Question::Permissions
         | Question::ConfiguredVotes
@@ -461,6 +475,7 @@ fn quick(question: &Question) -> bool {
         | Question::HaStatus
         | Question::Storages
         | Question::Check { .. }
+        | Question::Hook(_)
         | Question::MachineTasks(_)
         | Question::Power(_)
         | Question::Task(_)

@@ -11,7 +11,7 @@ use spot_backend::{Clock, Transport};
 use spot_model::{
     Answer, CowArc, Gap, GuestKind, Guests, HostName, LiveGuest, Memory, Moment, Observation,
     ObservationPart, ObservedGuest, ObservedHost, ObservedStorage, Question, REPORTED_WITHIN,
-    ReportedStatus, RunState, TaskKind, Traffic, Vmid,
+    ReportedStatus, RunState, StandaloneHost, TaskKind, Traffic, Vmid,
 };
 
 use super::client::ReadError;
@@ -41,6 +41,8 @@ pub struct PollResult {
     gaps: Vec<Gap>,
     /// Hosts that did not answer, with the monotonic time of the next attempt.
     silent: Vec<(HostName, Duration)>,
+    /// Nothing answered at the address of a standalone host, not even with an error.
+    unanswered: bool,
 }
 
 /// Asks the first host that answers; `began` is when the look was asked for.
@@ -71,6 +73,8 @@ pub async fn look<T: Transport, C: Clock>(
             }
             Err(trouble) => {
                 let everywhere = matches!(trouble, ReadError::Refused { status: 403, .. });
+                look.unanswered = client.standalone.get()
+                    && matches!(trouble, ReadError::Unreached(_) | ReadError::Lost(_));
                 told.push(trouble.to_string());
                 if matches!(trouble, ReadError::Refused { status: 401, .. }) {
                     core.board.borrow_mut().refused.push(trouble.to_string());
@@ -129,6 +133,7 @@ impl PollResult {
             tasks: None,
             gaps: Vec::new(),
             silent: Vec::new(),
+            unanswered: false,
         }
     }
 
@@ -181,6 +186,12 @@ impl PollResult {
             board.avoid.remove(host);
         }
         board.avoid.extend(self.silent.iter().cloned());
+        if self.unanswered {
+            board.silent_since.get_or_insert(self.began);
+        } else if board.silent_since.take().is_some() {
+            // What could not be read while the host was off is asked again at once.
+            board.answers.retain(|_, stamped| stamped.answer.is_ok());
+        }
         if let Some(status) = &self.status {
             board.listed = Some(status.nodes.iter().map(|node| node.node.clone()).collect());
             let online = status.nodes.iter().filter(|node| node.online);
@@ -307,6 +318,18 @@ impl PollResult {
             seen.hosts.insert(host, entry);
         }
     }
+}
+
+/// Adds what is known of a standalone host. Whether a silent one is off depends on the journal.
+pub fn as_standalone(seen: &mut Observation, host: HostName, board: &ResultCache) {
+    let silent_for = board.silent_since.map(|since| seen.at.since(since));
+    // Its last tasks show whether it was shut down.
+    if let Some(list) = board.tasks.as_ref().filter(|_| silent_for.is_some()) {
+        seen.tasks = list.tasks.clone();
+    }
+    // The vote of a cluster of one is no reason to stay on.
+    seen.config_version = None;
+    seen.standalone = Some(StandaloneHost { host, silent_for });
 }
 
 fn reported_as(entry: &NodeResource) -> ReportedStatus {

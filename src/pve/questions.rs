@@ -55,6 +55,8 @@ fn counts_at_once(question: &Question) -> bool {
         | Question::LiveGuests(_)
         | Question::Membership(_)
         | Question::Device(_)
+        | Question::OtherNodes(_)
+        | Question::ReportedGuests(_)
         | Question::Permissions
         | Question::ConfiguredVotes
         | Question::BackupJobs
@@ -65,6 +67,7 @@ fn counts_at_once(question: &Question) -> bool {
         | Question::Ceph(_)
         | Question::Storages
         | Question::Check { .. }
+        | Question::Hook(_)
         | Question::MachineTasks(_)
         | Question::Power(_)
         | Question::Tasks { .. } => false,
@@ -78,6 +81,8 @@ pub fn name(question: &Question) -> String {
         Question::LiveGuests(host) => format!("guests of {host}"),
         Question::Membership(host) => format!("membership of {host}"),
         Question::Device(host) => format!("QDevice as {host} sees it"),
+        Question::OtherNodes(host) => format!("whether {host} is in a cluster"),
+        Question::ReportedGuests(host) => format!("all guests of {host}"),
         Question::Up(host) => format!("whether {host} is up"),
         Question::Readiness(host) => format!("readiness of {host}"),
         Question::Permissions => "permissions".into(),
@@ -90,6 +95,7 @@ pub fn name(question: &Question) -> String {
         Question::Ceph(host) => format!("Ceph on {host}"),
         Question::Storages => "storages as configured".into(),
         Question::Check { host, check } => format!("check {check} of {host}"),
+        Question::Hook(run) => format!("hook {} of {}", run.hook, run.host),
         Question::MachineTasks(host) => format!("tasks of {host}"),
         Question::Power(way) => format!("what {way} shows"),
         Question::Task(upid) => format!("task {upid}"),
@@ -198,6 +204,8 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
             Question::LiveGuests(host) => self.live_guests(host).await,
             Question::Membership(host) => self.membership(host).await.map(Answer::Membership),
             Question::Device(host) => self.device(host).await,
+            Question::OtherNodes(host) => self.other_nodes(host).await,
+            Question::ReportedGuests(host) => self.reported_guests(host).await,
             Question::Up(host) => self.up(host).await,
             Question::Readiness(host) => self.readiness(host).await,
             Question::Permissions
@@ -210,7 +218,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
             Question::Replications => self.replications().await,
             Question::Ceph(host) => self.ceph(host).await,
             Question::Check { check, .. } => Err(format!("`{check}` is no question to PVE")),
-            Question::MachineTasks(_) | Question::Power(_) => {
+            Question::Hook(_) | Question::MachineTasks(_) | Question::Power(_) => {
                 Err("this is no question to PVE".to_owned())
             }
             Question::Task(upid) => self.task(upid).await,
@@ -245,6 +253,21 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
         let evidence = evidence::read(&report, node, |node| endpoints.host(node))
             .map_err(|why| format!("the report of {host}: {why}"))?;
         Ok(Answer::Evidence(evidence.into()))
+    }
+
+    async fn other_nodes(&mut self, host: &HostName) -> Result<Answer, String> {
+        self.own_address(host)?;
+        let endpoints = self.core.endpoints();
+        let call = self.core.client.other_nodes(host, endpoints.node(host));
+        Ok(Answer::OtherNodes(self.at(host, call).await.map_err(describe)?))
+    }
+
+    async fn reported_guests(&mut self, host: &HostName) -> Result<Answer, String> {
+        self.own_address(host)?;
+        let endpoints = self.core.endpoints();
+        let call = self.core.client.report(host, endpoints.node(host));
+        let report = self.at(host, call).await.map_err(describe)?;
+        evidence::guests(&report).map(Answer::ReportedGuests)
     }
 
     async fn live_guests(&mut self, host: &HostName) -> Result<Answer, String> {

@@ -161,6 +161,11 @@ impl<T: Transport> Survey<T> {
         Ok(found)
     }
 
+    /// The nodes besides `node` that the host's corosync.conf names; none if it is standalone.
+    pub async fn other_nodes(&self, to: &HostName, node: &str) -> SurveyResult<BTreeSet<String>> {
+        self.client.other_nodes(to, node).await.map_err(|why| why.to_string())
+    }
+
     /// The certificate (PEM) of the cluster's CA, from the public list of the host's certificates.
     pub async fn authority(&self, to: &HostName, node: &str) -> SurveyResult<Option<String>> {
         let entries = self.list(to, &format!("/nodes/{node}/certificates/info")).await?;

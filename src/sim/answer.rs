@@ -110,6 +110,8 @@ pub(crate) enum ApiRefusal {
     Parameters(BTreeMap<String, String>),
     /// 500, PVE's status for everything else.
     Failed(String),
+    /// 424, from a host without corosync.conf.
+    NoCluster,
     /// 501.
     NotThere,
     /// 595 to 599, from forwarding.
@@ -490,6 +492,9 @@ fn written(answer: Answer, token: Option<String>, call: &str, here: (u32, u32)) 
             error(400, "Parameter verification failed.", Some(&errors), "\n")
         }
         Err(ApiRefusal::Failed(text)) => error(500, &text, None, "\n"),
+        Err(ApiRefusal::NoCluster) => {
+            error(424, "node is not in a cluster, no join info available!", None, "")
+        }
         Err(ApiRefusal::NotThere) => {
             error(501, &format!("Method '{call}' not implemented"), None, "")
         }

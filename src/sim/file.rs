@@ -41,6 +41,13 @@ pub struct WorldFile {
     pub guests: Vec<GuestFile>,
     #[serde(default)]
     pub qdevice: Option<DeviceFile>,
+    /// The one host shows no cluster.
+    #[serde(default)]
+    pub standalone: bool,
+    /// It only looks standalone: its corosync has never started, and corosync.conf also names
+    /// these nodes.
+    #[serde(default)]
+    pub unseen_nodes: Vec<String>,
     #[serde(default)]
     pub wait_for_all: bool,
     #[serde(default = "default_config_version")]
@@ -501,6 +508,12 @@ impl WorldFile {
         if self.hosts.len() > HOSTS_AT_MOST {
             let many = self.hosts.len();
             return Err(format!("the world has {many} hosts; {HOSTS_AT_MOST} is the limit"));
+        }
+        if self.standalone && (self.hosts.len() > 1 || self.qdevice.is_some()) {
+            return Err("`standalone` is for a single host without a QDevice".into());
+        }
+        if !self.standalone && !self.unseen_nodes.is_empty() {
+            return Err("`unseen_nodes` needs `standalone: true`".into());
         }
         let mut names = BTreeSet::new();
         let mut nodes = BTreeSet::new();

@@ -15,6 +15,8 @@
 //! seed: 1
 //! config_version: 5                # of corosync.conf
 //! wait_for_all: false
+//! standalone: false                # true: one host in no cluster
+//! unseen_nodes: []                 # it only looks so: its corosync.conf also names these
 //! link_megabytes_per_second: 110   # the speed of migrations
 //! hosts:
 //!   - name: host3                  # also `node:`, if PVE's name differs

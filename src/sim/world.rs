@@ -53,6 +53,9 @@ pub struct World {
     pub(crate) tokens: BTreeMap<String, Token>,
     pub(crate) device: Option<DeviceFile>,
     pub(crate) wait_for_all: bool,
+    pub(crate) standalone: bool,
+    /// The other nodes in the corosync.conf of a host that only looks standalone.
+    pub(crate) unseen_nodes: Vec<String>,
     pub(crate) backups: Vec<Job>,
     pub(crate) link_bytes_per_second: u64,
     /// Replications in progress: guest, target.
@@ -179,6 +182,8 @@ impl World {
             tokens: Token::all(&file.tokens),
             device: file.qdevice,
             wait_for_all: file.wait_for_all,
+            standalone: file.standalone,
+            unseen_nodes: file.unseen_nodes,
             backups: Vec::new(),
             link_bytes_per_second: file.link_megabytes_per_second.max(1) * 1_000_000,
             replicating: BTreeMap::new(),
@@ -417,6 +422,16 @@ impl World {
                 }
             }
         }
+    }
+
+    /// Whether the one host shows no cluster.
+    pub fn is_standalone(&self) -> bool {
+        self.standalone
+    }
+
+    /// Whether there is no corosync.conf.
+    pub(crate) fn has_no_cluster(&self) -> bool {
+        self.standalone && self.unseen_nodes.is_empty()
     }
 
     /// Whether `host` itself sees a quorate cluster.

@@ -296,6 +296,7 @@ fn bounds(seen: &Observation, known_off: BTreeSet<HostName>) -> Bounds {
         may_start_guests: BTreeSet::new(),
         never: BTreeSet::new(),
         frozen: BTreeSet::new(),
+        hooks_open: BTreeSet::new(),
         drained: BTreeSet::new(),
         commanded: BTreeSet::new(),
         commanded_guests: BTreeSet::new(),

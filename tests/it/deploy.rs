@@ -238,6 +238,24 @@ fn misses_one_ping(every: &str, next: usize) {
 }
 
 #[test]
+fn the_template_unit_is_the_unit_with_paths_of_its_own() {
+    let settings = |file: &str| -> Vec<String> {
+        let unit = fs::read_to_string(deploy(file)).expect("there");
+        let set = |line: &&str| !line.starts_with('#') && !line.starts_with("Description=");
+        unit.lines().filter(set).map(str::to_owned).collect()
+    };
+    let template = settings("spot@.service");
+    let own = ["ExecStart=", "LoadCredential=", "StateDirectory=", "RuntimeDirectory="];
+    for line in template.iter().filter(|line| own.iter().any(|key| line.starts_with(key))) {
+        assert!(line.contains("%i"), "two instances would share this: {line}");
+    }
+    let plain = |line: &String| {
+        line.replace(" --config /etc/spot/%i/spot.yaml", "").replace("/%i", "").replace("-%i", "")
+    };
+    assert_eq!(template.iter().map(plain).collect::<Vec<_>>(), settings("spot.service"));
+}
+
+#[test]
 #[ignore = "needs systemd-analyze; tests/run installs it"]
 fn systemd_rates_the_exposure_of_the_unit_at_most_1_5() {
     let unit = fs::read_to_string(deploy("spot.service")).expect("there");

@@ -136,7 +136,9 @@ impl Home {
             let word = found.and_then(|line| line.split_whitespace().nth(nth));
             word.expect("it is printed").to_owned()
         };
-        let urls = ["host1 ", "host2 ", "host3 "].map(|host| word(host, 1)).to_vec();
+        let hosts = ["host1", "host2", "host3"].into_iter();
+        let hosts = hosts.filter(|host| world.contains(&format!("name: {host}")));
+        let urls = hosts.map(|host| word(&format!("{host} "), 1)).collect();
         let (pin, magic) = (word("host1 ", 2), word("magic packets", 3));
         Home { folder, urls, pin, magic, _cluster: cluster }
     }
@@ -243,6 +245,49 @@ fn a_script_answers_every_question_with_options() {
     assert!(said.contains("kept the old here/spot.yaml as here/spot.yaml.old"), "{said}");
     assert_eq!(fs::read_to_string(home.path("here/spot.yaml.old")).expect("kept"), edited);
     assert_eq!(fs::read_to_string(home.path("here/policies/home.yaml")).expect("there"), before);
+}
+
+/// One host that shows no cluster, with `more` keys, and the flags that `init` needs for it.
+fn standalone(more: &str) -> (Home, Vec<String>) {
+    let home = Home::of(&format!(
+        "standalone: true\n{more}\nhosts: [{{ name: host1, mac: 'a8:a1:59:00:00:01' }}]\n\
+         storages: [{{ name: local-lvm, kind: lvmthin }}]\n\
+         guests: [{{ vmid: 100, kind: ct, host: host1, disks: [{{ storage: local-lvm }}] }}]\n\
+         tokens: [{{ id: 'spot@pve!spot', secret: '{SECRET}' }}]\n"
+    ));
+    fs::write(home.path("secret"), SECRET).expect("written");
+    fs::set_permissions(home.path("secret"), fs::Permissions::from_mode(0o600)).expect("set");
+    let flags = vec![
+        format!("--url={}", home.urls[0]),
+        format!("--fingerprint={}", home.pin),
+        format!("--wake-only={}", home.magic),
+        "--token-file=secret".into(),
+        "--yes".into(),
+    ];
+    (home, flags)
+}
+
+#[test]
+fn a_standalone_host_is_set_up_and_powered_off() {
+    let (home, flags) = standalone("");
+    let inside = [flags.clone(), vec!["--here=host1".into(), "--tier=host1=high".into()]].concat();
+    let (code, said) = home.init(&inside);
+    assert!(code == 2 && said.contains("run it on another machine"), "{code}: {said}");
+    let (code, said) = home.init(&flags);
+    assert!(code == 0 && said.contains("it has no quorum to keep"), "{code}: {said}");
+    home.is_sound();
+    let (code, said) = home.spot(&["down", "host1", "--yes"]);
+    assert!(code == 0 && said.contains("host1 is off"), "{code}: {said}");
+    // That it does not answer now is no fault.
+    home.is_sound();
+}
+
+#[test]
+fn a_member_whose_corosync_never_started_is_not_taken_for_standalone() {
+    let (home, flags) = standalone("unseen_nodes: [pve2, pve3]");
+    let (code, said) = home.init(&flags);
+    assert!(code == 2 && said.contains("also names pve2 and pve3"), "{code}: {said}");
+    assert!(!home.path("here/spot.yaml").exists());
 }
 
 #[test]

@@ -144,6 +144,7 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
         }
         seen = backend.observe(&[]).await;
     }
+    connect::complete_standalone(config, &mut seen);
     config.beside.describe(&mut seen);
     let status: Option<Status> =
         query::query_service(config, crate::control::Query::Status).await?;

@@ -10,12 +10,15 @@ use anyhow::Context;
 use spot_backend::{Backend, Clock};
 use spot_messages::phrase;
 use spot_model::{HostName, Observation, Question};
+use spot_planner::detect;
+use spot_planner::ledger::Presence;
 use spot_policy::Policy;
 use spot_pve::{CallCounts, CountingTransport, PveBackend, TlsTransport};
 
 use super::output;
 use crate::config::Config;
 use crate::io::wol::NetworkWaker;
+use crate::journal::Journal;
 
 /// The cluster of `spot.yaml`, with its calls counted.
 pub type ConnectedBackend<C> = PveBackend<CountingTransport<TlsTransport>, NetworkWaker, C>;
@@ -68,6 +71,18 @@ pub fn journal_path(config: &Config) -> PathBuf {
     config.state.join(JOURNAL)
 }
 
+/// Completes the observation of a standalone host that the journal knows as shut down. Without
+/// that knowledge its silence stays a gap, because its address may be wrong.
+pub fn complete_standalone(config: &Config, seen: &mut Observation) {
+    let Some(only) = seen.standalone.as_ref().filter(|it| it.silent_for.is_some()) else { return };
+    let ledger = Journal::read_only(&journal_path(config)).and_then(|journal| journal.replay());
+    let Ok(ledger) = ledger else { return };
+    let record = ledger.host(&only.host);
+    if record.presence() == Presence::Off && ledger.inventory.is_some() {
+        detect::complete_standalone(seen, &ledger);
+    }
+}
+
 /// The cluster as configured in `spot.yaml`; `policy` has PVE's names of its hosts.
 pub fn backend<C: Clock>(
     config: &Config,
@@ -89,7 +104,8 @@ pub async fn observe_once<C: Clock>(
     for _ in 0..2 {
         let open = questions.iter().filter(|question| !seen.answers.contains_key(question));
         let open: Vec<Question> = open.cloned().collect();
-        if seen.quorate.is_some() && open.is_empty() || backend.now() >= deadline {
+        let silent = seen.standalone.as_ref().is_some_and(|it| it.silent_for.is_some());
+        if (seen.quorate.is_some() || silent) && open.is_empty() || backend.now() >= deadline {
             break;
         }
         backend.answered(deadline).await;
@@ -118,5 +134,6 @@ pub fn counted_backend<C: Clock>(
     let keys = config.clone();
     let passwords = move |name: &str| Ok(keys.credential(name)?.reveal().to_owned());
     let waker = NetworkWaker::new(config.wake_only.clone(), passwords);
-    Ok((PveBackend::new(transport, waker, clock, config.endpoints(&nodes)), calls))
+    let backend = PveBackend::new(transport, waker, clock, config.endpoints(&nodes));
+    Ok((backend.standalone(config.standalone), calls))
 }

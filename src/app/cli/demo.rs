@@ -90,6 +90,7 @@ pub async fn demo(args: &DemoArgs) -> anyhow::Result<Exit> {
         world.add_script(draw_faults(seed, &simulate::fault_scope(&world, days)));
     }
     let cluster = world.cluster().to_owned();
+    let standalone = world.is_standalone();
     let start = world.start();
     let end = Duration::from_secs(u64::from(days) * 24 * 3600);
 
@@ -106,6 +107,7 @@ pub async fn demo(args: &DemoArgs) -> anyhow::Result<Exit> {
         .await
         .map_err(anyhow::Error::msg)?;
     let backend = backend(&policy, &serving, clock.clone())?;
+    let backend = backend.standalone(standalone);
     let backend = crate::story::with_machines(backend, &world);
     // Without `--page` the web page is optional: if its journal folder cannot be created, the demo
     // runs without it.

@@ -14,6 +14,7 @@ mod apis;
 mod backups;
 pub(super) mod candidates;
 mod here;
+mod hooks;
 mod http_doors;
 mod installation;
 mod jobs;
@@ -137,6 +138,7 @@ pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
     waking::waking(&visit, &mut checks).await;
     machines::machines(&visit, &mut checks).await?;
     own_checks::own_checks(&visit, &mut checks).await;
+    hooks::hooks(&visit, &mut checks);
     http_doors::http_doors(&visit, &mut checks);
     signals::signals(&visit, &mut checks).await;
     backups::backups(&visit, &mut checks);
@@ -166,6 +168,7 @@ impl<'a> DoctorContext<'a> {
         policy: Option<&'a Policy>,
     ) -> anyhow::Result<DoctorContext<'a>> {
         let mut seen = look(config, policy).await?;
+        connect::complete_standalone(config, &mut seen);
         config.beside.describe(&mut seen);
         let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
         let survey = Rc::new(Survey::new(transport, config.access.token.clone()));
@@ -214,7 +217,10 @@ impl<'a> DoctorContext<'a> {
     /// Why something is unknown. If no host answers, the cause has already been reported for each
     /// of them.
     fn because(&self, why: &str) -> String {
-        self.seen.quorate.map_or(String::new(), |_| format!(": {why}"))
+        match self.seen.standalone.as_ref().filter(|_| self.seen.standalone_is_off()) {
+            Some(only) => format!(" while {} is off", only.host),
+            None => self.seen.quorate.map_or(String::new(), |_| format!(": {why}")),
+        }
     }
 
     /// Whether the cluster sees that a host is off; else it was asked, and gave no answer.
@@ -252,7 +258,11 @@ impl<'a> DoctorContext<'a> {
 
 async fn look(config: &Config, policy: Option<&Policy>) -> anyhow::Result<Observation> {
     let mut backend = connect::backend(config, policy, RealClock::new(true))?;
-    let mut questions = vec![Question::Permissions, Question::ConfiguredVotes];
+    let mut questions = vec![Question::Permissions];
+    questions.push(match config.hosts.first().filter(|_| config.standalone) {
+        Some((host, _)) => Question::OtherNodes(host.clone()),
+        None => Question::ConfiguredVotes,
+    });
     questions.extend(config.hosts.iter().map(|(host, _)| Question::Membership(host.clone())));
     if policy.is_some() {
         questions.extend([Question::BackupJobs, Question::Storages]);

@@ -34,6 +34,8 @@ const READING: [&str; 20] = [
 /// The options to insert after `spot`, if the service is not systemd's unit; set once, before the
 /// first output.
 static NAMED: OnceLock<Option<String>> = OnceLock::new();
+/// The unit that takes the place of `spot` in commands for systemd, if it is an instance.
+static INSTANCE: OnceLock<String> = OnceLock::new();
 /// Exists while systemd manages services.
 const SYSTEMD: &str = "/run/systemd/system";
 
@@ -52,6 +54,19 @@ pub fn uses_systemd() -> bool {
     Path::new(SYSTEMD).is_dir()
 }
 
+/// `lab` for `/etc/spot/lab/spot.yaml`, the file of the unit `spot@lab`.
+pub fn instance(config: &Path) -> Option<&str> {
+    let (usual, folder) = (Path::new(DEFAULT_FILE), config.parent()?);
+    let below = folder.parent() == usual.parent() && config.file_name() == usual.file_name();
+    folder.file_name()?.to_str().filter(|_| below)
+}
+
+/// The systemd unit that reads this file, if one does.
+pub fn unit(config: &Path) -> Option<String> {
+    let usual = (config == Path::new(DEFAULT_FILE)).then(|| "spot".to_owned());
+    usual.or_else(|| Some(format!("spot@{}", instance(config)?)))
+}
+
 /// Sets the options to insert. `named`: the user gave `--config`, so every command needs it too.
 pub fn init(config: &Path, named: bool) {
     // systemd's unit reads the default file.
@@ -63,6 +78,9 @@ pub fn init(config: &Path, named: bool) {
     };
     // An error means that it was set before, with the same arguments.
     let _same = NAMED.set(named);
+    if let Some(unit) = unit(config).filter(|_| !usual && uses_systemd()) {
+        let _same = INSTANCE.set(unit);
+    }
 }
 
 /// `text` with every command in the form that works here.
@@ -75,7 +93,12 @@ pub fn adapt_commands(text: &str) -> String {
 
 fn with(text: &str, named: &str) -> String {
     let text = BY_HAND.iter().fold(text.to_owned(), |text, (unit, manually)| {
-        text.replace(&format!("`{unit}`"), manually).replace(unit, manually)
+        match INSTANCE.get() {
+            // The service may have adapted the sentence already.
+            Some(_) if text.contains(&format!("{unit}@")) => text,
+            Some(instance) => text.replace(unit, &unit.replace("spot", instance)),
+            None => text.replace(&format!("`{unit}`"), manually).replace(unit, manually),
+        }
     });
     let mut out = String::with_capacity(text.len());
     let mut rest = text.as_str();
@@ -106,6 +129,18 @@ fn quoted(path: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_folder_in_the_usual_one_belongs_to_an_instance_of_the_unit() {
+        for (file, expected) in [
+            ("/etc/spot/spot.yaml", Some("spot")),
+            ("/etc/spot/lab/spot.yaml", Some("spot@lab")),
+            ("/etc/spot/lab/other.yaml", None),
+            ("/root/lab/spot.yaml", None),
+        ] {
+            assert_eq!(unit(Path::new(file)).as_deref(), expected, "{file}");
+        }
+    }
 
     #[test]
     fn a_command_in_a_sentence_gets_the_config_option() {

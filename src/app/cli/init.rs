@@ -120,7 +120,10 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
 
     let mut found = DiscoveredCluster::of(&url, pin, &token, &secret).await?;
     known_names(&found, args)?;
-    say(&phrase!(INIT, "cluster", cluster = found.name(), members = found.members()));
+    say(&match found.cluster.name {
+        Some(_) => phrase!(INIT, "cluster", cluster = found.name(), members = found.members()),
+        None => phrase!(INIT, "standalone", host = found.name()),
+    });
     let urls = urls(&found, args, &mut ask).await?;
     found.reach(&urls)?;
     let here = here(&found, args, &mut ask).await?;
@@ -146,6 +149,9 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
     };
     let draft = InitAnswers {
         cluster: found.name(),
+        // A cluster of one whose host stays on may get further hosts.
+        standalone: found.alone
+            && (found.cluster.name.is_none() || tiers.values().all(|tier| *tier != Tier::Low)),
         hosts: found.cluster.nodes.iter().map(host).collect(),
         authority,
         token,
@@ -162,10 +168,9 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
     let look = OutputArgs { json: false };
     let exit = doctor::doctor(&config, DoctorArgs { verbose: true, look }).await?;
     votes(&config, &draft, args, &mut ask).await?;
-    let start = if places.usual() && hints::uses_systemd() {
-        "start the service (`systemctl enable --now spot`)"
-    } else {
-        "start the service (`spot run`)"
+    let start = match hints::unit(&places.config).filter(|_| hints::uses_systemd()) {
+        Some(unit) => format!("start the service (`systemctl enable --now {unit}`)"),
+        None => "start the service (`spot run`)".to_owned(),
     };
     let policy = places.policy.display();
     say(&format!("\n{}", phrase!(INIT, "next", policy, start)));
@@ -182,7 +187,7 @@ async fn votes(
     // Doctor has reported an invalid policy.
     let Ok(policy) = check::current_policy(config) else { return Ok(()) };
     let hosts = draft.hosts.iter().map(|host| (host.name.as_str().into(), 1)).collect();
-    let default = draft.hosts.iter().all(|host| host.votes == Some(1));
+    let default = !draft.standalone && draft.hosts.iter().all(|host| host.votes == Some(1));
     if !default || never_off(&policy, &Votes { hosts, device: 0 }, super::now()).is_empty() {
         return Ok(());
     }
@@ -407,11 +412,13 @@ fn tiers(
         let tier = ask.text(question, discovery::tier)?.unwrap_or(proposal);
         tiers.insert(name.clone(), tier);
     }
-    anyhow::ensure!(
-        ask.unanswered() || tiers.values().any(|tier| *tier == Tier::Low),
-        phrase!(INIT, "tier/none_low")
-    );
-    Ok(tiers)
+    let one_stays_on = tiers.values().any(|tier| *tier == Tier::Low);
+    if ask.unanswered() || one_stays_on || found.alone && here == Some(&SpotLocation::Outside) {
+        return Ok(tiers);
+    }
+    let (why, remedy) = advice!(INIT, "tier/standalone", host = found.names());
+    anyhow::ensure!(!found.alone, "{why}, {remedy}");
+    anyhow::bail!(phrase!(INIT, "tier/none_low"))
 }
 
 async fn macs(

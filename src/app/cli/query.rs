@@ -224,6 +224,7 @@ impl OfflineState {
             booked: spot_planner::status::booked(&self.ledger),
             policy: PolicyView::remembered(&self.ledger),
             quorate: None,
+            standalone: self.ledger.inventory.is_some(),
             votes: VotesView::default(),
             evidence: None,
             evidence_weaker: None,

@@ -117,6 +117,7 @@ pub fn from_file(config: &ConfigPath, args: &QuorumArgs) -> anyhow::Result<Exit>
 }
 
 pub async fn quorum(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> {
+    anyhow::ensure!(!config.standalone, phrase!(QUORUM, "standalone"));
     if args.advise {
         return advice::live(config, args).await;
     }

@@ -35,6 +35,7 @@ use crate::config::Config;
 use crate::control::{self, ControlServer};
 use crate::io::address::Address;
 use crate::io::checks::WithChecks;
+use crate::io::hooks::WithHooks;
 use crate::io::machines::{RealLink, WithMachines};
 use crate::io::policy_source::{PolicyOrigin, PolicySource, Reachability};
 use crate::journal::{Journal, JournalStore};
@@ -99,11 +100,12 @@ pub fn build_service<S: Backend>(
     cluster: String,
     mode: Mode,
     backend: S,
-) -> anyhow::Result<Service<WithChecks<WithMachines<S, RealLink>>>> {
+) -> anyhow::Result<Service<WithChecks<WithHooks<WithMachines<S, RealLink>>>>> {
     let store = open_journal(config, &cluster)?;
     let (here, price) = (local_machine::here(config), config.price.clone());
     let link = RealLink::new(&config.beside).map_err(anyhow::Error::msg)?;
     let backend = WithMachines::new(backend, config.beside.clone(), link);
+    let backend = WithHooks::new(backend, config.host_hooks.clone(), config.host_names());
     let backend = WithChecks::new(backend, config.checks.clone(), config.host_names());
     let mut service = Service::new(backend, store, ServiceSettings { cluster, mode, here, price });
     let doors = config.doors.iter().map(|(name, way)| (name.clone(), way.door.clone())).collect();

@@ -48,7 +48,10 @@ fn head(sheet: &Console, status: &Status, seen: Timestamp) -> String {
         }
         mode => plain(mode.as_str()),
     });
-    parts.push(quorum(sheet, status.quorate, &status.votes));
+    parts.push(match status.standalone {
+        true => "standalone".to_owned(),
+        false => quorum(sheet, status.quorate, &status.votes),
+    });
     parts.push(match &status.policy.commit {
         Some(commit) => {
             // A commit is usually identified by its first characters.

@@ -67,7 +67,7 @@ fn seen(world: &SharedWorld) -> String {
     format!("{line}\n")
 }
 
-/// The lines of `spot.yaml` for its machines, BMCs and sockets.
+/// The lines of `spot.yaml` that follow its hosts: `standalone`, machines, BMCs and sockets.
 fn beside(world: &SharedWorld, serving: &RunningServer) -> String {
     let world = world.lock().expect("no code panics while it holds the world");
     let line = |name: &str, key: &str, more: &dyn Fn(&str) -> String| {
@@ -103,7 +103,8 @@ fn beside(world: &SharedWorld, serving: &RunningServer) -> String {
     let sections: [(&str, String); 2] =
         [("machines", machines.collect()), ("ways", ways.collect())];
     let sections = sections.into_iter().filter(|(_, lines)| !lines.is_empty());
-    sections.map(|(key, lines)| format!("{key}:\n{lines}")).collect()
+    let standalone = world.is_standalone().then(|| "standalone: true\n".to_owned());
+    standalone.into_iter().chain(sections.map(|(key, lines)| format!("{key}:\n{lines}"))).collect()
 }
 
 fn announce(about: &str, serving: &RunningServer, beside: &str) -> anyhow::Result<()> {

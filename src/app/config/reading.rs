@@ -5,6 +5,7 @@
 //! go.
 
 mod doors;
+mod hooks;
 mod machines;
 mod page;
 pub mod policies;
@@ -63,8 +64,9 @@ const TOKEN_HELP: &str = "write `token: { id: \"spot@pve!spot\", file: token }`;
 /// The entries of a mapping that have a value, by key.
 type MappingEntries<'n> = BTreeMap<&'n str, Located<'n>>;
 
-pub const KEYS: [&str; 20] = [
+pub const KEYS: [&str; 22] = [
     "hosts",
+    "standalone",
     "machines",
     "ways",
     "ca",
@@ -81,6 +83,7 @@ pub const KEYS: [&str; 20] = [
     "signals",
     "price",
     "checks",
+    "hooks",
     "notices",
     "home_assistant",
     "dead_man",
@@ -187,6 +190,7 @@ impl<'f> ConfigReader<'f> {
         let token = fields.need(&mut self.read, "token", TOKEN_HELP);
         let token = token.and_then(|at| self.token(&at));
         let apis: Vec<_> = hosts.iter().flatten().map(|(host, api, _)| (host, api)).collect();
+        let standalone = get("standalone").and_then(|at| self.standalone(at, apis.len()));
         let beside = self.beside(&entries, &apis);
         let names: Vec<&HostName> =
             apis.iter().map(|(host, _)| *host).chain(beside.machines.keys()).collect();
@@ -213,6 +217,7 @@ impl<'f> ConfigReader<'f> {
         let signals = get("signals").map_or_else(BTreeMap::new, |at| self.signals(at));
         let (price, price_signal) = get("price").and_then(|at| self.price(at, &signals)).unzip();
         let checks = get("checks").map_or_else(BTreeMap::new, |at| self.checks(at));
+        let host_hooks = get("hooks").map_or_else(BTreeMap::new, |at| self.host_hooks(at));
         let notices = get("notices").map_or_else(Vec::new, |at| self.notices(at));
         let home_assistant = get("home_assistant").and_then(|at| self.home_assistant(at));
         let dead_man = get("dead_man").and_then(|at| self.dead_man(at));
@@ -221,6 +226,7 @@ impl<'f> ConfigReader<'f> {
             hosts.iter().map(|(host, address, _)| (host.clone(), address.clone())).collect();
         Some(Config {
             hosts: hosts.into_iter().map(|(host, _, node)| (host, node)).collect(),
+            standalone: standalone.unwrap_or(false),
             access: Access { addresses, token: id, secret },
             mode: mode.unwrap_or(Mode::DryRun),
             here: here?,
@@ -237,12 +243,23 @@ impl<'f> ConfigReader<'f> {
             price_signal: price_signal.flatten(),
             beside,
             checks,
+            host_hooks,
             notices,
             home_assistant,
             dead_man,
             credentials: self.folder.join("credentials"),
             warnings: std::mem::take(&mut self.warnings),
         })
+    }
+
+    fn standalone(&mut self, at: &Located<'_>, hosts: usize) -> Option<bool> {
+        let standalone = self.read.yes_or_no(at)?;
+        if standalone && hosts > 1 {
+            let why = "`standalone` is for a single host; give each further one a spot.yaml of its \
+                       own, such as /etc/spot/lab/spot.yaml for the service `spot@lab`";
+            return self.fault(at, why);
+        }
+        Some(standalone)
     }
 
     /// The certificate of the cluster's CA (PEM); `None` after a fault.
@@ -538,17 +555,26 @@ impl<'f> ConfigReader<'f> {
                 )
             }
         });
-        let asks = match (entries.get("run"), entries.get("url")) {
-            (Some(run), None) => self.command(run, &what).map(CheckMethod::Run),
-            (None, Some(_)) => self.web_address(&entries, at).map(CheckMethod::Url),
+        let asks = self.run_or_url(&entries, at, &what);
+        Some(BusyCheck { method: asks?, timeout: within? })
+    }
+
+    fn run_or_url(
+        &mut self,
+        entries: &MappingEntries<'_>,
+        at: &Located<'_>,
+        what: &str,
+    ) -> Option<CheckMethod> {
+        match (entries.get("run"), entries.get("url")) {
+            (Some(run), None) => self.command(run, what).map(CheckMethod::Run),
+            (None, Some(_)) => self.web_address(entries, at).map(CheckMethod::Url),
             (Some(_), Some(_)) => {
                 self.fault(at, format!("{what} has both `run` and `url`; keep one"))
             }
             (None, None) => {
                 self.fault(at, format!("{what} names no command in `run` and no `url`"))
             }
-        };
-        Some(BusyCheck { method: asks?, timeout: within? })
+        }
     }
 
     /// A program with an absolute path, and its arguments.

@@ -50,6 +50,21 @@ fn smallest(more: &str) -> String {
 }
 
 #[test]
+fn standalone_and_hooks_have_limits() {
+    let second =
+        format!("hosts:\n  host2: {{ url: 'https://192.168.1.12:8006', pins: ['{PIN}'] }}\n");
+    assert!(read(&smallest("standalone: true\n")).unwrap().standalone);
+    for (text, said) in [
+        (smallest("standalone: true\n").replacen("hosts:\n", &second, 1), "for a single host"),
+        (smallest("hooks: { a: { run: [/bin/true], within: 31m } }\n"), "at most 30m"),
+        (smallest("hooks: { a: { run: [kubectl] } }\n"), "full path of a program"),
+    ] {
+        let faults = read(&text).unwrap_err();
+        assert!(matches!(&faults[..], [one] if one.contains(said)), "{faults:?}");
+    }
+}
+
+#[test]
 fn every_documented_key_is_valid() {
     let example =
         fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/deploy/spot.yaml")).unwrap();
@@ -70,6 +85,7 @@ fn every_documented_key_is_valid() {
                 "signals",
                 "price",
                 "checks",
+                "hooks",
                 "machines",
                 "ways",
                 "home_assistant",
@@ -88,6 +104,8 @@ fn every_documented_key_is_valid() {
     assert_eq!(config.wake_only, ["127.0.0.1:18009".parse().unwrap()]);
     assert_eq!(config.page.map(|page| page.listen), Some("127.0.0.1:8010".parse().unwrap()));
     assert_eq!(config.checks["ssh-sessions"].timeout, Duration::from_secs(10));
+    let limits: Vec<u64> = config.host_hooks.values().map(|hook| hook.limit.as_secs()).collect();
+    assert_eq!(limits, [600, 120]);
     let doors: Vec<_> =
         config.doors.values().map(|way| (&way.door.behind, way.door.idle)).collect();
     let (guest, host) = (DoorTarget::Guest(Vmid(200)), DoorTarget::Host("host3".into()));

@@ -395,7 +395,9 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
         BlockCode::ConfigRose => (AlertKind::Hosts, Severity::Urgent, AT_ONCE),
         BlockCode::WakeFailing => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
         BlockCode::StopFailing => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
-        BlockCode::NotSent => (AlertKind::Hosts, Severity::Warning, A_MINUTE),
+        BlockCode::NotSent | BlockCode::HookFailed => {
+            (AlertKind::Hosts, Severity::Warning, A_MINUTE)
+        }
         BlockCode::LowAbsent | BlockCode::NotReady | BlockCode::SlowStop | BlockCode::Outside => {
             (AlertKind::Hosts, Severity::Warning, TEN_MINUTES)
         }

@@ -67,11 +67,18 @@ pub fn bounds(
             move |rule: &GuestRule| !rule.run.is_empty() && rule.window_at(now).0.is_some() == open;
         ruled.iter().filter(move |(_, rule)| its(rule)).map(|(vmid, _)| *vmid)
     };
+    let may_power_off = may_power_off(policy, seen, ledger, now);
+    let hooks_open = |host: &&HostName| {
+        let hooks = &ledger.host(host).hooks;
+        let open = |it: &Host| hooks.next_before_off(&it.before_off).is_some();
+        hooks.running.is_some() || policy.host(host).is_some_and(open)
+    };
     Bounds {
         mode: settings.mode,
         spare: policy.quorum().spare,
         evidence: EvidenceKind::from(policy.quorum().evidence),
-        may_power_off: may_power_off(policy, seen, ledger, now),
+        hooks_open: may_power_off.iter().filter(hooks_open).cloned().collect(),
+        may_power_off,
         may_stop_guests: guests_where(stops)
             .into_iter()
             .chain(clocked(false))

@@ -39,8 +39,10 @@ impl<S: Backend> Service<S> {
     ) -> bool {
         let mut questions = plan.questions.clone();
         questions.extend(more);
+        questions.retain(|question| seen.can_answer(question));
         let anew = questions.iter().any(|question| self.is_new(question, seen));
-        questions.extend(detect::questions(self.store.ledger(), seen));
+        let outcomes = detect::questions(self.store.ledger(), seen);
+        questions.extend(outcomes.into_iter().filter(|question| seen.can_answer(question)));
         self.questions = questions;
         anew
     }

@@ -57,7 +57,7 @@ impl PowerOffWatch {
         self.waits.retain(|host, _| waits.contains_key(host) || asks(host));
         for (host, blocked) in waits {
             let since = *self.waits.entry(host.clone()).or_insert(now);
-            let down = ledger.stopped_for_power_off(&host).is_some();
+            let down = has_cost(ledger, &host);
             let in_vain = || blocked!("rest_in_vain", host, why = blocked.sentence);
             if now >= since + PATIENCE && (down || blocked.code == BlockCode::Evidence) {
                 ended.insert(host.clone(), if down { in_vain() } else { blocked });
@@ -66,9 +66,9 @@ impl PowerOffWatch {
         self.waits.retain(|host, _| !ended.contains_key(host));
         let end = |(host, blocked): (HostName, Blocked)| {
             plan.transitions.sleeping.remove(&host);
-            // If guests were stopped, no facts are recorded: starting them again would change those
-            // facts and trigger a new attempt at once.
-            let alone = ledger.stopped_for_power_off(&host).is_none();
+            // If guests were stopped or hooks have run, no facts are recorded: undoing that would
+            // change those facts and trigger a new attempt at once.
+            let alone = !has_cost(ledger, &host);
             let declined = DeclinedPowerOff {
                 code: blocked.code,
                 why: blocked.sentence,
@@ -86,6 +86,12 @@ impl PowerOffWatch {
         let mut declined = ledger.hosts.values().filter_map(|record| record.declined.as_ref());
         declined.any(|declined| now < declined.since + RESOLVED_WITHIN)
     }
+}
+
+/// Whether the owner is without something while the power-off of `host` waits: guests that were
+/// stopped for it, or what its `before_off` has taken away.
+fn has_cost(ledger: &Ledger, host: &HostName) -> bool {
+    ledger.stopped_for_power_off(host).is_some() || ledger.host(host).prepares_sleep()
 }
 
 /// The block to report if the answers that the safety check needs never match the observation.

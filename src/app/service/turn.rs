@@ -22,7 +22,7 @@ use spot_policy::votes::{NeverOff, Votes, never_off};
 
 use super::bounds::bounds;
 use super::pace::{LIVELY, PATIENT, QUIET};
-use super::{Service, block_log, timekeeping};
+use super::{Service, block_log, hooks, timekeeping};
 use crate::journal::JournalError;
 use crate::service::execute;
 
@@ -54,6 +54,7 @@ impl<S: Backend> Service<S> {
         let Some(policy) = self.policy.as_ref().map(|in_force| in_force.policy.clone()) else {
             return Ok(self.wait_for_a_policy(seen));
         };
+        let changed = self.follow_hooks(&policy, seen, now)? || changed;
         let mut plan = self.plan(&policy, seen, now)?;
         let ruling = self.run_gate(&policy, &plan, seen, now);
         self.journal_decisions(&policy, &mut plan, &ruling, seen, now)?;
@@ -85,16 +86,36 @@ impl<S: Backend> Service<S> {
         self.store.heartbeat(now.civil)?;
         self.store.record(now, &self.sockets.restored())?;
         let policy = self.policy.as_ref().map(|in_force| &*in_force.policy);
-        let news = detect::changes(
+        let mut news = detect::changes(
             policy,
             self.store.ledger(),
             seen,
             now.civil,
             &mut self.previous_turn.ends,
         );
+        // In the same write as the news, so that no crash comes between a boot and its hooks.
+        if let Some(policy) = policy {
+            let (ledger, mode) = (self.store.ledger(), self.settings.mode);
+            news.extend(hooks::of_ready_hosts(policy, ledger, &news, mode));
+        }
         self.store.record(seen.at, &news)?;
         self.apply_chosen_hours();
         Ok(!news.is_empty())
+    }
+
+    /// Journals the hooks that have ended and begins those of `after_on`. Returns whether one has
+    /// ended.
+    fn follow_hooks(
+        &mut self,
+        policy: &Policy,
+        seen: &Observation,
+        now: Moment,
+    ) -> Result<bool, JournalError> {
+        let ended = hooks::ended(policy, self.store.ledger(), seen, now.civil);
+        self.store.record(now, &ended)?;
+        let started = hooks::next_after_on(self.store.ledger(), seen, now.civil);
+        self.store.record(now, &started)?;
+        Ok(!ended.is_empty())
     }
 
     fn wait_for_a_policy(&mut self, seen: &Observation) -> TurnResult {
@@ -156,6 +177,11 @@ impl<S: Backend> Service<S> {
         plan.blocked.extend(block_log::refusals(plan, &ruling.refusals, ledger, now.civil));
         let mut entries = std::mem::take(&mut plan.entries);
         entries.extend(declined);
+        let of_hooks = hooks::of_sleeps(policy, (plan, ruling), (seen, ledger));
+        if !of_hooks.is_empty() {
+            plan.revisit(now.civil);
+        }
+        entries.extend(of_hooks);
         entries.extend(self.energy.count(
             (policy, plan),
             (seen, ledger),

@@ -130,6 +130,8 @@ pub struct Expectation {
     pub on_for: Vec<TimeOn>,
     /// The codes of warnings that must have been sent, about each subject in `of`.
     pub warned: Vec<String>,
+    /// Exactly these hooks begin in that time, in this order.
+    pub hooks: Option<Vec<String>>,
     pub at_most: Vec<(CountedEvent, u64)>,
     /// Only these are counted; all, if empty.
     pub of: BTreeSet<Subject>,
@@ -155,6 +157,7 @@ impl Expectation {
             parts.push("or told".to_owned());
         }
         parts.extend(self.told.iter().map(|subject| format!("told of {subject}")));
+        parts.extend(self.hooks.iter().map(|hooks| format!("the hooks [{}]", hooks.join(", "))));
         let of: Vec<String> = self.of.iter().map(Subject::to_string).collect();
         let of = if of.is_empty() { String::new() } else { format!(" of {}", of.join(", ")) };
         parts.extend(self.backed_up.iter().map(|guest| format!("{guest} backed up")));

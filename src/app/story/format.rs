@@ -4,6 +4,7 @@
 //! the file lists only the differences. The policy is read by the reader of policy files, so its
 //! faults have the same text, with the line in the story.
 
+mod hooks;
 mod totals;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -32,6 +33,7 @@ const SHAPES: [(&str, &str); 4] = [
     ("stock", include_str!("shapes/stock.yaml")),
     ("pair", include_str!("shapes/pair.yaml")),
     ("equals", include_str!("shapes/equals.yaml")),
+    ("single", include_str!("shapes/single.yaml")),
 ];
 
 const KEYS: &[&str] = &["home", "policy", "settings", "begins", "events", "ends", "expect"];
@@ -43,6 +45,7 @@ const OF_THE_WORLD: &[(&str, &str)] = &[
     ("storages", "name"),
     ("backups", "id"),
     ("qdevice", ""),
+    ("unseen_nodes", ""),
     ("tokens", "id"),
     ("shutdown_policy", ""),
     ("noout", ""),
@@ -179,6 +182,7 @@ struct StoryDraft {
     guests: BTreeSet<Vmid>,
     doors: BTreeMap<String, Door>,
     signals: BTreeMap<String, Option<SignalValues>>,
+    hooks: BTreeSet<String>,
     /// The current policy, as text.
     policy: Map<String, Value>,
     policies: usize,
@@ -316,11 +320,11 @@ impl StoryDraft {
         times: &StoryCalendar,
     ) -> (Mode, Here) {
         let mut mode = Mode::Act;
-        let first =
-            self.hosts.first().map_or(Here::Outside, |host| Here::Host(HostName::new(host)));
+        let first = self.hosts.first().filter(|_| self.world["standalone"] != true);
+        let first = first.map_or(Here::Outside, |host| Here::Host(HostName::new(host)));
         let mut here = bundled.map_or(first, |bundled| bundled.here.clone());
         let settings = fields.get(reader, "settings");
-        let known = ["mode", "here", "doors", "signals", "ways"];
+        let known = ["mode", "here", "doors", "signals", "ways", "hooks"];
         let Some(fields) = settings.and_then(|at| reader.fields(&at, &known)) else {
             return (mode, here);
         };
@@ -349,6 +353,9 @@ impl StoryDraft {
                 let door = self.door(reader, &at);
                 self.doors.extend(door.map(|door| (name.to_owned(), door)));
             }
+        }
+        if let Some(at) = fields.get(reader, "hooks") {
+            self.define_hooks(reader, &at);
         }
         if let Some(at) = fields.get(reader, "signals")
             && let Some(signals) = reader.open_fields(&at)
@@ -507,6 +514,8 @@ impl StoryDraft {
                 self.happens.push((after, ScenarioEvent::Visit(name.to_owned())));
             }
             "signal" => self.signal(reader, at, (after, lasts), times)?,
+            "hook_fails" => self.hook_fails(reader, at, after)?,
+            "hook_works" => self.hook_works(reader, at, after)?,
             "service_down" => {
                 let lasting = reader.positive_duration(at)?;
                 self.happens.push((after, ScenarioEvent::Down { lasting }));
@@ -667,6 +676,7 @@ impl StoryDraft {
             "backed_up",
             "on_for",
             "warned",
+            "hooks",
         ];
         let fields = reader.fields(at, &known)?;
         let moment_of = |reader: &mut Reader<'_>, key: &str, otherwise: Duration| match fields
@@ -746,7 +756,9 @@ impl StoryDraft {
         self.totals(reader, &fields, &mut expects);
         let no_totals =
             expects.backed_up.is_empty() && expects.on_for.is_empty() && expects.warned.is_empty();
-        if no_totals
+        if let Some(at) = fields.get(reader, "hooks") {
+            expects.hooks = Some(self.expected_hooks(reader, &at, at_once)?);
+        } else if no_totals
             && expects.states.is_empty()
             && expects.told.is_empty()
             && expects.at_most.is_empty()

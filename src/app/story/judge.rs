@@ -44,7 +44,7 @@ pub fn judge(story: &Story, record: &Recording) -> Vec<Verdict> {
 
 impl Recording {
     fn against(&self, expects: &Expectation, story: &Story) -> Vec<String> {
-        let Expectation { from, until, states, told, or_told, at_most, of, .. } = expects;
+        let Expectation { from, until, states, told, or_told, hooks, at_most, of, .. } = expects;
         let mut but = Vec::new();
         for state in states {
             if *or_told && self.is_told(&state.subject(), *from) {
@@ -58,6 +58,11 @@ impl Recording {
         }
         for subject in told.iter().filter(|subject| !self.is_told(subject, *from)) {
             but.push(format!("nothing is told of {subject}"));
+        }
+        let begun = self.hooks.iter().filter(|(at, _)| from <= at && at <= until);
+        let begun: Vec<String> = begun.map(|(_, hook)| hook.clone()).collect();
+        if hooks.as_ref().is_some_and(|hooks| *hooks != begun) {
+            but.push(format!("the hooks [{}] began", begun.join(", ")));
         }
         for (count, most) in at_most {
             let counted = self.count(*count, of, *from, *until);

@@ -4,6 +4,7 @@
 //! The [`Hooks`] observe the run: they receive every call, request and turn, and can stop the
 //! service in the middle of a turn, as a crash would.
 
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -21,6 +22,7 @@ use spot_pve::{Endpoint, Endpoints, PveBackend};
 use spot_sim::{LeapClock, MemoryLink, MemoryTransport, MemoryWaker, SharedWorld, World};
 use tokio::sync::oneshot;
 
+use super::host_hooks::PlayedHooks;
 use super::machines::with_machines;
 use super::truth::GroundTruth;
 use crate::io::machines::WithMachines;
@@ -89,6 +91,7 @@ pub struct Simulation {
     pub world: SharedWorld,
     pub clock: LeapClock,
     pub start: Timestamp,
+    pub(super) host_hooks: Rc<RefCell<PlayedHooks>>,
 }
 
 /// Observes the service's calls and turns, and can interfere with them.
@@ -375,7 +378,12 @@ impl Simulation {
         let start = world.now();
         let clock = LeapClock::new(start);
         let Some(truth) = truth else {
-            return Simulation { world: world.share(&clock), clock, start };
+            return Simulation {
+                world: world.share(&clock),
+                clock,
+                start,
+                host_hooks: Rc::default(),
+            };
         };
         let world = Arc::new(Mutex::new(world));
         let moved = world.clone();
@@ -392,7 +400,7 @@ impl Simulation {
             truth.sample(&world, start);
             world.wall()
         });
-        Simulation { world, clock, start }
+        Simulation { world, clock, start, host_hooks: Rc::default() }
     }
 
     pub fn world(&self) -> MutexGuard<'_, World> {
@@ -431,7 +439,13 @@ impl Simulation {
     fn backend<K: Hooks>(&self, hooks: &Rc<K>) -> ObservedSite<K> {
         let transport = ObservedTransport { below: self.transport(), hooks: hooks.clone() };
         let live = PveBackend::new(transport, self.waker(), self.clock.clone(), self.endpoints());
-        ObservedSite { live: with_machines(live, &self.world), hooks: hooks.clone() }
+        let live = live.standalone(self.world().is_standalone());
+        ObservedSite {
+            live: with_machines(live, &self.world),
+            hooks: hooks.clone(),
+            world: self.world.clone(),
+            host_hooks: self.host_hooks.clone(),
+        }
     }
 }
 
@@ -439,6 +453,8 @@ impl Simulation {
 struct ObservedSite<K> {
     live: WithMachines<PveBackend<ObservedTransport<K>, MemoryWaker, LeapClock>, MemoryLink>,
     hooks: Rc<K>,
+    world: SharedWorld,
+    host_hooks: Rc<RefCell<PlayedHooks>>,
 }
 
 impl<K: Hooks> Backend for ObservedSite<K> {
@@ -455,7 +471,22 @@ impl<K: Hooks> Backend for ObservedSite<K> {
     }
 
     async fn observe(&mut self, questions: &[Question]) -> Observation {
-        self.live.observe(questions).await
+        let (mut ends, mut others) = (Vec::new(), Vec::new());
+        for question in questions {
+            let Question::Hook(run) = question else {
+                others.push(question.clone());
+                continue;
+            };
+            let now = self.live.now();
+            let mut world = self.world.lock().expect("nothing is played on after a panic");
+            let end = self.host_hooks.borrow_mut().end_of(run, now, &mut world);
+            ends.extend(end.map(|end| (question.clone(), end)));
+        }
+        let mut seen = self.live.observe(&others).await;
+        for (question, end) in ends {
+            seen.answers.insert(question, end);
+        }
+        seen
     }
 
     async fn perform(&self, request: &Request) -> RequestResult {

@@ -46,6 +46,8 @@ pub struct Recording {
     pub(super) backups: BTreeSet<(Timestamp, Vmid)>,
     /// Requests to the cluster, and when they were sent.
     pub(super) requests: Vec<(Duration, Request)>,
+    /// The hooks that began, and when.
+    pub(super) hooks: Vec<(Duration, String)>,
     /// The hosts and guests that the status showed as blocked or wrong, from each time on.
     pub(super) shown: Vec<(Duration, BTreeSet<String>)>,
     /// Notices of severity warning or higher, with the hosts and guests that they concern.
@@ -92,6 +94,7 @@ pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Recording
         truth,
         backups: notes.backups.take(),
         requests: notes.asked.take(),
+        hooks: stage.host_hooks.borrow().begun.clone(),
         shown: notes.shown.take(),
         notices: notes.notices.take(),
         warnings: notes.warnings.take(),

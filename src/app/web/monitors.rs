@@ -123,7 +123,7 @@ fn is_fault(status: &Status, hold: &BlockView) -> bool {
         RightMissing => status.mode == ModeCode::Act,
         WakeFailing | StopFailing | SlowStop | NotSent | NotReady | LowAbsent | Outside => true,
         ConfigRose | RescueImpossible | RescueTold | DeviceSilent | GuestLeftPaused => true,
-        AnotherSpot | ClockUnsure | SocketOff => true,
+        AnotherSpot | ClockUnsure | SocketOff | HookFailed => true,
         _ => false,
     }
 }

@@ -183,6 +183,14 @@ fn saved(sheet: &PageContext<'_>, savings: &Savings) -> Markup {
 
 /// The votes as cells, with a line at the majority.
 fn quorum(status: &Status) -> Markup {
+    if status.standalone {
+        return html! {
+            div.tile {
+                span.figure.word { (phrase!(PAGE, "standalone")) }
+                span.label { (phrase!(PAGE, "standalone/label")) }
+            }
+        };
+    }
     let (word, bad) = match status.quorate {
         Some(true) => ("Quorate", false),
         Some(false) => ("No quorum", true),

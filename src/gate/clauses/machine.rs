@@ -84,7 +84,7 @@ pub(crate) fn no_backup_to_it(case: &ClauseInput<'_>) -> ClauseResult {
 /// The server of a QDevice often runs on just such a machine.
 pub(crate) fn no_device_server(case: &ClauseInput<'_>) -> ClauseResult {
     let (host, bounds) = (case.host(), case.bounds);
-    if bounds.device_votes == Some(0) {
+    if bounds.device_votes == Some(0) || case.seen.standalone.is_some() {
         return ClauseResult::Pass;
     }
     let Some(member) = &case.seen.seen_from else { return refuse!("device_unknown") };
@@ -116,6 +116,16 @@ pub(crate) fn storage_unused(case: &ClauseInput<'_>) -> ClauseResult {
 
 fn storages(case: &ClauseInput<'_>, uses: &MachineUses) -> Result<(), ClauseResult> {
     let (host, members) = (case.host(), case.seen.members());
+    // No host is left that could use the storage, or say how it is configured.
+    if let Some(only) = case.seen.standalone.as_ref().filter(|_| members.is_empty()) {
+        let user = &only.host;
+        return match uses.storages.first().filter(|_| may_be_on(case, user)) {
+            Some(storage) => {
+                Err(refusal(advice!(MACHINES, "storage_unused/absent", host, storage, user)))
+            }
+            None => Ok(()),
+        };
+    }
     let Answer::Storages(all) = answer(case, Question::Storages, CONFIGURATION_AGE)? else {
         return Err(ask([Question::Storages]));
     };
@@ -130,7 +140,9 @@ fn storages(case: &ClauseInput<'_>, uses: &MachineUses) -> Result<(), ClauseResu
             return Err(refusal(advice!(MACHINES, "storage_unused/absent", host, storage, user)));
         }
         for user in members.iter().filter(has) {
-            if !config.disabled && MOUNTED.contains(&config.kind.as_str()) {
+            // A hook may yet disable it; nothing is cleared until the hooks have ended.
+            let enabled = !config.disabled && !case.bounds.hooks_open.contains(host);
+            if enabled && MOUNTED.contains(&config.kind.as_str()) {
                 return Err(refusal(advice!(MACHINES, "storage_unused", host, storage, user)));
             }
             sees_every_guest(case)?;

@@ -47,6 +47,7 @@ impl Ledger {
                 self.started = Some(at);
                 self.term = (*term).max(self.term);
                 self.backups.unwatched();
+                self.hosts.values_mut().for_each(|record| record.hooks.running = None);
                 self.interrupt_off_time(last.max(*alive));
                 self.watched = true;
             }
@@ -76,6 +77,9 @@ impl Ledger {
             | Entry::WakeUnproven { host, .. }
             | Entry::WakeFailed { host, .. }
             | Entry::PowerOffFailed { host, .. }
+            | Entry::HookStarted { host, .. }
+            | Entry::HookEnded { host, .. }
+            | Entry::HooksDue { host, .. }
             | Entry::PowerOffDeclined { host, .. } => self.host_mut(host).apply(at, entry),
             Entry::SocketRestored { way, .. } => {
                 let attempts = self.undertakings.values_mut().filter_map(|it| it.ways.last_mut());
@@ -155,6 +159,11 @@ impl Ledger {
                 record.memory_bytes = *memory_bytes;
             }
             Entry::GuestCards { guest, macs } => self.guest_mut(*guest).macs.clone_from(macs),
+            Entry::InventorySeen { inventory, .. } => {
+                self.inventory = Some(inventory.clone());
+                // The host may have been a cluster of one until now.
+                (self.votes, self.device, self.config_version) = (None, None, None);
+            }
             Entry::ConfigVersion { version } => {
                 // The age of a version is unknown when it is first seen, so it counts as changed
                 // now.

@@ -10,9 +10,10 @@ use serde::{Deserialize, Deserializer, Serialize};
 use spot_messages::{BlockCode, ModeCode, Text};
 use spot_model::request::{Move, Request};
 use spot_model::undertaking::{UndertakingEvent, UndertakingId};
-use spot_model::{BackupJob, CpuModel, GuestKind, HostName, Hours, Mac, Vmid};
+use spot_model::{BackupJob, CpuModel, GuestKind, HookPoint, HostName, Hours, Mac, Vmid};
 
 use super::declined::DeclinedPowerOff;
+use super::inventory::Inventory;
 use super::lease::{Lease, LeaseOrigin};
 
 /// What a lease or a pause asks for.
@@ -436,6 +437,11 @@ pub enum Entry {
         guest: Vmid,
         macs: BTreeSet<Mac>,
     },
+    /// The guests and storages of a standalone host.
+    InventorySeen {
+        host: HostName,
+        inventory: Inventory,
+    },
     /// A condition on a signal counts from now on, or no longer.
     #[serde(rename = "signal_turned")]
     ConditionChanged {
@@ -518,6 +524,26 @@ pub enum Entry {
     OtherInstanceSeen {
         upid: String,
         what: String,
+    },
+
+    // Hooks.
+    /// Written before the hook runs. One without an end was cut off with the service.
+    HookStarted {
+        host: HostName,
+        hook: String,
+        point: HookPoint,
+    },
+    HookEnded {
+        host: HostName,
+        hook: String,
+        /// Why it failed, with the end of its output.
+        failure: Option<String>,
+    },
+    /// The hooks of `after_on` are to run: the host is ready, or its sleep was `given_up`.
+    HooksDue {
+        host: HostName,
+        hooks: Vec<String>,
+        given_up: bool,
     },
 
     // Undertakings.

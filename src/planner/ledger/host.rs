@@ -9,12 +9,13 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_model::{CpuModel, HostName};
+use spot_model::{CpuModel, HookRun, HostName};
 
 use super::declined::DeclinedPowerOff;
 use super::energy::MonthlyEnergy;
 use super::entry::{Entry, LeaveCause, Wants};
 use super::failure::{AttemptKind, Failure};
+use super::hooks::HookRecord;
 use super::learned::{ExpectedWake, keep};
 use super::lease::Lease;
 use super::off_times::OffTimes;
@@ -223,6 +224,8 @@ pub struct HostRecord {
     pub failures: BTreeMap<AttemptKind, Failure>,
     /// The last refusal to switch it off, since it came up.
     pub declined: Option<DeclinedPowerOff>,
+    #[serde(skip_serializing_if = "HookRecord::is_empty")]
+    pub hooks: HookRecord,
     /// corosync's config_version when it left.
     pub config_version_at_leave: Option<u64>,
     /// Seconds from the first wake-up packet to ready, and from the power-off by `spot` to leaving;
@@ -266,6 +269,11 @@ impl HostRecord {
     /// Whether it is still to be decided how it came up, once it is up.
     pub fn undecided(&self) -> bool {
         self.off.is_some() || self.came_up.is_none()
+    }
+
+    /// Whether its `before_off` has begun, and it has not gone off since.
+    pub fn prepares_sleep(&self) -> bool {
+        self.hooks.prepared.is_some() && self.ready.is_some()
     }
 
     /// When a person paused its schedule with `spot down`.
@@ -328,6 +336,7 @@ impl HostRecord {
                 (self.member, self.since) = (false, Some(at));
                 (self.answering, self.ready, self.expected, self.declined) = Default::default();
                 self.failures.remove(&AttemptKind::PowerOff);
+                self.hooks.drop_due();
                 seconds.iter().for_each(|seconds| keep(&mut self.shutdowns, *seconds));
             }
             Entry::LeaseEnded { by: None, guest: None, .. } => {
@@ -405,6 +414,12 @@ impl HostRecord {
                 // With pauses between attempts, this duration says nothing about the next wake.
                 self.expected = None;
             }
+            Entry::HookStarted { host, hook, point } => {
+                let (host, hook, point) = (host.clone(), hook.clone(), *point);
+                self.hooks.started(HookRun { host, hook, point, since: at });
+            }
+            Entry::HookEnded { failure, .. } => self.hooks.ended(at, failure.as_ref()),
+            Entry::HooksDue { hooks, .. } => self.hooks.became_due(hooks),
             Entry::PowerOffFailed { sentence, .. } => {
                 self.failed(at, AttemptKind::PowerOff, Some(sentence.clone()));
             }

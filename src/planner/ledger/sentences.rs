@@ -124,6 +124,22 @@ impl fmt::Display for Entry {
             Entry::PowerWasOut { until, .. } => {
                 entry!("power_was_out/unseen", until = end(Some(*until)))
             }
+            Entry::HookStarted { host, hook, point } => entry!("hook_started", host, hook, point),
+            Entry::HookEnded { host, hook, failure: None } => entry!("hook_ended", host, hook),
+            Entry::HookEnded { host, hook, failure: Some(why) } => {
+                entry!("hook_ended/failed", host, hook, why)
+            }
+            Entry::HooksDue { host, hooks, given_up } => {
+                let hooks = if hooks.is_empty() { "none".to_owned() } else { list(hooks) };
+                match given_up {
+                    true => entry!("hooks_due/given_up", host, hooks),
+                    false => entry!("hooks_due", host, hooks),
+                }
+            }
+            Entry::InventorySeen { host, inventory } => {
+                let guests = list(inventory.guests.iter().map(|guest| guest.vmid));
+                entry!("inventory", host, guests = if guests.is_empty() { "none" } else { &guests })
+            }
             Entry::HostAnswered { host, .. } => entry!("host_answered", host),
             Entry::HostProcessor { host, processor } => {
                 entry!("host_processor", host, processor = processor.model)

@@ -1,6 +1,7 @@
 //! The stages that switch hosts on and off.
 
 pub mod ahead;
+pub(super) mod hooks;
 pub(super) mod power_off;
 pub(super) mod questions;
 pub(super) mod refusal_facts;

@@ -188,9 +188,12 @@ impl Transitions {
     }
 }
 
-/// Whether guests leave a host for its power-off, or were stopped for it and are still down.
+/// Whether the `before_off` of a host has begun, or guests leave it for its power-off, or were
+/// stopped for it and are still down.
 pub fn under_way(ledger: &Ledger, host: &HostName) -> bool {
-    ledger.draining(host) || ledger.stopped_for_power_off(host).is_some()
+    ledger.host(host).prepares_sleep()
+        || ledger.draining(host)
+        || ledger.stopped_for_power_off(host).is_some()
 }
 
 /// Whether a host is on but not a member: its own API answers, and the others do not see it.

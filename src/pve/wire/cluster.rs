@@ -29,9 +29,18 @@ pub struct NodeMember {
     pub address: Option<String>,
 }
 
-/// Without a `cluster` entry, pmxcfs is not running on the queried host, which then lists only
-/// itself. That is an error here, never a cluster of one.
+/// Without a `cluster` entry the queried host lists only itself: it is standalone, or its pmxcfs or
+/// corosync is not running. That is an error here, never a cluster of one.
 pub fn cluster_status(body: &[u8]) -> Result<ClusterStatus, String> {
+    status(body, false)
+}
+
+/// The same for a host that `spot.yaml` calls standalone. It needs no quorum.
+pub fn standalone_status(body: &[u8]) -> Result<ClusterStatus, String> {
+    status(body, true)
+}
+
+fn status(body: &[u8], standalone: bool) -> Result<ClusterStatus, String> {
     #[derive(Deserialize)]
     struct Entry {
         #[serde(default, rename = "type", deserialize_with = "text")]
@@ -67,14 +76,35 @@ pub fn cluster_status(body: &[u8]) -> Result<ClusterStatus, String> {
             None => return Err("an entry of the cluster's status has no `type`".into()),
         }
     }
+    if let (true, None, [only]) = (standalone, &cluster, nodes.as_slice()) {
+        let name = Some(only.node.clone());
+        return Ok(ClusterStatus { name, quorate: true, config_version: None, nodes });
+    }
     let cluster = cluster.ok_or(
-        "its answer shows no cluster: its cluster file system is not running, or it is no cluster",
+        "its answer shows no cluster: its cluster file system is not running, or it is standalone \
+         and spot.yaml lacks `standalone: true`",
     )?;
     let quorate = cluster.quorate.ok_or("`quorate` is missing or garbled")?;
     if nodes.is_empty() {
         return Err("its answer lists no hosts".into());
     }
     Ok(ClusterStatus { name: cluster.name, quorate, config_version: cluster.version, nodes })
+}
+
+/// `GET /cluster/config/join`: the nodes in corosync.conf. A standalone host answers 424 instead.
+pub fn joined_nodes(body: &[u8]) -> Result<BTreeSet<String>, String> {
+    #[derive(Deserialize)]
+    struct Join {
+        nodelist: Vec<Node>,
+    }
+    #[derive(Deserialize)]
+    struct Node {
+        #[serde(default, deserialize_with = "text")]
+        name: Option<String>,
+    }
+    let names = data::<Join>(body)?.nodelist.into_iter().map(|node| node.name);
+    let names: Option<BTreeSet<String>> = names.collect();
+    names.filter(|names| !names.is_empty()).ok_or_else(|| "its list of nodes is garbled".into())
 }
 
 /// `GET /cluster/config/qdevice`: the queried host's own connection to the QDevice's server. The

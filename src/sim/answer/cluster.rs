@@ -39,6 +39,16 @@ pub(super) fn route(asking: &mut RequestContext, method: &str, rest: &[&str]) ->
             let names = ["nodes", "totem", "join", "qdevice", "apiversion"];
             Ok(json!(names.map(|name| json!({ "name": name }))).into())
         }
+        ("GET", ["config", what @ ("nodes" | "totem" | "join")])
+            if asking.world.has_no_cluster() =>
+        {
+            asking.need("/", "Sys.Audit")?;
+            match *what {
+                "nodes" => Ok(json!([]).into()),
+                "totem" => Ok(Value::Null.into()),
+                _ => Err(ApiRefusal::NoCluster),
+            }
+        }
         ("GET", ["config", "nodes"]) => audited(asking, &[], config_nodes),
         ("GET", ["config", "totem"]) => audited(asking, &[], totem),
         ("GET", ["config", "qdevice"]) => audited(asking, &[], qdevice),
@@ -84,6 +94,14 @@ fn audited(
 
 fn status(asking: &RequestContext) -> Value {
     let world = &asking.world;
+    // Without a running corosync, PVE makes up an entry for the host itself.
+    if world.standalone {
+        let host = &world.hosts[&asking.at];
+        return json!([{
+            "type": "node", "id": format!("node/{}", host.node), "name": host.node,
+            "ip": host.address, "local": 1, "nodeid": 0, "online": 1, "level": "",
+        }]);
+    }
     let hosts: Vec<&Host> = world.hosts().collect();
     let mut entries = vec![json!({
         "type": "cluster",
@@ -484,8 +502,11 @@ fn join(asking: &RequestContext) -> Value {
             "pve_fp": host.fingerprint,
         })
     };
+    let unseen = asking.world.unseen_nodes.iter().zip(2..).map(|(node, number): (_, u32)| {
+        json!({ "name": node, "nodeid": number.to_string(), "quorum_votes": "1" })
+    });
     json!({
-        "nodelist": asking.world.hosts().map(entry).collect::<Value>(),
+        "nodelist": asking.world.hosts().map(entry).chain(unseen).collect::<Value>(),
         "preferred_node": asking.world.hosts[&asking.at].node,
         "totem": totem(asking),
         "config_digest": asking.world.digest("corosync.conf"),

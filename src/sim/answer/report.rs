@@ -173,7 +173,15 @@ fn addresses(world: &World, at: &HostName) -> String {
 }
 
 fn cluster(out: &mut String, world: &World, at: &HostName) {
-    let Some(view) = world.view(at) else {
+    if world.has_no_cluster() {
+        let error = "Error: Corosync config '/etc/pve/corosync.conf' does not exist - is this \
+                     node part of a cluster?";
+        command(out, "pvecm nodes", error);
+        command(out, "pvecm status", error);
+        command(out, "cat /etc/pve/corosync.conf 2>/dev/null", "");
+        return command(out, "ha-manager status", "quorum OK");
+    }
+    let Some(view) = world.view(at).filter(|_| !world.standalone) else {
         // Without a running corosync, pvecm prints only this error.
         let error = "Error: Corosync is not running";
         command(out, "pvecm nodes", error);

@@ -98,6 +98,7 @@ fn verdict(reports: &[Result<String, &str>]) -> Option<Refusal> {
         may_start_guests: BTreeSet::new(),
         never: BTreeSet::new(),
         frozen: BTreeSet::new(),
+        hooks_open: BTreeSet::new(),
         drained: BTreeSet::new(),
         commanded: BTreeSet::new(),
         commanded_guests: BTreeSet::new(),

@@ -70,6 +70,7 @@ pub const STATUS: Shape = Fields(&[
     ("mode", Word),
     ("policy", Fields(&[("age", Figure), ("taken", Time), ("committed", Time), ("reached", Time)])),
     ("quorate", Figure),
+    ("standalone", Figure),
     (
         "votes",
         Fields(&[

@@ -120,6 +120,9 @@ pub(super) fn world(
         let algorithm = if even && votes == 1 { "ffsplit" } else { "lms" };
         world["qdevice"] = json!({ "algorithm": algorithm, "votes": votes });
     }
+    if seen.standalone.is_some() {
+        world["standalone"] = true.into();
+    }
     if let Some(version) = seen.config_version {
         world["config_version"] = version.into();
     }

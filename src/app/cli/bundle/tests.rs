@@ -45,6 +45,7 @@ hosts:
       password: { credential: hunter2 }
       relay: host1
     busy_while: [hunter2]
+    before_off: [hunter2]
     min_on: 20m
     serves: [{ storage: secret-storage, busy_when: backups }]
 guests:

@@ -90,19 +90,23 @@ fn hibernated(guest: &ObservedGuest) -> bool {
 
 /// Why no member answers.
 pub fn why_no_answer(seen: &Observation) -> String {
+    if let Some(only) = seen.standalone.as_ref().filter(|it| it.silent_for.is_some()) {
+        return phrase!(CHECK, "silent/standalone", host = only.host);
+    }
     let gaps: Vec<String> = seen.gaps.iter().map(ToString::to_string).collect();
     phrase!(CHECK, "silent", why = gaps.join("; "))
 }
 
 pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<ClusterComparison> {
     let mut backend = connect::backend(config, Some(policy), RealClock::new(true))?;
-    let mut questions = vec![Question::ConfiguredVotes];
+    let has_votes = !config.standalone;
+    let mut questions = Vec::from_iter(has_votes.then_some(Question::ConfiguredVotes));
     let seen = connect::observe_once(&mut backend, &questions, MEMBERS_WITHIN).await;
     if seen.members().is_empty() {
         anyhow::bail!(why_no_answer(&seen));
     }
     // The host that answered shows the QDevice as well as any other.
-    questions.extend(seen.seen_from.clone().map(Question::Evidence));
+    questions.extend(seen.seen_from.clone().filter(|_| has_votes).map(Question::Evidence));
     questions.extend(warnings::questions(policy, &seen));
     questions.extend(seen.members().into_iter().map(Question::Readiness));
     let guests = seen.guests.iter().filter(|(_, guest)| !guest.template && !hibernated(guest));

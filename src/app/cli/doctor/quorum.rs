@@ -1,5 +1,5 @@
 //! The votes: the members' own view of them, what the policies require, the QDevice, and unequal
-//! votes with shared storage.
+//! votes with shared storage. For a standalone host: whether it really has none.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,6 +12,9 @@ use spot_policy::votes::{Votes, never_off};
 use super::{DoctorContext, DoctorFindings, FindingState, answer};
 
 pub(super) fn quorum(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
+    if let Some(only) = &visit.seen.standalone {
+        return standalone(visit, &only.host, checks);
+    }
     let mut evidence: BTreeMap<&HostName, &Evidence> = BTreeMap::new();
     for (host, report) in &visit.reports {
         let node = &visit.awake[host];
@@ -28,6 +31,27 @@ pub(super) fn quorum(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     members(visit, &evidence, checks);
     votes(visit, &evidence, checks);
     uneven(visit, &evidence, checks);
+}
+
+fn standalone(visit: &DoctorContext<'_>, host: &HostName, checks: &mut DoctorFindings) {
+    let mut by = checks.by(told!("standalone", host));
+    if visit.sleeps(host) && matches!(visit.config.here, Here::Host(_) | Here::Guest(_)) {
+        by.warning(told!("standalone/inside", host));
+    }
+    // A host that does not answer has been reported already.
+    if !visit.awake.contains_key(host) {
+        return;
+    }
+    match answer(&visit.seen, &Question::OtherNodes(host.clone())) {
+        Some(Ok(Answer::OtherNodes(others))) if others.is_empty() => {
+            by.good(told!("standalone/alone", host));
+        }
+        Some(Ok(Answer::OtherNodes(others))) => {
+            by.fault(told!("standalone/member", host, others = list(others)));
+        }
+        Some(Err(why)) => by.fault(told!("standalone/unread", host, why)),
+        Some(Ok(_)) | None => by.fault(told!("standalone/unread", host, why = "no answer in time")),
+    }
 }
 
 /// The members' view of the votes, and its irregularities.

@@ -10,7 +10,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 
 use anyhow::Context;
-use spot_messages::{advice, phrase};
+use spot_messages::{advice, list, phrase};
 use spot_model::{HostName, Mac, Tier};
 use spot_pve::{
     Access, ApiAddress, Fingerprint, Nic, Secret, Survey, SurveyedCluster, SurveyedNode,
@@ -31,6 +31,8 @@ const GUESTS_AT_MOST: usize = 200;
 pub(super) struct DiscoveredCluster {
     pub url: String,
     pub cluster: SurveyedCluster,
+    /// The host has said that it is in no cluster, or the only node of one.
+    pub alone: bool,
     first: HostName,
     access: Access,
     survey: Survey<TlsTransport>,
@@ -68,8 +70,20 @@ impl DiscoveredCluster {
             .map_err(anyhow::Error::msg)
             .with_context(|| phrase!(INIT, "unread"))?;
         anyhow::ensure!(!cluster.nodes.is_empty(), phrase!(INIT, "no_hosts", url));
-        let (why, remedy) = advice!(INIT, "no_cluster", url);
-        anyhow::ensure!(cluster.name.is_some(), "{why}; {remedy}");
+        // A member whose corosync has never started shows no cluster either.
+        let others = match cluster.nodes.as_slice() {
+            [only] => survey.other_nodes(&first, &only.node).await,
+            many => Ok(many.iter().filter(|it| !it.local).map(|it| it.node.clone()).collect()),
+        };
+        let alone = others.as_ref().is_ok_and(BTreeSet::is_empty);
+        if cluster.name.is_none() && !alone {
+            let why = match others {
+                Ok(others) => phrase!(INIT, "no_cluster/others", others = list(others)),
+                Err(why) => why,
+            };
+            let (why, remedy) = advice!(INIT, "no_cluster", url, why);
+            anyhow::bail!("{why}; {remedy}");
+        }
         for node in cluster.nodes.iter_mut().filter(|node| node.local) {
             // The certificate that was seen here takes precedence over the reported one.
             node.fingerprint = Some(pin);
@@ -77,7 +91,7 @@ impl DiscoveredCluster {
         if let Some(node) = cluster.nodes.iter().find(|node| node.fingerprint.is_none()) {
             anyhow::bail!(phrase!(INIT, "no_certificate", url, host = node.node));
         }
-        Ok(DiscoveredCluster { url: url.to_owned(), cluster, first, access, survey })
+        Ok(DiscoveredCluster { url: url.to_owned(), cluster, alone, first, access, survey })
     }
 
     /// From now on each host is asked at its own address, because a report takes 6 to 11 s and PVE
@@ -115,7 +129,7 @@ impl DiscoveredCluster {
     }
 
     pub(super) fn name(&self) -> String {
-        self.cluster.name.clone().unwrap_or_default()
+        self.cluster.name.clone().unwrap_or_else(|| self.names())
     }
 
     pub(super) fn names(&self) -> String {
@@ -185,6 +199,9 @@ impl DiscoveredCluster {
     ) -> (Tier, String) {
         let votes: u64 = self.cluster.nodes.iter().filter_map(|node| node.votes).sum();
         let alone = |node: &SurveyedNode| node.votes.is_some_and(|own| own * 2 > votes);
+        if self.alone && here == Some(&SpotLocation::Outside) {
+            return (Tier::Medium, "it is the only one, and spot runs elsewhere".into());
+        }
         if self.cluster.nodes.len() == 1 {
             return (Tier::Low, "it is the only one".into());
         }

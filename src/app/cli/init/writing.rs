@@ -13,6 +13,7 @@ use spot_model::{Mac, Tier};
 use spot_pve::{Fingerprint, Secret};
 
 use super::discovery::SpotLocation;
+use crate::cli::hints::instance;
 
 /// The folder that the package and systemd's unit use.
 const USUAL_FOLDER: &str = "/etc/spot";
@@ -32,9 +33,26 @@ const PINNED: &str = "\
     # `pvenode cert info` shows it. PVE renews certificates about every two years; then a second\n\
     # pin belongs here, and `spot doctor` shows it.\n";
 
+/// The section `guests` of the first policy.
+const GUESTS_IN_A_CLUSTER: &str = "\n\
+    # Where guests run; the first rule that matches counts. Without a rule a VM stays where it is\n\
+    # until its host is to sleep, goes wherever it fits, and returns with its host.\n\
+    # guests:\n\
+    #   - { match: { vmid: [100] }, pinned: true }                # never moved\n\
+    #   - { match: { tag: desktop }, prefer: [HOST], otherwise: shutdown }\n\n";
+const GUESTS_ALONE: &str = "
+# What becomes of running guests when the host is to sleep; the first rule that matches counts.
+# They start again when the host is back. A guest without a rule keeps the host on.
+guests:
+  # - { match: { tag: desktop }, otherwise: { hibernate: { else: shutdown } } }
+  - { match: { any: true }, otherwise: shutdown }
+
+";
+
 /// All findings and answers.
 pub(super) struct InitAnswers {
     pub cluster: String,
+    pub standalone: bool,
     pub hosts: Vec<HostAnswers>,
     /// The certificate (PEM) of the cluster's own CA, if it covers a host.
     pub authority: Option<String>,
@@ -77,24 +95,23 @@ impl InitPaths {
             Some(folder) if !folder.as_os_str().is_empty() => folder.to_owned(),
             Some(_) | None => PathBuf::from("."),
         };
-        let usual = folder == Path::new(USUAL_FOLDER);
-        let beside = |given: Option<PathBuf>, usually: &str, beside: &str| {
-            given.unwrap_or_else(|| PathBuf::from(if usual { usually } else { beside }))
+        // The name of the folders that systemd makes for the unit of this file.
+        let own = match instance(config) {
+            Some(name) => Some(format!("spot-{name}")),
+            None => (folder == Path::new(USUAL_FOLDER)).then(|| "spot".to_owned()),
         };
+        let usual_state = own.as_ref().map_or("state".into(), |own| format!("/var/lib/{own}"));
+        let usual_socket = own.map_or("spot.sock".into(), |own| format!("/run/{own}/spot.sock"));
         let policies = folder.join("policies");
         InitPaths {
             config: config.to_owned(),
             secret: folder.join("credentials").join(CREDENTIAL),
             policy: policies.join(FIRST_POLICY),
             policies,
-            state: beside(state, "/var/lib/spot", "state"),
-            socket: beside(socket, "/run/spot/spot.sock", "spot.sock"),
+            state: state.unwrap_or_else(|| usual_state.into()),
+            socket: socket.unwrap_or_else(|| usual_socket.into()),
             folder,
         }
-    }
-
-    pub(super) fn usual(&self) -> bool {
-        self.config == Path::new(crate::config::DEFAULT_FILE)
     }
 
     /// Checks that the files can be written, before the first question.
@@ -184,6 +201,10 @@ impl InitPaths {
         if draft.authority.is_some() {
             let _ = writeln!(out, "ca: {AUTHORITY}");
         }
+        if draft.standalone {
+            out += "\n# The host is in no cluster, so it has no votes to keep and may be powered off.\n\
+                    standalone: true\n";
+        }
         let _ = write!(
             out,
             "\n# The token; its secret lies in credentials/{CREDENTIAL} beside this file, or comes from\n# systemd's `LoadCredential={CREDENTIAL}:…`.\ntoken: {{ id: \"{}\", credential: {CREDENTIAL} }}\n\n# dry-run: only report what would be done; your own commands are carried out after a\n# confirmation. act: do it.\nmode: dry-run\n\n# Where spot itself runs, so that it never powers off its own host.\n",
@@ -228,11 +249,7 @@ fn policy(draft: &InitAnswers) -> String {
     for host in &draft.hosts {
         out += &of_host(host);
     }
-    out += "\n# Where guests run; the first rule that matches counts. Without a rule a VM stays where it is\n\
-            # until its host is to sleep, goes wherever it fits, and returns with its host.\n\
-            # guests:\n\
-            #   - { match: { vmid: [100] }, pinned: true }                # never moved\n\
-            #   - { match: { tag: desktop }, prefer: [HOST], otherwise: shutdown }\n\n";
+    out += if draft.standalone { GUESTS_ALONE } else { GUESTS_IN_A_CLUSTER };
     let by_day: Vec<&str> = draft
         .hosts
         .iter()
@@ -249,7 +266,9 @@ fn policy(draft: &InitAnswers) -> String {
             by_day.join(", ")
         );
     }
-    out += "\nquorum:\n  spare: 0            # votes to keep above the bare majority after every power-off\n";
+    if !draft.standalone {
+        out += "\nquorum:\n  spare: 0            # votes to keep above the bare majority after every power-off\n";
+    }
     out
 }
 

@@ -110,6 +110,23 @@ fn asked(
     if stands || age <= CLEAR_FOR { found } else { Err(Blocker::AwaitingData) }
 }
 
+/// Whether a hook is still to run before the sleep. It may set Ceph's flag or disable a storage, so
+/// those are judged after it.
+fn hook_to_come(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let next = |it: &Host| ctx.ledger.host(host).hooks.next_before_off(&it.before_off).is_some();
+    ctx.policy.host(host).is_some_and(next)
+}
+
+/// Waits for an answer that is newer than the last hook of `host`.
+fn read_since_hooks(ctx: &PlanContext<'_>, host: &HostName, question: &Question) -> May {
+    let ended = ctx.ledger.host(host).hooks.ended_at;
+    if ctx.seen.answers.get(question).is_none_or(|known| Some(known.asked.civil) >= ended) {
+        return Ok(());
+    }
+    ctx.ask(question.clone());
+    Err(Blocker::AwaitingData)
+}
+
 /// What cannot be read counts as active.
 fn unread(host: &HostName, what: &str, code: BlockCode, why: &str) -> May {
     Blocked { code, ..blocked!("unread", host, what, why) }.lasting()
@@ -291,9 +308,10 @@ fn ceph(ctx: &PlanContext<'_>, host: &HostName) -> May {
     if ctx.seen.answer(&question, WITHOUT_CEPH_FOR).is_some_and(|known| !serves(known)) {
         return Ok(());
     }
+    read_since_hooks(ctx, host, &question)?;
     asked(ctx, question.clone(), unread, |answer| {
         let Answer::Ceph(seen) = answer else { return Ok(()) };
-        match (&seen.needed, seen.daemons.is_empty() || seen.noout) {
+        match (&seen.needed, seen.daemons.is_empty() || seen.noout || hook_to_come(ctx, host)) {
             (Some((daemon, words)), _) => blocked!("ceph", host, daemon, words).lasting(),
             (None, false) => {
                 blocked!("ceph/flag", host, daemons = seen.daemons.join(", ")).lasting()
@@ -450,6 +468,10 @@ fn backups_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> May {
 fn mounted(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> May {
     let unread = (host, "who mounts the storage", BlockCode::StorageMounted);
     let members = ctx.seen.members();
+    if ctx.seen.standalone_is_off() || hook_to_come(ctx, host) {
+        return Ok(());
+    }
+    read_since_hooks(ctx, host, &Question::Storages)?;
     asked(ctx, Question::Storages, unread, |answer| {
         let Answer::Storages(storages) = answer else { return Ok(()) };
         let config =

@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use spot_messages::{cause, reason};
 use spot_model::request::{Move, Request};
-use spot_model::{Answer, BackupJob, HostName, Question, RunState, Vmid};
+use spot_model::{Answer, BackupJob, HookPoint, HostName, Question, RunState, Vmid};
 use spot_policy::Host;
 
 use super::questions::backups_unseen;
@@ -115,6 +115,15 @@ fn one(
     going: &BTreeSet<HostName>,
 ) -> (StageOutput, PowerOffStep) {
     let rest = Move::PowerOff(host.clone());
+    if let Some(run) = &ctx.ledger.host(host).hooks.running {
+        let with = cause!("hook_runs", hook = run.hook);
+        return match run.point {
+            HookPoint::BeforeOff => (StageOutput::moving(rest, with, vec![]), PowerOffStep::Goes),
+            HookPoint::AfterOn => {
+                (StageOutput::blocked(blocked!("busy", host, with)), PowerOffStep::Waits)
+            }
+        };
+    }
     let may = may_go_off(ctx, host, settings, case).and_then(|()| votes_suffice(ctx, host, going));
     if let Err(not) = may.and_then(|()| may_try_again(ctx, host)) {
         return (StageOutput::objections([&not]), PowerOffStep::Waits);

@@ -34,7 +34,7 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
     hosts.sort_by_key(|(host, _)| !ctx.seen.is_machine(host));
     for (host, settings) in hosts {
         let Some(case) = ctx.desired_state(host).filter(|case| case.wanted()) else { continue };
-        if case.left_alone.is_some() || left_to_owner(ctx, host) {
+        if case.left_alone.is_some() || left_to_owner(ctx, host) || may_be_open(ctx, host, case) {
             continue;
         }
         let absent = ctx.seen.is_absent(host);
@@ -81,6 +81,19 @@ pub fn left_to_owner(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let asked = case.is_some_and(|case| case.reasons.iter().any(Reason::commanded));
     let shut = case.is_some_and(|case| case.paused.is_some()) && !asked;
     ctx.is_low(host) && (!addressed || shut)
+}
+
+/// Whether a lost standalone host may be open for repair: a manual shutdown between two looks
+/// leaves no sign, because no other host keeps its tasks. So only a new reason wakes it, or the end
+/// of an outage.
+fn may_be_open(ctx: &PlanContext<'_>, host: &HostName, case: &DesiredState) -> bool {
+    let only = ctx.seen.standalone.as_ref().is_some_and(|it| it.host == *host);
+    let lost = ctx.ledger.host(host).off.filter(|off| off.by == LeaveCause::Vanished);
+    lost.is_some_and(|off| {
+        let anew = case.reasons.iter().any(|reason| reason.since > off.at);
+        let outage = ctx.ledger.power_back >= Some(off.at);
+        only && ctx.seen.is_absent(host) && !anew && !outage
+    })
 }
 
 fn last_seen_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {

@@ -80,6 +80,7 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
     } else if record.presence() == Presence::Lost && !record.off.is_some_and(|off| off.in_order) {
         blocked.push(match machine {
             true => blocked!(MACHINES, "host_missing", host),
+            false if ctx.seen.standalone.is_some() => blocked!("host_missing/standalone", host),
             false => blocked!("host_missing", host),
         });
     }

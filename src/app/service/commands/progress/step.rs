@@ -27,6 +27,9 @@ impl TurnSnapshot<'_> {
     /// again.
     pub(super) fn step(&self, one: &CommandView, told: &mut Timestamp) -> String {
         let host = &one.host;
+        if let Some(run) = &self.ledger.host(host).hooks.running {
+            return phrase!(COMMANDS, "step/hook", host, hook = run.hook);
+        }
 
         let usual = self.ledger.host(host).boot_seconds().map_or(String::new(), |seconds| {
             format!("; it usually takes {}", about(Duration::from_secs(seconds)))

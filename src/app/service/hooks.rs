@@ -1,0 +1,113 @@
+//! Decides when the hooks of a host begin, and what follows from their ends.
+//!
+//! A hook runs only after its start is in the journal, and one at a time for each host. A hook of
+//! `before_off` begins only in a turn in which the safety check has cleared it. One that was cut
+//! off with the service counts as not run, and so may run twice.
+
+use jiff::Timestamp;
+use spot_gate::Ruling;
+use spot_model::{HookPoint, HostName, Mode, Observation, Question};
+use spot_planner::ledger::{DeclinedPowerOff, Entry, Ledger};
+use spot_planner::plan::Plan;
+use spot_planner::reasons::blocked;
+use spot_policy::Policy;
+
+/// `after_on` for the hosts that `news` report as ready. A dry run leaves out those that no command
+/// has woken or sent off.
+pub(super) fn of_ready_hosts(
+    policy: &Policy,
+    ledger: &Ledger,
+    news: &[Entry],
+    mode: Mode,
+) -> Vec<Entry> {
+    let ready = |entry: &Entry| {
+        let Entry::HostReady { host, .. } = entry else { return None };
+        let named = policy.host(host).is_some_and(|settings| !settings.after_on.is_empty());
+        let wanted = named && (mode == Mode::Act || ledger.waking(host).is_some());
+        (wanted || ledger.host(host).hooks.prepared.is_some()).then(|| due(policy, host, false))
+    };
+    news.iter().filter_map(ready).collect()
+}
+
+/// The ends of running hooks. A failure of `before_off` also ends the sleep.
+pub(super) fn ended(
+    policy: &Policy,
+    ledger: &Ledger,
+    seen: &Observation,
+    now: Timestamp,
+) -> Vec<Entry> {
+    let mut entries = Vec::new();
+    for (host, record) in &ledger.hosts {
+        let Some(run) = &record.hooks.running else { continue };
+        let Some(end) = seen.answers.get(&Question::Hook(run.clone())) else { continue };
+        let (hook, failure) = (&run.hook, end.answer.as_ref().err().map(|gap| &gap.why));
+        entries.push(Entry::HookEnded {
+            host: host.clone(),
+            hook: hook.clone(),
+            failure: failure.cloned(),
+        });
+        let sleeps = run.point == HookPoint::BeforeOff && record.hooks.prepared.is_some();
+        if let Some(why) = failure.filter(|_| sleeps && record.member) {
+            let blocked = blocked!("hook_failed", host, hook, why);
+            let declined = DeclinedPowerOff {
+                code: blocked.code,
+                why: blocked.sentence,
+                remedy: blocked.remedy,
+                ..DeclinedPowerOff::after(record.declined.as_ref(), now)
+            };
+            entries.push(Entry::PowerOffDeclined { host: host.clone(), declined });
+            entries.push(due(policy, host, true));
+        }
+    }
+    entries
+}
+
+/// Begins the next hook of `after_on` for each host that is ready for it.
+pub(super) fn next_after_on(ledger: &Ledger, seen: &Observation, now: Timestamp) -> Vec<Entry> {
+    let mut entries = Vec::new();
+    for (host, record) in &ledger.hosts {
+        let hooks = &record.hooks;
+        let pauses = hooks.failure.is_some() && hooks.next_try().is_none_or(|at| now < at);
+        let left_alone = record.frozen().is_some() || ledger.stopping().contains(host);
+        if let Some(hook) = hooks.due.first()
+            && hooks.running.is_none()
+            && !pauses
+            && !left_alone
+            && record.ready.is_some()
+            && seen.is_member(host)
+        {
+            entries.push(started(host, hook, HookPoint::AfterOn));
+        }
+    }
+    entries
+}
+
+/// Begins the hooks of `before_off` that the safety check has cleared, and makes `after_on` due
+/// where the plan has given a sleep up.
+pub(super) fn of_sleeps(
+    policy: &Policy,
+    (plan, ruling): (&Plan, &Ruling),
+    (seen, ledger): (&Observation, &Ledger),
+) -> Vec<Entry> {
+    let mut entries = Vec::new();
+    for (host, record) in &ledger.hosts {
+        let sleeps = plan.transitions.sleeping.contains(host) || ledger.stopping().contains(host);
+        if !sleeps && record.prepares_sleep() && seen.is_complete() && seen.is_member(host) {
+            entries.push(due(policy, host, true));
+        } else if ruling.hooks_cleared.contains(host) && record.hooks.running.is_none() {
+            let next =
+                policy.host(host).and_then(|it| record.hooks.next_before_off(&it.before_off));
+            entries.extend(next.map(|hook| started(host, hook, HookPoint::BeforeOff)));
+        }
+    }
+    entries
+}
+
+fn started(host: &HostName, hook: &str, point: HookPoint) -> Entry {
+    Entry::HookStarted { host: host.clone(), hook: hook.to_owned(), point }
+}
+
+fn due(policy: &Policy, host: &HostName, given_up: bool) -> Entry {
+    let hooks = policy.host(host).map(|settings| settings.after_on.clone()).unwrap_or_default();
+    Entry::HooksDue { host: host.clone(), hooks, given_up }
+}

@@ -1,0 +1,55 @@
+//! The clauses about a host that `spot.yaml` calls standalone.
+//!
+//! Such a host is powered off without a count of votes, so the owner's word is not enough. Nor is
+//! `/cluster/status`: a member whose corosync has never started answers there like a standalone
+//! host. Only its corosync.conf tells them apart.
+
+use std::collections::BTreeMap;
+
+use spot_messages::list;
+use spot_model::{Answer, Question, RunState, StampedAnswer, Vmid};
+
+use super::quorum::is_fresh;
+use super::{ask, ask_again, refuse_if, this_turn};
+use crate::{ClauseInput, ClauseResult};
+
+/// Checked before the first guest is stopped …
+pub(crate) fn in_no_cluster(case: &ClauseInput<'_>) -> ClauseResult {
+    let question = Question::OtherNodes(case.host().clone());
+    let stamped = case.seen.answers.get(&question).filter(|one| is_fresh(case.seen, one));
+    alone(case, question, stamped)
+}
+
+/// … and once more in the turn of the request.
+pub(crate) fn still_in_no_cluster(case: &ClauseInput<'_>) -> ClauseResult {
+    let question = Question::OtherNodes(case.host().clone());
+    let stamped = this_turn(case.seen, &question);
+    alone(case, question, stamped)
+}
+
+fn alone(
+    case: &ClauseInput<'_>,
+    question: Question,
+    stamped: Option<&StampedAnswer>,
+) -> ClauseResult {
+    match stamped.map(|one| &one.answer) {
+        Some(Ok(Answer::OtherNodes(others))) => refuse_if(!others.is_empty(), || {
+            refuse!("in_no_cluster", host = case.host(), others = list(others))
+        }),
+        Some(Err(gap)) => ask_again(question, gap.to_string()),
+        Some(Ok(_)) | None => ask([question]),
+    }
+}
+
+/// Every guest by the host's own report, including those hidden from the API token.
+pub(super) fn reported_guests<'a>(
+    case: &ClauseInput<'a>,
+) -> Result<&'a BTreeMap<Vmid, RunState>, ClauseResult> {
+    let question = Question::ReportedGuests(case.host().clone());
+    let stamped = case.seen.answers.get(&question).filter(|one| is_fresh(case.seen, one));
+    match stamped.map(|one| &one.answer) {
+        Some(Ok(Answer::ReportedGuests(guests))) => Ok(guests),
+        Some(Err(gap)) => Err(ask_again(question, gap.to_string())),
+        Some(Ok(_)) | None => Err(ask([question])),
+    }
+}

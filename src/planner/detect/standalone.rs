@@ -1,0 +1,103 @@
+//! A standalone host: what is remembered while it is on, and what takes the place of PVE's answers
+//! while it is off.
+//!
+//! No other host can say that it has left, so its silence is judged here, once. From then on it is
+//! observed like a member that is off, and no other code needs a case for it.
+
+use std::time::Duration;
+
+use spot_model::{
+    Answer, HostName, Observation, ObservationPart, ObservedGuest, ObservedStorage, Question,
+    ReportedStatus, RunState, StampedAnswer, StandaloneHost, Vmid, shutting_down,
+};
+
+use super::ChangeDetector;
+use crate::ledger::{Entry, Inventory, Ledger, ListedGuest, ListedStorage, Presence};
+
+/// A host that falls silent without a known cause counts as lost after this time. Until then its
+/// API may only be restarting, which is a gap.
+const LOST_AFTER: Duration = Duration::from_secs(60);
+/// The lock of a hibernated guest.
+const SUSPENDED: &str = "suspended";
+
+/// Completes the observation of a standalone host that is off, from the ledger.
+pub fn complete_standalone(seen: &mut Observation, ledger: &Ledger) {
+    let Some(StandaloneHost { host, silent_for: Some(silent_for) }) = seen.standalone.clone()
+    else {
+        return;
+    };
+    let record = ledger.host(&host);
+    let goes_off = ledger.stopping().contains(&host)
+        || shutting_down(&seen.tasks, &host, record.booted.or(record.since), seen.at.civil);
+    if record.member && !goes_off && silent_for < LOST_AFTER {
+        return;
+    }
+    let Some(look) = seen.hosts.get_mut(&host) else { return };
+    (look.member, look.listed, look.reported) = (Some(false), true, ReportedStatus::Offline);
+    seen.quorate = Some(true);
+    let parts = [ObservationPart::Status, ObservationPart::Resources, ObservationPart::Tasks];
+    seen.gaps.retain(|gap| parts.iter().all(|part| gap.what != part.name()));
+    let Some(inventory) = &ledger.inventory else { return };
+    // The guests of a lost host may still be running.
+    let in_order = goes_off || record.presence() == Presence::Off;
+    let status = if in_order { RunState::Stopped } else { RunState::Unknown };
+    for guest in &inventory.guests {
+        let look = ObservedGuest {
+            name: guest.name.clone(),
+            template: guest.template,
+            tags: guest.tags.clone().into(),
+            pool: guest.pool.clone(),
+            lock: guest.hibernated.then(|| SUSPENDED.to_owned()),
+            memory_bytes: guest.memory_bytes,
+            ..ObservedGuest::plain(guest.kind, host.clone(), status.clone())
+        };
+        seen.guests.insert(guest.vmid, look);
+    }
+    let storages = inventory.storages.iter().map(|storage| unavailable(storage, &host));
+    seen.storages = storages.collect::<Vec<_>>().into();
+    // Nobody can change the jobs while the host is off.
+    let answer = Ok(Answer::BackupJobs(ledger.backups.jobs.clone()));
+    let asked = seen.turn_began;
+    seen.answers.insert(Question::BackupJobs, StampedAnswer { asked, answer });
+}
+
+fn unavailable(storage: &ListedStorage, host: &HostName) -> ObservedStorage {
+    let ListedStorage { name, kind, shared } = storage.clone();
+    ObservedStorage { host: host.clone(), name, kind, shared, available: false, free_bytes: None }
+}
+
+impl ChangeDetector<'_> {
+    /// Notes the guests and storages of a standalone host when they have changed.
+    pub(super) fn inventory(&mut self) {
+        let Some(StandaloneHost { host, .. }) = &self.seen.standalone else { return };
+        // Until its first report after a boot, PVE lists guests without their names.
+        let online =
+            self.seen.hosts.get(host).is_some_and(|it| it.reported == ReportedStatus::Online);
+        if !online || self.seen.guests.values().any(|look| look.status == RunState::Unknown) {
+            return;
+        }
+        let guest = |(vmid, look): (&Vmid, &ObservedGuest)| ListedGuest {
+            vmid: *vmid,
+            kind: look.kind,
+            name: look.name.clone(),
+            template: look.template,
+            tags: (*look.tags).clone(),
+            pool: look.pool.clone(),
+            hibernated: look.lock.as_deref() == Some(SUSPENDED),
+            memory_bytes: look.memory_bytes,
+        };
+        let storage = |look: &ObservedStorage| ListedStorage {
+            name: look.name.clone(),
+            kind: look.kind.clone(),
+            shared: look.shared,
+        };
+        let mut storages: Vec<ListedStorage> = self.seen.storages.iter().map(storage).collect();
+        // PVE lists them in another order each time.
+        storages.sort();
+        let inventory =
+            Inventory { guests: self.seen.guests.iter().map(guest).collect(), storages };
+        if self.ledger.inventory.as_ref() != Some(&inventory) {
+            self.note(Entry::InventorySeen { host: host.clone(), inventory });
+        }
+    }
+}
