@@ -446,6 +446,8 @@ not_played:
   blocked ha: no story is known that leaves a service of the HA manager on an empty host
   blocked ha/disarmed: a story cannot disarm the HA manager
   blocked starts_a_day: it takes a day of changing load
+  blocked hook_failed: the story hook-fails-and-the-host-stays-on removes the cause and carries it out
+  blocked host_missing/standalone: the base is a cluster; standalone-crash-is-told carries it out
   blocked rest_in_vain: its remedy is to remove a cause, which has a block of its own
   causes remedy/another_host: the owner chooses the host
   causes remedy/undrain/other: it joins `remedy/undrain` with another remedy
@@ -456,6 +458,7 @@ not_played:
   machines way/in_vain: a finding of doctor
   machines way/untried: a finding of doctor
   refusals rehearsal: a story cannot change spot.yaml
+  refusals in_no_cluster: a story cannot change spot.yaml
   refusals frozen: &planned the plan does not make a request that is refused for this
   refusals hosts_up: *planned
   refusals may_stop_guest: *planned

@@ -24,6 +24,8 @@ ends: Wed 03:00
 expect:
   - { from: "Mon 22:15", until: "Tue 02:00", off: [host1, backup] }
   - { from: "Tue 02:30", until: "Tue 02:50", on: [host1, backup] }
+  - { from: "Tue 02:30", until: "Tue 03:00", backed_up: [100, 101] }
+  - { from: "Wed 02:30", backed_up: [100, 101] }
   - { from: "Tue 03:15", until: "Wed 02:00", off: [host1, backup] }
   - { from: "Wed 02:30", until: "Wed 02:50", on: [host1, backup] }
   - { from: "Mon 22:00", at_most: { notices: 0 } }

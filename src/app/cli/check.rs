@@ -3,6 +3,7 @@
 
 mod cluster;
 mod config_file;
+mod hooks;
 pub mod signals;
 pub mod warnings;
 mod ways;
@@ -76,6 +77,7 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
         (&reading.policy, Config::read_without_secrets(&config.path))
     {
         faults.extend(signals::warnings_of(policy, &reading.marks, &config.signals));
+        faults.extend(hooks::warnings_of(policy, &reading.marks, &config));
         // The comparison with the cluster has them too.
         if !args.live {
             faults.extend(ways::warnings_of(policy, &reading.marks, &config.beside));

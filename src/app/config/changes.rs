@@ -39,6 +39,7 @@ impl ConfigChanges {
             "price": price, price_signal;
             "machines or ways": beside;
             "checks": checks;
+            "hooks": host_hooks;
             "notices": notices;
             "home_assistant": home_assistant;
             "dead_man": dead_man;
@@ -49,6 +50,7 @@ impl ConfigChanges {
             "state": state;
             "socket": socket;
             "clock": clock_trusted;
+            "standalone": standalone;
         };
         if restarted != *read {
             restart.push("other keys");

@@ -79,6 +79,7 @@ pub const FILE: Section = Section {
     about: "How spot reaches the cluster and acts on it. When hosts are on is defined in the policies.",
     keys: &[
         Key("hosts", Named(&Keys(&HOST)), REQUIRED, "The hosts of the cluster, by the names that the policies use. A host that is missing here is never powered off."),
+        Key("standalone", Flag, "`false`", "The one host is in no cluster, so it has no votes to keep and may be powered off. A change needs a restart."),
         Key("ca", PATH, "", "The cluster's certificate authority, a copy of `/etc/pve/pve-root-ca.pem`. Hosts then need no `pins`."),
         Key("token", Keys(&TOKEN), REQUIRED, "The API token of PVE. `spot rights` prints the commands that create it."),
         Key("mode", Words(&["dry-run", "act", "rehearse"]), "`dry-run`", "In `dry-run` spot only reports what it would do, and carries out your own commands after a confirmation. `rehearse` is its former name."),
@@ -94,6 +95,7 @@ pub const FILE: Section = Section {
         Key("doors", Named(&Keys(&DOOR)), "", "Guests and hosts that are on while requests or connections for them arrive."),
         Key("signals", Named(&Keys(&SIGNAL)), "", "Values from outside, for `when`, `rest_when` and `cheapest` in policies."),
         Key("checks", Named(&Keys(&CHECK)), "", "Programs and URLs that tell whether a host is in use, for `busy_while` in policies."),
+        Key("hooks", Named(&Keys(&HOOK)), "", "Programs and URLs that run before a host sleeps or after it is back, for `before_off` and `after_on` in policies."),
         Key("price", Either(&[Text("number or signal"), Keys(&PRICE)]), "", "What a kilowatt-hour costs, for the savings that spot shows: `0.32`, `0.32 EUR`, or the name of a signal."),
         Key("notices", List(&Keys(&NOTICE)), "", "Where notifications are sent; at most 16 channels. `spot notify` tests them."),
         Key("home_assistant", Keys(&HOME_ASSISTANT), "", "Shows the hosts in Home Assistant, by MQTT."),
@@ -313,6 +315,17 @@ const CHECK: Section = Section {
         Key("run", COMMAND, "", "The full path of a program, then each argument. Exit code 0 means in use, 1 not in use."),
         Key("url", URL, "", "Status 200 means in use, 204 not in use."),
         Key("within", Duration, "`10s`", "The time limit; at most `30s`."),
+    ],
+};
+
+#[rustfmt::skip]
+const HOOK: Section = Section {
+    title: "Hook",
+    about: "An entry of `hooks`, with `run` or `url`. `{host}` stands for the host's name. After a restart of spot a hook may run a second time.",
+    keys: &[
+        Key("run", COMMAND, "", "The full path of a program, then each argument. Exit code 0 means success."),
+        Key("url", URL, "", "It gets a POST. A status of 2xx means success."),
+        Key("within", Duration, "`2m`", "The time limit; at most `30m`."),
     ],
 };
 

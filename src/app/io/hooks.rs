@@ -57,6 +57,16 @@ impl<S: Backend> WithHooks<S> {
         WithHooks { backend, hooks, hosts, runs: Rc::default(), jobs: JoinSet::new() }
     }
 
+    /// Takes the hooks of a new `spot.yaml`, and returns the backend below. A run goes on.
+    pub fn reconfigure(
+        &mut self,
+        hooks: BTreeMap<String, HostHook>,
+        hosts: BTreeSet<HostName>,
+    ) -> &mut S {
+        (self.hooks, self.hosts) = (hooks, hosts);
+        &mut self.backend
+    }
+
     /// Starts a run, unless it has been started before.
     fn begin(&mut self, run: &HookRun, asked: Moment) {
         if self.runs.borrow().get(&run.host).is_some_and(|(last, _)| last == run) {

@@ -28,7 +28,7 @@ use super::play::{Scenario, ScenarioEvent};
 use super::times::{self, StoryCalendar};
 use crate::service::{Command, PolicyUpdate};
 
-const SHAPES: [(&str, &str); 4] = [
+const SHAPES: [(&str, &str); 5] = [
     ("reference", include_str!("shapes/reference.yaml")),
     ("stock", include_str!("shapes/stock.yaml")),
     ("pair", include_str!("shapes/pair.yaml")),

@@ -77,6 +77,8 @@ pub(super) fn whole(status: &Status) -> String {
     }
     let (on, off, all) = (of(&StateCode::On), of(&StateCode::Off), status.hosts.len());
     match (on.len(), off.len()) {
+        (1, 0) if all == 1 => are(&on, StateCode::On.word()),
+        (0, 1) if all == 1 => are(&off, StateCode::Off.word()),
         (2, 0) if all == 2 => phrase!(PAGE, "on/both"),
         (many, 0) if many == all && many > 1 => phrase!(PAGE, "on/all", all),
         (1.., 1..) if on.len() + off.len() == all && on.len() <= NAMED && off.len() <= NAMED => {

@@ -20,10 +20,11 @@ use crate::cli::{hints, local_machine, output};
 use crate::config::Config;
 use crate::config::changes::ConfigChanges;
 use crate::io::checks::WithChecks;
+use crate::io::hooks::WithHooks;
 use crate::io::machines::{RealLink, WithMachines};
 use crate::service::{self, Reload, ReloadSender, ServiceSettings};
 
-type LiveBackend<C> = WithChecks<WithMachines<ConnectedBackend<C>, RealLink>>;
+type LiveBackend<C> = WithChecks<WithHooks<WithMachines<ConnectedBackend<C>, RealLink>>>;
 
 /// The settings with which the service runs, and the file that they came from.
 #[derive(Clone)]
@@ -140,7 +141,8 @@ impl<C: Clock> Reloader<C> {
             new_ways: old.beside.ways != next.beside.ways,
             new_source: old.policies != next.policies,
             backend: Box::new(move |backend: &mut LiveBackend<C>| {
-                let machines = backend.reconfigure(config.checks.clone(), config.host_names());
+                let hooks = backend.reconfigure(config.checks.clone(), config.host_names());
+                let machines = hooks.reconfigure(config.host_hooks.clone(), config.host_names());
                 let present = machines.reconfigure(config.beside, link);
                 if let Some(cluster) = cluster {
                     *present = cluster;

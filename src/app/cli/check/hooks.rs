@@ -1,0 +1,20 @@
+//! Compares the hooks that the policies name with those of `spot.yaml`; none is run.
+
+use spot_messages::advice;
+use spot_policy::Policy;
+use spot_policy::text::{Diagnostic, SourceMarks};
+
+use crate::config::Config;
+
+/// A warning for each hook that `spot.yaml` lacks, at its host.
+pub fn warnings_of(policy: &Policy, marks: &SourceMarks, config: &Config) -> Vec<Diagnostic> {
+    let mut warnings = Vec::new();
+    for (host, settings) in policy.hosts() {
+        let named = settings.before_off.iter().chain(&settings.after_on);
+        for hook in named.filter(|hook| !config.host_hooks.contains_key(*hook)) {
+            let (sentence, help) = advice!(DOCTOR, "hook/undefined", host, hook);
+            warnings.extend(marks.hosts.get(host).map(|mark| mark.warning(sentence, help)));
+        }
+    }
+    warnings
+}
