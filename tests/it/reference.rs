@@ -33,3 +33,34 @@ fn the_reference_of_spot_yaml_follows_from_its_keys() {
 fn the_schema_of_spot_yaml_follows_from_its_keys() {
     is_up_to_date("deploy/spot.schema.json", &format!("{:#}\n", spot::config::schema::schema()));
 }
+
+#[test]
+fn the_reference_of_the_routes_follows_from_their_description() {
+    let text = include_str!("../../src/app/web/api/openapi.yaml");
+    let api: serde_yaml::Value = serde_yaml::from_str(text).expect("it is YAML");
+    let words = |value: &serde_yaml::Value| value.as_str().unwrap_or_default().trim().to_owned();
+    let mut page = format!(
+        "# HTTP reference\n\nThis page is generated from the description that `/api/v1/openapi.json` \
+         serves, which also has the answers.\n[Remote control](../remote.md) has examples.\n\n{}\n",
+        words(&api["info"]["description"])
+    );
+    for tag in api["tags"].as_sequence().expect("there are tags") {
+        let (name, about) = (words(&tag["name"]), words(&tag["description"]));
+        page += &format!("\n## {name}\n\n{about}\n\n| route | meaning | options |\n|---|---|---|\n");
+        for (path, methods) in api["paths"].as_mapping().expect("there are paths") {
+            for method in ["get", "post"].into_iter().filter(|it| methods[*it]["tags"][0] == *name) {
+                let parameters = methods[method]["parameters"].as_sequence().into_iter().flatten();
+                let resolved = parameters.map(|one| match words(&one["$ref"]).rsplit_once('/') {
+                    Some((_, shared)) => &api["components"]["parameters"][shared],
+                    None => one,
+                });
+                let in_query = resolved.filter(|one| one["in"] == "query");
+                let options: Vec<_> = in_query.map(|one| format!("`{}`", words(&one["name"]))).collect();
+                let (route, meaning) = (words(path), words(&methods[method]["summary"]));
+                let method = method.to_uppercase();
+                page += &format!("| `{method} {route}` | {meaning} | {} |\n", options.join(", "));
+            }
+        }
+    }
+    is_up_to_date("docs/reference/http.md", &page);
+}
