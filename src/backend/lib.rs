@@ -2,9 +2,9 @@
 //! [`Transport`] for the PVE client.
 //!
 //! Data crosses it, not calls: facts come in as an [`Observation`], requests go out as a
-//! [`Request`]. One implementation is real (`pve`), one is simulated (`simulated`), and callers
-//! cannot tell them apart. `perform` sends a request and never waits for its effect, which is
-//! observed later.
+//! [`Request`]. `pve` implements it, over a real transport or over the simulated cluster, and
+//! callers cannot tell them apart. `perform` sends a request and never waits for its effect, which
+//! is observed later.
 //!
 //! **Does not know:** PVE, policies, the gate.
 

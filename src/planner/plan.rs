@@ -154,7 +154,7 @@ pub fn plan(
         plan.transitions.filling = filling.cloned().collect();
         all.add(unwanted(&ctx, &all));
     }
-    edges(&ctx);
+    note_revisit_times(&ctx);
     all.blocked.iter().filter_map(|one| one.until).for_each(|until| _ = ctx.waits_until(until));
     plan.ahead = ahead::estimates(&ctx);
     (plan.awaited, plan.watched_macs) = (signal::awaited(&ctx), watched_macs(&ctx));
@@ -258,7 +258,7 @@ fn arriving(ctx: &PlanContext<'_>, purpose: &Move, since: Timestamp) -> bool {
 }
 
 /// Notes the next times at which the plan may change by itself.
-fn edges(ctx: &PlanContext<'_>) {
+fn note_revisit_times(ctx: &PlanContext<'_>) {
     let mut edges: Vec<Timestamp> = signal::turning(ctx).into_iter().map(|(at, _)| at).collect();
     edges.extend(ctx.seen.signals.values().filter_map(|signal| signal.next_edge(ctx.now)));
     for (host, case) in ctx.desired.iter().filter(|(host, _)| !ctx.is_low(host)) {

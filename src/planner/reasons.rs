@@ -33,7 +33,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub use blocked::{Blocked, Blocker, May};
 pub use desired::{Activity, AnnouncedEnd, DesiredState, ReasonText, end_now};
 pub use facts::{Facts, Guest};
-pub use lease::{active, for_guest, in_force};
+pub use lease::{active, active_with_ends, for_guest};
 pub use reason::{CarriedGuests, GuestScope, Reason, ReasonSource, Urgency};
 pub use schedule::{ActivePause, paused};
 use spot_messages::coded;
@@ -65,8 +65,10 @@ pub fn desires(
         facts.policy.hosts().keys().chain(facts.seen.hosts.keys()).collect();
     let (mut desired, mut ends) = (BTreeMap::new(), BTreeMap::new());
     for host in hosts {
-        let mut case =
-            DesiredState { leases: lease::in_force(facts, host), ..DesiredState::of(facts, host) };
+        let mut case = DesiredState {
+            leases: lease::active_with_ends(facts, host),
+            ..DesiredState::of(facts, host)
+        };
         if facts.policy.host(host).is_some() && !case.off_by_command {
             case.reasons = SOURCES.iter().flat_map(|source| source(facts, host)).collect();
             case.reasons.extend(quorum_hosts.reason(facts, host));

@@ -60,8 +60,8 @@ section! {
         "idle" idle: Option<Idle> = IDLE, None;
         /// Memory kept free of guests: a share such as `10 %`, or a size such as `2 GiB`.
         "reserve" reserve: MemoryReserve = RESERVE, MemoryReserve::Percent(10);
-        /// It is started at most this often a day for room or a vote. Windows, leases and backups do
-        /// not count.
+        /// It is started at most this often a day for room or a vote. Windows, leases and backups
+        /// do not count.
         "starts_a_day" starts_a_day: u32 = STARTS, 4;
         /// What keeps it on while it happens there; `false` turns one off.
         "inhibit" uninhibited: BTreeSet<Inhibitor> = INHIBIT, BTreeSet::new();

@@ -19,7 +19,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("app/io", &[]),
     ("app/journal", &[]),
     ("app/service", &["journal", "io"]),
-    ("app/control", &["service"]),
+    ("app/control", &["service", "io"]),
     ("app/web", &["service", "io", "control"]),
     ("app/home_assistant", &["service", "io"]),
     ("app/notify", &["service", "io"]),

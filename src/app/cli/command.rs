@@ -78,26 +78,26 @@ pub fn down(service: Target<'_>, args: &DownArgs) -> anyhow::Result<Command> {
 pub async fn execute(
     cli: &Cli,
     service: Target<'_>,
-    ask: Command,
+    command: Command,
     wait: bool,
 ) -> anyhow::Result<Exit> {
     if query::connect_service(service).await?.is_none() {
         if let Some((sentence, remedy)) = query::unresponsive_service(service) {
             anyhow::bail!("{sentence}; {remedy}");
         }
-        return standalone::execute(cli, ask, wait).await;
+        return standalone::execute(cli, command, wait).await;
     }
-    let put = async |ask: Command, yes: bool| {
+    let submit = async |command: Command, yes: bool| {
         let client = query::connect_service(service).await?;
         let mut client = client.context("the service has stopped meanwhile")?;
-        client.submit(ask, yes).await.map_err(query::with_remedy)
+        client.submit(command, yes).await.map_err(query::with_remedy)
     };
-    let Submitted { reply: asked, other_leases_remain: others_stand } =
-        confirm_and_submit(ask, cli.yes, cli.yes, put).await?;
-    if print_reply(&asked)? == Exit::No || others_stand {
+    let Submitted { reply, other_leases_remain: others_stand } =
+        confirm_and_submit(command, cli.yes, cli.yes, submit).await?;
+    if print_reply(&reply)? == Exit::No || others_stand {
         return Ok(Exit::No);
     }
-    match asked {
+    match reply {
         CommandReply::Accepted { follow, .. } if wait && !follow.is_empty() => {
             self::follow(service, follow).await
         }
@@ -116,20 +116,20 @@ pub struct Submitted {
 /// if others have leases, or if `spot` only makes a dry run. `yes` is a confirmation given in
 /// advance. Without a terminal the leases of others stay, and an outage only earns a warning.
 pub async fn confirm_and_submit(
-    ask: Command,
+    command: Command,
     yes: bool,
-    sure: bool,
-    put: impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
+    confirmed: bool,
+    submit: impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
 ) -> anyhow::Result<Submitted> {
-    let whole = |asked| Submitted { reply: asked, other_leases_remain: false };
+    let whole = |reply| Submitted { reply, other_leases_remain: false };
     let unconfirmed = || {
         let (sentence, remedy) = advice!(COMMANDS, "unconfirmed");
         whole(CommandReply::Refused { sentence, remedy: remedy.into() })
     };
     let terminal = std::io::stdin().is_terminal();
-    if let Some(mut shown) = preview(&ask, &put).await? {
+    if let Some(mut shown) = preview(&command, &submit).await? {
         // After a test wake that fails, the host has to be switched on manually.
-        let proves = matches!(ask, Command::TestWake { .. });
+        let proves = matches!(command, Command::TestWake { .. });
         let asks = terminal && !yes && (proves || shown.needs_confirmation());
         // If there is no question, the reply contains these sentences.
         let first = if asks { &shown.sentences[..] } else { &[] };
@@ -141,7 +141,7 @@ pub async fn confirm_and_submit(
                 }
                 // Someone may have started to need the host while the prompt was open. The user has
                 // not agreed to that, so a changed preview is confirmed again.
-                match preview(&ask, &put).await? {
+                match preview(&command, &submit).await? {
                     Some(now) if now.affected() != shown.affected() => {
                         output::remark(&phrase!(COMMANDS, "meanwhile"));
                         now.print(&now.sentences)?;
@@ -150,40 +150,44 @@ pub async fn confirm_and_submit(
                     Some(_) | None => break,
                 }
             }
-            return Ok(match put(ask, true).await? {
+            return Ok(match submit(command, true).await? {
                 // These sentences have already been shown.
                 CommandReply::Accepted { follow, .. } => {
                     whole(CommandReply::Accepted { sentences: vec![], follow })
                 }
-                asked => whole(asked),
+                reply => whole(reply),
             });
         }
     }
-    let sentence = match put(ask.clone(), sure).await? {
+    let sentence = match submit(command.clone(), confirmed).await? {
         CommandReply::Confirm { sentence } => sentence,
-        asked @ (CommandReply::Accepted { .. }
+        reply @ (CommandReply::Accepted { .. }
         | CommandReply::Refused { .. }
         | CommandReply::Preview { .. }) => {
-            return Ok(whole(asked));
+            return Ok(whole(reply));
         }
     };
     if !terminal
-        && let Some(less) = ask.clone().leaving_others()
-        && let asked @ CommandReply::Accepted { .. } = put(less, false).await?
+        && let Some(less) = command.clone().leaving_others()
+        && let reply @ CommandReply::Accepted { .. } = submit(less, false).await?
     {
-        let others_stand = matches!(ask, Command::Down { .. });
-        return Ok(Submitted { reply: asked, other_leases_remain: others_stand });
+        let others_stand = matches!(command, Command::Down { .. });
+        return Ok(Submitted { reply, other_leases_remain: others_stand });
     }
     // `up` needs a confirmation only in a dry run and in an outage, which its reply then names.
     if !terminal
-        && matches!(ask, Command::Up { .. })
+        && matches!(command, Command::Up { .. })
         && let CommandReply::Preview { plan, .. } =
-            put(Command::Preview { of: Box::new(ask.clone()) }, false).await?
+            submit(Command::Preview { of: Box::new(command.clone()) }, false).await?
         && plan.mode == ModeCode::Act
     {
-        return Ok(whole(put(ask, true).await?));
+        return Ok(whole(submit(command, true).await?));
     }
-    if confirm(&sentence).await? { Ok(whole(put(ask, true).await?)) } else { Ok(unconfirmed()) }
+    if confirm(&sentence).await? {
+        Ok(whole(submit(command, true).await?))
+    } else {
+        Ok(unconfirmed())
+    }
 }
 
 /// What a command that drains hosts would do.
@@ -218,18 +222,18 @@ impl DrainPreview {
 }
 
 async fn preview(
-    ask: &Command,
-    put: &impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
+    command: &Command,
+    submit: &impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
 ) -> anyhow::Result<Option<DrainPreview>> {
     /// The configuration of guests may have to be read first, which takes a turn or two.
     const LOOKS: usize = 4;
-    if ask.hosts_to_drain().is_empty() {
+    if command.hosts_to_drain().is_empty() {
         return Ok(None);
     }
     let mut seen = None;
     for _ in 0..LOOKS {
         let CommandReply::Preview { mut sentences, effects, plan, others } =
-            put(Command::Preview { of: Box::new(ask.clone()) }, false).await?
+            submit(Command::Preview { of: Box::new(command.clone()) }, false).await?
         else {
             // The command itself will be refused with the same sentence.
             return Ok(None);
@@ -263,8 +267,8 @@ fn print_on(
 }
 
 /// Prints the service's reply to a command.
-pub fn print_reply(asked: &CommandReply) -> anyhow::Result<Exit> {
-    match asked {
+pub fn print_reply(reply: &CommandReply) -> anyhow::Result<Exit> {
+    match reply {
         CommandReply::Accepted { sentences, .. } => {
             print_sentences(sentences.iter())?;
             Ok(Exit::Yes)

@@ -3,14 +3,18 @@
 //!
 //! `deploy/rights.sh` prints them; it needs only a shell.
 
-use std::process::{Command, Stdio};
+use std::time::Duration;
 
+use spot_backend::link::Program;
 use spot_messages::phrase;
 use spot_model::HostName;
 
-use super::{Exit, output, parse};
+use super::{Exit, block_on, output, parse};
+use crate::io::process;
 
 const SCRIPT: &str = include_str!("../../../deploy/rights.sh");
+/// The script only prints, so this is reached only on a machine that hangs.
+const PRINTS_WITHIN: Duration = Duration::from_secs(60);
 
 #[derive(Debug, clap::Args)]
 pub struct RightsArgs {
@@ -33,17 +37,17 @@ pub struct RightsArgs {
 
 pub fn rights(args: &RightsArgs) -> anyhow::Result<Exit> {
     let storages = args.hibernate.iter().flat_map(|storage| ["--hibernate", storage]);
-    let printed = Command::new("sh")
-        .args(["-c", SCRIPT, "spot rights", "--print"])
-        .args(["--user", &args.user, "--token", &args.token])
-        .args(args.read_only.then_some("--read-only"))
-        .args(storages)
-        .args(args.hosts.iter().map(HostName::as_str))
-        .stdin(Stdio::null())
-        .output()?;
-    let said = String::from_utf8_lossy(&printed.stderr);
-    anyhow::ensure!(printed.status.success(), "{}", said.trim());
-    output::raw(&printed.stdout)?;
+    let words = ["sh", "-c", SCRIPT, "spot rights", "--print"]
+        .into_iter()
+        .chain(["--user", &args.user, "--token", &args.token])
+        .chain(args.read_only.then_some("--read-only"))
+        .chain(storages)
+        .chain(args.hosts.iter().map(HostName::as_str));
+    let words = words.map(str::to_owned).collect();
+    let program = Program { words, environment: Vec::new(), limit: PRINTS_WITHIN };
+    let printed = block_on(async { Ok(process::run(program).await?) })?;
+    anyhow::ensure!(printed.code == Some(0), "{}", printed.complaint);
+    output::raw(printed.output.as_bytes())?;
     output::remark(
         "Run these lines as root on any host of the cluster. `pveum user token add` shows the token's \
          secret once; `spot init` asks for it.",

@@ -18,8 +18,8 @@ use crate::service::{Command, CommandReply, InboxReceivers, PolicyUpdate, Submis
 
 const NO_SERVICE: &str = "no service runs; start it: systemctl start spot";
 
-pub async fn execute(cli: &Cli, ask: Command, wait: bool) -> anyhow::Result<Exit> {
-    match (&ask, wait) {
+pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<Exit> {
+    match (&command, wait) {
         (Command::Up { from: Some(_), .. }, _) => anyhow::bail!(NO_SERVICE),
         (Command::Up { .. } | Command::Down { .. } | Command::TestWake { .. }, true) => {}
         (Command::Up { .. } | Command::Down { .. } | Command::TestWake { .. }, false) => {
@@ -57,20 +57,19 @@ pub async fn execute(cli: &Cli, ask: Command, wait: bool) -> anyhow::Result<Exit
 
     // Commands are judged by the last observation, so the first turn comes before them.
     pictures.changed().await?;
-    let put = async |ask: Command, confirmed: bool| -> anyhow::Result<CommandReply> {
+    let submit = async |command: Command, confirmed: bool| -> anyhow::Result<CommandReply> {
         let (answer, answered) = oneshot::channel();
-        let asking =
-            Submission { command: ask, by: user_name(), confirmed, reply_to: Some(answer) };
+        let asking = Submission { command, by: user_name(), confirmed, reply_to: Some(answer) };
         mailbox.send(asking).await.map_err(|_| anyhow::anyhow!("the turns have ended"))?;
         Ok(answered.await?)
     };
     // These turns carry out only this command, so in mode `act` it needs no confirmation. Without
     // `--yes` the leases of others stay.
-    let sure = cli.yes || config.mode == Mode::Act;
-    let polite = ask.clone().leaving_others().filter(|_| !cli.yes);
-    let ask = polite.unwrap_or(ask);
+    let confirmed = cli.yes || config.mode == Mode::Act;
+    let polite = command.clone().leaving_others().filter(|_| !cli.yes);
+    let command = polite.unwrap_or(command);
     let Submitted { reply: asked, other_leases_remain: others_stand } =
-        confirm_and_submit(ask.clone(), cli.yes, sure, put).await?;
+        confirm_and_submit(command.clone(), cli.yes, confirmed, submit).await?;
     let exit = match (print_reply(&asked)?, asked) {
         (Exit::Yes, CommandReply::Accepted { follow, .. }) if !others_stand => {
             let mut printer = ProgressPrinter::new(follow);
@@ -100,7 +99,7 @@ pub async fn execute(cli: &Cli, ask: Command, wait: bool) -> anyhow::Result<Exit
     drop(halt);
     turning.await?;
     run::hand_over(&config.state);
-    if exit == Exit::Yes && !matches!(ask, Command::TestWake { .. }) {
+    if exit == Exit::Yes && !matches!(command, Command::TestWake { .. }) {
         output::remark("No service runs, so nothing ends this lease: start the service.");
     }
     Ok(exit)

@@ -95,7 +95,10 @@ fn over(one: CommandView, at: Timestamp) -> CommandView {
         return one;
     }
     let remedy = text!(COMMANDS, "ended/see", host = one.host);
-    CommandView { remedy, ..one.now(at, CommandState::Cancelled, phrase!(COMMANDS, "ended")) }
+    CommandView {
+        remedy,
+        ..one.with_state(at, CommandState::Cancelled, phrase!(COMMANDS, "ended"))
+    }
 }
 
 #[cfg(test)]

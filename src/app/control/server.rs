@@ -176,13 +176,13 @@ impl ControlServer {
     pub async fn serve(self, listener: UnixListener) {
         let places = Arc::new(Semaphore::new(PEERS));
         let silent = IdleConnections::default();
-        let mut door = SocketFile::new(listener);
+        let mut socket = SocketFile::new(listener);
         let mut turns = self.published.clone();
         loop {
             let accepted = tokio::select! {
-                accepted = door.listener.accept() => accepted,
+                accepted = socket.listener.accept() => accepted,
                 Ok(()) = turns.changed() => {
-                    door.keep_open();
+                    socket.keep_open();
                     continue;
                 }
             };

@@ -1,5 +1,5 @@
-//! The one runner of programs, beside that of git: a clean environment, a process group of its
-//! own, and a time limit.
+//! The one runner of programs, beside those of git and of the clock: a clean environment, a process
+//! group of its own, and a time limit.
 //!
 //! Processes that a script or `git` starts (`ssh`, `index-pack`, the other end of a pipe) are not
 //! children of `spot`. If only the program itself were killed they would remain, more at every try,

@@ -59,17 +59,13 @@ impl<S: Backend> Service<S> {
         let ruling = self.run_gate(&policy, &plan, seen, now);
         self.journal_decisions(&policy, &mut plan, &ruling, seen, now)?;
         let waiting = ruling.refusals.iter().any(|refusal| refusal.waiting);
-        let asked = self.send_requests(&mut plan, ruling.cleared).await?;
+        let requests_sent = self.send_requests(&mut plan, ruling.cleared).await?;
         plan.refresh_states(seen, self.store.ledger(), now.civil);
         let anew = self.queue_questions(&plan, ruling.questions, seen);
         let pace = self.pace(&plan, seen, waiting);
         // Work in progress waits for answers that have not been requested yet.
-        let at_once = anew && (pace == LIVELY || changed || asked > 0);
-        Ok(TurnResult {
-            plan,
-            requests_sent: asked,
-            pace: if at_once { Duration::ZERO } else { pace },
-        })
+        let at_once = anew && (pace == LIVELY || changed || requests_sent > 0);
+        Ok(TurnResult { plan, requests_sent, pace: if at_once { Duration::ZERO } else { pace } })
     }
 
     fn trusts_the_clock(&mut self, seen: &Observation, now: Moment) -> Result<bool, JournalError> {
@@ -206,14 +202,14 @@ impl<S: Backend> Service<S> {
     ) -> Result<usize, JournalError> {
         let because: BTreeMap<Move, String> =
             plan.moves.iter().map(|one| (one.purpose.clone(), one.because.clone())).collect();
-        let asked = cleared.len();
+        let requests_sent = cleared.len();
         execute::advance(cleared, &because, &mut self.store, &self.backend).await?;
         // Wake-up packets that are not sent, in a dry run or after a refusal, do not shorten the
         // interval between turns.
-        if let Some(at) = plan.next_packets.filter(|_| asked > 0) {
+        if let Some(at) = plan.next_packets.filter(|_| requests_sent > 0) {
             plan.revisit(at);
         }
-        Ok(asked)
+        Ok(requests_sent)
     }
 
     /// Hosts that the policy allows to be off together but the votes never do. The search covers

@@ -5,7 +5,6 @@
 //! limit, valid or not. A push refused by that limit is fetched a few minutes later anyway.
 
 use std::collections::VecDeque;
-use std::fmt;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -20,6 +19,7 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 
 use super::{Web, auth};
+use crate::io::Secret;
 
 /// A push of some hundred commits; larger ones are refused, and fetched at the regular interval.
 pub(super) const PUSH_BYTES: usize = 1 << 20;
@@ -37,23 +37,17 @@ const KEY: &str = "whsec_";
 const SIGNED: [&str; 3] = ["webhook-id", "webhook-timestamp", "webhook-signature"];
 
 /// Receives pushes, and the secret that signs them.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub struct PushHook {
-    secret: Arc<str>,
+    secret: Secret,
     notify: Arc<Notify>,
     calls: Arc<Mutex<VecDeque<Instant>>>,
-}
-
-impl fmt::Debug for PushHook {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Pushes(secret not shown)")
-    }
 }
 
 impl PushHook {
     /// Notifies `notify` of every push signed with `secret`.
     pub fn new(secret: &str, notify: Arc<Notify>) -> PushHook {
-        PushHook { secret: secret.into(), notify, calls: Arc::default() }
+        PushHook { secret: Secret::new(secret), notify, calls: Arc::default() }
     }
 
     /// Counts a call; returns whether the limit is exceeded.
@@ -78,7 +72,7 @@ pub(super) async fn policies(State(web): State<Web>, headers: HeaderMap, body: B
         let sentence = "too many calls; the policies are fetched when their time comes\n";
         return (StatusCode::TOO_MANY_REQUESTS, sentence).into_response();
     }
-    if !genuine(&pushes.secret, &headers, &body) {
+    if !genuine(pushes.secret.reveal(), &headers, &body) {
         tracing::warn!("a request to /hooks/policies lacks the secret of `policies.hook`");
         let sentence = "this is not signed with the secret of `policies.hook`\n";
         return (StatusCode::FORBIDDEN, sentence).into_response();

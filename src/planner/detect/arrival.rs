@@ -169,7 +169,7 @@ fn started(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
     });
     // A guest that is started again gets a new lease.
     let asks = |lease: &Lease| lease.guest == Some(*guest) && lease.origin.asked();
-    let asked = lease::effective(facts, host).any(asks);
+    let asked = lease::unsuspended(facts, host).any(asks);
     let seen = facts.guest(*guest);
     let batch = seen.is_some_and(Guest::preemptible);
     let started = seen.and_then(|guest| guest.up_since(facts.now)).unwrap_or(facts.now);

@@ -18,11 +18,11 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let proving =
         |asked: &Timestamp| Reason::new(ReasonSource::TestWake, coded!(REASONS, "proving"), *asked);
     let proving = facts.ledger.test_wakes.get(host).map(proving);
-    effective(facts, host).map(|lease| reason(facts, lease)).chain(proving).collect()
+    unsuspended(facts, host).map(|lease| reason(facts, lease)).chain(proving).collect()
 }
 
 /// The leases that keep `host` on. A suspended one goes on after the outage, until its own end.
-pub(crate) fn effective<'a>(
+pub(crate) fn unsuspended<'a>(
     facts: &'a Facts<'_>,
     host: &HostName,
 ) -> impl Iterator<Item = &'a Lease> {
@@ -37,7 +37,7 @@ pub fn active<'a>(facts: &'a Facts<'_>, host: &HostName) -> impl Iterator<Item =
 
 /// The leases of `host` that are in force, each with its effective end, which may be earlier than
 /// the one granted.
-pub fn in_force(facts: &Facts<'_>, host: &HostName) -> Vec<Lease> {
+pub fn active_with_ends(facts: &Facts<'_>, host: &HostName) -> Vec<Lease> {
     active(facts, host).map(|lease| Lease { until: end(facts, lease), ..lease.clone() }).collect()
 }
 

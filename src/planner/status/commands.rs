@@ -59,7 +59,12 @@ pub enum CommandState {
 
 impl CommandView {
     /// This command in `state`. Its time becomes `at`, unless it was in that state already.
-    pub fn now(mut self, at: Timestamp, state: CommandState, sentence: String) -> CommandView {
+    pub fn with_state(
+        mut self,
+        at: Timestamp,
+        state: CommandState,
+        sentence: String,
+    ) -> CommandView {
         if self.state != state {
             (self.state, self.at) = (state, at);
         }

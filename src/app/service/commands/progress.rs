@@ -103,7 +103,7 @@ impl ProgressTracker {
                 let same = before.get(&id).filter(|one| one.since == command.since);
                 let command = same.cloned().unwrap_or(command);
                 let command =
-                    if command.over() { command } else { self.look(turn, &busy, command) };
+                    if command.over() { command } else { self.evaluate(turn, &busy, command) };
                 known.insert(id, command);
             }
             for (id, gone) in before {
@@ -129,7 +129,7 @@ impl ProgressTracker {
         self.next = Some(self.next.map_or(at, |known| known.min(at)));
     }
 
-    fn look(
+    fn evaluate(
         &mut self,
         turn: &TurnSnapshot<'_>,
         busy: &BTreeSet<HostName>,
@@ -139,7 +139,7 @@ impl ProgressTracker {
         let settled = calm && !self.busy.contains(&one.host);
         match turn.reached(&one) {
             Some(reached) if settled || reached.at_once => {
-                return one.now(turn.now, CommandState::Done, reached.sentence);
+                return one.with_state(turn.now, CommandState::Done, reached.sentence);
             }
             Some(_) if calm => self.look_at(turn.now + LOOKS_AGAIN),
             Some(_) => {}
@@ -174,7 +174,7 @@ impl ProgressTracker {
         }
         if turn.now >= one.since + LONGEST {
             let late = phrase!(COMMANDS, "missed/late", host = one.host, longest = about(LONGEST));
-            return one.now(turn.now, CommandState::Late, late);
+            return one.with_state(turn.now, CommandState::Late, late);
         }
         // A migration needs no polling, because its end triggers a turn.
         let migrates = turn.requests(&one.host).any(|asked| asked.request.migrates());
@@ -182,7 +182,7 @@ impl ProgressTracker {
             self.look_at(turn.seen.at.civil + WATCHES_EVERY);
         }
         let sentence = turn.step(&one, self.expected.entry(one.host.clone()).or_default());
-        one.now(turn.now, CommandState::UnderWay, sentence)
+        one.with_state(turn.now, CommandState::UnderWay, sentence)
     }
 }
 
@@ -321,7 +321,7 @@ impl TurnSnapshot<'_> {
             let remedy = text!(COMMANDS, "ended/down", host);
             return Some(CommandView {
                 remedy,
-                ..one.clone().now(self.now, CommandState::Cancelled, sentence)
+                ..one.clone().with_state(self.now, CommandState::Cancelled, sentence)
             });
         }
         let (reason, until) = (case.reasons.first()?, case.until());
@@ -411,7 +411,7 @@ impl TurnSnapshot<'_> {
             (_, Some(until)) => phrase!(COMMANDS, "waits", until = format!("{until:.0}"), why),
             (_, None) => why.to_owned(),
         };
-        CommandView { remedy, until, ..one.clone().now(self.now, state, sentence) }
+        CommandView { remedy, until, ..one.clone().with_state(self.now, state, sentence) }
     }
 
     /// The result of a command that is no longer active, taken from the entry that ended it.
@@ -432,14 +432,14 @@ impl TurnSnapshot<'_> {
                     remedied!(MACHINES, "tested/partly", host, ways, failed);
                 return CommandView {
                     remedy,
-                    ..one.now(self.now, CommandState::Refused, sentence)
+                    ..one.with_state(self.now, CommandState::Refused, sentence)
                 };
             }
             let sentence = match ways.is_empty() {
                 true => phrase!(COMMANDS, "reached/proven", host),
                 false => phrase!(MACHINES, "tested", host, ways),
             };
-            return one.now(self.now, CommandState::Done, sentence);
+            return one.with_state(self.now, CommandState::Done, sentence);
         }
         let its = |kept: &&StoredEntry| match (&kept.entry, one.want) {
             (Entry::LeaseEnded { host: at, by, guest, .. }, CommandWant::Up) => {
@@ -455,7 +455,7 @@ impl TurnSnapshot<'_> {
             None => phrase!(COMMANDS, "ended"),
         };
         let remedy = text!(COMMANDS, "ended/see", host);
-        CommandView { remedy, ..one.now(self.now, CommandState::Cancelled, sentence) }
+        CommandView { remedy, ..one.with_state(self.now, CommandState::Cancelled, sentence) }
     }
 }
 

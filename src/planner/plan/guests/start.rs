@@ -99,7 +99,7 @@ fn is_back(ctx: &PlanContext<'_>, host: &HostName, how: Option<StopCause>) -> bo
         let long = lease::end(ctx, lease).is_none_or(|end| end > ctx.now + HALF_AN_HOUR);
         whole && lease.guest.is_none() && long
     };
-    let leases: Vec<&Lease> = lease::effective(ctx, host).filter(|one| lasts(one)).collect();
+    let leases: Vec<&Lease> = lease::unsuspended(ctx, host).filter(|one| lasts(one)).collect();
     if leases.is_empty() || ctx.ledger.test_wakes.contains_key(host) {
         return false;
     }

@@ -33,24 +33,31 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
     let mut hosts: Vec<_> = ctx.policy.hosts().iter().collect();
     hosts.sort_by_key(|(host, _)| !ctx.seen.is_machine(host));
     for (host, settings) in hosts {
-        let Some(case) = ctx.desired_state(host).filter(|case| case.wanted()) else { continue };
-        if case.left_alone.is_some() || left_to_owner(ctx, host) || may_be_open(ctx, host, case) {
+        let Some(desired) = ctx.desired_state(host).filter(|desired| desired.wanted()) else {
+            continue;
+        };
+        if desired.left_alone.is_some()
+            || left_to_owner(ctx, host)
+            || may_be_open(ctx, host, desired)
+        {
             continue;
         }
         let absent = ctx.seen.is_absent(host);
         let part = match ctx.state(host) {
-            HostState::Off | HostState::Lost => call(ctx, host, settings, case),
-            HostState::Waking(_) if absent => call(ctx, host, settings, case),
+            HostState::Off | HostState::Lost => plan_packets(ctx, host, settings, desired),
+            HostState::Waking(_) if absent => plan_packets(ctx, host, settings, desired),
             // A gap in the data neither ends a wake nor prevents one: the only host that was on may
             // have died, and a packet does no harm.
-            HostState::Unknown if last_seen_off(ctx, host) => call(ctx, host, settings, case),
-            HostState::On | HostState::Waking(_) => settle(ctx, host, settings, case),
+            HostState::Unknown if last_seen_off(ctx, host) => {
+                plan_packets(ctx, host, settings, desired)
+            }
+            HostState::On | HostState::Waking(_) => await_ready(ctx, host, settings, desired),
             HostState::ShuttingDown(_) => leaving(host, cause!("step/leaving")),
             HostState::ShutByOthers => leaving(host, cause!("shut_by_hand")),
             HostState::Unknown => StageOutput::default(),
         };
-        let waits =
-            storage_first(ctx, host, case).is_err_and(|not| part.blocked.first() == not.blocked());
+        let waits = storage_first(ctx, host, desired)
+            .is_err_and(|not| part.blocked.first() == not.blocked());
         let sends = part.moves.iter().any(|planned| !planned.requests.is_empty());
         if sends {
             wakes.next = Some(ctx.now + FIRST_PACKETS[1]);
@@ -77,20 +84,20 @@ fn leaving(host: &HostName, with: String) -> StageOutput {
 /// it was shut down manually.
 pub fn left_to_owner(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let addressed = ctx.policy.host(host).is_some_and(Host::can_wake);
-    let case = ctx.desired_state(host);
-    let asked = case.is_some_and(|case| case.reasons.iter().any(Reason::commanded));
-    let shut = case.is_some_and(|case| case.paused.is_some()) && !asked;
+    let desired = ctx.desired_state(host);
+    let asked = desired.is_some_and(|desired| desired.reasons.iter().any(Reason::commanded));
+    let shut = desired.is_some_and(|desired| desired.paused.is_some()) && !asked;
     ctx.is_low(host) && (!addressed || shut)
 }
 
 /// Whether a lost standalone host may be open for repair: a manual shutdown between two looks
 /// leaves no sign, because no other host keeps its tasks. So only a new reason wakes it, or the end
 /// of an outage.
-fn may_be_open(ctx: &PlanContext<'_>, host: &HostName, case: &DesiredState) -> bool {
+fn may_be_open(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> bool {
     let only = ctx.seen.standalone.as_ref().is_some_and(|it| it.host == *host);
     let lost = ctx.ledger.host(host).off.filter(|off| off.by == LeaveCause::Vanished);
     lost.is_some_and(|off| {
-        let anew = case.reasons.iter().any(|reason| reason.since > off.at);
+        let anew = desired.reasons.iter().any(|reason| reason.since > off.at);
         let outage = ctx.ledger.power_back >= Some(off.at);
         only && ctx.seen.is_absent(host) && !anew && !outage
     })
@@ -103,11 +110,11 @@ fn last_seen_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 }
 
 /// The host is up: no more packets, but the undertaking stays open until it is ready.
-fn settle(
+fn await_ready(
     ctx: &PlanContext<'_>,
     host: &HostName,
     settings: &Host,
-    case: &DesiredState,
+    desired: &DesiredState,
 ) -> StageOutput {
     if ctx.ledger.host(host).ready.is_some() {
         return StageOutput::default();
@@ -115,7 +122,7 @@ fn settle(
     let open = ctx.ledger.waking(host);
     if !overdue(ctx, host, settings) {
         let going =
-            open.map(|_| StageOutput::moving(Move::Wake(host.clone()), because(case), vec![]));
+            open.map(|_| StageOutput::moving(Move::Wake(host.clone()), because(desired), vec![]));
         return going.unwrap_or_default();
     }
     let why = match ctx.seen.answers.get(&Question::Readiness(host.clone())) {
@@ -136,8 +143,8 @@ fn settle(
     StageOutput::blocked(blocked!("not_ready", host, why)).and(ending.unwrap_or_default())
 }
 
-fn because(case: &DesiredState) -> String {
-    case.reasons.first().map(|reason| reason.sentence.clone()).unwrap_or_default()
+fn because(desired: &DesiredState) -> String {
+    desired.reasons.first().map(|reason| reason.sentence.clone()).unwrap_or_default()
 }
 
 /// The host is on but outside the cluster, so packets do not help. Its undertaking ends without a
@@ -146,27 +153,27 @@ fn up_already(
     ctx: &PlanContext<'_>,
     host: &HostName,
     settings: &Host,
-    case: &DesiredState,
+    desired: &DesiredState,
 ) -> StageOutput {
     let purpose = Move::Wake(host.clone());
     let Some(open) = ctx.ledger.undertaking(&purpose) else { return StageOutput::default() };
     if ctx.waits_until(open.since + settings.boot_within) {
-        return StageOutput::moving(purpose, because(case), vec![]);
+        return StageOutput::moving(purpose, because(desired), vec![]);
     }
     StageOutput::ending(open.id, UndertakingStage::Dropped, cause!("step/outside", host))
 }
 
 /// The host is off: sends packets unless something prevents it.
-fn call(
+fn plan_packets(
     ctx: &PlanContext<'_>,
     host: &HostName,
     settings: &Host,
-    case: &DesiredState,
+    desired: &DesiredState,
 ) -> StageOutput {
     if is_outside(ctx.seen, host) {
-        return up_already(ctx, host, settings, case);
+        return up_already(ctx, host, settings, desired);
     }
-    if let Err(not) = may_wake(ctx, host, settings, case) {
+    if let Err(not) = may_wake(ctx, host, settings, desired) {
         return StageOutput::objections([&not]);
     }
     let purpose = Move::Wake(host.clone());
@@ -189,7 +196,7 @@ fn call(
                     phrase!(MACHINES, "way/none", host, ways = list(tried.iter().map(|it| &it.way)))
                 }
             };
-            let failed = Failure::again(last_failure(ctx, host, case), ctx.now, None);
+            let failed = Failure::again(last_failure(ctx, host, desired), ctx.now, None);
             let entries = wake_failed(ctx, host, &because, failed.times);
             let follows = StageOutput {
                 entries,
@@ -207,7 +214,7 @@ fn call(
     });
     StageOutput {
         blocked: unsent.into_iter().collect(),
-        ..StageOutput::moving(purpose, because(case), requests)
+        ..StageOutput::moving(purpose, because(desired), requests)
     }
 }
 
@@ -227,21 +234,26 @@ fn packets(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWakeA
     if ctx.waits_until(due) { NextWakeAction::Wait } else { send() }
 }
 
-fn may_wake(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, case: &DesiredState) -> May {
+fn may_wake(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &Host,
+    desired: &DesiredState,
+) -> May {
     let record = ctx.ledger.host(host);
     if !settings.can_wake() {
         return blocked!("no_mac", host).lasting();
     }
-    wake_blocks::may_wake(ctx, host, &case.reasons)?;
+    wake_blocks::may_wake(ctx, host, &desired.reasons)?;
     // A lost host is woken at once, and may have lost its power together with its storage.
     let calling = ctx.ledger.waking(host).is_some();
     if !calling || record.off.is_some_and(|off| off.is_unwanted()) {
-        storage_first(ctx, host, case)?;
+        storage_first(ctx, host, desired)?;
     }
     if calling {
         return Ok(());
     }
-    let sources = || case.reasons.iter().map(|reason| &reason.source);
+    let sources = || desired.reasons.iter().map(|reason| &reason.source);
     // An open window, a command and a rescue do not wait for `min_off`; an early start for a window
     // and a signal do. When a host went off before the first look is unknown.
     let early = sources().all(|source| source.urgency() == Urgency::Early);
@@ -254,7 +266,7 @@ fn may_wake(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, case: &Desi
     {
         ctx.not_before(off.at + SILENT_FOR, || blocked!("not_silent_yet", host))?;
     }
-    last_failure(ctx, host, case).map_or(Ok(()), |failed| backoff(ctx, host, failed))
+    last_failure(ctx, host, desired).map_or(Ok(()), |failed| backoff(ctx, host, failed))
 }
 
 fn backoff(ctx: &PlanContext<'_>, host: &HostName, failed: &Failure) -> May {
@@ -270,7 +282,7 @@ fn backoff(ctx: &PlanContext<'_>, host: &HostName, failed: &Failure) -> May {
 fn last_failure<'a>(
     ctx: &PlanContext<'a>,
     host: &HostName,
-    case: &DesiredState,
+    desired: &DesiredState,
 ) -> Option<&'a Failure> {
     let failed = ctx.ledger.host(host).failure(AttemptKind::Wake)?;
     let since = failed.at;
@@ -282,5 +294,5 @@ fn last_failure<'a>(
     let lost = ctx.seen.quorate == Some(false)
         && others.any(|(_, one)| one.off.is_some_and(|off| off.at > since));
     let policy = ctx.ledger.policy_in_force_since() > Some(since);
-    (!(case.reasons.iter().any(newer) || lost || policy)).then_some(failed)
+    (!(desired.reasons.iter().any(newer) || lost || policy)).then_some(failed)
 }
