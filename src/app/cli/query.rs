@@ -7,7 +7,7 @@ use serde::de::DeserializeOwned;
 use spot_model::{GuestKind, HostName, Moment, Observation, RunState, Vmid};
 use spot_planner::ledger::{GuestRecord, Ledger};
 use spot_planner::plan::{HostState, Plan};
-use spot_planner::reasons::{Facts, active, in_force};
+use spot_planner::reasons::{Facts, active, active_with_ends};
 use spot_planner::status::{
     BlockView, EntryView, GuestLeaseView, GuestNames, GuestView, HereCode, History, HostView,
     LeaseView, ModeCode, PlanView, PolicyView, Savings, Status, StoppedBySpotView, UndertakingView,
@@ -275,7 +275,7 @@ impl OfflineState {
     fn host(&self, facts: &Facts<'_>, name: &HostName) -> HostView {
         let record = self.ledger.host(name);
         let state = HostState::from(record.presence());
-        let leases = LeaseView::all(&in_force(facts, name), record);
+        let leases = LeaseView::all(&active_with_ends(facts, name), record);
         HostView {
             name: name.clone(),
             node: None,

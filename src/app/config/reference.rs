@@ -8,14 +8,14 @@ const HEAD: &str = "# spot.yaml
 
 <!-- Generated from src/app/config/keys.rs: SPOT_BLESS=1 cargo test --test it reference -->
 
-`spot check spot.yaml` checks the file without reading its secrets, and `spot schema config` prints a
-JSON Schema for editors. `systemctl reload spot` (SIGHUP) takes up a change without ending leases or
-connections at doors; a faulty file changes nothing. `state`, `socket`, `clock`, and new or changed
-systemd credentials and environment variables need a restart. [deploy/spot.yaml](../../deploy/spot.yaml)
-is a commented example.
+`spot check spot.yaml` checks the file without reading its secrets, and `spot schema config`
+prints a JSON Schema for editors. `systemctl reload spot` (SIGHUP) takes up a change without
+ending leases or connections at doors; a faulty file changes nothing. `state`, `socket`, `clock`,
+and new or changed systemd credentials and environment variables need a restart.
+[deploy/spot.yaml](../../deploy/spot.yaml) is a commented example.
 
-Relative paths start at the folder of the file. An unknown key is an error. A duration is a number with
-its unit, such as `90s`, `10m` or `4h30m`.
+Relative paths start at the folder of the file. An unknown key is an error. A duration is a number
+with its unit, such as `90s`, `10m` or `4h30m`.
 ";
 
 /// The whole page, in Markdown.

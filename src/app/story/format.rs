@@ -382,7 +382,7 @@ impl StoryDraft {
                 return None;
             }
             // The new values replace all later ones.
-            let its = |event: &ScenarioEvent| matches!(event, ScenarioEvent::Signal(other, _) if other == name);
+            let its = |event: &_| matches!(event, ScenarioEvent::Signal(it, _) if it == name);
             self.happens.retain(|(at, event)| *at < after || !its(event));
             let values: Vec<Option<SignalValues>> = match plain(at.node) {
                 Value::Array(all) => {

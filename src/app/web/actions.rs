@@ -414,7 +414,8 @@ fn confirmation(
                 p.note.warn { (phrase!(PAGE, "dry/ask")) }
             }
             form.fields method="post" {
-                @if possible && door.is_none() && matches!(want, HostAction::Up | HostAction::Down) {
+                @let has_length = matches!(want, HostAction::Up | HostAction::Down);
+                @if possible && door.is_none() && has_length {
                     (lengths(want, given))
                 }
                 @if door.is_none() && want == HostAction::Up { (later(given)) }

@@ -81,7 +81,9 @@ fn details(sheet: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> M
     let (hints, holds): (Vec<&BlockView>, Vec<&BlockView>) =
         others.into_iter().partition(|hold| is_hint(hold));
     let listed = |holds: &[&BlockView]| {
-        html! { @if !holds.is_empty() { ul.plain { @for hold in holds { (sheet.blocked(hold)) } } } }
+        html! {
+            @if !holds.is_empty() { ul.plain { @for hold in holds { (sheet.blocked(hold)) } } }
+        }
     };
     let open = sheet.status().undertakings.iter().filter(|one| one.host == host.name);
     let open: Vec<_> = open.take(OPEN).collect();
@@ -94,7 +96,9 @@ fn details(sheet: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> M
         !remedy.is_empty() && !host.frozen && (!repeats || offers.next().is_some())
     };
     html! {
-        @if wrong.is_empty() && let Some(fault) = sheet.fault(host) { p.fault { (sheet.words(&fault)) } }
+        @if wrong.is_empty() && let Some(fault) = sheet.fault(host) {
+            p.fault { (sheet.words(&fault)) }
+        }
         (listed(&wrong))
         div.why {
             @for one in &host.reasons {
@@ -103,7 +107,9 @@ fn details(sheet: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> M
             }
         }
         (actions::commands(sheet, host))
-        @if !open.is_empty() { ul.plain { @for one in &open { (under_way::row(sheet, one, past)) } } }
+        @if !open.is_empty() {
+            ul.plain { @for one in &open { (under_way::row(sheet, one, past)) } }
+        }
         (listed(&holds))
         (usage(&host.usage))
         (guests(sheet, host))

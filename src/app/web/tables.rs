@@ -167,7 +167,8 @@ fn row(sheet: &PageContext<'_>, guest: &GuestView) -> Markup {
             (state)
             @if let Some(asked) = &guest.asked { ", will run on " (plain(asked.host.as_str())) }
             @let stopped = guest.put_away.is_some() || guest.left_off.is_some();
-            @if stopped && guest.status != RunCode::Running && guest.asked.is_none() && sheet.offers_actions() {
+            @let idle = guest.status != RunCode::Running && guest.asked.is_none();
+            @if stopped && idle && sheet.offers_actions() {
                 @let (label, meaning) = advice!(PAGE, "start");
                 " " a.button href=(start_guest(&guest.vmid.to_string())) title=(meaning) {
                     (label) span.unseen { " guest " (guest.vmid.to_string()) }

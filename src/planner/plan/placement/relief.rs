@@ -21,7 +21,7 @@ const RESTS: Duration = Duration::from_hours(1);
 
 /// Whether `helper` is on because `host` is full.
 pub fn helps(ctx: &PlanContext<'_>, helper: &HostName, host: &HostName) -> bool {
-    let helps = |source: &ReasonSource| matches!(source, ReasonSource::Pressure { hosts, .. } if hosts.contains(host));
+    let helps = |it: &_| matches!(it, ReasonSource::Pressure { hosts, .. } if hosts.contains(host));
     ctx.reasons(helper).iter().any(|one| helps(&one.source))
 }
 
