@@ -1,5 +1,7 @@
 # The owner shuts the only host down in its window, and switches it on at night. It stays off until then,
 # stays on for its lease, and sleeps again.
+# Its shutdown falls between two looks and no other host saw it, so spot cannot tell it from a crash:
+# it reports the host as lost, and the open window does not wake it.
 home: single
 policy:
   timezone: Europe/Berlin
@@ -18,3 +20,6 @@ expect:
   - { from: "Mon 20:05", until: "Mon 22:59", off: [host1] }
   - { from: "Mon 23:02", until: "Mon 23:59", on: [host1] }
   - { at: "Tue 00:20", off: [host1] }
+  - { warned: [goes_off], of: [host1] }
+  - { warned: [host_lost], of: [host1] }
+  - { warned: [guest_waits], of: [100, 101] }
