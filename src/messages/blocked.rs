@@ -63,7 +63,7 @@ pub const ROWS: &[Row] = &[
     (
         "knock_deaf",
         "magic packets for guests and hosts with `knock` cannot be received: {why}",
-        "give spot the capability CAP_NET_BIND_SERVICE, as deploy/spot.service does, or free the port",
+        "free the port, or give spot the capability CAP_NET_BIND_SERVICE as its unit does",
     ),
     (
         "knock_unread",
