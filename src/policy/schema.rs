@@ -65,6 +65,7 @@ mod tests {
     /// another key or another place.
     const BEYOND_A_SCHEMA: &[&str] = &[
         "[hots3]",
+        "quorum: { voters: [hots2] }\npolicies:",
         "    when_full: { hosts: [host3], cpu: 80% }\n    run:",
         "    when_full: { hosts: [hots1], cpu: 80% }\n    run:",
         "[host1]",

@@ -24,3 +24,4 @@ expect:
   - { from: "Mon 23:15", off: [host3] }
   - { from: "Mon 19:10", until: "Mon 22:55", on: [host2] }
   - { at: "Mon 23:59", off: [host2] }
+  - { warned: [goes_off], of: [host2] }

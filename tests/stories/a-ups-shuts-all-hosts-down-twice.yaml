@@ -31,3 +31,4 @@ expect:
   - { from: "Mon 18:45", off: [host2] }
   - { from: "Mon 18:00", until: "Mon 19:55", on: [host3] }
   - { at: "Mon 20:45", off: [host3] }
+  - { warned: [unseen] }

@@ -22,3 +22,4 @@ events:
 ends: Mon 12:00
 expect:
   - { from: "Mon 10:01", running: { 150: host2 }, at_most: { moves: 0 } }
+  - { warned: [guest_waits], of: [150] }

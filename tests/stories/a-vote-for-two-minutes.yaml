@@ -23,3 +23,4 @@ events:
 ends: Sat 17:30
 expect:
   - { at_most: { moves: 0 } }
+  - { warned: [goes_off], of: [host3] }

@@ -21,7 +21,6 @@ events:
   - { at: "Tue 21:00", clock_step: 0s }
 ends: Wed 07:00
 expect:
-  - { at: "Mon 21:25", running: [130] }
-  - { at: "Mon 22:15", off: [host2] }
+  - { at: "Mon 21:25", off: [host2] }
   - { at: "Tue 21:25", running: [130] }
   - { at: "Tue 22:15", off: [host2] }

@@ -24,3 +24,4 @@ expect:
   - { from: "Mon 12:05", until: "Mon 12:59", off: [host3] }
   - { from: "Mon 13:05", until: "Tue 12:59", running: [160] }
   - { from: "Tue 13:10", off: [host3] }
+  - { warned: [goes_off], of: [host3] }

@@ -26,3 +26,4 @@ expect:
   - { at: "Mon 09:00", running: [102] }
   - { from: "Mon 18:30", running: [103] }
   - { at: "Tue 07:00", off: [host2], or: told }
+  - { warned: [guest_waits], of: [102] }

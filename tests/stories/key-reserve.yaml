@@ -25,3 +25,4 @@ expect:
   - { running: { 104: host1 } }
   - { from: "Mon 08:30", until: "Mon 17:55", running: { 101: host2 } }
   - { at: "Mon 18:45", off: [host2], running: { 101: host1 } }
+  - { warned: [guest_waits], of: [104] }

@@ -18,3 +18,4 @@ ends: Mon 12:00
 expect:
   - { from: "Mon 09:35", on: [filer] }
   - { at: "Mon 11:00", told: [filer] }
+  - { warned: [device_silent], of: [host1] }

@@ -18,3 +18,4 @@ events:
 ends: Mon 11:00
 expect:
   - { from: "Mon 10:10", running: { 140: host2 } }
+  - { warned: [guest_waits], of: [140] }

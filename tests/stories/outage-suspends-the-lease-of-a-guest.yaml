@@ -27,3 +27,4 @@ expect:
   - { from: "Mon 10:45", until: "Mon 12:00", off: [host3] }
   - { at: "Mon 12:30", running: { 421: host3 } }
   - { from: "Mon 13:15", running: { 421: host3 } }
+  - { warned: [lease_suspended], of: [host3] }

@@ -21,3 +21,4 @@ events:
 ends: Tue 07:00
 expect:
   - { from: "Mon 20:00", until: "Tue 07:00", off: [host3] }
+  - { warned: [outage_held], of: [host3] }

@@ -20,3 +20,4 @@ ends: Mon 11:00
 expect:
   - { from: "Mon 09:00", running: { 421: host2 } }
   - { at: "Mon 10:35", told: [421] }
+  - { warned: [outage_held], of: [host2] }

@@ -38,3 +38,4 @@ expect:
 - at: Mon 23:30
   off:
   - host2
+- { warned: [goes_off], of: [host2] }

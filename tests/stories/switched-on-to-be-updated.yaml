@@ -20,3 +20,4 @@ ends: Sat 18:00
 expect:
   - { from: "Sat 10:10", until: "Sat 13:45", on: [host3] }
   - { at: "Sat 15:00", off: [host3] }
+  - { warned: [goes_off], of: [host3] }

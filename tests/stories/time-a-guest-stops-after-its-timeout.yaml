@@ -17,3 +17,4 @@ ends: Mon 19:00
 expect:
   - { at: "Mon 15:00", running: [145] }
   - { at: "Mon 18:30", stopped: [145], off: [host2] }
+  - { warned: [guest_runs_on], of: [145] }

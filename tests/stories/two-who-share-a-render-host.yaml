@@ -34,3 +34,4 @@ expect:
   - { at: "Tue 18:15", on: [host3] }
   - { from: "Tue 19:30", until: "Wed 07:45", off: [host3] }
   - { at: "Wed 08:15", on: [host3] }
+  - { warned: [lease_ended], of: [host3] }

@@ -23,3 +23,5 @@ expect:
   - { from: "Mon 07:50", at_most: { seconds_without_quorum: 0 } }
   - { at: "Mon 09:30", off: [host3], running: { 101: host2, 102: host2 } }
   - { at: "Mon 18:45", off: [host2], running: { 101: host1, 102: host1 } }
+  - { warned: [no_quorum] }
+  - { warned: [rescue], of: [host3] }

@@ -249,8 +249,8 @@ fn a_commit_with_effects_is_reported_once_in_local_time_after_quiet_hours() {
     };
     let mut berlin =
         Outbox::new(&way(Severity::Remark, &[], None), TimeZone::get("Europe/Berlin").unwrap());
-    let title = "home: \"shorter days\" by Ada is in force: the next power-off of host2 comes 2 h \
-                 earlier, at 16:00";
+    let title = "home: the commit \"shorter days\" by Ada is in force: the next power-off of \
+                 host2 comes 2 h earlier, at 16:00";
     let lines = describe(&mut berlin, every(0..3_600, taken));
     assert_eq!(lines, [format!("0 {title}")], "and its end is no news");
     let warnings = describe(&mut outbox(Severity::Warning), every(0..900, taken));

@@ -295,14 +295,17 @@ fn for_backups(
 /// Merges the windows and backup runs of one policy that overlap or touch. A run with an unknown
 /// end does not extend to a later window.
 fn joined(mut windows: Vec<Opening>, backups: Vec<Opening>) -> Vec<Opening> {
+    // Judged by their own ends, or a run with an unknown end would swallow all later ones.
+    let scheduled = windows.clone();
     for backup in backups {
-        let meets = |one: &&mut Opening| {
+        let meets = |one: &Opening| {
             let reaches = one.closes.is_none_or(|closes| backup.opens <= closes);
             let reached = backup.closes.is_some_and(|closes| one.opens <= closes);
             (one.opens <= backup.opens && reaches) || (backup.opens <= one.opens && reached)
         };
-        match windows.iter_mut().find(meets) {
-            Some(one) => {
+        match scheduled.iter().position(meets) {
+            Some(at) => {
+                let one = &mut windows[at];
                 one.opens = one.opens.min(backup.opens);
                 one.closes = one.closes.zip(backup.closes).map(|(one, other)| one.max(other));
             }
