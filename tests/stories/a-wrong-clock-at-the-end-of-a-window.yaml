@@ -1,5 +1,6 @@
 # spot is down from 17:00 to 21:00 on Monday; on Tuesday its clock is wrong for the same time.
-# The office VM is in use in both evenings: it ends half an hour after spot is back, both times.
+# On Monday the window closed as planned, so host2 goes off at once. After the wrong clock the
+# office VM ends half an hour after spot is back.
 home: reference
 guests:
   - { vmid: 130, kind: vm, name: office, host: host2, tags: [office], disks: [{ storage: nas }] }
