@@ -40,7 +40,7 @@ guests:
 tokens: [{ id: 'root@pam!full', secret: '11111111-2222-3333-4444-555555555555' }]
 script:
   - { after: 30s, answers: { path: /migrate, method: POST, times: 50, how: { reason: "noWORDS" } } }
-  - { after: 30s, answers: { path: /access/permissions, times: 50, how: { reason: "noWORDS" } } }
+  - { after: 30s, answers: { path: /access/permissions, times: 1, how: { reason: "noWORDS" } } }
 "#;
 
 const POLICY: &str = "

@@ -21,6 +21,8 @@ signals:
   tariff: { url: { file: tariff }, list: { at: /data, start: s, value: v } }
 checks:
   ssh: { run: [/bin/true] }
+hooks:
+  drain: { run: [/bin/true] }
 price: { per_kwh: 0.32, currency: EUR }
 notices:
   - mail: { server: "127.0.0.1:25", from: a@example.org, to: b@example.org }
