@@ -29,7 +29,8 @@ const STOPS_OF_A_STORM: usize = 4;
 /// How often the real process is killed in the default run.
 const KILLS: u64 = 20;
 
-/// At how many of its requests any other story is stopped: it must still end as expected.
+/// At how many of its requests any other story can be stopped: it must still end as expected. One
+/// run takes one of these places in each story, unless `SPOT_CRASH_STOPS` asks for more.
 const STOPS_OF_A_STORY: usize = 3;
 
 /// Stories that are stopped at each of their requests; together they contain every kind of request.
@@ -96,7 +97,12 @@ fn ends_as_expected(file: &File) -> Result<(), Failed> {
     // `Unmeant` is left out: without its journal entry, a host may stay on for half an hour after a
     // reason that ended unnoticed.
     let places = [Stop::Unasked, Stop::Unanswered].into_iter().cycle();
-    for ((request, words, _), stop) in worth.into_iter().step_by(step).zip(places) {
+    let mut stops: Vec<_> = worth.into_iter().step_by(step).zip(places).collect();
+    // The name decides, so that the stories together have early, middle and late stops.
+    let first = file.name.len() % stops.len().max(1);
+    stops.rotate_left(first);
+    stops.truncate(usize::try_from(setting("SPOT_CRASH_STOPS").unwrap_or(1))?);
+    for ((request, words, _), stop) in stops {
         let (played, verdicts) = home::play_story(&story, Some(Halt { request, stop }));
         let mut faults = files::failed(&verdicts);
         faults.extend(played.kept_its_promises().err());

@@ -94,13 +94,16 @@ fn is_loopback(url: &str) -> bool {
     Address::of_url(url).is_some_and(|address| address.is_loopback())
 }
 
+/// A backend with the checks, hooks and machines of `spot.yaml` around it.
+type Equipped<S> = WithChecks<WithHooks<WithMachines<S, RealLink>>>;
+
 /// The service as `spot.yaml` describes it, before its first turn.
 pub fn build_service<S: Backend>(
     config: &Config,
     cluster: String,
     mode: Mode,
     backend: S,
-) -> anyhow::Result<Service<WithChecks<WithHooks<WithMachines<S, RealLink>>>>> {
+) -> anyhow::Result<Service<Equipped<S>>> {
     let store = open_journal(config, &cluster)?;
     let (here, price) = (local_machine::here(config), config.price.clone());
     let link = RealLink::new(&config.beside).map_err(anyhow::Error::msg)?;
