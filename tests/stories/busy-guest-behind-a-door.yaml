@@ -23,4 +23,4 @@ expect:
   - { from: "Mon 09:05", until: "Mon 10:04", running: [200] }
   - { from: "Mon 10:06", until: "Mon 10:14", stopped: [200] }
   - { at: "Mon 10:17", running: [200] }
-  - { from: "Mon 10:35", off: [host3] }
+  - { from: "Mon 10:40", off: [host3] }

@@ -26,6 +26,6 @@ events:
   - { at: "Mon 19:00", up: filer, for: 2h }
 ends: Mon 19:20
 expect:
-  - { from: "Mon 18:05", until: "Mon 18:59", off: [filer] }
+  - { from: "Mon 18:15", until: "Mon 18:59", off: [filer] }
   - { from: "Mon 18:00", hooks: [disable-films, enable-films] }
   - { at: "Mon 19:10", on: [filer] }

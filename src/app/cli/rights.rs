@@ -27,7 +27,7 @@ pub struct RightsArgs {
     /// A storage for the memory of hibernated guests; needed only if a rule says `hibernate`
     #[arg(long, value_name = "STORAGE")]
     hibernate: Vec<String>,
-    /// The user to create; its present rights are replaced
+    /// The user to create; one that exists keeps its other permissions
     #[arg(long, value_name = "NAME@REALM", default_value = "spot@pve")]
     user: String,
     /// The name of its API token

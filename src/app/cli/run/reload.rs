@@ -14,17 +14,15 @@ use spot_pve::CallCounts;
 use tokio::sync::Notify;
 
 use super::parts::Parts;
-use super::{NAMELESS, cluster_name};
+use super::{Equipped, NAMELESS, cluster_name};
 use crate::cli::connect::{self, ConnectedBackend};
 use crate::cli::{hints, local_machine, output};
 use crate::config::Config;
 use crate::config::changes::ConfigChanges;
-use crate::io::checks::WithChecks;
-use crate::io::hooks::WithHooks;
-use crate::io::machines::{RealLink, WithMachines};
+use crate::io::machines::RealLink;
 use crate::service::{self, Reload, ReloadSender, ServiceSettings};
 
-type LiveBackend<C> = WithChecks<WithHooks<WithMachines<ConnectedBackend<C>, RealLink>>>;
+type LiveBackend<C> = Equipped<ConnectedBackend<C>>;
 
 /// The settings with which the service runs, and the file that they came from.
 #[derive(Clone)]
