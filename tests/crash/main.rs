@@ -46,6 +46,14 @@ const STORIES: [&str; 9] = [
     "woken-together-and-moved-once",
 ];
 
+/// The events of these stories aim at the 15 s in which a smart plug is off. An earlier stop moves
+/// those seconds, so after a stop only the safety rules apply, and not the expectations.
+const TIMED_TO_THE_SECOND: [&str; 3] = [
+    "machine-socket-comes-back-by-its-own-timer",
+    "machine-socket-comes-back-despite-a-freeze",
+    "machine-socket-that-is-unavailable-is-named",
+];
+
 fn main() {
     let arguments = Arguments::from_args();
     let trial = |file: File| {
@@ -104,7 +112,8 @@ fn ends_as_expected(file: &File) -> Result<(), Failed> {
     stops.truncate(usize::try_from(setting("SPOT_CRASH_STOPS").unwrap_or(1))?);
     for ((request, words, _), stop) in stops {
         let (played, verdicts) = home::play_story(&story, Some(Halt { request, stop }));
-        let mut faults = files::failed(&verdicts);
+        let timed = TIMED_TO_THE_SECOND.contains(&file.name.as_str());
+        let mut faults = if timed { Vec::new() } else { files::failed(&verdicts) };
         faults.extend(played.kept_its_promises().err());
         if !faults.is_empty() {
             let what = format!("stopped at request {request} ({words}), {stop:?}");

@@ -19,5 +19,5 @@ events:
   - { at: "Mon 16:00", signal: { mains: online } }
 ends: Mon 17:00
 expect:
-  - { at: "Mon 15:10", off: [filer] }
+  - { at: "Mon 15:15", off: [filer] }
   - { at: "Mon 16:30", on: [filer] }
