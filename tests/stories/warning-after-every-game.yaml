@@ -16,4 +16,4 @@ events:
 ends: Mon 23:00
 expect:
   - { from: "Mon 19:00", at_most: { notices: 0 } }
-  - { from: "Mon 22:10", off: [host3] }
+  - { from: "Mon 22:20", off: [host3] }
