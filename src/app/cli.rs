@@ -52,7 +52,7 @@ use crate::service::{Command, GuestRef};
 
 /// Switches the hosts of a Proxmox VE cluster on when they are needed, and off when they are not
 #[derive(Debug, Parser)]
-#[command(name = "spot", version, disable_help_subcommand = true)]
+#[command(name = "spot", version = env!("SPOT_VERSION"), disable_help_subcommand = true)]
 pub struct Cli {
     /// The configuration file [default: ./spot.yaml, ~/.config/spot/spot.yaml or
     /// /etc/spot/spot.yaml]

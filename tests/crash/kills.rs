@@ -207,7 +207,8 @@ pub fn kill(kills: u32, seed: u64) -> Figures {
         // Three in four runs are timed from their first turn; the others may be killed during the
         // start.
         if random.u8(..4) != 0 {
-            assert!(lives(&mut service, LIMIT, "0.1.0 started"), "{}", service.seen.join("\n"));
+            let started = concat!(env!("CARGO_PKG_VERSION"), " started");
+            assert!(lives(&mut service, LIMIT, started), "{}", service.seen.join("\n"));
         }
         lives(&mut service, life, "\0");
         killed(service);

@@ -139,7 +139,11 @@ fn has(text: &str, line: &str) {
 fn the_metrics_match_the_status() {
     let text = shown(MetricsFormat::Prometheus);
     for line in [
-        "spot_service_info{version=\"0.1.0\",mode=\"act\",cluster=\"home\"} 1",
+        concat!(
+            "spot_service_info{version=\"",
+            env!("CARGO_PKG_VERSION"),
+            "\",mode=\"act\",cluster=\"home\"} 1"
+        ),
         "spot_quorate 1",
         "spot_votes_spare 0",
         "spot_votes_expected 5",

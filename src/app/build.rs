@@ -1,0 +1,29 @@
+//! Finds the commit that `spot --version` names.
+//!
+//! Only release builds name one, so that a commit does not compile the program again for its tests.
+
+use std::path::Path;
+use std::process::Command;
+
+fn main() {
+    println!("cargo::rerun-if-changed=src/app/build.rs");
+    let is_release = std::env::var_os("PROFILE").is_some_and(|profile| profile == "release");
+    // Sources that were unpacked inside another repository must not name its commit.
+    let commit = if is_release && Path::new(".git").exists() { commit() } else { None };
+    let named = commit.map(|commit| format!(" ({commit})")).unwrap_or_default();
+    println!("cargo::rustc-env=SPOT_VERSION={}{named}", env!("CARGO_PKG_VERSION"));
+}
+
+fn commit() -> Option<String> {
+    // This log grows with every commit and checkout.
+    let log = git(&["rev-parse", "--git-path", "logs/HEAD"])?;
+    if Path::new(&log).exists() {
+        println!("cargo::rerun-if-changed={log}");
+    }
+    git(&["rev-parse", "--short=8", "HEAD"])
+}
+
+fn git(arguments: &[&str]) -> Option<String> {
+    let done = Command::new("git").args(arguments).output().ok()?;
+    done.status.success().then(|| String::from_utf8_lossy(&done.stdout).trim().to_owned())
+}
