@@ -395,10 +395,10 @@ pub struct SimulateArgs {
 /// The result of a command that could do its work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exit {
-    Yes,
+    Success,
     /// A fault, a refusal, an exceeded limit or a failed expectation; the command itself has
     /// reported it.
-    No,
+    Failure,
 }
 
 /// For usage errors, and for anything that prevents a command from doing its work.
@@ -416,8 +416,8 @@ pub fn main() -> ExitCode {
     };
     hints::init(&cli.place.path, cli.place.named);
     match dispatch(&cli) {
-        Ok(Exit::Yes) => ExitCode::SUCCESS,
-        Ok(Exit::No) => ExitCode::FAILURE,
+        Ok(Exit::Success) => ExitCode::SUCCESS,
+        Ok(Exit::Failure) => ExitCode::FAILURE,
         Err(error) if matches!(error.downcast_ref(), Some(OutputError::Closed)) => {
             ExitCode::SUCCESS
         }

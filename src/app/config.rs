@@ -180,7 +180,7 @@ impl Config {
         let own = |(host, node): &(HostName, Option<String>)| {
             let fixed = node.is_some();
             let node = node.clone().unwrap_or_else(|| host.to_string());
-            (host.clone(), Endpoint { node, addressed: true, fixed })
+            (host.clone(), Endpoint { node, has_url: true, fixed })
         };
         let hosts: BTreeMap<HostName, Endpoint> = self.hosts.iter().map(own).collect();
         let mut prefer: Vec<HostName> = self.hosts.iter().map(|(host, _)| host.clone()).collect();

@@ -74,17 +74,17 @@ pub fn serve(
     settings: MqttSettings,
     cluster: String,
     mailbox: mpsc::Sender<Submission>,
-    mut pictures: watch::Receiver<Arc<Published>>,
+    mut publications: watch::Receiver<Arc<Published>>,
 ) -> impl Future<Output = ()> {
-    pictures.mark_unchanged();
-    run(settings, cluster, mailbox, pictures)
+    publications.mark_unchanged();
+    run(settings, cluster, mailbox, publications)
 }
 
 async fn run(
     settings: MqttSettings,
     cluster: String,
     mailbox: mpsc::Sender<Submission>,
-    mut pictures: watch::Receiver<Arc<Published>>,
+    mut publications: watch::Receiver<Arc<Published>>,
 ) {
     let names = Topics::of(&cluster, &settings.discovery);
     let mut options = MqttOptions::new(names.client(), &settings.broker, settings.port);
@@ -114,22 +114,22 @@ async fn run(
                 Some(MqttEvent::Connected) => {
                     publisher.publish_all();
                     if seen {
-                        publisher.show(&pictures.borrow());
+                        publisher.show(&publications.borrow());
                     }
                 }
                 Some(MqttEvent::Received(message)) => {
-                    let picture = pictures.borrow().clone();
-                    publisher.receive(&message, seen.then_some(&*picture)).await;
+                    let published = publications.borrow().clone();
+                    publisher.receive(&message, seen.then_some(&*published)).await;
                 }
                 Some(MqttEvent::Lost) => publisher.connected = false,
                 None => return,
             },
-            changed = pictures.changed() => {
+            changed = publications.changed() => {
                 if changed.is_err() {
                     return;
                 }
                 seen = true;
-                publisher.show(&pictures.borrow_and_update());
+                publisher.show(&publications.borrow_and_update());
             }
         }
     }
@@ -212,12 +212,12 @@ impl Publisher {
         self.publish_if_changed(self.names.online(), "online".into());
     }
 
-    fn show(&mut self, picture: &Published) {
+    fn show(&mut self, published: &Published) {
         if !self.connected {
             return;
         }
         let messages =
-            self.names.messages(&picture.status, &clock(picture), self.settings.switches);
+            self.names.messages(&published.status, &clock(published), self.settings.switches);
         let gone: Vec<String> = self
             .published
             .keys()
@@ -244,14 +244,14 @@ impl Publisher {
         }
     }
 
-    async fn receive(&mut self, message: &Publish, picture: Option<&Published>) {
+    async fn receive(&mut self, message: &Publish, published: Option<&Published>) {
         if self.names.is_announcement(&message.topic) {
             // Retained by an earlier run: whatever is outdated is removed later.
             if message.retain && !message.payload.is_empty() && self.published.len() < QUEUE {
                 let payload = String::from_utf8_lossy(&message.payload).into_owned();
                 self.published.entry(message.topic.clone()).or_insert(payload);
-                if let Some(picture) = picture {
-                    self.show(picture);
+                if let Some(published) = published {
+                    self.show(published);
                 }
             }
             return;
@@ -259,11 +259,11 @@ impl Publisher {
         if message.retain || !self.settings.switches {
             return;
         }
-        let Some(picture) = picture else { return };
+        let Some(published) = published else { return };
         let named = |host: &&spot_planner::status::HostView| {
             self.names.command(&host.name) == message.topic && host.may_sleep()
         };
-        let Some(host) = picture.status.hosts.iter().find(named) else { return };
+        let Some(host) = published.status.hosts.iter().find(named) else { return };
         let hosts = vec![host.name.clone()];
         let (until, for_seconds) = (None, None);
         let ask = match message.payload.as_ref() {
@@ -293,7 +293,7 @@ impl Publisher {
         let topic = self.names.answer(&host.name);
         let answer = self.submit(ask).await;
         tracing::info!("{BY}: {}", plain(&answer));
-        self.publish_if_changed(topic, clock(picture).localised(&answer));
+        self.publish_if_changed(topic, clock(published).localised(&answer));
     }
 
     /// Sends a request to the shared inbox and returns the answer as one sentence.
@@ -321,9 +321,9 @@ impl Publisher {
 }
 
 /// Times are shown in the zone of the policies.
-fn clock(picture: &Published) -> LocalClock {
-    let zone = picture.policy.as_ref().and_then(|policy| policy.zone().cloned());
-    LocalClock { now: picture.status.at, zone: zone.unwrap_or_else(TimeZone::system) }
+fn clock(published: &Published) -> LocalClock {
+    let zone = published.policy.as_ref().and_then(|policy| policy.zone().cloned());
+    LocalClock { now: published.status.at, zone: zone.unwrap_or_else(TimeZone::system) }
 }
 
 #[cfg(test)]

@@ -85,17 +85,17 @@ impl NoticeCounts {
 pub fn send_notices(
     ways: Vec<Channel>,
     here: TimeZone,
-    mut pictures: watch::Receiver<Arc<Published>>,
+    mut publications: watch::Receiver<Arc<Published>>,
     told: NoticeCounts,
 ) -> impl Future<Output = ()> {
-    pictures.mark_unchanged();
-    run(ways, here, pictures, told)
+    publications.mark_unchanged();
+    run(ways, here, publications, told)
 }
 
 async fn run(
     ways: Vec<Channel>,
     here: TimeZone,
-    mut pictures: watch::Receiver<Arc<Published>>,
+    mut publications: watch::Receiver<Arc<Published>>,
     told: NoticeCounts,
 ) {
     let mut desks: Vec<(Outbox, mpsc::Sender<Notice>, &'static str, usize)> = Vec::new();
@@ -105,12 +105,12 @@ async fn run(
         desks.push((Outbox::new(&way, here.clone()), queue, name, 0));
         tokio::task::spawn_local(deliver(way.provider, waiting, told.clone(), &AGAIN_AFTER));
     }
-    while pictures.changed().await.is_ok() {
-        let picture = pictures.borrow_and_update().clone();
-        let zone = picture.policy.as_ref().and_then(|policy| policy.zone());
+    while publications.changed().await.is_ok() {
+        let published = publications.borrow_and_update().clone();
+        let zone = published.policy.as_ref().and_then(|policy| policy.zone());
         for (outbox, queue, way, lost) in &mut desks {
             outbox.set_zone(zone.unwrap_or(&here));
-            for mut notice in outbox.take(&picture.status) {
+            for mut notice in outbox.take(&published.status) {
                 if *lost > 0 {
                     notice.text += &format!("\n\n{lost} earlier notices could not be sent.");
                 }

@@ -150,7 +150,7 @@ impl<S: Backend> Service<S> {
             price: settings.price.clone(),
             ..ServiceState::new(&settings.cluster, settings.mode, settings.here.clone())
         };
-        let picture = Published::unplanned(service_state.blank_status(backend.now()));
+        let published = Published::unplanned(service_state.blank_status(backend.now()));
         Service {
             backend,
             store,
@@ -178,7 +178,7 @@ impl<S: Backend> Service<S> {
             trouble: None,
             halting: Arc::new(AtomicBool::new(false)),
             tally: Counters::default(),
-            published: watch::Sender::new(Arc::new(picture)),
+            published: watch::Sender::new(Arc::new(published)),
             entries: broadcast::Sender::new(FOLLOWERS_KEEP),
         }
     }
@@ -231,7 +231,7 @@ impl<S: Backend> Service<S> {
         (self.backend, self.store)
     }
 
-    /// Runs one turn. It never fails: problems are part of the published picture.
+    /// Runs one turn. It never fails: problems are part of the published status.
     pub async fn turn(&mut self, mut inbox: Inbox) -> TurnReport {
         let began = self.backend.now();
         self.restore_due_sockets().await;
@@ -326,21 +326,21 @@ impl<S: Backend> Service<S> {
             self.tally.record(&kept.entry);
         }
         let tally = self.tally.clone();
-        let picture = Arc::new(Published { status, plan: shown, policy, backups, tally });
+        let published = Arc::new(Published { status, plan: shown, policy, backups, tally });
         for kept in &entries {
             let shown = entry_view(kept);
             tracing::info!("{}", plain(&shown.describe()));
             // An error only means that there are no subscribers.
             let _followers = self.entries.send(shown);
         }
-        self.published.send_replace(picture.clone());
+        self.published.send_replace(published.clone());
         for (answer, said) in self.pending_replies.drain(..) {
             // A client that has disconnected does not cancel its command.
             let _gone = answer.send(said);
         }
         self.last_observation = Some(seen);
         let revisit = now.plus(self.until_next(&plan, pace, now.civil));
-        TurnReport { entries, published: picture, requests_sent: asked, revisit }
+        TurnReport { entries, published, requests_sent: asked, revisit }
     }
 }
 

@@ -234,10 +234,10 @@ impl Web {
 
     /// Serves browsers until dropped. Each connection has its own task and cannot delay a turn.
     pub async fn serve(self, listener: tokio::net::TcpListener) {
-        let mut pictures = self.0.feed.published.clone();
+        let mut publications = self.0.feed.published.clone();
         let watch = async {
-            while pictures.changed().await.is_ok() {
-                self.0.watch.update(&pictures.borrow_and_update().status);
+            while publications.changed().await.is_ok() {
+                self.0.watch.update(&publications.borrow_and_update().status);
             }
         };
         tokio::join!(watch, socket::serve(listener, &self));
@@ -253,13 +253,13 @@ impl Web {
     }
 
     /// The status of the last turn.
-    fn picture(&self) -> Arc<Published> {
+    fn published(&self) -> Arc<Published> {
         self.0.feed.published.borrow().clone()
     }
 
     /// The time of the last turn, in the zone of the policies.
     fn local_now(&self) -> Zoned {
-        let published = self.picture();
+        let published = self.published();
         let zone = published.policy.as_ref().and_then(|policy| policy.zone());
         published.status.at.to_zoned(zone.unwrap_or(&self.0.settings.zone).clone())
     }

@@ -166,15 +166,15 @@ pub trait Transport: Clone + 'static {
 pub trait Waker: Clone + 'static {
     /// Whether packets may go only to named addresses; then no relay may send any for `spot`
     /// either.
-    fn confined(&self) -> bool {
+    fn has_wake_only(&self) -> bool {
         false
     }
 
-    /// Sends one packet by every way. Returns the number of packets and the interfaces used, or why
+    /// Sends one packet per target. Returns the number of packets and the interfaces used, or why
     /// none could be sent.
     fn send_wake_packets(
         &self,
-        ways: &[spot_model::WolTarget],
+        targets: &[spot_model::WolTarget],
     ) -> impl Future<Output = Result<(u32, Vec<String>), String>>;
 }
 

@@ -243,7 +243,7 @@ pub(super) fn may_rest(case: &ClauseInput<'_>) -> ClauseResult {
 /// Evidence comes from every member directly; a host without an address could not be asked when it
 /// is up.
 pub(super) fn every_address(case: &ClauseInput<'_>) -> ClauseResult {
-    let missing = case.seen.hosts.iter().find(|(_, look)| look.listed && !look.addressed);
+    let missing = case.seen.hosts.iter().find(|(_, look)| look.listed && !look.has_url);
     match missing {
         Some((host, _)) => refuse!("no_address", host),
         None => ClauseResult::Pass,

@@ -246,7 +246,7 @@ enum RequestClass {
 impl RequestClass {
     fn of(request: &Request) -> RequestClass {
         match request {
-            Request::Wake { by: Some(step), .. } if step.cut => RequestClass::Cut,
+            Request::Wake { step: Some(step), .. } if step.cut => RequestClass::Cut,
             Request::Wake { .. } => RequestClass::Wake,
             Request::Migrate { .. } => RequestClass::Migrate,
             Request::Hibernate { .. } | Request::ShutDownGuest { .. } => RequestClass::StopGuest,

@@ -138,7 +138,7 @@ pub(crate) fn power_off() -> World {
 }
 
 pub(crate) fn wake() -> World {
-    let mut world = home(Request::Wake { host: host("host3"), ways: vec![], by: None });
+    let mut world = home(Request::Wake { host: host("host3"), targets: vec![], step: None });
     world.look("host3").member = Some(false);
     world
 }

@@ -59,7 +59,7 @@ fn machine_off() -> World {
     changed(home(Request::PowerOff { host: host("filer") }), |w| {
         let look = ObservedHost {
             listed: false,
-            addressed: false,
+            has_url: false,
             ..ObservedHost::plain("filer", Some(true))
         };
         w.seen.hosts.insert(host("filer"), look);
@@ -128,7 +128,7 @@ fn users() -> Question {
 fn cut(off_seconds: Option<u64>) -> World {
     changed(wake(), |w| {
         let by = Some(WakeStep { way: "plug3".into(), cut: true, fingerprint: String::new() });
-        w.request = Request::Wake { host: host("host3"), ways: vec![], by };
+        w.request = Request::Wake { host: host("host3"), targets: vec![], step: by };
         w.seen.ways.insert(
             "plug3".into(),
             PowerDeviceInfo {
@@ -421,7 +421,7 @@ fn dangers() -> Vec<(&'static str, World)> {
             changed(power_off(), |w| {
                 let mut stranger = w.look("host2").clone();
                 stranger.member = Some(false);
-                stranger.addressed = false;
+                stranger.has_url = false;
                 w.seen.hosts.insert(host("host4"), stranger);
             }),
         ),

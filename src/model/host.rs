@@ -212,7 +212,7 @@ pub struct ObservedHost {
     /// Whether PVE lists it (in corosync.conf).
     pub listed: bool,
     /// `spot.yaml` names an address for it.
-    pub addressed: bool,
+    pub has_url: bool,
     /// Its IP address, as the cluster knows it.
     pub address: Option<String>,
     pub reported: ReportedStatus,
@@ -229,7 +229,7 @@ impl ObservedHost {
             node: node.into(),
             member,
             listed: true,
-            addressed: true,
+            has_url: true,
             address: None,
             reported: ReportedStatus::Online,
             uptime_seconds: None,

@@ -96,12 +96,13 @@ impl WakeStep {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(tag = "ask", rename_all = "snake_case")]
 pub enum Request {
-    /// Magic packets, sent once by every way; or the step that `by` names.
+    /// Magic packets, sent once to every target; or the step that `step` names.
     Wake {
         host: HostName,
-        ways: Vec<WolTarget>,
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        by: Option<WakeStep>,
+        #[serde(rename = "ways")]
+        targets: Vec<WolTarget>,
+        #[serde(rename = "by", default, skip_serializing_if = "Option::is_none")]
+        step: Option<WakeStep>,
     },
     Migrate {
         guest: Vmid,
@@ -206,10 +207,10 @@ impl Request {
 impl fmt::Display for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Request::Wake { host, by: Some(WakeStep { way, cut: true, .. }), .. } => {
+            Request::Wake { host, step: Some(WakeStep { way, cut: true, .. }), .. } => {
                 write!(f, "switch socket {way} of {host} off for a moment")
             }
-            Request::Wake { host, by: Some(step), .. } if step.uses_power_device() => {
+            Request::Wake { host, step: Some(step), .. } if step.uses_power_device() => {
                 write!(f, "switch {host} on by {}", step.way)
             }
             Request::Wake { host, .. } => write!(f, "send a wake-up packet to {host}"),
@@ -241,13 +242,14 @@ impl fmt::Display for Request {
 pub enum RequestResult {
     /// Accepted, with PVE's task if there is one.
     Accepted { task: Option<String> },
-    /// The packets were handed to the kernel; nothing more is known. `but` names the ways that
-    /// failed, one clause each. Without packets, the BMC or socket in `by` accepted it.
+    /// The packets were handed to the kernel; nothing more is known. `failures` names what
+    /// failed, one clause each. Without packets, the BMC or socket in `via` accepted it.
     Sent {
         packets: u32,
-        by: Vec<String>,
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        but: Vec<String>,
+        #[serde(rename = "by")]
+        via: Vec<String>,
+        #[serde(rename = "but", default, skip_serializing_if = "Vec::is_empty")]
+        failures: Vec<String>,
     },
     /// Refused, with PVE's own words; nothing was done.
     Refused { sentence: String },
@@ -262,13 +264,17 @@ impl fmt::Display for RequestResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             RequestResult::Accepted { .. } => f.write_str("accepted"),
-            RequestResult::Sent { packets: 0, by, .. } => {
-                write!(f, "accepted by {}", by.join(", "))
+            RequestResult::Sent { packets: 0, via, .. } => {
+                write!(f, "accepted by {}", via.join(", "))
             }
-            RequestResult::Sent { packets, by, but } => {
+            RequestResult::Sent { packets, via, failures } => {
                 let s = if *packets == 1 { "" } else { "s" };
-                write!(f, "{packets} packet{s} sent by {}", by.join(", "))?;
-                if but.is_empty() { Ok(()) } else { write!(f, "; but {}", but.join("; ")) }
+                write!(f, "{packets} packet{s} sent by {}", via.join(", "))?;
+                if failures.is_empty() {
+                    Ok(())
+                } else {
+                    write!(f, "; but {}", failures.join("; "))
+                }
             }
             RequestResult::Refused { sentence } => write!(f, "refused: {sentence}"),
             RequestResult::Undelivered { sentence } => write!(f, "not delivered: {sentence}"),

@@ -125,10 +125,10 @@ pub struct Undertaking {
     #[serde(default)]
     #[serde(rename = "unsent")]
     pub send_error: Option<String>,
-    /// Which ways failed while others sent: the one that matters may be among them.
+    /// Which senders failed while others sent: the one that matters may be among them.
     #[serde(default)]
     #[serde(rename = "partly")]
-    pub failed_ways: Option<String>,
+    pub partial_failure: Option<String>,
     /// The ways that were tried, if the policy names them; the present one last.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub ways: Vec<WakeAttempt>,
@@ -199,7 +199,7 @@ impl Undertaking {
             fingerprint: None,
             settings_changed: false,
             send_error: None,
-            failed_ways: None,
+            partial_failure: None,
             ways: Vec::new(),
         }
     }
@@ -220,8 +220,8 @@ impl Undertaking {
                     return out_of_order("intended");
                 }
                 // Packets have no outcome of their own: the host is seen, or it is not.
-                if let Request::Wake { by, .. } = request {
-                    if let Some(step) = by {
+                if let Request::Wake { step, .. } = request {
+                    if let Some(step) = step {
                         WakeAttempt::intend(&mut self.ways, step, *at);
                     }
                     self.wake_rounds += 1;
@@ -234,28 +234,28 @@ impl Undertaking {
                 match self.in_flight.get_mut(request_id) {
                     // Packets are done once they are sent.
                     Some(InFlight {
-                        request: Request::Wake { ways, by, .. },
+                        request: Request::Wake { targets, step, .. },
                         requested_at: asked,
                         ..
                     }) => {
-                        if let Some((step, tried)) = by.as_ref().zip(self.ways.last_mut()) {
+                        if let Some((step, tried)) = step.as_ref().zip(self.ways.last_mut()) {
                             tried.answer(step, *asked, answer);
                         }
                         match answer {
                             RequestResult::Sent { .. } | RequestResult::Accepted { .. } => {
-                                let print = by.as_ref().map_or_else(
-                                    || WolTarget::fingerprint(ways),
+                                let print = step.as_ref().map_or_else(
+                                    || WolTarget::fingerprint(targets),
                                     |step| step.fingerprint.clone(),
                                 );
                                 self.settings_changed |=
                                     self.fingerprint.as_ref().is_some_and(|known| *known != print);
                                 self.fingerprint = Some(print);
                                 self.send_error = None;
-                                self.failed_ways = None;
-                                if let RequestResult::Sent { but, .. } = answer
-                                    && !but.is_empty()
+                                self.partial_failure = None;
+                                if let RequestResult::Sent { failures, .. } = answer
+                                    && !failures.is_empty()
                                 {
-                                    self.failed_ways = Some(but.join("; "));
+                                    self.partial_failure = Some(failures.join("; "));
                                 }
                             }
                             RequestResult::Refused { sentence }
@@ -402,7 +402,7 @@ mod tests {
 
     #[test]
     fn rounds_of_packets_are_counted() {
-        let wake = Request::Wake { host: "host3".into(), ways: vec![], by: None };
+        let wake = Request::Wake { host: "host3".into(), targets: vec![], step: None };
         let one = Undertaking::begun(1, Move::Wake("host3".into()), at())
             .after(&UndertakingEvent::Intended {
                 request_id: 1,
@@ -419,9 +419,9 @@ mod tests {
         let send = |wake: Undertaking, request_id, mac: &str| {
             let (mac, relay) = (mac.parse().unwrap(), None);
             let way = WolTarget { mac, broadcast: None, interface: None, password: None, relay };
-            let request = Request::Wake { host: "host3".into(), ways: vec![way], by: None };
+            let request = Request::Wake { host: "host3".into(), targets: vec![way], step: None };
             let (at, by_configured_votes) = (at(), false);
-            let answer = RequestResult::Sent { packets: 1, by: vec![], but: vec![] };
+            let answer = RequestResult::Sent { packets: 1, via: vec![], failures: vec![] };
             let asked = UndertakingEvent::Intended { request_id, request, at, by_configured_votes };
             let sent = UndertakingEvent::Answered { request_id, answer };
             wake.after(&asked).unwrap().after(&sent).unwrap()

@@ -261,7 +261,7 @@ fn arriving(ctx: &PlanContext<'_>, purpose: &Move, since: Timestamp) -> bool {
 fn note_revisit_times(ctx: &PlanContext<'_>) {
     let mut edges: Vec<Timestamp> = signal::turning(ctx).into_iter().map(|(at, _)| at).collect();
     edges.extend(ctx.seen.signals.values().filter_map(|signal| signal.next_edge(ctx.now)));
-    for (host, case) in ctx.desired.iter().filter(|(host, _)| !ctx.is_low(host)) {
+    for (host, case) in ctx.desired.iter().filter(|(host, _)| !ctx.is_always_on(host)) {
         let lead = if ctx.ledger.host(host).member { HALF_AN_HOUR } else { ctx.lead(host) };
         for opens in schedule::openings(ctx, host) {
             edges.extend([opens].into_iter().chain(opens.checked_sub(lead)));

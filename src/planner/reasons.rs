@@ -86,5 +86,5 @@ pub fn desires(
 fn always_on(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let since = facts.ledger.host(host).came_up.unwrap_or(facts.now);
     let reason = Reason::new(ReasonSource::AlwaysOn, coded!(REASONS, "always_on"), since);
-    Vec::from_iter(facts.is_low(host).then_some(Reason { guests: GuestScope::All, ..reason }))
+    Vec::from_iter(facts.is_always_on(host).then_some(Reason { guests: GuestScope::All, ..reason }))
 }

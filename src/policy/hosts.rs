@@ -81,8 +81,8 @@ section! {
 }
 
 impl Host {
-    /// The host's ways of waking, as used in requests.
-    pub fn ways(&self) -> Vec<WolTarget> {
+    /// Where the host's magic packets go, as used in requests.
+    pub fn wol_targets(&self) -> Vec<WolTarget> {
         let way = |mac: &Mac| WolTarget {
             mac: *mac,
             broadcast: self.wake.broadcast,
@@ -97,7 +97,7 @@ impl Host {
     /// is needed.
     pub fn wake_fingerprint(&self) -> String {
         let by = self.wake.by.iter().map(|way| format!("{way};"));
-        WolTarget::fingerprint(&self.ways()) + &by.collect::<String>()
+        WolTarget::fingerprint(&self.wol_targets()) + &by.collect::<String>()
     }
 
     /// Whether there is any way to switch it on.

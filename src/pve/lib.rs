@@ -94,7 +94,7 @@ pub struct Endpoint {
     /// The node name in PVE.
     pub node: String,
     /// `spot.yaml` names an address for it.
-    pub addressed: bool,
+    pub has_url: bool,
     /// `spot.yaml` names the node itself, which outranks the policies.
     pub fixed: bool,
 }
@@ -116,14 +116,14 @@ impl Endpoints {
         let mut hosts: BTreeMap<HostName, Endpoint> = self
             .hosts
             .iter()
-            .filter(|(_, endpoint)| endpoint.addressed)
+            .filter(|(_, endpoint)| endpoint.has_url)
             .map(|(host, endpoint)| {
                 let own = if endpoint.fixed { endpoint.node.as_str() } else { host.as_str() };
                 (host.clone(), Endpoint { node: own.to_owned(), ..endpoint.clone() })
             })
             .collect();
         for (host, node) in nodes {
-            let fresh = Endpoint { node: node.clone(), addressed: false, fixed: false };
+            let fresh = Endpoint { node: node.clone(), has_url: false, fixed: false };
             let endpoint = hosts.entry(host.clone()).or_insert(fresh);
             if !endpoint.fixed {
                 endpoint.node.clone_from(node);
@@ -132,15 +132,15 @@ impl Endpoints {
         Endpoints { hosts, ..self.clone() }
     }
 
-    pub fn addressed(&self, host: &HostName) -> bool {
-        self.hosts.get(host).is_some_and(|endpoint| endpoint.addressed)
+    pub fn has_url(&self, host: &HostName) -> bool {
+        self.hosts.get(host).is_some_and(|endpoint| endpoint.has_url)
     }
 
     /// Every host with an address, the preferred ones first.
     fn in_order(&self) -> Vec<HostName> {
         let mut order: Vec<HostName> = Vec::new();
         for host in self.prefer.iter().chain(self.hosts.keys()) {
-            if self.addressed(host) && !order.contains(host) {
+            if self.has_url(host) && !order.contains(host) {
                 order.push(host.clone());
             }
         }
@@ -150,11 +150,11 @@ impl Endpoints {
 
 /// A real cluster, or any other server that speaks PVE's API.
 pub struct PveBackend<T, W, C> {
-    core: Rc<JobContext<T, C>>,
+    context: Rc<JobContext<T, C>>,
     waker: W,
     clock: C,
     /// The owner's guard; `None` only while the owner waits in here.
-    turn: RefCell<Option<WorkGuard>>,
+    caller_guard: RefCell<Option<WorkGuard>>,
     /// Aborted when the backend is dropped.
     jobs: RefCell<JoinSet<()>>,
 }
@@ -165,8 +165,8 @@ struct JobContext<T, C> {
     dates: HostClocks,
     clock: C,
     endpoints: RefCell<Rc<Endpoints>>,
-    lanes: RefCell<ReadLimiter>,
-    board: RefCell<ResultCache>,
+    limiter: RefCell<ReadLimiter>,
+    cache: RefCell<ResultCache>,
 }
 
 impl<T, C: Clock> JobContext<T, C> {
@@ -179,21 +179,21 @@ impl<T, C: Clock> JobContext<T, C> {
     /// that the last look saw online before the others. Hosts to avoid come last, because no other
     /// may be left.
     fn likeliest(&self, now: Moment) -> Vec<HostName> {
-        let board = self.board.borrow();
+        let cache = self.cache.borrow();
         let avoided = |host: &HostName| {
             // A host that is off stays silent. Retry early only if the other hosts see it online.
-            let silent = board.avoid.contains_key(host);
-            silent && (board.avoids(host, now.monotonic) || !board.online.contains(host))
+            let silent = cache.avoid.contains_key(host);
+            silent && (cache.avoids(host, now.monotonic) || !cache.online.contains(host))
         };
         let all = self.endpoints().in_order();
         let (last, mut first): (Vec<_>, Vec<_>) = all.into_iter().partition(avoided);
-        first.sort_by_key(|host| !board.online.contains(host));
+        first.sort_by_key(|host| !cache.online.contains(host));
         first.into_iter().chain(last).collect()
     }
 
     /// The host to ask about `host` when a forwarded answer is good enough.
     fn entry_host(&self, host: &HostName) -> HostName {
-        if self.endpoints().addressed(host) {
+        if self.endpoints().has_url(host) {
             return host.clone();
         }
         let likeliest = self.likeliest(self.clock.now()).into_iter().next();
@@ -277,56 +277,62 @@ impl ResultCache {
 impl<T: Transport, W: Waker, C: Clock> PveBackend<T, W, C> {
     pub fn new(transport: T, waker: W, clock: C, endpoints: Endpoints) -> PveBackend<T, W, C> {
         let transport = DateRecorder::new(transport, clock.clone());
-        let core = JobContext {
+        let context = JobContext {
             dates: transport.dates(),
             client: Client::new(transport, endpoints.token.clone()),
             clock: clock.clone(),
             endpoints: RefCell::new(Rc::new(endpoints)),
-            lanes: RefCell::default(),
-            board: RefCell::default(),
+            limiter: RefCell::default(),
+            cache: RefCell::default(),
         };
-        let turn = RefCell::new(Some(clock.working()));
-        PveBackend { core: Rc::new(core), waker, clock, turn, jobs: RefCell::default() }
+        let caller_guard = RefCell::new(Some(clock.working()));
+        PveBackend {
+            context: Rc::new(context),
+            waker,
+            clock,
+            caller_guard,
+            jobs: RefCell::default(),
+        }
     }
 
     /// With `standalone`, the one host with an address is in no cluster.
     #[must_use]
     pub fn standalone(self, standalone: bool) -> PveBackend<T, W, C> {
-        self.core.client.standalone.set(standalone);
+        self.context.client.standalone.set(standalone);
         self
     }
 
     fn begin_look(&mut self) {
         {
-            let mut board = self.core.board.borrow_mut();
+            let mut cache = self.context.cache.borrow_mut();
             let now = self.clock.now();
             let good = |look: &PollResult| {
                 now.since(look.began) < if look.shown { SAME_LOOK } else { LATE_LOOK }
             };
-            if board.looking || board.look.as_ref().is_some_and(good) {
+            if cache.looking || cache.look.as_ref().is_some_and(good) {
                 return;
             }
-            board.looking = true;
-            board.look = None;
-            board.refused.clear();
+            cache.looking = true;
+            cache.look = None;
+            cache.refused.clear();
         }
-        let core = self.core.clone();
+        let context = self.context.clone();
         let working = self.clock.working();
         // Taken here and not when the job first runs. On a real clock that is later than the
         // questions of the same turn, and their answers would never count as this turn's.
         let began = self.clock.now();
-        let names = core.board.borrow().names;
+        let names = context.cache.borrow().names;
         self.jobs.get_mut().spawn_local(async move {
-            let mut asking = ApiJob::new(&core, working);
+            let mut asking = ApiJob::new(&context, working);
             let look = poll::look(&mut asking, began).await;
             let working = asking.end();
-            let mut board = core.board.borrow_mut();
-            board.looking = false;
-            if board.names == names {
-                look.remember(&mut board, &core.endpoints());
-                board.look = Some(look);
+            let mut cache = context.cache.borrow_mut();
+            cache.looking = false;
+            if cache.names == names {
+                look.remember(&mut cache, &context.endpoints());
+                cache.look = Some(look);
             }
-            board.tell(working);
+            cache.tell(working);
         });
     }
 
@@ -334,38 +340,38 @@ impl<T: Transport, W: Waker, C: Clock> PveBackend<T, W, C> {
     /// has shown yet.
     fn begin_asking(&mut self, question: &Question) {
         {
-            let mut board = self.core.board.borrow_mut();
-            let answered = !quick(question) && board.unshown.contains(question);
-            if answered || !board.pending.insert(question.clone()) {
+            let mut cache = self.context.cache.borrow_mut();
+            let answered = !quick(question) && cache.unshown.contains(question);
+            if answered || !cache.pending.insert(question.clone()) {
                 return;
             }
         }
-        let core = self.core.clone();
+        let context = self.context.clone();
         let question = question.clone();
         let working = self.clock.working();
         let asked = self.clock.now();
-        let names = core.board.borrow().names;
+        let names = context.cache.borrow().names;
         self.jobs.get_mut().spawn_local(async move {
-            let mut asking = ApiJob::new(&core, working);
+            let mut asking = ApiJob::new(&context, working);
             let mut found = StampedAnswer { asked, answer: asking.answer(&question).await };
             if asking.may_pass(&question, &found) {
                 {
-                    let mut board = core.board.borrow_mut();
-                    board.failed_once.insert(question.clone());
-                    board.tell(core.clock.working());
+                    let mut cache = context.cache.borrow_mut();
+                    cache.failed_once.insert(question.clone());
+                    cache.tell(context.clock.working());
                 }
                 found = asking.once_more(&question).await;
             }
             let working = asking.end();
             let watching = {
-                let mut board = core.board.borrow_mut();
-                board.pending.remove(&question);
-                board.failed_once.remove(&question);
-                let watches = found.task_runs() && board.watched.insert(question.clone());
-                board.answer(&question, found, names);
+                let mut cache = context.cache.borrow_mut();
+                cache.pending.remove(&question);
+                cache.failed_once.remove(&question);
+                let watches = found.task_runs() && cache.watched.insert(question.clone());
+                cache.answer(&question, found, names);
                 // Begun before the job's guard is passed on, so that time cannot jump in between.
-                let watching = watches.then(|| ApiJob::new(&core, core.clock.working()));
-                board.tell(working);
+                let watching = watches.then(|| ApiJob::new(&context, context.clock.working()));
+                cache.tell(working);
                 watching
             };
             if let Some(watching) = watching {
@@ -377,11 +383,11 @@ impl<T: Transport, W: Waker, C: Clock> PveBackend<T, W, C> {
     /// Reads the state of a task that has just begun until it ends.
     fn watch(&self, upid: &str) {
         let task = Question::Task(upid.to_owned());
-        self.core.board.borrow_mut().watched.insert(task.clone());
-        let (core, working) = (self.core.clone(), self.clock.working());
+        self.context.cache.borrow_mut().watched.insert(task.clone());
+        let (context, working) = (self.context.clone(), self.clock.working());
         self.jobs
             .borrow_mut()
-            .spawn_local(async move { ApiJob::new(&core, working).watch(task).await });
+            .spawn_local(async move { ApiJob::new(&context, working).watch(task).await });
     }
 
     /// Collects ended jobs. A panic in a job is a bug in `spot` and is raised again here.
@@ -399,43 +405,43 @@ impl<T: Transport, W: Waker, C: Clock> PveBackend<T, W, C> {
     /// `deadline`. For callers that look only once.
     pub async fn answered(&self, deadline: Moment) {
         let (listener, mut ends) = mpsc::unbounded_channel();
-        self.core.board.borrow_mut().listener = Some(listener);
-        let waits = |board: &ResultCache| board.looking || !board.pending.is_empty();
-        while waits(&self.core.board.borrow()) {
+        self.context.cache.borrow_mut().listener = Some(listener);
+        let waits = |cache: &ResultCache| cache.looking || !cache.pending.is_empty();
+        while waits(&self.context.cache.borrow()) {
             tokio::select! {
                 biased;
                 _ended = ends.recv() => {}
-                () = Wait::until(deadline.monotonic, &self.turn, &self.clock) => break,
+                () = Wait::until(deadline.monotonic, &self.caller_guard, &self.clock) => break,
             }
         }
-        self.core.board.borrow_mut().listener = None;
+        self.context.cache.borrow_mut().listener = None;
     }
 
     /// The cache as an observation. `late` lists the quick questions that were not answered in
     /// time.
     fn observation(&self, began: Moment, late: &[&Question]) -> Observation {
         {
-            let mut board = self.core.board.borrow_mut();
-            board.unshown.clear();
-            if let Some(look) = &mut board.look {
+            let mut cache = self.context.cache.borrow_mut();
+            cache.unshown.clear();
+            if let Some(look) = &mut cache.look {
                 look.shown = true;
             }
         }
-        let board = self.core.board.borrow();
-        let mut seen = match &board.look {
-            Some(look) => look.observation(&self.core.endpoints(), &board),
+        let cache = self.context.cache.borrow();
+        let mut seen = match &cache.look {
+            Some(look) => look.observation(&self.context.endpoints(), &cache),
             None => {
-                let late = PollResult::late(began, OBSERVE_LIMIT, &board.refused);
-                late.observation(&self.core.endpoints(), &board)
+                let late = PollResult::late(began, OBSERVE_LIMIT, &cache.refused);
+                late.observation(&self.context.endpoints(), &cache)
             }
         };
         seen.turn_began = began;
         seen.clock = self.clock.state();
-        seen.clocks = self.core.dates.ahead(self.clock.now());
-        seen.answers = board.answers.clone();
-        let only = self.core.endpoints().in_order().into_iter().next();
-        if let Some(host) = only.filter(|_| self.core.client.standalone.get()) {
-            poll::as_standalone(&mut seen, host, &board);
+        seen.clocks = self.context.dates.ahead(self.clock.now());
+        seen.answers = cache.answers.clone();
+        let only = self.context.endpoints().in_order().into_iter().next();
+        if let Some(host) = only.filter(|_| self.context.client.standalone.get()) {
+            poll::as_standalone(&mut seen, host, &cache);
         }
         for question in late {
             let seconds = OBSERVE_LIMIT.as_secs();
@@ -509,44 +515,44 @@ impl<T: Transport, W: Waker, C: Clock> Backend for PveBackend<T, W, C> {
 
     async fn wait_until(&self, at: Moment) {
         let (listener, mut ends) = mpsc::unbounded_channel();
-        self.core.board.borrow_mut().listener = Some(listener);
-        while !self.core.board.borrow().answered() {
+        self.context.cache.borrow_mut().listener = Some(listener);
+        while !self.context.cache.borrow().answered() {
             tokio::select! {
                 biased;
                 _ended = ends.recv() => {}
-                () = Wait::until(at.monotonic, &self.turn, &self.clock) => break,
+                () = Wait::until(at.monotonic, &self.caller_guard, &self.clock) => break,
             }
         }
-        self.core.board.borrow_mut().listener = None;
+        self.context.cache.borrow_mut().listener = None;
     }
 
     fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>) {
-        let renamed = self.core.endpoints().renamed(nodes);
-        if *self.core.endpoints() == renamed {
+        let renamed = self.context.endpoints().renamed(nodes);
+        if *self.context.endpoints() == renamed {
             return;
         }
-        *self.core.endpoints.borrow_mut() = Rc::new(renamed);
+        *self.context.endpoints.borrow_mut() = Rc::new(renamed);
         // Results under the old names belong to no host now.
-        let mut board = self.core.board.borrow_mut();
-        board.names += 1;
-        board.look = None;
-        board.answers.clear();
-        board.listed = None;
-        board.online.clear();
-        board.guests = CowArc::default();
-        board.tasks = None;
+        let mut cache = self.context.cache.borrow_mut();
+        cache.names += 1;
+        cache.look = None;
+        cache.answers.clear();
+        cache.listed = None;
+        cache.online.clear();
+        cache.guests = CowArc::default();
+        cache.tasks = None;
     }
 
     async fn observe(&mut self, questions: &[Question]) -> Observation {
         self.reap();
-        self.core.board.borrow_mut().watched.retain(|task| questions.contains(task));
+        self.context.cache.borrow_mut().watched.retain(|task| questions.contains(task));
         let began = self.clock.now();
         let deadline = began.monotonic + OBSERVE_LIMIT;
         let (listener, mut ends) = mpsc::unbounded_channel();
         {
-            let mut board = self.core.board.borrow_mut();
-            board.listener = Some(listener);
-            let guests = board.guests.clone();
+            let mut cache = self.context.cache.borrow_mut();
+            cache.listener = Some(listener);
+            let guests = cache.guests.clone();
             let kept = |question: &Question, stamped: &StampedAnswer| {
                 // The code that uses these answers checks their age itself.
                 let aged = matches!(
@@ -566,11 +572,11 @@ impl<T: Transport, W: Waker, C: Clock> Backend for PveBackend<T, W, C> {
                 began.since(stamped.asked) <= kept
             };
             // Checked first, because `retain` on shared answers copies them.
-            if !board.answers.iter().all(|(question, stamped)| kept(question, stamped)) {
-                board.answers.retain(|question, stamped| kept(question, stamped));
+            if !cache.answers.iter().all(|(question, stamped)| kept(question, stamped)) {
+                cache.answers.retain(|question, stamped| kept(question, stamped));
             }
         }
-        let blind = self.core.board.borrow().listed.is_none();
+        let blind = self.context.cache.borrow().listed.is_none();
         let after_look = |question: &&Question| after_look(question, blind);
         self.begin_look();
         for question in questions.iter().filter(|question| !after_look(question)) {
@@ -578,15 +584,15 @@ impl<T: Transport, W: Waker, C: Clock> Backend for PveBackend<T, W, C> {
         }
         let mut looked = false;
         loop {
-            if !looked && !self.core.board.borrow().looking {
+            if !looked && !self.context.cache.borrow().looking {
                 looked = true;
                 for question in questions.iter().filter(after_look) {
                     self.begin_asking(question);
                 }
             }
             let waits = {
-                let board = self.core.board.borrow();
-                board.looking || questions.iter().any(|q| quick(q) && board.delays(q))
+                let cache = self.context.cache.borrow();
+                cache.looking || questions.iter().any(|q| quick(q) && cache.delays(q))
             };
             if !waits {
                 break;
@@ -595,31 +601,31 @@ impl<T: Transport, W: Waker, C: Clock> Backend for PveBackend<T, W, C> {
                 biased;
                 // The ended job's guard is dropped here, after the owner has taken its own again.
                 _ended = ends.recv() => {}
-                () = Wait::until(deadline, &self.turn, &self.clock) => break,
+                () = Wait::until(deadline, &self.caller_guard, &self.clock) => break,
             }
         }
-        self.core.board.borrow_mut().listener = None;
+        self.context.cache.borrow_mut().listener = None;
         let late: Vec<&Question> = {
-            let board = self.core.board.borrow();
-            let open = |q: &&Question| quick(q) && (board.delays(q) || (after_look(q) && !looked));
+            let cache = self.context.cache.borrow();
+            let open = |q: &&Question| quick(q) && (cache.delays(q) || (after_look(q) && !looked));
             questions.iter().filter(open).collect()
         };
         self.observation(began, &late)
     }
 
     async fn perform(&self, request: &Request) -> RequestResult {
-        self.core.board.borrow_mut().look = None;
+        self.context.cache.borrow_mut().look = None;
         match request {
-            Request::Wake { host, ways, .. } => self.wake(host, ways).await,
+            Request::Wake { host, targets, .. } => self.wake(host, targets).await,
             Request::Migrate { .. }
             | Request::Hibernate { .. }
             | Request::ShutDownGuest { .. }
             | Request::ResumeGuest { .. }
             | Request::StartGuest { .. }
-            | Request::PowerOff { .. } => match self.core.endpoints().api_call(request) {
+            | Request::PowerOff { .. } => match self.context.endpoints().api_call(request) {
                 Ok((about, path, params)) => {
-                    let to = self.core.entry_host(&about);
-                    let answered = self.core.client.post(&to, path, params).await;
+                    let to = self.context.entry_host(&about);
+                    let answered = self.context.client.post(&to, path, params).await;
                     if let RequestResult::Accepted { task: Some(upid) } = &answered {
                         self.watch(upid);
                     }
@@ -634,15 +640,19 @@ impl<T: Transport, W: Waker, C: Clock> Backend for PveBackend<T, W, C> {
 /// A wait of the backend's caller. It releases the caller's guard so that simulated time can pass,
 /// and takes a new guard when the wait ends or is cancelled.
 struct Wait<'a, C: Clock> {
-    turn: &'a RefCell<Option<WorkGuard>>,
+    caller_guard: &'a RefCell<Option<WorkGuard>>,
     clock: &'a C,
     sleep: Pin<Box<dyn Future<Output = WorkGuard> + 'a>>,
 }
 
 impl<'a, C: Clock> Wait<'a, C> {
-    fn until(at: Duration, turn: &'a RefCell<Option<WorkGuard>>, clock: &'a C) -> Wait<'a, C> {
-        let working = turn.borrow_mut().take().unwrap_or_else(|| clock.working());
-        Wait { turn, clock, sleep: Box::pin(clock.rest_until(at, working)) }
+    fn until(
+        at: Duration,
+        caller_guard: &'a RefCell<Option<WorkGuard>>,
+        clock: &'a C,
+    ) -> Wait<'a, C> {
+        let working = caller_guard.borrow_mut().take().unwrap_or_else(|| clock.working());
+        Wait { caller_guard, clock, sleep: Box::pin(clock.rest_until(at, working)) }
     }
 }
 
@@ -651,14 +661,14 @@ impl<C: Clock> Future for Wait<'_, C> {
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<()> {
         let rested = self.sleep.as_mut().poll(context);
-        rested.map(|working| *self.turn.borrow_mut() = Some(working))
+        rested.map(|working| *self.caller_guard.borrow_mut() = Some(working))
     }
 }
 
 impl<C: Clock> Drop for Wait<'_, C> {
     /// Takes the guard before the sleep is dropped; otherwise time could jump in between.
     fn drop(&mut self) {
-        self.turn.borrow_mut().get_or_insert_with(|| self.clock.working());
+        self.caller_guard.borrow_mut().get_or_insert_with(|| self.clock.working());
     }
 }
 
@@ -730,7 +740,7 @@ impl Endpoints {
                 Ok((host.clone(), path, Vec::new()))
             }
             Request::PowerOff { host } => {
-                if !self.addressed(host) {
+                if !self.has_url(host) {
                     return Err(format!(
                         "spot.yaml names no address for {host}, and a power-off is asked only of the \
                          host itself; add its URL under `hosts`"

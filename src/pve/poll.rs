@@ -51,13 +51,13 @@ pub async fn look<T: Transport, C: Clock>(
     began: Moment,
 ) -> PollResult {
     let mut look = PollResult::blank(began);
-    let core = asking.core();
-    let client = &core.client;
+    let context = asking.context();
+    let client = &context.client;
     let mut told = Vec::new();
     let mut refused = Vec::new();
-    let hosts = core.likeliest(look.began);
+    let hosts = context.likeliest(look.began);
     for host in hosts {
-        if look.from.is_some() && core.board.borrow().avoids(&host, asking.now().monotonic) {
+        if look.from.is_some() && context.cache.borrow().avoids(&host, asking.now().monotonic) {
             continue;
         }
         match asking.at(&host, client.cluster_status(&host)).await {
@@ -77,7 +77,7 @@ pub async fn look<T: Transport, C: Clock>(
                     && matches!(trouble, ReadError::Unreached(_) | ReadError::Lost(_));
                 told.push(trouble.to_string());
                 if matches!(trouble, ReadError::Refused { status: 401, .. }) {
-                    core.board.borrow_mut().refused.push(trouble.to_string());
+                    context.cache.borrow_mut().refused.push(trouble.to_string());
                     refused.push(host.clone());
                 }
                 // The same privilege is missing at every host.
@@ -106,12 +106,12 @@ pub async fn look<T: Transport, C: Clock>(
         return look;
     };
     let resources = asking.at(&host, client.resources(&host)).await;
-    let endpoints = core.endpoints();
+    let endpoints = context.endpoints();
     match resources {
-        Ok(resources) => look.take(resources, &endpoints, &core.board.borrow().guests),
+        Ok(resources) => look.take(resources, &endpoints, &context.cache.borrow().guests),
         Err(trouble) => look.gap(ObservationPart::Resources, trouble.to_string()),
     }
-    let last = core.board.borrow().tasks.clone();
+    let last = context.cache.borrow().tasks.clone();
     let read = |body: &[u8]| TaskList::read(body, last, &endpoints);
     match asking.at(&host, client.cluster_tasks(&host, read)).await {
         Ok(tasks) => look.tasks = Some(tasks),
@@ -181,34 +181,34 @@ impl PollResult {
     }
 
     /// Stores in the cache what later polls and questions need.
-    pub fn remember(&self, board: &mut ResultCache, endpoints: &Endpoints) {
+    pub fn remember(&self, cache: &mut ResultCache, endpoints: &Endpoints) {
         if let Some(host) = &self.from {
-            board.avoid.remove(host);
+            cache.avoid.remove(host);
         }
-        board.avoid.extend(self.silent.iter().cloned());
+        cache.avoid.extend(self.silent.iter().cloned());
         if self.unanswered {
-            board.silent_since.get_or_insert(self.began);
-        } else if board.silent_since.take().is_some() {
+            cache.silent_since.get_or_insert(self.began);
+        } else if cache.silent_since.take().is_some() {
             // What could not be read while the host was off is asked again at once.
-            board.answers.retain(|_, stamped| stamped.answer.is_ok());
+            cache.answers.retain(|_, stamped| stamped.answer.is_ok());
         }
         if let Some(status) = &self.status {
-            board.listed = Some(status.nodes.iter().map(|node| node.node.clone()).collect());
+            cache.listed = Some(status.nodes.iter().map(|node| node.node.clone()).collect());
             let online = status.nodes.iter().filter(|node| node.online);
-            board.online = online.map(|node| endpoints.host(&node.node)).collect();
+            cache.online = online.map(|node| endpoints.host(&node.node)).collect();
         }
         if let Some(guests) = &self.guests {
-            board.guests = guests.clone();
+            cache.guests = guests.clone();
             let shared = self.storages.iter().filter(|storage| storage.shared);
-            board.shared = shared.map(|storage| storage.name.clone()).collect();
+            cache.shared = shared.map(|storage| storage.name.clone()).collect();
         }
         if self.tasks.is_some() {
-            board.tasks.clone_from(&self.tasks);
+            cache.tasks.clone_from(&self.tasks);
         }
     }
 
     /// The look as an observation.
-    pub fn observation(&self, endpoints: &Endpoints, board: &ResultCache) -> Observation {
+    pub fn observation(&self, endpoints: &Endpoints, cache: &ResultCache) -> Observation {
         let mut seen = Observation::blank(self.began);
         seen.gaps = self.gaps.clone();
         if let Some(status) = &self.status {
@@ -220,9 +220,9 @@ impl PollResult {
             seen.seen_from =
                 local.map(|node| endpoints.host(&node.node)).or_else(|| self.from.clone());
         }
-        self.hosts(endpoints, board, &mut seen);
+        self.hosts(endpoints, cache, &mut seen);
         seen.guests = self.guests.clone().unwrap_or_default();
-        for (vmid, own, age) in self.own_guests(board) {
+        for (vmid, own, age) in self.own_guests(cache) {
             if let Some(guest) = seen.guests.get_mut(&vmid) {
                 if guest.status == RunState::Stopped {
                     guest.uptime_seconds = Some(age.as_secs());
@@ -238,8 +238,8 @@ impl PollResult {
     }
 
     /// The memory of a host that has booted and not yet reported to the cluster.
-    fn own_report(&self, board: &ResultCache, host: &HostName) -> Option<Memory> {
-        let stamped = board.answers.get(&Question::Readiness(host.clone()))?;
+    fn own_report(&self, cache: &ResultCache, host: &HostName) -> Option<Memory> {
+        let stamped = cache.answers.get(&Question::Readiness(host.clone()))?;
         match &stamped.answer {
             Ok(Answer::Readiness(ready)) if self.began.since(stamped.asked) < SAID_ITSELF => {
                 ready.memory
@@ -250,7 +250,7 @@ impl PollResult {
 
     /// The guests whose state their host's own list knows better than its last report to the
     /// cluster: it has booted and not reported yet, or they have started or stopped since.
-    fn own_guests<'a>(&self, board: &'a ResultCache) -> Vec<(Vmid, &'a LiveGuest, Duration)> {
+    fn own_guests<'a>(&self, cache: &'a ResultCache) -> Vec<(Vmid, &'a LiveGuest, Duration)> {
         let last_turn = |vmid: Vmid| {
             let tasks = self.tasks.iter().flat_map(|list| list.tasks.iter());
             let turns = tasks.filter(|task| {
@@ -262,7 +262,7 @@ impl PollResult {
             last.map(|task| task.kind == TaskKind::Start)
         };
         let own = |(vmid, guest): (&Vmid, &ObservedGuest)| {
-            let stamped = board.answers.get(&Question::LiveGuests(guest.host.clone()))?;
+            let stamped = cache.answers.get(&Question::LiveGuests(guest.host.clone()))?;
             let Ok(Answer::LiveGuests(live)) = &stamped.answer else { return None };
             let (own, age) = (live.get(vmid)?, self.began.since(stamped.asked));
             // The report may be older than the list, unless a task explains what it shows.
@@ -281,12 +281,12 @@ impl PollResult {
             newer.then_some((*vmid, own, age))
         };
         let listed = |question: &Question| matches!(question, Question::LiveGuests(_));
-        let guests = self.guests.iter().filter(|_| board.answers.keys().any(listed));
+        let guests = self.guests.iter().filter(|_| cache.answers.keys().any(listed));
         guests.flat_map(|guests| guests.iter()).filter_map(own).collect()
     }
 
     /// Every host that `spot.yaml` or PVE names.
-    fn hosts(&self, endpoints: &Endpoints, board: &ResultCache, seen: &mut Observation) {
+    fn hosts(&self, endpoints: &Endpoints, cache: &ResultCache, seen: &mut Observation) {
         let nodes = self.status.as_ref().map(|status| &status.nodes);
         let configured = endpoints.hosts.iter().map(|(host, end)| (host.clone(), end.node.clone()));
         let found = nodes.into_iter().flatten().map(|node| &node.node);
@@ -295,7 +295,7 @@ impl PollResult {
             let reported = self.nodes.iter().find(|entry| entry.node == node);
             let member = nodes.and_then(|nodes| nodes.iter().find(|entry| entry.node == node));
             // While no host answers, the last known node list applies.
-            let listed = board.listed.as_ref().is_none_or(|listed| listed.contains(&node));
+            let listed = cache.listed.as_ref().is_none_or(|listed| listed.contains(&node));
             // A shutdown may leave this mode set until the host is back, although no person asked
             // for it.
             let off = member.is_some_and(|entry| !entry.online);
@@ -305,12 +305,12 @@ impl PollResult {
             let entry = ObservedHost {
                 member: member.map(|entry| entry.online),
                 listed: member.is_some() || (nodes.is_none() && listed),
-                addressed: endpoints.addressed(&host),
+                has_url: endpoints.has_url(&host),
                 address: member.and_then(|entry| entry.address.clone()),
                 reported: reported.map_or(ReportedStatus::Unknown, reported_as),
                 uptime_seconds: reported.and_then(|entry| entry.uptime_seconds),
                 memory: reported.and_then(memory).or_else(|| {
-                    self.own_report(board, &host).filter(|_| member.is_some_and(|it| it.online))
+                    self.own_report(cache, &host).filter(|_| member.is_some_and(|it| it.online))
                 }),
                 cpu: reported.and_then(|entry| entry.cpu),
                 node,
@@ -321,10 +321,10 @@ impl PollResult {
 }
 
 /// Adds what is known of a standalone host. Whether a silent one is off depends on the journal.
-pub fn as_standalone(seen: &mut Observation, host: HostName, board: &ResultCache) {
-    let silent_for = board.silent_since.map(|since| seen.at.since(since));
+pub fn as_standalone(seen: &mut Observation, host: HostName, cache: &ResultCache) {
+    let silent_for = cache.silent_since.map(|since| seen.at.since(since));
     // Its last tasks show whether it was shut down.
-    if let Some(list) = board.tasks.as_ref().filter(|_| silent_for.is_some()) {
+    if let Some(list) = cache.tasks.as_ref().filter(|_| silent_for.is_some()) {
         seen.tasks = list.tasks.clone();
     }
     // The vote of a cluster of one is no reason to stay on.

@@ -36,7 +36,7 @@ const CLOCK_SLACK: Duration = Duration::from_secs(60);
 /// API access for one background job. It holds the job's [`WorkGuard`], so that a simulated clock
 /// does not jump while the job runs, and it respects the limit on concurrent reads per host.
 pub struct ApiJob<'a, T, C> {
-    core: &'a JobContext<T, C>,
+    context: &'a JobContext<T, C>,
     working: Option<WorkGuard>,
     /// Hosts whose last failure was transient, so that a retry may succeed.
     unreached: BTreeSet<HostName>,
@@ -110,16 +110,16 @@ pub fn name(question: &Question) -> String {
 }
 
 impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
-    pub fn new(core: &'a JobContext<T, C>, working: WorkGuard) -> ApiJob<'a, T, C> {
-        ApiJob { core, working: Some(working), unreached: BTreeSet::new() }
+    pub fn new(context: &'a JobContext<T, C>, working: WorkGuard) -> ApiJob<'a, T, C> {
+        ApiJob { context, working: Some(working), unreached: BTreeSet::new() }
     }
 
-    pub fn core(&self) -> &'a JobContext<T, C> {
-        self.core
+    pub fn context(&self) -> &'a JobContext<T, C> {
+        self.context
     }
 
     pub fn now(&self) -> Moment {
-        self.core.clock.now()
+        self.context.clock.now()
     }
 
     /// Returns the guard, to be passed on with the result.
@@ -134,7 +134,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
             Ok(_) => false,
             Err(_) => true,
         };
-        let online = &self.core.board.borrow().online;
+        let online = &self.context.cache.borrow().online;
         incomplete
             && !counts_at_once(question)
             && self.now().since(found.asked) <= FAILS_WITHIN
@@ -145,7 +145,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
     pub async fn once_more(&mut self, question: &Question) -> StampedAnswer {
         let at = self.now().monotonic + ONCE_MORE_AFTER;
         let working = self.working.take().unwrap_or_default();
-        self.working = Some(self.core.clock.rest_until(at, working).await);
+        self.working = Some(self.context.clock.rest_until(at, working).await);
         StampedAnswer { asked: self.now(), answer: self.answer(question).await }
     }
 
@@ -157,7 +157,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
     ) -> Result<R, ReadError> {
         let working = self.working.take().unwrap_or_default();
         let (place, working) =
-            read_limiter::enter(&self.core.lanes, &self.core.clock, host, working).await;
+            read_limiter::enter(&self.context.limiter, &self.context.clock, host, working).await;
         self.working = Some(working);
         let answer = call.await;
         drop(place);
@@ -173,27 +173,27 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
         loop {
             let again = self.now().monotonic + TASK_AGAIN;
             let working = self.working.take().unwrap_or_default();
-            self.working = Some(self.core.clock.rest_until(again, working).await);
+            self.working = Some(self.context.clock.rest_until(again, working).await);
             let (asked, names) = {
-                let (now, board) = (self.now(), self.core.board.borrow());
-                if !board.watched.contains(&task) {
+                let (now, cache) = (self.now(), self.context.cache.borrow());
+                if !cache.watched.contains(&task) {
                     return;
                 }
                 let lately = |known: &StampedAnswer| now.since(known.asked) < TASK_AGAIN;
-                if board.pending.contains(&task) || board.answers.get(&task).is_some_and(lately) {
+                if cache.pending.contains(&task) || cache.answers.get(&task).is_some_and(lately) {
                     continue;
                 }
-                (now, board.names)
+                (now, cache.names)
             };
             let found = StampedAnswer { asked, answer: self.answer(&task).await };
             if found.task_runs() {
                 continue;
             }
-            let mut board = self.core.board.borrow_mut();
-            if board.watched.remove(&task) {
-                board.answer(&task, found, names);
+            let mut cache = self.context.cache.borrow_mut();
+            if cache.watched.remove(&task) {
+                cache.answer(&task, found, names);
             }
-            board.tell(self.end());
+            cache.tell(self.end());
             return;
         }
     }
@@ -239,7 +239,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
 
     /// An error if `spot.yaml` has no address for the host.
     fn own_address(&self, host: &HostName) -> Result<(), String> {
-        if self.core.endpoints().addressed(host) {
+        if self.context.endpoints().has_url(host) {
             return Ok(());
         }
         Err(format!("spot.yaml names no address for {host}; add its URL under `hosts`"))
@@ -247,9 +247,10 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
 
     async fn evidence(&mut self, host: &HostName) -> Result<Answer, String> {
         self.own_address(host)?;
-        let endpoints = self.core.endpoints();
+        let endpoints = self.context.endpoints();
         let node = endpoints.node(host);
-        let report = self.at(host, self.core.client.report(host, node)).await.map_err(describe)?;
+        let report =
+            self.at(host, self.context.client.report(host, node)).await.map_err(describe)?;
         let evidence = evidence::read(&report, node, |node| endpoints.host(node))
             .map_err(|why| format!("the report of {host}: {why}"))?;
         Ok(Answer::Evidence(evidence.into()))
@@ -257,26 +258,26 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
 
     async fn other_nodes(&mut self, host: &HostName) -> Result<Answer, String> {
         self.own_address(host)?;
-        let endpoints = self.core.endpoints();
-        let call = self.core.client.other_nodes(host, endpoints.node(host));
+        let endpoints = self.context.endpoints();
+        let call = self.context.client.other_nodes(host, endpoints.node(host));
         Ok(Answer::OtherNodes(self.at(host, call).await.map_err(describe)?))
     }
 
     async fn reported_guests(&mut self, host: &HostName) -> Result<Answer, String> {
         self.own_address(host)?;
-        let endpoints = self.core.endpoints();
-        let call = self.core.client.report(host, endpoints.node(host));
+        let endpoints = self.context.endpoints();
+        let call = self.context.client.report(host, endpoints.node(host));
         let report = self.at(host, call).await.map_err(describe)?;
         evidence::guests(&report).map(Answer::ReportedGuests)
     }
 
     async fn live_guests(&mut self, host: &HostName) -> Result<Answer, String> {
         self.own_address(host)?;
-        let endpoints = self.core.endpoints();
+        let endpoints = self.context.endpoints();
         let node = endpoints.node(host);
         let mut guests = BTreeMap::new();
         for kind in [GuestKind::Vm, GuestKind::Ct] {
-            let call = self.core.client.guests(host, node, api_name(kind));
+            let call = self.context.client.guests(host, node, api_name(kind));
             for entry in self.at(host, call).await.map_err(describe)? {
                 let guest = LiveGuest {
                     kind,
@@ -295,9 +296,9 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
 
     async fn membership(&mut self, host: &HostName) -> Result<Membership, String> {
         self.own_address(host)?;
-        let endpoints = self.core.endpoints();
+        let endpoints = self.context.endpoints();
         let status =
-            self.at(host, self.core.client.cluster_status(host)).await.map_err(describe)?;
+            self.at(host, self.context.client.cluster_status(host)).await.map_err(describe)?;
         let local = status.nodes.iter().find(|node| node.local);
         // If another host's view counted as this host's, one vote would count twice.
         match local {
@@ -329,7 +330,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
 
     async fn device(&mut self, host: &HostName) -> Result<Answer, String> {
         self.own_address(host)?;
-        let link = self.at(host, self.core.client.device_link(host)).await.map_err(describe)?;
+        let link = self.at(host, self.context.client.device_link(host)).await.map_err(describe)?;
         Ok(Answer::Device(link))
     }
 
@@ -337,7 +338,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
     /// token.
     async fn up(&mut self, host: &HostName) -> Result<Answer, String> {
         self.own_address(host)?;
-        let answered = self.at(host, self.core.client.cluster_status(host)).await;
+        let answered = self.at(host, self.context.client.cluster_status(host)).await;
         let silent = matches!(
             answered,
             Err(ReadError::Unreached(_) | ReadError::Untrusted(_) | ReadError::Lost(_))
@@ -347,8 +348,8 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
 
     async fn readiness(&mut self, host: &HostName) -> Result<Answer, String> {
         let quorate = self.membership(host).await?.quorate;
-        let client = &self.core.client;
-        let endpoints = self.core.endpoints();
+        let client = &self.context.client;
+        let endpoints = self.context.endpoints();
         let node = endpoints.node(host);
         let (uptime, processor, memory) =
             self.at(host, client.node_status(host, node)).await.map_err(describe)?;
@@ -383,7 +384,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
     /// the first host in spot.yaml may be off.
     async fn anywhere(&mut self, question: &Question) -> Result<Answer, String> {
         let mut told = Vec::new();
-        for host in self.core.likeliest(self.now()) {
+        for host in self.context.likeliest(self.now()) {
             let found = match question {
                 Question::Permissions => self.permissions(&host).await,
                 Question::ConfiguredVotes => self.configured_votes(&host).await,
@@ -410,23 +411,26 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
     }
 
     async fn permissions(&mut self, host: &HostName) -> Result<Answer, ReadError> {
-        let by_path = self.at(host, self.core.client.permissions(host)).await?;
-        Ok(Answer::Permissions(Permissions { token: self.core.endpoints().token.clone(), by_path }))
+        let by_path = self.at(host, self.context.client.permissions(host)).await?;
+        Ok(Answer::Permissions(Permissions {
+            token: self.context.endpoints().token.clone(),
+            by_path,
+        }))
     }
 
     async fn configured_votes(&mut self, host: &HostName) -> Result<Answer, ReadError> {
-        let client = &self.core.client;
+        let client = &self.context.client;
         // The version is read last. An edit between the two calls then shows as a file that is not
         // active yet.
         let votes = self.at(host, client.configured_votes(host)).await?;
         let config_version = self.at(host, client.config_version(host)).await?;
-        let named = |(node, votes): (String, u32)| (self.core.endpoints().host(&node), votes);
+        let named = |(node, votes): (String, u32)| (self.context.endpoints().host(&node), votes);
         let hosts = votes.into_iter().map(named).collect();
         Ok(Answer::ConfiguredVotes(ConfiguredVotes { hosts, config_version }))
     }
 
     async fn backup_jobs(&mut self, host: &HostName) -> Result<Answer, ReadError> {
-        let jobs = self.at(host, self.core.client.backup_jobs(host)).await?;
+        let jobs = self.at(host, self.context.client.backup_jobs(host)).await?;
         let job = |job: wire::BackupEntry| {
             let next_run = job.next_run.map(|seconds| {
                 let seconds = i64::try_from(seconds).unwrap_or(i64::MAX);
@@ -438,7 +442,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
             Ok(BackupJob {
                 storage: job.storage,
                 schedule: job.schedule.unwrap_or_default(),
-                node: job.node.map(|node| self.core.endpoints().host(&node)),
+                node: job.node.map(|node| self.context.endpoints().host(&node)),
                 // Some versions report a next run for disabled jobs as well.
                 next_run: next_run.transpose()?.filter(|_| job.enabled),
                 enabled: job.enabled,
@@ -453,31 +457,32 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
     /// The setting is a file of the cluster, yet PVE forwards the call to the host. A host that is
     /// off gives no answer.
     async fn wake_address(&mut self, host: &HostName) -> Result<Answer, String> {
-        let endpoints = self.core.endpoints();
+        let endpoints = self.context.endpoints();
         let node = endpoints.node(host);
-        let to = self.core.entry_host(host);
-        let mac = self.at(&to, self.core.client.wake_address(&to, node)).await.map_err(describe)?;
+        let to = self.context.entry_host(host);
+        let mac =
+            self.at(&to, self.context.client.wake_address(&to, node)).await.map_err(describe)?;
         Ok(Answer::WakeAddress(mac))
     }
 
     async fn guest(&mut self, guest: Vmid) -> Result<Answer, String> {
         let (place, shared) = {
-            let board = self.core.board.borrow();
-            let place = board.guests.get(&guest).map(|seen| (seen.host.clone(), seen.kind));
-            (place, board.shared.clone())
+            let cache = self.context.cache.borrow();
+            let place = cache.guests.get(&guest).map(|seen| (seen.host.clone(), seen.kind));
+            (place, cache.shared.clone())
         };
         let (host, kind) = place.ok_or("it is not among the guests that the token sees")?;
-        let to = self.core.entry_host(&host);
+        let to = self.context.entry_host(&host);
         let path =
-            format!("/nodes/{}/{}/{guest}", self.core.endpoints().node(&host), api_name(kind));
-        let client = &self.core.client;
+            format!("/nodes/{}/{}/{guest}", self.context.endpoints().node(&host), api_name(kind));
+        let client = &self.context.client;
         let config = self.at(&to, client.guest_config(&to, &path)).await.map_err(describe)?;
         let precondition = self.at(&to, client.precondition(&to, &path)).await.map_err(describe)?;
-        let named = |node: &str| self.core.endpoints().host(node);
+        let named = |node: &str| self.context.endpoints().host(node);
         let mut facts = facts(kind, &config, precondition, &shared, named);
         // Only guests with local volumes can be replicated.
         if facts.local.iter().any(|volume| volume.replicated) {
-            let node = self.core.endpoints().node(&host).to_owned();
+            let node = self.context.endpoints().node(&host).to_owned();
             let vmid = guest.to_string();
             let call = client.replications(&to, &node, Some(&vmid));
             let jobs = self.at(&to, call).await.map_err(describe)?;
@@ -494,12 +499,12 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
 
     /// Each node lists only the jobs of its own guests, so every member is asked.
     async fn replications(&mut self) -> Result<Answer, String> {
-        let members = self.core.board.borrow().online.clone();
+        let members = self.context.cache.borrow().online.clone();
         let mut all = Replications::default();
         for host in members {
-            let to = self.core.entry_host(&host);
-            let node = self.core.endpoints().node(&host).to_owned();
-            let call = self.core.client.replications(&to, &node, None);
+            let to = self.context.entry_host(&host);
+            let node = self.context.endpoints().node(&host).to_owned();
+            let call = self.context.client.replications(&to, &node, None);
             let jobs = match self.at(&to, call).await {
                 Ok(jobs) => jobs,
                 // A member that is shutting down may not answer; the others still count.
@@ -512,7 +517,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
                 all.jobs.push(ObservedReplication {
                     guest: Vmid(job.guest),
                     from: host.clone(),
-                    to: self.core.endpoints().host(&job.target),
+                    to: self.context.endpoints().host(&job.target),
                     running: job.running,
                     disabled: job.disabled,
                     error: job.error,
@@ -523,10 +528,10 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
     }
 
     async fn ha_status(&mut self, to: &HostName) -> Result<Answer, ReadError> {
-        let client = &self.core.client;
+        let client = &self.context.client;
         let manager = self.at(to, client.manager_status(to)).await?;
         let shutdown_policy = self.at(to, client.shutdown_policy(to)).await?;
-        let named = |node: &str| self.core.endpoints().host(node);
+        let named = |node: &str| self.context.endpoints().host(node);
         let by_host = |all: BTreeMap<String, String>| {
             all.into_iter().map(|(node, word)| (named(&node), word)).collect()
         };
@@ -553,7 +558,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
         to: &HostName,
         nodes: &BTreeMap<String, String>,
     ) -> Result<BTreeMap<String, HaPlacement>, ReadError> {
-        let client = &self.core.client;
+        let client = &self.context.client;
         let resources = self.at(to, client.ha_resources(to)).await?;
         let rules = self.at(to, client.ha_rules(to)).await?;
         let by_group = rules.is_none();
@@ -573,7 +578,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
             groups.iter().any(|one| Some(&one.name) == group && !one.failback)
         };
         let named =
-            |(node, priority): &(String, u32)| (self.core.endpoints().host(node), *priority);
+            |(node, priority): &(String, u32)| (self.context.endpoints().host(node), *priority);
         let others = |place: &wire::HaAffinity| -> Vec<(String, u32)> {
             let avoided = |node: &&String| place.nodes.iter().any(|(one, _)| one == *node);
             nodes.keys().filter(|node| !avoided(node)).map(|node| (node.clone(), 0)).collect()
@@ -611,9 +616,9 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
     }
 
     async fn ceph(&mut self, host: &HostName) -> Result<Answer, String> {
-        let to = self.core.entry_host(host);
-        let node = self.core.endpoints().node(host).to_owned();
-        let client = &self.core.client;
+        let to = self.context.entry_host(host);
+        let node = self.context.endpoints().node(host).to_owned();
+        let client = &self.context.client;
         let monitors = self.at(&to, client.ceph_monitors(&to, &node)).await.map_err(describe)?;
         let Some(monitors) = monitors else { return Ok(Answer::Ceph(ObservedCeph::default())) };
         let disks = self.at(&to, client.ceph_disks(&to, &node)).await.map_err(describe)?;
@@ -639,8 +644,8 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
     }
 
     async fn storages(&mut self, to: &HostName) -> Result<Answer, ReadError> {
-        let entries = self.at(to, self.core.client.storages(to)).await?;
-        let named = |node: &String| self.core.endpoints().host(node);
+        let entries = self.at(to, self.context.client.storages(to)).await?;
+        let named = |node: &String| self.context.endpoints().host(node);
         let one = |entry: wire::StorageEntry| {
             let hosts = entry.nodes.map(|nodes| nodes.iter().map(named).collect());
             (entry.name, StorageConfig { kind: entry.kind, disabled: entry.disabled, hosts })
@@ -650,18 +655,18 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
 
     async fn task(&mut self, upid: &str) -> Result<Answer, String> {
         let parsed = tasks::Upid::parse(upid)?;
-        let host = self.core.endpoints().host(parsed.node);
-        let to = self.core.entry_host(&host);
-        let call = self.core.client.task(&to, parsed.node, upid);
+        let host = self.context.endpoints().host(parsed.node);
+        let to = self.context.entry_host(&host);
+        let call = self.context.client.task(&to, parsed.node, upid);
         let entry = self.at(&to, call).await.map_err(describe)?;
         Ok(Answer::Task(entry.map(|entry| self.task_seen(entry)).transpose()?))
     }
 
     async fn task_log_end(&mut self, upid: &str) -> Result<Vec<String>, String> {
         let parsed = tasks::Upid::parse(upid)?;
-        let host = self.core.endpoints().host(parsed.node);
-        let to = self.core.entry_host(&host);
-        let call = self.core.client.task_log_end(&to, parsed.node, upid);
+        let host = self.context.endpoints().host(parsed.node);
+        let to = self.context.entry_host(&host);
+        let call = self.context.client.task_log_end(&to, parsed.node, upid);
         self.at(&to, call).await.map_err(describe)
     }
 
@@ -671,8 +676,8 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
         guest: Option<Vmid>,
         since: i64,
     ) -> Result<Answer, String> {
-        let to = self.core.entry_host(host);
-        let endpoints = self.core.endpoints();
+        let to = self.context.entry_host(host);
+        let endpoints = self.context.endpoints();
         let node = endpoints.node(host);
         let (since, guest) = (since.max(0).to_string(), guest.map(|guest| guest.to_string()));
         let mut filter = vec![("since", since.as_str()), ("limit", "500")];
@@ -680,7 +685,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
             filter.push(("vmid", guest));
         }
         let entries = self
-            .at(&to, self.core.client.node_tasks(&to, node, &filter))
+            .at(&to, self.context.client.node_tasks(&to, node, &filter))
             .await
             .map_err(describe)?;
         let seen: Result<Vec<ObservedTask>, String> =
@@ -689,7 +694,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
     }
 
     fn task_seen(&self, entry: wire::TaskEntry) -> Result<ObservedTask, String> {
-        let endpoints = self.core.endpoints();
+        let endpoints = self.context.endpoints();
         tasks::seen(entry, |node| endpoints.host(node), &endpoints.token)
     }
 }

@@ -31,27 +31,27 @@ struct HostQueue {
 
 /// The permit for one read at a host. When it is dropped, the next waiting task gets it.
 pub struct ReadPermit<'a, C: Clock> {
-    lanes: &'a RefCell<ReadLimiter>,
+    limiter: &'a RefCell<ReadLimiter>,
     clock: &'a C,
     host: HostName,
 }
 
 /// Waits for a permit at `host`. Returns the caller's guard, or the one that came with the permit.
 pub async fn enter<'a, C: Clock>(
-    lanes: &'a RefCell<ReadLimiter>,
+    limiter: &'a RefCell<ReadLimiter>,
     clock: &'a C,
     host: &HostName,
     working: WorkGuard,
 ) -> (ReadPermit<'a, C>, WorkGuard) {
     let turn = {
-        let mut lanes = lanes.borrow_mut();
-        let lane = lanes.by_host.entry(host.clone()).or_default();
-        if lane.taken < READS_AT_ONCE {
-            lane.taken += 1;
+        let mut limiter = limiter.borrow_mut();
+        let queue = limiter.by_host.entry(host.clone()).or_default();
+        if queue.taken < READS_AT_ONCE {
+            queue.taken += 1;
             None
         } else {
             let (turn, coming) = oneshot::channel();
-            lane.waiting.push_back(turn);
+            queue.waiting.push_back(turn);
             Some(coming)
         }
     };
@@ -59,26 +59,26 @@ pub async fn enter<'a, C: Clock>(
         None => working,
         Some(coming) => {
             drop(working);
-            coming.await.expect("a lane lives as long as those who wait in it")
+            coming.await.expect("a queue lives as long as those who wait in it")
         }
     };
-    (ReadPermit { lanes, clock, host: host.clone() }, working)
+    (ReadPermit { limiter, clock, host: host.clone() }, working)
 }
 
 impl<C: Clock> Drop for ReadPermit<'_, C> {
     fn drop(&mut self) {
-        let mut lanes = self.lanes.borrow_mut();
-        let Some(lane) = lanes.by_host.get_mut(&self.host) else {
+        let mut limiter = self.limiter.borrow_mut();
+        let Some(queue) = limiter.by_host.get_mut(&self.host) else {
             return;
         };
         // A task that has stopped waiting returns the guard, and the next one is tried.
         let mut working = self.clock.working();
-        while let Some(turn) = lane.waiting.pop_front() {
+        while let Some(turn) = queue.waiting.pop_front() {
             match turn.send(working) {
                 Ok(()) => return,
                 Err(back) => working = back,
             }
         }
-        lane.taken -= 1;
+        queue.taken -= 1;
     }
 }

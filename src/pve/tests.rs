@@ -79,7 +79,7 @@ const HOSTS: [(&str, &str); 3] = [("host1", "pve1"), ("host2", "pve2"), ("host3"
 impl Fixture {
     fn new() -> Fixture {
         let hosts = HOSTS.map(|(host, node)| {
-            (host.into(), Endpoint { node: node.into(), addressed: true, fixed: true })
+            (host.into(), Endpoint { node: node.into(), has_url: true, fixed: true })
         });
         Fixture::with(BTreeMap::from(hosts))
     }
@@ -589,7 +589,7 @@ fn the_end_of_startall_shows_that_guests_were_started() {
 #[test]
 fn hosts_without_an_address_and_hosts_unknown_to_pve_are_distinguished() {
     alone(async {
-        let end = |node: &str, addressed| Endpoint { node: node.into(), addressed, fixed: true };
+        let end = |node: &str, has_url| Endpoint { node: node.into(), has_url, fixed: true };
         let mut fixture = Fixture::with(BTreeMap::from([
             ("host1".into(), end("pve1", true)),
             ("host2".into(), end("pve2", false)),
@@ -600,7 +600,7 @@ fn hosts_without_an_address_and_hosts_unknown_to_pve_are_distinguished() {
         let facts: Vec<String> = seen
             .hosts
             .iter()
-            .map(|(h, s)| format!("{h} {} {} {:?}", s.listed, s.addressed, s.member))
+            .map(|(h, s)| format!("{h} {} {} {:?}", s.listed, s.has_url, s.member))
             .collect();
         assert_eq!(
             facts,
@@ -627,7 +627,7 @@ fn hosts_without_an_address_and_hosts_unknown_to_pve_are_distinguished() {
 #[test]
 fn requests_use_the_parameters_of_pve() {
     let fixture = Fixture::new();
-    let ends = fixture.backend.core.endpoints();
+    let ends = fixture.backend.context.endpoints();
     let migrate = |kind, how, local_disks| Request::Migrate {
         guest: Vmid(100),
         kind,
@@ -711,7 +711,7 @@ fn requests_use_the_parameters_of_pve() {
 fn a_power_off_is_never_sent_to_localhost() {
     alone(async {
         for node in ["localhost", "LocalHost", "", "pve3/../pve1", "pve3?x"] {
-            let end = Endpoint { node: node.into(), addressed: true, fixed: true };
+            let end = Endpoint { node: node.into(), has_url: true, fixed: true };
             let fixture = Fixture::with(BTreeMap::from([("host3".into(), end)]));
             let answered =
                 fixture.backend.perform(&Request::PowerOff { host: "host3".into() }).await;

@@ -1,4 +1,4 @@
-//! Wakes a host by all its ways: `spot`'s own packets, and PVE's packet sent by a relay.
+//! Wakes a host by `spot`'s own packets, and by PVE's packet sent by a relay.
 //!
 //! A relay is another host, for example on the target's switch when `spot` is not. It gets `POST
 //! /nodes/{target}/wakeonlan` at *its own* address, because the queried PVE node sends the packet.
@@ -16,39 +16,45 @@ use super::{JobContext, PveBackend};
 
 impl<T: Transport, W: Waker, C: Clock> PveBackend<T, W, C> {
     /// Sends one round of packets to `host`.
-    pub(super) async fn wake(&self, host: &HostName, ways: &[WolTarget]) -> RequestResult {
-        let (mut packets, mut by, mut but) = match self.waker.send_wake_packets(ways).await {
-            Ok((packets, by)) => (packets, by, Vec::new()),
+    pub(super) async fn wake(&self, host: &HostName, targets: &[WolTarget]) -> RequestResult {
+        let (mut packets, mut via, mut failures) = match self.waker.send_wake_packets(targets).await
+        {
+            Ok((packets, via)) => (packets, via, Vec::new()),
             Err(why) => (0, Vec::new(), vec![why]),
         };
         let relays: BTreeSet<&HostName> =
-            ways.iter().filter_map(|way| way.relay.as_ref()).collect();
+            targets.iter().filter_map(|target| target.relay.as_ref()).collect();
         // `spot`'s confined packets go only to named addresses; PVE's would reach the real network.
-        for relay in relays.into_iter().filter(|_| !self.waker.confined()) {
-            let macs: Vec<Mac> = ways.iter().map(|way| way.mac).collect();
-            match self.core.relayed(relay, host, &macs).await {
+        for relay in relays.into_iter().filter(|_| !self.waker.has_wake_only()) {
+            let macs: Vec<Mac> = targets.iter().map(|target| target.mac).collect();
+            match self.context.wake_by_relay(relay, host, &macs).await {
                 Ok(()) => {
                     packets += 1;
-                    by.push(format!("{relay} as relay"));
+                    via.push(format!("{relay} as relay"));
                 }
-                Err(why) => but.push(format!("the relay {relay} sent none: {why}")),
+                Err(why) => failures.push(format!("the relay {relay} sent none: {why}")),
             }
         }
         match packets {
-            0 => RequestResult::Undelivered { sentence: but.join("; ") },
-            1.. => RequestResult::Sent { packets, by, but },
+            0 => RequestResult::Undelivered { sentence: failures.join("; ") },
+            1.. => RequestResult::Sent { packets, via, failures },
         }
     }
 }
 
 impl<T: Transport, C: Clock> JobContext<T, C> {
     /// Asks `relay` to send PVE's packet to `host`.
-    async fn relayed(&self, relay: &HostName, host: &HostName, macs: &[Mac]) -> Result<(), String> {
-        if !self.endpoints().addressed(relay) {
+    async fn wake_by_relay(
+        &self,
+        relay: &HostName,
+        host: &HostName,
+        macs: &[Mac],
+    ) -> Result<(), String> {
+        if !self.endpoints().has_url(relay) {
             return Err("spot.yaml names no address for it; add its URL under `hosts`".into());
         }
         // Skip a relay that is off: its connection timeout would cost seconds of the turn.
-        if self.board.borrow().listed.is_some() && !self.board.borrow().online.contains(relay) {
+        if self.cache.borrow().listed.is_some() && !self.cache.borrow().online.contains(relay) {
             return Err("it is not up".into());
         }
         let node = self.endpoints().plain_node(host)?.to_owned();

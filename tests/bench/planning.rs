@@ -132,7 +132,7 @@ fn service_of(world: &str, policy: &Policy) -> (Service<Over>, Inbox, LeapClock)
     let world = World::read(world).expect("a sound world");
     let clock = LeapClock::new(world.now());
     let endpoint = |host: &spot_sim::power::Host| {
-        (host.name.clone(), Endpoint { node: host.node.clone(), addressed: true, fixed: true })
+        (host.name.clone(), Endpoint { node: host.node.clone(), has_url: true, fixed: true })
     };
     let endpoints = Endpoints {
         hosts: world.hosts().map(endpoint).collect::<BTreeMap<_, _>>(),

@@ -74,7 +74,7 @@ pub struct Home {
     asked: Arc<Mutex<Vec<String>>>,
     halt: Arc<(Mutex<Halt>, Condvar)>,
     told: Arc<Mutex<Vec<EntryView>>>,
-    pictures: watch::Receiver<Arc<Published>>,
+    publications: watch::Receiver<Arc<Published>>,
     asks: mpsc::Sender<Submission>,
     stop: Option<oneshot::Sender<()>>,
     over: Arc<AtomicBool>,
@@ -152,7 +152,7 @@ impl Home {
             let runtime = runtime.expect("a runtime");
             tokio::task::LocalSet::new().block_on(&runtime, service.live(hand, stopped));
         }));
-        let (told, pictures, asks): Handed =
+        let (told, publications, asks): Handed =
             handed.recv_timeout(LIMIT).map_err(|_| "the service did not begin".to_owned())?;
         let stop = Some(stop);
         Ok(Home {
@@ -161,7 +161,7 @@ impl Home {
             asked,
             halt,
             told,
-            pictures,
+            publications,
             asks,
             stop,
             over,
@@ -221,7 +221,7 @@ impl Home {
         if until(LIMIT, done) {
             return Ok(());
         }
-        let gaps = self.pictures.borrow().status.gaps.join("; ");
+        let gaps = self.publications.borrow().status.gaps.join("; ");
         Err(format!("in {LIMIT:?} it did not happen that {what} (gaps: {gaps})\n{}", self.story()))
     }
 
@@ -249,16 +249,16 @@ impl Home {
 
     /// What blocks actions on `host`, as the service says it.
     pub fn holds(&self, host: &str) -> Vec<String> {
-        let picture = self.pictures.borrow();
-        let shown = picture.status.hosts.iter().find(|shown| shown.name.as_str() == host);
+        let published = self.publications.borrow();
+        let shown = published.status.hosts.iter().find(|shown| shown.name.as_str() == host);
         let holds = shown.into_iter().flat_map(|shown| &shown.holds);
         holds.map(|hold| format!("{}: {}", hold.code, hold.sentence)).collect()
     }
 
     /// Whether a host stays on because the cluster needs its votes.
     pub fn votes_keep(&self, host: &str) -> bool {
-        let picture = self.pictures.borrow();
-        let mut hosts = picture.status.hosts.iter().filter(|shown| shown.name.as_str() == host);
+        let published = self.publications.borrow();
+        let mut hosts = published.status.hosts.iter().filter(|shown| shown.name.as_str() == host);
         hosts.any(|shown| {
             let reasons = shown.reasons.iter().map(|reason| reason.code.as_str());
             reasons
@@ -482,7 +482,7 @@ impl Living {
             addresses.insert(name.clone(), ApiAddress { url: url.clone(), trust });
             hosts.insert(
                 name.clone(),
-                Endpoint { node: name.to_string(), addressed: true, fixed: true },
+                Endpoint { node: name.to_string(), has_url: true, fixed: true },
             );
         }
         let access = Access { addresses, token: token.clone(), secret: Secret::new(secret) };

@@ -203,7 +203,7 @@ impl Day {
         let endpoints = {
             let world = world.lock().expect("not poisoned");
             let endpoint = |host: &spot_sim::power::Host| {
-                let endpoint = Endpoint { node: host.node.clone(), addressed: true, fixed: true };
+                let endpoint = Endpoint { node: host.node.clone(), has_url: true, fixed: true };
                 (host.name.clone(), endpoint)
             };
             Endpoints {

@@ -180,12 +180,12 @@ fn page() -> (Web, mpsc::Receiver<Submission>) {
     let service_state = ServiceState::new("home", Mode::Act, Here::Outside);
     let now = Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO };
     let status = service_state.blank_status(now);
-    let picture = Arc::new(Published::unplanned(status));
+    let published = Arc::new(Published::unplanned(status));
     let (mailbox, asks) = mpsc::channel(4);
     let feed = ServiceFeed {
         mailbox,
         // The sender is dropped, so the endless event stream ends at once.
-        published: watch::channel(picture).1,
+        published: watch::channel(published).1,
         search: Arc::new(|_| Ok(SearchResults::default())),
         past: Arc::new(|from| Ok(ClusterHistory { from, ..ClusterHistory::default() })),
         counting: Arc::new(ProcessCounters::default),

@@ -327,7 +327,7 @@ impl StandIn {
 
 fn cut() -> Request {
     let by = Some(WakeStep { way: "plug".into(), cut: true, fingerprint: String::new() });
-    Request::Wake { host: "host3".into(), ways: Vec::new(), by }
+    Request::Wake { host: "host3".into(), targets: Vec::new(), step: by }
 }
 
 /// A cluster that is asked nothing here.

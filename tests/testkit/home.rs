@@ -624,7 +624,7 @@ impl Hooks for Recorder {
             let mut asked = self.asked.borrow_mut();
             let packets = matches!(request, Request::Wake { .. });
             // Giving a smart plug its power back has no intent that could be lost.
-            let restores = matches!(request, Request::Wake { by: Some(step), .. }
+            let restores = matches!(request, Request::Wake { step: Some(step), .. }
                 if !step.cut && step.fingerprint.is_empty());
             let first_of_turn = !restores && !self.turn_asked.replace(true);
             asked.push(Asked { words: request.to_string(), packets, first_of_turn });
@@ -717,10 +717,10 @@ impl Hooks for Recorder {
 }
 
 /// Whether something is in progress, or a pause or a host's reason ends within `left`.
-fn ends_within(picture: &Published, left: Duration) -> bool {
-    let (at, holds) = (picture.status.at, &picture.plan.holds);
-    let busy = !picture.status.undertakings.is_empty();
-    let reasons = picture.status.hosts.iter().flat_map(|host| &host.reasons);
+fn ends_within(published: &Published, left: Duration) -> bool {
+    let (at, holds) = (published.status.at, &published.plan.holds);
+    let busy = !published.status.undertakings.is_empty();
+    let reasons = published.status.hosts.iter().flat_map(|host| &host.reasons);
     let mut ends = holds.iter().map(|hold| hold.until).chain(reasons.map(|reason| reason.until));
     busy || ends.any(|until| until.is_some_and(|until| until <= at + left))
 }

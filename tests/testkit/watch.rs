@@ -134,7 +134,7 @@ impl Watch {
     /// Checks a request before it is sent.
     pub fn leaves(&self, request: &Request) {
         // Giving mains power back needs no intent, and is owed to a frozen host too.
-        if let Request::Wake { by: Some(step), .. } = request {
+        if let Request::Wake { step: Some(step), .. } = request {
             let cut = &mut self.own.borrow_mut().cut_sockets;
             if step.cut {
                 cut.insert(step.way.clone());
@@ -225,8 +225,8 @@ impl Watch {
     }
 
     /// Checks the status after a turn.
-    pub fn turned(&self, picture: &Published) {
-        let Published { status, plan, .. } = picture;
+    pub fn turned(&self, published: &Published) {
+        let Published { status, plan, .. } = published;
         let frozen = status.hosts.iter().filter(|host| host.frozen).map(|host| host.name.clone());
         *self.frozen.borrow_mut() = frozen.collect();
         self.own.borrow_mut().look(status);
@@ -256,8 +256,8 @@ fn read_only(journal: &Path) -> Connection {
 
 /// Whether everything wanted is done or permanently blocked, nothing is in progress, and no window,
 /// lease or pause will end.
-pub fn is_idle(picture: &Published) -> bool {
-    let Published { status, plan, .. } = picture;
+pub fn is_idle(published: &Published) -> bool {
+    let Published { status, plan, .. } = published;
     let settled = |host: &HostView| {
         let ends = host.reasons.iter().any(|reason| reason.until.is_some());
         host.lease.is_none() && !ends && !undone(host) && !host.state.is_in_transition()

@@ -40,14 +40,14 @@ pub async fn agenda(config: &ConfigPath, args: &AgendaArgs) -> anyhow::Result<Ex
         output::json(&agenda)?
     } else {
         // Times are shown in the zone of the policies, which is the owner's.
-        let sheet = Console::stdout(agenda.at);
-        let sheet = match zone {
-            Some(zone) => sheet.in_zone(zone),
-            None => sheet,
+        let console = Console::stdout(agenda.at);
+        let console = match zone {
+            Some(zone) => console.in_zone(zone),
+            None => console,
         };
-        output::raw(draw(&sheet, &agenda).as_bytes())?;
+        output::raw(draw(&console, &agenda).as_bytes())?;
     }
-    Ok(Exit::Yes)
+    Ok(Exit::Success)
 }
 
 /// The agenda of policies that are read from files.
@@ -97,11 +97,11 @@ fn begins(args: &AgendaArgs, zone: Option<&TimeZone>) -> Option<Timestamp> {
 }
 
 /// One host after the other, with a line for each day, or for each window if there are many days.
-fn draw(sheet: &Console, agenda: &Agenda) -> String {
+fn draw(console: &Console, agenda: &Agenda) -> String {
     let doors: String =
         agenda.doors.iter().map(|door| format!("\n{}\n", plain(&door.describe()))).collect();
-    let doors = doors + &super::show::night(sheet, &agenda.night);
-    let doors = doors + &super::show::voters(sheet, &agenda.voters);
+    let doors = doors + &super::show::night(console, &agenda.night);
+    let doors = doors + &super::show::voters(console, &agenda.voters);
     if agenda.windows.is_empty() && agenda.on_demand.is_empty() {
         return format!("No window opens within {} days.\n{doors}", agenda.days);
     }
@@ -112,53 +112,57 @@ fn draw(sheet: &Console, agenda: &Agenda) -> String {
     for window in &agenda.windows {
         by_host.entry(&window.host).or_default().push(window);
     }
-    let zone =
-        sheet.local(agenda.at).time_zone().iana_name().unwrap_or("this machine's zone").to_owned();
-    let mut out = sheet.style(Style::Dim, &format!("times in {zone}")) + "\n";
+    let zone = console
+        .local(agenda.at)
+        .time_zone()
+        .iana_name()
+        .unwrap_or("this machine's zone")
+        .to_owned();
+    let mut out = console.style(Style::Dim, &format!("times in {zone}")) + "\n";
     for (host, windows) in &by_host {
-        out += &format!("\n{}\n", sheet.style(Style::Bold, host.as_str()));
+        out += &format!("\n{}\n", console.style(Style::Bold, host.as_str()));
         let rows = if agenda.days <= DRAWN_DAYS {
-            days(sheet, agenda, windows)
+            days(console, agenda, windows)
         } else {
-            windows.iter().map(|one| listed(sheet, one)).collect()
+            windows.iter().map(|one| listed(console, one)).collect()
         };
         if !windows.is_empty() {
-            out += &table(sheet, &rows);
+            out += &table(console, &rows);
         }
         for one in agenda.on_demand.iter().filter(|one| one.host == **host) {
-            out += &format!("{}\n", sheet.wrapped("  ", "    ", &plain(&one.sentence)));
+            out += &format!("{}\n", console.wrapped("  ", "    ", &plain(&one.sentence)));
         }
     }
     if let Some(at) = agenda.cut_at {
         out += &format!(
             "\nThe list ends at {}, because there are too many windows. Ask for fewer days.\n",
-            sheet.local(at).strftime("%a %Y-%m-%d %H:%M:%S")
+            console.local(at).strftime("%a %Y-%m-%d %H:%M:%S")
         );
     }
     out + &doors
 }
 
-fn listed(sheet: &Console, window: &WindowView) -> Vec<String> {
-    let at = |at: Timestamp| sheet.local(at).strftime("%a %Y-%m-%d %H:%M").to_string();
+fn listed(console: &Console, window: &WindowView) -> Vec<String> {
+    let at = |at: Timestamp| console.local(at).strftime("%a %Y-%m-%d %H:%M").to_string();
     let closes = window.closes.map_or("not known".into(), at);
     vec![format!("  {}", at(window.opens)), format!("to {closes}"), plain(&window.named())]
 }
 
 /// One row for each day: its hours, and the windows that open on it.
-fn days(sheet: &Console, agenda: &Agenda, windows: &[&WindowView]) -> Vec<Vec<String>> {
-    let first = sheet.local(agenda.at).date();
+fn days(console: &Console, agenda: &Agenda, windows: &[&WindowView]) -> Vec<Vec<String>> {
+    let first = console.local(agenda.at).date();
     let count = i64::from(agenda.days);
     let row = |day: i64| {
         let date = first.checked_add(day.days()).ok()?;
         // A window that opened before the first day is shown on the first day.
-        let opened = |one: &&&WindowView| match sheet.local(one.opens).date() {
+        let opened = |one: &&&WindowView| match console.local(one.opens).date() {
             opened if day == 0 => opened <= date,
             opened => opened == date,
         };
         let told: Vec<String> =
-            windows.iter().filter(opened).map(|one| brief(sheet, date, one)).collect();
+            windows.iter().filter(opened).map(|one| brief(console, date, one)).collect();
         let name = format!("  {}", date.strftime("%a %m-%d"));
-        Some(vec![name, hours(sheet, date, agenda, windows), told.join(", ")])
+        Some(vec![name, hours(console, date, agenda, windows), told.join(", ")])
     };
     // One more day would be shown only in part.
     let rows: Vec<Vec<String>> = (0..count).map_while(row).collect();
@@ -178,8 +182,8 @@ fn folded(rows: &[Vec<String>]) -> Vec<Vec<String>> {
 }
 
 /// One cell for each hour of the day, filled if a window is open in it.
-fn hours(sheet: &Console, date: Date, agenda: &Agenda, windows: &[&WindowView]) -> String {
-    let zone = sheet.local(sheet.now).time_zone().clone();
+fn hours(console: &Console, date: Date, agenda: &Agenda, windows: &[&WindowView]) -> String {
+    let zone = console.local(console.now).time_zone().clone();
     let hour = |hour: i8| -> Option<Zoned> { date.at(hour, 0, 0, 0).to_zoned(zone.clone()).ok() };
     let backup = agenda.backup_seconds.map(Duration::from_secs);
     let until = |one: &WindowView| one.drawn_until(backup, agenda.at);
@@ -195,11 +199,11 @@ fn hours(sheet: &Console, date: Date, agenda: &Agenda, windows: &[&WindowView]) 
 }
 
 /// `08:00-18:00 office-hours`
-fn brief(sheet: &Console, date: Date, window: &WindowView) -> String {
+fn brief(console: &Console, date: Date, window: &WindowView) -> String {
     /// Beyond a week, the name of a weekday is ambiguous.
     const A_WEEK: i64 = 6;
     let clock = |at: Timestamp| {
-        let at = sheet.local(at);
+        let at = console.local(at);
         let form = match at.date().duration_since(date).as_hours() / 24 {
             0 => "%H:%M",
             days if days.abs() <= A_WEEK => "%a %H:%M",
@@ -210,7 +214,7 @@ fn brief(sheet: &Console, date: Date, window: &WindowView) -> String {
     let (opens, closes) = (clock(window.opens), window.closes.map_or("?".into(), clock));
     // In the hour that occurs twice when summer time ends, only the zone's abbreviation tells the
     // two times apart.
-    let letters = |at: Timestamp| sheet.local(at).strftime("%H:%M %Z").to_string();
+    let letters = |at: Timestamp| console.local(at).strftime("%H:%M %Z").to_string();
     let (opens, closes) = match window.closes {
         Some(at) if closes == opens => (letters(window.opens), letters(at)),
         Some(_) | None => (opens, closes),
@@ -240,8 +244,8 @@ policies:
 "#,
         );
         let sunday = "2026-11-28T23:00:00Z".parse().unwrap();
-        let sheet = Console::stdout(sunday).in_zone(policy.zone().unwrap().clone());
-        let drawn = draw(&sheet, &Agenda::of(&policy, &[], None, sunday, 2));
+        let console = Console::stdout(sunday).in_zone(policy.zone().unwrap().clone());
+        let drawn = draw(&console, &Agenda::of(&policy, &[], None, sunday, 2));
         let lines: Vec<&str> = drawn.lines().filter(|line| line.contains("Sun 11-29")).collect();
         let [always, weekend] = lines[..] else { panic!("{drawn}") };
         assert!(always.ends_with("████  2025-01-02-? always"), "{drawn}");
@@ -256,8 +260,8 @@ policies:
              * * *, for: 10h }] }] }",
         );
         let at = "2026-11-23T05:30:00Z".parse().unwrap();
-        let sheet = Console::stdout(at).in_zone(TimeZone::UTC);
-        let drawn = draw(&sheet, &Agenda::of(&policy, &[], None, at, 3));
+        let console = Console::stdout(at).in_zone(TimeZone::UTC);
+        let drawn = draw(&console, &Agenda::of(&policy, &[], None, at, 3));
         let days = drawn.lines().filter(|line| line.contains("11-2"));
         assert_eq!(
             days.map(|day| day.matches('█').count()).collect::<Vec<_>>(),
@@ -277,8 +281,8 @@ policies:
 "#,
         );
         let at = "2026-12-01T05:30:00Z".parse().unwrap();
-        let sheet = Console::stdout(at).in_zone(TimeZone::UTC);
-        let drawn = draw(&sheet, &Agenda::of(&policy, &[], None, at, 30));
+        let console = Console::stdout(at).in_zone(TimeZone::UTC);
+        let drawn = draw(&console, &Agenda::of(&policy, &[], None, at, 30));
         let days: Vec<&str> = drawn.lines().skip(3).map(str::trim).collect();
         let month = [
             "Tue 12-01  to Fri 12-04: none",
@@ -299,10 +303,10 @@ policies:
         let opens = "2026-11-23T20:00:00Z".parse().unwrap();
         let window = WindowView { host, policy: policy_name, opens, closes: None, cheapest: None };
         let mut agenda = Agenda { windows: vec![window], ..Agenda::of(&policy, &[], None, at, 3) };
-        let sheet = Console::stdout(at).in_zone(TimeZone::UTC);
+        let console = Console::stdout(at).in_zone(TimeZone::UTC);
         for (took, hours) in [(None, 1), (Some(3 * 3600), 3)] {
             agenda.backup_seconds = took;
-            let drawn = draw(&sheet, &agenda);
+            let drawn = draw(&console, &agenda);
             assert_eq!(drawn.matches('█').count(), hours, "{drawn}");
         }
     }
@@ -319,8 +323,8 @@ policies:
 "#,
         );
         let saturday = "2026-10-24T22:00:00Z".parse().unwrap();
-        let sheet = Console::stdout(saturday).in_zone(policy.zone().unwrap().clone());
-        let drawn = draw(&sheet, &Agenda::of(&policy, &[], None, saturday, 1));
+        let console = Console::stdout(saturday).in_zone(policy.zone().unwrap().clone());
+        let drawn = draw(&console, &Agenda::of(&policy, &[], None, saturday, 1));
         assert!(drawn.contains("02:30 CEST-02:30 CET night"), "{drawn}");
     }
 }

@@ -203,7 +203,7 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
         seen.guests.len(),
         bundle.entries.len()
     ))?;
-    Ok(Exit::Yes)
+    Ok(Exit::Success)
 }
 
 impl BundleInput<'_> {

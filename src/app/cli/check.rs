@@ -115,7 +115,7 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
             say(&origin, &folder.files, &faults, errors)?;
         }
     }
-    Ok(if errors == 0 { Exit::Yes } else { Exit::No })
+    Ok(if errors == 0 { Exit::Success } else { Exit::Failure })
 }
 
 /// Checks a `spot.yaml`. Its lines are never shown, because a secret may have been pasted there.
@@ -139,7 +139,7 @@ fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
             }
         }
     }
-    Ok(if valid { Exit::Yes } else { Exit::No })
+    Ok(if valid { Exit::Success } else { Exit::Failure })
 }
 
 /// The policy in force without a service; if it has errors, returns the first one.

@@ -92,16 +92,16 @@ pub async fn execute(
         let mut client = client.context("the service has stopped meanwhile")?;
         client.submit(command, yes).await.map_err(query::with_remedy)
     };
-    let Submitted { reply, other_leases_remain: others_stand } =
+    let Submitted { reply, other_leases_remain } =
         confirm_and_submit(command, cli.yes, cli.yes, submit).await?;
-    if print_reply(&reply)? == Exit::No || others_stand {
-        return Ok(Exit::No);
+    if print_reply(&reply)? == Exit::Failure || other_leases_remain {
+        return Ok(Exit::Failure);
     }
     match reply {
         CommandReply::Accepted { follow, .. } if wait && !follow.is_empty() => {
             self::follow(service, follow).await
         }
-        _ => Ok(Exit::Yes),
+        _ => Ok(Exit::Success),
     }
 }
 
@@ -112,7 +112,7 @@ pub struct Submitted {
     pub other_leases_remain: bool,
 }
 
-/// Sends a command with `put`. A user at a terminal must first confirm it if it interrupts a guest,
+/// Sends a command. A user at a terminal must first confirm it if it interrupts a guest,
 /// if others have leases, or if `spot` only makes a dry run. `yes` is a confirmation given in
 /// advance. Without a terminal the leases of others stay, and an outage only earns a warning.
 pub async fn confirm_and_submit(
@@ -171,8 +171,8 @@ pub async fn confirm_and_submit(
         && let Some(less) = command.clone().leaving_others()
         && let reply @ CommandReply::Accepted { .. } = submit(less, false).await?
     {
-        let others_stand = matches!(command, Command::Down { .. });
-        return Ok(Submitted { reply, other_leases_remain: others_stand });
+        let other_leases_remain = matches!(command, Command::Down { .. });
+        return Ok(Submitted { reply, other_leases_remain });
     }
     // `up` needs a confirmation only in a dry run and in an outage, which its reply then names.
     if !terminal
@@ -203,9 +203,9 @@ impl DrainPreview {
     fn print(&self, first: &[Text]) -> anyhow::Result<()> {
         let guests = self.effects.iter().flat_map(|effect| &effect.guests);
         let names = guest_names(guests.map(|one| (one.guest, one.name.as_deref())));
-        let sheet = output::Console::stdout(super::now()).with_guest_names(names);
-        print_on(&sheet, first.iter())?;
-        print_on(&sheet, self.effects.iter().flat_map(CommandPreview::sentences))
+        let console = output::Console::stdout(super::now()).with_guest_names(names);
+        print_on(&console, first.iter())?;
+        print_on(&console, self.effects.iter().flat_map(CommandPreview::sentences))
     }
 
     /// Whether it affects other users, or interrupts a guest as far as known.
@@ -256,12 +256,12 @@ fn print_sentences<'a>(sentences: impl Iterator<Item = &'a Text>) -> anyhow::Res
 }
 
 fn print_on(
-    sheet: &output::Console,
+    console: &output::Console,
     sentences: impl Iterator<Item = impl AsRef<str>>,
 ) -> anyhow::Result<()> {
     for sentence in sentences {
-        let text = sheet.localised(&hints::adapt_commands(&output::plain(sentence.as_ref())));
-        output::line(&sheet.wrapped("", "  ", &text))?;
+        let text = console.localised(&hints::adapt_commands(&output::plain(sentence.as_ref())));
+        output::line(&console.wrapped("", "  ", &text))?;
     }
     Ok(())
 }
@@ -271,13 +271,13 @@ pub fn print_reply(reply: &CommandReply) -> anyhow::Result<Exit> {
     match reply {
         CommandReply::Accepted { sentences, .. } => {
             print_sentences(sentences.iter())?;
-            Ok(Exit::Yes)
+            Ok(Exit::Success)
         }
         CommandReply::Refused { sentence, remedy } => {
-            let sheet = output::Console::stdout(super::now());
-            let why = sheet.localised(&output::plain(sentence));
-            print_refusal(&phrase!(COMMANDS, "not_done", why), &sheet.localised(remedy));
-            Ok(Exit::No)
+            let console = output::Console::stdout(super::now());
+            let why = console.localised(&output::plain(sentence));
+            print_refusal(&phrase!(COMMANDS, "not_done", why), &console.localised(remedy));
+            Ok(Exit::Failure)
         }
         CommandReply::Confirm { sentence } => {
             anyhow::bail!("it still wants a confirmation: {sentence}")
@@ -295,8 +295,8 @@ fn print_refusal(sentence: &str, remedy: &str) {
 
 /// Asks the user at the terminal for a confirmation. Without a terminal this is an error.
 async fn confirm(sentence: &str) -> anyhow::Result<bool> {
-    let sheet = output::Console::stdout(super::now());
-    let mut sentence = sheet.localised(&hints::adapt_commands(&output::plain(sentence)));
+    let console = output::Console::stdout(super::now());
+    let mut sentence = console.localised(&hints::adapt_commands(&output::plain(sentence)));
     if !sentence.ends_with('.') {
         sentence.push('.');
     }
@@ -327,7 +327,7 @@ async fn follow(service: Target<'_>, follow: Vec<String>) -> anyhow::Result<Exit
         _ = tokio::signal::ctrl_c() => {
             printer.clear();
             printer.print_undo_hint();
-            Ok(Exit::No)
+            Ok(Exit::Failure)
         }
     }
 }
@@ -412,10 +412,10 @@ impl ProgressPrinter {
         if !lines.is_empty() {
             self.clear();
         }
-        print_on(&self.sheet(at), lines.iter())
+        print_on(&self.console(at), lines.iter())
     }
 
-    fn sheet(&self, at: Timestamp) -> output::Console {
+    fn console(&self, at: Timestamp) -> output::Console {
         output::Console::stdout(at).with_guest_names(self.names.clone())
     }
 
@@ -424,14 +424,14 @@ impl ProgressPrinter {
         self.names = status.guest_names();
         let lines = self.progress.update(status);
         self.print(status.at, &lines)?;
-        let sheet = self.sheet(status.at);
+        let console = self.console(status.at);
         let Some(undone) = self.progress.unfulfilled() else {
             self.clear();
             if self.terminal {
                 // If it were longer than one line it could not be overwritten.
                 let standing =
-                    sheet.localised(&output::plain(&self.progress.status_line(status.at)));
-                let standing: String = standing.chars().take(sheet.width - 1).collect();
+                    console.localised(&output::plain(&self.progress.status_line(status.at)));
+                let standing: String = standing.chars().take(console.width - 1).collect();
                 let mut err = std::io::stderr();
                 let _ = write!(err, "\r\x1b[K{standing}");
                 let _ = err.flush();
@@ -440,20 +440,20 @@ impl ProgressPrinter {
             return Ok(None);
         };
         for one in &undone {
-            let why = sheet.localised(&output::plain(&one.sentence));
-            let sentence = if one.over() {
+            let why = console.localised(&output::plain(&one.sentence));
+            let sentence = if one.has_ended() {
                 phrase!(COMMANDS, "not_done", why)
             } else {
                 phrase!(COMMANDS, "not_done/yet", why)
             };
-            print_refusal(&sentence, &sheet.localised(&one.remedy));
+            print_refusal(&sentence, &console.localised(&one.remedy));
         }
-        Ok(Some(if undone.is_empty() { Exit::Yes } else { Exit::No }))
+        Ok(Some(if undone.is_empty() { Exit::Success } else { Exit::Failure }))
     }
 
     /// Whether the service continues with what is not done yet.
     fn still_running(&self) -> bool {
-        self.progress.unfulfilled().is_none_or(|undone| undone.iter().any(|one| !one.over()))
+        self.progress.unfulfilled().is_none_or(|undone| undone.iter().any(|one| !one.has_ended()))
     }
 
     /// Says how a command can be undone that the service continues to carry out.

@@ -39,7 +39,7 @@ pub fn completions(grammar: &mut clap::Command, shell: Shell) -> anyhow::Result<
         _ => text,
     };
     output::raw(text.as_bytes())?;
-    Ok(Exit::Yes)
+    Ok(Exit::Success)
 }
 
 fn host_command(command: &clap::Command) -> Option<HostCommand> {
@@ -146,7 +146,7 @@ fn fish(mut text: String, host_commands: &[HostCommand]) -> String {
 
 /// All known hosts, one on each line; nothing if none are known.
 pub async fn host_names(place: &Path) -> anyhow::Result<Exit> {
-    let Ok(config) = Config::read_without_secrets(place) else { return Ok(Exit::Yes) };
+    let Ok(config) = Config::read_without_secrets(place) else { return Ok(Exit::Success) };
     let told =
         tokio::time::timeout(LIMIT, query::query_service::<Status>(&config, Query::Status)).await;
     let mut names: BTreeSet<String> = match told {
@@ -164,5 +164,5 @@ pub async fn host_names(place: &Path) -> anyhow::Result<Exit> {
     for name in names.iter().filter(|name| name.chars().all(plain) && !name.starts_with('-')) {
         output::line(name)?;
     }
-    Ok(Exit::Yes)
+    Ok(Exit::Success)
 }

@@ -133,9 +133,9 @@ pub async fn demo(args: &DemoArgs) -> anyhow::Result<Exit> {
     };
     let service = Service::new(backend, store, settings);
 
-    let sheet = Console::stdout(start).in_zone(cast.zone.clone());
+    let console = Console::stdout(start).in_zone(cast.zone.clone());
     let broken = Arc::new(Notify::new());
-    let lines = EventPrinter::new(sheet.clone(), args.json, args.verbose);
+    let lines = EventPrinter::new(console.clone(), args.json, args.verbose);
     let story = Narrator::new(lines, world.clone(), broken.clone());
     story.begin(days, &policy, bundle.as_ref())?;
     let telling = tokio::task::spawn_local(story.tell(service.entries().subscribe()));
@@ -170,15 +170,15 @@ pub async fn demo(args: &DemoArgs) -> anyhow::Result<Exit> {
     let tally = world.lock().expect("no code panics while it holds the world").tally();
     let summary = DemoSummary::of(&tally, refusals);
     let length = watch.true_instant().duration_since(start);
-    summary.print(&sheet, args.json, length)?;
+    summary.print(&console, args.json, length)?;
     if !args.json && args.bundle.is_none() {
-        suggest(&sheet, args)?;
+        suggest(&console, args)?;
     }
-    Ok(if summary.all_rules_held() { Exit::Yes } else { Exit::No })
+    Ok(if summary.all_rules_held() { Exit::Success } else { Exit::Failure })
 }
 
 /// Ends with the commands that a new user tries next.
-fn suggest(sheet: &Console, args: &DemoArgs) -> anyhow::Result<()> {
+fn suggest(console: &Console, args: &DemoArgs) -> anyhow::Result<()> {
     // After `cargo run` the program is not on the path.
     let program = std::env::args_os().next().unwrap_or_else(|| "spot".into());
     let program = output::plain(&program.to_string_lossy());
@@ -189,7 +189,7 @@ fn suggest(sheet: &Console, args: &DemoArgs) -> anyhow::Result<()> {
         (true, "rights --read-only", phrase!(COMMANDS, "demo/next/rights")),
         (true, "init", phrase!(COMMANDS, "demo/next/init")),
     ];
-    let mut out = format!("\n{}\n", sheet.style(Style::Bold, &phrase!(COMMANDS, "demo/next")));
+    let mut out = format!("\n{}\n", console.style(Style::Bold, &phrase!(COMMANDS, "demo/next")));
     for (_, command, what) in all.into_iter().filter(|(fits, ..)| *fits) {
         out += &format!("  {what}:\n    {program} {command}\n");
     }
@@ -317,7 +317,7 @@ fn backend(
         let trust = Trust::Pins(vec![pin]);
         addresses.insert(name.clone(), ApiAddress { url: url.clone(), trust });
         let node = policy.host(name).map_or_else(|| name.to_string(), |host| host.node.clone());
-        hosts.insert(name.clone(), Endpoint { node, addressed: true, fixed: true });
+        hosts.insert(name.clone(), Endpoint { node, has_url: true, fixed: true });
     }
     let prefer = hosts.keys().cloned().collect();
     let access = Access { addresses, token: token.clone(), secret: Secret::new(secret) };

@@ -148,7 +148,7 @@ pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
     } else {
         output::raw(draw(&Console::stdout(super::now()), &checks.0, args.verbose).as_bytes())?
     }
-    Ok(if checks.any(FindingState::Fault) { Exit::No } else { Exit::Yes })
+    Ok(if checks.any(FindingState::Fault) { Exit::Failure } else { Exit::Success })
 }
 
 /// One observation of the cluster, shared by all checks.
@@ -277,18 +277,19 @@ fn answer<'s>(seen: &'s Observation, question: &Question) -> Option<Result<&'s A
 }
 
 /// Faults and warnings, and one line for the other results unless `all` are asked for.
-fn draw(sheet: &Console, checks: &[DoctorFinding], all: bool) -> String {
+fn draw(console: &Console, checks: &[DoctorFinding], all: bool) -> String {
     let mut out = String::new();
     let wrong = |state| matches!(state, FindingState::Fault | FindingState::Warning);
     for one in checks.iter().filter(|one| all || wrong(one.state)) {
         let mark = match one.state {
-            FindingState::Good => sheet.style(Style::Green, "good   "),
-            FindingState::Fault => sheet.style(Style::Red, "FAULT  "),
-            FindingState::Warning => sheet.style(Style::Yellow, "warning"),
-            FindingState::Unknown => sheet.style(Style::Dim, "unknown"),
+            FindingState::Good => console.style(Style::Green, "good   "),
+            FindingState::Fault => console.style(Style::Red, "FAULT  "),
+            FindingState::Warning => console.style(Style::Yellow, "warning"),
+            FindingState::Unknown => console.style(Style::Dim, "unknown"),
         };
         let indent = "         ";
-        out += &format!("{}\n", sheet.wrapped(&format!("{mark}  "), indent, &plain(&one.sentence)));
+        out +=
+            &format!("{}\n", console.wrapped(&format!("{mark}  "), indent, &plain(&one.sentence)));
         let Some(remedy) = &one.remedy else { continue };
         // Commands to copy are on lines of their own, without breaks.
         for (nth, line) in hints::adapt_commands(remedy).lines().enumerate() {
@@ -296,12 +297,12 @@ fn draw(sheet: &Console, checks: &[DoctorFinding], all: bool) -> String {
             if line.starts_with("    ") {
                 out += &format!("{indent}{}\n", plain(line))
             } else {
-                out += &format!("{}\n", sheet.wrapped(first, indent, &plain(line)))
+                out += &format!("{}\n", console.wrapped(first, indent, &plain(line)))
             }
         }
-        let how = sheet.wrapped(indent, indent, &plain(&format!("(checked by: {})", one.how)));
+        let how = console.wrapped(indent, indent, &plain(&format!("(checked by: {})", one.how)));
         for line in how.lines() {
-            out += &format!("{}\n", sheet.style(Style::Dim, line));
+            out += &format!("{}\n", console.style(Style::Dim, line));
         }
     }
     let count = |state| checks.iter().filter(|one| one.state == state).count();

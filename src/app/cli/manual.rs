@@ -144,7 +144,7 @@ pub fn pages(folder: Option<&Path>) -> anyhow::Result<Exit> {
     grammar.build();
     let Some(folder) = folder else {
         output::raw(&page(&grammar)?)?;
-        return Ok(Exit::Yes);
+        return Ok(Exit::Success);
     };
     std::fs::create_dir_all(folder)?;
     let commands = grammar.get_subcommands().filter(|one| !one.is_hide_set());
@@ -152,7 +152,7 @@ pub fn pages(folder: Option<&Path>) -> anyhow::Result<Exit> {
         let name = command.get_display_name().unwrap_or(command.get_name());
         std::fs::write(folder.join(format!("{name}.1")), page(command)?)?;
     }
-    Ok(Exit::Yes)
+    Ok(Exit::Success)
 }
 
 fn page(command: &Command) -> anyhow::Result<Vec<u8>> {

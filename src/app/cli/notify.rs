@@ -12,7 +12,7 @@ pub async fn notify(config: &Config) -> anyhow::Result<Exit> {
     }
     let journal = Journal::read_only(&connect::journal_path(config)).ok();
     let cluster = journal.as_ref().and_then(|journal| journal.cluster()).unwrap_or("cluster");
-    let mut all = Exit::Yes;
+    let mut all = Exit::Success;
     let letters =
         config.notices.iter().filter(|way| matches!(way.provider, Provider::Mail(_))).count();
     for way in &config.notices {
@@ -23,7 +23,7 @@ pub async fn notify(config: &Config) -> anyhow::Result<Exit> {
         match notify::send_test(&way.provider, cluster, super::now()).await {
             Ok(()) => output::line(&format!("{name}: told"))?,
             Err(why) => {
-                all = Exit::No;
+                all = Exit::Failure;
                 output::line(&format!("{name}: not sent: {}", output::plain(&why)))?;
             }
         }

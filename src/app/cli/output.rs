@@ -262,7 +262,7 @@ pub fn display_width(text: &str) -> usize {
 
 /// Columns as wide as their widest cell, with two spaces between them. The last column is wrapped
 /// at the output's width.
-pub fn table(sheet: &Console, rows: &[Vec<String>]) -> String {
+pub fn table(console: &Console, rows: &[Vec<String>]) -> String {
     let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
     let width = |column: usize| {
         rows.iter()
@@ -281,8 +281,8 @@ pub fn table(sheet: &Console, rows: &[Vec<String>]) -> String {
             start += cell;
             start += &" ".repeat(gap);
         }
-        let indent = " ".repeat(display_width(&start).min(sheet.width / 2));
-        out += &sheet.wrapped(&start, &indent, row.last().map_or("", String::as_str));
+        let indent = " ".repeat(display_width(&start).min(console.width / 2));
+        out += &console.wrapped(&start, &indent, row.last().map_or("", String::as_str));
         out.push('\n');
     }
     out
@@ -292,7 +292,7 @@ pub fn table(sheet: &Console, rows: &[Vec<String>]) -> String {
 mod tests {
     use super::*;
 
-    fn sheet() -> Console {
+    fn console() -> Console {
         Console {
             width: 40,
             colour: true,
@@ -306,17 +306,21 @@ mod tests {
     fn hostile_names_are_escaped() {
         assert_eq!(plain("a\x1b[2Jb\u{9b}c\u{202e}d\n"), "a\\u{1b}[2Jb\\u{9b}c\\u{202e}d\\u{a}");
         assert_eq!(escape_controls("{\"a\":\"\u{9b}\u{7f}\"}"), "{\"a\":\"\\u009b\\u007f\"}");
-        assert_eq!(sheet().style(Style::Red, "x\x1b"), "\x1b[31mx\\u{1b}\x1b[0m");
+        assert_eq!(console().style(Style::Red, "x\x1b"), "\x1b[31mx\\u{1b}\x1b[0m");
     }
 
     #[test]
     fn the_last_column_wraps_with_its_indent() {
         let rows = vec![
-            vec![sheet().style(Style::Green, "host1"), "awake".into(), "a long story told".into()],
+            vec![
+                console().style(Style::Green, "host1"),
+                "awake".into(),
+                "a long story told".into(),
+            ],
             vec!["h2".into(), "resting".into(), "in more than thirty places".into()],
         ];
         assert_eq!(
-            table(&sheet(), &rows),
+            table(&console(), &rows),
             "\x1b[32mhost1\x1b[0m  awake    a long story told\n\
              h2     resting  in more than thirty\n                places\n"
         );
@@ -325,9 +329,9 @@ mod tests {
     #[test]
     fn timestamps_in_a_sentence_become_local_times() {
         let text = "anna wants host3 until 2026-11-23T11:45:00.5Z, asked at 2026-11-24T07:00:00Z.";
-        assert_eq!(sheet().localised(text), "anna wants host3 until 11:45, asked at Tue 07:00.");
+        assert_eq!(console().localised(text), "anna wants host3 until 11:45, asked at Tue 07:00.");
         for same in ["vm 201: 10.0.0.1 - a8:a1:59:00:00:03", "", "2026", "T-Z.", "5 votes"] {
-            assert_eq!(sheet().localised(same), same);
+            assert_eq!(console().localised(same), same);
         }
     }
 
@@ -339,7 +343,7 @@ mod tests {
             ("2026-12-24T07:30:00Z", "Thu 24 Dec 07:30"),
             ("2027-12-24T07:30:00Z", "2027-12-24 07:30"),
         ] {
-            assert_eq!(sheet().when(at.parse().unwrap()), said);
+            assert_eq!(console().when(at.parse().unwrap()), said);
         }
     }
 }

@@ -59,15 +59,15 @@ pub async fn status(service: Target<'_>, args: &StatusArgs) -> anyhow::Result<Ex
         None => remembered(service)?.status(),
     };
     print_status(&narrow::to_host(status, args.host.as_ref())?, args.look)?;
-    Ok(Exit::Yes)
+    Ok(Exit::Success)
 }
 
 fn print_status(status: &Status, form: OutputArgs) -> anyhow::Result<()> {
     if form.json {
         output::json(status)
     } else {
-        let sheet = Console::stdout(status.at).with_guest_names(status.guest_names());
-        Ok(output::raw(show::status(&sheet, status).as_bytes())?)
+        let console = Console::stdout(status.at).with_guest_names(status.guest_names());
+        Ok(output::raw(show::status(&console, status).as_bytes())?)
     }
 }
 
@@ -78,13 +78,13 @@ pub async fn plan(service: Target<'_>, form: OutputArgs) -> anyhow::Result<Exit>
         Some(plan) => plan,
         None => remembered(service)?.plan(),
     };
-    let sheet = Console::stdout(plan.at).with_guest_names(names(service).await);
+    let console = Console::stdout(plan.at).with_guest_names(names(service).await);
     match (form.json, looked) {
         (true, _) => output::json(&plan)?,
-        (false, true) => output::raw(show::plan(&sheet, &plan).as_bytes())?,
-        (false, false) => output::raw(show::unplanned(&sheet, &plan).as_bytes())?,
+        (false, true) => output::raw(show::plan(&console, &plan).as_bytes())?,
+        (false, false) => output::raw(show::unplanned(&console, &plan).as_bytes())?,
     }
-    Ok(Exit::Yes)
+    Ok(Exit::Success)
 }
 
 pub async fn why(service: Target<'_>, args: &WhyArgs) -> anyhow::Result<Exit> {
@@ -104,10 +104,10 @@ pub async fn why(service: Target<'_>, args: &WhyArgs) -> anyhow::Result<Exit> {
     if args.look.json {
         output::json(&why)?
     } else {
-        let sheet = Console::stdout(why.at).with_guest_names(status.guest_names());
-        output::raw(show::why(&sheet, &why).as_bytes())?;
+        let console = Console::stdout(why.at).with_guest_names(status.guest_names());
+        output::raw(show::why(&console, &why).as_bytes())?;
     }
-    Ok(Exit::Yes)
+    Ok(Exit::Success)
 }
 
 pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<Exit> {
@@ -124,16 +124,16 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
     if args.look.json {
         output::json(&HistoryDocument::from(history))?
     } else {
-        let sheet = Console::stdout(super::now()).with_guest_names(names(service).await);
+        let console = Console::stdout(super::now()).with_guest_names(names(service).await);
         let line = |one: &EntryView| {
             // Times in a sentence are shown relative to its entry.
-            let then = sheet.clone().at(one.at);
-            vec![sheet.stamp(one.at), then.localised(&plain(&one.describe()))]
+            let then = console.clone().at(one.at);
+            vec![console.stamp(one.at), then.localised(&plain(&one.describe()))]
         };
         let rows: Vec<Vec<String>> = history.entries.iter().map(line).collect();
-        output::raw(output::table(&sheet, &rows).as_bytes())?;
+        output::raw(output::table(&console, &rows).as_bytes())?;
     }
-    Ok(Exit::Yes)
+    Ok(Exit::Success)
 }
 
 /// The names of guests, from the service or its journal; without them, numbers are shown.

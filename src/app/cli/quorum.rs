@@ -138,7 +138,7 @@ pub async fn quorum(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> 
     } else {
         output::raw(overview::draw(&Console::stdout(super::now()), &document).as_bytes())?
     }
-    Ok(if keeps { Exit::Yes } else { Exit::No })
+    Ok(if keeps { Exit::Success } else { Exit::Failure })
 }
 
 /// Asks every member for its report, once, and waits until each has arrived or failed.

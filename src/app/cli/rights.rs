@@ -56,5 +56,5 @@ pub fn rights(args: &RightsArgs) -> anyhow::Result<Exit> {
         true => phrase!(COMMANDS, "rights/later"),
         false => phrase!(COMMANDS, "rights/again"),
     });
-    Ok(Exit::Yes)
+    Ok(Exit::Success)
 }

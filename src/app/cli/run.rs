@@ -218,7 +218,7 @@ async fn serve<C: Clock>(
     // Later clients are told at once that no service runs.
     let _ = std::fs::remove_file(&config.socket);
     hand_over(&config.state);
-    Ok(Exit::Yes)
+    Ok(Exit::Success)
 }
 
 /// The cluster's own name, as reported by the cluster or recorded in the journal.

@@ -15,5 +15,5 @@ pub fn schema(of: FileKind) -> anyhow::Result<Exit> {
         FileKind::Policy => spot_policy::schema::schema(),
         FileKind::Config => crate::config::schema::schema(),
     })?;
-    Ok(Exit::Yes)
+    Ok(Exit::Success)
 }

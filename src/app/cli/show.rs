@@ -13,108 +13,109 @@ use super::hints::adapt_commands;
 use super::output::{Console, Style, plain, table};
 
 /// The whole cluster on one page.
-pub fn status(sheet: &Console, status: &Status) -> String {
-    status_seen(sheet, status, status.at)
+pub fn status(console: &Console, status: &Status) -> String {
+    status_seen(console, status, status.at)
 }
 
 /// The same, with this time as that of its observation.
-pub fn status_seen(sheet: &Console, status: &Status, seen: Timestamp) -> String {
-    let mut out = head(sheet, status, seen);
+pub fn status_seen(console: &Console, status: &Status, seen: Timestamp) -> String {
+    let mut out = head(console, status, seen);
     out.push('\n');
-    out += &hosts(sheet, status);
-    out += &guests(sheet, status);
-    out += &under_way(sheet, &status.undertakings);
-    out += &booked(sheet, &status.booked);
-    out += &voters(sheet, &VoterView::all(&status.hosts));
-    out += &commands(sheet, status.commands.as_deref().unwrap_or_default());
-    out += &held(sheet, &status.holds);
-    out += &ahead(sheet, &status.forecasts);
-    out += &spared(sheet, status);
-    out += &used(sheet, status);
+    out += &hosts(console, status);
+    out += &guests(console, status);
+    out += &under_way(console, &status.undertakings);
+    out += &booked(console, &status.booked);
+    out += &voters(console, &VoterView::all(&status.hosts));
+    out += &commands(console, status.commands.as_deref().unwrap_or_default());
+    out += &held(console, &status.holds);
+    out += &ahead(console, &status.forecasts);
+    out += &spared(console, status);
+    out += &used(console, status);
     if !status.gaps.is_empty() {
-        out += &heading(sheet, "NOT VISIBLE");
+        out += &heading(console, "NOT VISIBLE");
         for gap in &status.gaps {
-            out += &format!("{}\n", sheet.wrapped("  ", "  ", &plain(gap)));
+            out += &format!("{}\n", console.wrapped("  ", "  ", &plain(gap)));
         }
     }
     out
 }
 
-fn head(sheet: &Console, status: &Status, seen: Timestamp) -> String {
-    let mut parts = vec![sheet.style(Style::Bold, status.cluster.as_deref().unwrap_or("cluster"))];
+fn head(console: &Console, status: &Status, seen: Timestamp) -> String {
+    let mut parts =
+        vec![console.style(Style::Bold, status.cluster.as_deref().unwrap_or("cluster"))];
     parts.push(match &status.mode {
         ModeCode::DryRun => {
-            sheet.style(Style::Yellow, "dry run (only manual commands are carried out)")
+            console.style(Style::Yellow, "dry run (only manual commands are carried out)")
         }
         mode => plain(mode.as_str()),
     });
     parts.push(match status.standalone {
         true => "standalone".to_owned(),
-        false => quorum(sheet, status.quorate, &status.votes),
+        false => quorum(console, status.quorate, &status.votes),
     });
     parts.push(match &status.policy.commit {
         Some(commit) => {
             // A commit is usually identified by its first characters.
             let short: String = commit.chars().take(12).collect();
             match status.policy.taken {
-                Some(taken) => format!("policy {} since {}", plain(&short), sheet.when(taken)),
+                Some(taken) => format!("policy {} since {}", plain(&short), console.when(taken)),
                 None => format!("policy {}", plain(&short)),
             }
         }
-        None => sheet.style(Style::Red, "no policy"),
+        None => console.style(Style::Red, "no policy"),
     });
-    let mut out = sheet.wrapped("", "  ", &parts.join(" · "));
+    let mut out = console.wrapped("", "  ", &parts.join(" · "));
     out += &format!(
         "\n{}\n",
-        sheet.style(
+        console.style(
             Style::Dim,
-            &format!("seen {} {}", sheet.stamp(seen), sheet.local(seen).strftime("%Z"))
+            &format!("seen {} {}", console.stamp(seen), console.local(seen).strftime("%Z"))
         )
     );
     if let (Some(subject), Some(author)) = (&status.policy.subject, &status.policy.author) {
-        let committed = status.policy.committed.map(|at| format!(", {}", sheet.when(at)));
+        let committed = status.policy.committed.map(|at| format!(", {}", console.when(at)));
         let text = format!(
             "policy: \"{}\" by {}{}",
             plain(subject),
             plain(author),
             committed.unwrap_or_default()
         );
-        out += &format!("{}\n", styled(sheet, Style::Dim, &sheet.wrapped("", "  ", &text)));
+        out += &format!("{}\n", styled(console, Style::Dim, &console.wrapped("", "  ", &text)));
     }
     if let Some(weaker) = &status.evidence_weaker {
-        let weaker = sheet.wrapped("! ", "  ", &plain(weaker));
-        out += &format!("{}\n", styled(sheet, Style::Yellow, &weaker));
+        let weaker = console.wrapped("! ", "  ", &plain(weaker));
+        out += &format!("{}\n", styled(console, Style::Yellow, &weaker));
     }
     if let Some(refused) = &status.policy.refused {
         let text = phrase!(NOTICES, "refused", why = plain(refused));
-        out += &format!("{}\n", sheet.wrapped("! ", "  ", &text));
+        out += &format!("{}\n", console.wrapped("! ", "  ", &text));
     }
     if let Some(unreached) = &status.policy.unreached {
         let text = phrase!(NOTICES, "unreached", why = plain(unreached));
-        out += &format!("{}\n", sheet.wrapped("! ", "  ", &text));
+        out += &format!("{}\n", console.wrapped("! ", "  ", &text));
     }
     for trouble in status.trouble.iter().chain(&status.config_change) {
         let text =
             format!("{}. {}", plain(&trouble.sentence), adapt_commands(&plain(&trouble.remedy)));
-        out += &format!("{}\n", sheet.wrapped("! ", "  ", &text));
+        out += &format!("{}\n", console.wrapped("! ", "  ", &text));
     }
     if status.here.is_none() {
         let (why, remedy) = advice!(DOCTOR, "here/unknown");
-        out += &format!("{}\n", sheet.wrapped("! ", "  ", &format!("{why}; {remedy}")));
+        out += &format!("{}\n", console.wrapped("! ", "  ", &format!("{why}; {remedy}")));
     }
     out
 }
 
 /// Styles each line separately, because within a single line a line break would be escaped.
-fn styled(sheet: &Console, style: Style, lines: &str) -> String {
-    lines.lines().map(|line| sheet.style(style, line)).collect::<Vec<_>>().join("\n")
+fn styled(console: &Console, style: Style, lines: &str) -> String {
+    lines.lines().map(|line| console.style(style, line)).collect::<Vec<_>>().join("\n")
 }
 
-fn quorum(sheet: &Console, quorate: Option<bool>, votes: &VotesView) -> String {
+fn quorum(console: &Console, quorate: Option<bool>, votes: &VotesView) -> String {
     let word = match quorate {
-        Some(true) => sheet.style(Style::Green, "quorate"),
-        Some(false) => sheet.style(Style::Red, "NOT quorate"),
-        None => sheet.style(Style::Red, "quorum unknown"),
+        Some(true) => console.style(Style::Green, "quorate"),
+        Some(false) => console.style(Style::Red, "NOT quorate"),
+        None => console.style(Style::Red, "quorum unknown"),
     };
     let (Some(present), Some(expected), Some(needed)) =
         (votes.present, votes.expected, votes.needed)
@@ -132,40 +133,40 @@ fn quorum(sheet: &Console, quorate: Option<bool>, votes: &VotesView) -> String {
     format!("{word}, {present} of {expected} votes{source} ({needed} needed{spare})")
 }
 
-fn heading(sheet: &Console, text: &str) -> String {
-    format!("\n{}\n", sheet.style(Style::Bold, text))
+fn heading(console: &Console, text: &str) -> String {
+    format!("\n{}\n", console.style(Style::Bold, text))
 }
 
-fn hosts(sheet: &Console, status: &Status) -> String {
+fn hosts(console: &Console, status: &Status) -> String {
     let titles = ["HOST", "TIER", "STATE", "SINCE", "WHY"];
-    let mut rows = vec![titles.map(|title| sheet.style(Style::Bold, title)).to_vec()];
+    let mut rows = vec![titles.map(|title| console.style(Style::Bold, title)).to_vec()];
     for host in &status.hosts {
         rows.push(vec![
             plain(host.name.as_str()),
             host.tier.map_or("-".into(), |tier| tier.to_string()),
-            state(sheet, host) + should(host),
-            host.state_since(&status.undertakings).map_or("-".into(), |since| sheet.when(since)),
-            why_briefly(sheet, host),
+            state(console, host) + should(host),
+            host.state_since(&status.undertakings).map_or("-".into(), |since| console.when(since)),
+            why_briefly(console, host),
         ]);
     }
-    table(sheet, &rows)
+    table(console, &rows)
 }
 
 /// `host3 is on: its strongest reason`
-pub fn host_briefly(sheet: &Console, host: &HostView) -> String {
-    let why = why_briefly(sheet, host);
+pub fn host_briefly(console: &Console, host: &HostView) -> String {
+    let why = why_briefly(console, host);
     let why = if why.is_empty() { why } else { format!(": {why}") };
-    format!("{} is {}{}{why}", plain(host.name.as_str()), state(sheet, host), should(host))
+    format!("{} is {}{}{why}", plain(host.name.as_str()), state(console, host), should(host))
 }
 
-fn state(sheet: &Console, host: &HostView) -> String {
+fn state(console: &Console, host: &HostView) -> String {
     let style = match &host.state {
         StateCode::On => Style::Green,
         StateCode::Off => Style::Dim,
         state if state.is_in_transition() => Style::Yellow,
         _ => Style::Red,
     };
-    sheet.style(style, host.state.word())
+    console.style(style, host.state.word())
 }
 
 /// The desired state of a host, if it differs from the present one.
@@ -178,14 +179,14 @@ fn should(host: &HostView) -> &'static str {
 }
 
 /// The strongest reason, and the progress of a wake.
-fn why_briefly(sheet: &Console, host: &HostView) -> String {
+fn why_briefly(console: &Console, host: &HostView) -> String {
     let mut parts = Vec::new();
     if let Some(wake) = &host.wake {
-        let since = sheet.when(wake.since);
+        let since = console.when(wake.since);
         parts.push(phrase!(COMMANDS, "packets", packets = wake.wake_rounds, since));
     }
-    parts.extend(host.reasons.first().map(|one| reason(sheet, one)));
-    parts.extend(host.ahead.iter().map(|ahead| sheet.localised(&plain(&ahead.sentence))));
+    parts.extend(host.reasons.first().map(|one| reason(console, one)));
+    parts.extend(host.ahead.iter().map(|ahead| console.localised(&plain(&ahead.sentence))));
     if host.testing_wake
         && host.reasons.first().is_none_or(|reason| reason.code != ReasonCode::Proving)
     {
@@ -194,15 +195,15 @@ fn why_briefly(sheet: &Console, host: &HostView) -> String {
     parts.join("; ")
 }
 
-fn reason(sheet: &Console, reason: &ReasonView) -> String {
+fn reason(console: &Console, reason: &ReasonView) -> String {
     let from = reason.since.filter(|_| reason.code == ReasonCode::Ahead);
-    let from = from.map_or(String::new(), |at| format!(", from {}", sheet.when(at)));
-    let until = reason.until.map_or(String::new(), |at| format!(", until {}", sheet.when(at)));
-    format!("{}{from}{until}", sheet.localised(&plain(&reason.sentence)))
+    let from = from.map_or(String::new(), |at| format!(", from {}", console.when(at)));
+    let until = reason.until.map_or(String::new(), |at| format!(", until {}", console.when(at)));
+    format!("{}{from}{until}", console.localised(&plain(&reason.sentence)))
 }
 
 /// The guests that use each host, and those that `spot` stopped and will start again.
-fn guests(sheet: &Console, status: &Status) -> String {
+fn guests(console: &Console, status: &Status) -> String {
     let mut rows = Vec::new();
     for host in &status.hosts {
         let here = status.guests.iter().filter(|guest| guest.host == host.name);
@@ -213,13 +214,17 @@ fn guests(sheet: &Console, status: &Status) -> String {
         };
         let mut list: Vec<String> =
             using.into_iter().map(|one| with_wish(guest(one), one)).collect();
-        list.extend(away.into_iter().map(|one| with_wish(put_away(sheet, one), one)));
+        list.extend(away.into_iter().map(|one| with_wish(put_away(console, one), one)));
         if !list.is_empty() {
             let name = format!("  {}", plain(host.name.as_str()));
             rows.push(vec![name, list.join(", ")]);
         }
     }
-    if rows.is_empty() { String::new() } else { heading(sheet, "GUESTS") + &table(sheet, &rows) }
+    if rows.is_empty() {
+        String::new()
+    } else {
+        heading(console, "GUESTS") + &table(console, &rows)
+    }
 }
 
 /// `201 gpu-box`, with PVE's state if it is not simply running.
@@ -232,11 +237,11 @@ fn guest(one: &GuestView) -> String {
     }
 }
 
-fn put_away(sheet: &Console, one: &GuestView) -> String {
+fn put_away(console: &Console, one: &GuestView) -> String {
     let name = one.name.as_deref().map_or(String::new(), |name| format!(" {}", plain(name)));
     let away = one.put_away.as_ref();
     let how = away.map_or("stopped by spot", |away| how_stopped(away.how));
-    let since = away.map_or(String::new(), |away| format!(" since {}", sheet.when(away.since)));
+    let since = away.map_or(String::new(), |away| format!(" since {}", console.when(away.since)));
     format!("{}{name} ({how}{since})", one.vmid)
 }
 
@@ -250,100 +255,104 @@ pub fn how_stopped(cause: StopCause) -> &'static str {
     }
 }
 
-pub fn under_way(sheet: &Console, undertakings: &[UndertakingView]) -> String {
+pub fn under_way(console: &Console, undertakings: &[UndertakingView]) -> String {
     if undertakings.is_empty() {
         return String::new();
     }
     let mut rows = Vec::new();
     for one in undertakings {
-        let requests = one.requests.iter().map(|request| sheet.localised(&plain(request)));
+        let requests = one.requests.iter().map(|request| console.localised(&plain(request)));
         let carried =
             one.carried.iter().map(|far| format!("guest {}: {}", far.guest, far.describe()));
-        let carried = carried.map(|text| sheet.localised(&text));
+        let carried = carried.map(|text| console.localised(&text));
         let what = match requests.chain(carried).collect::<Vec<_>>() {
             none if none.is_empty() => "waiting".to_owned(),
             all => all.join("; "),
         };
-        let since = sheet.when(one.since);
+        let since = console.when(one.since);
         rows.push(vec![
-            format!("  {}", purpose(sheet, &one.purpose)),
+            format!("  {}", purpose(console, &one.purpose)),
             format!("since {since}"),
             what,
         ]);
     }
-    heading(sheet, "UNDER WAY") + &table(sheet, &rows)
+    heading(console, "UNDER WAY") + &table(console, &rows)
 }
 
-fn booked(sheet: &Console, booked: &[WindowView]) -> String {
+fn booked(console: &Console, booked: &[WindowView]) -> String {
     let row = |one: &WindowView| {
-        let until = one.closes.map_or(String::new(), |at| format!(" until {}", sheet.when(at)));
-        let when = format!("from {}{until}", sheet.when(one.opens));
+        let until = one.closes.map_or(String::new(), |at| format!(" until {}", console.when(at)));
+        let when = format!("from {}{until}", console.when(one.opens));
         vec![format!("  {}", plain(one.host.as_str())), when, plain(&one.policy)]
     };
     let rows: Vec<Vec<String>> = booked.iter().map(row).collect();
-    if rows.is_empty() { String::new() } else { heading(sheet, "LATER") + &table(sheet, &rows) }
+    if rows.is_empty() { String::new() } else { heading(console, "LATER") + &table(console, &rows) }
 }
 
 /// What was asked for and is not done, or no longer.
-fn commands(sheet: &Console, commands: &[CommandView]) -> String {
+fn commands(console: &Console, commands: &[CommandView]) -> String {
     let mut out = String::new();
     for one in commands.iter().filter(|one| one.state != CommandState::Done) {
         let by = one.by.as_deref().map_or(String::new(), |by| format!("{}, ", plain(by)));
-        let asked = format!("{} ({by}{})", plain(&one.sentence), sheet.when(one.since));
-        out += &format!("{}\n", sheet.wrapped("  ", "    ", &sheet.localised(&asked)));
+        let asked = format!("{} ({by}{})", plain(&one.sentence), console.when(one.since));
+        out += &format!("{}\n", console.wrapped("  ", "    ", &console.localised(&asked)));
         if !one.remedy.is_empty() {
-            let remedy = sheet.localised(&adapt_commands(&plain(&one.remedy)));
-            out += &format!("{}\n", sheet.wrapped("    → ", "      ", &remedy));
+            let remedy = console.localised(&adapt_commands(&plain(&one.remedy)));
+            out += &format!("{}\n", console.wrapped("    → ", "      ", &remedy));
         }
     }
-    if out.is_empty() { out } else { heading(sheet, "COMMANDS") + &out }
+    if out.is_empty() { out } else { heading(console, "COMMANDS") + &out }
 }
 
-pub fn held(sheet: &Console, holds: &[BlockView]) -> String {
+pub fn held(console: &Console, holds: &[BlockView]) -> String {
     if holds.is_empty() {
         return String::new();
     }
-    heading(sheet, "BLOCKED") + &hold_lines(sheet, holds)
+    heading(console, "BLOCKED") + &hold_lines(console, holds)
 }
 
 /// Guests that will not migrate when a window opens or closes.
-pub fn ahead(sheet: &Console, forecasts: &[ForecastView]) -> String {
+pub fn ahead(console: &Console, forecasts: &[ForecastView]) -> String {
     if forecasts.is_empty() {
         return String::new();
     }
     let row = |one: &ForecastView| {
-        vec![format!("  {}", plain(one.host.as_str())), sheet.localised(&plain(&one.sentence))]
+        vec![format!("  {}", plain(one.host.as_str())), console.localised(&plain(&one.sentence))]
     };
     let rows: Vec<Vec<String>> = forecasts.iter().map(row).collect();
-    heading(sheet, "CANNOT MIGRATE") + &table(sheet, &rows)
+    heading(console, "CANNOT MIGRATE") + &table(console, &rows)
 }
 
 /// Hosts that are on for their votes, and when they pass them on.
-pub fn voters(sheet: &Console, voters: &[VoterView]) -> String {
+pub fn voters(console: &Console, voters: &[VoterView]) -> String {
     let row = |one: &VoterView| {
-        let until = one.until.map_or(String::new(), |until| format!(" ({})", sheet.when(until)));
+        let until = one.until.map_or(String::new(), |until| format!(" ({})", console.when(until)));
         vec![format!("  {}", plain(one.host.as_str())), format!("{}{until}", plain(&one.sentence))]
     };
     let rows: Vec<Vec<String>> = voters.iter().map(row).collect();
-    if rows.is_empty() { String::new() } else { heading(sheet, "VOTERS") + &table(sheet, &rows) }
+    if rows.is_empty() {
+        String::new()
+    } else {
+        heading(console, "VOTERS") + &table(console, &rows)
+    }
 }
 
 /// Hosts that stay on for guests, and what would let each of them sleep.
-pub fn night(sheet: &Console, carriers: &[CarrierView]) -> String {
+pub fn night(console: &Console, carriers: &[CarrierView]) -> String {
     let lines = |one: &CarrierView| {
-        let sentence = sheet.wrapped("  ", "  ", &sheet.localised(&plain(&one.sentence)));
-        format!("{sentence}\n{}\n", sheet.wrapped("    → ", "      ", &plain(&one.remedy)))
+        let sentence = console.wrapped("  ", "  ", &console.localised(&plain(&one.sentence)));
+        format!("{sentence}\n{}\n", console.wrapped("    → ", "      ", &plain(&one.remedy)))
     };
     let lines: String = carriers.iter().map(lines).collect();
     if lines.is_empty() {
         lines
     } else {
-        heading(sheet, "WHEN ALL WINDOWS AND LEASES HAVE ENDED") + &lines
+        heading(console, "WHEN ALL WINDOWS AND LEASES HAVE ENDED") + &lines
     }
 }
 
 /// Hours off and the resulting savings, for hosts that were ever off.
-fn spared(sheet: &Console, status: &Status) -> String {
+fn spared(console: &Console, status: &Status) -> String {
     let slept = |savings: &Savings| savings.total.asleep_seconds.is_some_and(|seconds| seconds > 0);
     let sleepers: Vec<&HostView> =
         status.hosts.iter().filter(|host| slept(&host.savings)).collect();
@@ -355,18 +364,18 @@ fn spared(sheet: &Console, status: &Status) -> String {
         let told = |spared: &PeriodSavings| spared_briefly(spared, &currency);
         vec![format!("  {name}"), told(&one.day), told(&one.week), told(&one.total)]
     };
-    let since = sheet.local(since).strftime("%Y-%m-%d");
+    let since = console.local(since).strftime("%Y-%m-%d");
     let titles = ["", "24 HOURS", "7 DAYS", &format!("SINCE {since}")];
-    let mut rows = vec![titles.map(|title| sheet.style(Style::Dim, title)).to_vec()];
+    let mut rows = vec![titles.map(|title| console.style(Style::Dim, title)).to_vec()];
     rows.extend(sleepers.iter().map(|host| row(&plain(host.name.as_str()), &host.savings)));
     if sleepers.len() > 1 {
         rows.push(row("together", &status.savings));
     }
-    heading(sheet, "TIME OFF") + &table(sheet, &rows)
+    heading(console, "TIME OFF") + &table(console, &rows)
 }
 
 /// Energy and money in this month and the last, and what each host draws now.
-fn used(sheet: &Console, status: &Status) -> String {
+fn used(console: &Console, status: &Status) -> String {
     let rows = status.energy_rows(1);
     if rows.is_empty() {
         return String::new();
@@ -376,13 +385,13 @@ fn used(sheet: &Console, status: &Status) -> String {
         let row = |[_, host, cells @ ..]: &[String; 5]| {
             [&format!("  {host}")].into_iter().chain(cells).map(|cell| plain(cell)).collect()
         };
-        let mut all = vec![titles.map(|title| sheet.style(Style::Dim, title)).to_vec()];
+        let mut all = vec![titles.map(|title| console.style(Style::Dim, title)).to_vec()];
         all.extend(rows.iter().map(row));
         all
     };
     let rows: Vec<Vec<String>> =
         rows.chunk_by(|one, next| one[0] == next[0]).flat_map(month).collect();
-    heading(sheet, "ENERGY") + &table(sheet, &rows)
+    heading(console, "ENERGY") + &table(console, &rows)
 }
 
 /// `21 h, 1.0 kWh, 0.31 EUR`
@@ -398,22 +407,22 @@ fn spared_briefly(spared: &PeriodSavings, currency: &str) -> String {
 }
 
 /// One block: its cause, and below it the remedy.
-fn hold_lines(sheet: &Console, holds: &[BlockView]) -> String {
+fn hold_lines(console: &Console, holds: &[BlockView]) -> String {
     let mut out = String::new();
     for hold in holds {
         // Some sentences name the time themselves.
         let untold = |at: &Timestamp| !hold.sentence.contains(&format!("{at:.0}"));
         let until = hold.until.filter(untold);
-        let until = until.map_or(String::new(), |at| format!(" (until {})", sheet.when(at)));
+        let until = until.map_or(String::new(), |at| format!(" (until {})", console.when(at)));
         // Among blocks of several hosts, a sentence about the cluster needs the name of its host.
         let about = hold.host.as_ref().filter(|host| !hold.sentence.contains(host.as_str()));
         let about = about.map_or(String::new(), |host| format!("{host}: "));
-        let text = format!("{about}{}{until}", sheet.localised(&plain(&hold.sentence)));
-        out += &format!("{}\n", sheet.wrapped("  ", "  ", &text));
+        let text = format!("{about}{}{until}", console.localised(&plain(&hold.sentence)));
+        out += &format!("{}\n", console.wrapped("  ", "  ", &text));
         if !hold.remedy.is_empty() {
             out += &format!(
                 "{}\n",
-                sheet.wrapped("    → ", "      ", &adapt_commands(&plain(&hold.remedy)))
+                console.wrapped("    → ", "      ", &adapt_commands(&plain(&hold.remedy)))
             );
         }
     }
@@ -421,63 +430,65 @@ fn hold_lines(sheet: &Console, holds: &[BlockView]) -> String {
 }
 
 /// The next planned steps.
-pub fn plan(sheet: &Console, plan: &PlanView) -> String {
+pub fn plan(console: &Console, plan: &PlanView) -> String {
     let mut out = String::new();
     if plan.mode == ModeCode::DryRun {
         let text = phrase!(COMMANDS, "dry");
-        out += &format!("{}\n\n", styled(sheet, Style::Yellow, &sheet.wrapped("", "", &text)));
+        out += &format!("{}\n\n", styled(console, Style::Yellow, &console.wrapped("", "", &text)));
     }
     match plan.moves.as_slice() {
         [] => out += &format!("{}\n", phrase!(COMMANDS, "no_moves")),
         moves => {
             for one in moves {
-                out += &planned(sheet, one);
+                out += &planned(console, one);
             }
         }
     }
     for one in &plan.ahead {
-        out += &format!("{} {}\n", one.host, sheet.localised(&plain(&one.sentence)));
+        out += &format!("{} {}\n", one.host, console.localised(&plain(&one.sentence)));
     }
-    out += &held(sheet, &plan.holds);
-    out += &ahead(sheet, &plan.forecasts);
-    out += &night(sheet, &plan.night);
+    out += &held(console, &plan.holds);
+    out += &ahead(console, &plan.forecasts);
+    out += &night(console, &plan.night);
     if let Some(at) = plan.revisit_at {
-        out +=
-            &format!("\n{}\n", sheet.style(Style::Dim, &format!("next check {}", sheet.stamp(at))));
+        out += &format!(
+            "\n{}\n",
+            console.style(Style::Dim, &format!("next check {}", console.stamp(at)))
+        );
     }
     out
 }
 
 /// Shown instead of a plan while no service runs.
-pub fn unplanned(sheet: &Console, plan: &PlanView) -> String {
-    phrase!(COMMANDS, "no_plan") + "\n" + &held(sheet, &plan.holds)
+pub fn unplanned(console: &Console, plan: &PlanView) -> String {
+    phrase!(COMMANDS, "no_plan") + "\n" + &held(console, &plan.holds)
 }
 
-fn planned(sheet: &Console, one: &MoveView) -> String {
-    let purpose = sheet.style(Style::Bold, &purpose(sheet, &one.purpose));
-    let because = sheet.localised(&plain(&one.because));
-    let mut out = format!("{}\n", sheet.wrapped(&format!("{purpose}: "), "  ", &because));
+fn planned(console: &Console, one: &MoveView) -> String {
+    let purpose = console.style(Style::Bold, &purpose(console, &one.purpose));
+    let because = console.localised(&plain(&one.because));
+    let mut out = format!("{}\n", console.wrapped(&format!("{purpose}: "), "  ", &because));
     for request in &one.requests {
         out += &format!(
             "{}\n",
-            sheet.wrapped("    next: ", "      ", &sheet.localised(&plain(request)))
+            console.wrapped("    next: ", "      ", &console.localised(&plain(request)))
         );
     }
     out
 }
 
 /// The purpose of an undertaking, with the guest's name.
-fn purpose(sheet: &Console, purpose: &Purpose) -> String {
-    sheet.localised(&plain(&spot_messages::purpose(&purpose.0)))
+fn purpose(console: &Console, purpose: &Purpose) -> String {
+    console.localised(&plain(&spot_messages::purpose(&purpose.0)))
 }
 
 /// All details of one host.
-pub fn why(sheet: &Console, why: &WhyView) -> String {
+pub fn why(console: &Console, why: &WhyView) -> String {
     let host = &why.host;
     let since = host.state_since(&why.undertakings);
-    let since = since.map_or(String::new(), |at| format!(" since {}", sheet.when(at)));
-    let name = sheet.style(Style::Bold, host.name.as_str());
-    let mut out = format!("{name} is {}{since}{}.\n", state(sheet, host), should(host));
+    let since = since.map_or(String::new(), |at| format!(" since {}", console.when(at)));
+    let name = console.style(Style::Bold, host.name.as_str());
+    let mut out = format!("{name} is {}{since}{}.\n", state(console, host), should(host));
     // A reason to be off does not explain why a host is on.
     let off = host.should_be_off();
     let on = host.desired == Some(Wants::On);
@@ -487,11 +498,11 @@ pub fn why(sheet: &Console, why: &WhyView) -> String {
             true if on => "  ",
             _ => "  because ",
         };
-        out += &format!("{}\n", sheet.wrapped(because, "    ", &reason(sheet, one)));
+        out += &format!("{}\n", console.wrapped(because, "    ", &reason(console, one)));
     }
     if !host.guests.is_empty() {
-        let list: Vec<String> = host.guests.iter().map(|guest| sheet.guest(*guest)).collect();
-        out += &format!("{}\n", sheet.wrapped("  guests: ", "    ", &list.join(", ")));
+        let list: Vec<String> = host.guests.iter().map(|guest| console.guest(*guest)).collect();
+        out += &format!("{}\n", console.wrapped("  guests: ", "    ", &list.join(", ")));
     }
     let proof = if host.proven {
         phrase!(COMMANDS, "proven")
@@ -503,31 +514,31 @@ pub fn why(sheet: &Console, why: &WhyView) -> String {
         )
     };
     if host.may_sleep() {
-        out += &format!("{}\n", sheet.wrapped("  ", "    ", &next_window(sheet, why)));
-        out += &format!("{}\n", sheet.wrapped("  ", "    ", &proof));
+        out += &format!("{}\n", console.wrapped("  ", "    ", &next_window(console, why)));
+        out += &format!("{}\n", console.wrapped("  ", "    ", &proof));
     }
-    out += &under_way(sheet, &why.undertakings);
+    out += &under_way(console, &why.undertakings);
     let holds: Vec<BlockView> = host.holds.iter().chain(&why.holds).cloned().collect();
-    out += &held(sheet, &holds);
-    out += &night(sheet, why.night.as_slice());
+    out += &held(console, &holds);
+    out += &night(console, why.night.as_slice());
     let changes: Vec<String> =
-        host.ends().map(|end| sheet.localised(&adapt_commands(&plain(&end)))).collect();
+        host.ends().map(|end| console.localised(&adapt_commands(&plain(&end)))).collect();
     if !changes.is_empty() {
-        out += &heading(sheet, "WHAT CHANGES THAT");
+        out += &heading(console, "WHAT CHANGES THAT");
         for change in changes {
-            out += &format!("{}\n", sheet.wrapped("  ", "    ", &change));
+            out += &format!("{}\n", console.wrapped("  ", "    ", &change));
         }
     }
     out
 }
 
 /// The next window of a host, whether or not it is on now.
-fn next_window(sheet: &Console, why: &WhyView) -> String {
+fn next_window(console: &Console, why: &WhyView) -> String {
     let Some(WindowView { policy, opens, closes, .. }) = &why.next_window else {
         return "next window: none".into();
     };
-    let until = closes.map_or(String::new(), |at| format!(" until {}", sheet.when(at)));
-    format!("next window: {}, {}{until}", plain(policy), sheet.when(*opens))
+    let until = closes.map_or(String::new(), |at| format!(" until {}", console.when(at)));
+    format!("next window: {}, {}{until}", plain(policy), console.when(*opens))
 }
 
 #[cfg(test)]
@@ -554,7 +565,7 @@ mod tests {
 
     #[test]
     fn a_cluster_wide_block_names_the_blocked_hosts() {
-        let sheet = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap());
+        let console = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap());
         let hold = |sentence: &str| BlockView {
             code: "config_settled".into(),
             host: Some("host3".into()),
@@ -565,14 +576,14 @@ mod tests {
         };
         let both = [hold("corosync.conf changed"), hold("host3 is frozen")];
         assert_eq!(
-            hold_lines(&sheet, &both),
+            hold_lines(&console, &both),
             "  host3: corosync.conf changed\n  host3 is frozen\n"
         );
     }
 
     #[test]
     fn the_end_of_a_delay_is_shown_once() {
-        let sheet = Console::stdout("2026-11-23T10:06:00Z".parse().unwrap())
+        let console = Console::stdout("2026-11-23T10:06:00Z".parse().unwrap())
             .in_zone(jiff::tz::TimeZone::UTC);
         let hold = |sentence: &str| BlockView {
             code: "config_settled".into(),
@@ -584,12 +595,12 @@ mod tests {
         };
         let both = [hold("host2 goes off at 2026-11-23T10:16:00Z"), hold("host2 stays on")];
         let lines = "  host2 goes off at 10:16\n  host2 stays on (until 10:16)\n";
-        assert_eq!(hold_lines(&sheet, &both), lines);
+        assert_eq!(hold_lines(&console, &both), lines);
     }
 
     #[test]
     fn a_stopped_guest_is_shown_with_its_name_and_how_and_when_it_stopped() {
-        let sheet = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap())
+        let console = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap())
             .in_zone(jiff::tz::TimeZone::UTC);
         assert_eq!(guest(&shown(201, "gpu", "running", None)), "201 gpu");
         assert_eq!(guest(&shown(202, "", "paused", None)), "202 (paused)");
@@ -597,7 +608,7 @@ mod tests {
             (StopCause::Hibernated, "203 desktop (hibernated by spot since 17:02)"),
             (StopCause::ShutDown, "203 desktop (shut down by spot since 17:02)"),
         ] {
-            assert_eq!(put_away(&sheet, &shown(203, "desktop", "stopped", Some(how))), said);
+            assert_eq!(put_away(&console, &shown(203, "desktop", "stopped", Some(how))), said);
         }
         assert_eq!(guest(&shown(204, "\u{1b}[2J", "running", None)), "204 \\u{1b}[2J");
     }
@@ -614,19 +625,19 @@ mod tests {
         all.undertakings = serde_json::from_value(serde_json::json!([{ "id": 1, "host": "nas",
             "purpose": "wake nas", "requests": [], "since": "2026-11-23T18:00:00Z" }]))
         .unwrap();
-        let sheet = Console::stdout(now).in_zone(jiff::tz::TimeZone::UTC);
-        let told = why(&sheet, &all.why(&"nas".into()).unwrap());
+        let console = Console::stdout(now).in_zone(jiff::tz::TimeZone::UTC);
+        let told = why(&console, &all.why(&"nas".into()).unwrap());
         assert!(told.lines().next().unwrap().ends_with(" since 18:00."), "{told}");
-        assert!(!status(&sheet, &all).contains("09:00"));
+        assert!(!status(&console, &all).contains("09:00"));
     }
 
     #[test]
     fn colour_codes_do_not_count_towards_the_width() {
-        let sheet = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap());
-        assert_eq!(styled(&sheet, Style::Yellow, "! one\n  two").lines().count(), 2);
-        assert_eq!(sheet.style(Style::Yellow, "one\ntwo").lines().count(), 1);
+        let console = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap());
+        assert_eq!(styled(&console, Style::Yellow, "! one\n  two").lines().count(), 2);
+        assert_eq!(console.style(Style::Yellow, "one\ntwo").lines().count(), 1);
         let rehearsed = PlanView { mode: ModeCode::DryRun, ..PlanView::default() };
-        let drawn = plan(&sheet, &rehearsed);
+        let drawn = plan(&console, &rehearsed);
         assert!(drawn.starts_with("Dry run: ") && !drawn.contains("\\u{"), "{drawn}");
     }
 

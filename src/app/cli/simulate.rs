@@ -49,7 +49,7 @@ pub async fn simulate(args: &SimulateArgs) -> anyhow::Result<Exit> {
     announce(&about, &serving, &beside(&shared, &serving))?;
     terminated().await.context("signals cannot be heard")?;
     output::raw(seen(&shared).as_bytes())?;
-    Ok(Exit::Yes)
+    Ok(Exit::Success)
 }
 
 /// What the simulated cluster has counted, as one line of JSON.

@@ -41,7 +41,7 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
     let mut backend = connect::backend(config, Some(&policy.0), clock)?;
     let cluster = run::cluster_name(config, &mut backend).await;
     let service = run::build_service(config, cluster, Mode::DryRun, backend)?;
-    let mut pictures = service.published();
+    let mut publications = service.published();
     let mut entries = service.entries().subscribe();
 
     let (mailbox, asks) = mpsc::channel(1);
@@ -56,11 +56,11 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
     let turning = tokio::task::spawn_local(service.run(InboxReceivers::new(asks, policies), stop));
 
     // Commands are judged by the last observation, so the first turn comes before them.
-    pictures.changed().await?;
+    publications.changed().await?;
     let submit = async |command: Command, confirmed: bool| -> anyhow::Result<CommandReply> {
         let (answer, answered) = oneshot::channel();
-        let asking = Submission { command, by: user_name(), confirmed, reply_to: Some(answer) };
-        mailbox.send(asking).await.map_err(|_| anyhow::anyhow!("the turns have ended"))?;
+        let submission = Submission { command, by: user_name(), confirmed, reply_to: Some(answer) };
+        mailbox.send(submission).await.map_err(|_| anyhow::anyhow!("the turns have ended"))?;
         Ok(answered.await?)
     };
     // These turns carry out only this command, so in mode `act` it needs no confirmation. Without
@@ -68,20 +68,20 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
     let confirmed = cli.yes || config.mode == Mode::Act;
     let polite = command.clone().leaving_others().filter(|_| !cli.yes);
     let command = polite.unwrap_or(command);
-    let Submitted { reply: asked, other_leases_remain: others_stand } =
+    let Submitted { reply: asked, other_leases_remain } =
         confirm_and_submit(command.clone(), cli.yes, confirmed, submit).await?;
     let exit = match (print_reply(&asked)?, asked) {
-        (Exit::Yes, CommandReply::Accepted { follow, .. }) if !others_stand => {
+        (Exit::Success, CommandReply::Accepted { follow, .. }) if !other_leases_remain => {
             let mut printer = ProgressPrinter::new(follow);
             // The reply came with a status that contains the command.
-            pictures.mark_changed();
+            publications.mark_changed();
             loop {
                 tokio::select! {
                     biased;
                     Ok(entry) = entries.recv() => printer.entry(&entry)?,
-                    changed = pictures.changed() => {
+                    changed = publications.changed() => {
                         changed?;
-                        let status = pictures.borrow_and_update().status.clone();
+                        let status = publications.borrow_and_update().status.clone();
                         if let Some(exit) = printer.update(&status)? {
                             break exit;
                         }
@@ -89,17 +89,17 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
                     _ = tokio::signal::ctrl_c() => {
                         printer.clear();
                         output::remark("Stopped. What has been requested already may still happen.");
-                        break Exit::No;
+                        break Exit::Failure;
                     }
                 }
             }
         }
-        (_, _) => Exit::No,
+        (_, _) => Exit::Failure,
     };
     drop(halt);
     turning.await?;
     run::hand_over(&config.state);
-    if exit == Exit::Yes && !matches!(command, Command::TestWake { .. }) {
+    if exit == Exit::Success && !matches!(command, Command::TestWake { .. }) {
         output::remark("No service runs, so nothing ends this lease: start the service.");
     }
     Ok(exit)

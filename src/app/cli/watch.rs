@@ -103,8 +103,8 @@ pub async fn watch(
                 }
                 continue;
             }
-            _ = &mut stop => return Ok(Exit::Yes),
-            () = leaving.notified() => return Ok(Exit::Yes),
+            _ = &mut stop => return Ok(Exit::Success),
+            () = leaving.notified() => return Ok(Exit::Success),
         };
         match heard {
             None => anyhow::bail!("the service has ended"),
@@ -123,9 +123,9 @@ pub async fn watch(
 }
 
 fn draw(status: &Status) -> anyhow::Result<()> {
-    let sheet = Console::stdout(status.at).with_guest_names(status.guest_names());
+    let console = Console::stdout(status.at).with_guest_names(status.guest_names());
     let height = output::height().unwrap_or(HEIGHT);
-    Ok(output::raw(frame(&show::status(&sheet, status), height).as_bytes())?)
+    Ok(output::raw(frame(&show::status(&console, status), height).as_bytes())?)
 }
 
 /// Overwrites the present text, and clears everything below it.
@@ -150,11 +150,11 @@ fn frame(text: &str, height: usize) -> String {
 
 /// Prints the status if it differs from `said`; a new time alone does not count.
 fn say(status: &Status, said: &mut String) -> anyhow::Result<()> {
-    let sheet = Console::stdout(status.at).with_guest_names(status.guest_names());
-    let timeless = show::status_seen(&sheet, status, jiff::Timestamp::UNIX_EPOCH);
+    let console = Console::stdout(status.at).with_guest_names(status.guest_names());
+    let timeless = show::status_seen(&console, status, jiff::Timestamp::UNIX_EPOCH);
     if timeless != *said {
         let between = if said.is_empty() { "" } else { "\n" };
-        output::raw(format!("{between}{}", show::status(&sheet, status)).as_bytes())?;
+        output::raw(format!("{between}{}", show::status(&console, status)).as_bytes())?;
     }
     *said = timeless;
     Ok(())

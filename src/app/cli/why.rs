@@ -43,10 +43,10 @@ pub fn guest(status: &Status, name: &str, form: OutputArgs) -> anyhow::Result<Ex
     if form.json {
         output::json(&report)?;
     } else {
-        let sheet = Console::stdout(status.at).with_guest_names(status.guest_names());
-        output::raw(draw(&sheet, status, &report).as_bytes())?;
+        let console = Console::stdout(status.at).with_guest_names(status.guest_names());
+        output::raw(draw(&console, status, &report).as_bytes())?;
     }
-    Ok(Exit::Yes)
+    Ok(Exit::Success)
 }
 
 fn find<'s>(status: &'s Status, name: &str) -> anyhow::Result<&'s GuestView> {
@@ -63,9 +63,9 @@ fn find<'s>(status: &'s Status, name: &str) -> anyhow::Result<&'s GuestView> {
     anyhow::bail!("{why}; {remedy}")
 }
 
-fn draw(sheet: &Console, status: &Status, report: &GuestReport<'_>) -> String {
+fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String {
     let one = report.guest;
-    let (guest, host) = (sheet.guest(one.vmid), plain(one.host.as_str()));
+    let (guest, host) = (console.guest(one.vmid), plain(one.host.as_str()));
     let unseen = RunCode::from(RunState::Unknown.word());
     let mut out = match &one.status {
         RunCode::Running => phrase!(COMMANDS, "guest/runs", guest, host),
@@ -74,22 +74,22 @@ fn draw(sheet: &Console, status: &Status, report: &GuestReport<'_>) -> String {
         }
         state => phrase!(COMMANDS, "guest/is", guest, state = plain(state.as_str()), host),
     } + "\n";
-    for line in causes(sheet, status, one).into_iter().chain(placement(sheet, status, one)) {
-        out += &format!("{}\n", sheet.wrapped("  ", "    ", &line));
+    for line in causes(console, status, one).into_iter().chain(placement(console, status, one)) {
+        out += &format!("{}\n", console.wrapped("  ", "    ", &line));
     }
-    out + &show::under_way(sheet, &report.undertakings)
-        + &show::held(sheet, &report.holds)
-        + &show::ahead(sheet, &report.forecasts)
+    out + &show::under_way(console, &report.undertakings)
+        + &show::held(console, &report.holds)
+        + &show::ahead(console, &report.forecasts)
 }
 
 /// Why it is off, and who needs it.
-fn causes(sheet: &Console, status: &Status, one: &GuestView) -> Vec<String> {
+fn causes(console: &Console, status: &Status, one: &GuestView) -> Vec<String> {
     let mut lines = Vec::new();
     if let Some(away) = &one.put_away {
-        let (how, since) = (show::how_stopped(away.how), sheet.when(away.since));
+        let (how, since) = (show::how_stopped(away.how), console.when(away.since));
         lines.push(phrase!(COMMANDS, "guest/put_away", how, since));
     } else if let Some(since) = one.left_off {
-        lines.push(phrase!(COMMANDS, "guest/left_off", since = sheet.when(since)));
+        lines.push(phrase!(COMMANDS, "guest/left_off", since = console.when(since)));
     }
     if !lines.is_empty() && one.asked.is_none() {
         lines.push(adapt_commands(&phrase!(COMMANDS, "guest/start", guest = one.vmid)));
@@ -97,18 +97,18 @@ fn causes(sheet: &Console, status: &Status, one: &GuestView) -> Vec<String> {
     for host in &status.hosts {
         for lease in host.leases.iter().filter(|lease| lease.guest == Some(one.vmid)) {
             let until =
-                lease.until.map_or(String::new(), |at| format!(" until {}", sheet.when(at)));
+                lease.until.map_or(String::new(), |at| format!(" until {}", console.when(at)));
             let (by, host) = (plain(&lease.by), plain(host.name.as_str()));
             lines.push(phrase!(COMMANDS, "guest/lease", by, host, until));
         }
     }
     let doors = status.doors.iter().filter(|door| door.guest == Some(one.vmid));
-    lines.extend(doors.map(|door| sheet.localised(&plain(&door.describe()))));
+    lines.extend(doors.map(|door| console.localised(&plain(&door.describe()))));
     lines
 }
 
 /// Its rule, and the state of its own host and of those that it would prefer to it.
-fn placement(sheet: &Console, status: &Status, one: &GuestView) -> Vec<String> {
+fn placement(console: &Console, status: &Status, one: &GuestView) -> Vec<String> {
     let mut lines = Vec::new();
     let mut prefer: &[HostName] = &[];
     match &one.rule {
@@ -133,6 +133,6 @@ fn placement(sheet: &Console, status: &Status, one: &GuestView) -> Vec<String> {
     }
     let names = prefer.iter().take_while(|host| **host != one.host).chain([&one.host]);
     let hosts = names.filter_map(|name| status.hosts.iter().find(|host| host.name == *name));
-    lines.extend(hosts.map(|host| show::host_briefly(sheet, host)));
+    lines.extend(hosts.map(|host| show::host_briefly(console, host)));
     lines
 }

@@ -380,7 +380,7 @@ fn hosts_are_contacted_in_the_order_of_the_file_and_here_first() {
     let prefer: Vec<&str> = ends.prefer.iter().map(HostName::as_str).collect();
     assert_eq!(prefer, ["host2", "zeus", "host1"]);
     let shown: Vec<String> =
-        ends.hosts.iter().map(|(h, e)| format!("{h}={} {}", e.node, e.addressed)).collect();
+        ends.hosts.iter().map(|(h, e)| format!("{h}={} {}", e.node, e.has_url)).collect();
     assert_eq!(shown, ["host1=pve1 true", "host2=pve2 true", "host4=pve4 false", "zeus=zeus true"]);
     let urls: Vec<&str> = config.access.addresses.values().map(|door| door.url.as_str()).collect();
     assert_eq!(urls, ["https://10.0.0.1:8007", "https://[fd00::2]:8006", "https://10.0.0.9:8006"]);

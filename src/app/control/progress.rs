@@ -91,7 +91,7 @@ fn advised(one: &CommandView) -> String {
 
 /// A command that the service no longer knows: it ended while nobody listened.
 fn over(one: CommandView, at: Timestamp) -> CommandView {
-    if one.over() {
+    if one.has_ended() {
         return one;
     }
     let remedy = text!(COMMANDS, "ended/see", host = one.host);

@@ -261,9 +261,9 @@ impl ControlServer {
         confirmed: bool,
     ) -> ServerMessage {
         let (answer, answered) = oneshot::channel();
-        let asking =
+        let submission =
             Submission { command: ask, by: by.to_owned(), confirmed, reply_to: Some(answer) };
-        if let Err(full) = self.mailbox.try_send(asking) {
+        if let Err(full) = self.mailbox.try_send(submission) {
             return match full {
                 mpsc::error::TrySendError::Full(_) => error(advice!(SERVICE, "too_many")),
                 mpsc::error::TrySendError::Closed(_) => stopping(),
@@ -277,17 +277,17 @@ impl ControlServer {
     }
 
     pub fn query(&self, look: Query) -> ServerMessage {
-        let picture = self.published.borrow().clone();
-        let status = &picture.status;
+        let published = self.published.borrow().clone();
+        let status = &published.status;
         let document = match look {
             Query::Status => serde_json::to_value(with_config_change(status, &self.outdated)),
-            Query::Plan => serde_json::to_value(&picture.plan),
+            Query::Plan => serde_json::to_value(&published.plan),
             Query::Settings => serde_json::to_value((self.outdated)()),
             Query::Zone => {
-                let zone = picture.policy.as_ref().and_then(|policy| policy.zone());
+                let zone = published.policy.as_ref().and_then(|policy| policy.zone());
                 serde_json::to_value(zone.and_then(|zone| zone.iana_name()))
             }
-            Query::Why { host } => match picture.why(&host) {
+            Query::Why { host } => match published.why(&host) {
                 Some(why) => serde_json::to_value(why),
                 None => {
                     let known: Vec<&str> =
@@ -295,7 +295,7 @@ impl ControlServer {
                     return error(advice!(SERVICE, "no_host", host, known = known.join(", ")));
                 }
             },
-            Query::Agenda { days, from } => match &picture.policy {
+            Query::Agenda { days, from } => match &published.policy {
                 Some(policy) => serde_json::to_value(Agenda {
                     doors: status.doors.clone(),
                     night: status.night.clone(),
@@ -303,7 +303,7 @@ impl ControlServer {
                     backup_seconds: (self.backup_took)(status.at).map(|took| took.as_secs()),
                     ..Agenda::of(
                         policy,
-                        &picture.backups,
+                        &published.backups,
                         status.cluster.clone(),
                         from.unwrap_or(status.at),
                         days,
@@ -376,8 +376,8 @@ impl EventFeed {
                 },
                 changed = self.published.changed() => {
                     changed.ok()?;
-                    let picture = self.published.borrow_and_update().clone();
-                    let status = with_config_change(&picture.status, &self.outdated);
+                    let published = self.published.borrow_and_update().clone();
+                    let status = with_config_change(&published.status, &self.outdated);
                     return Some(ServerMessage::Status(Box::new(status)));
                 }
             }

@@ -17,11 +17,11 @@ struct Fixture {
     _folder: tempfile::TempDir,
     path: PathBuf,
     asks: mpsc::Receiver<Submission>,
-    pictures: watch::Sender<Arc<Published>>,
+    publications: watch::Sender<Arc<Published>>,
     entries: broadcast::Sender<EntryView>,
 }
 
-fn picture(second: i64) -> Arc<Published> {
+fn published(second: i64) -> Arc<Published> {
     Arc::new(Published::unplanned(Status::blank(Timestamp::from_second(second).unwrap())))
 }
 
@@ -46,11 +46,11 @@ fn fixture() -> Fixture {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("spot.sock");
     let (mailbox, asks) = mpsc::channel(4);
-    let pictures = watch::Sender::new(picture(0));
+    let publications = watch::Sender::new(published(0));
     let entries = broadcast::Sender::new(16);
     let control = ControlServer {
         mailbox,
-        published: pictures.subscribe(),
+        published: publications.subscribe(),
         entries: entries.clone(),
         read_history: Arc::new(|host, _since, limit| match host.map(HostName::as_str) {
             Some("host3") => Ok((0..u64::from(limit.unwrap_or(2))).map(entry).collect()),
@@ -62,7 +62,7 @@ fn fixture() -> Fixture {
         outdated: Arc::new(|| None),
     };
     tokio::spawn(control.serve(bind(&path).unwrap()));
-    Fixture { _folder: folder, path, asks, pictures, entries }
+    Fixture { _folder: folder, path, asks, publications, entries }
 }
 
 /// Sends raw bytes and returns the first line of the answer.
@@ -118,7 +118,7 @@ async fn a_deleted_socket_is_created_again_after_the_next_turn() {
             ControlClient::connect(&fixture.path).await,
             Err(ControlError::NotRunning { .. })
         ));
-        fixture.pictures.send_replace(picture(60));
+        fixture.publications.send_replace(published(60));
         // Existing connections still work. The socket is checked between two of their answers.
         let mut again = ControlClient::connect(&fixture.path).await;
         for _ in 0..100 {
@@ -138,8 +138,8 @@ async fn clients_read_what_was_published() {
     let mut client = ControlClient::connect(&fixture.path).await.unwrap();
     let status: Status =
         serde_json::from_value(client.query(Query::Status).await.unwrap()).unwrap();
-    assert_eq!(status, fixture.pictures.borrow().status);
-    fixture.pictures.send_replace(picture(60));
+    assert_eq!(status, fixture.publications.borrow().status);
+    fixture.publications.send_replace(published(60));
     let status = client.query(Query::Status).await.unwrap();
     assert_eq!(status["at"], "1970-01-01T00:01:00Z");
     let plan = client.query(Query::Plan).await.unwrap();
@@ -171,12 +171,12 @@ async fn a_follower_gets_the_status_and_then_all_events_in_order() {
     let first = following.next().await.unwrap().unwrap();
     assert!(matches!(first, FeedEvent::Status(status) if status.at == Timestamp::UNIX_EPOCH));
     fixture.entries.send(entry(7)).unwrap();
-    fixture.pictures.send_replace(picture(60));
+    fixture.publications.send_replace(published(60));
     assert!(
         matches!(following.next().await.unwrap(), Some(FeedEvent::Entry(entry)) if entry.seq == 7)
     );
     assert!(matches!(following.next().await.unwrap(), Some(FeedEvent::Status(_))));
-    drop(fixture.pictures);
+    drop(fixture.publications);
     assert!(following.next().await.unwrap().is_none(), "the service ended");
 }
 

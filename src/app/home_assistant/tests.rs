@@ -129,7 +129,7 @@ pub(super) fn host(name: &str, tier: &str, state: &str) -> HostView {
     .unwrap()
 }
 
-fn picture(hosts: Vec<HostView>) -> Arc<Published> {
+fn published(hosts: Vec<HostView>) -> Arc<Published> {
     let mut status = Status::blank("2026-11-23T11:00:00Z".parse().unwrap());
     status.hosts = hosts;
     status.quorate = Some(true);
@@ -143,7 +143,7 @@ fn all() -> Vec<HostView> {
 
 /// The parts of the service that the assistant uses.
 struct Fixture {
-    pictures: watch::Sender<Arc<Published>>,
+    publications: watch::Sender<Arc<Published>>,
     asks: mpsc::Receiver<Submission>,
     work: tokio::task::JoinHandle<()>,
 }
@@ -158,9 +158,9 @@ impl Fixture {
             switches,
         };
         let (mailbox, asks) = mpsc::channel(8);
-        let (pictures, seen) = watch::channel(picture(Vec::new()));
+        let (publications, seen) = watch::channel(published(Vec::new()));
         let work = serve(settings, "home".into(), mailbox, seen);
-        Fixture { pictures, asks, work: tokio::task::spawn_local(work) }
+        Fixture { publications, asks, work: tokio::task::spawn_local(work) }
     }
 }
 
@@ -179,7 +179,7 @@ fn each_host_is_announced_and_its_switch_sends_a_command() {
         let broker = Broker::start().await;
         let mut fixture = Fixture::open(broker.port, true);
         let mut watcher = Watcher::connect(broker.port);
-        fixture.pictures.send_replace(picture(all()));
+        fixture.publications.send_replace(published(all()));
         watcher.until("a state", |one| one.json(STATE)["on"] == "OFF").await;
         watcher.until("a cluster", |one| one.json("spot_home/cluster")["spare"] == 1).await;
         assert_eq!(watcher.text("spot_home/online"), "online");
@@ -230,7 +230,7 @@ fn commands_are_ignored_unless_switching_is_allowed() {
         let broker = Broker::start().await;
         let mut fixture = Fixture::open(broker.port, false);
         let mut watcher = Watcher::connect(broker.port);
-        fixture.pictures.send_replace(picture(all()));
+        fixture.publications.send_replace(published(all()));
         watcher.until("a state", |one| one.json(STATE)["on"] == "OFF").await;
         assert_eq!(watcher.text(SWITCH), "");
         watcher
@@ -239,7 +239,7 @@ fn commands_are_ignored_unless_switching_is_allowed() {
             .unwrap();
         watcher.until("the command", |one| one.text("spot_home/host/host3/set") == "ON").await;
         // If the earlier command were accepted, it would arrive before this later state.
-        fixture.pictures.send_replace(picture(vec![host("host3", "high", "waking")]));
+        fixture.publications.send_replace(published(vec![host("host3", "high", "waking")]));
         watcher.until("a later state", |one| one.json(STATE)["on"] == "ON").await;
         assert!(fixture.asks.try_recv().is_err());
     });
@@ -257,9 +257,9 @@ fn a_retained_command_is_ignored() {
             .unwrap();
         watcher.until("the command", |one| one.text("spot_home/host/host3/set") == "ON").await;
         let mut fixture = Fixture::open(broker.port, true);
-        fixture.pictures.send_replace(picture(all()));
+        fixture.publications.send_replace(published(all()));
         watcher.until("a state", |one| one.json(STATE)["on"] == "OFF").await;
-        fixture.pictures.send_replace(picture(vec![host("host3", "high", "waking")]));
+        fixture.publications.send_replace(published(vec![host("host3", "high", "waking")]));
         watcher.until("a later state", |one| one.json(STATE)["on"] == "ON").await;
         assert!(fixture.asks.try_recv().is_err());
     });
@@ -279,10 +279,10 @@ fn a_removed_host_is_deleted_from_home_assistant_after_a_reconnect() {
         }
         watcher.until("what was", |one| one.text(old) == "{}" && one.text(other) == "{}").await;
         let fixture = Fixture::open(broker.port, true);
-        fixture.pictures.send_replace(picture(all()));
+        fixture.publications.send_replace(published(all()));
         watcher.until("a switch", |one| !one.text(SWITCH).is_empty()).await;
         watcher.until("the old one", |one| one.text(old).is_empty()).await;
-        fixture.pictures.send_replace(picture(vec![host("host1", "low", "awake")]));
+        fixture.publications.send_replace(published(vec![host("host1", "low", "awake")]));
         watcher.until("the new one", |one| one.text(SWITCH).is_empty()).await;
         assert_eq!(watcher.text(other), "{}");
     });
@@ -294,7 +294,7 @@ fn everything_is_published_again_after_a_broker_restart() {
     in_time(async {
         let mut broker = Broker::start().await;
         let fixture = Fixture::open(broker.port, true);
-        fixture.pictures.send_replace(picture(all()));
+        fixture.publications.send_replace(published(all()));
         let mut before = Watcher::connect(broker.port);
         before.until("a state", |one| one.json(STATE)["on"] == "OFF").await;
         // The broker keeps nothing over a restart, so these messages were published again.

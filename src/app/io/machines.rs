@@ -148,7 +148,7 @@ pub struct WithMachines<S, L> {
     backend: S,
     setup: Rc<MachinesConfig>,
     link: L,
-    board: Rc<RefCell<MachineReadings>>,
+    cache: Rc<RefCell<MachineReadings>>,
     /// Jobs that no turn waits for; dropping the backend aborts them.
     jobs: JoinSet<()>,
 }
@@ -159,7 +159,7 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
             backend,
             setup: Rc::new(setup),
             link,
-            board: Rc::default(),
+            cache: Rc::default(),
             jobs: JoinSet::new(),
         }
     }
@@ -168,16 +168,16 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
     /// known stays only for machines that are seen as before.
     pub fn reconfigure(&mut self, setup: MachinesConfig, link: L) -> &mut S {
         if setup != *self.setup {
-            let mut machines = std::mem::take(&mut self.board.borrow_mut().machines);
+            let mut machines = std::mem::take(&mut self.cache.borrow_mut().machines);
             let probe = |all: &MachinesConfig, name: &HostName| {
                 all.machines.get(name).map(|machine| machine.probe.clone())
             };
             machines.retain(|name, _| probe(&setup, name) == probe(&self.setup, name));
-            // Jobs that are under way write to the former board.
+            // Jobs that are under way write to the former cache.
             machines.values_mut().for_each(|known| known.asking = false);
-            let cut = self.board.borrow().cut.clone();
-            let board = MachineReadings { machines, cut, ..MachineReadings::default() };
-            self.board = Rc::new(RefCell::new(board));
+            let cut = self.cache.borrow().cut.clone();
+            let cache = MachineReadings { machines, cut, ..MachineReadings::default() };
+            self.cache = Rc::new(RefCell::new(cache));
             (self.setup, self.link) = (Rc::new(setup), link);
         }
         &mut self.backend
@@ -185,25 +185,25 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
 
     fn probe_machines(&mut self, now: Moment, awaited: &mut JoinSet<()>) {
         for (name, machine) in &self.setup.machines {
-            let mut board = self.board.borrow_mut();
-            let known = board.machines.entry(name.clone()).or_default();
+            let mut cache = self.cache.borrow_mut();
+            let known = cache.machines.entry(name.clone()).or_default();
             if known.asking || known.asked.is_some_and(|at| now.since(at) < ASKED_EVERY) {
                 continue;
             }
             (known.asked, known.asking) = (Some(now), true);
             let jobs = if known.silent_since.is_none() { &mut *awaited } else { &mut self.jobs };
             let (name, machine) = (name.clone(), machine.clone());
-            let (link, board) = (self.link.clone(), self.board.clone());
+            let (link, cache) = (self.link.clone(), self.cache.clone());
             jobs.spawn_local(async move {
                 let found = probe_machine(&link, &name, &machine).await;
-                board.borrow_mut().machines.entry(name).or_default().take(now, found);
+                cache.borrow_mut().machines.entry(name).or_default().take(now, found);
             });
         }
     }
 
     fn list_tasks(&self, name: &HostName, asked: Moment, awaited: &mut JoinSet<()>) {
         let (name, setup) = (name.clone(), self.setup.clone());
-        let (link, board) = (self.link.clone(), self.board.clone());
+        let (link, cache) = (self.link.clone(), self.cache.clone());
         awaited.spawn_local(async move {
             let listed = match setup.machines.get(&name).map(|machine| &machine.probe) {
                 Some(MachineProbe::Pbs(api)) => pbs::tasks(&link, name.as_str(), api).await,
@@ -213,7 +213,7 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
             };
             let what = format!("tasks of {name}");
             let answer = listed.map(Answer::MachineTasks).map_err(|why| Gap { what, why });
-            board
+            cache
                 .borrow_mut()
                 .answers
                 .insert(Question::MachineTasks(name), StampedAnswer { asked, answer });
@@ -222,27 +222,27 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
 
     fn read_way(&mut self, way: &str, asked: Moment) {
         // Any command, even one that only reads, may end the delay that Tasmota is counting.
-        let cut = self.board.borrow().cut.get(way).is_some_and(|at| asked.since(*at) < CUT_FOR);
-        if cut || !self.board.borrow_mut().reading.insert(way.to_owned()) {
+        let cut = self.cache.borrow().cut.get(way).is_some_and(|at| asked.since(*at) < CUT_FOR);
+        if cut || !self.cache.borrow_mut().reading.insert(way.to_owned()) {
             return;
         }
         let (way, setup) = (way.to_owned(), self.setup.clone());
-        let (link, board) = (self.link.clone(), self.board.clone());
+        let (link, cache) = (self.link.clone(), self.cache.clone());
         self.jobs.spawn_local(async move {
-            let paths = board.borrow().paths.clone();
+            let paths = cache.borrow().paths.clone();
             let reading = Ways { link: &link, setup: &setup, paths: &paths }.read(&way).await;
-            board.borrow_mut().read(&way, asked, reading);
+            cache.borrow_mut().read(&way, asked, reading);
         });
     }
 
     fn add_to(&self, seen: &mut Observation, questions: &[Question], now: Moment) {
-        let mut board = self.board.borrow_mut();
+        let mut cache = self.cache.borrow_mut();
         self.setup.describe(seen);
         for name in seen.machines.keys() {
-            let known = board.machines.get(name).cloned().unwrap_or_default();
+            let known = cache.machines.get(name).cloned().unwrap_or_default();
             let look = ObservedHost {
                 listed: false,
-                addressed: false,
+                has_url: false,
                 reported: ReportedStatus::Unknown,
                 ..ObservedHost::plain(name.as_str(), known.serves)
             };
@@ -250,29 +250,31 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
             let question = Question::Readiness(name.clone());
             if questions.contains(&question) {
                 let answer = Ok(Answer::Readiness(known.readiness(now)));
-                board.answers.insert(question, StampedAnswer { asked: now, answer });
+                cache.answers.insert(question, StampedAnswer { asked: now, answer });
             }
             seen.gaps.extend(known.fault.map(|why| Gap { what: format!("machine {name}"), why }));
         }
-        board.answers.retain(|_, stamped| now.since(stamped.asked) <= FORGET_AFTER);
-        if !board.answers.is_empty() {
-            seen.answers.extend(board.answers.clone());
+        cache.answers.retain(|_, stamped| now.since(stamped.asked) <= FORGET_AFTER);
+        if !cache.answers.is_empty() {
+            seen.answers.extend(cache.answers.clone());
         }
     }
 
     async fn switch(&self, step: &WakeStep) -> RequestResult {
-        let paths = self.board.borrow().paths.clone();
+        let paths = self.cache.borrow().paths.clone();
         let ways = Ways { link: &self.link, setup: &self.setup, paths: &paths };
         let switched = match step.cut {
             true => ways.cut_power(&step.way).await,
             false => ways.switch_on(&step.way).await,
         };
         if step.cut {
-            self.board.borrow_mut().cut.insert(step.way.clone(), self.backend.now());
+            self.cache.borrow_mut().cut.insert(step.way.clone(), self.backend.now());
         }
-        let by = vec![step.way.clone()];
-        switched
-            .map_or_else(|not| not, |()| RequestResult::Sent { packets: 0, by, but: Vec::new() })
+        let via = vec![step.way.clone()];
+        switched.map_or_else(
+            |not| not,
+            |()| RequestResult::Sent { packets: 0, via, failures: Vec::new() },
+        )
     }
 }
 
@@ -289,7 +291,7 @@ impl<S: Backend, L: MachineLink> Backend for WithMachines<S, L> {
         // A machine that has just fallen silent is asked again in time to count as off.
         let doubted =
             |known: &MachineState| known.silent_since.filter(|_| known.serves == Some(true));
-        let since = self.board.borrow().machines.values().filter_map(doubted).min();
+        let since = self.cache.borrow().machines.values().filter_map(doubted).min();
         let again = since.map(|since| since.plus(SILENT_FOR).max(self.now().plus(ASKED_EVERY)));
         let again = again.filter(|again| again.monotonic < at.monotonic);
         self.backend.wait_until(again.unwrap_or(at)).await;
@@ -329,7 +331,7 @@ impl<S: Backend, L: MachineLink> Backend for WithMachines<S, L> {
 
     async fn perform(&self, request: &Request) -> RequestResult {
         match request {
-            Request::Wake { by: Some(step), .. } if step.uses_power_device() => {
+            Request::Wake { step: Some(step), .. } if step.uses_power_device() => {
                 self.switch(step).await
             }
             Request::PowerOff { host } if let Some(machine) = self.setup.machines.get(host) => {

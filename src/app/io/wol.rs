@@ -42,7 +42,7 @@ pub struct NetworkWaker {
 
 impl std::fmt::Debug for NetworkWaker {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Sockets").field("wake_only", &self.wake_only).finish_non_exhaustive()
+        f.debug_struct("NetworkWaker").field("wake_only", &self.wake_only).finish_non_exhaustive()
     }
 }
 
@@ -55,9 +55,9 @@ impl NetworkWaker {
         NetworkWaker { wake_only, passwords: Rc::new(passwords) }
     }
 
-    fn packet(&self, way: &WolTarget) -> Result<Vec<u8>, String> {
-        let mut bytes = magic_packet(way.mac);
-        if let Some(name) = &way.password {
+    fn packet(&self, target: &WolTarget) -> Result<Vec<u8>, String> {
+        let mut bytes = magic_packet(target.mac);
+        if let Some(name) = &target.password {
             let text = (self.passwords)(name)?;
             bytes.extend(password(&text).ok_or_else(|| {
                 format!(
@@ -108,7 +108,7 @@ impl Interfaces {
     /// Every interface that is up, supports broadcasts and is not loopback.
     fn list() -> Result<Interfaces, String> {
         let found = getifaddrs().map_err(|why| format!("cannot list network interfaces: {why}"))?;
-        let mut exits = Interfaces::default();
+        let mut interfaces = Interfaces::default();
         for interface in found {
             let flags = interface.flags;
             let up = flags.contains(InterfaceFlags::IFF_UP | InterfaceFlags::IFF_BROADCAST);
@@ -118,7 +118,7 @@ impl Interfaces {
             let name = interface.interface_name;
             let link = interface.address.as_ref().and_then(|address| address.as_link_addr());
             if let Some(link) = link.copied().and_then(EthernetLink::new) {
-                exits.links.insert(name.clone(), link);
+                interfaces.links.insert(name.clone(), link);
             }
             let ip = |address: Option<nix::sys::socket::SockaddrStorage>| {
                 address.as_ref().and_then(|a| a.as_sockaddr_in()).map(|a| a.ip())
@@ -131,15 +131,15 @@ impl Interfaces {
             // itself; with a 32-bit netmask there is no subnet to broadcast to.
             let broadcast = [ip(interface.broadcast), mask.map(|mask| directed(address, mask))];
             let broadcast = broadcast.into_iter().flatten().find(|to| *to != address);
-            exits.sources.push(SourceAddress { interface: name, address, broadcast });
+            interfaces.sources.push(SourceAddress { interface: name, address, broadcast });
         }
-        Ok(exits)
+        Ok(interfaces)
     }
 
-    /// The links by which the frames of `way` are sent.
-    fn links(&self, way: &WolTarget) -> Vec<(&str, &EthernetLink)> {
+    /// The links by which the frames of `target` are sent.
+    fn links(&self, target: &WolTarget) -> Vec<(&str, &EthernetLink)> {
         let with_address = |name: &str| self.sources.iter().any(|s| s.interface == name);
-        let chosen = |name: &str| match &way.interface {
+        let chosen = |name: &str| match &target.interface {
             Some(wanted) => wanted == name,
             None => with_address(name),
         };
@@ -150,14 +150,14 @@ impl Interfaces {
 
 /// The interfaces by which packets would be sent.
 pub fn interfaces() -> Result<Vec<String>, String> {
-    let exits = Interfaces::list()?.sources.into_iter();
-    let names: BTreeSet<String> = exits.map(|source| source.interface).collect();
+    let interfaces = Interfaces::list()?.sources.into_iter();
+    let names: BTreeSet<String> = interfaces.map(|source| source.interface).collect();
     Ok(names.into_iter().collect())
 }
 
 /// Whether an interface exists, even without an address; then only frames can use it.
 pub fn takes_frames(interface: &str) -> bool {
-    Interfaces::list().is_ok_and(|exits| exits.links.contains_key(interface))
+    Interfaces::list().is_ok_and(|interfaces| interfaces.links.contains_key(interface))
 }
 
 fn directed(address: Ipv4Addr, mask: Ipv4Addr) -> Ipv4Addr {
@@ -165,8 +165,8 @@ fn directed(address: Ipv4Addr, mask: Ipv4Addr) -> Ipv4Addr {
 }
 
 /// The destinations of a wake-up packet from `source`.
-fn targets(way: &WolTarget, source: &SourceAddress) -> BTreeSet<SocketAddr> {
-    let addresses = match way.broadcast {
+fn destinations(target: &WolTarget, source: &SourceAddress) -> BTreeSet<SocketAddr> {
+    let addresses = match target.broadcast {
         Some(given) => vec![given],
         None => source.broadcast.into_iter().chain([Ipv4Addr::BROADCAST]).collect(),
     };
@@ -175,17 +175,17 @@ fn targets(way: &WolTarget, source: &SourceAddress) -> BTreeSet<SocketAddr> {
 }
 
 impl Waker for NetworkWaker {
-    fn confined(&self) -> bool {
+    fn has_wake_only(&self) -> bool {
         !self.wake_only.is_empty()
     }
 
-    async fn send_wake_packets(&self, ways: &[WolTarget]) -> Result<(u32, Vec<String>), String> {
-        if ways.is_empty() {
+    async fn send_wake_packets(&self, targets: &[WolTarget]) -> Result<(u32, Vec<String>), String> {
+        if targets.is_empty() {
             return Err("no hardware address is known to send packets to".into());
         }
         let mut sent = SendReport::default();
         if self.wake_only.is_empty() {
-            let exits = Interfaces::list()?;
+            let interfaces = Interfaces::list()?;
             let frames = match FrameSocket::open() {
                 Ok(frames) => frames,
                 Err(why) => {
@@ -193,12 +193,12 @@ impl Waker for NetworkWaker {
                     None
                 }
             };
-            for way in ways {
-                self.by_every_interface(way, &exits, frames.as_ref(), &mut sent).await;
+            for target in targets {
+                self.by_every_interface(target, &interfaces, frames.as_ref(), &mut sent).await;
             }
         } else {
-            for way in ways {
-                self.by_wake_only(way, &mut sent).await;
+            for target in targets {
+                self.by_wake_only(target, &mut sent).await;
             }
         }
         sent.result()
@@ -239,12 +239,12 @@ impl SendReport {
 impl NetworkWaker {
     async fn by_every_interface(
         &self,
-        way: &WolTarget,
-        exits: &Interfaces,
+        target: &WolTarget,
+        interfaces: &Interfaces,
         frames: Option<&FrameSocket>,
         sent: &mut SendReport,
     ) {
-        let packet = match self.packet(way) {
+        let packet = match self.packet(target) {
             Ok(packet) => packet,
             Err(why) => {
                 sent.faults.insert(why);
@@ -252,10 +252,10 @@ impl NetworkWaker {
             }
         };
         let wanted = |source: &&SourceAddress| {
-            way.interface.as_ref().is_none_or(|wanted| *wanted == source.interface)
+            target.interface.as_ref().is_none_or(|wanted| *wanted == source.interface)
         };
         let mut any = false;
-        for source in exits.sources.iter().filter(wanted) {
+        for source in interfaces.sources.iter().filter(wanted) {
             any = true;
             let socket = match socket(source).await {
                 Ok(socket) => socket,
@@ -264,20 +264,20 @@ impl NetworkWaker {
                     continue;
                 }
             };
-            for target in targets(way, source) {
-                sent.note(&source.interface, socket.send_to(&packet, target).await);
+            for destination in destinations(target, source) {
+                sent.note(&source.interface, socket.send_to(&packet, destination).await);
             }
         }
-        let links = exits.links(way);
+        let links = interfaces.links(target);
         if let Some(frames) = frames {
             for (name, link) in &links {
                 any = true;
-                for outcome in frames.send(link, way.mac, &packet) {
+                for outcome in frames.send(link, target.mac, &packet) {
                     sent.note(name, outcome);
                 }
             }
         }
-        if let (false, Some(wanted)) = (any, &way.interface) {
+        if let (false, Some(wanted)) = (any, &target.interface) {
             sent.faults.insert(if links.is_empty() {
                 format!("the interface {wanted} is not there, or not up")
             } else {
@@ -289,17 +289,17 @@ impl NetworkWaker {
         }
     }
 
-    async fn by_wake_only(&self, way: &WolTarget, sent: &mut SendReport) {
-        let packet = match self.packet(way) {
+    async fn by_wake_only(&self, target: &WolTarget, sent: &mut SendReport) {
+        let packet = match self.packet(target) {
             Ok(packet) => packet,
             Err(why) => {
                 sent.faults.insert(why);
                 return;
             }
         };
-        for target in &self.wake_only {
-            let by = format!("wake_only {target}");
-            sent.note(&by, send_plain(&packet, *target).await);
+        for destination in &self.wake_only {
+            let by = format!("wake_only {destination}");
+            sent.note(&by, send_plain(&packet, *destination).await);
         }
     }
 }
@@ -312,21 +312,21 @@ async fn socket(source: &SourceAddress) -> std::io::Result<UdpSocket> {
     Ok(socket)
 }
 
-async fn send_plain(packet: &[u8], target: SocketAddr) -> std::io::Result<usize> {
-    let any: SocketAddr = match target {
+async fn send_plain(packet: &[u8], destination: SocketAddr) -> std::io::Result<usize> {
+    let any: SocketAddr = match destination {
         SocketAddr::V4(_) => (Ipv4Addr::UNSPECIFIED, 0).into(),
         SocketAddr::V6(_) => (std::net::Ipv6Addr::UNSPECIFIED, 0).into(),
     };
     let socket = UdpSocket::bind(any).await?;
     socket.set_broadcast(true)?;
-    socket.send_to(packet, target).await
+    socket.send_to(packet, destination).await
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn way(mac: &str) -> WolTarget {
+    fn target(mac: &str) -> WolTarget {
         WolTarget {
             mac: mac.parse().unwrap(),
             broadcast: None,
@@ -364,14 +364,16 @@ mod tests {
             address: Ipv4Addr::new(192, 168, 1, 11),
             broadcast: Some(Ipv4Addr::new(192, 168, 1, 255)),
         };
-        let mut way = way("a8:a1:59:00:00:03");
-        let shown: Vec<String> = targets(&way, &source).iter().map(|t| t.to_string()).collect();
+        let mut target = target("a8:a1:59:00:00:03");
+        let shown: Vec<String> =
+            destinations(&target, &source).iter().map(|t| t.to_string()).collect();
         assert_eq!(
             shown,
             ["192.168.1.255:7", "192.168.1.255:9", "255.255.255.255:7", "255.255.255.255:9"]
         );
-        way.broadcast = Some(Ipv4Addr::new(10, 0, 0, 255));
-        let shown: Vec<String> = targets(&way, &source).iter().map(|t| t.to_string()).collect();
+        target.broadcast = Some(Ipv4Addr::new(10, 0, 0, 255));
+        let shown: Vec<String> =
+            destinations(&target, &source).iter().map(|t| t.to_string()).collect();
         assert_eq!(shown, ["10.0.0.255:7", "10.0.0.255:9"]);
         assert_eq!(
             directed(Ipv4Addr::new(10, 1, 2, 3), Ipv4Addr::new(255, 255, 254, 0)),
@@ -389,15 +391,15 @@ mod tests {
             assert_eq!(name, "wol-host3");
             Ok("1.2.3.4".into())
         });
-        let mut second = way("a8:a1:59:00:00:13");
+        let mut second = target("a8:a1:59:00:00:13");
         second.broadcast = Some(Ipv4Addr::new(127, 255, 255, 255));
         second.password = Some("wol-host3".into());
-        let ways = [way("a8:a1:59:00:00:03"), second];
-        let (packets, by) = sockets.send_wake_packets(&ways).await.unwrap();
+        let targets = [target("a8:a1:59:00:00:03"), second];
+        let (packets, by) = sockets.send_wake_packets(&targets).await.unwrap();
         assert_eq!((packets, by), (2, vec![format!("wake_only {}", here.local_addr().unwrap())]));
         let mut bytes = [0; 200];
         let (first, _) = here.recv_from(&mut bytes).await.unwrap();
-        assert_eq!(bytes[..first], magic_packet(ways[0].mac)[..]);
+        assert_eq!(bytes[..first], magic_packet(targets[0].mac)[..]);
         let (second, _) = here.recv_from(&mut bytes).await.unwrap();
         assert_eq!((second, &bytes[102..106]), (106, &[1, 2, 3, 4][..]));
         assert!(elsewhere.try_recv(&mut bytes).is_err());
@@ -410,18 +412,18 @@ mod tests {
             Err(format!("there is no credential `{name}`"))
         });
         assert!(sockets.send_wake_packets(&[]).await.unwrap_err().contains("no hardware address"));
-        let mut way = way("a8:a1:59:00:00:03");
-        way.password = Some("wol".into());
+        let mut target = target("a8:a1:59:00:00:03");
+        target.password = Some("wol".into());
         assert!(
             sockets
-                .send_wake_packets(&[way.clone()])
+                .send_wake_packets(&[target.clone()])
                 .await
                 .unwrap_err()
                 .contains("no credential `wol`")
         );
         let sockets =
             NetworkWaker::new(vec!["127.0.0.1:9".parse().unwrap()], |_| Ok("secret!".into()));
-        let why = sockets.send_wake_packets(&[way]).await.unwrap_err();
+        let why = sockets.send_wake_packets(&[target]).await.unwrap_err();
         assert!(why.contains("is no SecureOn password") && !why.contains("secret!"), "{why}");
     }
 }

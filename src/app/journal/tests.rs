@@ -23,7 +23,7 @@ fn story(round: u64) -> Vec<Vec<Entry>> {
     let id = round + 1;
     let progress = |event| Entry::Progress { id, event };
     let host = HostName::from("host3");
-    let request = Request::Wake { host: host.clone(), ways: vec![], by: None };
+    let request = Request::Wake { host: host.clone(), targets: vec![], step: None };
     vec![
         vec![lease("host3"), Entry::Frozen { host: "host2".into(), by: "anna".into() }],
         vec![
@@ -37,7 +37,7 @@ fn story(round: u64) -> Vec<Vec<Entry>> {
         ],
         vec![progress(UndertakingEvent::Answered {
             request_id: id,
-            answer: RequestResult::Sent { packets: 2, by: vec!["vmbr0".into()], but: vec![] },
+            answer: RequestResult::Sent { packets: 2, via: vec!["vmbr0".into()], failures: vec![] },
         })],
         vec![
             Entry::HostJoined { host: host.clone(), first_look: false, same_boot: false },

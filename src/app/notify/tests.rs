@@ -68,8 +68,8 @@ fn describe(outbox: &mut Outbox, story: impl IntoIterator<Item = Status>) -> Vec
 }
 
 /// The same status every 30 s.
-fn every(seconds: std::ops::Range<i64>, picture: impl Fn(i64) -> Status) -> Vec<Status> {
-    seconds.step_by(30).map(picture).collect()
+fn every(seconds: std::ops::Range<i64>, status_at: impl Fn(i64) -> Status) -> Vec<Status> {
+    seconds.step_by(30).map(status_at).collect()
 }
 
 #[test]

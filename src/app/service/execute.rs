@@ -43,7 +43,7 @@ type PendingAnswer<'a> =
 /// If the intents cannot be written, nothing is sent. A request whose clearance expires while they
 /// are written is not sent either, and is recorded as undelivered. If an answer cannot be written,
 /// the others are still awaited; what the journal then lacks is looked up, as after a crash.
-pub async fn advance<S: Backend>(
+pub async fn send_cleared<S: Backend>(
     cleared: Vec<Cleared>,
     because: &BTreeMap<Move, String>,
     store: &mut JournalStore,
@@ -56,7 +56,7 @@ pub async fn advance<S: Backend>(
     let (entries, intents) = prepare_intents(&cleared, because, store.ledger(), now);
     store.record(now, &entries)?;
     let written_at = backend.now();
-    let mut asking: Vec<PendingAnswer<'_>> = intents
+    let mut pending: Vec<PendingAnswer<'_>> = intents
         .iter()
         .zip(&cleared)
         .map(|(intent, clearance)| {
@@ -69,8 +69,8 @@ pub async fn advance<S: Backend>(
         })
         .collect();
     let mut written = Ok(());
-    while !asking.is_empty() {
-        let (id, request_id, answer) = first_answer(&mut asking).await;
+    while !pending.is_empty() {
+        let (id, request_id, answer) = first_answer(&mut pending).await;
         let event = UndertakingEvent::Answered { request_id, answer };
         let noted = store.record(backend.now(), &[Entry::Progress { id, event }]);
         written = written.and(noted);
@@ -85,8 +85,8 @@ pub async fn restore_power(
     way: &str,
     backend: &impl Backend,
 ) -> Result<(), String> {
-    let by = Some(WakeStep { way: way.to_owned(), cut: false, fingerprint: String::new() });
-    match backend.perform(&Request::Wake { host: host.clone(), ways: Vec::new(), by }).await {
+    let step = Some(WakeStep { way: way.to_owned(), cut: false, fingerprint: String::new() });
+    match backend.perform(&Request::Wake { host: host.clone(), targets: Vec::new(), step }).await {
         RequestResult::Sent { .. } | RequestResult::Accepted { .. } => Ok(()),
         RequestResult::Refused { sentence }
         | RequestResult::Undelivered { sentence }
@@ -132,14 +132,14 @@ fn prepare_intents(
     (entries, intents)
 }
 
-/// Waits for the next answer and removes it from `asking`.
+/// Waits for the next answer and removes it from `pending`.
 async fn first_answer(
-    asking: &mut Vec<PendingAnswer<'_>>,
+    pending: &mut Vec<PendingAnswer<'_>>,
 ) -> (UndertakingId, RequestId, RequestResult) {
     poll_fn(|context| {
-        for place in 0..asking.len() {
-            if let Poll::Ready(answer) = asking[place].2.as_mut().poll(context) {
-                let (id, request_id, _over) = asking.remove(place);
+        for place in 0..pending.len() {
+            if let Poll::Ready(answer) = pending[place].2.as_mut().poll(context) {
+                let (id, request_id, _over) = pending.remove(place);
                 return Poll::Ready((id, request_id, answer));
             }
         }

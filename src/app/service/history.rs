@@ -50,8 +50,8 @@ pub fn entry_view(kept: &StoredEntry) -> EntryView {
 
 fn is_packets(event: &UndertakingEvent) -> bool {
     match event {
-        UndertakingEvent::Intended { request: Request::Wake { by, .. }, .. } => {
-            by.as_ref().is_none_or(|step| !step.uses_power_device())
+        UndertakingEvent::Intended { request: Request::Wake { step, .. }, .. } => {
+            step.as_ref().is_none_or(|step| !step.uses_power_device())
         }
         UndertakingEvent::Answered { answer: RequestResult::Sent { packets, .. }, .. } => {
             *packets > 0

@@ -48,8 +48,8 @@ impl<S: Backend> Service<S> {
         }
         self.visited(&inbox.visits, self.backend.now());
         // Commands are answered even if the journal cannot be written: they are refused then.
-        for asking in inbox.commands {
-            self.handle_command(asking);
+        for submission in inbox.commands {
+            self.handle_command(submission);
         }
         for knock in inbox.knocks {
             self.handle_knock(&knock);
@@ -148,16 +148,16 @@ impl<S: Backend> Service<S> {
         }
     }
 
-    fn handle_command(&mut self, asking: Submission) {
+    fn handle_command(&mut self, submission: Submission) {
         let now = self.backend.now();
         let blank = Observation::blank(now);
         let seen = self.last_observation.as_ref().unwrap_or(&blank);
-        let anew = questions_to_refresh(&asking.command, seen);
-        let judged = self.judge(&asking, seen, now).map(|mut granted| {
-            if matches!(asking.command, Command::Down { .. })
+        let anew = questions_to_refresh(&submission.command, seen);
+        let judged = self.judge(&submission, seen, now).map(|mut granted| {
+            if matches!(submission.command, Command::Down { .. })
                 && let Ok(Some(after)) = self.foresee(&granted.entries, seen, now)
             {
-                granted.sentences.extend(missed_backups(&after.plan, &asking.command));
+                granted.sentences.extend(missed_backups(&after.plan, &submission.command));
             }
             granted
         });
@@ -179,17 +179,17 @@ impl<S: Backend> Service<S> {
             Err(said) => said,
         };
         self.questions.extend(anew);
-        self.pending_replies.extend(asking.reply_to.map(|answer| (answer, said)));
+        self.pending_replies.extend(submission.reply_to.map(|answer| (answer, said)));
     }
 
     fn judge(
         &self,
-        asking: &Submission,
+        submission: &Submission,
         seen: &Observation,
         now: Moment,
     ) -> Result<Accepted, CommandReply> {
-        let asker = Requester { by: &asking.by, confirmed: asking.confirmed };
-        self.context(seen, now).evaluate(&asking.command, asker)
+        let asker = Requester { by: &submission.by, confirmed: submission.confirmed };
+        self.context(seen, now).evaluate(&submission.command, asker)
     }
 
     /// Takes the previews out of the inbox. They are answered after this turn's observation, which
@@ -210,20 +210,20 @@ impl<S: Backend> Service<S> {
     }
 
     pub(super) fn answer_previews(&mut self, previews: Vec<Submission>, seen: &Observation) {
-        for asking in previews {
-            let said = self.preview(&asking, seen).unwrap_or_else(|refused| refused);
-            self.pending_replies.extend(asking.reply_to.map(|answer| (answer, said)));
+        for submission in previews {
+            let said = self.preview(&submission, seen).unwrap_or_else(|refused| refused);
+            self.pending_replies.extend(submission.reply_to.map(|answer| (answer, said)));
         }
     }
 
     /// The gate is not involved, because it judges by evidence taken for the request itself.
     fn preview(
         &mut self,
-        asking: &Submission,
+        submission: &Submission,
         seen: &Observation,
     ) -> Result<CommandReply, CommandReply> {
         let now = self.backend.now();
-        let Accepted { entries, mut sentences, others, .. } = self.judge(asking, seen, now)?;
+        let Accepted { entries, mut sentences, others, .. } = self.judge(submission, seen, now)?;
         let (Some(policy), Some(after)) = (self.policy(), self.foresee(&entries, seen, now)?)
         else {
             let (effects, plan) = Default::default();
@@ -231,7 +231,7 @@ impl<S: Backend> Service<S> {
         };
         let Foreseen { ledger, before, plan } = after;
         let status = Status::of(Some(policy), seen, &ledger, &plan, &self.service_state());
-        let missed = missed_backups(&plan, &asking.command);
+        let missed = missed_backups(&plan, &submission.command);
         let effect = |host| {
             let mut effect = CommandPreview::of(policy, seen, &ledger, now, (&before, &plan), host);
             effect.needed.retain(|sentence| !missed.iter().any(|told| told == sentence));

@@ -17,12 +17,12 @@ use super::power_off_watch::PowerOffWatch;
 
 /// The interval of turns while requests are in flight, answers are missing, or a host is coming up
 /// or going down.
-pub(super) const LIVELY: Duration = Duration::from_secs(2);
+pub(super) const BUSY_INTERVAL: Duration = Duration::from_secs(2);
 /// The interval while an undertaking is open that needs only time, or while the journal cannot be
 /// written.
-pub(super) const PATIENT: Duration = Duration::from_secs(15);
+pub(super) const WAITING_INTERVAL: Duration = Duration::from_secs(15);
 /// The interval while nothing is in progress.
-pub(super) const QUIET: Duration = Duration::from_secs(30);
+pub(super) const QUIET_INTERVAL: Duration = Duration::from_secs(30);
 /// The shortest interval, however soon the plan changes. (Only a question that was not asked yet
 /// is asked at once.)
 const SOONEST: Duration = Duration::from_millis(500);
@@ -51,7 +51,8 @@ impl<S: Backend> Service<S> {
     /// ago. The question whether a powered-off host has come up is never urgent.
     fn is_new(&self, question: &Question, seen: &Observation) -> bool {
         let answered = seen.answers.get(question);
-        let lately = answered.is_some_and(|known| seen.turn_began.since(known.asked) < LIVELY);
+        let lately =
+            answered.is_some_and(|known| seen.turn_began.since(known.asked) < BUSY_INTERVAL);
         let is_new = !lately && !self.questions.contains(question);
         is_new && !self.can_wait(question, seen) && !matches!(question, Question::Up(_))
     }
@@ -95,12 +96,12 @@ impl<S: Backend> Service<S> {
                 && plan.awaits(&one.purpose)
         };
         if waiting || waking || in_flight || unanswered || refused || open().any(pauses) {
-            return LIVELY;
+            return BUSY_INTERVAL;
         }
         if open().next().is_some() || plan.states.values().any(|state| state.in_transition()) {
-            PATIENT
+            WAITING_INTERVAL
         } else {
-            QUIET
+            QUIET_INTERVAL
         }
     }
 

@@ -20,7 +20,7 @@ use super::{DoorVisits, Inbox, PolicyUpdate, Service, Submission, TurnReport};
 use crate::io::policy_source::Reachability;
 
 /// The maximum number of commands in one turn; the others wait for the next.
-const ASKS_A_TURN: usize = 64;
+const COMMANDS_PER_TURN: usize = 64;
 
 /// The channels through which commands and policies arrive.
 pub struct InboxReceivers {
@@ -57,7 +57,7 @@ impl<S: Backend> Service<S> {
                 biased;
                 () = &mut stop => break,
                 Some(reload) = self.reloads.next() => self.reload(reload).await,
-                Some(asking) = channels.commands.recv() => inbox.commands.push(asking),
+                Some(submission) = channels.commands.recv() => inbox.commands.push(submission),
                 Some(news) = channels.policies.recv() => inbox.policy = Some(news),
                 Some(knock) = channels.knocks.recv() => inbox.knocks.push(knock),
                 () = changed(&mut self.source) => {}
@@ -116,16 +116,16 @@ impl InboxReceivers {
 
     /// Takes what has arrived in the meantime.
     fn drain(&mut self, inbox: &mut Inbox) {
-        while inbox.commands.len() < ASKS_A_TURN
-            && let Ok(asking) = self.commands.try_recv()
+        while inbox.commands.len() < COMMANDS_PER_TURN
+            && let Ok(submission) = self.commands.try_recv()
         {
-            inbox.commands.push(asking);
+            inbox.commands.push(submission);
         }
         if inbox.policy.is_none() {
             inbox.policy = self.policies.try_recv().ok();
         }
         inbox.visits.extend(self.visits.take());
-        while inbox.knocks.len() < ASKS_A_TURN
+        while inbox.knocks.len() < COMMANDS_PER_TURN
             && let Ok(knock) = self.knocks.try_recv()
         {
             inbox.knocks.push(knock);

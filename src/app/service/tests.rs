@@ -17,7 +17,7 @@ use spot_planner::ledger::{
 use spot_policy::text::{PolicyFile, read};
 use tokio::sync::{mpsc, oneshot, watch};
 
-use super::pace::LIVELY;
+use super::pace::BUSY_INTERVAL;
 use super::*;
 use crate::io::policy_source::{Commit, Reachability};
 use crate::journal::{HistoryFilter, Journal};
@@ -123,7 +123,7 @@ impl Backend for Tiny {
         if self.deaf.get() {
             return RequestResult::Undelivered { sentence: "nothing answers".into() };
         }
-        RequestResult::Sent { packets: 1, by: vec!["vmbr0".into()], but: vec![] }
+        RequestResult::Sent { packets: 1, via: vec!["vmbr0".into()], failures: vec![] }
     }
 }
 
@@ -268,7 +268,7 @@ async fn up_is_journaled_answered_and_carried_out_in_one_turn() {
     assert_eq!((shown.state.as_str(), shown.desired), ("waking", Some(Wants::On)));
     assert_eq!(shown.wake.as_ref().unwrap().wake_rounds, 1);
     assert_eq!(shown.lease.as_ref().unwrap().by, "anna");
-    assert!(report.revisit.since(home.service.backend.now()) <= LIVELY);
+    assert!(report.revisit.since(home.service.backend.now()) <= BUSY_INTERVAL);
 }
 
 #[tokio::test]
@@ -342,7 +342,7 @@ async fn in_a_dry_run_a_needed_host_does_not_speed_up_turns() {
     let report = home.service.turn(Inbox::default()).await;
     assert!(report.published.plan.moves.iter().any(|one| one.purpose.0 == "wake host2"));
     assert_eq!(report.requests_sent, 0);
-    assert!(report.revisit.since(home.service.backend.now()) >= LIVELY);
+    assert!(report.revisit.since(home.service.backend.now()) >= BUSY_INTERVAL);
 }
 
 #[tokio::test]
@@ -876,7 +876,7 @@ async fn the_service_answers_commands_and_stops_on_request() {
     let (asks, inbox) = mpsc::channel(4);
     let (policies, news) = mpsc::channel(1);
     let (stop, stopped) = oneshot::channel::<()>();
-    let mut pictures = service.published();
+    let mut publications = service.published();
     let doors = InboxReceivers::new(inbox, news);
     let valid = PolicyUpdate::Valid { policy: Box::new(policy(POLICY)), commit: "abc".into() };
     policies.send(valid).await.unwrap();
@@ -884,7 +884,7 @@ async fn the_service_answers_commands_and_stops_on_request() {
         let _sent_or_dropped = stopped.await;
     });
     let visitor = async move {
-        pictures.changed().await.unwrap();
+        publications.changed().await.unwrap();
         let (answer, said) = oneshot::channel();
         let ask = Command::Freeze { host: "host3".into() };
         let asking = Submission {
@@ -895,10 +895,14 @@ async fn the_service_answers_commands_and_stops_on_request() {
         };
         asks.send(asking).await.unwrap();
         assert!(matches!(said.await.unwrap(), CommandReply::Accepted { .. }));
-        let frozen = |picture: &Published| {
-            picture.status.hosts.iter().any(|shown| shown.name.as_str() == "host3" && shown.frozen)
+        let frozen = |published: &Published| {
+            published
+                .status
+                .hosts
+                .iter()
+                .any(|shown| shown.name.as_str() == "host3" && shown.frozen)
         };
-        assert!(frozen(&pictures.borrow()), "after the reply the status shows the effect");
+        assert!(frozen(&publications.borrow()), "after the reply the status shows the effect");
         stop.send(()).unwrap();
     };
     let ((_, store), ()) = tokio::join!(life, visitor);

@@ -21,7 +21,7 @@ use spot_policy::Policy;
 use spot_policy::votes::{NeverOff, Votes, never_off};
 
 use super::bounds::bounds;
-use super::pace::{LIVELY, PATIENT, QUIET};
+use super::pace::{BUSY_INTERVAL, QUIET_INTERVAL, WAITING_INTERVAL};
 use super::{Service, block_log, hooks, timekeeping};
 use crate::journal::JournalError;
 use crate::service::execute;
@@ -64,7 +64,7 @@ impl<S: Backend> Service<S> {
         let anew = self.queue_questions(&plan, ruling.questions, seen);
         let pace = self.pace(&plan, seen, waiting);
         // Work in progress waits for answers that have not been requested yet.
-        let at_once = anew && (pace == LIVELY || changed || requests_sent > 0);
+        let at_once = anew && (pace == BUSY_INTERVAL || changed || requests_sent > 0);
         Ok(TurnResult { plan, requests_sent, pace: if at_once { Duration::ZERO } else { pace } })
     }
 
@@ -116,7 +116,7 @@ impl<S: Backend> Service<S> {
 
     fn wait_for_a_policy(&mut self, seen: &Observation) -> TurnResult {
         self.questions = detect::questions(self.store.ledger(), seen);
-        TurnResult { pace: QUIET, ..TurnResult::default() }
+        TurnResult { pace: QUIET_INTERVAL, ..TurnResult::default() }
     }
 
     /// Opens doors and plans. The blocks that only the service knows are added.
@@ -203,7 +203,7 @@ impl<S: Backend> Service<S> {
         let because: BTreeMap<Move, String> =
             plan.moves.iter().map(|one| (one.purpose.clone(), one.because.clone())).collect();
         let requests_sent = cleared.len();
-        execute::advance(cleared, &because, &mut self.store, &self.backend).await?;
+        execute::send_cleared(cleared, &because, &mut self.store, &self.backend).await?;
         // Wake-up packets that are not sent, in a dry run or after a refusal, do not shorten the
         // interval between turns.
         if let Some(at) = plan.next_packets.filter(|_| requests_sent > 0) {
@@ -268,6 +268,6 @@ impl<S: Backend> Service<S> {
         let plan =
             |policy| plan::plan(policy, seen, ledger, self.backend.now(), &self.previous_turn);
         let plan = self.policy().map(plan);
-        TurnResult { plan: plan.unwrap_or_default(), requests_sent: 0, pace: PATIENT }
+        TurnResult { plan: plan.unwrap_or_default(), requests_sent: 0, pace: WAITING_INTERVAL }
     }
 }

@@ -418,7 +418,7 @@ impl Simulation {
     pub fn endpoints(&self) -> Endpoints {
         let world = self.world();
         let endpoint = |host: &spot_sim::power::Host| {
-            let endpoint = Endpoint { node: host.node.clone(), addressed: true, fixed: true };
+            let endpoint = Endpoint { node: host.node.clone(), has_url: true, fixed: true };
             (host.name.clone(), endpoint)
         };
         let hosts: BTreeMap<HostName, Endpoint> = world.hosts().map(endpoint).collect();

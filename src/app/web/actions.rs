@@ -39,13 +39,13 @@ const HOURS: [(&str, &str); 6] =
     [("1", "1 h"), ("2", "2 h"), ("4", "4 h"), ("8", "8 h"), ("24", "1 day"), ("72", "3 days")];
 
 impl HostAction {
-    fn ask(self, sheet: &PageContext<'_>, host: &HostName, given: &ActionForm) -> Command {
+    fn ask(self, ctx: &PageContext<'_>, host: &HostName, given: &ActionForm) -> Command {
         let host = host.clone();
         let (for_seconds, because) = (given.seconds(), given.because());
         match self {
             // Starting a refused door anyway starts only the door's guest or host, for as long as
             // one request would have kept it on.
-            HostAction::Up if let Some(door) = given.door(sheet) => Command::Up {
+            HostAction::Up if let Some(door) = given.door(ctx) => Command::Up {
                 hosts: door.guest.is_none().then_some(host).into_iter().collect(),
                 guest: door.guest.map(Into::into),
                 from: None,
@@ -54,7 +54,7 @@ impl HostAction {
                 because: because.or_else(|| Some(format!("door {}", door.name))),
                 alone: true,
             },
-            HostAction::Up => given.lease(sheet, vec![host], None),
+            HostAction::Up => given.lease(ctx, vec![host], None),
             HostAction::Down => {
                 Command::Down { hosts: vec![host], until: None, for_seconds, leave_others: false }
             }
@@ -76,10 +76,10 @@ enum Action {
 }
 
 impl Action {
-    fn command(&self, sheet: &PageContext<'_>, given: &ActionForm) -> Command {
+    fn command(&self, ctx: &PageContext<'_>, given: &ActionForm) -> Command {
         match self {
-            Action::Host(want, host) => want.ask(sheet, &host.name, given),
-            Action::Start(guest) => given.lease(sheet, Vec::new(), Some(guest.clone())),
+            Action::Host(want, host) => want.ask(ctx, &host.name, given),
+            Action::Start(guest) => given.lease(ctx, Vec::new(), Some(guest.clone())),
         }
     }
 
@@ -125,27 +125,27 @@ impl ActionForm {
 
     fn lease(
         &self,
-        sheet: &PageContext<'_>,
+        ctx: &PageContext<'_>,
         hosts: Vec<HostName>,
         guest: Option<GuestRef>,
     ) -> Command {
-        let (from, for_seconds, because) = (self.begins(sheet), self.seconds(), self.because());
+        let (from, for_seconds, because) = (self.begins(ctx), self.seconds(), self.because());
         Command::Up { hosts, guest, from, until: None, for_seconds, because, alone: false }
     }
 
-    fn begins(&self, sheet: &PageContext<'_>) -> Option<Timestamp> {
-        sheet.local.zone.to_timestamp(self.from.parse().ok()?).ok()
+    fn begins(&self, ctx: &PageContext<'_>) -> Option<Timestamp> {
+        ctx.local.zone.to_timestamp(self.from.parse().ok()?).ok()
     }
 
     /// Refuses a start time that is not a valid future time, so that it is not taken for "now".
-    fn mistimed(&self, sheet: &PageContext<'_>) -> Option<Response> {
-        let later = self.begins(sheet).is_some_and(|at| at > sheet.status().at);
+    fn mistimed(&self, ctx: &PageContext<'_>) -> Option<Response> {
+        let later = self.begins(ctx).is_some_and(|at| at > ctx.status().at);
         let (why, so) = advice!(PAGE, "mistimed");
         (!self.from.is_empty() && !later).then(|| refusal(StatusCode::BAD_REQUEST, &why, &so))
     }
 
-    fn door<'s>(&self, sheet: &'s PageContext<'_>) -> Option<&'s DoorView> {
-        sheet.status().doors.iter().find(|door| door.name == self.door)
+    fn door<'s>(&self, ctx: &'s PageContext<'_>) -> Option<&'s DoorView> {
+        ctx.status().doors.iter().find(|door| door.name == self.door)
     }
 }
 
@@ -168,16 +168,16 @@ async fn typed(Query(TypedGuest { name }): Query<TypedGuest>) -> Redirect {
 }
 
 /// The main button of a host, or why it has none. Without a login it leads to the login first.
-pub(super) fn switch(sheet: &PageContext<'_>, host: &HostView) -> Markup {
+pub(super) fn switch(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let fixed = match host.tier {
         Some(Tier::Low) => Some("always on"),
         Some(Tier::Medium | Tier::High) => None,
         None => Some("not managed"),
     };
-    let first = HostAction::primary(sheet.status(), host)
+    let first = HostAction::primary(ctx.status(), host)
         .map(|want| (want, want.label_and_description(host)));
     html! {
-        @if let Some((want, (title, meaning))) = first.filter(|_| sheet.offers_actions()) {
+        @if let Some((want, (title, meaning))) = first.filter(|_| ctx.offers_actions()) {
             a.switch href=(address(want, host)) data-want=(want.url_name()) title=(meaning) {
                 (title) span.unseen { " " (plain(host.name.as_str())) }
             }
@@ -186,8 +186,8 @@ pub(super) fn switch(sheet: &PageContext<'_>, host: &HostView) -> Markup {
 }
 
 /// What was asked of a host and is not done, or no longer.
-pub(super) fn commands(sheet: &PageContext<'_>, host: &HostView) -> Markup {
-    let its = || sheet.status().commands.iter().flatten().filter(|one| one.host == host.name);
+pub(super) fn commands(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+    let its = || ctx.status().commands.iter().flatten().filter(|one| one.host == host.name);
     let matters = |one: &&CommandView| match one.state {
         CommandState::Done => false,
         // The command that replaced it says what happens now.
@@ -204,15 +204,15 @@ pub(super) fn commands(sheet: &PageContext<'_>, host: &HostView) -> Markup {
                         // The card shows a block by itself, with its remedy.
                         @let held = one.hold.iter().any(shown);
                         p {
-                            @if held { (phrase!(PAGE, "waits")) } @else { (sheet.words(&one.sentence)) }
+                            @if held { (phrase!(PAGE, "waits")) } @else { (ctx.words(&one.sentence)) }
                             span.dim {
                                 @if let Some(by) = &one.by { " · " (plain(by)) }
-                                " · " (sheet.when(one.since))
+                                " · " (ctx.when(one.since))
                             }
                         }
                         @let ended = one.state == CommandState::Cancelled;
                         @if !held && !ended && !one.remedy.is_empty() {
-                            p.remedy { "→ " (sheet.text(&one.remedy)) }
+                            p.remedy { "→ " (ctx.text(&one.remedy)) }
                         }
                     }
                 }
@@ -222,10 +222,10 @@ pub(super) fn commands(sheet: &PageContext<'_>, host: &HostView) -> Markup {
 }
 
 /// The actions on a host beside its main button, with descriptions.
-pub(super) fn actions(sheet: &PageContext<'_>, host: &HostView) -> Markup {
-    let main = HostAction::primary(sheet.status(), host);
+pub(super) fn actions(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+    let main = HostAction::primary(ctx.status(), host);
     let fitting = HostAction::all().filter(|want| want.applies_to(host) && Some(*want) != main);
-    let fitting: Vec<HostAction> = fitting.filter(|_| sheet.offers_actions()).collect();
+    let fitting: Vec<HostAction> = fitting.filter(|_| ctx.offers_actions()).collect();
     html! {
         section.card id="actions" data-live aria-labelledby="actions-title" {
             h2 id="actions-title" { "What else you can do" }
@@ -246,13 +246,13 @@ pub(super) fn actions(sheet: &PageContext<'_>, host: &HostView) -> Markup {
 }
 
 /// The action in a URL, if it and its host exist. The service judges the name of a guest.
-fn named(sheet: &PageContext<'_>, want: &str, host: &str) -> Option<Action> {
+fn named(ctx: &PageContext<'_>, want: &str, host: &str) -> Option<Action> {
     if want == "guest" {
         let number = host.parse().ok().map(|number| GuestRef::Number(Vmid(number)));
         return Some(Action::Start(number.unwrap_or_else(|| GuestRef::Name(host.to_owned()))));
     }
     let want = HostAction::all().find(|one| one.url_name() == want)?;
-    let host = sheet.status().hosts.iter().find(|one| one.name.as_str() == host)?;
+    let host = ctx.status().hosts.iter().find(|one| one.name.as_str() == host)?;
     Some(Action::Host(want, Box::new(host.clone())))
 }
 
@@ -267,14 +267,14 @@ async fn show(
     Path((want, host)): Path<(String, String)>,
     Query(given): Query<ActionForm>,
 ) -> Response {
-    let sheet = PageContext::new(&web, &headers);
-    let Some(session) = &sheet.session else { return unknown_asker(&web) };
-    let Some(action) = named(&sheet, &want, &host) else { return nothing_there() };
-    if let Some(refused) = given.mistimed(&sheet) {
+    let ctx = PageContext::new(&web, &headers);
+    let Some(session) = &ctx.session else { return unknown_asker(&web) };
+    let Some(action) = named(&ctx, &want, &host) else { return nothing_there() };
+    if let Some(refused) = given.mistimed(&ctx) {
         return refused;
     }
-    let shown = preview(&web, action.command(&sheet, &given), &session.by).await;
-    confirmation(&sheet, session, &action, &given, &shown)
+    let shown = preview(&web, action.command(&ctx, &given), &session.by).await;
+    confirmation(&ctx, session, &action, &given, &shown)
 }
 
 async fn ask(
@@ -283,21 +283,21 @@ async fn ask(
     Path((want, host)): Path<(String, String)>,
     Form(given): Form<ActionForm>,
 ) -> Response {
-    let sheet = PageContext::new(&web, &headers);
-    let Some(session) = &sheet.session else { return unknown_asker(&web) };
+    let ctx = PageContext::new(&web, &headers);
+    let Some(session) = &ctx.session else { return unknown_asker(&web) };
     if !is_same_origin(&headers) || !session.has_token(&given.form) {
         return login::invalid_form();
     }
-    let Some(action) = named(&sheet, &want, &host) else { return nothing_there() };
-    if let Some(refused) = given.mistimed(&sheet) {
+    let Some(action) = named(&ctx, &want, &host) else { return nothing_there() };
+    if let Some(refused) = given.mistimed(&ctx) {
         return refused;
     }
-    let ask = action.command(&sheet, &given);
+    let ask = action.command(&ctx, &given);
     // The button confirms the effect only on the people and for the time listed beside it.
     let shown = preview(&web, ask.clone(), &session.by).await;
     let others = others(&shown);
     if !others.is_empty() && others != given.others || given.from != given.shown_from {
-        return confirmation(&sheet, session, &action, &given, &shown);
+        return confirmation(&ctx, session, &action, &given, &shown);
     }
     let alone = others.is_empty().then(|| ask.clone().leaving_others()).flatten();
     match put(&web, alone.unwrap_or(ask), &session.by).await {
@@ -307,10 +307,10 @@ async fn ask(
             Redirect::to(&path).into_response()
         }
         Ok(CommandReply::Refused { sentence, remedy }) => {
-            refusal_with(StatusCode::CONFLICT, &sheet.localise(&sentence), &sheet.text(&remedy))
+            refusal_with(StatusCode::CONFLICT, &ctx.localise(&sentence), &ctx.text(&remedy))
         }
         Ok(CommandReply::Confirm { sentence }) => {
-            let (why, so) = advice!(PAGE, "confirm", question = sheet.localise(&sentence));
+            let (why, so) = advice!(PAGE, "confirm", question = ctx.localise(&sentence));
             refusal(StatusCode::CONFLICT, &why, &so)
         }
         Ok(CommandReply::Preview { .. }) => {
@@ -375,7 +375,7 @@ fn others(shown: &Result<CommandReply, ServiceTrouble>) -> String {
 
 /// The effects, and the button that confirms them.
 fn confirmation(
-    sheet: &PageContext<'_>,
+    ctx: &PageContext<'_>,
     session: &Session,
     asked: &Action,
     given: &ActionForm,
@@ -386,12 +386,12 @@ fn confirmation(
         Action::Start(_) => HostAction::Up,
     };
     let host = asked.host();
-    let door = given.door(sheet).filter(|_| want == HostAction::Up && host.is_some());
+    let door = given.door(ctx).filter(|_| want == HostAction::Up && host.is_some());
     let action = plain(&match (asked, door) {
         (_, Some(door)) => phrase!(PAGE, "start/title", guest = door.name),
         (Action::Start(GuestRef::Name(guest)), _) => phrase!(PAGE, "start/title", guest),
         (Action::Start(GuestRef::Number(vmid)), _) => {
-            phrase!(PAGE, "start/title", guest = sheet.localise(&format!("guest {vmid}")))
+            phrase!(PAGE, "start/title", guest = ctx.localise(&format!("guest {vmid}")))
         }
         (Action::Host(HostAction::Undo, host), _) => phrase!(PAGE, "undo/title", host = host.name),
         (Action::Host(want, host), _) => {
@@ -407,10 +407,10 @@ fn confirmation(
         h1 { (action) "?" }
         section.card.ask {
             @if let Some(why) = door.and_then(|door| door.why.as_ref()) {
-                p.note.warn { (sheet.words(why)) }
+                p.note.warn { (ctx.words(why)) }
             }
-            (what_happens(sheet, host, shown))
-            @if possible && sheet.status().mode == ModeCode::DryRun {
+            (what_happens(ctx, host, shown))
+            @if possible && ctx.status().mode == ModeCode::DryRun {
                 p.note.warn { (phrase!(PAGE, "dry/ask")) }
             }
             form.fields method="post" {
@@ -435,7 +435,7 @@ fn confirmation(
             }
         }
     };
-    sheet.draw(&action, "/ask", &body)
+    ctx.draw(&action, "/ask", &body)
 }
 
 fn later(given: &ActionForm) -> Markup {
@@ -468,21 +468,21 @@ fn lengths(want: HostAction, given: &ActionForm) -> Markup {
 }
 
 fn what_happens(
-    sheet: &PageContext<'_>,
+    ctx: &PageContext<'_>,
     host: Option<&HostView>,
     shown: &Result<CommandReply, ServiceTrouble>,
 ) -> Markup {
     let refused = |sentence: &str, remedy: Markup| {
-        html! { p.note.bad { strong { (sheet.words(sentence)) ". " } (remedy) } }
+        html! { p.note.bad { strong { (ctx.words(sentence)) ". " } (remedy) } }
     };
     let (sentences, others, effects, plan) = match shown {
         Ok(CommandReply::Preview { sentences, others, effects, plan }) => {
             (sentences, others, effects, plan)
         }
         Ok(CommandReply::Refused { sentence, remedy }) => {
-            return refused(sentence, sheet.text(remedy));
+            return refused(sentence, ctx.text(remedy));
         }
-        Err(ServiceTrouble { sentence, remedy }) => return refused(sentence, sheet.words(remedy)),
+        Err(ServiceTrouble { sentence, remedy }) => return refused(sentence, ctx.words(remedy)),
         Ok(CommandReply::Accepted { .. } | CommandReply::Confirm { .. }) => {
             return html! { p.note.bad { (phrase!(PAGE, "unforeseen")) } };
         }
@@ -491,7 +491,7 @@ fn what_happens(
         (None, _) => true,
         (Some(at), Some(host)) => *at == host.name,
         // The service chooses the host of a guest, so what the start adds is shown.
-        (Some(_), None) => !sheet.status().holds.contains(hold),
+        (Some(_), None) => !ctx.status().holds.contains(hold),
     };
     let holds: Vec<&BlockView> = plan.holds.iter().filter(its).collect();
     // Blocked actions are listed below with their remedies.
@@ -499,21 +499,21 @@ fn what_happens(
         effects.iter().flat_map(|it| it.of_guests().into_iter().chain(it.reasons.clone()));
     let own = sentences.iter().filter(|one| !others.contains(one));
     html! {
-        @for one in others { p.note.warn { (sheet.text(one)) } }
+        @for one in others { p.note.warn { (ctx.text(one)) } }
         ul.plain {
-            @for sentence in own { li.move { (sheet.text(sentence)) } }
-            @for sentence in effects { li.move { (sheet.words(&sentence)) } }
+            @for sentence in own { li.move { (ctx.text(sentence)) } }
+            @for sentence in effects { li.move { (ctx.words(&sentence)) } }
         }
         @if !holds.is_empty() {
             h3 { "Blocked for now" }
-            ul.plain { @for hold in holds { (sheet.blocked(hold)) } }
+            ul.plain { @for hold in holds { (ctx.blocked(hold)) } }
         }
         @if !plan.moves.is_empty() {
             details.more {
                 summary { "The next steps" }
                 ul.plain { @for one in &plan.moves { li.move {
-                    p { (sheet.purpose(&one.purpose)) ": " (sheet.words(&one.because)) }
-                    @for request in &one.requests { p.small { (sheet.words(request)) } }
+                    p { (ctx.purpose(&one.purpose)) ": " (ctx.words(&one.because)) }
+                    @for request in &one.requests { p.small { (ctx.words(request)) } }
                 } } }
             }
         }

@@ -134,7 +134,7 @@ pub(super) fn start_anyway(door: &DoorView) -> Option<String> {
 /// The command by which a person has turned the host off, while it is still on.
 pub(super) fn turning_off<'s>(status: &'s Status, host: &HostView) -> Option<&'s CommandView> {
     let mut commands = status.commands.iter().flatten().filter(|_| host.should_be_off());
-    commands.find(|one| one.host == host.name && one.want == CommandWant::Down && !one.over())
+    commands.find(|one| one.host == host.name && one.want == CommandWant::Down && !one.has_ended())
 }
 
 /// The label and the address of the button for a command that a sentence offers.

@@ -9,17 +9,17 @@ use super::page::{PageContext, host_path};
 use super::{actions, buttons};
 
 /// The card of the overview; the host's page has the rest.
-pub(super) fn card(sheet: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup {
+pub(super) fn card(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup {
     let body = html! {
-        @if let Some(fault) = sheet.fault(host) { p.fault { (sheet.words(&fault)) } }
-        p.why { (why(sheet, host, windows)) }
+        @if let Some(fault) = ctx.fault(host) { p.fault { (ctx.words(&fault)) } }
+        p.why { (why(ctx, host, windows)) }
     };
-    framed(sheet, host, &body)
+    framed(ctx, host, &body)
 }
 
 /// The name, the state and the main button of a host, with `body` below them.
-pub(super) fn framed(sheet: &PageContext<'_>, host: &HostView, body: &Markup) -> Markup {
-    let (name, status) = (plain(host.name.as_str()), sheet.status());
+pub(super) fn framed(ctx: &PageContext<'_>, host: &HostView, body: &Markup) -> Markup {
+    let (name, status) = (plain(host.name.as_str()), ctx.status());
     let down = buttons::turning_off(status, host);
     let (word, since) = match down {
         Some(down) => (phrase!(PAGE, "turning_off"), Some(down.since)),
@@ -27,17 +27,17 @@ pub(super) fn framed(sheet: &PageContext<'_>, host: &HostView, body: &Markup) ->
     };
     html! {
         article.host data-state=(host.state) data-going[down.is_some()]
-            data-fault[sheet.fault(host).is_some()] data-host=(name) {
+            data-fault[ctx.fault(host).is_some()] data-host=(name) {
             header {
                 h3 { a href=(host_path(&host.name)) { (name) } }
                 p.standing {
                     span.dot aria-hidden="true" {}
                     span.state { (word) }
-                    @if let Some(since) = since { span.since { " since " (sheet.when(since)) } }
+                    @if let Some(since) = since { span.since { " since " (ctx.when(since)) } }
                 }
             }
             div.lines { (body) }
-            (actions::switch(sheet, host))
+            (actions::switch(ctx, host))
         }
     }
 }
@@ -49,49 +49,49 @@ pub(super) fn is_hint(hold: &BlockView) -> bool {
 
 /// What explains the host's state best: the block that keeps it from the state that it should
 /// have, or the reason that lasts longest, or its next window.
-fn why(sheet: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup {
+fn why(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup {
     let waits = host.should_be_off() || host.state.is_down() && host.desired == Some(Wants::On);
     // What is wrong stands above this line already.
-    let holds = host.holds.iter().filter(|hold| waits && !sheet.is_fault(hold));
+    let holds = host.holds.iter().filter(|hold| waits && !ctx.is_fault(hold));
     // A hint explains only why a host stays on.
     let holds = holds.filter(|hold| host.should_be_off() || !is_hint(hold));
-    let down = buttons::turning_off(sheet.status(), host);
+    let down = buttons::turning_off(ctx.status(), host);
     let awaited = |hold: &BlockView| down.is_some_and(|it| it.hold.as_ref() == Some(&hold.code));
     if let Some(hold) = holds.min_by_key(|hold| (!awaited(hold), is_hint(hold))) {
         return html! {
-            (sheet.words(&hold.sentence))
-            @if let Some(until) = hold.until { span.dim { " · until " (sheet.when(until)) } }
+            (ctx.words(&hold.sentence))
+            @if let Some(until) = hold.until { span.dim { " · until " (ctx.when(until)) } }
         };
     }
     if let Some(down) = down {
-        return sheet.words(&down.sentence);
+        return ctx.words(&down.sentence);
     }
     // Of reasons that last equally long, the first one counts.
     let longest = host.reasons.iter().rev().max_by_key(|one| (one.until.is_none(), one.until));
     let by_schedule = host.state == StateCode::Off && !host.frozen && !host.draining;
     let by_schedule = by_schedule && longest.is_none_or(|one| one.until.is_none());
-    match (next(sheet, host, windows), longest) {
+    match (next(ctx, host, windows), longest) {
         (Some(next), _) if by_schedule => next,
-        (_, Some(longest)) => reason(sheet, longest),
+        (_, Some(longest)) => reason(ctx, longest),
         (next, None) => next.unwrap_or_default(),
     }
 }
 
-pub(super) fn reason(sheet: &PageContext<'_>, reason: &ReasonView) -> Markup {
+pub(super) fn reason(ctx: &PageContext<'_>, reason: &ReasonView) -> Markup {
     html! {
-        (sheet.words(&reason.sentence))
-        @if let Some(until) = reason.until { span.dim { " until " (sheet.when(until)) } }
+        (ctx.words(&reason.sentence))
+        @if let Some(until) = reason.until { span.dim { " until " (ctx.when(until)) } }
     }
 }
 
 /// The next window, if the host is not already meant to be on.
-fn next(sheet: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Option<Markup> {
-    let now = sheet.status().at;
+fn next(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Option<Markup> {
+    let now = ctx.status().at;
     if host.desired == Some(Wants::On) {
         return None;
     }
     let next = windows.iter().find(|one| one.host == host.name && one.opens > now)?;
     let wakes = host.ahead.as_ref().map_or(next.opens, |ahead| ahead.wakes_at.max(now));
     let kind = if host.booked == Some(next.opens) { "the " } else { "policy " };
-    Some(html! { "next on " (sheet.when(wakes)) " for " (kind) (plain(&next.named())) })
+    Some(html! { "next on " (ctx.when(wakes)) " for " (kind) (plain(&next.named())) })
 }

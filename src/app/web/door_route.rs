@@ -152,15 +152,15 @@ fn said(web: &Web, name: &str, standing: &DoorOutcome) -> (String, String) {
         let more = plain(&phrase!(PAGE, "door/silent", what, why));
         return (phrase!(PAGE, "door/waiting", door = name), more);
     }
-    let sheet = PageContext::new(web, &HeaderMap::new());
-    let why = door.why.as_deref().map(|why| sheet.localise(why));
+    let ctx = PageContext::new(web, &HeaderMap::new());
+    let why = door.why.as_deref().map(|why| ctx.localise(why));
     match door.state {
         DoorState::Open => {
             let more = format!("{} runs; its service may still be starting", plain(&what));
             (format!("{name} is on"), more)
         }
         DoorState::Refused => (format!("{name} is off"), why.unwrap_or_default()),
-        DoorState::Opening | DoorState::Closed if sheet.status().mode != ModeCode::Act => {
+        DoorState::Opening | DoorState::Closed if ctx.status().mode != ModeCode::Act => {
             let more = plain(&phrase!(PAGE, "door/dry_run", what));
             (phrase!(PAGE, "door/waiting", door = name), more)
         }

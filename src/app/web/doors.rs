@@ -43,7 +43,7 @@ pub(super) struct DoorOutcome {
 impl Doors {
     pub fn new(
         visits: DoorVisits,
-        pictures: watch::Receiver<Arc<Published>>,
+        publications: watch::Receiver<Arc<Published>>,
         page_url: Option<String>,
     ) -> Doors {
         Doors {
@@ -51,7 +51,7 @@ impl Doors {
             page_url,
             visits,
             probes: BTreeMap::new(),
-            published: pictures,
+            published: publications,
         }
     }
 
@@ -63,8 +63,8 @@ impl Doors {
     /// Notices doors that close while no client waits; ends with the service.
     pub async fn follow(mut self) {
         while self.published.changed().await.is_ok() {
-            let picture = self.published.borrow_and_update().clone();
-            let shut = picture.status.doors.iter().filter(|door| door.state != DoorState::Open);
+            let published = self.published.borrow_and_update().clone();
+            let shut = published.status.doors.iter().filter(|door| door.state != DoorState::Open);
             shut.filter_map(|door| self.probes.get(&door.name)).for_each(|probe| probe.forget());
         }
     }
@@ -77,11 +77,11 @@ impl Doors {
         until: Instant,
         mut may_wait: impl FnMut() -> bool,
     ) -> DoorOutcome {
-        let mut pictures = self.published.clone();
+        let mut publications = self.published.clone();
         let mut rings = auth::now();
         loop {
-            let picture = pictures.borrow_and_update().clone();
-            let shown = picture.status.doors.iter().find(|door| door.name == name).cloned();
+            let published = publications.borrow_and_update().clone();
+            let shown = published.status.doors.iter().find(|door| door.name == name).cloned();
             let state = shown.as_ref().map(|door| door.state);
             let ring = matches!(state, None | Some(DoorState::Closed)) && auth::now() >= rings;
             if ring {
@@ -99,7 +99,7 @@ impl Doors {
             if over || auth::now() >= until || !may_wait() {
                 return standing;
             }
-            if let Ok(Err(_)) = timeout_at(again.min(until), pictures.changed()).await {
+            if let Ok(Err(_)) = timeout_at(again.min(until), publications.changed()).await {
                 // The service has stopped.
                 return standing;
             }

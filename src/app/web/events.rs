@@ -28,11 +28,11 @@ pub(super) async fn follow(State(web): State<Web>, headers: HeaderMap) -> Respon
     let Ok(place) = web.0.followers.clone().try_acquire_owned() else {
         return (StatusCode::SERVICE_UNAVAILABLE, "too many pages are open\n").into_response();
     };
-    let mut pictures = web.0.feed.published.clone();
+    let mut publications = web.0.feed.published.clone();
     // The first event is sent at once, because a reconnecting page may have missed some.
-    pictures.mark_changed();
+    publications.mark_changed();
     let alive = KeepAlive::new().interval(ALIVE_EVERY);
-    let following = EventSubscriber { web, headers, published: pictures, _place: place };
+    let following = EventSubscriber { web, headers, published: publications, _place: place };
     // nginx would otherwise buffer the stream.
     let unheld = [("x-accel-buffering", "no")];
     (unheld, Sse::new(stream::unfold(following, turn)).keep_alive(alive)).into_response()

@@ -17,9 +17,9 @@ const NAMED: usize = 3;
 /// States that take precedence over all others.
 const PRESSING: [StateCode; 3] = [StateCode::Lost, StateCode::Starting, StateCode::ShuttingDown];
 
-pub(super) fn headline(sheet: &PageContext<'_>, windows: &[WindowView]) -> Markup {
-    let status = sheet.status();
-    let mut faults = sheet.faults();
+pub(super) fn headline(ctx: &PageContext<'_>, windows: &[WindowView]) -> Markup {
+    let status = ctx.status();
+    let mut faults = ctx.faults();
     if status.trouble.is_some() {
         // Its cause and its remedy stand right below.
         faults[0] = whole(status);
@@ -29,8 +29,8 @@ pub(super) fn headline(sheet: &PageContext<'_>, windows: &[WindowView]) -> Marku
             @match faults.split_first() {
                 None => { h1 { (whole(status)) } },
                 Some((first, more)) => {
-                    h1 { (sheet.words(first)) }
-                    @for fault in more.iter().take(NAMED) { p.fault { (sheet.words(fault)) } }
+                    h1 { (ctx.words(first)) }
+                    @for fault in more.iter().take(NAMED) { p.fault { (ctx.words(fault)) } }
                     @if more.len() > NAMED { p.fault { "and " (more.len() - NAMED) " more" } }
                 }
             }
@@ -42,7 +42,7 @@ pub(super) fn headline(sheet: &PageContext<'_>, windows: &[WindowView]) -> Marku
                     many => { (many) " actions are blocked. " }
                 }
                 @if let Some((at, what)) = next(status, windows) {
-                    "Next: " (what) " at " (sheet.when(at)) "."
+                    "Next: " (what) " at " (ctx.when(at)) "."
                 }
             }
         }

@@ -37,7 +37,7 @@ pub(super) async fn page(
     if !web.may_read(&headers) {
         return login::login_required(None);
     }
-    let sheet = PageContext::new(&web, &headers);
+    let ctx = PageContext::new(&web, &headers);
     let before: Option<u64> = wanted.before.parse().ok();
     let words = wanted.words.split_whitespace().filter(|word| undertaking_of(word).is_none());
     let search = HistorySearch {
@@ -63,7 +63,7 @@ pub(super) async fn page(
             label.unseen for="host" { "Host" }
             select id="host" name="host" {
                 option value="" { "all hosts" }
-                @for host in &sheet.status().hosts {
+                @for host in &ctx.status().hosts {
                     option value=(host.name) selected[host.name.as_str() == wanted.host] {
                         (plain(host.name.as_str()))
                     }
@@ -72,15 +72,15 @@ pub(super) async fn page(
             button.primary type="submit" { "Search" }
         }
         section.card id="entries" data-live[before.is_none()] aria-label="Entries, the newest first" {
-            (list(&sheet, &found, wanted.words.trim().is_empty()))
-            (looked_to(&sheet, &found))
+            (list(&ctx, &found, wanted.words.trim().is_empty()))
+            (looked_to(&ctx, &found))
         }
         nav.pages aria-label="Pages of the history" {
             @if before.is_some() { a.button href=(address(None)) { "Newest" } }
             @if older.is_some() { a.button href=(address(older)) { "Older" } }
         }
     };
-    sheet.draw("History", "/history", &body)
+    ctx.draw("History", "/history", &body)
 }
 
 /// `#128`, the notation of an undertaking in the list.
@@ -89,11 +89,11 @@ fn undertaking_of(word: &str) -> Option<u64> {
 }
 
 /// How far back an incomplete search has reached.
-fn looked_to(sheet: &PageContext<'_>, found: &Result<SearchResults, ServiceTrouble>) -> Markup {
+fn looked_to(ctx: &PageContext<'_>, found: &Result<SearchResults, ServiceTrouble>) -> Markup {
     let to = found.as_ref().ok().filter(|found| found.entries.len() < A_PAGE);
     html! {
         @if let Some(to) = to.and_then(|found| found.looked_to) {
-            p.note { "Searched back to " (sheet.when(to)) ". “Older” searches on from there." }
+            p.note { "Searched back to " (ctx.when(to)) ". “Older” searches on from there." }
         }
     }
 }
@@ -115,8 +115,8 @@ pub(super) async fn undertaking(
     if !web.may_read(&headers) {
         return login::login_required(None);
     }
-    let sheet = PageContext::new(&web, &headers);
-    let past = web.past(sheet.status().at).await.unwrap_or_default();
+    let ctx = PageContext::new(&web, &headers);
+    let past = web.past(ctx.status().at).await.unwrap_or_default();
     let before: Option<u64> = back.before.parse().ok();
     let search =
         HistorySearch { undertaking: Some(id), before, limit: OF_ONE, ..HistorySearch::default() };
@@ -126,20 +126,20 @@ pub(super) async fn undertaking(
         // The entries of an undertaking are shown oldest first.
         found.entries.reverse();
     }
-    let open = sheet.status().undertakings.iter().find(|one| one.id == id);
+    let open = ctx.status().undertakings.iter().find(|one| one.id == id);
     let body = html! {
         nav.crumbs aria-label="Where this is" { a href="/" { "Overview" } " / action #" (id) }
-        h1 { @match open { Some(one) => (sheet.purpose(&one.purpose)), None => { "Action #" (id) } } }
+        h1 { @match open { Some(one) => (ctx.purpose(&one.purpose)), None => { "Action #" (id) } } }
         section.card id="standing" data-live {
             @match open {
-                Some(one) => ul.plain { (under_way::row(&sheet, one, &past)) },
+                Some(one) => ul.plain { (under_way::row(&ctx, one, &past)) },
                 None => p { "It is over." }
             }
         }
         section.card id="entries" data-live[before.is_none()]
             aria-label="What happened, from the beginning" {
-            (list(&sheet, &found, false))
-            (looked_to(&sheet, &found))
+            (list(&ctx, &found, false))
+            (looked_to(&ctx, &found))
         }
         nav.pages aria-label="Pages of what happened" {
             @if before.is_some() { a.button href={ "/undertaking/" (id) } { "Newest" } }
@@ -149,13 +149,13 @@ pub(super) async fn undertaking(
             }
         }
     };
-    sheet.draw(&format!("Action #{id}"), "/undertaking", &body)
+    ctx.draw(&format!("Action #{id}"), "/undertaking", &body)
 }
 
 /// Entries as rows, with a heading for each day. With `folded`, the steps between two events are
 /// shown on demand.
 pub(super) fn list(
-    sheet: &PageContext<'_>,
+    ctx: &PageContext<'_>,
     found: &Result<SearchResults, ServiceTrouble>,
     folded: bool,
 ) -> Markup {
@@ -163,11 +163,11 @@ pub(super) fn list(
         Ok(found) => found,
         Err(trouble) => {
             return html! {
-                p.note.bad { (sheet.words(&trouble.sentence)) ". " (sheet.words(&trouble.remedy)) }
+                p.note.bad { (ctx.words(&trouble.sentence)) ". " (ctx.words(&trouble.remedy)) }
             };
         }
     };
-    let date = |one: &EntryView| sheet.local.at(one.at).strftime("%A %-d %B %Y").to_string();
+    let date = |one: &EntryView| ctx.local.at(one.at).strftime("%A %-d %B %Y").to_string();
     let rows = told_once(&found.entries);
     let step = |one: &EntryView| folded && EntryKind::STEPS.contains(&one.kind);
     html! {
@@ -182,31 +182,31 @@ pub(super) fn list(
                         // while newer entries arrive.
                         li.steps { details id={ "steps-" (oldest.seq) } {
                             summary { (counted(run.len(), "step")) }
-                            ol.entries { @for (one, times) in run { (row(sheet, one, *times)) } }
+                            ol.entries { @for (one, times) in run { (row(ctx, one, *times)) } }
                         } }
-                    } @else { (row(sheet, oldest, times)) }
+                    } @else { (row(ctx, oldest, times)) }
                 }
             }
         }
     }
 }
 
-fn row(sheet: &PageContext<'_>, one: &EntryView, times: usize) -> Markup {
+fn row(ctx: &PageContext<'_>, one: &EntryView, times: usize) -> Markup {
     html! {
         li data-kind=(one.kind) {
             time datetime=(one.at.to_string()) {
-                (sheet.local.at(one.at).strftime("%H:%M:%S").to_string())
+                (ctx.local.at(one.at).strftime("%H:%M:%S").to_string())
             }
             span.who {
                 @match &one.host {
                     Some(host) if host.as_str() == one.who.as_str() => {
                         a href=(host_path(host)) { (plain(one.who.as_str())) }
                     },
-                    Some(_) | None => (sheet.localise(one.who.as_str()))
+                    Some(_) | None => (ctx.localise(one.who.as_str()))
                 }
             }
             span.what {
-                (sheet.words(&one.sentence))
+                (ctx.words(&one.sentence))
                 @if times > 1 { span.dim { " (" (times) " times)" } }
                 @if let Some(id) = one.undertaking {
                     " " a.number href={ "/undertaking/" (id) }

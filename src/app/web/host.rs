@@ -28,17 +28,17 @@ pub(super) async fn page(
     if !web.may_read(&headers) {
         return login::login_required(None);
     }
-    let sheet = PageContext::new(&web, &headers);
+    let ctx = PageContext::new(&web, &headers);
     let name = HostName::new(name);
-    let Some(why) = sheet.published.why(&name) else {
+    let Some(why) = ctx.published.why(&name) else {
         return refusal(
             StatusCode::NOT_FOUND,
             &format!("No host is named {name}."),
             "No policy names it, and the cluster does not list it.",
         );
     };
-    let past = web.past(sheet.status().at).await.unwrap_or_default();
-    let windows = overview::windows(&sheet);
+    let past = web.past(ctx.status().at).await.unwrap_or_default();
+    let windows = overview::windows(&ctx);
     let search =
         HistorySearch { host: Some(name.clone()), limit: ENTRIES, ..HistorySearch::default() };
     let found = web.search(search).await;
@@ -48,71 +48,71 @@ pub(super) async fn page(
         nav.crumbs aria-label="Where this is" { a href="/" { "Overview" } " / " (name) }
         h1.unseen { (name) }
         div.pair {
-            section.whole id="hosts" data-live { (framed(&sheet, shown, &details(&sheet, shown, &past))) }
-            (actions::actions(&sheet, shown))
+            section.whole id="hosts" data-live { (framed(&ctx, shown, &details(&ctx, shown, &past))) }
+            (actions::actions(&ctx, shown))
         }
         div.pair id="why" data-live {
             @if !why.holds.is_empty() {
                 section.card aria-labelledby="why-title" {
                     h2 id="why-title" { "Blocked for the whole cluster" }
-                    ul.plain { @for hold in &why.holds { (sheet.blocked(hold)) } }
+                    ul.plain { @for hold in &why.holds { (ctx.blocked(hold)) } }
                 }
             }
             section.card id="facts" aria-labelledby="facts-title" {
                 h2 id="facts-title" { "Facts" }
-                (facts(&sheet, shown, why.next_window.as_ref()))
+                (facts(&ctx, shown, why.next_window.as_ref()))
             }
         }
-        (sheet.visitor())
-        (timeline::of_one(&sheet, &past, &windows, shown))
+        (ctx.visitor())
+        (timeline::of_one(&ctx, &past, &windows, shown))
         section.card id="events" data-live aria-labelledby="events-title" {
             h2 id="events-title" { "History" }
-            (history::list(&sheet, &found, true))
+            (history::list(&ctx, &found, true))
             p { a href={ "/history?host=" (encoded(why.host.name.as_str())) } { "All entries of " (name) } }
         }
     };
-    sheet.draw(&name, "/host", &body)
+    ctx.draw(&name, "/host", &body)
 }
 
 /// What is wrong, what is under way, the reasons, the blocks, the load, and last the hints.
-fn details(sheet: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Markup {
+fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Markup {
     let (wrong, others): (Vec<&BlockView>, Vec<&BlockView>) =
-        host.holds.iter().partition(|hold| sheet.is_fault(hold));
+        host.holds.iter().partition(|hold| ctx.is_fault(hold));
     let (hints, holds): (Vec<&BlockView>, Vec<&BlockView>) =
         others.into_iter().partition(|hold| is_hint(hold));
     let listed = |holds: &[&BlockView]| {
         html! {
-            @if !holds.is_empty() { ul.plain { @for hold in holds { (sheet.blocked(hold)) } } }
+            @if !holds.is_empty() { ul.plain { @for hold in holds { (ctx.blocked(hold)) } } }
         }
     };
-    let open = sheet.status().undertakings.iter().filter(|one| one.host == host.name);
+    let open = ctx.status().undertakings.iter().filter(|one| one.host == host.name);
     let open: Vec<_> = open.take(OPEN).collect();
     // A remedy that is only the main button again is left out. For a frozen host no other has an
     // effect.
-    let main = HostAction::primary(sheet.status(), host);
+    let main = HostAction::primary(ctx.status(), host);
     let adds = |remedy: &Text| {
         let mut offers = remedy.pieces().into_iter().filter_map(|(_, offer)| offer);
         let repeats = offers.next().is_some_and(|offer| Some(HostAction::from(offer.verb)) == main);
         !remedy.is_empty() && !host.frozen && (!repeats || offers.next().is_some())
     };
     html! {
-        @if wrong.is_empty() && let Some(fault) = sheet.fault(host) {
-            p.fault { (sheet.words(&fault)) }
+        @if wrong.is_empty() && let Some(fault) = ctx.fault(host) {
+            p.fault { (ctx.words(&fault)) }
         }
         (listed(&wrong))
         div.why {
             @for one in &host.reasons {
-                p { (reason(sheet, one)) }
-                @if adds(&one.remedy) { p.small { "→ " (sheet.text(&one.remedy)) } }
+                p { (reason(ctx, one)) }
+                @if adds(&one.remedy) { p.small { "→ " (ctx.text(&one.remedy)) } }
             }
         }
-        (actions::commands(sheet, host))
+        (actions::commands(ctx, host))
         @if !open.is_empty() {
-            ul.plain { @for one in &open { (under_way::row(sheet, one, past)) } }
+            ul.plain { @for one in &open { (under_way::row(ctx, one, past)) } }
         }
         (listed(&holds))
         (usage(&host.usage))
-        (guests(sheet, host))
+        (guests(ctx, host))
         (listed(&hints))
     }
 }
@@ -139,8 +139,8 @@ fn usage(usage: &Usage) -> Markup {
 }
 
 /// The guests that run on it.
-fn guests(sheet: &PageContext<'_>, host: &HostView) -> Markup {
-    let known = |vmid| sheet.status().guests.iter().find(|guest| guest.vmid == vmid);
+fn guests(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+    let known = |vmid| ctx.status().guests.iter().find(|guest| guest.vmid == vmid);
     let name = |vmid| known(vmid).and_then(|guest| guest.name.as_deref()).unwrap_or_default();
     let stopped = |vmid| known(vmid).is_some_and(|guest| guest.put_away.is_some());
     let here: Vec<_> = host.guests.iter().copied().filter(|vmid| !stopped(*vmid)).collect();
@@ -153,7 +153,7 @@ fn guests(sheet: &PageContext<'_>, host: &HostView) -> Markup {
     }
 }
 
-fn facts(sheet: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> Markup {
+fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> Markup {
     let row = |name: &str, value: Markup| html! { dt { (name) } dd { (value) } };
     let tier = match host.tier {
         Some(Tier::Low) => "low: always on",
@@ -167,12 +167,12 @@ fn facts(sheet: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) ->
         @if !host.always_on() {
             (row("Wake-on-LAN", html! {
                 @if host.proven { "tested" } @else {
-                    (sheet.text(&text!(PAGE, "untested", host = host.name)))
+                    (ctx.text(&text!(PAGE, "untested", host = host.name)))
                 }
             }))
         }
-        @if let Some(at) = host.answering { (row("API answers since", sheet.when(at))) }
-        @if let Some(at) = host.ready { (row("Ready since", sheet.when(at))) }
+        @if let Some(at) = host.answering { (row("API answers since", ctx.when(at))) }
+        @if let Some(at) = host.ready { (row("Ready since", ctx.when(at))) }
         // The reasons above name the leases that count now.
         @for lease in host.leases.iter().filter(|lease| host.desired != Some(lease.wants)) {
             (row(
@@ -180,17 +180,17 @@ fn facts(sheet: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) ->
                 html! {
                     (plain(&lease.by))
                     @if let Some(guest) = lease.guest { " for guest " (guest.to_string()) }
-                    @if let Some(until) = lease.until { " until " (sheet.when(until)) }
+                    @if let Some(until) = lease.until { " until " (ctx.when(until)) }
                     @if let Some(because) = &lease.because { ": " (plain(because)) }
                 },
             ))
         }
         @if let Some(next) = next {
             (row("Next window", html! {
-                (plain(&next.policy)) ", " (sheet.when(next.opens))
-                @if let Some(closes) = next.closes { " to " (sheet.when(closes)) }
+                (plain(&next.policy)) ", " (ctx.when(next.opens))
+                @if let Some(closes) = next.closes { " to " (ctx.when(closes)) }
             }))
         }
-        @if let Some(ahead) = &host.ahead { (row("Next wake", html! { (sheet.localise(&ahead.sentence)) })) }
+        @if let Some(ahead) = &host.ahead { (row("Next wake", html! { (ctx.localise(&ahead.sentence)) })) }
     } }
 }

@@ -61,7 +61,7 @@ pub(super) async fn metrics(State(web): State<Web>, ReadAccess(headers): ReadAcc
         MetricsFormat::Prometheus
     };
     let counts = (web.0.feed.counting)();
-    match exposition(web.picture(), counts, form) {
+    match exposition(web.published(), counts, form) {
         Ok(text) => ([(header::CONTENT_TYPE, form.content_type())], text).into_response(),
         // Writing to a string fails only if one of our metrics is malformed.
         Err(fmt::Error) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
@@ -86,12 +86,12 @@ impl MetricsFormat {
 }
 
 fn exposition(
-    picture: Arc<Published>,
+    published: Arc<Published>,
     counts: ProcessCounters,
     form: MetricsFormat,
 ) -> Result<String, fmt::Error> {
     let mut registry = Registry::with_prefix("spot");
-    registry.register_collector(Box::new(Scrape { published: picture, counts }));
+    registry.register_collector(Box::new(Scrape { published, counts }));
     let mut text = String::new();
     match form {
         MetricsFormat::OpenMetrics => text::encode(&mut text, &registry)?,
@@ -108,26 +108,26 @@ struct Scrape {
 
 impl Collector for Scrape {
     fn encode(&self, encoder: DescriptorEncoder<'_>) -> fmt::Result {
-        let mut sheet = MetricsWriter(encoder);
+        let mut writer = MetricsWriter(encoder);
         let Published { status, tally, .. } = &*self.published;
-        service(&mut sheet, status)?;
-        cluster(&mut sheet, status)?;
-        hosts(&mut sheet, &status.hosts)?;
-        savings(&mut sheet, status)?;
-        energy(&mut sheet, status)?;
-        happened(&mut sheet, tally)?;
-        powered(&mut sheet, tally)?;
+        service(&mut writer, status)?;
+        cluster(&mut writer, status)?;
+        hosts(&mut writer, &status.hosts)?;
+        savings(&mut writer, status)?;
+        energy(&mut writer, status)?;
+        happened(&mut writer, tally)?;
+        powered(&mut writer, tally)?;
         let dropped = [([("", ""); 0], self.counts.dropped_lines)];
         let help = "Lines of the log that were dropped because nobody read it";
-        sheet.counters("log_lines_dropped", help, dropped.into_iter())?;
-        sheet.counters(
+        writer.counters("log_lines_dropped", help, dropped.into_iter())?;
+        writer.counters(
             "api_requests",
             "Requests to PVE's API",
             self.counts.calls.iter().map(|((endpoint, outcome), count)| {
                 ([("endpoint", plain(endpoint)), ("outcome", (*outcome).to_owned())], *count)
             }),
         )?;
-        sheet.counters(
+        writer.counters(
             "notices",
             "Notices by way and what became of them",
             self.counts.notices.iter().map(|((way, outcome), count)| {
@@ -138,8 +138,8 @@ impl Collector for Scrape {
 }
 
 /// Metrics of the service itself.
-fn service(sheet: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
-    sheet.info(
+fn service(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
+    writer.info(
         "service",
         "The service, its mode and its cluster",
         [
@@ -149,38 +149,38 @@ fn service(sheet: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
         ],
     )?;
     let at = seconds(status.at);
-    sheet.gauge("last_turn_timestamp_seconds", "When the last turn looked", at)?;
+    writer.gauge("last_turn_timestamp_seconds", "When the last turn looked", at)?;
     let trouble = u64::from(status.trouble.is_some());
-    sheet.gauge("trouble", "Whether the service does not act although it runs", trouble)?;
-    sheet.gauge("gaps", "What could not be seen in the last turn", status.gaps.len())?;
+    writer.gauge("trouble", "Whether the service does not act although it runs", trouble)?;
+    writer.gauge("gaps", "What could not be seen in the last turn", status.gaps.len())?;
     let policy = &status.policy;
     if let Some(commit) = &policy.commit {
         let commit = plain(commit);
-        sheet.info("policy", "The policy in force", [("commit", commit)])?;
+        writer.info("policy", "The policy in force", [("commit", commit)])?;
     }
     if let Some(age) = policy.age {
         let help = "How long the policy has been in force in this run";
-        sheet.gauge("policy_age_seconds", help, age)?;
+        writer.gauge("policy_age_seconds", help, age)?;
     }
     let refused = u64::from(policy.refused.is_some());
-    sheet.gauge("policy_refused", "Whether a newer policy was refused", refused)?;
+    writer.gauge("policy_refused", "Whether a newer policy was refused", refused)?;
     // Only a repository can be unreachable; a missing folder is a fault.
     if policy.reached.is_some() || policy.unreached.is_some() {
         let unreached = u64::from(policy.unreached.is_some());
         let help = "Whether the policies' repository cannot be reached";
-        sheet.gauge("policy_unreached", help, unreached)?;
+        writer.gauge("policy_unreached", help, unreached)?;
     }
     if let Some(reached) = policy.reached {
         let help = "When the policies' repository was last reached";
-        sheet.gauge("policy_reached_timestamp_seconds", help, seconds(reached))?;
+        writer.gauge("policy_reached_timestamp_seconds", help, seconds(reached))?;
     }
     Ok(())
 }
 
 /// Votes, undertakings, and what is blocked.
-fn cluster(sheet: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
+fn cluster(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     if let Some(quorate) = status.quorate {
-        sheet.gauge("quorate", "Whether the cluster is quorate", u64::from(quorate))?;
+        writer.gauge("quorate", "Whether the cluster is quorate", u64::from(quorate))?;
     }
     let votes = &status.votes;
     for (name, help, count) in [
@@ -189,35 +189,39 @@ fn cluster(sheet: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
         ("votes_needed", "Votes needed for quorum", votes.needed),
     ] {
         if let Some(count) = count {
-            sheet.gauge(name, help, count)?;
+            writer.gauge(name, help, count)?;
         }
     }
     if let Some(spare) = votes.spare {
-        sheet.gauge("votes_spare", "Votes above the majority; below zero without quorum", spare)?;
+        writer.gauge(
+            "votes_spare",
+            "Votes above the majority; below zero without quorum",
+            spare,
+        )?;
     }
     let purposes = PURPOSES.into_iter().map(|code| {
         let count = status.undertakings.iter().filter(|one| one.purpose.code() == code).count();
         ([("purpose", code.to_string())], count)
     });
-    sheet.gauges("undertakings", "Moves under way, by purpose", purposes)?;
+    writer.gauges("undertakings", "Moves under way, by purpose", purposes)?;
     let mut holds: BTreeMap<&str, u64> = BTreeMap::new();
     for hold in &status.holds {
         *holds.entry(hold.code.as_str()).or_default() += 1;
     }
     let holds = holds.iter().map(|(code, count)| ([("code", *code)], *count));
-    sheet.gauges("holds", "Wanted things that are held, by why", holds)?;
+    writer.gauges("holds", "Wanted things that are held, by why", holds)?;
     let leases = [Wants::On, Wants::Off].map(|wants| {
         let of = |host: &&HostView| host.lease.as_ref().is_some_and(|one| one.wants == wants);
         ([("wants", wants.to_string())], status.hosts.iter().filter(of).count())
     });
-    sheet.gauges("leases", "Leases in force, by what they want", leases.into_iter())
+    writer.gauges("leases", "Leases in force, by what they want", leases.into_iter())
 }
 
 /// Metrics of each host.
-fn hosts(sheet: &mut MetricsWriter<'_>, hosts: &[HostView]) -> fmt::Result {
+fn hosts(writer: &mut MetricsWriter<'_>, hosts: &[HostView]) -> fmt::Result {
     let count = |state: &StateCode| hosts.iter().filter(|host| host.state == *state).count();
     let counts = StateCode::KNOWN.iter().map(|state| ([("state", state.as_str())], count(state)));
-    sheet.gauges("hosts", "Hosts, by state", counts)?;
+    writer.gauges("hosts", "Hosts, by state", counts)?;
     let shown = || hosts.iter().take(HOSTS);
     let states = shown().flat_map(|host| {
         StateCode::KNOWN.iter().map(|state| {
@@ -225,13 +229,13 @@ fn hosts(sheet: &mut MetricsWriter<'_>, hosts: &[HostView]) -> fmt::Result {
             ([("host", name(host)), ("state", state.to_string())], is)
         })
     });
-    sheet.gauges("host_state", "1 for the state a host is in, 0 for the others", states)?;
+    writer.gauges("host_state", "1 for the state a host is in, 0 for the others", states)?;
     // A host that `spot` leaves alone has no sample.
     let wanted = shown().filter_map(|host| {
         let desired = host.desired?;
         Some(([("host", name(host))], u64::from(desired == Wants::On)))
     });
-    sheet.gauges(
+    writer.gauges(
         "host_desired_awake",
         "1 if the host should be on, 0 if it should be off",
         wanted,
@@ -244,37 +248,37 @@ fn hosts(sheet: &mut MetricsWriter<'_>, hosts: &[HostView]) -> fmt::Result {
     ];
     for (metric, help, flag) in flags {
         let samples = shown().map(|host| ([("host", name(host))], u64::from(flag(host))));
-        sheet.gauges(metric, help, samples)?;
+        writer.gauges(metric, help, samples)?;
     }
     let guests = shown().map(|host| ([("host", name(host))], host.guests.len()));
-    sheet.gauges("host_guests", "Guests that use a host", guests)?;
+    writer.gauges("host_guests", "Guests that use a host", guests)?;
     let since = shown().filter_map(|host| Some(([("host", name(host))], seconds(host.since?))));
-    sheet.gauges("host_since_timestamp_seconds", "Since when a host is where it is", since)
+    writer.gauges("host_since_timestamp_seconds", "Since when a host is where it is", since)
 }
 
 /// Savings. They are gauges, because after a crash the sums fall back to the last stored values.
-fn savings(sheet: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
+fn savings(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     let hosts = || status.hosts.iter().take(HOSTS);
     let asleep = hosts().filter_map(|host| {
         let seconds = host.savings.total.asleep_seconds?;
         Some(([("host", name(host))], seconds))
     });
-    sheet.gauges("host_asleep_seconds", "Time a host was seen at rest", asleep)?;
+    writer.gauges("host_asleep_seconds", "Time a host was seen at rest", asleep)?;
     let joules = hosts().filter_map(|host| {
         let watt_hours = host.savings.total.kwh?.0;
         Some(([("host", name(host))], watt_hours * JOULES_A_WATT_HOUR))
     });
     let help = "Energy a host would have drawn idle while it was at rest";
-    sheet.gauges("host_saved_energy_joules", help, joules)?;
+    writer.gauges("host_saved_energy_joules", help, joules)?;
     let Savings { total, currency, .. } = &status.savings;
     let money = total.money.zip(currency.as_ref());
     let money = money.map(|(money, unit)| ([("currency", plain(unit))], money.number()));
-    sheet.gauges("saved_money", "What that energy costs today", money.into_iter())
+    writer.gauges("saved_money", "What that energy costs today", money.into_iter())
 }
 
 /// What hosts draw now, and have used in the present month. The label `estimated` is `true` for a
 /// figure that was not measured.
-fn energy(sheet: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
+fn energy(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     let labels = |host: &HostName, estimated: bool| {
         [("host", plain(host.as_str())), ("estimated", estimated.to_string())]
     };
@@ -283,30 +287,30 @@ fn energy(sheet: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
         .iter()
         .take(HOSTS)
         .filter_map(|host| Some((labels(&host.name, !host.usage.measured), host.usage.watts?)));
-    sheet.gauges("host_power_watts", "What a host draws now", watts)?;
+    writer.gauges("host_power_watts", "What a host draws now", watts)?;
     let month =
         || status.energy.latest(0).filter_map(|one| Some((one.host.as_ref()?, one))).take(HOSTS);
     let used =
         month().map(|(host, one)| (labels(host, one.estimated), one.kwh.0 * JOULES_A_WATT_HOUR));
-    sheet.gauges("host_month_energy_joules", "Energy a host has used this month", used)?;
+    writer.gauges("host_month_energy_joules", "Energy a host has used this month", used)?;
     let cost =
         month().filter_map(|(host, one)| Some((labels(host, one.estimated), one.money?.number())));
-    sheet.gauges("host_month_money", "What that energy has cost", cost)?;
+    writer.gauges("host_month_money", "What that energy has cost", cost)?;
     let saved =
         month().map(|(host, one)| (labels(host, true), one.saved_kwh.0 * JOULES_A_WATT_HOUR));
-    sheet.gauges(
+    writer.gauges(
         "host_month_saved_energy_joules",
         "Energy its sleep has saved this month",
         saved,
     )?;
     let saved =
         month().filter_map(|(host, one)| Some((labels(host, true), one.saved_money?.number())));
-    sheet.gauges("host_month_saved_money", "What that energy would have cost", saved)
+    writer.gauges("host_month_saved_money", "What that energy would have cost", saved)
 }
 
 /// Counters since the service started.
-fn happened(sheet: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
-    sheet.histogram("turn_duration_seconds", "How long turns take", &tally.turns)?;
+fn happened(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
+    writer.histogram("turn_duration_seconds", "How long turns take", &tally.turns)?;
     for (name, help, count) in [
         ("magic_packets", "Magic packets sent", tally.packets),
         ("guests_moved", "Guests moved from one host to another", tally.guests_moved),
@@ -315,48 +319,48 @@ fn happened(sheet: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
         ("policies_taken", "Policies that came into force", tally.policies_taken),
         ("policies_refused", "Policies that were refused", tally.policies_refused),
     ] {
-        sheet.counters(name, help, [([("", ""); 0], count)].into_iter())?;
+        writer.counters(name, help, [([("", ""); 0], count)].into_iter())?;
     }
     let moves = "How long moves of guests take, as their logs say";
-    sheet.histogram("guest_move_duration_seconds", moves, &tally.moved)?;
+    writer.histogram("guest_move_duration_seconds", moves, &tally.moved)?;
     let put_away = tally.put_away.iter().map(|(how, count)| ([("how", *how)], *count));
-    sheet.counters(
+    writer.counters(
         "guests_put_away",
         "Guests stopped by spot so that a host could power off",
         put_away,
     )?;
     let requests = tally.requests.iter().map(|(what, count)| ([("request", *what)], *count));
-    sheet.counters("requests", "Requests asked of the world", requests)?;
+    writer.counters("requests", "Requests asked of the world", requests)?;
     let outcomes = tally
         .outcomes
         .iter()
         .map(|((what, outcome), count)| ([("request", *what), ("outcome", *outcome)], *count));
-    sheet.counters("request_outcomes", "What became of requests", outcomes)?;
+    writer.counters("request_outcomes", "What became of requests", outcomes)?;
     let refusals =
         tally.refusals.iter().map(|(clause, count)| ([("clause", plain(clause))], *count));
-    sheet.counters("refusals", "Requests that the gate refused, by clause", refusals)
+    writer.counters("refusals", "Requests that the gate refused, by clause", refusals)
 }
 
 /// Wakes and shutdowns of each host since the service started.
-fn powered(sheet: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
+fn powered(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
     let hosts = || tally.hosts.iter().take(HOSTS);
     let label = |name: &HostName| [("host", plain(name.as_str()))];
     let wakes = hosts().map(|(name, one)| (label(name), one.wakes));
-    sheet.counters("wakes", "Wakes begun", wakes)?;
+    writer.counters("wakes", "Wakes begun", wakes)?;
     let failed = hosts().map(|(name, one)| (label(name), one.failed_wakes));
-    sheet.counters("wakes_failed", "Wakes after which a host was not ready in time", failed)?;
+    writer.counters("wakes_failed", "Wakes after which a host was not ready in time", failed)?;
     let left = hosts().flat_map(|(name, one)| {
         let host = plain(name.as_str());
         let left = one.left.iter();
         left.map(move |(how, count)| ([("host", host.clone()), ("how", (*how).to_owned())], *count))
     });
-    sheet.counters("host_leavings", "Times a host left, by how", left)?;
+    writer.counters("host_leavings", "Times a host left, by how", left)?;
     let woke = "From the first packet until a host could take guests";
     let spreads = hosts().map(|(name, one)| (label(name), &one.woke));
-    sheet.histograms("wake_duration_seconds", woke, spreads)?;
+    writer.histograms("wake_duration_seconds", woke, spreads)?;
     let stopped = "From the power-off until a host was gone";
     let spreads = hosts().map(|(name, one)| (label(name), &one.stopped));
-    sheet.histograms("stop_duration_seconds", stopped, spreads)
+    writer.histograms("stop_duration_seconds", stopped, spreads)
 }
 
 fn name(host: &HostView) -> String {

@@ -129,17 +129,17 @@ fn is_fault(status: &Status, hold: &BlockView) -> bool {
 }
 
 /// 200 with `fine`, or 503 with a line for each fault.
-fn verdict(sheet: &PageContext<'_>, faults: &[String], fine: &str) -> Response {
+fn verdict(ctx: &PageContext<'_>, faults: &[String], fine: &str) -> Response {
     if faults.is_empty() {
-        return format!("{}\n", sheet.localise(fine)).into_response();
+        return format!("{}\n", ctx.localise(fine)).into_response();
     }
-    let lines: String = faults.iter().map(|fault| sheet.localise(fault) + "\n").collect();
+    let lines: String = faults.iter().map(|fault| ctx.localise(fault) + "\n").collect();
     (StatusCode::SERVICE_UNAVAILABLE, lines).into_response()
 }
 
 async fn all(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Response {
-    let sheet = PageContext::new(&web, &headers);
-    verdict(&sheet, &web.0.watch.of_all(sheet.status()), &headline::whole(sheet.status()))
+    let ctx = PageContext::new(&web, &headers);
+    verdict(&ctx, &web.0.watch.of_all(ctx.status()), &headline::whole(ctx.status()))
 }
 
 async fn one(
@@ -147,36 +147,36 @@ async fn one(
     ReadAccess(headers): ReadAccess,
     Path(name): Path<String>,
 ) -> Response {
-    let sheet = PageContext::new(&web, &headers);
-    let status = sheet.status();
+    let ctx = PageContext::new(&web, &headers);
+    let status = ctx.status();
     let Some(host) = status.hosts.iter().find(|host| host.name.as_str() == name) else {
         if let Some(blind) = web.0.watch.blind(status) {
-            return verdict(&sheet, &[blind], "");
+            return verdict(&ctx, &[blind], "");
         }
         let known = spot_messages::list(status.hosts.iter().map(|host| &host.name));
-        let sentence = sheet.localise(&phrase!(PAGE, "ok/unknown", host = name, known));
+        let sentence = ctx.localise(&phrase!(PAGE, "ok/unknown", host = name, known));
         return (StatusCode::NOT_FOUND, sentence + "\n").into_response();
     };
     let why = host.reasons.first().map(|reason| format!(": {}", reason.sentence));
     let state = host.state.word();
     let fine = phrase!(PAGE, "ok/host", host = name, state, why = why.unwrap_or_default());
-    verdict(&sheet, web.0.watch.of_host(status, host).as_slice(), &fine)
+    verdict(&ctx, web.0.watch.of_host(status, host).as_slice(), &fine)
 }
 
 /// One object without nesting, because the widgets of dashboards name a value by its key.
 async fn summary(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Response {
-    let sheet = PageContext::new(&web, &headers);
-    let status = sheet.status();
+    let ctx = PageContext::new(&web, &headers);
+    let status = ctx.status();
     let faults = web.0.watch.of_all(status);
     let sentence = faults.first().cloned().unwrap_or_else(|| headline::whole(status));
     let count = |state| status.hosts.iter().filter(|host| host.state == state).count();
-    let next = headline::next(status, &overview::windows(&sheet));
+    let next = headline::next(status, &overview::windows(&ctx));
     let watts = status.hosts.iter().filter_map(|host| host.usage.watts).reduce(|a, b| a + b);
     let saved = &status.savings;
     let fields = [
         ("version", json!(VERSION)),
         ("ok", json!(faults.is_empty())),
-        ("status", json!(sheet.localise(&sentence))),
+        ("status", json!(ctx.localise(&sentence))),
         ("cluster", json!(status.cluster)),
         ("at", json!(status.at)),
         ("dry_run", json!(status.mode != ModeCode::Act)),
@@ -189,7 +189,7 @@ async fn summary(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Res
         ("blocked", json!(status.holds.len())),
         (
             "next",
-            json!(next.as_ref().map(|(at, what)| sheet.localise(&format!("{what} at {at:.0}")))),
+            json!(next.as_ref().map(|(at, what)| ctx.localise(&format!("{what} at {at:.0}")))),
         ),
         ("next_at", json!(next.as_ref().map(|(at, _)| at))),
         ("watts", json!(watts)),

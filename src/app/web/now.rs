@@ -16,8 +16,8 @@ const OF_A_KIND: usize = 1;
 /// How many undertakings and moves are shown.
 const SHOWN: usize = 12;
 
-pub(super) fn now(sheet: &PageContext<'_>, past: &ClusterHistory) -> Markup {
-    let status = sheet.status();
+pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
+    let status = ctx.status();
     let carded = status.hosts.len() <= CARDS;
     let told = |hold: &&BlockView| {
         carded
@@ -28,7 +28,7 @@ pub(super) fn now(sheet: &PageContext<'_>, past: &ClusterHistory) -> Markup {
     let begun =
         |planned: &&MoveView| status.undertakings.iter().any(|one| one.purpose == planned.purpose);
     let planned: Vec<&MoveView> =
-        sheet.published.plan.moves.iter().filter(|planned| !begun(planned)).collect();
+        ctx.published.plan.moves.iter().filter(|planned| !begun(planned)).collect();
     html! {
         // Always present, so that live updates can fill it.
         div.pair id="present" data-live {
@@ -38,14 +38,14 @@ pub(super) fn now(sheet: &PageContext<'_>, past: &ClusterHistory) -> Markup {
                         @if carded { "Blocked for the whole cluster " } @else { "Blocked " }
                         span.count { (holds.len()) }
                     }
-                    (blocked(sheet, &holds))
+                    (blocked(ctx, &holds))
                 }
             }
             @if !open.is_empty() {
                 section.card aria-labelledby="under-way-title" {
                     h2 id="under-way-title" { "In progress" }
                     ul.plain {
-                        @for one in open.iter().take(SHOWN) { (under_way::row(sheet, one, past)) }
+                        @for one in open.iter().take(SHOWN) { (under_way::row(ctx, one, past)) }
                     }
                     (more(open.len()))
                 }
@@ -58,7 +58,7 @@ pub(super) fn now(sheet: &PageContext<'_>, past: &ClusterHistory) -> Markup {
                     }
                     ul.plain {
                         @for one in planned.iter().take(SHOWN) {
-                            li.move { (sheet.purpose(&one.purpose)) ": " (sheet.words(&one.because)) }
+                            li.move { (ctx.purpose(&one.purpose)) ": " (ctx.words(&one.because)) }
                         }
                     }
                     (more(planned.len()))
@@ -69,14 +69,14 @@ pub(super) fn now(sheet: &PageContext<'_>, past: &ClusterHistory) -> Markup {
 }
 
 /// What will happen to guests that cannot migrate: a hint, so it comes last.
-pub(super) fn forecasts(sheet: &PageContext<'_>) -> Markup {
-    let all = &sheet.status().forecasts;
+pub(super) fn forecasts(ctx: &PageContext<'_>) -> Markup {
+    let all = &ctx.status().forecasts;
     html! {
         div.notes id="forecasts" data-live {
             @if !all.is_empty() {
                 section.card aria-labelledby="forecasts-title" {
                     h2 id="forecasts-title" { "Guests that cannot migrate" }
-                    ul.plain { @for one in all { li.forecast { (sheet.words(&one.sentence)) } } }
+                    ul.plain { @for one in all { li.forecast { (ctx.words(&one.sentence)) } } }
                 }
             }
         }
@@ -88,20 +88,20 @@ fn more(all: usize) -> Markup {
 }
 
 /// The first item of each kind, with the others collapsed behind it.
-fn blocked(sheet: &PageContext<'_>, holds: &[&BlockView]) -> Markup {
+fn blocked(ctx: &PageContext<'_>, holds: &[&BlockView]) -> Markup {
     let mut kinds: BTreeMap<_, Vec<&BlockView>> = BTreeMap::new();
     for hold in holds {
         // What is wrong comes first.
-        kinds.entry((!sheet.is_fault(hold), &hold.code)).or_default().push(hold);
+        kinds.entry((!ctx.is_fault(hold), &hold.code)).or_default().push(hold);
     }
     html! {
         @for ((_, code), holds) in &kinds {
             @let (first, more) = holds.split_at(OF_A_KIND.min(holds.len()));
-            ul.plain { @for hold in first { (sheet.blocked(hold)) } }
+            ul.plain { @for hold in first { (ctx.blocked(hold)) } }
             @if !more.is_empty() {
                 details.more id={ "held-" (plain(code.as_str())) } {
                     summary { (more.len()) " more like this" }
-                    ul.plain { @for hold in more { (sheet.blocked(hold)) } }
+                    ul.plain { @for hold in more { (ctx.blocked(hold)) } }
                 }
             }
         }

@@ -28,54 +28,54 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
 }
 
 async fn draw(web: &Web, headers: &HeaderMap) -> Response {
-    let sheet = PageContext::new(web, headers);
-    let (past, trouble) = match web.past(sheet.status().at).await {
+    let ctx = PageContext::new(web, headers);
+    let (past, trouble) = match web.past(ctx.status().at).await {
         Ok(past) => (past, None),
         Err(trouble) => (Default::default(), Some(trouble)),
     };
-    let windows = windows(&sheet);
-    let status = sheet.status();
+    let windows = windows(&ctx);
+    let status = ctx.status();
     let hosts = &status.hosts;
     let body = html! {
-        (headline(&sheet, &windows))
-        (alarms(&sheet, trouble.as_ref()))
+        (headline(&ctx, &windows))
+        (alarms(&ctx, trouble.as_ref()))
         section id="hosts" data-live aria-labelledby="hosts-title" {
             h2.unseen id="hosts-title" { "Hosts" }
             @if hosts.is_empty() { p.card.empty { (phrase!(PAGE, "no_hosts")) } } @else {
                 div.hosts.many[hosts.len() > CARDS] {
-                    @for shown in hosts { (card::card(&sheet, shown, &windows)) }
+                    @for shown in hosts { (card::card(&ctx, shown, &windows)) }
                 }
             }
         }
-        (now::now(&sheet, &past))
-        (warnings(&sheet))
-        (sheet.visitor())
-        (figures(&sheet))
-        (timeline::draw(&sheet, &past, &windows))
+        (now::now(&ctx, &past))
+        (warnings(&ctx))
+        (ctx.visitor())
+        (figures(&ctx))
+        (timeline::draw(&ctx, &past, &windows))
         div.pair {
-            (tables::coming(&sheet, &windows))
-            (tables::guests(&sheet))
+            (tables::coming(&ctx, &windows))
+            (tables::guests(&ctx))
         }
-        (super::energy::energy(sheet.status()))
-        (now::forecasts(&sheet))
-        (foot(&sheet))
+        (super::energy::energy(ctx.status()))
+        (now::forecasts(&ctx))
+        (foot(&ctx))
     };
-    sheet.draw("Overview", "/", &body)
+    ctx.draw("Overview", "/", &body)
 }
 
 /// All windows of a week back and ahead, by the current policy.
-pub(super) fn windows(sheet: &PageContext<'_>) -> Vec<WindowView> {
-    let Some(policy) = &sheet.published.policy else { return Vec::new() };
-    let at = sheet.status().at;
+pub(super) fn windows(ctx: &PageContext<'_>) -> Vec<WindowView> {
+    let Some(policy) = &ctx.published.policy else { return Vec::new() };
+    let at = ctx.status().at;
     let from = timeline::days_before(at, DAYS);
-    Agenda::of(policy, &sheet.published.backups, None, from, 2 * DAYS)
-        .with_booked(&sheet.status().booked)
+    Agenda::of(policy, &ctx.published.backups, None, from, 2 * DAYS)
+        .with_booked(&ctx.status().booked)
         .windows
 }
 
 /// Faults that stop everything, shown above the hosts.
-fn alarms(sheet: &PageContext<'_>, unread: Option<&ServiceTrouble>) -> Markup {
-    let status = sheet.status();
+fn alarms(ctx: &PageContext<'_>, unread: Option<&ServiceTrouble>) -> Markup {
+    let status = ctx.status();
     html! {
         div.notes id="alarms" data-live {
             @if status.quorate == Some(false) {
@@ -83,7 +83,7 @@ fn alarms(sheet: &PageContext<'_>, unread: Option<&ServiceTrouble>) -> Markup {
             }
             @for trouble in status.trouble.iter().chain(unread) {
                 p.note.bad role="alert" {
-                    strong { (sheet.words(&trouble.sentence)) ". " } (sheet.words(&trouble.remedy))
+                    strong { (ctx.words(&trouble.sentence)) ". " } (ctx.words(&trouble.remedy))
                 }
             }
         }
@@ -91,23 +91,23 @@ fn alarms(sheet: &PageContext<'_>, unread: Option<&ServiceTrouble>) -> Markup {
 }
 
 /// Faults that can wait.
-fn warnings(sheet: &PageContext<'_>) -> Markup {
-    let status = sheet.status();
+fn warnings(ctx: &PageContext<'_>) -> Markup {
+    let status = ctx.status();
     html! {
         div.notes id="notes" data-live {
             @if let Some(refused) = &status.policy.refused {
                 p.note.bad {
                     strong { (phrase!(PAGE, "refused")) " " }
-                    (sheet.words(refused))
+                    (ctx.words(refused))
                 }
             }
             @if let Some(unreached) = &status.policy.unreached {
                 p.note.warn {
                     strong { (phrase!(PAGE, "unreached")) " " }
-                    (sheet.words(unreached))
+                    (ctx.words(unreached))
                 }
             }
-            @if let Some(weaker) = &status.evidence_weaker { p.note.warn { (sheet.words(weaker)) } }
+            @if let Some(weaker) = &status.evidence_weaker { p.note.warn { (ctx.words(weaker)) } }
             @if status.here.is_none() {
                 p.note.warn {
                     "spot does not know which host it runs on, so it powers off none: set "
@@ -118,11 +118,11 @@ fn warnings(sheet: &PageContext<'_>) -> Markup {
                 details.note.warn id="gaps" {
                     summary {
                         @match status.gaps.as_slice() {
-                            [one] => (sheet.localise(one)),
+                            [one] => (ctx.localise(one)),
                             many => (phrase!(PAGE, "gaps", many = many.len())),
                         }
                     }
-                    ul { @for gap in &status.gaps { li { (sheet.localise(gap)) } } }
+                    ul { @for gap in &status.gaps { li { (ctx.localise(gap)) } } }
                 }
             }
         }
@@ -130,8 +130,8 @@ fn warnings(sheet: &PageContext<'_>) -> Markup {
 }
 
 /// Tiles for quorum, power and savings.
-fn figures(sheet: &PageContext<'_>) -> Markup {
-    let status = sheet.status();
+fn figures(ctx: &PageContext<'_>) -> Markup {
+    let status = ctx.status();
     let watts: Vec<u64> = status.hosts.iter().filter_map(|host| host.usage.watts).collect();
     html! {
         section.summary id="summary" data-live aria-label="Figures" {
@@ -147,13 +147,13 @@ fn figures(sheet: &PageContext<'_>) -> Markup {
                     }
                 }
             }
-            (saved(sheet, &status.savings))
+            (saved(ctx, &status.savings))
         }
     }
 }
 
 /// The savings of hosts that were off; the longest known period comes first.
-fn saved(sheet: &PageContext<'_>, savings: &Savings) -> Markup {
+fn saved(ctx: &PageContext<'_>, savings: &Savings) -> Markup {
     let currency = savings.currency.as_deref().unwrap_or_default();
     let energy = |spared: &PeriodSavings| {
         let kwh = spared.kwh.map(|kwh| format!("{:.1} kWh", kwh.number()));
@@ -169,7 +169,7 @@ fn saved(sheet: &PageContext<'_>, savings: &Savings) -> Markup {
                 span.label {
                     @if !total.is_empty() { (about(off)) " off " }
                     @if let Some(since) = savings.since {
-                        "since " (sheet.local.at(since).strftime("%-d %b").to_string())
+                        "since " (ctx.local.at(since).strftime("%-d %b").to_string())
                     }
                 }
                 @if !week.is_empty() && savings.week != savings.total { span.label { "last 7 days: " (week) } }
@@ -240,8 +240,8 @@ fn spare(status: &Status) -> Option<String> {
     })
 }
 
-fn foot(sheet: &PageContext<'_>) -> Markup {
-    let status = sheet.status();
+fn foot(ctx: &PageContext<'_>) -> Markup {
+    let status = ctx.status();
     let age = status.policy.age.map(Duration::from_secs).map(about);
     html! {
         footer id="foot" data-live {
@@ -250,13 +250,13 @@ fn foot(sheet: &PageContext<'_>) -> Markup {
                     span { "Policy " code { (plain(&commit.chars().take(12).collect::<String>())) }
                         @if let Some(subject) = &status.policy.subject { " " (plain(subject)) }
                         @if let Some(author) = &status.policy.author { " by " (plain(author)) }
-                        @if let Some(taken) = status.policy.taken { ", in force since " (sheet.when(taken)) }
+                        @if let Some(taken) = status.policy.taken { ", in force since " (ctx.when(taken)) }
                         @else if let Some(age) = age { ", in force for " (age) } }
                 },
                 None => span { "No policy is in force" }
             }
-            span { "Updated " time datetime=(status.at.to_string()) { (sheet.local.stamp(status.at)) }
-                " " (sheet.local.at(status.at).strftime("%Z").to_string()) }
+            span { "Updated " time datetime=(status.at.to_string()) { (ctx.local.stamp(status.at)) }
+                " " (ctx.local.at(status.at).strftime("%Z").to_string()) }
             @match &status.here {
                 None => {},
                 Some(HereCode::Outside) => span { "spot runs outside the cluster" },

@@ -33,12 +33,12 @@ pub(super) struct PageContext<'a> {
 
 impl<'a> PageContext<'a> {
     pub(super) fn new(web: &'a Web, headers: &HeaderMap) -> PageContext<'a> {
-        let picture = web.picture();
-        let zone = picture.policy.as_ref().and_then(|policy| policy.zone());
+        let published = web.published();
+        let zone = published.policy.as_ref().and_then(|policy| policy.zone());
         let zone = zone.unwrap_or(&web.0.settings.zone).clone();
-        let local = LocalClock { now: picture.status.at, zone };
-        let names = picture.status.guest_names();
-        PageContext { web, session: web.session(headers), published: picture, local, names }
+        let local = LocalClock { now: published.status.at, zone };
+        let names = published.status.guest_names();
+        PageContext { web, session: web.session(headers), published, local, names }
     }
 
     pub(super) fn status(&self) -> &Status {

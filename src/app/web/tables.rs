@@ -18,8 +18,8 @@ const HOSTS: usize = 4;
 const GUESTS: usize = 24;
 
 /// The coming windows; hosts that share a window share a row.
-pub(super) fn coming(sheet: &PageContext<'_>, windows: &[WindowView]) -> Markup {
-    let now = sheet.status().at;
+pub(super) fn coming(ctx: &PageContext<'_>, windows: &[WindowView]) -> Markup {
+    let now = ctx.status().at;
     let mut rows: Vec<(&WindowView, Vec<&HostName>)> = Vec::new();
     for one in windows.iter().filter(|one| one.closes.is_none_or(|closes| closes > now)) {
         let alike = |(other, _): &&mut (&WindowView, Vec<&HostName>)| {
@@ -33,7 +33,7 @@ pub(super) fn coming(sheet: &PageContext<'_>, windows: &[WindowView]) -> Markup 
         }
     }
     for (_, hosts) in &mut rows {
-        hosts.sort_by_key(|host| sheet.place_of(host));
+        hosts.sort_by_key(|host| ctx.place_of(host));
     }
     html! {
         section.card id="coming" data-live aria-labelledby="coming-title" {
@@ -44,7 +44,7 @@ pub(super) fn coming(sheet: &PageContext<'_>, windows: &[WindowView]) -> Markup 
                         th scope="col" { "Policy" } } }
                     tbody { @for (one, hosts) in rows.iter().take(COMING) {
                         tr.open[one.opens <= now] {
-                            td { (stretch(sheet, one, now)) }
+                            td { (stretch(ctx, one, now)) }
                             td {
                                 @for (place, host) in hosts.iter().take(HOSTS).enumerate() {
                                     @if place > 0 { ", " }
@@ -57,10 +57,10 @@ pub(super) fn coming(sheet: &PageContext<'_>, windows: &[WindowView]) -> Markup 
                     } }
                 } }
             }
-            @for door in &sheet.status().doors {
+            @for door in &ctx.status().doors {
                 p.small {
-                    (sheet.localise(&door.describe())) "."
-                    @if let Some(address) = start_anyway(door).filter(|_| sheet.offers_actions()) {
+                    (ctx.localise(&door.describe())) "."
+                    @if let Some(address) = start_anyway(door).filter(|_| ctx.offers_actions()) {
                         " It stays closed now. "
                         a href=(address) { (phrase!(PAGE, "start_anyway")) }
                     }
@@ -71,8 +71,8 @@ pub(super) fn coming(sheet: &PageContext<'_>, windows: &[WindowView]) -> Markup 
 }
 
 /// `open until 18:00`, `Tue 08:00 – 18:00`, `Sat 09:00 – Sun 23:00`
-fn stretch(sheet: &PageContext<'_>, one: &WindowView, now: Timestamp) -> Markup {
-    let local = &sheet.local;
+fn stretch(ctx: &PageContext<'_>, one: &WindowView, now: Timestamp) -> Markup {
+    let local = &ctx.local;
     let until = one.closes.map(|closes| {
         let same_day = local.at(closes).date() == local.at(one.opens).date();
         let clock = || local.at(closes).strftime("%H:%M").to_string();
@@ -82,20 +82,20 @@ fn stretch(sheet: &PageContext<'_>, one: &WindowView, now: Timestamp) -> Markup 
         @if one.opens <= now {
             "open" @if let Some(until) = &until { " until " (until) }
         } @else {
-            (sheet.when(one.opens)) @if let Some(until) = &until { " – " (until) }
+            (ctx.when(one.opens)) @if let Some(until) = &until { " – " (until) }
         }
     }
 }
 
-pub(super) fn guests(sheet: &PageContext<'_>) -> Markup {
-    let mut guests: Vec<&GuestView> = sheet.status().guests.iter().collect();
-    guests.sort_by_key(|guest| (sheet.place_of(&guest.host), &guest.host));
+pub(super) fn guests(ctx: &PageContext<'_>) -> Markup {
+    let mut guests: Vec<&GuestView> = ctx.status().guests.iter().collect();
+    guests.sort_by_key(|guest| (ctx.place_of(&guest.host), &guest.host));
     let listed = html! {
         div id="guests" data-live {
             @if guests.is_empty() {
                 p.empty { "No guest runs." }
             } @else if guests.len() <= GUESTS {
-                (table(sheet, &guests, "Guests"))
+                (table(ctx, &guests, "Guests"))
             } @else {
                 div.homes {
                     @for guests in guests.chunk_by(|one, other| one.host == other.host) {
@@ -103,7 +103,7 @@ pub(super) fn guests(sheet: &PageContext<'_>) -> Markup {
                         @let name = plain(host.as_str());
                         details id={ "guests-of-" (encoded(host.as_str())) } {
                             summary { (name) " " span.dim { (guests.len()) } }
-                            (table(sheet, guests, &format!("Guests on {name}")))
+                            (table(ctx, guests, &format!("Guests on {name}")))
                         }
                     }
                 }
@@ -116,7 +116,7 @@ pub(super) fn guests(sheet: &PageContext<'_>) -> Markup {
             (listed)
             // Outside the live part, which would lose what is being typed. The list lacks guests
             // that have never been seen running.
-            @if sheet.offers_actions() {
+            @if ctx.offers_actions() {
                 form.search.other method="get" action="/ask/guest" {
                     label.small for="guest" { (phrase!(PAGE, "start/other")) }
                     input id="guest" name="name" type="text" maxlength="63" required
@@ -128,17 +128,17 @@ pub(super) fn guests(sheet: &PageContext<'_>) -> Markup {
     }
 }
 
-fn table(sheet: &PageContext<'_>, guests: &[&GuestView], label: &str) -> Markup {
+fn table(ctx: &PageContext<'_>, guests: &[&GuestView], label: &str) -> Markup {
     html! {
         div.scroll tabindex="0" role="region" aria-label=(label) { table {
             thead { tr { th scope="col" { "Guest" } th scope="col" { "Host" }
                 th scope="col" { "State" } th scope="col" { "Preferred hosts" } } }
-            tbody { @for guest in guests { (row(sheet, guest)) } }
+            tbody { @for guest in guests { (row(ctx, guest)) } }
         } }
     }
 }
 
-fn row(sheet: &PageContext<'_>, guest: &GuestView) -> Markup {
+fn row(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     let state = match &guest.put_away {
         Some(away) => {
             let how = match away.how {
@@ -148,13 +148,13 @@ fn row(sheet: &PageContext<'_>, guest: &GuestView) -> Markup {
                 StopCause::Died => "stopped during a migration",
                 StopCause::WithHost => "stopped with its host",
             };
-            let host = sheet.status().hosts.iter().find(|host| host.name == guest.host);
+            let host = ctx.status().hosts.iter().find(|host| host.name == guest.host);
             let frozen = host.is_some_and(|host| host.frozen);
-            html! { (how) " " (sheet.when(away.since)) ", will be started again" @if frozen { " after spot unfreeze" } }
+            html! { (how) " " (ctx.when(away.since)) ", will be started again" @if frozen { " after spot unfreeze" } }
         }
         None => html! {
             (plain(guest.status.as_str()))
-            @if let Some(since) = guest.left_off { " manually " (sheet.when(since)) }
+            @if let Some(since) = guest.left_off { " manually " (ctx.when(since)) }
         },
     };
     html! { tr {
@@ -168,7 +168,7 @@ fn row(sheet: &PageContext<'_>, guest: &GuestView) -> Markup {
             @if let Some(asked) = &guest.asked { ", will run on " (plain(asked.host.as_str())) }
             @let stopped = guest.put_away.is_some() || guest.left_off.is_some();
             @let idle = guest.status != RunCode::Running && guest.asked.is_none();
-            @if stopped && idle && sheet.offers_actions() {
+            @if stopped && idle && ctx.offers_actions() {
                 @let (label, meaning) = advice!(PAGE, "start");
                 " " a.button href=(start_guest(&guest.vmid.to_string())) title=(meaning) {
                     (label) span.unseen { " guest " (guest.vmid.to_string()) }

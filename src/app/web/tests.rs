@@ -20,12 +20,12 @@ const HOSTILE: &str = "<script>alert(1)</script>\"'onload=x&/../\u{202e}";
 
 struct Fixture {
     address: SocketAddr,
-    pictures: watch::Sender<Arc<Published>>,
+    publications: watch::Sender<Arc<Published>>,
     asks: mpsc::Receiver<Submission>,
 }
 
 /// A cluster with one host of that name: it is on, has a blocked action, and runs a guest.
-fn picture(name: &str) -> Arc<Published> {
+fn published(name: &str) -> Arc<Published> {
     let service_state = ServiceState {
         cluster: name.into(),
         mode: Mode::Act,
@@ -91,7 +91,7 @@ fn fixture(name: &str, password: bool, private: bool) -> Fixture {
 }
 
 fn fixture_with(name: &str, password: bool, private: bool, search: SearchFn) -> Fixture {
-    let (pictures, watched) = watch::channel(picture(name));
+    let (publications, watched) = watch::channel(published(name));
     let (mailbox, asks) = mpsc::channel(4);
     let feed = ServiceFeed {
         mailbox,
@@ -112,7 +112,7 @@ fn fixture_with(name: &str, password: bool, private: bool, search: SearchFn) -> 
     let address = listener.local_addr().unwrap();
     let listener = tokio::net::TcpListener::from_std(listener).unwrap();
     let _served = tokio::task::spawn_local(Web::new(feed, settings).serve(listener));
-    Fixture { address, pictures, asks }
+    Fixture { address, publications, asks }
 }
 
 /// The server's answer.
@@ -229,7 +229,7 @@ fn a_hostile_name_is_escaped_on_every_page() {
                 // A second client, because `fixture` is borrowed by the service below.
                 let other = Fixture {
                     address: fixture.address,
-                    pictures: fixture.pictures.clone(),
+                    publications: fixture.publications.clone(),
                     asks: mpsc::channel(1).1,
                 };
                 other.get(&path, &cookie).await
@@ -311,7 +311,7 @@ fn only_forms_of_the_same_session_are_accepted() {
 
         let other = Fixture {
             address: fixture.address,
-            pictures: fixture.pictures.clone(),
+            publications: fixture.publications.clone(),
             asks: mpsc::channel(1).1,
         };
         let (answer, (ask, by)) = tokio::join!(other.post(path, &cookie, &right), async {
@@ -339,7 +339,7 @@ fn a_button_ends_only_the_leases_listed_beside_it() {
         let (cookie, form) = fixture.logged_in().await;
         let other = Fixture {
             address: fixture.address,
-            pictures: fixture.pictures.clone(),
+            publications: fixture.publications.clone(),
             asks: mpsc::channel(1).1,
         };
         let path = "/ask/down/host1";
@@ -571,9 +571,9 @@ fn events_of_a_private_page_end_with_the_session() {
         }
         let left = fixture.post("/logout", &cookie, &format!("form={form}")).await;
         assert_eq!(left.status, 303);
-        let mut later = (*picture("host1")).clone();
+        let mut later = (*published("host1")).clone();
         later.status.at = "2026-11-23T11:00:30Z".parse().unwrap();
-        fixture.pictures.send_replace(Arc::new(later));
+        fixture.publications.send_replace(Arc::new(later));
         while !told.ends_with("0\r\n\r\n") {
             let read = tokio::time::timeout(LIMIT, stream.read(&mut bytes)).await.unwrap().unwrap();
             assert_ne!(read, 0, "{told}");
@@ -662,14 +662,14 @@ fn events_report_every_turn_and_end_with_the_service() {
             told += &String::from_utf8_lossy(&bytes[..read]);
         }
         assert!(told.contains("content-type: text/event-stream") && told.contains("event: turn"));
-        let mut later = (*picture("host1")).clone();
+        let mut later = (*published("host1")).clone();
         later.status.at = "2026-11-23T11:00:30Z".parse().unwrap();
-        fixture.pictures.send_replace(Arc::new(later));
+        fixture.publications.send_replace(Arc::new(later));
         while !told.contains("data: 2026-11-23T11:00:30Z") {
             let read = tokio::time::timeout(LIMIT, stream.read(&mut bytes)).await.unwrap().unwrap();
             told += &String::from_utf8_lossy(&bytes[..read]);
         }
-        drop(fixture.pictures);
+        drop(fixture.publications);
         // The final empty chunk: the stream ends in order, so an `EventSource` reconnects.
         while !told.ends_with("0\r\n\r\n") {
             let read = tokio::time::timeout(LIMIT, stream.read(&mut bytes)).await.unwrap().unwrap();
@@ -681,7 +681,7 @@ fn events_report_every_turn_and_end_with_the_service() {
 
 /// A quorate cluster whose host3 is in that state, with these blocks.
 fn with_host3(state: &str, codes: &[&str]) -> Arc<Published> {
-    let mut status = picture("host3").status.clone();
+    let mut status = published("host3").status.clone();
     let hold = |code: &&str| {
         let hold = json!({ "code": code, "host": "host3", "guest": null, "sentence": code,
             "remedy": "", "until": null });
@@ -711,7 +711,7 @@ fn monitors_are_content_with_a_host_that_is_off_on_purpose() {
             ("awake", &[], 200),
             ("unknown", &[], 503),
         ] {
-            fixture.pictures.send_replace(with_host3(state, codes));
+            fixture.publications.send_replace(with_host3(state, codes));
             for path in ["/ok", "/ok/host3"] {
                 let answer = fixture.get(path, "").await;
                 assert_eq!(answer.status, expected, "{path} {state} {codes:?}: {}", answer.body);
@@ -726,7 +726,7 @@ fn monitors_are_content_with_a_host_that_is_off_on_purpose() {
         for (quorate, of_host) in [(Some(false), 200), (None, 503)] {
             let mut status = with_host3("resting", &[]).status.clone();
             status.quorate = quorate;
-            fixture.pictures.send_replace(Arc::new(Published::unplanned(status)));
+            fixture.publications.send_replace(Arc::new(Published::unplanned(status)));
             assert_eq!(fixture.get("/ok", "").await.status, 503);
             assert_eq!(fixture.get("/ok/host3", "").await.status, of_host);
         }
@@ -737,7 +737,7 @@ fn monitors_are_content_with_a_host_that_is_off_on_purpose() {
 fn monitors_of_a_private_page_send_its_password() {
     inside(async {
         let fixture = fixture("host3", true, true);
-        fixture.pictures.send_replace(with_host3("resting", &[]));
+        fixture.publications.send_replace(with_host3("resting", &[]));
         let bearer = format!("\nHost: any.example.net\nAuthorization: Bearer {PASSWORD}");
         for path in ["/ok", "/ok/host3", "/summary"] {
             assert_eq!(fixture.get(path, "").await.status, 401, "{path}");
@@ -754,7 +754,7 @@ fn the_page_of_a_host_says_each_thing_once_with_faults_first_and_hints_last() {
             with_host3("resting", &["unproven", "min_off", "wake_failing"]).status.clone();
         status.hosts[0].reasons[0].sentence = "its only reason".into();
         status.hosts[0].usage.cpu_percent = Some(7);
-        fixture.pictures.send_replace(Arc::new(Published::unplanned(status)));
+        fixture.publications.send_replace(Arc::new(Published::unplanned(status)));
         let page = fixture.get("/host/host3", "").await.body;
         let parts = ["wake_failing", "its only reason", "min_off", "CPU 7 %", "unproven"];
         for part in parts.iter().chain(&["href=\"/ask/up/host3\""]) {
@@ -774,7 +774,7 @@ fn only_the_commands_that_a_sentence_offers_become_buttons() {
         let host = &mut status.hosts[0];
         host.holds[0].remedy = remedy;
         host.reasons[0].sentence = "lease of anna (do not run spot down host3 today)".into();
-        fixture.pictures.send_replace(Arc::new(Published::unplanned(status)));
+        fixture.publications.send_replace(Arc::new(Published::unplanned(status)));
         let page = fixture.get("/host/host3", "").await.body;
         let button = "<a href=\"/ask/release/host3\">“End lease host3”</a> ends that too";
         assert!(page.contains(button) && !page.contains("--yes"), "{page}");

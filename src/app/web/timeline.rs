@@ -41,35 +41,31 @@ pub(super) fn days_before(at: Timestamp, days: u32) -> Timestamp {
 }
 
 /// The timeline of all hosts.
-pub(super) fn draw(
-    sheet: &PageContext<'_>,
-    past: &ClusterHistory,
-    windows: &[WindowView],
-) -> Markup {
-    let hosts: Vec<&HostView> = sheet.status().hosts.iter().collect();
-    card(sheet, past, windows, &hosts)
+pub(super) fn draw(ctx: &PageContext<'_>, past: &ClusterHistory, windows: &[WindowView]) -> Markup {
+    let hosts: Vec<&HostView> = ctx.status().hosts.iter().collect();
+    card(ctx, past, windows, &hosts)
 }
 
 /// The timeline of one host.
 pub(super) fn of_one(
-    sheet: &PageContext<'_>,
+    ctx: &PageContext<'_>,
     past: &ClusterHistory,
     windows: &[WindowView],
     host: &HostView,
 ) -> Markup {
-    card(sheet, past, windows, &[host])
+    card(ctx, past, windows, &[host])
 }
 
 fn card(
-    sheet: &PageContext<'_>,
+    ctx: &PageContext<'_>,
     past: &ClusterHistory,
     windows: &[WindowView],
     hosts: &[&HostView],
 ) -> Markup {
     let low = hosts.len() > CARDS;
-    let drawing = TimelineScale::around(sheet, if low { LOW } else { TALL });
+    let drawing = TimelineScale::around(ctx, if low { LOW } else { TALL });
     let height = AXIS + drawing.row.height * u32::try_from(hosts.len()).unwrap_or(0) + 4;
-    let policy = sheet.published.policy.as_deref();
+    let policy = ctx.published.policy.as_deref();
     let quiet = policy.map(|policy| QuietView::between(policy, drawing.from, 2 * DAYS));
     let quiet = quiet.unwrap_or_default();
     let label = "Timeline: what happened in the last week and the windows of the next; the list of \
@@ -77,7 +73,7 @@ fn card(
     html! {
         section.card.timeline id="timeline" data-live aria-labelledby="timeline-title" {
             h2 id="timeline-title" {
-                "Timeline" span.dim { " in " (sheet.local.at(drawing.now).strftime("%Z").to_string()) }
+                "Timeline" span.dim { " in " (ctx.local.at(drawing.now).strftime("%Z").to_string()) }
             }
             div.strip.low[low] {
                 div.names {
@@ -118,7 +114,7 @@ fn card(
 
 /// Converts times to positions and labels.
 struct TimelineScale<'a> {
-    sheet: &'a PageContext<'a>,
+    ctx: &'a PageContext<'a>,
     now: Timestamp,
     from: Timestamp,
     to: Timestamp,
@@ -126,13 +122,13 @@ struct TimelineScale<'a> {
 }
 
 impl<'a> TimelineScale<'a> {
-    fn around(sheet: &'a PageContext<'a>, row: RowLayout) -> TimelineScale<'a> {
-        let now = sheet.status().at;
+    fn around(ctx: &'a PageContext<'a>, row: RowLayout) -> TimelineScale<'a> {
+        let now = ctx.status().at;
         let from = days_before(now, DAYS);
         let to = now
             .checked_add(SignedDuration::from_hours(24 * i64::from(DAYS)))
             .unwrap_or(Timestamp::MAX);
-        TimelineScale { sheet, now, from, to, row }
+        TimelineScale { ctx, now, from, to, row }
     }
 
     fn place(&self, at: Timestamp) -> f64 {
@@ -143,7 +139,7 @@ impl<'a> TimelineScale<'a> {
 
     /// Marks for each day and every sixth hour.
     fn axis(&self, height: u32) -> Markup {
-        let mut day = self.sheet.local.at(self.from).start_of_day().ok();
+        let mut day = self.ctx.local.at(self.from).start_of_day().ok();
         let mut ticks = Vec::new();
         for _ in 0..2 * DAYS + 2 {
             let Some(start) = day else { break };
@@ -245,11 +241,11 @@ impl<'a> TimelineScale<'a> {
         what: &str,
     ) -> Markup {
         let (x, end) = (self.place(from), self.place(until));
-        let local = &self.sheet.local;
+        let local = &self.ctx.local;
         html! {
             @if end > x {
                 rect class=(class) x=(percent(x)) width=(percent(end - x)) y=(y) height=(height) rx="2" {
-                    title { (self.sheet.localise(what)) ", " (local.when(from)) " to " (local.when(until)) }
+                    title { (self.ctx.localise(what)) ", " (local.when(from)) " to " (local.when(until)) }
                 }
             }
         }
@@ -264,7 +260,7 @@ impl<'a> TimelineScale<'a> {
         html! {
             circle class={ "m " (mark.kind.word()) } cx=(percent(self.place(mark.at)))
                 cy=(top + offset + height / 2) r=(radius) {
-                title { (self.sheet.local.when(mark.at)) " " (self.sheet.localise(&mark.sentence)) }
+                title { (self.ctx.local.when(mark.at)) " " (self.ctx.localise(&mark.sentence)) }
             }
         }
     }

@@ -12,29 +12,29 @@ use spot_planner::status::{
 
 use super::page::{PageContext, counted};
 
-pub(super) fn row(sheet: &PageContext<'_>, one: &UndertakingView, past: &ClusterHistory) -> Markup {
-    let host = sheet.status().hosts.iter().find(|host| host.name == one.host);
+pub(super) fn row(ctx: &PageContext<'_>, one: &UndertakingView, past: &ClusterHistory) -> Markup {
+    let host = ctx.status().hosts.iter().find(|host| host.name == one.host);
     html! {
         li.move {
             p {
-                a href={ "/undertaking/" (one.id) } { (sheet.purpose(&one.purpose)) }
-                span.dim { " since " (sheet.when(one.since)) }
+                a href={ "/undertaking/" (one.id) } { (ctx.purpose(&one.purpose)) }
+                span.dim { " since " (ctx.when(one.since)) }
             }
             @if let Some(host) = host {
                 @if one.purpose.code() == PurposeCode::Wake && let Some(wake) = &host.wake {
-                    (starting(sheet, host, wake))
+                    (starting(ctx, host, wake))
                 }
                 @if one.purpose.code() == PurposeCode::Empty { (draining(one, host, past)) }
             }
-            @for request in &one.requests { p.small { (sheet.localise(request)) } }
+            @for request in &one.requests { p.small { (ctx.localise(request)) } }
             @for far in &one.carried { (moving(far)) }
         }
     }
 }
 
 /// The stages of a wake that can be observed: packets, API, ready.
-fn starting(sheet: &PageContext<'_>, host: &HostView, wake: &WakeView) -> Markup {
-    let elapsed = seconds_between(wake.since, sheet.status().at);
+fn starting(ctx: &PageContext<'_>, host: &HostView, wake: &WakeView) -> Markup {
+    let elapsed = seconds_between(wake.since, ctx.status().at);
     let stage = |done: bool, name: &str| {
         html! {
             li.done[done] { span aria-hidden="true" { @if done { "✓" } @else { "·" } } " " (name) }
@@ -51,7 +51,7 @@ fn starting(sheet: &PageContext<'_>, host: &HostView, wake: &WakeView) -> Markup
                 "starting for " (about(Duration::from_secs(elapsed)))
                 @match (wake.usual_seconds, wake.until) {
                     (Some(usual), _) => { "; usually ready after " (about(Duration::from_secs(usual))) },
-                    (None, Some(until)) => { "; gives up at " (sheet.when(until)) },
+                    (None, Some(until)) => { "; gives up at " (ctx.when(until)) },
                     (None, None) => {}
                 }
             }

@@ -49,7 +49,7 @@ fn answer<'a>(
 
 /// A machine that is silent may be running: only a BMC or a meter shows that it is off.
 pub(crate) fn proven_off(case: &ClauseInput<'_>) -> ClauseResult {
-    let Request::Wake { host, by: Some(step), .. } = case.request else {
+    let Request::Wake { host, step: Some(step), .. } = case.request else {
         return ClauseResult::Pass;
     };
     let way = &step.way;

@@ -25,7 +25,7 @@ pub(super) fn follows(facts: &Facts<'_>, noticed: &[Entry]) -> Vec<Entry> {
     let always_on = |host: &&HostName| {
         let lost = |off: OffRecord| off.by == LeaveCause::Vanished && !off.is_manual();
         let lost = facts.ledger.host(host).off.is_some_and(lost);
-        facts.is_low(host) || lost && quorum_hosts(facts).keeps_on(host)
+        facts.is_always_on(host) || lost && quorum_hosts(facts).keeps_on(host)
     };
     let (always, others): (Vec<&HostName>, Vec<&HostName>) = undecided(facts).partition(always_on);
     for host in always {

@@ -123,8 +123,8 @@ impl ChangeDetector<'_> {
     /// Whether it is decided how this host came up; who started its guests depends on that.
     fn decided(&self, host: &HostName) -> bool {
         let record = self.ledger.host(host);
-        let addressed = self.seen.hosts.get(host).is_some_and(|look| look.addressed);
-        !record.undecided() || !addressed
+        let has_url = self.seen.hosts.get(host).is_some_and(|look| look.has_url);
+        !record.undecided() || !has_url
     }
 
     /// Whether a person or another program did this. What a host does to its guests while it boots

@@ -152,7 +152,7 @@ impl ChangeDetector<'_> {
     fn machine_shut_down(&self, host: &HostName) -> Option<Timestamp> {
         let needed = self.policy.is_some_and(|policy| {
             let facts = Facts::new(policy, self.seen, &self.ledger, self.at);
-            facts.is_low(host) || storage::in_use(&facts, host)
+            facts.is_always_on(host) || storage::in_use(&facts, host)
         });
         (!needed || self.on_battery(host)).then_some(self.at)
     }

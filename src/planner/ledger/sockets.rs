@@ -52,7 +52,7 @@ impl CutSockets {
     fn follow(&mut self, event: &UndertakingEvent) {
         match event {
             UndertakingEvent::Intended { request_id, request, .. } => {
-                let Request::Wake { host, by: Some(step), .. } = request else { return };
+                let Request::Wake { host, step: Some(step), .. } = request else { return };
                 if step.cut {
                     let socket = CutSocket { host: host.clone(), cut_by: *request_id, on_by: None };
                     self.0.insert(step.way.clone(), socket);

@@ -179,7 +179,7 @@ impl<'a> Facts<'a> {
         self.policy.host(host).map(|settings| settings.tier)
     }
 
-    pub fn is_low(&self, host: &HostName) -> bool {
+    pub fn is_always_on(&self, host: &HostName) -> bool {
         self.tier(host) == Some(Tier::Low)
     }
 

@@ -126,7 +126,7 @@ pub(super) fn keeps_running(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
 
 /// The guests on `host` that keep it on, because they are in use.
 pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
-    if facts.is_low(host) {
+    if facts.is_always_on(host) {
         return Vec::new();
     }
     facts.guests_on(host).filter_map(|guest| reason(facts, guest)).collect()

@@ -15,10 +15,10 @@ use super::{door, outage};
 use crate::ledger::{Lease, LeaseOrigin, StopCause};
 
 pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
-    let proving =
+    let test_wake =
         |asked: &Timestamp| Reason::new(ReasonSource::TestWake, coded!(REASONS, "proving"), *asked);
-    let proving = facts.ledger.test_wakes.get(host).map(proving);
-    unsuspended(facts, host).map(|lease| reason(facts, lease)).chain(proving).collect()
+    let test_wake = facts.ledger.test_wakes.get(host).map(test_wake);
+    unsuspended(facts, host).map(|lease| reason(facts, lease)).chain(test_wake).collect()
 }
 
 /// The leases that keep `host` on. A suspended one goes on after the outage, until its own end.

@@ -70,7 +70,7 @@ impl QuorumHosts {
             return may.then(|| Reason::new(ReasonSource::NextVoter, said, *since));
         }
         let record = facts.ledger.host(host);
-        (!facts.is_low(host)).then(|| {
+        (!facts.is_always_on(host)).then(|| {
             // This host replaces the vote of a cheaper host: the one that last went off or was
             // drained.
             let others = by_cost(facts).into_iter().take_while(|other| *other != host);
@@ -180,7 +180,7 @@ fn by_cost<'a>(facts: &Facts<'a>) -> Vec<&'a HostName> {
 }
 
 fn is_fixed(facts: &Facts<'_>, host: &HostName) -> bool {
-    facts.is_low(host) || facts.policy.quorum().voters.contains(host)
+    facts.is_always_on(host) || facts.policy.quorum().voters.contains(host)
 }
 
 fn rank(facts: &Facts<'_>, host: &HostName) -> Rank {
@@ -219,7 +219,8 @@ fn counts(facts: &Facts<'_>, host: &HostName) -> bool {
     let record = facts.ledger.host(host);
     if record.member {
         let up_since = record.booted.or(record.since);
-        return facts.is_low(host) || !shutting_down(&facts.seen.tasks, host, up_since, facts.now);
+        return facts.is_always_on(host)
+            || !shutting_down(&facts.seen.tasks, host, up_since, facts.now);
     }
     let gone = record.off.is_some_and(|off| off.by == LeaveCause::Vanished);
     !gone && record.failure(AttemptKind::Wake).is_none()
@@ -233,10 +234,10 @@ fn able(facts: &Facts<'_>, host: &HostName) -> bool {
         return !aside;
     }
     let settings = facts.policy.host(host);
-    let addressed = settings.is_some_and(|settings| settings.can_wake());
+    let has_url = settings.is_some_and(|settings| settings.can_wake());
     // The host may be open for repair.
     let manually = facts.shut_down_manually(host).is_some() && paused(facts, host).is_some();
     // Whether a QDevice votes is read after the first look.
     let unread = facts.ledger.device.is_none() && facts.seen.quorate != Some(false);
-    !aside && record.mark.is_none() && addressed && !manually && !unread
+    !aside && record.mark.is_none() && has_url && !manually && !unread
 }

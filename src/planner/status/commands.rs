@@ -72,7 +72,7 @@ impl CommandView {
     }
 
     /// Whether it no longer changes.
-    pub fn over(&self) -> bool {
+    pub fn has_ended(&self) -> bool {
         matches!(self.state, CommandState::Done | CommandState::Cancelled)
     }
 }

@@ -25,7 +25,7 @@ impl Home {
     fn of(world: World, log: Log) -> Home {
         let clock = LeapClock::new(world.start());
         let end = |host: &spot_sim::power::Host| {
-            (host.name.clone(), Endpoint { node: host.node.clone(), addressed: true, fixed: true })
+            (host.name.clone(), Endpoint { node: host.node.clone(), has_url: true, fixed: true })
         };
         let hosts = world.hosts().map(end).collect();
         let world = world.share(&clock);
@@ -134,7 +134,7 @@ fn a_host_is_woken_gets_a_guest_is_drained_and_powers_off() {
             password: None,
             relay: None,
         };
-        let wake = Request::Wake { host: "host3".into(), ways: vec![way], by: None };
+        let wake = Request::Wake { host: "host3".into(), targets: vec![way], step: None };
         assert!(matches!(
             home.backend.perform(&wake).await,
             RequestResult::Sent { packets: 1, .. }
@@ -204,15 +204,15 @@ fn a_relay_sends_pves_wake_packet_as_a_second_path() {
     alone(async {
         let mut home = Home::new();
         let wake =
-            |way: WolTarget| Request::Wake { host: "host3".into(), ways: vec![way], by: None };
+            |way: WolTarget| Request::Wake { host: "host3".into(), targets: vec![way], step: None };
         // Before the first look the relay is assumed to be up.
-        let RequestResult::Sent { packets, by, but } =
+        let RequestResult::Sent { packets, via, failures } =
             home.backend.perform(&wake(by_relay("host2"))).await
         else {
             panic!("it is sent")
         };
-        assert_eq!((packets, by.as_slice()), (2, &["memory".into(), "host2 as relay".into()][..]));
-        assert_eq!(but, Vec::<String>::new());
+        assert_eq!((packets, via.as_slice()), (2, &["memory".into(), "host2 as relay".into()][..]));
+        assert_eq!(failures, Vec::<String>::new());
         home.until(|seen| member(seen, "host3") == Some(true)).await;
         assert_eq!(home.world.lock().unwrap().tally().wakes, 1);
     });
@@ -231,12 +231,13 @@ fn a_failing_relay_is_reported_and_the_wake_continues() {
         for (relay, mac, told) in cases {
             let mut way = by_relay(relay);
             way.mac = mac.parse().unwrap();
-            let wake = Request::Wake { host: "host3".into(), ways: vec![way], by: None };
-            let RequestResult::Sent { packets: 1, but, .. } = home.backend.perform(&wake).await
+            let wake = Request::Wake { host: "host3".into(), targets: vec![way], step: None };
+            let RequestResult::Sent { packets: 1, failures, .. } =
+                home.backend.perform(&wake).await
             else {
                 panic!("our own packet is sent all the same")
             };
-            assert!(but[0].contains(told), "{but:?}");
+            assert!(failures[0].contains(told), "{failures:?}");
         }
     });
 }
@@ -259,9 +260,9 @@ fn renamed_hosts_take_effect_at_once() {
         let free = |(host, end): (&HostName, &Endpoint)| {
             (host.clone(), Endpoint { fixed: false, ..end.clone() })
         };
-        let hosts = backend.core.endpoints().hosts.iter().map(free).collect();
-        let endpoints = Endpoints { hosts, ..(*backend.core.endpoints()).clone() };
-        *backend.core.endpoints.borrow_mut() = std::rc::Rc::new(endpoints);
+        let hosts = backend.context.endpoints().hosts.iter().map(free).collect();
+        let endpoints = Endpoints { hosts, ..(*backend.context.endpoints()).clone() };
+        *backend.context.endpoints.borrow_mut() = std::rc::Rc::new(endpoints);
         backend
             .name_nodes(&[("big".into(), "host2".into()), ("host2".into(), "other".into())].into());
         let seen = backend.observe(&[Question::Membership("host2".into())]).await;
@@ -283,7 +284,7 @@ fn a_wrong_secret_is_a_gap_with_its_remedy() {
         let transport =
             MemoryTransport::new(world.clone(), clock.clone()).asking_as("spot@pve!spot", "wrong");
         let ends =
-            [("host1".into(), Endpoint { node: "host1".into(), addressed: true, fixed: true })]
+            [("host1".into(), Endpoint { node: "host1".into(), has_url: true, fixed: true })]
                 .into();
         let endpoints =
             Endpoints { hosts: ends, prefer: Vec::new(), token: "spot@pve!spot".into() };

@@ -66,7 +66,7 @@ impl Transport for Spoiling {
 async fn evidence(world: World, spoil: Spoil, host: &str) -> Result<CowArc<Evidence>, String> {
     let clock = LeapClock::new(world.start());
     let end = |host: &spot_sim::power::Host| {
-        (host.name.clone(), Endpoint { node: host.node.clone(), addressed: true, fixed: true })
+        (host.name.clone(), Endpoint { node: host.node.clone(), has_url: true, fixed: true })
     };
     let hosts = world.hosts().map(end).collect();
     let world = world.share(&clock);

@@ -222,17 +222,17 @@ impl ClusterComparison {
         faults
     }
 
-    pub(super) fn draw(&self, sheet: &Console) -> String {
+    pub(super) fn draw(&self, console: &Console) -> String {
         let mut out = String::new();
         let mut rows = Vec::new();
         for rule in &self.rules {
             rows.push(vec![rule.path.clone(), names(&rule.guests)]);
         }
         rows.push(vec!["no rule".into(), names(&self.unmatched)]);
-        out += &format!("{}\n", sheet.style(Style::Bold, "Guests by rule"));
-        out += &table(sheet, &rows);
+        out += &format!("{}\n", console.style(Style::Bold, "Guests by rule"));
+        out += &table(console, &rows);
         if !self.stuck.is_empty() {
-            out += &format!("\n{}\n", sheet.style(Style::Bold, "Guests that cannot move"));
+            out += &format!("\n{}\n", console.style(Style::Bold, "Guests that cannot move"));
             let row = |one: &StuckGuest| {
                 vec![
                     shown(&one.guest),
@@ -240,10 +240,10 @@ impl ClusterComparison {
                     plain(&format!("{}: {}", one.why, one.then)),
                 ]
             };
-            out += &table(sheet, &self.stuck.iter().map(row).collect::<Vec<_>>());
+            out += &table(console, &self.stuck.iter().map(row).collect::<Vec<_>>());
         }
         for gap in &self.gaps {
-            out += &format!("{}\n", sheet.wrapped("!  ", "   ", &plain(gap)));
+            out += &format!("{}\n", console.wrapped("!  ", "   ", &plain(gap)));
         }
         out + "\n"
     }

@@ -65,7 +65,7 @@ pub struct Narrator {
 
 /// The output, line by line.
 pub struct EventPrinter {
-    pub sheet: Console,
+    pub console: Console,
     json: bool,
     whole: bool,
     date: Option<Date>,
@@ -102,7 +102,7 @@ impl Narrator {
             Some(bundle) => format!("{text} {}", bundle.describe()),
             None => text,
         };
-        Ok(output::line(&self.lines.sheet.wrapped("", "", &text))?)
+        Ok(output::line(&self.lines.console.wrapped("", "", &text))?)
     }
 
     /// Prints all events until the service has ended; returns the number of refusals.
@@ -144,7 +144,7 @@ impl Narrator {
     /// A quiet night has no lines, and takes a while on a slow machine.
     fn still_runs(&self) {
         let now = self.world.lock().expect("no code panics while it holds the world").now();
-        let now = self.lines.sheet.local(now).strftime("%A, %H:%M").to_string();
+        let now = self.lines.console.local(now).strftime("%A, %H:%M").to_string();
         output::remark(&phrase!(COMMANDS, "demo/quiet", now));
     }
 
@@ -153,7 +153,7 @@ impl Narrator {
             let world = self.world.lock().expect("no code panics while it holds the world");
             guest_names(world.guests().map(|guest| (guest.vmid, Some(guest.name.as_str()))))
         };
-        self.lines.sheet = self.lines.sheet.clone().with_guest_names(names);
+        self.lines.console = self.lines.console.clone().with_guest_names(names);
     }
 
     /// Prints the events in the cluster before `until`.
@@ -184,8 +184,8 @@ impl Narrator {
 
 impl EventPrinter {
     /// With `whole` every event gets a line, otherwise only outcomes do.
-    pub fn new(sheet: Console, json: bool, whole: bool) -> EventPrinter {
-        EventPrinter { sheet, json, whole, date: None, called: BTreeSet::new() }
+    pub fn new(console: Console, json: bool, whole: bool) -> EventPrinter {
+        EventPrinter { console, json, whole, date: None, called: BTreeSet::new() }
     }
 
     fn matters(&self, who: &str, entry: Option<&EntryView>) -> bool {
@@ -219,27 +219,27 @@ impl EventPrinter {
         if !self.matters(who, entry) || entry.is_some_and(|entry| self.repeats(entry)) {
             return Ok(());
         }
-        self.sheet.now = at;
-        let local = self.sheet.local(at);
+        self.console.now = at;
+        let local = self.console.local(at);
         if self.date != Some(local.date()) {
             self.date = Some(local.date());
             let date = local.strftime("%A, %-d %B %Y").to_string();
-            output::line(&format!("\n{}", self.sheet.style(Style::Bold, &date)))?;
+            output::line(&format!("\n{}", self.console.style(Style::Bold, &date)))?;
         }
-        let time = self.sheet.style(Style::Dim, &local.strftime("%H:%M:%S").to_string());
+        let time = self.console.style(Style::Dim, &local.strftime("%H:%M:%S").to_string());
         let mark = if entry.is_none() { "·" } else { " " };
         let start = format!("{time} {mark} ");
         let indent = " ".repeat(output::display_width(&start) + 2);
         let what = entry.map_or_else(|| format!("{who} {what}"), EntryView::describe);
-        let what = &self.sheet.localised(&plain(&what));
+        let what = &self.console.localised(&plain(&what));
         let text = match entry.map(|entry| &entry.kind) {
-            None => self.sheet.style(Style::Dim, what),
-            Some(EntryKind::Refused) => self.sheet.style(Style::Red, what),
-            Some(EntryKind::LeaseGranted) => self.sheet.style(Style::Bold, what),
-            Some(EntryKind::Held) => self.sheet.style(Style::Yellow, what),
-            Some(EntryKind::HostReady) => self.sheet.style(Style::Green, what),
+            None => self.console.style(Style::Dim, what),
+            Some(EntryKind::Refused) => self.console.style(Style::Red, what),
+            Some(EntryKind::LeaseGranted) => self.console.style(Style::Bold, what),
+            Some(EntryKind::Held) => self.console.style(Style::Yellow, what),
+            Some(EntryKind::HostReady) => self.console.style(Style::Green, what),
             Some(_) => what.clone(),
         };
-        Ok(output::line(&self.sheet.wrapped(&start, &indent, &text))?)
+        Ok(output::line(&self.console.wrapped(&start, &indent, &text))?)
     }
 }

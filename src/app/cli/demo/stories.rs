@@ -95,7 +95,7 @@ pub async fn play(named: &[PathBuf], json: bool) -> anyhow::Result<Exit> {
     } else {
         output::line(&format!("{} passed, {} failed", counted.passed, counted.failed))?
     }
-    Ok(if counted.failed == 0 { Exit::Yes } else { Exit::No })
+    Ok(if counted.failed == 0 { Exit::Success } else { Exit::Failure })
 }
 
 /// The given files, and all stories in the given folders.
@@ -150,28 +150,28 @@ fn print(
     whole: bool,
 ) -> anyhow::Result<()> {
     let begins = story.times.begins;
-    let sheet = Console::stdout(begins).in_zone(story.times.zone.clone());
+    let console = Console::stdout(begins).in_zone(story.times.zone.clone());
     if whole {
         for line in &story.head {
             output::line(&plain(line))?;
         }
-        let mut lines = EventPrinter::new(sheet.clone(), false, true);
+        let mut lines = EventPrinter::new(console.clone(), false, true);
         for line in &record.lines {
             lines.line(begins + line.at, &line.who, &line.what, line.entry.as_ref())?;
         }
         let entries = record.lines.iter().flat_map(|line| &line.entry);
         let refused = entries.filter(|entry| entry.kind == EntryKind::Refused);
         let summary = DemoSummary::of(&record.tally, u32::try_from(refused.count())?);
-        summary.print(&sheet, false, story.lasts.try_into()?)?;
+        summary.print(&console, false, story.lasts.try_into()?)?;
         output::line("")?;
     }
-    output::line(&sheet.style(Style::Bold, &story.name))?;
+    output::line(&console.style(Style::Bold, &story.name))?;
     for Verdict { expected, but } in verdicts {
         let expected = plain(expected);
         let line = if but.is_empty() {
-            format!("  {}      {expected}", sheet.style(Style::Green, "ok"))
+            format!("  {}      {expected}", console.style(Style::Green, "ok"))
         } else {
-            let failed = sheet.style(Style::Red, "failed");
+            let failed = console.style(Style::Red, "failed");
             format!("  {failed}  {expected}; but {}", plain(&but.join(", ")))
         };
         output::line(&line)?;

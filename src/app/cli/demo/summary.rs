@@ -57,7 +57,12 @@ impl DemoSummary {
         self.promises_broken.is_empty()
     }
 
-    pub fn print(&self, sheet: &Console, json: bool, length: SignedDuration) -> anyhow::Result<()> {
+    pub fn print(
+        &self,
+        console: &Console,
+        json: bool,
+        length: SignedDuration,
+    ) -> anyhow::Result<()> {
         if json {
             return output::json_line(&SummaryLine { summary: self });
         }
@@ -75,13 +80,13 @@ impl DemoSummary {
         ];
         let rows: Vec<Vec<String>> =
             rows.into_iter().map(|(name, value)| vec![format!("  {name}"), value]).collect();
-        let mut out = format!("\n{}\n", sheet.style(Style::Bold, "Summary"));
-        out += &output::table(sheet, &rows);
+        let mut out = format!("\n{}\n", console.style(Style::Bold, "Summary"));
+        out += &output::table(console, &rows);
         match self.promises_broken.as_slice() {
-            [] => out += &format!("  {}\n", sheet.style(Style::Green, "all safety rules held")),
+            [] => out += &format!("  {}\n", console.style(Style::Green, "all safety rules held")),
             broken => {
                 for one in broken {
-                    out += &format!("  {}\n", sheet.style(Style::Red, &format!("broken: {one}")));
+                    out += &format!("  {}\n", console.style(Style::Red, &format!("broken: {one}")));
                 }
             }
         }

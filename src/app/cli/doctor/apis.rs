@@ -192,7 +192,7 @@ pub(super) async fn names(visit: &DoctorContext<'_>, checks: &mut DoctorFindings
     let listed = |host: &HostName| seen.hosts.get(host).is_some_and(|look| look.listed);
     let there: Vec<&HostName> = seen.hosts.keys().filter(|host| listed(host)).collect();
     // A host without an address cannot be asked, but the others know its certificate.
-    let lacking = seen.hosts.values().any(|look| look.listed && !look.addressed);
+    let lacking = seen.hosts.values().any(|look| look.listed && !look.has_url);
     let known = match visit.any_host().filter(|_| lacking) {
         Some(host) => visit.survey.cluster(host).await.map(|found| found.nodes).unwrap_or_default(),
         None => Vec::new(),
@@ -212,7 +212,7 @@ pub(super) async fn names(visit: &DoctorContext<'_>, checks: &mut DoctorFindings
         }
     }
     for (name, look) in &seen.hosts {
-        if look.listed && !look.addressed {
+        if look.listed && !look.has_url {
             agree = false;
             let found = known.iter().find(|one| one.node == look.node);
             let address = found.and_then(|one| one.address.clone()).or(look.address.clone());

@@ -176,8 +176,8 @@ fn prompt(text: &str) -> anyhow::Result<()> {
 pub(super) fn wrapped(text: &str) -> String {
     let end = &text[text.trim_end().len()..];
     let indent = &text[..text.len() - text.trim_start().len()];
-    let sheet = Console::stdout(crate::cli::now());
-    sheet.wrapped(indent, indent, &plain(text.trim())) + end
+    let console = Console::stdout(crate::cli::now());
+    console.wrapped(indent, indent, &plain(text.trim())) + end
 }
 
 fn line() -> anyhow::Result<String> {

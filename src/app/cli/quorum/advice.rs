@@ -178,7 +178,7 @@ fn tell(
     } else {
         output::raw(draw(&Console::stdout(super::super::now()), &document).as_bytes())?;
     }
-    Ok(Exit::Yes)
+    Ok(Exit::Success)
 }
 
 fn document(
@@ -321,11 +321,11 @@ fn named(sets: &[Vec<HostName>]) -> String {
     sets.iter().map(one).collect::<Vec<_>>().join("; ")
 }
 
-fn draw(sheet: &Console, document: &AdviceReport) -> String {
+fn draw(console: &Console, document: &AdviceReport) -> String {
     let mut out = String::new();
     let spare = document.reserve;
     let mut say = |text: String| {
-        out += &format!("{}\n", sheet.wrapped("", "", &plain(&text)));
+        out += &format!("{}\n", console.wrapped("", "", &plain(&text)));
     };
     say(phrase!(QUORUM, "awake", sets = named(&document.awake)));
     match document.failing.as_slice() {
@@ -339,50 +339,52 @@ fn draw(sheet: &Console, document: &AdviceReport) -> String {
         }
     }
     for warning in &document.warnings {
-        let mark = sheet.style(Style::Red, "!");
-        out +=
-            &format!("\n{}", sheet.wrapped(&format!("{mark}  "), "   ", &plain(&warning.sentence)));
+        let mark = console.style(Style::Red, "!");
+        out += &format!(
+            "\n{}",
+            console.wrapped(&format!("{mark}  "), "   ", &plain(&warning.sentence))
+        );
     }
     if !document.warnings.is_empty() {
         out.push('\n');
     }
     if document.reserve > 0 {
-        out += &section(sheet, "Without the spare", &document.without_reserve);
-        out += &section(sheet, "With the spare", &document.with_reserve);
+        out += &section(console, "Without the spare", &document.without_reserve);
+        out += &section(console, "With the spare", &document.with_reserve);
     } else {
-        out += &section(sheet, "Advice", &document.with_reserve);
+        out += &section(console, "Advice", &document.with_reserve);
     }
     if let Some(other) = &document.other {
-        out += &section(sheet, "Alternative", other);
+        out += &section(console, "Alternative", other);
     }
     if !document.apply.is_empty() {
-        out += &format!("\n{}\n", sheet.style(Style::Bold, "How to apply it (spot never does)"));
+        out += &format!("\n{}\n", console.style(Style::Bold, "How to apply it (spot never does)"));
         for (number, step) in (1..).zip(&document.apply) {
-            out += &format!("{}\n", sheet.wrapped(&format!("{number}. "), "   ", &plain(step)));
+            out += &format!("{}\n", console.wrapped(&format!("{number}. "), "   ", &plain(step)));
         }
     }
     out
 }
 
-fn section(sheet: &Console, title: &str, told: &AdviceView) -> String {
-    let mut out = format!("\n{}\n", sheet.style(Style::Bold, title));
-    out += &format!("{}\n", sheet.wrapped("", "", &plain(&told.sentence)));
+fn section(console: &Console, title: &str, told: &AdviceView) -> String {
+    let mut out = format!("\n{}\n", console.style(Style::Bold, title));
+    out += &format!("{}\n", console.wrapped("", "", &plain(&told.sentence)));
     if let Some(cost) = &told.cost {
-        out += &format!("{}\n", sheet.wrapped("", "", &plain(cost)));
+        out += &format!("{}\n", console.wrapped("", "", &plain(cost)));
     }
     if matches!(told.kind, AdviceKind::Votes | AdviceKind::Qdevice) {
-        let titles = ["HOST", "VOTES"].map(|title| sheet.style(Style::Bold, title)).to_vec();
+        let titles = ["HOST", "VOTES"].map(|title| console.style(Style::Bold, title)).to_vec();
         let row = |one: &AdvisedVotes| vec![plain(one.name.as_str()), one.votes.to_string()];
         let rows: Vec<Vec<String>> =
             [titles].into_iter().chain(told.hosts.iter().map(row)).collect();
-        out += &table(sheet, &rows);
+        out += &table(console, &rows);
     }
     for (number, step) in (1..).zip(&told.steps) {
         let mark = if told.steps.len() > 1 { format!("{number}. ") } else { String::new() };
         let indent = " ".repeat(mark.len());
-        out += &format!("\n{}\n", sheet.wrapped(&mark, &indent, &plain(&step.sentence)));
+        out += &format!("\n{}\n", console.wrapped(&mark, &indent, &plain(&step.sentence)));
         if let Some(command) = &step.command {
-            out += &format!("{indent}{}\n", sheet.style(Style::Bold, &plain(command)));
+            out += &format!("{indent}{}\n", console.style(Style::Bold, &plain(command)));
         }
         for line in step.diff.lines() {
             let style = match line.chars().next() {
@@ -391,7 +393,8 @@ fn section(sheet: &Console, title: &str, told: &AdviceView) -> String {
                 Some(_) | None => None,
             };
             let line = plain(line);
-            out += &format!("{}\n", style.map_or(line.clone(), |style| sheet.style(style, &line)));
+            out +=
+                &format!("{}\n", style.map_or(line.clone(), |style| console.style(style, &line)));
         }
     }
     out

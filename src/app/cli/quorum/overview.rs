@@ -7,7 +7,7 @@ use spot_planner::status::EvidenceCode;
 use super::super::output::{Console, Style, plain, table};
 use super::{PowerOffOutcome, QuorumReport};
 
-pub(super) fn draw(sheet: &Console, document: &QuorumReport) -> String {
+pub(super) fn draw(console: &Console, document: &QuorumReport) -> String {
     let source = match document.source {
         EvidenceCode::Runtime => "as counted by the hosts now",
         _ => "configured votes only: the weaker evidence",
@@ -24,45 +24,45 @@ pub(super) fn draw(sheet: &Console, document: &QuorumReport) -> String {
     }
     out.push('\n');
     let titles = ["HOST", "VOTES", "CONFIGURED", "PRESENT"];
-    let mut rows = vec![titles.map(|title| sheet.style(Style::Bold, title)).to_vec()];
+    let mut rows = vec![titles.map(|title| console.style(Style::Bold, title)).to_vec()];
     for host in &document.hosts {
         let votes = host.votes.map_or("-".into(), |votes| votes.to_string());
         let member = match host.member {
-            Some(true) => sheet.style(Style::Green, "yes"),
-            Some(false) => sheet.style(Style::Dim, "no"),
-            None => sheet.style(Style::Red, "unknown"),
+            Some(true) => console.style(Style::Green, "yes"),
+            Some(false) => console.style(Style::Dim, "no"),
+            None => console.style(Style::Red, "unknown"),
         };
         rows.push(vec![plain(host.name.as_str()), votes, number(host.configured), member]);
     }
-    out += &table(sheet, &rows);
+    out += &table(console, &rows);
     match &document.off {
-        Some(off) => out += &format!("\n{}{}", sentence(sheet, off), then(sheet, off)),
-        None => out += &table_of_sets(sheet, document),
+        Some(off) => out += &format!("\n{}{}", sentence(console, off), then(console, off)),
+        None => out += &table_of_sets(console, document),
     }
     for one in &document.disorders {
-        out += &format!("{}\n", sheet.wrapped("!    ", "     ", &plain(&one.sentence)));
-        out += &format!("{}\n", sheet.wrapped("     → ", "       ", &plain(&one.remedy)));
+        out += &format!("{}\n", console.wrapped("!    ", "     ", &plain(&one.sentence)));
+        out += &format!("{}\n", console.wrapped("     → ", "       ", &plain(&one.remedy)));
     }
     for gap in &document.gaps {
-        out += &format!("{}\n", sheet.wrapped("!    ", "     ", &plain(gap)));
+        out += &format!("{}\n", console.wrapped("!    ", "     ", &plain(gap)));
     }
     out
 }
 
-fn sentence(sheet: &Console, off: &PowerOffOutcome) -> String {
+fn sentence(console: &Console, off: &PowerOffOutcome) -> String {
     let style = if off.keeps { Style::Green } else { Style::Red };
-    let mark = sheet.style(style, if off.keeps { "yes" } else { "no " });
-    format!("{}\n", sheet.wrapped(&format!("{mark}  "), "     ", &plain(&off.sentence)))
+    let mark = console.style(style, if off.keeps { "yes" } else { "no " });
+    format!("{}\n", console.wrapped(&format!("{mark}  "), "     ", &plain(&off.sentence)))
 }
 
 /// The effect of one more failure after that.
-fn then(sheet: &Console, off: &PowerOffOutcome) -> String {
+fn then(console: &Console, off: &PowerOffOutcome) -> String {
     let Some(lost) = off.lost_with.as_deref().filter(|_| off.keeps) else { return String::new() };
     let text = match lost {
         [] => phrase!(QUORUM, "then/safe"),
         lost => phrase!(QUORUM, "then/lost", any = lost.join(" or ")),
     };
-    format!("{}\n", sheet.wrapped("     ", "     ", &plain(&text)))
+    format!("{}\n", console.wrapped("     ", "     ", &plain(&text)))
 }
 
 /// The maximum number of sets in the table; if there are more, only the smallest forbidden ones are
@@ -70,24 +70,24 @@ fn then(sheet: &Console, off: &PowerOffOutcome) -> String {
 const MOST_DRAWN: usize = 31;
 
 /// A table of the hosts that may be off together.
-fn table_of_sets(sheet: &Console, document: &QuorumReport) -> String {
+fn table_of_sets(console: &Console, document: &QuorumReport) -> String {
     let mut out = String::new();
     if let Some(lost) = document.lost_with.as_deref() {
         let text = match lost {
             [] => phrase!(QUORUM, "now/safe"),
             lost => phrase!(QUORUM, "now/lost", any = lost.join(" or ")),
         };
-        out += &format!("\n{}\n", sheet.wrapped("", "", &plain(&text)));
+        out += &format!("\n{}\n", console.wrapped("", "", &plain(&text)));
     }
     if !document.sets.is_empty() && document.sets.len() <= MOST_DRAWN {
         let titles = ["OFF TOGETHER", "ALLOWED", "VOTES LEFT", "NEEDED", "LOST WITH"];
-        let mut rows = vec![titles.map(|title| sheet.style(Style::Bold, title)).to_vec()];
+        let mut rows = vec![titles.map(|title| console.style(Style::Bold, title)).to_vec()];
         for off in &document.sets {
             let names: Vec<&str> = off.hosts.iter().map(HostName::as_str).collect();
             let may = if off.keeps {
-                sheet.style(Style::Green, "yes")
+                console.style(Style::Green, "yes")
             } else {
-                sheet.style(Style::Red, "no")
+                console.style(Style::Red, "no")
             };
             let ends = match off.lost_with.as_deref().filter(|_| off.keeps) {
                 None => "-".to_owned(),
@@ -98,7 +98,7 @@ fn table_of_sets(sheet: &Console, document: &QuorumReport) -> String {
             let row = [plain(&names.join(", ")), may, number(stay), number(off.needed), ends];
             rows.push(row.to_vec());
         }
-        return out + "\n" + &table(sheet, &rows);
+        return out + "\n" + &table(console, &rows);
     }
     if !document.hosts.is_empty() && (!document.forbidden.is_empty() || !document.sets.is_empty()) {
         out += &format!("\n{}\n", phrase!(QUORUM, "forbidden"));

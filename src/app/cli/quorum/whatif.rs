@@ -83,39 +83,39 @@ pub(super) fn what_if(file: &Path, json: bool) -> anyhow::Result<Exit> {
     } else {
         output::raw(draw(&Console::stdout(super::super::now()), &what_if, &answers).as_bytes())?;
     }
-    Ok(Exit::Yes)
+    Ok(Exit::Success)
 }
 
-fn draw(sheet: &Console, what_if: &WhatIf, answers: &[StepAnswer]) -> String {
+fn draw(console: &Console, what_if: &WhatIf, answers: &[StepAnswer]) -> String {
     let mut out = String::new();
     if answers.is_empty() {
         out += &format!("{}\n", phrase!(QUORUM, "no_steps"));
     }
     for (step, answer) in what_if.history.iter().zip(answers) {
         let title = format!("{}. {}", answer.step, step.sentence());
-        out += &format!("{}\n", sheet.style(Style::Bold, &plain(&title)));
+        out += &format!("{}\n", console.style(Style::Bold, &plain(&title)));
         if answer.views.is_empty() {
             out += "nothing runs\n";
         } else {
-            out += &table(sheet, &rows(sheet, answer));
+            out += &table(console, &rows(console, answer));
         }
         for (host, why) in &answer.refused {
             let said = phrase!(QUORUM, "no_start", host, why);
-            out += &format!("{}\n", sheet.wrapped("!    ", "     ", &plain(&said)));
+            out += &format!("{}\n", console.wrapped("!    ", "     ", &plain(&said)));
         }
         out.push('\n');
     }
     out
 }
 
-fn rows(sheet: &Console, answer: &StepAnswer) -> Vec<Vec<String>> {
+fn rows(console: &Console, answer: &StepAnswer) -> Vec<Vec<String>> {
     let titles = ["HOST", "VOTES", "EXPECTED", "QUORUM", "QUORATE"];
-    let mut rows = vec![titles.map(|title| sheet.style(Style::Bold, title)).to_vec()];
+    let mut rows = vec![titles.map(|title| console.style(Style::Bold, title)).to_vec()];
     let row = |(host, view): (&HostName, &MemberReport)| {
         let quorate = if view.quorate {
-            sheet.style(Style::Green, "yes")
+            console.style(Style::Green, "yes")
         } else {
-            sheet.style(Style::Red, "no")
+            console.style(Style::Red, "no")
         };
         let figures = [view.total, view.expected, view.quorum].map(|figure| figure.to_string());
         [vec![plain(host.as_str())], figures.to_vec(), vec![quorate]].concat()

@@ -103,11 +103,11 @@ impl ProgressTracker {
                 let same = before.get(&id).filter(|one| one.since == command.since);
                 let command = same.cloned().unwrap_or(command);
                 let command =
-                    if command.over() { command } else { self.evaluate(turn, &busy, command) };
+                    if command.has_ended() { command } else { self.evaluate(turn, &busy, command) };
                 known.insert(id, command);
             }
             for (id, gone) in before {
-                let gone = if gone.over() { gone } else { turn.ended(gone) };
+                let gone = if gone.has_ended() { gone } else { turn.ended(gone) };
                 if turn.now < gone.at + SHOWN_FOR {
                     known.entry(id).or_insert(gone);
                 }
@@ -118,7 +118,7 @@ impl ProgressTracker {
             one.state != CommandState::Cancelled || turn.now < one.at + SHOWN_FOR
         };
         let offered = |one: &CommandView| {
-            let down = one.want == CommandWant::Down && !one.over();
+            let down = one.want == CommandWant::Down && !one.has_ended();
             let undoable = down && self.downs.undoable(&one.host, turn.ledger).is_some();
             CommandView { undoable, ..one.clone() }
         };
@@ -144,7 +144,7 @@ impl ProgressTracker {
             Some(_) if calm => self.look_at(turn.now + LOOKS_AGAIN),
             Some(_) => {}
             None => {
-                if let Some(judged) = turn.opposed(&one) {
+                if let Some(judged) = turn.kept_on(&one) {
                     return judged;
                 }
                 if let Some((blocked, lasts_from)) = turn.blocked(&one, calm) {
@@ -212,11 +212,11 @@ impl TurnSnapshot<'_> {
             undoable: false,
         };
         let mut all = Vec::new();
-        for (host, case) in &self.plan.desired {
+        for (host, desired) in &self.plan.desired {
             let record = self.ledger.host(host);
             // Of the same person's leases, the newest is the command that they wait for.
             let mut leases: Vec<(&Reason, &str)> =
-                case.reasons.iter().filter_map(|one| Some((one, holder(one)?))).collect();
+                desired.reasons.iter().filter_map(|one| Some((one, holder(one)?))).collect();
             leases.sort_by_key(|(lease, _)| lease.since);
             for (lease, by) in leases {
                 let guest = match lease.guests {
@@ -228,7 +228,7 @@ impl TurnSnapshot<'_> {
             }
             let whole = |want, by, since| command(host_id(want, host), want, by, host, None, since);
 
-            if let Some(ActivePause { by: PausedBy::Command(by), .. }) = &case.paused
+            if let Some(ActivePause { by: PausedBy::Command(by), .. }) = &desired.paused
                 && let Some(since) = record.down_since()
             {
                 all.push(whole(CommandWant::Down, Some(by), since));
@@ -309,13 +309,13 @@ impl TurnSnapshot<'_> {
     }
 
     /// A host that should go off but has a reason to be on.
-    fn opposed(&self, one: &CommandView) -> Option<CommandView> {
-        let (host, case) = (&one.host, self.plan.desired.get(&one.host)?);
-        let on = case.wants(self.ledger.host(host)) == Some(Wants::On);
+    fn kept_on(&self, one: &CommandView) -> Option<CommandView> {
+        let (host, desired) = (&one.host, self.plan.desired.get(&one.host)?);
+        let on = desired.wants(self.ledger.host(host)) == Some(Wants::On);
         if one.want != CommandWant::Down || !on {
             return None;
         }
-        let later = case.reasons.iter().find(|reason| reason.since > one.since);
+        let later = desired.reasons.iter().find(|reason| reason.since > one.since);
         if let Some(by) = later.and_then(holder) {
             let sentence = phrase!(COMMANDS, "ended/by", by, host, state = "on");
             let remedy = text!(COMMANDS, "ended/down", host);
@@ -324,7 +324,7 @@ impl TurnSnapshot<'_> {
                 ..one.clone().with_state(self.now, CommandState::Cancelled, sentence)
             });
         }
-        let (reason, until) = (case.reasons.first()?, case.until());
+        let (reason, until) = (desired.reasons.first()?, desired.until());
         let why = match until {
             Some(_) => reason.sentence.clone(),
             None => phrase!(COMMANDS, "missed/stays", host, why = reason.sentence),
@@ -520,12 +520,12 @@ mod tests {
         /// Of the same home with a pause by anna.
         fn paused() -> Home {
             let mut home = Home::new(&[down()]);
-            home.case().paused =
+            home.desired().paused =
                 Some(ActivePause { by: PausedBy::Command("anna".into()), until: None });
             home
         }
 
-        fn case(&mut self) -> &mut DesiredState {
+        fn desired(&mut self) -> &mut DesiredState {
             self.plan.desired.get_mut(&host3()).unwrap()
         }
 
@@ -566,7 +566,7 @@ mod tests {
     #[test]
     fn up_is_done_a_moment_after_nothing_is_in_progress_any_more() {
         let mut home = Home::new(&[]);
-        home.case().reasons = vec![lease("anna", 0)];
+        home.desired().reasons = vec![lease("anna", 0)];
         let wake = Entry::Begun { id: 1, purpose: Move::Wake(host3()), because: String::new() };
         home.happened(0, &[wake]);
         let waking = home.one(0, HostState::Off);
@@ -644,7 +644,7 @@ mod tests {
             (HostState::On, None, None, 5 * 3600, CommandState::Late, "longer than 4 h"),
         ] {
             let mut home = Home::paused();
-            home.case().reasons.extend(reason);
+            home.desired().reasons.extend(reason);
             home.one(0, HostState::Unknown);
             if let Some((blocked, until)) = blocked {
                 let told = Entry::Blocked {
@@ -739,9 +739,9 @@ mod tests {
     fn a_command_that_no_longer_stands_tells_who_ended_it() {
         let mut home =
             Home::new(&[Lease { by: "anna".into(), ..Lease::default() }.granted(&host3())]);
-        home.case().reasons = vec![lease("anna", 0)];
+        home.desired().reasons = vec![lease("anna", 0)];
         home.one(0, HostState::Off);
-        home.case().reasons.clear();
+        home.desired().reasons.clear();
         let (by, why) = (Some("anna".into()), "bert ended it".into());
         let ended_by = Some("bert".into());
         home.happened(5, &[Entry::LeaseEnded { host: host3(), why, by, guest: None, ended_by }]);

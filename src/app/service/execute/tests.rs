@@ -55,7 +55,7 @@ async fn sent(disk_takes: u64) -> (Vec<String>, Vec<String>) {
         written: Journal::read_only(&path).unwrap(),
         asked: RefCell::default(),
     };
-    advance(cleared, &BTreeMap::new(), &mut store, &backend).await.unwrap();
+    send_cleared(cleared, &BTreeMap::new(), &mut store, &backend).await.unwrap();
     let kept = backend.written.history(&HistoryFilter::default()).unwrap();
     let journaled = kept.iter().map(|kept| kept.entry.to_string()).collect();
     (backend.asked.into_inner(), journaled)

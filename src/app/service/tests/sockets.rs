@@ -10,7 +10,7 @@ async fn cut(answer: Option<RequestResult>) -> Try {
     let mut home = Try::begun(Mode::Act).await;
     let (host, now) = (HostName::from("host3"), home.service.backend.now());
     let by = Some(WakeStep { way: "plug3".into(), cut: true, fingerprint: String::new() });
-    let request = Request::Wake { host: host.clone(), ways: Vec::new(), by };
+    let request = Request::Wake { host: host.clone(), targets: Vec::new(), step: by };
     let intended = UndertakingEvent::Intended {
         request_id: 1,
         request,

@@ -180,7 +180,7 @@ async fn preview(caller: &ApiCaller, of: Command) -> Result<CommandReply, ApiErr
 /// was lost, and the service would then refuse it, or cancel the caller's later leases.
 fn already_released(caller: &ApiCaller, command: &Command) -> Option<CommandReply> {
     let Command::Release { host } = command else { return None };
-    let published = caller.web.picture();
+    let published = caller.web.published();
     let shown = published.status.hosts.iter().find(|shown| shown.name == *host)?;
     let ends = |lease: &LeaseView| lease.wants == Wants::Off || lease.by == caller.name;
     if shown.draining || shown.testing_wake || shown.leases.iter().any(ends) {

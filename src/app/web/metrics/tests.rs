@@ -42,8 +42,8 @@ fn blank() -> Published {
 
 /// A day with an event of every kind.
 fn eventful() -> (Arc<Published>, ProcessCounters) {
-    let mut picture = blank();
-    let status = &mut picture.status;
+    let mut published = blank();
+    let status = &mut published.status;
     status.quorate = Some(true);
     status.votes.present = Some(3);
     status.votes.needed = Some(3);
@@ -119,16 +119,16 @@ fn eventful() -> (Arc<Published>, ProcessCounters) {
             changes: vec![],
         },
     ];
-    entries.iter().for_each(|entry| picture.tally.record(entry));
-    picture.tally.record_turn(Duration::from_millis(300));
+    entries.iter().for_each(|entry| published.tally.record(entry));
+    published.tally.record_turn(Duration::from_millis(300));
     let calls = [(("GET /cluster/status".to_owned(), "ok"), 12)].into();
     let notices = [(("ntfy", "told"), 2)].into();
-    (Arc::new(picture), ProcessCounters { calls, notices, dropped_lines: 3 })
+    (Arc::new(published), ProcessCounters { calls, notices, dropped_lines: 3 })
 }
 
 fn shown(form: MetricsFormat) -> String {
-    let (picture, counts) = eventful();
-    exposition(picture, counts, form).unwrap()
+    let (published, counts) = eventful();
+    exposition(published, counts, form).unwrap()
 }
 
 fn has(text: &str, line: &str) {
@@ -204,10 +204,11 @@ fn unknown_values_have_no_sample() {
 
 #[test]
 fn hostile_names_are_escaped_in_labels() {
-    let mut picture = blank();
-    picture.status.hosts = vec![host("a\"} 1\n\\x\u{1b}[2J", "awake", |_| {})];
-    let picture = Arc::new(picture);
-    let text = exposition(picture, ProcessCounters::default(), MetricsFormat::Prometheus).unwrap();
+    let mut published = blank();
+    published.status.hosts = vec![host("a\"} 1\n\\x\u{1b}[2J", "awake", |_| {})];
+    let published = Arc::new(published);
+    let text =
+        exposition(published, ProcessCounters::default(), MetricsFormat::Prometheus).unwrap();
     has(&text, "spot_host_proven{host=\"a\\\"} 1\\\\u{a}\\\\x\\\\u{1b}[2J\"} 1");
     assert!(!text.contains('\u{1b}'));
 }
@@ -215,11 +216,11 @@ fn hostile_names_are_escaped_in_labels() {
 #[test]
 fn the_number_of_series_is_limited() {
     let series = |hosts: usize| {
-        let mut picture = blank();
-        picture.status.hosts =
+        let mut published = blank();
+        published.status.hosts =
             (0..hosts).map(|n| host(&format!("h{n}"), "awake", |_| {})).collect();
-        let picture = Arc::new(picture);
-        exposition(picture, ProcessCounters::default(), MetricsFormat::Prometheus)
+        let published = Arc::new(published);
+        exposition(published, ProcessCounters::default(), MetricsFormat::Prometheus)
             .unwrap()
             .lines()
             .count()

@@ -50,8 +50,8 @@ fn blank() -> Published {
 }
 
 /// The page as it is sent.
-fn drawn(picture: Published, past: ClusterHistory) -> String {
-    let (_pictures, watched) = watch::channel(Arc::new(picture));
+fn drawn(published: Published, past: ClusterHistory) -> String {
+    let (_pictures, watched) = watch::channel(Arc::new(published));
     let feed = ServiceFeed {
         mailbox: mpsc::channel(1).0,
         published: watched,
@@ -90,8 +90,8 @@ fn says(text: &str, phrases: &[&str]) {
 
 #[test]
 fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
-    let mut picture = blank();
-    let status = &mut picture.status;
+    let mut published = blank();
+    let status = &mut published.status;
     let reason = |code: &str, sentence: &str, until: Option<&str>| {
         let one = json!({ "code": code, "sentence": sentence, "until": until });
         json!([one])
@@ -154,7 +154,7 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
         departures: vec![left(205, 1), left(206, 2), left(207, 3)],
         ..ClusterHistory::default()
     };
-    let text = read(&drawn(picture, past));
+    let text = read(&drawn(published, past));
     says(
         &text,
         &[
@@ -182,16 +182,16 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
 #[test]
 fn the_headline_is_the_most_urgent_alert_or_the_hosts_that_are_on() {
     let told = |change: &dyn Fn(&mut Status)| {
-        let mut picture = blank();
+        let mut published = blank();
         let until = json!({ "reasons": [{ "code": "window", "sentence": "w",
             "until": "2026-11-23T17:00:00Z" }] });
-        picture.status.hosts = vec![
+        published.status.hosts = vec![
             host("host1", "awake", &json!({ "tier": "low" })),
             host("host2", "awake", &until),
             host("host3", "resting", &json!({ "desired": "rest" })),
         ];
-        change(&mut picture.status);
-        read(&drawn(picture, ClusterHistory::default()))
+        change(&mut published.status);
+        read(&drawn(published, ClusterHistory::default()))
     };
     let calm = told(&|_| {});
     says(&calm, &["host1 and host2 are on, host3 is off Next: host2 off at 18:00"]);
@@ -219,13 +219,13 @@ fn a_failed_wake_is_red_in_the_headline_and_first_on_its_card() {
     let holds =
         [hold("unproven", Some("host3"), "a hint"), hold("wake_failing", Some("host3"), failed)];
     let reasons = json!([{ "code": "window", "sentence": "policy evenings", "until": null }]);
-    let mut picture = blank();
-    picture.status.hosts = vec![
+    let mut published = blank();
+    published.status.hosts = vec![
         host("host1", "awake", &json!({ "tier": "low" })),
         host("host2", "resting", &json!({ "desired": "rest" })),
         host("host3", "resting", &json!({ "holds": holds, "reasons": reasons })),
     ];
-    let page = drawn(picture, ClusterHistory::default());
+    let page = drawn(published, ClusterHistory::default());
     assert!(page.contains("class=\"headline bad\"") && page.contains(&format!("<h1>{failed}")));
     let cards: Vec<&str> = page.split("<article").skip(1).collect();
     let red = |card: &&str| card.contains(" data-fault");
@@ -240,14 +240,14 @@ fn a_host_on_its_way_says_so_and_since_when() {
             "since": since, "state": state, "at": since, "sentence": sentence, "remedy": "",
             "until": null, "undoable": true })
     };
-    let mut picture = blank();
-    picture.status.hosts = vec![host("host2", "awake", &json!({ "desired": "rest" }))];
-    picture.status.commands = serde_json::from_value(json!([
+    let mut published = blank();
+    published.status.hosts = vec![host("host2", "awake", &json!({ "desired": "rest" }))];
+    published.status.commands = serde_json::from_value(json!([
         command("up", "cancelled", "2026-11-23T08:00:00Z", "the lease ended"),
         command("down", "under_way", "2026-11-23T08:30:00Z", "guests leave host2"),
     ]))
     .expect("commands");
-    let page = read(&drawn(picture, ClusterHistory::default()));
+    let page = read(&drawn(published, ClusterHistory::default()));
     says(&page, &["host2 is turning off", "turning off since 09:30", "guests leave host2"]);
     assert!(!page.contains("the lease ended"), "{page}");
 
@@ -260,13 +260,13 @@ fn a_host_on_its_way_says_so_and_since_when() {
 #[test]
 fn a_missing_spare_vote_is_an_alert_only_after_a_loss() {
     let told = |state: &str| {
-        let mut picture = blank();
-        picture.status.hosts =
+        let mut published = blank();
+        published.status.hosts =
             vec![host("host1", "awake", &json!({})), host("host2", state, &json!({}))];
-        let votes = &mut picture.status.votes;
+        let votes = &mut published.status.votes;
         (votes.expected, votes.present, votes.needed, votes.spare) =
             (Some(4), Some(3), Some(3), Some(0));
-        read(&drawn(picture, ClusterHistory::default()))
+        read(&drawn(published, ClusterHistory::default()))
     };
     says(&told("resting"), &["3 of 4 votes, 3 needed · spot keeps the hosts on that are needed"]);
     says(&told("missing"), &["3 needed · one more lost host stops the cluster"]);
@@ -274,8 +274,8 @@ fn a_missing_spare_vote_is_an_alert_only_after_a_loss() {
 
 #[test]
 fn many_hosts_and_guests_are_summarised() {
-    let mut picture = blank();
-    let status = &mut picture.status;
+    let mut published = blank();
+    let status = &mut published.status;
     status.hosts = (0..32).map(|n| host(&format!("pve{n}"), "awake", &json!({}))).collect();
     let holds: Vec<Value> = (0..20)
         .map(|n| hold("min_on", Some(&format!("pve{n}")), &format!("pve{n} may sleep, but")))
@@ -288,7 +288,7 @@ fn many_hosts_and_guests_are_summarised() {
         })
         .collect();
     status.guests = serde_json::from_value(json!(guests)).unwrap();
-    let page = drawn(picture, ClusterHistory::default());
+    let page = drawn(published, ClusterHistory::default());
     assert_eq!(page.matches("<article").count(), 32);
     assert!(page.contains("class=\"hosts many\""), "their cards are small");
     assert_eq!(page.matches("<details id=\"guests-of-").count(), 32);
@@ -310,11 +310,11 @@ policies:
 /// All events and future windows of a host, each with a drawing of its own.
 #[test]
 fn the_timeline_shows_windows_leases_quiet_hours_and_past_states() {
-    let mut picture = blank();
-    picture.policy = Some(Arc::new(must_read(POLICY)));
+    let mut published = blank();
+    published.policy = Some(Arc::new(must_read(POLICY)));
     let lease = json!({ "lease": { "wants": "awake", "until": "2026-11-23T14:00:00Z",
         "because": null, "by": "anna" } });
-    picture.status.hosts = vec![host("host3", "awake", &lease)];
+    published.status.hosts = vec![host("host3", "awake", &lease)];
     let stretch = |state, from, until| StatePeriod { state, from: Some(at(from)), until };
     let mark = |kind, sentence: &str| TimelineMark {
         at: at("2026-11-23T08:02:00Z"),
@@ -342,7 +342,7 @@ fn the_timeline_shows_windows_leases_quiet_hours_and_past_states() {
     };
     let past =
         ClusterHistory { tracks: [("host3".into(), track)].into(), ..ClusterHistory::default() };
-    let page = drawn(picture, past);
+    let page = drawn(published, past);
     let (_, line) = page.split_once("id=\"timeline\"").expect("a timeline");
     for (class, title) in [
         ("s resting", "host3 off, Fri 09:00 to 09:00"),

@@ -189,7 +189,7 @@ fn unsettles(
         && !ctx.returns_after_test(to, guest.vmid);
     // A guest does not return if that would fill the host and so wake a helper host.
     let fills = || {
-        let limited = ctx.is_low(to) && ctx.policy.limits(to).next().is_some();
+        let limited = ctx.is_always_on(to) && ctx.policy.limits(to).next().is_some();
         let within = || promised.clone().within_limits(Some(Margin::NONE));
         let candidate = || Candidate::new(guest, vec![(to.clone(), 0)]);
         limited && guest.record.placed.is_some() && fit(ctx, &within(), &[candidate()]).is_err()

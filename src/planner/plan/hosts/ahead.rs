@@ -283,7 +283,7 @@ fn goes_to<'a>(
     if guest.status != RunState::Running || guest.pinned() || may_restart(guest, true).is_err() {
         return None;
     }
-    let wanted = |host: &HostName| ctx.is_low(host) || !ctx.open(host).is_empty();
+    let wanted = |host: &HostName| ctx.is_always_on(host) || !ctx.open(host).is_empty();
     for host in guest.preferred_hosts() {
         if let Some(host) = soon.get(host) {
             return Some(*host);

@@ -205,7 +205,7 @@ fn candidates(ctx: &PlanContext<'_>) -> Vec<HostName> {
     let mut hosts: Vec<&HostName> = ctx
         .desired
         .iter()
-        .filter(|(host, case)| to_rest(ctx, host, case) && !ctx.is_low(host))
+        .filter(|(host, case)| to_rest(ctx, host, case) && !ctx.is_always_on(host))
         .map(|(host, _)| host)
         .filter(|host| ctx.seen.is_member(host))
         .collect();

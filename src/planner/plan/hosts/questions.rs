@@ -139,7 +139,7 @@ fn readiness(ctx: &PlanContext<'_>) {
 /// not contacted, because some network cards wake on any packet.
 fn outside(ctx: &PlanContext<'_>) {
     for (host, look) in &ctx.seen.hosts {
-        if look.member != Some(false) || !look.addressed {
+        if look.member != Some(false) || !look.has_url {
             continue;
         }
         let record = ctx.ledger.host(host);

@@ -38,7 +38,7 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
         };
         if desired.left_alone.is_some()
             || left_to_owner(ctx, host)
-            || may_be_open(ctx, host, desired)
+            || may_be_under_repair(ctx, host, desired)
         {
             continue;
         }
@@ -83,17 +83,17 @@ fn leaving(host: &HostName, with: String) -> StageOutput {
 /// Whether an always-on host that is off is left to its owner to switch on: it has no address, or
 /// it was shut down manually.
 pub fn left_to_owner(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let addressed = ctx.policy.host(host).is_some_and(Host::can_wake);
+    let can_wake = ctx.policy.host(host).is_some_and(Host::can_wake);
     let desired = ctx.desired_state(host);
     let asked = desired.is_some_and(|desired| desired.reasons.iter().any(Reason::commanded));
     let shut = desired.is_some_and(|desired| desired.paused.is_some()) && !asked;
-    ctx.is_low(host) && (!addressed || shut)
+    ctx.is_always_on(host) && (!can_wake || shut)
 }
 
 /// Whether a lost standalone host may be open for repair: a manual shutdown between two looks
 /// leaves no sign, because no other host keeps its tasks. So only a new reason wakes it, or the end
 /// of an outage.
-fn may_be_open(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> bool {
+fn may_be_under_repair(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> bool {
     let only = ctx.seen.standalone.as_ref().is_some_and(|it| it.host == *host);
     let lost = ctx.ledger.host(host).off.filter(|off| off.by == LeaveCause::Vanished);
     lost.is_some_and(|off| {
@@ -189,7 +189,8 @@ fn plan_packets(
         (NextWakeAction::Exhausted, None) => return StageOutput::default(),
         (NextWakeAction::Exhausted, Some(open)) => {
             let limit = about(settings.boot_within);
-            let partly = open.failed_ways.as_ref().map_or(String::new(), |why| format!(" ({why})"));
+            let partly =
+                open.partial_failure.as_ref().map_or(String::new(), |why| format!(" ({why})"));
             let because = match open.ways.as_slice() {
                 [] => cause!("step/not_up", host, limit, partly),
                 tried => {
@@ -221,7 +222,11 @@ fn plan_packets(
 /// The next step of a wake by packets alone.
 fn packets(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWakeAction {
     let send = || {
-        NextWakeAction::Send(Request::Wake { host: host.clone(), ways: settings.ways(), by: None })
+        NextWakeAction::Send(Request::Wake {
+            host: host.clone(),
+            targets: settings.wol_targets(),
+            step: None,
+        })
     };
     let Some(open) = ctx.ledger.waking(host) else { return send() };
     // A wake fails only after enough time and enough packets. Time alone would fail it too early if
@@ -246,11 +251,11 @@ fn may_wake(
     }
     wake_blocks::may_wake(ctx, host, &desired.reasons)?;
     // A lost host is woken at once, and may have lost its power together with its storage.
-    let calling = ctx.ledger.waking(host).is_some();
-    if !calling || record.off.is_some_and(|off| off.is_unwanted()) {
+    let already_waking = ctx.ledger.waking(host).is_some();
+    if !already_waking || record.off.is_some_and(|off| off.is_unwanted()) {
         storage_first(ctx, host, desired)?;
     }
-    if calling {
+    if already_waking {
         return Ok(());
     }
     let sources = || desired.reasons.iter().map(|reason| &reason.source);

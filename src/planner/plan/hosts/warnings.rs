@@ -36,7 +36,7 @@ pub fn report(ctx: &PlanContext<'_>) -> StageOutput {
         }
     }
     // The safety check would tell this only once a host is to be powered off.
-    let unknown = ctx.seen.hosts.iter().filter(|(_, look)| look.listed && !look.addressed);
+    let unknown = ctx.seen.hosts.iter().filter(|(_, look)| look.listed && !look.has_url);
     blocked.extend(unknown.map(|(host, look)| {
         let address = look.address.as_deref().unwrap_or("ADDRESS");
         let address = if address.contains(':') { format!("[{address}]") } else { address.into() };

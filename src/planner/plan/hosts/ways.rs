@@ -114,8 +114,8 @@ fn pause(tried: &WakeAttempt, kind: Option<PowerDeviceKind>, still_off: bool) ->
 
 fn request(host: &HostName, settings: &Host, way: &str, cut: bool) -> Request {
     let step = WakeStep { way: way.to_owned(), cut, fingerprint: settings.wake_fingerprint() };
-    let ways = if step.uses_power_device() { Vec::new() } else { settings.ways() };
-    Request::Wake { host: host.clone(), ways, by: Some(step) }
+    let targets = if step.uses_power_device() { Vec::new() } else { settings.wol_targets() };
+    Request::Wake { host: host.clone(), targets, step: Some(step) }
 }
 
 /// Whether `way` has shown its host off for a minute; it is read again in time.

@@ -242,8 +242,8 @@ pub fn is_uninhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 /// Whether the pool may give guests to a host: nobody has sent it off or drained it.
 fn takes(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let proving = ctx.desired_state(host).is_none_or(|case| case.off_by_command);
-    !kept_off(ctx, host) && ctx.ledger.host(host).mark.is_none() && !proving
+    let off_by_command = ctx.desired_state(host).is_none_or(|case| case.off_by_command);
+    !kept_off(ctx, host) && ctx.ledger.host(host).mark.is_none() && !off_by_command
 }
 
 /// Whether a block of this kind has stood for a while.
@@ -271,7 +271,7 @@ fn may_wake(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     };
     let asleep = record.off.is_some_and(|off| !off.is_unwanted()) && !ctx.seen.is_member(host);
     asleep
-        && !ctx.is_low(host)
+        && !ctx.is_always_on(host)
         && record.memory_bytes.is_some()
         && record.failures.iter().all(passed)
         && ctx.proven(host)
