@@ -72,7 +72,7 @@ pub struct Cli {
 pub enum CliCommand {
     #[command(flatten)]
     Cluster(ClusterCommand),
-    /// Show the coming windows of every host
+    /// Show the upcoming scheduled windows of every host
     Agenda(AgendaArgs),
     /// Check policy files or spot.yaml for mistakes
     Check(CheckArgs),

@@ -112,14 +112,16 @@ async fn run(
             outbox.set_zone(zone.unwrap_or(&here));
             for mut notice in outbox.take(&published.status) {
                 if *lost > 0 {
-                    notice.text += &format!("\n\n{lost} earlier notices could not be sent.");
+                    notice.text += &format!("\n\n{lost} earlier notifications could not be sent.");
                 }
                 match queue.try_send(notice) {
                     Ok(()) => *lost = 0,
                     Err(_full) => {
                         *lost += 1;
                         told.count(way, "lost");
-                        tracing::warn!("a notice by {way} is lost: {QUEUE} wait already");
+                        tracing::warn!(
+                            "a notification via {way} was dropped: {QUEUE} are already queued"
+                        );
                     }
                 }
             }
@@ -160,7 +162,7 @@ async fn deliver(
         let (why, pauses, outcome) = match sent {
             Ok(()) => {
                 if !heard {
-                    tracing::info!("notices by {name} work again");
+                    tracing::info!("notifications via {name} work again");
                 }
                 (heard, _) = (true, told.count(name, "told"));
                 waiting.remove(place);
@@ -181,7 +183,7 @@ async fn deliver(
                 back_off(Duration::from_secs(*seconds), &mut arriving, &mut waiting).await;
             }
             None => {
-                tracing::error!("a notice by {name} is given up: {}", plain(&why));
+                tracing::error!("a notification via {name} could not be sent: {}", plain(&why));
                 told.count(name, outcome);
                 waiting.remove(place);
             }

@@ -16,7 +16,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "token/wrong",
-        "this API token is none of those in spot.yaml; nothing was changed",
+        "this API token is not listed in spot.yaml; nothing was changed",
         "use one of `page.tokens`; neither the page's password nor PVE's token works here",
     ),
     ("token/logged", "{from} gave a wrong API token", ""),
@@ -28,8 +28,8 @@ pub const ROWS: &[Row] = &[
     // Requests.
     ("no_route", "the API has no {method} {path}", "/api/v1/openapi.json lists what it has"),
     ("no_command", "there is no command {name}", "use one of: {known}"),
-    ("option/unknown", "`{name}` is no option of this request", "its options are: {known}"),
-    ("option/none", "`{name}` is no option of this request", "it has none; leave it out"),
+    ("option/unknown", "`{name}` is not an option of this request", "its options are: {known}"),
+    ("option/none", "`{name}` is not an option of this request", "it has none; leave it out"),
     ("option/twice", "`{name}` is given twice", "give it once"),
     ("option/wrong", "`{name}` does not fit: {why}", "/api/v1/openapi.json describes each option"),
     ("option/flag", "write true or false", ""),
@@ -38,11 +38,15 @@ pub const ROWS: &[Row] = &[
     ("option/long", "a request waits {most} at most", ""),
     ("body", "the body is not understood: {why}", "send a JSON object, a form, or no body"),
     ("not_leased", "{name} has no lease of {host} now, and it is neither paused nor drained", ""),
-    ("too_many", "too many requests wait or follow already", "try again in a few seconds"),
+    (
+        "too_many",
+        "too many requests are already waiting or streaming",
+        "try again in a few seconds",
+    ),
     // The command line on another machine.
     (
         "remote/url",
-        "SPOT_URL is no address of spot's page",
+        "SPOT_URL is not a valid address for spot's web UI",
         "write it without a login or a query, such as https://spot.example.org",
     ),
     (
@@ -52,7 +56,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "remote/odd_token",
-        "SPOT_API_TOKEN contains a character that no token has",
+        "SPOT_API_TOKEN contains a character that is not allowed in a token",
         "set it to the token alone",
     ),
     (
@@ -78,7 +82,7 @@ pub const ROWS: &[Row] = &[
     (
         "remote/foreign",
         "{url} answers with {status}, and not like spot's API",
-        "check SPOT_URL, a proxy in front of the page, and that the service is no older version",
+        "check SPOT_URL, a proxy in front of the page, and that the service is not an older version",
     ),
     (
         "remote/local_only",

@@ -52,7 +52,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "rescue_told",
-        "the cluster has too few votes; {host} would add some",
+        "the cluster has too few votes; waking {host} would add some",
         "[spot up {host}], or set `quorum: {rescue: wake}`",
     ),
     (
@@ -73,7 +73,7 @@ pub const ROWS: &[Row] = &[
     (
         "never_together",
         "{sentence}",
-        "add a QDevice, or keep one of them on by a window; `spot quorum` shows which hosts may be off together",
+        "add a QDevice, or keep one of them on with a schedule; `spot quorum` shows which hosts may be off together",
     ),
     (
         "frozen_unknown",
@@ -83,7 +83,7 @@ pub const ROWS: &[Row] = &[
     (
         "unknown_host",
         "the policy names {host}, but the cluster has no such host",
-        "use PVE's name of the host, or set `node:` for it; a machine goes under `machines:` in spot.yaml",
+        "use the host's node name in PVE, or set `node:` for it; a machine goes under `machines:` in spot.yaml",
     ),
     (
         "no_url",
@@ -183,7 +183,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "socket_off",
-        "socket {way} of {host} was switched off for a wake and is not on again: {why}",
+        "smart plug {way} was switched off to wake {host}, and did not switch on again: {why}",
         "switch {way} on by its button or its app; spot keeps trying until {host} has power",
     ),
     (
@@ -199,7 +199,7 @@ pub const ROWS: &[Row] = &[
     (
         "slow_stop",
         "{host} has been shutting down since {since}",
-        "check the console of {host} for what does not stop",
+        "check the console of {host} to see what delays the shutdown",
     ),
     (
         "votes_short",
@@ -226,7 +226,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "starts_a_day",
-        "{host} stays off: it has had its {starts} starts of a day for room or for a vote",
+        "{host} stays off: it has reached its limit of {starts} starts a day for capacity or quorum",
         "[spot up {host}], or raise its `starts_a_day`",
     ),
     (
@@ -242,7 +242,7 @@ pub const ROWS: &[Row] = &[
     (
         "lease_suspended/hours",
         "{host} misses the cheapest hours of policy {policy} while {condition}",
-        "they are not made up for; a lease lets {host} do its work afterwards",
+        "the missed hours are not repeated; use a lease to let {host} do its work later",
     ),
     (
         "off_on_battery/waits",
@@ -280,7 +280,7 @@ pub const ROWS: &[Row] = &[
     (
         "guest_locked",
         "guest {guest} on {host} is locked ({lock})",
-        "wait for the lock to go; if no task of guest {guest} runs any more: {unlock}",
+        "wait until the lock is released; if no task of guest {guest} runs any more: {unlock}",
     ),
     (
         "guest_off",
@@ -290,17 +290,17 @@ pub const ROWS: &[Row] = &[
     (
         "guest_left_paused",
         "guest {guest} has been {state} on {host} since its migration",
-        "`qm resume {guest}` lets it run on; the log of its migration shows what went wrong",
+        "`qm resume {guest}` resumes it; the log of its migration shows what went wrong",
     ),
     (
         "backup_running",
         "a backup runs on {host}",
-        "wait for its end, or set `inhibit: {backups: false}` for {host}",
+        "wait until it has finished, or set `inhibit: {backups: false}` for {host}",
     ),
     (
         "backup_soon",
         "a backup of guests on {host} starts soon ({job}, at {at})",
-        "wait for its end, or set `inhibit: {backups: false}` for {host}",
+        "wait until it has finished, or set `inhibit: {backups: false}` for {host}",
     ),
     (
         "backup_missed",
@@ -309,7 +309,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "backup_missed/paused",
-        "backup job {job} ({time}) needs {host}, which is to stay off then",
+        "backup job {job} ({time}) needs {host}, which was told to stay off at that time",
         "[spot release {host}] lets it be woken for the backup",
     ),
     (
@@ -339,18 +339,18 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "backup_missed/untimed",
-        "PVE names no next run of backup job {job}, so no host is kept on or woken for it",
+        "PVE shows no next run for backup job {job}, so no host is kept on or woken for it",
         "open {job} under Datacenter → Backup and save it once; that converts a job from before PVE 7.1",
     ),
     (
         "replication_running",
         "guest {guest} is being replicated from {from} to {to}",
-        "wait for its end, or set `inhibit: {replication: false}` for {host}",
+        "wait until it has finished, or set `inhibit: {replication: false}` for {host}",
     ),
     (
         "task_running",
         "a task runs on {host}: {task}",
-        "wait for its end, or set `inhibit: {tasks: false}` for {host}",
+        "wait until it has finished, or set `inhibit: {tasks: false}` for {host}",
     ),
     (
         "serves_guests",
@@ -360,12 +360,12 @@ pub const ROWS: &[Row] = &[
     (
         "serves_backups",
         "{host} serves storage {storage}, and a backup on {on} may use it",
-        "wait for the end of the backup",
+        "wait until the backup has finished",
     ),
     (
         "serves_backups/due",
         "{host} serves storage {storage}, and a backup to it starts soon ({job}, at {at})",
-        "wait for the end of the backup",
+        "wait until the backup has finished",
     ),
     (
         "storage_mounted",
@@ -465,7 +465,7 @@ pub const ROWS: &[Row] = &[
     ("obstacle/kept_away", "may not run on {not_to}, by {by} {name} of the HA manager", "{mend}"),
     (
         "obstacle/disarmed",
-        "is held where it is by the HA manager, which is disarmed ({mode})",
+        "cannot be moved while the HA manager is disarmed ({mode})",
         "`ha-manager crm-command arm-ha` arms it again",
     ),
     (

@@ -20,7 +20,7 @@ pub const ROWS: &[Row] = &[
     (
         "host/unknown",
         "the cluster has no node named `{node}`",
-        "its hosts are {known}; write PVE's name of it under `node`",
+        "its hosts are {known}; set `node` to its node name in PVE",
     ),
     (
         "host/unmanaged",
@@ -30,12 +30,12 @@ pub const ROWS: &[Row] = &[
     (
         "guests/none",
         "no guest of the cluster matches this rule",
-        "no guest is like this, or rules before it take them all",
+        "check its `match`, and whether earlier rules already match those guests",
     ),
-    ("votes", "{why}", "give the cluster a QDevice, or keep one of them on by a window"),
+    ("votes", "{why}", "give the cluster a QDevice, or keep one of them on with a schedule"),
     (
         "makers",
-        "{host} has a processor of {maker}, {other} one of {another}; live migration may crash a VM",
+        "{host} has a CPU from {maker}, {other} one from {another}; live migration may crash a VM",
         "try it with a VM you can spare: `qm migrate VMID {other} --online`; if it crashes, give VMs the lowest type that both have (`x86-64-v2-AES`), or their rules `otherwise: shutdown`",
     ),
     (
@@ -71,7 +71,7 @@ pub const ROWS: &[Row] = &[
     // This machine, and spot.yaml.
     (
         "zone",
-        "this machine reads {zone} by other rules than spot",
+        "this machine reads {zone} with different time zone rules than spot",
         "from {at} on spot reads {ours} and this machine {theirs}; update the system's tzdata, or spot",
     ),
     (

@@ -40,8 +40,8 @@ pub const ROWS: &[Row] = &[
     ("not_done/yet", "Not done yet: {why}", ""),
     ("goes_on", "The service carries on: see spot status. To undo it: {undo}", ""),
     ("unconfirmed", "you did not confirm it", "to confirm it in advance, add --yes"),
-    ("meanwhile", "That has changed while the question stood:", ""),
-    ("no_terminal", "{question} No terminal to ask at; confirm it with --yes", ""),
+    ("meanwhile", "The situation changed while spot waited for your answer:", ""),
+    ("no_terminal", "{question} There is no terminal for an answer; confirm it with --yes", ""),
     (
         "stopped",
         "The service has stopped. This command waits until {until} for it to start again: systemctl start spot",
@@ -69,14 +69,14 @@ pub const ROWS: &[Row] = &[
     ("demo/next", "What to try next", ""),
     ("demo/next/page", "watch the page, slowly, and press its buttons", ""),
     ("demo/next/faults", "the same day with random faults", ""),
-    ("demo/next/story", "play an evening of your own (`--help` shows how)", ""),
-    ("demo/next/rights", "a token for your cluster that cannot act", ""),
+    ("demo/next/story", "simulate a scenario of your own (`--help` shows how)", ""),
+    ("demo/next/rights", "a read-only token for your cluster", ""),
     ("demo/next/init", "a dry run on your cluster", ""),
     // How things stand.
     ("demo/quiet", "({now} in the simulated cluster, and nothing happens)", ""),
     (
         "dry",
-        "Dry run: only manual commands are carried out. `mode: act` in spot.yaml arms spot.",
+        "Dry run: only manual commands are carried out. `mode: act` in spot.yaml enables the rest.",
         "",
     ),
     ("ends", "{why}: {remedy}", ""),

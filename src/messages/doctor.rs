@@ -19,7 +19,7 @@ pub const ROWS: &[Row] = &[
     (
         "mode/dry",
         "dry run: spot only reports what it would do",
-        "write `mode: act` into spot.yaml once its plans convince you",
+        "write `mode: act` into spot.yaml when you are satisfied with its plans",
     ),
     ("policies", "reading {place}, as `spot check` does", ""),
     ("policies/valid", "the policies in {place} are valid", ""),
@@ -145,7 +145,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "endpoint/strange",
-        "{host} at {url} shows another certificate than spot.yaml knows: {new}",
+        "{host} at {url} shows a certificate that is not pinned in spot.yaml: {new}",
         "compare it with `pvenode cert info` on {host} itself; if they match, add this line under `pins` of {host} in spot.yaml, then systemctl restart spot:\n          - \"{new}\"",
     ),
     ("certificate", "the certificate shown at {url}", ""),
@@ -201,12 +201,12 @@ pub const ROWS: &[Row] = &[
     (
         "names/policy",
         "the policy names {host}, but the cluster has {known}",
-        "use PVE's name of the host, or set `node:` for it in its policy",
+        "use the host's node name in PVE, or set `node:` for it in its policy",
     ),
     (
         "names/config",
-        "spot.yaml names {host}, which is no node of the cluster; it has {known}",
-        "take {host} out of `hosts:` in spot.yaml, or give it `node:` with PVE's name of it",
+        "spot.yaml names {host}, which is not a node of the cluster; it has {known}",
+        "take {host} out of `hosts:` in spot.yaml, or set its `node:` to its node name in PVE",
     ),
     (
         "names/no_address",
@@ -253,7 +253,7 @@ pub const ROWS: &[Row] = &[
     ("standalone/alone", "{host} is in no cluster, so it has no quorum to keep", ""),
     (
         "standalone/member",
-        "{host} is standalone by spot.yaml, but is in a cluster with {others}",
+        "{host} is standalone according to spot.yaml, but is in a cluster with {others}",
         "remove `standalone: true` from spot.yaml, and name every host of the cluster there",
     ),
     (
@@ -362,7 +362,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "wake_mac/strange",
-        "PVE would wake {host} at {theirs}, which is none of its network cards",
+        "PVE would wake {host} at {theirs}, which is not one of its network cards",
         "`pvenode config set --wakeonlan MAC` on {host}, with one of its own: {own}",
     ),
     ("wake_mac/unknown", "the network cards of {host} are not known", "try again"),
@@ -441,7 +441,7 @@ pub const ROWS: &[Row] = &[
     (
         "door/nameless",
         "door {door} opens guest {guest}, but no guest that can be seen now has that name",
-        "correct the name, or write its number: PVE names no guest of a host that is off",
+        "correct the name, or write its number: PVE shows no guest names for a host that is off",
     ),
     (
         "door/ambiguous",

@@ -9,14 +9,14 @@ pub const ROWS: &[Row] = &[
     ("stays", "{file} stays as it is, and nothing was done", ""),
     (
         "policies",
-        "There are policies in {folder} already ({file}), so no first one is written.",
+        "There are policies in {folder} already ({file}), so no starter policy is written.",
         "",
     ),
     // The first host, and the token.
     ("url", "The address of any host's API, such as https://192.168.1.11:8006", ""),
     (
         "certificate/differs",
-        "{url} shows another certificate than --fingerprint says: expected {given}, shown {shown}",
+        "{url} has a certificate that does not match --fingerprint: expected {given}, shown {shown}",
         "if the host's certificate was renewed, give the new one; if not, another machine answers in its place",
     ),
     (
@@ -33,7 +33,7 @@ pub const ROWS: &[Row] = &[
     (
         "token/needed",
         "spot needs an API token of PVE.",
-        "Begin with one that cannot act: `spot rights --read-only` prints the lines that make it. Later `spot rights HOST…` adds the rights to act; HOST… are the hosts that may sleep.",
+        "Begin with a read-only one: `spot rights --read-only` prints the commands that create it. Later `spot rights HOST…` adds the rights to act; HOST… are the hosts that may sleep.",
     ),
     ("token", "The token's name", ""),
     ("secret", "Its secret (not shown)", ""),
@@ -41,14 +41,14 @@ pub const ROWS: &[Row] = &[
     (
         "secret/words",
         "the secret holds more than one word",
-        "it is the `value` that `pveum user token add` showed, alone",
+        "enter only the `value` that `pveum user token add` showed",
     ),
     (
         "token/refused",
         "{url} refuses this token",
         "check its name and secret; `pveum user token list USER` shows when it expires, and `pveum user token modify USER NAME --expire 0` keeps it",
     ),
-    ("token/odd", "`{text}` is no token's name: USER@REALM!NAME, such as spot@pve!spot", ""),
+    ("token/odd", "`{text}` is not a token ID; write USER@REALM!NAME, such as spot@pve!spot", ""),
     // The cluster.
     ("unread", "the cluster could not be read", ""),
     ("no_hosts", "{url} names no host of its cluster", ""),
@@ -74,26 +74,22 @@ pub const ROWS: &[Row] = &[
         "{url} is not {host}: it shows the certificate {shown}, and the cluster knows {known}",
         "",
     ),
-    ("door/unresolved", "{url} names no machine that is known here ({why})", ""),
+    ("door/unresolved", "{url} has a host name that cannot be resolved ({why})", ""),
     ("door/unknown", "the cluster does not know the certificate of {host}", ""),
     // Where spot runs.
     ("here", "Where does spot itself run: a host, the VMID of a guest, or outside", ""),
     ("here/host", "This machine has the address {address}, so it is {host}.", ""),
     ("here/guest", "This machine has the network card {mac} of guest {guest}.", ""),
-    (
-        "here/outside",
-        "No host has an address of this machine and no guest a network card of it.",
-        "",
-    ),
+    ("here/outside", "This machine's addresses and network cards match no host and no guest.", ""),
     ("here/unsure", "Not every guest could be compared with this machine.", ""),
-    ("here/odd", "`{text}` is no host ({known}), no VMID and not `outside`", ""),
+    ("here/odd", "`{text}` is not a host ({known}), a VMID or `outside`", ""),
     // The hosts.
     (
         "tier",
         "Tier of {host} ({why}): low (always on), medium (sometimes on), high (usually off)",
         "",
     ),
-    ("tier/odd", "`{text}` is no tier: low, medium or high", ""),
+    ("tier/odd", "`{text}` is not a tier; write low, medium or high", ""),
     (
         "tier/none_low",
         "no host is of tier low, so none would stay on; give --tier HOST=low to the always-on one",
@@ -130,13 +126,13 @@ pub const ROWS: &[Row] = &[
     // Questions in general, and the end.
     (
         "no_terminal",
-        "there is no terminal to ask at, so these must be given:",
-        "(--yes takes the proposals)",
+        "there is no terminal for questions, so these options are required:",
+        "(--yes accepts the suggested values)",
     ),
     ("needed", "An answer is needed here.", ""),
-    ("ended", "the answers ended before the questions did", ""),
-    ("given_up", "it was given up, and nothing was done", ""),
+    ("ended", "the input ended before all questions were answered", ""),
+    ("given_up", "cancelled; nothing was done", ""),
     ("secret/long", "that is too long for a secret", ""),
-    ("doctor", "And this is what doctor says of it:", ""),
-    ("next", "Next: look into {policy}, then {start} and see `spot plan`.", ""),
+    ("doctor", "This is what spot doctor reports:", ""),
+    ("next", "Next: review {policy}, then {start} and see `spot plan`.", ""),
 ];

@@ -6,7 +6,7 @@ pub const ROWS: &[Row] = &[
     // Blocks.
     (
         "no_off",
-        "{host} stays on, because spot.yaml names no way to shut it down",
+        "{host} stays on, because spot.yaml does not say how to shut it down",
         "add `off:` to {host} under `machines:` in spot.yaml",
     ),
     (
@@ -19,7 +19,7 @@ pub const ROWS: &[Row] = &[
         "{host} waits for {machine}, which serves its storage",
         "spot wakes {host} as soon as {machine} is ready",
     ),
-    ("task_running", "a task runs on {host}: {task}", "wait for its end"),
+    ("task_running", "a task runs on {host}: {task}", "wait until it has finished"),
     (
         "host_missing",
         "{host} stopped answering while it was needed",
@@ -32,12 +32,12 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "way_unknown",
-        "{host} cannot be woken by {way}: spot.yaml has no such way to switch on",
+        "{host} cannot be woken by {way}: `ways:` in spot.yaml has no such entry that can switch on",
         "add {way} under `ways:` in spot.yaml and restart spot; or correct `wake.by`",
     ),
     (
         "way_unknown/meter",
-        "{host} is not measured by {way}: spot.yaml has no such way that measures",
+        "{host} is not measured by {way}: `ways:` in spot.yaml has no such entry with a power meter",
         "add {way} under `ways:` in spot.yaml and restart spot; or correct `watts.from`",
     ),
     (
@@ -53,14 +53,14 @@ pub const ROWS: &[Row] = &[
     // Refusals of the safety check.
     (
         "proven_off",
-        "socket {way} stays on, because nothing has shown {host} off for a minute",
+        "smart plug {way} stays on until {host} is confirmed to have been off for a minute",
         "give {way} a `bmc:`, or `off_below:` for its meter, in spot.yaml",
     ),
     ("machine_answers", "{host} does not answer, or no policy names it", "spot looks again"),
     (
         "no_backup_to_it",
         "a backup runs on {on}, and may write to storage {storage} of {host}",
-        "wait for its end",
+        "wait until it has finished",
     ),
     (
         "no_device_server",
@@ -92,12 +92,16 @@ pub const ROWS: &[Row] = &[
         "{host} serves storage {storage}, which PVE does not show to spot's API token",
         "correct `serves:` of {host}, or grant Datastore.Audit on /storage/{storage}",
     ),
-    ("nobody_uses_it", "{host} is in use, says check {check}", "wait until that use has ended"),
+    (
+        "nobody_uses_it",
+        "{host} is in use, according to check {check}",
+        "wait until that use has ended",
+    ),
     // The journal, and the results of commands.
     ("done/off", "{host} no longer answers", ""),
     ("way/woke", "{host} woke by {way}", ""),
     ("way/failed", "{host} did not wake by {way}", ""),
-    ("way/restored", "socket {way} of {host} is switched on again", ""),
+    ("way/restored", "smart plug {way} of {host} is switched on again", ""),
     ("way/none", "{host} did not come up by {ways}", ""),
     ("tested", "{host} woke by {ways}: the test wake has passed", ""),
     (
@@ -106,7 +110,7 @@ pub const ROWS: &[Row] = &[
         "check {failed}, or remove it from `wake.by` of {host}",
     ),
     // `spot doctor`.
-    ("machine/how", "a look at {host} as `machines:` in spot.yaml describes it", ""),
+    ("machine/how", "contacting {host} as configured under `machines:` in spot.yaml", ""),
     ("machine/serves", "{host} serves", ""),
     ("machine/silent", "{host} is off, or its address is wrong: {why}", ""),
     (
@@ -164,7 +168,7 @@ pub const ROWS: &[Row] = &[
     ("way/unread", "{way} can only switch, so only a test wake shows that it works", ""),
     (
         "way/blind",
-        "socket {way} is only ever switched on: nothing shows that its machine is off",
+        "smart plug {way} is never switched off, because spot cannot tell when its machine is off",
         "give {way} a `bmc:`, or `off_below:` for its meter, in spot.yaml",
     ),
     (

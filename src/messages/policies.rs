@@ -57,7 +57,7 @@ pub const ROWS: &[Row] = &[
     ("guests/new", "{guests}: a new rule, {rule}", ""),
     ("guests/gone", "{guests}: their rule is removed", ""),
     ("guests/rule", "{guests}: {changes}", ""),
-    ("guests/order", "the guest rules have another order; the first that matches counts", ""),
+    ("guests/order", "the order of the guest rules changes; the first that matches applies", ""),
     ("guest", "{key} {to}, not {from}", ""),
     ("guest/run", "other hours", ""),
     ("guest/pinned/true", "pinned to their host", ""),
@@ -94,7 +94,7 @@ pub const ROWS: &[Row] = &[
     (
         "ahead/skipped",
         "clocks change on {day} and never show {time}, so this window does not open then",
-        "move it out of the hour that is left out, or write `for`, which is elapsed time",
+        "move it out of the skipped hour, or write `for`, which is elapsed time",
     ),
     (
         "ahead/excepted",

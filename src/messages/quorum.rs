@@ -102,11 +102,11 @@ pub const ROWS: &[Row] = &[
     (
         "not_taken_over",
         "{file} has version {written}, and corosync still runs version {runs}",
-        "`journalctl -u pve-cluster -u corosync` shows why; `corosync-cfgtool -R` on one host makes all read it again",
+        "`journalctl -u pve-cluster -u corosync` shows why; `corosync-cfgtool -R` on one host makes all hosts reload it",
     ),
     (
         "two_node_among_more",
-        "two_node is set for {hosts} hosts: both parts go on after a network failure",
+        "two_node is set for {hosts} hosts: a network failure can cause a split brain",
         "`spot quorum --advise` shows the corosync.conf without it",
     ),
     // Why the QDevice section lets no host rejoin.
@@ -136,7 +136,7 @@ pub const ROWS: &[Row] = &[
     ("no_credit/lms", "lms without `votes` needs one vote per host", ""),
     (
         "no_credit/wait_for_all",
-        "with wait_for_all and lms a QDevice votes on after its server died, until a host leaves",
+        "with wait_for_all and lms a QDevice still votes after its server died, until a host leaves",
         "",
     ),
     ("no_credit/algorithm", "spot does not know the algorithm `{name}`", ""),
@@ -180,13 +180,13 @@ pub const ROWS: &[Row] = &[
     // Risks of a corosync.conf.
     (
         "uneven-votes-shared-storage",
-        "if the network fails, one host goes on alone, and others may still write to the same disks",
+        "if the network fails, one host stays quorate, and others may still write to the same disks",
         "with shared storage, give every host one vote and use a QDevice",
     ),
     (
         "odd-lms",
         "with lms nearly every host must be on while the QDevice's server is off",
-        "after a network failure the part with most hosts goes on, whatever their votes",
+        "after a network failure the side with the most hosts stays quorate, whatever their votes",
     ),
     (
         "uneven-ffsplit",
@@ -208,10 +208,14 @@ pub const ROWS: &[Row] = &[
         "the QDevice's server at {server} may be a guest here; its vote is then lost with its host",
         "if it is one, move corosync-qnetd to a machine outside the cluster",
     ),
-    ("two-node", "with two_node both hosts go on alone after a network failure", "use a QDevice"),
+    (
+        "two-node",
+        "with two_node both hosts stay quorate after a network failure (split brain)",
+        "use a QDevice",
+    ),
     (
         "two-node/among",
-        "two_node is for two hosts; among {hosts}, both parts go on after a network failure",
+        "two_node is for two hosts; among {hosts}, a network failure can cause a split brain",
         "remove it",
     ),
     (
@@ -226,14 +230,14 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "last-man-standing",
-        "last_man_standing has no effect where a host has other votes than one",
+        "last_man_standing has no effect where a host does not have exactly one vote",
         "give every host one vote, or remove it",
     ),
     // What `spot quorum` shows.
     ("no_host", "the cluster has no host {host}; it has {known}", ""),
     ("standalone", "spot.yaml says `standalone: true`, and a host in no cluster has no votes", ""),
     ("late", "{host} has not sent its report in time", ""),
-    ("absent_unknown", "whether an absent host is off is not known: {why}", ""),
+    ("absent_unknown", "it is not known whether an absent host is off: {why}", ""),
     ("no_votes", "neither runtime nor configured votes are known: {why}", ""),
     ("device", "a QDevice at {server}, which casts {votes} now", ""),
     ("device/silent", "a QDevice at {server}, which casts no vote now", ""),
@@ -259,11 +263,11 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("off/device", " (the QDevice does not count: {why})", ""),
-    ("then/safe", "After that, no single failure loses the quorum.", ""),
-    ("then/lost", "After that, the loss of {any} loses the quorum.", ""),
-    ("now/safe", "Now, no single failure loses the quorum.", ""),
-    ("now/lost", "Now, the loss of {any} loses the quorum.", ""),
-    ("forbidden", "These hosts may not be off together, nor with any others:", ""),
+    ("then/safe", "After that, the cluster keeps its quorum through any single failure.", ""),
+    ("then/lost", "After that, the cluster loses its quorum if it loses {any}.", ""),
+    ("now/safe", "Now, the cluster keeps its quorum through any single failure.", ""),
+    ("now/lost", "Now, the cluster loses its quorum if it loses {any}.", ""),
+    ("forbidden", "These hosts may not be off together, even if all others are on:", ""),
     ("no_steps", "The history has no steps, so nothing runs.", ""),
     ("no_start", "{host} would not start corosync: {why}", ""),
     (
@@ -276,8 +280,8 @@ pub const ROWS: &[Row] = &[
     ("advice/nothing", "nothing needs to change", ""),
     ("advice/no_diff", "{change} (no diff can be shown: {why})", ""),
     ("awake", "Hosts that the policies leave on: {sets}.", ""),
-    ("awake/good", "Each of these sets keeps the quorum now.", ""),
-    ("awake/failing", "These sets would lose the quorum now: {sets}.", ""),
+    ("awake/good", "With the current votes, each of these sets has quorum.", ""),
+    ("awake/failing", "The cluster would have no quorum with only these hosts on: {sets}.", ""),
     ("awake/spare", "Each keeps the quorum.spare ({spare}) as well.", ""),
     ("awake/no_spare", "These sets do not keep the quorum.spare ({spare}): {sets}.", ""),
     ("step/edit", "Edit corosync.conf", ""),

@@ -95,13 +95,17 @@ pub const ROWS: &[Row] = &[
         "the cluster needs its votes for the quorum",
         "wake another host that has votes; spot quorum --advise names other set-ups",
     ),
-    ("votes/turn", "the cluster needs its votes until they pass to {next}", ""),
+    ("votes/turn", "the cluster needs its votes until it is replaced by {next}", ""),
     (
         "vote_passed",
-        "it has passed its vote on, and goes off half an hour after that",
+        "another host has replaced it for the quorum; it goes off half an hour after that",
         "[spot down {host}]",
     ),
-    ("next_voter", "it is to take the vote over from a dearer host", "[spot down {host}]"),
+    (
+        "next_voter",
+        "it will replace a more expensive host that is on for the quorum",
+        "[spot down {host}]",
+    ),
     (
         "notice",
         "it is no longer needed, and spot waits half an hour before it powers it off",

@@ -6,20 +6,24 @@ pub const ROWS: &[Row] = &[
     (
         "known_host",
         "{host} is not in this cluster",
-        "write PVE's name of it as `node:` of {host} in the policy",
+        "set `node:` of {host} in the policy to its node name in PVE",
     ),
     (
         "known_host/localhost",
         "`{node}` means whichever host is asked, not {host}",
-        "write PVE's own name of the host",
+        "use the host's node name in PVE",
     ),
     (
         "known_host/unlisted",
         "PVE does not list {host} in this cluster",
-        "write PVE's name of it as `node:` of {host} in the policy",
+        "set `node:` of {host} in the policy to its node name in PVE",
     ),
     ("frozen", "{host} is frozen; spot changes nothing there", "[spot unfreeze {host}]"),
-    ("rehearsal", "dry run: spot would {request} now", "set `mode: act` in spot.yaml to let it"),
+    (
+        "rehearsal",
+        "dry run: spot would {request} now",
+        "set `mode: act` in spot.yaml to allow this",
+    ),
     (
         "whole_look",
         "{why}",
@@ -104,7 +108,7 @@ pub const ROWS: &[Row] = &[
     ("evidence", "{why}", "{remedy}"),
     (
         "in_no_cluster",
-        "{host} is standalone by spot.yaml, but is in a cluster with {others}",
+        "{host} is standalone according to spot.yaml, but is in a cluster with {others}",
         "remove `standalone: true` from spot.yaml, and name every host of the cluster there",
     ),
     (
@@ -185,11 +189,11 @@ pub const ROWS: &[Row] = &[
     (
         "config_differs",
         "corosync on {host} runs with corosync.conf version {there}, and on {from} with {here}",
-        "`journalctl -u pve-cluster -u corosync` shows why; `corosync-cfgtool -R` on one host makes all read it again",
+        "`journalctl -u pve-cluster -u corosync` shows why; `corosync-cfgtool -R` on one host makes all hosts reload it",
     ),
     (
         "view_changed",
-        "{host} sees another cluster than it did a moment ago",
+        "{host} reports a different cluster state than a moment ago",
         "spot continues when all members agree again",
     ),
     (

@@ -15,12 +15,12 @@ pub const ROWS: &[Row] = &[
     ("up/drained", ", drained [until spot undrain {host}]", ""),
     ("up/guests", ", and guests that prefer it move there", ""),
     ("up/low", "{host} is always on", ""),
-    ("down", "{host} is to stay off until {until}", ""),
-    ("down/window", "{host} is to stay off until policy {policy} opens at {until}", ""),
-    ("down/booked", "the lease of {by} from {from} stands, and wakes {host} then", ""),
+    ("down", "{host} is set to stay off until {until}", ""),
+    ("down/window", "{host} is set to stay off until policy {policy} opens at {until}", ""),
+    ("down/booked", "the lease of {by} from {from} still applies, and wakes {host} then", ""),
     ("down/voter", "{voter} stays on until another host can take its vote: [spot up {host}]", ""),
     ("down/then", "after that, {off}", ""),
-    ("down/open", "{host} is to stay off until you wake it: [spot up {host}]", ""),
+    ("down/open", "{host} is set to stay off until you wake it: [spot up {host}]", ""),
     (
         "down/unproven",
         "the wake of {host} is not proven; you may have to switch it on manually",
@@ -38,7 +38,7 @@ pub const ROWS: &[Row] = &[
     ("drain", "{host} is drained and stays on [until spot undrain {host}]", ""),
     (
         "drain/off",
-        "{host} is off and stays off; no guest enters it [until spot undrain {host}]",
+        "{host} is off and stays off; no guest is moved to it [until spot undrain {host}]",
         "",
     ),
     ("drain/already", "{host} is already drained", ""),
@@ -91,7 +91,11 @@ pub const ROWS: &[Row] = &[
     ),
     ("guest/pinned", "its rule pins it there", ""),
     ("guest/hibernated", "it is hibernated there and has to run first", ""),
-    ("guest/lies", "it is stopped on {host}, and nothing moves from a host that is off", ""),
+    (
+        "guest/lies",
+        "it is stopped on {host}, and guests cannot migrate from a host that is off",
+        "",
+    ),
     // Refused.
     ("no_host", "no host was named", "{known}"),
     ("too_many", "{count} hosts at once are too many", "name at most {most}"),
@@ -104,11 +108,11 @@ pub const ROWS: &[Row] = &[
     ("read_only", "spot's API token can only read, so {host} stays as it is", "spot rights {host}"),
     ("not_named/guest", "{host} is a guest, not a host", "spot up --guest {host}"),
     ("known", "known hosts: {hosts}; spot status shows them", ""),
-    ("known/none", "write a policy first; policies/homelab.yaml is a place to start", ""),
+    ("known/none", "write a policy first; policies/homelab.yaml is an example to start from", ""),
     (
         "not_listed",
         "the policy names {host}, but the cluster has no such host",
-        "use PVE's name of the host, or set `node:` for it in its policy; spot check --live compares the names",
+        "use the host's node name in PVE, or set `node:` for it in its policy; spot check --live compares the names",
     ),
     ("is_frozen", "{host} is frozen by {by}; spot changes nothing there", "[spot unfreeze {host}]"),
     (
@@ -170,7 +174,7 @@ pub const ROWS: &[Row] = &[
     (
         "no_guest",
         "there is no guest {guest}, or spot's API token cannot see it",
-        "give its number: PVE names no guest of a host that is off; spot status lists the guests",
+        "give its number: PVE shows no guest names for a host that is off; spot status lists the guests",
     ),
     (
         "no_guest_called",
@@ -199,7 +203,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "lies_off",
-        "guest {guest} is stopped on {host}, which is off, and nothing moves from there",
+        "guest {guest} is stopped on {host}, which is off, so it cannot migrate",
         "[spot up {host}] first, and ask again when it is on",
     ),
     ("lies_frozen", "guest {guest} is on {host}, which is frozen", "[spot unfreeze {host}]"),
@@ -239,7 +243,7 @@ pub const ROWS: &[Row] = &[
     ("unwritten", "the journal cannot be written: {why}", "{remedy}"),
     (
         "out_of_order",
-        "this does not fit what is under way: {why}",
+        "this conflicts with an operation in progress: {why}",
         "ask again when that is over: spot status",
     ),
 ];

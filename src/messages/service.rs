@@ -60,7 +60,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "config/restart",
-        "{place} has a change that only a restart takes up ({keys})",
+        "{place} has a change that needs a restart ({keys})",
         "systemctl restart spot",
     ),
     (

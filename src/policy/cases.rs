@@ -103,12 +103,12 @@ pub(crate) const WRONG: &[(&str, &str, &str, &str)] = &[
     ("\"0 8 * * Mon-Fri\"", "* * * * *", "in quotes", "* * * * *"),
     ("for: 10h", "to: \"0 8 * * 1-5\"", "close when it opens", "\"0 8 * * 1-5\""),
     ("for: 10h", "for: -10h", "negative", "-10h"),
-    ("for: 10h", "for: 0s", "no time at all", "0s"),
-    ("for: 10h", "for: 0", "no time at all", "0"),
+    ("for: 10h", "for: 0s", "duration is zero", "0s"),
+    ("for: 10h", "for: 0", "duration is zero", "0"),
     ("for: 10h", "for: 10", "no unit", "10"),
     ("for: 10h", "for: 99999999999w", "too long", "99999999999w"),
     ("for: 10h", "for: 400d", "at most 366 days", "400d"),
-    (", for: 10h", "", "how the window ends", "{ from: \"0 8 * * Mon-Fri\" }"),
+    (", for: 10h", "", "window has no end", "{ from: \"0 8 * * Mon-Fri\" }"),
     ("for: 10h", "for: 10h, to: \"0 9 * * *\"", "longer than the window", "10h"),
     (
         "tier: high",
@@ -154,14 +154,14 @@ pub(crate) const WRONG: &[(&str, &str, &str, &str)] = &[
     (
         "    run:",
         "    when: a > 0\n    for_backups: { storage: pbs }\n    run:",
-        "backups wait for no signal",
+        "backups do not wait for a signal",
         "when",
     ),
     ("  - name: work\n    hosts", "  - hosts", "`name` is missing", "hosts: [host3]"),
-    ("    run: [{ from: \"0 8 * * Mon-Fri\", for: 10h }]\n", "", "not said when", "name: work"),
+    ("    run: [{ from: \"0 8 * * Mon-Fri\", for: 10h }]\n", "", "does not say when", "name: work"),
     ("policies:", "policys:", "did you mean `policies`?", "policys"),
     ("low }", "low, mac: [] }", "empty list", "[]"),
-    ("low }", "low, wake: { password: secret } }", "may not stand in a policy", "secret"),
+    ("low }", "low, wake: { password: secret } }", "must not be written in a policy", "secret"),
     ("low }", "low, wake: { relay: host1 } }", "cannot wake itself", "host1"),
     ("low }", "low, wake: { broadcast: 192.168.1.256 } }", "not an IPv4", "192.168.1.256"),
     ("low }", "low, watts: { off: 2, idle: 1, busy: 9 } }", "less when idle", "1"),
@@ -178,7 +178,7 @@ pub(crate) const WRONG: &[(&str, &str, &str, &str)] = &[
     ("for: 10h", "for 10h", "write `for: 10h`", "for 10h"),
     ("    run:", "    rnu:", "did you mean `run`?", "rnu"),
     ("host1:", "host 1:", "cannot be the name", "host 1"),
-    ("host1: { tier: low }", "host1:", "nothing is said", "host1"),
+    ("host1: { tier: low }", "host1:", "has no settings", "host1"),
     ("host1: { tier: low }", "host1: low", "expected `key: value` pairs", "low"),
     ("host1: { tier: low }", "host1: { tier: low, tier: low }", "twice", "tier"),
     ("hosts: [host3]", "hosts: [host3]\n    except: [2026-02-30]", "not a date", "2026-02-30"),
@@ -190,7 +190,7 @@ pub(crate) const WRONG: &[(&str, &str, &str, &str)] = &[
     ),
     ("    run:", "    when_full: 85%\n    run:", "`key: value` pairs", "85%"),
     ("    run:", "    when_full: { memory: 85% }\n    run:", "`hosts` is missing", "when_full"),
-    ("    run:", "    when_full: { hosts: [host1] }\n    run:", "not said when", "when_full"),
+    ("    run:", "    when_full: { hosts: [host1] }\n    run:", "no limit says when", "when_full"),
     (
         "    run:",
         "    when_full: { hosts: [host1], memory: 85 }\n    run:",
@@ -226,7 +226,7 @@ pub(crate) const WRONG: &[(&str, &str, &str, &str)] = &[
         "`match` is missing",
         "{ prefer: [host3] }",
     ),
-    ("policies:", "guests: [{ match: {} }]\npolicies:", "nothing in particular", "{}"),
+    ("policies:", "guests: [{ match: {} }]\npolicies:", "has no condition", "{}"),
     (
         "policies:",
         "guests: [{ match: { vmid: \"101,102\" } }]\npolicies:",
@@ -267,7 +267,7 @@ pub(crate) const WRONG: &[(&str, &str, &str, &str)] = &[
     (
         "policies:",
         "guests: [{ match: { tag: a }, preemptible: true }]\npolicies:",
-        "not said where a preemptible guest may run",
+        "does not say where a preemptible guest may run",
         "preemptible",
     ),
     (
@@ -354,7 +354,7 @@ pub(crate) const DOUBTFUL: &[(&str, &str, &str)] = &[
     (
         "policies:",
         "guests: [{ match: { any: true } }, { match: { tag: a } }]\npolicies:",
-        "takes every guest",
+        "already matches every guest",
     ),
     (
         "policies:",

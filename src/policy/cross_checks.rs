@@ -102,7 +102,11 @@ fn hosts_of_all(pages: &mut [ParsedFile<'_>]) -> BTreeMap<HostName, Host> {
             for (mac, place) in own {
                 if let Some(other) = macs.insert(*mac, name.clone()) {
                     let message = format!("{mac} is {other}'s already");
-                    reader.error(place, message, "no two cards have the same address: look again");
+                    reader.error(
+                        place,
+                        message,
+                        "every network card has its own MAC address; check both",
+                    );
                 }
             }
             files.insert(name.clone(), reader.file().to_owned());
@@ -218,7 +222,7 @@ fn nothing_follows_any(pages: &mut [ParsedFile<'_>]) {
         for GuestDraft { rule, place, .. } in &draft.guests {
             let blank = rule.matches == Match::default();
             if seen.contains(&everything) {
-                let message = "the rule `match: { any: true }` before it takes every guest";
+                let message = "the earlier rule `match: { any: true }` already matches every guest";
                 reader.warning(place, message, "move that rule to the end, or remove this one");
             } else if !blank && seen.contains(&rule.matches) {
                 let message = "a rule before it matches the same guests";

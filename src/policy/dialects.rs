@@ -31,7 +31,10 @@ pub(super) fn readings(text: &str) -> Vec<Suggestion> {
             "a cron expression with seven fields: years are not accepted".into(),
             words.get(..6).filter(|_| words.len() == 7).map(|six| six.join(" ")),
         ),
-        meant(format!("`{shown}` is no cron expression but a cloud's"), cloud_expression(quoted)),
+        meant(
+            format!("`{shown}` is a cloud provider's schedule, not a cron expression"),
+            cloud_expression(quoted),
+        ),
         meant(format!("`{shown}` is not accepted"), shorthand(quoted)),
         meant(
             format!("`{shown}` is a time of day, not a cron expression"),

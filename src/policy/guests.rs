@@ -212,7 +212,7 @@ fn contradictions(reader: &mut Reader<'_>, fields: &Fields<'_>, rule: &GuestRule
             let message = "a preemptible guest runs whenever there is room, so it has no windows";
             reader.error(&at.key_place(), message, "remove `run`, or `preemptible`");
         } else if rule.prefer.is_empty() {
-            let message = "it is not said where a preemptible guest may run";
+            let message = "this rule does not say where a preemptible guest may run";
             reader.error(&at.key_place(), message, "write `prefer: [host3]`");
         }
     }
@@ -231,7 +231,7 @@ pub(super) const MATCH: Notation<Match> = Notation {
     read: |reader, at, frame| {
         let fields = reader.fields(at, Match::KEYS)?;
         if fields.is_empty() {
-            reader.error(&at.place(), "this matches nothing in particular", MATCH_HELP);
+            reader.error(&at.place(), "this `match` has no condition", MATCH_HELP);
         }
         Some(Match::take(reader, &fields, frame))
     },

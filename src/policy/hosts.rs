@@ -52,7 +52,7 @@ section! {
         "boot_within" boot_within: Duration = SOME_LENGTH, Duration::from_mins(10);
         /// Windows in which its schedule does not wake it. `spot up` still does.
         "quiet" quiet: Vec<Window> = WINDOWS, Vec::new();
-        /// Its power button is overridden, for on and off.
+        /// Switching it on or off manually is ignored: only the policies decide.
         "enforce" enforce: bool = FLAG, false;
         /// A magic packet for it, from any sender, starts a lease.
         "knock" knock: bool = FLAG, false;
@@ -60,17 +60,17 @@ section! {
         "idle" idle: Option<Idle> = IDLE, None;
         /// Memory kept free of guests: a share such as `10 %`, or a size such as `2 GiB`.
         "reserve" reserve: MemoryReserve = RESERVE, MemoryReserve::Percent(10);
-        /// It is started at most this often a day for room or a vote. Windows, leases and backups
-        /// do not count.
+        /// It is started at most this many times a day for capacity or quorum. Windows, leases and
+        /// backups do not count.
         "starts_a_day" starts_a_day: u32 = STARTS, 4;
-        /// What keeps it on while it happens there; `false` turns one off.
+        /// Activities that keep it on; `false` turns one off.
         "inhibit" uninhibited: BTreeSet<Inhibitor> = INHIBIT, BTreeSet::new();
         /// Checks of `spot.yaml` that keep it on.
         "busy_while" busy_while: Vec<String> = CHECKS, Vec::new();
-        /// Hooks of `spot.yaml` that run one after the other before its guests leave for a sleep.
-        /// If one fails, the host stays on.
+        /// Hooks of `spot.yaml` that run one after the other before its guests leave and it is
+        /// powered off. If one fails, the host stays on.
         "before_off" before_off: Vec<String> = HOOKS, Vec::new();
-        /// Hooks of `spot.yaml` that run when it is ready, and when a sleep is given up after
+        /// Hooks of `spot.yaml` that run when it is ready, and when a power-off is cancelled after
         /// `before_off`.
         "after_on" after_on: Vec<String> = HOOKS, Vec::new();
         /// What it provides to others: a storage, or the QDevice's server.
@@ -113,11 +113,11 @@ section! {
         "by" by: Vec<String> = WAYS, Vec::new();
         /// The broadcast address of its network, such as 192.168.1.255.
         "broadcast" broadcast: Option<Ipv4Addr> = BROADCAST, None;
-        /// The packets leave by this interface only, such as vmbr0.
+        /// Magic packets are sent only through this interface, such as vmbr0.
         "interface" interface: Option<String> = INTERFACE, None;
         /// The SecureOn password.
         "password" password: Option<String> = PASSWORD, None;
-        /// Another host that sends PVE's own packet as a second way.
+        /// Another host that also sends a magic packet, through PVE's own Wake-on-LAN.
         "relay" relay: Option<HostName> = RELAY, None;
         /// You confirm that it wakes, so `spot test-wake` is not needed.
         "proven" proven: bool = FLAG, false;
@@ -138,7 +138,7 @@ section! {
         /// It and each of its guests use less than this share of their processors, and no guest
         /// carries 1 MB/s over its network cards and disks.
         "below" below_percent: u32 = IDLE_SHARE, 0, needs IDLE_HELP;
-        /// For so long.
+        /// How long it must be idle.
         "for" lasts: Duration = SOME_LENGTH, Duration::ZERO, needs IDLE_HELP;
     }
 }
@@ -160,11 +160,11 @@ section! {
     struct Drawn {
         /// Off.
         "off" off: Option<f64> = POWER, None;
-        /// On without work.
+        /// On and idle.
         "idle" idle: Option<f64> = POWER, None;
         /// At full load.
         "busy" busy: Option<f64> = POWER, None;
-        /// The socket or BMC under `ways:` of `spot.yaml` that measures it.
+        /// The smart plug or BMC under `ways:` of `spot.yaml` that measures it.
         "from" from: Option<String> = METER, None;
     }
 }
@@ -276,7 +276,7 @@ fn host(
     if at.node.is_nothing() {
         reader.error(
             &at.key_place(),
-            "nothing is said of this host",
+            "this host has no settings",
             "write at least its tier: `{ tier: high }`",
         );
     } else if let Some(fields) = reader.fields(at, Host::KEYS) {
@@ -377,7 +377,7 @@ const WAKE: Notation<WakeHints> = Notation {
         {
             reader.error(
                 &at.place(),
-                "a password would travel openly to an address on the internet",
+                "the password would be sent unencrypted to an address on the internet",
                 "name the broadcast address of your own network under `broadcast`, or none",
             );
         }
@@ -436,7 +436,7 @@ const PASSWORD: Notation<String> = Notation {
     schema: Password::schema,
     read: |reader, at, frame| {
         if !matches!(at.node.value, Value::Map(_)) {
-            reader.error(&at.place(), "a password may not stand in a policy", PASSWORD_HELP);
+            reader.error(&at.place(), "a password must not be written in a policy", PASSWORD_HELP);
             return None;
         }
         nested::<Password>(reader, at, frame).map(|password| password.credential)

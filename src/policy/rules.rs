@@ -152,13 +152,13 @@ fn rule(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> 
     }
     let when = fields.given("when").filter(|_| rule.when.is_some());
     if let Some(at) = when.as_ref().filter(|_| fields.has("for_backups")) {
-        let message = "`for_backups` and `when` stand together, and backups wait for no signal";
+        let message = "`for_backups` cannot be combined with `when`, because backups do not wait for a signal";
         reader.error(&at.key_place(), message, "write a policy for each of them");
     }
     let when = when.map(|at| at.place());
     if !SAYS_WHEN.into_iter().any(|key| fields.has_or_misspells(key)) {
         let help = "write `run: [{ from: \"0 8 * * Mon-Fri\", for: 10h }]`";
-        reader.error(&fields.place(), "it is not said when the hosts are wanted", help);
+        reader.error(&fields.place(), "this policy does not say when its hosts are on", help);
     }
     hosts_or_guests(reader, &fields, &rule);
     cheapest_has_hours(reader, &fields, &placed.windows);
@@ -181,7 +181,7 @@ fn hosts_or_guests(reader: &mut Reader<'_>, fields: &Fields<'_>, rule: &Rule) {
     }
     let others = ["hosts"].into_iter().chain(SAYS_WHEN).filter(|key| *key != "rest_when");
     if let Some((key, at)) = others.filter_map(|key| Some((key, fields.given(key)?))).next() {
-        let message = format!("`rest_when` names guests, so `{key}` cannot stand in this policy");
+        let message = format!("`rest_when` names guests, so `{key}` cannot be used in this policy");
         reader.error(
             &at.key_place(),
             message,
@@ -205,7 +205,8 @@ fn cheapest_has_hours(
         return;
     };
     if fields.has("when") {
-        let message = "`cheapest` takes its hours at any price, so `when` cannot stand beside it";
+        let message =
+            "`cheapest` takes its hours at any price, so it cannot be combined with `when`";
         reader.error(&at.key_place(), message, "remove one of them");
     } else if !fields.has("run") {
         reader.error(&at.key_place(), "there is no window to take the cheapest hours of", HOURS);

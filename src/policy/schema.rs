@@ -38,10 +38,10 @@ pub fn schema() -> Value {
             "policies": said(rules::schema(), "When hosts are on."),
             "quorum": said(
                 QuorumPolicy::schema(),
-                "How carefully votes are kept. It stands once over all files.",
+                "How carefully votes are kept. Only one file may have this section.",
             ),
             "migrations":
-                said(Migrations::schema(), "How guests move. It stands once over all files."),
+                said(Migrations::schema(), "How guests move. Only one file may have this section."),
         },
     })
 }

@@ -227,7 +227,7 @@ fn report_empty(reader: &mut Reader<'_>, text: &str) {
     if is_blank(text) {
         reader.error(&start, "this file is empty", help)
     } else {
-        reader.warning(&start, "this file says nothing", help)
+        reader.warning(&start, "this file has no settings", help)
     }
 }
 

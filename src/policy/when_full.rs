@@ -23,11 +23,11 @@ section! {
     pub struct WhenFull {
         /// All of these hosts that are on must be full.
         "hosts" hosts: Vec<HostName> = HOSTS, Vec::new(), needs HELP;
-        /// Full from this share of memory in use.
+        /// The memory usage at which a host counts as full.
         "memory" memory_percent: Option<u32> = PERCENT, None;
-        /// Full from this use of the processors.
+        /// The CPU usage at which a host counts as full.
         "cpu" cpu_percent: Option<u32> = PERCENT, None;
-        /// For so long; shorter bursts of load wake no host.
+        /// How long they must be full; shorter bursts of load wake no host.
         "for" lasts: Duration = SOME_LENGTH, Duration::from_mins(5);
     }
 }
@@ -59,7 +59,7 @@ pub(super) const WHEN_FULL: Notation<WhenFull> = Notation {
         let fields = reader.fields(at, WhenFull::KEYS)?;
         let full = WhenFull::take(reader, &fields, frame);
         if !fields.has_or_misspells("memory") && !fields.has_or_misspells("cpu") {
-            reader.error(&fields.place(), "it is not said when they are full", HELP);
+            reader.error(&fields.place(), "no limit says when the hosts are full", HELP);
         }
         Some(full)
     },

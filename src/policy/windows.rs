@@ -133,7 +133,7 @@ fn window(
         }
         (None, None) => {
             if !fields.has_or_misspells("for") && !fields.has_or_misspells("to") {
-                reader.error(&fields.place(), "it is not said how the window ends", HELP);
+                reader.error(&fields.place(), "this window has no end", HELP);
             }
             return None;
         }

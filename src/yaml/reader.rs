@@ -278,7 +278,7 @@ impl<'f> Reader<'f> {
             // The last one says that there are more.
             MOST_FAULTS => {
                 let what = if severity == Severity::Error { "faults" } else { "warnings" };
-                (format!("more {what} than are shown"), "mend those above first".to_owned())
+                (format!("more {what} than are shown"), "fix those above first".to_owned())
             }
             _ => return,
         };
@@ -415,7 +415,7 @@ impl<'f> Reader<'f> {
     pub fn positive_duration(&mut self, at: &Located<'_>) -> Option<Duration> {
         let duration = self.duration(at)?;
         if duration.is_zero() {
-            self.error(&at.place(), "this lasts no time at all", "write at least `1s`");
+            self.error(&at.place(), "this duration is zero", "write at least `1s`");
             return None;
         }
         Some(duration)

@@ -177,7 +177,7 @@ pub fn size(text: &str) -> Result<u64, ValueError> {
         _ => return not_one(),
     };
     let Some(number) = decimal(number) else {
-        let message = format!("the comma in `{}` may part thousands or decimals", brief(text));
+        let message = format!("the comma in `{}` may separate thousands or decimals", brief(text));
         return fault(message, "write the number without it, or with a point");
     };
     let (whole, fraction) = number.split_once('.').unwrap_or((&number, ""));
@@ -232,7 +232,7 @@ pub fn bandwidth(text: &str) -> Result<u64, ValueError> {
         None => size(amount),
     };
     match bytes {
-        Ok(0) => fault("a bandwidth of nothing would never end", FORM),
+        Ok(0) => fault("with a bandwidth of zero a migration would never end", FORM),
         Ok(bytes) => Ok(bytes),
         Err(_) => not_one(),
     }

@@ -101,7 +101,7 @@ fn equals() -> Result<(), String> {
 fn turns() -> Result<(), String> {
     let home = Home::open(&EQUALS)?;
     let release = |host: &str| home.ask(Command::Release { host: host.into() });
-    home.wait("host2 is the voter", || home.was_told("the vote is with host2"))?;
+    home.wait("host2 is the voter", || home.was_told("kept on for the quorum: host2"))?;
     // This ends its lease since the first look, with which it would keep the vote.
     home.down(&["host2"]);
     home.wait("host2 is sent off", || home.was_told("switches host2 off"))?;

@@ -77,18 +77,18 @@ fn a_wrong_token_or_option_is_refused_and_changes_nothing() {
     let ask = r#"{"v":1,"ask":{"want":"up","hosts":["host3"]}}"#;
     for (path, token, body, status, why) in [
         (up, "", "", 401, "has no API token"),
-        (up, "0123456789abcdef", "", 401, "none of those in spot.yaml"),
-        (up, PASSWORD, "", 401, "none of those in spot.yaml"),
+        (up, "0123456789abcdef", "", 401, "not listed in spot.yaml"),
+        (up, PASSWORD, "", 401, "not listed in spot.yaml"),
         (up, READER, "", 403, "dashboard may only read"),
         ("/api/v1/control", READER, ask, 403, "dashboard may only read"),
         ("/api/v1/control", ANNA, "{}", 400, "not understood"),
-        (up, ANNA, "fro=4h", 400, "`fro` is no option"),
+        (up, ANNA, "fro=4h", 400, "`fro` is not an option"),
         (up, ANNA, "for=soon", 400, "`for` does not fit"),
         (up, ANNA, r#"{"until":"teatime"}"#, 400, "`until` does not fit"),
         (up, ANNA, r#"{"for":"#, 400, "not understood"),
         (up, ANNA, "wait=2h", 400, "at most"),
         ("/api/v1/hosts/host3/up?for=1h", ANNA, "for=2h", 400, "twice"),
-        ("/api/v1/hosts/host3/freeze", ANNA, "for=2h", 400, "`for` is no option"),
+        ("/api/v1/hosts/host3/freeze", ANNA, "for=2h", 400, "`for` is not an option"),
         ("/api/v1/hosts/host9/up", ANNA, "", 409, "no policy names a host host9"),
         ("/api/v1/hosts/host1/down", ANNA, "", 409, "always on"),
     ] {
@@ -167,7 +167,7 @@ fn a_laptop_without_spot_yaml_gets_what_the_socket_gives() {
     assert!(code == 0 && said.contains("anna"), "{said}");
     for (token, arguments, why) in [
         (READER, &["down", "host3"][..], "may only read"),
-        ("0123456789abcdef", &["status"], "none of those in spot.yaml"),
+        ("0123456789abcdef", &["status"], "not listed in spot.yaml"),
         ("", &["status"], "SPOT_API_TOKEN"),
     ] {
         let (code, said) = home.laptop(token, arguments);

@@ -412,7 +412,7 @@ fn configured_votes_are_labelled_and_counted_as_in_the_safety_check() {
     let off = &shown["off"];
     assert_eq!((&off["remaining"], &off["credit"]), (&3.into(), &0.into()), "{out}");
     let (_, out, _) = home.spot(&["quorum"]);
-    assert!(out.contains("the weaker evidence"), "{out}");
+    assert!(out.contains("which is less reliable"), "{out}");
 }
 
 #[test]
@@ -756,7 +756,7 @@ fn problems_of_an_installation_are_reported_with_a_remedy() {
     let wrong = "AB".to_owned() + &":AB".repeat(31);
     let (code, said) = doctor(&home, right, |config| config.replace(shown, &wrong));
     assert_eq!(code, 1, "{said}");
-    let other = said.contains("shows another certificate than spot.yaml knows");
+    let other = said.contains("shows a certificate that is not pinned in spot.yaml");
     assert!(other && said.contains(&format!("- \"{shown}\"")), "the pin to add: {said}");
 
     // No process listens at ports 1 to 3.

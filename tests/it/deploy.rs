@@ -225,7 +225,7 @@ fn misses_one_ping(every: &str, next: usize) {
     let asked = String::from_utf8_lossy(&asked[..many]).into_owned();
     assert!(asked.starts_with("GET /ping/secret-name HTTP/1.1"), "{asked}");
     service.says("host1 is ready");
-    service.says("the dead man's URL does not hear us");
+    service.says("the URL of the dead man's switch cannot be reached");
 
     for _ in 0..next {
         let (mut caller, _) = listener.accept().expect("it calls again");
@@ -233,7 +233,7 @@ fn misses_one_ping(every: &str, next: usize) {
         let answer = b"HTTP/1.1 200 OK\r\ncontent-length: 0\r\nconnection: close\r\n\r\n";
         caller.write_all(answer).expect("it listens");
     }
-    service.says("the dead man's URL hears us again");
+    service.says("the URL of the dead man's switch can be reached again");
     assert!(!service.seen.join("\n").contains("secret-name"), "the URL is a secret of its own");
 }
 
@@ -557,7 +557,7 @@ fn the_service_follows_a_repository_and_accepts_webhooks() {
     // The repository no longer exists, but the last valid policy is still used.
     fs::remove_dir_all(repository.0.path()).expect("removed");
     let mut service = Running::start(home.run().env("HOOK_SECRET", "0123456789abcdef"));
-    service.says("the last good policies, of before the start, are in force for now");
+    service.says("the last valid policies from before this start are in force for now");
     service.says("cannot be followed");
     let status = || {
         let mut status = spot();

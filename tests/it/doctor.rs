@@ -163,7 +163,7 @@ fn a_host_missing_in_the_cluster_is_reported() {
     let host9 = host1.replace("host1:", "host9:").replace("127.0.0.1:", "127.0.0.2:");
     home.configure(&home.config.replace(host1, &format!("{host1}\n{host9}")));
     let (code, said) = home.doctor(&[]);
-    assert!(code == 1 && said.contains("spot.yaml names host9, which is no node"), "{said}");
+    assert!(code == 1 && said.contains("spot.yaml names host9, which is not a node"), "{said}");
     assert!(said.contains("take host9 out of `hosts:`"), "{said}");
 }
 

@@ -215,7 +215,7 @@ fn a_script_answers_every_question_with_options() {
     let flags = home.flags();
     let (code, said) = home.init(&flags);
     assert_eq!(code, 0, "{said}");
-    assert!(said.contains("And this is what doctor says") && !said.contains(SECRET), "{said}");
+    assert!(said.contains("This is what spot doctor reports") && !said.contains(SECRET), "{said}");
     let config = fs::read_to_string(home.path("here/spot.yaml")).expect("written");
     assert!(config.contains("mode: dry-run") && config.contains("here: outside"), "{config}");
     // The cluster's own CA stays valid when certificates are renewed. host3 is off, so it could not
@@ -241,7 +241,7 @@ fn a_script_answers_every_question_with_options() {
     fs::write(home.path("here/policies/own.yaml"), "timezone: UTC\n").expect("written");
     let before = fs::read_to_string(home.path("here/policies/home.yaml")).expect("there");
     let (_, said) = home.init(&[flags.clone(), vec!["--overwrite".into()]].concat());
-    assert!(said.contains("no first one is written"), "{said}");
+    assert!(said.contains("no starter policy is written"), "{said}");
     assert!(said.contains("kept the old here/spot.yaml as here/spot.yaml.old"), "{said}");
     assert_eq!(fs::read_to_string(home.path("here/spot.yaml.old")).expect("kept"), edited);
     assert_eq!(fs::read_to_string(home.path("here/policies/home.yaml")).expect("there"), before);
@@ -326,16 +326,16 @@ fn a_wrong_answer_is_refused_before_the_token_is_sent() {
     };
     let other = "--fingerprint=".to_owned() + &"AB:".repeat(31) + "AB";
     for (flags, expected) in [
-        (with("--fingerprint", &other), "shows another certificate"),
+        (with("--fingerprint", &other), "does not match --fingerprint"),
         (with("--url", "--url=http://127.0.0.1:1"), "PVE speaks https alone"),
         (with("--url", "--url=https://127.0.0.1:1"), "cannot be reached"),
         (with("--token-id", "--token-id=spot"), "USER@REALM!NAME"),
         (with("--token-file", "--token-file=nowhere"), "nowhere does not exist"),
         (with("--token-file", "--token-env=SPOT_NO_SUCH"), "holds no secret"),
-        (with("--tier=host3", "--tier=host3=dear"), "`dear` is no tier"),
+        (with("--tier=host3", "--tier=host3=dear"), "`dear` is not a tier"),
         (with("--tier=host3", "--tier=host9=high"), "the cluster has host1, host2, host3"),
         (with("--mac=host3", "--mac=host3=ff:ff:ff:ff:ff:ff"), "group (multicast)"),
-        (with("--here", "--here=moon"), "is no host"),
+        (with("--here", "--here=moon"), "is not a host"),
         (with("--host=host2", &format!("--host=host2={}", home.urls[0])), "is not host2"),
     ] {
         let (code, said) = home.init(&flags);
@@ -380,8 +380,11 @@ fn a_person_answers_at_a_terminal() {
         ("Tier of host1 (it is quorate alone)", ""),
         ("Tier of host2 (it is on now)", ""),
         ("Tier of host3 (it is off now)", "dear"),
-        ("`dear` is no tier", ""),
-        ("host2 for Wake-on-LAN (PVE keeps it for waking), or none [a8:a1:59:00:00:02]", ""),
+        ("`dear` is not a tier", ""),
+        (
+            "host2 for Wake-on-LAN (from its Wake-on-LAN setting in PVE), or none [a8:a1:59:00:00:02]",
+            "",
+        ),
         ("host3 for Wake-on-LAN (it is off, and", "a8:a1:59:00:00:03"),
         ("Ignore the power buttons", "n"),
         ("Where does it receive magic packets", &home.magic),

@@ -101,7 +101,7 @@ fn a_webhook_over_plain_http_needs_no_ca() {
         BufReader::new(&peer).read_until(b'}', &mut Vec::new()).expect("a request");
         peer.write_all(b"HTTP/1.1 204 No Content\r\n\r\n").expect("it waits");
     });
-    assert_eq!(notify_by(folder.path(), &webhook, "/dev/null"), "webhook: told");
+    assert_eq!(notify_by(folder.path(), &webhook, "/dev/null"), "webhook: sent");
 }
 
 #[test]
@@ -125,9 +125,9 @@ fn a_real_mail_server_accepts_the_mail_and_is_verified() {
             );
             assert_eq!(fs::read_to_string(path.join("post")).expect("there"), "", "{tls}");
         }
-        assert_eq!(notify_output(path, server.port, tls, "own.pem"), "mail: told", "{tls}");
+        assert_eq!(notify_output(path, server.port, tls, "own.pem"), "mail: sent", "{tls}");
         let post = fs::read_to_string(path.join("post")).expect("there");
-        for line in ["Subject: cluster: spot can tell you", "To: ada@example.org"] {
+        for line in ["Subject: cluster: test notification", "To: ada@example.org"] {
             assert!(post.contains(line), "{tls}: {line} is missing in {post}");
         }
     }

@@ -378,7 +378,7 @@ fn no_output_of_the_program_contains_a_secret() {
     service.says("spot.yaml was reloaded");
     service.signal("TERM");
     let (_, log) = service.ends();
-    assert!(log.contains("the dead man's URL does not hear us"), "{log}");
+    assert!(log.contains("the URL of the dead man's switch cannot be reached"), "{log}");
     home.written.push(("the service's log".into(), log.into_bytes()));
     home.written.extend(notices.try_iter().map(|text| ("sd_notify".to_owned(), text)));
 

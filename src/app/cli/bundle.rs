@@ -192,7 +192,7 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
         )
     } else {
         format!(
-            "names and addresses are made up, and no sentence is in it. Look it through before you \
+            "names and addresses are made up, and it contains no free text. Review it before you \
              send it: spot demo --bundle {shown} plays it"
         )
     };
@@ -291,9 +291,9 @@ impl Bundle {
                 ));
             }
             Err(why) if cut_off(&why) => {
-                return Err("ends in its middle: it was not copied whole".into());
+                return Err("is truncated: it was not copied completely".into());
             }
-            Err(_) => return Err("is no bundle of spot history --bundle".into()),
+            Err(_) => return Err("is not a bundle written by spot history --bundle".into()),
         }
         serde_json::from_slice(bytes)
             .map_err(|why| format!("is a bundle that was edited: {}", plain(&why.to_string())))

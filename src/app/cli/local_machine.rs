@@ -70,7 +70,7 @@ fn judged(config: &Config, machine: &LocalMachine) -> Here {
         Here::Unknown => Here::Unknown,
         Here::Host(_) | Here::Guest(_) | Here::Outside => {
             tracing::error!(
-                "this machine has {host}'s address {address}, and spot.yaml says that spot lives \
+                "this machine has {host}'s address {address}, and spot.yaml says that spot runs \
                  elsewhere: nothing is powered off until it says `here: {host}`"
             );
             Here::Unknown

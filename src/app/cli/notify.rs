@@ -21,7 +21,7 @@ pub async fn notify(config: &Config) -> anyhow::Result<Exit> {
             how => how.name().to_owned(),
         };
         match notify::send_test(&way.provider, cluster, super::now()).await {
-            Ok(()) => output::line(&format!("{name}: told"))?,
+            Ok(()) => output::line(&format!("{name}: sent"))?,
             Err(why) => {
                 all = Exit::Failure;
                 output::line(&format!("{name}: not sent: {}", output::plain(&why)))?;

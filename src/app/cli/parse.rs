@@ -39,7 +39,7 @@ pub fn guest(text: &str) -> Result<GuestRef, String> {
 
 pub fn duration(text: &str) -> Result<Duration, String> {
     match spot_policy::scalars::duration(text) {
-        Ok(length) if length.is_zero() => Err("it must be longer than nothing".into()),
+        Ok(length) if length.is_zero() => Err("it must be longer than zero".into()),
         Ok(length) => Ok(length),
         Err(fault) => Err(format!("{}: {}", fault.message, fault.help)),
     }
@@ -124,13 +124,13 @@ pub fn start(text: &str) -> Result<StartTime, String> {
     let coming = coming.or_else(|| Some((ComingDay::named(text)?, Time::midnight())));
     let coming = coming.map(|(day, time)| StartTime::Coming(day, time));
     let start = coming.or_else(|| StartTime::named(text)).ok_or_else(|| {
-        "write a day such as tomorrow or Sat, a date such as 2026-11-23, or an instant such as \
+        "write a day such as tomorrow or Sat, a date such as 2026-11-23, or a timestamp such as \
          2026-11-23T06:00:00Z"
             .to_owned()
     })?;
     match start.within(&TimeZone::UTC).map(|at| at.to_zoned(TimeZone::UTC).year()) {
         Some(1970..9000) => Ok(start),
-        Some(_) | None => Err("write an instant between the years 1970 and 8999".into()),
+        Some(_) | None => Err("write a timestamp between the years 1970 and 8999".into()),
     }
 }
 
@@ -165,7 +165,7 @@ fn time_on(flag: &str, text: &str, today: Date, now: &Zoned) -> Result<Timestamp
         }
         None => Err(format!(
             "--{flag} {text}: write a time such as 18:00, a day and time such as \
-             `tomorrow 8:00`, `Sat 09:00` or `2026-11-24 07:30`, or an instant such as 2026-11-24T06:30:00Z"
+             `tomorrow 8:00`, `Sat 09:00` or `2026-11-24 07:30`, or a timestamp such as 2026-11-24T06:30:00Z"
         )),
     }
 }

@@ -21,7 +21,7 @@ pub struct RightsArgs {
     /// Each host that spot may power off, by PVE's own name; leave out those that are always on
     #[arg(value_name = "HOST", required_unless_present = "read_only", value_parser = parse::host)]
     hosts: Vec<HostName>,
-    /// Only the rights to look, for a dry run: PVE itself refuses everything else
+    /// Only read permissions, for a dry run: PVE itself refuses everything else
     #[arg(long, conflicts_with_all = ["hosts", "hibernate"])]
     read_only: bool,
     /// A storage for the memory of hibernated guests; needed only if a rule says `hibernate`

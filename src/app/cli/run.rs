@@ -211,7 +211,7 @@ async fn serve<C: Clock>(
     ));
     let stop = async {
         if let Err(error) = service::terminated().await {
-            tracing::error!("signals cannot be heard: {error}");
+            tracing::error!("cannot install the signal handlers: {error}");
         }
     };
     service.run(InboxReceivers { commands: asks, policies, visits, knocks }, stop).await;

@@ -47,7 +47,7 @@ pub async fn simulate(args: &SimulateArgs) -> anyhow::Result<Exit> {
         .await
         .map_err(anyhow::Error::msg)?;
     announce(&about, &serving, &beside(&shared, &serving))?;
-    terminated().await.context("signals cannot be heard")?;
+    terminated().await.context("cannot install the signal handlers")?;
     output::raw(seen(&shared).as_bytes())?;
     Ok(Exit::Success)
 }

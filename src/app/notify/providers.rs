@@ -205,7 +205,7 @@ async fn post(
     let mut request = client.post(url).header("content-type", "application/json").body(body);
     if let Some((name, value)) = secret {
         let mut value = http::HeaderValue::from_str(&value)
-            .map_err(|_| SendError::Never("its token holds what no token does".into()))?;
+            .map_err(|_| SendError::Never("its token contains invalid characters".into()))?;
         value.set_sensitive(true);
         request = request.header(name, value);
     }
@@ -283,8 +283,8 @@ pub async fn send_test(how: &Provider, cluster: &str, at: jiff::Timestamp) -> Re
         at,
         severity: Severity::Remark,
         over: false,
-        title: format!("{cluster}: spot can tell you"),
-        text: "This is a trial: whatever needs you will arrive like this.".into(),
+        title: format!("{cluster}: test notification"),
+        text: "This is a test notification from spot.".into(),
     };
     match tokio::time::timeout(super::LIMIT, how.send(&notice)).await {
         Ok(Ok(())) => Ok(()),

@@ -444,7 +444,7 @@ async fn without_a_writable_journal_no_request_is_sent() {
     assert!(said(asked).starts_with("refused: the journal cannot be written"));
     assert!(home.service.backend.asked.borrow().is_empty());
     let trouble = report.status().trouble.clone().unwrap();
-    assert!(trouble.sentence.ends_with("nothing is asked of any host"), "{trouble:?}");
+    assert!(trouble.sentence.ends_with("spot sends no commands to any host"), "{trouble:?}");
     assert!(trouble.remedy.starts_with("make the state folder writable"), "{trouble:?}");
 
     home.service.store.journal().writable(true);

@@ -46,7 +46,7 @@ pub(super) async fn handle(
     let known = doors.and_then(|doors| Some((doors, doors.tokens.get(&name)?)));
     let right = |token: &Secret| given.iter().flatten().any(|given| token.is(given));
     let Some((doors, _)) = known.filter(|(_, token)| right(token)) else {
-        let sentence = "there is no such door, or its token is another one\n";
+        let sentence = "there is no such door, or the token is wrong\n";
         return (StatusCode::FORBIDDEN, sentence).into_response();
     };
     let wait = match asked.wait.as_deref().map(length).transpose() {

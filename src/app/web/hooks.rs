@@ -69,7 +69,7 @@ pub(super) async fn policies(State(web): State<Web>, headers: HeaderMap, body: B
         return (StatusCode::NOT_FOUND, "spot.yaml names no `policies.hook`\n").into_response();
     };
     if pushes.too_many(auth::now()) {
-        let sentence = "too many calls; the policies are fetched when their time comes\n";
+        let sentence = "too many calls; the policies are fetched at the next regular interval\n";
         return (StatusCode::TOO_MANY_REQUESTS, sentence).into_response();
     }
     if !genuine(pushes.secret.reveal(), &headers, &body) {

@@ -61,7 +61,7 @@ pub(super) async fn metrics(State(web): State<Web>, ReadAccess(headers): ReadAcc
         MetricsFormat::Prometheus
     };
     let counts = (web.0.feed.counting)();
-    match exposition(web.published(), counts, form) {
+    match exposition(web.picture(), counts, form) {
         Ok(text) => ([(header::CONTENT_TYPE, form.content_type())], text).into_response(),
         // Writing to a string fails only if one of our metrics is malformed.
         Err(fmt::Error) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
@@ -86,12 +86,12 @@ impl MetricsFormat {
 }
 
 fn exposition(
-    published: Arc<Published>,
+    picture: Arc<Published>,
     counts: ProcessCounters,
     form: MetricsFormat,
 ) -> Result<String, fmt::Error> {
     let mut registry = Registry::with_prefix("spot");
-    registry.register_collector(Box::new(Scrape { published, counts }));
+    registry.register_collector(Box::new(Scrape { published: picture, counts }));
     let mut text = String::new();
     match form {
         MetricsFormat::OpenMetrics => text::encode(&mut text, &registry)?,
@@ -129,7 +129,7 @@ impl Collector for Scrape {
         )?;
         writer.counters(
             "notices",
-            "Notices by way and what became of them",
+            "Notifications by channel and result",
             self.counts.notices.iter().map(|((way, outcome), count)| {
                 ([("way", (*way).to_owned()), ("outcome", (*outcome).to_owned())], *count)
             }),
@@ -149,10 +149,10 @@ fn service(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
         ],
     )?;
     let at = seconds(status.at);
-    writer.gauge("last_turn_timestamp_seconds", "When the last turn looked", at)?;
+    writer.gauge("last_turn_timestamp_seconds", "When the cluster was last polled", at)?;
     let trouble = u64::from(status.trouble.is_some());
     writer.gauge("trouble", "Whether the service does not act although it runs", trouble)?;
-    writer.gauge("gaps", "What could not be seen in the last turn", status.gaps.len())?;
+    writer.gauge("gaps", "What could not be read in the last poll", status.gaps.len())?;
     let policy = &status.policy;
     if let Some(commit) = &policy.commit {
         let commit = plain(commit);
@@ -209,12 +209,12 @@ fn cluster(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
         *holds.entry(hold.code.as_str()).or_default() += 1;
     }
     let holds = holds.iter().map(|(code, count)| ([("code", *code)], *count));
-    writer.gauges("holds", "Wanted things that are held, by why", holds)?;
+    writer.gauges("holds", "Blocked actions, by cause", holds)?;
     let leases = [Wants::On, Wants::Off].map(|wants| {
         let of = |host: &&HostView| host.lease.as_ref().is_some_and(|one| one.wants == wants);
         ([("wants", wants.to_string())], status.hosts.iter().filter(of).count())
     });
-    writer.gauges("leases", "Leases in force, by what they want", leases.into_iter())
+    writer.gauges("leases", "Active leases, by the state they request", leases.into_iter())
 }
 
 /// Metrics of each host.
@@ -243,8 +243,8 @@ fn hosts(writer: &mut MetricsWriter<'_>, hosts: &[HostView]) -> fmt::Result {
     type HostPredicate = fn(&HostView) -> bool;
     let flags: [(&str, &str, HostPredicate); 3] = [
         ("host_proven", "Whether a host is proven to wake by packet", |host| host.proven),
-        ("host_frozen", "Whether a host is left as it is", |host| host.frozen),
-        ("host_emptying", "Whether a host is kept empty", |host| host.draining),
+        ("host_frozen", "Whether a host is frozen", |host| host.frozen),
+        ("host_emptying", "Whether a host is drained", |host| host.draining),
     ];
     for (metric, help, flag) in flags {
         let samples = shown().map(|host| ([("host", name(host))], u64::from(flag(host))));
@@ -253,7 +253,7 @@ fn hosts(writer: &mut MetricsWriter<'_>, hosts: &[HostView]) -> fmt::Result {
     let guests = shown().map(|host| ([("host", name(host))], host.guests.len()));
     writer.gauges("host_guests", "Guests that use a host", guests)?;
     let since = shown().filter_map(|host| Some(([("host", name(host))], seconds(host.since?))));
-    writer.gauges("host_since_timestamp_seconds", "Since when a host is where it is", since)
+    writer.gauges("host_since_timestamp_seconds", "When a host entered its current state", since)
 }
 
 /// Savings. They are gauges, because after a crash the sums fall back to the last stored values.
@@ -263,12 +263,12 @@ fn savings(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
         let seconds = host.savings.total.asleep_seconds?;
         Some(([("host", name(host))], seconds))
     });
-    writer.gauges("host_asleep_seconds", "Time a host was seen at rest", asleep)?;
+    writer.gauges("host_asleep_seconds", "Time a host was seen to be off", asleep)?;
     let joules = hosts().filter_map(|host| {
         let watt_hours = host.savings.total.kwh?.0;
         Some(([("host", name(host))], watt_hours * JOULES_A_WATT_HOUR))
     });
-    let help = "Energy a host would have drawn idle while it was at rest";
+    let help = "Energy a host would have drawn idle while it was off";
     writer.gauges("host_saved_energy_joules", help, joules)?;
     let Savings { total, currency, .. } = &status.savings;
     let money = total.money.zip(currency.as_ref());
@@ -310,18 +310,26 @@ fn energy(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
 
 /// Counters since the service started.
 fn happened(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
-    writer.histogram("turn_duration_seconds", "How long turns take", &tally.turns)?;
+    writer.histogram(
+        "turn_duration_seconds",
+        "Duration of the control loop's iterations",
+        &tally.turns,
+    )?;
     for (name, help, count) in [
         ("magic_packets", "Magic packets sent", tally.packets),
         ("guests_moved", "Guests moved from one host to another", tally.guests_moved),
-        ("guests_moved_bytes", "Bytes carried by moves, as their logs say", tally.bytes_moved),
+        (
+            "guests_moved_bytes",
+            "Bytes transferred by migrations, according to their logs",
+            tally.bytes_moved,
+        ),
         ("guests_brought_back", "Guests stopped by spot that run again", tally.brought_back),
         ("policies_taken", "Policies that came into force", tally.policies_taken),
         ("policies_refused", "Policies that were refused", tally.policies_refused),
     ] {
         writer.counters(name, help, [([("", ""); 0], count)].into_iter())?;
     }
-    let moves = "How long moves of guests take, as their logs say";
+    let moves = "Duration of migrations, according to their logs";
     writer.histogram("guest_move_duration_seconds", moves, &tally.moved)?;
     let put_away = tally.put_away.iter().map(|(how, count)| ([("how", *how)], *count));
     writer.counters(
@@ -330,7 +338,7 @@ fn happened(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
         put_away,
     )?;
     let requests = tally.requests.iter().map(|(what, count)| ([("request", *what)], *count));
-    writer.counters("requests", "Requests asked of the world", requests)?;
+    writer.counters("requests", "Requests sent to hosts and machines", requests)?;
     let outcomes = tally
         .outcomes
         .iter()
@@ -338,7 +346,7 @@ fn happened(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
     writer.counters("request_outcomes", "What became of requests", outcomes)?;
     let refusals =
         tally.refusals.iter().map(|(clause, count)| ([("clause", plain(clause))], *count));
-    writer.counters("refusals", "Requests that the gate refused, by clause", refusals)
+    writer.counters("refusals", "Requests that the safety check refused, by condition", refusals)
 }
 
 /// Wakes and shutdowns of each host since the service started.
@@ -354,7 +362,7 @@ fn powered(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
         let left = one.left.iter();
         left.map(move |(how, count)| ([("host", host.clone()), ("how", (*how).to_owned())], *count))
     });
-    writer.counters("host_leavings", "Times a host left, by how", left)?;
+    writer.counters("host_leavings", "Times a host went off, by cause", left)?;
     let woke = "From the first packet until a host could take guests";
     let spreads = hosts().map(|(name, one)| (label(name), &one.woke));
     writer.histograms("wake_duration_seconds", woke, spreads)?;

@@ -54,7 +54,7 @@ pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
                 section.card aria-labelledby="next-title" {
                     h2 id="next-title" {
                         @if status.mode == ModeCode::Act { "Next" }
-                        @else { "Next, if this were no dry run" }
+                        @else { "Next, if this were not a dry run" }
                     }
                     ul.plain {
                         @for one in planned.iter().take(SHOWN) {

@@ -62,7 +62,7 @@ fn conflict(text: &str) -> Option<SyntaxError> {
 fn fence(text: &str) -> Option<SyntaxError> {
     let line = text.lines().find(|line| line.starts_with("```"))?;
     let help = "remove the lines that begin with ```";
-    Some(broken(place(text, line), "this marks code in a chat or a README, and is no YAML", help))
+    Some(broken(place(text, line), "this marks code in a chat or a README, and is not YAML", help))
 }
 
 /// A value that needs quotes, usually a cron expression.
@@ -72,7 +72,7 @@ fn signed_value(text: &str, at: usize) -> Option<SyntaxError> {
     let value = value_in(&text[line_of(text, at)])?;
     let message = match value.chars().next()? {
         '*' => "an unquoted `*` begins an alias in YAML",
-        '@' | '`' | '%' => "a value may not begin with this sign in YAML",
+        '@' | '`' | '%' => "a value may not begin with this character in YAML",
         _ => return None,
     };
     Some(broken(place(text, value), message, format!("put it in quotes: \"{}\"", brief(value))))
@@ -111,7 +111,7 @@ fn quote(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
         }
         ("while parsing a quoted scalar, found unknown escape character", _) => Some(broken(
             at..at + text[at..].chars().next().map_or(0, char::len_utf8),
-            "a backslash in double quotes begins a sign that YAML does not know",
+            "a backslash in double quotes begins an escape sequence that YAML does not know",
             "use single quotes, or write the backslash twice",
         )),
         _ => None,
@@ -250,8 +250,8 @@ fn indent(text: &str, at: usize, info: &str) -> Option<SyntaxError> {
         let key = line.split_once(':').map_or(line, |(key, _)| key);
         broken(
             place(text, key),
-            "this line does not go with those above it",
-            "what belongs together begins in the same column; look at the indent here and above, \
+            "the indentation of this line does not fit the lines above",
+            "items of one block begin in the same column; look at the indent here and above, \
              and for a `- ` too many or too few",
         )
     })
@@ -368,11 +368,11 @@ mod tests {
             ),
             (
                 "hosts:\n  a:\n    tier: low\n   mac: b\n",
-                "4:4 hosts: this line does not go with those above it",
+                "4:4 hosts: the indentation of this line does not fit the lines above",
             ),
             (
                 "policies:\n  name: a\n    hosts: b\n",
-                "3:5 policies: this line does not go with those above it",
+                "3:5 policies: the indentation of this line does not fit the lines above",
             ),
             (
                 "hosts:\n  a:\n    tier:high\n    # its card\n    mac: b\n",

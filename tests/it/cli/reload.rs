@@ -100,7 +100,7 @@ fn a_faulty_file_changes_nothing_and_commands_still_work() {
     let status = home.json(&["status", "--json"]);
     assert_eq!(status["savings"]["currency"], "EUR");
     let change = status["config_change"]["sentence"].as_str().expect("it says so");
-    assert!(change.contains("only a restart takes up (state)"), "{change}");
+    assert!(change.contains("needs a restart (state)"), "{change}");
 }
 
 #[test]

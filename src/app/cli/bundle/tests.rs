@@ -308,10 +308,10 @@ fn an_incomplete_bundle_is_refused_in_one_sentence() {
     let (_, text) = bundle();
     assert!(Bundle::parse(text.as_bytes()).is_ok());
     let refused = |text: &str| Bundle::parse(text.as_bytes()).unwrap_err();
-    assert!(refused(&text[..text.len() / 2]).contains("was not copied whole"));
-    assert!(refused("").contains("is no bundle"));
-    assert!(refused("{\"data\": []}").contains("is no bundle"));
-    assert!(refused("PK\u{3}\u{4}").contains("is no bundle"));
+    assert!(refused(&text[..text.len() / 2]).contains("was not copied completely"));
+    assert!(refused("").contains("is not a bundle"));
+    assert!(refused("{\"data\": []}").contains("is not a bundle"));
+    assert!(refused("PK\u{3}\u{4}").contains("is not a bundle"));
     let newer = refused(&text.replacen("\"version\": 1", "\"version\": 2", 1));
     assert!(newer.contains("of version 2, written by spot"), "{newer}");
     let changed = refused(&text.replacen("\"standing\": {", "\"standing\": 7, \"other\": {", 1));

@@ -110,7 +110,7 @@ pub async fn open<S: Backend>(
     let place = web::url_of(listener.local_addr()?);
     output::remark(&match listen {
         Some(_) => format!(
-            "The page is at {place} (log in with the password `{PASSWORD}` to ask for something); \
+            "The page is at {place} (log in with the password `{PASSWORD}` to use its buttons); \
              Ctrl-C ends the demo."
         ),
         None => phrase!(COMMANDS, "demo/page", place),

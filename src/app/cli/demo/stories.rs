@@ -15,7 +15,7 @@ use crate::cli::{Exit, simulate};
 use crate::story::{self, Recording, Story, Verdict};
 
 pub const HELP: &str = "\
-Play stories instead, and say of each whether it ends as it expects.
+Play story files instead, and check what each of them expects.
 
 A story is a YAML file: a home, a policy, what happens when, and what must hold. The real \
 service plays it on a simulated cluster, a day in a fraction of a second. Of a single file the \

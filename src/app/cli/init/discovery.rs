@@ -229,12 +229,14 @@ impl DiscoveredCluster {
     /// The hardware addresses that wake `node`, and how they were found.
     pub(super) async fn macs(&self, node: &SurveyedNode) -> (Vec<Mac>, String) {
         if !node.online {
-            return (Vec::new(), "it is off, and PVE tells it of running hosts only".into());
+            return (Vec::new(), "it is off, and PVE shows this only for running hosts".into());
         }
         let own = HostName::from(node.node.as_str());
         let to = if self.access.addresses.contains_key(&own) { &own } else { &self.first };
         let why = match self.survey.wake_property(to, &node.node).await {
-            Ok(Some(property)) => return (vec![property.mac], "PVE keeps it for waking".into()),
+            Ok(Some(property)) => {
+                return (vec![property.mac], "from its Wake-on-LAN setting in PVE".into());
+            }
             Ok(None) => "PVE keeps none".to_owned(),
             Err(why) => why,
         };

@@ -232,7 +232,7 @@ mod tests {
         let typed = |bytes: &[u8]| until_enter(bytes);
         assert_eq!(typed(b"secreX\x7ft\n").unwrap(), "secret");
         assert_eq!(typed(b"wrong\x15right\r").unwrap(), "right");
-        assert!(typed(b"sec\x03").unwrap_err().to_string().contains("given up"));
+        assert!(typed(b"sec\x03").unwrap_err().to_string().contains("cancelled"));
         assert!(typed(b"sec").is_err());
     }
 

@@ -178,7 +178,7 @@ impl InitPaths {
         if !keep_policies {
             folder(&self.policies, 0o755)?;
             put(&self.policy, &policy(draft), 0o644)?;
-            told.push(format!("wrote {} (what to want of it)", self.policy.display()));
+            told.push(format!("wrote {} (when its hosts are on)", self.policy.display()));
         }
         Ok(told)
     }
@@ -240,8 +240,8 @@ impl InitPaths {
 /// demand.
 fn policy(draft: &InitAnswers) -> String {
     let mut out = format!(
-        "# What spot should want of the cluster {}. Keep this file in git; check it with `spot check`.\n\
-         # Written by `spot init` as a beginning: change whatever does not fit.\n\n\
+        "# The power policy of the cluster {}. Keep this file in git; check it with `spot check`.\n\
+         # Written by `spot init` as a starting point: change whatever does not fit.\n\n\
          timezone: {}\n\nhosts:\n",
         quoted_comment(&draft.cluster),
         draft.timezone
@@ -288,7 +288,7 @@ fn of_host(host: &HostAnswers) -> String {
     match (host.tier, host.macs.as_slice()) {
         (Tier::Low, _) => {}
         (Tier::Medium | Tier::High, []) => {
-            out += "    # mac: \"aa:bb:cc:dd:ee:ff\"   # without it spot cannot wake it and lets it be\n";
+            out += "    # mac: \"aa:bb:cc:dd:ee:ff\"   # without it spot cannot wake it and leaves it on\n";
         }
         (Tier::Medium | Tier::High, macs) => {
             let macs: Vec<String> = macs.iter().map(|mac| format!("\"{mac}\"")).collect();

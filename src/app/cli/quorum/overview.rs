@@ -10,7 +10,7 @@ use super::{PowerOffOutcome, QuorumReport};
 pub(super) fn draw(console: &Console, document: &QuorumReport) -> String {
     let source = match document.source {
         EvidenceCode::Runtime => "as counted by the hosts now",
-        _ => "configured votes only: the weaker evidence",
+        _ => "configured votes only, which is less reliable",
     };
     let mut out = format!(
         "{} of {} votes present, {} needed, policy keeps {} to spare ({source})\n",

@@ -17,7 +17,7 @@ use super::super::{Exit, output};
 
 /// The example in `--help`: one file with the whole language, which can be played as it is.
 pub const LANGUAGE: &str =
-    "What every member would show in a cluster that need not exist, step by step (- for stdin)
+    "Compute what every member of a hypothetical cluster would show, step by step (- for stdin)
 
 FILE is a corosync.conf, which is shown with all its hosts up, or YAML or JSON as below. Only
 `nodes` must be there; ids follow their order.

@@ -24,7 +24,12 @@ pub(super) async fn call(dead_man: DeadMan, mut turns: watch::Receiver<Arc<Publi
     let client = match client(Proxy::FromEnvironment).timeout(LIMIT).user_agent(USER_AGENT).build()
     {
         Ok(client) => client,
-        Err(why) => return tracing::error!("the dead man's URL cannot be called: {}", cause(why)),
+        Err(why) => {
+            return tracing::error!(
+                "the URL of the dead man's switch cannot be called: {}",
+                cause(why)
+            );
+        }
     };
     let clock = RealClock::new(true);
     let mut heard = true;
@@ -38,8 +43,12 @@ pub(super) async fn call(dead_man: DeadMan, mut turns: watch::Receiver<Arc<Publi
             Err(why) => Err(cause(why)),
         };
         match (&now, heard) {
-            (Err(why), true) => tracing::warn!("the dead man's URL does not hear us: {why}"),
-            (Ok(()), false) => tracing::info!("the dead man's URL hears us again"),
+            (Err(why), true) => {
+                tracing::warn!("the URL of the dead man's switch cannot be reached: {why}")
+            }
+            (Ok(()), false) => {
+                tracing::info!("the URL of the dead man's switch can be reached again")
+            }
             (Ok(()), true) | (Err(_), false) => {}
         }
         heard = now.is_ok();

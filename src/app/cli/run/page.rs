@@ -62,7 +62,7 @@ pub fn serve(
             page.serve(web::bind_when_available(listen).await).await;
         });
     } else if pushes.is_some() {
-        tracing::warn!("`policies.hook` needs a `page` to be called at, and spot.yaml names none");
+        tracing::warn!("`policies.hook` needs the web server, but spot.yaml has no `page`");
     }
     served
 }

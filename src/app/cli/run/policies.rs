@@ -54,7 +54,7 @@ pub fn policy_news(news: SourceUpdate) -> PolicyUpdate {
             PolicyUpdate::Valid { policy, commit }
         }
         SourceUpdate::Remembered { policy, commit } => {
-            tracing::warn!("the last good policies, of before the start, are in force for now");
+            tracing::warn!("the last valid policies from before this start are in force for now");
             PolicyUpdate::Remembered { policy, commit }
         }
         SourceUpdate::Refused { sentence, faults, files: _ } => {

@@ -377,7 +377,7 @@ paths:
       security: &user [{ session: [] }]
       responses:
         "200": *page
-        "400": &mistimed { description: The beginning is no time to come., content: *html }
+        "400": &mistimed { description: The beginning is not in the future., content: *html }
         "401": *login
         "403": &forbidden { description: "The page has no password, or the form or the password is wrong.", content: *html }
         "404": *nothing

@@ -269,7 +269,7 @@ fn a_missing_spare_vote_is_an_alert_only_after_a_loss() {
         read(&drawn(published, ClusterHistory::default()))
     };
     says(&told("resting"), &["3 of 4 votes, 3 needed · spot keeps the hosts on that are needed"]);
-    says(&told("missing"), &["3 needed · one more lost host stops the cluster"]);
+    says(&told("missing"), &["3 needed · if one more host fails, the cluster loses quorum"]);
 }
 
 #[test]

@@ -214,7 +214,7 @@ mod tests {
         assert_eq!(describe(Some("Haswell-noTSX"), &intel, &intel), None);
         assert_eq!(
             describe(Some("Haswell-noTSX"), &intel, &amd).unwrap(),
-            "has a processor of Intel (cpu: Haswell-noTSX), and host3's is of AMD"
+            "uses a CPU from Intel (cpu: Haswell-noTSX), but host3 has one from AMD"
         );
         assert!(describe(Some("EPYC-Rome-v2"), &amd, &intel).is_some());
         let unnamed = processor("Example CPU", "");

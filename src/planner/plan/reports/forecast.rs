@@ -255,10 +255,11 @@ replication (local-zfs:vm-201-disk-0): it keeps host2 on while it runs
 it moves
 vm 201 has a PCI device (hostpci0): it stays on host1
 it moves
-vm 201 cannot run elsewhere (PVE does not let it go to host1: it has no storage fast; PVE does not \
-let it go to host3: it has no storage fast): it keeps host2 on while it runs
-vm 201 cannot run elsewhere (PVE does not let it go to host1: it has no storage fast): it keeps \
-host3 on while it runs
+vm 201 cannot run elsewhere (PVE does not allow its migration to host1: it has no storage \
+fast; PVE does not allow its migration to host3: it has no storage fast): it keeps host2 on while \
+it runs
+vm 201 cannot run elsewhere (PVE does not allow its migration to host1: it has no storage \
+fast): it keeps host3 on while it runs
 it moves
 vm 201 cannot run elsewhere (it is running and not replicated to host1): it keeps host3 on while \
 it runs";
