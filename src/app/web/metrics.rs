@@ -61,7 +61,7 @@ pub(super) async fn metrics(State(web): State<Web>, ReadAccess(headers): ReadAcc
         MetricsFormat::Prometheus
     };
     let counts = (web.0.feed.counting)();
-    match exposition(web.picture(), counts, form) {
+    match exposition(web.published(), counts, form) {
         Ok(text) => ([(header::CONTENT_TYPE, form.content_type())], text).into_response(),
         // Writing to a string fails only if one of our metrics is malformed.
         Err(fmt::Error) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
@@ -86,12 +86,12 @@ impl MetricsFormat {
 }
 
 fn exposition(
-    picture: Arc<Published>,
+    published: Arc<Published>,
     counts: ProcessCounters,
     form: MetricsFormat,
 ) -> Result<String, fmt::Error> {
     let mut registry = Registry::with_prefix("spot");
-    registry.register_collector(Box::new(Scrape { published: picture, counts }));
+    registry.register_collector(Box::new(Scrape { published, counts }));
     let mut text = String::new();
     match form {
         MetricsFormat::OpenMetrics => text::encode(&mut text, &registry)?,
