@@ -230,7 +230,9 @@ const WHOLE_FOLDER: &str = "credentials";
 fn credential_file(name: &str, folder: &Path) -> Result<PathBuf, String> {
     let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
     if name.is_empty() || name.starts_with('.') || !name.bytes().all(plain) {
-        return Err(format!("`{name}` is no name of a credential: letters, digits, `-`, `_`, `.`"));
+        return Err(format!(
+            "`{name}` is not a valid credential name: use letters, digits, `-`, `_` and `.`"
+        ));
     }
     let given = std::env::var_os("CREDENTIALS_DIRECTORY");
     let names = [name.to_owned(), format!("{WHOLE_FOLDER}_{name}")];
@@ -244,7 +246,7 @@ fn credential_file(name: &str, folder: &Path) -> Result<PathBuf, String> {
         Ok(true) => Ok(path),
         // Without access to the folder, it is unknown whether the credential exists.
         Err(_) if given.is_none() => Err(format!(
-            "the credential `{name}` cannot be looked for in {}, which only root may enter: run this as \
+            "the credential `{name}` cannot be read, because only root may enter {}: run this as \
              root, or give it to the service with systemd's `LoadCredential={name}:{}`",
             folder.display(),
             path.display()
@@ -290,7 +292,7 @@ fn text_of(path: &Path) -> Result<String, String> {
     let describe = |why: std::io::Error| match why.kind() {
         std::io::ErrorKind::NotFound => format!("{shown} does not exist"),
         std::io::ErrorKind::PermissionDenied => format!(
-            "{shown} cannot be read by this user: `chown` it to the service's user (`spot` where it came as a package), or give it as a credential"
+            "{shown} cannot be read by this user: `chown` it to the service's user (`spot` if installed from the package), or pass it as a credential"
         ),
         _ => format!("{shown} cannot be read: {why}"),
     };
@@ -302,7 +304,7 @@ fn text_of(path: &Path) -> Result<String, String> {
     let file = std::fs::File::open(path).map_err(describe)?;
     file.take(LARGEST_FILE_BYTES + 1).read_to_end(&mut bytes).map_err(describe)?;
     if bytes.len() as u64 > LARGEST_FILE_BYTES {
-        return Err(format!("{shown} is larger than 1 MiB, which no such file is"));
+        return Err(format!("{shown} is larger than the limit of 1 MiB"));
     }
     decoded(bytes).map_err(|why| format!("{shown}: {why}; {HELP}"))
 }
@@ -333,12 +335,12 @@ fn guarded(path: &Path, closed_to: u32) -> Result<Secret, String> {
         std::fs::metadata(path).map_or(0, |file| open_to((file.uid(), file.gid()), file.mode()));
     if open_to & closed_to != 0 {
         return Err(format!(
-            "{shown} holds a secret and others may read it; close it with `chmod 600 {shown}`"
+            "{shown} contains a secret and others may read it; protect it with `chmod 600 {shown}`"
         ));
     }
     let text = text.trim();
     if text.is_empty() {
-        return Err(format!("{shown} is empty; it must hold the secret and nothing else"));
+        return Err(format!("{shown} is empty; it must contain the secret and nothing else"));
     }
     Ok(Secret::new(text))
 }

@@ -11,44 +11,43 @@ use spot::config::schema::schema;
 use tempfile::TempDir;
 
 const EVERY_MAPPING: &str = include_str!("config/every-mapping.yaml");
-/// A key that is similar to no other, so that a reader answers with all keys that it knows.
+/// A word that is similar to no other, so that a reader answers with all words that it knows.
 const STRANGE: &str = "qqqqqqqq";
 
 fn parsed(yaml: &str) -> Value {
     serde_yaml::from_str(yaml).expect("it is YAML")
 }
 
-/// Compares the table with the readers, by asking them.
-struct Comparison {
+/// Gives each key of the table a value that no reader can take.
+struct Trial {
     folder: TempDir,
     reached: BTreeSet<&'static str>,
-    differences: Vec<String>,
+    failures: Vec<String>,
 }
 
-impl Comparison {
-    /// The keys that the reader lists if `key` of the mapping at `pointer` is set to `value`.
-    fn known(&self, pointer: &str, key: &str, value: Value) -> Option<BTreeSet<String>> {
+impl Trial {
+    /// The faults and warnings if `key` of the mapping at `pointer` is set to `value`.
+    fn said(&self, pointer: &str, key: &str, value: Value) -> String {
         let mut file = parsed(EVERY_MAPPING);
         file.pointer_mut(pointer).expect("a mapping")[key] = value;
         let path = self.folder.path().join("spot.yaml");
         fs::write(&path, file.to_string()).expect("written");
         let faults = Config::check(&path).expect("it can be read");
-        let unknown = format!("unknown key `{STRANGE}`");
-        let fault = faults.iter().find(|fault| fault.message == unknown)?;
-        Some(fault.help.split('`').skip(1).step_by(2).map(str::to_owned).collect())
+        faults.iter().map(|fault| format!("{}; {}\n", fault.message, fault.help)).collect()
     }
 
     fn section(&mut self, section: &'static Section, value: &Value, pointer: &str) {
         self.reached.insert(section.title);
-        let table: BTreeSet<String> = section.keys.iter().map(|key| key.0.to_owned()).collect();
-        let reader = self.known(pointer, STRANGE, json!(1)).unwrap_or_default();
-        for key in reader.symmetric_difference(&table) {
-            let side = if table.contains(key) { "the table" } else { "the reader" };
-            self.differences.push(format!("{}: only {side} has `{key}`", section.title));
-        }
-        for Key(name, form, ..) in section.keys {
-            if !takes_a_mapping(form) && self.known(pointer, name, json!({STRANGE: 1})).is_some() {
-                self.differences.push(format!("{}: `{name}` may be a mapping", section.title));
+        for Key { name, form, .. } in section.keys {
+            let said = self.said(pointer, name, json!([[[]]]));
+            if said.is_empty() || said.contains("unknown key") {
+                self.failures.push(format!("{pointer}/{name} is not read: {said}"));
+            }
+            if let Form::Words(words) | Form::OneOrMore(Form::Words(words)) = form {
+                let said = self.said(pointer, name, json!(STRANGE));
+                if !words.iter().all(|word| said.contains(word)) {
+                    self.failures.push(format!("{pointer}/{name} takes other words: {said}"));
+                }
             }
             if let Some(value) = value.get(name) {
                 self.form(form, value, &format!("{pointer}/{name}"));
@@ -59,9 +58,10 @@ impl Comparison {
     fn form(&mut self, form: &Form, value: &Value, pointer: &str) {
         match (form, value) {
             (Form::Keys(section), Value::Object(given)) => {
-                let known = given.keys().all(|name| section.keys.iter().any(|key| key.0 == name));
-                let mut required = section.keys.iter().filter(|key| key.2 == REQUIRED);
-                if known && required.all(|key| given.contains_key(key.0)) {
+                let known =
+                    given.keys().all(|name| section.keys.iter().any(|key| key.name == name));
+                let mut required = section.keys.iter().filter(|key| key.default == REQUIRED);
+                if known && required.all(|key| given.contains_key(key.name)) {
                     self.section(section, value, pointer);
                 }
             }
@@ -79,22 +79,16 @@ impl Comparison {
     }
 }
 
-fn takes_a_mapping(form: &Form) -> bool {
-    match form {
-        Form::Keys(_) | Form::Named(_) => true,
-        Form::Either(forms) => forms.iter().any(takes_a_mapping),
-        _ => false,
-    }
-}
-
+/// A key is allowed as soon as it is in the table, so its reader must not forget it.
 #[test]
-fn the_table_has_exactly_the_keys_that_the_readers_take() {
+fn no_key_of_the_table_is_ignored() {
     let folder = tempfile::tempdir().expect("a folder");
-    let mut comparison = Comparison { folder, reached: BTreeSet::new(), differences: Vec::new() };
-    comparison.section(&FILE, &parsed(EVERY_MAPPING), "");
-    assert_eq!(comparison.differences, [""; 0], "see src/app/config/keys.rs");
+    let mut trial = Trial { folder, reached: BTreeSet::new(), failures: Vec::new() };
+    assert_eq!(trial.said("", "mode", json!("act")), "");
+    trial.section(&FILE, &parsed(EVERY_MAPPING), "");
+    assert_eq!(trial.failures, [""; 0], "see src/app/config/keys.rs");
     let all: BTreeSet<&str> = FILE.all().iter().map(|section| section.title).collect();
-    assert_eq!(comparison.reached, all, "see tests/it/config/every-mapping.yaml");
+    assert_eq!(trial.reached, all, "see tests/it/config/every-mapping.yaml");
 }
 
 #[test]

@@ -327,7 +327,7 @@ fn a_wrong_answer_is_refused_before_the_token_is_sent() {
     let other = "--fingerprint=".to_owned() + &"AB:".repeat(31) + "AB";
     for (flags, expected) in [
         (with("--fingerprint", &other), "does not match --fingerprint"),
-        (with("--url", "--url=http://127.0.0.1:1"), "PVE speaks https alone"),
+        (with("--url", "--url=http://127.0.0.1:1"), "PVE uses only https"),
         (with("--url", "--url=https://127.0.0.1:1"), "cannot be reached"),
         (with("--token-id", "--token-id=spot"), "USER@REALM!NAME"),
         (with("--token-file", "--token-file=nowhere"), "nowhere does not exist"),

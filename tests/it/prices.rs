@@ -215,14 +215,14 @@ fn home_assistant_is_asked_for_today_and_for_tomorrow() {
 #[test]
 fn a_mistake_in_the_lines_is_reported_with_its_remedy() {
     for (keys, said) in [
-        ("list: { at: data }", "begins with `/`: `/data`"),
+        ("list: { at: data }", "must begin with `/`: write `/data`"),
         ("list: { at: [] }", "`at` of signal `price` is empty"),
         ("list: { strat: time }", "`start`"),
         ("list: { factor: 0 }", "a number other than 0"),
         ("list: { factor: 1/1000 }", "such as 0.001"),
         ("json: /data, list: { value: price }", "both `json` and `list`"),
-        ("post: '{ viewer { homes } }'", "is no JSON"),
-        ("post: '{\"day\": \"{date}\"}'", "goes with `list`"),
+        ("post: '{ viewer { homes } }'", "is not valid JSON"),
+        ("post: '{\"day\": \"{date}\"}'", "works only with `list`"),
     ] {
         let home = home(&format!("signals: {{ price: {{ url: 'http://127.0.0.1:9', {keys} }} }}"));
         let faults = Config::read(home.path().join("spot.yaml")).err().unwrap_or_default();

@@ -19,7 +19,7 @@ pub fn api(text: &str) -> Result<String, String> {
     }
     let (scheme, rest) = text.split_once("://").unwrap_or(("https", text));
     if !scheme.eq_ignore_ascii_case("https") {
-        return wrong("the address must be https://ADDRESS:8006, for PVE speaks https alone");
+        return wrong("the address must be https://ADDRESS:8006, because PVE uses only https");
     }
     let end = rest.find(['/', '?', '#']).unwrap_or(rest.len());
     let (place, behind) = rest.split_at(end);
@@ -108,7 +108,7 @@ mod tests {
         }
         for (text, why) in [
             ("", "must be https://"),
-            ("http://192.168.1.11", "https alone"),
+            ("http://192.168.1.11", "only https"),
             ("https://a/b", "without a path"),
             ("https://root:secret@host1", "not `host1`"),
             ("https://:8006", "must be https://"),

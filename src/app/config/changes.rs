@@ -2,6 +2,7 @@
 //! and which need a restart.
 
 use super::Config;
+use super::keys::FILE;
 
 pub struct ConfigChanges {
     /// The settings after a reload.
@@ -15,18 +16,24 @@ pub struct ConfigChanges {
 impl ConfigChanges {
     /// A setting that is not listed here needs a restart, so it is never ignored silently.
     pub fn of(running: &Config, read: &Config) -> ConfigChanges {
-        let mut next = running.clone();
-        macro_rules! copy_changed {
-            ($to:ident; $($key:literal: $($($field:ident).+),+;)+) => {{
-                let mut keys: Vec<&'static str> = Vec::new();
-                $(if $($to.$($field).+ != read.$($field).+)||+ {
-                    keys.push($key);
-                    $($to.$($field).+.clone_from(&read.$($field).+);)+
+        let (mut next, mut restarted) = (running.clone(), running.clone());
+        let (mut taken, mut restart) = (Vec::new(), Vec::new());
+        let needing_restart = FILE.needing_restart();
+        macro_rules! compare {
+            ($($key:literal: $($($field:ident).+),+;)+) => {
+                $(if $(running.$($field).+ != read.$($field).+)||+ {
+                    $(restarted.$($field).+.clone_from(&read.$($field).+);)+
+                    if needing_restart.contains(&$key) {
+                        restart.push($key);
+                    } else {
+                        taken.push($key);
+                        $(next.$($field).+.clone_from(&read.$($field).+);)+
+                    }
                 })+
-                keys
-            }};
+            };
         }
-        let taken = copy_changed! { next;
+        // The fields that each key fills.
+        compare! {
             "hosts": hosts, access.addresses;
             "token": access.token, access.secret;
             "mode": mode;
@@ -43,15 +50,13 @@ impl ConfigChanges {
             "notices": notices;
             "home_assistant": home_assistant;
             "dead_man": dead_man;
-        };
-        next.warnings.clone_from(&read.warnings);
-        let mut restarted = next.clone();
-        let mut restart = copy_changed! { restarted;
             "state": state;
             "socket": socket;
             "clock": clock_trusted;
             "standalone": standalone;
-        };
+        }
+        next.warnings.clone_from(&read.warnings);
+        restarted.warnings.clone_from(&read.warnings);
         if restarted != *read {
             restart.push("other keys");
         }

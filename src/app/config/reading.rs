@@ -8,7 +8,7 @@ mod doors;
 mod hooks;
 mod machines;
 mod page;
-pub mod policies;
+mod policies;
 mod signals;
 mod tokens;
 
@@ -29,6 +29,7 @@ use spot_yaml::diagnostic::Diagnostic;
 use spot_yaml::reader::{self, Fields, Located, nearest};
 use spot_yaml::yaml::Value;
 
+use super::keys::{self, Section};
 use super::{
     BusyCheck, CheckMethod, Config, DEFAULT_POLICIES, DEFAULT_SOCKET, DEFAULT_STATE, DeadMan,
     address, bare_token, credential, secret_of, text_of,
@@ -49,45 +50,18 @@ pub struct ConfigReader<'f> {
 const UNREAD: &str = "----------------------------------------------------------------";
 const UNREAD_URL: &str = "https://unread.invalid/unread";
 
-/// The places where a secret may be stored; exactly one is allowed.
-const SECRET_PLACES: [&str; 3] = ["file", "env", "credential"];
 /// Longer currencies would not fit in tables.
 const LONGEST_CURRENCY: usize = 8;
 /// The maximum duration of a check; later answers would be too old for a power-off.
 const CHECKS_WITHIN: Duration = Duration::from_secs(30);
 
-const HOSTS_HELP: &str = "it names each host's address, such as `host1: { url: \
+const HOSTS_HELP: &str = "list the address of each host, such as `host1: { url: \
                           \"https://192.168.1.11:8006\", pins: [\"AB:CD:…\"] }`";
 const TOKEN_HELP: &str = "write `token: { id: \"spot@pve!spot\", file: token }`; make one with `pveum \
                           user token add spot@pve spot`";
 
 /// The entries of a mapping that have a value, by key.
 type MappingEntries<'n> = BTreeMap<&'n str, Located<'n>>;
-
-pub const KEYS: [&str; 22] = [
-    "hosts",
-    "standalone",
-    "machines",
-    "ways",
-    "ca",
-    "token",
-    "mode",
-    "here",
-    "state",
-    "socket",
-    "wake_only",
-    "policies",
-    "clock",
-    "page",
-    "doors",
-    "signals",
-    "price",
-    "checks",
-    "hooks",
-    "notices",
-    "home_assistant",
-    "dead_man",
-];
 
 impl<'f> ConfigReader<'f> {
     pub fn new(text: &'f str, folder: PathBuf, secretless: bool) -> ConfigReader<'f> {
@@ -111,9 +85,9 @@ impl<'f> ConfigReader<'f> {
         None
     }
 
-    /// A mapping that allows only the keys in `known`.
-    fn entries<'n>(&mut self, at: &Located<'n>, known: &[&str]) -> Option<MappingEntries<'n>> {
-        let fields = self.read.fields(at, known)?;
+    /// A mapping that allows only the keys of `section`.
+    fn entries<'n>(&mut self, at: &Located<'n>, section: &Section) -> Option<MappingEntries<'n>> {
+        let fields = self.read.fields(at, &section.names())?;
         Some(self.values(&fields))
     }
 
@@ -136,7 +110,7 @@ impl<'f> ConfigReader<'f> {
         let text = self.text(at)?;
         let found = read(text);
         if found.is_none() {
-            self.read.refuse(&at.place(), format!("`{text}` does not fit here"), form);
+            self.read.refuse(&at.place(), format!("`{text}` is not valid here"), form);
         }
         found
     }
@@ -181,7 +155,7 @@ impl<'f> ConfigReader<'f> {
     pub fn config(&mut self) -> Option<Config> {
         let root = self.read.root("`spot init` writes one")?;
         let root = Located { node: &root, path: String::new(), key: 0..0 };
-        let fields = self.read.fields(&root, &KEYS)?;
+        let fields = self.read.fields(&root, &keys::FILE.names())?;
         let entries = self.values(&fields);
         let get = |key: &str| entries.get(key);
         let authority = get("ca").map(|at| self.authority(at));
@@ -255,7 +229,7 @@ impl<'f> ConfigReader<'f> {
     fn standalone(&mut self, at: &Located<'_>, hosts: usize) -> Option<bool> {
         let standalone = self.read.yes_or_no(at)?;
         if standalone && hosts > 1 {
-            let why = "`standalone` is for a single host; give each further one a spot.yaml of its \
+            let why = "`standalone` is for a single host; give every other host a spot.yaml of its \
                        own, such as /etc/spot/lab/spot.yaml for the service `spot@lab`";
             return self.fault(at, why);
         }
@@ -270,7 +244,7 @@ impl<'f> ConfigReader<'f> {
             Ok(_) => self.fault(
                 at,
                 format!(
-                    "{} holds no certificate; copy PVE's /etc/pve/pve-root-ca.pem there",
+                    "{} contains no certificate; copy PVE's /etc/pve/pve-root-ca.pem there",
                     path.display()
                 ),
             ),
@@ -318,20 +292,22 @@ impl<'f> ConfigReader<'f> {
         authority: Option<&Option<Vec<u8>>>,
     ) -> Option<(ApiAddress, Option<String>)> {
         if !plain_name(name) {
-            let why = format!("`{name}` is no host's name: letters, digits and `-`");
+            let why = format!("`{name}` is not a valid host name: use letters, digits and `-`");
             self.fault::<()>(at, why);
         }
-        let entries = self.entries(at, &["url", "pins", "node"])?;
+        let entries = self.entries(at, &keys::HOST)?;
         let url = match entries.get("url") {
             Some(at) => self.url(at),
-            None => self.fault(at, format!("host `{name}` has no `url`: https://ADDRESS:8006")),
+            None => {
+                self.fault(at, format!("host `{name}` has no `url`: write https://ADDRESS:8006"))
+            }
         };
         let pins = entries.get("pins").map(|at| self.pins(at, name));
         let own = match entries.get("node") {
             Some(at) => {
                 let own = self.text(at)?;
                 if !plain_name(own) || own.eq_ignore_ascii_case("localhost") {
-                    return self.fault(at, format!("`{own}` is no name that PVE gives a node"));
+                    return self.fault(at, format!("`{own}` is not a valid name for a PVE node"));
                 }
                 Some(own.to_owned())
             }
@@ -349,8 +325,8 @@ impl<'f> ConfigReader<'f> {
             (None, None) => self.fault(
                 at,
                 format!(
-                    "the certificate of {name} cannot be judged: give it `pins` (as `pvenode cert \
-                     info` shows them) or the whole cluster a `ca`"
+                    "the certificate of {name} cannot be verified: add its `pins` (as `pvenode \
+                     cert info` shows them), or a `ca` for the whole cluster"
                 ),
             ),
         };
@@ -373,7 +349,7 @@ impl<'f> ConfigReader<'f> {
             }
         }
         if pins.is_empty() {
-            let why = format!("`pins` of {name} is empty, so no certificate would do");
+            let why = format!("`pins` of {name} is empty, so no certificate would be accepted");
             return self.fault(at, why);
         }
         Some(pins)
@@ -395,13 +371,14 @@ impl<'f> ConfigReader<'f> {
         entries: &MappingEntries<'n>,
         at: &Located<'_>,
     ) -> Option<(Secret, Located<'n>)> {
+        let places = keys::SECRET_PLACE.names().into_iter();
         let places: Vec<(&str, &Located<'n>)> =
-            SECRET_PLACES.into_iter().filter_map(|key| Some((key, entries.get(key)?))).collect();
+            places.filter_map(|key| Some((key, entries.get(key)?))).collect();
         let [(kind, place)] = places.as_slice() else {
             return self.fault(
                 at,
                 format!(
-                    "`{}` needs exactly one place of its secret: `file`, `env` or `credential`",
+                    "`{}` must say where its secret is: write `file`, `env` or `credential`",
                     at.path
                 ),
             );
@@ -416,9 +393,7 @@ impl<'f> ConfigReader<'f> {
                     Err(format!("the environment variable {named} is not set, or empty"))
                 }
                 // The name is not quoted, because it may be the secret itself.
-                Ok(_) | Err(_) => {
-                    Err("the environment variable of this name holds no secret".to_owned())
-                }
+                Ok(_) | Err(_) => Err("this environment variable is not set, or empty".to_owned()),
             },
             _ => credential(&named, &self.folder.join("credentials")),
         };
@@ -428,8 +403,14 @@ impl<'f> ConfigReader<'f> {
         }
     }
 
+    /// Reads a mapping that only says where a secret is stored.
+    fn secret_at<'n>(&mut self, at: &Located<'n>) -> Option<(Secret, Located<'n>)> {
+        let entries = self.entries(at, &keys::SECRET_PLACE)?;
+        self.secret(&entries, at)
+    }
+
     fn token(&mut self, at: &Located<'_>) -> Option<(String, Secret)> {
-        let entries = self.entries(at, &["id", "file", "env", "credential"])?;
+        let entries = self.entries(at, &keys::TOKEN)?;
         let id = match entries.get("id") {
             Some(at) => {
                 let id = self.text(at)?;
@@ -451,7 +432,9 @@ impl<'f> ConfigReader<'f> {
                     }
                 }
             }
-            None => self.fault(at, "`token` has no `id`: USER@REALM!NAME such as spot@pve!spot"),
+            None => {
+                self.fault(at, "`token` has no `id`: write USER@REALM!NAME such as spot@pve!spot")
+            }
         };
         let (secret, place) = self.secret(&entries, at)?;
         let id = id?;
@@ -460,8 +443,8 @@ impl<'f> ConfigReader<'f> {
         if !text.bytes().all(plain) {
             return self.fault(
                 &place,
-                "the secret holds more than one word; it is the `value` that `pveum user token add` \
-                 showed, alone",
+                "the secret contains more than one word; store only the `value` that `pveum user \
+                 token add` showed",
             );
         }
         Some((id, Secret::new(text)))
@@ -469,9 +452,9 @@ impl<'f> ConfigReader<'f> {
 
     fn here(&mut self, at: &Located<'_>, names: &[&HostName]) -> Option<Here> {
         if let Value::Map(_) = at.node.value {
-            let entries = self.entries(at, &["vmid"])?;
+            let entries = self.entries(at, &keys::HERE)?;
             let Some(at) = entries.get("vmid") else {
-                return self.fault(at, "`here` names no guest: `here: { vmid: 105 }`");
+                return self.fault(at, "`here` has no `vmid`: write `here: { vmid: 105 }`");
             };
             let guest = |text: &str| scalars::whole(text, 0, u32::MAX).map(Vmid);
             return self.read.value(at, "write a VMID", guest).map(Here::Guest);
@@ -487,7 +470,7 @@ impl<'f> ConfigReader<'f> {
             Some(meant) => format!("did you mean `{meant}`?"),
             None => "name a host of `hosts`, `{ vmid: 105 }` or `outside`".into(),
         };
-        self.fault(at, format!("`here: {text}` is no host of this file; {remedy}"))
+        self.fault(at, format!("`here: {text}` is not a host in this file; {remedy}"))
     }
 
     fn wake_only(&mut self, at: &Located<'_>) -> Option<Vec<SocketAddr>> {
@@ -521,8 +504,8 @@ impl<'f> ConfigReader<'f> {
             })?;
             return Some((Price { per_kwh_millionths: amount.0, currency }, amount.1));
         }
-        let entries = self.entries(at, &["per_kwh", "currency"])?;
-        let missing = "`price` needs both: `price: { per_kwh: 0.32, currency: EUR }`";
+        let entries = self.entries(at, &keys::PRICE)?;
+        let missing = "`price` needs both keys: write `price: { per_kwh: 0.32, currency: EUR }`";
         let (Some(per_kwh), Some(currency)) = (entries.get("per_kwh"), entries.get("currency"))
         else {
             return self.fault(at, missing);
@@ -542,7 +525,7 @@ impl<'f> ConfigReader<'f> {
 
     fn check(&mut self, name: &str, at: &Located<'_>) -> Option<BusyCheck> {
         let what = format!("check `{name}`");
-        let entries = self.entries(at, &["run", "url", "within"])?;
+        let entries = self.entries(at, &keys::CHECK)?;
         let within = entries.get("within").map_or(Some(Duration::from_secs(10)), |at| {
             let within = self.duration(at)?;
             let most = CHECKS_WITHIN.as_secs();
@@ -551,7 +534,9 @@ impl<'f> ConfigReader<'f> {
             } else {
                 self.fault(
                     at,
-                    format!("`within` of {what} is at most {most} s: later it says nothing of now"),
+                    format!(
+                        "`within` of {what} must be at most {most}s; a later answer is too old"
+                    ),
                 )
             }
         });
@@ -571,9 +556,7 @@ impl<'f> ConfigReader<'f> {
             (Some(_), Some(_)) => {
                 self.fault(at, format!("{what} has both `run` and `url`; keep one"))
             }
-            (None, None) => {
-                self.fault(at, format!("{what} names no command in `run` and no `url`"))
-            }
+            (None, None) => self.fault(at, format!("{what} needs a command in `run`, or a `url`")),
         }
     }
 
@@ -593,8 +576,7 @@ impl<'f> ConfigReader<'f> {
     fn address(&mut self, at: &Located<'_>) -> Option<String> {
         match &at.node.value {
             Value::Map(_) => {
-                let places = self.entries(at, &SECRET_PLACES)?;
-                let (secret, _) = self.secret(&places, at)?;
+                let (secret, _) = self.secret_at(at)?;
                 let unread = self.secretless.then(|| UNREAD_URL.to_owned());
                 Some(unread.unwrap_or_else(|| address::small_scheme(secret.reveal())))
             }
@@ -616,7 +598,7 @@ impl<'f> ConfigReader<'f> {
     }
 
     fn dead_man(&mut self, at: &Located<'_>) -> Option<DeadMan> {
-        let entries = self.entries(at, &["url", "every"])?;
+        let entries = self.entries(at, &keys::DEAD_MAN)?;
         let url = self.web_address(&entries, at)?;
         let every = match entries.get("every") {
             Some(at) => Some(self.duration(at)?),

@@ -10,8 +10,8 @@ const HEAD: &str = "# spot.yaml
 
 `spot check spot.yaml` checks the file without reading its secrets, and `spot schema config`
 prints a JSON Schema for editors. `systemctl reload spot` (SIGHUP) takes up a change without
-ending leases or connections at doors; a faulty file changes nothing. `state`, `socket`, `clock`,
-and new or changed systemd credentials and environment variables need a restart.
+ending leases or connections at doors; a faulty file changes nothing. A restart is needed for a new
+or changed systemd credential or environment variable, and for a change of RESTART_KEYS.
 [deploy/spot.yaml](../../deploy/spot.yaml) is a commented example.
 
 Relative paths start at the folder of the file. An unknown key is an error. A duration is a number
@@ -20,11 +20,12 @@ with its unit, such as `90s`, `10m` or `4h30m`.
 
 /// The whole page, in Markdown.
 pub fn reference() -> String {
-    let mut out = HEAD.to_owned();
+    let mut out = HEAD.replace("RESTART_KEYS", &either(&FILE.needing_restart()));
     for section in FILE.all() {
         out += &format!("\n## {}\n\n{}\n\n", section.title, section.about);
         out += "| key | value | default | meaning |\n|---|---|---|---|\n";
-        for Key(name, form, default, help) in section.keys {
+        for key in section.keys {
+            let (Key { name, form, default, .. }, help) = (key, key.description());
             let row = format!("| `{name}` | {} | {default} | {help} |\n", described(form));
             out += &row.replace("|  |", "| |");
         }

@@ -23,15 +23,15 @@ fn id(section: &Section) -> String {
 }
 
 fn mapping(section: &Section) -> Value {
-    let described = |Key(name, form, default, help): &Key| {
-        let mut schema = of(form);
-        schema["description"] = match *default {
+    let described = |key: &Key| {
+        let (mut schema, help) = (of(&key.form), key.description());
+        schema["description"] = match key.default {
             "" | REQUIRED => json!(help),
             default => json!(format!("{help} Default: {default}.")),
         };
-        ((*name).to_owned(), schema)
+        (key.name.to_owned(), schema)
     };
-    let required = section.keys.iter().filter(|key| key.2 == REQUIRED).map(|key| key.0);
+    let required = section.keys.iter().filter(|key| key.default == REQUIRED).map(|key| key.name);
     json!({
         "type": "object",
         "additionalProperties": false,

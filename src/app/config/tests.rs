@@ -5,7 +5,6 @@ use std::os::unix::fs::PermissionsExt;
 
 use spot_model::{DoorTarget, Vmid};
 
-use super::reading::{KEYS, policies};
 use super::*;
 use crate::io::policy_source::Signers;
 
@@ -122,7 +121,7 @@ fn every_documented_key_is_valid() {
     assert_eq!(config.price, Some(price));
     assert_eq!(config.dead_man.unwrap().every, Some(Duration::from_secs(60)));
     // Every key is named in the example.
-    for key in KEYS {
+    for key in keys::FILE.names() {
         assert!(example.contains(&format!("{key}:")), "{key}");
     }
 }
@@ -145,7 +144,7 @@ fn the_example_of_policies_from_git_is_valid() {
     let example =
         fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/deploy/spot.yaml")).unwrap();
     let block = git_block(&example);
-    for key in policies::KEYS.iter().filter(|key| !["folder", "keyring"].contains(key)) {
+    for key in keys::POLICIES.names().iter().filter(|key| !["folder", "keyring"].contains(key)) {
         assert!(block.contains(&format!(" {key}:")), "{key}");
     }
     let text: String = block.lines().map(|line| format!("{}\n", &line[2..])).collect();
@@ -169,24 +168,24 @@ fn the_example_of_policies_from_git_is_valid() {
 #[test]
 fn policies_from_git_are_recognised() {
     for (policies, expected) in [
-        ("{}", "`policies` names no `folder` and no `git`"),
-        ("{ git: /x, folder: /y }", "`policies` names both a `folder` and `git`; keep one"),
+        ("{}", "`policies` needs a `folder` or `git`"),
+        ("{ git: /x, folder: /y }", "`policies` has both `folder` and `git`; keep one"),
         ("{ folder: /y, branch: main }", "`policies.branch` is for a `git` repository, not a"),
-        ("{ git: 'ext::sh -c id' }", "is no address of a repository: https://…, ssh://…"),
-        ("{ git: 'https://a:b@h/x' }", "the address holds a password; remove it"),
-        ("{ git: 'https://token@h/x' }", "the address holds a password; remove it"),
-        ("{ git: 'https://h/x?private_token=t' }", "the address holds a password; remove it"),
-        ("{ git: 'ssh://git:b@h/x' }", "the address holds a password; remove it"),
-        ("{ git: /x, branch: --all }", "`--all` is no name of a branch"),
-        ("{ git: /x, every: 1s }", "`policies.every` is 10s or more"),
-        ("{ git: /x, path: ../y }", "`../y` is no path inside the repository"),
-        ("{ git: /x, verify: signed }", "needs to know whose signatures count"),
-        ("{ git: /x, signers: s }", "does not ask for any: add `verify: signed`"),
+        ("{ git: 'ext::sh -c id' }", "is not a repository address: use https://…, ssh://…"),
+        ("{ git: 'https://a:b@h/x' }", "the address contains a password; remove it"),
+        ("{ git: 'https://token@h/x' }", "the address contains a password; remove it"),
+        ("{ git: 'https://h/x?private_token=t' }", "the address contains a password; remove it"),
+        ("{ git: 'ssh://git:b@h/x' }", "the address contains a password; remove it"),
+        ("{ git: /x, branch: --all }", "`--all` is not a valid branch name"),
+        ("{ git: /x, every: 1s }", "`policies.every` must be at least 10s"),
+        ("{ git: /x, path: ../y }", "`../y` is not a path inside the repository"),
+        ("{ git: /x, verify: signed }", "needs a list of trusted signers"),
+        ("{ git: /x, signers: s }", "are not checked: add `verify: signed`"),
         ("{ git: /x, verify: signed, signers: s, keyring: k }", "keep one"),
         ("{ git: /x, verify: yes }", "write `signed` or `none`"),
         ("{ git: /x, hook: { file: words } }", "has fewer than 16 characters"),
         ("{ git: /x, hook: { file: open } }", "others may read it"),
-        ("{ git: /x, hook: {} }", "needs exactly one place of its secret"),
+        ("{ git: /x, hook: {} }", "must say where its secret is"),
         ("{ git: /x, key: { credential: nothing } }", "there is no credential `nothing`"),
     ] {
         let faults = read(&smallest(&format!("policies: {policies}\n"))).unwrap_err();
@@ -227,25 +226,25 @@ fn every_fault_has_its_line_and_its_remedy() {
         (smallest("wake_only: []\n"), "leave it out"),
         (smallest("state:\n"), "spot.yaml:4: state: `state` has no value"),
         (smallest("clock: yes\n"), "`check` or `trust`"),
-        (smallest("policies: { git: x }\n"), "is no address of a repository"),
+        (smallest("policies: { git: x }\n"), "is not a repository address"),
         (smallest("checks: { a: { run: [ls] } }\n"), "full path"),
-        (smallest("signals: { a b: { url: x } }\n"), "`a b` is no name of a signal"),
-        (smallest("signals: { a: {} }\n"), "names no `url`, and no UPS"),
+        (smallest("signals: { a b: { url: x } }\n"), "`a b` is not a valid signal name"),
+        (smallest("signals: { a: {} }\n"), "needs a `url`, or a UPS"),
         (smallest("signals: { a: { url: \"ftp://x\" } }\n"), "https:// or http://"),
-        (smallest("signals: { a: { url: \"http://x\", json: state } }\n"), "begins with `/`"),
+        (smallest("signals: { a: { url: \"http://x\", json: state } }\n"), "must begin with `/`"),
         (smallest("signals: { a: { url: \"http://x\", every: 1s } }\n"), "between 5s and 1h"),
         (smallest("signals: { a: { url: \"http://x\", nut: a@b } }\n"), "keep one"),
         (smallest("signals: { a: { nut: ups } }\n"), "UPS@SERVER"),
-        (smallest("signals: { a: { nut: ups@b, json: /a } }\n"), "goes with `url`"),
+        (smallest("signals: { a: { nut: ups@b, json: /a } }\n"), "cannot be used with `nut`"),
         (smallest("dead_man: { url: \"ftp://x\" }\n"), "https://"),
         (smallest("dead_man: { url: \"https://x\", every: soon }\n"), "`soon` is not a duration"),
         (smallest("home_assistant: {}\n"), "has no `broker`"),
         (smallest("home_assistant: { broker: mqtt }\n"), "NAME:PORT"),
-        (smallest("home_assistant: { broker: \"m:1\", user: a }\n"), "go together"),
-        (smallest("home_assistant: { broker: \"m:1\", discovery: \"#\" }\n"), "is a topic"),
+        (smallest("home_assistant: { broker: \"m:1\", user: a }\n"), "or neither"),
+        (smallest("home_assistant: { broker: \"m:1\", discovery: \"#\" }\n"), "write a topic"),
         (smallest("home_assistant: { broker: \"m:1\", switches: maybe }\n"), "write true or false"),
-        (smallest("notices: [{}]\n"), "exactly one way"),
-        (smallest("notices: [{ ntfy: \"https://x/y\", mail: {} }]\n"), "exactly one way"),
+        (smallest("notices: [{}]\n"), "exactly one of"),
+        (smallest("notices: [{ ntfy: \"https://x/y\", mail: {} }]\n"), "exactly one of"),
         (smallest("notices: [{ ntfy: \"https://ntfy.sh/\" }]\n"), "the URL of a topic"),
         (smallest("notices: [{ gotify: \"https://g\" }]\n"), "`gotify` needs the `token`"),
         (smallest("notices: [{ webhook: x }]\n"), "`webhook` must be a URL"),
@@ -264,26 +263,29 @@ fn every_fault_has_its_line_and_its_remedy() {
                 "notices: [{ mail: { server: \"mx:25\", tls: none, from: a@b, to: a@b }, user: u, \
                  password: { file: token } }]\n",
             ),
-            "must not travel openly",
+            "would be sent unencrypted",
         ),
         (smallest("price: { per_kwh: 0.32 }\n"), "`price` needs both"),
         (smallest("price: { per_kwh: dear, currency: EUR }\n"), "a number such as 0.32"),
         (smallest("price: { per_kwh: -1, currency: EUR }\n"), "a number such as 0.32"),
         (smallest("price: { per_kwh: 0.32, currency: 12 }\n"), "a short word such as EUR"),
         (smallest("ca: nowhere.pem\n"), "nowhere.pem does not exist; copy PVE's"),
-        (smallest("ca: token\n"), "holds no certificate"),
+        (smallest("ca: token\n"), "contains no certificate"),
         (smallest("mode: act\nmode: act\n"), "spot.yaml:5: mode: the key `mode` is given twice"),
         (
             smallest("").replace("pins", "pinz"),
             "hosts.host1.pinz: unknown key `pinz`; did you mean `pins`?",
         ),
         (smallest("").replace(PIN, "AB:CD"), "is not a SHA-256 fingerprint"),
-        (smallest("").replace(&format!(", pins: [\"{PIN}\"]"), ""), "cannot be judged"),
+        (smallest("").replace(&format!(", pins: [\"{PIN}\"]"), ""), "cannot be verified"),
         (smallest("").replace("https://", "http://"), "must be https://ADDRESS:8006"),
         (smallest("").replace(":8006\"", ":8006/pve\""), "without a path"),
         (smallest("").replace("https://192", "https://root@192"), "must be https://ADDRESS:8006"),
-        (smallest("").replace("host1:", "host_1:"), "no host's name"),
-        (smallest("").replace("pins:", "node: localhost, pins:"), "no name that PVE gives a node"),
+        (smallest("").replace("host1:", "host_1:"), "not a valid host name"),
+        (
+            smallest("").replace("pins:", "node: localhost, pins:"),
+            "not a valid name for a PVE node",
+        ),
         (smallest("").replace("spot@pve!spot", "spot@pve"), "USER@REALM!NAME"),
         (smallest("").replace("file: token", "file: nowhere"), "nowhere does not exist"),
         (smallest("").replace("file: token", "file: open"), "chmod 600 open"),
@@ -293,10 +295,16 @@ fn every_fault_has_its_line_and_its_remedy() {
             smallest("").replace("file: token", "env: SPOT_NO_SUCH"),
             "variable SPOT_NO_SUCH is not set",
         ),
-        (smallest("").replace("file: token", "credential: \"../x\""), "no name of a credential"),
+        (
+            smallest("").replace("file: token", "credential: \"../x\""),
+            "not a valid credential name",
+        ),
         (smallest("").replace("file: token", "credential: none"), "there is no credential `none`"),
-        (smallest("").replace(", file: token", ""), "exactly one place"),
-        (smallest("").replace("file: token", "file: token, env: X"), "exactly one place"),
+        (smallest("").replace(", file: token", ""), "must say where its secret is"),
+        (
+            smallest("").replace("file: token", "file: token, env: X"),
+            "must say where its secret is",
+        ),
         ("hosts: {}\n".into(), "`hosts` is empty"),
         ("- a\n".into(), "expected `key: value` pairs"),
         ("a: [\n".into(), "is not closed"),
@@ -411,11 +419,14 @@ fn the_page_is_off_by_default_and_a_private_one_needs_a_password() {
         assert_eq!(page.unwrap().page.expect("a page").proxies.len(), expected);
     }
     for (text, why) in [
-        ("{ listen: 8010 }", "page.listen: `8010` does not fit here; it must be ADDRESS:PORT"),
+        ("{ listen: 8010 }", "page.listen: `8010` is not valid here; it must be ADDRESS:PORT"),
         ("{ private: true, listen: \"[::]:80\" }", "there is no `page.password`"),
         ("{ listen: \"[::]:80\", password: { file: open } }", "others may read it"),
-        ("{ listen: \"[::]:80\", password: { file: words, env: X } }", "exactly one place"),
-        ("{ listen: \"[::]:80\", names: [\"https://x\"] }", "write a name alone"),
+        (
+            "{ listen: \"[::]:80\", password: { file: words, env: X } }",
+            "must say where its secret is",
+        ),
+        ("{ listen: \"[::]:80\", names: [\"https://x\"] }", "write only a name"),
         ("{ listen: \"[::]:80\", proxies: [proxy.lan] }", "write an address such as 127.0.0.1"),
         ("{ password: { file: token } }", "`page` has no `listen`"),
     ] {
@@ -453,10 +464,13 @@ fn a_door_starts_one_guest_or_host_for_requests_with_its_token() {
         ("{ guest: 200 }", "has no `token`"),
         ("{ guest: 200, token: short-secret }", "fewer than 16 characters"),
         ("{ guest: 200, token: { file: open } }", "others may read it"),
-        ("{ token: { file: hook-secret } }", "opens nothing"),
-        ("{ guest: 200, host: host1, token: { file: hook-secret } }", "opens one thing"),
+        ("{ token: { file: hook-secret } }", "needs a `guest`"),
+        (
+            "{ guest: 200, host: host1, token: { file: hook-secret } }",
+            "has both `guest` and `host`",
+        ),
         ("{ guest: 2.5, token: { file: hook-secret } }", "is not a whole number"),
-        ("{ host: host9, token: { file: hook-secret } }", "no host of this file"),
+        ("{ host: host9, token: { file: hook-secret } }", "not a host in this file"),
         ("{ guest: 200, idle: 5s, token: { file: hook-secret } }", "between 1m and 24h"),
         ("{ guest: 200, idel: 5m, token: { file: hook-secret } }", "did you mean `idle`"),
     ] {
@@ -487,7 +501,7 @@ fn machines_and_ways_that_cannot_work_are_refused_with_their_cause() {
     for (line, says) in [
         ("machines: { nas: { off: 'http://nas/off' } }", "needs one of these keys: pbs, tcp, url"),
         ("machines: { nas: { tcp: nas } }", "ADDRESS:PORT"),
-        ("machines: { nas: { tcp: 'nas:22', url: 'http://nas' } }", "does not go with"),
+        ("machines: { nas: { tcp: 'nas:22', url: 'http://nas' } }", "cannot be used with"),
         ("machines: { nas: { tcp: 'nas:22', off: { run: [ssh, nas] } } }", "full path"),
         ("machines: { host1: { tcp: 'nas:22' } }", "a host of the cluster"),
         ("machines: { pbs: { pbs: 10.0.0.7 } }", "needs an API token"),
@@ -498,7 +512,7 @@ fn machines_and_ways_that_cannot_work_are_refused_with_their_cause() {
         ("ways: { packet: { on: 'http://kvm/on' } }", "is taken"),
         ("ways: { bmc: { redfish: 'https://bmc' } }", "needs `user` and `password"),
         ("ways: { bmc: { ipmi: '-x', user: a, password: { file: token } } }", "address of the BMC"),
-        ("ways: { bmc: { ipmi: bmc, user: a, password: hunter2 } }", "the place of its secret"),
+        ("ways: { bmc: { ipmi: bmc, user: a, password: hunter2 } }", "where its secret is"),
         (
             "ways: { plug: { on: 'http://p/on', off: 'http://p/off', off_below: 3 } }",
             "needs a meter",
@@ -508,7 +522,7 @@ fn machines_and_ways_that_cannot_work_are_refused_with_their_cause() {
         ("ways: { plug: { shelly: 'http://p/relay/1' } }", "a path that spot would not use"),
         ("ways: { plug: { shelly: 'http://p', password: { file: token } } }", "cannot log in"),
         ("ways: { plug: { tasmota: 'http://p', outlet: 0 } }", "counts from 1"),
-        ("ways: { plug: { on: 'http://p/on', state: 'http://p/is' } }", "only a socket"),
+        ("ways: { plug: { on: 'http://p/on', state: 'http://p/is' } }", "only a switched socket"),
         (
             "ways: { b: { redfish: 'https://b/node2', user: a, password: { file: token } } }",
             "a path that spot would not use",
@@ -520,7 +534,7 @@ fn machines_and_ways_that_cannot_work_are_refused_with_their_cause() {
         ("machines: { pbs: { pbs: 'https://10.0.0.7/two' } }", "write https://ADDRESS:8007"),
         (
             "signals: { a: { url: 'http://x', headers: { 'X Key': hunter2 } } }",
-            "no name of a header",
+            "not a valid header name",
         ),
         (
             "signals: { a: { url: 'http://x', token: { file: token }, headers: { Authorization: hunter2 } } }",

@@ -99,10 +99,10 @@ impl<S: Backend> WithChecks<S> {
         self.jobs.spawn_local(async move {
             let answer = match check {
                 Some(_) if !known => {
-                    Err(format!("spot.yaml names no host {host}, so nothing is asked about it"))
+                    Err(format!("spot.yaml has no host {host}, so the check is not run"))
                 }
                 Some(check) => busy(&check, &host).await,
-                None => Err(format!("spot.yaml names no check {name}; add it under `checks`")),
+                None => Err(format!("spot.yaml has no check {name}; add it under `checks`")),
             };
             let answer = answer.map(Answer::Check).map_err(|why| Gap { what, why });
             let mut answers = answers.borrow_mut();
@@ -321,7 +321,7 @@ mod tests {
             }
         });
         assert_eq!(answer.0, Ok(Answer::Check(false)));
-        assert!(answer.1.unwrap_err().why.contains("names no host evil.example.org"));
+        assert!(answer.1.unwrap_err().why.contains("has no host evil.example.org"));
     }
 
     #[test]

@@ -238,7 +238,7 @@ mod tests {
             ("200 OK", "42\n", None, Ok("42")),
             ("200 OK", r#"{"state": "unavailable"}"#, Some("/state"), Err("says `unavailable`")),
             ("200 OK", r#"{"state": 1}"#, Some("/stat"), Err("nothing at `/stat`")),
-            ("200 OK", "<html>", Some("/state"), Err("no JSON")),
+            ("200 OK", "<html>", Some("/state"), Err("not valid JSON")),
             ("200 OK", "{\n\"a\": 0,32}", Some("/a"), Err("at line 2 column 8")),
             ("200 OK", "NaN", None, Err("says `NaN`")),
             ("401 Unauthorized", "", Some("/state"), Err("401")),

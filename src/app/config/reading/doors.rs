@@ -10,11 +10,10 @@ use spot_policy::scalars;
 use spot_pve::Secret;
 
 use super::page::web_address;
-use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES, Value};
-use crate::config::{DoorConfig, address};
+use super::{ConfigReader, Located, MappingEntries, Value};
+use crate::config::{DoorConfig, address, keys};
 use crate::io::address::{Address, host_of};
 
-const KEYS: &[&str] = &["guest", "host", "idle", "token", "listen", "to", "answers"];
 /// The default idle time.
 const IDLE: Duration = Duration::from_secs(20 * 60);
 /// With a shorter time the door would close while a page is being read, because reading sends no
@@ -37,7 +36,8 @@ impl ConfigReader<'_> {
         for (name, at) in fields.all() {
             let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
             if name.is_empty() || !name.bytes().all(plain) {
-                let why = format!("`{name}` is no name of a door: letters, digits, `-` and `_`");
+                let why =
+                    format!("`{name}` is not a valid door name: use letters, digits, `-` and `_`");
                 self.fault::<()>(&at, why);
                 continue;
             }
@@ -56,8 +56,8 @@ impl ConfigReader<'_> {
             doors.insert(name.to_owned(), door);
         }
         if !page && doors.values().any(|door| door.route_token().is_some()) {
-            let why = "`doors` with a `token` are asked for at the page's address, and there is \
-                       none: add `page: { listen: \"127.0.0.1:8010\" }`";
+            let why = "a door with a `token` is reached through the page, but there is no \
+                       `page`: add `page: { listen: \"127.0.0.1:8010\" }`";
             self.fault::<()>(at, why);
         }
         doors
@@ -65,14 +65,14 @@ impl ConfigReader<'_> {
 
     fn door(&mut self, name: &str, at: &Located<'_>, hosts: &[&HostName]) -> Option<DoorConfig> {
         let what = format!("door `{name}`");
-        let entries = self.entries(at, KEYS)?;
+        let entries = self.entries(at, &keys::DOOR)?;
         let behind = self.behind(&entries, at, &what, hosts);
         let idle = entries.get("idle").map_or(Some(IDLE), |at| {
             let idle = self.duration(at)?;
             if (IDLE_AT_LEAST..=IDLE_AT_MOST).contains(&idle) {
                 return Some(idle);
             }
-            self.fault(at, format!("`idle` of {what} is between 1m and 24h"))
+            self.fault(at, format!("`idle` of {what} must be between 1m and 24h"))
         });
         let forward = self.forward(&entries, at, &what);
         let listens = entries.contains_key("listen") || entries.contains_key("to");
@@ -100,11 +100,11 @@ impl ConfigReader<'_> {
             (None, None) => return Some(None),
             (Some(listen), Some(to)) => (listen, to),
             (Some(_), None) => {
-                let why = format!("{what} has no `to`: where its connections go, as HOST:PORT");
+                let why = format!("{what} has no `to`: write the HOST:PORT that it forwards to");
                 return self.fault(at, why);
             }
             (None, Some(_)) => {
-                let why = format!("{what} has `to` and no `listen`: add one such as 0.0.0.0:2222");
+                let why = format!("{what} has `to` but no `listen`: add one such as 0.0.0.0:2222");
                 return self.fault(at, why);
             }
         };
@@ -116,8 +116,10 @@ impl ConfigReader<'_> {
             to == listen || here && overlap((to, listen))
         };
         if address::socket(&target).is_some_and(own) {
-            return self
-                .fault(to, format!("{what} leads to itself: `to` is the service's address"));
+            return self.fault(
+                to,
+                format!("{what} leads to itself: `to` must be the address behind the door"),
+            );
         }
         Some(Some(DoorForward { listen, to: target }))
     }
@@ -125,7 +127,8 @@ impl ConfigReader<'_> {
     fn answers(&mut self, at: &Located<'_>, forward: Option<&DoorForward>) -> Option<DoorCheck> {
         const HELP: &str = "write a URL such as http://192.168.1.60:8080/health, or HOST:PORT";
         if self.text(at)?.contains('@') {
-            return self.fault(at, "`answers` needs no password, a 401 is an answer: leave it out");
+            return self
+                .fault(at, "`answers` needs no password, because even a 401 counts: remove it");
         }
         self.value(at, HELP, |text| {
             if text.contains("://") {
@@ -165,14 +168,14 @@ impl ConfigReader<'_> {
                 let known: Vec<&str> = hosts.iter().map(|host| host.as_str()).collect();
                 let known = known.join("`, `");
                 let why =
-                    format!("{what} opens `{text}`, which is no host of this file: `{known}`");
+                    format!("{what} opens `{text}`, which is not a host in this file: `{known}`");
                 self.fault(at, why)
             }
             (Some(_), Some(_)) => {
-                self.fault(at, format!("{what} opens one thing: keep `guest` or `host`"))
+                self.fault(at, format!("{what} has both `guest` and `host`; keep one"))
             }
             (None, None) => {
-                self.fault(at, format!("{what} opens nothing: name a `guest: 200` or a `host`"))
+                self.fault(at, format!("{what} needs a `guest`, such as `guest: 200`, or a `host`"))
             }
         }
     }
@@ -193,10 +196,7 @@ impl ConfigReader<'_> {
             return self.fault(at, why);
         };
         let secret = match &at.node.value {
-            Value::Map(_) => {
-                let places = self.entries(at, &SECRET_PLACES)?;
-                self.secret(&places, at)?.0
-            }
+            Value::Map(_) => self.secret_at(at)?.0,
             _ => Secret::new(self.text(at)?),
         };
         if secret.reveal().len() < SHORTEST_TOKEN {

@@ -1,7 +1,7 @@
 //! The key `home_assistant`: the MQTT broker that receives the cluster's state.
 
-use super::{ConfigReader, Located, SECRET_PLACES};
-use crate::config::address;
+use super::{ConfigReader, Located};
+use crate::config::{address, keys};
 use crate::home_assistant::MqttSettings;
 
 /// Home Assistant's default discovery prefix.
@@ -9,9 +9,9 @@ const DISCOVERY: &str = "homeassistant";
 
 impl ConfigReader<'_> {
     pub(super) fn home_assistant(&mut self, at: &Located<'_>) -> Option<MqttSettings> {
-        let entries = self.entries(at, &["broker", "user", "password", "discovery", "switches"])?;
+        let entries = self.entries(at, &keys::HOME_ASSISTANT)?;
         let Some(place) = entries.get("broker") else {
-            let why = "`home_assistant` has no `broker`: `home_assistant: { broker: \
+            let why = "`home_assistant` has no `broker`: write `home_assistant: { broker: \
                        \"192.168.1.5:1883\" }`";
             return self.fault(at, why);
         };
@@ -23,12 +23,12 @@ impl ConfigReader<'_> {
             (None, None) => None,
             (Some(user), Some(password)) => {
                 let user = self.text(user)?.to_owned();
-                let places = self.entries(password, &SECRET_PLACES)?;
-                let (secret, _) = self.secret(&places, password)?;
+                let (secret, _) = self.secret_at(password)?;
                 Some((user, secret))
             }
             (Some(at), None) | (None, Some(at)) => {
-                return self.fault(at, "`user` and `password` of `home_assistant` go together");
+                return self
+                    .fault(at, "`home_assistant` needs both `user` and `password`, or neither");
             }
         };
         let topic = |text: &str| {
@@ -37,7 +37,7 @@ impl ConfigReader<'_> {
             (!edges && text.chars().all(plain)).then(|| text.to_owned())
         };
         let discovery = match entries.get("discovery") {
-            Some(at) => self.value(at, "it is a topic such as homeassistant", topic)?,
+            Some(at) => self.value(at, "write a topic such as homeassistant", topic)?,
             None => DISCOVERY.to_owned(),
         };
         let switches = match entries.get("switches") {

@@ -6,6 +6,7 @@ use std::time::Duration;
 use spot_yaml::reader::Located;
 
 use super::ConfigReader;
+use crate::config::keys;
 use crate::io::hooks::HostHook;
 
 const USUAL_LIMIT: Duration = Duration::from_mins(2);
@@ -21,12 +22,12 @@ impl ConfigReader<'_> {
 
     fn host_hook(&mut self, name: &str, at: &Located<'_>) -> Option<HostHook> {
         let what = format!("hook `{name}`");
-        let entries = self.entries(at, &["run", "url", "within"])?;
+        let entries = self.entries(at, &keys::HOOK)?;
         let limit = entries.get("within").map_or(Some(USUAL_LIMIT), |at| {
             let most = LONGEST_LIMIT.as_secs() / 60;
             match self.duration(at)? {
                 limit if limit <= LONGEST_LIMIT => Some(limit),
-                _ => self.fault(at, format!("`within` of {what} is at most {most}m")),
+                _ => self.fault(at, format!("`within` of {what} must be at most {most}m")),
             }
         });
         let method = self.run_or_url(&entries, at, &what);

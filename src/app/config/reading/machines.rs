@@ -10,8 +10,9 @@ use spot_pve::{ApiAddress, Secret};
 use spot_yaml::yaml::Value;
 use url::Url;
 
-use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES, UNREAD_URL, plain_name};
+use super::{ConfigReader, Located, MappingEntries, UNREAD_URL, plain_name};
 use crate::config::address;
+use crate::config::keys::{self, Section};
 use crate::io::address::{Address, host_of};
 use crate::io::machines::{
     HttpAuth, HttpEndpoint, HttpSwitch, HttpValue, MachineConfig, MachineProbe, MachinesConfig,
@@ -23,23 +24,6 @@ use crate::io::machines::{
 const MACHINES_AT_MOST: usize = 32;
 const PBS_PORT: u16 = 8007;
 const IPMI_PORT: u16 = 623;
-
-/// The key that says what an entry is, and the other keys that go with it.
-type KeysByKind = &'static [(&'static str, &'static [&'static str])];
-
-const MACHINES: KeysByKind = &[
-    ("pbs", &["token", "pins", "off"]),
-    ("tcp", &["token", "user", "password", "pins", "off"]),
-    ("url", &["token", "user", "password", "pins", "off"]),
-];
-const WAYS: KeysByKind = &[
-    ("redfish", &["user", "password", "pins"]),
-    ("ipmi", &["user", "password", "options"]),
-    ("tasmota", &["outlet", "user", "password", "pins", "off_below", "bmc"]),
-    ("shelly", &["outlet", "user", "password", "pins", "off_below", "bmc"]),
-    ("on", &["off", "state", "watts", "token", "user", "password", "pins", "off_below", "bmc"]),
-    ("watts", &["token", "user", "password", "pins"]),
-];
 
 impl ConfigReader<'_> {
     /// `hosts` are those of the cluster.
@@ -94,7 +78,8 @@ impl ConfigReader<'_> {
         let fields = at.and_then(|at| self.read.open_fields(at));
         let mut all: Vec<_> = fields.iter().flat_map(|fields| fields.all()).collect();
         all.retain(|(name, at)| {
-            let why = || format!("`{name}` is no name of {what}: letters, digits and `-`");
+            let why =
+                || format!("`{name}` is not a valid name for {what}: use letters, digits and `-`");
             plain_name(name) || self.fault::<()>(at, why()).is_some()
         });
         all
@@ -104,23 +89,25 @@ impl ConfigReader<'_> {
     fn kind<'n>(
         &mut self,
         (name, at): (&str, &Located<'n>),
-        kinds: KeysByKind,
+        section: &Section,
         setup: &mut MachinesConfig,
     ) -> Option<(&'static str, MappingEntries<'n>)> {
-        let mut known: Vec<&str> = Vec::new();
-        for key in kinds.iter().flat_map(|(kind, keys)| [kind].into_iter().chain(*keys)) {
-            known.extend(Some(*key).filter(|key| !known.contains(key)));
-        }
-        let entries = self.entries(at, &known)?;
-        let Some((kind, keys)) = kinds.iter().find(|(kind, _)| entries.contains_key(kind)) else {
-            let kinds: Vec<&str> = kinds.iter().map(|(kind, _)| *kind).collect();
+        let (entries, kinds) = (self.entries(at, section)?, section.kinds());
+        let Some(kind) = kinds.iter().copied().find(|kind| entries.contains_key(kind)) else {
             return self
                 .fault(at, format!("`{name}` needs one of these keys: {}", kinds.join(", ")));
         };
-        if let Some((key, at)) = entries.iter().find(|(key, _)| *key != kind && !keys.contains(key))
+        if let Some(at) =
+            entries.get("user").or(entries.get("password")).filter(|_| kind == "shelly")
         {
-            return self
-                .fault(at, format!("`{key}` of `{name}` does not go with `{kind}`; remove one"));
+            let why = "spot cannot log in to a Shelly; turn off its authentication, or switch it \
+                       through Home Assistant";
+            return self.fault(at, why);
+        }
+        let excluded = section.excluded_by(kind);
+        if let Some((key, at)) = entries.iter().find(|(key, _)| excluded.contains(*key)) {
+            let why = format!("`{key}` of `{name}` cannot be used with `{kind}`; remove one");
+            return self.fault(at, why);
         }
         if let Some(at) = entries.get("pins") {
             setup.pins.insert(name.to_owned(), self.pins(at, name)?);
@@ -139,7 +126,7 @@ impl ConfigReader<'_> {
                        `tcp: ADDRESS:PORT` with a port that it serves, such as 22";
             return self.fault(at, why);
         }
-        let (kind, entries) = self.kind((name, at), MACHINES, setup)?;
+        let (kind, entries) = self.kind((name, at), &keys::MACHINE, setup)?;
         let login = if kind == "pbs" { HttpAuth::None } else { self.login(&entries, at)? };
         let probe = match kind {
             "pbs" => MachineProbe::Pbs(self.pbs(&entries, at)?),
@@ -148,7 +135,7 @@ impl ConfigReader<'_> {
             }
             _ => {
                 let form =
-                    "write ADDRESS:PORT of something that it serves, such as 192.168.1.21:2049";
+                    "write the ADDRESS:PORT of one of its services, such as 192.168.1.21:2049";
                 let port = |text: &str| named_address(text)?.port.map(|_| text.to_owned());
                 MachineProbe::Tcp(self.value(&entries[kind], form, port)?)
             }
@@ -162,9 +149,11 @@ impl ConfigReader<'_> {
 
     fn off(&mut self, name: &str, at: &Located<'_>, login: &HttpAuth) -> Option<ShutdownMethod> {
         if !matches!(&at.node.value, Value::Map(keys) if keys.iter().any(|one| one.key == "run")) {
-            return self.request(at, login, &[]).map(|(url, _)| ShutdownMethod::Url(url));
+            return self
+                .request(at, login, &keys::REQUEST)
+                .map(|(url, _)| ShutdownMethod::Url(url));
         }
-        let entries = self.entries(at, &["run"])?;
+        let entries = self.entries(at, &keys::PROGRAM)?;
         self.command(entries.get("run")?, &format!("machine `{name}`")).map(ShutdownMethod::Run)
     }
 
@@ -183,7 +172,7 @@ impl ConfigReader<'_> {
         let Some(token) = entries.get("token") else {
             return self.fault(at, format!("a backup server needs an API token; {form}"));
         };
-        let places = self.entries(token, &["id", "file", "env", "credential"])?;
+        let places = self.entries(token, &keys::TOKEN)?;
         let id = places.get("id").and_then(|at| self.text(at));
         let Some(id) =
             id.filter(|id| id.contains('@') && id.contains('!') && !id.contains([':', '=']))
@@ -200,14 +189,7 @@ impl ConfigReader<'_> {
         at: &Located<'_>,
         setup: &mut MachinesConfig,
     ) -> Option<PowerDevice> {
-        let (kind, entries) = self.kind((name, at), WAYS, setup)?;
-        if let Some(at) =
-            entries.get("user").or(entries.get("password")).filter(|_| kind == "shelly")
-        {
-            let why = "spot cannot log in to a Shelly; turn off its authentication, or switch it \
-                       through Home Assistant";
-            return self.fault(at, why);
-        }
+        let (kind, entries) = self.kind((name, at), &keys::WAY, setup)?;
         let login = self.login(&entries, at)?;
         let control = match (kind, login) {
             ("ipmi", HttpAuth::Basic(user, password)) => {
@@ -248,7 +230,7 @@ impl ConfigReader<'_> {
                 return self
                     .fault(at, format!("`off_below` of way `{name}` needs a meter under `watts`"));
             }
-            let form = "write watts between what it draws off and on, at most 30, such as 4";
+            let form = "write a value in watts between its draw when off and when on, at most 30";
             switch.off_below_milliwatts = Some(self.value(at, form, milliwatts)?);
         }
         Some(PowerDevice::Urls(Box::new(switch)))
@@ -282,7 +264,7 @@ impl ConfigReader<'_> {
         Some(SwitchControl::Plug(SmartPlug { firmware, url, outlet }))
     }
 
-    /// The address of a device whose requests `spot` makes itself. Whatever else stood in it would
+    /// The address of a device whose requests `spot` makes itself. Anything else in it would
     /// be dropped. It is not quoted, because it may contain a password.
     fn device_url(
         &mut self,
@@ -293,7 +275,7 @@ impl ConfigReader<'_> {
         let text = self.any_url(at)?;
         let why = match Url::parse(&text) {
             _ if text == UNREAD_URL => return Some(text),
-            Err(_) => "is no URL",
+            Err(_) => "is not a URL",
             Ok(url) if url.query().is_some() => "has a part after `?`, which spot would not send",
             Ok(url) if !fits(url.path().trim_end_matches('/')) => {
                 "has a path that spot would not use"
@@ -324,16 +306,17 @@ impl ConfigReader<'_> {
     fn switch(&mut self, entries: &MappingEntries<'_>, login: &HttpAuth) -> Option<SwitchUrls> {
         let mut switch = SwitchUrls::default();
         if let Some(at) = entries.get("state").filter(|_| !entries.contains_key("off")) {
-            return self.fault(at, "only a socket has a `state`; add `off`, or remove `state`");
+            return self
+                .fault(at, "only a switched socket has a `state`; add `off`, or remove `state`");
         }
         for (key, url) in [("on", &mut switch.on), ("off", &mut switch.off)] {
             if let Some(at) = entries.get(key) {
-                *url = Some(self.request(at, login, &[])?.0);
+                *url = Some(self.request(at, login, &keys::REQUEST)?.0);
             }
         }
         for (key, value) in [("state", &mut switch.state), ("watts", &mut switch.meter)] {
             let Some(at) = entries.get(key) else { continue };
-            let (url, entries) = self.request(at, login, &["json"])?;
+            let (url, entries) = self.request(at, login, &keys::METER)?;
             let pointer = |text: &str| text.starts_with('/').then(|| text.to_owned());
             let json = match entries.get("json") {
                 Some(at) => Some(self.value(at, "write a path that begins with `/`", pointer)?),
@@ -344,12 +327,12 @@ impl ConfigReader<'_> {
         Some(switch)
     }
 
-    /// A URL, or `{ url, method, body }` with `more` keys.
+    /// A URL, or a mapping with the keys of `section`.
     fn request<'n>(
         &mut self,
         at: &Located<'n>,
         login: &HttpAuth,
-        more: &[&str],
+        section: &Section,
     ) -> Option<(HttpEndpoint, MappingEntries<'n>)> {
         if !matches!(at.node.value, Value::Map(_)) {
             return Some((
@@ -357,7 +340,7 @@ impl ConfigReader<'_> {
                 MappingEntries::new(),
             ));
         }
-        let entries = self.entries(at, &[&["url", "method", "body"], more].concat())?;
+        let entries = self.entries(at, section)?;
         let mut url = HttpEndpoint::get(self.web_address(&entries, at)?, login.clone());
         if let Some(at) = entries.get("body") {
             (url.method, url.body) = (Method::Post, Some(self.text(at)?.to_owned()));
@@ -394,11 +377,10 @@ impl ConfigReader<'_> {
     fn stored(&mut self, at: &Located<'_>) -> Option<Secret> {
         if !matches!(at.node.value, Value::Map(_)) {
             let why =
-                format!("`{}` names the place of its secret: `{{ credential: NAME }}`", at.path);
+                format!("`{}` must say where its secret is: `{{ credential: NAME }}`", at.path);
             return self.fault(at, why);
         }
-        let places = self.entries(at, &SECRET_PLACES)?;
-        self.secret(&places, at).map(|(secret, _)| secret)
+        self.secret_at(at).map(|(secret, _)| secret)
     }
 }
 

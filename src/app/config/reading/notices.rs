@@ -3,8 +3,8 @@
 use spot_policy::scalars::time_of_day;
 use spot_pve::Secret;
 
-use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES};
-use crate::config::address;
+use super::{ConfigReader, Located, MappingEntries};
+use crate::config::{address, keys};
 use crate::notify::{
     AlertKind, Channel, KINDS, Mail, MailTls, Provider, QuietHours, SEVERITIES, Severity,
 };
@@ -24,10 +24,6 @@ const WAYS: [(&str, ChannelKey); 4] = [
     ("webhook", ChannelKey::Webhook),
     ("mail", ChannelKey::Mail),
 ];
-const KEYS: [&str; 11] = [
-    "ntfy", "gotify", "webhook", "mail", "token", "template", "severity", "only", "quiet", "user",
-    "password",
-];
 /// The default template of a webhook contains all fields.
 const TEMPLATE: &str = r#"{"cluster": "{cluster}", "severity": "{severity}", "state": "{state}", "at": "{at}", "title": "{title}", "text": "{text}"}"#;
 const MAILBOX: &str = "write a mail address such as me@example.org";
@@ -37,28 +33,33 @@ const WAYS_AT_MOST: usize = 16;
 impl ConfigReader<'_> {
     pub(super) fn notices(&mut self, at: &Located<'_>) -> Vec<Channel> {
         let items =
-            self.read.list(at, "write a list: each way begins with `- `").unwrap_or_default();
+            self.read.list(at, "write a list: each channel begins with `- `").unwrap_or_default();
         if items.len() > WAYS_AT_MOST {
-            let why = format!("`notices` names {} ways; {WAYS_AT_MOST} are enough", items.len());
+            let why =
+                format!("`notices` has {} channels; the limit is {WAYS_AT_MOST}", items.len());
             self.fault::<()>(at, why);
             return Vec::new();
         }
         items.iter().flat_map(|item| self.ways(item).unwrap_or_default()).collect()
     }
 
-    /// Parses one entry: a single way, or for mail one for each recipient.
+    /// Parses one entry: a single channel, or for mail one for each recipient.
     fn ways(&mut self, at: &Located<'_>) -> Option<Vec<Channel>> {
-        let entries = self.entries(at, &KEYS)?;
+        let entries = self.entries(at, &keys::NOTICE)?;
         let named: Vec<_> = WAYS.into_iter().filter(|(way, _)| entries.contains_key(way)).collect();
         let [(name, key)] = named.as_slice() else {
             return self.fault(
                 at,
-                "a notice needs exactly one way: `ntfy`, `gotify`, `webhook` or `mail`",
+                "a channel needs exactly one of `ntfy`, `gotify`, `webhook` and `mail`",
             );
         };
         let for_webhooks = entries.get("template").filter(|_| *key != ChannelKey::Webhook);
         if let Some(template) = for_webhooks {
             return self.fault(template, "only a webhook has a `template`");
+        }
+        for unused in keys::NOTICE.excluded_by(name).iter().filter_map(|key| entries.get(key)) {
+            let why = format!("`{}` has no effect on a channel with `{name}`", unused.path);
+            self.warnings.push((why, "remove it".to_owned()));
         }
         let place = &entries[name];
         let hows = match key {
@@ -100,7 +101,7 @@ impl ConfigReader<'_> {
         let server = self.http(at, "gotify")?.trim_end_matches('/').to_owned();
         match self.optional_token(entries)? {
             Some(token) => Some(Provider::Gotify { server, token }),
-            None => self.fault(at, "`gotify` needs the `token` of an application of it"),
+            None => self.fault(at, "`gotify` needs the `token` of a Gotify application"),
         }
     }
 
@@ -115,7 +116,7 @@ impl ConfigReader<'_> {
                 if let Err(why) = serde_json::from_str::<serde_json::Value>(&text) {
                     let why = format!(
                         "`template` must be JSON, with {{title}}, {{text}} and the others inside \
-                         of its strings: {why}"
+                         its strings: {why}"
                     );
                     return self.fault(at, why);
                 }
@@ -127,13 +128,13 @@ impl ConfigReader<'_> {
     }
 
     fn mail(&mut self, at: &Located<'_>, entries: &MappingEntries<'_>) -> Option<Vec<Provider>> {
-        let own = self.entries(at, &["server", "tls", "from", "to"])?;
+        let own = self.entries(at, &keys::MAIL)?;
         let (Some(server), Some(from), Some(to)) =
             (own.get("server"), own.get("from"), own.get("to"))
         else {
             return self.fault(
                 at,
-                "`mail` needs all three: `mail: { server: \"smtp.example.org:587\", from: \
+                "`mail` needs three keys: `mail: { server: \"smtp.example.org:587\", from: \
                  spot@example.org, to: [me@example.org] }`",
             );
         };
@@ -163,12 +164,12 @@ impl ConfigReader<'_> {
                 Some((user, self.token_at(password)?))
             }
             (Some(at), None) | (None, Some(at)) => {
-                return self.fault(at, "`user` and `password` of a notice go together");
+                return self.fault(at, "`mail` needs both `user` and `password`, or neither");
             }
         };
         let here = ["localhost", "127.0.0.1", "::1"].contains(&server.as_str());
         if login.is_some() && tls == MailTls::None && !here {
-            let why = "a password must not travel openly: give `mail` a `tls`, or no `password`";
+            let why = "the password would be sent unencrypted: change `tls`, or remove `password`";
             return self.fault(at, why);
         }
         let one = |to| {
@@ -201,8 +202,7 @@ impl ConfigReader<'_> {
     }
 
     fn token_at(&mut self, at: &Located<'_>) -> Option<Secret> {
-        let entries = self.entries(at, &SECRET_PLACES)?;
-        self.secret(&entries, at).map(|(secret, _)| secret)
+        self.secret_at(at).map(|(secret, _)| secret)
     }
 
     fn kinds(&mut self, at: &Located<'_>) -> Option<Vec<AlertKind>> {
@@ -212,9 +212,9 @@ impl ConfigReader<'_> {
 
     fn quiet(&mut self, at: &Located<'_>) -> Option<QuietHours> {
         const FORM: &str = "write a time of day such as 22:00";
-        let entries = self.entries(at, &["from", "to"])?;
+        let entries = self.entries(at, &keys::QUIET)?;
         let (Some(from), Some(to)) = (entries.get("from"), entries.get("to")) else {
-            let why = "`quiet` needs both: `quiet: { from: \"22:00\", to: \"07:00\" }`";
+            let why = "`quiet` needs both keys: `quiet: { from: \"22:00\", to: \"07:00\" }`";
             return self.fault(at, why);
         };
         let (from, to) = (self.value(from, FORM, time_of_day), self.value(to, FORM, time_of_day));

@@ -2,23 +2,23 @@
 
 use std::net::{IpAddr, SocketAddr};
 
-use super::{ConfigReader, Located, SECRET_PLACES};
-use crate::config::PageConfig;
+use super::{ConfigReader, Located};
+use crate::config::{PageConfig, keys};
 
-const KEYS: &[&str] = &["listen", "password", "names", "private", "proxies", "url", "tokens"];
 /// Shorter passwords can be guessed even at a limited rate.
 const PASSWORD_CHARACTERS: usize = 8;
 
 impl ConfigReader<'_> {
     pub(super) fn page(&mut self, at: &Located<'_>) -> Option<PageConfig> {
-        let entries = self.entries(at, KEYS)?;
+        let entries = self.entries(at, &keys::PAGE)?;
         let listen: Option<SocketAddr> = match entries.get("listen") {
             Some(at) => self.socket_address(at),
-            None => self.fault(at, "`page` has no `listen`: ADDRESS:PORT such as 127.0.0.1:8010"),
+            None => {
+                self.fault(at, "`page` has no `listen`: write ADDRESS:PORT such as 127.0.0.1:8010")
+            }
         };
         let password = entries.get("password").map(|at| {
-            let places = self.entries(at, &SECRET_PLACES)?;
-            let (secret, place) = self.secret(&places, at)?;
+            let (secret, place) = self.secret_at(at)?;
             if secret.reveal().chars().count() < PASSWORD_CHARACTERS {
                 return self.fault(
                     &place,
@@ -35,7 +35,7 @@ impl ConfigReader<'_> {
             if private && !entries.contains_key("password") {
                 return self.fault(
                     at,
-                    "`page.private` asks for a login, and there is no `page.password` to log in \
+                    "`page.private` requires a login, but there is no `page.password` to log in \
                      with",
                 );
             }
@@ -76,7 +76,7 @@ impl ConfigReader<'_> {
 
     fn names(&mut self, at: &Located<'_>) -> Option<Vec<String>> {
         const HELP: &str =
-            "write a name alone, such as spot.example.org, without scheme, port or path";
+            "write only a name, such as spot.example.org, without scheme, port or path";
         let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'.';
         let name = |text: &str| text.bytes().all(plain).then(|| text.to_ascii_lowercase());
         let items = self.read.list_or_one(at, HELP)?;

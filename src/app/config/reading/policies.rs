@@ -6,22 +6,10 @@ use std::time::Duration;
 use spot_pve::Secret;
 
 use super::super::credential_file;
-use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES, Value};
+use super::{ConfigReader, Located, MappingEntries, Value};
+use crate::config::keys;
 use crate::io::policy_source::{Branch, PolicyOrigin, Signers};
 
-pub const KEYS: [&str; 11] = [
-    "folder",
-    "git",
-    "branch",
-    "path",
-    "every",
-    "verify",
-    "signers",
-    "keyring",
-    "key",
-    "known_hosts",
-    "hook",
-];
 /// The default interval between fetches of a branch.
 const EVERY: Duration = Duration::from_secs(120);
 /// Shorter intervals burden the server; for immediate updates there is the webhook.
@@ -34,7 +22,7 @@ impl ConfigReader<'_> {
         let Value::Map(_) = &at.node.value else {
             return Some((PolicyOrigin::Folder(self.path(at)?), None));
         };
-        let entries = self.entries(at, &KEYS)?;
+        let entries = self.entries(at, &keys::POLICIES)?;
         match (entries.get("folder"), entries.get("git")) {
             (Some(folder), None) => {
                 for (key, at) in entries.iter().filter(|(key, _)| **key != "folder") {
@@ -52,9 +40,9 @@ impl ConfigReader<'_> {
                 Some((PolicyOrigin::Branch(Box::new(branch)), hook))
             }
             (Some(_), Some(_)) => {
-                self.fault(at, "`policies` names both a `folder` and `git`; keep one")
+                self.fault(at, "`policies` has both `folder` and `git`; keep one")
             }
-            (None, None) => self.fault(at, "`policies` names no `folder` and no `git`"),
+            (None, None) => self.fault(at, "`policies` needs a `folder` or `git`"),
         }
     }
 
@@ -76,7 +64,7 @@ impl ConfigReader<'_> {
         };
         if every < EVERY_AT_LEAST {
             let least = EVERY_AT_LEAST.as_secs();
-            return self.fault(whole, format!("`policies.every` is {least}s or more"));
+            return self.fault(whole, format!("`policies.every` must be at least {least}s"));
         }
         let file = |own: &mut Self, key: &str| match entries.get(key) {
             Some(at) => Some(Some(own.path(at)?)),
@@ -92,7 +80,7 @@ impl ConfigReader<'_> {
             (None, Some(gpg)) => Some(Signers::Gpg(gpg)),
             (None, None) => None,
             (Some(_), Some(_)) => {
-                let why = "`policies` names both `signers` (ssh) and a `keyring` (gpg); keep one";
+                let why = "`policies` has both `signers` (ssh) and a `keyring` (gpg); keep one";
                 return self.fault(whole, why);
             }
         };
@@ -106,7 +94,7 @@ impl ConfigReader<'_> {
             (true, None) => {
                 return self.fault(
                     whole,
-                    "`verify: signed` needs to know whose signatures count: `signers: FILE` (ssh's \
+                    "`verify: signed` needs a list of trusted signers: `signers: FILE` (ssh's \
                      allowed signers) or `keyring: FILE` (public keys by gpg --export)",
                 );
             }
@@ -114,7 +102,7 @@ impl ConfigReader<'_> {
             (false, Some(_)) => {
                 return self.fault(
                     whole,
-                    "`policies` names whose signatures count, and does not ask for any: add \
+                    "`policies` lists trusted signers, but signatures are not checked: add \
                      `verify: signed`",
                 );
             }
@@ -133,9 +121,9 @@ impl ConfigReader<'_> {
         let Value::Map(_) = &at.node.value else {
             return self.path(at);
         };
-        let entries = self.entries(at, &["credential"])?;
+        let entries = self.entries(at, &keys::SSH_KEY)?;
         let Some(at) = entries.get("credential") else {
-            return self.fault(at, "`policies.key` is a file or `{ credential: NAME }`");
+            return self.fault(at, "`policies.key` must be a file or `{ credential: NAME }`");
         };
         let name = self.text(at)?;
         let kept = self.folder.join("credentials");
@@ -149,8 +137,7 @@ impl ConfigReader<'_> {
     }
 
     fn hook(&mut self, at: &Located<'_>) -> Option<Secret> {
-        let entries = self.entries(at, &SECRET_PLACES)?;
-        let (secret, _) = self.secret(&entries, at)?;
+        let (secret, _) = self.secret_at(at)?;
         if secret.reveal().len() < SHORTEST_HOOK_SECRET {
             return self.fault(
                 at,

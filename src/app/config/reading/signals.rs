@@ -6,13 +6,10 @@ use std::time::Duration;
 use http::header::{AUTHORIZATION, CONTENT_LENGTH, HeaderName, HeaderValue, TRANSFER_ENCODING};
 use spot_pve::Secret;
 
-use super::{ConfigReader, Located, MappingEntries, SECRET_PLACES};
-use crate::config::address;
+use super::{ConfigReader, Located, MappingEntries};
+use crate::config::{address, keys};
 use crate::io::signals::{DATE, EVERY, ListFormat, SignalProtocol, SignalRequest, SignalSource};
 
-const KEYS: &[&str] =
-    &["url", "json", "list", "post", "token", "headers", "nut", "variable", "every"];
-const LIST_KEYS: &[&str] = &["at", "start", "end", "value", "factor"];
 const EVERY_AT_LEAST: Duration = Duration::from_secs(5);
 const EVERY_AT_MOST: Duration = Duration::from_secs(3600);
 /// The default port of NUT servers.
@@ -26,7 +23,9 @@ impl ConfigReader<'_> {
         for (name, at) in fields.all() {
             let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
             if name.is_empty() || !name.bytes().all(plain) {
-                let why = format!("`{name}` is no name of a signal: letters, digits, `-` and `_`");
+                let why = format!(
+                    "`{name}` is not a valid signal name: use letters, digits, `-` and `_`"
+                );
                 self.fault::<()>(&at, why);
                 continue;
             }
@@ -37,13 +36,13 @@ impl ConfigReader<'_> {
 
     fn signal(&mut self, name: &str, at: &Located<'_>) -> Option<SignalSource> {
         let what = format!("signal `{name}`");
-        let entries = self.entries(at, KEYS)?;
+        let entries = self.entries(at, &keys::SIGNAL)?;
         let every = entries.get("every").map_or(Some(EVERY), |at| {
             let every = self.duration(at)?;
             if (EVERY_AT_LEAST..=EVERY_AT_MOST).contains(&every) {
                 return Some(every);
             }
-            self.fault(at, format!("`every` of {what} is between 5s and 1h"))
+            self.fault(at, format!("`every` of {what} must be between 5s and 1h"))
         });
         let asks = match (entries.contains_key("url"), entries.get("nut")) {
             (true, None) => self.http_source(&entries, at, &what),
@@ -52,10 +51,19 @@ impl ConfigReader<'_> {
                 self.fault(at, format!("{what} has both `url` and `nut`; keep one"))
             }
             (false, None) => {
-                self.fault(at, format!("{what} names no `url`, and no UPS in `nut: ups@server`"))
+                self.fault(at, format!("{what} needs a `url`, or a UPS as `nut: ups@server`"))
             }
         };
         Some(SignalSource { protocol: asks?, every: every? })
+    }
+
+    /// Reports the keys that belong to another kind of source.
+    fn refuse_others(&mut self, entries: &MappingEntries<'_>, kind: &str, what: &str) {
+        for key in keys::SIGNAL.excluded_by(kind) {
+            if let Some(at) = entries.get(key) {
+                self.fault::<()>(at, format!("`{key}` of {what} cannot be used with `{kind}`"));
+            }
+        }
     }
 
     fn http_source(
@@ -64,22 +72,17 @@ impl ConfigReader<'_> {
         at: &Located<'_>,
         what: &str,
     ) -> Option<SignalProtocol> {
-        if let Some(at) = entries.get("variable") {
-            self.fault::<()>(at, format!("`variable` of {what} goes with `nut`"));
-        }
+        self.refuse_others(entries, "url", what);
         let json = entries.get("json").map(|at| self.pointer(at, "json", what));
         let list = entries.get("list").map(|at| self.timed_list(at, what));
         let post = entries.get("post").map(|at| {
             let body = self.text(at)?;
             if let Err(why) = serde_json::from_str::<serde_json::Value>(body) {
-                return self.fault(at, format!("`post` of {what} is no JSON: {why}"));
+                return self.fault(at, format!("`post` of {what} is not valid JSON: {why}"));
             }
             Some(body.to_owned())
         });
-        let token = entries.get("token").map(|at| {
-            let places = self.entries(at, &SECRET_PLACES)?;
-            self.secret(&places, at).map(|(secret, _)| secret)
-        });
+        let token = entries.get("token").map(|at| self.secret_at(at).map(|(secret, _)| secret));
         let headers = entries.get("headers").map(|at| self.headers(at, token.is_some(), what));
         let url = Secret::new(self.web_address(entries, at)?);
         let headers = sound(headers)?.unwrap_or_default();
@@ -87,10 +90,13 @@ impl ConfigReader<'_> {
         let dated = request.post.iter().any(|post| post.contains(DATE))
             || request.url.reveal().contains(DATE);
         match (sound(json)?, sound(list)?) {
-            (Some(_), Some(_)) => {
-                self.fault(at, format!("{what} has both `json` and `list`; a list stands `at:`"))
+            (Some(_), Some(_)) => self.fault(
+                at,
+                format!("{what} has both `json` and `list`; write the path of a list as `list.at`"),
+            ),
+            (_, None) if dated => {
+                self.fault(at, format!("`{DATE}` in {what} works only with `list`"))
             }
-            (_, None) if dated => self.fault(at, format!("`{DATE}` in {what} goes with `list`")),
             (json, None) => Some(SignalProtocol::Http(request, json)),
             (None, Some(list)) => Some(SignalProtocol::List(request, list)),
         }
@@ -107,14 +113,14 @@ impl ConfigReader<'_> {
         for (name, at) in self.read.open_fields(at)?.all() {
             let value = self.address(&at)?;
             let why = match HeaderName::try_from(name) {
-                Err(_) => "is no name of a header: write one such as `X-Api-Key`",
+                Err(_) => "is not a valid header name: write one such as `X-Api-Key`",
                 Ok(name) if name == CONTENT_LENGTH || name == TRANSFER_ENCODING => {
                     "is set by spot itself: remove it"
                 }
                 Ok(name) if name == AUTHORIZATION && has_token => {
                     "would replace its `token`: keep one"
                 }
-                Ok(name) if headers.contains_key(name.as_str()) => "stands twice: keep one",
+                Ok(name) if headers.contains_key(name.as_str()) => "is given twice: keep one",
                 Ok(_) if HeaderValue::from_str(&value).is_err() => {
                     "has a line break or another control character in its value"
                 }
@@ -133,11 +139,11 @@ impl ConfigReader<'_> {
         if pointer.starts_with('/') {
             return Some(pointer.to_owned());
         }
-        self.fault(at, format!("`{key}` of {what} is a path that begins with `/`: `/{pointer}`"))
+        self.fault(at, format!("`{key}` of {what} must begin with `/`: write `/{pointer}`"))
     }
 
     fn timed_list(&mut self, at: &Located<'_>, what: &str) -> Option<ListFormat> {
-        let entries = self.entries(at, LIST_KEYS)?;
+        let entries = self.entries(at, &keys::LIST)?;
         let places = entries.get("at").map(|at| {
             let items = self.read.list_or_one(at, "write a path such as `/data`, or several")?;
             if items.is_empty() {
@@ -164,11 +170,7 @@ impl ConfigReader<'_> {
         at: &Located<'_>,
         what: &str,
     ) -> Option<SignalProtocol> {
-        for key in ["json", "list", "post", "token", "headers"] {
-            if let Some(at) = entries.get(key) {
-                self.fault::<()>(at, format!("`{key}` of {what} goes with `url`"));
-            }
-        }
+        self.refuse_others(entries, "nut", what);
         let word = |text: &str| {
             let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
             (!text.is_empty() && text.bytes().all(plain)).then(|| text.to_owned())

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use super::{ConfigReader, Located};
+use crate::config::keys;
 use crate::web::ApiToken;
 
-const KEYS: &[&str] = &["file", "env", "credential", "read_only"];
 /// Wrong tokens are not slowed down, so that an old one never locks out a right one. A token must
 /// therefore be too long to guess.
 const SHORTEST_TOKEN: usize = 16;
-/// The name stands in sentences, like that of a user.
+/// The name appears in sentences, like that of a user.
 const LONGEST_NAME: usize = 40;
 
 impl ConfigReader<'_> {
@@ -36,12 +36,12 @@ impl ConfigReader<'_> {
         let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
         if !(1..=LONGEST_NAME).contains(&name.len()) || !name.bytes().all(plain) {
             let why = format!(
-                "`{name}` is no name of an API token: up to {LONGEST_NAME} letters, digits, `-` \
-                 and `_`"
+                "`{name}` is not a valid name for an API token: use up to {LONGEST_NAME} letters, \
+                 digits, `-` and `_`"
             );
             return self.fault(at, why);
         }
-        let entries = self.entries(at, KEYS)?;
+        let entries = self.entries(at, &keys::API_TOKEN)?;
         let read_only = entries.get("read_only").map_or(Some(false), |at| self.read.yes_or_no(at));
         let (secret, place) = self.secret(&entries, at)?;
         let text = secret.reveal();
@@ -87,9 +87,9 @@ mod tests {
         for (tokens, why) in [
             ("{ ci: { file: short } }", "16 or more"),
             ("{ ci: { file: one }, phone: { file: one } }", "the same secret"),
-            ("{ 'door llm': { file: one } }", "no name of an API token"),
+            ("{ 'door llm': { file: one } }", "not a valid name for an API token"),
             ("{ ci: { file: one, readonly: true } }", "read_only"),
-            ("{ ci: { read_only: true } }", "exactly one place"),
+            ("{ ci: { read_only: true } }", "must say where its secret is"),
             ("{ ci: hunter2 }", "page.tokens.ci"),
         ] {
             let faults = read(tokens).unwrap_err();

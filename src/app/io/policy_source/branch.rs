@@ -136,8 +136,8 @@ impl Branch {
         let control = |text: &str| text.chars().any(|c| c.is_control() || c == ' ');
         let Some(transport) = GitTransport::of(url).filter(|_| !control(url)) else {
             return Err(format!(
-                "`{url}` is no address of a repository: https://…, ssh://…, git@HOST:PATH or a full \
-                 path; helpers such as ext:: are refused"
+                "`{url}` is not a repository address: use https://…, ssh://…, git@HOST:PATH or \
+                 a full path; helpers such as ext:: are refused"
             ));
         };
         let place = url.split_once("://").map_or(url, |(_, rest)| rest);
@@ -147,7 +147,7 @@ impl Branch {
         let told = user.is_some_and(|(user, _)| web || user.contains(':'));
         if told || (web && url.contains('?')) {
             return Err(
-                "the address holds a password; remove it and use git's credential helper".into()
+                "the address contains a password; remove it and use git's credential helper".into(),
             );
         }
         if url.starts_with('-') || user.map_or(place, |(_, host)| host).starts_with('-') {
@@ -163,12 +163,12 @@ impl Branch {
             || name.ends_with(['/', '.'])
             || name.ends_with(".lock");
         if bad_name {
-            return Err(format!("`{name}` is no name of a branch, such as main"));
+            return Err(format!("`{name}` is not a valid branch name, such as main"));
         }
         let path = path.trim_matches('/');
         let path = if path == "." { "" } else { path };
         if path.split('/').any(|part| part == "..") || path.chars().any(char::is_control) {
-            return Err(format!("`{path}` is no path inside the repository, such as policies/"));
+            return Err(format!("`{path}` is not a path inside the repository, such as policies/"));
         }
         Ok(Branch {
             url: url.to_owned(),

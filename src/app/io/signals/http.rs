@@ -62,7 +62,7 @@ pub(super) fn refusal(request: &SignalRequest, body: &str) -> Option<String> {
 }
 
 pub(super) fn document(body: &str) -> Result<Value, String> {
-    serde_json::from_str(body).map_err(|why| format!("the answer is no JSON: {why}"))
+    serde_json::from_str(body).map_err(|why| format!("the answer is not valid JSON: {why}"))
 }
 
 /// The URL to ask for. People write a query as it is, but a server reads `+` as a blank. So a query

@@ -384,7 +384,7 @@ fn addresses_that_git_would_misinterpret_are_refused() {
         assert!(fits(url).is_err(), "{url}");
     }
     let told = fits("https://ada:secret@git.lan/x").unwrap_err();
-    assert!(told.contains("holds a password") && !told.contains("secret"), "{told}");
+    assert!(told.contains("contains a password") && !told.contains("secret"), "{told}");
     for name in ["", "-d", "a..b", "a b", "refs/heads/*", "a:b", "a^", "x.lock", "/a", "a@{1}"] {
         assert!(Branch::new("/srv/x", name, "p", every).is_err(), "{name}");
     }
