@@ -75,9 +75,9 @@ impl<S: Backend> WithHooks<S> {
         self.runs.borrow_mut().insert(run.host.clone(), (run.clone(), None));
         let HookRun { host, hook: name, .. } = run;
         let hook = match self.hooks.get(name) {
-            Some(_) if !self.hosts.contains(host) => Err(format!("spot.yaml names no host {host}")),
+            Some(_) if !self.hosts.contains(host) => Err(format!("spot.yaml has no host {host}")),
             Some(hook) => Ok(hook.clone()),
-            None => Err(format!("spot.yaml names no hook {name}; add it under `hooks`")),
+            None => Err(format!("spot.yaml has no hook {name}; add it under `hooks`")),
         };
         let (runs, run) = (self.runs.clone(), run.clone());
         self.jobs.spawn_local(async move {
@@ -148,12 +148,12 @@ async fn execute(words: Vec<String>, run: &HookRun, limit: Duration) -> Result<(
     let program = words.first().cloned().unwrap_or_default();
     let environment =
         vec![("SPOT_HOST", run.host.to_string()), ("SPOT_HOOK", run.point.to_string())];
-    let ran = process::run(Program { words, environment, limit }).await;
-    let ran = ran.map_err(|fault| fault.to_string())?;
+    let attempt = process::attempt(Program { words, environment, limit }).await;
+    let process::Attempt { ran, late } = attempt.map_err(|fault| fault.to_string())?;
     let end = match ran.code {
         Some(0) => return Ok(()),
         Some(code) => format!("{program} ended with {code}"),
-        None => format!("{program} was killed"),
+        None => late.unwrap_or_else(|| format!("{program} was killed")),
     };
     let lines: Vec<&str> = ran.output.lines().map(str::trim).filter(|it| !it.is_empty()).collect();
     let last = lines[lines.len().saturating_sub(LINES_SHOWN)..].iter().copied();
@@ -201,8 +201,8 @@ mod tests {
         assert_eq!(call(&script(told, long), &run).await, Ok(()));
         let failed = call(&script("seq 9; echo no pods >&2; exit 3", long), &run).await;
         assert_eq!(failed.unwrap_err(), "/bin/sh ended with 3: 7 | 8 | 9 | no pods");
-        let late = call(&script("sleep 60", Duration::from_millis(50)), &run).await;
-        assert!(late.unwrap_err().contains("did not end within"));
+        let late = call(&script("echo evicting; sleep 60", Duration::from_secs(1)), &run).await;
+        assert_eq!(late.unwrap_err(), "/bin/sh did not end within 1 s: evicting");
     }
 
     #[tokio::test]

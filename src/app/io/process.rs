@@ -27,8 +27,21 @@ const LONGEST_COMPLAINT: usize = 160;
 /// master connection of `ssh`, may keep the pipes open for hours.
 const OUTPUT_WITHIN: Duration = Duration::from_millis(200);
 
+/// What a program wrote until it ended or was killed.
+pub struct Attempt {
+    pub ran: ProgramOutput,
+    /// If it was killed at its limit, the sentence that says so.
+    pub late: Option<String>,
+}
+
 /// Runs a program to its end. At its limit it is killed, with all that it has started.
 pub async fn run(program: Program) -> Result<ProgramOutput, TransportError> {
+    let Attempt { ran, late } = attempt(program).await?;
+    late.map_or(Ok(ran), |why| Err(TransportError::Lost(why)))
+}
+
+/// Like [`run`], but keeps the output of a program that reaches its limit.
+pub async fn attempt(program: Program) -> Result<Attempt, TransportError> {
     let Some((name, arguments)) = program.words.split_first() else {
         return Err(TransportError::Unreached("no program is named".into()));
     };
@@ -62,17 +75,23 @@ pub async fn run(program: Program) -> Result<ProgramOutput, TransportError> {
         }
     };
     let seconds = program.limit.as_secs();
-    let late = |_| TransportError::Lost(format!("{name} did not end within {seconds} s"));
     let lost = |why| TransportError::Lost(format!("{name} was lost: {why}"));
-    let status = ended.map_err(late)?.map_err(lost)?;
-    group.disarm();
+    let (code, late) = match ended {
+        Ok(status) => {
+            let code = status.map_err(lost)?.code();
+            group.disarm();
+            (code, None)
+        }
+        Err(_elapsed) => (None, Some(format!("{name} did not end within {seconds} s"))),
+    };
     let errors = String::from_utf8_lossy(&errors);
     let last = errors.lines().rfind(|line| !line.trim().is_empty()).unwrap_or_default();
-    Ok(ProgramOutput {
-        code: status.code(),
+    let ran = ProgramOutput {
+        code,
         output: String::from_utf8_lossy(&output).into_owned(),
         complaint: last.trim().chars().take(LONGEST_COMPLAINT).collect(),
-    })
+    };
+    Ok(Attempt { ran, late })
 }
 
 /// Reads until the pipe is closed or broken, so that the program never waits for its reader.
