@@ -59,8 +59,37 @@ policies() { local said; said=$(spot status) && ! grep "no policy" <<<"$said"; }
 claim "it knows its policies from its first turn on" policies
 claim "as a user of its own" [ "$(stat -c %U "/proc/$(systemctl show -P MainPID spot)")" = spot ]
 claim "it answers, and reaches the cluster by systemd's credential" spot up host2 --for 1h --yes
-claim "it reads its policies again" systemctl reload spot
 before=$(systemctl show -P MainPID spot)
+
+# logs UNIT TEXT waits for a line of the unit; shows TEXT OPTION… looks for one in the status.
+logs() { grep -qm 1 "$2" < <(timeout 60 journalctl -u "$1" -f -n all -o cat); }
+shows() { local said; said=$(COLUMNS=1000 spot "${@:2}" status) && grep "$1" <<<"$said"; }
+echo 'price: 0.32 EUR' >>/etc/spot/spot.yaml
+claim "the status names a changed spot.yaml" shows "systemctl reload spot"
+claim "it is reloaded" systemctl reload spot
+claim "and takes the change" logs spot "it changes: price"
+echo 'moed: act' >>/etc/spot/spot.yaml
+claim "it is reloaded with a faulty file" systemctl reload spot
+claim "and keeps the old one" logs spot "still runs on the old"
+claim "the status works, and names the fault" shows "unknown key"
+sed -i '$d' /etc/spot/spot.yaml
+install -m 600 /dev/stdin /etc/spot/credentials/phone <<<0123456789abcdef
+echo 'page: { listen: "127.0.0.1:18010", tokens: { phone: { credential: phone } } }' >>/etc/spot/spot.yaml
+claim "a new credential needs a restart" shows "systemctl restart spot"
+claim "the lease has lasted" shows "lease of root"
+claim "in the same process" [ "$(systemctl show -P MainPID spot)" = "$before" ]
+
+lab=(--config /etc/spot/lab/spot.yaml)
+claim "init writes a second service" env SECRET=11111111-2222-3333-4444-555555555555 \
+    spot "${lab[@]}" init --yes --url https://127.0.0.1:18006 --fingerprint "$pin" \
+    --token-env SECRET --mac host2=a8:a1:59:00:00:02 --wake-only 127.0.0.1:18009
+claim "which starts beside the first" systemctl start spot@lab
+echo 'price: 0.32 EUR' >>/etc/spot/lab/spot.yaml
+claim "its status names its own unit" shows "systemctl reload spot@lab" "${lab[@]}"
+claim "it is reloaded by that name" systemctl reload spot@lab
+claim "and takes its change" logs spot@lab "it changes: price"
+systemctl stop spot@lab
+
 claim "it is upgraded while it runs" dpkg -i /second.deb
 claim "and the new one runs" systemctl is-active spot
 claim "which is another process" [ "$(systemctl show -P MainPID spot)" != "$before" ]

@@ -33,12 +33,12 @@ pub const ROWS: &[Row] = &[
     (
         "way_unknown",
         "{host} cannot be woken by {way}: `ways:` in spot.yaml has no such entry that can switch on",
-        "add {way} under `ways:` in spot.yaml and restart spot; or correct `wake.by`",
+        "add {way} under `ways:` in spot.yaml and reload spot; or correct `wake.by`",
     ),
     (
         "way_unknown/meter",
         "{host} is not measured by {way}: `ways:` in spot.yaml has no such entry with a power meter",
-        "add {way} under `ways:` in spot.yaml and restart spot; or correct `watts.from`",
+        "add {way} under `ways:` in spot.yaml and reload spot; or correct `watts.from`",
     ),
     (
         "not_sent",

@@ -78,6 +78,11 @@ pub const ROWS: &[Row] = &[
         "its hosts belong to the cluster `{other}`, and the journal is that of `{cluster}`",
         "",
     ),
+    (
+        "config/silent",
+        "no host answers at the new addresses, so they may not belong to the cluster `{cluster}`",
+        "",
+    ),
     ("config/hangup", "SIGHUP: spot.yaml and the policies are read again", ""),
     (
         "config/salvaged",

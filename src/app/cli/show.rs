@@ -95,9 +95,9 @@ fn head(console: &Console, status: &Status, seen: Timestamp) -> String {
         out += &format!("{}\n", console.wrapped("! ", "  ", &text));
     }
     for trouble in status.trouble.iter().chain(&status.config_change) {
-        let text =
-            format!("{}. {}", plain(&trouble.sentence), adapt_commands(&plain(&trouble.remedy)));
-        out += &format!("{}\n", console.wrapped("! ", "  ", &text));
+        let remedy = adapt_commands(&plain(&trouble.remedy));
+        out += &format!("{}\n", console.wrapped("! ", "  ", &plain(&trouble.sentence)));
+        out += &format!("{}\n", console.wrapped("  → ", "    ", &remedy));
     }
     if status.here.is_none() {
         let (why, remedy) = advice!(DOCTOR, "here/unknown");

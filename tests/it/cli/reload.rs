@@ -1,9 +1,11 @@
 //! A changed `spot.yaml` under a running service.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::os::unix::fs::PermissionsExt;
+use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
 use serde_json::Value;
@@ -80,7 +82,7 @@ fn a_reload_keeps_leases_and_connections_at_doors() {
 fn a_faulty_file_changes_nothing_and_commands_still_work() {
     let home = Home::new();
     let mut service = home.service();
-    // The syntax error stands before the socket.
+    // The syntax error comes before the socket.
     home.configure(|config| format!("price: [\n{}", config.replace("mode: act", "mode: dry-run")));
     fs::write(home.path("policies/home.yaml"), POLICY.replace("2h", "3h")).expect("written");
     let (code, out, err) = home.spot(&["status"]);
@@ -115,6 +117,9 @@ fn a_reload_takes_new_hosts_signals_and_policies_but_no_other_cluster() {
     home.configure(|_| other.config.clone());
     service.signal("HUP");
     service.says("belong to the cluster `elsewhere`");
+    drop(other);
+    service.signal("HUP");
+    service.says("no host answers at the new addresses");
 
     let (source, at) = listener();
     fs::write(home.path("more.yaml"), POLICY.replace("2h", "3h")).expect("written");
@@ -127,4 +132,93 @@ fn a_reload_takes_new_hosts_signals_and_policies_but_no_other_cluster() {
     source.accept().expect("the new signal is read");
     let (code, out, err) = home.spot(&["up", "host3"]);
     assert!(code == 0 && out.contains("host3 is on and ready"), "{out}{err}");
+}
+
+/// A web server that answers `40` to everything, and reports the path of each request.
+fn web_server() -> (SocketAddr, Receiver<String>) {
+    let ((server, at), (heard, paths)) = (listener(), channel());
+    std::thread::spawn(move || {
+        for peer in server.incoming().map_while(Result::ok) {
+            let mut lines = BufReader::new(&peer).lines().map_while(Result::ok);
+            let Some(first) = lines.next() else { continue };
+            let answer = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\n40";
+            // The service or the test may have ended.
+            let _gone = (&peer).write_all(answer.as_bytes());
+            let _over = heard.send(first.split(' ').nth(1).unwrap_or_default().to_owned());
+            lines.for_each(drop);
+        }
+    });
+    (at, paths)
+}
+
+#[test]
+fn a_reload_takes_new_notices_brokers_checks_ways_hooks_and_tokens() {
+    const WORLD: &str = "
+cluster: homelab
+start: 2026-11-23T05:00:00Z
+hosts:
+  - { name: host1, votes: 2, mac: 'a8:a1:59:00:00:01', always_on: true }
+  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02', state: off, boot_seconds: 20 }
+tokens:
+  - { id: 'root@pam!full', secret: '11111111-2222-3333-4444-555555555555' }
+";
+    const POLICY: &str = "
+timezone: UTC
+hosts:
+  host1: { tier: low, watts: { off: 0, idle: 30, busy: 50, from: meter } }
+  host2: { tier: high, mac: 'a8:a1:59:00:00:02', busy_while: [used], after_on: back }
+";
+    let home = Home::of(WORLD, POLICY);
+    let ((web, paths), page) = (web_server(), listener().1);
+    let configure = |version: &str| {
+        let ((broker, at), token) = (listener(), format!("the-{version}-token-of-ci"));
+        fs::write(home.path("ci"), token).expect("written");
+        fs::set_permissions(home.path("ci"), fs::Permissions::from_mode(0o600)).expect("set");
+        let url = format!("http://{web}/{version}");
+        home.configure(|config| {
+            format!(
+                "{config}notices: [{{ webhook: '{url}/notice' }}]\n\
+                 home_assistant: {{ broker: '{at}' }}\n\
+                 checks: {{ used: {{ url: '{url}/check' }} }}\n\
+                 ways: {{ meter: {{ watts: '{url}/meter' }} }}\n\
+                 hooks: {{ back: {{ url: '{url}/hook' }} }}\n\
+                 page: {{ listen: '{page}', tokens: {{ ci: {{ file: ci }} }} }}\n"
+            )
+        });
+        broker
+    };
+    let status = |token: &str| {
+        let mut command = super::spot();
+        command.env("SPOT_URL", format!("http://{page}")).env("SPOT_API_TOKEN", token);
+        command.arg("status").output().expect("it runs").status.code()
+    };
+    let _old_broker = configure("old");
+    let mut service = home.service();
+    assert_eq!(status("the-old-token-of-ci"), Some(0));
+
+    let broker = configure("new");
+    service.signal("HUP");
+    service.says(RELOADED);
+    let mut first = [0];
+    broker.accept().expect("a client").0.read_exact(&mut first).expect("a packet");
+    assert_eq!(first, [0x10], "MQTT's CONNECT");
+    assert_eq!(["the-old-token-of-ci", "the-new-token-of-ci"].map(status), [Some(2), Some(0)]);
+
+    // The hook runs when host2 is ready, and the check when it should go off.
+    assert_eq!(home.spot(&["up", "host2"]).0, 0);
+    assert_eq!(home.spot(&["down", "host2", "--no-wait"]).0, 0);
+    // A refused policy is a warning.
+    fs::write(home.path("policies/home.yaml"), "hosts: [").expect("written");
+    service.signal("HUP");
+    let mut awaited = BTreeSet::from(["/new/notice", "/new/check", "/new/meter", "/new/hook"]);
+    // The meter is read again and again, so a time limit alone would never be reached.
+    for _ in 0..200 {
+        let Ok(path) = paths.recv_timeout(Duration::from_secs(60)) else { break };
+        assert!(!["/old/check", "/old/hook"].contains(&path.as_str()), "{path}");
+        awaited.remove(path.as_str());
+        if awaited.is_empty() {
+            return;
+        }
+    }
+    panic!("never requested: {awaited:?}");
 }

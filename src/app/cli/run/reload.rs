@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use spot_backend::Clock;
+use spot_backend::{Backend, Clock};
 use spot_messages::{advice, phrase};
 use spot_model::Mode;
 use spot_planner::status::ServiceTrouble;
@@ -14,13 +14,16 @@ use spot_pve::CallCounts;
 use tokio::sync::Notify;
 
 use super::parts::Parts;
-use super::{Equipped, NAMELESS, cluster_name};
+use super::{Equipped, NAMELESS};
 use crate::cli::connect::{self, ConnectedBackend};
 use crate::cli::{hints, local_machine, output};
 use crate::config::Config;
 use crate::config::changes::ConfigChanges;
 use crate::io::machines::RealLink;
 use crate::service::{self, Reload, ReloadSender, ServiceSettings};
+
+/// How often new hosts are asked for the name of their cluster.
+const OBSERVATIONS: usize = 3;
 
 type LiveBackend<C> = Equipped<ConnectedBackend<C>>;
 
@@ -80,7 +83,7 @@ pub struct Reloader<C> {
     pub running: RunningConfig,
     pub parts: Parts<C>,
     pub service: ReloadSender<LiveBackend<C>>,
-    /// Refuses settings that do not go with the command line.
+    /// Refuses settings that conflict with the command line.
     pub allowed: fn(&Config) -> anyhow::Result<()>,
 }
 
@@ -174,9 +177,27 @@ impl<C: Clock> Reloader<C> {
         let (mut backend, calls) =
             connect::counted_backend(next, policy.as_deref(), links.clock.clone())?;
         // Frozen hosts and stopped guests of one cluster mean nothing in another.
-        let (cluster, other) = (links.cluster.as_str(), cluster_name(next, &mut backend).await);
-        let same = cluster == other || [cluster, other.as_str()].contains(&NAMELESS);
-        anyhow::ensure!(same, phrase!(SERVICE, "config/cluster", cluster, other));
+        let cluster = links.cluster.as_str();
+        if let Some(other) = reported_name(&mut backend).await {
+            let same = cluster == other || cluster == NAMELESS;
+            anyhow::ensure!(same, phrase!(SERVICE, "config/cluster", cluster, other));
+        } else {
+            // A standalone host may be off, and an address that stays leads to the same cluster.
+            let known = |url: &String| old.access.addresses.values().any(|it| it.url == *url);
+            let stays = next.access.addresses.values().any(|api| known(&api.url));
+            let same = stays || next.standalone || cluster == NAMELESS;
+            anyhow::ensure!(same, phrase!(SERVICE, "config/silent", cluster));
+        }
         Ok(Some((backend, calls)))
     }
+}
+
+/// The name that the cluster reports. New connections may take longer than one observation waits.
+async fn reported_name(backend: &mut impl Backend) -> Option<String> {
+    for _ in 0..OBSERVATIONS {
+        if let Some(name) = backend.observe(&[]).await.cluster {
+            return Some(name);
+        }
+    }
+    None
 }
