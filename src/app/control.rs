@@ -76,6 +76,8 @@ pub enum Query {
     Settings,
     /// The name of the time zone of the policy in force; null without one.
     Zone,
+    /// The guests that the status leaves out, because they were never seen running.
+    StoppedGuests,
     Why {
         host: HostName,
     },

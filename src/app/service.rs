@@ -52,7 +52,7 @@ use spot_planner::reasons::in_use;
 pub use spot_planner::reasons::knock::KnockTarget;
 use spot_planner::status::{
     Counters, EntryView, PlanView, PolicyView, Price, Published, ServiceState, ServiceTrouble,
-    Status, plain,
+    Status, plain, stopped_guests,
 };
 use spot_policy::Policy;
 use spot_policy::votes::Votes;
@@ -313,6 +313,7 @@ impl<S: Backend> Service<S> {
         status.energy = self.energy.shown(ledger, self.settings.price.as_ref());
         let shown = PlanView::of(&plan, &status);
         let backups = ledger.backups.runs(now.civil);
+        let stopped = stopped_guests(policy.as_deref(), &seen, ledger, &status.guests);
         let entries = self.store.take_new_entries();
         status.commands = self.commands.update(&commands::TurnSnapshot {
             plan: &plan,
@@ -326,7 +327,8 @@ impl<S: Backend> Service<S> {
             self.tally.record(&kept.entry);
         }
         let tally = self.tally.clone();
-        let published = Arc::new(Published { status, plan: shown, policy, backups, tally });
+        let published =
+            Arc::new(Published { status, plan: shown, policy, backups, stopped, tally });
         for kept in &entries {
             let shown = entry_view(kept);
             tracing::info!("{}", plain(&shown.describe()));

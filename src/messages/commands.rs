@@ -88,6 +88,7 @@ pub const ROWS: &[Row] = &[
     ("guest/unseen", "{guest} was last seen on {host}.", ""),
     ("guest/put_away", "It has been off since {since}: {how}.", ""),
     ("guest/left_off", "It has been off since {since}. spot did not stop it, so it stays off.", ""),
+    ("guest/never_ran", "spot did not stop it, and has not seen it run.", ""),
     ("guest/lease", "{by} has a lease for it on {host}{until}.", ""),
     ("guest/no_rule", "No rule of the policies matches it.", ""),
     ("guest/pinned", "Its rule pins it, so it is never moved.", ""),
@@ -107,8 +108,8 @@ pub const ROWS: &[Row] = &[
     ("guest/start", "`spot up --guest {guest}` starts it now.", ""),
     (
         "guest/unknown",
-        "there is no host {name}, and no such guest runs or was seen to stop",
-        "known hosts: {known}",
+        "spot knows no host or guest called {name}",
+        "for a guest on a host that is off, try its number; known hosts: {known}",
     ),
     ("guest/ambiguous", "several guests are named {name}", "name one by its number: {numbers}"),
     ("no_moves", "Nothing to do.", ""),

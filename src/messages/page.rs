@@ -30,6 +30,7 @@ pub const ROWS: &[Row] = &[
     ("start", "Start", "It runs on the first host that its rule prefers, which is woken for it."),
     ("start/title", "Start {guest}", ""),
     ("start/other", "Start a guest by its name or number", ""),
+    ("stopped", "Other stopped guests", ""),
     ("start_anyway", "Start anyway", ""),
     ("until_pressed", "until you press", ""),
     ("untested", "not tested yet: [spot test-wake {host}]", ""),
@@ -80,7 +81,7 @@ pub const ROWS: &[Row] = &[
     (
         "read_only",
         "This page is read-only: it has no password.",
-        "To turn hosts on and off here, set `page: { password: { file: page-password } }` in spot.yaml and restart spot.",
+        "To turn hosts on and off here, set `page: { password: { file: page-password } }` in spot.yaml and reload spot.",
     ),
     (
         "strange_form",

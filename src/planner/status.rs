@@ -35,7 +35,7 @@ pub use energy::{EnergyView, MonthView};
 use guests::guests;
 pub use guests::{
     ForecastView, GuestLeaseView, GuestRuleView, GuestView, OtherwiseCode, RunCode,
-    StoppedBySpotView,
+    StoppedBySpotView, stopped_guests,
 };
 use hosts::StatusInputs;
 pub use hosts::{HostView, LeaseView, WakeAheadView, WakeView};
@@ -453,6 +453,8 @@ pub struct Published {
     /// The policy in force and PVE's backup runs, for the agenda.
     pub policy: Option<std::sync::Arc<Policy>>,
     pub backups: Vec<BackupRun>,
+    /// The guests that the status leaves out, because they were never seen running.
+    pub stopped: Vec<GuestView>,
     /// Counts since the service started.
     pub tally: Counters,
 }
@@ -461,7 +463,8 @@ impl Published {
     /// What is published before the first plan exists.
     pub fn unplanned(status: Status) -> Published {
         let plan = PlanView::of(&Plan::default(), &status);
-        Published { status, plan, policy: None, backups: Vec::new(), tally: Counters::default() }
+        let (backups, stopped) = (Vec::new(), Vec::new());
+        Published { status, plan, policy: None, backups, stopped, tally: Counters::default() }
     }
 
     /// The details of one host, including its next window; `None` if it is unknown.

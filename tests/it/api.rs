@@ -2,12 +2,13 @@
 //! simulated cluster on loopback. Every answer is compared with the description that it serves.
 
 mod home;
+mod tls;
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use home::{ANNA, CI, Home, PASSWORD, READER, spot};
+use home::{ANNA, CI, Home, PASSWORD, READER};
 use serde_json::{Value, json};
 
 fn host<'s>(status: &'s Value, name: &str) -> &'s Value {
@@ -139,6 +140,10 @@ fn tokens_hold_leases_and_a_repeated_request_does_no_harm() {
     let shown = post("hosts/host3/release?preview", ANNA, "").json();
     assert!(shown["others"][0].as_str().is_some_and(|it| it.contains("lease of ci")), "{shown}");
 
+    // A guest that was never seen running is not in the status.
+    let (code, said) = home.laptop(READER, &["why", "games"]);
+    assert!(code == 0 && said.contains("games is stopped on host2"), "{said}");
+    assert!(said.contains("up --guest 203"), "{said}");
     let started = post("guests/games/up?wait=2m", ANNA, "");
     assert_eq!(started.status, 200, "{}", started.body);
     assert_eq!(started.json()["commands"][0]["guest"], 203);
@@ -173,10 +178,6 @@ fn a_laptop_without_spot_yaml_gets_what_the_socket_gives() {
         let (code, said) = home.laptop(token, arguments);
         assert!(code == 2 && said.contains(why), "{arguments:?}: {said}");
     }
-    // The simulated PVE has a certificate that no CA has signed.
-    let folder = tempfile::tempdir().expect("a folder");
-    let mut command = spot(folder.path());
-    command.env("SPOT_URL", &home.pve_url).env("SPOT_API_TOKEN", ANNA).arg("status");
-    let (code, said) = home::run(&mut command);
-    assert!(code == 2 && said.contains("is not accepted") && !said.contains(ANNA), "{said}");
+    let (code, said) = home.laptop(ANNA, &["up", "--guest", "games"]);
+    assert!(code == 0 && said.matches("runs on host2").count() == 1, "{said}");
 }

@@ -519,6 +519,10 @@ fn five_hosts_fit_on_a_phone_and_a_failed_wake_is_red() {
                 assert_eq!(browser.script(CONTRAST).await, json!([]), "{path}, {dress}");
             }
         }
+        browser.goto(&home.url("/")).await;
+        browser.click("#stopped-guests summary").await;
+        browser.click("#stopped-guests a.button").await;
+        browser.until("location.pathname === '/ask/guest/203'").await;
         let manifest = browser.chromium("Page.getAppManifest", json!({})).await;
         assert!(manifest["data"].as_str().is_some_and(|text| text.contains("standalone")));
         assert_eq!(manifest["errors"], json!([]), "it can be put on the home screen");

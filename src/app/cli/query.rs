@@ -88,11 +88,19 @@ pub async fn plan(service: Target<'_>, form: OutputArgs) -> anyhow::Result<Exit>
 }
 
 pub async fn why(service: Target<'_>, args: &WhyArgs) -> anyhow::Result<Exit> {
-    let (status, runs): (Status, bool) = match query_service(service, Query::Status).await? {
+    let (mut status, runs): (Status, bool) = match query_service(service, Query::Status).await? {
         Some(status) => (status, true),
         None => (remembered(service)?.status(), false),
     };
     let Some(known) = status.why(&args.host) else {
+        // An older service refuses this query, and then only the guests of its status are known.
+        let stopped = query_service::<Vec<GuestView>>(service, Query::StoppedGuests).await;
+        for guest in stopped.ok().flatten().unwrap_or_default() {
+            // It may have been stopped between the two answers.
+            if status.guests.iter().all(|listed| listed.vmid != guest.vmid) {
+                status.guests.push(guest);
+            }
+        }
         return super::why::guest(&status, args.host.as_str(), args.look);
     };
     // Only the service knows the next window.

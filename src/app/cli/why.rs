@@ -90,6 +90,8 @@ fn causes(console: &Console, status: &Status, one: &GuestView) -> Vec<String> {
         lines.push(phrase!(COMMANDS, "guest/put_away", how, since));
     } else if let Some(since) = one.left_off {
         lines.push(phrase!(COMMANDS, "guest/left_off", since = console.when(since)));
+    } else if one.is_stopped() && one.asked.is_none() {
+        lines.push(phrase!(COMMANDS, "guest/never_ran"));
     }
     if !lines.is_empty() && one.asked.is_none() {
         lines.push(adapt_commands(&phrase!(COMMANDS, "guest/start", guest = one.vmid)));

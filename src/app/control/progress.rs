@@ -17,12 +17,14 @@ pub struct CommandTracker {
     follow: Vec<String>,
     /// As last told by the service.
     known: BTreeMap<String, CommandView>,
+    /// The line of the last entry; a command often ends with the same words.
+    last_entry: Option<String>,
 }
 
 impl CommandTracker {
     /// `follow`: the commands as the service named them in its reply.
     pub fn new(follow: Vec<String>) -> CommandTracker {
-        CommandTracker { follow, known: BTreeMap::new() }
+        CommandTracker { follow, known: BTreeMap::new(), last_entry: None }
     }
 
     /// Reads the next status, and returns a line for each followed command that has news.
@@ -37,7 +39,8 @@ impl CommandTracker {
             // ended at once and there is nothing to print.
             let one = told.or_else(|| before.cloned().map(|one| over(one, status.at)));
             let Some(one) = one else { continue };
-            let news = before.is_none_or(|before| before.sentence != one.sentence);
+            let news = before.is_none_or(|before| before.sentence != one.sentence)
+                && self.last_entry.as_ref() != Some(&one.sentence);
             let goes_on = matches!(one.state, CommandState::UnderWay | CommandState::Done);
             lines.extend((news && goes_on).then(|| advised(&one)));
             self.known.insert(id.clone(), one);
@@ -47,7 +50,7 @@ impl CommandTracker {
     }
 
     /// The line for a journal entry, if the entry concerns one of the followed commands.
-    pub fn entry(&self, entry: &EntryView) -> Option<String> {
+    pub fn entry(&mut self, entry: &EntryView) -> Option<String> {
         let named = |host: &HostName| {
             entry.host.iter().chain(entry.moved.iter().flatten()).any(|it| it == host)
         };
@@ -56,7 +59,7 @@ impl CommandTracker {
             guest && named(&one.host)
         };
         let told = EntryKind::OF_COMMANDS.contains(&entry.kind) && self.known.values().any(its);
-        told.then(|| entry.describe())
+        told.then(|| self.last_entry.insert(entry.describe()).clone())
     }
 
     /// One short line with the present step, which a terminal overwrites.

@@ -283,6 +283,7 @@ impl ControlServer {
             Query::Status => serde_json::to_value(with_config_change(status, &self.outdated)),
             Query::Plan => serde_json::to_value(&published.plan),
             Query::Settings => serde_json::to_value((self.outdated)()),
+            Query::StoppedGuests => serde_json::to_value(&published.stopped),
             Query::Zone => {
                 let zone = published.policy.as_ref().and_then(|policy| policy.zone());
                 serde_json::to_value(zone.and_then(|zone| zone.iana_name()))

@@ -16,7 +16,7 @@ use jiff::Timestamp;
 use maud::{Markup, html};
 use serde::Deserialize;
 use spot_messages::{BlockCode, advice, phrase};
-use spot_model::{HostName, Tier, Vmid};
+use spot_model::{HostName, Vmid};
 use spot_planner::status::{
     BlockView, CommandPreview, CommandState, CommandView, DoorView, HostView, ModeCode,
     ServiceTrouble, plain,
@@ -169,11 +169,8 @@ async fn typed(Query(TypedGuest { name }): Query<TypedGuest>) -> Redirect {
 
 /// The main button of a host, or why it has none. Without a login it leads to the login first.
 pub(super) fn switch(ctx: &PageContext<'_>, host: &HostView) -> Markup {
-    let fixed = match host.tier {
-        Some(Tier::Low) => Some("always on"),
-        Some(Tier::Medium | Tier::High) => None,
-        None => Some("not managed"),
-    };
+    // The reason on the card of an always-on host says so already.
+    let fixed = host.tier.is_none().then_some("not managed");
     let first = HostAction::primary(ctx.status(), host)
         .map(|want| (want, want.label_and_description(host)));
     html! {

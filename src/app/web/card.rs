@@ -31,7 +31,6 @@ pub(super) fn framed(ctx: &PageContext<'_>, host: &HostView, body: &Markup) -> M
             header {
                 h3 { a href=(host_path(&host.name)) { (name) } }
                 p.standing {
-                    span.dot aria-hidden="true" {}
                     span.state { (word) }
                     @if let Some(since) = since { span.since { " since " (ctx.when(since)) } }
                 }

@@ -108,8 +108,11 @@ impl HealthState {
             StateCode::Lost => Some(phrase!(COMMANDS, "missing", host = name)),
             StateCode::Unknown => Some(phrase!(COMMANDS, "step/unseen", host = name)),
             // A host in transition keeps its previous fault. Otherwise the monitor would report a
-            // recovery at every new attempt.
-            state if state.is_in_transition() => self.faults.get(name).cloned(),
+            // recovery at every new attempt. A lost host that is woken at once has none yet.
+            state if state.is_in_transition() => self.faults.get(name).cloned().or_else(|| {
+                let lost = host.holds.iter().any(|hold| hold.code == BlockCode::HostMissing);
+                lost.then(|| phrase!(COMMANDS, "missing", host = name))
+            }),
             _ => None,
         })
     }
@@ -204,4 +207,23 @@ async fn summary(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Res
     let all: Map<String, Value> = fields.chain(status.hosts.iter().map(of_host)).collect();
     let kind = [(header::CONTENT_TYPE, "application/json")];
     (kind, format!("{}\n", Value::Object(all))).into_response()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_lost_host_is_a_fault_also_while_it_is_being_woken() {
+        let status = Status::blank(jiff::Timestamp::UNIX_EPOCH);
+        let fault = |holds: Value| {
+            let host = json!({ "name": "host2", "state": "waking", "reasons": [], "holds": holds,
+                "guests": [], "frozen": false, "emptying": false, "proving": false,
+                "proven": true });
+            HealthState::default().fault(&status, &serde_json::from_value(host).unwrap())
+        };
+        assert_eq!(fault(json!([])), None);
+        let lost = json!([{ "code": "host_missing", "sentence": "", "remedy": "" }]);
+        assert!(fault(lost).is_some_and(|said| said.contains("host2 is lost")));
+    }
 }

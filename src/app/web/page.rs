@@ -77,7 +77,7 @@ impl<'a> PageContext<'a> {
             @if !self.offers_actions() {
                 p.visitor {
                     "This page is read-only. To turn hosts on and off here, set "
-                    code { "page: { password: … }" } " in spot.yaml and restart spot."
+                    code { "page: { password: … }" } " in spot.yaml and reload spot."
                 }
             } @else if self.session.is_none() {
                 p.visitor { a href="/login" { "Log in" } " to turn hosts on and off." }
@@ -252,7 +252,7 @@ pub(super) fn unknown_host_name(host: Option<&str>) -> Response {
         section.card {
             h1 { "spot does not know the name " (plain(name)) "." }
             p {
-                "If this name is right, add it to spot.yaml and restart spot: "
+                "If this name is right, add it to spot.yaml and reload spot: "
                 code { "page: { names: [" (plain(name)) "] }" }
             }
         }

@@ -90,6 +90,8 @@ fn stretch(ctx: &PageContext<'_>, one: &WindowView, now: Timestamp) -> Markup {
 pub(super) fn guests(ctx: &PageContext<'_>) -> Markup {
     let mut guests: Vec<&GuestView> = ctx.status().guests.iter().collect();
     guests.sort_by_key(|guest| (ctx.place_of(&guest.host), &guest.host));
+    let mut stopped: Vec<&GuestView> = ctx.published.stopped.iter().collect();
+    stopped.sort_by_key(|guest| (ctx.place_of(&guest.host), &guest.host));
     let listed = html! {
         div id="guests" data-live {
             @if guests.is_empty() {
@@ -108,14 +110,20 @@ pub(super) fn guests(ctx: &PageContext<'_>) -> Markup {
                     }
                 }
             }
+            @if !stopped.is_empty() {
+                @let title = phrase!(PAGE, "stopped");
+                details.more id="stopped-guests" {
+                    summary { (title) " " span.dim { (stopped.len()) } }
+                    (table(ctx, &stopped, &title))
+                }
+            }
         }
     };
     html! {
         section.card aria-labelledby="guests-title" {
             h2 id="guests-title" { "Guests" }
             (listed)
-            // Outside the live part, which would lose what is being typed. The list lacks guests
-            // that have never been seen running.
+            // Outside the live part, which would lose what is being typed.
             @if ctx.offers_actions() {
                 form.search.other method="get" action="/ask/guest" {
                     label.small for="guest" { (phrase!(PAGE, "start/other")) }
@@ -168,7 +176,7 @@ fn row(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
             @if let Some(asked) = &guest.asked { ", will run on " (plain(asked.host.as_str())) }
             @let stopped = guest.put_away.is_some() || guest.left_off.is_some();
             @let idle = guest.status != RunCode::Running && guest.asked.is_none();
-            @if stopped && idle && ctx.offers_actions() {
+            @if (stopped || guest.is_stopped()) && idle && ctx.offers_actions() {
                 @let (label, meaning) = advice!(PAGE, "start");
                 " " a.button href=(start_guest(&guest.vmid.to_string())) title=(meaning) {
                     (label) span.unseen { " guest " (guest.vmid.to_string()) }

@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::codes;
-use spot_model::{GuestKind, HostName, Observation, ObservedGuest, Vmid};
-use spot_policy::{GuestRule, GuestTraits, Otherwise, Policy};
+use spot_model::{GuestKind, HostName, Observation, ObservedGuest, RunState, Vmid};
+use spot_policy::{GuestRule, GuestTraits, Matcher, Otherwise, Policy};
 
 use crate::ledger::{GuestRecord, GuestState, Lease, Ledger, StopCause};
 use crate::plan::{Forecast, Plan};
@@ -149,21 +149,57 @@ pub(super) fn guests(
         let there = |asked: &GuestLeaseView| uses && asked.host == guest.host;
         let asked = asked_for.get(vmid).and_then(|vmid| GuestLeaseView::of(leases(), *vmid));
         let asked = asked.filter(|asked| !there(asked));
-        (uses || put_away.is_some() || asked.is_some() || left_off.is_some()).then(|| {
-            let traits = GuestTraits::of(*vmid, guest, || record?.name.as_deref());
-            let rule = matcher.as_ref().and_then(|matcher| matcher.rule(&traits));
-            GuestView {
-                vmid: *vmid,
-                kind: guest.kind,
-                host: guest.host.clone(),
-                status: guest.status.word().into(),
-                put_away,
-                left_off,
-                asked,
-                rule: rule.map(GuestRuleView::from),
-                name: traits.name.map(str::to_owned),
-            }
+        let listed = uses || put_away.is_some() || asked.is_some() || left_off.is_some();
+        listed.then(|| GuestView {
+            put_away,
+            left_off,
+            asked,
+            ..GuestView::of(*vmid, guest, record, matcher.as_ref())
         })
     };
     seen.guests.iter().filter_map(shown).collect()
+}
+
+/// The guests that `listed` leaves out, except templates: they were stopped whenever `spot` looked.
+pub fn stopped_guests(
+    policy: Option<&Policy>,
+    seen: &Observation,
+    ledger: &Ledger,
+    listed: &[GuestView],
+) -> Vec<GuestView> {
+    let listed: BTreeSet<Vmid> = listed.iter().map(|guest| guest.vmid).collect();
+    let matcher = policy.map(Policy::matcher);
+    let others = seen.guests.iter().filter(|(vmid, it)| !it.template && !listed.contains(vmid));
+    let view = |(vmid, guest): (&Vmid, &ObservedGuest)| {
+        GuestView::of(*vmid, guest, ledger.guests.get(vmid), matcher.as_ref())
+    };
+    others.map(view).collect()
+}
+
+impl GuestView {
+    pub fn is_stopped(&self) -> bool {
+        self.status.as_str() == RunState::Stopped.word()
+    }
+
+    /// What PVE and the rules say about a guest.
+    fn of(
+        vmid: Vmid,
+        guest: &ObservedGuest,
+        record: Option<&GuestRecord>,
+        matcher: Option<&Matcher<'_>>,
+    ) -> GuestView {
+        let traits = GuestTraits::of(vmid, guest, || record?.name.as_deref());
+        let rule = matcher.and_then(|matcher| matcher.rule(&traits));
+        GuestView {
+            vmid,
+            kind: guest.kind,
+            host: guest.host.clone(),
+            status: guest.status.word().into(),
+            put_away: None,
+            left_off: None,
+            asked: None,
+            rule: rule.map(GuestRuleView::from),
+            name: traits.name.map(str::to_owned),
+        }
+    }
 }

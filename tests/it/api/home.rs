@@ -49,9 +49,7 @@ policies:
 pub struct Home {
     folder: TempDir,
     _programs: [Running; 2],
-    address: SocketAddr,
-    /// Where the first simulated host answers.
-    pub pve_url: String,
+    pub address: SocketAddr,
     pub description: Value,
 }
 
@@ -88,8 +86,6 @@ impl Home {
             yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
         let yaml = yaml.join("\n");
         assert!(yaml.contains("wake_only"), "{yaml}");
-        let (_, port) = yaml.split_once("https://127.0.0.1:").expect("a host");
-        let port: String = port.chars().take_while(char::is_ascii_digit).collect();
         let free = TcpListener::bind("127.0.0.1:0").and_then(|free| free.local_addr());
         let address = free.expect("a port is free");
         let page = format!(
@@ -107,8 +103,8 @@ impl Home {
                 .arg(format!("2026-11-23T06:30:00Z@{SPEED}")),
         );
         service.says("the page is at");
-        let (_programs, pve_url) = ([service, cluster], format!("https://127.0.0.1:{port}"));
-        let mut home = Home { folder, _programs, address, pve_url, description: Value::Null };
+        let _programs = [service, cluster];
+        let mut home = Home { folder, _programs, address, description: Value::Null };
         home.description = home.send_undescribed("get", "/api/v1/openapi.json", "", "").json();
         let mut watch = home.remote(READER);
         Running::start(watch.args(["status", "--watch", "--json"])).says("\"quorate\":true");
