@@ -1,0 +1,317 @@
+//! The progress of each kind of command, on a ledger and a plan that are made by hand.
+
+use spot_model::request::{Migration, Request};
+use spot_model::undertaking::UndertakingEvent;
+use spot_model::{Answer, GuestKind, Moment, ObservedHost, StampedAnswer};
+use spot_planner::ledger::{Lease, LeaveCause};
+use spot_planner::plan::PowerOffStage;
+use spot_planner::reasons::{DesiredState, blocked};
+
+use super::*;
+
+/// A cluster with host3, for which anna gave a command at second 0.
+struct Home {
+    progress: ProgressTracker,
+    plan: Plan,
+    ledger: Ledger,
+    seen: Observation,
+    entries: Vec<StoredEntry>,
+}
+
+fn at(seconds: i64) -> Timestamp {
+    Timestamp::from_second(1_800_000_000 + seconds).unwrap()
+}
+
+fn host3() -> HostName {
+    "host3".into()
+}
+
+fn lease(by: &str, since: i64) -> Reason {
+    let source = ReasonSource::Lease { by: by.into() };
+    let reason = Reason::new(source, ("lease_awake", format!("lease of {by}")), at(since));
+    Reason { guests: GuestScope::All, ..reason }
+}
+
+fn down() -> Entry {
+    Entry::pause(&host3(), "anna", None, None)
+}
+
+impl Home {
+    fn new(entries: &[Entry]) -> Home {
+        let now = Moment { civil: at(0), monotonic: Duration::ZERO };
+        let mut seen = Observation::blank(now);
+        seen.hosts.insert(host3(), ObservedHost::plain("host3", Some(true)));
+        let (progress, ledger) = (ProgressTracker::default(), Ledger::default());
+        let mut home = Home { progress, plan: Plan::default(), ledger, seen, entries: vec![] };
+        home.plan.desired.insert(host3(), DesiredState::default());
+        home.happened(0, entries);
+        home
+    }
+
+    /// Of the same home with a pause by anna.
+    fn paused() -> Home {
+        let mut home = Home::new(&[down()]);
+        home.desired().paused =
+            Some(ActivePause { by: PausedBy::Command("anna".into()), until: None });
+        home
+    }
+
+    fn desired(&mut self) -> &mut DesiredState {
+        self.plan.desired.get_mut(&host3()).unwrap()
+    }
+
+    fn happened(&mut self, seconds: i64, entries: &[Entry]) {
+        for entry in entries {
+            spot_planner::detect::apply(&mut self.ledger, at(seconds), entry).unwrap();
+            self.entries.push(StoredEntry {
+                seq: 1,
+                at: at(seconds),
+                monotonic: Duration::ZERO,
+                cluster: "home".into(),
+                term: 1,
+                kind: String::new(),
+                host: None,
+                guest: None,
+                entry: entry.clone(),
+            });
+        }
+    }
+
+    fn judge(&mut self, seconds: i64, state: HostState) -> Vec<CommandView> {
+        self.plan.states.insert(host3(), state);
+        let Home { progress, plan, ledger, seen, entries } = self;
+        let (entries, now) = (std::mem::take(entries), at(seconds));
+        seen.at.civil = now;
+        progress
+            .update(&TurnSnapshot { plan, ledger, seen, hosts: &[], entries: &entries, now })
+            .unwrap()
+    }
+
+    fn one(&mut self, seconds: i64, state: HostState) -> CommandView {
+        let all = self.judge(seconds, state);
+        let hers = all.into_iter().find(|one| one.by.as_deref() == Some("anna"));
+        hers.expect("anna's command")
+    }
+}
+
+#[test]
+fn up_is_done_a_moment_after_nothing_is_in_progress_any_more() {
+    let mut home = Home::new(&[]);
+    home.desired().reasons = vec![lease("anna", 0)];
+    let wake = Entry::Begun { id: 1, purpose: Move::Wake(host3()), because: String::new() };
+    home.happened(0, &[wake]);
+    let waking = home.one(0, HostState::Off);
+    assert_eq!((waking.state, waking.by.as_deref()), (CommandState::UnderWay, Some("anna")));
+    home.happened(80, &[Entry::HostReady { host: host3(), boot_seconds: None }]);
+    assert_eq!(home.one(80, HostState::On).state, CommandState::UnderWay);
+    home.ledger.undertakings = Default::default();
+    assert_eq!(home.one(81, HostState::On).state, CommandState::UnderWay);
+    assert_eq!(home.progress.next(), Some(at(81) + LOOKS_AGAIN));
+    let done = home.one(82, HostState::On);
+    assert_eq!((done.state, done.at), (CommandState::Done, at(82)));
+    // What happens later belongs to other commands.
+    assert_eq!(home.one(9_000, HostState::Lost), done);
+}
+
+#[test]
+fn down_ends_at_once_or_says_when_or_why_not() {
+    let short = blocked!("votes_short", hosts = "host3", remaining = 1, needed = 2);
+    let short = short.host(&host3());
+    let votes = Reason::new(ReasonSource::Votes, spot_messages::coded!(REASONS, "votes"), at(-60));
+    for (state, reason, blocked, seconds, expected, said) in [
+        (HostState::Off, None, None, 1, CommandState::Done, "is off"),
+        (HostState::ShutByOthers, None, None, 1, CommandState::UnderWay, "is shutting down"),
+        (HostState::On, Some(votes), None, 1, CommandState::Refused, "needs its votes"),
+        (HostState::On, Some(lease("bert", 9)), None, 10, CommandState::Cancelled, "bert has"),
+        (
+            HostState::On,
+            None,
+            Some((blocked!("min_on", host = host3()), Some(600))),
+            200,
+            CommandState::UnderWay,
+            "goes off at",
+        ),
+        (
+            HostState::On,
+            None,
+            Some((blocked!("min_on", host = host3()), Some(9_000))),
+            200,
+            CommandState::Refused,
+            "goes off at",
+        ),
+        (
+            HostState::On,
+            None,
+            Some((blocked!("backup_running", host = host3()), None)),
+            80,
+            CommandState::UnderWay,
+            "waits until 2027-01-15T08:01:30Z",
+        ),
+        (
+            HostState::On,
+            None,
+            Some((blocked!("backup_running", host = host3()), None)),
+            95,
+            CommandState::Refused,
+            "backup",
+        ),
+        (HostState::On, None, Some((short.clone(), None)), 1, CommandState::Refused, "would have"),
+        (
+            HostState::On,
+            None,
+            Some((blocked!("stop_failing", host = host3()), Some(600))),
+            200,
+            CommandState::Refused,
+            "next try is at",
+        ),
+        (HostState::On, None, None, 5 * 3600, CommandState::Late, "longer than 4 h"),
+    ] {
+        let mut home = Home::paused();
+        home.desired().reasons.extend(reason);
+        home.one(0, HostState::Unknown);
+        if let Some((blocked, until)) = blocked {
+            let told = Entry::Blocked {
+                code: blocked.code.clone(),
+                host: Some(host3()),
+                guest: None,
+                sentence: String::new(),
+                for_seconds: None,
+            };
+            home.happened(0, &[told]);
+            home.plan.blocked.push(blocked.until(until.map(at)));
+        }
+        let shown = home.one(seconds, state);
+        assert_eq!(shown.state, expected, "{shown:#?}");
+        assert!(shown.sentence.contains(said), "{shown:#?}");
+        let helps = matches!(expected, CommandState::Refused | CommandState::Cancelled);
+        assert!(!helps || !shown.remedy.is_empty(), "{shown:#?}");
+    }
+}
+
+#[test]
+fn each_step_of_a_down_names_its_end_and_keeps_to_it() {
+    let mut home = Home::paused();
+    let said = |home: &mut Home, seconds, stage, ends: i64| {
+        let sentence = home.one(seconds, HostState::ShuttingDown(stage)).sentence;
+        assert!(sentence.ends_with(&format!("until about {}", at(ends))), "{sentence}");
+    };
+    said(&mut home, 0, PowerOffStage::Checking, 0);
+    said(&mut home, 4, PowerOffStage::Checking, 0);
+    let intended = |request_id, request, seconds| Entry::Progress {
+        id: 1,
+        event: UndertakingEvent::Intended {
+            request_id,
+            request,
+            at: at(seconds),
+            by_configured_votes: false,
+        },
+    };
+    let (guest, kind) = (Vmid(202), GuestKind::Vm);
+    let migration = Request::Migrate {
+        guest,
+        kind,
+        from: host3(),
+        to: "host1".into(),
+        how: Migration::Live,
+        local_disks: false,
+        bandwidth: None,
+        timeout_seconds: None,
+    };
+    let begun = Entry::Begun { id: 1, purpose: Move::Drain(host3()), because: String::new() };
+    home.happened(9, &[begun, intended(1, migration, 9)]);
+    for (estimate, told) in [(310, 300), (370, 300), (420, 420)] {
+        home.plan.migrated_at = Some(at(estimate));
+        said(&mut home, 10, PowerOffStage::Draining, told);
+    }
+    let shutdown = Request::ShutDownGuest { guest, kind, host: host3(), timeout_seconds: 600 };
+    home.happened(500, &[intended(2, shutdown, 500)]);
+    said(&mut home, 500, PowerOffStage::Draining, 480);
+    said(&mut home, 540, PowerOffStage::Draining, 1080);
+    let late = home.one(1200, HostState::ShuttingDown(PowerOffStage::Draining)).sentence;
+    assert!(late.ends_with("longer than usual"), "{late}");
+}
+
+#[test]
+fn a_command_waits_for_its_host_and_not_for_a_door() {
+    let mut home = Home::paused();
+    let door = blocked!("door", door = "door web", why = "it was ended").host(&host3());
+    home.plan.blocked.extend([door, blocked!("min_on", host = host3()).until(at(60))]);
+    assert_eq!(home.one(0, HostState::On).hold, Some(BlockCode::MinOn));
+}
+
+#[test]
+fn a_guest_that_stays_is_a_refusal_as_soon_as_it_has_been_read_anew() {
+    for (read, expected) in [
+        (None, CommandState::Refused),
+        (Some(0), CommandState::Refused),
+        (Some(-9), CommandState::UnderWay),
+    ] {
+        let (guest, mut home) = (Vmid(202), Home::paused());
+        home.plan.blocked.push(blocked!("guest_stays", host = host3(), guest, why = "pinned"));
+        if let Some(read) = read {
+            let asked = Moment { civil: at(read), monotonic: Duration::ZERO };
+            let answer = Ok(Answer::Guest(Default::default()));
+            home.seen.answers.insert(Question::Guest(guest), StampedAnswer { asked, answer });
+        }
+        let shown = home.one(0, HostState::On);
+        assert_eq!((shown.state, shown.hold), (expected, Some(BlockCode::GuestStays)));
+    }
+}
+
+#[test]
+fn a_command_that_no_longer_stands_tells_who_ended_it() {
+    let mut home = Home::new(&[Lease { by: "anna".into(), ..Lease::default() }.granted(&host3())]);
+    home.desired().reasons = vec![lease("anna", 0)];
+    home.one(0, HostState::Off);
+    home.desired().reasons.clear();
+    let (by, why) = (Some("anna".into()), "bert ended it".into());
+    let ended_by = Some("bert".into());
+    home.happened(5, &[Entry::LeaseEnded { host: host3(), why, by, guest: None, ended_by }]);
+    let ended = home.one(5, HostState::Off);
+    assert_eq!(ended.state, CommandState::Cancelled);
+    assert!(ended.sentence.ends_with("bert ended it"), "{ended:#?}");
+    assert!(home.judge(5 + 600, HostState::Off).is_empty(), "it is shown for ten minutes");
+}
+
+#[test]
+fn a_test_wake_is_done_only_if_the_host_woke() {
+    let off = |config_version| Entry::HostLeft {
+        began: None,
+        gone: None,
+        host: host3(),
+        leaving: LeaveCause::BySpot,
+        config_version,
+        seconds: None,
+    };
+    for (woke, expected) in [(true, CommandState::Done), (false, CommandState::Cancelled)] {
+        let mut home = Home::new(&[Entry::TestWakeRequested { host: host3(), by: "anna".into() }]);
+        assert_eq!(home.one(0, HostState::On).by.as_deref(), Some("anna"));
+        home.happened(60, &[off(None)]);
+        assert_eq!(home.one(60, HostState::Off).state, CommandState::UnderWay);
+        let proven = Entry::WakeProven { host: host3(), print: "mac".into() };
+        home.happened(200, &[proven][..usize::from(woke)]);
+        home.happened(201, &[Entry::TestWakeEnded { host: host3(), why: "it failed".into() }]);
+        assert_eq!(home.one(201, HostState::On).state, expected);
+    }
+}
+
+#[test]
+fn without_a_plan_no_command_ends() {
+    let mut home = Home::paused();
+    let now = at(0);
+    let blank = |home: &mut Home| {
+        let (plan, entries) = (Plan::default(), []);
+        let Home { progress, ledger, seen, .. } = home;
+        progress.update(&TurnSnapshot {
+            plan: &plan,
+            ledger,
+            seen,
+            hosts: &[],
+            entries: &entries,
+            now,
+        })
+    };
+    assert_eq!(blank(&mut home), None);
+    let before = home.judge(0, HostState::On);
+    assert_eq!(blank(&mut home), Some(before));
+}
