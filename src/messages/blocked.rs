@@ -225,6 +225,11 @@ pub const ROWS: &[Row] = &[
         "when {host} is on, at its console: `scp MEMBER:/etc/pve/corosync.conf /etc/corosync/corosync.conf && systemctl restart corosync`, with the name of a member",
     ),
     (
+        "pool_exchange",
+        "{host} will hand its guests over and go off: spot is about to wake the cheaper {others}",
+        "to keep the guests where they are: [spot up {host}]",
+    ),
+    (
         "starts_a_day",
         "{host} stays off: it has reached its limit of {starts} starts a day for capacity or quorum",
         "[spot up {host}], or raise its `starts_a_day`",
@@ -335,7 +340,7 @@ pub const ROWS: &[Row] = &[
     (
         "backup_missed/disabled",
         "storage {storage} is disabled, so backup job {job} fails unless a hook script enables it",
-        "with such a hook script, do nothing; otherwise `pvesm set {storage} --disable 0`, or give {job} another storage",
+        "with such a script in /etc/vzdump.conf, do nothing; otherwise `pvesm set {storage} --disable 0`, or give {job} another storage",
     ),
     (
         "backup_missed/untimed",

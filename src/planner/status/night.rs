@@ -1,7 +1,7 @@
 //! The hosts that stay on for guests when all windows and leases have ended.
 
 use serde::{Deserialize, Serialize};
-use spot_messages::{list, reason};
+use spot_messages::{cause, list, reason};
 use spot_model::{HostName, Tier, Vmid};
 use spot_policy::GuestTraits;
 
@@ -24,7 +24,11 @@ impl CarrierView {
         Carrier { host, carries }: &Carrier,
         inputs: &StatusInputs<'_>,
     ) -> CarrierView {
-        let sentence = reason!("night", host, why = carries.coded().1);
+        let why = carries.coded().1;
+        let sentence = match inputs.seen.is_member(host) {
+            true => reason!("night", host, why),
+            false => cause!("night/woken", host, why),
+        };
         let remedy = remedy(host, carries, inputs);
         CarrierView { host: host.clone(), guests: carries.guests.clone(), sentence, remedy }
     }
@@ -59,5 +63,34 @@ fn remedy(host: &HostName, carries: &CarriedGuests, inputs: &StatusInputs<'_>) -
         (0, false) => reason!("night/see", host),
         (gib, true) => reason!("night/memory", gib, hosts, guests),
         (gib, false) => reason!("night/only_memory", gib, hosts),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use spot_model::{GuestKind, Moment, Observation, ObservedGuest, RunState};
+    use spot_policy::text::{PolicyFile, read};
+
+    use super::*;
+    use crate::ledger::Ledger;
+    use crate::plan::Plan;
+
+    #[test]
+    fn a_shutdown_is_not_proposed_for_a_guest_of_a_host_that_is_always_on() {
+        let text = "hosts: { small: { tier: low }, big: { tier: high, mac: 'a8:a1:59:00:00:01' } }";
+        let policy = read(&[PolicyFile { name: "home.yaml".into(), text: text.into() }]).policy;
+        let now = Moment { civil: jiff::Timestamp::UNIX_EPOCH, monotonic: Default::default() };
+        let mut seen = Observation::blank(now);
+        for (vmid, host) in [(153, "small"), (201, "big")] {
+            let guest = ObservedGuest::plain(GuestKind::Vm, host.into(), RunState::Running);
+            seen.guests.insert(Vmid(vmid), guest);
+        }
+        let (policy, ledger, plan) = (policy.unwrap(), &Ledger::default(), &Plan::default());
+        let inputs = StatusInputs { policy: Some(&policy), seen: &seen, ledger, plan, price: None };
+        let carries = CarriedGuests { guests: vec![Vmid(153), Vmid(201)], full: vec![], bytes: 0 };
+        assert_eq!(
+            remedy(&"big".into(), &carries, &inputs),
+            "set `otherwise: shutdown` for guest 201"
+        );
     }
 }

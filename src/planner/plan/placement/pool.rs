@@ -15,20 +15,21 @@ mod stay;
 mod voters;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::coded;
+use spot_messages::{coded, list};
 use spot_model::{HostName, Tier};
 
 use self::choice::PoolChoice;
 use self::hysteresis::{NeedTimer, PoolNeed};
 pub use self::night::Carrier;
-use super::capacity::arriving;
+use super::capacity::{SHOWN_WITHIN, arriving};
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
 use crate::plan::state::HostState;
 use crate::reasons::schedule::kept_off;
-use crate::reasons::{CarriedGuests, GuestScope, Reason, ReasonSource, storage};
+use crate::reasons::{Blocked, CarriedGuests, GuestScope, Reason, ReasonSource, blocked, storage};
 
 /// A host whose reasons end sooner is no place to gather guests on, nor worth an exchange.
 const LASTS: Duration = Duration::from_hours(2);
@@ -48,6 +49,9 @@ pub struct PoolState {
     /// The hosts that will stay on for guests when all windows and leases have ended.
     pub night: Vec<Carrier>,
     foreseen: Option<Timestamp>,
+    /// The fingerprint of guests and commands, and when it last changed.
+    basis: u64,
+    changed: Option<Timestamp>,
 }
 
 /// Gives the hosts that the pool needs their reasons, and notes which others stay on anyway.
@@ -57,6 +61,7 @@ pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageO
     let pool = PoolState { watches: BTreeMap::new(), ..before.clone() };
     let mut pool = if measured { chosen(ctx, pool) } else { pool };
     let mut reasons = fetch::reasons(ctx);
+    let mut wakes = Vec::new();
     for (host, settings) in ctx.policy.hosts() {
         if settings.tier == Tier::Low || ctx.left_alone(host) {
             continue;
@@ -77,8 +82,10 @@ pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageO
         reasons.extend(verdict.on.map(|on| (host.clone(), reason(ctx, choice, host, on))));
         pooled.entries.extend(verdict.entry);
         pooled.blocked.extend(verdict.blocked);
+        wakes.extend(verdict.exchange_at.map(|at| (at, host.clone())));
         pool.watches.insert(host.clone(), watch);
     }
+    pooled.blocked.extend(announced(ctx, &pool.choice, &wakes));
     let PoolChoice { held, carriers, .. } = &pool.choice;
     let stays = held.iter().chain(carriers.keys()).filter(|host| !kept_off(ctx, host));
     ctx.stays = stays.cloned().collect();
@@ -96,6 +103,32 @@ pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageO
     (pool, pooled)
 }
 
+/// Tells of each host that will be replaced when that begins; `wakes` are the hosts in its place.
+fn announced(
+    ctx: &PlanContext<'_>,
+    choice: &PoolChoice,
+    wakes: &[(Timestamp, HostName)],
+) -> Vec<Blocked> {
+    let Some(at) = wakes.iter().map(|(at, _)| *at).min() else { return Vec::new() };
+    let others = list(wakes.iter().map(|(_, host)| host));
+    let replaced = choice.replaced.iter().filter(|host| !kept_off(ctx, host));
+    replaced.map(|host| blocked!("pool_exchange", host, others).until(at)).collect()
+}
+
+/// The fingerprint of what people change at any moment: where guests run, and what commands say of
+/// each host.
+fn basis(ctx: &PlanContext<'_>) -> u64 {
+    let mut print = DefaultHasher::new();
+    for (vmid, guest) in &ctx.seen.guests {
+        (vmid.0, guest.host.as_str(), guest.status.may_run()).hash(&mut print);
+    }
+    for (host, desired) in &ctx.desired {
+        let marked = ctx.ledger.host(host).mark.is_some();
+        (desired.commanded(), marked, kept_off(ctx, host)).hash(&mut print);
+    }
+    print.finish()
+}
+
 /// The choice of hosts, made anew unless the figures are in motion.
 fn chosen(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
     // A guest on its way counts on two hosts, and a host that comes up has no figures yet.
@@ -105,8 +138,17 @@ fn chosen(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
     let lately = |at: Option<Timestamp>, every: Duration| {
         at >= taken && at.is_some_and(|at| (at..at + every).contains(&ctx.now))
     };
+    let basis = basis(ctx);
+    let changes = std::mem::replace(&mut pool.basis, basis) != basis;
+    let changed = if changes { Some(ctx.now) } else { pool.changed };
+    pool.changed = changed;
+    // A change counts at once, and again when the hosts' figures show it.
+    let outdated = |made: Option<Timestamp>| {
+        let since = |at: Timestamp| at <= ctx.now && made < Some(at);
+        changes || changed.is_some_and(|at| since(at) || since(at + SHOWN_WITHIN))
+    };
     let free = free(ctx);
-    let steady = !pool.choice.carriers.is_empty() && pool.choice.certain;
+    let steady = !pool.choice.carriers.is_empty() && pool.choice.certain && !outdated(pool.chosen);
     let stands =
         moving && lately(pool.chosen, MOVES_WITHIN) || steady && lately(pool.chosen, CHOSEN_EVERY);
     if free.is_empty() {
@@ -119,7 +161,8 @@ fn chosen(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
         };
         pool.chosen = Some(ctx.now);
     }
-    if !lately(pool.foreseen, if moving { MOVES_WITHIN } else { FORESEEN_EVERY }) {
+    let every = if moving { MOVES_WITHIN } else { FORESEEN_EVERY };
+    if !lately(pool.foreseen, every) || !moving && outdated(pool.foreseen) {
         pool.night = ctx.with_freshness(Freshness::CachedOnly, || night::carriers(ctx));
         pool.foreseen = Some(ctx.now);
     }

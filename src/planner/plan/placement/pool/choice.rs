@@ -39,6 +39,8 @@ pub struct PoolChoice {
     /// Hosts that stay on whatever the pool chooses, and so may take guests.
     pub held: BTreeSet<HostName>,
     pub carriers: BTreeMap<HostName, CarriedGuests>,
+    /// Those of the carriers that go off when the others are ready.
+    pub replaced: Vec<HostName>,
     /// Whether the configurations of all guests in question were known.
     pub certain: bool,
 }
@@ -48,12 +50,15 @@ pub fn now(ctx: &PlanContext<'_>, stays: impl Fn(&HostName) -> bool) -> PoolChoi
     let question = PoolProblem::new(ctx, stays, |_| true);
     let on = question.cheapest(false);
     let mut carriers = question.carriers(&on);
+    let mut replaced = Vec::new();
     if let Some(all) = question.exchange(&on).filter(|all| question.lasts(&on, all)) {
+        let next = question.carriers(&all);
+        replaced.extend(carriers.keys().filter(|host| !next.contains_key(*host)).cloned());
         // The hosts that are on carry their guests until the others are ready.
-        carriers.extend(question.carriers(&all));
+        carriers.extend(next);
     }
     let PoolProblem { held, certain, .. } = question;
-    PoolChoice { free: BTreeSet::new(), held, carriers, certain }
+    PoolChoice { free: BTreeSet::new(), held, carriers, replaced, certain }
 }
 
 /// The hosts to choose from, and the guests that need room.

@@ -65,6 +65,8 @@ pub struct PoolVerdict {
     pub on: Option<OnForPool>,
     pub entry: Option<Entry>,
     pub blocked: Option<Blocked>,
+    /// When it will be woken in place of another host.
+    pub exchange_at: Option<Timestamp>,
 }
 
 /// Decides whether `host` is on for the pool. `replaced` says that another host has begun to carry
@@ -95,7 +97,8 @@ fn needed(ctx: &PlanContext<'_>, host: &HostName, need: PoolNeed, since: Timesta
         PoolNeed::Full | PoolNeed::Room | PoolNeed::Lost | PoolNeed::Past => None,
     };
     if waits.is_some_and(|waits| ctx.waits_until(since + waits)) {
-        return PoolVerdict::default();
+        let exchange_at = (need == PoolNeed::Room).then(|| since + EXCHANGE_AFTER);
+        return PoolVerdict { exchange_at, ..PoolVerdict::default() };
     }
     if !is_on && !may_start(ctx, host) {
         return PoolVerdict { blocked: Some(out_of_starts(ctx, host)), ..PoolVerdict::default() };
@@ -103,7 +106,7 @@ fn needed(ctx: &PlanContext<'_>, host: &HostName, need: PoolNeed, since: Timesta
     PoolVerdict {
         on: on(ctx.now),
         entry: Some(Entry::PoolNeeds { host: host.clone() }),
-        blocked: None,
+        ..PoolVerdict::default()
     }
 }
 
@@ -122,7 +125,7 @@ fn spared(ctx: &PlanContext<'_>, host: &HostName, since: Timestamp, replaced: bo
     PoolVerdict {
         on: until.map(|until| OnForPool { need: PoolNeed::Past, since, until: Some(until) }),
         entry: over.then(|| Entry::PoolSpares { host: host.clone(), since: room }),
-        blocked: None,
+        ..PoolVerdict::default()
     }
 }
 
