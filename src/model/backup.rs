@@ -29,6 +29,9 @@ pub struct BackupJob {
     /// Whether PVE catches up after boot on runs that were missed while the host was off.
     #[serde(default)]
     pub repeats: bool,
+    /// It names a hook script. One in `/etc/vzdump.conf` is not known.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_script: bool,
 }
 
 impl BackupJob {

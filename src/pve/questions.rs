@@ -449,6 +449,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
                 id: job.id,
                 whose: job.whose,
                 repeats: job.repeats,
+                has_script: job.has_script,
             })
         };
         Ok(Answer::BackupJobs(jobs.into_iter().map(job).collect::<Result<_, ReadError>>()?))

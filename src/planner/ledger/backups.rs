@@ -178,6 +178,7 @@ mod tests {
     fn job(id: &str, storage: &str, next: &str) -> BackupJob {
         BackupJob {
             repeats: false,
+            has_script: false,
             id: id.into(),
             storage: Some(storage.into()),
             schedule: String::new(),

@@ -183,6 +183,7 @@ pub struct BackupEntry {
     pub next_run: Option<u64>,
     pub whose: BackupSelection,
     pub repeats: bool,
+    pub has_script: bool,
 }
 
 pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
@@ -202,6 +203,8 @@ pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
         next_run: Option<u64>,
         #[serde(default, rename = "repeat-missed", deserialize_with = "flag")]
         repeats: Option<bool>,
+        #[serde(default, deserialize_with = "text")]
+        script: Option<String>,
         #[serde(default, deserialize_with = "text")]
         vmid: Option<String>,
         #[serde(default, deserialize_with = "text")]
@@ -229,6 +232,7 @@ pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
             enabled: entry.enabled != Some(false),
             next_run: entry.next_run,
             repeats: entry.repeats == Some(true),
+            has_script: entry.script.is_some_and(|path| !path.is_empty()),
         })
     };
     data::<Vec<Entry>>(body)?.into_iter().map(job).collect()

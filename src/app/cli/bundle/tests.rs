@@ -148,6 +148,7 @@ fn bundle_with(names: Anonymiser) -> (Bundle, String) {
         Entry::BackupJobs {
             jobs: vec![BackupJob {
                 repeats: false,
+                has_script: false,
                 id: "backup-hunter2".into(),
                 storage: Some("secret-storage".into()),
                 schedule: "sat 02:30".into(),

@@ -33,7 +33,8 @@ pub fn missed(
     let (policy, seen, mut missed) = (ctx.policy, ctx.seen, Vec::new());
     for job in jobs.iter().filter(|job| job.enabled) {
         let storage = job.storage.as_deref().unwrap_or_default();
-        if storages.get(storage).is_some_and(|config| config.disabled) {
+        // Owners disable a storage so that its server can sleep, and enable it in the job's hook.
+        if !job.has_script && storages.get(storage).is_some_and(|config| config.disabled) {
             missed.push(blocked!("backup_missed/disabled", job = job.id, storage));
             continue;
         }
@@ -217,6 +218,7 @@ policies:
             next_run: Some(format!("2026-11-24T{time}:00Z").parse().unwrap()),
             whose: BackupSelection::default(),
             repeats: false,
+            has_script: false,
         };
         let night = at("02:00");
         let one = missed_by(&night, true, "", false);

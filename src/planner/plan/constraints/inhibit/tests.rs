@@ -78,6 +78,7 @@ fn task(host: &str, kind: &str, id: &str) -> ObservedTask {
 fn due(guest: u32, storage: &str) -> Answer {
     Answer::BackupJobs(vec![BackupJob {
         repeats: false,
+        has_script: false,
         id: "nightly".into(),
         storage: Some(storage.into()),
         schedule: "20:20".into(),
