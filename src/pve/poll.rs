@@ -10,8 +10,8 @@ use std::time::Duration;
 use spot_backend::{Clock, Transport};
 use spot_model::{
     Answer, CowArc, Gap, GuestKind, Guests, HostName, LiveGuest, Memory, Moment, Observation,
-    ObservationPart, ObservedGuest, ObservedHost, ObservedStorage, Question, REPORTED_WITHIN,
-    ReportedStatus, RunState, StandaloneHost, TaskKind, Traffic, Vmid,
+    ObservationPart, ObservedGuest, ObservedHost, ObservedStorage, ObservedTask, Question,
+    REPORTED_WITHIN, ReportedStatus, RunState, StandaloneHost, TaskKind, Traffic, Vmid,
 };
 
 use super::client::ReadError;
@@ -233,8 +233,23 @@ impl PollResult {
             }
         }
         seen.storages = self.storages.clone();
-        seen.tasks = self.tasks.as_ref().map(|list| list.tasks.clone()).unwrap_or_default();
+        seen.tasks = self.tasks(cache);
         seen
+    }
+
+    /// The cluster's list of tasks. It may still show one as running whose end its host has told.
+    fn tasks(&self, cache: &ResultCache) -> CowArc<Vec<ObservedTask>> {
+        let Some(list) = &self.tasks else { return CowArc::default() };
+        let mut tasks = list.tasks.clone();
+        for (place, task) in list.tasks.iter().enumerate().filter(|(_, task)| task.running()) {
+            let own = cache.answers.get(&Question::Task(task.upid.clone()));
+            if let Some(Ok(Answer::Task(Some(own)))) = own.map(|known| &known.answer)
+                && !own.running()
+            {
+                tasks[place] = own.clone();
+            }
+        }
+        tasks
     }
 
     /// The memory of a host that has booted and not yet reported to the cluster.
