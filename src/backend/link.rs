@@ -22,6 +22,8 @@ pub struct WebCall {
     /// JSON if it begins with a brace, else a form.
     pub body: Option<String>,
     pub limit: Duration,
+    /// The body of the answer is not waited for.
+    pub status_only: bool,
 }
 
 /// The answer to it, whatever its status.

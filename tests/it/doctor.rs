@@ -4,6 +4,7 @@
 use std::fs;
 use std::io::{BufRead, BufReader, ErrorKind};
 use std::net::TcpListener;
+use std::os::unix::fs::{PermissionsExt, chown};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
@@ -63,8 +64,12 @@ struct Home {
 
 impl Home {
     fn new() -> Home {
+        Home::of(WORLD)
+    }
+
+    fn of(world: &str) -> Home {
         let folder = tempfile::tempdir().expect("a folder");
-        fs::write(folder.path().join("world.yaml"), WORLD).expect("written");
+        fs::write(folder.path().join("world.yaml"), world).expect("written");
         fs::create_dir(folder.path().join("policies")).expect("made");
         fs::write(folder.path().join("policies/home.yaml"), POLICY).expect("written");
         let mut cluster = spot()
@@ -313,4 +318,57 @@ fn a_repository_that_cannot_be_fetched_is_reported_with_a_remedy() {
     let told =
         told_of_repository(&home, "{ git: \"ssh://git@127.0.0.1:1/home.git\", key: deploy-key }");
     assert!(told.contains("deploy-key is not there → ssh-keygen -t ed25519"), "{told}");
+}
+
+#[test]
+fn a_qdevice_whose_server_may_be_any_guest_is_reported_until_a_policy_names_its_place() {
+    let home = Home::of(&format!("{WORLD}qdevice: {{ algorithm: ffsplit, votes: 1 }}"));
+    let line = "quorum: { qnetd: outside }";
+    let (_, said) = home.doctor(&[]);
+    assert!(said.contains(line), "{said}");
+    fs::write(home.folder.path().join("policies/home.yaml"), format!("{POLICY}{line}"))
+        .expect("written");
+    let (_, said) = home.doctor(&[]);
+    assert!(!said.contains(line), "{said}");
+}
+
+/// Like `ssh`, it runs its local command after a login, and ends with 255 after a refusal. It fails
+/// if it is asked to open a session.
+const SSH: &str = r#"#!/bin/sh
+case "$*" in
+*poweroff*) exit 1 ;;
+-N*stranger*) echo "uid $(id -u): Host key verification failed." >&2; exit 255 ;;
+-N*) for word; do case $word in -oLocalCommand=*) sh -c "${word#*=}" ;; esac; done ;;
+esac
+"#;
+
+#[test]
+fn the_ssh_login_of_a_machine_is_tried_as_the_user_of_the_service() {
+    let (home, port) = (Home::new(), TcpListener::bind("127.0.0.1:0").expect("a port"));
+    let (ssh, state) = (home.folder.path().join("ssh"), home.folder.path().join("state"));
+    fs::write(&ssh, SSH).expect("written");
+    fs::create_dir(&state).expect("made");
+    for path in [home.folder.path(), &ssh] {
+        fs::set_permissions(path, fs::Permissions::from_mode(0o755)).expect("it is ours");
+    }
+    // Only root can give the folder to another user.
+    let user = match chown(&state, Some(65_534), None) {
+        Ok(()) => 65_534,
+        Err(_) => nix::unistd::getuid().as_raw(),
+    };
+    let (address, ssh) = (port.local_addr().expect("its address"), ssh.display());
+    let machine =
+        |login| format!("{{ tcp: '{address}', off: {{ run: [{ssh}, {login}, poweroff] }} }}");
+    let lines = home.config.lines().filter(|line| !line.starts_with("state:"));
+    home.configure(&format!(
+        "{}\nstate: state\nmachines: {{ nas: {}, pc: {} }}\n",
+        Vec::from_iter(lines).join("\n"),
+        machine("owner"),
+        machine("stranger")
+    ));
+    let (_, said) = home.doctor(&["-v"]);
+    assert!(said.contains("can log in to nas by ssh"), "{said}");
+    let refused = format!("{ssh} ended with 255: uid {user}: Host key verification failed");
+    assert!(said.contains(&format!("cannot log in to pc by ssh: {refused}")), "{said}");
+    assert!(said.contains(&format!("{ssh} stranger -N")), "{said}");
 }

@@ -17,11 +17,14 @@ use spot::io::machines::{
     MachinesConfig, ProbeResult, RealLink, WithMachines, probe_machine, read, switch_on,
 };
 use spot::io::signals::{self, SignalProtocol};
+use spot::journal::Journal;
 use spot::story::play::{CompletedTurn, Hooks, Simulation, play};
 use spot::story::{STRIDE, Story, block_on_local, no_bundles};
 use spot_backend::Backend;
-use spot_model::request::{Request, RequestResult, WakeStep};
+use spot_model::request::{Move, Request, RequestResult, WakeStep};
+use spot_model::undertaking::UndertakingEvent;
 use spot_model::{HostName, Moment, Observation, Question};
+use spot_planner::ledger::Entry;
 use spot_planner::status::{CommandState, Status};
 use spot_policy::text::PolicyFile;
 use tempfile::TempDir;
@@ -44,7 +47,7 @@ impl Hooks for Last {
     fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
         self.status.replace(Some(turn.report.status().clone()));
         for kept in &turn.report.entries {
-            if let spot_planner::ledger::Entry::WayTried { way, woke: true, .. } = &kept.entry {
+            if let Entry::WayTried { way, woke: true, .. } = &kept.entry {
                 self.switched.borrow_mut().push(way.clone());
             }
         }
@@ -448,6 +451,8 @@ async fn a_socket_is_on_only_when_its_state_says_so() {
         ("tasmota: 'URL'", r#"{"POWER":"OFF"}"#, "is still off"),
         ("tasmota: 'URL'", r#"{"WARNING":"Need user=<username>"}"#, "`user` and `password`"),
         ("shelly: 'URL'", r#"{"switch:0":{"output":false}}"#, "is still off"),
+        ("shelly: 'URL'", r#"{"switch:0":{"output":true}}"#, ""),
+        ("shelly: 'URL'", r#"{"switch:0":{"output":true,"timer_duration":15.0}}"#, "still runs"),
     ] {
         let socket = StandIn::answering(answer);
         let (setup, link) =
@@ -615,4 +620,59 @@ async fn a_machine_is_seen_at_its_port_and_shut_down_by_a_program_without_a_shel
         RequestResult::Refused { sentence: format!("{ssh} ended with 1: m1: 8 characters") }
     );
     assert!(matches!(off("m255").await, RequestResult::Ambiguous { .. }));
+}
+
+#[tokio::test]
+async fn a_machine_that_answers_and_then_streams_slowly_is_on() {
+    let port = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let address = port.local_addr().expect("its address");
+    let server = std::thread::spawn(move || {
+        let (mut stream, _) = port.accept().expect("a client");
+        BufReader::new(&stream).lines().map_while(Result::ok).find(String::is_empty);
+        stream.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf").expect("sent");
+        stream
+    });
+    let (setup, link) = setup(&format!("machines: {{ nas: {{ url: 'http://{address}/' }} }}"));
+    let (name, nas) = setup.machines.first_key_value().expect("a machine");
+    assert_eq!(probe_machine(&link, name, nas).await, ProbeResult::Serves(None));
+    drop(server.join());
+}
+
+#[test]
+fn a_service_that_cannot_start_gives_mains_power_back() {
+    // A folder in the place of a file stops even root.
+    for obstacle in ["state/journal.db.lock", "control.sock"] {
+        let (folder, socket) =
+            (TempDir::new().expect("a folder"), StandIn::answering(r#"{"POWER":"ON"}"#));
+        let mut journal =
+            Journal::open(&folder.path().join("state/journal.db"), "home", "test").expect("new");
+        let (now, purpose) = (NoCluster.now(), Move::Wake("host3".into()));
+        let event = UndertakingEvent::Intended {
+            request_id: 1,
+            request: cut(),
+            at: now.civil,
+            by_configured_votes: false,
+        };
+        let begun = Entry::Begun { id: 1, purpose, because: String::new() };
+        journal.record(now, &[begun, Entry::Progress { id: 1, event }]).expect("written");
+        drop(journal);
+        fs::remove_file(folder.path().join("state/journal.db.lock")).expect("it is there");
+        fs::create_dir(folder.path().join(obstacle)).expect("the folder is ours");
+
+        let silent = TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr()).expect("port");
+        let (pin, url) = ("00".repeat(32), &socket.url);
+        let config = format!(
+            "hosts: {{ host1: {{ url: 'https://{silent}', pins: ['{pin}'] }} }}\n\
+             token: {{ id: 'spot@pve!spot', file: token }}\nwake_only: ['{silent}']\n\
+             state: state\nsocket: control.sock\nways: {{ plug: {{ tasmota: '{url}' }} }}\n"
+        );
+        write(&folder, "token", "11111111-2222-3333-4444-555555555555", 0o600);
+        let output = Command::new(env!("CARGO_BIN_EXE_spot"))
+            .args(["--config", &write(&folder, "spot.yaml", &config, 0o600), "run"])
+            .output()
+            .expect("it runs");
+        let said = String::from_utf8_lossy(&output.stderr);
+        assert_eq!(output.status.code(), Some(2), "{obstacle}: {said}");
+        assert!(socket.has_heard("cmnd=Power1%20On"), "{obstacle}: {said}");
+    }
 }

@@ -136,15 +136,19 @@ async fn serve<C: Clock>(
     if let Some(held) = crate::journal::held(&connect::journal_path(config)) {
         return Err(query::journal_error(held));
     }
-    let listener = listen(config)?;
     let ear_clock = clock.clone();
-    let (mut backend, calls) = connect::counted_backend(config, policy.as_ref(), clock)?;
-    let cluster = cluster_name(config, &mut backend).await;
-    let built = self::build_service(config, cluster.clone(), config.mode, backend);
-    if built.is_err() {
+    let start = async {
+        let listener = listen(config)?;
+        let (mut backend, calls) = connect::counted_backend(config, policy.as_ref(), clock)?;
+        let cluster = cluster_name(config, &mut backend).await;
+        let service = self::build_service(config, cluster.clone(), config.mode, backend)?;
+        anyhow::Ok((listener, calls, cluster, service))
+    };
+    let started = start.await;
+    if started.is_err() {
         sockets::restore(config).await;
     }
-    let mut service = built?;
+    let (listener, calls, cluster, mut service) = started?;
     let running = RunningConfig::new(place, config, calls);
     let visits = service::DoorVisits::default();
 

@@ -33,7 +33,7 @@ pub use setup::{
     PlugFirmware, PowerDevice, ShutdownMethod, SmartPlug, SwitchControl, SwitchUrls,
 };
 pub use shutdown::{ssh_login, try_login};
-use spot_backend::link::MachineLink;
+use spot_backend::link::{MachineLink, WebCall};
 use spot_backend::{Backend, TransportError};
 use spot_model::machine::CUT_FOR;
 use spot_model::request::{Request, RequestResult, WakeStep};
@@ -357,7 +357,8 @@ pub async fn probe_machine(
             pbs::uptime(link, name.as_str(), api).await.map(ProbeResult::Serves)
         }
         MachineProbe::Url(url) => {
-            link.fetch(url.call(name.as_str(), ANSWERS_WITHIN)).await.map(|reply| {
+            let call = WebCall { status_only: true, ..url.call(name.as_str(), ANSWERS_WITHIN) };
+            link.fetch(call).await.map(|reply| {
                 // A proxy in front of it answers with such an error while it is off.
                 match reply.status {
                     500.. => ProbeResult::Silent(format!("it answers {}", reply.status)),

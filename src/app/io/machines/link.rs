@@ -159,7 +159,8 @@ impl MachineLink for RealLink {
             let location = reply.headers().get(LOCATION).and_then(|it| it.to_str().ok());
             let (status, location) = (reply.status().as_u16(), location.map(str::to_owned));
             let mut body = Vec::new();
-            while body.len() <= LARGEST_BYTES
+            while !call.status_only
+                && body.len() <= LARGEST_BYTES
                 && let Some(part) = reply.chunk().await?
             {
                 body.extend_from_slice(&part);

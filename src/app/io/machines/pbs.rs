@@ -1,8 +1,8 @@
 //! The API of a Proxmox Backup Server: its uptime, its running tasks, and its shutdown.
 //!
 //! Paths and rights are those of `proxmox-backup` (`src/api2/node/status.rs`, `node/tasks.rs`,
-//! `access/mod.rs`). Backups, restores, garbage collection, prune, verify, sync and tape jobs and
-//! open shells are all tasks there.
+//! `node/time.rs`, `access/mod.rs`); the time needs no right. Backups, restores, garbage
+//! collection, prune, verify, sync and tape jobs and open shells are all tasks there.
 
 use std::time::Duration;
 

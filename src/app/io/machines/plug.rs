@@ -3,6 +3,9 @@
 //! A plug is asked for its outlets before every switching, so that no outlet of a power strip is
 //! ever taken for its only one. It is switched off with a timer of its own that switches it on
 //! again, in case `spot` or the network is gone by then.
+//!
+//! In Tasmota every command, even a reading, ends a `Delay` early, and the rest of the `Backlog`
+//! then runs. Shelly does not document whether a new command ends its timer, so that is read back.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -42,7 +45,11 @@ impl SmartPlug {
     ) -> Result<Option<bool>, String> {
         let outlets = self.outlets(link, name).await?;
         let outlet = &outlets[&self.chosen(name, &outlets)?];
-        Ok(is_on(outlet.get("output").unwrap_or(outlet)))
+        let on = is_on(outlet.get("output").unwrap_or(outlet));
+        if on == Some(true) && outlet["timer_duration"].as_f64() == Some(CUT_FOR.as_secs_f64()) {
+            return Err(format!("the timer of {name} still runs, and may switch it off again"));
+        }
+        Ok(on)
     }
 
     /// What its outlet draws; `None` if it has no meter.

@@ -287,6 +287,6 @@ impl HttpEndpoint {
         };
         let (url, body) = (self.url.reveal().to_owned(), self.body.clone());
         let (to, method) = (to.to_owned(), self.method);
-        WebCall { to, method, url, authorization, referer: None, body, limit }
+        WebCall { to, method, url, authorization, referer: None, body, limit, status_only: false }
     }
 }

@@ -7,6 +7,11 @@ use super::*;
 
 /// A wake has just asked the socket of host3 to switch off; `answer` is what it said.
 async fn cut(answer: Option<RequestResult>) -> Try {
+    slow_cut(answer, 0).await
+}
+
+/// The same with a request that takes this many seconds.
+async fn slow_cut(answer: Option<RequestResult>, seconds: u64) -> Try {
     let mut home = Try::begun(Mode::Act).await;
     let (host, now) = (HostName::from("host3"), home.service.backend.now());
     let by = Some(WakeStep { way: "plug3".into(), cut: true, fingerprint: String::new() });
@@ -22,6 +27,7 @@ async fn cut(answer: Option<RequestResult>) -> Try {
     for event in [intended].into_iter().chain(answered) {
         home.happened(&[Entry::Progress { id: 1, event }]);
     }
+    home.service.backend.pass(seconds);
     home.service.await_sockets(&Observation::blank(now), &mut turn::TurnResult::default());
     home
 }
@@ -96,4 +102,13 @@ async fn nothing_is_owed_for_a_cut_that_was_refused() {
     let mut home = cut(Some(RequestResult::Refused { sentence: String::new() })).await;
     home.later(60).await;
     assert_eq!(switched_on(&home.service.backend), 0);
+}
+
+#[tokio::test]
+async fn the_15_seconds_count_from_the_answer_of_the_socket() {
+    let mut home = slow_cut(None, 10).await;
+    home.later(14).await;
+    assert_eq!(switched_on(&home.service.backend), 0);
+    home.later(1).await;
+    assert_eq!(switched_on(&home.service.backend), 1);
 }
