@@ -98,28 +98,46 @@ fn named(hosts: &[&HostView]) -> String {
 /// The next change that depends only on the time.
 pub(super) fn next(status: &Status, windows: &[WindowView]) -> Option<(Timestamp, String)> {
     let mut ahead: BTreeMap<(Timestamp, bool), Vec<&HostView>> = BTreeMap::new();
-    for host in status.hosts.iter().filter(|host| host.switchable()) {
+    for host in status.hosts.iter().filter(|host| host.switchable() && !host.draining) {
+        let windows = in_force(status, host, windows);
         if host.desired == Some(Wants::On) {
             // The host may power off when its last reason ends …
             let end = host.reasons_end();
             // … unless the next window opens by then, including one for which the host is already
             // on.
-            let its = || windows.iter().filter(|one| one.host == host.name);
-            let end = its().fold(end, |end, one| match (end, one.closes) {
-                (Some(end), closes) if one.opens <= end => closes.map(|closes| closes.max(end)),
+            let end = windows.iter().fold(end, |end, (opens, closes)| match (end, closes) {
+                (Some(end), closes) if *opens <= end => closes.map(|closes| closes.max(end)),
                 (end, _) => end,
             });
             if let Some(end) = end.filter(|_| host.state != StateCode::Lost && host.proven) {
                 ahead.entry((end, false)).or_default().push(host);
             }
-        } else {
-            let opens = |one: &&WindowView| one.host == host.name && one.opens > status.at;
-            if let Some(window) = windows.iter().find(opens) {
-                ahead.entry((window.opens, true)).or_default().push(host);
-            }
+        } else if let Some((opens, _)) = windows.iter().find(|(opens, _)| *opens > status.at) {
+            ahead.entry((*opens, true)).or_default().push(host);
         }
     }
     let ((at, on), hosts) = ahead.into_iter().find(|((at, _), _)| *at > status.at)?;
     let would = if status.mode == ModeCode::Act { "" } else { " would be" };
     Some((at, format!("{}{would} {}", named(&hosts), if on { "on" } else { "off" })))
+}
+
+/// When the windows of `host` open and close, in order, as far as no pause of its schedule covers
+/// them. A lease that begins later is not paused.
+fn in_force(
+    status: &Status,
+    host: &HostView,
+    windows: &[WindowView],
+) -> Vec<(Timestamp, Option<Timestamp>)> {
+    let pauses = host.reasons.iter().filter(|reason| reason.keeps_off());
+    let resumes = pauses.map(|pause| pause.until.unwrap_or(Timestamp::MAX)).max();
+    let left = |one: &WindowView| match resumes {
+        Some(at) if one.opens < at && !status.booked.contains(one) => {
+            (one.closes > Some(at)).then_some((at, one.closes))
+        }
+        Some(_) | None => Some((one.opens, one.closes)),
+    };
+    let mut left: Vec<_> =
+        windows.iter().filter(|one| one.host == host.name).filter_map(left).collect();
+    left.sort();
+    left
 }

@@ -362,3 +362,37 @@ fn the_timeline_shows_windows_leases_quiet_hours_and_past_states() {
         assert!(line.contains(&format!("class=\"{class}\"")), "{class}: {title}");
     }
 }
+
+#[test]
+fn the_next_change_leaves_out_what_is_paused() {
+    let time = |day_and_hour: &str| at(&format!("2026-11-{day_and_hour}:00:00Z"));
+    let window = |opens, closes| WindowView {
+        host: "host3".into(),
+        policy: "day".into(),
+        opens: time(opens),
+        closes: Some(time(closes)),
+        cheapest: None,
+    };
+    let booked = window("24T20", "24T22");
+    let windows = [window("23T08", "23T17"), window("24T08", "24T17"), window("25T08", "25T17")];
+    let reason = |code, until: Option<&str>| json!({ "code": code, "sentence": "", "until": until.map(time) });
+    let (lease, pause) = (reason("lease_awake", Some("23T11")), |end| reason("lease_rest", end));
+    for (wants, reasons, is_booked, expected) in [
+        ("awake", json!([lease]), false, Some(("23T17", "off"))),
+        ("awake", json!([lease, pause(Some("25T12"))]), false, Some(("23T11", "off"))),
+        ("awake", json!([lease, reason("rested", None)]), false, Some(("23T11", "off"))),
+        ("rest", json!([pause(Some("24T20"))]), false, Some(("25T08", "on"))),
+        ("rest", json!([pause(Some("25T12"))]), false, Some(("25T12", "on"))),
+        ("rest", json!([pause(Some("25T12"))]), true, Some(("24T20", "on"))),
+        ("rest", json!([reason("rested", None)]), false, None),
+    ] {
+        let mut status = blank().status;
+        status.mode = spot_messages::ModeCode::Act;
+        status.hosts =
+            vec![host("host3", "awake", &json!({ "desired": wants, "reasons": reasons }))];
+        status.booked.extend(is_booked.then(|| booked.clone()));
+        let all = [&windows[..], &status.booked[..]].concat();
+        let expected = expected.map(|(when, what)| (time(when), format!("host3 {what}")));
+        assert_eq!(crate::web::headline::next(&status, &all), expected, "{reasons}");
+    }
+}
