@@ -128,6 +128,9 @@ impl World {
                 let what = if *on { "took into" } else { "released from" };
                 self.tell("owner", format!("{what} maintenance: {host}"));
             }
+            Event::ArmHa(armed) => self.ha_disarmed = !armed,
+            // A host of the cluster allows it already.
+            Event::AllowShutdown(_) => {}
             Event::Noout(set) => self.noout = *set,
             Event::CephNeeded(needed) => self.ceph_needed = *needed,
             Event::DisableStorage { storage, disabled } => {

@@ -417,6 +417,7 @@ impl World {
                 self.switch_on(name, "the mains")
             }
             (Event::BootSlow { by, .. }, _) => machine.slower_by = by.0,
+            (Event::AllowShutdown(_), _) => machine.file.refuses_shutdown = false,
             (Event::NoBoot(_), _) => machine.no_boot = true,
             (Event::HangInShutdown(_), _) => machine.hangs = true,
             (Event::LosePackets { packets, .. }, _) => machine.packets_to_lose = *packets,

@@ -273,6 +273,10 @@ pub enum Event {
         host: HostName,
         on: bool,
     },
+    /// `ha-manager crm-command arm-ha`, or `disarm-ha freeze`.
+    ArmHa(bool),
+    /// The owner grants the right that a machine with `refuses_shutdown` has missed.
+    AllowShutdown(HostName),
     /// Ceph's flag `noout`.
     Noout(bool),
     /// Ceph considers none of its daemons safe to stop.
@@ -506,6 +510,7 @@ impl Event {
                 | Event::MainsBack(_)
                 | Event::BootSlow { .. }
                 | Event::NoBoot(_)
+                | Event::AllowShutdown(_)
                 | Event::HangInShutdown(_)
                 | Event::LosePackets { .. }
                 | Event::ApiDown { .. }
@@ -526,6 +531,7 @@ impl Event {
             | Event::Cut(host)
             | Event::MainsBack(host)
             | Event::NoBoot(host)
+            | Event::AllowShutdown(host)
             | Event::HangInShutdown(host)
             | Event::BootTwice(host)
             | Event::ComesBack(host)
@@ -559,6 +565,7 @@ impl Event {
             | Event::PausedOnArrival(_)
             | Event::StorageFull(_)
             | Event::HibernationFails(_)
+            | Event::ArmHa(_)
             | Event::Noout(_)
             | Event::CephNeeded(_)
             | Event::DisableStorage { .. }

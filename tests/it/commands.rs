@@ -54,7 +54,12 @@ impl Hooks for Heard {
 
 /// Plays the home with these events. With `previews`, the commands are only shown.
 fn played(events: &str, previews: bool) -> Rc<Heard> {
-    let file = PolicyFile { name: "home.yaml".into(), text: format!("{HOME}events: [{events}]") };
+    played_with(&format!("events: [{events}]"), previews)
+}
+
+/// The same with any further lines of a story.
+fn played_with(lines: &str, previews: bool) -> Rc<Heard> {
+    let file = PolicyFile { name: "home.yaml".into(), text: format!("{HOME}{lines}") };
     let reading = Story::read(&file, &no_bundles);
     let mut home = reading.story.unwrap_or_else(|| panic!("{:?}", reading.faults)).home();
     for (_, event) in &mut home.events {
@@ -116,4 +121,18 @@ fn a_new_backup_job_is_noticed_within_three_minutes_while_its_server_is_off() {
     let jobs = reads.iter().filter(|(_, path)| path == "/cluster/backup");
     let times: Vec<u64> = jobs.map(|(at, _)| at.as_secs()).chain([600]).collect();
     assert!(times.len() > 3 && times.windows(2).all(|two| two[1] - two[0] <= 180), "{times:?}");
+}
+
+#[test]
+fn the_host_that_a_drain_asks_to_wake_first_keeps_the_quorum() {
+    let equal = "hosts: [{ name: host1, votes: 1 }]\nevents: [EVENTS]";
+    let drained = |events: &str| {
+        let replies = played_with(&equal.replace("EVENTS", events), false).replies.take();
+        format!("{:?}", replies.last().expect("a reply"))
+    };
+    let drain = "{ at: 'Mon 09:08', drain: host2 }";
+    let alone = drained(drain);
+    assert!(alone.contains("quorum") && alone.contains("host3"), "{alone}");
+    let helped = drained(&format!("{{ at: 'Mon 09:01', up: host3 }}, {drain}"));
+    assert!(helped.starts_with("Accepted") && !helped.contains("quorum"), "{helped}");
 }

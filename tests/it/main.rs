@@ -23,6 +23,7 @@ mod readme;
 mod recorded;
 mod reference;
 mod secrets;
+mod sentences;
 mod serialized;
 mod spellings;
 mod tidy;

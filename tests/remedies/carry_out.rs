@@ -12,9 +12,12 @@ use std::time::Duration;
 use libtest_mimic::{Failed, Trial};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
+use spot::journal::{Journal, JournalStore};
 use spot::story::play::{CompletedTurn, Hooks, Simulation};
 use spot::story::{STRIDE, Story, block_on_local, judge, no_bundles, record_beside};
 use spot_messages::{Row, TABLES, Verb};
+use spot_model::Moment;
+use spot_planner::ledger::Entry;
 use spot_planner::status::BlockView;
 use spot_policy::text::{PolicyFile, render};
 use spot_testkit::files;
@@ -43,6 +46,9 @@ struct Case {
     /// Other commands in the remedy, each with the event that it is.
     #[serde(default)]
     commands: BTreeMap<String, Value>,
+    /// What the journal holds before the story begins.
+    #[serde(default)]
+    journal: Value,
     story: Value,
 }
 
@@ -95,6 +101,8 @@ fn helps(name: &str, case: &Case) -> Result<(), Failed> {
         return Err("the block ends by itself, so the case shows nothing".into());
     }
     let mut events = commands(&format!("{} {}", block.sentence, block.remedy));
+    // Where the owner chooses the host, the case does.
+    events.retain(|event| event["up"] != "HOST" || !case.commands.contains_key("spot up HOST"));
     let lines = policy_lines(&block.remedy).into_iter();
     events.extend(
         lines.map(|line| json!({ "policy": with_line(&case.story["policy"], block, line) })),
@@ -173,6 +181,8 @@ fn merge(base: &mut Value, over: &Value) {
             for (key, value) in over {
                 merge(base.entry(key.clone()).or_insert(Value::Null), value);
             }
+            // `null` takes a key away.
+            base.retain(|_, value| !value.is_null());
         }
         (base, over) => base.clone_from(over),
     }
@@ -186,17 +196,28 @@ struct Outcome {
     failed: Vec<String>,
 }
 
-/// The blocks after each turn.
-#[derive(Default)]
-struct BlockLog(RefCell<Vec<(Duration, Vec<BlockView>)>>);
+struct BlockLog {
+    begins: Moment,
+    journal: Vec<Entry>,
+    /// The blocks after each turn.
+    turns: RefCell<Vec<(Duration, Vec<BlockView>)>>,
+}
 
 impl Hooks for BlockLog {
+    fn journal(&self, before: Option<JournalStore>) -> JournalStore {
+        let new = || {
+            let mut store = Journal::in_memory("home", "story")?;
+            store.record(self.begins, &self.journal).map(|()| store)
+        };
+        before.map_or_else(new, JournalStore::reopened).expect("memory takes a journal")
+    }
+
     fn turn_interval(&self) -> Option<Duration> {
         Some(STRIDE)
     }
 
     fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
-        self.0.borrow_mut().push((turn.at, turn.report.status().holds.clone()));
+        self.turns.borrow_mut().push((turn.at, turn.report.status().holds.clone()));
         lasts
     }
 }
@@ -209,15 +230,19 @@ fn play(case: &Case, remedy: Option<Value>) -> Result<Outcome, Failed> {
     }
     then.insert("at".into(), story["ends"].clone());
     // The first expectation only gives the time of `at`.
-    story["expect"] = json!([{ "at": case.at, "on": ["host1"] }, then]);
+    story["expect"] = json!([{ "at": case.at, "at_most": { "moves": u32::MAX } }, then]);
     let file = PolicyFile { name: "case.yaml".into(), text: story.to_string() };
     let reading = Story::read(&file, &no_bundles);
     // A policy that `spot` refuses is only a warning in a story.
     let story = reading.story.filter(|_| reading.faults.is_empty());
     let story = story.ok_or_else(|| render(&reading.faults, &[file]))?;
-    let log = Rc::new(BlockLog::default());
+    let log = Rc::new(BlockLog {
+        begins: Moment { civil: story.times.begins, monotonic: Duration::ZERO },
+        journal: serde_json::from_value::<Option<_>>(case.journal.clone())?.unwrap_or_default(),
+        turns: RefCell::default(),
+    });
     let (record, _) = block_on_local(record_beside(&story, &log));
-    let turns = log.0.take();
+    let turns = log.turns.take();
     let blocks_at = |at: Duration| {
         turns.iter().rfind(|(began, _)| *began <= at).map(|(_, blocks)| blocks.clone())
     };

@@ -1,5 +1,6 @@
 # One case for each block whose remedy names a command of spot or a line of policy; carry_out.rs
-# plays them. A line for a guest goes into the first rule under `guests`.
+# plays them. A line for a guest goes into the first rule under `guests`. `null` takes a key of the
+# base away.
 
 # host2 is on, and has no reason to be on after 08:00.
 base:
@@ -106,6 +107,36 @@ cases:
       hosts: [{ name: host1, votes: 1 }, { name: host3, votes: 0 }]
       policy: { hosts: { host2: { enforce: false } }, policies: [*long] }
       events: [{ at: Mon 08:00, press: host2 }]
+  blocked host_missing/standalone:
+    at: Mon 08:05
+    then: { on: [host1] }
+    story:
+      home: single
+      policy:
+        hosts: { host1: { tier: medium, mac: "a8:a1:59:00:00:01", enforce: true }, host2: null, host3: null }
+        policies: [{ name: long, hosts: [host1], run: [{ from: "0 4 * * *", for: 8h }] }]
+      events: [{ at: Mon 08:00, cut: host1 }, { at: Mon 08:01, mains_back: host1 }]
+  blocked starts_a_day:
+    at: Mon 09:05
+    then: { on: [host3] }
+    story:
+      guests: [{ vmid: 130, kind: vm, host: host1, memory_mib: 15360, disks: [{ storage: nas }] }]
+      policy:
+        hosts: { host3: { starts_a_day: 1 } }
+        policies: [{ name: help, hosts: [host3], when_full: { hosts: [host1], memory: 85% } }]
+      events:
+        - { at: Mon 08:20, load: { guest: 130, memory: 20% } }
+        - { at: Mon 08:25, down: host3, for: 20m, yes: true }
+        - { at: Mon 08:50, load: { guest: 130, memory: 100% } }
+      ends: Mon 09:12
+  blocked frozen_unknown:
+    at: Mon 08:05
+    then: { off: [host2] }
+    journal: [{ entry: frozen, host: old, by: owner }]
+    story:
+      policy: { hosts: { old: { tier: high, mac: "a8:a1:59:00:00:04" } } }
+      events:
+        - { at: Mon 07:59, policy: { hosts: { host1: { tier: low }, host2: { tier: medium, mac: "a8:a1:59:00:00:02", enforce: true } } } }
 
   # A host stays on.
   blocked host_frozen:
@@ -306,6 +337,98 @@ cases:
       policy: { hosts: { studio: { tier: high, mac: "a8:a1:59:00:00:09", min_on: 1m } } }
       events: [{ at: Mon 07:58, up: studio, for: 10m }]
       ends: Mon 08:20
+  machines no_device_server:
+    at: Mon 08:12
+    then: { on: [filer] }
+    story:
+      machines: [{ name: filer, mac: "a8:a1:59:00:00:08" }]
+      hosts: [{ name: host1, votes: 2 }]
+      qdevice: { algorithm: ffsplit, votes: 1, server: filer }
+      policy:
+        quorum: { qnetd: outside }
+        hosts: { filer: { tier: medium, mac: "a8:a1:59:00:00:08", min_on: 1m } }
+      events: [{ at: Mon 07:58, down: filer }]
+      ends: Mon 08:20
+  machines stop_failing:
+    at: Mon 08:03
+    then: { off: [studio] }
+    story:
+      machines: [{ name: studio, kind: pc, mac: "a8:a1:59:00:00:09", refuses_shutdown: true }]
+      policy: { hosts: { studio: { tier: high, mac: "a8:a1:59:00:00:09" } } }
+      events: [{ at: Mon 08:00, down: studio }, { at: Mon 08:02, allow_shutdown: studio }]
+      ends: Mon 08:08
+  blocked hook_failed:
+    at: Mon 08:02
+    then: *off
+    story:
+      begins: Mon 07:40
+      settings: { hooks: { prepare: { takes: 5s } } }
+      policy: { hosts: { host2: { before_off: prepare } } }
+      events:
+        - { at: Mon 07:58, hook_fails: { hook: prepare, output: busy } }
+        - { at: Mon 08:01, hook_works: prepare }
+      ends: Mon 08:04
+  blocked rest_in_vain:
+    at: Mon 08:22
+    then: *off
+    story:
+      begins: Mon 07:40
+      guests: [*office]
+      policy: &stops { guests: [{ match: { vmid: [130] }, prefer: [host2], otherwise: shutdown }] }
+      events: [{ at: "Mon 08:00:05", task: { host: host2, kind: imgcopy, for: 21m } }]
+      ends: Mon 08:24:30
+  blocked ha:
+    at: Mon 08:05
+    then: *off
+    story:
+      guests: [&stopped { vmid: 130, kind: vm, host: host2, state: stopped, memory_mib: 512, ha: started, disks: [{ storage: nas }] }]
+  blocked ha/disarmed:
+    at: Mon 08:05
+    then: *off
+    story:
+      guests: [*stopped]
+      events: [{ at: Mon 07:58, arm_ha: false }]
+  blocked pool_exchange:
+    at: Mon 08:04
+    then: { on: [host3], running: { 401: host3 } }
+    story:
+      begins: Mon 05:30
+      hosts: [{ name: host3, state: on }]
+      guests: [{ vmid: 401, kind: vm, host: host3, memory_mib: 20480, disks: [{ storage: nas }] }]
+      policy:
+        hosts: { host3: { enforce: true } }
+        policies:
+          - { name: early, hosts: [host2], run: [{ from: "0 4 * * *", to: "45 5 * * *" }] }
+          - { name: night, hosts: [host3], run: [{ from: "0 4 * * *", for: 4h }] }
+      ends: Mon 08:04:45
+  refusals qnetd/unsaid:
+    at: Mon 08:01
+    then: { stopped: [130] }
+    story:
+      begins: Mon 07:40
+      hosts: [{ name: host3, state: on }]
+      qdevice: { algorithm: lms, votes: 2 }
+      guests: [{ vmid: 130, kind: vm, host: host1, memory_mib: 512, disks: [{ storage: nas }] }]
+      policy:
+        guests: [{ match: { vmid: [130] }, prefer: [host1], run: [{ from: "0 4 * * *", for: 4h }] }]
+        policies: [*long]
+      # Without an answer, host3 counts as shutting down for some minutes.
+      events:
+        - { at: Mon 07:58, answers: { path: /nodes/host3/status, method: POST, how: hang } }
+        - { at: Mon 07:59, down: host3 }
+      ends: Mon 08:02:30
+  refusals qnetd/interrupted:
+    at: Mon 08:00:30
+    then: *off
+    story:
+      begins: Mon 07:40
+      hosts: [{ name: host1, votes: 1 }, { name: host3, state: on }]
+      qdevice: { algorithm: lms, votes: 2 }
+      guests: [{ vmid: 130, kind: vm, host: host1, memory_mib: 512, shutdown_seconds: 170, disks: [{ storage: nas }] }]
+      policy:
+        guests: [{ match: { vmid: [130] }, prefer: [host1], run: [{ from: "0 4 * * *", to: "59 7 * * *" }] }]
+        policies: [*night, *day]
+      ends: Mon 08:01:45
 
   # A guest keeps its host on.
   blocked obstacle/no_restart:
@@ -394,6 +517,14 @@ cases:
       policy: { guests: [{ match: { vmid: [130] }, prefer: [host2], otherwise: { hibernate: { else: keep-awake } } }] }
       events: [{ at: Mon 07:58, hibernation_fails: 130 }]
       ends: Mon 08:20
+  blocked obstacle/disarmed:
+    at: Mon 08:05
+    then: *off
+    commands: { ha-manager crm-command arm-ha: { arm_ha: true } }
+    story:
+      guests: [{ vmid: 130, kind: vm, host: host2, memory_mib: 512, ha: started, disks: [{ storage: nas }] }]
+      events: [{ at: Mon 07:58, arm_ha: false }]
+      ends: Mon 08:25
   causes remedy/ha:
     at: Mon 08:05
     then: *off
@@ -401,6 +532,14 @@ cases:
       guests: [{ vmid: 130, kind: vm, host: host2, memory_mib: 512, ha: started, disks: [{ storage: nas }] }]
       policy: { guests: [{ match: { vmid: [130] }, prefer: [host2], otherwise: shutdown }] }
       ends: Mon 08:25
+  causes remedy/another_host:
+    at: Mon 08:05
+    then: { running: { 401: host3 } }
+    commands: { spot up HOST: { up: host3 } }
+    story:
+      guests: [{ vmid: 401, kind: vm, host: host2, memory_mib: 20480, disks: [{ storage: nas }] }]
+      events: [{ at: Mon 08:00, drain: host2 }]
+      ends: Mon 08:15
 
   # A guest does not run where it should.
   blocked guest_off:
@@ -429,6 +568,14 @@ cases:
       guests: [{ vmid: 160, kind: vm, host: host3, state: stopped, disks: [{ storage: nas }] }]
       policy:
         guests: [{ match: { vmid: [160] }, prefer: [host3], otherwise: shutdown, run: [{ from: "0 8 * * *", for: 8h }] }]
+  causes remedy/up:
+    at: Mon 08:05
+    then: { running: [130] }
+    story:
+      guests: [*office]
+      policy: *stops
+      begins: Mon 07:40
+      events: [{ at: Mon 08:03, policy: { guests: [{ match: { vmid: [130] }, prefer: [host1] }] } }]
   causes remedy/undrain:
     at: Mon 08:15
     then: { running: [130] }
@@ -438,32 +585,21 @@ cases:
       events: [{ at: Mon 07:59, drain: host2, yes: true }]
       ends: Mon 08:20
 
-# Nothing shows yet that these remedies work.
 not_played:
-  blocked no_url: a story cannot change spot.yaml
-  blocked frozen_unknown: a story cannot rename a host
-  blocked right_missing/read_only: a story cannot change spot.yaml
-  blocked ha: no story is known that leaves a service of the HA manager on an empty host
-  blocked ha/disarmed: a story cannot disarm the HA manager
-  blocked starts_a_day: it takes a day of changing load
-  blocked hook_failed: the story hook-fails-and-the-host-stays-on removes the cause and carries it out
-  blocked host_missing/standalone: the base is a cluster; standalone-crash-is-told carries it out
-  blocked rest_in_vain: its remedy is to remove a cause, which has a block of its own
-  causes remedy/another_host: the owner chooses the host
-  causes remedy/undrain/other: it joins `remedy/undrain` with another remedy
-  causes remedy/up: it needs a guest whose rule does not name the host on which it is stopped
-  causes remedy/up_first: it is part of the answer to a command
-  machines no_device_server: the QDevice would have to run on a simulated machine
-  machines stop_failing: a simulated machine that refuses its shutdown does so every time
-  machines way/in_vain: a finding of doctor
-  machines way/untried: a finding of doctor
-  refusals rehearsal: a story cannot change spot.yaml
-  refusals in_no_cluster: a story cannot change spot.yaml
-  refusals frozen: &planned the plan does not make a request that is refused for this
+  # These change neither a policy nor anything by a command of spot.
+  blocked no_url: it is a line of spot.yaml
+  blocked right_missing/read_only: "`spot rights` only prints commands of PVE; tests/rights shows that they suffice"
+  refusals rehearsal: it is a line of spot.yaml
+  refusals in_no_cluster: it is a line of spot.yaml
+  # These are no blocks, and other tests carry them out.
+  causes remedy/up_first: it is part of a reply; tests/it/commands.rs carries it out
+  machines way/in_vain: &finding it is a finding of doctor; tests/it/machines.rs sees a test wake record each way
+  machines way/untried: *finding
+  # Only a mistake in the plan could bring these about: it asks the same question first.
+  causes remedy/undrain/other: &planned the plan makes no request that is refused for this
+  refusals frozen: *planned
   refusals hosts_up: *planned
   refusals may_stop_guest: *planned
   refusals live_container: *planned
   refusals may_start_guest: *planned
   refusals qnetd/any: *planned
-  refusals qnetd/unsaid: it lasts only while a host shuts down
-  refusals qnetd/interrupted: it lasts only while a guest is interrupted

@@ -19,7 +19,11 @@ pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
         return runs_on(cause!("ha")).temporary();
     }
     unlocked(guest, guest.lock.as_deref())?;
-    device_allows_stop(ctx, vmid, None).or_else(|not| runs_on(not.to_string()).temporary())?;
+    if let Err(not) = device_allows_stop(ctx, vmid, None) {
+        // To shut it down manually might end the quorum, so the remedy is that of the cause.
+        let remedy = not.blocked().map(|cause| cause.remedy.clone());
+        return runs_on(not.to_string()).remedy(remedy.unwrap_or_default()).temporary();
+    }
     if let Some((failed, until)) = could_not_stop(ctx, guest, AttemptKind::Stop) {
         let (why, at) = (failed.because.as_deref().unwrap_or("no answer"), format!("{until:.0}"));
         return runs_on(cause!("unresponsive", why, at)).until(until).temporary();

@@ -188,7 +188,11 @@ fn was_refused(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// The last refusal stands until the next try.
 fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> May {
     let Some(declined) = &ctx.ledger.host(host).declined else { return Ok(()) };
-    let changed = |on: u64| ctx.seen.is_complete() && on != fingerprint(host, ctx.seen, ctx.ledger);
+    // The remedy of several refusals is a line of policy.
+    let new_policy = ctx.ledger.policy_in_force_since() > Some(declined.since);
+    let changed = |on: u64| {
+        new_policy || ctx.seen.is_complete() && on != fingerprint(host, ctx.seen, ctx.ledger)
+    };
     if sent_off_since(ctx, host, declined.since) || declined.rests_on.is_some_and(changed) {
         return Ok(());
     }

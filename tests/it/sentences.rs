@@ -1,0 +1,247 @@
+//! What `spot` says about a day is true and current. Stories judge only what happens.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+use std::time::Duration;
+
+use spot::story::play::{CompletedTurn, Hooks, Simulation};
+use spot::story::{STRIDE, Story, block_on_local, no_bundles, record_beside};
+use spot_planner::status::{Agenda, BlockView, Status};
+use spot_policy::text::PolicyFile;
+
+/// The policy is open at its end, so that a day can add to it.
+const HOSTS: &str = r#"
+home: reference
+expect: []
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", enforce: true }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", enforce: true }"#;
+
+/// Everything that was said.
+#[derive(Default)]
+struct Said {
+    statuses: RefCell<Vec<Status>>,
+    /// Of the next two weeks, after the last turn.
+    agenda: RefCell<Option<Agenda>>,
+    history: RefCell<Vec<String>>,
+}
+
+impl Hooks for Said {
+    fn turn_interval(&self) -> Option<Duration> {
+        Some(STRIDE)
+    }
+
+    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+        let (published, status) = (&turn.report.published, turn.report.status());
+        self.statuses.borrow_mut().push(status.clone());
+        if let Some(policy) = published.policy.as_ref().filter(|_| turn.at >= lasts) {
+            self.agenda.replace(Some(Agenda::of(policy, &published.backups, None, status.at, 14)));
+        }
+        lasts
+    }
+}
+
+impl Said {
+    fn of(story: &str) -> Said {
+        let file = PolicyFile { name: "day.yaml".into(), text: story.into() };
+        let reading = Story::read(&file, &no_bundles);
+        assert!(reading.faults.is_empty(), "{:?}", reading.faults);
+        let said = Rc::new(Said::default());
+        let (record, _) = block_on_local(record_beside(&reading.story.expect("valid"), &said));
+        let entries = record.lines.into_iter().filter(|line| line.entry.is_some());
+        said.history.replace(entries.map(|line| line.what).collect());
+        Rc::into_inner(said).expect("the story has ended")
+    }
+
+    fn of_story(name: &str) -> Said {
+        let path = spot_testkit::root().join(format!("tests/stories/{name}.yaml"));
+        Said::of(&std::fs::read_to_string(path).expect("the story exists"))
+    }
+
+    fn last(&self) -> Status {
+        self.statuses.borrow().last().expect("a turn").clone()
+    }
+
+    fn blocks(&self, code: &str) -> Vec<BlockView> {
+        let statuses = self.statuses.borrow();
+        let all = statuses.iter().flat_map(|status| &status.holds);
+        all.filter(|block| block.code.as_str() == code).cloned().collect()
+    }
+
+    /// The lines of the history that contain these words.
+    fn lines(&self, words: &str) -> Vec<String> {
+        self.history.borrow().iter().filter(|line| line.contains(words)).cloned().collect()
+    }
+}
+
+/// A VM on host3 that is too large for host1.
+const BIG_VM: &str = "
+hosts: [{ name: host3, state: on }]
+guests: [{ vmid: 401, kind: vm, host: host3, memory_mib: 20480, disks: [{ storage: nas }] }]";
+
+#[test]
+fn the_outlook_for_the_night_follows_a_moved_guest_a_command_and_a_policy_at_once() {
+    let day = "policies: [{ name: day, hosts: [host2, host3], run: [{ from: '08:00', for: 9h }] }]";
+    for (event, carrier) in [
+        ("noout: true", Some("host2")),
+        ("move_guest: { guest: 401, to: host1 }", None),
+        ("drain: host2", Some("host3")),
+        ("policy: { guests: [{ match: { vmid: [401] }, otherwise: shutdown }] }", None),
+    ] {
+        // A regular refresh can fall into only one of the two.
+        for minute in [11, 13] {
+            let said = Said::of(&format!(
+                "{HOSTS}\n  {day}{BIG_VM}\nbegins: Mon 09:00\nends: Mon 09:{minute}:45\n\
+                 events: [{{ at: 'Mon 09:{minute}', {event} }}]"
+            ));
+            let night = said.last().night;
+            let named: Vec<&str> = night.iter().map(|one| one.host.as_str()).collect();
+            assert_eq!(named, carrier.as_slice(), "{event} at minute {minute}");
+        }
+    }
+}
+
+#[test]
+fn an_exchange_of_hosts_is_announced_with_its_time() {
+    let said = Said::of(&format!(
+        "{HOSTS}
+  policies:
+    - {{ name: early, hosts: [host2], run: [{{ from: '08:00', to: '09:12' }}] }}
+    - {{ name: day, hosts: [host3], run: [{{ from: '08:00', to: '11:30' }}] }}{BIG_VM}
+begins: Mon 09:00
+ends: Mon 11:40"
+    ));
+    let statuses = said.statuses.borrow();
+    let woken = statuses.iter().find(|status| status.hosts[1].wake.is_some()).expect("a wake");
+    let announced = |status: &&Status| {
+        let block = status.holds.iter().find(|block| block.code.as_str() == "pool_exchange");
+        block.is_some_and(|it| it.until.is_some_and(|at| at.as_second() == woken.at.as_second()))
+    };
+    let first = statuses.iter().find(announced).expect("the time of the wake was announced");
+    assert!(woken.at.duration_since(first.at).as_mins() >= 4);
+    assert_eq!(said.lines("host3 will hand its guests over").len(), 2, "told, and lifted");
+    assert!(first.night[0].sentence.starts_with("host2 is to be woken"), "{:?}", first.night);
+}
+
+#[test]
+fn a_guest_that_may_be_shut_down_is_not_proposed_for_that_again() {
+    let said = Said::of(
+        "
+home: pair
+guests: [{ vmid: 130, kind: vm, host: host2, disks: [{ storage: nas }] }]
+policy:
+  timezone: Europe/Berlin
+  hosts: { host1: { tier: low }, host2: { tier: medium, mac: 'a8:a1:59:00:00:02' } }
+  guests: [{ match: { vmid: [130] }, prefer: [host2], otherwise: shutdown }]
+begins: Mon 09:00
+ends: Mon 09:12
+expect: []",
+    );
+    let remedy = &said.last().night[0].remedy;
+    assert!(remedy.contains("qnetd: outside") && !remedy.contains("otherwise"), "{remedy}");
+}
+
+#[test]
+fn nobody_is_told_to_shut_down_a_guest_that_may_run_the_qdevice() {
+    let day = "
+home: pair
+hosts: [{ name: host2, state: off }]
+policy:
+  timezone: Europe/Berlin
+  hosts: { host1: { tier: low }, host2: { tier: medium, mac: 'a8:a1:59:00:00:02' } }
+  guests: [{ match: { vmid: [101] }, prefer: [host1], run: [{ from: '08:00', to: '09:05' }] }]
+begins: Mon 09:00
+ends: Mon 09:12
+expect: []";
+    let block = Said::of(day).blocks("guest_runs_on").pop().expect("a block");
+    let line = block.remedy.split('`').nth(1).expect("a line of policy");
+    let helped = Said::of(&format!("{day}\nevents: [{{ at: Mon 09:08, policy: {{ {line} }} }}]"));
+    assert_eq!(helped.lines("guest 101 shut down").len(), 1, "{block:?}");
+}
+
+#[test]
+fn what_keeps_a_guest_in_place_is_named_in_full() {
+    let said = Said::of(&format!(
+        "{HOSTS}
+  guests: [{{ match: {{ vmid: [130] }}, prefer: [host2, host1] }}]
+storages: [{{ name: zfs, shared: false, kind: zfspool }}]
+guests: [{{ vmid: 130, kind: ct, host: host2, disks: [{{ storage: zfs }}] }}]
+begins: Mon 09:00
+events: [{{ at: Mon 09:10, drain: host2 }}]
+ends: Mon 09:12"
+    ));
+    let sentence = said.blocks("guest_stays").pop().expect("a block").sentence;
+    assert!(sentence.contains("container") && sentence.contains("local disk"), "{sentence}");
+}
+
+#[test]
+fn busy_processors_are_not_called_a_lack_of_room() {
+    let said = Said::of(&format!(
+        "{HOSTS}
+  policies: [{{ name: help, hosts: [host3], when_full: {{ hosts: [host1], cpu: 80% }} }}]
+begins: Mon 09:00
+events:
+  - {{ at: Mon 09:00, load: {{ host: host1, cpu: 95% }} }}
+  - {{ at: Mon 09:00, load: {{ guest: 101, cpu: 95% }} }}
+ends: Mon 09:12"
+    ));
+    let why = said.lines("wake host3: ").pop().expect("a wake");
+    assert!(why.contains("CPU on host1") && !why.contains("room"), "{why}");
+}
+
+#[test]
+fn a_storage_that_the_hook_script_of_its_job_enables_is_no_block() {
+    let said = Said::of_story("warning-none-for-a-storage-that-a-hook-enables");
+    assert_eq!(said.blocks("backup_missed"), []);
+}
+
+#[test]
+fn the_end_of_a_game_is_no_block() {
+    assert_eq!(Said::of_story("warning-after-every-game").blocks("guest_off"), []);
+}
+
+#[test]
+fn a_guest_that_was_started_manually_is_not_shown_as_asked_for() {
+    let said = Said::of_story("down-while-a-guest-arrives");
+    let statuses = said.statuses.borrow();
+    let mut guests = statuses.iter().flat_map(|status| &status.guests);
+    assert_eq!(guests.find(|guest| guest.asked.is_some()), None);
+}
+
+#[test]
+fn the_history_tells_a_nas_a_bmc_and_a_reboot_as_what_they_are() {
+    let said = Said::of(&format!(
+        "{HOSTS}
+    filer: {{ tier: medium, wake: {{ by: [bmc] }} }}
+  policies:
+    - {{ name: day, hosts: [host2], run: [{{ from: '08:00', for: 9h }}] }}
+    - {{ name: files, hosts: [filer], run: [{{ from: '09:20', for: 1h }}] }}
+machines: [{{ name: filer, state: off, bmc: true, boot_seconds: 300 }}]
+settings: {{ ways: {{ bmc: {{ redfish: filer }} }} }}
+begins: Mon 09:00
+events: [{{ at: Mon 09:02, reboot: host2 }}]
+ends: Mon 09:30"
+    ));
+    let filer = said.lines("filer");
+    assert_eq!(said.lines("switch filer on by bmc").len(), 1, "{filer:#?}");
+    let ready = filer.iter().filter(|line| line.contains(" ready"));
+    assert!(ready.clone().any(|line| line.contains("for its window")), "{filer:#?}");
+    assert!(ready.into_iter().all(|it| !it.contains("guests") && !it.contains("packet")));
+    let left = said.lines("host2 was shut down");
+    assert!(!left.is_empty() && left.iter().all(|line| line.contains("rebooted")), "{left:?}");
+}
+
+#[test]
+fn the_agenda_has_every_night_of_a_nightly_backup() {
+    let said = Said::of(&format!(
+        "{HOSTS}
+  policies: [{{ name: backups, hosts: [host3], for_backups: {{ storage: nas }} }}]
+backups: [{{ id: nightly, schedule: '02:00', storage: nas, all: 1 }}]
+begins: Mon 09:00
+ends: Mon 09:02"
+    ));
+    assert_eq!(said.agenda.take().expect("an agenda").windows.len(), 14);
+}
