@@ -93,7 +93,7 @@ async fn a_socket_that_stays_off_is_named_until_it_is_on() {
         let why = report.status().why(&"host3".into()).unwrap();
         let hold = why.host.holds.iter().find(|hold| hold.code == BlockCode::SocketOff);
         assert_eq!(hold.is_some(), named, "after {seconds} s more");
-        assert!(hold.is_none_or(|hold| hold.sentence.contains("socket plug3 of host3")));
+        assert!(hold.is_none_or(|hold| hold.sentence.contains("smart plug plug3")));
     }
 }
 
