@@ -149,6 +149,19 @@ pub enum Request {
 }
 
 impl Request {
+    /// Gives the socket `way` of `host` its power back. It belongs to no wake that was planned, so
+    /// it has no fingerprint.
+    pub fn restore_power(host: &HostName, way: &str) -> Request {
+        let step = WakeStep { way: way.to_owned(), cut: false, fingerprint: String::new() };
+        Request::Wake { host: host.clone(), targets: Vec::new(), step: Some(step) }
+    }
+
+    /// Whether it gives a socket its power back, which needs no intent and no clearance.
+    pub fn restores_power(&self) -> bool {
+        matches!(self, Request::Wake { step: Some(step), .. }
+            if !step.cut && step.fingerprint.is_empty())
+    }
+
     pub fn guest(&self) -> Option<Vmid> {
         match self {
             Request::Wake { .. } | Request::PowerOff { .. } => None,

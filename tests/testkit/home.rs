@@ -624,9 +624,7 @@ impl Hooks for Recorder {
             let mut asked = self.asked.borrow_mut();
             let packets = matches!(request, Request::Wake { .. });
             // Giving a smart plug its power back has no intent that could be lost.
-            let restores = matches!(request, Request::Wake { step: Some(step), .. }
-                if !step.cut && step.fingerprint.is_empty());
-            let first_of_turn = !restores && !self.turn_asked.replace(true);
+            let first_of_turn = !request.restores_power() && !self.turn_asked.replace(true);
             asked.push(Asked { words: request.to_string(), packets, first_of_turn });
             self.halt.filter(|halt| halt.request == asked.len() - 1)
         };

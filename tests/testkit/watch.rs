@@ -138,7 +138,7 @@ impl Watch {
             let cut = &mut self.own.borrow_mut().cut_sockets;
             if step.cut {
                 cut.insert(step.way.clone());
-            } else if cut.contains(&step.way) && step.fingerprint.is_empty() {
+            } else if request.restores_power() && cut.contains(&step.way) {
                 return;
             }
         }

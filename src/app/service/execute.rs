@@ -19,7 +19,7 @@ use std::task::Poll;
 
 use spot_backend::Backend;
 use spot_gate::Cleared;
-use spot_model::request::{Move, Request, RequestResult, WakeStep};
+use spot_model::request::{Move, Request, RequestResult};
 use spot_model::undertaking::{RequestId, UndertakingEvent, UndertakingId};
 use spot_model::{HostName, Moment};
 use spot_planner::ledger::{Entry, Ledger};
@@ -85,8 +85,7 @@ pub async fn restore_power(
     way: &str,
     backend: &impl Backend,
 ) -> Result<(), String> {
-    let step = Some(WakeStep { way: way.to_owned(), cut: false, fingerprint: String::new() });
-    match backend.perform(&Request::Wake { host: host.clone(), targets: Vec::new(), step }).await {
+    match backend.perform(&Request::restore_power(host, way)).await {
         RequestResult::Sent { .. } | RequestResult::Accepted { .. } => Ok(()),
         RequestResult::Refused { sentence }
         | RequestResult::Undelivered { sentence }
