@@ -75,7 +75,11 @@ pub fn desires(
             let known = before.get(host).copied();
             let work = idle::work(facts, host, known.and_then(|known| known.work));
             case.reasons.extend(idle::reason(facts, host, work));
-            let end = case.extend_early_end(facts, host, known);
+            let end = if quorum_hosts.keeps_on(host) && !quorum_hosts.is_usual(host) {
+                case.end_beside_vote(facts, host, known)
+            } else {
+                case.extend_early_end(facts, host, known)
+            };
             ends.insert(host.clone(), AnnouncedEnd { work, ..end });
         }
         desired.insert(host.clone(), case);

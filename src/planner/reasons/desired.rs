@@ -90,6 +90,17 @@ pub fn end_now(ends: &mut BTreeMap<HostName, AnnouncedEnd>, entries: &[Entry], n
     }
 }
 
+/// When the last of these reasons is announced to end; `None` if unknown.
+fn announced<'r>(reasons: impl Iterator<Item = &'r Reason>, now: Timestamp) -> Option<Timestamp> {
+    // The end of a backup, of a signal's condition or of a test wake is never announced.
+    let end = |reason: &Reason| {
+        let ended =
+            matches!(reason.source, ReasonSource::Signal { holds: false } | ReasonSource::TestWake);
+        if ended || reason.for_backups() { Some(now) } else { reason.until }
+    };
+    reasons.map(end).collect::<Option<Vec<Timestamp>>>()?.into_iter().max()
+}
+
 impl DesiredState {
     pub(super) fn of(facts: &Facts<'_>, host: &HostName) -> DesiredState {
         let record = facts.ledger.host(host);
@@ -169,6 +180,25 @@ impl DesiredState {
         ends?.into_iter().max()
     }
 
+    /// The announced end of a host that has the vote in place of a cheaper one: that of its own
+    /// reasons. If it then only waits for the cheaper host, it needs no further half hour.
+    pub(super) fn end_beside_vote(
+        &self,
+        facts: &Facts<'_>,
+        host: &HostName,
+        before: Option<AnnouncedEnd>,
+    ) -> AnnouncedEnd {
+        let own = self.reasons.iter().filter(|reason| reason.source != ReasonSource::Votes);
+        let at = if own.clone().next().is_some() {
+            announced(own, facts.now)
+        } else {
+            let came_up = facts.ledger.host(host).came_up;
+            let lately = |at: &Timestamp| (*at..*at + HALF_AN_HOUR).contains(&facts.now);
+            before.and_then(|known| known.at).filter(|at| lately(at) && came_up <= Some(*at))
+        };
+        AnnouncedEnd { at, ..AnnouncedEnd::default() }
+    }
+
     /// Keeps a host on for another half hour if its last reason ended earlier than announced.
     pub(super) fn extend_early_end(
         &mut self,
@@ -178,16 +208,7 @@ impl DesiredState {
     ) -> AnnouncedEnd {
         let known = before.unwrap_or_default();
         if self.wanted() {
-            // The end of a backup, of a signal's condition or of a test wake is never announced.
-            let said = self.reasons.iter().map(|reason| {
-                let ended = matches!(
-                    reason.source,
-                    ReasonSource::Signal { holds: false } | ReasonSource::TestWake
-                ) || reason.for_backups();
-                if ended { Some(facts.now) } else { reason.until }
-            });
-            let ends: Option<Vec<Timestamp>> = said.collect();
-            let at = ends.and_then(|ends| ends.into_iter().max());
+            let at = announced(self.reasons.iter(), facts.now);
             // A window that another policy cuts to end in a moment needs the same notice.
             let last = self.reasons.iter().filter(|reason| reason.until == at);
             let window = last.into_iter().any(|one| one.source == ReasonSource::Window);

@@ -197,7 +197,11 @@ impl<'a> VoteProblem<'a> {
             let since = |next: &&HostName| ctx.ledger.voters.called.get(*next).copied();
             let due = choice.called.iter().filter_map(since).max().unwrap_or(ctx.now);
             let hindered = choice.called.iter().any(|next| is_hindered(ctx, next));
-            let until = Some(due + self.handover).filter(|due| !hindered && *due > ctx.now);
+            // A handover that began in time does not move the end that has been announced.
+            let due = due + self.handover;
+            let due =
+                own.filter(|own| *own > ctx.now && due <= *own + MARGIN).unwrap_or(due).min(due);
+            let until = Some(due).filter(|due| !hindered && *due > ctx.now);
             return Some((until, list(choice.then.difference(&choice.voters))));
         }
         let cheaper = |next: &&&HostName| {
