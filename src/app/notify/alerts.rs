@@ -12,6 +12,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode, StateCode, advice};
 use spot_planner::ledger::{BY_HAND, StopCause, Wants};
+use spot_planner::reasons::in_use;
 use spot_planner::status::{
     BlockView, GuestView, HostView, ModeCode, NOTHING, OtherwiseCode, PolicyView, ReasonView,
     Status,
@@ -155,6 +156,7 @@ const AT_ONCE: Duration = Duration::ZERO;
 /// A shorter loss of quorum is normal: corosync needs this long to form a new ring.
 const HALF_A_MINUTE: Duration = Duration::from_secs(30);
 const A_MINUTE: Duration = Duration::from_secs(60);
+const A_PAUSE: Duration = Duration::from_secs(120);
 const TEN_MINUTES: Duration = Duration::from_secs(600);
 const SIX_HOURS: Duration = Duration::from_secs(6 * 3600);
 const HALF_AN_HOUR: Duration = Duration::from_secs(1_800);
@@ -204,6 +206,10 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
             SIX_HOURS,
         );
     }
+    // A host that stands in for a drained one is what the owner asked for.
+    let asked_for = status.quorate == Some(true)
+        && status.hosts.iter().any(|host| host.draining && !host.state.is_down())
+        && status.hosts.iter().all(|host| host.state != StateCode::Lost);
     for host in &status.hosts {
         let name = &host.name;
         if host.state == StateCode::Lost {
@@ -219,13 +225,8 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
             |reason: &&ReasonView| reason.code == ReasonCode::Rescue && host.wake.is_some();
         for reason in host.reasons.iter().filter(rescue) {
             let said = advice!(NOTICES, "rescue", host = name, why = reason.sentence);
-            alert(
-                AlertTopic::Rescue.of(host),
-                AlertKind::Quorum,
-                Severity::Warning,
-                said,
-                HALF_A_MINUTE,
-            );
+            let severity = if asked_for { Severity::Remark } else { Severity::Warning };
+            alert(AlertTopic::Rescue.of(host), AlertKind::Quorum, severity, said, HALF_A_MINUTE);
         }
     }
     for hold in &status.holds {
@@ -302,14 +303,25 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
         && !host.draining;
     let soon = |end: &Timestamp| end.duration_since(status.at).unsigned_abs() <= HALF_AN_HOUR;
     let end = host.reasons_end().filter(|end| goes_off && soon(end))?;
+    // Use ends when it has ceased for a while, or at its limit although it goes on.
+    let ceased = |reason: &ReasonView| {
+        reason.code == ReasonCode::AtWork && reason.since != Some(end - in_use::LONGEST)
+    };
     let reason = host.reasons.iter().find(|reason| {
         let long = reason.since.is_some_and(|since| since + AN_HOUR <= end);
-        let announced = reason.code == ReasonCode::Notice || long && reason.code.by_person();
+        let announced = if ceased(reason) {
+            // Every pause in the use would be announced otherwise.
+            end <= status.at + TEN_MINUTES
+        } else {
+            matches!(reason.code, ReasonCode::Notice | ReasonCode::AtWork)
+                || long && reason.code.by_person()
+        };
         reason.until == Some(end) && announced
     })?;
     let guests = || status.guests.iter().filter(|guest| guest.host == host.name);
     // The guest for which it is on was shut down, so its user has finished.
     let for_guest = reason.code == ReasonCode::GuestByHand
+        || ceased(reason)
         || host.leases.iter().any(|lease| lease.guest.is_some() && lease.until == Some(end));
     if for_guest && guests().any(|guest| guest.left_off >= reason.since) {
         return None;
@@ -321,14 +333,16 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
     };
     // A person who pressed the power button was never told when the host goes off.
     let untold = reason.code == ReasonCode::ByHand;
-    let severity =
-        if untold || guests().any(is_stopped) { Severity::Warning } else { Severity::Remark };
+    let interrupts = !ceased(reason) && guests().any(is_stopped);
+    let severity = if untold || interrupts { Severity::Warning } else { Severity::Remark };
     let (name, until, why) = (&host.name, format!("{end:.0}"), &reason.sentence);
     let (said, after) = if reason.code == ReasonCode::Notice {
         // A service that has just started needs a few turns to find every reason.
         (advice!(NOTICES, "sleeps/unneeded", host = name, until), A_MINUTE)
     } else {
-        (advice!(NOTICES, "sleeps", host = name, until, why), AT_ONCE)
+        // With a short `idle:`, even a brief pause comes close to the end.
+        let after = if ceased(reason) { A_PAUSE } else { AT_ONCE };
+        (advice!(NOTICES, "sleeps", host = name, until, why), after)
     };
     let alert = happened(AlertTopic::Sleeps.of(host), AlertKind::Hosts, severity, said);
     Some(Alert { after, is_forecast: true, ..alert })

@@ -21,7 +21,7 @@ use super::reason::{GuestScope, Reason, ReasonSource};
 use crate::ledger::{BroughtUp, Entry, GuestRecord, HALF_AN_HOUR, Ledger};
 
 /// How long a guest that a person brought up is left running at most.
-pub(crate) const LONGEST: Duration = Duration::from_hours(24);
+pub const LONGEST: Duration = Duration::from_hours(24);
 /// A host or guest that has just come up is busy with its own start: that is neither use nor
 /// idleness.
 pub(super) const COMES_UP: Duration = Duration::from_mins(5);
