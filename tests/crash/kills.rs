@@ -24,12 +24,23 @@ const SPEED: u32 = 60;
 const START: &str = "2026-11-23T05:00:00Z";
 /// The longest run of the service; most are killed in the middle of some work.
 const LIFE_AT_MOST_MILLISECONDS: u64 = 5_000;
+/// Within this time a host is woken or powered off in every home.
+const LAST_LIFE: Duration = Duration::from_secs(10);
 /// The time limit for the end after SIGTERM.
 const LEAVES_WITHIN: Duration = Duration::from_secs(10);
 
-const WORLD: &str = "
+/// The homes that share the kills: a world and its policy.
+const HOMES: [(&str, &str); 3] =
+    [(STOCK_WORLD, STOCK_POLICY), (SINGLE_WORLD, SINGLE_POLICY), (WORLD, POLICY)];
+
+/// What all worlds have.
+const COMMON: &str = "
 cluster: homelab
 start: 2026-11-23T05:00:00Z
+tokens: [{ id: 'root@pam!full', secret: '11111111-2222-3333-4444-555555555555' }]
+";
+
+const WORLD: &str = "
 hosts:
   - { name: host1, votes: 3, always_on: true }
   - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02', boot_seconds: 40 }
@@ -39,7 +50,6 @@ guests:
   - { vmid: 100, kind: vm, name: router, host: host1 }
   - { vmid: 201, kind: vm, name: desktop, host: host1, tags: [desktop], disks: [{ storage: shared }] }
   - { vmid: 202, kind: ct, name: web, host: host1, tags: [web], disks: [{ storage: shared }] }
-tokens: [{ id: 'root@pam!full', secret: '11111111-2222-3333-4444-555555555555' }]
 ";
 
 const POLICY: &str = "
@@ -55,6 +65,48 @@ guests:
 policies:
   - { name: often, hosts: [host2], run: [{ from: '*/12 * * * *', for: 5m }] }
   - { name: less-often, hosts: [host3], run: [{ from: '3-59/20 * * * *', for: 8m }] }
+";
+
+const STOCK_WORLD: &str = "
+hosts:
+  - { name: host1, votes: 1, always_on: true }
+  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02', boot_seconds: 40 }
+  - { name: host3, votes: 1, mac: 'a8:a1:59:00:00:03', boot_seconds: 60, state: off }
+storages: [{ name: local-lvm, kind: lvmthin }]
+guests:
+  - { vmid: 201, kind: vm, name: desktop, host: host2, disks: [{ storage: local-lvm, gib: 1 }] }
+  - { vmid: 202, kind: ct, name: web, host: host2, disks: [{ storage: local-lvm, gib: 1 }] }
+";
+
+const STOCK_POLICY: &str = "
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true }, lease: 1m, min_on: 1m, min_off: 1m }
+  host3: { tier: high, mac: 'a8:a1:59:00:00:03', wake: { proven: true }, min_on: 1m, min_off: 1m }
+guests:
+  - { match: { any: true }, prefer: [host3, host2], local_disks: move, restart: true }
+policies:
+  - { name: often, hosts: [host3], run: [{ from: '3-59/15 * * * *', for: 5m }] }
+";
+
+const SINGLE_WORLD: &str = "
+standalone: true
+hosts: [{ name: host1, mac: 'a8:a1:59:00:00:01', boot_seconds: 40 }]
+storages: [{ name: local-lvm, kind: lvmthin }]
+guests:
+  - { vmid: 201, kind: vm, name: desktop, host: host1, disks: [{ storage: local-lvm }] }
+  - { vmid: 202, kind: ct, name: web, host: host1, disks: [{ storage: local-lvm }] }
+";
+
+const SINGLE_POLICY: &str = "
+timezone: UTC
+hosts:
+  host1: { tier: medium, mac: 'a8:a1:59:00:00:01', wake: { proven: true }, lease: 1m, min_on: 1m, min_off: 1m }
+guests:
+  - { match: { any: true }, otherwise: shutdown }
+policies:
+  - { name: often, hosts: [host1], run: [{ from: '*/12 * * * *', for: 2m }] }
 ";
 
 /// The totals of all kills.
@@ -136,14 +188,14 @@ struct Lab {
 }
 
 impl Lab {
-    fn new() -> Lab {
+    fn new(world: &str, policy: &str) -> Lab {
         let folder = tempfile::tempdir().expect("a folder");
         let write = |name: &str, text: &str| {
             std::fs::write(folder.path().join(name), text).expect("written");
         };
-        write("world.yaml", WORLD);
+        write("world.yaml", &format!("{COMMON}{world}"));
         std::fs::create_dir(folder.path().join("policies")).expect("made");
-        write("policies/home.yaml", POLICY);
+        write("policies/home.yaml", policy);
         let mut cluster = Running::start(
             spot(folder.path())
                 .args(["pretend", "--world", "world.yaml", "--speed", &SPEED.to_string()])
@@ -196,11 +248,18 @@ impl Lab {
     }
 }
 
-/// Kills the service this many times, then lets it finish the day.
+/// Kills the service this many times, in the homes by turns.
 pub fn kill(kills: u32, seed: u64) -> Figures {
-    let mut random = Rng::with_seed(seed);
-    let lab = Lab::new();
-    let mut figures = Figures::default();
+    let (mut random, mut figures) = (Rng::with_seed(seed), Figures::default());
+    for (first, (world, policy)) in (0..kills).zip(HOMES) {
+        let kills = (first..kills).step_by(HOMES.len()).count();
+        kill_in(Lab::new(world, policy), kills, &mut random, &mut figures);
+    }
+    figures
+}
+
+/// Kills the service this many times, then lets it finish the day.
+fn kill_in(lab: Lab, kills: usize, random: &mut Rng, figures: &mut Figures) {
     for _ in 0..kills {
         let mut service = lab.service();
         let life = Duration::from_millis(random.u64(1..LIFE_AT_MOST_MILLISECONDS));
@@ -217,7 +276,7 @@ pub fn kill(kills: u32, seed: u64) -> Figures {
     }
     let last_life = lab.instant();
     let mut service = lab.service();
-    lives(&mut service, Duration::from_secs(10), "\0");
+    lives(&mut service, LAST_LIFE, "\0");
     let (said, took) = stopped(service);
     assert!(took < LEAVES_WITHIN, "it left after {took:?}: {said}");
     figures.journal_errors.extend(lab.journal_error());
@@ -230,11 +289,12 @@ pub fn kill(kills: u32, seed: u64) -> Figures {
         let list = seen[key].as_array().expect("a list").iter();
         list.map(|one| one.as_str().expect("a sentence").to_owned()).collect::<Vec<String>>()
     };
-    figures.promises_broken = list("promises_broken");
-    figures.asked_twice = list("asked_twice");
-    figures.wakes = seen["wakes"].as_u64().expect("a count");
-    figures.power_offs = seen["power_offs"].as_u64().expect("a count");
-    assert!(figures.wakes > 0, "it was never in the middle of anything");
+    figures.promises_broken.extend(list("promises_broken"));
+    figures.asked_twice.extend(list("asked_twice"));
+    let count = |key: &str| seen[key].as_u64().expect("a count");
+    figures.wakes += count("wakes");
+    figures.power_offs += count("power_offs");
+    assert!(count("wakes") + count("power_offs") > 0, "it was never in the middle of anything");
     let unanswered: Vec<String> = ledger
         .in_flight()
         // Requests of earlier runs are looked up first, which may take longer than this run lasted.
@@ -242,5 +302,4 @@ pub fn kill(kills: u32, seed: u64) -> Figures {
         .map(|(_, _, asked)| asked.request.to_string())
         .collect();
     assert!(unanswered.is_empty(), "left without an answer in the journal: {unanswered:?}");
-    figures
 }

@@ -23,27 +23,29 @@ use spot_testkit::files::File;
 use spot_testkit::home::{Halt, Played, Stop};
 use spot_testkit::{files, home, log, sample, storm};
 
-/// How many storms are tested, and at how many of their requests each is stopped.
-const STORMS: u64 = 8;
+/// How many storms of each home are tested, and at how many of their requests each is stopped.
+const STORMS: [(&str, usize); 5] =
+    [("stock", 2), ("single", 2), ("reference", 2), ("pair", 1), ("equals", 1)];
 const STOPS_OF_A_STORM: usize = 4;
-/// How often the real process is killed in the default run.
-const KILLS: u64 = 20;
+/// How often the real process is killed in the default run, in all homes together.
+const KILLS: u64 = 15;
 
 /// At how many of its requests any other story can be stopped: it must still end as expected. One
 /// run takes one of these places in each story, unless `SPOT_CRASH_STOPS` asks for more.
 const STOPS_OF_A_STORY: usize = 3;
 
-/// Stories that are stopped at each of their requests; together they contain every kind of request.
+/// Stories that are stopped at each of their requests, three on each of `reference`, `single` and
+/// `stock`. Together they contain every kind of request.
 const STORIES: [&str; 9] = [
-    "a-backup-on-a-drained-host",
     "a-container-arrives-as-its-host-leaves",
-    "a-database-that-stops-slowly",
-    "a-lease-outlasts-maintenance",
     "drained-for-an-upgrade",
     "guests-asked-for-by-number",
-    "key-lease",
+    "standalone-first-night-off",
+    "standalone-guest-rules-by-tag-while-off",
+    "standalone-leases-at-night",
+    "votes-a-resting-voter-is-relieved",
+    "votes-a-turn-moves-local-disks",
     "votes-a-turn-on-a-stock-cluster",
-    "woken-together-and-moved-once",
 ];
 
 /// The events of these stories aim at the 15 s in which a smart plug is off. An earlier stop moves
@@ -65,7 +67,10 @@ fn main() {
     };
     let files = files::all().into_iter().filter(|file| !file.pending);
     let mut trials: Vec<Trial> = files.map(trial).collect();
-    trials.extend((1..=STORMS).map(|seed| {
+    let seeds = |(home, storms): (&'static str, usize)| {
+        (1..).filter(move |seed| storm::shape(*seed) == home).take(storms)
+    };
+    trials.extend(STORMS.into_iter().flat_map(seeds).map(|seed| {
         Trial::test(format!("a storm of seed {seed}"), move || survives_stops_in_a_storm(seed))
     }));
     let figures = Arc::new(Mutex::new(None));

@@ -47,7 +47,8 @@ pub struct State {
 pub struct Lived {
     pub state: State,
     pub turns: usize,
-    /// Turns in which a request was sent, or a host came up, left or became ready.
+    /// Turns in which a request was sent, a host came up, left or became ready, or the voters
+    /// changed.
     pub decisive: Vec<Duration>,
     /// Broken safety rules, one sentence each.
     pub broken: Vec<String>,
@@ -200,6 +201,7 @@ impl Day {
             here: Here::Outside,
             price: None,
         };
+        let standalone = world.lock().expect("not poisoned").is_standalone();
         let endpoints = {
             let world = world.lock().expect("not poisoned");
             let endpoint = |host: &spot_sim::power::Host| {
@@ -214,7 +216,8 @@ impl Day {
         };
         let transport = MemoryTransport::new(world.clone(), clock.clone());
         let waker = MemoryWaker::new(world.clone());
-        let live = PveBackend::new(transport, waker, clock.clone(), endpoints);
+        let live =
+            PveBackend::new(transport, waker, clock.clone(), endpoints).standalone(standalone);
         let door = Door { live, watch: life.watch.clone(), left: life.left.clone() };
         Service::new(door, store, settings)
     }
@@ -279,7 +282,10 @@ impl Life {
         let decides = |kept: &StoredEntry| {
             matches!(
                 kept.entry,
-                Entry::HostJoined { .. } | Entry::HostReady { .. } | Entry::HostLeft { .. }
+                Entry::HostJoined { .. }
+                    | Entry::HostReady { .. }
+                    | Entry::HostLeft { .. }
+                    | Entry::VotersChosen { .. }
             )
         };
         if !left.is_empty() || report.entries.iter().any(decides) {

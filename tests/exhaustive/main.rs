@@ -1,16 +1,20 @@
-//! Tests every pair of one fault and one command at every decision point of a short day with three
-//! hosts, and checks all safety rules after every turn. One day has uneven votes and two windows.
-//! The other is on a stock cluster, where the vote passes to another host and back.
+//! Tests every pair of one fault and one command at every decision point of a short day, and
+//! checks all safety rules after every turn. One day has uneven votes and two windows. One is on a
+//! stock cluster, where the vote passes to another host and back. The third is that of a host in no
+//! cluster. The change of the voter is also disturbed at all of its points ([`handover`]).
 //!
 //! Storms choose randomly; this test is complete: every moment is tried, so it finds a pair that
 //! breaks a rule only at the worst one. Decision points are the turns of the undisturbed day in
-//! which a request was sent, or a host came up, became ready or left. Equal states are continued
-//! only once. A fault without an effect (a crash of a host that is off) is skipped.
+//! which a request was sent, the voters changed, or a host came up, became ready or left. Equal
+//! states are continued only once. A fault without an effect (a crash of a host that is off) is
+//! skipped.
 //!
 //! Prints one line of JSON for each home: `{home, points, faults, commands, states, merged, turns,
-//! seconds, broken}`.
+//! seconds, broken}`, and `{handover_points, days, broken}` for the change of the voter.
 
 mod day;
+mod handover;
+mod homes;
 
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -18,138 +22,20 @@ use std::sync::{Condvar, Mutex};
 use std::time::{Duration, Instant};
 
 use day::{Day, State};
+use homes::{Home, REFERENCE, SINGLE, STOCK};
 use libtest_mimic::{Arguments, Failed, Trial};
 use serde_json::json;
 use spot::service::Command;
-use spot_model::Vmid;
-use spot_planner::ledger::Ledger;
-use spot_policy::text::{self, PolicyFile};
-use spot_sim::script::{AnswerFault, Span, When, Wrong};
-use spot_sim::{Event, Scripted, World};
+use spot_sim::Scripted;
+use spot_sim::script::When;
 use spot_testkit::sample;
 
-/// The most decision points of both days together; `SPOT_EXHAUSTIVE_POINTS` overrides it.
-const POINTS: u64 = 8;
+/// The most decision points of all days together; `SPOT_EXHAUSTIVE_POINTS` overrides it.
+const POINTS: u64 = 10;
 /// Turns before this time are skipped, because the first observation is not a decision.
 const DAWN: Duration = Duration::from_secs(5 * 60);
 /// Decisions within this time count as one point.
 const APART: Duration = Duration::from_secs(15);
-
-struct Home {
-    name: &'static str,
-    world: &'static str,
-    policy: &'static str,
-    /// The last window closes long before this time.
-    day: Duration,
-}
-
-const REFERENCE: Home =
-    Home { name: "reference", world: WORLD, policy: POLICY, day: Duration::from_mins(75) };
-const STOCK: Home =
-    Home { name: "stock", world: STOCK_WORLD, policy: STOCK_POLICY, day: Duration::from_mins(170) };
-
-const WORLD: &str = "
-cluster: home
-start: 2026-01-05T06:45:00Z
-hosts:
-  - { name: host1, votes: 3, always_on: true, memory_gib: 24 }
-  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02', boot_seconds: 60, state: off }
-  - { name: host3, votes: 1, mac: 'a8:a1:59:00:00:03', boot_seconds: 90, state: off }
-storages: [{ name: nas, shared: true, kind: nfs }]
-guests:
-  - { vmid: 100, kind: vm, name: router, host: host1, disks: [{ storage: nas }] }
-  - { vmid: 101, kind: vm, name: desktop, host: host1, tags: [desktop], disks: [{ storage: nas }] }
-";
-
-const POLICY: &str = "
-timezone: UTC
-hosts:
-  host1: { tier: low }
-  host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true }, min_on: 2m, min_off: 1m }
-  host3: { tier: high, mac: 'a8:a1:59:00:00:03', wake: { proven: true }, min_on: 2m, min_off: 1m }
-guests:
-  - { match: { vmid: [100] }, pinned: true }
-  - { match: { tag: desktop }, prefer: [host3, host2, host1] }
-policies:
-  - { name: morning, hosts: [host2], run: [{ from: '0 7 * * *', for: 15m }] }
-  - { name: render, hosts: [host3], run: [{ from: '7 7 * * *', for: 15m }] }
-";
-
-const STOCK_WORLD: &str = "
-cluster: home
-start: 2026-01-05T06:45:00Z
-hosts:
-  - { name: host1, votes: 1, always_on: true, memory_gib: 24 }
-  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02', boot_seconds: 60 }
-  - { name: host3, votes: 1, mac: 'a8:a1:59:00:00:03', boot_seconds: 90, state: off }
-storages: [{ name: local-lvm, kind: lvmthin }]
-guests:
-  - { vmid: 100, kind: ct, name: router, host: host1, disks: [{ storage: local-lvm, gib: 1 }] }
-  - { vmid: 101, kind: vm, name: desktop, host: host2, tags: [desktop], disks: [{ storage: local-lvm, gib: 1 }] }
-";
-
-const STOCK_POLICY: &str = "
-timezone: UTC
-hosts:
-  host1: { tier: low }
-  host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true }, lease: 5m, min_on: 2m, min_off: 1m }
-  host3: { tier: high, mac: 'a8:a1:59:00:00:03', wake: { proven: true }, lease: 5m, min_on: 2m, min_off: 1m }
-guests:
-  - { match: { vmid: [100] }, pinned: true }
-  - { match: { tag: desktop }, prefer: [host2, host1], local_disks: move }
-policies:
-  - { name: render, hosts: [host3], run: [{ from: '0 7 * * *', for: 125m }] }
-";
-
-/// Each fault, with its later repair.
-fn faults() -> Vec<(Event, Option<(Duration, Event)>)> {
-    let minutes = |minutes: u64| Duration::from_secs(minutes * 60);
-    let (host1, host2, host3) = ("host1".into(), "host2".into(), "host3".into());
-    let (two, desktop) = (BTreeSet::from(["host2".into()]), Vmid(101));
-    let post = |how| {
-        let method = Some("POST".to_owned());
-        Event::Answers(AnswerFault { host: None, path: None, method, times: 1, how })
-    };
-    let lock = Event::LockGuest { guest: desktop, lock: "backup".into() };
-    vec![
-        (Event::Press(host2), None),
-        (Event::Cut("host2".into()), Some((minutes(4), Event::MainsBack("host2".into())))),
-        (Event::Crash(host3), Some((minutes(4), Event::Press("host3".into())))),
-        (Event::ApiHang { host: host1, lasting: Span(minutes(1)) }, None),
-        (post(Wrong::ActThenTimeOut), None),
-        (Event::TaskVanishes { kind: "qmigrate".into(), guest: None }, None),
-        (Event::Partition(vec![two]), Some((minutes(3), Event::Heal(true)))),
-        (Event::Migrate { guest: desktop, to: "host2".into() }, None),
-        (lock, Some((minutes(5), Event::UnlockGuest(desktop)))),
-    ]
-}
-
-fn commands() -> Vec<Command> {
-    let for_seconds = Some(600);
-    let up = |host: &str| Command::Up {
-        from: None,
-        hosts: vec![host.into()],
-        guest: None,
-        until: None,
-        for_seconds,
-        because: None,
-        alone: false,
-    };
-    let down = |host: &str| Command::Down {
-        hosts: vec![host.into()],
-        until: None,
-        for_seconds,
-        leave_others: true,
-    };
-    vec![
-        up("host2"),
-        up("host3"),
-        down("host2"),
-        down("host3"),
-        Command::Drain { host: "host3".into(), leave_others: true },
-        Command::Freeze { host: "host2".into() },
-    ]
-}
 
 /// A state on its way to the next point.
 #[derive(Clone)]
@@ -183,19 +69,30 @@ fn main() {
         let name = format!("{}: no fault and no command at any moment breaks a promise", home.name);
         Trial::test(name, move || search(&home, most))
     };
-    let homes = [(REFERENCE, points / 2), (STOCK, points.div_ceil(2))];
-    let trials = homes.into_iter().filter(|(_, most)| *most > 0).map(trial).collect();
+    let homes = [(STOCK, points.div_ceil(3)), (REFERENCE, points / 3), (SINGLE, (points + 1) / 3)];
+    let mut trials: Vec<Trial> =
+        homes.into_iter().filter(|(_, most)| *most > 0).map(trial).collect();
+    trials.push(Trial::test("the voter changes whatever happens at any moment", handovers));
+    let trials = sample::of(&arguments, trials, |_, name| !name.starts_with("the voter"));
     libtest_mimic::run(&arguments, trials).exit();
+}
+
+fn handovers() -> Result<(), Failed> {
+    let undisturbed = STOCK.day().live(STOCK.morning(), None, STOCK.lasts);
+    let points = points(&undisturbed.decisive, usize::MAX);
+    let (days, broken) = handover::disturb(&points);
+    println!(
+        "{}",
+        json!({ "handover_points": points.len(), "days": days, "broken": broken.len() })
+    );
+    if broken.is_empty() { Ok(()) } else { Err(broken.join("\n").into()) }
 }
 
 fn search(home: &Home, most: u64) -> Result<(), Failed> {
     #[expect(clippy::disallowed_methods, reason = "it measures how long the search really takes")]
     let began = Instant::now();
-    let file = PolicyFile { name: "policy.yaml".into(), text: home.policy.into() };
-    let day = Day { policy: text::read(&[file]).policy.ok_or("the policy is sound")? };
-    let morning =
-        State { world: World::read(home.world)?, ledger: Ledger::default(), at: Duration::ZERO };
-    let undisturbed = day.live(morning.clone(), None, home.day);
+    let (day, morning) = (home.day(), home.morning());
+    let undisturbed = day.live(morning.clone(), None, home.lasts);
     let points = points(&undisturbed.decisive, usize::try_from(most)?);
     let dawn = day.live(morning, None, points[0]);
     let path = Path { state: dawn.state, point: 0, fault: None, command: None };
@@ -204,7 +101,7 @@ fn search(home: &Home, most: u64) -> Result<(), Failed> {
     let searchers = std::thread::available_parallelism().map_or(1, usize::from);
     std::thread::scope(|scope| {
         for _ in 0..searchers {
-            scope.spawn(|| walk(&day, &points, &search, &turn));
+            scope.spawn(|| walk(home, &day, &points, &search, &turn));
         }
     });
     let Found { states, merged, turns, broken } = search.into_inner().expect("not poisoned").found;
@@ -213,8 +110,8 @@ fn search(home: &Home, most: u64) -> Result<(), Failed> {
         json!({
             "home": home.name,
             "points": points.len(),
-            "faults": faults().len(),
-            "commands": commands().len(),
+            "faults": (home.faults)().len(),
+            "commands": (home.commands)().len(),
             "states": states.len(),
             "merged": merged,
             "turns": turns,
@@ -238,7 +135,7 @@ fn points(decisive: &[Duration], most: usize) -> Vec<Duration> {
 }
 
 /// Processes open paths until none are left and no thread can add more.
-fn walk(day: &Day, points: &[Duration], search: &Mutex<Search>, turn: &Condvar) {
+fn walk(home: &Home, day: &Day, points: &[Duration], search: &Mutex<Search>, turn: &Condvar) {
     let lock = || search.lock().expect("not poisoned");
     loop {
         let path = {
@@ -254,8 +151,8 @@ fn walk(day: &Day, points: &[Duration], search: &Mutex<Search>, turn: &Condvar) 
                 search = turn.wait(search).expect("not poisoned");
             }
         };
-        for (path, ask) in branches(&path) {
-            follow(day, points, path, ask.as_ref(), search);
+        for (path, ask) in branches(home, &path) {
+            follow(home, day, points, path, ask.as_ref(), search);
             turn.notify_all();
         }
         lock().at_work -= 1;
@@ -264,11 +161,11 @@ fn walk(day: &Day, points: &[Duration], search: &Mutex<Search>, turn: &Condvar) 
 }
 
 /// Every combination at this point: nothing, a fault, a command, or both.
-fn branches(path: &Path) -> Vec<(Path, Option<Command>)> {
+fn branches(home: &Home, path: &Path) -> Vec<(Path, Option<Command>)> {
     let mut worlds = vec![path.clone()];
     if path.fault.is_none() {
         let before = path.state.world.state();
-        for (number, (event, mended)) in faults().into_iter().enumerate() {
+        for (number, (event, mended)) in (home.faults)().into_iter().enumerate() {
             let mut struck = path.clone();
             let now = struck.state.world.now();
             let line = |at, event| Scripted { when: When::At(at), event };
@@ -287,7 +184,7 @@ fn branches(path: &Path) -> Vec<(Path, Option<Command>)> {
         worlds.iter().map(|world| (world.clone(), None)).collect();
     if path.command.is_none() {
         for world in worlds {
-            all.extend(commands().into_iter().enumerate().map(|(number, ask)| {
+            all.extend((home.commands)().into_iter().enumerate().map(|(number, ask)| {
                 let command = Some((number, path.point));
                 (Path { command, ..world.clone() }, Some(ask))
             }));
@@ -298,6 +195,7 @@ fn branches(path: &Path) -> Vec<(Path, Option<Command>)> {
 
 /// Continues to the next point, or to the end of the day.
 fn follow(
+    home: &Home,
     day: &Day,
     points: &[Duration],
     path: Path,
@@ -326,7 +224,7 @@ fn follow(
     }
     let mut search = search.lock().expect("not poisoned");
     if !broken.is_empty() {
-        let told = describe(&path, points);
+        let told = describe(home, &path, points);
         search.found.broken.push(format!("{told}: {}", broken.join("; ")));
     } else if fresh && !last {
         search.open.push(path);
@@ -355,13 +253,13 @@ fn print(state: &State, struck: bool, asked: bool) -> (u64, u64) {
 }
 
 /// The fault and the command of a path, as lines of a script.
-fn describe(path: &Path, points: &[Duration]) -> String {
+fn describe(home: &Home, path: &Path, points: &[Duration]) -> String {
     let fault = path.fault.map(|(number, point)| {
-        let (event, _) = faults().swap_remove(number);
+        let (event, _) = (home.faults)().swap_remove(number);
         Scripted::after(points[point], event).to_string()
     });
     let command = path.command.map(|(number, point)| {
-        let ask = commands().swap_remove(number);
+        let ask = (home.commands)().swap_remove(number);
         json!({ "after": format!("{}s", points[point].as_secs()), "ask": ask }).to_string()
     });
     fault.into_iter().chain(command).collect::<Vec<_>>().join(" and ")

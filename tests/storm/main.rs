@@ -2,7 +2,8 @@
 //!
 //! The same seed and commit always give the same storm. All faults end; some hours later everything
 //! wanted must be done, or blocked with a reason. `tests/run storm --from 17 --seeds 1` repeats one
-//! seed. A failing seed prints the shortest script that still fails, which can become a story.
+//! seed, and `tests/run storm single` plays only the seeds of that home. A failing seed prints the
+//! shortest script that still fails, which can become a story.
 //!
 //! Prints one line of JSON at the end: `{seeds, turns, turns_per_second, broken, bad_luck,
 //! unsettled}`; `broken` counts by safety rule.
@@ -39,7 +40,9 @@ fn main() {
     let figures = Arc::new(Mutex::new(Figures::default()));
     let trial = |seed: u64| {
         let figures = figures.clone();
-        Trial::test(format!("seed {seed}"), move || survives(seed, &figures))
+        Trial::test(format!("seed {seed} over {}", storm::shape(seed)), move || {
+            survives(seed, &figures)
+        })
     };
     let mut trials: Vec<Trial> = (from..from + seeds).map(trial).collect();
     trials.push(Trial::test("a script is cut to the rows that matter", || {

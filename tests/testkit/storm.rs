@@ -30,7 +30,11 @@ const OVER: Duration = Duration::from_secs(STORM.as_secs() + 2_700);
 /// Most storms end as soon as the home has settled. One in this many runs for the whole calm phase,
 /// to find actions that start again after a long pause.
 const WATCHED_EVERY: u64 = 8;
-/// The guest that migrates in every home.
+/// The built-in homes, which are all drawn equally often.
+const SHAPES: [&str; 5] = ["reference", "pair", "equals", "stock", SINGLE];
+/// The host in no cluster.
+const SINGLE: &str = "single";
+/// The guest that migrates in every cluster.
 const MOVES: Vmid = Vmid(101);
 const FAULTS_AT_MOST: usize = 14;
 const MACHINE_FAULTS: usize = 5;
@@ -82,17 +86,50 @@ pub struct Drawn {
     pub rows: Vec<Row>,
 }
 
+/// The built-in home of a seed.
+pub fn shape(seed: u64) -> &'static str {
+    draw_shape(&mut Rng::with_seed(seed))
+}
+
+fn draw_shape(random: &mut Rng) -> &'static str {
+    SHAPES[random.usize(..SHAPES.len())]
+}
+
+/// The host that comes and goes most often.
+fn sleeper(shape: &str) -> &'static str {
+    if shape == SINGLE { "host1" } else { "host2" }
+}
+
+/// Whether a fault can only happen to a cluster.
+fn needs_cluster(fault: &Fault) -> bool {
+    matches!(
+        fault,
+        Fault::Partition(_)
+            | Fault::Heal(_)
+            | Fault::Qdevice(_)
+            | Fault::QdeviceDaemon { .. }
+            | Fault::ExpectedVotes(_)
+            | Fault::EditVotes { .. }
+            | Fault::RaiseConfig(_)
+            | Fault::Maintenance { .. }
+            | Fault::Migrate { .. }
+            | Fault::MoveGuest { .. }
+            | Fault::Relocate { .. }
+            | Fault::Replicate { .. }
+    )
+}
+
 /// The storm of a seed, except for when it ends.
 pub fn drawn(seed: u64) -> Drawn {
     let mut random = Rng::with_seed(seed);
-    let shapes = ["reference", "pair", "equals", "stock"];
-    let shape = shapes[random.usize(..shapes.len())];
-    let disks = json!([{ "storage": if shape == "stock" { "local-lvm" } else { "nas" } }]);
+    let shape = draw_shape(&mut random);
+    let storage = if matches!(shape, "stock" | SINGLE) { "local-lvm" } else { "nas" };
+    let disks = json!([{ "storage": storage }]);
     let night = (random.u8(..8) == 0).then(|| NIGHTS[random.usize(..NIGHTS.len())]);
     let mut guests = vec![desktop(&mut random)];
     let batch = seed % BATCH_EVERY == 3;
     if batch {
-        guests.extend(batch_guests(&disks));
+        guests.extend(batch_guests(&disks, sleeper(shape)));
     }
     let staged = seed % STAGED_EVERY == 6;
     if staged {
@@ -106,7 +143,7 @@ pub fn drawn(seed: u64) -> Drawn {
     let mut world = story::shaped(world);
     let machines = seed % MACHINES_EVERY == 2;
     if machines {
-        add_machines(&mut world);
+        add_machines(&mut world, sleeper(shape));
     }
     let on_demand = seed % ON_DEMAND_EVERY == 1;
     let signalled = seed % SIGNALLED_EVERY == 2;
@@ -118,7 +155,8 @@ pub fn drawn(seed: u64) -> Drawn {
     let hosts: Vec<HostName> = whole.hosts().map(|host| host.name.clone()).collect();
     let faults = random.usize(1..=FAULTS_AT_MOST);
     let scope = FaultScope::over(&whole, STORM, faults);
-    let faults = draw_faults(seed, &scope).into_iter().map(Row::Fault);
+    let possible = |line: &Scripted| shape != SINGLE || !needs_cluster(&line.event);
+    let faults = draw_faults(seed, &scope).into_iter().filter(possible).map(Row::Fault);
     let mut happens = wishes(&mut random, &hosts);
     if seed % VISITED_EVERY == 1 {
         happens.extend(visits(seed, &hosts));
@@ -222,8 +260,8 @@ fn used(seed: u64, hosts: &[HostName]) -> Vec<Row> {
     rows
 }
 
-/// A backup server with one job in the storm, and the NAS of host2, which gets a BMC and a socket.
-fn add_machines(world: &mut Value) {
+/// A backup server with one job in the storm, and the NAS of `host`, which gets a BMC and a socket.
+fn add_machines(world: &mut Value, host: &str) {
     world["machines"] = json!([
         { "name": "backup", "kind": "pbs", "state": "off", "mac": "a8:a1:59:00:00:07", "bmc": true },
         { "name": "filer", "state": "off", "mac": "a8:a1:59:00:00:08", "plug": true },
@@ -231,18 +269,21 @@ fn add_machines(world: &mut Value) {
     world["backups"] = json!([{ "id": "morning", "schedule": "07:40", "storage": "pbs", "vmid": "100", "lasts": "15m" }]);
     world["storages"].as_array_mut().expect("every shape has storages").extend([
         json!({ "name": "pbs", "kind": "pbs", "content": "backup", "shared": true, "served_by": "backup" }),
-        json!({ "name": "tank", "kind": "nfs", "shared": true, "served_by": "filer", "hosts": ["host2"] }),
+        json!({ "name": "tank", "kind": "nfs", "shared": true, "served_by": "filer", "hosts": [host] }),
     ]);
-    (world["hosts"][1]["bmc"], world["hosts"][1]["plug"]) = (true.into(), true.into());
+    let hosts = world["hosts"].as_array_mut().expect("every shape has hosts");
+    let host = hosts.iter_mut().find(|one| one["name"] == host).expect("the shape has this host");
+    (host["bmc"], host["plug"]) = (true.into(), true.into());
 }
 
 /// The policy of such a home.
-fn with_machines(written: &str) -> String {
+fn with_machines(written: &str, host: &str) -> String {
     let mut policy: Value = serde_yaml::from_str(written).expect("the policies are YAML");
     let wake = |by: &[&str]| json!({ "by": by, "proven": true });
     let hosts = &mut policy["hosts"];
-    hosts["host2"]["wake"] = wake(&["packet", "bmc-host2", "plug-host2"]);
-    hosts["host2"]["watts"] = json!({ "from": "plug-host2" });
+    let (bmc, plug) = (format!("bmc-{host}"), format!("plug-{host}"));
+    hosts[host]["wake"] = wake(&["packet", &bmc, &plug]);
+    hosts[host]["watts"] = json!({ "from": plug });
     hosts["backup"] = json!({ "tier": "medium", "mac": "a8:a1:59:00:00:07", "wake": wake(&["packet", "bmc-backup"]) });
     hosts["filer"] = json!({
         "tier": "medium", "mac": "a8:a1:59:00:00:08", "wake": wake(&["plug-filer", "packet"]),
@@ -255,11 +296,11 @@ fn with_machines(written: &str) -> String {
 }
 
 /// The guests of a home with batch work.
-fn batch_guests(disks: &Value) -> [Value; 2] {
+fn batch_guests(disks: &Value, host: &str) -> [Value; 2] {
     [
         json!({ "vmid": BATCH, "kind": "vm", "name": "batch", "host": "host1", "state": "stopped",
                 "memory_mib": 8192, "tags": ["batch"], "disks": disks }),
-        json!({ "vmid": HIBERNATED, "kind": "vm", "name": "studio", "host": "host2",
+        json!({ "vmid": HIBERNATED, "kind": "vm", "name": "studio", "host": host,
                 "onboot": true, "tags": ["studio"], "disks": disks }),
     ]
 }
@@ -323,6 +364,7 @@ fn policies(
 ) -> BTreeMap<String, Result<Policy, String>> {
     let file = format!("{}/policies/{shape}.yaml", env!("CARGO_MANIFEST_DIR"));
     let mut written = std::fs::read_to_string(Path::new(&file)).expect("the shape has a policy");
+    let (host, alone) = (sleeper(shape), shape == SINGLE);
     if by_night {
         written = written.replace("0 8-10", "0 1-3").replace("30 8", "30 1");
     }
@@ -330,15 +372,18 @@ fn policies(
         let idle = "knock: true, idle: { below: 5%, for: 10m }, min_on: 5m";
         written =
             written.replace("min_on: 5m", idle).replace(", prefer:", ", knock: true, prefer:");
-        let helps = "{ name: overflow, hosts: [host2], when_full: { hosts: [host1], cpu: 80% } }";
-        written = written.replace("policies:\n", &format!("policies:\n  - {helps}\n"));
+        if !alone {
+            written = with_overflow(&written, "cpu");
+        }
         // In some homes the web server is batch work.
         written = written.replace("restart: true", "preemptible: true");
     }
     if signalled {
-        let rule = "policies:\n  - { name: builds, hosts: [host2], when: \"builds > 0\", \
-                    rest_when: \"mains = battery\" }\n";
-        written = written.replace("policies:\n", rule);
+        let rule = format!(
+            "policies:\n  - {{ name: builds, hosts: [{host}], when: \"builds > 0\", \
+             rest_when: \"mains = battery\" }}\n"
+        );
+        written = written.replace("policies:\n", &rule);
     }
     if staged {
         let (first, last) = if by_night { (1, 3) } else { (8, 10) };
@@ -346,9 +391,9 @@ fn policies(
             "policies:\n  \
              - {{ name: shed, rest_when: {{ is: mains = battery, for: 2m, \
                  guests: {{ tag: desktop }} }} }}\n  \
-             - {{ name: all, hosts: [host2], \
+             - {{ name: all, hosts: [{host}], \
                  rest_when: {{ is: mains = battery, for: 10m, over_leases: true }} }}\n  \
-             - {{ name: cheap, hosts: [host2], cheapest: price, \
+             - {{ name: cheap, hosts: [{host}], cheapest: price, \
                  run: [{{ from: 0 {first} * * *, to: 0 {last} * * *, for: 30m }}] }}\n"
         );
         let games = format!(
@@ -358,13 +403,16 @@ fn policies(
         written = written.replace("guests:\n", &games).replace("policies:\n", &rules);
     }
     if batch {
-        let rules = "guests:\n  - { match: { tag: batch }, prefer: [host2, host1], preemptible: true }\n  \
-                     - { match: { tag: studio }, prefer: [host2], \
-                     otherwise: { hibernate: { else: shutdown } } }\n";
-        written = written.replace("guests:\n", rules);
-        let helps = "policies:\n  - { name: overflow, hosts: [host2], \
-                     when_full: { hosts: [host1], memory: 80% } }\n";
-        written = written.replace("policies:\n", helps);
+        let hosts = if alone { "host1" } else { "host2, host1" };
+        let rules = format!(
+            "guests:\n  - {{ match: {{ tag: batch }}, prefer: [{hosts}], preemptible: true }}\n  \
+             - {{ match: {{ tag: studio }}, prefer: [{host}], \
+             otherwise: {{ hibernate: {{ else: shutdown }} }} }}\n"
+        );
+        written = written.replace("guests:\n", &rules);
+        if !alone {
+            written = with_overflow(&written, "memory");
+        }
     }
     let otherwise = match random.u8(..8) {
         0 => Some("shutdown"),
@@ -374,7 +422,8 @@ fn policies(
         _ => None,
     };
     if let Some(otherwise) = otherwise {
-        written = written.replace(", host1] }", &format!("], otherwise: {otherwise} }}"));
+        let own = format!("], otherwise: {otherwise} }}");
+        written = written.replace("], otherwise: shutdown }", &own).replace(", host1] }", &own);
     }
     written += match random.u8(..16) {
         0 => "quorum: { spare: 1, qnetd: outside }\n",
@@ -385,7 +434,7 @@ fn policies(
     };
     let later = written.replace("for: 25m", "for: 40m").replace("min_on: 5m", "min_on: 10m");
     let sound = |text: &str| {
-        let text = if machines { with_machines(text) } else { text.to_owned() };
+        let text = if machines { with_machines(text, host) } else { text.to_owned() };
         let file = PolicyFile { name: "policy.yaml".into(), text };
         Ok(text::read(&[file]).policy.expect("the policies are sound"))
     };
@@ -394,6 +443,13 @@ fn policies(
         ("later.yaml".to_owned(), sound(&later)),
         ("slip.yaml".to_owned(), Err("slip.yaml:3:1: a slip of the pen".to_owned())),
     ])
+}
+
+/// The policy with a rule by which host2 helps when host1 lacks `resource`.
+fn with_overflow(written: &str, resource: &str) -> String {
+    let full = format!("when_full: {{ hosts: [host1], {resource}: 80% }}");
+    let rule = format!("policies:\n  - {{ name: overflow, hosts: [host2], {full} }}\n");
+    written.replace("policies:\n", &rule)
 }
 
 /// Requests to `spot`, pushed policies, and faults of the service itself.
