@@ -10,7 +10,8 @@
 //! Three more homes have one vote for each host ([`equal_votes`]). `SPOT_ENERGY_DAYS` plays only
 //! these, for so many days.
 //!
-//! Ends standard output with one line of JSON, and fails if a host is started too often.
+//! Prints the figures of each home as it ends, and all of them in a last line of JSON. Fails if a
+//! host is started too often.
 
 #[path = "energy/equal_votes.rs"]
 mod equal_votes;
@@ -201,12 +202,18 @@ fn main() {
     }
     let mut random = Rng::with_seed(1);
     let line = serde_json::json!({
-        "working_days": month(&working_days(&mut random)),
-        "any_hour": month(&any_hour(&mut random)),
-        "full_nights": nights(),
+        "working_days": shown("working_days", month(&working_days(&mut random))),
+        "any_hour": shown("any_hour", month(&any_hour(&mut random))),
+        "full_nights": shown("full_nights", nights()),
         "equal_votes": equal_votes::all(DAYS),
     });
     println!("{line}");
+}
+
+/// Prints the figures of a home at once, because the whole run takes minutes.
+fn shown(home: &str, figures: serde_json::Value) -> serde_json::Value {
+    println!("{home}: {figures}");
+    figures
 }
 
 /// Plays a month, and what it took.

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use spot::service::Command;
 use spot::story::play::ScenarioEvent;
 
-use super::{BOOT_SECONDS, HOUR, OFF_WATTS, played};
+use super::{BOOT_SECONDS, HOUR, OFF_WATTS, played, shown};
 
 /// `spot` may use this much of the least energy.
 const PERCENT_AT_MOST: u64 = 105;
@@ -43,8 +43,8 @@ struct Work {
 
 /// Plays every home, and fails if one loses its quorum or uses too much.
 pub fn all(days: u64) -> Value {
-    let figures = HOMES.iter().zip(1..).map(|(home, seed)| (home.name, home.play(days, seed)));
-    let figures: Value = figures.collect();
+    let play = |(home, seed): (&Home, u64)| (home.name, shown(home.name, home.play(days, seed)));
+    let figures: Value = HOMES.iter().zip(1..).map(play).collect();
     for home in &HOMES {
         let its = &figures[home.name];
         let percent = its["energy_percent_of_the_least"].as_u64().expect("a whole number");
