@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=schema.json
 #
-# The reference home: one switch, three hosts, five votes.
+# Three hosts with one vote each, as the installer of PVE leaves them.
 #
-#   host1   low power, always on: router, NAS and spot itself      3 votes
-#   host2   medium power, on during working days                    1 vote
-#   host3   high power, usually off: graphics card, big jobs       1 vote
+#   host1   low power, always on: router, NAS and spot itself
+#   host2   medium power, on during working days
+#   host3   high power: its graphics card renders at night, and on request
 #
-# Three votes of five are a majority, so host1 alone is quorate. Uneven votes
-# have risks; two hosts with a QDevice are the safer set-up. `spot quorum` shows what may be off together.
+# The quorum needs two of the three hosts, so host2 and host3 take turns. host2 sleeps while host3
+# renders, and stays on for its vote while host3 sleeps. `spot quorum` shows what may be off together.
 #
 # Check this file with `spot check policies`; try it with `spot demo`.
 
@@ -23,17 +23,18 @@ hosts:
     mac: "a8:a1:59:00:00:02"        # the network card that receives magic packets
     boot_within: 6m                 # without an answer by then the wake has failed
     min_on: 30m                     # the minimum time that it stays on
+    quiet:                          # policies do not wake it at night; `spot up host2` does
+      - { from: "0 0 * * *", to: "0 7 * * *" }
     watts: { off: 2, idle: 28, busy: 90 }
 
   host3:
     tier: high
     mac: "a8:a1:59:00:00:03"
+    wake: { proven: true }          # leave this out at home, and run `spot test-wake host3`
     boot_within: 8m
     min_on: 30m
     min_off: 10m
-    lease: 4h                       # what `spot up host3` means without --for
-    quiet:                          # policies do not wake it at night; `spot up host3` does
-      - { from: "0 0 * * *", to: "0 7 * * *" }
+    lease: 2h                       # what `spot up host3` means without --for
     watts: { off: 2, idle: 48, busy: 210 }
 
 # Where guests run: the first rule that matches applies.
@@ -67,9 +68,9 @@ policies:
     run: [{ from: "0 8 * * Mon-Fri", for: 10h }]
     except: ["12-24..01-02", "05-01"]     # no window opens on these dates, every year
 
-  - name: weekend-render
+  - name: night-render
     hosts: [host3]
-    run: [{ from: "0 9 * * Sat", to: "0 23 * * Sun" }]
+    run: [{ from: "0 0 * * Mon-Fri", to: "0 8 * * Mon-Fri" }]
 
 quorum:
   spare: 0            # votes to keep above the bare majority after every power-off

@@ -3,13 +3,13 @@
 # Five hosts, two of them always on. This file defines the hosts; guests.yaml and windows.yaml
 # define where guests run and when hosts are on. All files of a folder are read together.
 #
-#   core1, core2   low power, always on                2 votes each
-#   work1, work2   medium power, on working days       1 vote each
-#   forge          high power, for big jobs            1 vote
+#   core1, core2   low power, always on
+#   work1, work2   medium power, on working days
+#   forge          high power, for big jobs
 #
-# Four votes of seven are a majority, so the two cores are quorate while the others
-# sleep. Then the loss of a core costs the quorum until another host is on: spot wakes
-# those whose votes would help (`rescue: wake`).
+# Each host has one vote, and three of five are a majority. So one more host is on beside
+# the cores, and two may sleep. Then the loss of a host costs the quorum until another is
+# on: spot wakes those whose votes would help (`rescue: wake`).
 #
 # Check this folder with `spot check policies/five-hosts`; try it with
 # `spot demo --policies policies/five-hosts --world policies/worlds/five-hosts.yaml`.

@@ -2,10 +2,12 @@
 #
 # A home with a backup server and a NAS beside the cluster, both off most of the day.
 #
-#   mini     low power, always on: router, spot itself                          3 votes
-#   office   on in the office hours; the disks of its VM lie on the NAS         1 vote
+#   mini     low power, always on: router, spot itself
+#   office   on in the office hours; the disks of its VM lie on the NAS
 #   backup   a Proxmox Backup Server: on for the nightly job and its own work
 #   filer    the NAS: on while office is
+#
+# A QDevice casts the third vote, so office may sleep.
 #
 # spot.yaml says how they are reached (docs/machines.md):
 #
@@ -58,3 +60,5 @@ policies:
   - name: nightly-backup
     hosts: [backup, office]
     for_backups: { storage: pbs, before: 10m }
+
+quorum: { qnetd: outside }          # the QDevice runs on a Raspberry Pi

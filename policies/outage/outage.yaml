@@ -6,6 +6,8 @@
 #   office   on during working hours                                    1 vote
 #   trainer  runs a model's training at night, when power is cheapest   1 vote
 #
+# mini has the quorum alone, so both others may be off in an outage. With such votes no storage may be shared.
+#
 # spot.yaml says where the values are read; docs/outage.md and docs/prices.md explain the lines:
 #
 #   signals:
@@ -24,7 +26,7 @@ hosts:
   trainer: { tier: high, mac: "a8:a1:59:00:05:03" }
 
 guests:
-  - { match: { tag: desktop }, prefer: [office, mini] }
+  - { match: { tag: desktop }, prefer: [office, mini], local_disks: move }
   - { match: { tag: training }, prefer: [trainer], otherwise: shutdown }
   # The children's game server runs in the afternoon, and wakes no host.
   - { match: { tag: kids }, run: [{ from: "0 14 * * *", to: "0 20 * * *" }] }

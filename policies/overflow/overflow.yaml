@@ -2,8 +2,10 @@
 #
 # A small host runs everything. A large one helps when the small one is full, and does batch work meanwhile.
 #
-#   mini     low power, always on: home automation, cloud, photos               3 votes
-#   tower    sleeps until mini is full                                          1 vote
+#   mini     low power, always on: home automation, cloud, photos
+#   tower    sleeps until mini is full
+#
+# A QDevice casts the third vote, so tower may sleep.
 #
 # When mini uses 80 % of its memory for 5 minutes, tower starts and takes one or two VMs. They return when
 # mini has had room for them for 65 minutes. Folding runs on tower while it is on, and never wakes it.
@@ -23,3 +25,5 @@ guests:
 
 policies:
   - { name: overflow, hosts: [tower], when_full: { hosts: [mini], memory: 80%, cpu: 90%, for: 5m } }
+
+quorum: { qnetd: outside }          # the QDevice runs on a Raspberry Pi

@@ -1,12 +1,13 @@
 # The home of policies/five-hosts, to play it: a Wednesday in November, three in the morning in New
-# York. Both cores are on, everybody else sleeps, and what runs is crowded on the cores.
+# York. Both cores are on, and work1 for its vote. The others sleep,
+# and what runs is crowded on the cores.
 cluster: five-hosts
 start: 2026-11-25T08:00:00Z          # 03:00 in New York
 
 hosts:
-  - { name: core1, votes: 2, mac: "a8:a1:59:00:02:01", memory_gib: 32, cores: 4, always_on: true, starts_with_power: true }
-  - { name: core2, votes: 2, mac: "a8:a1:59:00:02:02", memory_gib: 32, cores: 4, always_on: true, starts_with_power: true }
-  - { name: work1, votes: 1, mac: "a8:a1:59:00:02:03", memory_gib: 64, cores: 12, state: off }
+  - { name: core1, votes: 1, mac: "a8:a1:59:00:02:01", memory_gib: 32, cores: 4, always_on: true, starts_with_power: true }
+  - { name: core2, votes: 1, mac: "a8:a1:59:00:02:02", memory_gib: 32, cores: 4, always_on: true, starts_with_power: true }
+  - { name: work1, votes: 1, mac: "a8:a1:59:00:02:03", memory_gib: 64, cores: 12 }
   - { name: work2, votes: 1, mac: "a8:a1:59:00:02:04", memory_gib: 64, cores: 12, state: off, boot_seconds: 90 }
   - { name: forge, votes: 1, mac: "a8:a1:59:00:02:05", memory_gib: 256, cores: 32, state: off, boot_seconds: 240, shutdown_seconds: 90 }
 

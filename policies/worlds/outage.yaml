@@ -8,11 +8,11 @@ hosts:
   - { name: trainer, votes: 1, mac: "a8:a1:59:00:05:03", memory_gib: 64, cores: 16, state: off }
 
 storages:
-  - { name: shared, shared: true, kind: nfs, content: "images,rootdir" }
+  - { name: local-lvm, kind: lvmthin, content: "images,rootdir" }
 
 guests:
-  - { vmid: 100, kind: vm, name: router, host: mini, memory_mib: 1024, onboot: true, disks: [{ storage: shared }] }
-  - { vmid: 110, kind: ct, name: media, host: mini, memory_mib: 2048, tags: [media], onboot: true, disks: [{ storage: shared }] }
-  - { vmid: 120, kind: vm, name: blocks, host: mini, state: stopped, memory_mib: 4096, tags: [kids], disks: [{ storage: shared }] }
-  - { vmid: 130, kind: vm, name: desktop, host: mini, memory_mib: 8192, tags: [desktop], disks: [{ storage: shared }] }
-  - { vmid: 140, kind: vm, name: training, host: trainer, state: stopped, memory_mib: 32768, tags: [training], onboot: true, disks: [{ storage: shared }] }
+  - { vmid: 100, kind: vm, name: router, host: mini, memory_mib: 1024, onboot: true, disks: [{ storage: local-lvm }] }
+  - { vmid: 110, kind: ct, name: media, host: mini, memory_mib: 2048, tags: [media], onboot: true, disks: [{ storage: local-lvm }] }
+  - { vmid: 120, kind: vm, name: blocks, host: mini, state: stopped, memory_mib: 4096, tags: [kids], disks: [{ storage: local-lvm }] }
+  - { vmid: 130, kind: vm, name: desktop, host: mini, memory_mib: 8192, tags: [desktop], disks: [{ storage: local-lvm }] }
+  - { vmid: 140, kind: vm, name: training, host: trainer, state: stopped, memory_mib: 32768, tags: [training], onboot: true, disks: [{ storage: local-lvm }] }

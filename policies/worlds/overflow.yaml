@@ -3,8 +3,10 @@ cluster: overflow-home
 start: 2026-11-27T08:00:00Z          # 09:00 in Vienna
 
 hosts:
-  - { name: mini, votes: 3, mac: "a8:a1:59:00:03:01", memory_gib: 24, cores: 4, always_on: true, starts_with_power: true }
+  - { name: mini, votes: 1, mac: "a8:a1:59:00:03:01", memory_gib: 24, cores: 4, always_on: true, starts_with_power: true }
   - { name: tower, votes: 1, mac: "a8:a1:59:00:03:02", memory_gib: 64, cores: 16, state: off }
+
+qdevice: { algorithm: ffsplit, votes: 1, server: 10.0.0.9 }
 
 storages:
   - { name: nas, shared: true, kind: nfs }

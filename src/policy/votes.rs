@@ -206,9 +206,8 @@ hosts:
 
     #[test]
     fn in_the_reference_home_both_hosts_may_be_off() {
-        let policy = include_str!("../../policies/homelab.yaml");
-        assert_eq!(describe(policy, &[("host1", 3), ("host2", 1), ("host3", 1)], 0), "");
-        let spare = policy.replace("spare: 0", "spare: 1");
+        assert_eq!(describe(HOSTS, &[("host1", 3), ("host2", 1), ("host3", 1)], 0), "");
+        let spare = format!("{HOSTS}quorum: {{ spare: 1 }}\n");
         assert_eq!(
             describe(&spare, &[("host1", 3), ("host2", 1), ("host3", 1)], 0),
             "with these votes host2 and host3 can never be off together: 3 votes would remain and 4 are needed"

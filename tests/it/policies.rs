@@ -1,5 +1,5 @@
 //! The example homes under `policies/` must be valid without warnings, match the editor's schema,
-//! need no more votes than they have, and run in a simulation.
+//! have votes that the manual allows, and run in a simulation.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -72,7 +72,7 @@ fn the_published_schema_is_up_to_date() {
 }
 
 #[test]
-fn no_example_policy_needs_more_votes_than_it_has() {
+fn every_example_has_allowed_votes_with_which_each_host_can_sleep() {
     for (policies, world) in HOMES {
         let policy = read_folder(&below_root(policies)).read().policy.expect("it is valid");
         let world: serde_json::Value =
@@ -92,9 +92,15 @@ fn no_example_policy_needs_more_votes_than_it_has() {
         names.sort();
         assert_eq!(names, policy.hosts().keys().collect::<Vec<_>>(), "{policies}");
         let device = world["qdevice"]["votes"].as_u64().unwrap_or(0);
+        let storages = world["storages"].as_array().expect("it has storages");
+        let even = votes.values().all(|votes| *votes == 1);
+        assert!(even || storages.iter().all(|one| one["shared"] != true), "{policies}");
         let votes = Votes { hosts: votes, device: u32::try_from(device).expect("a few") };
         let now = "2026-11-28T12:00:00Z".parse().expect("an instant");
-        assert_eq!(never_off(&policy, &votes, now), [], "{policies}");
+        // With one vote each, hosts that cannot be off together take turns.
+        let mut short = never_off(&policy, &votes, now);
+        short.retain(|one| !even || one.hosts.len() == 1);
+        assert_eq!(short, [], "{policies}");
     }
 }
 

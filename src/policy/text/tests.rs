@@ -38,7 +38,7 @@ fn the_reference_policies_have_no_errors() {
     assert_eq!(render(&faults, &files), "");
     let policy = policy.unwrap();
     let host3 = policy.host(&"host3".into()).unwrap();
-    assert_eq!((host3.tier, host3.lease), (Tier::High, Duration::from_secs(4 * 3600)));
+    assert_eq!((host3.tier, host3.lease), (Tier::High, Duration::from_secs(2 * 3600)));
     assert_eq!(host3.macs, ["a8:a1:59:00:00:03".parse().unwrap()]);
     assert_eq!(policy.guest_rules().len(), 5);
     assert!(policy.guest_rules()[0].pinned);
@@ -50,12 +50,12 @@ fn the_reference_policies_have_no_errors() {
     assert_eq!(name, "office-hours");
     assert_eq!(opening.closes, Some("2026-11-23T17:00:00Z".parse().unwrap()));
     let (name, next) = policy.next_opening(&"host3".into(), monday, &[]).unwrap();
-    assert_eq!(name, "weekend-render");
-    assert_eq!(next.opens, "2026-11-28T08:00:00Z".parse().unwrap());
+    assert_eq!(name, "night-render");
+    assert_eq!(next.opens, "2026-11-23T23:00:00Z".parse().unwrap());
     assert_eq!(policy.opening(&"host3".into(), monday, &[]), None);
     let night: Timestamp = "2026-11-23T02:00:00Z".parse().unwrap();
-    assert!(policy.quiet_now(&"host3".into(), night).is_some());
-    assert!(policy.quiet_now(&"host3".into(), monday).is_none());
+    assert!(policy.quiet_now(&"host2".into(), night).is_some());
+    assert!(policy.quiet_now(&"host2".into(), monday).is_none());
 }
 
 #[test]

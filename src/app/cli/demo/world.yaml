@@ -1,12 +1,12 @@
-# The home of `spot demo`: the reference home on a Monday in November, at 6 in the morning. host1 is on
-# as always, the other two sleep, and every guest that runs is crowded on host1.
+# The home of `spot demo`: three hosts with one vote each, on a Monday in November at 6 in the morning.
+# host1 is on as always. host3 renders and has the second vote, so host2 sleeps.
 cluster: homelab
 start: 2026-11-23T05:00:00Z          # 06:00 in Berlin
 
 hosts:
-  - { name: host1, votes: 3, mac: "a8:a1:59:00:00:01", memory_gib: 32, cores: 4, always_on: true, starts_with_power: true }
+  - { name: host1, votes: 1, mac: "a8:a1:59:00:00:01", memory_gib: 32, cores: 4, always_on: true, starts_with_power: true }
   - { name: host2, votes: 1, mac: "a8:a1:59:00:00:02", memory_gib: 64, cores: 8, state: off }
-  - { name: host3, votes: 1, mac: "a8:a1:59:00:00:03", memory_gib: 128, cores: 16, state: off, boot_seconds: 95, shutdown_seconds: 50 }
+  - { name: host3, votes: 1, mac: "a8:a1:59:00:00:03", memory_gib: 128, cores: 16, boot_seconds: 95, shutdown_seconds: 50 }
 
 storages:
   - { name: shared, shared: true, kind: nfs }
@@ -15,6 +15,7 @@ storages:
 guests:
   - { vmid: 100, kind: vm, name: router, host: host1, memory_mib: 1024, onboot: true, startup: { order: 1 }, disks: [{ storage: local, gib: 8 }] }
   - { vmid: 101, kind: vm, name: nas, host: host1, memory_mib: 4096, onboot: true, startup: { order: 2 }, disks: [{ storage: local, gib: 32 }] }
-  - { vmid: 201, kind: vm, name: desktop, host: host1, memory_mib: 8192, cores: 4, tags: [desktop], disks: [{ storage: shared, gib: 64 }] }
+  - { vmid: 201, kind: vm, name: desktop, host: host3, memory_mib: 8192, cores: 4, tags: [desktop], disks: [{ storage: shared, gib: 64 }] }
+  - { vmid: 202, kind: vm, name: render, host: host3, memory_mib: 16384, cores: 8, tags: [gpu], hostpci: ["0000:01:00.0"], disks: [{ storage: local, gib: 128 }] }
   - { vmid: 203, kind: vm, name: web, host: host1, memory_mib: 2048, cores: 2, tags: [web], disks: [{ storage: shared, gib: 16 }] }
   - { vmid: 301, kind: ct, name: build, host: host1, memory_mib: 2048, cores: 4, tags: [build], disks: [{ storage: shared, gib: 16 }] }
