@@ -184,6 +184,11 @@ pub const ROWS: &[Row] = &[
         "with shared storage, give every host one vote and use a QDevice",
     ),
     (
+        "even-votes-only",
+        "with shared storage or high availability every host must keep exactly one vote",
+        "add a QDevice, or leave {needed} hosts on",
+    ),
+    (
         "odd-lms",
         "with lms nearly every host must be on while the QDevice's server is off",
         "after a network failure the side with the most hosts stays quorate, whatever their votes",

@@ -517,6 +517,12 @@ impl Observation {
         }
     }
 
+    /// Whether hosts share a storage that can hold disks, or the HA manager has guests.
+    pub fn shares_disks(&self) -> bool {
+        let holds_disks = |it: &ObservedStorage| it.shared && it.kind.as_deref() != Some("pbs");
+        self.storages.iter().any(holds_disks) || self.guests.values().any(|it| it.ha.is_some())
+    }
+
     /// Whether `host` is a machine beside the cluster.
     pub fn is_machine(&self, host: &HostName) -> bool {
         self.machines.contains_key(host)

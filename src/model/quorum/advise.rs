@@ -7,6 +7,9 @@
 //! the smallest sum. In an odd cluster a QDevice uses `lms`, whose votes are expected even while it
 //! is dead, so it is offered only as an alternative, with its cost. Every recommendation is checked
 //! with the model first.
+//!
+//! Uneven votes are never recommended with shared storage or HA, where one host that has quorum
+//! alone can harm the guests of the others.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -31,7 +34,7 @@ pub struct AdviceInput {
     pub awake: BTreeSet<BTreeSet<HostName>>,
     /// Votes to keep above the bare majority.
     pub spare: u32,
-    /// Whether several hosts share a storage.
+    /// Whether several hosts share a storage, or the HA manager has guests.
     pub shared_storage: bool,
     /// The host or guest of this cluster on which the QDevice's server runs.
     pub server_inside: Option<String>,
@@ -157,7 +160,7 @@ pub fn advise(given: &AdviceInput) -> Advice {
     let failing = |spare| -> Vec<_> {
         awake.iter().filter(|set| !keeps(&home.conf, set, spare)).cloned().collect()
     };
-    let remedy = |spare| match more_robust(home, &awake, spare, remedy(&home.conf, &awake, spare)) {
+    let remedy = |spare| match more_robust(home, &awake, spare, remedy(home, &awake, spare)) {
         Remedy::Nothing if stray_two_node(&given.conf) => Remedy::Change(Box::new(Change {
             votes: BTreeMap::new(),
             device: None,
@@ -172,7 +175,7 @@ pub fn advise(given: &AdviceInput) -> Advice {
         0 => without_spare.clone(),
         spare => remedy(spare),
     };
-    let other = other_way(&home.conf, &awake, home.spare, &with_spare);
+    let other = other_way(home, &awake, &with_spare);
     let mut warnings = warnings(&given.conf, home);
     if let Remedy::Change(change) = &with_spare {
         for warning in self::warnings(&change.conf, home) {
@@ -180,6 +183,12 @@ pub fn advise(given: &AdviceInput) -> Advice {
                 warnings.push(warning);
             }
         }
+    }
+    if home.shared_storage && home.conf.device.is_none() && !failing(home.spare).is_empty() {
+        let needed = u32::try_from(home.conf.nodes.len() / 2 + 1).unwrap_or(u32::MAX);
+        let needed = needed.saturating_add(home.spare);
+        let (code, sentence, remedy) = row!(QUORUM, "even-votes-only", needed);
+        warnings.push(Warning { code, sentence: format!("{sentence}; {remedy}") });
     }
     Advice {
         failing: failing(0),
@@ -207,7 +216,8 @@ fn keeps(conf: &Conf, awake: &BTreeSet<HostName>, spare: u32) -> bool {
         })
 }
 
-fn remedy(conf: &Conf, awake: &[BTreeSet<HostName>], spare: u32) -> Remedy {
+fn remedy(home: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Remedy {
+    let conf = &home.conf;
     let all = |conf: &Conf| awake.iter().all(|set| keeps(conf, set, spare));
     if all(conf) {
         return Remedy::Nothing;
@@ -219,7 +229,7 @@ fn remedy(conf: &Conf, awake: &[BTreeSet<HostName>], spare: u32) -> Remedy {
     if conf.nodes.len().is_multiple_of(2) && all(&even.conf) {
         return Remedy::Change(even.into());
     }
-    if let Some(change) = by_votes(conf, awake, spare).filter(|change| all(&change.conf)) {
+    if let Some(change) = by_votes(home, awake, spare).filter(|change| all(&change.conf)) {
         return Remedy::Change(change.into());
     }
     let last = with_device(conf, Algorithm::Lms);
@@ -243,7 +253,7 @@ fn more_robust(
         Remedy::Change(change) => fatal(&change.conf, home),
         Remedy::Impossible(_) => return found,
     };
-    if conf.device.is_some() || fatal.is_empty() {
+    if conf.device.is_some() || home.shared_storage || fatal.is_empty() {
         return found;
     }
     let sleeps = |id: &&NodeId| !awake.iter().all(|set| set.contains(&conf.nodes[*id].name));
@@ -338,8 +348,9 @@ fn differing(from: &Conf, to: &Conf) -> BTreeMap<HostName, u32> {
 }
 
 /// Changes the votes of as few hosts as possible, with the smallest sum; without a QDevice.
-fn by_votes(conf: &Conf, awake: &[BTreeSet<HostName>], spare: u32) -> Option<Change> {
-    if conf.device.is_some() {
+fn by_votes(home: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Option<Change> {
+    let conf = &home.conf;
+    if conf.device.is_some() || home.shared_storage {
         return None;
     }
     let base: Vec<u32> = conf.nodes.values().map(|node| node.votes).collect();
@@ -418,12 +429,8 @@ const MOST_TRIED_PAIRED: u32 = 24;
 
 /// The alternative: a QDevice instead of uneven votes, with its cost, or votes instead of a
 /// QDevice.
-fn other_way(
-    conf: &Conf,
-    awake: &[BTreeSet<HostName>],
-    spare: u32,
-    chosen: &Remedy,
-) -> Option<Change> {
+fn other_way(home: &AdviceInput, awake: &[BTreeSet<HostName>], chosen: &Remedy) -> Option<Change> {
+    let (conf, spare) = (&home.conf, home.spare);
     let uneven = |conf: &Conf| conf.nodes.values().any(|node| node.votes != 1);
     let all = |change: &Change| awake.iter().all(|set| keeps(&change.conf, set, spare));
     let device = || {
@@ -434,7 +441,7 @@ fn other_way(
     match chosen {
         Remedy::Nothing if conf.device.is_none() && uneven(conf) => device(),
         Remedy::Change(change) if change.device.is_none() => device(),
-        Remedy::Change(_) => by_votes(conf, awake, spare).filter(all),
+        Remedy::Change(_) => by_votes(home, awake, spare).filter(all),
         Remedy::Nothing | Remedy::Impossible(_) => None,
     }
 }

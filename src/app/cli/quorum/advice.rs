@@ -119,7 +119,7 @@ pub(super) async fn live(config: &Config, args: &QuorumArgs) -> anyhow::Result<E
     let Some(conf) = foresight::conf(&any.conf) else {
         anyhow::bail!(phrase!(QUORUM, "unknown_option"));
     };
-    let shared = seen.storages.iter().any(|storage| storage.shared);
+    let shared = seen.shares_disks();
     let inside = server_inside(any, &view);
     let mut home = home(&policy, conf, shared, inside);
     home.server = any.conf.device.as_ref().and_then(|device| device.server.clone());

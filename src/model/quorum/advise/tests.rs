@@ -52,6 +52,23 @@ fn the_reference_home_needs_votes_three_one_one() {
 }
 
 #[test]
+fn shared_storage_never_gets_uneven_votes() {
+    for (votes, awake) in [("1/1", "1"), ("1/1/1", "1"), ("1/1/1/1", "1"), ("1/1/1/1", "123")] {
+        let advice = advise(&AdviceInput { shared_storage: true, ..home(votes, &[awake], 0) });
+        let chosen = match &advice.with_spare {
+            Remedy::Change(change) => Some(&**change),
+            Remedy::Nothing | Remedy::Impossible(_) => None,
+        };
+        assert_eq!(chosen.is_some(), awake == "1", "{votes}");
+        for change in chosen.into_iter().chain(&advice.other) {
+            assert_eq!((shape(change).as_str(), change.cost.is_some()), (votes, true));
+        }
+    }
+    let three = advise(&AdviceInput { shared_storage: true, ..home("1/1/1", &["1"], 0) });
+    assert!(three.warnings.iter().any(|one| one.sentence.contains("2 hosts on")), "{three:?}");
+}
+
+#[test]
 fn more_votes_keep_a_spare_vote() {
     let advice = advise(&home("3/1/1", &["1"], 1));
     assert_eq!(advice.without_spare, Remedy::Nothing);
