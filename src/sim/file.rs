@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use spot_model::{GuestKind, HostName, Mac, Vmid};
 use spot_yaml::reader::complaint;
 
+use super::habit::Habit;
 use super::script::Scripted;
 
 /// No machine boots or shuts down faster than this.
@@ -69,6 +70,9 @@ pub struct WorldFile {
     /// Entries of `/cluster/backup`, returned as they are except for `lasts`; the jobs run.
     #[serde(default)]
     pub backups: Vec<serde_json::Map<String, serde_json::Value>>,
+    /// How far PVE's history of the load reaches back at the start.
+    #[serde(default = "default_history")]
+    pub history_days: u16,
     /// Speed of a migration.
     #[serde(default = "default_link")]
     pub link_megabytes_per_second: u64,
@@ -304,6 +308,9 @@ pub struct GuestFile {
     /// No token may see it.
     #[serde(default)]
     pub hidden: bool,
+    /// When people use it. If it is stopped, they start it for that.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub habits: Vec<Habit>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
@@ -399,6 +406,10 @@ fn default_start() -> Timestamp {
 
 fn default_config_version() -> u64 {
     5
+}
+
+fn default_history() -> u16 {
+    30
 }
 
 fn default_link() -> u64 {
@@ -578,6 +589,9 @@ impl WorldFile {
             let paused = matches!(guest.state, GuestState::Paused | GuestState::Hibernated);
             if guest.kind == GuestKind::Ct && paused {
                 return Err(format!("{what}: a container can be running or stopped"));
+            }
+            if let Some(fault) = guest.habits.iter().find_map(Habit::fault) {
+                return Err(format!("a habit of {what}: {fault}"));
             }
             for disk in guest.disks.iter().flatten() {
                 if !storages.contains(disk.storage.as_str()) {

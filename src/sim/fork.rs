@@ -41,6 +41,7 @@ impl World {
                 QueuedEvent::Machine(..)
                 | QueuedEvent::Script(_)
                 | QueuedEvent::HaRound(_)
+                | QueuedEvent::Habits(_)
                 | QueuedEvent::Backup(_)
                 | QueuedEvent::Replicated(_) => {
                     format!("{due:?}")

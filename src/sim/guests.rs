@@ -12,6 +12,7 @@ use jiff::Timestamp;
 use spot_model::{GuestKind, HostName, Vmid};
 
 use super::file::{DiskFile, GuestFile, GuestState, StartupFile};
+use super::habit::Routine;
 use super::power::HA_ROUND;
 use super::task::{Caller, Step, TaskAction};
 use super::world::{QueuedEvent, World};
@@ -21,6 +22,9 @@ use super::world::{QueuedEvent, World};
 const UP_DELAY: Duration = Duration::from_secs(3);
 /// How long startall needs to start one guest.
 const ONE_START: Duration = Duration::from_secs(2);
+
+/// The share of its processors that an idle guest uses (recorded).
+pub(crate) const IDLE_CPU: f64 = 0.0111015205357642;
 
 /// Whether a guest runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -239,7 +243,7 @@ impl World {
             template: file.template,
             hidden: file.hidden,
             cores: file.cores,
-            cpu: 0.0111015205357642,
+            cpu: IDLE_CPU,
             memory: 1.0,
             network_rate: 0,
             disk_rate: 0,
@@ -270,6 +274,12 @@ impl World {
             figures: None,
         };
         self.guests.insert(guest.vmid, guest);
+        if !file.habits.is_empty() {
+            let on_demand = file.state == GuestState::Stopped;
+            let routine = Routine { habits: file.habits.clone(), on_demand };
+            self.habits.routines.insert(file.vmid, routine);
+            self.at(self.now, QueuedEvent::Habits(file.vmid));
+        }
     }
 
     /// Volumes on local storages that further config lines name: key, volume, line.

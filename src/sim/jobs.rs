@@ -14,6 +14,7 @@ use jiff::{SignedDuration, Timestamp, ToSpan};
 use serde_json::{Map, Value, json};
 use spot_model::{HostName, Vmid};
 
+use super::notations::weekdays;
 use super::world::{QueuedEvent, World};
 
 /// How long a run takes for all guests of one host, unless the world file says (`lasts`).
@@ -21,7 +22,7 @@ const LASTS: Duration = Duration::from_secs(1200);
 /// PVE's scheduler checks once a minute, so a job starts late.
 const SCHEDULER_LATE: Duration = Duration::from_secs(40);
 /// A week and a day: every schedule that can run does so within it.
-const MINUTES_AHEAD: i64 = 8 * 1440;
+const DAYS_AHEAD: usize = 8;
 
 /// One entry of the world file's `backups`.
 #[derive(Clone, Debug)]
@@ -36,6 +37,14 @@ pub(crate) struct Job {
 /// Whether the simulated cluster can run a backup job with this schedule.
 pub fn understands(schedule: &str) -> bool {
     Schedule::read(schedule).is_some()
+}
+
+/// When a job with this schedule runs in the week after `from`, if the schedule is understood.
+pub fn runs_in_a_week(schedule: &str, zone: &TimeZone, from: Timestamp) -> Option<Vec<Timestamp>> {
+    let schedule = Schedule::read(schedule)?;
+    let next = |after: &Timestamp| schedule.next(after.to_zoned(zone.clone()));
+    let runs = std::iter::successors(next(&from), next);
+    Some(runs.take_while(|at| *at <= from + Duration::from_hours(7 * 24)).collect())
 }
 
 impl Job {
@@ -203,8 +212,6 @@ struct Schedule {
     minutes: BTreeSet<i8>,
 }
 
-const DAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
-
 impl Schedule {
     fn read(text: &str) -> Option<Schedule> {
         let text = text.trim().to_lowercase();
@@ -217,9 +224,9 @@ impl Schedule {
         };
         let parts: Vec<&str> = text.split_whitespace().collect();
         let (days, time) = match parts.as_slice() {
-            [days, time] => (Schedule::days(days)?, *time),
+            [days, time] => (weekdays(days)?, *time),
             [days] if days.starts_with(|c: char| c.is_ascii_alphabetic()) => {
-                (Schedule::days(days)?, "00:00")
+                (weekdays(days)?, "00:00")
             }
             [time] => ((0..7).collect(), *time),
             _ => return None,
@@ -230,30 +237,18 @@ impl Schedule {
         Some(Schedule { days, hours: numbers(hours, 24)?, minutes: numbers(minutes, 60)? })
     }
 
-    fn days(text: &str) -> Option<BTreeSet<i8>> {
-        let day = |name: &str| {
-            let at = DAYS.iter().position(|day| name.len() >= 3 && name.starts_with(day))?;
-            i8::try_from(at).ok()
-        };
-        let mut days = BTreeSet::new();
-        for part in text.split(',') {
-            match part.split_once("..") {
-                None => days.extend([day(part)?]),
-                Some((first, last)) => days.extend(day(first)?..=day(last)?),
-            }
-        }
-        Some(days)
-    }
-
     fn next(&self, now: jiff::Zoned) -> Option<Timestamp> {
-        let whole = now.with().second(0).subsec_nanosecond(0).build().ok()?;
-        let due = (1..=MINUTES_AHEAD).filter_map(|ahead| whole.checked_add(ahead.minutes()).ok());
-        let fits = |at: &jiff::Zoned| {
-            self.days.contains(&at.weekday().to_monday_zero_offset())
-                && self.hours.contains(&at.hour())
-                && self.minutes.contains(&at.minute())
-        };
-        due.into_iter().find(fits).map(|at| at.timestamp())
+        let dates = now.date().series(1.day()).take(DAYS_AHEAD);
+        let dates =
+            dates.filter(|date| self.days.contains(&date.weekday().to_monday_zero_offset()));
+        let times =
+            || self.hours.iter().flat_map(|hour| self.minutes.iter().map(move |it| (*hour, *it)));
+        let runs =
+            dates.flat_map(|date| times().map(move |(hour, minute)| date.at(hour, minute, 0, 0)));
+        let later = runs.filter(|at| *at > now.datetime());
+        later
+            .filter_map(|at| now.time_zone().to_timestamp(at).ok())
+            .find(|at| *at > now.timestamp())
     }
 }
 

@@ -17,6 +17,7 @@
 //! wait_for_all: false
 //! standalone: false                # true: one host in no cluster
 //! unseen_nodes: []                 # it only looks so: its corosync.conf also names these
+//! history_days: 30                 # how far PVE's `rrddata` reaches back
 //! link_megabytes_per_second: 110   # the speed of migrations
 //! hosts:
 //!   - name: host3                  # also `node:`, if PVE's name differs
@@ -56,6 +57,8 @@
 //!     shutdown_seconds: 15
 //!     ha: started                  # managed by HA
 //!     hidden: false                # true: no token sees it
+//!     habits:                      # when people use it; also network, chance, varies, knocks
+//!       - { days: Mon-Fri, from: "08:00", for: 9h, cpu: 40% }
 //! qdevice: { algorithm: ffsplit, votes: 1, server: 10.0.0.9 }   # also lms, server_on, server_in
 //! tokens:                          # by default root@pam!full with every right
 //!   - { id: "spot@pve!spot", secret: "…", rights: suffices }    # full, {by: {PATH: [PRIVILEGE]}}
@@ -81,10 +84,12 @@ pub mod file;
 mod flapping;
 mod fork;
 pub mod guests;
+mod habit;
 pub mod hardware;
 mod jobs;
 mod machines;
 pub mod memory;
+mod notations;
 pub mod power;
 pub mod random_faults;
 pub mod rights;
@@ -92,14 +97,16 @@ pub mod script;
 pub mod server;
 pub mod tally;
 pub mod task;
+mod users;
 pub mod world;
 
 pub use answer::{ApiRequest, ApiResponse, answer};
 pub use clock::{LeapClock, ScaledClock, SimClock, WallClockError};
 pub use devices::{BMC_USER, MemoryLink, PBS_TOKEN};
 pub use file::{LEAST_BOOT_SECONDS, LEAST_SHUTDOWN_SECONDS, WayFile};
+pub use habit::MissedUse;
 pub use hardware::{CorosyncReport, Hardware};
-pub use jobs::understands;
+pub use jobs::{runs_in_a_week, understands};
 pub use machines::Machine;
 pub use memory::{Log, MemoryTransport, MemoryWaker, RequestLine};
 pub use power::{ApiState, Phase};
@@ -148,6 +155,7 @@ mod tests {
             script::names::<file::StorageFile>(),
             script::names::<file::DeviceFile>(),
             script::names::<script::Load>(),
+            script::names::<habit::Habit>(),
         ]
         .into_iter()
         .flatten()

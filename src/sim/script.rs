@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 use spot_model::{ClockState, HostName, Mac, Vmid};
 
 use super::file::GuestFile;
+use super::notations::span;
+pub use super::notations::{Rate, Share, Span};
 
 /// When an event happens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -126,32 +128,6 @@ impl<'de> serde::Deserializer<'de> for Names<'_> {
     serde::forward_to_deserialize_any! {
         bool i8 i16 i32 i64 i128 u8 u16 u32 u64 u128 f32 f64 char str string bytes byte_buf option
         unit unit_struct newtype_struct seq tuple tuple_struct map identifier ignored_any
-    }
-}
-
-/// A length of time as people write it: `90s`, `5m`, `2h 30m`.
-fn span(text: &str) -> Result<Duration, String> {
-    let wrong = || format!("`{text}` is not a length of time such as 90s, 5m or 2h");
-    let length: SignedDuration = text.parse().map_err(|_| wrong())?;
-    Duration::try_from(length).map_err(|_| wrong())
-}
-
-/// A [`Duration`] in that notation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
-#[serde(try_from = "String", into = "String")]
-pub struct Span(pub Duration);
-
-impl TryFrom<String> for Span {
-    type Error = String;
-
-    fn try_from(text: String) -> Result<Span, String> {
-        span(&text).map(Span)
-    }
-}
-
-impl From<Span> for String {
-    fn from(span: Span) -> String {
-        format!("{}s", span.0.as_secs())
     }
 }
 
@@ -380,54 +356,6 @@ pub struct Load {
     pub network: Option<Rate>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disk: Option<Rate>,
-}
-
-/// `40 MB/s`, in bytes per second.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
-#[serde(try_from = "String", into = "String")]
-pub struct Rate(pub u64);
-
-impl TryFrom<String> for Rate {
-    type Error = String;
-
-    fn try_from(text: String) -> Result<Rate, String> {
-        let units = [("kB/s", 1_000), ("MB/s", 1_000_000), ("GB/s", 1_000_000_000)];
-        let read = |(unit, bytes): (&str, u64)| {
-            let number: u64 = text.trim().strip_suffix(unit)?.trim().parse().ok()?;
-            number.checked_mul(bytes)
-        };
-        let rate = units.into_iter().find_map(read);
-        rate.map(Rate).ok_or(format!("`{text}` is no rate: write `40 MB/s`"))
-    }
-}
-
-impl From<Rate> for String {
-    fn from(Rate(bytes): Rate) -> String {
-        format!("{} kB/s", bytes / 1_000)
-    }
-}
-
-/// `60%`, as a fraction of one.
-#[derive(Clone, Copy, Debug, PartialEq, Deserialize, Serialize)]
-#[serde(try_from = "String", into = "String")]
-pub struct Share(pub f64);
-
-impl TryFrom<String> for Share {
-    type Error = String;
-
-    fn try_from(text: String) -> Result<Share, String> {
-        let percent = text.trim().strip_suffix('%').and_then(|number| number.trim().parse().ok());
-        let whole = percent.filter(|percent: &f64| (0.0..=100.0).contains(percent));
-        whole
-            .map(|percent| Share(percent / 100.0))
-            .ok_or(format!("`{text}` is no share: write `60%`"))
-    }
-}
-
-impl From<Share> for String {
-    fn from(Share(share): Share) -> String {
-        format!("{}%", share * 100.0)
-    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]

@@ -20,6 +20,7 @@ use super::clock::WallClockError;
 use super::file::{DeviceFile, DeviceKind, HostFile, Power, StorageFile, WorldFile};
 use super::flapping::{Flapping, GuestAction};
 use super::guests::{Guest, GuestRunState};
+use super::habit::Habits;
 use super::hardware::{ComputedQuorum, CorosyncReport, Hardware, QDeviceConfig};
 use super::jobs::Job;
 use super::machines::{ExternalDevices, MachineStage};
@@ -48,6 +49,7 @@ pub struct World {
     pub(crate) hosts: BTreeMap<HostName, Host>,
     pub(crate) beside: ExternalDevices,
     pub(crate) guests: BTreeMap<Vmid, Guest>,
+    pub(crate) habits: Habits,
     pub(crate) storages: BTreeMap<String, Storage>,
     pub(crate) tasks: BTreeMap<TaskId, Task>,
     pub(crate) tokens: BTreeMap<String, Token>,
@@ -101,6 +103,8 @@ pub(crate) enum QueuedEvent {
     Script(Box<Event>),
     /// The HA manager checks a guest.
     HaRound(Vmid),
+    /// The use of a guest begins or ends.
+    Habits(Vmid),
     /// A backup job starts.
     Backup(usize),
     /// A replication ends.
@@ -138,7 +142,7 @@ impl World {
         let jobs = entries.into_iter().zip(1..).map(|(entry, at)| Job::read(entry, at, &zone));
         let backups = jobs.collect::<Result<_, String>>()?;
         let beside = ExternalDevices::read(&file, &zone)?;
-        let mut world = World::new(file);
+        let mut world = World::new(file, zone);
         world.set_beside(beside);
         world.backups = backups;
         world.schedule_backups();
@@ -150,7 +154,7 @@ impl World {
         World::read(super::REFERENCE).expect("the reference world is tested")
     }
 
-    fn new(file: WorldFile) -> World {
+    fn new(file: WorldFile, zone: TimeZone) -> World {
         let hosts: BTreeMap<HostName, Host> = file
             .hosts
             .iter()
@@ -167,6 +171,7 @@ impl World {
         let hardware = ComputedQuorum::new(&votes, device, file.wait_for_all, file.config_version);
         let storage =
             |file: &StorageFile| (file.name.clone(), Storage { file: file.clone(), active: true });
+        let history = Duration::from_hours(24 * u64::from(file.history_days));
         let mut world = World {
             cluster: file.cluster,
             start: file.start,
@@ -177,6 +182,7 @@ impl World {
             hosts,
             beside: ExternalDevices::default(),
             guests: BTreeMap::new(),
+            habits: Habits::new(zone, file.seed, file.start - history),
             storages: file.storages.iter().map(storage).collect(),
             tasks: BTreeMap::new(),
             tokens: Token::all(&file.tokens),
@@ -242,6 +248,11 @@ impl World {
 
     pub fn start(&self) -> Timestamp {
         self.start
+    }
+
+    /// The time zone of the hosts.
+    pub fn zone(&self) -> &TimeZone {
+        &self.habits.zone
     }
 
     pub fn cluster(&self) -> &str {
@@ -355,6 +366,7 @@ impl World {
         let others = matches!(
             due,
             QueuedEvent::Script(_)
+                | QueuedEvent::Habits(_)
                 | QueuedEvent::Backup(_)
                 | QueuedEvent::Replicated(_)
                 | QueuedEvent::Ends(_)
@@ -364,6 +376,7 @@ impl World {
             QueuedEvent::Machine(name, boot, stage) => self.machine_stage(&name, boot, stage),
             QueuedEvent::Task(task, step) => self.task_step(task, step),
             QueuedEvent::Script(event) => self.apply_event(&event),
+            QueuedEvent::Habits(guest) => self.follow_habits(guest),
             QueuedEvent::HaRound(guest) => self.ha_round(guest),
             QueuedEvent::Replicated(guest) => {
                 self.replicating.remove(&guest);
@@ -392,6 +405,7 @@ impl World {
         if self.quorum_is_missed() {
             self.tally.without_quorum += passed;
         }
+        self.count_use(to, passed);
         self.now = to;
     }
 

@@ -45,6 +45,9 @@ pub(super) fn route(
     };
     asking.need(&own, needs)?;
     let vmid = Vmid(number);
+    if rest == ["rrddata"] {
+        return past::of_guest(&asking, vmid);
+    }
     let known = known_parameters(method, rest, kind);
     forwarded(asking, node, known, |asking| {
         if number < 100 {
@@ -57,7 +60,6 @@ pub(super) fn route(
             ("GET", ["pending"]) => {
                 here(asking, kind, vmid).map(|guest| pending(asking, guest).into())
             }
-            ("GET", ["rrddata"]) => past::of_guest(asking, here(asking, kind, vmid)?),
             ("GET", ["status", "current"]) => {
                 here(asking, kind, vmid).map(|guest| current(asking, guest).into())
             }
@@ -81,7 +83,6 @@ fn known_parameters(method: &str, rest: &[&str], kind: GuestKind) -> &'static [&
     match (method, rest, kind) {
         ("GET", ["config"], _) => &["current", "snapshot"],
         ("GET", ["migrate"], _) => &["target"],
-        ("GET", ["rrddata"], _) => &past::KNOWN,
         ("POST", ["migrate"], GuestKind::Vm) => &[
             "target",
             "online",

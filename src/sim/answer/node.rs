@@ -134,7 +134,7 @@ pub(super) fn route(mut asking: RequestContext, method: &str, node: &str, rest: 
         }
         ("GET", ["rrddata"]) => {
             asking.need(&own, "Sys.Audit")?;
-            forwarded(asking, node, &past::KNOWN, |asking| past::of_host(asking))
+            past::of_host(&asking, node)
         }
         ("GET", ["services"]) => {
             asking.need(&own, "Sys.Audit")?;

@@ -1,57 +1,177 @@
-//! `rrddata`: the recent load of a host or guest.
+//! `rrddata`: the past load of a host or guest, in the steps of PVE 8 and of PVE 9.
 //!
-//! No history is kept: every sample shows the current load.
+//! PVE does not forward these calls: every host keeps the history of all. A guest's history follows
+//! its habits, as if its host had always been on. Without habits, and for a host, every row shows
+//! the present load.
 
+use jiff::Timestamp;
+use serde::Serialize;
 use serde_json::{Value, json};
+use spot_model::Vmid;
 
-use super::{Answer, RequestContext};
-use crate::guests::{Guest, GuestRunState};
+use super::{Answer, ApiRefusal, RequestContext, ResponseData, failed};
+use crate::guests::{Guest, GuestRunState, IDLE_CPU};
+use crate::habit::Occurrence;
 
-pub(super) const KNOWN: [&str; 2] = ["timeframe", "cf"];
-/// PVE returns this many samples for any time span.
-const SAMPLES: i64 = 70;
+/// What an idle guest's network card carries, in bytes per second.
+const IDLE_RATE: f64 = 400.0;
+/// The busiest minute of a use, compared with its average.
+const PEAK: f64 = 1.5;
+/// An idle guest is this busy for a minute, about once in this many seconds: a timer, an update.
+const SPIKE_CPU: f64 = 0.35;
+const SPIKE_EVERY: i64 = 4 * 3600;
 
-pub(super) fn of_host(asking: &RequestContext) -> Answer {
-    let host = &asking.world.hosts[&asking.at];
-    let (share, memory) = asking.world.used()[&asking.at];
-    let sample = json!({
-        "cpu": share, "maxcpu": host.cores,
-        "memused": memory, "memtotal": host.memory_bytes,
-    });
-    samples(asking, sample)
+/// The rows that are asked for.
+struct Frame {
+    step: i64,
+    rows: i64,
+    maximum: bool,
+    now: i64,
 }
 
-pub(super) fn of_guest(asking: &RequestContext, guest: &Guest) -> Answer {
-    let memory = guest.memory_mib << 20;
-    let runs = guest.run != GuestRunState::Stopped;
-    let sample = json!({
-        "cpu": if runs { json!(guest.cpu) } else { json!(0) }, "maxcpu": guest.cores,
-        "mem": if runs { memory / 3 } else { 0 }, "maxmem": memory,
-    });
-    samples(asking, sample)
-}
-
-fn samples(asking: &RequestContext, mut sample: Value) -> Answer {
-    asking.takes_only(&KNOWN, &["timeframe"])?;
-    asking.word("cf", &["AVERAGE", "MAX"])?;
-    let spans = ["hour", "day", "week", "month", "year"];
-    let step = match asking.word("timeframe", &spans)?.as_deref() {
-        Some("day") => 1_800,
-        Some("week") => 10_800,
-        Some("month") => 43_200,
-        Some("year") => 604_800,
-        _ => 60,
-    };
-    if asking.nine() {
-        for what in ["cpu", "io", "memory"] {
-            sample[format!("pressure{what}some")] = json!(0);
-        }
+impl Frame {
+    fn of(asking: &RequestContext) -> Result<Frame, ApiRefusal> {
+        asking.takes_only(&["timeframe", "cf"], &["timeframe"])?;
+        let maximum = asking.word("cf", &["AVERAGE", "MAX"])?.as_deref() == Some("MAX");
+        let frame = asking.word("timeframe", &["hour", "day", "week", "month", "year"])?;
+        let (step, rows) = match (frame.as_deref(), asking.nine()) {
+            (Some("day"), true) => (60, 1_440),
+            (Some("week"), true) => (1_800, 336),
+            (Some("month"), true) if asking.since((9, 1)) => (1_800, 1_440),
+            (Some("month"), true) => (21_600, 121),
+            (Some("year"), true) => (21_600, 1_440),
+            (_, true) => (60, 60),
+            (Some("day"), false) => (1_800, 70),
+            (Some("week"), false) => (10_800, 70),
+            (Some("month"), false) => (43_200, 70),
+            (Some("year"), false) => (604_800, 70),
+            (_, false) => (60, 70),
+        };
+        Ok(Frame { step, rows, maximum, now: asking.world.now().as_second() })
     }
-    let last = asking.world.now().as_second() / step;
-    let at = |number: i64| {
-        let mut sample = sample.clone();
-        sample["time"] = json!(number * step);
-        sample
+
+    /// The `time` of each row, which is its end.
+    fn ends(&self) -> impl Iterator<Item = i64> {
+        let last = self.now / self.step;
+        (last - self.rows + 1..=last).map(|number| number * self.step)
+    }
+}
+
+pub(super) fn of_host(asking: &RequestContext, node: &str) -> Answer {
+    let frame = Frame::of(asking)?;
+    let host = asking.world.by_node(node).ok_or_else(|| no_file(node))?;
+    let (share, memory) = asking.world.used()[&host.name];
+    let since = asking.world.habits.history_since.as_second();
+    let row = |time: i64| {
+        if time <= since || !host.phase.in_cluster() {
+            return json!({ "time": time });
+        }
+        let mut row = json!({
+            "time": time, "cpu": share, "maxcpu": host.cores,
+            "memused": memory, "memtotal": host.memory_bytes,
+        });
+        for what in ["cpu", "io", "memory"].into_iter().filter(|_| asking.nine()) {
+            row[format!("pressure{what}some")] = json!(0);
+        }
+        row
     };
-    Ok((last - SAMPLES + 1..=last).map(at).collect::<Value>().into())
+    Ok(frame.ends().map(row).collect::<Value>().into())
+}
+
+/// A value that is unknown is left out: all of them without data, the load of a stopped guest.
+#[derive(Serialize)]
+struct GuestRow {
+    time: i64,
+    #[serde(flatten)]
+    size: Option<Size>,
+    #[serde(flatten)]
+    load: Option<RowLoad>,
+    #[serde(flatten)]
+    pressure: Option<Pressure>,
+}
+
+#[derive(Clone, Copy, Serialize)]
+struct Size {
+    maxcpu: u32,
+    maxmem: u64,
+}
+
+#[derive(Serialize)]
+struct RowLoad {
+    cpu: f64,
+    mem: u64,
+    netin: f64,
+    netout: f64,
+    diskread: f64,
+    diskwrite: f64,
+}
+
+#[derive(Default, Serialize)]
+struct Pressure {
+    pressurecpusome: u8,
+    pressureiosome: u8,
+    pressurememorysome: u8,
+}
+
+pub(super) fn of_guest(asking: &RequestContext, vmid: Vmid) -> Answer {
+    let (frame, world) = (Frame::of(asking)?, &*asking.world);
+    let guest = world.guest(vmid).ok_or_else(|| no_file(&vmid.to_string()))?;
+    let routine = world.habits.routines.get(&vmid);
+    let uses = world.habits.between(vmid, world.habits.history_since, world.now());
+    let since = world.habits.history_since.as_second();
+    let reported = routine.is_some() || world.hosts[&guest.host].phase.in_cluster();
+    let size = Size { maxcpu: guest.cores, maxmem: guest.memory_mib << 20 };
+    let row = |time: i64| {
+        // PVE keeps a value only if it is known for half of the row.
+        let known = reported && time - frame.step / 2 >= since;
+        let load = match routine {
+            _ if !known => None,
+            Some(routine) => {
+                let spikes = world.habits.random(vmid, [-1, time]).i64(0..SPIKE_EVERY) < frame.step;
+                habitual(&frame, time, &uses, routine.on_demand, spikes)
+            }
+            None => (guest.run != GuestRunState::Stopped)
+                .then(|| (guest.cpu, (guest.network_rate + guest.disk_rate) as f64)),
+        };
+        let load = load.map(|(cpu, rate)| row_load(guest, cpu, rate));
+        let pressure = (load.is_some() && asking.nine()).then(Pressure::default);
+        GuestRow { time, size: known.then_some(size), load, pressure }
+    };
+    Ok(ResponseData::of(&frame.ends().map(row).collect::<Vec<_>>()))
+}
+
+/// The share of the processors and the bytes per second in one row; `None` if the guest was
+/// stopped.
+fn habitual(
+    frame: &Frame,
+    time: i64,
+    uses: &[Occurrence<'_>],
+    on_demand: bool,
+    spikes: bool,
+) -> Option<(f64, f64)> {
+    let within = |at: Timestamp| at.as_second().clamp(time - frame.step, time);
+    let share =
+        |one: &Occurrence<'_>| (within(one.until) - within(one.from)) as f64 / frame.step as f64;
+    let (mut cpu, mut rate, mut used) = (IDLE_CPU, IDLE_RATE, 0.0);
+    for one in uses.iter().filter(|one| share(one) > 0.0) {
+        let weight = if frame.maximum { PEAK } else { share(one) };
+        cpu += one.habit.cpu.0 * weight;
+        rate += one.habit.bytes_per_second() as f64 * weight;
+        used += share(one);
+    }
+    if spikes && frame.maximum {
+        cpu = cpu.max(SPIKE_CPU);
+    } else if spikes {
+        cpu += SPIKE_CPU * 60.0 / frame.step as f64;
+    }
+    (!on_demand || used >= 0.5).then_some((cpu.min(1.0), rate))
+}
+
+fn row_load(guest: &Guest, cpu: f64, rate: f64) -> RowLoad {
+    let mem = ((guest.memory_mib << 20) as f64 * guest.memory) as u64;
+    RowLoad { cpu, mem, netin: 0.0, netout: rate, diskread: 0.0, diskwrite: 0.0 }
+}
+
+fn no_file(name: &str) -> ApiRefusal {
+    failed(format!("RRD error: opening '/var/lib/rrdcached/db/{name}': No such file or directory"))
 }

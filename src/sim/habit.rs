@@ -1,0 +1,151 @@
+//! Weekly habits: when people use a guest, in the past and in the days to come.
+//!
+//! Whether and when a habit occurs on a day depends only on the seed, the guest and the date. So
+//! the history that `rrddata` shows and the days that are played follow the same habits.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use fastrand::Rng;
+use jiff::civil::{Date, Time};
+use jiff::tz::TimeZone;
+use jiff::{SignedDuration, Timestamp, ToSpan};
+use serde::{Deserialize, Serialize};
+use spot_model::Vmid;
+
+use super::notations::{Rate, Share, Span, Weekdays};
+
+const LONGEST: Duration = Duration::from_hours(7 * 24);
+const VARIES_AT_MOST: Duration = Duration::from_hours(12);
+
+/// One entry of a guest's `habits`.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct Habit {
+    #[serde(default)]
+    pub days: Weekdays,
+    pub from: Time,
+    #[serde(rename = "for")]
+    pub lasting: Span,
+    /// The share of its processors that the guest uses meanwhile.
+    #[serde(default = "usual_cpu")]
+    pub cpu: Share,
+    #[serde(default)]
+    pub network: Option<Rate>,
+    /// How likely it is on each of its days.
+    #[serde(default = "certain")]
+    pub chance: Share,
+    /// It begins up to this much earlier or later.
+    #[serde(default)]
+    pub varies: Option<Span>,
+    /// Its user sends a wake-up packet to a guest that is off.
+    #[serde(default)]
+    pub knocks: bool,
+}
+
+fn usual_cpu() -> Share {
+    Share(0.4)
+}
+
+fn certain() -> Share {
+    Share(1.0)
+}
+
+impl Habit {
+    /// What is wrong with it, if anything.
+    pub(crate) fn fault(&self) -> Option<&'static str> {
+        if self.lasting.0.is_zero() || self.lasting.0 > LONGEST {
+            return Some("`for` must be more than nothing and at most 168h");
+        }
+        self.varies.is_some_and(|it| it.0 > VARIES_AT_MOST).then_some("`varies` is at most 12h")
+    }
+
+    pub(crate) fn bytes_per_second(&self) -> u64 {
+        self.network.map_or(0, |rate| rate.0)
+    }
+
+    /// Its start and end on this date, if it occurs then.
+    fn on(&self, date: Date, zone: &TimeZone, mut random: Rng) -> Option<(Timestamp, Timestamp)> {
+        let planned = self.days.0.contains(&date.weekday().to_monday_zero_offset());
+        if !planned || random.f64() >= self.chance.0 {
+            return None;
+        }
+        let mut up_to = |most: Duration| {
+            SignedDuration::from_secs(((random.f64() * 2.0 - 1.0) * most.as_secs_f64()) as i64)
+        };
+        let varies = self.varies.map_or(Duration::ZERO, |it| it.0);
+        let from = zone.to_timestamp(date.to_datetime(self.from)).ok()? + up_to(varies);
+        Some((from, from + self.lasting.0 + up_to(varies.min(self.lasting.0 / 4))))
+    }
+}
+
+/// One time that a habit occurs.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Occurrence<'a> {
+    pub from: Timestamp,
+    pub until: Timestamp,
+    pub habit: &'a Habit,
+}
+
+/// The habits of one guest.
+#[derive(Clone, Debug)]
+pub(crate) struct Routine {
+    pub habits: Vec<Habit>,
+    /// Its user starts it for each use, and shuts it down afterwards.
+    pub on_demand: bool,
+}
+
+/// A time in which somebody wanted to use a guest that was not running.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct MissedUse {
+    pub guest: Vmid,
+    pub from: Timestamp,
+    pub until: Timestamp,
+}
+
+/// The habits of all guests, and what has become of them.
+#[derive(Clone, Debug)]
+pub(crate) struct Habits {
+    pub routines: BTreeMap<Vmid, Routine>,
+    /// The guests that somebody uses now, or wants to.
+    pub in_use: BTreeSet<Vmid>,
+    /// The time in use, summed over all guests.
+    pub time_in_use: Duration,
+    pub missed: Vec<MissedUse>,
+    /// PVE has no history from before this time.
+    pub history_since: Timestamp,
+    pub zone: TimeZone,
+    seed: u64,
+}
+
+impl Habits {
+    pub fn new(zone: TimeZone, seed: u64, history_since: Timestamp) -> Habits {
+        let (routines, in_use, missed) = (BTreeMap::new(), BTreeSet::new(), Vec::new());
+        Habits { routines, in_use, time_in_use: Duration::ZERO, missed, history_since, zone, seed }
+    }
+
+    /// A generator that is always the same for the same guest and numbers.
+    pub fn random(&self, guest: Vmid, numbers: [i64; 2]) -> Rng {
+        let parts = [u64::from(guest.0), numbers[0].cast_unsigned(), numbers[1].cast_unsigned()];
+        let mixed = parts.iter().fold(self.seed, |seed, part| Rng::with_seed(seed ^ part).u64(..));
+        Rng::with_seed(mixed)
+    }
+
+    /// The uses of a guest that overlap this period.
+    pub fn between(&self, guest: Vmid, from: Timestamp, until: Timestamp) -> Vec<Occurrence<'_>> {
+        let date = |at: Timestamp| at.to_zoned(self.zone.clone()).date();
+        let habits = self.routines.get(&guest).map_or(&[][..], |routine| &routine.habits);
+        let mut found = Vec::new();
+        for (habit, number) in habits.iter().zip(0..) {
+            let first = date(from - habit.lasting.0 - 2 * VARIES_AT_MOST);
+            let last = date(until + VARIES_AT_MOST);
+            for day in first.series(1.day()).take_while(|day| *day <= last) {
+                let ordinal = i64::from(day.year()) * 400 + i64::from(day.day_of_year());
+                let times = habit.on(day, &self.zone, self.random(guest, [number, ordinal]));
+                found.extend(times.map(|(from, until)| Occurrence { from, until, habit }));
+            }
+        }
+        found.retain(|one| one.until > from && one.from < until);
+        found
+    }
+}

@@ -1,0 +1,127 @@
+//! Lengths of time, shares, rates and weekdays as a world file writes them.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use jiff::SignedDuration;
+use serde::{Deserialize, Serialize};
+
+/// A length of time as people write it: `90s`, `5m`, `2h 30m`.
+pub(crate) fn span(text: &str) -> Result<Duration, String> {
+    let wrong = || format!("`{text}` is not a length of time such as 90s, 5m or 2h");
+    let length: SignedDuration = text.parse().map_err(|_| wrong())?;
+    Duration::try_from(length).map_err(|_| wrong())
+}
+
+/// A [`Duration`] in that notation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct Span(pub Duration);
+
+impl TryFrom<String> for Span {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Span, String> {
+        span(&text).map(Span)
+    }
+}
+
+impl From<Span> for String {
+    fn from(span: Span) -> String {
+        format!("{}s", span.0.as_secs())
+    }
+}
+
+/// `40 MB/s`, in bytes per second.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct Rate(pub u64);
+
+impl TryFrom<String> for Rate {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Rate, String> {
+        let units = [("kB/s", 1_000), ("MB/s", 1_000_000), ("GB/s", 1_000_000_000)];
+        let read = |(unit, bytes): (&str, u64)| {
+            let number: u64 = text.trim().strip_suffix(unit)?.trim().parse().ok()?;
+            number.checked_mul(bytes)
+        };
+        let rate = units.into_iter().find_map(read);
+        rate.map(Rate).ok_or(format!("`{text}` is no rate: write `40 MB/s`"))
+    }
+}
+
+impl From<Rate> for String {
+    fn from(Rate(bytes): Rate) -> String {
+        format!("{} kB/s", bytes / 1_000)
+    }
+}
+
+/// `60%`, as a fraction of one.
+#[derive(Clone, Copy, Debug, PartialEq, Deserialize, Serialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct Share(pub f64);
+
+impl TryFrom<String> for Share {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Share, String> {
+        let percent = text.trim().strip_suffix('%').and_then(|number| number.trim().parse().ok());
+        let whole = percent.filter(|percent: &f64| (0.0..=100.0).contains(percent));
+        whole
+            .map(|percent| Share(percent / 100.0))
+            .ok_or(format!("`{text}` is no share: write `60%`"))
+    }
+}
+
+impl From<Share> for String {
+    fn from(Share(share): Share) -> String {
+        format!("{}%", share * 100.0)
+    }
+}
+
+const DAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
+
+/// `mon..fri`, `sat,sun`; 0 is Monday.
+pub(crate) fn weekdays(text: &str) -> Option<BTreeSet<i8>> {
+    let day = |name: &str| {
+        let at = DAYS.iter().position(|day| name.len() >= 3 && name.starts_with(day))?;
+        i8::try_from(at).ok()
+    };
+    let mut days = BTreeSet::new();
+    for part in text.split(',') {
+        match part.split_once("..") {
+            None => days.extend([day(part)?]),
+            Some((first, last)) => days.extend(day(first)?..=day(last)?),
+        }
+    }
+    Some(days)
+}
+
+/// `Mon-Fri`, `Sat,Sun`.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct Weekdays(pub(crate) BTreeSet<i8>);
+
+impl Default for Weekdays {
+    fn default() -> Weekdays {
+        Weekdays((0..7).collect())
+    }
+}
+
+impl TryFrom<String> for Weekdays {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Weekdays, String> {
+        let days = weekdays(&text.to_lowercase().replace('-', "..").replace(' ', ""));
+        let days = days.filter(|days| !days.is_empty()).map(Weekdays);
+        days.ok_or(format!("`{text}` names no weekdays: write `Mon-Fri` or `Sat,Sun`"))
+    }
+}
+
+impl From<Weekdays> for String {
+    fn from(Weekdays(days): Weekdays) -> String {
+        let named = DAYS.iter().zip(0..).filter(|(_, day)| days.contains(day));
+        named.map(|(name, _)| *name).collect::<Vec<_>>().join(",")
+    }
+}

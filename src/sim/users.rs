@@ -1,0 +1,123 @@
+//! The people who use guests by their habits, and the count of the time in which they could not.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::Vmid;
+
+use super::guests::{GuestRunState, IDLE_CPU};
+use super::habit::MissedUse;
+use super::script::{Event, Subject};
+use super::world::{QueuedEvent, World};
+
+/// A user who cannot start a guest tries again after this time.
+const TRIES_AGAIN: Duration = Duration::from_mins(5);
+/// How far ahead the next use is looked for at once.
+const AHEAD: Duration = Duration::from_hours(24);
+
+impl World {
+    /// The time for which guests were in use or wanted, summed over all of them.
+    pub fn time_in_use(&self) -> Duration {
+        self.habits.time_in_use
+    }
+
+    /// Every time at which a guest was wanted and not running.
+    pub fn missed_use(&self) -> &[MissedUse] {
+        &self.habits.missed
+    }
+
+    /// Begins or ends the use of a guest, and queues the next change.
+    pub(crate) fn follow_habits(&mut self, vmid: Vmid) {
+        let now = self.now;
+        let (Some(guest), Some(routine)) =
+            (self.guests.get_mut(&vmid), self.habits.routines.get(&vmid))
+        else {
+            self.habits.in_use.remove(&vmid);
+            return;
+        };
+        let near = self.habits.between(vmid, now, now + AHEAD);
+        let edges = near.iter().flat_map(|one| [one.from, one.until]).filter(|at| *at > now);
+        let mut next = edges.fold(now + AHEAD, Timestamp::min);
+        let present = || near.iter().filter(|one| one.from <= now).map(|one| one.habit);
+        let (wanted, was_wanted) = (present().next().is_some(), self.habits.in_use.contains(&vmid));
+        if wanted || was_wanted {
+            guest.cpu = present().map(|habit| habit.cpu.0).fold(IDLE_CPU, f64::max);
+            guest.network_rate = present().map(|habit| habit.bytes_per_second()).sum();
+        }
+        let stopped = guest.run == GuestRunState::Stopped;
+        let action = if stopped && present().any(|habit| habit.knocks) {
+            Some(Event::Knock(Subject::Guest(vmid)))
+        } else if routine.on_demand && stopped && wanted {
+            Some(Event::StartGuest(vmid))
+        } else {
+            let is_done = routine.on_demand && was_wanted && !wanted && !stopped;
+            is_done.then_some(Event::StopGuest(vmid))
+        };
+        if wanted {
+            self.habits.in_use.insert(vmid);
+        } else {
+            self.habits.in_use.remove(&vmid);
+        }
+        if let Some(action) = action {
+            next = if wanted { next.min(now + TRIES_AGAIN) } else { next };
+            self.apply_event(&action);
+        }
+        self.at(next, QueuedEvent::Habits(vmid));
+    }
+
+    /// Counts the time from now until `until`, in which nothing changes.
+    pub(crate) fn count_use(&mut self, until: Timestamp, passed: Duration) {
+        let (from, habits) = (self.now, &mut self.habits);
+        for guest in &habits.in_use {
+            habits.time_in_use += passed;
+            if self.guests.get(guest).is_none_or(|there| there.run == GuestRunState::Running) {
+                continue;
+            }
+            match habits.missed.iter_mut().rfind(|last| last.guest == *guest) {
+                Some(last) if last.until == from => last.until = until,
+                Some(_) | None => habits.missed.push(MissedUse { guest: *guest, from, until }),
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const WORLD: &str = "
+start: 2026-01-05T05:00:00Z
+hosts: [{ name: a }]
+guests:
+  - { vmid: 100, kind: vm, host: a, habits: [{ days: Mon-Tue, from: '08:00', for: 2h }] }
+  - { vmid: 101, kind: vm, host: a, state: stopped,
+      habits: [{ days: Mon, from: '20:00', for: 1h }] }
+script: [{ at: 2026-01-06T09:00:00Z, stop_guest: 100 }]
+";
+
+    #[test]
+    fn users_start_their_guests_and_miss_those_that_are_off() {
+        let mut world = World::read(WORLD).unwrap();
+        let at = |time: &str| format!("2026-01-{time}:00Z").parse::<Timestamp>().unwrap();
+        let mut runs = |time: &str| {
+            world.advance_to(at(time));
+            world.guest(Vmid(101)).unwrap().run == GuestRunState::Running
+        };
+        assert_eq!([runs("05T19:59"), runs("05T20:01"), runs("05T21:01")], [false, true, false]);
+        world.advance_to(at("08T00:00"));
+        assert_eq!(world.time_in_use(), Duration::from_hours(5));
+        let missed = MissedUse { guest: Vmid(100), from: at("06T09:00"), until: at("06T10:00") };
+        assert_eq!(world.missed_use().last(), Some(&missed));
+    }
+
+    #[test]
+    fn a_faulty_habit_is_refused_with_its_place() {
+        for (right, wrong, part) in [
+            ("Mon-Tue", "Moon", "guests[0].habits[0].days"),
+            ("for: 2h", "for: 200h", "guest 100: `for`"),
+        ] {
+            let error = World::read(&WORLD.replace(right, wrong)).err().unwrap();
+            assert!(error.contains(part), "{error}");
+        }
+    }
+}
