@@ -5,6 +5,7 @@
 //! once, with its causes. So scripts can distinguish "the cluster says no" (1) from "could not ask"
 //! (2). A closed output pipe counts as success, because its reader has read enough.
 
+mod advise;
 mod agenda;
 mod bundle;
 mod check;
@@ -14,6 +15,7 @@ mod config_path;
 mod connect;
 mod demo;
 mod doctor;
+mod files;
 mod hints;
 mod init;
 mod local_machine;
@@ -23,6 +25,7 @@ mod notify;
 mod output;
 mod parse;
 mod query;
+mod questions;
 mod quorum;
 mod reference;
 mod rights;
@@ -146,6 +149,8 @@ pub enum ClusterCommand {
     Quorum(QuorumArgs),
     /// Check the installation, and say how to fix what is wrong
     Doctor(DoctorArgs),
+    /// Propose a policy from PVE's history, and show what it saves
+    Advise(advise::AdviseArgs),
     /// Send a test notification to every channel
     Notify,
     /// Run the service
@@ -226,7 +231,7 @@ pub struct HostWaitArgs {
     pub no_wait: bool,
 }
 
-#[derive(Clone, Copy, Debug, Args)]
+#[derive(Clone, Copy, Debug, Default, Args)]
 pub struct OutputArgs {
     /// Print JSON
     #[arg(long)]
@@ -359,6 +364,9 @@ pub struct DemoArgs {
     #[arg(long, value_name = "FILE", num_args = 1.., long_help = demo::STORY)]
     #[arg(conflicts_with_all = ["policies", "bundle", "world", "days", "page", "seed", "requests"])]
     pub story: Vec<PathBuf>,
+    /// Show what `spot advise` proposes for a simulated cluster, by the habits of its guests
+    #[arg(long, conflicts_with_all = ["bundle", "days", "page", "seed", "requests", "story", "verbose"])]
+    pub advise: bool,
     /// Print one JSON event a line, the summary last; with --story, one document a story
     #[arg(long)]
     pub json: bool,
@@ -487,6 +495,7 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         | ClusterCommand::Run(_)
         | ClusterCommand::Quorum(_)
         | ClusterCommand::Doctor(_)
+        | ClusterCommand::Advise(_)
         | ClusterCommand::Notify => false,
     };
     let (remote, config);
@@ -541,6 +550,7 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         }
         ClusterCommand::Notify => notify::notify(config()?).await,
         ClusterCommand::Doctor(args) => doctor::doctor(config()?, *args).await,
+        ClusterCommand::Advise(args) => advise::advise(config()?, args, cli.yes).await,
         ClusterCommand::Quorum(args) => quorum::quorum(config()?, args).await,
         ClusterCommand::Run(args) => run::run(place, config()?, args).await,
     }

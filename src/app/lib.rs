@@ -4,9 +4,11 @@
 //! devices reach it. The decisions are in `spot_planner` and the safety check is in `spot_gate`.
 //! `docs/architecture.md` is the map of all crates.
 
+pub mod advise;
 pub mod cli;
 pub mod config;
 pub mod control;
+pub mod copy;
 pub mod home_assistant;
 pub mod io;
 pub mod journal;

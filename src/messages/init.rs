@@ -117,7 +117,7 @@ pub const ROWS: &[Row] = &[
     // The votes.
     (
         "votes",
-        "PVE gives each host one vote, and the cluster works only with more than half of all votes. So {off} of these {all} hosts may be off at a time, unless the cluster has a QDevice.",
+        "PVE gives each host one vote, and the cluster works only with more than half of all votes. So {off} of these {all} hosts may be off at a time.",
         "",
     ),
     ("votes/ask", "Show the votes with which more hosts may sleep? Nothing is changed.", ""),

@@ -5,6 +5,7 @@
 //! a row of a table, with `{names}` as placeholders, so that all can be read and corrected side by
 //! side. `tests/words.rs` prints them into one file.
 
+mod advise;
 mod api;
 mod blocked;
 mod causes;
@@ -32,6 +33,7 @@ pub mod text;
 use std::fmt::Display;
 use std::time::Duration;
 
+pub use advise::ROWS as ADVISE;
 pub use api::ROWS as API;
 pub use blocked::ROWS as BLOCKED;
 pub use causes::ROWS as CAUSES;
@@ -60,7 +62,7 @@ pub use text::{SuggestedCommand, Text, Verb};
 pub type Row = (&'static str, &'static str, &'static str);
 
 /// All tables with their names.
-pub const TABLES: [(&str, &[Row]); 19] = [
+pub const TABLES: [(&str, &[Row]); 20] = [
     ("blocked", BLOCKED),
     ("causes", CAUSES),
     ("refusals", REFUSALS),
@@ -76,6 +78,7 @@ pub const TABLES: [(&str, &[Row]); 19] = [
     ("check", CHECK),
     ("commands", COMMANDS),
     ("init", INIT),
+    ("advise", ADVISE),
     ("page", PAGE),
     ("api", API),
     ("states", states::ROWS),

@@ -23,6 +23,8 @@ pub mod client;
 mod counted;
 mod dated;
 pub mod evidence;
+mod guest_config;
+mod history;
 mod poll;
 mod probe;
 mod questions;
@@ -45,6 +47,7 @@ use client::Client;
 pub use counted::{CallCounts, CountingTransport};
 use dated::{DateRecorder, HostClocks};
 pub use evidence::corosync_file;
+pub use history::{GuestLoad, LoadSample, SampleState};
 use poll::PollResult;
 pub use probe::{PresentedCertificate, presented_certificate};
 use questions::ApiJob;
@@ -415,6 +418,24 @@ impl<T: Transport, W: Waker, C: Clock> PveBackend<T, W, C> {
             }
         }
         self.context.cache.borrow_mut().listener = None;
+    }
+
+    /// One observation, with the answers to `questions` that arrive `within` this time.
+    pub async fn observe_once(&mut self, questions: &[Question], within: Duration) -> Observation {
+        let deadline = self.now().plus(within);
+        let mut seen = self.observe(questions).await;
+        // Some questions can be asked only after the first observation, and need another round.
+        for _ in 0..2 {
+            let open = questions.iter().filter(|question| !seen.answers.contains_key(question));
+            let open: Vec<Question> = open.cloned().collect();
+            let silent = seen.standalone.as_ref().is_some_and(|it| it.silent_for.is_some());
+            if (seen.quorate.is_some() || silent) && open.is_empty() || self.now() >= deadline {
+                break;
+            }
+            self.answered(deadline).await;
+            seen = self.observe(&open).await;
+        }
+        seen
     }
 
     /// The cache as an observation. `late` lists the quick questions that were not answered in

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 use spot_backend::Transport;
-use spot_model::{Evidence, HostName, Mac, Permissions};
+use spot_model::{DeviceLink, Evidence, HostName, Mac, Permissions};
 
 use super::client::{Client, READ_LIMIT, REPORT_LIMIT, ReadError};
 use super::wire::{self, Scalar};
@@ -16,7 +16,7 @@ use super::{Fingerprint, evidence};
 
 /// The API calls of `spot init` and `spot doctor`.
 pub struct Survey<T> {
-    client: Client<T>,
+    pub(crate) client: Client<T>,
 }
 
 /// One node as the queried host lists it.
@@ -194,6 +194,11 @@ impl<T: Transport> Survey<T> {
             Some((text(entry, "storage")?, kind, text(entry, "server")?))
         };
         Ok(entries.iter().filter_map(one).collect())
+    }
+
+    /// Whether a QDevice's daemon runs on the host.
+    pub async fn has_qdevice(&self, to: &HostName) -> bool {
+        self.client.device_link(to).await.is_ok_and(|link| link != DeviceLink::NoDaemon)
     }
 
     /// `9.2.11`

@@ -162,7 +162,7 @@ where
 }
 
 /// The `data` field of a reply; the rest of the envelope is ignored.
-fn data<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Result<T, String> {
+pub(crate) fn data<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Result<T, String> {
     #[derive(Deserialize)]
     struct Envelope<T> {
         data: Option<T>,

@@ -215,7 +215,7 @@ fn a_script_answers_every_question_with_options() {
     let flags = home.flags();
     let (code, said) = home.init(&flags);
     assert_eq!(code, 0, "{said}");
-    assert!(said.contains("This is what spot doctor reports") && !said.contains(SECRET), "{said}");
+    assert!(said.contains("doctor reports") && !said.contains(SECRET), "{said}");
     let config = fs::read_to_string(home.path("here/spot.yaml")).expect("written");
     assert!(config.contains("mode: dry-run") && config.contains("here: outside"), "{config}");
     // The cluster's own CA stays valid when certificates are renewed. host3 is off, so it could not
@@ -388,6 +388,12 @@ fn a_person_answers_at_a_terminal() {
         ("host3 for Wake-on-LAN (it is off, and", "a8:a1:59:00:00:03"),
         ("Ignore the power buttons", "n"),
         ("Where does it receive magic packets", &home.magic),
+        ("what that would save? [y/N]", "y"),
+        ("How many watts does host2 draw", "many"),
+        ("How many watts does host2 draw", "35"),
+        ("How many watts does host3 draw", ""),
+        ("What does a kWh cost", "0.25 CHF"),
+        ("Write this policy to here/policies/home.yaml?", "y"),
     ] {
         talk.says(question);
         talk.answer(answer);
@@ -398,7 +404,8 @@ fn a_person_answers_at_a_terminal() {
     assert!(said.contains(&home.pin), "the fingerprint was shown: {said}");
     assert!(!said.contains(SECRET), "the secret was not: {said}");
     let policy = fs::read_to_string(home.path("here/policies/home.yaml")).expect("written");
-    assert!(!policy.contains("enforce"), "{policy}");
+    assert!(!policy.contains("enforce") && policy.contains("watts: 35"), "{policy}");
+    assert!(said.contains("CHF") && home.path("here/policies/home.yaml.old").exists(), "{said}");
     home.is_sound();
 }
 
@@ -461,7 +468,9 @@ fn a_first_dry_run_has_a_read_only_token_and_default_votes() {
     let (code, said) = home.init(&[home.flags(), vec!["--advise".into()]].concat());
     let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
     assert_eq!(code, 0, "{said}");
-    for part in ["can only read", "only 1 of these 3 hosts", "quorum_votes"] {
+    for part in
+        ["can only read", "only 1 of these 3 hosts", "pvecm qdevice setup", "advise` finds out"]
+    {
         assert!(said.contains(part), "{part}: {said}");
     }
     let path = home.path("here/spot.yaml");

@@ -1,5 +1,6 @@
 //! The tests that use `spot` from outside, in one program so that it is linked only once.
 
+mod advise;
 mod api;
 mod browser;
 mod calendar;

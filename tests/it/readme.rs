@@ -129,7 +129,7 @@ impl Drop for Shell {
 }
 
 #[test]
-fn the_first_steps_wake_a_host() {
+fn the_first_steps_lead_to_a_policy_that_saves() {
     let folder = tempfile::tempdir().expect("a folder");
     let steps = on_free_ports(steps());
     assert!(steps.len() >= 4, "the manual has its steps: {steps:?}");
@@ -147,5 +147,6 @@ fn the_first_steps_wake_a_host() {
         }
     }
     assert!(said.contains("No faults"), "doctor is content: {said}");
-    assert!(said.contains("host2 is on and ready"), "host2 was woken: {said}");
+    assert!(said.contains("That saves"), "the advice lets a host sleep: {said}");
+    assert!(said.contains("test-wake host3"), "the next step is named: {said}");
 }

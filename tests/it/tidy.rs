@@ -24,6 +24,8 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("app/home_assistant", &["service", "io"]),
     ("app/notify", &["service", "io"]),
     ("app/story", &["io", "journal", "service", "notify"]),
+    ("app/copy", &[]),
+    ("app/advise", &["copy", "service", "story"]),
 ];
 
 /// These put the program together, and may use every module.
@@ -31,7 +33,8 @@ const ASSEMBLY: &[&str] = &["app/cli", "app/config", "app/main", "app/lib", "app
 
 /// Only these modules of `app` may talk to PVE or to the simulated cluster. The others reach a
 /// cluster through the `Backend`.
-const KNOW_BACKENDS: &[&str] = &["app/cli", "app/config", "app/io", "app/story"];
+const KNOW_BACKENDS: &[&str] =
+    &["app/advise", "app/cli", "app/config", "app/copy", "app/io", "app/story"];
 
 /// All that the crates which decide may depend on. They have no runtime, database or network.
 const DEPENDENCIES: &[(&str, &[&str])] = &[

@@ -11,9 +11,9 @@
 //!
 //! JSON: `version`, `spot` (its version), `at` (the time of the observation), `mode`, `here`;
 //! `policies` (one object for each file, in the format of policy files); `world` (in the format of
-//! a world file: hosts with PVE's versions, votes, guests, storages as last seen); `standing`
-//! (leases, test wakes, stopped guests, failures); `status`, `ledger` and `entries` (the newest of
-//! the journal) for reading. Fields may be added, never renamed.
+//! a world file: hosts with PVE's versions, votes, guests with their disks and devices, storages);
+//! `standing` (leases, test wakes, stopped guests, failures); `status`, `ledger` and `entries` (the
+//! newest of the journal) for reading. Fields may be added, never renamed.
 
 mod shapes;
 mod snapshot;
@@ -22,12 +22,13 @@ use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
+use std::time::Duration;
 
 use anyhow::Context;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
-use shapes::{Anonymiser, NameKind};
+use shapes::Anonymiser;
 use snapshot::{bundle_state, world};
 use spot_backend::{Backend, RealClock};
 use spot_model::{GuestKind, Here, HostName, Mode, Observation, Vmid};
@@ -42,6 +43,7 @@ use spot_pve::{Survey, TlsTransport};
 use super::output::plain;
 use super::{Exit, connect, output, query};
 use crate::config::Config;
+use crate::copy::{self, NameKind};
 use crate::io::policy_source::PolicyRevision;
 use crate::journal::{HistoryFilter, Journal, StoredEntry};
 use crate::story::BundledHome;
@@ -51,6 +53,8 @@ const VERSION: u32 = 1;
 const ENTRIES: u32 = 2_000;
 /// The number of tries until the observation is complete; the first one may come too early.
 const LOOKS: u32 = 5;
+/// How long the configurations of all guests may take to arrive.
+const ANSWERS_WITHIN: Duration = Duration::from_secs(50);
 /// The name that replaces all users.
 const OWNER: &str = "owner";
 /// With some hundred bytes for each entry, guest and host, the largest home takes a few MiB.
@@ -143,6 +147,9 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
             break;
         }
         seen = backend.observe(&[]).await;
+    }
+    if !seen.members().is_empty() {
+        seen = backend.observe_once(&copy::questions(&seen), ANSWERS_WITHIN).await;
     }
     connect::complete_standalone(config, &mut seen);
     config.beside.describe(&mut seen);

@@ -4,12 +4,11 @@
 use std::collections::BTreeMap;
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use anyhow::Context;
-use spot_backend::{Backend, Clock};
+use spot_backend::Clock;
 use spot_messages::phrase;
-use spot_model::{HostName, Observation, Question};
+use spot_model::{HostName, Observation};
 use spot_planner::detect;
 use spot_planner::ledger::Presence;
 use spot_policy::Policy;
@@ -90,28 +89,6 @@ pub fn backend<C: Clock>(
     clock: C,
 ) -> anyhow::Result<ConnectedBackend<C>> {
     Ok(counted_backend(config, policy, clock)?.0)
-}
-
-/// One observation, with the answers to `questions` that arrive `within` this time.
-pub async fn observe_once<C: Clock>(
-    backend: &mut ConnectedBackend<C>,
-    questions: &[Question],
-    within: Duration,
-) -> Observation {
-    let deadline = backend.now().plus(within);
-    let mut seen = backend.observe(questions).await;
-    // Some questions can be asked only after the first observation, and need another round.
-    for _ in 0..2 {
-        let open = questions.iter().filter(|question| !seen.answers.contains_key(question));
-        let open: Vec<Question> = open.cloned().collect();
-        let silent = seen.standalone.as_ref().is_some_and(|it| it.silent_for.is_some());
-        if (seen.quorate.is_some() || silent) && open.is_empty() || backend.now() >= deadline {
-            break;
-        }
-        backend.answered(deadline).await;
-        seen = backend.observe(&open).await;
-    }
-    seen
 }
 
 /// Builds the backend for the configured cluster, and also returns the counters of its API calls.

@@ -5,6 +5,7 @@
 //! cluster counts the outcomes independently. Time jumps, so that a day takes seconds. The demo
 //! cannot reach the owner's network, because packets go only to the simulated listener.
 
+mod advice;
 mod narrator;
 mod page;
 mod stories;
@@ -69,6 +70,9 @@ pub use stories::HELP as STORY;
 pub async fn demo(args: &DemoArgs) -> anyhow::Result<Exit> {
     if !args.story.is_empty() {
         return stories::play(&args.story, args.json).await;
+    }
+    if args.advise {
+        return advice::show(args).await;
     }
     let days = args.days.unwrap_or(if args.page.is_some() { DAYS_AT_MOST } else { 1 });
     let bundle = args.bundle.as_deref().map(Bundle::read).transpose()?;
@@ -185,6 +189,7 @@ fn suggest(console: &Console, args: &DemoArgs) -> anyhow::Result<()> {
     let all = [
         (args.page.is_none(), "demo --page 127.0.0.1:8010", phrase!(COMMANDS, "demo/next/page")),
         (args.seed.is_none(), "demo --seed 7", phrase!(COMMANDS, "demo/next/faults")),
+        (true, "demo --advise", phrase!(ADVISE, "demo/next")),
         (true, "demo --story FILE", phrase!(COMMANDS, "demo/next/story")),
         (true, "rights --read-only", phrase!(COMMANDS, "demo/next/rights")),
         (true, "init", phrase!(COMMANDS, "demo/next/init")),

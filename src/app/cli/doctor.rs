@@ -267,7 +267,7 @@ async fn look(config: &Config, policy: Option<&Policy>) -> anyhow::Result<Observ
     if policy.is_some() {
         questions.extend([Question::BackupJobs, Question::Storages]);
     }
-    Ok(connect::observe_once(&mut backend, &questions, ANSWERS_WITHIN).await)
+    Ok(backend.observe_once(&questions, ANSWERS_WITHIN).await)
 }
 
 /// The answer to `question`, if there is one.

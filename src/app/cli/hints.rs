@@ -8,7 +8,8 @@ use std::sync::OnceLock;
 use crate::config::DEFAULT_FILE;
 
 /// The commands that read `spot.yaml`.
-const READING: [&str; 20] = [
+const READING: [&str; 21] = [
+    "advise",
     "agenda",
     "check",
     "doctor",

@@ -8,7 +8,6 @@
 //! `--yes` does not confirm it.
 
 mod discovery;
-mod questions;
 mod writing;
 
 use std::collections::BTreeMap;
@@ -19,7 +18,6 @@ use anyhow::Context;
 use clap::Args;
 use discovery::{DiscoveredCluster, SpotLocation};
 use jiff::tz::TimeZone;
-use questions::{Prompt, Prompter};
 use spot_backend::RealClock;
 use spot_messages::{advice, list, phrase};
 use spot_model::{ClockState, Mac, Tier};
@@ -28,6 +26,8 @@ use spot_policy::zones;
 use spot_pve::{Fingerprint, Secret, SurveyedNode};
 use writing::{HostAnswers, InitAnswers, InitPaths};
 
+use super::advise::{AdviseArgs, advise};
+use super::questions::{self, Prompt, Prompter};
 use super::{
     Cli, DoctorArgs, Exit, OutputArgs, QuorumArgs, check, connect, doctor, hints, output, quorum,
 };
@@ -167,7 +167,13 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
     say(&format!("{}\n", phrase!(INIT, "doctor")));
     let look = OutputArgs { json: false };
     let exit = doctor::doctor(&config, DoctorArgs { verbose: true, look }).await?;
-    votes(&config, &draft, args, &mut ask).await?;
+    if !found.has_qdevice().await {
+        votes(&config, &draft, args, &mut ask).await?;
+    }
+    // The files are written, so nothing from here on is a failure of the command.
+    if let Err(why) = offer_advice(&config, &mut ask).await {
+        say(&phrase!(ADVISE, "offer/failed", why = format!("{why:#}")));
+    }
     let start = match hints::unit(&places.config).filter(|_| hints::uses_systemd()) {
         Some(unit) => format!("start the service (`systemctl enable --now {unit}`)"),
         None => "start the service (`spot run`)".to_owned(),
@@ -175,6 +181,17 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
     let policy = places.policy.display();
     say(&format!("\n{}", phrase!(INIT, "next", policy, start)));
     Ok(exit)
+}
+
+/// The first policy only guesses the hours, and lets no guest with a local disk leave.
+async fn offer_advice(config: &Config, ask: &mut Prompter) -> anyhow::Result<()> {
+    let question = format!("\n{}", phrase!(ADVISE, "ask/offer"));
+    if ask.is_interactive() && ask.decide("", &question, None)? == Some(true) {
+        advise(config, &AdviseArgs::default(), false).await?;
+    } else {
+        say(&format!("\n{}", phrase!(ADVISE, "offer/later")));
+    }
+    Ok(())
 }
 
 /// With PVE's default votes fewer hosts may sleep than their owner expects.

@@ -15,7 +15,10 @@ const GROUPS: [(&str, &[&str]); 6] = [
     ("See what is going on", &["status", "why", "plan", "agenda", "history", "quorum"]),
     ("Switch hosts on and off", &["up", "down", "undo", "release"]),
     ("Work on a host", &["drain", "undrain", "freeze", "unfreeze"]),
-    ("Set up and check", &["init", "rights", "check", "doctor", "test-wake", "notify", "run"]),
+    (
+        "Set up and check",
+        &["init", "advise", "rights", "check", "doctor", "test-wake", "notify", "run"],
+    ),
     ("Try it without a cluster", &["demo", "simulate"]),
     ("Files for shells and editors", &["completions", "schema", "man"]),
 ];
@@ -64,6 +67,15 @@ const MANUAL: &[(&str, &[&str], &str)] = &[
         "init",
         &["spot init", "spot --config try/spot.yaml init"],
         "0: the files were written; 1: faults were found",
+    ),
+    (
+        "advise",
+        &[
+            "spot advise",
+            "spot advise --choose dns=move-once --choose stop --write",
+            "spot advise --policy policies",
+        ],
+        ANSWERED,
     ),
     ("rights", &["spot rights host2 host3"], PLAIN),
     (

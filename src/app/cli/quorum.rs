@@ -144,14 +144,13 @@ pub async fn quorum(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> 
 /// Asks every member for its report, once, and waits until each has arrived or failed.
 async fn reports(config: &Config, policy: &Policy) -> anyhow::Result<Observation> {
     let mut backend = connect::backend(config, Some(policy), RealClock::new(true))?;
-    let seen =
-        connect::observe_once(&mut backend, &[Question::ConfiguredVotes], MEMBERS_WITHIN).await;
+    let seen = backend.observe_once(&[Question::ConfiguredVotes], MEMBERS_WITHIN).await;
     if seen.members().is_empty() {
         anyhow::bail!(check::why_no_answer(&seen));
     }
     output::remark(&phrase!(COMMANDS, "reports"));
     let reports: Vec<Question> = seen.members().into_iter().map(Question::Evidence).collect();
-    Ok(connect::observe_once(&mut backend, &reports, REPORTS_WITHIN).await)
+    Ok(backend.observe_once(&reports, REPORTS_WITHIN).await)
 }
 
 /// The members' reports, and the bounds of the gate.

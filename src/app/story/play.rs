@@ -43,6 +43,8 @@ const SENDER: &str = "192.168.1.40";
 const QUIET: Duration = Duration::from_secs(29);
 /// After this long without an event, further turns would find nothing new.
 const CALM: Duration = Duration::from_secs(300);
+/// The same for a run in haste: PVE has reported what happened, and a turn has seen that.
+const CALM_IN_HASTE: Duration = Duration::from_secs(40);
 
 /// The input of a run: a simulated cluster, its policy, and the requests to the service.
 pub struct Scenario {
@@ -125,6 +127,12 @@ pub trait Hooks: 'static {
     /// How far apart turns may be while nothing happens; `None` keeps the service's own interval.
     fn turn_interval(&self) -> Option<Duration> {
         None
+    }
+
+    /// Whether turns are skipped as soon as nothing is under way. Some steps then come minutes
+    /// late.
+    fn is_in_haste(&self) -> bool {
+        false
     }
 
     /// Called before each turn, with the requests that it will handle.
@@ -305,7 +313,7 @@ impl ScenarioRun {
             if at >= self.lasts {
                 return None;
             }
-            self.wait_for_next_turn(stage, service.backend(), &report, hooks.turn_interval()).await;
+            self.wait_for_next_turn(stage, service.backend(), &report, &**hooks).await;
         }
         panic!("{} goes round in a circle", self.name);
     }
@@ -328,14 +336,14 @@ impl ScenarioRun {
         std::mem::replace(&mut self.open, open) != self.open
     }
 
-    /// Waits until the next turn is due. With `turn_interval` it also skips turns that would repeat
-    /// the last one: nothing has happened for long, and no work is due.
+    /// Waits until the next turn is due. With a `turn_interval` it also skips turns that would
+    /// repeat the last one: nothing has happened for long, and no work is due.
     async fn wait_for_next_turn(
         &mut self,
         stage: &Simulation,
         backend: &impl Backend,
         report: &TurnReport,
-        turn_interval: Option<Duration>,
+        hooks: &impl Hooks,
     ) {
         let began = stage.clock.now();
         let next = self.events.last().map_or(self.lasts, |(after, _)| *after).min(self.lasts);
@@ -347,11 +355,13 @@ impl ScenarioRun {
         // Turns with work in progress are not skipped: after a leap, every answer would be
         // outdated.
         let planned = !report.published.plan.moves.is_empty();
-        if planned || !report.entries.is_empty() || until < began.monotonic + QUIET {
+        let (is_busy, in_haste) = (until < began.monotonic + QUIET, hooks.is_in_haste());
+        if planned || !report.entries.is_empty() || is_busy && !in_haste {
             self.stirred = began.monotonic;
         }
         wait(until).await;
-        let Some(stride) = turn_interval else { return };
+        let Some(stride) = hooks.turn_interval().filter(|_| !is_busy) else { return };
+        let calm = if in_haste { CALM_IN_HASTE } else { CALM };
         let edge = report.published.plan.revisit_at.map(|edge| edge.duration_since(began.civil));
         let edge = edge.map_or(stride, |left| Duration::try_from(left).unwrap_or_default());
         let latest = (began.monotonic + edge.min(stride)).min(next);
@@ -360,7 +370,7 @@ impl ScenarioRun {
             if std::mem::replace(&mut self.changes, changes) != changes {
                 self.stirred = now;
             }
-            if now < self.stirred + CALM || now + QUIET > latest {
+            if now < self.stirred + calm || now + QUIET > latest {
                 return;
             }
             wait(now + QUIET).await;
@@ -374,7 +384,7 @@ impl ScenarioRun {
 
 impl Simulation {
     /// A stage whose clock advances the simulated cluster.
-    fn new(world: World, truth: Option<Arc<Mutex<GroundTruth>>>) -> Simulation {
+    pub fn new(world: World, truth: Option<Arc<Mutex<GroundTruth>>>) -> Simulation {
         let start = world.now();
         let clock = LeapClock::new(start);
         let Some(truth) = truth else {

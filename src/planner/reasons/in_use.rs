@@ -26,12 +26,12 @@ pub const LONGEST: Duration = Duration::from_hours(24);
 /// idleness.
 pub(super) const COMES_UP: Duration = Duration::from_mins(5);
 /// On a host without `idle:`, a guest is in use from this share of its processors …
-const PERCENT: u32 = 10;
+pub const PERCENT: u32 = 10;
 /// … until it has been quiet for this long.
 const QUIET_FOR: Duration = Duration::from_mins(20);
 /// A guest whose network cards and disks carry this much is in use, whatever its processors do: a
 /// backup, a copy, a film. An idle one writes its logs.
-const BYTES_PER_SECOND: u64 = 1_000_000;
+pub const BYTES_PER_SECOND: u64 = 1_000_000;
 
 pub(super) fn reaches(cpu: Cpu, percent: u32) -> bool {
     cpu.used_millicores * 100 >= u64::from(cpu.cores) * 1000 * u64::from(percent)

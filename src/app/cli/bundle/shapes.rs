@@ -14,22 +14,7 @@ use spot_policy::crontab::Crontab;
 use spot_policy::schema::schema;
 use spot_policy::{scalars, zones};
 
-/// What a name refers to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum NameKind {
-    Host,
-    Node,
-    Guest,
-    Tag,
-    Pool,
-    Storage,
-    Rule,
-    Signal,
-    Group,
-    Backup,
-    Way,
-    Mac,
-}
+use crate::copy::{NameKind, is_word};
 
 /// The shape of one field of a document.
 pub enum Shape {
@@ -189,10 +174,8 @@ pub const ENTRY: Shape = Fields(&[
     ),
 ]);
 
-/// Longer texts are neither keywords nor schedules.
-const LONGEST_WORD: usize = 32;
+/// Longer texts are no schedules.
 const LONGEST_SCHEDULE: usize = 48;
-const LONGEST_VERSION: usize = 12;
 
 /// The real names, and the replacement of each.
 #[derive(Debug)]
@@ -236,6 +219,8 @@ impl Anonymiser {
             NameKind::Group => "group",
             NameKind::Backup => "backup",
             NameKind::Way => "way",
+            NameKind::Card => "card",
+            NameKind::Processor => "processor",
             NameKind::Mac => "",
         };
         let made_up = || match kind {
@@ -367,17 +352,6 @@ impl Anonymiser {
             Either(shapes) => shapes.iter().find_map(|shape| self.keep_known(shape, value)),
         }
     }
-}
-
-pub fn is_word(text: &str) -> bool {
-    let letters = |b: u8| b.is_ascii_lowercase() || b == b'_' || b == b'-';
-    !text.is_empty() && text.len() <= LONGEST_WORD && text.bytes().all(letters)
-}
-
-/// `9.2.11`, `8.4.1~1`
-pub fn is_version(text: &str) -> bool {
-    let plain = |b: u8| b.is_ascii_digit() || b".~-".contains(&b);
-    !text.is_empty() && text.len() <= LONGEST_VERSION && text.bytes().all(plain)
 }
 
 /// Whether one of the readers of schedules and amounts accepts it; an address is never accepted.

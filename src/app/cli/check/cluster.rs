@@ -101,7 +101,7 @@ pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<
     let mut backend = connect::backend(config, Some(policy), RealClock::new(true))?;
     let has_votes = !config.standalone;
     let mut questions = Vec::from_iter(has_votes.then_some(Question::ConfiguredVotes));
-    let seen = connect::observe_once(&mut backend, &questions, MEMBERS_WITHIN).await;
+    let seen = backend.observe_once(&questions, MEMBERS_WITHIN).await;
     if seen.members().is_empty() {
         anyhow::bail!(why_no_answer(&seen));
     }
@@ -114,7 +114,7 @@ pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<
     questions.extend(seen.guests.values().any(|it| it.ha.is_some()).then_some(Question::HaStatus));
     output::remark(&phrase!(CHECK, "asks"));
     questions.retain(|question| !seen.answers.contains_key(question));
-    let mut seen = connect::observe_once(&mut backend, &questions, ANSWERS_WITHIN).await;
+    let mut seen = backend.observe_once(&questions, ANSWERS_WITHIN).await;
     config.beside.describe(&mut seen);
     Ok(ClusterComparison::of(policy, &seen))
 }

@@ -13,10 +13,11 @@ use anyhow::Context;
 use spot_messages::{advice, list, phrase};
 use spot_model::{HostName, Mac, Tier};
 use spot_pve::{
-    Access, ApiAddress, Fingerprint, Nic, Secret, Survey, SurveyedCluster, SurveyedNode,
-    TlsTransport, Trust, nics_behind,
+    Access, ApiAddress, Fingerprint, Secret, Survey, SurveyedCluster, SurveyedNode, TlsTransport,
+    Trust,
 };
 
+use crate::advise::hosts;
 use crate::cli::local_machine::LocalMachine;
 use crate::cli::output;
 use crate::config::address::PVE_PORT;
@@ -128,6 +129,10 @@ impl DiscoveredCluster {
         (!vouched.is_empty()).then_some((pem, vouched))
     }
 
+    pub(super) async fn has_qdevice(&self) -> bool {
+        self.survey.has_qdevice(&self.first).await
+    }
+
     pub(super) fn name(&self) -> String {
         self.cluster.name.clone().unwrap_or_else(|| self.names())
     }
@@ -190,70 +195,24 @@ impl DiscoveredCluster {
         }
     }
 
-    /// A host whose votes alone are a majority should always be on; otherwise the host that `spot`
-    /// runs on, or else the smallest.
     pub(super) fn proposed_tier(
         &self,
         node: &SurveyedNode,
         here: Option<&SpotLocation>,
     ) -> (Tier, String) {
-        let votes: u64 = self.cluster.nodes.iter().filter_map(|node| node.votes).sum();
-        let alone = |node: &SurveyedNode| node.votes.is_some_and(|own| own * 2 > votes);
-        if self.alone && here == Some(&SpotLocation::Outside) {
-            return (Tier::Medium, "it is the only one, and spot runs elsewhere".into());
-        }
-        if self.cluster.nodes.len() == 1 {
-            return (Tier::Low, "it is the only one".into());
-        }
-        if alone(node) {
-            return (Tier::Low, "it is quorate alone".into());
-        }
-        if here == Some(&SpotLocation::Host(node.node.clone())) {
-            return (Tier::Low, "spot runs here".into());
-        }
-        let by_votes = self.cluster.nodes.iter().any(alone);
-        let lived_in = matches!(here, Some(SpotLocation::Host(_)));
-        let size = |node: &SurveyedNode| (node.memory_bytes, node.cores, node.number);
-        let online = self.cluster.nodes.iter().filter(|node| node.online);
-        let smallest = online.min_by_key(|node| size(node));
-        if !by_votes && !lived_in && smallest.is_some_and(|small| small.node == node.node) {
-            return (Tier::Low, "it is the smallest that is on".into());
-        }
-        if node.online {
-            (Tier::Medium, "it is on now".into())
-        } else {
-            (Tier::High, "it is off now".into())
-        }
+        let lives_on = match here {
+            Some(SpotLocation::Host(host)) => Some(host.as_str()),
+            Some(SpotLocation::Guest(_) | SpotLocation::Outside) | None => None,
+        };
+        let alone = self.alone && here == Some(&SpotLocation::Outside);
+        hosts::proposed_tier(&self.cluster, node, lives_on, alone)
     }
 
     /// The hardware addresses that wake `node`, and how they were found.
     pub(super) async fn macs(&self, node: &SurveyedNode) -> (Vec<Mac>, String) {
-        if !node.online {
-            return (Vec::new(), "it is off, and PVE shows this only for running hosts".into());
-        }
         let own = HostName::from(node.node.as_str());
         let to = if self.access.addresses.contains_key(&own) { &own } else { &self.first };
-        let why = match self.survey.wake_property(to, &node.node).await {
-            Ok(Some(property)) => {
-                return (vec![property.mac], "from its Wake-on-LAN setting in PVE".into());
-            }
-            Ok(None) => "PVE keeps none".to_owned(),
-            Err(why) => why,
-        };
-        let Some(address) = &node.address else { return (Vec::new(), why) };
-        output::remark(&phrase!(INIT, "mac/asks", host = own));
-        let report = self.survey.report(to, &node.node, |node| HostName::from(node)).await;
-        let nics = match &report {
-            Ok(report) => nics_behind(&report.nics, address),
-            Err(why) => return (Vec::new(), why.clone()),
-        };
-        let names: Vec<&str> = nics.iter().map(|nic| nic.name.as_str()).collect();
-        let how = match names.as_slice() {
-            [] => format!("{why}, and no card is seen to carry {address}"),
-            [nic] => format!("of its card {nic}, which carries {address}"),
-            many => format!("of its cards {}, which carry {address} together", many.join(", ")),
-        };
-        (woken_at(&nics), how)
+        hosts::wake_addresses(&self.survey, to, node, &output::remark).await
     }
 
     /// Storages that are served by a host of the cluster, by its name, each with its type. If PVE
@@ -415,38 +374,9 @@ fn bare_secret(secret: &Secret, token: &str) -> anyhow::Result<Secret> {
     Ok(Secret::new(text))
 }
 
-/// The addresses that wake these cards. A card of a bond has the bond's address while its host is
-/// on. When the host is off, most cards listen for their own address, and some still for the
-/// bond's.
-fn woken_at(nics: &[&Nic]) -> Vec<Mac> {
-    let mut macs: Vec<Mac> = nics.iter().filter_map(|nic| nic.own_mac.or(nic.mac)).collect();
-    for mac in nics.iter().filter_map(|nic| nic.mac) {
-        if !macs.contains(&mac) {
-            macs.push(mac);
-        }
-    }
-    macs
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn the_nics_of_a_bond_are_woken_at_their_own_and_its_address() {
-        let nic = |mac: &str, own: Option<&str>| Nic {
-            mac: mac.parse().ok(),
-            own_mac: own.and_then(|own| own.parse().ok()),
-            ..Nic::default()
-        };
-        let woken = |nics: &[&Nic]| -> Vec<String> {
-            woken_at(nics).iter().map(ToString::to_string).collect()
-        };
-        let (bond, first) = ("ea:00:00:00:00:8f", "a8:a1:59:00:00:45");
-        let nics = [nic(bond, Some(first)), nic(bond, Some("a8:a1:59:00:00:46"))];
-        assert_eq!(woken(&[&nics[0], &nics[1]]), [first, "a8:a1:59:00:00:46", bond]);
-        assert_eq!(woken(&[&nic(first, None)]), [first]);
-    }
 
     #[test]
     fn a_token_id_has_user_realm_and_name() {

@@ -2,23 +2,20 @@
 //! comments that explain how to change them.
 
 use std::fmt::Write as _;
-use std::io::Write as _;
 use std::net::SocketAddr;
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
-use anyhow::Context;
 use nix::unistd::{AccessFlags, access};
 use spot_model::{Mac, Tier};
 use spot_pve::{Fingerprint, Secret};
 
 use super::discovery::SpotLocation;
+use crate::cli::files::{FIRST_POLICY, folder, keep, put};
 use crate::cli::hints::instance;
 
 /// The folder that the package and systemd's unit use.
 const USUAL_FOLDER: &str = "/etc/spot";
 const CREDENTIAL: &str = "pve-token";
-const FIRST_POLICY: &str = "home.yaml";
 /// The same name as in PVE.
 const AUTHORITY: &str = "pve-root-ca.pem";
 
@@ -328,50 +325,4 @@ fn quoted(path: &Path) -> String {
     let text = path.display().to_string();
     let plain = |b: u8| b.is_ascii_alphanumeric() || b"/._-".contains(&b);
     if text.bytes().all(plain) { text } else { format!("'{}'", text.replace('\'', "''")) }
-}
-
-fn folder(path: &Path, mode: u32) -> anyhow::Result<()> {
-    let mut builder = std::fs::DirBuilder::new();
-    builder
-        .recursive(true)
-        .mode(mode)
-        .create(path)
-        .with_context(|| format!("cannot make the folder {}", path.display()))
-}
-
-/// Keeps a file that will be overwritten under another name, with its permissions, and without
-/// overwriting earlier copies.
-fn keep(path: &Path) -> anyhow::Result<PathBuf> {
-    /// So many copies should be cleaned up first.
-    const KEPT_AT_MOST: u32 = 100;
-    for nth in 1..=KEPT_AT_MOST {
-        let mut old = path.as_os_str().to_owned();
-        old.push(if nth == 1 { ".old".to_owned() } else { format!(".old{nth}") });
-        let old = PathBuf::from(old);
-        match std::fs::hard_link(path, &old) {
-            Ok(()) => return Ok(old),
-            Err(why) if why.kind() == std::io::ErrorKind::AlreadyExists => {}
-            Err(why) => {
-                return Err(why).with_context(|| format!("cannot keep {}", path.display()));
-            }
-        }
-    }
-    anyhow::bail!("{} was kept {KEPT_AT_MOST} times already; move those away", path.display())
-}
-
-/// Writes a temporary file and renames it, so that no reader gets half a file.
-fn put(path: &Path, text: &str, mode: u32) -> anyhow::Result<()> {
-    let mut beside = path.as_os_str().to_owned();
-    beside.push(".new");
-    let beside = PathBuf::from(beside);
-    // Left over from an interrupted run; its permissions may be wrong.
-    let _ = std::fs::remove_file(&beside);
-    let write = || -> std::io::Result<()> {
-        let mut file =
-            std::fs::OpenOptions::new().write(true).create_new(true).mode(mode).open(&beside)?;
-        file.write_all(text.as_bytes())?;
-        file.sync_all()?;
-        std::fs::rename(&beside, path)
-    };
-    write().with_context(|| format!("cannot write {}", path.display()))
 }

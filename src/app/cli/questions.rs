@@ -94,6 +94,21 @@ impl Prompter {
         }
     }
 
+    /// A question at a terminal that may be left without an answer.
+    pub(super) fn optional<T>(
+        &mut self,
+        text: &str,
+        read: impl Fn(&str) -> Result<T, String>,
+    ) -> anyhow::Result<Option<T>> {
+        loop {
+            prompt(&format!("{text}: "))?;
+            match Some(line()?.trim()).filter(|it| !it.is_empty()).map(&read).transpose() {
+                Ok(answer) => return Ok(answer),
+                Err(why) => prompt(&format!("  {why}\n"))?,
+            }
+        }
+    }
+
     /// After a wrong answer: at a terminal the question is asked again, a wrong flag ends the
     /// command.
     pub(super) fn again(&self, given: bool, why: anyhow::Error) -> anyhow::Result<()> {

@@ -1,0 +1,112 @@
+//! What a first policy says of a host, as far as the cluster shows it: its tier and its MAC
+//! address.
+
+use spot_backend::Transport;
+use spot_messages::phrase;
+use spot_model::{HostName, Mac, Tier};
+use spot_pve::{Nic, Survey, SurveyedCluster, SurveyedNode, nics_behind};
+
+/// A host whose votes alone are a majority should always be on; otherwise the host that `spot`
+/// runs on, or else the smallest. `is_standalone`: the one host is in no cluster, and `spot` runs
+/// elsewhere.
+pub fn proposed_tier(
+    cluster: &SurveyedCluster,
+    node: &SurveyedNode,
+    lives_on: Option<&str>,
+    is_standalone: bool,
+) -> (Tier, String) {
+    let votes: u64 = cluster.nodes.iter().filter_map(|node| node.votes).sum();
+    let alone = |node: &SurveyedNode| node.votes.is_some_and(|own| own * 2 > votes);
+    if is_standalone {
+        return (Tier::Medium, "it is the only one, and spot runs elsewhere".into());
+    }
+    if cluster.nodes.len() == 1 {
+        return (Tier::Low, "it is the only one".into());
+    }
+    if alone(node) {
+        return (Tier::Low, "it is quorate alone".into());
+    }
+    if lives_on == Some(&node.node) {
+        return (Tier::Low, "spot runs here".into());
+    }
+    let by_votes = cluster.nodes.iter().any(alone);
+    let lived_in = lives_on.is_some();
+    let size = |node: &SurveyedNode| (node.memory_bytes, node.cores, node.number);
+    let online = cluster.nodes.iter().filter(|node| node.online);
+    let smallest = online.min_by_key(|node| size(node));
+    if !by_votes && !lived_in && smallest.is_some_and(|small| small.node == node.node) {
+        return (Tier::Low, "it is the smallest that is on".into());
+    }
+    if node.online {
+        (Tier::Medium, "it is on now".into())
+    } else {
+        (Tier::High, "it is off now".into())
+    }
+}
+
+/// The hardware addresses that wake `node`, and how they were found.
+pub async fn wake_addresses<T: Transport>(
+    survey: &Survey<T>,
+    to: &HostName,
+    node: &SurveyedNode,
+    progress: &dyn Fn(&str),
+) -> (Vec<Mac>, String) {
+    if !node.online {
+        return (Vec::new(), "it is off, and PVE shows this only for running hosts".into());
+    }
+    let why = match survey.wake_property(to, &node.node).await {
+        Ok(Some(property)) => {
+            return (vec![property.mac], "from its Wake-on-LAN setting in PVE".into());
+        }
+        Ok(None) => "PVE keeps none".to_owned(),
+        Err(why) => why,
+    };
+    let Some(address) = &node.address else { return (Vec::new(), why) };
+    progress(&phrase!(INIT, "mac/asks", host = node.node));
+    let report = survey.report(to, &node.node, |node| HostName::from(node)).await;
+    let nics = match &report {
+        Ok(report) => nics_behind(&report.nics, address),
+        Err(why) => return (Vec::new(), why.clone()),
+    };
+    let names: Vec<&str> = nics.iter().map(|nic| nic.name.as_str()).collect();
+    let how = match names.as_slice() {
+        [] => format!("{why}, and no card is seen to carry {address}"),
+        [nic] => format!("of its card {nic}, which carries {address}"),
+        many => format!("of its cards {}, which carry {address} together", many.join(", ")),
+    };
+    (woken_at(&nics), how)
+}
+
+/// The addresses that wake these cards. A card of a bond has the bond's address while its host is
+/// on. When the host is off, most cards listen for their own address, and some still for the
+/// bond's.
+fn woken_at(nics: &[&Nic]) -> Vec<Mac> {
+    let mut macs: Vec<Mac> = nics.iter().filter_map(|nic| nic.own_mac.or(nic.mac)).collect();
+    for mac in nics.iter().filter_map(|nic| nic.mac) {
+        if !macs.contains(&mac) {
+            macs.push(mac);
+        }
+    }
+    macs
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_nics_of_a_bond_are_woken_at_their_own_and_its_address() {
+        let nic = |mac: &str, own: Option<&str>| Nic {
+            mac: mac.parse().ok(),
+            own_mac: own.and_then(|own| own.parse().ok()),
+            ..Nic::default()
+        };
+        let woken = |nics: &[&Nic]| -> Vec<String> {
+            woken_at(nics).iter().map(ToString::to_string).collect()
+        };
+        let (bond, first) = ("ea:00:00:00:00:8f", "a8:a1:59:00:00:45");
+        let nics = [nic(bond, Some(first)), nic(bond, Some("a8:a1:59:00:00:46"))];
+        assert_eq!(woken(&[&nics[0], &nics[1]]), [first, "a8:a1:59:00:00:46", bond]);
+        assert_eq!(woken(&[&nic(first, None)]), [first]);
+    }
+}

@@ -1,0 +1,178 @@
+//! When each host is needed: by the use of its guests, and by PVE's backup and replication jobs.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use serde::Serialize;
+use spot_messages::{list, phrase};
+use spot_model::{HostName, Vmid};
+
+use super::home::Home;
+use super::usage::{GuestUse, HALF_HOUR, RunPattern};
+use super::week::{self, DAY, DAYS, HalfHours, WEEK, WeeklyUse, WeeklyWindow, half_hour};
+
+/// A week, but for the step that PVE has not finished yet.
+const ENOUGH_HISTORY: Duration = Duration::from_hours(7 * 24 - 6);
+/// A job that runs more often in a week is not worth a window for each run.
+const RUNS_AT_MOST: usize = 14;
+/// A guest that was used so often outside the windows has a pattern that hours do not catch.
+const OFTEN: usize = 3;
+
+/// The week of a host that may sleep.
+#[derive(Clone, Debug, Serialize)]
+pub struct HostNeeds {
+    pub name: HostName,
+    /// How far the history of its guests reaches back.
+    pub history_days: u64,
+    /// Without it no hours are proposed.
+    pub enough_history: bool,
+    /// From Monday, one sign for each half hour: `#` regular use, `+` use now and then, `j` a job,
+    /// `.` nothing.
+    pub week: Vec<DayPicture>,
+    /// The windows that cover the regular use.
+    pub windows: Vec<WindowText>,
+    pub hours_a_week: f64,
+    /// What stands out, one sentence each.
+    pub notes: Vec<String>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct DayPicture {
+    pub day: &'static str,
+    pub half_hours: String,
+}
+
+/// A window as a policy writes it.
+#[derive(Clone, Debug, Serialize)]
+pub struct WindowText {
+    pub from: String,
+    #[serde(rename = "for")]
+    pub length: String,
+}
+
+/// The needs of every host that may sleep, without the guests that are `moved` away for good.
+pub fn of(home: &Home, moved: &BTreeSet<Vmid>) -> Vec<HostNeeds> {
+    home.sleepers().into_iter().map(|host| of_host(home, host, moved)).collect()
+}
+
+fn of_host(home: &Home, host: &HostName, moved: &BTreeSet<Vmid>) -> HostNeeds {
+    let its = |(vmid, _): &(&Vmid, &GuestUse)| {
+        home.host_of(**vmid) == Some(host) && !moved.contains(vmid)
+    };
+    let all: Vec<(&Vmid, &GuestUse)> = home.uses.iter().filter(its).collect();
+    let guests: Vec<_> =
+        all.iter().copied().filter(|(_, it)| it.runs != RunPattern::Never).collect();
+    // A host without guests is known as well as the cluster.
+    let witnesses = if guests.is_empty() { Vec::from_iter(&home.uses) } else { guests.clone() };
+    let known = witnesses.iter().map(|(_, it)| it.known_for()).max().unwrap_or_default();
+    let unread = guests.iter().any(|(vmid, _)| !home.findings.histories.contains_key(vmid));
+    let enough_history = known >= ENOUGH_HISTORY && !unread;
+    let history_days = (known + HALF_HOUR * 12).as_secs() / 86_400;
+
+    let (always, timed): (Vec<_>, Vec<_>) =
+        guests.into_iter().partition(|(_, it)| it.is_always_busy());
+    let (mut regular, mut ever) = (HalfHours::new(), HalfHours::new());
+    for (_, usage) in &timed {
+        let week = WeeklyUse::of(&usage.half_hours, &home.zone);
+        regular.extend(week.regular().into_iter().filter(|_| enough_history));
+        ever.extend(week.ever());
+    }
+    let mut notes = Vec::new();
+    let (backups, mut needed) = backup_runs(home, host, &all);
+    needed.extend(replication_runs(home, host, &mut notes));
+    let jobs = &backups | &needed;
+    needed.extend(&regular);
+    let windows = if enough_history { week::windows(&needed) } else { Vec::new() };
+    let open: HalfHours = windows.iter().flat_map(WeeklyWindow::half_hours).collect();
+
+    if enough_history {
+        notes.extend(timed.iter().filter_map(|(vmid, it)| irregular(home, **vmid, it, &open)));
+        if timed.iter().any(|(_, it)| it.step > HALF_HOUR) {
+            notes.push(phrase!(ADVISE, "history/coarse"));
+        }
+    } else if unread {
+        notes.push(phrase!(ADVISE, "history/unread"));
+    } else {
+        notes.push(phrase!(ADVISE, "history/short", days = history_days));
+    }
+    if !always.is_empty() {
+        let guests = list(always.iter().map(|(vmid, _)| home.label(**vmid)));
+        notes.push(phrase!(ADVISE, "use/always", guests));
+    }
+    let sign = |at: usize| {
+        let signs = [(&regular, '#'), (&jobs, 'j'), (&ever, '+')];
+        signs.into_iter().find(|(set, _)| set.contains(&at)).map_or('.', |(_, sign)| sign)
+    };
+    let picture = |(day, first): (&'static str, usize)| DayPicture {
+        day,
+        half_hours: (first..first + DAY).map(sign).collect(),
+    };
+    let text = |one: &WeeklyWindow| WindowText { from: one.from(), length: one.length() };
+    HostNeeds {
+        name: host.clone(),
+        history_days,
+        enough_history,
+        week: DAYS.into_iter().zip((0..WEEK).step_by(DAY)).map(picture).collect(),
+        windows: windows.iter().map(text).collect(),
+        hours_a_week: open.len() as f64 / 2.0,
+        notes,
+    }
+}
+
+/// What to do about a guest that is often used outside the windows.
+fn irregular(home: &Home, vmid: Vmid, usage: &GuestUse, open: &HalfHours) -> Option<String> {
+    let is_outside = |(from, until): &(jiff::Timestamp, jiff::Timestamp)| {
+        let all = std::iter::successors(Some(*from), |at| Some(*at + HALF_HOUR));
+        all.take_while(|at| at < until).any(|at| !open.contains(&half_hour(at, &home.zone)))
+    };
+    let (guest, times) = (home.label(vmid), usage.periods().filter(is_outside).count());
+    (times >= OFTEN).then(|| phrase!(ADVISE, "use/irregular", guest, times))
+}
+
+fn runs(home: &Home, schedule: &str) -> Option<HalfHours> {
+    let runs = spot_sim::runs_in_a_week(schedule, &home.zone, home.now())?;
+    Some(runs.into_iter().map(|at| half_hour(at, &home.zone)).collect())
+}
+
+/// When backups include guests of `host`: all, and those that `for_backups` cannot wait for,
+/// because they write to no storage.
+fn backup_runs(
+    home: &Home,
+    host: &HostName,
+    guests: &[(&Vmid, &GuestUse)],
+) -> (HalfHours, HalfHours) {
+    let (mut all, mut by_hours) = (HalfHours::new(), HalfHours::new());
+    let pool = |vmid: &Vmid| home.findings.seen.guests.get(vmid)?.pool.as_deref();
+    for job in home.findings.backups() {
+        let here = job.node.as_ref().is_none_or(|node| node == host);
+        if !here || !guests.iter().any(|(vmid, _)| job.whose.includes(**vmid, pool(vmid))) {
+            continue;
+        }
+        let next = job.next_run.map(|at| half_hour(at, &home.zone));
+        all.extend(runs(home, &job.schedule).unwrap_or_else(|| next.into_iter().collect()));
+        if job.storage.is_none() && !job.repeats {
+            by_hours.extend(runs(home, &job.schedule).unwrap_or_default());
+        }
+    }
+    (all, by_hours)
+}
+
+/// When rare replications need `host` as their source or target. Frequent ones get a note.
+fn replication_runs(home: &Home, host: &HostName, notes: &mut Vec<String>) -> HalfHours {
+    let seen = &home.findings.seen;
+    let mut needed = HalfHours::new();
+    for job in home.findings.replications.iter().filter(|job| job.enabled) {
+        let guest = job.guest.as_ref().and_then(|guest| guest.parse().ok());
+        let is_source = guest.and_then(|it| home.host_of(Vmid(it))) == Some(host);
+        let is_target = seen.hosts.get(host).map(|look| &look.node) == job.node.as_ref();
+        match runs(home, &job.schedule).filter(|runs| runs.len() <= RUNS_AT_MOST) {
+            Some(runs) if is_source || is_target => needed.extend(runs),
+            None if is_target => {
+                let (job, schedule) = (&job.id, &job.schedule);
+                notes.push(phrase!(ADVISE, "replication/often", job, schedule, host));
+            }
+            Some(_) | None => {}
+        }
+    }
+    needed
+}

@@ -1,0 +1,136 @@
+//! Reads what the advice needs from the cluster. Every call is a GET that a read-only token may
+//! send.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use spot_backend::{Clock, Transport, Waker};
+use spot_messages::phrase;
+use spot_model::{Answer, BackupJob, Evidence, HostName, Mac, Observation, Question, Tier, Vmid};
+use spot_policy::Policy;
+use spot_pve::{LoadSample, PveBackend, Survey, SurveyedCluster, SurveyedJob};
+use spot_sim::World;
+
+use super::hosts::wake_addresses;
+use crate::copy;
+use crate::story::play::Simulation;
+
+/// For hosts that are off the timeout takes seconds, and they may come before the one that answers.
+const MEMBERS_WITHIN: Duration = Duration::from_secs(12);
+/// Only a report shows a QDevice, and it may take 45 s.
+const ANSWERS_WITHIN: Duration = Duration::from_secs(50);
+/// The progress is reported after so many guests.
+const GUESTS_A_LINE: usize = 25;
+
+/// What the cluster has answered.
+pub struct Findings {
+    pub seen: Observation,
+    pub(super) cluster: SurveyedCluster,
+    pub(super) histories: BTreeMap<Vmid, Vec<LoadSample>>,
+    pub(super) replications: Vec<SurveyedJob>,
+    pub(super) versions: BTreeMap<HostName, String>,
+    /// Read only if there is no policy yet.
+    pub(super) macs: BTreeMap<HostName, Vec<Mac>>,
+    /// What could not be read, one sentence each.
+    pub gaps: Vec<String>,
+}
+
+impl Findings {
+    /// The report of a member; a standalone host has none.
+    pub(super) fn evidence(&self) -> Option<&Evidence> {
+        self.seen.answers.values().find_map(|stamped| match &stamped.answer {
+            Ok(Answer::Evidence(evidence)) => Some(&**evidence),
+            _ => None,
+        })
+    }
+
+    /// The backup jobs that are enabled.
+    pub(super) fn backups(&self) -> Vec<BackupJob> {
+        match self.seen.last_answer(&Question::BackupJobs) {
+            Some(Answer::BackupJobs(jobs)) => {
+                jobs.iter().filter(|it| it.enabled).cloned().collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+}
+
+/// Reads the cluster. If no host answers, the error is the observation that says why.
+pub async fn read<T: Transport, W: Waker, C: Clock, S: Transport>(
+    backend: &mut PveBackend<T, W, C>,
+    survey: &Survey<S>,
+    policy: Option<&Policy>,
+    progress: &dyn Fn(&str),
+) -> Result<Findings, Box<Observation>> {
+    progress(&phrase!(ADVISE, "reads"));
+    let first = backend.observe_once(&[], MEMBERS_WITHIN).await;
+    let Some(asked) = longest_on(&first, policy) else { return Err(Box::new(first)) };
+    let mut questions = copy::questions(&first);
+    questions.extend([Question::BackupJobs, Question::Permissions]);
+    questions.extend(first.standalone.is_none().then(|| Question::Evidence(asked.clone())));
+    let seen = backend.observe_once(&questions, ANSWERS_WITHIN).await;
+    if seen.members().is_empty() {
+        return Err(Box::new(seen));
+    }
+    let unanswered = questions.iter().filter_map(|question| seen.gap(question));
+    let mut gaps: Vec<String> =
+        seen.gaps.iter().chain(unanswered).map(ToString::to_string).collect();
+    let cluster = or_gap(survey.cluster(&asked).await, &mut gaps);
+    let replications = or_gap(survey.replications(&asked).await, &mut gaps);
+
+    let (mut versions, mut macs) = (BTreeMap::new(), BTreeMap::new());
+    for (host, look) in seen.hosts.iter().filter(|(host, _)| seen.is_member(host)) {
+        let to = if look.has_url { host } else { &asked };
+        versions.extend(survey.version(to).await.map(|version| (host.clone(), version)));
+        let node = cluster.nodes.iter().find(|node| node.node == look.node);
+        if let Some(node) = node.filter(|_| policy.is_none()) {
+            macs.insert(host.clone(), wake_addresses(survey, to, node, progress).await.0);
+        }
+    }
+
+    let guests: Vec<_> = seen.guests.iter().filter(|(_, look)| !look.template).collect();
+    let (mut histories, all) = (BTreeMap::new(), guests.len());
+    for (done, (vmid, look)) in guests.into_iter().enumerate() {
+        if done.is_multiple_of(GUESTS_A_LINE) {
+            progress(&phrase!(ADVISE, "reads/history", done, all));
+        }
+        match survey.history(&asked, &seen.hosts[&asked].node, (look.kind, *vmid)).await {
+            Ok(samples) => drop(histories.insert(*vmid, samples)),
+            Err(why) => gaps.push(phrase!(ADVISE, "gap/history", guest = vmid, why)),
+        }
+    }
+    Ok(Findings { seen, cluster, histories, replications, versions, macs, gaps })
+}
+
+/// Reads a simulated cluster in memory, with its first token.
+pub async fn read_simulated(
+    world: World,
+    policy: Option<&Policy>,
+    progress: &dyn Fn(&str),
+) -> Result<Findings, Box<Observation>> {
+    let standalone = world.is_standalone();
+    let stage = Simulation::new(world, None);
+    let (endpoints, clock) = (stage.endpoints(), stage.clock.clone());
+    let survey = Survey::new(stage.transport(), endpoints.token.clone());
+    let mut backend =
+        PveBackend::new(stage.transport(), stage.waker(), clock, endpoints).standalone(standalone);
+    read(&mut backend, &survey, policy, progress).await
+}
+
+/// The member whose history has the fewest gaps: one that is always on, or else the one that has
+/// been on the longest.
+fn longest_on(seen: &Observation, policy: Option<&Policy>) -> Option<HostName> {
+    let always_on = |host: &HostName| {
+        policy.and_then(|policy| policy.host(host)).is_some_and(|it| it.tier == Tier::Low)
+    };
+    let members = seen.hosts.iter().filter(|(host, look)| look.has_url && seen.is_member(host));
+    let best = members.max_by_key(|(host, look)| (always_on(host), look.uptime_seconds));
+    best.map(|(host, _)| host.clone())
+}
+
+fn or_gap<T: Default>(answer: Result<T, String>, gaps: &mut Vec<String>) -> T {
+    answer.unwrap_or_else(|why| {
+        gaps.push(why);
+        T::default()
+    })
+}

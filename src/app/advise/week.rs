@@ -1,0 +1,218 @@
+//! The week in half hours: which of them a guest is used in regularly, and the windows that cover
+//! them.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+
+pub(super) const DAY: usize = 48;
+pub(super) const WEEK: usize = 7 * DAY;
+pub(super) const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
+
+/// Use this close to regular use is the same habit on a day when it came early or late.
+const NEAR: usize = 2;
+/// A window opens this much before the use, and closes this much after it.
+const MARGIN: usize = 1;
+/// A gap of this length is not worth a boot.
+const SHORT_GAP: usize = 2;
+/// Days whose windows differ by no more than this share one line of the policy.
+const ALIKE: usize = 2;
+/// A day without use belongs to a habit of like days, unless its lack is less likely than this.
+const BY_CHANCE: f64 = 0.05;
+
+/// Half hours of the week, from Monday at midnight.
+pub(super) type HalfHours = BTreeSet<usize>;
+
+pub(super) fn half_hour(at: Timestamp, zone: &TimeZone) -> usize {
+    let local = zone.to_datetime(at);
+    let count = |number: i8| usize::from(number.unsigned_abs());
+    count(local.weekday().to_monday_zero_offset()) * DAY
+        + count(local.hour()) * 2
+        + count(local.minute()) / 30
+}
+
+/// These half hours, and those up to `by` before and after them.
+fn widened(all: &HalfHours, by: usize) -> HalfHours {
+    all.iter().flat_map(|at| (0..=2 * by).map(move |step| (at + WEEK + step - by) % WEEK)).collect()
+}
+
+/// For each half hour of the week: how often the history has it, and how often with use.
+pub(super) struct WeeklyUse {
+    known: Vec<u32>,
+    used: Vec<u32>,
+}
+
+impl WeeklyUse {
+    pub fn of(half_hours: &[(Timestamp, bool)], zone: &TimeZone) -> WeeklyUse {
+        let mut week = WeeklyUse { known: vec![0; WEEK], used: vec![0; WEEK] };
+        for (at, used) in half_hours {
+            let at = half_hour(*at, zone);
+            week.known[at] += 1;
+            week.used[at] += u32::from(*used);
+        }
+        week
+    }
+
+    /// The half hours with any use.
+    pub fn ever(&self) -> HalfHours {
+        (0..WEEK).filter(|at| self.used[*at] > 0).collect()
+    }
+
+    /// The half hours in which use is to be expected.
+    pub fn regular(&self) -> HalfHours {
+        // One or two weeks cannot tell a habit from a single use.
+        let recurs = |at: &usize| self.used[*at] >= if self.known[*at] > 2 { 2 } else { 1 };
+        let mut found: HalfHours =
+            (0..WEEK).filter(|at| recurs(at) || self.is_daily(*at)).collect();
+        // If that leaves much of the use out, its repetitions were mostly chance.
+        let covered: u32 = widened(&found, MARGIN).iter().map(|at| self.used[*at]).sum();
+        if covered * 5 < self.used.iter().sum::<u32>() * 4 {
+            found.retain(|at| self.used[*at] * 4 >= self.known[*at] * 3);
+        }
+        let near = widened(&found, NEAR);
+        found.extend(near.intersection(&self.ever()));
+        found
+    }
+
+    /// Whether this time of day is in use on most working days, or on both days of the weekend.
+    fn is_daily(&self, at: usize) -> bool {
+        let (days, least) = if at / DAY < 5 { (0..5, 4) } else { (5..7, 2) };
+        let all = days.map(|day| day * DAY + at % DAY);
+        let sum = |counts: &[u32]| f64::from(all.clone().map(|at| counts[at]).sum::<u32>());
+        let (used, known) = (sum(&self.used), sum(&self.known));
+        let on_other_days = (used + 1.0) / (known - f64::from(self.known[at]) + 2.0);
+        let could_be_chance = (1.0 - on_other_days).powf(f64::from(self.known[at])) >= BY_CHANCE;
+        all.clone().filter(|at| self.used[*at] > 0).count() >= least
+            && used * 3.0 >= known
+            && (self.used[at] > 0 || could_be_chance)
+    }
+}
+
+/// One line under `run:`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct WeeklyWindow {
+    days: Vec<usize>,
+    /// In half hours since the midnight of its day; it may close on a later day.
+    opens: usize,
+    closes: usize,
+}
+
+impl WeeklyWindow {
+    /// `Mon-Fri 07:30`, as PVE writes schedules.
+    pub fn from(&self) -> String {
+        let time = format!("{:02}:{:02}", self.opens / 2, self.opens % 2 * 30);
+        if self.days.len() == DAYS.len() {
+            return time;
+        }
+        let named = |run: &[usize]| match run {
+            [first, _, .., last] => format!("{}-{}", DAYS[*first], DAYS[*last]),
+            few => Vec::from_iter(few.iter().map(|day| DAYS[*day])).join(","),
+        };
+        let runs = self.days.chunk_by(|day, next| day + 1 == *next);
+        format!("{} {time}", Vec::from_iter(runs.map(named)).join(","))
+    }
+
+    /// `10h30m`
+    pub fn length(&self) -> String {
+        let length = self.closes - self.opens;
+        format!("{}h{}", length / 2, if length.is_multiple_of(2) { "" } else { "30m" })
+    }
+
+    pub fn half_hours(&self) -> impl Iterator<Item = usize> {
+        self.days
+            .iter()
+            .flat_map(|day| (self.opens..self.closes).map(move |at| (day * DAY + at) % WEEK))
+    }
+}
+
+/// Few windows that cover these half hours with a margin.
+pub(super) fn windows(needed: &HalfHours) -> Vec<WeeklyWindow> {
+    let mut open = widened(needed, MARGIN);
+    let ends_soon = |at: usize| (1..=SHORT_GAP + 1).find(|gap| open.contains(&((at + gap) % WEEK)));
+    let gaps: Vec<usize> = open
+        .iter()
+        .flat_map(|at| (1..ends_soon(*at).unwrap_or(0)).map(move |gap| (at + gap) % WEEK))
+        .collect();
+    open.extend(gaps);
+    if open.len() == WEEK {
+        return vec![WeeklyWindow { days: (0..7).collect(), opens: 0, closes: DAY }];
+    }
+    let mut windows: Vec<(WeeklyWindow, [usize; 2])> = Vec::new();
+    for first in open.iter().filter(|at| !open.contains(&((*at + WEEK - 1) % WEEK))) {
+        let length = (0..).take_while(|step| open.contains(&((first + step) % WEEK))).count();
+        let (day, opens, closes) = (first / DAY, first % DAY, first % DAY + length);
+        // Beside each window stand its latest opening and its earliest end.
+        let is_alike = |(one, [latest, earliest]): &&mut (WeeklyWindow, [usize; 2])| {
+            opens.max(*latest) - opens.min(one.opens) <= ALIKE
+                && closes.max(one.closes) - closes.min(*earliest) <= ALIKE
+                && !one.days.contains(&day)
+        };
+        match windows.iter_mut().find(is_alike) {
+            Some((one, [latest, earliest])) => {
+                one.days.push(day);
+                (one.opens, one.closes) = (one.opens.min(opens), one.closes.max(closes));
+                (*latest, *earliest) = (opens.max(*latest), closes.min(*earliest));
+            }
+            None => {
+                windows.push((WeeklyWindow { days: vec![day], opens, closes }, [opens, closes]))
+            }
+        }
+    }
+    windows.into_iter().map(|(window, _)| window).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+
+    /// The windows for so many weeks of history, with use from and until these hours of these days.
+    fn advised(weeks: u32, uses: impl IntoIterator<Item = (u32, u32, u32)>) -> Vec<String> {
+        let monday: Timestamp = "2026-01-05T00:00:00Z".parse().unwrap();
+        let hours =
+            uses.into_iter().flat_map(|(day, from, until)| day * 24 + from..day * 24 + until);
+        let used: BTreeSet<u32> = hours.collect();
+        let half_hour = |at: u32| (monday + Duration::from_mins(30) * at, used.contains(&(at / 2)));
+        let history: Vec<_> = (0..weeks * 336).map(half_hour).collect();
+        let found = windows(&WeeklyUse::of(&history, &TimeZone::UTC).regular());
+        found.iter().map(|one| format!("{} {}", one.from(), one.length())).collect()
+    }
+
+    fn weekly(weeks: u32, days: &[u32], from: u32, until: u32) -> Vec<(u32, u32, u32)> {
+        (0..weeks)
+            .flat_map(|week| days.iter().map(move |day| (week * 7 + day, from, until)))
+            .collect()
+    }
+
+    #[test]
+    fn a_habit_gets_one_window_and_a_single_use_none() {
+        let mut office = weekly(4, &[0, 1, 2, 3, 4], 8, 17);
+        // Wednesday was free three times, one day began early, and there was one night of work.
+        office.retain(|(day, ..)| ![2, 9, 16].contains(day));
+        office.extend([(7, 7, 8), (12, 1, 4)]);
+        assert_eq!(advised(4, office), ["Mon-Fri 06:30 11h"]);
+        assert_eq!(advised(4, weekly(4, &[0, 2, 4], 19, 21)), ["Mon,Wed,Fri 18:30 3h"]);
+    }
+
+    #[test]
+    fn a_day_that_is_always_free_stays_free_but_one_week_cannot_show_that() {
+        assert_eq!(advised(4, weekly(4, &[0, 1, 2, 3], 8, 17)), ["Mon-Thu 07:30 10h"]);
+        assert_eq!(advised(1, weekly(1, &[0, 1, 2, 3], 8, 17)), ["Mon-Fri 07:30 10h"]);
+    }
+
+    #[test]
+    fn windows_pass_midnight_and_the_end_of_the_week_and_close_short_gaps() {
+        assert_eq!(advised(2, weekly(2, &[6], 22, 26)), ["Sun 21:30 5h"]);
+        let lunch = [weekly(4, &[5], 8, 12), weekly(4, &[5], 14, 18)].concat();
+        assert_eq!(advised(4, lunch), ["Sat 07:30 11h"]);
+        assert_eq!(advised(1, weekly(1, &[0, 1, 2, 3, 4, 5, 6], 1, 23)), ["00:00 24h"]);
+    }
+
+    #[test]
+    fn use_at_random_times_gets_no_window() {
+        let random = [(0, 9, 11), (3, 20, 22), (7, 10, 12), (11, 14, 16), (16, 6, 8), (26, 17, 19)];
+        assert_eq!(advised(4, random), [""; 0]);
+    }
+}

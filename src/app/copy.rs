@@ -1,0 +1,218 @@
+//! The simulated cluster that is closest to an observed one, for bundles and for `spot advise`.
+//!
+//! It has the hosts with their votes and processors, the storages, the backup jobs, and of each
+//! guest what decides whether it can move. Every name passes the maker's [`Names`], and other texts
+//! are taken only in forms that cannot hold a secret.
+
+mod guests;
+mod names;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+pub use names::{NameKind, Names, is_word};
+use names::{is_technical, is_version};
+use serde_json::{Value, json};
+use spot_model::processor::CpuVendor;
+use spot_model::{
+    BackupJob, BackupSelection, CpuModel, HostName, Observation, PowerDeviceKind, Question, Tier,
+    Vmid,
+};
+use spot_planner::ledger::Ledger;
+use spot_policy::Policy;
+use spot_sim::{LEAST_BOOT_SECONDS, LEAST_SHUTDOWN_SECONDS};
+
+/// The number of guests whose configuration is read, with up to three requests each.
+const GUESTS_AT_MOST: usize = 1_000;
+
+/// What is known of the real cluster.
+pub struct Original<'a> {
+    pub seen: &'a Observation,
+    /// The measured times of hosts, and the guests that `spot` stopped.
+    pub ledger: &'a Ledger,
+    pub policy: Option<&'a Policy>,
+    /// PVE's version on each host that answered.
+    pub versions: &'a BTreeMap<HostName, String>,
+    pub votes: BTreeMap<HostName, u32>,
+    pub device_votes: u32,
+    pub backups: &'a [BackupJob],
+    /// When the copy begins.
+    pub at: Timestamp,
+}
+
+/// What a copy needs beyond the first observation. Hosts that are off answer none of it.
+pub fn questions(seen: &Observation) -> Vec<Question> {
+    let readable = seen.guests.iter().filter(|(_, it)| !it.template && seen.is_member(&it.host));
+    let guests = readable.take(GUESTS_AT_MOST).map(|(vmid, _)| Question::Guest(*vmid));
+    let ha = seen.guests.values().any(|it| it.ha.is_some()).then_some(Question::HaStatus);
+    seen.members().into_iter().map(Question::Readiness).chain(guests).chain(ha).collect()
+}
+
+/// The copy, in the format of a world file.
+pub fn world(found: &Original<'_>, names: &mut Names<'_>) -> Value {
+    let Original { seen, ledger, policy, .. } = *found;
+    let mut hosts = Vec::new();
+    for (name, look) in seen.hosts.iter().filter(|(_, look)| look.listed) {
+        let told = policy.and_then(|policy| policy.host(name));
+        let mut host = json!({
+            "name": names(NameKind::Host, name.as_str()),
+            "votes": found.votes.get(name).copied().unwrap_or(1),
+            "state": if look.member == Some(true) { "on" } else { "off" },
+            "always_on": told.is_some_and(|told| told.tier == Tier::Low),
+        });
+        if look.node != name.as_str() {
+            host["node"] = names(NameKind::Node, &look.node).into();
+        }
+        if let Some(version) = found.versions.get(name).filter(|text| is_version(text)) {
+            host["version"] = version.as_str().into();
+        }
+        // Its boot and shutdown take as long as the longest measured ones.
+        let record = ledger.host(name);
+        if let Some(seconds) = record.boot_seconds().and_then(|it| u32::try_from(it).ok()) {
+            host["boot_seconds"] = seconds.max(LEAST_BOOT_SECONDS).into();
+        }
+        let slowest = record.shutdowns.iter().max().and_then(|it| u32::try_from(*it).ok());
+        if let Some(seconds) = slowest {
+            host["shutdown_seconds"] = seconds.max(LEAST_SHUTDOWN_SECONDS).into();
+        }
+        if let Some(mac) = told.and_then(|told| told.macs.first()) {
+            host["mac"] = names(NameKind::Mac, &mac.to_string()).into();
+        }
+        if let Some(memory) = look.memory {
+            host["memory_gib"] = (memory.total_bytes >> 30).max(1).into();
+        }
+        if let Some(cpu) = look.cpu {
+            host["cores"] = cpu.cores.max(1).into();
+        }
+        let reported = seen.readiness(name, None).and_then(|(_, it)| it.processor.as_ref());
+        if let Some(model) = reported.or(record.processor.as_ref()) {
+            host["processor"] = processor(model, names);
+        }
+        hosts.push(host);
+    }
+    let listed = |host: &HostName| seen.hosts.get(host).is_some_and(|look| look.listed);
+    let mut storages: BTreeMap<&str, Value> = BTreeMap::new();
+    for storage in seen.storages.iter().filter(|storage| listed(&storage.host)) {
+        let host = names(NameKind::Host, storage.host.as_str());
+        let name = names(NameKind::Storage, &storage.name);
+        let kind = storage.kind.clone().filter(|kind| is_word(kind));
+        let one = storages.entry(&storage.name).or_insert_with(|| {
+            let mut one = json!({ "name": name, "shared": storage.shared, "hosts": [] });
+            if let Some(kind) = kind {
+                one["kind"] = kind.into();
+            }
+            one
+        });
+        if let Some(hosts) = one["hosts"].as_array_mut() {
+            hosts.push(host.into());
+        }
+    }
+    let guests = seen.guests.iter().filter(|(_, look)| listed(&look.host));
+    let guests: Vec<Value> =
+        guests.map(|(vmid, look)| guests::guest(seen, ledger, (*vmid, look), names)).collect();
+    let jobs = found.backups.iter();
+    let backups: Vec<Value> = jobs.map(|job| backup(found, job, names)).collect();
+    let mut world = json!({
+        "start": found.at,
+        "hosts": hosts,
+        "storages": storages.into_values().collect::<Vec<_>>(),
+        "guests": guests,
+        "backups": backups,
+    });
+    if let Some(policy) = policy {
+        add_beside(&mut world, found, policy, names);
+    }
+    if let votes @ 1.. = found.device_votes {
+        // The algorithm follows from the votes: PVE chooses ffsplit, which has one vote, for an
+        // even number of hosts, and lms for an odd one.
+        let even = seen.hosts.values().filter(|look| look.listed).count().is_multiple_of(2);
+        let algorithm = if even && votes == 1 { "ffsplit" } else { "lms" };
+        world["qdevice"] = json!({ "algorithm": algorithm, "votes": votes });
+    }
+    if seen.standalone.is_some() {
+        world["standalone"] = true.into();
+    }
+    if let Some(version) = seen.config_version {
+        world["config_version"] = version.into();
+    }
+    world
+}
+
+/// Adds the machines as the journal last saw them, and a BMC or a socket for each way.
+fn add_beside(world: &mut Value, found: &Original<'_>, policy: &Policy, names: &mut Names<'_>) {
+    let Original { seen, ledger, .. } = *found;
+    for (name, machine) in &seen.machines {
+        let mac = policy.host(name).and_then(|told| told.macs.first());
+        let machine = json!({
+            "name": names(NameKind::Host, name.as_str()),
+            "kind": if machine.lists_tasks { "pbs" } else { "plain" },
+            "state": if ledger.host(name).member { "on" } else { "off" },
+            "mac": mac.map(|mac| names(NameKind::Mac, &mac.to_string())),
+        });
+        match world["machines"].as_array_mut() {
+            Some(machines) => machines.push(machine),
+            None => world["machines"] = json!([machine]),
+        }
+    }
+    for (host, told) in policy.hosts().iter().filter(|(host, _)| seen.knows(host)) {
+        let list = if seen.is_machine(host) { "machines" } else { "hosts" };
+        let host = names(NameKind::Host, host.as_str());
+        for name in told.wake.by.iter().chain(&told.watts.from) {
+            let (has, is) = match seen.ways.get(name).map(|way| way.kind) {
+                Some(PowerDeviceKind::Bmc | PowerDeviceKind::Button) => ("bmc", "redfish"),
+                Some(PowerDeviceKind::Socket | PowerDeviceKind::Meter) => ("plug", "plug"),
+                None => continue,
+            };
+            world["ways"][names(NameKind::Way, name)] = json!({ is: host });
+            let all = world[list].as_array_mut().into_iter().flatten();
+            all.filter(|one| one["name"] == host).for_each(|one| one[has] = true.into());
+        }
+    }
+}
+
+/// A backup job as PVE lists it. If the simulated cluster does not support its schedule, the job is
+/// due once, at its real next run.
+fn backup(found: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Value {
+    let mut entry =
+        json!({ "id": names(NameKind::Backup, &job.id), "enabled": u8::from(job.enabled) });
+    match job.next_run {
+        _ if spot_sim::understands(&job.schedule) => {
+            entry["schedule"] = job.schedule.as_str().into();
+        }
+        Some(next) => entry["next-run"] = next.as_second().into(),
+        None => {}
+    }
+    if let Some(storage) = &job.storage {
+        entry["storage"] = names(NameKind::Storage, storage).into();
+    }
+    if let Some(host) = &job.node {
+        let node = found.seen.hosts.get(host).map_or(host.as_str(), |look| look.node.as_str());
+        let kind = if node == host.as_str() { NameKind::Host } else { NameKind::Node };
+        entry["node"] = names(kind, node).into();
+    }
+    let list = |guests: &BTreeSet<Vmid>| {
+        let guests: Vec<String> = guests.iter().map(ToString::to_string).collect();
+        guests.join(",")
+    };
+    match &job.whose {
+        BackupSelection::AllBut(guests) => {
+            (entry["all"], entry["exclude"]) = (1.into(), list(guests).into());
+        }
+        BackupSelection::Only(guests) => entry["vmid"] = list(guests).into(),
+        BackupSelection::Pool(pool) => entry["pool"] = names(NameKind::Pool, pool).into(),
+    }
+    entry
+}
+
+fn processor(model: &CpuModel, names: &mut Names<'_>) -> Value {
+    let flags = model.flags.iter().map(String::as_str).filter(|flag| is_technical(flag));
+    let (maker, vendor) = match model.maker() {
+        Some(CpuVendor::Intel) => ("Intel", "GenuineIntel"),
+        Some(CpuVendor::Amd) => ("AMD", "AuthenticAMD"),
+        None => ("Other", "Other"),
+    };
+    // PVE 8 shows the maker only in the name of the model.
+    let name = names(NameKind::Processor, &model.model);
+    let name = if name.contains(maker) { name } else { format!("{maker} {name}") };
+    json!({ "model": name, "vendor": vendor, "flags": Vec::from_iter(flags).join(" ") })
+}

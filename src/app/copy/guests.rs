@@ -1,0 +1,143 @@
+//! One guest of a copy: its size, its volumes and devices, its start, HA and replication.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+use spot_model::{
+    Answer, GuestFacts, GuestKind, HostName, LocalVolume, Observation, ObservedGuest, Question,
+    RunState, Vmid, VolumeKind,
+};
+use spot_planner::ledger::{Ledger, StopCause};
+
+use super::names::{NameKind, Names, is_technical, is_word};
+
+/// The numbers of further volumes begin here, above those that the simulated cluster gives disks.
+const FURTHER: u32 = 20;
+
+pub(super) fn guest(
+    seen: &Observation,
+    ledger: &Ledger,
+    (vmid, look): (Vmid, &ObservedGuest),
+    names: &mut Names<'_>,
+) -> Value {
+    let stopped = ledger.guests.get(&vmid).and_then(|record| record.stopped());
+    let state = match (&look.status, stopped.map(|(_, how)| how)) {
+        (RunState::Stopped, Some(StopCause::Hibernated)) => "hibernated",
+        (RunState::Stopped | RunState::Unknown, _) => "stopped",
+        (RunState::Running | RunState::Other(_), _) => "running",
+    };
+    let tags: Vec<String> = look.tags.iter().map(|tag| names(NameKind::Tag, tag)).collect();
+    let mut guest = json!({
+        "vmid": vmid, "kind": look.kind, "host": names(NameKind::Host, look.host.as_str()),
+        "state": state, "tags": tags, "template": look.template,
+    });
+    if let Some(name) = &look.name {
+        guest["name"] = names(NameKind::Guest, name).into();
+    }
+    if let Some(pool) = &look.pool {
+        guest["pool"] = names(NameKind::Pool, pool).into();
+    }
+    if let Some(bytes) = look.memory_bytes {
+        guest["memory_mib"] = (bytes >> 20).max(16).into();
+    }
+    if let Some(cpu) = look.cpu {
+        guest["cores"] = cpu.cores.max(1).into();
+    }
+    if let Some(facts) = seen.guest_facts(vmid) {
+        add_volumes(&mut guest, seen, (vmid, look.kind), facts, names);
+        add_devices(&mut guest, look.kind, facts, names);
+        guest["onboot"] = facts.onboot.into();
+        guest["startup"] = json!({
+            "order": facts.startup_order, "up": facts.startup_seconds, "down": facts.shutdown_seconds,
+        });
+        let replicas = facts.replicated_to.iter().filter(|host| seen.knows(host));
+        guest["replicated_to"] =
+            replicas.map(|host| names(NameKind::Host, host.as_str())).collect();
+    }
+    if let Some(state) = &look.ha {
+        let at_rest = is_word(state) && ["stopped", "disabled", "ignored"].contains(&&**state);
+        guest["ha"] = if at_rest { state.as_str() } else { "started" }.into();
+        add_ha_rule(&mut guest, seen, (vmid, look.kind), names);
+    }
+    guest
+}
+
+fn add_volumes(
+    guest: &mut Value,
+    seen: &Observation,
+    (vmid, kind): (Vmid, GuestKind),
+    facts: &GuestFacts,
+    names: &mut Names<'_>,
+) {
+    let listed =
+        |name: &str| seen.storages.iter().find(|it| it.name == name && seen.knows(&it.host));
+    let mut disks = Vec::new();
+    let further = if kind == GuestKind::Vm { "scsi" } else { "mp" };
+    for (volume, number) in facts.local.iter().zip(FURTHER..) {
+        let LocalVolume { kind: purpose, linked, bytes, .. } = *volume;
+        let storage = volume.storage().filter(|name| listed(name).is_some());
+        // What no known storage holds is tied to its host.
+        let Some(storage) = storage.map(|name| names(NameKind::Storage, name)) else {
+            match kind {
+                GuestKind::Vm => guest["config"][format!("usb{number}")] = "host=0:0".into(),
+                GuestKind::Ct => guest["config"][format!("mp{number}")] = "/srv,mp=/srv".into(),
+            }
+            continue;
+        };
+        let name = format!("vm-{vmid}-disk-{number}");
+        let (key, name) = match purpose {
+            _ if linked => (format!("{further}{number}"), format!("base-1-disk-0/{name}")),
+            VolumeKind::Disk | VolumeKind::Mount => {
+                let gib = bytes.unwrap_or_default().div_ceil(1 << 30).max(1);
+                disks.push(json!({ "storage": storage, "gib": gib }));
+                continue;
+            }
+            VolumeKind::CloudInit => (format!("ide{number}"), format!("vm-{vmid}-cloudinit")),
+            VolumeKind::EfiVariables => ("efidisk0".into(), name),
+            VolumeKind::TpmState => ("tpmstate0".into(), name),
+            VolumeKind::Unused => (format!("unused{number}"), name),
+            VolumeKind::Iso => (format!("ide{number}"), "iso/image.iso,media=cdrom".into()),
+        };
+        guest["config"][key] = format!("{storage}:{name}").into();
+    }
+    let shared = facts.needed.iter().filter(|name| listed(name).is_some_and(|it| it.shared));
+    disks.extend(shared.map(|name| json!({ "storage": names(NameKind::Storage, name) })));
+    guest["disks"] = disks.into();
+    if facts.snapshots {
+        guest["config"]["parent"] = "snapshot".into();
+    }
+}
+
+fn add_devices(guest: &mut Value, kind: GuestKind, facts: &GuestFacts, names: &mut Names<'_>) {
+    let holding = || facts.devices.iter().filter(|device| device.holds);
+    let has_card = holding().any(|device| device.key.starts_with("hostpci"));
+    let cards = facts.cards.iter().filter(|_| has_card);
+    let cards: Vec<String> = cards.map(|card| names(NameKind::Card, card)).collect();
+    if cards.is_empty() && holding().next().is_some() {
+        match kind {
+            GuestKind::Vm => guest["config"]["usb0"] = "host=0:0".into(),
+            GuestKind::Ct => guest["config"]["dev0"] = "/dev/dri/card0".into(),
+        }
+    }
+    guest["hostpci"] = cards.into();
+    if let Some(cpu) = &facts.cpu {
+        // A custom type counts as that of the host, and its name is the owner's.
+        let is_known = is_technical(cpu) && !cpu.starts_with("custom-");
+        guest["config"]["cpu"] = if is_known { cpu.as_str() } else { "host" }.into();
+    }
+}
+
+fn add_ha_rule(
+    guest: &mut Value,
+    seen: &Observation,
+    (vmid, kind): (Vmid, GuestKind),
+    names: &mut Names<'_>,
+) {
+    let Some(Answer::HaStatus(status)) = seen.last_answer(&Question::HaStatus) else { return };
+    let Some(place) = status.places.get(&format!("{kind}:{vmid}")) else { return };
+    let known = place.hosts.iter().filter(|(host, _)| seen.knows(host));
+    let named = |(host, rank): (&HostName, &u32)| (names(NameKind::Host, host.as_str()), *rank);
+    guest["ha_likes"] = json!(known.map(named).collect::<BTreeMap<_, _>>());
+    guest["ha_strict"] = place.strict.into();
+    guest["ha_stays"] = (!place.failback).into();
+}

@@ -1,0 +1,46 @@
+//! The texts that a copy may contain: names, which its maker can replace, and a few plain forms.
+
+/// Longer texts are neither keywords nor versions.
+const LONGEST_WORD: usize = 32;
+const LONGEST_VERSION: usize = 12;
+
+/// What a name refers to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum NameKind {
+    Host,
+    Node,
+    Guest,
+    Tag,
+    Pool,
+    Storage,
+    Rule,
+    Signal,
+    Group,
+    Backup,
+    Way,
+    Mac,
+    /// A PCI device, by its address or its mapping.
+    Card,
+    Processor,
+}
+
+/// Gives the name under which something appears in the copy.
+pub type Names<'a> = dyn FnMut(NameKind, &str) -> String + 'a;
+
+/// Whether it is a keyword of `spot` or PVE: lower case, short.
+pub fn is_word(text: &str) -> bool {
+    let letters = |b: u8| b.is_ascii_lowercase() || b == b'_' || b == b'-';
+    !text.is_empty() && text.len() <= LONGEST_WORD && text.bytes().all(letters)
+}
+
+/// `9.2.11`, `8.4.1~1`
+pub fn is_version(text: &str) -> bool {
+    let plain = |b: u8| b.is_ascii_digit() || b".~-".contains(&b);
+    !text.is_empty() && text.len() <= LONGEST_VERSION && text.bytes().all(plain)
+}
+
+/// Whether it is the name of a processor's flag or of a CPU type: `sse4_2`, `x86-64-v2-AES`.
+pub fn is_technical(text: &str) -> bool {
+    let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'_' || b == b'-';
+    !text.is_empty() && text.len() <= LONGEST_WORD && text.bytes().all(plain)
+}

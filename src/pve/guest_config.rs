@@ -1,0 +1,520 @@
+//! What a guest's configuration says about its volumes, devices and start.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use spot_model::{
+    GuestFacts, GuestKind, HostName, LocalVolume, Mac, PassthroughDevice, VolumeKind,
+};
+
+use super::wire::{self, Precondition};
+
+/// Combines a guest's configuration with PVE's migration precondition.
+pub fn facts(
+    kind: GuestKind,
+    config: &BTreeMap<String, String>,
+    precondition: Option<Precondition>,
+    shared: &BTreeSet<String>,
+    host: impl Fn(&str) -> HostName,
+) -> GuestFacts {
+    let seen = precondition.unwrap_or_default();
+    let number = |key: &str| startup_value(config, key).and_then(|value| value.parse().ok());
+    let flag = |key: &str| matches!(config.get(key).map(String::as_str), Some("1" | "yes" | "on"));
+    let in_snapshot = seen.local_disks.iter().any(|disk| disk.in_snapshot);
+    let args = config.get("args").map(String::as_str).unwrap_or_default();
+    let (local, devices): (Vec<LocalVolume>, Vec<PassthroughDevice>) = match kind {
+        // PVE lists a VM's local resources itself, except those that the owner passes to QEMU in
+        // `args`.
+        GuestKind::Vm => (
+            seen.local_disks.into_iter().map(|disk| volume(disk, config)).collect(),
+            seen.devices.into_iter().map(device).chain(device_in_args(args, shared)).collect(),
+        ),
+        // PVE does not check the storages of containers.
+        GuestKind::Ct => container_locals(config, shared),
+    };
+    let holding = |used: bool| {
+        let volumes = storages(config).filter(move |(key, _)| !used || !key.starts_with("unused"));
+        volumes.map(|(_, storage)| storage.to_owned()).collect::<BTreeSet<String>>()
+    };
+    GuestFacts {
+        on: None,
+        local,
+        devices,
+        cards: cards(config),
+        snapshots: config.contains_key("parent") || in_snapshot,
+        cpu: cpu_in_args(args)
+            .or_else(|| config.get("cpu").and_then(|line| cpu_type(line)))
+            .map(str::to_owned),
+        allowed: seen.allowed.map(|nodes| nodes.iter().map(|node| host(node)).collect()),
+        barred: seen.barred.into_iter().map(|(node, why)| (host(&node), why)).collect(),
+        dependents: seen.dependents,
+        replicated_to: BTreeSet::new(),
+        replicating: false,
+        replication_targets: BTreeSet::new(),
+        storages: holding(false),
+        needed: holding(true),
+        onboot: flag("onboot"),
+        startup_order: number("order"),
+        startup_seconds: number("up"),
+        shutdown_seconds: number("down"),
+        protection: flag("protection"),
+        macs: macs(config),
+    }
+}
+
+/// What PVE's precondition would say of a running VM, as far as its configuration shows it. PVE
+/// answers that call only to a token that may migrate.
+pub fn precondition_of(
+    config: &BTreeMap<String, String>,
+    shared: &BTreeSet<String>,
+) -> Precondition {
+    let mut found = Precondition::default();
+    for (key, line) in config {
+        let option = |name: &str| line.split(',').any(|part| part == name);
+        let volume = line.split(',').next().unwrap_or_default().trim_start_matches("file=");
+        let is_shared = volume.split_once(':').is_some_and(|(name, _)| shared.contains(name));
+        match key.trim_end_matches(|c: char| c.is_ascii_digit()) {
+            "usb" if option("spice") || option("host=spice") => {}
+            "serial" if line == "socket" => {}
+            "usb" | "serial" | "hostpci" | "parallel" | "virtiofs" | "ivshmem" | "amd-sev"
+            | "intel-tdx" => {
+                let mapped = line.contains("mapping=");
+                found.devices.push(wire::LocalDevice { key: key.clone(), mapped, holds: true });
+            }
+            _ if volume == "none" || is_shared || option("shared=1") => {}
+            kind @ ("ide" | "sata" | "scsi" | "virtio" | "efidisk" | "tpmstate" | "unused") => {
+                let cloud_init = volume.contains("-cloudinit");
+                let cdrom = option("media=cdrom");
+                found.local_disks.push(wire::LocalDisk {
+                    volume: volume.to_owned(),
+                    cdrom: cdrom && !cloud_init,
+                    cloud_init,
+                    unused: kind == "unused",
+                    unreplicated: option("replicate=0"),
+                    in_snapshot: config.contains_key("parent") && !cdrom,
+                    bytes: line.split(',').find_map(|part| bytes(part.strip_prefix("size=")?)),
+                });
+            }
+            _ => {}
+        }
+    }
+    found
+}
+
+/// `hostpci0: 0000:01:00.0;0000:01:00.1,pcie=1`, `hostpci1: host=01:00`, `hostpci2: mapping=gpu`.
+/// Several guests can share a device that is divided (`mdev=`).
+fn cards(config: &BTreeMap<String, String>) -> BTreeSet<String> {
+    let passed = |key: &str| key.strip_prefix("hostpci").is_some_and(|n| n.parse::<u32>().is_ok());
+    let lines = config.iter().filter(|(key, line)| passed(key) && !line.contains("mdev="));
+    let named = lines.filter_map(|(_, line)| {
+        let mut parts = line.split(',');
+        parts.find(|part| {
+            !part.contains('=') || part.starts_with("host=") || part.starts_with("mapping=")
+        })
+    });
+    let each = named.flat_map(|part| part.trim_start_matches("host=").split(';'));
+    let whole = |card: &str| match card.matches(':').count() {
+        1 => format!("0000:{card}"),
+        _ => card.to_owned(),
+    };
+    each.map(whole).collect()
+}
+
+/// `net0: virtio=BC:24:11:00:00:65,bridge=vmbr0` of a VM, `net0: name=eth0,hwaddr=…` of a
+/// container.
+fn macs(config: &BTreeMap<String, String>) -> BTreeSet<Mac> {
+    let is_card =
+        |key: &str| key.strip_prefix("net").is_some_and(|rest| rest.parse::<u32>().is_ok());
+    let lines = config.iter().filter(|(key, _)| is_card(key));
+    let values = lines.flat_map(|(_, line)| line.split(',').filter_map(|it| it.split_once('=')));
+    values.filter_map(|(_, value)| value.parse().ok()).collect()
+}
+
+fn volume(disk: wire::LocalDisk, config: &BTreeMap<String, String>) -> LocalVolume {
+    let is = |key: &str| {
+        let mut parts = config.get(key).into_iter().flat_map(|line| line.split(','));
+        !disk.in_snapshot && parts.any(|part| part.trim_start_matches("file=") == disk.volume)
+    };
+    let kind = match (disk.cdrom, disk.cloud_init, disk.unused) {
+        // A disk of the host, passed through by its path.
+        _ if disk.volume.starts_with('/') => VolumeKind::Mount,
+        _ if is("efidisk0") => VolumeKind::EfiVariables,
+        _ if is("tpmstate0") => VolumeKind::TpmState,
+        (true, _, _) => VolumeKind::Iso,
+        (false, true, _) => VolumeKind::CloudInit,
+        (false, false, true) => VolumeKind::Unused,
+        (false, false, false) => VolumeKind::Disk,
+    };
+    LocalVolume {
+        linked: is_linked(&disk.volume),
+        // PVE replicates used disks and unused ones (`get_replicatable_volumes`), but none of the
+        // volumes that it generates anew.
+        replicated: !matches!(kind, VolumeKind::CloudInit | VolumeKind::Iso | VolumeKind::Mount)
+            && !disk.unreplicated,
+        name: disk.volume,
+        kind,
+        bytes: disk.bytes,
+    }
+}
+
+fn device(found: wire::LocalDevice) -> PassthroughDevice {
+    PassthroughDevice { key: found.key, mapped: found.mapped, holds: found.holds }
+}
+
+/// Accepts `host,flags=+aes`, `cputype=host`, and `flags=+aes` alone, which keeps the default type.
+fn cpu_type(line: &str) -> Option<&str> {
+    let named = |part: &'_ str| part.strip_prefix("cputype=").is_some() || !part.contains('=');
+    let part = line.split(',').map(str::trim).find(|part| named(part))?;
+    Some(part.strip_prefix("cputype=").unwrap_or(part)).filter(|name| !name.is_empty())
+}
+
+/// The CPU type in a VM's `args`. QEMU reads it after PVE's own and uses the last one.
+fn cpu_in_args(args: &str) -> Option<&str> {
+    let mut words = args.split_whitespace().skip_while(|word| *word != "-cpu").skip(1);
+    let named = words.next()?.trim_matches(['\'', '"']).split(',').next();
+    named.filter(|name| !name.is_empty())
+}
+
+/// A host resource in a VM's `args`: a passed-through device, or a file by its path. (Sockets are
+/// created wherever the VM starts.)
+fn device_in_args(args: &str, shared: &BTreeSet<String>) -> Option<PassthroughDevice> {
+    let local = |option: &str| {
+        let path = option.split_once('=').map_or(option, |(_, value)| value);
+        path.starts_with('/') && !on_every_host(path, shared)
+    };
+    let of_host = |word: &str| {
+        let word = word.trim_matches(['\'', '"']);
+        let by_path = !word.starts_with("socket,") && word.split(',').any(local);
+        by_path || word.starts_with("vfio-") || word.starts_with("usb-host")
+    };
+    let found = args.split_whitespace().any(of_host);
+    found.then(|| PassthroughDevice { key: "args".into(), mapped: false, holds: true })
+}
+
+/// A linked clone: `local-zfs:base-100-disk-0/vm-101-disk-0`, or the same with directories.
+fn is_linked(volume: &str) -> bool {
+    let name = volume.split_once(':').map_or(volume, |(_, name)| name);
+    let mut parts = name.split('/');
+    parts.next_back();
+    parts.any(|part| part.starts_with("base-") || part.starts_with("basevol-"))
+}
+
+/// Every volume in a configuration, as key and storage.
+fn storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = (&str, &str)> {
+    const KEYS: [&str; 12] = [
+        "ide", "sata", "scsi", "virtio", "efidisk", "tpmstate", "unused", "rootfs", "mp",
+        "vmstate", "nvme", "disk",
+    ];
+    config.iter().filter_map(|(key, line)| {
+        let plain = key.trim_end_matches(|c: char| c.is_ascii_digit());
+        if !KEYS.contains(&plain) {
+            return None;
+        }
+        let volume = line.split(',').next().unwrap_or("");
+        let volume = volume.strip_prefix("file=").unwrap_or(volume);
+        let volume = volume.strip_prefix("volume=").unwrap_or(volume);
+        let (storage, _) = volume.split_once(':').filter(|(name, _)| !name.contains('/'))?;
+        Some((key.as_str(), storage))
+    })
+}
+
+/// `startup: order=2,up=30,down=60`, where a bare number is the order.
+fn startup_value<'a>(config: &'a BTreeMap<String, String>, key: &str) -> Option<&'a str> {
+    config.get("startup")?.split(',').find_map(|part| match part.trim().split_once('=') {
+        Some((name, value)) => (name == key).then_some(value),
+        None => (key == "order").then_some(part.trim()),
+    })
+}
+
+/// Volumes on storages that are not shared, bind mounts not marked as shared, and host devices.
+fn container_locals(
+    config: &BTreeMap<String, String>,
+    shared: &BTreeSet<String>,
+) -> (Vec<LocalVolume>, Vec<PassthroughDevice>) {
+    let numbered = |key: &str, prefix: &str| {
+        key.strip_prefix(prefix)
+            .is_some_and(|n| !n.is_empty() && n.bytes().all(|b| b.is_ascii_digit()))
+    };
+    let (mut disks, mut devices) = (Vec::new(), Vec::new());
+    for (key, line) in config {
+        let unused = numbered(key, "unused");
+        if key == "rootfs" || numbered(key, "mp") || unused {
+            let name = line.split(',').next().unwrap_or("");
+            let name = name.strip_prefix("volume=").unwrap_or(name);
+            let option = |option: &str| line.split(',').any(|part| part == option);
+            let storage = name.split_once(':').map(|(storage, _)| storage);
+            let on_shared = storage.is_some_and(|storage| shared.contains(storage));
+            if option("shared=1") || on_shared {
+                continue;
+            }
+            let kind = match (name.starts_with('/'), unused) {
+                (true, _) => VolumeKind::Mount,
+                (false, true) => VolumeKind::Unused,
+                (false, false) => VolumeKind::Disk,
+            };
+            disks.push(LocalVolume {
+                name: name.to_owned(),
+                kind,
+                replicated: kind == VolumeKind::Disk && !option("replicate=0"),
+                linked: is_linked(name),
+                bytes: line.split(',').find_map(|part| bytes(part.strip_prefix("size=")?)),
+            });
+        } else if numbered(key, "dev") && !on_every_host(line.trim_start_matches("path="), shared) {
+            devices.push(PassthroughDevice { key: key.clone(), mapped: false, holds: true });
+        } else if key == "lxc.mount.entry" {
+            disks.extend(raw_mounts(line, shared));
+        }
+    }
+    (disks, devices)
+}
+
+/// Host paths that a container mounts by raw `lxc.` lines. PVE ignores them and migrates the
+/// container anyway; on the target it does not start, or starts without its data.
+fn raw_mounts(lines: &str, shared: &BTreeSet<String>) -> Vec<LocalVolume> {
+    // As in fstab(5): source, target, type, options.
+    let optional = |line: &&str| {
+        let options = line.split_whitespace().nth(3).unwrap_or_default();
+        options.split(',').any(|option| option == "optional")
+    };
+    let needed = lines.lines().filter(|line| !optional(line));
+    let sources = needed.filter_map(|line| line.split_whitespace().next());
+    let local = sources.filter(|source| source.starts_with('/') && !on_every_host(source, shared));
+    let mount = |source: &str| {
+        let (name, kind) = (source.to_owned(), VolumeKind::Mount);
+        LocalVolume { name, kind, replicated: false, linked: false, bytes: None }
+    };
+    local.map(mount).collect()
+}
+
+/// Whether a path exists on every host: system paths, the cluster's files, and shared storages.
+fn on_every_host(path: &str, shared: &BTreeSet<String>) -> bool {
+    const ALIKE: [&str; 14] = [
+        "/dev/net",
+        "/dev/fuse",
+        "/dev/kmsg",
+        "/dev/kvm",
+        "/dev/null",
+        "/dev/zero",
+        "/dev/random",
+        "/dev/urandom",
+        "/lib/modules",
+        "/usr/share",
+        "/usr/lib",
+        "/sys",
+        "/proc",
+        "/etc/pve",
+    ];
+    let path = path.split(',').next().unwrap_or_default();
+    let below = |top: &str| {
+        path.strip_prefix(top).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+    };
+    let mounted = path.strip_prefix("/mnt/pve/").and_then(|rest| rest.split('/').next());
+    ALIKE.into_iter().any(below) || mounted.is_some_and(|storage| shared.contains(storage))
+}
+
+/// `8G`, `512M`, `4096K`, `1T`, or plain bytes.
+fn bytes(text: &str) -> Option<u64> {
+    let (number, shift) = match text.char_indices().last()? {
+        (end, 'K') => (&text[..end], 10),
+        (end, 'M') => (&text[..end], 20),
+        (end, 'G') => (&text[..end], 30),
+        (end, 'T') => (&text[..end], 40),
+        _ => (text, 0),
+    };
+    number.parse::<u64>().ok()?.checked_mul(1 << shift)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn config(lines: &[(&str, &str)]) -> BTreeMap<String, String> {
+        lines.iter().map(|(k, v)| ((*k).to_owned(), (*v).to_owned())).collect()
+    }
+
+    #[test]
+    fn local_devices_and_volumes_keep_a_container_on_its_host() {
+        let config = config(&[
+            ("rootfs", "nas:203/vm-203-disk-0.raw,size=8G"),
+            ("mp0", "local-lvm:vm-203-disk-1,mp=/data"),
+            ("mp1", "/srv/media,mp=/media"),
+            ("mp2", "/srv/same,mp=/same,shared=1"),
+            ("dev0", "/dev/dri/renderD128"),
+            ("dev1", "path=/dev/net/tun,mode=0666"),
+            ("lxc.idmap", "u 0 100000 65536"),
+            (
+                "lxc.mount.entry",
+                "/dev/net/tun dev/net/tun none bind,create=file\n\
+                 /mnt/tank media none rbind,create=dir 0 0\n\
+                 /dev/dri dev/dri none bind,optional,create=dir\n\
+                 /dev/kmsg dev/kmsg none bind,create=file\n\
+                 /mnt/pve/nas/films films none bind\n\
+                 tmpfs tmp tmpfs defaults",
+            ),
+            ("mpx", "no"),
+            ("onboot", "1"),
+            ("startup", "order=2,up=30,down=90"),
+        ]);
+        let shared = BTreeSet::from(["nas".to_owned()]);
+        let facts = facts(GuestKind::Ct, &config, None, &shared, |node| node.into());
+        let local: Vec<_> = facts.local.iter().map(|one| (one.name.as_str(), one.kind)).collect();
+        let disk = ("local-lvm:vm-203-disk-1", VolumeKind::Disk);
+        let mounts = ["/mnt/tank", "/srv/media"].map(|path| (path, VolumeKind::Mount));
+        assert_eq!(local, [mounts[0], disk, mounts[1]]);
+        assert!(facts.local[1].replicated && !facts.local[2].replicated);
+        let devices: Vec<_> = facts.devices.iter().map(PassthroughDevice::described).collect();
+        assert_eq!(devices, ["a device of its host (dev0)"], "every host has a tun");
+        assert_eq!(facts.storages, BTreeSet::from(["local-lvm".to_owned(), "nas".to_owned()]));
+        assert_eq!(facts.allowed, None);
+        assert!(facts.onboot && !facts.protection);
+        assert_eq!((facts.startup_order, facts.shutdown_seconds), (Some(2), Some(90)));
+    }
+
+    #[test]
+    fn local_devices_and_volumes_of_a_vm_are_distinguished() {
+        let body = br#"{"data":{"running":1,"allowed_nodes":["pve2"],
+            "not_allowed_nodes":{"pve2":{},"pve3":{"unavailable_storages":["fast"]},
+              "pve4":{"blocking-ha-resources":[{"sid":"vm:101","cause":"resource-affinity"}]}},
+            "local_disks":[
+              {"volid":"local:100/vm-100-disk-0.qcow2","cdrom":0,"shared":0,"replicate":1,"size":1024},
+              {"volid":"local:100/vm-100-disk-1.qcow2","shared":0,"replicate":0},
+              {"volid":"local:iso/debian.iso","cdrom":1,"shared":0},
+              {"volid":"local:100/vm-100-cloudinit.qcow2","cdrom":1,"shared":0},
+              {"volid":"local:100/vm-100-disk-2.qcow2","is_unused":1,"shared":0},
+              {"volid":"local:9/base-9-disk-0.qcow2/100/vm-100-disk-3.qcow2","shared":0},
+              {"volid":"/dev/disk/by-id/ata-one","cdrom":0,"shared":0,"replicate":1}],
+            "local_resources":["hostpci0","usb0"],"mapped-resources":["usb0"],
+            "mapped-resource-info":{"usb0":{"name":"key"}},"dependent-ha-resources":["vm:102"]}}"#;
+        let seen = wire::precondition(body).unwrap();
+        let config = config(&[
+            ("scsi0", "local:100/vm-100-disk-0.qcow2,size=1G"),
+            ("ide2", "nas:iso/tools.iso,media=cdrom"),
+            ("cpu", "host,flags=+aes"),
+            ("parent", "before-upgrade"),
+        ]);
+        let found = facts(GuestKind::Vm, &config, Some(seen), &BTreeSet::new(), |node| node.into());
+        let kinds: Vec<_> = found.local.iter().map(|one| one.kind).collect();
+        use VolumeKind::{CloudInit, Disk, Iso, Mount, Unused};
+        assert_eq!(kinds, [Disk, Disk, Iso, CloudInit, Unused, Disk, Mount]);
+        let copied: Vec<_> = found.local.iter().map(|one| one.replicated).collect();
+        assert_eq!(copied, [true, false, false, false, true, true, false]);
+        assert!(found.local[5].linked && !found.local[0].linked);
+        assert_eq!(
+            found.copied_volumes([&"host9".into()]),
+            BTreeMap::from([("local".to_owned(), 1024)])
+        );
+        assert_eq!(found.barred.len(), 2, "allowed nodes stand there with nothing in them");
+        assert_eq!(found.barred[&HostName::from("pve3")], "it has no storage fast");
+        assert_eq!(
+            found.barred[&HostName::from("pve4")],
+            "an affinity rule keeps it away from vm:101"
+        );
+        let devices: Vec<_> =
+            found.devices.iter().map(|one| (one.described(), one.holds)).collect();
+        assert_eq!(devices[0], ("a PCI device (hostpci0)".into(), true));
+        assert_eq!(devices[1], ("a USB device (usb0, mapped)".into(), true));
+        assert!(found.snapshots);
+        assert_eq!(found.cpu.as_deref(), Some("host"));
+        let storages: Vec<_> = found.storages.iter().map(String::as_str).collect();
+        assert_eq!(storages, ["local", "nas"], "an image in the drive counts");
+        assert_eq!(found.dependents, ["vm:102"]);
+    }
+
+    #[test]
+    fn the_configuration_of_a_vm_stands_in_for_the_precondition() {
+        let config = config(&[
+            ("scsi0", "local-lvm:vm-100-disk-0,iothread=1,size=32G"),
+            ("scsi1", "nas:100/vm-100-disk-1.qcow2,size=8G"),
+            ("efidisk0", "local-lvm:vm-100-disk-2,efitype=4m,size=4M"),
+            ("ide0", "none,media=cdrom"),
+            ("ide2", "local:iso/debian.iso,media=cdrom"),
+            ("scsihw", "virtio-scsi-single"),
+            ("serial0", "socket"),
+            ("usb0", "spice"),
+            ("usb1", "host=1a86:7523"),
+        ]);
+        let shared = BTreeSet::from(["nas".to_owned()]);
+        let guessed = Some(precondition_of(&config, &shared));
+        let facts = facts(GuestKind::Vm, &config, guessed, &shared, |node| HostName::from(node));
+        let local = Vec::from_iter(facts.local.iter().map(|one| (one.kind, one.bytes)));
+        let small = (VolumeKind::EfiVariables, Some(4 << 20));
+        assert_eq!(local, [small, (VolumeKind::Iso, None), (VolumeKind::Disk, Some(32 << 30))]);
+        assert_eq!(Vec::from_iter(facts.devices.iter().map(|one| &one.key)), ["usb1"]);
+    }
+
+    #[test]
+    fn one_pci_card_serves_one_running_guest() {
+        let with = |line: &str| GuestFacts {
+            cards: cards(&config(&[("hostpci0", line)])),
+            ..GuestFacts::default()
+        };
+        for (one, other, shares) in [
+            ("0000:01:00.0,pcie=1", "pcie=1,host=01:00.0", true),
+            ("0000:01:00", "0000:01:00.1", true),
+            ("0000:01:10.1", "0000:01:10.2", false),
+            ("0000:01:00.0;0000:01:00.1", "01:00.1", true),
+            ("mapping=gpu,pcie=1", "mapping=gpu", true),
+            ("mapping=gpu", "mapping=gpu2", false),
+            ("0000:00:02.0,mdev=i915-GVTg_V5_4", "0000:00:02.0,mdev=i915-GVTg_V5_4", false),
+        ] {
+            assert_eq!(with(one).shares_card(&with(other)), shares, "{one} and {other}");
+        }
+    }
+
+    #[test]
+    fn unused_volumes_are_not_needed_for_a_start() {
+        let config = config(&[("rootfs", "nas:vm-1-disk-0"), ("unused0", "oldnas:vm-1-disk-0")]);
+        let facts = facts(GuestKind::Ct, &config, None, &BTreeSet::new(), |node| node.into());
+        assert_eq!(facts.storages.len(), 2);
+        assert_eq!(facts.needed, ["nas".to_owned()].into());
+    }
+
+    #[test]
+    fn devices_in_the_args_option_count_too() {
+        let with = |args: &str| {
+            let config = config(&[("cpu", "x86-64-v2-AES"), ("args", args)]);
+            let facts = facts(GuestKind::Vm, &config, None, &BTreeSet::new(), |node| node.into());
+            (facts.cpu.unwrap(), facts.devices.len())
+        };
+        let named = |cpu: &str, devices| (cpu.to_owned(), devices);
+        assert_eq!(with("-device isa-applesmc,osk=x -smbios type=2"), named("x86-64-v2-AES", 0));
+        assert_eq!(with("-cpu 'host,kvm=off' -vga none"), named("host", 0));
+        assert_eq!(with("-device vfio-pci,host=01:00.0"), named("x86-64-v2-AES", 1));
+        assert_eq!(with("-virtfs local,path=/srv/share,mount_tag=s"), named("x86-64-v2-AES", 1));
+        assert_eq!(with("-chardev socket,path=/tmp/s,server=on"), named("x86-64-v2-AES", 0));
+    }
+
+    #[test]
+    fn every_notation_of_a_cpu_type_is_parsed() {
+        let spellings = [
+            ("host", Some("host")),
+            ("x86-64-v2-AES,flags=+pcid", Some("x86-64-v2-AES")),
+            ("flags=+aes;-pcid,cputype=custom-lab", Some("custom-lab")),
+            ("flags=+aes", None),
+            ("", None),
+        ];
+        for (line, cpu) in spellings {
+            assert_eq!(cpu_type(line), cpu, "{line}");
+        }
+    }
+
+    #[test]
+    fn a_plain_number_in_startup_is_the_order() {
+        assert_eq!(startup_value(&config(&[("startup", "7")]), "order"), Some("7"));
+        assert_eq!(startup_value(&config(&[("startup", "7,down=5")]), "down"), Some("5"));
+        assert_eq!(startup_value(&config(&[]), "order"), None);
+    }
+
+    #[test]
+    fn local_volumes_add_up_by_storage() {
+        let config = config(&[
+            ("rootfs", "local-zfs:subvol-203-disk-0,size=8G"),
+            ("mp0", "local-zfs:subvol-203-disk-1,mp=/data,size=512M"),
+            ("mp1", "scratch:subvol-203-disk-2,mp=/tmp,size=many"),
+        ]);
+        let facts = facts(GuestKind::Ct, &config, None, &BTreeSet::new(), |node| node.into());
+        assert_eq!(
+            facts.copied_volumes([&"host9".into()]),
+            BTreeMap::from([("local-zfs".into(), (8 << 30) + (512 << 20))])
+        );
+    }
+}
