@@ -185,6 +185,9 @@ fn backup(found: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Value
     if let Some(storage) = &job.storage {
         entry["storage"] = names(NameKind::Storage, storage).into();
     }
+    if job.has_script {
+        entry["script"] = "/usr/local/bin/hook".into();
+    }
     if let Some(host) = &job.node {
         let node = found.seen.hosts.get(host).map_or(host.as_str(), |look| look.node.as_str());
         let kind = if node == host.as_str() { NameKind::Host } else { NameKind::Node };

@@ -136,7 +136,7 @@ pub const ROWS: &[Row] = &[
     (
         "endpoint/renewed",
         "{host} at {url} has a new certificate, which the cluster knows and spot.yaml does not",
-        "add this line under `pins` of {host} in spot.yaml, then systemctl restart spot:\n          - \"{new}\"",
+        "add this line under `pins` of {host} in spot.yaml, then systemctl reload spot:\n          - \"{new}\"",
     ),
     (
         "endpoint/stranger",
@@ -146,7 +146,7 @@ pub const ROWS: &[Row] = &[
     (
         "endpoint/strange",
         "{host} at {url} shows a certificate that is not pinned in spot.yaml: {new}",
-        "compare it with `pvenode cert info` on {host} itself; if they match, add this line under `pins` of {host} in spot.yaml, then systemctl restart spot:\n          - \"{new}\"",
+        "compare it with `pvenode cert info` on {host} itself; if they match, add this line under `pins` of {host} in spot.yaml, then systemctl reload spot:\n          - \"{new}\"",
     ),
     ("certificate", "the certificate shown at {url}", ""),
     ("certificate/unread", "{why}", "try again"),
@@ -211,7 +211,7 @@ pub const ROWS: &[Row] = &[
     (
         "names/no_address",
         "{host} has no address in spot.yaml, so nothing is powered off",
-        "add these lines under `hosts:` in spot.yaml, then systemctl restart spot:\n    {host}:\n      url: \"https://{address}:8006\"\n      pins: [\"{pin}\"]",
+        "add these lines under `hosts:` in spot.yaml, then systemctl reload spot:\n    {host}:\n      url: \"https://{address}:8006\"\n      pins: [\"{pin}\"]",
     ),
     (
         "names/unmanaged",
