@@ -19,7 +19,7 @@ use spot_model::{
     Vmid,
 };
 use spot_planner::ledger::Ledger;
-use spot_policy::Policy;
+use spot_policy::{Policy, Serves};
 use spot_sim::{LEAST_BOOT_SECONDS, LEAST_SHUTDOWN_SECONDS};
 
 /// The number of guests whose configuration is read, with up to three requests each.
@@ -98,6 +98,9 @@ pub fn world(found: &Original<'_>, names: &mut Names<'_>) -> Value {
         let kind = storage.kind.clone().filter(|kind| is_word(kind));
         let one = storages.entry(&storage.name).or_insert_with(|| {
             let mut one = json!({ "name": name, "shared": storage.shared, "hosts": [] });
+            if let Some(server) = policy.and_then(|it| server_of(it, seen, &storage.name)) {
+                one["served_by"] = names(NameKind::Host, server.as_str()).into();
+            }
             if let Some(kind) = kind {
                 one["kind"] = kind.into();
             }
@@ -205,6 +208,13 @@ fn backup(found: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Value
         BackupSelection::Pool(pool) => entry["pool"] = names(NameKind::Pool, pool).into(),
     }
     entry
+}
+
+/// The host or machine that serves a storage, by the policy.
+fn server_of<'a>(policy: &'a Policy, seen: &Observation, storage: &str) -> Option<&'a HostName> {
+    let is_it = |one: &Serves| matches!(one, Serves::Storage { name, .. } if name == storage);
+    let mut servers = policy.hosts().iter().filter(|(_, it)| it.serves.iter().any(is_it));
+    servers.find(|(host, _)| seen.knows(host)).map(|(host, _)| host)
 }
 
 fn processor(model: &CpuModel, names: &mut Names<'_>) -> Value {

@@ -29,7 +29,7 @@ pub const ROWS: &[Row] = &[
     ("use/always", "In use nearly all the time, and so left out of the picture: {guests}.", ""),
     (
         "use/irregular",
-        "{guest} was used {times} times outside the regular hours. With `knock: true` in its rule, a magic packet starts it. A door starts it when somebody connects. With `idle:` its host stays on for as long as it is in use.",
+        "{guest} was used {times} times outside the regular hours. With `knock: true` in its rule, a magic packet starts it. A door starts it when somebody connects. With `idle:` on its host, that stays on for as long as the guest is in use.",
         "",
     ),
     (
@@ -41,7 +41,12 @@ pub const ROWS: &[Row] = &[
     ("window", "{from} for {length}", ""),
     (
         "windows/none",
-        "It has no regular use, so it needs no window. `spot up {host}` wakes it.",
+        "It has no hours of regular use, so it gets no window. `spot up {host}` wakes it.",
+        "",
+    ),
+    (
+        "windows/kept",
+        "Its present windows stay, because your rules stop {guests} whenever it sleeps.",
         "",
     ),
     // Which hosts may sleep.
@@ -57,7 +62,7 @@ pub const ROWS: &[Row] = &[
     ("votes/other", "Another way is {change}.", ""),
     (
         "votes/steps",
-        "Without a change, {count} hosts stay on. `spot quorum --advise` shows the steps.",
+        "Without a change, {count} of the hosts must be on. `spot quorum --advise` shows the steps.",
         "",
     ),
     ("votes/risk", "Your votes are uneven, and that is a risk: {risk}.", ""),
@@ -79,7 +84,7 @@ pub const ROWS: &[Row] = &[
     ("choice/move", "Move it with its disks: {gib} GiB and about {minutes} min each way.", ""),
     (
         "choice/replicate",
-        "Replicate it to {target}: {gib} GiB there, and then about {minutes} min each way.",
+        "Replicate it to {target}: {gib} GiB there, and then about {minutes} min each way. While it runs there, PVE reports that the job fails.",
         "",
     ),
     (
@@ -117,7 +122,7 @@ pub const ROWS: &[Row] = &[
     ("chosen", "Chosen: {choice}.", ""),
     (
         "chosen/unasked",
-        "No guest is stopped or copied unless you choose that. Run this on a terminal, or say it with `--choose stop` or `--choose 101,102=move-once`.",
+        "No guest is stopped or copied unless you choose that. Run this on a terminal, or say it with `--choose 101,102=stop`. Without a number, `--choose stop` leaves out guests that it would harm.",
         "",
     ),
     ("ask/choice", "Your choice", ""),
@@ -144,7 +149,7 @@ pub const ROWS: &[Row] = &[
     ("policy/windows", "{host} is on for the regular use of its guests, {hours} h a week.", ""),
     (
         "policy/backups",
-        "PVE skips the guests of a host that is off, so these hosts are woken for it.",
+        "These hosts are woken for PVE's backups, which would otherwise fail or skip their guests.",
         "",
     ),
     ("host/always_on", "{host} is always on.", ""),
@@ -158,6 +163,16 @@ pub const ROWS: &[Row] = &[
     ("rule/move", "Moved away when {host} sleeps, and back for its next window: {names}.", ""),
     ("rule/move_once", "Moved once to the host that is always on: {names}.", ""),
     ("changed/windows", "The windows of {hosts} in the policy {policy} are replaced.", ""),
+    (
+        "changed/holidays",
+        "The `except:` dates of {host} differed, so add those that you still want.",
+        "",
+    ),
+    (
+        "changed/overfull",
+        "{target} lacks {gib} GiB of memory for all the guests that move there once.",
+        "",
+    ),
     (
         "changed/proven",
         "`proven: true` of {host} is not carried over, so it needs a test wake.",
@@ -174,6 +189,11 @@ pub const ROWS: &[Row] = &[
         "write/git",
         "the policies come from git, so --write needs a file name",
         "give one in your clone, such as `--write home.yaml`, and commit it",
+    ),
+    (
+        "write/beside",
+        "{file} would stand beside {other}, and both would define the same hosts",
+        "give --write no file name, or one in another folder",
     ),
     (
         "write/several",
@@ -214,7 +234,11 @@ pub const ROWS: &[Row] = &[
     ),
     ("assumed/speed", "Migrations copy {speed} MB/s.", ""),
     ("assumed/backup", "A backup takes 20 minutes on each host.", ""),
-    ("assumed/wakes", "Every host wakes, and boots within about a minute and a half.", ""),
+    (
+        "assumed/wakes",
+        "Every host wakes. One that spot has not seen boot takes a minute and a half.",
+        "",
+    ),
     ("assumed/signals", "No signal or check keeps a host on or off, and no hook takes time.", ""),
     ("assumed/qnetd", "The QDevice's server runs outside the cluster.", ""),
     // The next steps.

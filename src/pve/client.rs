@@ -66,11 +66,13 @@ pub struct Client<T> {
     token: String,
     /// `spot.yaml` says that the host is in no cluster.
     pub standalone: Cell<bool>,
+    /// Its caller never acts on what it reads.
+    pub only_reads: Cell<bool>,
 }
 
 impl<T: Transport> Client<T> {
     pub fn new(transport: T, token: String) -> Client<T> {
-        Client { transport, token, standalone: Cell::new(false) }
+        Client { transport, token, standalone: Cell::new(false), only_reads: Cell::new(false) }
     }
 
     /// A GET whose reply is read by `parse`; any status but 200 is an error.

@@ -305,6 +305,14 @@ impl<T: Transport, W: Waker, C: Clock> PveBackend<T, W, C> {
         self
     }
 
+    /// For a caller that never acts. If the token may not ask whether a VM can migrate, that is
+    /// then judged by its configuration, which does not show everything.
+    #[must_use]
+    pub fn only_reading(self) -> PveBackend<T, W, C> {
+        self.context.client.only_reads.set(true);
+        self
+    }
+
     fn begin_look(&mut self) {
         {
             let mut cache = self.context.cache.borrow_mut();

@@ -479,7 +479,9 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
         let client = &self.context.client;
         let config = self.at(&to, client.guest_config(&to, &path)).await.map_err(describe)?;
         let precondition = match self.at(&to, client.precondition(&to, &path)).await {
-            Err(ReadError::Refused { status: 403, .. }) => Some(precondition_of(&config, &shared)),
+            Err(ReadError::Refused { status: 403, .. }) if client.only_reads.get() => {
+                Some(precondition_of(&config, &shared))
+            }
             other => other.map_err(describe)?,
         };
         let named = |node: &str| self.context.endpoints().host(node);

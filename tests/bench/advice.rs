@@ -93,7 +93,12 @@ fn here(home: &DrawnHome) -> Here {
 /// The proposed policy, and its forecast.
 async fn advised(drawn: &DrawnHome) -> (Policy, PlayedWeek) {
     let world = drawn.world(now());
-    let setting = Setting { here: here(drawn), doors: BTreeMap::new(), zone: world.zone().clone() };
+    let setting = Setting {
+        here: here(drawn),
+        doors: BTreeMap::new(),
+        ledger: Default::default(),
+        zone: world.zone().clone(),
+    };
     let findings = reading::read_simulated(world, None, &|_| {}).await.expect("the hosts answer");
     assert_eq!(findings.gaps, [""; 0]);
     let home = Home::new(findings, &[], setting).expect("a first policy");

@@ -131,10 +131,12 @@ hosts:
 guests:
   - { match: { name: gpu }, knock: true }
 policies:
-  - { name: by-day, hosts: [host2], run: [{ from: '0 8 * * *', for: 14h }] }
+  - { name: by-day, hosts: [host2], run: [{ from: '0 8 * * *', for: 14h }], except: [12-24] }
 ";
     fs::create_dir(home.folder.path().join("policies")).expect("made");
     fs::write(home.folder.path().join("policies/own.yaml"), old).expect("written");
+    let (code, _, err) = home.spot(&["advise", "--write", "policies/second.yaml"]);
+    assert!(code == 2 && err.contains("would stand beside"), "{err}");
     let choices =
         ["--choose", "dns=move-once", "--choose", "desktop=replicate", "--choose", "stop"];
     let figures = ["--watts", "host2=50", "--price", "0,40 EUR", "--write"];
@@ -145,7 +147,12 @@ policies:
         (home.read("policies/own.yaml.old"), json!(new)),
         (old.into(), advice["policy"]["text"].clone())
     );
-    for part in ["lease: 2h", "watts: 50", "vmid: [102] }, knock: true, otherwise: shutdown"] {
+    for part in [
+        "lease: 2h",
+        "except: [12-24]",
+        "watts: 50",
+        "vmid: [102] }, knock: true, otherwise: shutdown",
+    ] {
         assert!(new.contains(part), "{part}: {new}");
     }
     assert!(!new.contains("proven") && !new.contains("by-day"), "{new}");
@@ -189,6 +196,22 @@ fn too_little_history_gives_no_hours_and_no_shutdown() {
     assert_eq!((&host["enough_history"], &host["windows"]), (&json!(false), &json!([])));
     assert!(host["notes"][0].as_str().expect("text").contains("3 days of history"), "{host}");
     assert!(!text.contains("shutdown") && !text.contains("run:"), "{text}");
+}
+
+#[test]
+fn quiet_guests_are_not_stopped_for_good() {
+    let quiet = WORLD.replace("    habits: [{ days: Mon-Fri, from: '09:00', for: 8h }]\n", "");
+    let home = Home::of(&quiet);
+    let old = "timezone: UTC
+hosts: { host1: { tier: low }, host2: { tier: high, mac: 'a8:a1:59:00:00:02' } }
+guests: [{ match: { name: dns }, otherwise: shutdown }]
+policies: [{ name: by-day, hosts: [host2], run: [{ from: '08:00', for: 14h }] }]
+";
+    fs::create_dir(home.folder.path().join("policies")).expect("made");
+    fs::write(home.folder.path().join("policies/own.yaml"), old).expect("written");
+    let advice = home.advice(&["--choose", "stop"]);
+    let text = advice["policy"]["text"].as_str().expect("text");
+    assert!(text.contains("name: by-day") && !text.contains("vmid"), "{text}");
 }
 
 #[test]

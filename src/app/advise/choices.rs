@@ -10,14 +10,13 @@ use std::str::FromStr;
 use serde::Serialize;
 use serde_yaml::Value;
 use spot_messages::{list, phrase};
-use spot_model::{GuestKind, HostName, Observation, Vmid};
-use spot_planner::plan::reports::forecast::for_guest;
-use spot_planner::plan::{Forecast, plan_without_journal};
-use spot_policy::Policy;
+use spot_model::{GuestKind, Here, HostName, Observation, Vmid};
+use spot_planner::plan::Forecast;
+use spot_policy::{GuestRule, LocalDisks, Otherwise, Policy};
 
 use super::draft::{DraftEntry, single};
-use super::home::{Home, set_facts};
-use super::needs::HostNeeds;
+use super::home::{Home, forecasts, set_facts};
+use super::needs::{ENOUGH_HISTORY, HostNeeds};
 use super::savings::Tariff;
 
 /// What a network of 1 Gbit/s carries.
@@ -75,6 +74,9 @@ pub struct StuckGuest {
     /// A predicate: `has a PCI device (hostpci0)`.
     why: String,
     pub possible: Vec<ChoiceKind>,
+    /// Those of them that apply only if the guest is named: they would override what its rule says,
+    /// or stop it for good or while it is in use.
+    pub delicate: Vec<ChoiceKind>,
     pub chosen: ChoiceKind,
 }
 
@@ -112,12 +114,13 @@ pub struct Choice {
 pub fn stuck(home: &Home, needs: &[HostNeeds], hosts: &[HostName]) -> Vec<StuckGuest> {
     let seen = home.awake();
     let keeps_on = |it: &Forecast| !it.stops && hosts.contains(&it.host);
-    let found = forecasts(&home.policy, &seen).into_values().filter(keeps_on);
+    let found = home.immobile.values().cloned().filter(keeps_on);
     let mut all: Vec<StuckGuest> = found
         .map(|Forecast { guest: vmid, host, why, .. }| {
             let is_read = home.findings.seen.guest_facts(vmid).is_some();
             let why = if is_read { why } else { phrase!(ADVISE, "guest/unread") };
-            StuckGuest { vmid, host, why, possible: Vec::new(), chosen: ChoiceKind::Keep }
+            let (possible, delicate) = Default::default();
+            StuckGuest { vmid, host, why, possible, delicate, chosen: ChoiceKind::Keep }
         })
         .collect();
     for (_, kind) in ChoiceKind::WORDS {
@@ -136,17 +139,10 @@ pub fn stuck(home: &Home, needs: &[HostNeeds], hosts: &[HostName]) -> Vec<StuckG
                 (_, forecast) => forecast.is_none(),
             };
             one.possible.extend(works.then_some(kind));
+            one.delicate.extend(is_delicate(home, needs, one, kind).then_some(kind));
         }
     }
     all
-}
-
-/// The running guests that cannot migrate.
-fn forecasts(policy: &Policy, seen: &Observation) -> BTreeMap<Vmid, Forecast> {
-    plan_without_journal(policy, seen, |ctx| {
-        let running = ctx.guests().filter(|guest| guest.status.may_run());
-        running.filter_map(|guest| Some((guest.vmid, for_guest(ctx, guest)?))).collect()
-    })
 }
 
 /// Whether a choice makes sense for a guest, before the planner is asked.
@@ -169,11 +165,36 @@ fn applies(home: &Home, needs: &[HostNeeds], one: &StuckGuest) -> bool {
         ChoiceKind::Move => look.kind == GuestKind::Vm && has_space,
         ChoiceKind::Restart => look.kind == GuestKind::Ct && has_space,
         ChoiceKind::Replicate => !volumes.is_empty() && volumes.keys().all(is_zfs) && has_space,
-        // Without hours it would never run again.
-        ChoiceKind::Stop => needs.iter().any(|it| it.name == one.host && it.enough_history),
+        // Its hours must be known, and `spot` must not run in it.
+        ChoiceKind::Stop => {
+            needs.iter().any(|it| it.name == one.host && it.enough_history)
+                && home.uses[&one.vmid].known_for() >= ENOUGH_HISTORY
+                && home.setting.here != Here::Guest(one.vmid)
+        }
         ChoiceKind::MoveOnce => has_space && has_memory,
         ChoiceKind::Keep => true,
     }
+}
+
+fn is_delicate(home: &Home, needs: &[HostNeeds], one: &StuckGuest, kind: ChoiceKind) -> bool {
+    let rule_says = |said: fn(&GuestRule) -> bool| home.rule(one.vmid).is_some_and(said);
+    let has_hours = needs.iter().any(|it| it.name == one.host && !it.windows.is_empty());
+    match kind {
+        ChoiceKind::Keep => false,
+        _ if rule_says(|rule| rule.otherwise == Otherwise::KeepAwake) => true,
+        ChoiceKind::Stop => !has_hours || home.uses[&one.vmid].is_always_busy(),
+        ChoiceKind::Move | ChoiceKind::Replicate | ChoiceKind::Restart | ChoiceKind::MoveOnce => {
+            rule_says(|rule| rule.pinned || rule.local_disks == LocalDisks::Stay)
+        }
+    }
+}
+
+/// A warning if the guests that are moved for good do not fit their new host together.
+pub(super) fn overfull(home: &Home, all: &[StuckGuest]) -> Option<String> {
+    let (target, needed) = (target(home)?, moved(all).into_iter().map(|it| memory_of(home, it)));
+    let memory = home.findings.seen.hosts[target].memory?;
+    let lacking = (memory.used_bytes + needed.sum::<u64>()).saturating_sub(memory.total_bytes);
+    (lacking > 0).then(|| phrase!(ADVISE, "changed/overfull", target, gib = lacking.div_ceil(GIB)))
 }
 
 /// The host that takes replicas, and guests that are moved once.
@@ -310,7 +331,9 @@ pub fn groups(
         };
         let its = needs.iter().find(|it| it.name == first.host);
         let usage = match likeness(home, first) {
-            _ if its.is_none_or(|it| !it.enough_history) => phrase!(ADVISE, "group/unknown"),
+            _ if home.uses[&first.vmid].known_for() < ENOUGH_HISTORY => {
+                phrase!(ADVISE, "group/unknown")
+            }
             (.., true) => phrase!(ADVISE, "group/always"),
             (.., true, false) => phrase!(ADVISE, "group/sometimes"),
             (.., false, false) => phrase!(ADVISE, "group/never"),

@@ -94,8 +94,9 @@ impl Draft {
         self.hosts.iter_mut().find(|(name, _)| name == host.as_str()).map(|(_, entry)| entry)
     }
 
-    /// Takes `host` out of the policies that have only windows, and returns their names.
-    pub fn remove_windows(&mut self, host: &HostName) -> Vec<String> {
+    /// Takes `host` out of the policies that have only windows, and returns the name and the
+    /// holidays of each.
+    pub fn remove_windows(&mut self, host: &HostName) -> Vec<(String, Option<Value>)> {
         let mut changed = Vec::new();
         self.policies.retain_mut(|DraftEntry { keys, .. }| {
             let mut hosts = keys.get("hosts").map(items).unwrap_or_default();
@@ -103,7 +104,7 @@ impl Draft {
             let at = hosts.iter().position(|one| name(one) == host.as_str());
             let Some(at) = at.filter(|_| only_windows) else { return true };
             hosts.remove(at);
-            changed.extend(keys.get("name").map(name));
+            changed.extend(keys.get("name").map(|it| (name(it), keys.get("except").cloned())));
             keys.insert("hosts".into(), hosts.clone().into());
             !hosts.is_empty()
         });
@@ -235,7 +236,10 @@ policies:
   - { name: sun, hosts: [b], run: [{ from: '12:00', for: 1h }], when: 'solar > 5' }
 ";
         let mut draft = Draft::of(&[PolicyFile { name: "a".into(), text: text.into() }]).unwrap();
-        assert_eq!(draft.remove_windows(&"b".into()), ["both", "own"]);
+        assert_eq!(
+            draft.remove_windows(&"b".into()),
+            [("both".into(), None), ("own".into(), None)]
+        );
         let text = draft.text();
         assert!(text.contains("name: both, hosts: [c]") && text.contains("name: sun"), "{text}");
         assert_eq!(

@@ -10,18 +10,23 @@ use spot_model::{
     Answer, Door, GuestFacts, Here, HostName, LocalVolume, Observation, Question, RunState,
     StampedAnswer, Tier, Vmid, VolumeKind,
 };
+use spot_planner::ledger::Ledger;
+use spot_planner::plan::reports::forecast::for_guest;
+use spot_planner::plan::{Forecast, plan_without_journal};
 use spot_policy::text::{self, PolicyFile};
 use spot_policy::{GuestRule, GuestTraits, Policy};
 
 use super::draft::{Draft, DraftEntry};
-use super::hosts::proposed_tier;
+use super::hosts::{ServedStorage, proposed_tier};
 use super::reading::Findings;
 use super::usage::{GuestUse, RunPattern};
 
-/// What `spot.yaml` and this machine say.
+/// What `spot.yaml`, the journal and this machine say.
 pub struct Setting {
     pub here: Here,
     pub doors: BTreeMap<String, Door>,
+    /// Empty if the service has never run.
+    pub ledger: Ledger,
     /// The time zone of a policy that names none.
     pub zone: TimeZone,
 }
@@ -34,6 +39,8 @@ pub struct Home {
     pub(super) setting: Setting,
     pub(super) draft: Draft,
     pub(super) uses: BTreeMap<Vmid, GuestUse>,
+    /// The guests that usually run and cannot migrate under that policy.
+    pub(super) immobile: BTreeMap<Vmid, Forecast>,
 }
 
 impl Home {
@@ -54,7 +61,10 @@ impl Home {
             (*vmid, GuestUse::of(history, runs))
         });
         let uses = uses.collect();
-        Ok(Home { findings, policy, zone, setting, draft, uses })
+        let mut home =
+            Home { findings, policy, zone, setting, draft, uses, immobile: BTreeMap::new() };
+        home.immobile = forecasts(&home.policy, &home.awake());
+        Ok(home)
     }
 
     pub fn now(&self) -> Timestamp {
@@ -71,9 +81,11 @@ impl Home {
         self.findings.evidence().is_some_and(|it| it.conf.device.is_some())
     }
 
-    /// The hosts of the cluster that the policy lets sleep.
+    /// The hosts of the cluster that the policy lets sleep, without the one that `spot` runs on.
     pub fn sleepers(&self) -> Vec<&HostName> {
-        self.hosts_where(|tier| tier != Tier::Low)
+        let mut hosts = self.hosts_where(|tier| tier != Tier::Low);
+        hosts.retain(|host| !matches!(&self.setting.here, Here::Host(here) if here == *host));
+        hosts
     }
 
     pub(super) fn always_on(&self) -> Vec<&HostName> {
@@ -95,10 +107,14 @@ impl Home {
         ))
     }
 
-    /// The host that a guest is meant to be used on: the first that it prefers, or its own.
+    /// The host that a guest is meant to be used on: the first that it prefers, or the one that a
+    /// person last put it on. A guest that cannot migrate is used where it is.
     pub(super) fn host_of(&self, vmid: Vmid) -> Option<&HostName> {
-        let preferred = self.rule(vmid).and_then(|rule| rule.prefer.first());
-        preferred.or(self.findings.seen.guests.get(&vmid).map(|look| &look.host))
+        let (rule, record) = (self.rule(vmid), self.setting.ledger.guests.get(&vmid));
+        let preferred = rule.and_then(|rule| rule.prefer.first());
+        let meant = preferred.or(record.and_then(|it| it.home.as_ref()).map(|home| &home.host));
+        let stays = rule.is_some_and(|rule| rule.pinned) || self.immobile.contains_key(&vmid);
+        meant.filter(|_| !stays).or(self.findings.seen.guests.get(&vmid).map(|look| &look.host))
     }
 
     /// `desktop (101)`
@@ -138,6 +154,14 @@ impl Home {
     }
 }
 
+/// The running guests that cannot migrate.
+pub(super) fn forecasts(policy: &Policy, seen: &Observation) -> BTreeMap<Vmid, Forecast> {
+    plan_without_journal(policy, seen, |ctx| {
+        let running = ctx.guests().filter(|guest| guest.status.may_run());
+        running.filter_map(|guest| Some((guest.vmid, for_guest(ctx, guest)?))).collect()
+    })
+}
+
 pub(super) fn set_facts(seen: &mut Observation, guest: Vmid, facts: GuestFacts) {
     let answer = StampedAnswer { asked: seen.turn_began, answer: Ok(Answer::Guest(facts.into())) };
     seen.answers.insert(Question::Guest(guest), answer);
@@ -165,6 +189,14 @@ fn first_hosts(findings: &Findings, here: &Here) -> Vec<(String, DraftEntry)> {
             [] => {}
             [one] => drop(entry.keys.insert("mac".into(), one.clone())),
             many => drop(entry.keys.insert("mac".into(), many.to_vec().into())),
+        }
+        if let Some(served) = findings.served.get(&node.node).filter(|_| tier != Tier::Low) {
+            let one = |it: &ServedStorage| {
+                let keys =
+                    [("storage", it.storage.as_str().into()), ("busy_when", it.busy_when.into())];
+                Value::from(DraftEntry::new(String::new(), keys).keys)
+            };
+            entry.keys.insert("serves".into(), served.iter().map(one).collect());
         }
         hosts.push((host.to_string(), entry));
     }

@@ -1,5 +1,7 @@
-//! What a first policy says of a host, as far as the cluster shows it: its tier and its MAC
-//! address.
+//! What a first policy says of a host, as far as the cluster shows it: its tier, its MAC address,
+//! and the storages that it serves.
+
+use std::collections::BTreeMap;
 
 use spot_backend::Transport;
 use spot_messages::phrase;
@@ -75,6 +77,32 @@ pub async fn wake_addresses<T: Transport>(
         many => format!("of its cards {}, which carry {address} together", many.join(", ")),
     };
     (woken_at(&nics), how)
+}
+
+/// One entry of a host's `serves`.
+#[derive(Clone, Debug)]
+pub struct ServedStorage {
+    pub storage: String,
+    pub busy_when: &'static str,
+}
+
+/// The storages that each node serves. If PVE does not report them there are none here; `doctor`
+/// checks again.
+pub async fn served<T: Transport>(
+    survey: &Survey<T>,
+    to: &HostName,
+    cluster: &SurveyedCluster,
+) -> BTreeMap<String, Vec<ServedStorage>> {
+    let mut served: BTreeMap<String, Vec<ServedStorage>> = BTreeMap::new();
+    for (storage, kind, server) in survey.served_storages(to).await.unwrap_or_default() {
+        let its =
+            |node: &&SurveyedNode| node.address.as_ref() == Some(&server) || node.node == server;
+        if let Some(node) = cluster.nodes.iter().find(its) {
+            let busy_when = if kind == "pbs" { "backups" } else { "guests" };
+            served.entry(node.node.clone()).or_default().push(ServedStorage { storage, busy_when });
+        }
+    }
+    served
 }
 
 /// The addresses that wake these cards. A card of a bond has the bond's address while its host is

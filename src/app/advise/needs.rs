@@ -6,13 +6,14 @@ use std::time::Duration;
 use serde::Serialize;
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
+use spot_planner::plan::Forecast;
 
 use super::home::Home;
 use super::usage::{GuestUse, HALF_HOUR, RunPattern};
 use super::week::{self, DAY, DAYS, HalfHours, WEEK, WeeklyUse, WeeklyWindow, half_hour};
 
 /// A week, but for the step that PVE has not finished yet.
-const ENOUGH_HISTORY: Duration = Duration::from_hours(7 * 24 - 6);
+pub(super) const ENOUGH_HISTORY: Duration = Duration::from_hours(7 * 24 - 6);
 /// A job that runs more often in a week is not worth a window for each run.
 const RUNS_AT_MOST: usize = 14;
 /// A guest that was used so often outside the windows has a pattern that hours do not catch.
@@ -26,6 +27,8 @@ pub struct HostNeeds {
     pub history_days: u64,
     /// Without it no hours are proposed.
     pub enough_history: bool,
+    /// Whether the proposal replaces the windows that the host has now.
+    pub renewed: bool,
     /// From Monday, one sign for each half hour: `#` regular use, `+` use now and then, `j` a job,
     /// `.` nothing.
     pub week: Vec<DayPicture>,
@@ -63,9 +66,10 @@ fn of_host(home: &Home, host: &HostName, moved: &BTreeSet<Vmid>) -> HostNeeds {
     let guests: Vec<_> =
         all.iter().copied().filter(|(_, it)| it.runs != RunPattern::Never).collect();
     // A host without guests is known as well as the cluster.
-    let witnesses = if guests.is_empty() { Vec::from_iter(&home.uses) } else { guests.clone() };
+    let witnesses = if all.is_empty() { Vec::from_iter(&home.uses) } else { all.clone() };
+    let witnesses = if guests.is_empty() { &witnesses } else { &guests };
     let known = witnesses.iter().map(|(_, it)| it.known_for()).max().unwrap_or_default();
-    let unread = guests.iter().any(|(vmid, _)| !home.findings.histories.contains_key(vmid));
+    let unread = all.iter().any(|(vmid, _)| !home.findings.histories.contains_key(vmid));
     let enough_history = known >= ENOUGH_HISTORY && !unread;
     let history_days = (known + HALF_HOUR * 12).as_secs() / 86_400;
 
@@ -99,6 +103,15 @@ fn of_host(home: &Home, host: &HostName, moved: &BTreeSet<Vmid>) -> HostNeeds {
         let guests = list(always.iter().map(|(vmid, _)| home.label(**vmid)));
         notes.push(phrase!(ADVISE, "use/always", guests));
     }
+    // The owner's rules stop these guests with the host, and their use does not show in windows.
+    let stops = |it: &&Forecast| it.stops && it.host == *host && !moved.contains(&it.guest);
+    let suffers = |it: &Forecast| windows.is_empty() || home.uses[&it.guest].is_always_busy();
+    let exposed = home.immobile.values().filter(stops).filter(|it| suffers(it));
+    let exposed = Vec::from_iter(exposed.map(|it| home.label(it.guest)));
+    let renewed = enough_history && exposed.is_empty();
+    if enough_history && !renewed {
+        notes.push(phrase!(ADVISE, "windows/kept", guests = list(exposed)));
+    }
     let sign = |at: usize| {
         let signs = [(&regular, '#'), (&jobs, 'j'), (&ever, '+')];
         signs.into_iter().find(|(set, _)| set.contains(&at)).map_or('.', |(_, sign)| sign)
@@ -112,6 +125,7 @@ fn of_host(home: &Home, host: &HostName, moved: &BTreeSet<Vmid>) -> HostNeeds {
         name: host.clone(),
         history_days,
         enough_history,
+        renewed,
         week: DAYS.into_iter().zip((0..WEEK).step_by(DAY)).map(picture).collect(),
         windows: windows.iter().map(text).collect(),
         hours_a_week: open.len() as f64 / 2.0,

@@ -7,7 +7,7 @@ use serde_yaml::{Mapping, Value};
 use spot_messages::{list, phrase};
 use spot_model::{BackupJob, HostName, Observation, Tier};
 use spot_planner::plan::{missed, plan_without_journal};
-use spot_policy::{BusyWhen, Policy, Serves};
+use spot_policy::{BusyWhen, Policy, PowerModel, Serves};
 
 use super::choices::{self, StuckGuest};
 use super::draft::{Draft, DraftEntry, single};
@@ -37,8 +37,8 @@ pub fn of(
         if let Some(watts) = tariff.watts.get(host) {
             let figure =
                 if watts.fract() == 0.0 { (*watts as u64).into() } else { (*watts).into() };
-            // A meter that the policy names stays.
-            if settings.watts.from.is_none() {
+            // The figures or the meter that the policy names stay.
+            if settings.watts == PowerModel::default() {
                 entry.keys.insert("watts".into(), figure);
             }
         }
@@ -48,12 +48,20 @@ pub fn of(
             Tier::Medium | Tier::High => String::new(),
         };
     }
+    notes.extend(choices::overfull(home, stuck));
     draft.guests.splice(0..0, choices::rules(home, stuck));
-    let renewed: Vec<&HostNeeds> = needs.iter().filter(|it| it.enough_history).collect();
+    let renewed: Vec<&HostNeeds> = needs.iter().filter(|it| it.renewed).collect();
+    let mut holidays = BTreeMap::new();
     let mut replaced: BTreeMap<String, Vec<&HostName>> = BTreeMap::new();
     for HostNeeds { name: host, .. } in &renewed {
-        for policy in draft.remove_windows(host) {
-            replaced.entry(policy).or_default().push(host);
+        let (policies, mut dates): (Vec<_>, Vec<_>) =
+            draft.remove_windows(host).into_iter().unzip();
+        policies.into_iter().for_each(|policy| replaced.entry(policy).or_default().push(host));
+        dates.dedup();
+        match dates.as_slice() {
+            [] | [None] => {}
+            [Some(same)] => drop(holidays.insert(host, same.clone())),
+            _ => notes.push(phrase!(ADVISE, "changed/holidays", host)),
         }
     }
     for (policy, hosts) in replaced {
@@ -61,7 +69,7 @@ pub fn of(
     }
     let backups = backups(home, &draft.policy()?, &after_choices(home, stuck));
     for one in renewed {
-        add_windows(&mut draft, one);
+        add_windows(&mut draft, one, holidays.remove(&one.name));
     }
     for (storage, hosts) in backups {
         let hosts = Vec::from_iter(hosts.iter().map(HostName::as_str));
@@ -95,7 +103,7 @@ fn remove_proof(host: &mut Mapping) -> bool {
     was_proven
 }
 
-fn add_windows(draft: &mut Draft, needs: &HostNeeds) {
+fn add_windows(draft: &mut Draft, needs: &HostNeeds, holidays: Option<Value>) {
     let host = &needs.name;
     if needs.windows.is_empty() {
         let entry = draft.host(host).filter(|entry| entry.comment.is_empty());
@@ -110,7 +118,9 @@ fn add_windows(draft: &mut Draft, needs: &HostNeeds) {
     let name = draft.free_name(&format!("{host}-in-use"));
     let comment = phrase!(ADVISE, "policy/windows", host, hours = needs.hours_a_week);
     let keys = [("name", name.into()), ("hosts", vec![host.as_str()].into()), ("run", run.into())];
-    draft.policies.push(DraftEntry::new(comment, keys));
+    let mut entry = DraftEntry::new(comment, keys);
+    entry.keys.extend(holidays.map(|dates| ("except".into(), dates)));
+    draft.policies.push(entry);
 }
 
 /// For each storage, the hosts that its backups would miss, or that serve it.
@@ -125,8 +135,8 @@ fn backups(
         let jobs = std::slice::from_ref(&job);
         let skipped = plan_without_journal(policy, seen, |ctx| missed(ctx, jobs, &BTreeMap::new()));
         let served = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Backups };
-        for host in home.sleepers() {
-            let serves = policy.host(host).is_some_and(|it| it.serves.contains(&served));
+        for (host, settings) in policy.hosts().iter().filter(|(_, it)| it.tier != Tier::Low) {
+            let serves = settings.serves.contains(&served);
             let waits = policy.backups(host).any(|(_, it)| it.storage == *storage);
             if !waits && (serves || skipped.iter().any(|it| it.host.as_ref() == Some(host))) {
                 found.entry(storage.clone()).or_default().insert(host.clone());

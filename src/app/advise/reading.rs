@@ -11,7 +11,7 @@ use spot_policy::Policy;
 use spot_pve::{LoadSample, PveBackend, Survey, SurveyedCluster, SurveyedJob};
 use spot_sim::World;
 
-use super::hosts::wake_addresses;
+use super::hosts::{ServedStorage, served, wake_addresses};
 use crate::copy;
 use crate::story::play::Simulation;
 
@@ -31,6 +31,8 @@ pub struct Findings {
     pub(super) versions: BTreeMap<HostName, String>,
     /// Read only if there is no policy yet.
     pub(super) macs: BTreeMap<HostName, Vec<Mac>>,
+    /// By PVE's name of their host.
+    pub(super) served: BTreeMap<String, Vec<ServedStorage>>,
     /// What could not be read, one sentence each.
     pub gaps: Vec<String>,
 }
@@ -76,6 +78,7 @@ pub async fn read<T: Transport, W: Waker, C: Clock, S: Transport>(
     let mut gaps: Vec<String> =
         seen.gaps.iter().chain(unanswered).map(ToString::to_string).collect();
     let cluster = or_gap(survey.cluster(&asked).await, &mut gaps);
+    let served = served(survey, &asked, &cluster).await;
     let replications = or_gap(survey.replications(&asked).await, &mut gaps);
 
     let (mut versions, mut macs) = (BTreeMap::new(), BTreeMap::new());
@@ -99,7 +102,7 @@ pub async fn read<T: Transport, W: Waker, C: Clock, S: Transport>(
             Err(why) => gaps.push(phrase!(ADVISE, "gap/history", guest = vmid, why)),
         }
     }
-    Ok(Findings { seen, cluster, histories, replications, versions, macs, gaps })
+    Ok(Findings { seen, cluster, histories, replications, versions, macs, served, gaps })
 }
 
 /// Reads a simulated cluster in memory, with its first token.
@@ -112,8 +115,9 @@ pub async fn read_simulated(
     let stage = Simulation::new(world, None);
     let (endpoints, clock) = (stage.endpoints(), stage.clock.clone());
     let survey = Survey::new(stage.transport(), endpoints.token.clone());
-    let mut backend =
-        PveBackend::new(stage.transport(), stage.waker(), clock, endpoints).standalone(standalone);
+    let mut backend = PveBackend::new(stage.transport(), stage.waker(), clock, endpoints)
+        .standalone(standalone)
+        .only_reading();
     read(&mut backend, &survey, policy, progress).await
 }
 

@@ -11,7 +11,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use spot_messages::{ReasonCode, phrase};
 use spot_model::{Door, DoorTarget, Here, HostName, Mac, Mode, Observation, TaskKind, Tier, Vmid};
-use spot_planner::ledger::{BootCause, Entry, Ledger};
+use spot_planner::ledger::{BootCause, Entry};
 use spot_planner::status::HostView;
 use spot_policy::{Policy, Qnetd};
 use spot_sim::{MissedUse, Tally, World};
@@ -98,7 +98,7 @@ impl Trial {
         let (seen, backups) = (after_choices(home, stuck), home.findings.backups());
         let original = Original {
             seen: &seen,
-            ledger: &Ledger::default(),
+            ledger: &home.setting.ledger,
             policy: Some(&policy),
             versions: &home.findings.versions,
             votes,

@@ -14,6 +14,8 @@ pub(super) const HALF_HOUR: Duration = Duration::from_mins(30);
 const SHORTEST_USE: Duration = Duration::from_mins(5);
 /// A guest that is started for less than this was started to be used.
 const SHORT_RUN: Duration = Duration::from_hours(24);
+/// A guest that is stopped for less than this share of the time is a server with a break.
+const SELDOM_STOPPED: f64 = 0.25;
 /// A guest that is in use for this share of its history counts as always in use.
 const ALWAYS: f64 = 0.9;
 
@@ -45,7 +47,13 @@ impl GuestUse {
     pub fn of(samples: &[LoadSample], runs_now: bool) -> GuestUse {
         let first = samples.iter().position(|one| one.state != SampleState::Unknown);
         let samples = &samples[first.unwrap_or(samples.len())..];
-        let (started_for_use, last_was_short) = short_runs(samples);
+        let (mut started_for_use, mut last_was_short) = short_runs(samples);
+        let known = samples.iter().filter(|one| one.state != SampleState::Unknown);
+        let stopped = mean(known.map(|one| f64::from(u8::from(one.state == SampleState::Stopped))));
+        if stopped.is_some_and(|share| share < SELDOM_STOPPED) {
+            started_for_use.fill(false);
+            last_was_short = Some(false);
+        }
         let idle = idle_load(samples);
         let (mut half_hours, mut loads, mut memory) = (Vec::new(), Vec::new(), Vec::new());
         for (sample, started) in samples.iter().zip(started_for_use) {
@@ -197,6 +205,7 @@ mod tests {
         assert_eq!(judged(".  .#.  ", false), ("----#---".into(), RunPattern::WithItsHost));
         let for_good = format!("_{}", ".".repeat(60));
         assert_eq!(judged(&for_good, true), ("-".repeat(61), RunPattern::WithItsHost));
+        assert_eq!(judged("...._....", true), ("-".repeat(9), RunPattern::WithItsHost));
         assert_eq!(judged("___", false).1, RunPattern::Never);
         assert_eq!(judged("", true).1, RunPattern::WithItsHost);
     }

@@ -29,6 +29,7 @@ use crate::advise::trial::Trial;
 use crate::advise::{Home, Setting, choices, needs, proposal, reading, votes};
 use crate::config::Config;
 use crate::io::policy_source::{PolicyOrigin, PolicyRevision, read_folder};
+use crate::journal::Journal;
 
 #[derive(Debug, Default, Args)]
 pub struct AdviseArgs {
@@ -36,7 +37,8 @@ pub struct AdviseArgs {
     #[arg(long, value_name = "PATH", conflicts_with_all = ["choose", "write"])]
     pub policy: Option<PathBuf>,
     /// What happens to guests that keep a host on: move, replicate, restart, stop, move-once or
-    /// keep. Without GUESTS it applies to all for which it is possible, and the first one counts
+    /// keep. Without GUESTS it applies to all for which it is possible and harmless, and the first
+    /// one counts
     #[arg(long, value_name = "[GUESTS=]CHOICE")]
     pub choose: Vec<Preference>,
     /// What a host draws when it is idle; once for each host
@@ -69,23 +71,29 @@ pub async fn advise(config: &Config, args: &AdviseArgs, yes: bool) -> anyhow::Re
         Some(path) => (read_folder(path), Some(check::load_policy(path)?)),
         None => {
             let revision = config.policies.in_force(&config.state);
-            let exists = !revision.names().is_empty();
+            // A repository that was never fetched may well hold a policy.
+            let exists =
+                matches!(config.policies, PolicyOrigin::Branch(_)) || !revision.names().is_empty();
             (revision, exists.then(|| check::current_policy(config)).transpose()?)
         }
     };
     let file = match &args.write {
-        Some(Some(file)) => Some(file.clone()),
+        Some(Some(file)) => Some(named_file(file, &revision)?),
         Some(None) => Some(usual_file(&config.policies, &revision)?),
         None => usual_file(&config.policies, &revision).ok(),
     };
-    let mut backend = connect::backend(config, policy.as_ref(), RealClock::new(true))?;
+    let mut backend =
+        connect::backend(config, policy.as_ref(), RealClock::new(true))?.only_reading();
     let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
     let survey = Survey::new(transport, config.access.token.clone());
     let findings = reading::read(&mut backend, &survey, policy.as_ref(), &output::remark).await;
     let mut findings = findings.map_err(|seen| anyhow!(check::why_no_answer(&seen)))?;
     config.beside.describe(&mut findings.seen);
+    // It knows the boot times, and where guests belong; the advice works without it.
+    let journal = Journal::read_only(&connect::journal_path(config));
     let setting = Setting {
         here: config.here.clone(),
+        ledger: journal.and_then(|journal| journal.replay()).unwrap_or_default(),
         doors: config.doors.iter().map(|(name, it)| (name.clone(), it.door.clone())).collect(),
         zone: Some(TimeZone::system())
             .filter(|it| it.iana_name().is_some())
@@ -101,6 +109,22 @@ pub async fn advise(config: &Config, args: &AdviseArgs, yes: bool) -> anyhow::Re
         may_ask: !yes,
     };
     give(&home, args, occasion).await
+}
+
+/// `file`, unless it would stand beside the present policy and define every host twice.
+fn named_file(file: &Path, revision: &PolicyRevision) -> anyhow::Result<PathBuf> {
+    let folder = |path: &Path| std::path::absolute(path).ok()?.parent()?.canonicalize().ok();
+    let is_beside = |other: &Path| {
+        other.file_name() != file.file_name()
+            && folder(other).is_some()
+            && folder(other) == folder(file)
+    };
+    if let Some(other) = revision.files.iter().find(|it| is_beside(Path::new(&it.name))) {
+        let (why, remedy) =
+            advice!(ADVISE, "write/beside", file = file.display(), other = other.name);
+        anyhow::bail!("{why}; {remedy}");
+    }
+    Ok(file.to_owned())
 }
 
 /// The one file of the present policy, or a first one.

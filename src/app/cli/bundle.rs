@@ -140,7 +140,7 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
     let files = config.policies.in_force(&config.state);
     let policy = files.read().policy;
     let clock = RealClock::new(config.clock_trusted);
-    let mut backend = connect::backend(config, policy.as_ref(), clock)?;
+    let mut backend = connect::backend(config, policy.as_ref(), clock)?.only_reading();
     let mut seen = backend.observe(&[]).await;
     for _ in 1..LOOKS {
         if !seen.hosts.is_empty() && !seen.guests.is_empty() {

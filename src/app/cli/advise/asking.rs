@@ -86,7 +86,10 @@ pub fn apply(
         }
     }
     for Preference { choice, .. } in preferences.iter().filter(|it| it.guests.is_empty()) {
-        for one in stuck.iter_mut().filter(|one| one.possible.contains(choice)) {
+        for one in stuck
+            .iter_mut()
+            .filter(|one| one.possible.contains(choice) && !one.delicate.contains(choice))
+        {
             if answered.insert(one.vmid) {
                 one.chosen = *choice;
             }

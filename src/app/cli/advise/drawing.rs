@@ -56,7 +56,7 @@ pub(super) fn needs(console: &Console, hosts: &[HostNeeds]) -> String {
                 |WindowText { from, length }: &WindowText| phrase!(ADVISE, "window", from, length);
             let (hours, windows) = (needs.hours_a_week, list(needs.windows.iter().map(window)));
             out += &text(console, "  ", &phrase!(ADVISE, "windows", hours, windows));
-        } else if needs.enough_history {
+        } else if needs.renewed {
             out += &text(console, "  ", &phrase!(ADVISE, "windows/none", host));
         }
         out += &items(console, &needs.notes);

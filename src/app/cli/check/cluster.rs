@@ -98,7 +98,7 @@ pub fn why_no_answer(seen: &Observation) -> String {
 }
 
 pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<ClusterComparison> {
-    let mut backend = connect::backend(config, Some(policy), RealClock::new(true))?;
+    let mut backend = connect::backend(config, Some(policy), RealClock::new(true))?.only_reading();
     let has_votes = !config.standalone;
     let mut questions = Vec::from_iter(has_votes.then_some(Question::ConfiguredVotes));
     let seen = backend.observe_once(&questions, MEMBERS_WITHIN).await;

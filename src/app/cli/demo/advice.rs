@@ -32,6 +32,7 @@ pub async fn show(args: &DemoArgs) -> anyhow::Result<Exit> {
     let setting = Setting {
         here: always_on.map_or(Here::Outside, Here::Host),
         doors: BTreeMap::new(),
+        ledger: Default::default(),
         zone: world.zone().clone(),
     };
     let findings = reading::read_simulated(world, policy.as_ref(), &output::remark).await;

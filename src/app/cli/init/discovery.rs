@@ -17,7 +17,7 @@ use spot_pve::{
     Trust,
 };
 
-use crate::advise::hosts;
+use crate::advise::hosts::{self, ServedStorage};
 use crate::cli::local_machine::LocalMachine;
 use crate::cli::output;
 use crate::config::address::PVE_PORT;
@@ -215,20 +215,8 @@ impl DiscoveredCluster {
         hosts::wake_addresses(&self.survey, to, node, &output::remark).await
     }
 
-    /// Storages that are served by a host of the cluster, by its name, each with its type. If PVE
-    /// does not report them there are none here; `doctor` checks again.
-    pub(super) async fn served(&self) -> BTreeMap<String, Vec<(String, String)>> {
-        let mut served: BTreeMap<String, Vec<(String, String)>> = BTreeMap::new();
-        let storages = self.survey.served_storages(&self.first).await.unwrap_or_default();
-        for (storage, kind, server) in storages {
-            let its = |node: &&SurveyedNode| {
-                node.address.as_ref() == Some(&server) || node.node == server
-            };
-            if let Some(node) = self.cluster.nodes.iter().find(its) {
-                served.entry(node.node.clone()).or_default().push((storage, kind));
-            }
-        }
-        served
+    pub(super) async fn served(&self) -> BTreeMap<String, Vec<ServedStorage>> {
+        hosts::served(&self.survey, &self.first, &self.cluster).await
     }
 
     /// Where this program runs: on a host that has an address of this machine, in a guest that has

@@ -10,6 +10,7 @@ use spot_model::{Mac, Tier};
 use spot_pve::{Fingerprint, Secret};
 
 use super::discovery::SpotLocation;
+use crate::advise::hosts::ServedStorage;
 use crate::cli::files::{FIRST_POLICY, folder, keep, put};
 use crate::cli::hints::instance;
 
@@ -71,8 +72,7 @@ pub(super) struct HostAnswers {
     pub enforce: bool,
     pub online: bool,
     pub votes: Option<u64>,
-    /// Storages that it serves, each with its type.
-    pub serves: Vec<(String, String)>,
+    pub serves: Vec<ServedStorage>,
 }
 
 /// The paths of the files.
@@ -299,9 +299,8 @@ fn of_host(host: &HostAnswers) -> String {
         out += "    lease: 4h               # what `spot up` means without --for\n";
     }
     if host.tier != Tier::Low && !host.serves.is_empty() {
-        let one = |(name, kind): &(String, String)| {
-            let when = if kind == "pbs" { "backups" } else { "guests" };
-            format!("{{ storage: {name}, busy_when: {when} }}")
+        let one = |ServedStorage { storage, busy_when }: &ServedStorage| {
+            format!("{{ storage: {storage}, busy_when: {busy_when} }}")
         };
         let all: Vec<String> = host.serves.iter().map(one).collect();
         let _ = writeln!(

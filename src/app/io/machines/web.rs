@@ -43,7 +43,8 @@ pub fn document(call: &WebCall, reply: &WebReply) -> Result<Value, String> {
     if reply.status != 200 {
         return Err(refusal(call, reply));
     }
-    serde_json::from_str(&reply.body).map_err(|_| format!("the answer of {} is not valid JSON", call.to))
+    serde_json::from_str(&reply.body)
+        .map_err(|_| format!("the answer of {} is not valid JSON", call.to))
 }
 
 /// What the status means, and what the device itself says.
