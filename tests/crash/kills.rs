@@ -24,7 +24,7 @@ const SPEED: u32 = 60;
 const START: &str = "2026-11-23T05:00:00Z";
 /// The longest run of the service; most are killed in the middle of some work.
 const LIFE_AT_MOST_MILLISECONDS: u64 = 5_000;
-/// Within this time a host is woken or powered off in every home.
+/// Within this time a host is woken in every home.
 const LAST_LIFE: Duration = Duration::from_secs(10);
 /// The time limit for the end after SIGTERM.
 const LEAVES_WITHIN: Duration = Duration::from_secs(10);
@@ -92,11 +92,11 @@ policies:
 
 const SINGLE_WORLD: &str = "
 standalone: true
-hosts: [{ name: host1, mac: 'a8:a1:59:00:00:01', boot_seconds: 40 }]
+hosts: [{ name: host1, mac: 'a8:a1:59:00:00:01', boot_seconds: 40, state: off }]
 storages: [{ name: local-lvm, kind: lvmthin }]
 guests:
-  - { vmid: 201, kind: vm, name: desktop, host: host1, disks: [{ storage: local-lvm }] }
-  - { vmid: 202, kind: ct, name: web, host: host1, disks: [{ storage: local-lvm }] }
+  - { vmid: 201, kind: vm, name: desktop, host: host1, state: stopped, disks: [{ storage: local-lvm }] }
+  - { vmid: 202, kind: ct, name: web, host: host1, state: stopped, disks: [{ storage: local-lvm }] }
 ";
 
 const SINGLE_POLICY: &str = "
@@ -104,9 +104,9 @@ timezone: UTC
 hosts:
   host1: { tier: medium, mac: 'a8:a1:59:00:00:01', wake: { proven: true }, lease: 1m, min_on: 1m, min_off: 1m }
 guests:
-  - { match: { any: true }, otherwise: shutdown }
+  - { match: { any: true }, otherwise: shutdown, run: [{ from: '*/6 * * * *', for: 3m }] }
 policies:
-  - { name: often, hosts: [host1], run: [{ from: '*/12 * * * *', for: 2m }] }
+  - { name: morning, hosts: [host1], run: [{ from: '2 5 * * *', for: 20m }] }
 ";
 
 /// The totals of all kills.
@@ -294,7 +294,7 @@ fn kill_in(lab: Lab, kills: usize, random: &mut Rng, figures: &mut Figures) {
     let count = |key: &str| seen[key].as_u64().expect("a count");
     figures.wakes += count("wakes");
     figures.power_offs += count("power_offs");
-    assert!(count("wakes") + count("power_offs") > 0, "it was never in the middle of anything");
+    assert!(count("wakes") > 0, "it was never in the middle of anything");
     let unanswered: Vec<String> = ledger
         .in_flight()
         // Requests of earlier runs are looked up first, which may take longer than this run lasted.

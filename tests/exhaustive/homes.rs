@@ -56,7 +56,7 @@ pub const SINGLE: Home = Home {
     name: "single",
     world: SINGLE_WORLD,
     policy: SINGLE_POLICY,
-    lasts: Duration::from_mins(50),
+    lasts: Duration::from_mins(95),
     faults: single_faults,
     commands: single_commands,
 };
@@ -133,7 +133,7 @@ guests:
   - { match: { vmid: [101] }, otherwise: { hibernate: { else: shutdown } } }
   - { match: { any: true }, otherwise: shutdown }
 policies:
-  - { name: morning, hosts: [host1], run: [{ from: '15 7 * * *', for: 10m }] }
+  - { name: morning, hosts: [host1], run: [{ from: '0 8 * * *', for: 10m }] }
 ";
 
 const DESKTOP: Vmid = Vmid(101);
