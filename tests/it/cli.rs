@@ -3,8 +3,10 @@
 //! There are no sleeps: each test waits for printed lines, with a time limit. Simulated time runs
 //! forty times as fast as real time, so a boot takes two seconds.
 
+mod announced;
 mod one_subject;
 mod reload;
+mod voters;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -928,6 +930,10 @@ fn the_demo_shows_a_day_without_a_violation() {
     assert!(summary["awake_hours"]["host1"].as_f64().is_some_and(|hours| hours > 23.9));
     let kinds = |kind: &str| events.iter().any(|one| one["kind"] == kind);
     assert!(kinds("lease_granted") && kinds("refused"));
+    // host2 and host3 take turns with the vote, so each of them sleeps for hours.
+    for host in ["host2", "host3"] {
+        assert!(summary["awake_hours"][host].as_f64().is_some_and(|on| on < 18.0), "{summary}");
+    }
     let served = fs::read_to_string(&requests).expect("written");
     let first: Value = serde_json::from_str(served.lines().next().expect("a request")).unwrap();
     for key in ["method", "path", "query", "form", "token", "status", "at"] {

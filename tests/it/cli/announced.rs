@@ -1,0 +1,34 @@
+//! No host goes off unannounced. Stories expect only warnings, so the remarks are checked here.
+
+use std::path::Path;
+
+use super::{exit_and_output, spot};
+
+/// The notifications of a story that announce a power-off of host3.
+fn announcements(story: &str) -> Vec<String> {
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/stories/{story}.yaml"));
+    let played = spot().args(["demo", "-v", "--story"]).arg(file).output().expect("it runs");
+    let (code, out, err) = exit_and_output(&played);
+    assert_eq!(code, 0, "{out}{err}");
+    let sent = out.lines().filter_map(|line| Some(line.split_once("notification ")?.1));
+    sent.filter(|one| one.contains("host3 will be powered off")).map(str::to_owned).collect()
+}
+
+#[test]
+fn the_end_of_use_is_announced_but_a_pause_is_not() {
+    let sent = announcements("busy-guest-ends-after-twenty-quiet-minutes");
+    let expected = "(remark) host3 will be powered off at 22:";
+    assert!(matches!(&sent[..], [one] if one.starts_with(expected)), "{sent:?}");
+}
+
+#[test]
+fn a_guest_that_was_shut_down_needs_no_announcement() {
+    assert_eq!(announcements("warning-after-every-game"), [""; 0]);
+}
+
+#[test]
+fn the_end_of_a_voters_lease_is_announced_once() {
+    let sent = announcements("votes-return-as-soon-as-a-lease-ends");
+    let expected = "(remark) host3 will be powered off at 12:00";
+    assert!(matches!(&sent[..], [one] if one.starts_with(expected)), "{sent:?}");
+}
