@@ -73,7 +73,7 @@ pub const ROWS: &[Row] = &[
     (
         "never_together",
         "{sentence}",
-        "add a QDevice, or keep one of them on with a schedule; `spot quorum` shows which hosts may be off together",
+        "spot keeps enough hosts on by itself, and a QDevice would let more of them sleep; `spot quorum` shows which hosts may be off together",
     ),
     (
         "frozen_unknown",

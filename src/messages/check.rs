@@ -32,7 +32,11 @@ pub const ROWS: &[Row] = &[
         "no guest of the cluster matches this rule",
         "check its `match`, and whether earlier rules already match those guests",
     ),
-    ("votes", "{why}", "give the cluster a QDevice, or keep one of them on with a schedule"),
+    (
+        "votes",
+        "{why}",
+        "spot keeps enough hosts on by itself; a QDevice would let more of them sleep",
+    ),
     (
         "makers",
         "{host} has a CPU from {maker}, {other} one from {another}; live migration may crash a VM",

@@ -97,6 +97,7 @@ codes! {
         LowAbsent "low_absent"
         MinOff "min_off"
         MinOn "min_on"
+        NeverTogether "never_together"
         NoMac "no_mac"
         NoPrices "no_prices"
         NoUrl "no_url"

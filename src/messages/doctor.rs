@@ -302,6 +302,7 @@ pub const ROWS: &[Row] = &[
         "fix the problem above first, and try again",
     ),
     ("votes/old_file", "{why}, so no host is powered off", "{remedy}"),
+    ("votes/shared", "{why}, so spot keeps one of them on", ""),
     ("votes/short", "{why}", "spot quorum --advise"),
     ("uneven_votes", "GET /cluster/config/nodes and GET /cluster/resources", ""),
     (

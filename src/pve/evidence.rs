@@ -503,6 +503,13 @@ fn about_storages(line: &str) -> bool {
     .any(|begins| line.starts_with(begins))
 }
 
+/// Warnings about one guest. They come through another pipe than the list, so they can stand
+/// anywhere in it, and the guest has its line all the same.
+fn about_a_guest(line: &str) -> bool {
+    let unparsed = line.starts_with("vm ") && line.contains(" - unable to parse ");
+    unparsed || line.starts_with("unable to get memory stat for ")
+}
+
 /// `qm list` and `pct list`: every guest on the host, including those that `spot`'s token cannot
 /// see.
 pub(crate) fn guests(report: &str) -> Result<BTreeMap<Vmid, RunState>, String> {
@@ -518,7 +525,7 @@ pub(crate) fn guests(report: &str) -> Result<BTreeMap<Vmid, RunState>, String> {
         let Some(first) = lines.peek().map(|line| shortened(line)) else {
             continue;
         };
-        // Warnings (`vm 101 - unable to parse value of …`) come before the header.
+        // Whatever comes before the header is a warning.
         let is_header = |line: &str| {
             let mut columns = line.split_whitespace();
             columns.next() == Some("VMID")
@@ -527,7 +534,7 @@ pub(crate) fn guests(report: &str) -> Result<BTreeMap<Vmid, RunState>, String> {
         if !lines.any(is_header) {
             return Err(format!("`{name}` of the report cannot be read: `{first}`"));
         }
-        for line in lines {
+        for line in lines.filter(|line| !about_a_guest(line)) {
             let garbled = || format!("a line of `{name}` cannot be read: `{}`", shortened(line));
             let words: Vec<&str> = line.split_whitespace().collect();
             let vmid = words.first().and_then(|w| count(w, u32::MAX)).ok_or_else(garbled)?;

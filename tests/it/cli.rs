@@ -5,6 +5,7 @@
 
 mod announced;
 mod one_subject;
+mod outlook;
 mod reload;
 mod voters;
 

@@ -174,7 +174,9 @@ impl<S: Backend> Service<S> {
         let mut entries = std::mem::take(&mut plan.entries);
         entries.extend(declined);
         let of_hooks = hooks::of_sleeps(policy, (plan, ruling), (seen, ledger));
-        if !of_hooks.is_empty() {
+        // Hooks and a new choice of voters take effect with the next plan.
+        let voters = entries.iter().any(|entry| matches!(entry, Entry::VotersChosen { .. }));
+        if voters || !of_hooks.is_empty() {
             plan.revisit(now.civil);
         }
         entries.extend(of_hooks);

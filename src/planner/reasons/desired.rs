@@ -229,12 +229,14 @@ impl DesiredState {
         if !on || by_command || passed {
             return known;
         }
-        let since = known.notice.unwrap_or(facts.now);
+        // A restart does not begin the half hour after a turn anew.
+        let passed = facts.ledger.voters.passed.get(host).copied();
+        let resumed = passed.filter(|at| before.is_none() && facts.now < *at + HALF_AN_HOUR);
+        let since = known.notice.or(resumed).unwrap_or(facts.now);
         let until = since + HALF_AN_HOUR;
         if facts.now < until {
             // A turn with the vote is as ordinary as the end of a window, so nobody is warned.
-            let passed = facts.ledger.voters.passed.get(host);
-            let said = match passed.is_some_and(|at| since < *at + HALF_AN_HOUR) {
+            let said = match passed.is_some_and(|at| since < at + HALF_AN_HOUR) {
                 true => coded!(REASONS, "vote_passed"),
                 false => coded!(REASONS, "notice"),
             };

@@ -151,6 +151,8 @@ fn every_guest_of_both_lists_has_its_state() {
     assert_eq!(guests_of("", "").unwrap().len(), 0, "both lists print nothing without guests");
     let warned = format!("vm 101 - unable to parse value of 'args': no such thing\n{QM}");
     assert_eq!(guests_of(&warned, PCT).unwrap(), guests, "PVE warns before the list");
+    let late = format!("{QM}\nunable to get memory stat for 100 - can't open 'memory.stat'\n");
+    assert_eq!(guests_of(&late, PCT).unwrap(), guests, "a warning can be read after the list");
     // Storage plugins print warnings at every call, even without guests and thus without a header.
     let plugin = "Plugin \"PVE::Storage::Custom::LINSTORPlugin\" is implementing an older \
                   storage API, an upgrade is recommended\nfile /etc/pve/storage.cfg line 12 \

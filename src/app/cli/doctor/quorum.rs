@@ -138,7 +138,12 @@ fn votes(
         by.good(told!("votes/enough"));
     }
     for one in found {
-        by.warning(told!("votes/short", why = one.sentence()));
+        // If each of them can sleep while another is on, the cluster works as PVE installs it.
+        if one.hosts.len() > 1 {
+            by.good(told!("votes/shared", why = one.sentence()));
+        } else {
+            by.warning(told!("votes/short", why = one.sentence()));
+        }
     }
 }
 

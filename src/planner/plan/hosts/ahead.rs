@@ -150,7 +150,11 @@ fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<W
         return None;
     }
     let boot = boots_in(record, settings);
-    let window = ctx.next_opening(host).map(|it| (it.opening.opens, it.policy.to_owned()));
+    // No wake is announced for a window that opens during a pause.
+    let paused = ctx.desired_state(host).and_then(|desired| desired.paused.as_ref());
+    let follows = |opens| paused.is_none_or(|it| it.until.is_some_and(|until| until <= opens));
+    let window = ctx.next_opening(host).filter(|it| follows(it.opening.opens));
+    let window = window.map(|it| (it.opening.opens, it.policy.to_owned()));
     let booked = record.bookings.iter().map(|it| (it.since, reason!("booked", by = it.by)));
     let (opens, policy) = booked.chain(window).min()?;
     let filling = ctx.incoming_guests(host);

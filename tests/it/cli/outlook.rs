@@ -1,0 +1,28 @@
+//! What `status` says about things that will not happen.
+
+use super::{Home, POLICY, WORLD};
+
+#[test]
+fn no_wake_is_announced_for_a_window_that_is_paused() {
+    let policy = POLICY.replace(":02' }", ":02', wake: { proven: true } }");
+    let home = Home::of(WORLD, &policy);
+    let _service = home.service();
+    let announced = || home.spot(&["status", "host2"]).1.contains("wakes at");
+    assert!(announced());
+    let (code, out, err) = home.spot(&["down", "host2", "--for", "20h"]);
+    assert_eq!(code, 0, "{out}{err}");
+    assert!(!announced());
+}
+
+#[test]
+fn equal_votes_are_a_limit_and_no_fault() {
+    let world = WORLD.replace("votes: 3", "votes: 1").replacen(", state: off", "", 1);
+    let home = Home::of(&world, POLICY);
+    let mut service = home.service();
+    service.says("can never be off together");
+    let (_, out, _) = home.spot(&["status"]);
+    let (before, limits) = out.split_once("LIMITS").unwrap_or_else(|| panic!("{out}"));
+    assert!(limits.contains("can never be off") && !before.contains("can never be off"), "{out}");
+    let (_, out, _) = home.spot(&["doctor"]);
+    assert!(!out.contains("can never be off"), "{out}");
+}
