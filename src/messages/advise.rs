@@ -58,7 +58,11 @@ pub const ROWS: &[Row] = &[
     ("votes/all", "So {hosts} may sleep at any time.", ""),
     ("votes/some", "So {hosts} may sleep, but only {count} at a time.", ""),
     ("votes/change", "{hosts} could sleep at any time with {change}.", ""),
-    ("votes/uneven", "When the host with the most votes fails, the whole cluster stops.", ""),
+    (
+        "votes/uneven",
+        "When the host with the most votes fails, the whole cluster stops. Never use uneven votes with shared storage or HA.",
+        "",
+    ),
     ("votes/other", "Another way is {change}.", ""),
     (
         "votes/steps",
@@ -69,7 +73,11 @@ pub const ROWS: &[Row] = &[
     // What keeps each on.
     ("title/guests", "What keeps each host on", ""),
     ("guests/none", "No guest does: each can move, or its rule lets it stop.", ""),
-    ("guests/calculated", "These prices are calculated, not played.", ""),
+    (
+        "guests/calculated",
+        "These figures are estimates. The simulated week follows further down.",
+        "",
+    ),
     ("guest", "{guest} on {host} {why}.", ""),
     ("guest/unread", "may be unable to move: PVE shows its disks only while its host is on", ""),
     ("group/unknown", "There is too little history to tell the hours of use.", ""),
@@ -108,6 +116,11 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("choice/keep", "Keep {host} on for it: up to {cost} a year.", ""),
+    (
+        "choice/keep/voter",
+        "Keep {host} on for it. That costs little, because {host} is on for its vote most of the time anyway.",
+        "",
+    ),
     ("choice/unknown", "`{text}` is not a choice; write one of {known}", ""),
     (
         "choice/impossible",
@@ -122,7 +135,7 @@ pub const ROWS: &[Row] = &[
     ("chosen", "Chosen: {choice}.", ""),
     (
         "chosen/unasked",
-        "No guest is stopped or copied unless you choose that. Run this on a terminal, or say it with `--choose 101,102=stop`. Without a number, `--choose stop` leaves out guests that it would harm.",
+        "No guest is stopped or copied unless you choose that. Run this on a terminal, or say it with `--choose 101,102=stop`. Without VMIDs, `--choose stop` skips guests that are always busy, that would never run again, or whose rule keeps their host on.",
         "",
     ),
     ("ask/choice", "Your choice", ""),
@@ -158,11 +171,19 @@ pub const ROWS: &[Row] = &[
         "{host} cannot be woken yet: add `mac:` with the address of its network card.",
         "",
     ),
-    ("host/on_demand", "{host} has no regular use. `spot up {host}` wakes it.", ""),
+    (
+        "host/on_demand",
+        "{host} has no window. It is on while its vote or a guest needs it, and after `spot up {host}`.",
+        "",
+    ),
     ("rule/stop", "Shut down when {host} sleeps, and started again with it: {names}.", ""),
     ("rule/move", "Moved away when {host} sleeps, and back for its next window: {names}.", ""),
     ("rule/move_once", "Moved once to the host that is always on: {names}.", ""),
-    ("changed/windows", "The windows of {hosts} in the policy {policy} are replaced.", ""),
+    (
+        "changed/windows",
+        "This replaces the hours that your present policy `{policy}` gives {hosts}.",
+        "",
+    ),
     (
         "changed/holidays",
         "The `except:` dates of {host} differed, so add those that you still want.",

@@ -60,7 +60,7 @@ pub const ROWS: &[Row] = &[
     ("thaw/not", "{host} is not frozen", ""),
     (
         "prove",
-        "{host} is powered off and woken once; if no packet wakes it, switch it on manually",
+        "{host} will be powered off and woken once; if no packet wakes it, switch it on manually",
         "",
     ),
     ("prove/already", "the test wake of {host} is already running", ""),

@@ -189,6 +189,23 @@ policies: [{ name: early, hosts: [host2], run: [{ from: 'Mon-Thu 08:00', for: 10
 }
 
 #[test]
+fn keeping_the_voter_on_is_not_priced_as_if_it_could_sleep() {
+    let third = "  - { name: host3, version: '9.2.11', mac: 'a8:a1:59:00:00:03', memory_gib: 128 }\nstorages:";
+    let home = Home::of(&WORLD.replace("votes: 2, ", "").replace("storages:", third));
+    let policy = "timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
+  host3: { tier: high, mac: 'a8:a1:59:00:00:03' }
+";
+    fs::create_dir(home.folder.path().join("policies")).expect("made");
+    fs::write(home.folder.path().join("policies/own.yaml"), policy).expect("written");
+    let advice = home.advice(&["--price", "32 ct"]);
+    assert!(advice["guests"].to_string().contains("host2 is on for its vote"), "{advice:#}");
+    assert!(advice["next_steps"].to_string().contains("--price '0.32'"), "{advice:#}");
+}
+
+#[test]
 fn too_little_history_gives_no_hours_and_no_shutdown() {
     let home = Home::of(&format!("history_days: 3{WORLD}"));
     let advice = home.advice(&["--choose", "stop"]);

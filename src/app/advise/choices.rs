@@ -18,6 +18,7 @@ use super::draft::{DraftEntry, single};
 use super::home::{Home, forecasts, set_facts};
 use super::needs::{ENOUGH_HISTORY, HostNeeds};
 use super::savings::Tariff;
+use super::votes;
 
 /// What a network of 1 Gbit/s carries.
 const LINK_BYTES_PER_SECOND: u64 = 110_000_000;
@@ -113,8 +114,8 @@ pub struct Choice {
 /// The guests that keep one of `hosts` on. Nothing is chosen yet, so each keeps doing that.
 pub fn stuck(home: &Home, needs: &[HostNeeds], hosts: &[HostName]) -> Vec<StuckGuest> {
     let seen = home.awake();
-    let keeps_on = |it: &Forecast| !it.stops && hosts.contains(&it.host);
-    let found = home.immobile.values().cloned().filter(keeps_on);
+    let keeps_on = |it: &&Forecast| !it.stops && hosts.contains(&it.host);
+    let found = home.immobile.values().filter(keeps_on).cloned();
     let mut all: Vec<StuckGuest> = found
         .map(|Forecast { guest: vmid, host, why, .. }| {
             let is_read = home.findings.seen.guest_facts(vmid).is_some();
@@ -421,6 +422,9 @@ fn priced(
             copies(phrase!(ADVISE, "choice/move_once", target, gib, memory), minutes, commands)
         }
         ChoiceKind::Stop => free(phrase!(ADVISE, "choice/stop", host, hours = hours.round())),
+        ChoiceKind::Keep if votes::usual_voters(home).contains(host) => {
+            free(phrase!(ADVISE, "choice/keep/voter", host))
+        }
         ChoiceKind::Keep => {
             let cost = tariff.yearly(hours * tariff.saved_watts(&home.policy, host));
             free(phrase!(ADVISE, "choice/keep", host, cost))

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 use spot_messages::{list, phrase};
-use spot_model::HostName;
 use spot_model::quorum::advise::{AdviceInput, Remedy, advise};
 use spot_model::quorum::disorder::written_device_votes;
 use spot_model::quorum::foresight;
+use spot_model::{HostName, Tier};
 
 use super::home::Home;
 
@@ -30,6 +30,14 @@ pub(super) fn counted(home: &Home) -> (BTreeMap<HostName, u32>, u32) {
     let listed = home.findings.seen.hosts.iter().filter(|(_, look)| look.listed);
     let hosts = listed.map(|(host, look)| (host.clone(), votes(&look.node).unwrap_or(1)));
     (hosts.collect(), home.findings.evidence().map_or(0, |it| written_device_votes(&it.conf)))
+}
+
+/// The hosts that may sleep, but are on for their votes unless a more expensive one is on.
+pub(super) fn usual_voters(home: &Home) -> Vec<HostName> {
+    let VoteAdvice { may_sleep: mut hosts, off_together, .. } = of(home);
+    hosts.sort_by_key(|host| home.policy.host(host).map(|it| it.tier == Tier::High));
+    hosts.truncate(hosts.len() - off_together);
+    hosts
 }
 
 pub fn of(home: &Home) -> VoteAdvice {

@@ -43,7 +43,7 @@ use crate::service::{
     self, Command, InboxReceivers, PolicyUpdate, Service, ServiceSettings, Submission,
 };
 
-/// The defaults without `--policies` and `--world`: the reference home on a working day.
+/// The defaults without `--policies` and `--world`: three hosts with equal votes on a working day.
 const POLICIES: &str = include_str!("../../../policies/homelab.yaml");
 const WORLD: &str = include_str!("demo/world.yaml");
 /// Any port of this machine.

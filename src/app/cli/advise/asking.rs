@@ -47,17 +47,18 @@ fn watts(text: &str) -> Result<f64, String> {
     scalars::watts(text).map_err(|fault| format!("{}; {}", fault.message, fault.help))
 }
 
-/// `0.32`, `0,32 EUR`
+/// `0.32`, `0,32 EUR`, `32 ct`
 pub fn price(text: &str) -> Result<Price, String> {
     let (amount, currency) = text.trim().split_once(' ').unwrap_or((text.trim(), ""));
     let amount = scalars::decimal(amount).and_then(|it| it.parse::<f64>().ok());
     let amount =
         amount.filter(|it| (0.0..1e6).contains(it) && !currency.contains(char::is_numeric));
     let amount = amount.ok_or_else(|| phrase!(ADVISE, "price/odd", text))?;
-    Ok(Price {
-        per_kwh_millionths: (amount * 1e6).round() as u64,
-        currency: currency.trim().into(),
-    })
+    let (millionths, currency) = match currency.trim() {
+        "ct" | "cent" | "cents" => (amount * 1e4, ""),
+        currency => (amount * 1e6, currency),
+    };
+    Ok(Price { per_kwh_millionths: millionths.round() as u64, currency: currency.into() })
 }
 
 /// Applies the options, those that name guests first. Returns the guests that have their answer.

@@ -77,8 +77,9 @@ pub(super) fn write_command(groups: &[GuestGroup], tariff: &Tariff, needs_file: 
     let choices =
         chosen.iter().map(|(kind, guests)| format!(" --choose {}={kind}", guests.join(",")));
     let watts = tariff.watts.iter().map(|(host, watts)| format!(" --watts {host}={watts}"));
+    let price = tariff.price.iter().map(|_| format!(" --price '{}'", tariff.price_text()));
     let file = if needs_file { " FILE" } else { "" };
-    format!("spot advise{} --write{file}", choices.chain(watts).collect::<String>())
+    format!("spot advise{} --write{file}", choices.chain(watts).chain(price).collect::<String>())
 }
 
 /// What the owner does until the first host sleeps, in order. `write` saves the policy, unless that

@@ -80,7 +80,7 @@ fn table_of_sets(console: &Console, document: &QuorumReport) -> String {
         out += &format!("\n{}\n", console.wrapped("", "", &plain(&text)));
     }
     if !document.sets.is_empty() && document.sets.len() <= MOST_DRAWN {
-        let titles = ["OFF TOGETHER", "ALLOWED", "VOTES LEFT", "NEEDED", "LOST WITH"];
+        let titles = ["OFF TOGETHER", "QUORATE", "VOTES LEFT", "NEEDED", "THEN MUST NOT FAIL"];
         let mut rows = vec![titles.map(|title| console.style(Style::Bold, title)).to_vec()];
         for off in &document.sets {
             let names: Vec<&str> = off.hosts.iter().map(HostName::as_str).collect();
@@ -91,7 +91,7 @@ fn table_of_sets(console: &Console, document: &QuorumReport) -> String {
             };
             let ends = match off.lost_with.as_deref().filter(|_| off.keeps) {
                 None => "-".to_owned(),
-                Some([]) => "no single failure".to_owned(),
+                Some([]) => "any one may fail".to_owned(),
                 Some(lost) => plain(&lost.join(" or ")),
             };
             let stay = off.remaining.zip(off.credit).map(|(votes, device)| votes + device);

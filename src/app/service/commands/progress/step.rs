@@ -40,6 +40,9 @@ impl TurnSnapshot<'_> {
             {
                 phrase!(COMMANDS, "step/guests", host)
             }
+            HostState::Waking(WakeStage::Settling) if one.want == CommandWant::TestWake => {
+                phrase!(COMMANDS, "step/boots", host)
+            }
             HostState::On
             | HostState::ShuttingDown(PowerOffStage::Draining)
             | HostState::Waking(WakeStage::Settling) => phrase!(COMMANDS, "step/leaves", host),
