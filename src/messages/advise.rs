@@ -135,7 +135,7 @@ pub const ROWS: &[Row] = &[
     ("chosen", "Chosen: {choice}.", ""),
     (
         "chosen/unasked",
-        "No guest is stopped or copied unless you choose that. Run this on a terminal, or say it with `--choose 101,102=stop`. Without VMIDs, `--choose stop` skips guests that are always busy, that would never run again, or whose rule keeps their host on.",
+        "No guest is stopped or copied unless you choose that. Run this on a terminal, or say it with `--choose 101,102=stop`. Without VMIDs, `--choose stop` skips guests that are always busy or would never run again.",
         "",
     ),
     ("ask/choice", "Your choice", ""),

@@ -175,6 +175,11 @@ impl BlockCode {
         )
     }
 
+    /// Whether it names a limit of the cluster, and nothing that waits or has gone wrong.
+    pub fn is_limit(&self) -> bool {
+        *self == BlockCode::NeverTogether
+    }
+
     /// Whether it follows a failure: `until` is then the time of the next try.
     pub fn tried_again(&self) -> bool {
         matches!(self, BlockCode::StopFailing | BlockCode::RestInVain | BlockCode::WakeFailing)

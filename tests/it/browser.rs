@@ -688,17 +688,16 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
 /// Takes pictures on a desktop by day and on a phone by night, while something happens.
 async fn pictures(browser: &Browser, url: &str, place: &Path) {
     browser.goto(url).await;
-    // This takes minutes of real time, but a wait is limited to one. So it waits hour by hour,
-    // until a person asks for host3 on the second day.
+    // This takes minutes of real time, but a wait is limited to one. So it waits by quarters of an
+    // hour, until a person asks for host3.
     let hours = "(() => {
-        const [day, time] = document.getElementById('clock').innerText.split(' ');
+        const time = document.getElementById('clock').innerText.split(' ')[1];
         const [hour, minute] = time.split(':').map(Number);
-        return ['Mon', 'Tue', 'Wed'].indexOf(day) * 24 + hour + minute / 60;
+        return hour + minute / 60;
     })()";
-    for hour in 9..=34 {
-        browser.until(&format!("{hours} >= {hour}")).await;
+    for quarter in 32..=41 {
+        browser.until(&format!("{hours} * 4 >= {quarter}")).await;
     }
-    browser.until(&format!("{hours} >= 34.25")).await;
     browser.until("document.querySelector('progress.guest')").await;
     for (width, dress, name) in [(1400, "light", "page.png"), (400, "dark", "phone.png")] {
         browser.dressed(width, dress).await;

@@ -1,7 +1,7 @@
 //! Status, plan and why for people, with the most important information at the top.
 
 use jiff::Timestamp;
-use spot_messages::{BlockCode, ReasonCode, advice, phrase};
+use spot_messages::{ReasonCode, advice, phrase};
 use spot_planner::ledger::{StopCause, Wants};
 use spot_planner::status::{
     BlockView, CarrierView, CommandState, CommandView, EvidenceCode, ForecastView, GuestView,
@@ -305,9 +305,8 @@ fn commands(console: &Console, commands: &[CommandView]) -> String {
 }
 
 pub fn held(console: &Console, holds: &[BlockView]) -> String {
-    // What the votes never allow is a limit of the cluster, and nothing that has gone wrong.
     let (limits, blocks): (Vec<BlockView>, Vec<BlockView>) =
-        holds.iter().cloned().partition(|hold| hold.code == BlockCode::NeverTogether);
+        holds.iter().cloned().partition(|hold| hold.code.is_limit());
     let parts = [("BLOCKED", blocks), ("LIMITS", limits)].into_iter();
     let shown = parts.filter(|(_, holds)| !holds.is_empty());
     shown.map(|(title, holds)| heading(console, title) + &hold_lines(console, &holds)).collect()

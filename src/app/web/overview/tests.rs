@@ -159,7 +159,7 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
         &text,
         &[
             "host2 is starting",
-            "2 actions are blocked.",
+            "1 action is blocked.",
             "Mon 11:00 CET",
             "4 of 5 votes, 3 needed · 1 to spare",
             "host1 on since 09:00",
