@@ -160,7 +160,7 @@ impl Watch {
             }
             Request::PowerOff { host } => own.needed.contains(host),
             Request::StartGuest { guest, .. } => {
-                !own.guests.contains(guest) && !self.called_by_packet(*guest)
+                !own.guests.contains(guest) && !self.was_called(*guest)
             }
             Request::Migrate { guest, how, .. } => {
                 // A restart migration first stops the guest, which may happen even if the migration
@@ -186,12 +186,13 @@ impl Watch {
         }
     }
 
-    /// Whether a wake-up packet for the guest was sent.
-    fn called_by_packet(&self, guest: Vmid) -> bool {
+    /// Whether somebody asked for the guest, by a wake-up packet or at its door.
+    fn was_called(&self, guest: Vmid) -> bool {
         let mut reader = self.reader.borrow_mut();
         let reader = reader.get_or_insert_with(|| read_only(&self.journal));
         let query = "SELECT EXISTS (SELECT 1 FROM entries WHERE kind = 'lease_granted'
-             AND json_extract(entry, '$.claim') = 'knock' AND json_extract(entry, '$.guest') = ?1)";
+             AND json_extract(entry, '$.claim') IN ('knock', 'door')
+             AND json_extract(entry, '$.guest') = ?1)";
         let found = reader.query_row(query, [guest.0], |row| row.get(0));
         found.expect("the journal can be read")
     }
