@@ -66,6 +66,11 @@ pub trait Clock: Clone + 'static {
     fn booted(&self) -> Option<Timestamp> {
         None
     }
+
+    /// How far this clock advances in a real second while a reply is on its way.
+    fn real_second(&self) -> Duration {
+        Duration::from_secs(1)
+    }
 }
 
 /// Marks a task as working until it is dropped. It can be sent along with a result, so that time

@@ -576,7 +576,8 @@ impl<T: Transport, W: Waker, C: Clock> Backend for PveBackend<T, W, C> {
         self.reap();
         self.context.cache.borrow_mut().watched.retain(|task| questions.contains(task));
         let began = self.clock.now();
-        let deadline = began.monotonic + OBSERVE_LIMIT;
+        // A clock that runs faster than real time does not make the network faster.
+        let deadline = began.monotonic + OBSERVE_LIMIT.max(self.clock.real_second());
         let (listener, mut ends) = mpsc::unbounded_channel();
         {
             let mut cache = self.context.cache.borrow_mut();

@@ -371,6 +371,10 @@ impl Clock for ScaledClock {
     fn state(&self) -> ClockState {
         ClockState::Synchronised
     }
+
+    fn real_second(&self) -> Duration {
+        Duration::from_secs(1).mul_f64(self.speed)
+    }
 }
 
 impl SimClock for ScaledClock {
