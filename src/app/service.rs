@@ -120,6 +120,7 @@ pub struct Service<S: Backend> {
     questions: BTreeSet<Question>,
     /// The last observation, by which commands are judged.
     last_observation: Option<Observation>,
+    latest_time: timekeeping::LatestTime,
     power_off_watch: power_off_watch::PowerOffWatch,
     sockets: sockets::OwedSockets,
     energy: energy::EnergyCounter,
@@ -165,6 +166,7 @@ impl<S: Backend> Service<S> {
             signals: Signals::default(),
             questions: BTreeSet::new(),
             last_observation: None,
+            latest_time: timekeeping::LatestTime::default(),
             power_off_watch: power_off_watch::PowerOffWatch::default(),
             sockets: sockets::OwedSockets::default(),
             energy: energy::EnergyCounter::default(),

@@ -2,11 +2,12 @@
 //! machines that answer.
 //!
 //! A wrong clock would open and close windows at the wrong time and give every entry a wrong date.
-//! So nothing is decided and nothing learned until it agrees again.
+//! So nothing is decided and nothing learned until it agrees again. A small step back is no fault,
+//! but it is waited out, because decisions compare the dates of what came before and after it.
 
 use std::time::Duration;
 
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 use spot_model::{ClockState, Here, HostName, Observation};
 use spot_planner::ledger::{Entry, Ledger};
 
@@ -38,6 +39,21 @@ pub(super) fn check_clock(seen: &Observation, here: &Here, ledger: &Ledger) -> C
     ClockTrust { trusted: sound, entry }
 }
 
+/// The latest time that the wall clock has shown.
+#[derive(Default)]
+pub(super) struct LatestTime(Option<Timestamp>);
+
+impl LatestTime {
+    /// Whether the clock has stepped back a little, and has not reached that time again.
+    pub fn repeats(&mut self, now: Timestamp) -> bool {
+        let repeats = self.0.is_some_and(|latest| now < latest && latest <= now + APART);
+        if !repeats {
+            self.0 = Some(now);
+        }
+        repeats
+    }
+}
+
 /// By how much the clock of `spot` is behind, if most machines other than its own say so.
 fn behind(seen: &Observation, here: &Here) -> Option<SignedDuration> {
     let own = |host: &HostName| matches!(here, Here::Host(own) if own == host);
@@ -50,7 +66,6 @@ fn behind(seen: &Observation, here: &Here) -> Option<SignedDuration> {
 
 #[cfg(test)]
 mod tests {
-    use jiff::Timestamp;
     use spot_model::Moment;
 
     use super::*;

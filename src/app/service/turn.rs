@@ -50,6 +50,9 @@ impl<S: Backend> Service<S> {
         if !self.trusts_the_clock(seen, now)? {
             return self.wait_for_the_clock(seen, now);
         }
+        if self.latest_time.repeats(now.civil) {
+            return Ok(self.display_only(seen));
+        }
         let changed = self.journal_changes(seen, now)?;
         let Some(policy) = self.policy.as_ref().map(|in_force| in_force.policy.clone()) else {
             return Ok(self.wait_for_a_policy(seen));
@@ -264,7 +267,7 @@ impl<S: Backend> Service<S> {
         Ok(TurnResult { plan: Plan { blocked: unsure.blocked, ..concluded.plan }, ..concluded })
     }
 
-    /// The plan for display only, while the journal cannot be written.
+    /// The plan for display only, while nothing may be journaled.
     pub(super) fn display_only(&self, seen: &Observation) -> TurnResult {
         let ledger = self.store.ledger();
         let plan =

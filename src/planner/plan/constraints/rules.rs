@@ -61,14 +61,16 @@ fn failed<'a>(ctx: &PlanContext<'a>, guest: Vmid, tried: AttemptKind) -> Option<
 
 /// Whether a person has asked for this guest since then.
 pub fn asked_since(facts: &Facts<'_>, guest: Vmid, since: Timestamp) -> bool {
-    for_guest(facts, guest).any(|lease| lease.since >= since)
+    for_guest(facts, guest).any(|lease| (since..=facts.now).contains(&lease.since))
 }
 
 /// Whether a command has sent a host off, or to a test of its wake-up, since then: what failed or
-/// was refused before is tried again.
+/// was refused before is tried again. A command dated by a clock that was ahead would stay newer
+/// than every further failure, so it does not count.
 pub fn sent_off_since(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> bool {
     let asked = facts.ledger.host(host).down_since();
-    asked.max(facts.ledger.test_wakes.get(host).copied()).is_some_and(|asked| asked >= since)
+    let asked = asked.max(facts.ledger.test_wakes.get(host).copied());
+    asked.is_some_and(|asked| (since..=facts.now).contains(&asked))
 }
 
 /// A guest that could not be stopped, and when that is tried again: a person's command tries at
