@@ -47,7 +47,7 @@ const ARMED_FOR: Duration = Duration::from_secs(600);
 const TASKS_AGAIN: Duration = Duration::from_secs(60);
 
 /// What stands against a power-off of `host`. `empty` adds what concerns only a host without
-/// guests: the HA manager's services and its watchdog.
+/// guests: the HA manager's watchdog.
 pub fn inhibitors(
     ctx: &PlanContext<'_>,
     host: &HostName,
@@ -330,8 +330,8 @@ fn ceph(ctx: &PlanContext<'_>, host: &HostName) -> May {
     Err(Blocker::AwaitingData)
 }
 
-/// HA services that are guests migrate like any other guest. Services that remain on an empty host,
-/// and the watchdog, block the power-off.
+/// HA services whose guests run migrate like any other guest. Those that would remain, and the
+/// watchdog, block the power-off.
 fn ha(ctx: &PlanContext<'_>, host: &HostName, empty: bool) -> May {
     if ctx.seen.in_maintenance.contains(host) {
         return blocked!("maintenance", host).lasting();
@@ -346,21 +346,22 @@ fn ha(ctx: &PlanContext<'_>, host: &HostName, empty: bool) -> May {
         if let Some(mode) = status.disarmed_mode().filter(|_| !stuck.is_empty()) {
             return blocked!("ha/disarmed", host, mode, sids = stuck.join(", ")).lasting();
         }
-        if !empty {
-            return Ok(());
-        }
-        // Guests that left after the HA manager was asked are gone.
-        let left = |sid: &str| {
+        // A drain leaves a stopped guest where it is, so no other guest is stopped in vain for it.
+        let remains = |(sid, state): &(&str, &str)| {
             let number = sid.split_once(':').and_then(|(_, number)| number.parse().ok());
-            let look = number.and_then(|number| ctx.seen.guests.get(&Vmid(number)));
-            look.is_some_and(|look| look.host != *host)
+            let Some(guest) = number.and_then(|number| ctx.guest(Vmid(number))) else {
+                return empty;
+            };
+            let moves =
+                matches!(*state, "migrate" | "relocate") || ctx.ledger.has_request_for(guest.vmid);
+            guest.host == *host && (empty || guest.is_plainly_stopped() && !moves)
         };
-        let ha_managed = status.ha_managed(host).filter(|(sid, _)| !left(sid));
+        let ha_managed = status.ha_managed(host).filter(remains);
         let sids: Vec<String> = ha_managed.map(|(sid, _)| sid.to_owned()).collect();
         if !sids.is_empty() {
             return ha_services(host, &sids, status.shutdown_policy.as_deref()).lasting();
         }
-        if !status.armed(host) {
+        if !empty || !status.armed(host) {
             return Ok(());
         }
         ctx.ask_every(Question::HaStatus, UNREAD_FOR);
