@@ -19,6 +19,17 @@ pub struct Votes {
     pub device: u32,
 }
 
+impl Votes {
+    pub fn all(&self) -> u32 {
+        self.hosts.values().fold(self.device, |sum, votes| sum.saturating_add(*votes))
+    }
+
+    /// The majority, and the spare votes of the policy.
+    pub fn needed(&self, policy: &Policy) -> u32 {
+        (self.all() / 2 + 1).saturating_add(policy.quorum().spare)
+    }
+}
+
 /// Hosts that should be off together by policy, but cannot be because of the votes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NeverOff {
@@ -62,8 +73,7 @@ const TOLD_AT_MOST: usize = 20;
 /// The smallest sets of hosts that should be off together at some time in the 400 days from `now`,
 /// but whose votes are needed.
 pub fn never_off(policy: &Policy, votes: &Votes, now: Timestamp) -> Vec<NeverOff> {
-    let all: u32 = votes.hosts.values().fold(votes.device, |sum, votes| sum.saturating_add(*votes));
-    let needed = (all / 2 + 1).saturating_add(policy.quorum().spare);
+    let (all, needed) = (votes.all(), votes.needed(policy));
     let without = |hosts: &BTreeSet<&HostName>| {
         let gone = hosts.iter().filter_map(|host| votes.hosts.get(*host)).sum::<u32>();
         all.saturating_sub(gone)

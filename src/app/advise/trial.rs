@@ -13,6 +13,7 @@ use spot_messages::{ReasonCode, phrase};
 use spot_model::{Door, DoorTarget, Here, HostName, Mac, Mode, Observation, TaskKind, Tier, Vmid};
 use spot_planner::ledger::{BootCause, Entry};
 use spot_planner::status::HostView;
+use spot_policy::votes::Votes;
 use spot_policy::{Policy, Qnetd};
 use spot_sim::{MissedUse, Tally, World};
 
@@ -93,7 +94,7 @@ impl Trial {
         stuck: &[StuckGuest],
     ) -> Result<(Trial, Vec<String>), String> {
         let (from, mut assumed) = (home.history_end() - WEEK, Vec::new());
-        let (votes, device_votes) = votes::counted(home);
+        let Votes { hosts: votes, device: device_votes } = votes::counted(home);
         let policy = armed(policy, device_votes > 0, &mut assumed);
         let (seen, backups) = (after_choices(home, stuck), home.findings.backups());
         let original = Original {

@@ -1,13 +1,16 @@
 //! Which hosts the votes let sleep, and the change that would allow more.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use serde::Serialize;
 use spot_messages::{list, phrase};
+use spot_model::HostName;
 use spot_model::quorum::advise::{AdviceInput, Remedy, advise};
 use spot_model::quorum::disorder::written_device_votes;
 use spot_model::quorum::foresight;
-use spot_model::{HostName, Tier};
+use spot_planner::ledger::HostRecord;
+use spot_planner::reasons::{cost, watts};
+use spot_policy::votes::Votes;
 
 use super::home::Home;
 
@@ -24,26 +27,55 @@ pub struct VoteAdvice {
 }
 
 /// The votes of each host, and those of the QDevice.
-pub(super) fn counted(home: &Home) -> (BTreeMap<HostName, u32>, u32) {
+pub(super) fn counted(home: &Home) -> Votes {
     let nodes = &home.findings.cluster.nodes;
     let votes = |node: &str| nodes.iter().find(|it| it.node == node)?.votes?.try_into().ok();
     let listed = home.findings.seen.hosts.iter().filter(|(_, look)| look.listed);
     let hosts = listed.map(|(host, look)| (host.clone(), votes(&look.node).unwrap_or(1)));
-    (hosts.collect(), home.findings.evidence().map_or(0, |it| written_device_votes(&it.conf)))
+    let device = home.findings.evidence().map_or(0, |it| written_device_votes(&it.conf));
+    Votes { hosts: hosts.collect(), device }
 }
 
 /// The hosts that may sleep, but are on for their votes unless a more expensive one is on.
 pub(super) fn usual_voters(home: &Home) -> Vec<HostName> {
-    let VoteAdvice { may_sleep: mut hosts, off_together, .. } = of(home);
-    hosts.sort_by_key(|host| home.policy.host(host).map(|it| it.tier == Tier::High));
-    hosts.truncate(hosts.len() - off_together);
-    hosts
+    let (may_sleep, off_together) = allowed_by_votes(home, &sleepers(home));
+    let mut hosts = Vec::from_iter(&may_sleep);
+    let costs = cost::by_watts_or_tier(&hosts, |host| {
+        let settings = home.policy.host(host);
+        let watts = settings.and_then(|it| watts::while_on(it, &HostRecord::default()));
+        (watts, settings.map(|it| it.tier))
+    });
+    hosts.sort_by_key(|host| costs[host]);
+    hosts.into_iter().take(may_sleep.len() - off_together).cloned().collect()
+}
+
+/// The hosts that the policy lets sleep.
+fn sleepers(home: &Home) -> Vec<HostName> {
+    let fixed = &home.policy.quorum().voters;
+    home.sleepers().into_iter().filter(|host| !fixed.contains(host)).cloned().collect()
+}
+
+/// Those of `sleepers` whose votes can be missed, and how many of them at the same time.
+fn allowed_by_votes(home: &Home, sleepers: &[HostName]) -> (Vec<HostName>, usize) {
+    if home.findings.seen.standalone.is_some() {
+        return (sleepers.to_vec(), sleepers.len());
+    }
+    let votes = counted(home);
+    let mut left = votes.all().saturating_sub(votes.needed(&home.policy));
+    let own = |host: &HostName| votes.hosts[host];
+    let may_sleep: Vec<HostName> =
+        sleepers.iter().filter(|host| own(host) <= left).cloned().collect();
+    let mut smallest_first: Vec<u32> = may_sleep.iter().map(own).collect();
+    smallest_first.sort_unstable();
+    let goes = |votes: &&u32| left.checked_sub(**votes).map(|rest| left = rest).is_some();
+    let off_together = smallest_first.iter().take_while(goes).count();
+    (may_sleep, off_together)
 }
 
 pub fn of(home: &Home) -> VoteAdvice {
     let (seen, quorum) = (&home.findings.seen, home.policy.quorum());
-    let mut sleepers: Vec<HostName> = home.sleepers().into_iter().cloned().collect();
-    sleepers.retain(|host| !quorum.voters.contains(host));
+    let sleepers = sleepers(home);
+    let (may_sleep, off_together) = allowed_by_votes(home, &sleepers);
     if sleepers.is_empty() {
         return VoteAdvice {
             sentences: vec![phrase!(ADVISE, "votes/no_sleeper")],
@@ -52,19 +84,10 @@ pub fn of(home: &Home) -> VoteAdvice {
     }
     if seen.standalone.is_some() {
         let sentences = vec![phrase!(ADVISE, "votes/standalone", host = list(&sleepers))];
-        return VoteAdvice { may_sleep: sleepers, off_together: 1, sentences, change: None };
+        return VoteAdvice { may_sleep, off_together, sentences, change: None };
     }
-    let (votes, device) = counted(home);
-    let all = votes.values().fold(device, |sum, one| sum.saturating_add(*one));
-    let needed = (all / 2 + 1).saturating_add(quorum.spare);
-    let (mut left, own) = (all.saturating_sub(needed), |host: &HostName| votes[host]);
-    let may_sleep: Vec<HostName> =
-        sleepers.iter().filter(|host| own(host) <= left).cloned().collect();
-    let mut smallest_first: Vec<u32> = may_sleep.iter().map(own).collect();
-    smallest_first.sort_unstable();
-    let goes = |votes: &&u32| left.checked_sub(**votes).map(|rest| left = rest).is_some();
-    let off_together = smallest_first.iter().take_while(goes).count();
-
+    let counted = counted(home);
+    let (votes, all, needed) = (&counted.hosts, counted.all(), counted.needed(&home.policy));
     let hosts = list(&may_sleep);
     let verdict = match off_together {
         0 => phrase!(ADVISE, "votes/none"),

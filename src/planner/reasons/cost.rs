@@ -9,13 +9,21 @@ use super::facts::Facts;
 /// Without `watts:`, any number of hosts of tier `medium` costs less than one of tier `high`.
 const HIGH_TIER: u64 = 1_000;
 
-/// The cost of each of `hosts`: by `watts:` if all of them have it, else by tier.
+/// The cost of each of `hosts`.
 pub fn costs<'h>(facts: &Facts<'_>, hosts: &[&'h HostName]) -> BTreeMap<&'h HostName, u64> {
-    let metered = hosts.iter().all(|host| facts.watts(host).is_some());
-    let cost = |host: &HostName| match facts.watts(host).filter(|_| metered) {
-        Some(watts) => watts.round().max(1.0) as u64,
-        None if facts.tier(host) == Some(Tier::High) => HIGH_TIER,
-        None => 1,
+    by_watts_or_tier(hosts, |host| (facts.watts(host), facts.tier(host)))
+}
+
+/// Costs by watts if all of `hosts` have them, else by tier.
+pub fn by_watts_or_tier<'h>(
+    hosts: &[&'h HostName],
+    known: impl Fn(&HostName) -> (Option<f64>, Option<Tier>),
+) -> BTreeMap<&'h HostName, u64> {
+    let metered = hosts.iter().all(|host| known(host).0.is_some());
+    let cost = |host: &HostName| match known(host) {
+        (Some(watts), _) if metered => watts.round().max(1.0) as u64,
+        (_, Some(Tier::High)) => HIGH_TIER,
+        _ => 1,
     };
     hosts.iter().map(|host| (*host, cost(host))).collect()
 }
