@@ -20,7 +20,7 @@ use spot_backend::{Backend, Call, Clock, Method};
 use spot_model::request::{Request, RequestResult};
 use spot_model::{Door, DoorTarget, Here, HostName, Mode, Period, SignalValues, Vmid};
 use spot_planner::ledger::Entry;
-use spot_planner::status::{Published, Status};
+use spot_planner::status::Status;
 use spot_policy::{GuestRule, GuestTraits, Policy};
 use spot_pve::PveBackend;
 use spot_sim::guests::Guest;
@@ -687,7 +687,10 @@ impl Hooks for Recorder {
             let is_storm = self.faults.is_none();
             // The end of recent work is no fault either.
             let lately = turns.busy.is_some_and(|busy| now < busy + A_MOMENT);
-            let goes_on = lately || ends_within(&report.published, left);
+            // Nor is a change that the last turn has announced.
+            let until = report.status().at + left;
+            let mut announced = turns.status.iter().chain([report.status()]);
+            let goes_on = lately || announced.any(|it| changes_by(it, until));
             if is_storm && turns.put_off < PUT_OFF_AT_MOST && goes_on {
                 lasts += PUT_OFF;
                 turns.put_off += 1;
@@ -714,13 +717,11 @@ impl Hooks for Recorder {
     }
 }
 
-/// Whether something is in progress, or a pause or a host's reason ends within `left`.
-fn ends_within(published: &Published, left: Duration) -> bool {
-    let (at, holds) = (published.status.at, &published.plan.holds);
-    let busy = !published.status.undertakings.is_empty();
-    let reasons = published.status.hosts.iter().flat_map(|host| &host.reasons);
-    let mut ends = holds.iter().map(|hold| hold.until).chain(reasons.map(|reason| reason.until));
-    busy || ends.any(|until| until.is_some_and(|until| until <= at + left))
+/// Whether something is in progress, or a pause or a host's reason ends by `until`.
+fn changes_by(status: &Status, until: Timestamp) -> bool {
+    let pauses = status.holds.iter().map(|hold| hold.until);
+    let reasons = status.hosts.iter().flat_map(|host| &host.reasons).map(|reason| reason.until);
+    !status.undertakings.is_empty() || pauses.chain(reasons).flatten().any(|at| at <= until)
 }
 
 /// The actual state of the simulated cluster.

@@ -367,6 +367,8 @@ fn policies(
     let (host, alone) = (sleeper(shape), shape == SINGLE);
     if by_night {
         written = written.replace("0 8-10", "0 1-3").replace("30 8", "30 1");
+        // No window may open in the morning, when the home must have settled.
+        written = written.replace("35 0,7", "35 0").replace("5 1,8", "5 1");
     }
     if on_demand {
         let idle = "knock: true, idle: { below: 5%, for: 10m }, min_on: 5m";
