@@ -394,7 +394,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "ha",
-        "the HA manager runs {sids} on {host}; at a shutdown ({policy}) {what}",
+        "the HA manager still counts {sids} as active on {host}; at a shutdown ({policy}) {what}",
         "migrate or disable them with the HA manager (`ha-manager status`), or set `inhibit: {ha: false}` for {host}",
     ),
     (

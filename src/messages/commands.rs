@@ -111,6 +111,11 @@ pub const ROWS: &[Row] = &[
         "spot knows no host or guest called {name}",
         "for a guest on a host that is off, try its number; known hosts: {known}",
     ),
+    (
+        "guest/unread",
+        "spot knows no host called {name}, and cannot look for such a guest now: {why}",
+        "try again when spot sees the cluster; known hosts: {known}",
+    ),
     ("guest/ambiguous", "several guests are named {name}", "name one by its number: {numbers}"),
     ("no_moves", "Nothing to do.", ""),
     ("no_plan", "Nothing can be planned: no service runs.", ""),

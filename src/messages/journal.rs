@@ -158,6 +158,7 @@ pub const ROWS: &[Row] = &[
     ("stranger_seen", "another program uses spot's API token: {what}", ""),
     ("begun", "{what}: {because}", ""),
     ("held", "blocked: {sentence}", ""),
+    ("limit", "a limit of this cluster: {sentence}", ""),
     ("held/long", "blocked for {hours} h: {sentence}", ""),
     ("hold_lifted", "no longer blocked: {sentence}", ""),
     ("refused", "the safety check refused to {request}: {sentence}", ""),

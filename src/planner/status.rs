@@ -271,6 +271,11 @@ pub struct ServiceState {
 }
 
 impl Status {
+    /// How many actions are blocked. A limit of the cluster is none.
+    pub fn blocked_actions(&self) -> usize {
+        self.holds.iter().filter(|hold| !hold.code.is_limit()).count()
+    }
+
     /// The status after a turn. `plan` already contains the requests that the safety check refused.
     pub fn of(
         policy: Option<&Policy>,

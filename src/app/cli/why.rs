@@ -55,7 +55,13 @@ fn find<'s>(status: &'s Status, name: &str) -> anyhow::Result<&'s GuestView> {
     let named: Vec<&GuestView> = status.guests.iter().filter(named).collect();
     let (why, remedy) = match (numbered, named.as_slice()) {
         (Some(guest), _) | (None, &[guest]) => return Ok(guest),
-        (None, []) => advice!(COMMANDS, "guest/unknown", name, known = narrow::host_names(status)),
+        (None, []) => {
+            let known = narrow::host_names(status);
+            match status.gaps.first().filter(|_| status.quorate.is_none()) {
+                Some(why) => advice!(COMMANDS, "guest/unread", name, why = plain(why), known),
+                None => advice!(COMMANDS, "guest/unknown", name, known),
+            }
+        }
         (None, all) => {
             advice!(COMMANDS, "guest/ambiguous", name, numbers = list(all.iter().map(|it| it.vmid)))
         }

@@ -67,7 +67,7 @@ impl CommandTracker {
         let goes_on = self.known.values().filter(|one| one.state == CommandState::UnderWay);
         let one = |one: &CommandView| {
             let since = Duration::try_from(now.duration_since(one.since)).unwrap_or_default();
-            format!("{} ({})", one.sentence, about(since))
+            format!("{} ({} so far)", one.sentence, about(since))
         };
         goes_on.map(one).collect::<Vec<_>>().join(" · ")
     }

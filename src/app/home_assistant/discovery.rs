@@ -163,7 +163,7 @@ impl Topics {
             "quorate": on(status.quorate),
             "trouble": on(Some(status.trouble.is_some())),
             "spare": known(status.votes.spare.map(|spare| json!(spare))),
-            "holds": status.holds.len(),
+            "holds": status.blocked_actions(),
             "saved": known(status.savings.total.kwh.map(|kwh| json!(kwh.number()))),
             "about_quorate": {
                 "present": status.votes.present,

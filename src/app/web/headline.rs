@@ -36,7 +36,7 @@ pub(super) fn headline(ctx: &PageContext<'_>, windows: &[WindowView]) -> Markup 
             }
             p {
                 @if status.mode != ModeCode::Act { (phrase!(PAGE, "dry")) " " }
-                @match status.holds.iter().filter(|hold| !hold.code.is_limit()).count() {
+                @match status.blocked_actions() {
                     0 => {},
                     1 => "1 action is blocked. ",
                     many => { (many) " actions are blocked. " }

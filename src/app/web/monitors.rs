@@ -189,7 +189,7 @@ async fn summary(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Res
         ("hosts_on", json!(count(StateCode::On))),
         ("hosts_off", json!(count(StateCode::Off))),
         ("hosts_lost", json!(count(StateCode::Lost))),
-        ("blocked", json!(status.holds.len())),
+        ("blocked", json!(status.blocked_actions())),
         (
             "next",
             json!(next.as_ref().map(|(at, what)| ctx.localise(&format!("{what} at {at:.0}")))),

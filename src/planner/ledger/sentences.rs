@@ -278,6 +278,7 @@ impl fmt::Display for Entry {
                 entry!("begun", what = purpose(&what.to_string()), because)
             }
             Entry::Progress { event, .. } => return event.fmt(f),
+            Entry::Blocked { code, sentence, .. } if code.is_limit() => entry!("limit", sentence),
             Entry::Blocked { sentence, for_seconds: Some(seconds), .. } => {
                 entry!("held/long", hours = seconds / 3600, sentence)
             }

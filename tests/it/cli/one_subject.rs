@@ -16,14 +16,23 @@ fn status_and_why_show_one_host_or_guest() {
     let router = home.json(&["why", "router", "--json"]);
     Shape::named("why-guest").holds(&router);
     assert_eq!(router["guest"]["vmid"], 100);
-    let (_, out, _) = home.spot(&["why", "201"]);
+    let (_, out, err) = home.spot(&["why", "201"]);
     for part in ["runs on host1", "prefers host3 and host1", "host3 is off", "host1 is on"] {
-        assert!(out.contains(part) && !out.contains('\u{1b}'), "{part}: {out}");
+        assert!(out.contains(part) && !out.contains('\u{1b}'), "{part}: {out}{err}");
     }
     for command in ["status", "why"] {
         let (code, _, err) = home.spot(&[command, "host9"]);
         assert!(code == 2 && err.contains("known hosts: host1, host2, host3"), "{err}");
     }
+}
+
+#[test]
+fn a_guest_is_not_called_unknown_while_the_cluster_cannot_be_seen() {
+    let home = Home::new();
+    drop(home.service());
+    let (code, _, err) = home.spot(&["why", "router"]);
+    assert!(code == 2 && err.contains("cannot look for such a guest now"), "{err}");
+    assert!(err.contains("no service runs"), "{err}");
 }
 
 #[test]
