@@ -239,6 +239,8 @@ struct ResultCache {
     guests: CowArc<Guests>,
     shared: BTreeSet<String>,
     tasks: Option<TaskList>,
+    /// The uptime in each node's last report to the cluster, and when that report was first seen.
+    reports: BTreeMap<String, (u64, Moment)>,
 }
 
 impl ResultCache {

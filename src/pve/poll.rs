@@ -202,6 +202,12 @@ impl PollResult {
             let shared = self.storages.iter().filter(|storage| storage.shared);
             cache.shared = shared.map(|storage| storage.name.clone()).collect();
         }
+        for node in &self.nodes {
+            let Some(uptime) = node.uptime_seconds else { continue };
+            if cache.reports.get(&node.node).is_none_or(|(known, _)| *known != uptime) {
+                cache.reports.insert(node.node.clone(), (uptime, self.began));
+            }
+        }
         if self.tasks.is_some() {
             cache.tasks.clone_from(&self.tasks);
         }
@@ -222,7 +228,7 @@ impl PollResult {
         }
         self.hosts(endpoints, cache, &mut seen);
         seen.guests = self.guests.clone().unwrap_or_default();
-        for (vmid, own, age) in self.own_guests(cache) {
+        for (vmid, own, age) in self.own_guests(endpoints, cache) {
             if let Some(guest) = seen.guests.get_mut(&vmid) {
                 if guest.status == RunState::Stopped {
                     guest.uptime_seconds = Some(age.as_secs());
@@ -265,7 +271,11 @@ impl PollResult {
 
     /// The guests whose state their host's own list knows better than its last report to the
     /// cluster: it has booted and not reported yet, or they have started or stopped since.
-    fn own_guests<'a>(&self, cache: &'a ResultCache) -> Vec<(Vmid, &'a LiveGuest, Duration)> {
+    fn own_guests<'a>(
+        &self,
+        endpoints: &Endpoints,
+        cache: &'a ResultCache,
+    ) -> Vec<(Vmid, &'a LiveGuest, Duration)> {
         let last_turn = |vmid: Vmid| {
             let tasks = self.tasks.iter().flat_map(|list| list.tasks.iter());
             let turns = tasks.filter(|task| {
@@ -280,9 +290,13 @@ impl PollResult {
             let stamped = cache.answers.get(&Question::LiveGuests(guest.host.clone()))?;
             let Ok(Answer::LiveGuests(live)) = &stamped.answer else { return None };
             let (own, age) = (live.get(vmid)?, self.began.since(stamped.asked));
+            // A host whose pvestatd hangs has not reported since, however long ago that is.
+            let report = cache.reports.get(endpoints.node(&guest.host));
+            let hangs = report.is_some_and(|(_, seen)| seen.monotonic <= stamped.asked.monotonic);
             // The report may be older than the list, unless a task explains what it shows.
             let unless = |started| {
-                age.is_zero() || age < REPORTED_WITHIN && last_turn(*vmid) != Some(started)
+                let may_be_older = age < REPORTED_WITHIN || hangs;
+                age.is_zero() || may_be_older && last_turn(*vmid) != Some(started)
             };
             let newer = match (&guest.status, &own.status) {
                 (RunState::Unknown, _) => age < REPORTED_WITHIN,
