@@ -289,7 +289,7 @@ enum Topic {
     Staying,
     /// The host itself, whatever its guests do.
     Host,
-    /// Running tasks. Once a drain has begun, its own are among them.
+    /// Running tasks and migrations. Once a drain has begun, its own are among them.
     Tasks,
     /// What ends with a drain or by itself, and what is checked only in the turn of the request.
     Passing,
@@ -389,7 +389,7 @@ const CLAUSES: &[Clause] = &[
     clause!(nothing_in_flight, POWER_OFF, AtOnce),
     clause!(no_task, POWER_OFF, AtOnce, Tasks),
     clause!(no_lock, POWER_OFF, AtOnce),
-    clause!(nobody_arrives, POWER_OFF, AtOnce),
+    clause!(nobody_arrives, POWER_OFF, AtOnce, Tasks),
     clause!(no_guest_runs, POWER_OFF, AtOnce),
     clause!(config_settled, MEMBER_OFF, AtOnce, Host),
     clause!(sees_every_guest, POWER_OFF, OnEvidence, Host),
