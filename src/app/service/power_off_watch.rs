@@ -4,7 +4,7 @@
 //! refusal that is based on the members' reports is not checked again for a while, because each
 //! report runs dozens of commands on its host. A user's command, or a change in the facts behind
 //! the refusal, starts the next attempt sooner. A refusal that needed no reports is simply checked
-//! again in the next turn.
+//! again in the next turn. If guests were stopped in vain, the next attempt is hours away.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -14,7 +14,7 @@ use spot_gate::Ruling;
 use spot_messages::{BlockCode, about, advice};
 use spot_model::request::{Move, Request};
 use spot_model::{HostName, Observation};
-use spot_planner::ledger::{DeclinedPowerOff, Entry, Ledger};
+use spot_planner::ledger::{AttemptKind, DeclinedPowerOff, Entry, Ledger};
 use spot_planner::plan::{Plan, fingerprint};
 use spot_planner::reasons::{Blocked, blocked};
 
@@ -69,13 +69,16 @@ impl PowerOffWatch {
             // If guests were stopped or hooks have run, no facts are recorded: undoing that would
             // change those facts and trigger a new attempt at once.
             let alone = !has_cost(ledger, &host);
-            let declined = DeclinedPowerOff {
+            let mut declined = DeclinedPowerOff {
                 code: blocked.code,
                 why: blocked.sentence,
                 remedy: blocked.remedy,
                 rests_on: alone.then(|| fingerprint(&host, seen, ledger)),
                 ..DeclinedPowerOff::after(ledger.host(&host).declined.as_ref(), now)
             };
+            if ledger.stopped_for_power_off(&host).is_some() {
+                declined.again = declined.pause_ends(AttemptKind::DrainWithStops);
+            }
             Entry::PowerOffDeclined { host, declined }
         };
         ended.into_iter().map(end).collect()

@@ -25,8 +25,12 @@ impl DeclinedPowerOff {
     /// The first, or one more after `before`, without its cause.
     pub fn after(before: Option<&DeclinedPowerOff>, now: Timestamp) -> DeclinedPowerOff {
         let times = before.map_or(0, |before| before.times).saturating_add(1);
-        let failure = Failure { times, at: now, because: None, to: None };
-        let again = failure.until(AttemptKind::Drain);
-        DeclinedPowerOff { since: now, again, times, ..DeclinedPowerOff::default() }
+        let declined = DeclinedPowerOff { since: now, times, ..DeclinedPowerOff::default() };
+        DeclinedPowerOff { again: declined.pause_ends(AttemptKind::Drain), ..declined }
+    }
+
+    /// The end of the pause after an attempt of this kind.
+    pub fn pause_ends(&self, tried: AttemptKind) -> Timestamp {
+        Failure { times: self.times, at: self.since, because: None, to: None }.until(tried)
     }
 }

@@ -22,6 +22,8 @@ pub enum AttemptKind {
     PowerOff,
     /// To switch it off because nothing needs it: it was refused, or waited in vain.
     Drain,
+    /// The same, after its guests were stopped for it, which is an outage each time.
+    DrainWithStops,
     /// To migrate a VM live to this host: the last one died.
     Arrival,
     /// Any request for this guest.
@@ -35,10 +37,11 @@ pub enum AttemptKind {
 }
 
 /// The first pause, the factor for each further one, and the longest.
-const PAUSES: [(AttemptKind, Duration, u32, Duration); 8] = [
+const PAUSES: [(AttemptKind, Duration, u32, Duration); 9] = [
     (AttemptKind::Wake, MINUTE.saturating_mul(5), 2, MINUTE.saturating_mul(30)),
     (AttemptKind::PowerOff, MINUTE.saturating_mul(10), 1, MINUTE.saturating_mul(10)),
     (AttemptKind::Drain, MINUTE.saturating_mul(5), 2, MINUTE.saturating_mul(30)),
+    (AttemptKind::DrainWithStops, HOUR, 2, HOUR.saturating_mul(4)),
     (AttemptKind::Arrival, HOUR, 24, DAY.saturating_mul(28)),
     (AttemptKind::Guest, MINUTE, 4, HOUR),
     (AttemptKind::Stop, DAY, 1, DAY),

@@ -196,7 +196,12 @@ fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> May {
     if sent_off_since(ctx, host, declined.since) || declined.rests_on.is_some_and(changed) {
         return Ok(());
     }
-    ctx.not_before(declined.again, || Blocked::declined(host, declined))
+    // A battery does not last through the long pause that spares the guests.
+    let again = match outage::of(ctx, host, None) {
+        Some(_) => declined.pause_ends(AttemptKind::Drain),
+        None => declined.again,
+    };
+    ctx.not_before(again, || Blocked::declined(host, declined))
 }
 
 fn to_rest(ctx: &PlanContext<'_>, host: &HostName, case: &DesiredState) -> bool {
