@@ -143,7 +143,7 @@ mod tests {
         let waking = || command(CommandState::UnderWay, "waking host3");
         let others = CommandView { id: "down host2".into(), ..waking() };
         assert_eq!(progress.update(&status(Some(vec![others, waking()]))), ["waking host3"]);
-        assert_eq!(progress.status_line(at(40)), "waking host3 (40 s)");
+        assert_eq!(progress.status_line(at(40)), "waking host3 (40 s so far)");
         // The service has just started again, and then goes on.
         assert!(progress.update(&status(None)).is_empty());
         assert!(progress.update(&status(Some(vec![waking()]))).is_empty());

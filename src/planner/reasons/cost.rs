@@ -23,7 +23,7 @@ pub fn by_watts_or_tier<'h>(
     let cost = |host: &HostName| match known(host) {
         (Some(watts), _) if metered => watts.round().max(1.0) as u64,
         (_, Some(Tier::High)) => HIGH_TIER,
-        _ => 1,
+        (_, Some(Tier::Low | Tier::Medium) | None) => 1,
     };
     hosts.iter().map(|host| (*host, cost(host))).collect()
 }
