@@ -2,14 +2,14 @@
 //! hosts' reports.
 //!
 //! Reports are expensive, so a refusal based on them stands for a while without new ones. It ends
-//! sooner when its cause may be gone: another host joined, the hidden guest is visible, its task
+//! sooner when its cause may be gone: another host has joined or is ready, the hidden guest is visible, its task
 //! has ended.
 
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use jiff::Timestamp;
-use spot_model::{HostName, Observation, ObservedTask, Vmid};
+use spot_model::{HostName, Observation, ObservedTask, Vmid, shutting_down};
 
 use crate::ledger::Ledger;
 
@@ -17,6 +17,7 @@ use crate::ledger::Ledger;
 struct RefusalFacts<'a> {
     /// The hosts that count for quorum; below, what else the votes depend on.
     members: BTreeSet<HostName>,
+    ready: BTreeSet<&'a HostName>,
     aside: BTreeSet<&'a HostName>,
     quorate: Option<bool>,
     config_version: Option<u64>,
@@ -34,9 +35,16 @@ struct RefusalFacts<'a> {
 pub fn fingerprint(host: &HostName, seen: &Observation, ledger: &Ledger) -> u64 {
     let there = |task: &&ObservedTask| task.host == *host && task.guest.is_some();
     let guests = seen.guests_on(host);
+    // A host that is back soon after its shutdown counts as leaving until it reports its uptime.
+    let now = seen.at.civil;
+    let leaving = seen.hosts.iter().filter(|(host, look)| {
+        seen.is_member(host) && shutting_down(&seen.tasks, host, look.up_since(now), now)
+    });
+    let leaving = leaving.map(|(host, _)| host);
     let grounds = RefusalFacts {
         members: seen.members(),
-        aside: ledger.drained().chain(&seen.in_maintenance).collect(),
+        ready: seen.hosts.keys().filter(|host| ledger.host(host).ready.is_some()).collect(),
+        aside: ledger.drained().chain(&seen.in_maintenance).chain(leaving).collect(),
         quorate: seen.quorate,
         config_version: seen.config_version,
         device: ledger.device,
