@@ -2,8 +2,8 @@
 //! hosts' reports.
 //!
 //! Reports are expensive, so a refusal based on them stands for a while without new ones. It ends
-//! sooner when its cause may be gone: another host has joined or is ready, the hidden guest is visible, its task
-//! has ended.
+//! sooner when its cause may be gone: another host has joined or is ready, the hidden guest is
+//! visible, its task has ended.
 
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
