@@ -104,7 +104,7 @@ pub struct Guest {
     pub(crate) to_start_again: bool,
     /// It crashed in its last migration.
     pub(crate) died: bool,
-    /// It was shut down with its host and has not been started since.
+    /// It stopped with its host and has not been started since.
     pub(crate) went_with_host: bool,
     /// It was stopped and runs only for its backup.
     pub(crate) runs_for_backup: bool,

@@ -430,6 +430,7 @@ impl World {
         self.hardware.cut(name, now);
         self.flapping.new_reason();
         for guest in self.guests.values_mut().filter(|guest| guest.host == *name) {
+            guest.went_with_host |= guest.run != GuestRunState::Stopped;
             guest.run = GuestRunState::Stopped;
         }
         if was_in_cluster && asked.is_none() {

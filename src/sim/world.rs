@@ -287,7 +287,7 @@ impl World {
         self.guests.values().filter(|guest| guest.died).map(|guest| guest.vmid)
     }
 
-    /// Guests that were shut down with their host and have not been started since.
+    /// Guests that stopped with their host and have not been started since.
     pub fn went_with_host(&self) -> impl Iterator<Item = Vmid> {
         self.guests.values().filter(|guest| guest.went_with_host).map(|guest| guest.vmid)
     }

@@ -126,7 +126,7 @@ impl Watch {
         self.own.borrow_mut().guests.extend(guests);
     }
 
-    /// Guests that were shut down with their host.
+    /// Guests that stopped with their host, also those that `spot` could not see then.
     pub fn went_with_host(&self, guests: impl Iterator<Item = Vmid>) {
         self.own.borrow_mut().guests.extend(guests);
     }
