@@ -1,5 +1,5 @@
-# host2 is woken to take the vote a minute after it went off. The power-off of host3 is refused while host2 does not
-# answer yet, and while the task of its shutdown is newer than its last report. Then it is tried again at once.
+# host2 is woken to take the vote a minute after it went off. host3 stays on while host2 does not answer yet, and
+# while the task of its shutdown is newer than its last report. Then it goes off at once.
 home: equals
 hosts:
   - { name: host2, state: on, boot_seconds: 20 }

@@ -125,7 +125,8 @@ fn one(
         };
     }
     let may = may_go_off(ctx, host, settings, case).and_then(|()| votes_suffice(ctx, host, going));
-    if let Err(not) = may.and_then(|()| may_try_again(ctx, host)) {
+    let may = may.and_then(|()| may_try_again(ctx, host));
+    if let Err(not) = may.and_then(|()| members_answer(ctx, host)) {
         return (StageOutput::objections([&not]), PowerOffStep::Waits);
     }
     // A guest that stays keeps its host on. Nothing else needs to be read as long as it does.
@@ -202,6 +203,19 @@ fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> May {
         None => declined.again,
     };
     ctx.not_before(again, || Blocked::declined(host, declined))
+}
+
+/// A host joins the cluster some seconds before its API answers. The safety check needs the report
+/// of every member, and its refusal would stand for minutes.
+fn members_answer(ctx: &PlanContext<'_>, host: &HostName) -> May {
+    let silent = |other: &HostName| {
+        matches!(ctx.state(other), HostState::Waking(_))
+            && ctx.ledger.host(other).answering.is_none()
+    };
+    let starting = ctx.seen.members().into_iter().find(silent);
+    starting.filter(|_| !ctx.seen.is_machine(host)).map_or(Ok(()), |other| {
+        blocked!("busy", host, with = cause!("starting", host = other)).temporary()
+    })
 }
 
 fn to_rest(ctx: &PlanContext<'_>, host: &HostName, case: &DesiredState) -> bool {

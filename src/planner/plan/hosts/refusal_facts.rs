@@ -2,8 +2,8 @@
 //! hosts' reports.
 //!
 //! Reports are expensive, so a refusal based on them stands for a while without new ones. It ends
-//! sooner when its cause may be gone: another host has joined or is ready, the hidden guest is
-//! visible, its task has ended.
+//! sooner when its cause may be gone: another host joined, the hidden guest is visible, its task
+//! has ended.
 
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -17,7 +17,6 @@ use crate::ledger::Ledger;
 struct RefusalFacts<'a> {
     /// The hosts that count for quorum; below, what else the votes depend on.
     members: BTreeSet<HostName>,
-    ready: BTreeSet<&'a HostName>,
     aside: BTreeSet<&'a HostName>,
     quorate: Option<bool>,
     config_version: Option<u64>,
@@ -43,7 +42,6 @@ pub fn fingerprint(host: &HostName, seen: &Observation, ledger: &Ledger) -> u64 
     let leaving = leaving.map(|(host, _)| host);
     let grounds = RefusalFacts {
         members: seen.members(),
-        ready: seen.hosts.keys().filter(|host| ledger.host(host).ready.is_some()).collect(),
         aside: ledger.drained().chain(&seen.in_maintenance).chain(leaving).collect(),
         quorate: seen.quorate,
         config_version: seen.config_version,
