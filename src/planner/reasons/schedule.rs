@@ -108,7 +108,8 @@ fn serving(facts: &Facts<'_>, host: &HostName, policy: &str) -> Vec<GuestScope> 
 }
 
 /// A window that opens within this time counts from now. For a host that is on, a power-off is not
-/// worth it if it would be off for less than half an hour or its `min_off`.
+/// worth it if it would be off for less than half an hour or its `min_off`. Once guests were
+/// stopped for it, a shorter sleep is better than none.
 pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &Host) -> Duration {
     let record = facts.ledger.host(host);
     if !record.member {
@@ -117,7 +118,8 @@ pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &Host) -> Durat
     let stop = record.shutdowns.iter().max().copied().unwrap_or(STOP_TAKES);
     let boot = record.boot_seconds().unwrap_or(BOOT_TAKES);
     let rest = Duration::from_secs(stop + boot) + settings.min_off;
-    rest.max(HALF_AN_HOUR).max(facts.lead(host))
+    let begun = facts.ledger.stopped_for_power_off(host).is_some();
+    if begun { rest } else { rest.max(HALF_AN_HOUR) }.max(facts.lead(host))
 }
 
 /// Whether a person or a signal keeps `host` off. An idle host is woken for new work.
