@@ -1,5 +1,5 @@
-# host2 is woken to take the vote a minute after it went off. host3 stays on while host2 does not answer yet, and
-# while the task of its shutdown is newer than its last report. Then it goes off at once.
+# host2 is woken to take the vote a minute after it went off, and its figures in the cluster are still the old ones.
+# host3 stays on until the API of host2 answers, and then goes off at once.
 home: equals
 hosts:
   - { name: host2, state: on, boot_seconds: 20 }

@@ -35,6 +35,8 @@ use crate::reasons::{Blocked, Blocker, DesiredState, Guest, May, blocked, outage
 const SLOW_STOP: Duration = Duration::from_secs(900);
 /// A host stays on for this long for a stopped guest that should run and does not yet.
 const RETURNS_WITHIN: Duration = Duration::from_secs(600);
+/// The API of a host that has joined the cluster is waited for this long.
+const ANSWERS_WITHIN: Duration = Duration::from_secs(120);
 
 #[derive(Default)]
 pub struct PowerOffOutput {
@@ -209,8 +211,10 @@ fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> May {
 /// of every member, and its refusal would stand for minutes.
 fn members_answer(ctx: &PlanContext<'_>, host: &HostName) -> May {
     let silent = |other: &HostName| {
-        matches!(ctx.state(other), HostState::Waking(_))
-            && ctx.ledger.host(other).answering.is_none()
+        let record = ctx.ledger.host(other);
+        let awaited = record.answering.is_none() && ctx.seen.hosts[other].has_url;
+        let joined = record.since.filter(|_| awaited);
+        joined.is_some_and(|at| ctx.waits_until(at + ANSWERS_WITHIN))
     };
     let starting = ctx.seen.members().into_iter().find(silent);
     starting.filter(|_| !ctx.seen.is_machine(host)).map_or(Ok(()), |other| {
