@@ -182,11 +182,15 @@ pub async fn terminated() -> std::io::Result<()> {
     Ok(())
 }
 
-/// Notifies `reload` on every SIGHUP; never ends by itself.
-pub async fn hangups(reload: Arc<Notify>) -> std::io::Result<()> {
-    let mut hangup = signal(SignalKind::hangup())?;
-    while hangup.recv().await.is_some() {
-        reload.notify_one();
+/// Notifies `reload` on every SIGHUP; never ends by itself. The signal is caught from this call on,
+/// because it would end the process, and systemd may send it as soon as the service is ready.
+pub fn hangups(reload: Arc<Notify>) -> impl Future<Output = std::io::Result<()>> {
+    let hangup = signal(SignalKind::hangup());
+    async move {
+        let mut hangup = hangup?;
+        while hangup.recv().await.is_some() {
+            reload.notify_one();
+        }
+        Ok(())
     }
-    Ok(())
 }

@@ -89,9 +89,13 @@ pub struct Reloader<C> {
 
 impl<C: Clock> Reloader<C> {
     /// Never ends by itself.
-    pub async fn follow(mut self) {
+    pub fn follow(self) -> impl Future<Output = ()> {
         let hangup = Arc::new(Notify::new());
         let _rung = tokio::task::spawn_local(service::hangups(hangup.clone()));
+        self.reload_at(hangup)
+    }
+
+    async fn reload_at(mut self, hangup: Arc<Notify>) {
         loop {
             hangup.notified().await;
             tracing::info!("{}", phrase!(SERVICE, "config/hangup"));
