@@ -16,7 +16,7 @@ services:
     network_mode: host
     restart: unless-stopped
     init: true
-    stop_grace_period: 30s
+    stop_grace_period: 3m
     # The folders below belong to root outside. In the container root has no rights beyond them.
     user: root
     cap_drop: [ALL]

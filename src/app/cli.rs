@@ -33,10 +33,10 @@ mod run;
 mod schema;
 mod show;
 mod simulate;
-mod standalone;
 mod target;
 mod watch;
 mod why;
+mod without_service;
 
 use std::path::PathBuf;
 use std::process::ExitCode;

@@ -238,6 +238,7 @@ impl<S: Backend> Service<S> {
         let began = self.backend.now();
         self.restore_due_sockets().await;
         let previews = self.take_previews(&mut inbox);
+        self.refresh_rights(&inbox).await;
         let taken = self.process_inbox(inbox);
         let questions: Vec<Question> = self.questions.iter().cloned().collect();
         let mut seen = self.backend.observe(&questions).await;

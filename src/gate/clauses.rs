@@ -26,7 +26,7 @@ use spot_messages::advice;
 use spot_model::request::Request;
 use spot_model::{
     Answer, GuestKind, Here, HostName, Mode, Observation, ObservedGuest, ObservedStorage, Question,
-    RunState, StampedAnswer, TaskKind, Vmid, shutting_down,
+    RunState, StampedAnswer, TaskKind, Vmid,
 };
 
 pub(super) use self::guest::{
@@ -101,19 +101,13 @@ impl ClauseInput<'_> {
         let stopall =
             |task: &&spot_model::ObservedTask| task.kind == TaskKind::StopAll && task.running();
         stops.extend(self.seen.tasks.iter().filter(stopall).map(|task| task.host.clone()));
-        stops.extend(self.seen.hosts.keys().filter(|host| self.shutting_down(host)).cloned());
+        stops.extend(
+            self.seen.hosts.keys().filter(|host| self.seen.is_shutting_down(host)).cloned(),
+        );
         // The HA manager empties this host for its owner, who may be about to switch it off.
         stops.extend(self.seen.in_maintenance.iter().cloned());
         stops.extend(self.bounds.drained.iter().cloned());
         stops
-    }
-
-    /// Whether a person or another program has begun to shut this member down. Without guests, the
-    /// task that shows this ends at once, and the host answers until its services have stopped.
-    fn shutting_down(&self, host: &HostName) -> bool {
-        let now = self.seen.at.civil;
-        let up_since = self.seen.hosts.get(host).and_then(|look| look.up_since(now));
-        shutting_down(&self.seen.tasks, host, up_since, now)
     }
 }
 

@@ -245,9 +245,19 @@ pub const ROWS: &[Row] = &[
         "the lease continues afterwards, unless it has expired by then",
     ),
     (
-        "lease_suspended/hours",
+        "hours_lost",
         "{host} misses the cheapest hours of policy {policy} while {condition}",
         "the missed hours are not repeated; use a lease to let {host} do its work later",
+    ),
+    (
+        "hours_lost/down",
+        "{host} has missed the cheapest hours of policy {policy}, because spot was not running",
+        "the missed hours are not repeated; use a lease to let {host} do its work later",
+    ),
+    (
+        "hours_lost/quiet",
+        "the quiet hours of {host} leave no time for the cheapest hours of policy {policy}",
+        "shorten the quiet hours of {host}, or lengthen the window of {policy}",
     ),
     (
         "off_on_battery/waits",
@@ -313,27 +323,27 @@ pub const ROWS: &[Row] = &[
         "write a policy: `{ name: backups-{host}, hosts: [{host}], for_backups: { storage: {storage} } }`",
     ),
     (
-        "backup_missed/paused",
+        "backup_held_off/paused",
         "backup job {job} ({time}) needs {host}, which was told to stay off at that time",
         "[spot release {host}] lets it be woken for the backup",
     ),
     (
-        "backup_missed/rested",
+        "backup_held_off/rested",
         "backup job {job} ({time}) needs {host}, which stays off while {condition}",
         "[spot up {host}] wakes it anyway",
     ),
     (
-        "backup_missed/frozen",
+        "backup_held_off/frozen",
         "backup job {job} ({time}) needs {host}, which is frozen and off",
         "[spot unfreeze {host}]",
     ),
     (
-        "backup_missed/drained",
+        "backup_held_off/drained",
         "backup job {job} ({time}) needs {host}, which is drained and off",
         "[spot undrain {host}]",
     ),
     (
-        "backup_missed/past",
+        "backup_failed",
         "backup job {job} failed or left guests out, because {host} was off ({time})",
         "[spot up {host}], then in PVE: Datacenter → Backup → Run now",
     ),

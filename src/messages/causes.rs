@@ -136,7 +136,7 @@ pub const ROWS: &[Row] = &[
     ("shut/inside", "it was shut down from inside, or died", ""),
     ("shut/just_before", "it was shut down manually just before", ""),
     ("shut/task", "it was shut down ({label})", ""),
-    ("shut_by_hand", "it is being shut down manually", ""),
+    ("shut_by_hand", "it is being shut down or rebooted manually", ""),
     ("startall", "PVE is still starting guests on {host}", ""),
     ("started/by_hand", "started manually ({label})", ""),
     ("started/host", "started with its host", ""),

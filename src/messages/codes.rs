@@ -70,6 +70,8 @@ codes! {
     /// Why something is blocked: the rows of the tables `blocked` and `refusals`.
     BlockCode {
         AnotherSpot "another_spot"
+        BackupFailed "backup_failed"
+        BackupHeldOff "backup_held_off"
         BackupMissed "backup_missed"
         BackupRunning "backup_running"
         BackupSoon "backup_soon"
@@ -93,6 +95,7 @@ codes! {
         HookFailed "hook_failed"
         HostFrozen "host_frozen"
         HostMissing "host_missing"
+        HoursLost "hours_lost"
         LeaseSuspended "lease_suspended"
         LowAbsent "low_absent"
         MinOff "min_off"

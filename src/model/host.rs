@@ -152,7 +152,8 @@ pub struct WolTarget {
     /// Send through this interface only.
     pub interface: Option<String>,
     /// Name of the credential with the SecureOn password; never the password itself.
-    pub password: Option<String>,
+    #[serde(rename = "password")]
+    pub password_credential: Option<String>,
     /// A host that is asked to send PVE's own packet as well.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub relay: Option<HostName>,
@@ -162,10 +163,10 @@ impl WolTarget {
     /// Identifies all ways of a host. A test wake remains valid while this value stays the same.
     pub fn fingerprint(ways: &[WolTarget]) -> String {
         let mut print = String::new();
-        for WolTarget { mac, broadcast, interface, password, relay } in ways {
+        for WolTarget { mac, broadcast, interface, password_credential, relay } in ways {
             let broadcast = broadcast.map(|address| address.to_string()).unwrap_or_default();
             let interface = interface.as_deref().unwrap_or_default();
-            let password = password.as_deref().unwrap_or_default();
+            let password = password_credential.as_deref().unwrap_or_default();
             print += &format!("{mac}/{broadcast}/{interface}/{password}");
             // Keeps the value for ways without a relay, so that older test wakes stay valid.
             if let Some(relay) = relay {

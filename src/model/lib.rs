@@ -517,6 +517,15 @@ impl Observation {
         }
     }
 
+    /// Whether a person or another program has begun to shut `host` down, by the uptime that it
+    /// reports now. Without guests, the task that shows this ends at once, and the host answers
+    /// until its services have stopped.
+    pub fn is_shutting_down(&self, host: &HostName) -> bool {
+        let now = self.at.civil;
+        let up_since = self.hosts.get(host).and_then(|look| look.up_since(now));
+        shutting_down(&self.tasks, host, up_since, now)
+    }
+
     /// Whether hosts share a storage that can hold disks, or the HA manager has guests.
     pub fn shares_disks(&self) -> bool {
         let holds_disks = |it: &ObservedStorage| it.shared && it.kind.as_deref() != Some("pbs");

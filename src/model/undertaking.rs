@@ -418,7 +418,13 @@ mod tests {
     fn packets_with_other_wake_settings_prove_none() {
         let send = |wake: Undertaking, request_id, mac: &str| {
             let (mac, relay) = (mac.parse().unwrap(), None);
-            let way = WolTarget { mac, broadcast: None, interface: None, password: None, relay };
+            let way = WolTarget {
+                mac,
+                broadcast: None,
+                interface: None,
+                password_credential: None,
+                relay,
+            };
             let request = Request::Wake { host: "host3".into(), targets: vec![way], step: None };
             let (at, by_configured_votes) = (at(), false);
             let answer = RequestResult::Sent { packets: 1, via: vec![], failures: vec![] };

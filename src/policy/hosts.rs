@@ -87,7 +87,7 @@ impl Host {
             mac: *mac,
             broadcast: self.wake.broadcast,
             interface: self.wake.interface.clone(),
-            password: self.wake.password.clone(),
+            password_credential: self.wake.password.clone(),
             relay: self.wake.relay.clone(),
         };
         self.macs.iter().map(way).collect()

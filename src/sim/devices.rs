@@ -116,6 +116,9 @@ impl World {
             }
             ("GET", "/nodes/localhost/time") => json!({ "time": self.now.as_second() }),
             ("GET", "/nodes/localhost/tasks") => {
+                // `since` filters by the start, and so drops tasks that still run.
+                let earliest = query.split('&').find_map(|field| field.strip_prefix("since="));
+                let earliest = earliest.and_then(|text| text.parse().ok()).unwrap_or(i64::MIN);
                 let listed = |(kind, since, until): &(String, Timestamp, Timestamp)| {
                     let (began, ended) = (since.as_second(), *until <= self.now);
                     let mut task =
@@ -123,7 +126,7 @@ impl World {
                     if ended {
                         task["endtime"] = until.as_second().into();
                     }
-                    (!ended || !query.contains("running=1")).then_some(task)
+                    (began >= earliest && (!ended || !query.contains("running=1"))).then_some(task)
                 };
                 machine.tasks.iter().rev().filter_map(listed).collect()
             }

@@ -59,6 +59,12 @@ pub(crate) struct Flapping {
 impl Flapping {
     /// Something has happened that may justify new requests.
     pub fn new_reason(&mut self) {
+        // A request that has a new reason may fail anew.
+        self.failures.clear();
+        self.forget_requests();
+    }
+
+    fn forget_requests(&mut self) {
         self.acts.clear();
         self.told.clear();
     }
@@ -78,7 +84,7 @@ impl Flapping {
         }
         let last = self.failures.insert((kind, guest), now);
         if last.is_none_or(|last| last + SAME_FAILURE < now) {
-            self.new_reason();
+            self.forget_requests();
         }
     }
 
@@ -180,5 +186,16 @@ guests:
             world.apply_event(&Event::HibernationFails(Vmid(100)));
             assert_eq!(flaps(&mut world, &[HIBERNATE]), [expected]);
         }
+    }
+
+    #[test]
+    fn after_a_new_reason_the_same_failure_explains_one_more_try() {
+        let mut world = World::read(WORLD).unwrap();
+        world.has_news();
+        for _ in 0..2 {
+            world.apply_event(&Event::HibernationFails(Vmid(100)));
+            assert_eq!(flaps(&mut world, &[EVENT, HIBERNATE]), [false; 2]);
+        }
+        assert_eq!(flaps(&mut world, &[STOP]), [false]);
     }
 }

@@ -208,8 +208,10 @@ impl Waker for MemoryWaker {
         for way in ways {
             let mut frame = wake_on_lan::MagicPacket::new(&way.mac.0).magic_bytes().to_vec();
             // The configuration names a credential; in memory the name itself is the password.
-            if let Some(password) =
-                way.password.as_ref().and_then(|text| text.parse::<spot_model::Mac>().ok())
+            if let Some(password) = way
+                .password_credential
+                .as_ref()
+                .and_then(|text| text.parse::<spot_model::Mac>().ok())
             {
                 frame.extend(password.0);
             }

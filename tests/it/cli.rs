@@ -323,7 +323,10 @@ fn a_drain_shows_its_effect_on_guests_first_and_undrain_ends_only_the_drain() {
 
 #[test]
 fn ctrl_c_leaves_the_work_to_the_service() {
-    let home = Home::new();
+    let home = Home::of(WORLD, &POLICY.replace("lease: 2h", "lease: 2h, before_off: long"));
+    let hook = "hooks: { long: { run: [/bin/sleep, '600'], within: 20m } }
+";
+    home.configure(|config| format!("{config}{hook}"));
     let mut service = home.service();
     let mut up = Running::start(&mut home.command(&["up", "host3"]));
     up.says("waking host3");
@@ -331,7 +334,15 @@ fn ctrl_c_leaves_the_work_to_the_service() {
     let (code, said) = up.ends();
     assert_eq!(code, 1, "{said}");
     assert!(said.contains("The service carries on"), "{said}");
+    assert!(said.contains("release host3"), "{said}");
     service.says("host3 is ready");
+
+    // Only `undo` brings back the lease that a `down` has ended.
+    let mut down = Running::start(&mut home.command(&["down", "host3", "--yes"]));
+    down.says("hook long of host3 runs");
+    down.signal("INT");
+    let (_, said) = down.ends();
+    assert!(said.contains("undo host3"), "{said}");
 }
 
 /// The service is stopped and started again, as for an update.
@@ -907,6 +918,20 @@ fn up_and_down_work_without_the_service() {
     assert!(out.contains("host3 is on and ready"), "{out}");
     let (code, out, err) = home.spot(&["up", "--guest", "201"]);
     assert!(code == 0 && out.contains("runs on host3"), "{code}: {out}{err}");
+}
+
+/// Only an orderly stop switches a socket on again that the wake has switched off.
+#[test]
+fn without_the_service_a_signal_does_not_kill_a_command() {
+    for (signal, expected, words) in [("TERM", 1, "Stopped."), ("HUP", 0, "host3 is on and ready")]
+    {
+        let home = Home::new();
+        let mut up = Running::start(&mut home.command(&["up", "host3"]));
+        up.says("waking host3");
+        up.signal(signal);
+        let (code, said) = up.ends();
+        assert!(code == expected && said.contains(words), "{signal}: {code}: {said}");
+    }
 }
 
 #[test]

@@ -348,6 +348,7 @@ fn the_containerfile_matches_the_program() {
     // The programs that spot runs itself.
     let packages = all("RUN").join(" ");
     assert!([" git ", " ipmitool ", " openssh-client "].iter().all(|it| packages.contains(it)));
+    assert!(packages.contains("s#:/root:#:/var/lib/spot:#"), "ssh keeps its keys in the volume");
     assert_eq!(all("USER"), ["spot"]);
     assert_eq!(
         (all("VOLUME"), all("STOPSIGNAL")),

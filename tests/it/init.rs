@@ -458,6 +458,13 @@ fn missing_settings_are_found_on_the_cluster() {
 }
 
 #[test]
+fn with_a_qdevice_nothing_is_said_about_the_limit_of_default_votes() {
+    let home = Home::of(&(WORLD.replace("votes: 3", "votes: 1") + "qdevice: { algorithm: lms }\n"));
+    let (code, said) = home.init(&home.flags());
+    assert!(code == 0 && !said.contains("gives each host one vote"), "{code}: {said}");
+}
+
+#[test]
 fn a_first_dry_run_has_a_read_only_token_and_default_votes() {
     let (world, _) = WORLD.split_once("tokens:").expect("it has a token");
     let looks = "{ '/': [Sys.Audit, Datastore.Audit, Pool.Audit], /vms: [VM.Audit] }";

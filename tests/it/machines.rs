@@ -20,7 +20,8 @@ use spot::io::signals::{self, SignalProtocol};
 use spot::journal::Journal;
 use spot::story::play::{CompletedTurn, Hooks, Simulation, play};
 use spot::story::{STRIDE, Story, block_on_local, no_bundles};
-use spot_backend::Backend;
+use spot_backend::link::{MachineLink, Program, ProgramOutput, WebCall, WebReply};
+use spot_backend::{Backend, TransportError};
 use spot_model::request::{Move, Request, RequestResult, WakeStep};
 use spot_model::undertaking::UndertakingEvent;
 use spot_model::{HostName, Moment, Observation, Question};
@@ -475,6 +476,46 @@ async fn the_bmc_of_a_socket_does_not_hide_that_the_socket_refuses() {
         let said = read(&link, &setup, "plug").await.expect_err(kind);
         assert!(said.contains(why), "{said}");
     }
+}
+
+/// A BMC that answers only those who wait for 20 s. It keeps the command lines of programs.
+#[derive(Clone, Default)]
+struct SlowBmc(Rc<RefCell<Vec<String>>>);
+
+impl SlowBmc {
+    fn answers<T>(limit: Duration, answer: T) -> Result<T, TransportError> {
+        assert!(limit >= Duration::from_secs(20), "it is given up after {limit:?}");
+        Ok(answer)
+    }
+}
+
+impl MachineLink for SlowBmc {
+    async fn connect(&self, _address: &str, limit: Duration) -> Result<(), TransportError> {
+        SlowBmc::answers(limit, ())
+    }
+
+    async fn fetch(&self, call: WebCall) -> Result<WebReply, TransportError> {
+        SlowBmc::answers(call.limit, WebReply { status: 200, location: None, body: SYSTEM.into() })
+    }
+
+    async fn run(&self, program: Program) -> Result<ProgramOutput, TransportError> {
+        self.0.borrow_mut().push(program.words.join(" "));
+        let (output, complaint) = Default::default();
+        SlowBmc::answers(program.limit, ProgramOutput { code: Some(0), output, complaint })
+    }
+}
+
+#[tokio::test]
+async fn a_slow_bmc_is_waited_for_and_ipmitool_gets_the_options_of_its_owner() {
+    let ipmi = "{ ipmi: 127.0.0.1, user: spot, password: { file: password }, options: [-C, 3] }";
+    let web = redfish("http://127.0.0.1:1");
+    let (setup, _) = setup(&format!("ways: {{ web: {web}, lan: {ipmi} }}"));
+    let bmc = SlowBmc::default();
+    for way in ["web", "lan"] {
+        assert_eq!(switch_on(&bmc, &setup, way).await, Ok(()), "{way}");
+    }
+    let line = bmc.0.borrow().concat();
+    assert!(line.contains("-N 3 -R 2") && line.ends_with("-C 3 chassis power on"), "{line}");
 }
 
 #[tokio::test]

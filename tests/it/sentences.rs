@@ -232,6 +232,10 @@ ends: Mon 09:30"
     assert!(ready.into_iter().all(|it| !it.contains("guests") && !it.contains("packet")));
     let left = said.lines("host2 was shut down");
     assert!(!left.is_empty() && left.iter().all(|line| line.contains("rebooted")), "{left:?}");
+    let statuses = said.statuses.borrow();
+    for block in statuses.iter().flat_map(|status| &status.holds) {
+        assert!(!block.sentence.contains("shut down manually"), "{block:?}");
+    }
 }
 
 #[test]

@@ -71,7 +71,7 @@ const DECISIONS: &[&str] = &[
 /// Files that import each other in a circle, by folder. There are none in the modules that decide;
 /// the others may only become fewer.
 const CIRCLES: &[(&str, &[&str])] = &[
-    ("app/cli", &["command", "query", "standalone", "watch"]),
+    ("app/cli", &["command", "query", "watch", "without_service"]),
     (
         "policy",
         &[
@@ -469,6 +469,19 @@ fn the_simulated_cluster_counts_votes_independently() {
         }
     }
     assert_none(broken, "sim may not use the vote model");
+}
+
+/// The others only pass a request on to the backend that they wrap.
+#[test]
+fn only_execute_sends_requests() {
+    let mut broken = Vec::new();
+    for source in sources("src").iter().filter(|source| !source.path.ends_with("execute.rs")) {
+        let code = source.own_code();
+        if !code.contains("async fn perform(") {
+            broken.extend(source.places(code, ".perform("));
+        }
+    }
+    assert_none(broken, "a request that no safety check has cleared");
 }
 
 #[test]

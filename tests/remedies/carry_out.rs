@@ -15,7 +15,7 @@ use serde_json::{Map, Value, json};
 use spot::journal::{Journal, JournalStore};
 use spot::story::play::{CompletedTurn, Hooks, Simulation};
 use spot::story::{STRIDE, Story, block_on_local, judge, no_bundles, record_beside};
-use spot_messages::{Row, TABLES, Verb};
+use spot_messages::{BlockCode, Row, TABLES, Verb};
 use spot_model::Moment;
 use spot_planner::ledger::Entry;
 use spot_planner::status::BlockView;
@@ -94,8 +94,13 @@ fn helps(name: &str, case: &Case) -> Result<(), Failed> {
     let block = alone.shown.iter().find(|block| is_of(block, row));
     let block = block.ok_or_else(|| format!("the block is not among {:#?}", alone.shown))?;
     let stands = |blocks: &[BlockView]| {
-        let key = (&block.code, &block.host, block.guest);
-        blocks.iter().any(|other| (&other.code, &other.host, other.guest) == key)
+        // The warning before a backup becomes the report after it.
+        let same = |code: &BlockCode| {
+            *code == block.code
+                || block.code == BlockCode::BackupHeldOff && *code == BlockCode::BackupFailed
+        };
+        let about = |other: &&BlockView| (&other.host, other.guest) == (&block.host, block.guest);
+        blocks.iter().filter(about).any(|other| same(&other.code))
     };
     if !stands(&alone.last) {
         return Err("the block ends by itself, so the case shows nothing".into());

@@ -181,7 +181,7 @@ cases:
       guests: [{ vmid: 130, kind: ct, host: host3, state: stopped, disks: [{ storage: nas }] }]
       backups: [{ id: morning, schedule: "08:25", storage: nas, vmid: "130", lasts: 1m }]
       ends: Mon 08:28
-  blocked backup_missed/paused:
+  blocked backup_held_off/paused:
     at: Mon 08:05
     then: { backed_up: [130] }
     story:
@@ -191,7 +191,7 @@ cases:
         policies: [{ name: backups, hosts: [host3], for_backups: { storage: nas } }]
       events: [{ at: Mon 07:58, down: host3, for: 2h }]
       ends: Mon 08:28
-  blocked backup_missed/rested:
+  blocked backup_held_off/rested:
     at: Mon 08:05
     then: { backed_up: [130] }
     story:
@@ -202,7 +202,7 @@ cases:
         policies: [{ name: backups, hosts: [host3], for_backups: { storage: nas }, rest_when: "price > 0.5" }]
       events: [{ at: Mon 07:58, signal: { price: 0.9 } }]
       ends: Mon 08:28
-  blocked backup_missed/frozen:
+  blocked backup_held_off/frozen:
     at: Mon 08:05
     then: { backed_up: [130] }
     story:
@@ -212,7 +212,7 @@ cases:
         policies: [{ name: backups, hosts: [host3], for_backups: { storage: nas } }]
       events: [{ at: Mon 07:58, freeze: host3 }]
       ends: Mon 08:28
-  blocked backup_missed/drained:
+  blocked backup_held_off/drained:
     at: Mon 08:05
     then: { backed_up: [130] }
     story:
@@ -222,7 +222,7 @@ cases:
         policies: [{ name: backups, hosts: [host3], for_backups: { storage: nas } }]
       events: [{ at: Mon 07:58, drain: host3 }]
       ends: Mon 08:28
-  blocked backup_missed/past:
+  blocked backup_failed:
     at: Mon 08:30
     then: { on: [host3] }
     story:

@@ -20,4 +20,6 @@ events:
 ends: Tue 03:00
 expect:
   - { at: "Tue 01:40", told: [backup] }
+  - { from: "Tue 01:30", until: "Tue 01:59", warned: [backup_held_off], of: [backup] }
+  - { from: "Tue 02:00", until: "Tue 02:10", warned: [backup_failed], of: [backup] }
   - { at: "Tue 02:55", off: [backup], told: [backup] }

@@ -18,3 +18,5 @@ ends: Tue 05:00
 expect:
   - { at: "Tue 04:00", told: [backup] }
   - { at: "Mon 19:05", told: [backup] }
+  - { from: "Mon 19:00", until: "Tue 01:00", warned: [backup_held_off], of: [backup] }
+  - { from: "Tue 02:00", until: "Tue 02:10", warned: [backup_failed], of: [backup] }

@@ -19,4 +19,5 @@ events:
 ends: Tue 04:00
 expect:
   - { from: "Mon 23:00", until: "Tue 01:55", at_most: { notices: 0 }, of: [host3] }
+  - { warned: [hours_lost], of: [host3] }
   - { at: "Tue 03:50", off: [host3], told: [host3] }

@@ -100,7 +100,7 @@ fn way() -> WolTarget {
         mac: SLEEPER.parse().expect("an address"),
         broadcast: None,
         interface: None,
-        password: None,
+        password_credential: None,
         relay: None,
     }
 }
@@ -183,7 +183,7 @@ fn any_port_will_do() -> Result<(), Failed> {
 
 fn a_password_follows_the_addresses() -> Result<(), Failed> {
     let network = TestNetwork::new()?;
-    let way = WolTarget { password: Some("wol".into()), ..way() };
+    let way = WolTarget { password_credential: Some("wol".into()), ..way() };
     let listener = network.listen("sleeper", "eno1")?;
     send_wake_packets(&network, &way)?;
     let heard = network.heard(listener, "p-sleeper")?;

@@ -21,7 +21,7 @@ use spot_planner::status::{
 };
 
 use super::target::Target;
-use super::{Cli, DownArgs, Exit, LeaseArgs, UpArgs, hints, output, parse, query, standalone};
+use super::{Cli, DownArgs, Exit, LeaseArgs, UpArgs, hints, output, parse, query, without_service};
 use crate::control::{CommandTracker, ControlError, FeedEvent, Subscription};
 use crate::service::{Command, CommandReply};
 
@@ -85,7 +85,7 @@ pub async fn execute(
         if let Some((sentence, remedy)) = query::unresponsive_service(service) {
             anyhow::bail!("{sentence}; {remedy}");
         }
-        return standalone::execute(cli, command, wait).await;
+        return without_service::execute(cli, command, wait).await;
     }
     let submit = async |command: Command, yes: bool| {
         let client = query::connect_service(service).await?;
@@ -425,7 +425,7 @@ impl ProgressPrinter {
         let lines = self.progress.update(status);
         self.print(status.at, &lines)?;
         let console = self.console(status.at);
-        let Some(undone) = self.progress.unfulfilled() else {
+        let Some(unfulfilled) = self.progress.unfulfilled() else {
             self.clear();
             if self.terminal {
                 // If it were longer than one line it could not be overwritten.
@@ -439,7 +439,7 @@ impl ProgressPrinter {
             }
             return Ok(None);
         };
-        for one in &undone {
+        for one in &unfulfilled {
             let why = console.localised(&output::plain(&one.sentence));
             let sentence = if one.has_ended() {
                 phrase!(COMMANDS, "not_done", why)
@@ -448,12 +448,14 @@ impl ProgressPrinter {
             };
             print_refusal(&sentence, &console.localised(&one.remedy));
         }
-        Ok(Some(if undone.is_empty() { Exit::Success } else { Exit::Failure }))
+        Ok(Some(if unfulfilled.is_empty() { Exit::Success } else { Exit::Failure }))
     }
 
     /// Whether the service continues with what is not done yet.
     fn still_running(&self) -> bool {
-        self.progress.unfulfilled().is_none_or(|undone| undone.iter().any(|one| !one.has_ended()))
+        self.progress
+            .unfulfilled()
+            .is_none_or(|unfulfilled| unfulfilled.iter().any(|one| !one.has_ended()))
     }
 
     /// Says how a command can be undone that the service continues to carry out.

@@ -552,7 +552,7 @@ impl<'f> ConfigReader<'f> {
     ) -> Option<CheckMethod> {
         match (entries.get("run"), entries.get("url")) {
             (Some(run), None) => self.command(run, what).map(CheckMethod::Run),
-            (None, Some(_)) => self.web_address(entries, at).map(CheckMethod::Url),
+            (None, Some(_)) => self.web_address(entries, at).map(Secret::new).map(CheckMethod::Url),
             (Some(_), Some(_)) => {
                 self.fault(at, format!("{what} has both `run` and `url`; keep one"))
             }

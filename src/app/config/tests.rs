@@ -519,6 +519,7 @@ fn machines_and_ways_that_cannot_work_are_refused_with_their_cause() {
         ),
         ("ways: { plug: { tasmota: 'http://p/cm?user=a&password=hunter2' } }", "`user` and `pass"),
         ("ways: { plug: { shelly: 'http://p/rpc/Switch.Set?id=1' } }", "an outlet as `outlet`"),
+        ("ways: { plug: { shelly: 'http://p/#/switch/1' } }", "a part after `#`"),
         ("ways: { plug: { shelly: 'http://p/relay/1' } }", "a path that spot would not use"),
         ("ways: { plug: { shelly: 'http://p', password: { file: token } } }", "cannot log in"),
         ("ways: { plug: { tasmota: 'http://p', outlet: 0 } }", "counts from 1"),

@@ -53,7 +53,7 @@ impl ControlClient {
         confirmed: bool,
     ) -> Result<CommandReply, ControlError> {
         match self.exchange(ClientMessage::Command(ask), confirmed).await? {
-            ServerMessage::CommandReply(asked) => Ok(asked),
+            ServerMessage::CommandReply(reply) => Ok(reply),
             other => Err(unexpected(&other)),
         }
     }

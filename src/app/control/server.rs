@@ -270,7 +270,7 @@ impl ControlServer {
             };
         }
         match tokio::time::timeout(TURN_WITHIN, answered).await {
-            Ok(Ok(asked)) => ServerMessage::CommandReply(asked),
+            Ok(Ok(reply)) => ServerMessage::CommandReply(reply),
             Ok(Err(_dropped)) => stopping(),
             Err(_late) => error(advice!(SERVICE, "busy")),
         }

@@ -17,6 +17,7 @@ use spot_backend::Backend;
 use spot_backend::link::Program;
 use spot_model::request::{Request, RequestResult};
 use spot_model::{Answer, Gap, HostName, Moment, Observation, Question, StampedAnswer};
+use spot_pve::Secret;
 use tokio::task::JoinSet;
 
 use crate::io::http::{self, Proxy};
@@ -40,7 +41,7 @@ pub struct BusyCheck {
 pub enum CheckMethod {
     /// A program with an absolute path, and its arguments.
     Run(Vec<String>),
-    Url(String),
+    Url(Secret),
 }
 
 /// A backend that also answers questions about the owner's checks.
@@ -158,7 +159,9 @@ impl<S: Backend> Backend for WithChecks<S> {
 pub async fn busy(check: &BusyCheck, host: &HostName) -> Result<bool, String> {
     match &check.method {
         CheckMethod::Run(words) => run(words, host, check.timeout).await,
-        CheckMethod::Url(url) => get(&url.replace(HOST, host.as_str()), check.timeout).await,
+        CheckMethod::Url(url) => {
+            get(&url.reveal().replace(HOST, host.as_str()), check.timeout).await
+        }
     }
 }
 
@@ -229,8 +232,10 @@ mod tests {
                 write!(peer, "HTTP/1.1 {status}\r\ncontent-length: 0\r\n\r\n").unwrap();
                 assert!(asked[..many].starts_with(b"GET /users/host3 "));
             });
-            let check =
-                BusyCheck { method: CheckMethod::Url(url), timeout: Duration::from_secs(10) };
+            let check = BusyCheck {
+                method: CheckMethod::Url(Secret::new(url)),
+                timeout: Duration::from_secs(10),
+            };
             let said = runtime.block_on(busy(&check, &"host3".into()));
             server.join().unwrap();
             said
@@ -246,7 +251,10 @@ mod tests {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let unused = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let url = format!("http://user:hunter2@{unused}/busy?key=hunter2");
-        let check = BusyCheck { method: CheckMethod::Url(url), timeout: Duration::from_secs(10) };
+        let check = BusyCheck {
+            method: CheckMethod::Url(Secret::new(url)),
+            timeout: Duration::from_secs(10),
+        };
         let why = runtime.block_on(busy(&check, &"host3".into())).unwrap_err();
         assert!(!why.contains("hunter2") && !why.contains("busy"), "{why}");
     }

@@ -71,6 +71,9 @@ pub fn without_secrets(said: &str, sent: &[&str]) -> String {
 /// A text as it was sent, and as its receiver may have read it.
 fn spellings(text: &str) -> Vec<String> {
     let mut all = vec![text.to_owned(), decoded(text), decoded(&text.replace('+', " "))];
+    // The value of a field or an option may be too short to be found within the whole.
+    let fields = text.split('&').filter_map(|field| field.rsplit_once('='));
+    all.extend(fields.map(|(_, value)| decoded(value)));
     let mut values: Vec<Value> = serde_json::from_str(text).into_iter().collect();
     while let Some(value) = values.pop() {
         match value {
@@ -123,6 +126,8 @@ mod tests {
             ("http://a/?key=my+old+cat", "my old cat"),
             (r#"{"login": {"key": "hunter2"}}"#, "'hunter2'"),
             (r#"{"pin": "4711"}"#, "4711"),
+            ("http://a/?pin=4711&b=1", "4711"),
+            ("--pin=4711", "4711"),
             (r#"{"key": "a\"b\\c\"d"}"#, r#"a"b\c"d"#),
             ("--password=correct-horse-battery", "correct-ho"),
         ] {

@@ -17,6 +17,7 @@ use spot_model::{Answer, Gap, HookRun, HostName, Moment, Observation, Question, 
 use tokio::task::JoinSet;
 
 use crate::io::checks::CheckMethod;
+use crate::io::explanation::without_secrets;
 use crate::io::http::{self, Proxy};
 use crate::io::process;
 
@@ -135,16 +136,24 @@ impl<S: Backend> Backend for WithHooks<S> {
 }
 
 async fn call(hook: &HostHook, run: &HookRun) -> Result<(), String> {
-    let filled = |text: &String| text.replace(HOST, run.host.as_str());
+    let filled = |text: &str| text.replace(HOST, run.host.as_str());
     match &hook.method {
         CheckMethod::Run(words) => {
-            execute(words.iter().map(filled).collect(), run, hook.limit).await
+            let arguments = Vec::from_iter(words.iter().skip(1).map(String::as_str));
+            execute(words.iter().map(|word| filled(word)).collect(), &arguments, run, hook.limit)
+                .await
         }
-        CheckMethod::Url(url) => post(&filled(url), run, hook.limit).await,
+        CheckMethod::Url(url) => post(&filled(url.reveal()), run, hook.limit).await,
     }
 }
 
-async fn execute(words: Vec<String>, run: &HookRun, limit: Duration) -> Result<(), String> {
+/// What a failed program says is shown without the `arguments` that it repeats.
+async fn execute(
+    words: Vec<String>,
+    arguments: &[&str],
+    run: &HookRun,
+    limit: Duration,
+) -> Result<(), String> {
     let program = words.first().cloned().unwrap_or_default();
     let environment =
         vec![("SPOT_HOST", run.host.to_string()), ("SPOT_HOOK", run.point.to_string())];
@@ -158,8 +167,10 @@ async fn execute(words: Vec<String>, run: &HookRun, limit: Duration) -> Result<(
     let lines: Vec<&str> = ran.output.lines().map(str::trim).filter(|it| !it.is_empty()).collect();
     let last = lines[lines.len().saturating_sub(LINES_SHOWN)..].iter().copied();
     let shown = last.chain([ran.complaint.as_str()]).filter(|line| !line.is_empty());
-    let shown: Vec<String> =
-        shown.map(|line| line.chars().take(CHARACTERS_A_LINE).collect()).collect();
+    let cut = |line: &str, most: usize| line.chars().take(most).collect::<String>();
+    // A secret that is cut in two must still be recognised.
+    let safe = shown.map(|line| without_secrets(&cut(line, 2 * CHARACTERS_A_LINE), arguments));
+    let shown: Vec<String> = safe.map(|line| cut(&line, CHARACTERS_A_LINE)).collect();
     Err(if shown.is_empty() { end } else { format!("{end}: {}", shown.join(" | ")) })
 }
 
@@ -199,9 +210,18 @@ mod tests {
         let (run, long) = (run("host3", "drain"), Duration::from_secs(20));
         let told = "test \"$SPOT_HOST $SPOT_HOOK {host}\" = 'host3 before_off host3'";
         assert_eq!(call(&script(told, long), &run).await, Ok(()));
-        let failed = call(&script("seq 9; echo no pods >&2; exit 3", long), &run).await;
+        let folder = tempfile::tempdir().unwrap();
+        let file = |text: &str, limit| {
+            let path = folder.path().join("hook");
+            std::fs::write(&path, text).unwrap();
+            let words = ["/bin/sh", path.to_str().unwrap(), "--key=hunter2", HOST];
+            HostHook { method: CheckMethod::Run(words.map(str::to_owned).to_vec()), limit }
+        };
+        let failed = call(&file("seq 9; echo no pods >&2; exit 3", long), &run).await;
         assert_eq!(failed.unwrap_err(), "/bin/sh ended with 3: 7 | 8 | 9 | no pods");
-        let late = call(&script("echo evicting; sleep 60", Duration::from_secs(1)), &run).await;
+        let failed = call(&file("echo $2 refuses $1; echo bad $1 >&2; exit 3", long), &run).await;
+        assert_eq!(failed.unwrap_err(), "/bin/sh ended with 3: host3 refuses … | bad …");
+        let late = call(&file("echo evicting; sleep 60", Duration::from_secs(1)), &run).await;
         assert_eq!(late.unwrap_err(), "/bin/sh did not end within 1 s: evicting");
     }
 
@@ -220,7 +240,10 @@ mod tests {
                 write!(peer, "HTTP/1.1 {status}\r\ncontent-length: 0\r\n\r\n").unwrap();
                 String::from_utf8(asked).unwrap()
             });
-            let hook = HostHook { method: CheckMethod::Url(url), limit: Duration::from_secs(20) };
+            let hook = HostHook {
+                method: CheckMethod::Url(spot_pve::Secret::new(url)),
+                limit: Duration::from_secs(20),
+            };
             let end = call(&hook, &run("host3", "drain")).await;
             let asked = server.join().unwrap();
             assert!(asked.starts_with("POST /hunter2/host3 "), "{asked}");

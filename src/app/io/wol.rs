@@ -57,7 +57,7 @@ impl NetworkWaker {
 
     fn packet(&self, target: &WolTarget) -> Result<Vec<u8>, String> {
         let mut bytes = magic_packet(target.mac);
-        if let Some(name) = &target.password {
+        if let Some(name) = &target.password_credential {
             let text = (self.passwords)(name)?;
             bytes.extend(password(&text).ok_or_else(|| {
                 format!(
@@ -331,7 +331,7 @@ mod tests {
             mac: mac.parse().unwrap(),
             broadcast: None,
             interface: None,
-            password: None,
+            password_credential: None,
             relay: None,
         }
     }
@@ -393,7 +393,7 @@ mod tests {
         });
         let mut second = target("a8:a1:59:00:00:13");
         second.broadcast = Some(Ipv4Addr::new(127, 255, 255, 255));
-        second.password = Some("wol-host3".into());
+        second.password_credential = Some("wol-host3".into());
         let targets = [target("a8:a1:59:00:00:03"), second];
         let (packets, by) = sockets.send_wake_packets(&targets).await.unwrap();
         assert_eq!((packets, by), (2, vec![format!("wake_only {}", here.local_addr().unwrap())]));
@@ -413,7 +413,7 @@ mod tests {
         });
         assert!(sockets.send_wake_packets(&[]).await.unwrap_err().contains("no hardware address"));
         let mut target = target("a8:a1:59:00:00:03");
-        target.password = Some("wol".into());
+        target.password_credential = Some("wol".into());
         assert!(
             sockets
                 .send_wake_packets(&[target.clone()])

@@ -229,17 +229,23 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
             alert(AlertTopic::Rescue.of(host), AlertKind::Quorum, severity, said, HALF_A_MINUTE);
         }
     }
-    for hold in &status.holds {
-        if let Some((key, kind, severity, after)) = classify(hold) {
-            let severity = if is_intended(hold, status) { Severity::Remark } else { severity };
-            alert(key, kind, severity, (hold.sentence.clone(), hold.remedy.to_string()), after);
-        }
-    }
+    found.extend(status.holds.iter().filter_map(|hold| block_alert(hold, status)));
     let lately = |at: Timestamp| status.at.duration_since(at).unsigned_abs() < NEWS_FOR;
     found.extend(status.hosts.iter().flat_map(|host| event_alerts(host, began, &lately)));
     found.extend(status.hosts.iter().filter_map(|host| power_off_alert(host, status)));
     found.extend(commit_alert(&status.policy, &lately));
     found
+}
+
+fn block_alert(hold: &BlockView, status: &Status) -> Option<Alert> {
+    let (key, kind, severity, after) = classify(hold)?;
+    let severity = if is_intended(hold, status) { Severity::Remark } else { severity };
+    let (sentence, remedy) = (hold.sentence.clone(), hold.remedy.to_string());
+    // What was missed stays missed when its block ends, so no notice calls it over.
+    let is_forecast = hold.code == BlockCode::BackupHeldOff;
+    let is_event =
+        is_forecast || matches!(hold.code, BlockCode::BackupFailed | BlockCode::HoursLost);
+    Some(Alert { key, kind, severity, sentence, remedy, after, is_event, is_forecast })
 }
 
 /// An event that is sent once.
@@ -416,7 +422,9 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
             (AlertKind::Hosts, Severity::Warning, TEN_MINUTES)
         }
         BlockCode::GuestLeftPaused => (AlertKind::Guests, Severity::Urgent, AT_ONCE),
-        BlockCode::LeaseSuspended => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
+        BlockCode::LeaseSuspended | BlockCode::HoursLost => {
+            (AlertKind::Hosts, Severity::Warning, AT_ONCE)
+        }
         BlockCode::OutageHeld => (AlertKind::Hosts, Severity::Urgent, A_MINUTE),
         BlockCode::GuestRunsOn => (AlertKind::Guests, Severity::Warning, A_MINUTE),
         BlockCode::DrainedLong => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
@@ -428,6 +436,8 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
             (AlertKind::Service, Severity::Remark, AN_HOUR)
         }
         BlockCode::BackupMissed => (AlertKind::Service, Severity::Warning, AN_HOUR),
+        BlockCode::BackupHeldOff => (AlertKind::Service, Severity::Warning, TEN_MINUTES),
+        BlockCode::BackupFailed => (AlertKind::Service, Severity::Warning, AT_ONCE),
         BlockCode::AnotherSpot => (AlertKind::Service, Severity::Urgent, AT_ONCE),
         BlockCode::Unseen
         | BlockCode::PoolHidden

@@ -30,16 +30,16 @@ const NTFY_BYTES: usize = 3_900;
 pub enum Provider {
     /// A topic on an ntfy server.
     Ntfy {
-        server: String,
-        topic: String,
+        server: Secret,
+        topic: Secret,
         token: Option<Secret>,
     },
     Gotify {
-        server: String,
+        server: Secret,
         token: Secret,
     },
     Webhook {
-        url: String,
+        url: Secret,
         template: String,
         token: Option<Secret>,
     },
@@ -95,14 +95,15 @@ impl Provider {
             Provider::Ntfy { server, topic, token } => {
                 // Sent as JSON, because headers cannot contain `→` or `ä`.
                 let body = json!({
-                    "topic": topic,
+                    "topic": topic.reveal(),
                     "title": notice.title,
                     "message": truncated(&notice.text, NTFY_BYTES),
                     "priority": ntfy_priority(notice),
                     "tags": [ntfy_tag(notice)],
                 });
                 let token = token.as_ref().map(|token| format!("Bearer {}", token.reveal()));
-                post(server, token.map(|token| ("authorization", token)), body.to_string()).await
+                post(server.reveal(), token.map(|token| ("authorization", token)), body.to_string())
+                    .await
             }
             Provider::Gotify { server, token } => {
                 let body = json!({
@@ -110,14 +111,14 @@ impl Provider {
                     "message": notice.text,
                     "priority": gotify_priority(notice),
                 });
-                let url = format!("{server}/message");
+                let url = format!("{}/message", server.reveal());
                 post(&url, Some(("x-gotify-key", token.reveal().to_owned())), body.to_string())
                     .await
             }
             Provider::Webhook { url, template, token } => {
                 let token = token.as_ref().map(|token| format!("Bearer {}", token.reveal()));
                 let body = fill_template(template, notice);
-                post(url, token.map(|token| ("authorization", token)), body).await
+                post(url.reveal(), token.map(|token| ("authorization", token)), body).await
             }
             Provider::Mail(mail) => mail.send(notice).await,
         }

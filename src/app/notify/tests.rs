@@ -45,7 +45,11 @@ fn missing(seconds: i64, state: &str) -> Status {
 }
 
 fn way(severity: Severity, only: &[AlertKind], quiet: Option<(&str, &str)>) -> Channel {
-    let how = Provider::Ntfy { server: "https://ntfy.sh".into(), topic: "t".into(), token: None };
+    let how = Provider::Ntfy {
+        server: Secret::new("https://ntfy.sh"),
+        topic: Secret::new("t"),
+        token: None,
+    };
     let time = |text: &str| jiff::civil::Time::strptime("%H:%M", text).unwrap();
     let quiet = quiet.map(|(from, to)| QuietHours { from: time(from), to: time(to) });
     Channel { provider: how, severity, only: only.to_vec(), quiet }
@@ -355,7 +359,11 @@ fn ntfy_gotify_and_a_webhook_get_their_formats() {
     in_time(async {
         let token = || Secret::new("s3cret");
         let (url, heard) = server(&[200]).await;
-        let ntfy = Provider::Ntfy { server: url, topic: "home".into(), token: Some(token()) };
+        let ntfy = Provider::Ntfy {
+            server: Secret::new(url),
+            topic: Secret::new("home"),
+            token: Some(token()),
+        };
         assert_eq!(ntfy.send(&vanished()).await, Ok(()));
         let (head, body) = heard.await.unwrap().remove(0);
         assert!(head.starts_with("POST / "), "{head}");
@@ -364,7 +372,7 @@ fn ntfy_gotify_and_a_webhook_get_their_formats() {
         assert_eq!(body["message"], "host3 vanished\n→ look at it");
 
         let (server_url, heard) = server(&[200]).await;
-        let gotify = Provider::Gotify { server: server_url, token: token() };
+        let gotify = Provider::Gotify { server: Secret::new(server_url), token: token() };
         assert_eq!(gotify.send(&vanished()).await, Ok(()));
         let (head, body) = heard.await.unwrap().remove(0);
         assert!(head.starts_with("POST /message "), "{head}");
@@ -376,7 +384,11 @@ fn ntfy_gotify_and_a_webhook_get_their_formats() {
 
         let (url, heard) = server(&[204]).await;
         let template = r#"{"said": "{title}"}"#.to_owned();
-        let webhook = Provider::Webhook { url: format!("{url}/hook?a=b"), template, token: None };
+        let webhook = Provider::Webhook {
+            url: Secret::new(format!("{url}/hook?a=b")),
+            template,
+            token: None,
+        };
         assert_eq!(webhook.send(&vanished()).await, Ok(()));
         let (head, body) = heard.await.unwrap().remove(0);
         assert!(head.starts_with("POST /hook?a=b ") && !head.contains("authorization"), "{head}");
@@ -393,7 +405,11 @@ fn a_refused_notice_is_dropped_and_an_unreachable_server_retried() {
             let told = NoticeCounts::default();
             queue.send(vanished()).await.unwrap();
             drop(queue);
-            let how = Provider::Ntfy { server, topic: "t".into(), token: None };
+            let how = Provider::Ntfy {
+                server: Secret::new(server),
+                topic: Secret::new("t"),
+                token: None,
+            };
             deliver(how, waiting, told.clone(), again_after).await;
             heard.await.unwrap();
             told.counts().into_iter().map(|((_, outcome), n)| (outcome, n)).collect::<Vec<_>>()
@@ -417,7 +433,8 @@ fn urgent_notices_do_not_wait_for_the_retry_of_others() {
     in_time(async {
         let (server, heard) = server(&[503, 503, 200, 200, 200]).await;
         let (queue, arriving) = mpsc::channel(QUEUE);
-        let how = Provider::Ntfy { server, topic: "t".into(), token: None };
+        let how =
+            Provider::Ntfy { server: Secret::new(server), topic: Secret::new("t"), token: None };
         let titled = |title: &str, severity| Notice { title: title.into(), severity, ..vanished() };
         for notice in [
             titled("mild", Severity::Warning),

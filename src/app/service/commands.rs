@@ -130,7 +130,7 @@ impl CommandContext<'_> {
                 let origin = if end.is_some() {
                     LeaseOrigin::Requested
                 } else {
-                    LeaseOrigin::RequestedOpenEnded
+                    LeaseOrigin::RequestedWithoutLength
                 };
                 let because = one_line(because.as_deref())?;
                 let lease_request = LeaseRequest {
@@ -498,7 +498,7 @@ fn described(host: &HostName, lease: &Lease) -> Text {
     match lease.origin {
         LeaseOrigin::Start => reply!("others/guest", guest, host),
         LeaseOrigin::Door => reply!("others/door", by, host),
-        LeaseOrigin::Requested | LeaseOrigin::RequestedOpenEnded | LeaseOrigin::Knock => {
+        LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength | LeaseOrigin::Knock => {
             reply!("others/lease", by, host, until, because)
         }
         LeaseOrigin::Button | LeaseOrigin::Found | LeaseOrigin::CameBack => {

@@ -192,6 +192,19 @@ impl<S: Backend> Service<S> {
         self.context(seen, now).evaluate(&submission.command, asker)
     }
 
+    /// A command is refused if the token can only read. The rights may just have been granted, so
+    /// they are read again first.
+    pub(super) async fn refresh_rights(&mut self, inbox: &Inbox) {
+        let drains = inbox.commands.iter().any(|one| !one.command.hosts_to_drain().is_empty());
+        let Some(seen) = self.last_observation.as_mut().filter(|_| drains) else { return };
+        if seen.permissions().is_some_and(|ours| ours.read_only()) {
+            self.questions.insert(Question::Permissions);
+            let questions = Vec::from_iter(self.questions.iter().cloned());
+            let mut anew = self.backend.observe(&questions).await;
+            seen.answers.extend(anew.answers.remove_entry(&Question::Permissions));
+        }
+    }
+
     /// Takes the previews out of the inbox. They are answered after this turn's observation, which
     /// reads again what they depend on.
     pub(super) fn take_previews(&mut self, inbox: &mut Inbox) -> Vec<Submission> {
@@ -281,7 +294,8 @@ fn missed_backups(plan: &Plan, command: &Command) -> Vec<Text> {
         Command::Down { hosts, .. } => hosts,
         _ => return Vec::new(),
     };
-    let missed = plan.blocked.iter().filter(|one| one.code == BlockCode::BackupMissed);
+    let is_missed = |code: &_| matches!(code, BlockCode::BackupMissed | BlockCode::BackupHeldOff);
+    let missed = plan.blocked.iter().filter(|one| is_missed(&one.code));
     let theirs = missed.filter(|one| one.host.as_ref().is_some_and(|host| hosts.contains(host)));
     theirs.map(|one| one.sentence.as_str().into()).collect()
 }
@@ -289,7 +303,7 @@ fn missed_backups(plan: &Plan, command: &Command) -> Vec<Text> {
 /// The host that a command will drain.
 fn host_to_drain(entry: &Entry) -> Option<&HostName> {
     match entry {
-        Entry::LeaseGranted { host, wants: Wants::Off, .. }
+        Entry::LeaseOrPause { host, wants: Wants::Off, .. }
         | Entry::DrainRequested { host, .. }
         | Entry::TestWakeRequested { host, .. } => Some(host),
         _ => None,

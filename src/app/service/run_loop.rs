@@ -2,7 +2,8 @@
 //!
 //! Between turns it waits for the first of these: a command, a policy, or the next planned time.
 //! What arrives during a turn waits for the next one, which then begins at once. On a stop signal
-//! it finishes the current turn without new requests, which takes 10 s at most.
+//! it finishes the current turn without new requests, which takes 10 s at most, or a minute or
+//! more if it waits for a slow BMC.
 
 use std::pin::Pin;
 use std::sync::Arc;

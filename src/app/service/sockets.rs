@@ -32,6 +32,8 @@ struct OwedSocket {
     /// The monotonic time of the next attempt.
     due: Duration,
     stage: Restoring,
+    /// Its host came up before the socket was tried, so the host has another supply.
+    fed_otherwise: bool,
 }
 
 #[derive(PartialEq, Eq)]
@@ -86,13 +88,19 @@ impl<S: Backend> Service<S> {
     /// Follows the ledger; a socket that is new in it is due `after` this time.
     fn note_cut_sockets(&mut self, after: Duration) {
         let (cut, owed) = (&self.store.ledger().cut_sockets, &mut self.sockets.0);
-        owed.retain(|request, _| cut.iter().any(|(_, socket)| socket.cut_by == *request));
+        owed.retain(|request, owed| {
+            let listed = cut.iter().any(|(_, socket)| socket.cut_by == *request);
+            let untried = matches!(owed.stage, Restoring::Untried | Restoring::FailedOnce);
+            owed.fed_otherwise |= !listed && untried && self.store.ledger().host(&owed.host).member;
+            listed || owed.fed_otherwise && owed.stage != Restoring::Done
+        });
         for (way, socket) in cut.iter() {
             owed.entry(socket.cut_by).or_insert_with(|| OwedSocket {
                 host: socket.host.clone(),
                 way: way.clone(),
                 due: self.backend.now().monotonic + after,
                 stage: Restoring::Untried,
+                fed_otherwise: false,
             });
         }
     }

@@ -10,7 +10,9 @@ use std::time::Duration;
 
 use spot_model::request::{Move, Request, RequestResult};
 use spot_model::undertaking::{UndertakingEvent, UndertakingStage};
-use spot_model::{ClockState, HostName, ObservedHost, ReportedStatus};
+use spot_model::{
+    Answer, ClockState, HostName, ObservedHost, Permissions, ReportedStatus, StampedAnswer,
+};
 use spot_planner::ledger::{
     AttemptKind, BootCause, Entry, HostRecord, Lease, LeaveCause, Presence, Wants,
 };
@@ -52,6 +54,8 @@ struct Tiny {
     written_before: RefCell<Vec<String>>,
     /// No request arrives.
     deaf: Cell<bool>,
+    /// The one privilege of the token, if its rights are known.
+    privilege: Cell<Option<&'static str>>,
 }
 
 fn start() -> Moment {
@@ -70,6 +74,7 @@ impl Tiny {
             ahead: Cell::new(0),
             written_before: RefCell::default(),
             deaf: Cell::new(false),
+            privilege: Cell::new(None),
         }
     }
 
@@ -104,6 +109,12 @@ impl Backend for Tiny {
                 ..ObservedHost::plain(name, Some(*member))
             };
             seen.hosts.insert((*name).into(), look);
+        }
+        if let Some(privilege) = self.privilege.get() {
+            let by_path = [("/".to_owned(), [(privilege.to_owned(), true)].into())].into();
+            let answer =
+                Ok(Answer::Permissions(Permissions { token: "spot@pve!spot".into(), by_path }));
+            seen.answers.insert(Question::Permissions, StampedAnswer { asked: seen.at, answer });
         }
         // A look takes time, in which all other tasks get to run, whichever is polled first.
         for _ in 0..2 {
@@ -936,4 +947,18 @@ async fn a_wake_continues_after_a_restart() {
         )
     ));
     assert_eq!(undertakings[0].purpose, Move::Wake("host3".into()));
+}
+
+#[tokio::test]
+async fn a_command_without_a_preview_sees_a_right_that_was_just_granted() {
+    let mut home = Try::begun(Mode::Act).await;
+    home.service.backend.members.borrow_mut().insert("host3", true);
+    home.service.backend.privilege.set(Some("Sys.Audit"));
+    home.later(30).await;
+    let drain = || Command::Drain { host: "host3".into(), leave_others: false };
+    let (reply, _) = home.ask_as(drain(), true).await;
+    assert!(matches!(reply, CommandReply::Refused { .. }), "{reply:?}");
+    home.service.backend.privilege.set(Some("Sys.PowerMgmt"));
+    let (reply, _) = home.ask_as(drain(), true).await;
+    assert!(matches!(reply, CommandReply::Accepted { .. }), "{reply:?}");
 }

@@ -72,7 +72,9 @@ impl HealthTracker {
     }
 
     fn of_host(&self, status: &Status, host: &HostView) -> Option<String> {
-        self.blind(status).or_else(|| self.own_fault(status, host))
+        let blind =
+            self.blind(status).map(|blind| sockets_off(&host.holds).next().unwrap_or(blind));
+        blind.or_else(|| self.own_fault(status, host))
     }
 
     /// What is wrong with this host itself. The page shows the same as the monitors.
@@ -88,7 +90,7 @@ impl HealthTracker {
     pub(super) fn of_all(&self, status: &Status) -> Vec<String> {
         let trouble = status.trouble.iter().map(|trouble| trouble.sentence.clone());
         if let Some(blind) = self.blind(status) {
-            return trouble.chain([blind]).collect();
+            return trouble.chain(sockets_off(&status.holds)).chain([blind]).collect();
         }
         let lost = (status.quorate == Some(false)).then(|| phrase!(PAGE, "quorum/lost"));
         let mut faults: Vec<String> = trouble.chain(lost).collect();
@@ -116,6 +118,11 @@ impl HealthState {
             _ => None,
         })
     }
+}
+
+/// A socket that is left off is known without a look at the cluster.
+fn sockets_off(holds: &[BlockView]) -> impl Iterator<Item = String> {
+    holds.iter().filter(|hold| hold.code == BlockCode::SocketOff).map(|hold| hold.sentence.clone())
 }
 
 /// Whether something has failed. All other blocks are intended, or end by waiting.

@@ -709,6 +709,7 @@ fn monitors_are_content_with_a_host_that_is_off_on_purpose() {
             // The next attempt, and its success.
             ("waking", &[], 503),
             ("awake", &[], 200),
+            ("resting", &["socket_off"], 503),
             ("unknown", &[], 503),
         ] {
             fixture.publications.send_replace(with_host3(state, codes));
@@ -729,6 +730,13 @@ fn monitors_are_content_with_a_host_that_is_off_on_purpose() {
             fixture.publications.send_replace(Arc::new(Published::unplanned(status)));
             assert_eq!(fixture.get("/ok", "").await.status, 503);
             assert_eq!(fixture.get("/ok/host3", "").await.status, of_host);
+        }
+        // A socket that is off is named although the cluster cannot be seen.
+        let mut status = with_host3("unknown", &["socket_off"]).status.clone();
+        status.quorate = None;
+        fixture.publications.send_replace(Arc::new(Published::unplanned(status)));
+        for path in ["/ok", "/ok/host3"] {
+            assert!(fixture.get(path, "").await.body.contains("socket_off"), "{path}");
         }
     });
 }

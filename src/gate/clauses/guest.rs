@@ -74,7 +74,7 @@ pub(crate) fn hosts_up(case: &ClauseInput<'_>) -> ClauseResult {
         if !case.seen.is_member(host) {
             return refuse!("hosts_up", host);
         }
-        if stopping.contains(host) || case.shutting_down(host) {
+        if stopping.contains(host) || case.seen.is_shutting_down(host) {
             return refuse!("hosts_up/leaving", host);
         }
     }

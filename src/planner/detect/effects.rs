@@ -72,7 +72,7 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
                 .collect()
         }
         Entry::PowerWasOut { from, until } => outage(ledger, *from, *until),
-        Entry::LeaseGranted { host, wants: Wants::On, .. } => {
+        Entry::LeaseOrPause { host, wants: Wants::On, .. } => {
             let Some(lease) = entry.lease(at) else { return Vec::new() };
             let asked = asked_for(ledger, &lease);
             [granted(ledger, host, lease)].into_iter().chain(asked).collect()

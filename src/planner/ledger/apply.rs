@@ -52,7 +52,7 @@ impl Ledger {
                 self.watched = true;
             }
             Entry::Stopped => self.watched = false,
-            Entry::LeaseGranted { host, .. }
+            Entry::LeaseOrPause { host, .. }
             | Entry::LeaseEnded { host, .. }
             | Entry::LeaseBooked { host, .. }
             | Entry::BookingEnded { host, .. }

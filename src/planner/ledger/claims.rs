@@ -43,7 +43,7 @@ impl LeaseTally {
     }
 
     pub(super) fn apply(&mut self, entry: &Entry) {
-        if let Entry::LeaseGranted { host, wants: Wants::On, by, guest, until, .. } = entry {
+        if let Entry::LeaseOrPause { host, wants: Wants::On, by, guest, until, .. } = entry {
             let claims = self.0.entry(host.clone()).or_default();
             // A manual shutdown has ended the holder's earlier claim.
             let shut = claims.contains_key(SHUT);

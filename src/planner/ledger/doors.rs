@@ -27,7 +27,7 @@ impl DoorsInUse {
     }
 
     pub(super) fn apply(&mut self, at: Timestamp, entry: &Entry) {
-        if let Entry::LeaseGranted { by, origin: LeaseOrigin::Door, .. } = entry {
+        if let Entry::LeaseOrPause { by, origin: LeaseOrigin::Door, .. } = entry {
             self.0.insert(by.clone(), None);
         }
         if let Entry::LeaseEnded { by: Some(by), .. } = entry

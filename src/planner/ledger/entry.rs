@@ -102,7 +102,9 @@ pub enum Entry {
     Stopped,
 
     // Commands.
-    LeaseGranted {
+    /// A lease of `spot up` or, if it `wants` the host off, the pause of `spot down`.
+    #[serde(rename = "lease_granted")]
+    LeaseOrPause {
         host: HostName,
         wants: Wants,
         until: Option<Timestamp>,
@@ -633,7 +635,7 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 impl Entry {
     /// The lease that it grants, if it is written at `since`.
     pub fn lease(&self, since: Timestamp) -> Option<Lease> {
-        let Entry::LeaseGranted { until, because, by, guest, origin, alone, .. } = self.clone()
+        let Entry::LeaseOrPause { until, because, by, guest, origin, alone, .. } = self.clone()
         else {
             return None;
         };
@@ -650,6 +652,6 @@ impl Entry {
     ) -> Entry {
         let (host, by, wants) = (host.clone(), by.into(), Wants::Off);
         let (because, guest, origin, alone) = Default::default();
-        Entry::LeaseGranted { host, wants, until, because, by, guest, origin, alone, opens }
+        Entry::LeaseOrPause { host, wants, until, because, by, guest, origin, alone, opens }
     }
 }

@@ -76,7 +76,7 @@ impl Lease {
     pub fn granted(self, host: &HostName) -> Entry {
         let Lease { by, origin, since: _, until, because, guest, alone } = self;
         let (host, wants, opens) = (host.clone(), Wants::On, None);
-        Entry::LeaseGranted { host, wants, until, because, by, guest, origin, alone, opens }
+        Entry::LeaseOrPause { host, wants, until, because, by, guest, origin, alone, opens }
     }
 
     /// The entry that ends this lease; `ended_by` is set if a user other than its holder ended it.
@@ -319,10 +319,10 @@ impl HostRecord {
     )]
     pub(super) fn apply(&mut self, at: Timestamp, entry: &Entry) {
         match entry {
-            Entry::LeaseGranted { wants: Wants::Off, until, by, .. } => {
+            Entry::LeaseOrPause { wants: Wants::Off, until, by, .. } => {
                 self.pause = Some(Pause { by: by.clone().into(), since: at, until: *until });
             }
-            Entry::LeaseGranted { .. } => self.leases.extend(entry.lease(at)),
+            Entry::LeaseOrPause { .. } => self.leases.extend(entry.lease(at)),
             Entry::HostJoined { same_boot, .. } => {
                 (self.member, self.since) = (true, Some(at));
                 (self.answering, self.ready) = (None, None);

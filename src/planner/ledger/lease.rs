@@ -28,9 +28,9 @@ pub enum LeaseOrigin {
     #[default]
     #[serde(rename = "asked")]
     Requested,
-    /// The same without an end: the lease ends as soon as its host is idle.
+    /// The same without a length: it lasts for the host's `lease`, or until the host is idle.
     #[serde(rename = "asked_open")]
-    RequestedOpenEnded,
+    RequestedWithoutLength,
     /// A magic packet asked for it.
     Knock,
     /// The host was switched on manually.
@@ -53,14 +53,17 @@ impl LeaseOrigin {
 
     /// Whether the lease was given without an end, so that it ends as soon as its host is idle.
     pub fn open(self) -> bool {
-        matches!(self, LeaseOrigin::RequestedOpenEnded | LeaseOrigin::Knock | LeaseOrigin::Start)
+        matches!(
+            self,
+            LeaseOrigin::RequestedWithoutLength | LeaseOrigin::Knock | LeaseOrigin::Start
+        )
     }
 
     /// Whether a person or program asked for it, by a command or a magic packet.
     pub fn asked(self) -> bool {
         matches!(
             self,
-            LeaseOrigin::Requested | LeaseOrigin::RequestedOpenEnded | LeaseOrigin::Knock
+            LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength | LeaseOrigin::Knock
         )
     }
 }

@@ -227,7 +227,7 @@ fn grant(
 pub fn translate(ledger: &Ledger, at: Timestamp, entry: Entry) -> Vec<Entry> {
     match &entry {
         // A host had one lease, and each new one replaced it.
-        Entry::LeaseGranted { host, .. } => {
+        Entry::LeaseOrPause { host, .. } => {
             let (host, why) = (host.clone(), cause!("lease/replaced"));
             vec![Entry::LeaseEnded { host, why, by: None, guest: None, ended_by: None }, entry]
         }

@@ -62,7 +62,7 @@ impl fmt::Display for Entry {
             }
             Entry::Started { version, .. } => entry!("started", version),
             Entry::Stopped => entry!("stopped"),
-            Entry::LeaseGranted { .. } => lease_granted(self),
+            Entry::LeaseOrPause { .. } => lease_granted(self),
             Entry::LeaseEnded { host, why, by: None, .. } => entry!("lease_ended/all", host, why),
             Entry::LeaseEnded { host, why, by: Some(by), guest, .. } => match guest {
                 Some(guest) if by == BY_HAND => entry!("lease_ended/guest", guest, host, why),
@@ -318,7 +318,7 @@ fn behind(before: &str, text: Option<impl fmt::Display>) -> String {
 }
 
 fn lease_granted(granted: &Entry) -> String {
-    let Entry::LeaseGranted { host, wants, until, because, by, guest, origin, opens, .. } = granted
+    let Entry::LeaseOrPause { host, wants, until, because, by, guest, origin, opens, .. } = granted
     else {
         return String::new();
     };

@@ -44,7 +44,7 @@ impl CutSockets {
         } else if let Entry::SocketRestored { way, .. } = entry {
             self.0.remove(way);
         } else if let Entry::HostJoined { host, .. } | Entry::HostUp { host, .. } = entry {
-            // Whoever switched it on, the host has power.
+            // Whoever switched it on, the host has power. A socket that was not tried yet still is.
             self.0.retain(|_, socket| socket.host != *host);
         }
     }

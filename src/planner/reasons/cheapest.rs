@@ -13,7 +13,7 @@ use spot_policy::{Rule, stretches};
 
 use super::blocked::Blocked;
 use super::facts::Facts;
-use super::outage;
+use super::{outage, signal};
 use crate::blocked;
 use crate::ledger::Entry;
 
@@ -21,6 +21,8 @@ use crate::ledger::Entry;
 const WAKES_WITHIN: Duration = Duration::from_mins(10);
 /// Missing prices are reported this long before the hours begin.
 const TOLD_BEFORE: Duration = Duration::from_hours(2);
+/// Hours that passed while no service ran are reported for this long after its start.
+const TOLD_FOR: Duration = Duration::from_hours(1);
 /// Means that differ by less are equal but for rounding.
 const EQUAL: f64 = 1e-9;
 
@@ -40,22 +42,57 @@ pub fn unpriced(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
         let near =
             |hours: &&Hours| hours.from <= facts.now + TOLD_BEFORE && facts.now < hours.until;
         let hours = chosen.find(near).filter(|hours| hours.price.is_none())?;
+        if begins_quietly(facts, rule, hours.from) {
+            return None;
+        }
         let from = format!("{:.0}", hours.from);
         Some(blocked!("no_prices", policy = rule.name, signal, from).host(host))
     };
     facts.policy.rules().iter().filter_map(unpriced).collect()
 }
 
-/// Policies of `host` whose hours pass while an outage keeps it off.
+/// Policies of `host` whose hours pass, or have just passed, while it is off.
 pub fn lost(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
+    if facts.seen.is_member(host) {
+        return Vec::new();
+    }
     let lost = |rule: &Rule| {
-        let its = rule.cheapest.is_some() && rule.hosts.contains(host);
-        let condition = its.then(|| outage::of(facts, host, None))??.condition;
-        let hours = rule.open_at(facts.now).0.filter(|_| !facts.seen.is_member(host))?;
-        let lost = blocked!("lease_suspended/hours", host, policy = rule.name, condition);
+        let policy = &rule.name;
+        let Some(hours) = rule.open_at(facts.now).0 else {
+            return passed_unwatched(facts, rule, host)
+                .then(|| blocked!("hours_lost/down", host, policy));
+        };
+        let outage = outage::of(facts, host, None).map(|outage| outage.condition);
+        let lost = match outage.or_else(|| signal::reported_outage(facts, host)) {
+            Some(condition) => blocked!("hours_lost", host, policy, condition),
+            None if facts.policy.quiet_now(host, facts.now).is_some()
+                && begins_quietly(facts, rule, hours.opens) =>
+            {
+                blocked!("hours_lost/quiet", host, policy)
+            }
+            None => return None,
+        };
         Some(lost.until(hours.closes))
     };
-    facts.policy.rules().iter().filter_map(lost).collect()
+    let its = |rule: &&Rule| rule.cheapest.is_some() && rule.hosts.contains(host);
+    facts.policy.rules().iter().filter(its).filter_map(lost).collect()
+}
+
+/// Whether the hours of `rule` passed just before this service started, with `host` off.
+fn passed_unwatched(facts: &Facts<'_>, rule: &Rule, host: &HostName) -> bool {
+    let (Some(stopped), Some(started)) = (facts.ledger.noted_before, facts.ledger.started) else {
+        return false;
+    };
+    facts.now < started + TOLD_FOR
+        && facts.ledger.host(host).since <= Some(stopped)
+        && facts.ledger.policy_in_force_since() <= Some(stopped)
+        && rule.open_at(stopped).1.and_then(|hours| hours.closes).is_some_and(|end| end <= started)
+}
+
+/// Hours begin in quiet hours only if their window has no other time for them.
+fn begins_quietly(facts: &Facts<'_>, rule: &Rule, from: Timestamp) -> bool {
+    let mut hosts = rule.hosts.iter();
+    hosts.any(|host| facts.policy.quiet_now(host, from).is_some())
 }
 
 /// The quiet hours of the hosts of `rule` in this time.

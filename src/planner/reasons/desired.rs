@@ -77,7 +77,7 @@ pub fn end_now(ends: &mut BTreeMap<HostName, AnnouncedEnd>, entries: &[Entry], n
         | Entry::BookingEnded { host, .. }
         | Entry::DrainRequested { host, .. }
         | Entry::DrainReleased { host, .. }
-        | Entry::LeaseGranted { host, wants: Wants::Off, .. }) = entry
+        | Entry::LeaseOrPause { host, wants: Wants::Off, .. }) = entry
         else {
             continue;
         };

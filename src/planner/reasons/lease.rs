@@ -73,10 +73,10 @@ fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
     let by = &lease.by;
     let because = lease.because.as_ref().map_or(String::new(), |it| format!(" ({it})"));
     let said = match (lease.origin, lease.guest) {
-        (LeaseOrigin::Requested | LeaseOrigin::RequestedOpenEnded, Some(guest)) => {
+        (LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength, Some(guest)) => {
             coded!(REASONS, "lease_awake/guest", by, guest, because)
         }
-        (LeaseOrigin::Requested | LeaseOrigin::RequestedOpenEnded, None) => {
+        (LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength, None) => {
             coded!(REASONS, "lease_awake", by, because)
         }
         (LeaseOrigin::Knock, Some(guest)) => {

@@ -66,7 +66,17 @@ pub(crate) fn mains_fail(
     seen: &Observation,
     host: &HostName,
 ) -> bool {
-    policy.rest_conditions(host).any(|(_, RestWhen { is, .. })| {
+    failing_mains(policy, ledger, seen, host).is_some()
+}
+
+/// The condition by which it does.
+pub(super) fn failing_mains<'a>(
+    policy: &'a Policy,
+    ledger: &Ledger,
+    seen: &Observation,
+    host: &HostName,
+) -> Option<&'a Condition> {
+    policy.rest_conditions(host).map(|(_, rest)| &rest.is).find(|&is| {
         let last = seen.signals.get(&is.signal).and_then(|signal| signal.last.as_ref());
         let counted = || ledger.conditions.counting(is).map(|verdict| &verdict.reading);
         let reading = last.map(|(reading, _)| reading).or_else(counted);

@@ -16,7 +16,7 @@ use spot_policy::{Condition, Rule};
 
 use super::blocked::Blocked;
 use super::facts::Facts;
-use super::outage::{mains_fail, on_battery};
+use super::outage::{failing_mains, on_battery};
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::kept_off;
 use crate::blocked;
@@ -57,12 +57,12 @@ pub(super) fn schedule_pause(facts: &Facts<'_>, host: &HostName) -> Option<(&'st
     })
 }
 
-/// Whether the UPS of `host` reports an outage now, even one that does not count yet. The delay of
+/// The outage that the UPS of `host` reports now, even one that does not count yet. The delay of
 /// a `rest_when` spares hosts that run, and is no time to boot another.
-pub(super) fn reports_outage(facts: &Facts<'_>, host: &HostName) -> bool {
+pub(super) fn reported_outage<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a Condition> {
     let mut signals = facts.policy.rest_conditions(host).map(|(_, rest)| &rest.is.signal);
     let read = |name| facts.seen.signals.get(name).is_some_and(|signal| signal.fault.is_none());
-    signals.any(read) && mains_fail(facts.policy, facts.ledger, facts.seen, host)
+    failing_mains(facts.policy, facts.ledger, facts.seen, host).filter(|_| signals.any(read))
 }
 
 /// The value because of which a condition counts, how long ago that was read or ended, and whether

@@ -16,7 +16,7 @@ pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> May {
         return blocked!("off_on_battery", host).temporary();
     }
     let by_schedule = |reason: &Reason| reason.source.urgency() <= Urgency::Scheduled;
-    if reasons.iter().all(by_schedule) && signal::reports_outage(facts, host) {
+    if reasons.iter().all(by_schedule) && signal::reported_outage(facts, host).is_some() {
         return blocked!("off_on_battery/waits", host).temporary();
     }
     let quiet = facts.policy.quiet_now(host, facts.now);

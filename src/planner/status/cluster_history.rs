@@ -225,7 +225,7 @@ impl ClusterHistory {
                     self.mark(host, at, MarkKind::Refused, entry);
                 }
             }
-            Entry::LeaseGranted { host, wants, by, guest, .. } => {
+            Entry::LeaseOrPause { host, wants, by, guest, .. } => {
                 let (track, (wants, guest)) = (self.track(host), (*wants, *guest));
                 track.end(at, |one| match wants {
                     Wants::On => one.wants == wants && one.by == *by && one.guest == guest,

@@ -131,7 +131,7 @@ fn a_host_is_woken_gets_a_guest_is_drained_and_powers_off() {
             mac: "a8:a1:59:00:00:03".parse().unwrap(),
             broadcast: None,
             interface: None,
-            password: None,
+            password_credential: None,
             relay: None,
         };
         let wake = Request::Wake { host: "host3".into(), targets: vec![way], step: None };
@@ -194,7 +194,7 @@ fn by_relay(relay: &str) -> WolTarget {
         mac: "a8:a1:59:00:00:03".parse().unwrap(),
         broadcast: None,
         interface: None,
-        password: None,
+        password_credential: None,
         relay: Some(relay.into()),
     }
 }

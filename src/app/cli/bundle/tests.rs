@@ -291,7 +291,7 @@ fn with_real_names_a_bundle_becomes_a_story() {
     let home = reading.story.expect("no fault refuses it").home();
     // The lease ends two hours after the bundle was written.
     let ends = home.initial_entries.iter().find_map(|entry| match entry {
-        Entry::LeaseGranted { until, .. } => *until,
+        Entry::LeaseOrPause { until, .. } => *until,
         _ => None,
     });
     let begins = home.world.start();

@@ -277,6 +277,7 @@ impl ConfigReader<'_> {
             _ if text == UNREAD_URL => return Some(text),
             Err(_) => "is not a URL",
             Ok(url) if url.query().is_some() => "has a part after `?`, which spot would not send",
+            Ok(url) if url.fragment().is_some() => "has a part after `#`, which spot would not use",
             Ok(url) if !fits(url.path().trim_end_matches('/')) => {
                 "has a path that spot would not use"
             }

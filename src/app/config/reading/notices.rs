@@ -94,13 +94,13 @@ impl ConfigReader<'_> {
             let why = "`ntfy` must be the URL of a topic, such as https://ntfy.sh/my-homelab";
             return self.fault(at, why);
         }
-        Some(Provider::Ntfy { server: server.to_owned(), topic: topic.to_owned(), token })
+        Some(Provider::Ntfy { server: Secret::new(server), topic: Secret::new(topic), token })
     }
 
     fn gotify(&mut self, at: &Located<'_>, entries: &MappingEntries<'_>) -> Option<Provider> {
         let server = self.http(at, "gotify")?.trim_end_matches('/').to_owned();
         match self.optional_token(entries)? {
-            Some(token) => Some(Provider::Gotify { server, token }),
+            Some(token) => Some(Provider::Gotify { server: Secret::new(server), token }),
             None => self.fault(at, "`gotify` needs the `token` of a Gotify application"),
         }
     }
@@ -124,7 +124,7 @@ impl ConfigReader<'_> {
             }
             None => TEMPLATE.to_owned(),
         };
-        Some(Provider::Webhook { url, template, token })
+        Some(Provider::Webhook { url: Secret::new(url), template, token })
     }
 
     fn mail(&mut self, at: &Located<'_>, entries: &MappingEntries<'_>) -> Option<Vec<Provider>> {

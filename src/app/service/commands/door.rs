@@ -67,7 +67,7 @@ impl CommandContext<'_> {
         }
         for mut entry in granted {
             // This skips the end of a test wake, which continues beside the door.
-            let Entry::LeaseGranted { host, until, origin, .. } = &mut entry else { continue };
+            let Entry::LeaseOrPause { host, until, origin, .. } = &mut entry else { continue };
             (*until, *origin) = (None, LeaseOrigin::Door);
             self.may_wake(door, host)?;
             if held.is_none() {

@@ -261,7 +261,7 @@ guests:
         };
         match context.evaluate(&ask, Requester { by: "anna", confirmed: false }) {
             Ok(granted) => granted.entries.iter().find_map(|entry| match entry {
-                Entry::LeaseGranted { host, guest: of, .. } if *of == guest => {
+                Entry::LeaseOrPause { host, guest: of, .. } if *of == guest => {
                     Some(host.to_string())
                 }
                 _ => None,

@@ -86,10 +86,12 @@ impl CommandContext<'_> {
             alone: lease_request.alone,
         };
         if let Some(from) = lease_request.from {
-            if from <= now + HALF_AN_HOUR {
-                self.despite_outage(name, guest, lease_request.confirmed)?;
-            }
-            return self.book_later_lease(name, lease);
+            let soon = from <= now + HALF_AN_HOUR;
+            let warning = soon.then(|| self.despite_outage(name, guest, lease_request.confirmed));
+            let warning = warning.transpose()?.flatten();
+            let mut booked = self.book_later_lease(name, lease)?;
+            booked.sentences.splice(..0, warning);
+            return Ok(booked);
         }
         let mut granted = Accepted::default();
         granted.sentences.extend(self.despite_outage(name, guest, lease_request.confirmed)?);

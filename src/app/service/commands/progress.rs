@@ -337,7 +337,13 @@ impl TurnSnapshot<'_> {
         // for a door, or for a backup that will be missed.
         let concerns = |blocked: &&Blocked| {
             blocked.host.as_ref() == Some(&one.host)
-                && !matches!(blocked.code, BlockCode::Door | BlockCode::BackupMissed)
+                && !matches!(
+                    blocked.code,
+                    BlockCode::Door
+                        | BlockCode::BackupMissed
+                        | BlockCode::BackupHeldOff
+                        | BlockCode::BackupFailed
+                )
                 && (one.guest.is_none() || blocked.guest.is_none() || blocked.guest == one.guest)
         };
         self.plan.blocked.iter().filter(concerns)

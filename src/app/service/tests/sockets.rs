@@ -39,7 +39,7 @@ fn switched_on(backend: &Tiny) -> usize {
 
 #[tokio::test]
 async fn power_returns_after_15_seconds_whatever_falls_into_them() {
-    for mishap in ["nothing", "freeze", "policy", "no policy", "disk", "clock"] {
+    for mishap in ["nothing", "freeze", "policy", "no policy", "disk", "clock", "host joins"] {
         let mut home = cut(None).await;
         match mishap {
             "freeze" => drop(home.ask(Command::Freeze { host: "host3".into() }).await),
@@ -47,6 +47,7 @@ async fn power_returns_after_15_seconds_whatever_falls_into_them() {
             "no policy" => home.service.policy = None,
             "disk" => home.service.store.journal().writable(false),
             "clock" => home.service.backend.ahead.set(-24),
+            "host joins" => drop(home.service.backend.members.borrow_mut().insert("host3", true)),
             _ => {}
         }
         home.service.backend.pass(14);

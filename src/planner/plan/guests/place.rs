@@ -105,8 +105,8 @@ pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput 
     part
 }
 
-/// The hosts that a guest with windows of its own prefers to `next`, and that are being woken. It
-/// waits for them, because a container that has started elsewhere may have to stay there all day.
+/// The hosts that a stopped guest prefers to `next`, and that are being woken. It waits for them,
+/// because a container that has started elsewhere may have to stay there all day.
 /// It does not wait for a host whose last wake has failed.
 fn awaited<'a>(
     ctx: &PlanContext<'_>,
@@ -114,7 +114,7 @@ fn awaited<'a>(
     next: &HostName,
 ) -> impl Iterator<Item = &'a HostName> {
     let guest = one.guest;
-    let waits = guest.has_schedule() && !one.asked && !guest.pinned();
+    let waits = !one.asked && !guest.pinned();
     let better = guest.preferred_hosts().iter().take_while(move |host| waits && *host != next);
     better.filter(move |host| {
         let brings = ctx.desired_state(host).is_some_and(|case| case.brings(guest.vmid, ctx.now));

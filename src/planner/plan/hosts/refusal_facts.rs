@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use jiff::Timestamp;
-use spot_model::{HostName, Observation, ObservedTask, Vmid, shutting_down};
+use spot_model::{HostName, Observation, ObservedTask, Vmid};
 
 use crate::ledger::Ledger;
 
@@ -35,11 +35,8 @@ pub fn fingerprint(host: &HostName, seen: &Observation, ledger: &Ledger) -> u64 
     let there = |task: &&ObservedTask| task.host == *host && task.guest.is_some();
     let guests = seen.guests_on(host);
     // A host that is back soon after its shutdown counts as leaving until it reports its uptime.
-    let now = seen.at.civil;
-    let leaving = seen.hosts.iter().filter(|(host, look)| {
-        seen.is_member(host) && shutting_down(&seen.tasks, host, look.up_since(now), now)
-    });
-    let leaving = leaving.map(|(host, _)| host);
+    let leaving =
+        seen.hosts.keys().filter(|host| seen.is_member(host) && seen.is_shutting_down(host));
     let grounds = RefusalFacts {
         members: seen.members(),
         aside: ledger.drained().chain(&seen.in_maintenance).chain(leaving).collect(),

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use spot_messages::{about, cause, list};
 use spot_model::{HostName, RunState, Signal};
-use spot_policy::{Otherwise, Rule};
+use spot_policy::Otherwise;
 
 use super::wake::left_to_owner;
 use crate::ledger::{AttemptKind, GuestState, LeaveCause, PausedBy, Presence};
@@ -114,7 +114,7 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
 }
 
 /// The signals of a host that cannot be read. It is no fault if all of them fell silent as a host
-/// of their policy went off: then their server runs there.
+/// went off: then their server runs there.
 fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
     let unread = signal::unread(ctx, host);
     if unread.is_empty() {
@@ -124,7 +124,7 @@ fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
     for rule in ctx.policy.rules().iter().filter(|rule| rule.hosts.contains(host)) {
         for name in rule.conditions().map(|condition| &condition.signal) {
             match ctx.seen.signals.get(name).filter(|signal| signal.fault.is_some()) {
-                Some(signal) if sleeps_with_host(ctx, rule, signal) => _ = asleep.insert(name),
+                Some(signal) if sleeps_with_host(ctx, signal) => _ = asleep.insert(name),
                 Some(_) => return unread,
                 None => {}
             }
@@ -137,9 +137,9 @@ fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
     }
 }
 
-fn sleeps_with_host(ctx: &PlanContext<'_>, rule: &Rule, signal: &Signal) -> bool {
+fn sleeps_with_host(ctx: &PlanContext<'_>, signal: &Signal) -> bool {
     let (Some((_, read)), Some((_, silent))) = (&signal.last, &signal.fault) else { return false };
-    let mut offs = rule.hosts.iter().filter_map(|host| ctx.ledger.host(host).off);
+    let mut offs = ctx.ledger.hosts.values().filter_map(|record| record.off);
     !signal.ups
         && offs.any(|off| {
             let intended = matches!(off.by, LeaveCause::BySpot | LeaveCause::ByOthers);

@@ -19,7 +19,7 @@ use crate::reasons::{Blocked, Guest, blocked, paused};
 /// PVE's scheduler has begun a job this long after it was due.
 const BEGINS_WITHIN: Duration = Duration::from_mins(1);
 /// Nobody knows how long a signal will keep a host off, so only a job this near is reported.
-const SIGNAL_LASTS: Duration = Duration::from_hours(1);
+const SIGNAL_LASTS: Duration = Duration::from_mins(30);
 /// A run that was missed is reported for this long at most.
 const TOLD_FOR: Duration = Duration::from_hours(24);
 
@@ -87,17 +87,17 @@ fn held_off(
     let on = booked || ctx.reasons(host).iter().any(|one| one.until.is_some_and(|end| at < end));
     let (id, time) = (&job.id, format!("{at:.0}"));
     let blocked = if !record.member && record.frozen().is_some() {
-        blocked!("backup_missed/frozen", host, job = id, time)
+        blocked!("backup_held_off/frozen", host, job = id, time)
     } else if !record.member && record.drained().is_some() {
-        blocked!("backup_missed/drained", host, job = id, time)
+        blocked!("backup_held_off/drained", host, job = id, time)
     } else if on || record.frozen().is_some() {
         return None;
     } else if paused(ctx, host).is_some_and(|pause| lasts(pause.until)) {
-        blocked!("backup_missed/paused", host, job = id, time)
+        blocked!("backup_held_off/paused", host, job = id, time)
     } else {
         let near = at <= ctx.now + SIGNAL_LASTS && !ctx.wanted(host);
         let (_, condition, _) = ctx.pausing_signal(host).filter(|_| near)?;
-        blocked!("backup_missed/rested", host, job = id, time, condition)
+        blocked!("backup_held_off/rested", host, job = id, time, condition)
     };
     (ctx.now < at + BEGINS_WITHIN && relies_on(ctx, host, job, at)).then_some(blocked)
 }
@@ -109,7 +109,7 @@ fn was_off(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> Option<Bl
     let past = ctx.ledger.backups.due_times(&job.id).filter(|at| *at + BEGINS_WITHIN <= ctx.now);
     let at = past.last().filter(|at| left < *at && ctx.now < *at + TOLD_FOR)?;
     let time = format!("{at:.0}");
-    relies_on(ctx, host, job, at).then(|| blocked!("backup_missed/past", host, job = job.id, time))
+    relies_on(ctx, host, job, at).then(|| blocked!("backup_failed", host, job = job.id, time))
 }
 
 /// A job that fails because the machine with its storage is off at that time.

@@ -8,13 +8,14 @@
 use spot_backend::RealClock;
 use spot_model::Mode;
 use spot_policy::Policy;
+use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{mpsc, oneshot};
 
 use super::command::{ProgressPrinter, Submitted, confirm_and_submit, print_reply};
 use super::{Cli, Exit, connect, output, run};
 use crate::config::Config;
 use crate::io::policy_source::{Commit, PolicyOrigin, PolicySource, SourceUpdate};
-use crate::service::{Command, CommandReply, InboxReceivers, PolicyUpdate, Submission};
+use crate::service::{Command, CommandReply, InboxReceivers, PolicyUpdate, Submission, terminated};
 
 const NO_SERVICE: &str = "no service runs; start it: systemctl start spot";
 
@@ -68,37 +69,46 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
     let confirmed = cli.yes || config.mode == Mode::Act;
     let polite = command.clone().leaving_others().filter(|_| !cli.yes);
     let command = polite.unwrap_or(command);
-    let Submitted { reply: asked, other_leases_remain } =
+    let Submitted { reply, other_leases_remain } =
         confirm_and_submit(command.clone(), cli.yes, confirmed, submit).await?;
-    let exit = match (print_reply(&asked)?, asked) {
-        (Exit::Success, CommandReply::Accepted { follow, .. }) if !other_leases_remain => {
-            let mut printer = ProgressPrinter::new(follow);
-            // The reply came with a status that contains the command.
-            publications.mark_changed();
-            loop {
-                tokio::select! {
-                    biased;
-                    Ok(entry) = entries.recv() => printer.entry(&entry)?,
-                    changed = publications.changed() => {
-                        changed?;
-                        let status = publications.borrow_and_update().status.clone();
-                        if let Some(exit) = printer.update(&status)? {
-                            break exit;
-                        }
-                    }
-                    _ = tokio::signal::ctrl_c() => {
-                        printer.clear();
-                        output::remark("Stopped. What has been requested already may still happen.");
-                        break Exit::Failure;
+    let followed = async {
+        let (Exit::Success, CommandReply::Accepted { follow, .. }, false) =
+            (print_reply(&reply)?, reply, other_leases_remain)
+        else {
+            return anyhow::Ok(Exit::Failure);
+        };
+        // These signals would end the process. Without a terminal it goes on as long as it can.
+        let _hangups = signal(SignalKind::hangup())?;
+        let mut terminated = std::pin::pin!(terminated());
+        let mut printer = ProgressPrinter::new(follow);
+        // The reply came with a status that contains the command.
+        publications.mark_changed();
+        loop {
+            tokio::select! {
+                biased;
+                _ = &mut terminated => {
+                    printer.clear();
+                    output::remark("Stopped. What has been requested already may still happen.");
+                    return Ok(Exit::Failure);
+                }
+                Ok(entry) = entries.recv() => printer.entry(&entry)?,
+                changed = publications.changed() => {
+                    changed?;
+                    let status = publications.borrow_and_update().status.clone();
+                    if let Some(exit) = printer.update(&status)? {
+                        return Ok(exit);
                     }
                 }
             }
         }
-        (_, _) => Exit::Failure,
     };
+    let exit = followed.await;
+    // However it has ended, the stop is orderly: that switches a socket on again which a wake has
+    // switched off.
     drop(halt);
     turning.await?;
     run::hand_over(&config.state);
+    let exit = exit?;
     if exit == Exit::Success && !matches!(command, Command::TestWake { .. }) {
         output::remark("No service runs, so nothing ends this lease: start the service.");
     }

@@ -1,0 +1,22 @@
+# No host is booted on battery, even while the delay of `rest_when` lasts. The lost hours are reported.
+home: reference
+hosts: [{ name: host2, state: off }]
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  policies:
+    - { name: cheap, hosts: [host3], run: [{ from: "0 0 * * *", to: "0 6 * * *", for: 1h }], cheapest: price }
+    - { name: ups, hosts: [host3], rest_when: { is: "mains = battery", for: 2h } }
+settings: { signals: { price: 0.3, mains: online } }
+begins: Mon 23:00
+events:
+  - { at: "Mon 23:10", signal: { price: { "Tue 00:00": 0.3, "Tue 02:00": 0.1, "Tue 03:00": 0.3, "Tue 07:00": 0.3 } } }
+  - { at: "Tue 01:30", signal: { mains: battery } }
+  - { at: "Tue 03:10", signal: { mains: online } }
+ends: Tue 03:30
+expect:
+  - { off: [host3] }
+  - { from: "Tue 01:55", until: "Tue 02:10", warned: [hours_lost], of: [host3] }

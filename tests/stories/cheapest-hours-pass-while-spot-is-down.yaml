@@ -1,0 +1,19 @@
+# The chosen hours pass while spot is not running. It reports them when it is back.
+home: reference
+hosts: [{ name: host2, state: off }]
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  policies:
+    - { name: cheap, hosts: [host3], run: [{ from: "0 0 * * *", to: "0 6 * * *", for: 1h }], cheapest: price }
+settings: { signals: { price: 0.3 } }
+begins: Mon 23:00
+events:
+  - { at: "Mon 23:10", signal: { price: { "Tue 00:00": 0.3, "Tue 02:00": 0.1, "Tue 03:00": 0.3, "Tue 07:00": 0.3 } } }
+  - { at: "Tue 01:30", service_down: 100m }
+ends: Tue 03:30
+expect:
+  - { from: "Tue 03:10", until: "Tue 03:20", warned: [hours_lost], of: [host3] }
