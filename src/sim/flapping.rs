@@ -52,6 +52,8 @@ pub(crate) struct Flapping {
     failures: BTreeMap<(String, Option<Vmid>), Timestamp>,
     /// From when each guest's failed migration may be tried again.
     retries: BTreeMap<Vmid, Timestamp>,
+    /// Guests whose last shutdown or hibernation has left them running.
+    unstopped: BTreeSet<Vmid>,
     /// A caller reports what the simulated cluster cannot see.
     pub informed: bool,
 }
@@ -85,6 +87,18 @@ impl Flapping {
         let last = self.failures.insert((kind, guest), now);
         if last.is_none_or(|last| last + SAME_FAILURE < now) {
             self.forget_requests();
+        }
+    }
+
+    /// A task of this kind has ended, and has `worked` or not. When a guest stops that did not the
+    /// last time, nothing keeps its host on any more, which is a reason to stop the others again.
+    pub fn ended(&mut self, kind: &str, guest: Option<Vmid>, worked: bool) {
+        let stops = kind.ends_with("shutdown") || kind.ends_with("suspend");
+        let Some(guest) = guest.filter(|_| stops) else { return };
+        if !worked {
+            self.unstopped.insert(guest);
+        } else if self.unstopped.remove(&guest) {
+            self.new_reason();
         }
     }
 
@@ -186,6 +200,15 @@ guests:
             world.apply_event(&Event::HibernationFails(Vmid(100)));
             assert_eq!(flaps(&mut world, &[HIBERNATE]), [expected]);
         }
+    }
+
+    #[test]
+    fn a_guest_that_stops_at_last_is_a_reason_to_stop_the_others_again() {
+        let mut world = World::read(WORLD).unwrap();
+        world.has_news();
+        world.apply_event(&Event::TaskIdle { kind: "qmsuspend".into(), guest: None });
+        let calls = [HIBERNATE, STOP_MANAGED, START_MANAGED, HIBERNATE, STOP_MANAGED];
+        assert_eq!(flaps(&mut world, &calls), [false; 5]);
     }
 
     #[test]

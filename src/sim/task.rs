@@ -351,6 +351,8 @@ impl World {
             task.ended = Some((now, text.to_owned()));
             let (kind, guest) = (task.kind.clone(), task.guest);
             let of_others = guest.is_none() && task.caller.token.is_none();
+            let worked = text == "OK" && task.failure != Some(InjectedFailure::Idle);
+            self.flapping.ended(&kind, guest, worked);
             if text != "OK" {
                 self.flapping.failed(now, kind, guest);
             } else if of_others {
