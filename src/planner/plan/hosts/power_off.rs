@@ -142,7 +142,8 @@ fn one(
             if stays { PowerOffStep::Stays } else { PowerOffStep::Waits },
         );
     }
-    let inhibitors = inhibitors(ctx, host, settings, ctx.runs_no_guest(host));
+    let mut inhibitors = inhibitors(ctx, host, settings, ctx.runs_no_guest(host));
+    inhibitors.extend(starts_have_ended(ctx, host).err());
     let part = StageOutput::objections(&inhibitors);
     if !part.blocked.is_empty() {
         let passes = !inhibitors.iter().any(Blocker::is_lasting);
@@ -220,6 +221,14 @@ fn members_answer(ctx: &PlanContext<'_>, host: &HostName) -> May {
     starting.filter(|_| !ctx.seen.is_machine(host)).map_or(Ok(()), |other| {
         blocked!("busy", host, with = cause!("starting", host = other)).temporary()
     })
+}
+
+/// A guest that is being started may keep its host on, so no drain begins before it runs.
+fn starts_have_ended(ctx: &PlanContext<'_>, host: &HostName) -> May {
+    let there =
+        |request: &Request| matches!(request, Request::StartGuest { host: on, .. } if on == host);
+    let waits = !ctx.ledger.draining(host) && ctx.ledger.requested().any(there);
+    if waits { Err(Blocker::AwaitingData) } else { Ok(()) }
 }
 
 fn to_rest(ctx: &PlanContext<'_>, host: &HostName, case: &DesiredState) -> bool {
