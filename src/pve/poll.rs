@@ -9,9 +9,9 @@ use std::time::Duration;
 
 use spot_backend::{Clock, Transport};
 use spot_model::{
-    Answer, CowArc, Gap, GuestKind, Guests, HostName, LiveGuest, Memory, Moment, Observation,
-    ObservationPart, ObservedGuest, ObservedHost, ObservedStorage, ObservedTask, Question,
-    REPORTED_WITHIN, ReportedStatus, RunState, StandaloneHost, TaskKind, Traffic, Vmid,
+    Answer, CLOCK_SKEW, CowArc, Gap, GuestKind, Guests, HostName, LiveGuest, Memory, Moment,
+    Observation, ObservationPart, ObservedGuest, ObservedHost, ObservedStorage, ObservedTask,
+    Question, REPORTED_WITHIN, ReportedStatus, RunState, StandaloneHost, TaskKind, Traffic, Vmid,
 };
 
 use super::client::ReadError;
@@ -276,8 +276,12 @@ impl PollResult {
         endpoints: &Endpoints,
         cache: &'a ResultCache,
     ) -> Vec<(Vmid, &'a LiveGuest, Duration)> {
-        let last_turn = |vmid: Vmid| {
+        // The cluster's list of tasks may stand still. A task that was over long before the host
+        // was `asked` explains nothing that is newer than its answer.
+        let last_turn = |vmid: Vmid, asked: Moment| {
             let tasks = self.tasks.iter().flat_map(|list| list.tasks.iter());
+            let tasks = tasks
+                .filter(|task| task.ended_at.is_none_or(|end| asked.civil <= end + CLOCK_SKEW));
             let turns = tasks.filter(|task| {
                 let turns =
                     matches!(task.kind, TaskKind::Start | TaskKind::Stop | TaskKind::Hibernate);
@@ -296,7 +300,7 @@ impl PollResult {
             // The report may be older than the list, unless a task explains what it shows.
             let unless = |started| {
                 let may_be_older = age < REPORTED_WITHIN || hangs;
-                age.is_zero() || may_be_older && last_turn(*vmid) != Some(started)
+                age.is_zero() || may_be_older && last_turn(*vmid, stamped.asked) != Some(started)
             };
             let newer = match (&guest.status, &own.status) {
                 (RunState::Unknown, _) => age < REPORTED_WITHIN,
