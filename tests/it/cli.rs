@@ -324,7 +324,7 @@ fn a_drain_shows_its_effect_on_guests_first_and_undrain_ends_only_the_drain() {
 #[test]
 fn ctrl_c_leaves_the_work_to_the_service() {
     let home = Home::of(WORLD, &POLICY.replace("lease: 2h", "lease: 2h, before_off: long"));
-    let hook = "hooks: { long: { run: [/bin/sleep, '600'], within: 20m } }
+    let hook = "hooks: { long: { run: [/bin/sleep, '60'], within: 20m } }
 ";
     home.configure(|config| format!("{config}{hook}"));
     let mut service = home.service();
