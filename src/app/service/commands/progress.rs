@@ -158,7 +158,7 @@ impl ProgressTracker {
                     let until = blocked.until.filter(|_| !again);
                     until.into_iter().for_each(|until| self.look_at(until));
                     let (why, remedy) = (&blocked.sentence, blocked.remedy.clone());
-                    let why = match blocked.until.filter(|at| *at > turn.now) {
+                    let why = match turn.ahead(blocked.until) {
                         Some(at) if again => {
                             phrase!(COMMANDS, "waits/again", why, at = format!("{at:.0}"))
                         }
@@ -390,6 +390,12 @@ impl TurnSnapshot<'_> {
         Some((blocked, since.max(one.since) + PAUSES_FOR))
     }
 
+    /// The end of a block or reason, if it lay ahead when the plan was made. It may have passed
+    /// during the turn; then the next plan shows how the command goes on.
+    fn ahead(&self, until: Option<Timestamp>) -> Option<Timestamp> {
+        until.filter(|until| *until > self.seen.at.civil)
+    }
+
     /// A command that waits until `until`, or is refused if its block `lasts`.
     fn held(
         &self,
@@ -399,7 +405,7 @@ impl TurnSnapshot<'_> {
         until: Option<Timestamp>,
         lasts: bool,
     ) -> CommandView {
-        let until = until.filter(|until| *until > self.now);
+        let until = self.ahead(until);
         // No user is waiting for the host of a test wake, so it may wait for any known end.
         let patient = one.want == CommandWant::TestWake;
         let soon = until.is_some_and(|until| patient || until <= self.now + WAITS_FOR);

@@ -189,6 +189,32 @@ fn down_ends_at_once_or_says_when_or_why_not() {
 }
 
 #[test]
+fn a_wait_that_ends_during_a_turn_is_no_refusal() {
+    let mut blocked = Home::paused();
+    blocked.plan.blocked.push(blocked!("min_on", host = host3()).until(at(600)));
+    let told = Entry::Blocked {
+        code: BlockCode::MinOn,
+        host: Some(host3()),
+        guest: None,
+        sentence: String::new(),
+        for_seconds: None,
+    };
+    blocked.happened(0, &[told]);
+    let mut needed = Home::paused();
+    let votes = Reason::new(ReasonSource::Votes, spot_messages::coded!(REASONS, "votes"), at(-60));
+    needed.desired().reasons.push(Reason { until: Some(at(600)), ..votes });
+    for mut home in [blocked, needed] {
+        let waiting = home.one(599, HostState::On);
+        assert_eq!(waiting.state, CommandState::UnderWay, "{waiting:#?}");
+        // The cluster was read at second 599, and the turn ends at second 601.
+        let Home { progress, plan, ledger, seen, .. } = &mut home;
+        let turn = TurnSnapshot { plan, ledger, seen, hosts: &[], entries: &[], now: at(601) };
+        let shown = progress.update(&turn).unwrap().remove(0);
+        assert_eq!((shown.state, shown.sentence), (waiting.state, waiting.sentence));
+    }
+}
+
+#[test]
 fn each_step_of_a_down_names_its_end_and_keeps_to_it() {
     let mut home = Home::paused();
     let said = |home: &mut Home, seconds, stage, ends: i64| {
