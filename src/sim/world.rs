@@ -497,7 +497,7 @@ impl World {
     }
 
     /// Something has happened outside of the cluster that may justify new requests: a command, the
-    /// edge of a window, another policy or signal.
+    /// edge of a window or a lease, another policy or signal.
     pub fn has_news(&mut self) {
         self.flapping.informed = true;
         self.flapping.new_reason();

@@ -16,7 +16,7 @@ use spot_model::request::{Request, RequestResult};
 use spot_model::{
     Here, HostName, Knock, Mode, Moment, Observation, Question, SignalReading, SignalValues,
 };
-use spot_planner::ledger::Entry;
+use spot_planner::ledger::{Entry, Ledger};
 use spot_policy::Policy;
 use spot_pve::{Endpoint, Endpoints, PveBackend};
 use spot_sim::{LeapClock, MemoryLink, MemoryTransport, MemoryWaker, SharedWorld, World};
@@ -182,7 +182,7 @@ pub async fn play<K: Hooks>(home: Scenario, hooks: &Rc<K>) -> Simulation {
     let settings = ServiceSettings { cluster: "home".into(), mode, here, price: None };
     events.reverse();
     let (stirred, changes) = (Duration::ZERO, 0);
-    let (in_force, open) = (None, BTreeSet::new());
+    let (in_force, open, edges) = (None, BTreeSet::new(), Vec::new());
     let mut played = ScenarioRun {
         name,
         settings,
@@ -191,6 +191,7 @@ pub async fn play<K: Hooks>(home: Scenario, hooks: &Rc<K>) -> Simulation {
         policy,
         in_force,
         open,
+        edges,
         lasts,
         events,
         stirred,
@@ -216,6 +217,8 @@ struct ScenarioRun {
     /// The last valid policy, and the windows that were open in the last turn.
     in_force: Option<Box<Policy>>,
     open: BTreeSet<(HostName, Timestamp)>,
+    /// The beginnings and ends of leases and pauses that lay ahead in the last turn.
+    edges: Vec<Timestamp>,
     lasts: Duration,
     /// In reverse order: the next event is the last item.
     events: Vec<(Duration, ScenarioEvent)>,
@@ -251,7 +254,9 @@ impl ScenarioRun {
         let hours = usize::try_from(self.lasts.as_secs() / 3600 + 1).expect("some hours");
         for _ in 0..hours * TURNS_AN_HOUR_AT_MOST {
             let at = stage.clock.now().monotonic;
-            let mut has_news = self.windows_change(stage.clock.now().civil);
+            let now = stage.clock.now().civil;
+            let mut has_news = self.windows_change(now);
+            has_news |= self.leases_change(service.store().ledger(), now);
             while let Some((_, event)) = self.events.pop_if(|(after, _)| *after <= at) {
                 has_news = true;
                 match event {
@@ -334,6 +339,17 @@ impl ScenarioRun {
         let rules = policy.guest_rules().iter().filter_map(|rule| rule.window_at(now).0);
         let open = open.chain(rules.map(|window| (HostName::from(""), window.opens))).collect();
         std::mem::replace(&mut self.open, open) != self.open
+    }
+
+    /// Whether a lease or a pause has run out since the last turn, or a booked lease has begun.
+    fn leases_change(&mut self, ledger: &Ledger, now: Timestamp) -> bool {
+        let edges = ledger.hosts.values().flat_map(|host| {
+            let ends = host.leases.iter().filter_map(|lease| lease.until);
+            let beginnings = host.bookings.iter().map(|lease| lease.since);
+            ends.chain(beginnings).chain(host.pause.as_ref().and_then(|pause| pause.until))
+        });
+        let ahead = edges.filter(|edge| now < *edge).collect();
+        std::mem::replace(&mut self.edges, ahead).iter().any(|edge| *edge <= now)
     }
 
     /// Waits until the next turn is due. With a `turn_interval` it also skips turns that would
