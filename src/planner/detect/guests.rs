@@ -108,6 +108,7 @@ impl ChangeDetector<'_> {
                 if ran
                     && settled
                     && !moved_lately
+                    && !self.restarts_for_migration(guest, look)
                     && self.seen.is_member(&look.host)
                     && !self.ledger.has_request_for(guest) =>
             {
@@ -118,6 +119,17 @@ impl ChangeDetector<'_> {
             }
             RunState::Running | RunState::Unknown | RunState::Other(_) => None,
         }
+    }
+
+    /// Whether a person is migrating this container, or has just done so. PVE stops it for that,
+    /// and starts it again by itself.
+    fn restarts_for_migration(&self, guest: Vmid, look: &ObservedGuest) -> bool {
+        let recent = |ended: Timestamp| self.at < ended + SETTLES;
+        let mut migrations = self.of_guest(guest, |what| what == TaskKind::Migrate);
+        look.kind == GuestKind::Ct
+            && migrations.any(|task| {
+                self.by_person(task) && (task.running() || task.ended_at.is_some_and(recent))
+            })
     }
 
     /// Whether it is decided how this host came up; who started its guests depends on that.
