@@ -326,6 +326,7 @@ pub struct ScaledClock {
     start: Timestamp,
     speed: f64,
     began: Instant,
+    vouched: bool,
 }
 
 impl ScaledClock {
@@ -337,7 +338,12 @@ impl ScaledClock {
                 "a clock cannot run at {speed} times real time: give a speed above 0"
             ));
         }
-        Ok(ScaledClock { start, speed, began: Instant::now() })
+        Ok(ScaledClock { start, speed, began: Instant::now(), vouched: false })
+    }
+
+    /// Takes `clock: trust` of `spot.yaml`: such a clock is not compared with those of the hosts.
+    pub fn vouched(self, vouched: bool) -> ScaledClock {
+        ScaledClock { vouched, ..self }
     }
 
     fn elapsed(&self) -> Duration {
@@ -369,7 +375,7 @@ impl Clock for ScaledClock {
     }
 
     fn state(&self) -> ClockState {
-        ClockState::Synchronised
+        if self.vouched { ClockState::Vouched } else { ClockState::Synchronised }
     }
 
     fn real_second(&self) -> Duration {

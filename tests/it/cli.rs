@@ -321,9 +321,14 @@ fn a_drain_shows_its_effect_on_guests_first_and_undrain_ends_only_the_drain() {
     assert!(code == 0 && out.contains("router runs on host1"), "{code}: {out}{err}");
 }
 
+/// A home in which the wake of host3 lasts long enough to be interrupted, also on a busy machine.
+fn slow_boot() -> String {
+    WORLD.replace("name: host3,", "name: host3, boot_seconds: 300,")
+}
+
 #[test]
 fn ctrl_c_leaves_the_work_to_the_service() {
-    let home = Home::of(WORLD, &POLICY.replace("lease: 2h", "lease: 2h, before_off: long"));
+    let home = Home::of(&slow_boot(), &POLICY.replace("lease: 2h", "lease: 2h, before_off: long"));
     let hook = "hooks: { long: { run: [/bin/sleep, '60'], within: 20m } }
 ";
     home.configure(|config| format!("{config}{hook}"));
@@ -348,7 +353,7 @@ fn ctrl_c_leaves_the_work_to_the_service() {
 /// The service is stopped and started again, as for an update.
 #[test]
 fn a_command_goes_on_when_the_service_is_restarted() {
-    let home = Home::new();
+    let home = Home::of(&slow_boot(), POLICY);
     let service = home.service();
     let mut up = Running::start(&mut home.command(&["up", "host3"]));
     up.says("waking host3");
@@ -363,6 +368,16 @@ fn a_command_goes_on_when_the_service_is_restarted() {
     let _again = Running::start(&mut home.command(&["run", "--clock", &clock]));
     let (code, said) = up.ends();
     assert!(code == 0 && said.contains("host3 is on and ready"), "{code}: {said}");
+}
+
+/// At this speed, a service that starts three seconds after its cluster is two minutes behind.
+#[test]
+fn a_faster_clock_is_trusted_if_the_configuration_says_so() {
+    let home = Home::new();
+    assert!(home.config.contains("clock: trust"), "{}", home.config);
+    let behind = format!("2026-11-23T04:00:00Z@{SPEED}");
+    let mut service = Running::start(&mut home.command(&["run", "--clock", &behind]));
+    service.says("host1 is ready");
 }
 
 #[test]

@@ -63,7 +63,7 @@ pub async fn run(place: &Path, config: &Config, args: &RunArgs) -> anyhow::Resul
                 only_loopback(config)?;
                 let clock =
                     ScaledClock::new(clock.start, clock.speed).map_err(anyhow::Error::msg)?;
-                serve(place, config, clock, only_loopback, &log).await
+                serve(place, config, clock.vouched(config.clock_trusted), only_loopback, &log).await
             }
         }
     };
