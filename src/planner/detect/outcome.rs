@@ -121,6 +121,24 @@ fn without_effect(asked: &InFlight, sentence: String) -> Outcome {
     }
 }
 
+/// The outcome of a request that has neither a task nor an effect. If PVE accepted it, the task did
+/// exist and may still be at work, so its effect is waited for.
+fn without_task(PendingRequest { asked, seen, .. }: PendingRequest<'_>) -> Option<Outcome> {
+    let allowed = match &asked.request {
+        Request::ShutDownGuest { timeout_seconds, .. } => {
+            EFFECT_WITHIN.max(Duration::from_secs((*timeout_seconds).into()) + REPORTED_WITHIN)
+        }
+        Request::Migrate { .. }
+        | Request::Hibernate { .. }
+        | Request::StartGuest { .. }
+        | Request::ResumeGuest { .. }
+        | Request::Wake { .. }
+        | Request::PowerOff { .. } => EFFECT_WITHIN,
+    };
+    let may_work = asked.upid().is_some() && seen.at.civil < asked.requested_at + allowed;
+    (!may_work).then(|| without_effect(asked, cause!("outcome/task_gone")))
+}
+
 /// Whether a host has been gone long enough that nothing runs on it any more.
 pub(super) fn gone(host: &HostName, ledger: &Ledger, seen: &Observation) -> bool {
     let since = ledger.host(host).since;
@@ -136,7 +154,7 @@ enum TaskState {
         /// As reported by PVE, if it was.
         ended_at: Option<Timestamp>,
     },
-    /// It was looked up late enough, and does not exist.
+    /// PVE does not know it: it never began, or PVE has lost its list of tasks.
     Absent,
     /// Not known yet.
     Unknown,
@@ -249,8 +267,7 @@ fn migrate_outcome(
             let waited = seen.at.civil >= over_since(asked, *ended_at) + EFFECT_WITHIN;
             failed(cause!("outcome/not_moved", guest)).filter(|_| waited)
         }
-        TaskState::Absent => (!look.locked_by_migration())
-            .then(|| without_effect(asked, cause!("outcome/task_gone"))),
+        TaskState::Absent => without_task(sight).filter(|_| !look.locked_by_migration()),
         TaskState::Running | TaskState::Unknown => None,
     }
 }
@@ -435,6 +452,6 @@ fn guest_outcome(
             failed(cause!("outcome/no_change", guest, state)).filter(|_| waited)
         }
         TaskState::Absent if runs == should_run => Some(Outcome::Effective),
-        TaskState::Absent => Some(Outcome::NeverBegan),
+        TaskState::Absent => without_task(sight),
     }
 }
