@@ -84,9 +84,6 @@ impl ChangeDetector<'_> {
         let ran = record.runs().is_some();
         let up_since = look.up_since(self.at);
         let settled = last.is_none_or(|last| self.at >= last.at + SETTLES);
-        // A guest that `spot` has just migrated may still show as stopped.
-        let placed = record.placed.as_ref();
-        let moved_lately = placed.is_some_and(|placed| self.at < placed.at + SETTLES);
         match &look.status {
             RunState::Running
                 if !ran
@@ -107,8 +104,7 @@ impl ChangeDetector<'_> {
             RunState::Stopped
                 if ran
                     && settled
-                    && !moved_lately
-                    && !self.restarts_for_migration(guest, look)
+                    && !self.stopped_by_migration(guest, look)
                     && self.seen.is_member(&look.host)
                     && !self.ledger.has_request_for(guest) =>
             {
@@ -121,15 +117,18 @@ impl ChangeDetector<'_> {
         }
     }
 
-    /// Whether a person is migrating this container, or has just done so. PVE stops it for that,
-    /// and starts it again by itself.
-    fn restarts_for_migration(&self, guest: Vmid, look: &ObservedGuest) -> bool {
+    /// Whether a migration explains why a guest shows as stopped. PVE stops a container for that
+    /// and starts it again by itself, and its report lags behind an arrival. The ledger knows the
+    /// migrations of `spot`; only their tasks show those of a person.
+    fn stopped_by_migration(&self, guest: Vmid, look: &ObservedGuest) -> bool {
         let recent = |ended: Timestamp| self.at < ended + SETTLES;
+        let placed = self.ledger.guest(guest).placed.as_ref();
         let mut migrations = self.of_guest(guest, |what| what == TaskKind::Migrate);
-        look.kind == GuestKind::Ct
-            && migrations.any(|task| {
-                self.by_person(task) && (task.running() || task.ended_at.is_some_and(recent))
-            })
+        let restarts = |task: &ObservedTask| {
+            self.by_person(task) && (task.running() || task.ended_at.is_some_and(recent))
+        };
+        placed.is_some_and(|placed| recent(placed.at))
+            || look.kind == GuestKind::Ct && migrations.any(restarts)
     }
 
     /// Whether it is decided how this host came up; who started its guests depends on that.
