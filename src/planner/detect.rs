@@ -85,9 +85,11 @@ pub fn notice<'a>(
 ) -> (Vec<Entry>, Cow<'a, Ledger>) {
     let (ledger, at) = (Cow::Borrowed(ledger), seen.at.civil);
     let mut changes = ChangeDetector { policy, ledger, seen, at, entries: vec![] };
-    // Without the cluster's status nothing can be concluded.
+    // Without the cluster's status nothing can be concluded, but wake-up packets have no outcome
+    // to wait for.
     if seen.quorate.is_none() {
-        return (vec![], changes.ledger);
+        changes.requests(|request| matches!(request, Request::Wake { .. }));
+        return (changes.entries, changes.ledger);
     }
     changes.config_version();
     changes.votes();
@@ -100,7 +102,7 @@ pub fn notice<'a>(
     }
     changes.backups();
     changes.other_instances();
-    changes.requests();
+    changes.requests(|_| true);
     changes.undertakings();
     (changes.entries, changes.ledger)
 }
@@ -207,11 +209,12 @@ impl ChangeDetector<'_> {
         }
     }
 
-    /// Settles every request whose outcome can be seen.
-    fn requests(&mut self) {
+    /// Settles each of these requests whose outcome can be seen.
+    fn requests(&mut self, these: impl Fn(&Request) -> bool) {
         let in_flight: Vec<_> = self
             .ledger
             .in_flight()
+            .filter(|(_, _, asked)| these(&asked.request))
             .map(|(one, request_id, asked)| {
                 (one.id, one.purpose.clone(), request_id, asked.clone())
             })

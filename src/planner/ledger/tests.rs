@@ -289,6 +289,22 @@ fn asked_to_stop(answer: RequestResult) -> Ledger {
 }
 
 #[test]
+fn only_packets_are_settled_while_the_cluster_cannot_be_seen() {
+    let blind = Observation::blank(Moment { civil: at(900), monotonic: Duration::from_secs(900) });
+    let stopping = asked_to_stop(RequestResult::Accepted { task: None });
+    assert_eq!(notice(&stopping, &blind).0, []);
+
+    // The answer was never stored, because the service stopped or its disk was full.
+    let request = Request::Wake { host: host3(), targets: Vec::new(), step: None };
+    let (request_id, by_configured_votes) = (1, false);
+    let event = UndertakingEvent::Intended { request_id, request, at: at(10), by_configured_votes };
+    let begun = Entry::Begun { id: 1, purpose: Move::Wake(host3()), because: String::new() };
+    let waking = after(&[(10, begun), (10, Entry::Progress { id: 1, event })]);
+    let event = UndertakingEvent::Settled { request_id, outcome: Outcome::NeverBegan };
+    assert_eq!(notice(&waking, &blind).0, [Entry::Progress { id: 1, event }]);
+}
+
+#[test]
 fn without_quorum_no_orderly_shutdown_is_recorded() {
     let mut ledger = asked_to_stop(RequestResult::Accepted { task: None });
     let noticed = notice(&ledger, &absent(20, false)).0;
