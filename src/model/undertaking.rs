@@ -46,7 +46,7 @@ pub enum Outcome {
     HostLeft { sentence: String },
     /// It was looked up and never began, so it may be repeated.
     NeverBegan,
-    /// Its time limit passed without a clear sign.
+    /// PVE has lost its task, and its time passed without an effect.
     Overdue,
 }
 

@@ -85,10 +85,8 @@ pub fn notice<'a>(
 ) -> (Vec<Entry>, Cow<'a, Ledger>) {
     let (ledger, at) = (Cow::Borrowed(ledger), seen.at.civil);
     let mut changes = ChangeDetector { policy, ledger, seen, at, entries: vec![] };
-    // Without the cluster's status nothing can be concluded, but wake-up packets have no outcome
-    // to wait for.
     if seen.quorate.is_none() {
-        changes.requests(|request| matches!(request, Request::Wake { .. }));
+        changes.without_the_cluster();
         return (changes.entries, changes.ledger);
     }
     changes.config_version();
@@ -103,7 +101,7 @@ pub fn notice<'a>(
     changes.backups();
     changes.other_instances();
     changes.requests(|_| true);
-    changes.undertakings();
+    changes.undertakings(|_| true);
     (changes.entries, changes.ledger)
 }
 
@@ -209,12 +207,26 @@ impl ChangeDetector<'_> {
         }
     }
 
+    /// The little that can be concluded without the cluster's status: a machine that is being woken
+    /// answers for itself, and neither a packet nor a refused request has an outcome to wait for.
+    /// Why any other machine came or went depends on what happened to the cluster.
+    fn without_the_cluster(&mut self) {
+        let seen = self.seen;
+        for (host, look) in &seen.hosts {
+            if seen.is_machine(host) && seen.is_member(host) && self.ledger.waking(host).is_some() {
+                self.host(host, look);
+            }
+        }
+        self.requests(|asked| asked.was_refused() || matches!(asked.request, Request::Wake { .. }));
+        self.undertakings(|purpose| matches!(purpose, Move::Wake(_)));
+    }
+
     /// Settles each of these requests whose outcome can be seen.
-    fn requests(&mut self, these: impl Fn(&Request) -> bool) {
+    fn requests(&mut self, these: impl Fn(&InFlight) -> bool) {
         let in_flight: Vec<_> = self
             .ledger
             .in_flight()
-            .filter(|(_, _, asked)| these(&asked.request))
+            .filter(|(_, _, asked)| these(asked))
             .map(|(one, request_id, asked)| {
                 (one.id, one.purpose.clone(), request_id, asked.clone())
             })
@@ -239,13 +251,13 @@ impl ChangeDetector<'_> {
         }
     }
 
-    /// Ends every undertaking whose purpose is fulfilled.
-    fn undertakings(&mut self) {
+    /// Ends each of these undertakings whose purpose is fulfilled.
+    fn undertakings(&mut self, these: impl Fn(&Move) -> bool) {
         let open: Vec<_> = self
             .ledger
             .undertakings
             .values()
-            .filter(|one| one.open() && one.in_flight.is_empty())
+            .filter(|one| one.open() && one.in_flight.is_empty() && these(&one.purpose))
             .map(|one| (one.id, one.purpose.clone()))
             .collect();
         for (id, purpose) in open {

@@ -52,7 +52,7 @@ pub use host::{
     PausedBy, Presence, WayAttempt,
 };
 pub use inventory::{Inventory, ListedGuest, ListedStorage};
-use jiff::Timestamp;
+use jiff::{SignedDuration, Timestamp};
 pub use learned::{ExpectedWake, LastMigration};
 pub use lease::{Lease, LeaseOrigin};
 pub use off_times::OffTimes;
@@ -286,6 +286,14 @@ impl Ledger {
     /// When the policy in force came into force.
     pub fn policy_in_force_since(&self) -> Option<Timestamp> {
         self.policy_record.as_ref().map(|record| record.taken)
+    }
+
+    /// Whether a service has been running from `since` until now, but for a quick restart. Otherwise
+    /// the time since then measures its absence.
+    pub fn is_watched_since(&self, since: Timestamp) -> bool {
+        const QUICK_RESTART: SignedDuration = SignedDuration::from_mins(1);
+        let quick = |started| self.noted_before.is_some_and(|last| started <= last + QUICK_RESTART);
+        self.started.is_none_or(|started| started <= since || quick(started))
     }
 
     /// Since when the cluster has been reported as not seen.

@@ -28,7 +28,7 @@ use hosts::{ahead, hooks, power_off, questions, wake, warnings};
 use jiff::Timestamp;
 use placement::capacity::Reservations;
 use placement::pool;
-pub use placement::pool::{Carrier, PoolState};
+pub use placement::pool::{Carrier, PoolState, TURN_LASTS, may_end_early};
 pub use reports::forecast::Forecast;
 pub use reports::missed_backups::missed;
 pub use reports::outcome::GuestOutcome;
@@ -38,7 +38,7 @@ use spot_model::request::Move;
 use spot_model::undertaking::{Undertaking, UndertakingStage};
 use spot_model::{HostName, Mac, Moment, Observation, Question, Vmid};
 use spot_policy::{Condition, Policy};
-pub use state::{HostState, PowerOffStage, Transitions, WakeStage};
+pub use state::{HostState, PowerOffStage, Transitions, WakeStage, under_way};
 
 use crate::ledger::{Entry, HALF_AN_HOUR, Ledger};
 use crate::reasons::knock::{KnockTarget, watched_macs};
@@ -134,6 +134,7 @@ pub fn plan(
     if let Err(not) = may_act(&ctx) {
         all.add(StageOutput::objections([&not]));
         plan.transitions.sleeping = power_off::begun(&ctx);
+        all.add(unwanted(&ctx, &all, |one| wake::is_abandoned(&ctx, one)));
     } else {
         let (stops, stopping) = timed::stop(&ctx);
         all.add(stops);
@@ -152,7 +153,7 @@ pub fn plan(
         all.entries.extend(ahead::entries(&ctx, &all.moves));
         let filling = ctx.desired.keys().filter(|host| ahead::filling(&ctx, &all.moves, host));
         plan.transitions.filling = filling.cloned().collect();
-        all.add(unwanted(&ctx, &all));
+        all.add(unwanted(&ctx, &all, |_| true));
     }
     note_revisit_times(&ctx);
     all.blocked.iter().filter_map(|one| one.until).for_each(|until| _ = ctx.waits_until(until));
@@ -226,10 +227,14 @@ fn may_act(ctx: &PlanContext<'_>) -> May {
     rights::hidden_pool(ctx).map_or(Ok(()), |pool| blocked!("pool_hidden", pool).lasting())
 }
 
-/// Open undertakings that are no longer wanted end once they have no request in flight: a running
-/// migration is finished, never aborted.
-fn unwanted(ctx: &PlanContext<'_>, all: &StageOutput) -> StageOutput {
-    let open = ctx.ledger.undertakings.values().filter(|one| one.open());
+/// Each of these undertakings that is no longer wanted ends once it has no request in flight: a
+/// running migration is finished, never aborted.
+fn unwanted(
+    ctx: &PlanContext<'_>,
+    all: &StageOutput,
+    these: impl Fn(&Undertaking) -> bool,
+) -> StageOutput {
+    let open = ctx.ledger.undertakings.values().filter(|one| one.open() && these(one));
     let over = open.filter(|one| {
         let wanted = all.moves.iter().any(|planned| planned.purpose == one.purpose)
             || arriving(ctx, &one.purpose, one.since);

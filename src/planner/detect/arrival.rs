@@ -104,10 +104,12 @@ fn arrived(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let never_off = booted + BOOT_MARGIN < off.at;
     let called =
         record.last_wake_packet.is_some_and(|at| at >= off.at && booted <= at + TEN_MINUTES);
+    // A host that booted before its socket was restored was given its power by somebody else.
+    let powered = |at: Timestamp| at <= booted + BOOT_MARGIN && booted <= at + TEN_MINUTES;
     if never_off {
         return vec![up(BootCause::Reboot, None)];
     }
-    if called {
+    if called || record.socket_restored.is_some_and(|at| at >= off.at && powered(at)) {
         let over = end_earlier_leases(facts, host, |_| true);
         return [over, vec![up(BootCause::Woken, None)], proofs::woke(facts, host, booted)]
             .concat();

@@ -8,6 +8,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::cause;
 use spot_model::request::{Migration, Request, RequestResult};
 use spot_model::undertaking::{InFlight, OutOfOrder, Outcome, UndertakingEvent};
 use spot_model::{HostName, Vmid};
@@ -57,6 +58,10 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
             came(ledger, host, *how, *booted).into_iter().chain(lease).collect()
         }
         Entry::WakeServed { host, expected_seconds, took_seconds, .. } => {
+            let expected = ledger.host(host).expected.as_ref();
+            if expected.is_some_and(|wake| !ledger.is_watched_since(wake.began)) {
+                return Vec::new();
+            }
             let error = took_seconds.cast_signed().saturating_sub_unsigned(*expected_seconds);
             // A guest that was delayed for hours says nothing about the next wake.
             vec![Effect::Late(host.clone(), error.min(expected_seconds.cast_signed()))]
@@ -280,7 +285,11 @@ fn settled(at: Timestamp, asked: &InFlight, outcome: &Outcome) -> Option<Vec<Eff
         // If the request never began or the host went down, that is not a failure of the guest.
         Outcome::NeverBegan | Outcome::HostLeft { .. } => return None,
         Outcome::Failed { sentence } => Some(sentence.clone()),
-        Outcome::Overdue => None,
+        // Without its task, nothing shows that it reached the guest. The next attempt will tell.
+        Outcome::Overdue => {
+            let because = Some(cause!("outcome/task_gone"));
+            return Some(vec![Effect::Failed(guest, AttemptKind::Guest, because, None)]);
+        }
     };
     let any = Effect::Failed(guest, AttemptKind::Guest, because.clone(), None);
     let this = tried.filter(|_| reached).map(|tried| Effect::Failed(guest, tried, because, to));

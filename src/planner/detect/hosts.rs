@@ -219,7 +219,8 @@ impl ChangeDetector<'_> {
         }
         let wake = self.ledger.waking(host);
         let called = wake.filter(|wake| wake.fingerprint.is_some());
-        let boot_seconds = called.map(|wake| whole_seconds(self.at, wake.since));
+        let measured = called.filter(|wake| self.ledger.is_watched_since(wake.since));
+        let boot_seconds = measured.map(|wake| whole_seconds(self.at, wake.since));
         self.note(Entry::HostReady { host: host.clone(), boot_seconds });
     }
 }

@@ -124,6 +124,9 @@ fn without_effect(asked: &InFlight, sentence: String) -> Outcome {
 /// The outcome of a request that has neither a task nor an effect. If PVE accepted it, the task did
 /// exist and may still be at work, so its effect is waited for.
 fn without_task(PendingRequest { asked, seen, .. }: PendingRequest<'_>) -> Option<Outcome> {
+    if asked.upid().is_none() {
+        return Some(without_effect(asked, cause!("outcome/task_gone")));
+    }
     let allowed = match &asked.request {
         Request::ShutDownGuest { timeout_seconds, .. } => {
             EFFECT_WITHIN.max(Duration::from_secs((*timeout_seconds).into()) + REPORTED_WITHIN)
@@ -135,8 +138,7 @@ fn without_task(PendingRequest { asked, seen, .. }: PendingRequest<'_>) -> Optio
         | Request::Wake { .. }
         | Request::PowerOff { .. } => EFFECT_WITHIN,
     };
-    let may_work = asked.upid().is_some() && seen.at.civil < asked.requested_at + allowed;
-    (!may_work).then(|| without_effect(asked, cause!("outcome/task_gone")))
+    (seen.at.civil >= asked.requested_at + allowed).then_some(Outcome::Overdue)
 }
 
 /// Whether a host has been gone long enough that nothing runs on it any more.
@@ -451,7 +453,7 @@ fn guest_outcome(
             let state = if should_run { "does not run" } else { "still runs" };
             failed(cause!("outcome/no_change", guest, state)).filter(|_| waited)
         }
-        TaskState::Absent if runs == should_run => Some(Outcome::Effective),
+        TaskState::Absent if runs == should_run && known => Some(Outcome::Effective),
         TaskState::Absent => without_task(sight),
     }
 }

@@ -81,7 +81,8 @@ impl Ledger {
             | Entry::HookEnded { host, .. }
             | Entry::HooksDue { host, .. }
             | Entry::PowerOffDeclined { host, .. } => self.host_mut(host).apply(at, entry),
-            Entry::SocketRestored { way, .. } => {
+            Entry::SocketRestored { host, way } => {
+                self.host_mut(host).socket_restored = Some(at);
                 let attempts = self.undertakings.values_mut().filter_map(|it| it.ways.last_mut());
                 for tried in attempts.filter(|tried| tried.way == *way) {
                     tried.accepted_at.get_or_insert(at);

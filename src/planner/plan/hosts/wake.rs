@@ -6,7 +6,7 @@
 use jiff::Timestamp;
 use spot_messages::{about, cause, list, phrase};
 use spot_model::request::{Move, Request};
-use spot_model::undertaking::UndertakingStage;
+use spot_model::undertaking::{Undertaking, UndertakingStage};
 use spot_model::{Answer, HostName, PACKET, Question};
 use spot_policy::Host;
 
@@ -74,6 +74,14 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
         wakes.output.add(part);
     }
     wakes
+}
+
+/// Whether this is a wake whose host has no reason to be on and has had its time to boot. It ends
+/// even during a gap in the data, or the next reason would find a wake that has run out.
+pub fn is_abandoned(ctx: &PlanContext<'_>, undertaking: &Undertaking) -> bool {
+    let Move::Wake(host) = &undertaking.purpose else { return false };
+    let late = |settings: &Host| ctx.now >= undertaking.since + settings.boot_within;
+    !ctx.wanted(host) && ctx.policy.host(host).is_none_or(late)
 }
 
 fn leaving(host: &HostName, with: String) -> StageOutput {

@@ -25,6 +25,7 @@ use spot_model::{HostName, Tier};
 use self::choice::PoolChoice;
 use self::hysteresis::{NeedTimer, PoolNeed};
 pub use self::night::Carrier;
+pub use self::stay::{TURN_LASTS, may_end_early};
 use super::capacity::{SHOWN_WITHIN, arriving};
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
 use crate::plan::state::HostState;

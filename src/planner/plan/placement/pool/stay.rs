@@ -49,7 +49,7 @@ impl Stay {
                 stay.manual_goes_on |= outlasts(reason.until);
                 continue;
             }
-            let open = is_open_ended(reason);
+            let open = reason.until.is_none() || may_end_early(&reason.code);
             let trusted = !open || reason.since + TURN_LASTS <= ctx.now;
             // Each use moves these ends further.
             let moves = matches!(reason.code, ReasonCode::Door | ReasonCode::AtWork);
@@ -86,10 +86,10 @@ fn is_manual(reason: &Reason) -> bool {
     matches!(reason.code, ReasonCode::ByHand | ReasonCode::FoundOn | ReasonCode::CameBack)
 }
 
-/// Whether a reason may well end before its `until`, without anybody's command.
-fn is_open_ended(reason: &Reason) -> bool {
+/// Whether such a reason may well end before its `until`, without anybody's command.
+pub fn may_end_early(code: &ReasonCode) -> bool {
     use ReasonCode::{AtWork, Door, GuestByHand, Knock, Signal};
-    reason.until.is_none() || matches!(reason.code, AtWork | Door | GuestByHand | Knock | Signal)
+    matches!(code, AtWork | Door | GuestByHand | Knock | Signal)
 }
 
 /// Whether a host could not go off even without any reason.
