@@ -91,7 +91,8 @@ impl<S: Backend> Service<S> {
     }
 
     /// A window that closed while the service was down ended when its policy had said it would, so
-    /// its host needs no further notice, unless a lease has lasted longer.
+    /// its host needs no further notice, unless a lease has lasted longer. Nor does a host whose
+    /// guests had already been stopped for its power-off.
     fn end_past_windows(&mut self) {
         let (now, ledger) = (self.backend.now().civil, self.store.ledger());
         let alive = ledger.noted_before.filter(|at| ledger.policy_in_force_since() <= Some(*at));
@@ -99,9 +100,11 @@ impl<S: Backend> Service<S> {
         for (host, record) in ledger.hosts.iter().filter(|(_, record)| record.member) {
             let open = in_force.policy.opening(host, alive, &[]);
             let window = open.or_else(|| in_force.policy.next_opening(host, alive, &[]));
-            let Some(closes) = window.and_then(|(_, window)| window.closes) else { continue };
-            let shorter = |lease: &Lease| lease.until.is_some_and(|until| until <= closes);
-            if closes <= now && record.leases.iter().all(shorter) {
+            let closed = window.and_then(|(_, window)| window.closes).is_some_and(|closes| {
+                let shorter = |lease: &Lease| lease.until.is_some_and(|until| until <= closes);
+                closes <= now && record.leases.iter().all(shorter)
+            });
+            if closed || plan::under_way(ledger, host) {
                 self.previous_turn.ends.entry(host.clone()).or_default().at = Some(now);
             }
         }
