@@ -206,13 +206,17 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
             SIX_HOURS,
         );
     }
+    let lately = |at: Timestamp| status.at.duration_since(at).unsigned_abs() < NEWS_FOR;
     // A host that stands in for a drained one is what the owner asked for.
     let asked_for = status.quorate == Some(true)
         && status.hosts.iter().any(|host| host.draining && !host.state.is_down())
         && status.hosts.iter().all(|host| host.state != StateCode::Lost);
     for host in &status.hosts {
         let name = &host.name;
-        if host.state == StateCode::Lost {
+        // One that is woken at once shows as starting, but its guests have crashed all the same.
+        let missing = |hold: &BlockView| hold.code == BlockCode::HostMissing;
+        let just_lost = host.since.is_some_and(lately) && host.holds.iter().any(missing);
+        if host.state == StateCode::Lost || just_lost {
             let said = if host.always_on() {
                 advice!(NOTICES, "missing/always_on", host = name)
             } else {
@@ -230,7 +234,6 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
         }
     }
     found.extend(status.holds.iter().filter_map(|hold| block_alert(hold, status)));
-    let lately = |at: Timestamp| status.at.duration_since(at).unsigned_abs() < NEWS_FOR;
     found.extend(status.hosts.iter().flat_map(|host| event_alerts(host, began, &lately)));
     found.extend(status.hosts.iter().filter_map(|host| power_off_alert(host, status)));
     found.extend(commit_alert(&status.policy, &lately));
@@ -239,6 +242,8 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
 
 fn block_alert(hold: &BlockView, status: &Status) -> Option<Alert> {
     let (key, kind, severity, after) = classify(hold)?;
+    // After a day would be too late for a host that costs power: a daily window resets the time.
+    let after = if keeps_needlessly_on(hold, status) { after.min(SIX_HOURS) } else { after };
     let severity = if is_intended(hold, status) { Severity::Remark } else { severity };
     let (sentence, remedy) = (hold.sentence.clone(), hold.remedy.to_string());
     // What was missed stays missed when its block ends, so no notice calls it over.
@@ -371,6 +376,15 @@ fn commit_alert(policy: &PolicyView, lately: &dyn Fn(Timestamp) -> bool) -> Opti
     })
 }
 
+/// Whether a block concerns a host that is on and should be off.
+fn keeps_needlessly_on(hold: &BlockView, status: &Status) -> bool {
+    status.hosts.iter().any(|host| {
+        hold.host.as_ref() == Some(&host.name)
+            && host.state == StateCode::On
+            && host.desired == Some(Wants::Off)
+    })
+}
+
 /// Whether a guest waits only because its host is off as the policy says, for example on a date in
 /// `except`. A guest that went down with its host was not meant to stop.
 fn is_intended(hold: &BlockView, status: &Status) -> bool {
@@ -393,7 +407,7 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
     let host = hold.host.as_ref().map(ToString::to_string);
     let guest = hold.guest.map(|guest| guest.to_string());
     let (kind, severity, after) = match &hold.code {
-        // These end by themselves or are intended; `host_missing` follows from the host's state.
+        // These end by themselves or are intended; `host_missing` is sent as a lost host.
         BlockCode::Quiet
         | BlockCode::MinOff
         | BlockCode::NotSilentYet
@@ -404,8 +418,6 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
         | BlockCode::OffWhileEmptied => return None,
         BlockCode::SignalAsleep => (AlertKind::Service, Severity::Remark, A_DAY),
         BlockCode::ShutByHand => (AlertKind::Hosts, Severity::Remark, TEN_MINUTES),
-        // The host stays on and costs power. After a day would be too late: a daily window resets
-        // the time.
         BlockCode::Unproven => (AlertKind::Holds, Severity::Warning, SIX_HOURS),
         BlockCode::RescueImpossible | BlockCode::RescueTold => {
             (AlertKind::Quorum, Severity::Urgent, AT_ONCE)

@@ -195,6 +195,16 @@ fn intended_states_are_no_alert_and_a_block_becomes_one_after_a_day() {
 }
 
 #[test]
+fn a_host_that_stays_on_without_need_is_reported_in_the_same_night() {
+    let night = every(0..14 * 3_600, |at| {
+        let mut status = missing(at, "on");
+        status.hosts[0].desired = Some(spot_planner::ledger::Wants::Off);
+        Status { holds: vec![hold("guest_stays", "host3", "guest 201 stays")], ..status }
+    });
+    assert_eq!(describe(&mut outbox(Severity::Remark), night), ["21600 home: guest 201 stays"]);
+}
+
+#[test]
 fn a_channel_gets_only_its_kinds_of_alerts() {
     let story = || {
         every(0..300, |at| Status {

@@ -1,6 +1,7 @@
 //! Questions asked regardless of the plan: votes, PVE's backup jobs, the progress of hosts that are
 //! coming up, and the reports that a drain will begin with.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use spot_model::{Answer, BackupJob, DeviceLink, HostName, Question};
@@ -205,8 +206,11 @@ fn backups(ctx: &PlanContext<'_>) -> StageOutput {
         ctx.policy.hosts().keys().filter_map(move |host| backups_unseen(ctx, host, &gap.why))
     });
     let mut told: Vec<Blocked> = told.collect();
+    // The jobs of a standalone host that is off are remembered, but not which storage is disabled.
+    let unknown = ctx.seen.standalone_is_off().then(|| Answer::Storages(BTreeMap::new()));
+    let storages = ctx.seen.last_answer(&Question::Storages).or(unknown.as_ref());
     if let (Some(Answer::BackupJobs(jobs)), Some(Answer::Storages(storages))) =
-        (ctx.seen.last_answer(&Question::BackupJobs), ctx.seen.last_answer(&Question::Storages))
+        (ctx.seen.last_answer(&Question::BackupJobs), storages)
     {
         let missed = missed(ctx, jobs, storages);
         // The usual voters are on at that time too, unless another host has the vote.
