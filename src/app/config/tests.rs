@@ -523,6 +523,11 @@ fn machines_and_ways_that_cannot_work_are_refused_with_their_cause() {
         ("ways: { plug: { shelly: 'http://p/relay/1' } }", "a path that spot would not use"),
         ("ways: { plug: { shelly: 'http://p', password: { file: token } } }", "cannot log in"),
         ("ways: { plug: { tasmota: 'http://p', outlet: 0 } }", "counts from 1"),
+        ("ways: { plug: { tasmota: 'http://p;8080' } }", "is not a URL"),
+        (
+            "ways: { a: { shelly: 'http://p', outlet: 1 }, b: { shelly: 'http://p/', outlet: 1 } }",
+            "`a` and `b` switch the same outlet",
+        ),
         ("ways: { plug: { on: 'http://p/on', state: 'http://p/is' } }", "only a switched socket"),
         (
             "ways: { b: { redfish: 'https://b/node2', user: a, password: { file: token } } }",

@@ -57,6 +57,14 @@ impl ConfigReader<'_> {
             if *name == PACKET || setup.machines.contains_key(&HostName::from(*name)) {
                 self.fault::<()>(at, format!("`{name}` is taken; give this way another name"));
             } else if let Some(way) = self.way(name, at, &mut setup) {
+                let same = |(_, other): &(&String, &PowerDevice)| outlet(other) == outlet(&way);
+                if let Some((other, _)) = outlet(&way).and_then(|_| setup.ways.iter().find(same)) {
+                    let why = format!(
+                        "ways `{other}` and `{name}` switch the same outlet; correct the address \
+                         or the `outlet` of one of them"
+                    );
+                    self.fault::<()>(at, why);
+                }
                 setup.ways.insert((*name).to_owned(), way);
             }
         }
@@ -276,6 +284,7 @@ impl ConfigReader<'_> {
         let why = match Url::parse(&text) {
             _ if text == UNREAD_URL => return Some(text),
             Err(_) => "is not a URL",
+            Ok(url) if url.domain().is_some_and(|name| name.contains([';', ','])) => "is not a URL",
             Ok(url) if url.query().is_some() => "has a part after `?`, which spot would not send",
             Ok(url) if url.fragment().is_some() => "has a part after `#`, which spot would not use",
             Ok(url) if !fits(url.path().trim_end_matches('/')) => {
@@ -403,4 +412,12 @@ fn is_loopback(address: &str) -> bool {
 fn milliwatts(text: &str) -> Option<u64> {
     let watts = scalars::watts(text).ok().filter(|watts| *watts > 0.0)?;
     Some((watts * 1_000.0) as u64).filter(|it| *it <= OFF_AT_MOST_MILLIWATTS)
+}
+
+/// The address and the number of the outlet that a way switches, if it names one.
+fn outlet(way: &PowerDevice) -> Option<(&str, u8)> {
+    let PowerDevice::Urls(switch) = way else { return None };
+    let SwitchControl::Plug(plug) = &switch.control else { return None };
+    let url = Some(plug.url.url.reveal()).filter(|url| *url != UNREAD_URL)?;
+    Some((url.trim_end_matches('/'), plug.outlet?))
 }
