@@ -17,6 +17,8 @@ use spot_model::{
     Here, HostName, Knock, Mode, Moment, Observation, Question, SignalReading, SignalValues,
 };
 use spot_planner::ledger::{Entry, Ledger};
+use spot_planner::plan::{TURN_LASTS, may_end_early};
+use spot_planner::status::Status;
 use spot_policy::Policy;
 use spot_pve::{Endpoint, Endpoints, PveBackend};
 use spot_sim::{LeapClock, MemoryLink, MemoryTransport, MemoryWaker, SharedWorld, World};
@@ -217,7 +219,8 @@ struct ScenarioRun {
     /// The last valid policy, and the windows that were open in the last turn.
     in_force: Option<Box<Policy>>,
     open: BTreeSet<(HostName, Timestamp)>,
-    /// The beginnings and ends of leases and pauses that lay ahead in the last turn.
+    /// What lay ahead in the last turn: the beginnings and ends of leases and pauses, and the
+    /// moments from which reasons are trusted with the vote.
     edges: Vec<Timestamp>,
     lasts: Duration,
     /// In reverse order: the next event is the last item.
@@ -225,6 +228,14 @@ struct ScenarioRun {
     /// When something last happened, and the simulated cluster's event counter at that time.
     stirred: Duration,
     changes: u64,
+}
+
+/// The coming moments at which a reason that may end at any time has held for long enough to take
+/// the vote.
+fn trusted_from(status: &Status) -> impl Iterator<Item = Timestamp> {
+    let reasons = status.hosts.iter().flat_map(|host| &host.reasons);
+    let open = reasons.filter(|reason| may_end_early(&reason.code));
+    open.filter_map(|reason| Some(reason.since? + TURN_LASTS)).filter(|at| status.at < *at)
 }
 
 /// A request that waits for its answer.
@@ -256,7 +267,7 @@ impl ScenarioRun {
             let at = stage.clock.now().monotonic;
             let now = stage.clock.now().civil;
             let mut has_news = self.windows_change(now);
-            has_news |= self.leases_change(service.store().ledger(), now);
+            has_news |= self.edge_passes(service.store().ledger(), now);
             while let Some((_, event)) = self.events.pop_if(|(after, _)| *after <= at) {
                 has_news = true;
                 match event {
@@ -304,6 +315,7 @@ impl ScenarioRun {
                 let again = stage.clock.now().monotonic + STARTED_AGAIN_AFTER;
                 return Some((again, service.into_parts().1));
             };
+            self.edges.extend(trusted_from(report.status()));
             waiting.retain_mut(|one| match one.answer.try_recv() {
                 Ok(said) => {
                     hooks.says(stage, &one.by, &one.ask, &said);
@@ -341,8 +353,8 @@ impl ScenarioRun {
         std::mem::replace(&mut self.open, open) != self.open
     }
 
-    /// Whether a lease or a pause has run out since the last turn, or a booked lease has begun.
-    fn leases_change(&mut self, ledger: &Ledger, now: Timestamp) -> bool {
+    /// Whether one of the `edges` has passed since the last turn.
+    fn edge_passes(&mut self, ledger: &Ledger, now: Timestamp) -> bool {
         let edges = ledger.hosts.values().flat_map(|host| {
             let ends = host.leases.iter().filter_map(|lease| lease.until);
             let beginnings = host.bookings.iter().map(|lease| lease.since);
