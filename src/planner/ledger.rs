@@ -288,8 +288,8 @@ impl Ledger {
         self.policy_record.as_ref().map(|record| record.taken)
     }
 
-    /// Whether a service has been running from `since` until now, but for a quick restart. Otherwise
-    /// the time since then measures its absence.
+    /// Whether a service has been running from `since` until now, but for a quick restart.
+    /// Otherwise the time since then measures its absence.
     pub fn is_watched_since(&self, since: Timestamp) -> bool {
         const QUICK_RESTART: SignedDuration = SignedDuration::from_mins(1);
         let quick = |started| self.noted_before.is_some_and(|last| started <= last + QUICK_RESTART);

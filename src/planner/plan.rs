@@ -38,7 +38,7 @@ use spot_model::request::Move;
 use spot_model::undertaking::{Undertaking, UndertakingStage};
 use spot_model::{HostName, Mac, Moment, Observation, Question, Vmid};
 use spot_policy::{Condition, Policy};
-pub use state::{HostState, PowerOffStage, Transitions, WakeStage, under_way};
+pub use state::{HostState, PowerOffStage, Transitions, WakeStage};
 
 use crate::ledger::{Entry, HALF_AN_HOUR, Ledger};
 use crate::reasons::knock::{KnockTarget, watched_macs};

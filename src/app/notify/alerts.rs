@@ -213,9 +213,11 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
         && status.hosts.iter().all(|host| host.state != StateCode::Lost);
     for host in &status.hosts {
         let name = &host.name;
-        // One that is woken at once shows as starting, but its guests have crashed all the same.
+        // One that is woken at once shows as starting, but its guests have crashed all the same. A
+        // machine beside the cluster may only be rebooting.
         let missing = |hold: &BlockView| hold.code == BlockCode::HostMissing;
-        let just_lost = host.since.is_some_and(lately) && host.holds.iter().any(missing);
+        let just_lost =
+            host.node.is_some() && host.since.is_some_and(lately) && host.holds.iter().any(missing);
         if host.state == StateCode::Lost || just_lost {
             let said = if host.always_on() {
                 advice!(NOTICES, "missing/always_on", host = name)

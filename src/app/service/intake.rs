@@ -92,7 +92,7 @@ impl<S: Backend> Service<S> {
 
     /// A window that closed while the service was down ended when its policy had said it would, so
     /// its host needs no further notice, unless a lease has lasted longer. Nor does a host whose
-    /// guests had already been stopped for its power-off.
+    /// guests had all been stopped for its power-off.
     fn end_past_windows(&mut self) {
         let (now, ledger) = (self.backend.now().civil, self.store.ledger());
         let alive = ledger.noted_before.filter(|at| ledger.policy_in_force_since() <= Some(*at));
@@ -104,7 +104,11 @@ impl<S: Backend> Service<S> {
                 let shorter = |lease: &Lease| lease.until.is_some_and(|until| until <= closes);
                 closes <= now && record.leases.iter().all(shorter)
             });
-            if closed || plan::under_way(ledger, host) {
+            let mut running = ledger.guests.values().filter_map(|guest| guest.runs());
+            let emptied = ledger.stopped_for_power_off(host).is_some()
+                && record.leases.is_empty()
+                && !running.any(|last| last.host == *host);
+            if closed || emptied {
                 self.previous_turn.ends.entry(host.clone()).or_default().at = Some(now);
             }
         }
