@@ -18,3 +18,5 @@ ends: Mon 22:00
 expect:
   - { at: "Mon 21:20", running: [102] }
   - { at: "Mon 21:50", off: [host1] }
+  - { warned: [guest_waits], of: [101] }
+  - { warned: [goes_off], of: [host1] }

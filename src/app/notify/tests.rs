@@ -2,7 +2,8 @@
 //! server.
 
 use serde_json::{Value, json};
-use spot_planner::status::{BlockView, PolicyView, ServiceTrouble, Status};
+use spot_planner::ledger::Wants;
+use spot_planner::status::{BlockView, PolicyView, ServiceTrouble, StateCode, Status};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
 
@@ -197,8 +198,8 @@ fn intended_states_are_no_alert_and_a_block_becomes_one_after_a_day() {
 #[test]
 fn a_host_that_stays_on_without_need_is_reported_in_the_same_night() {
     let night = every(0..14 * 3_600, |at| {
-        let mut status = missing(at, "on");
-        status.hosts[0].desired = Some(spot_planner::ledger::Wants::Off);
+        let mut status = missing(at, StateCode::On.as_str());
+        status.hosts[0].desired = Some(Wants::Off);
         Status { holds: vec![hold("guest_stays", "host3", "guest 201 stays")], ..status }
     });
     assert_eq!(describe(&mut outbox(Severity::Remark), night), ["21600 home: guest 201 stays"]);
