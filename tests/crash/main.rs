@@ -50,9 +50,10 @@ const STORIES: [&str; 9] = [
 
 /// The events of these stories aim at the 15 s in which a smart plug is off. An earlier stop moves
 /// those seconds, so after a stop only the safety rules apply, and not the expectations.
-const TIMED_TO_THE_SECOND: [&str; 3] = [
+const TIMED_TO_THE_SECOND: [&str; 4] = [
     "machine-socket-comes-back-by-its-own-timer",
     "machine-socket-comes-back-despite-a-freeze",
+    "machine-socket-that-comes-back-late-is-no-power-button",
     "machine-socket-that-is-unavailable-is-named",
 ];
 
