@@ -245,7 +245,8 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
 fn block_alert(hold: &BlockView, status: &Status) -> Option<Alert> {
     let (key, kind, severity, after) = classify(hold)?;
     // After a day would be too late for a host that costs power: a daily window resets the time.
-    let after = if keeps_needlessly_on(hold, status) { after.min(SIX_HOURS) } else { after };
+    let stays_on = concerns_unneeded_host(hold, status, &StateCode::On);
+    let after = if stays_on { after.min(SIX_HOURS) } else { after };
     let severity = if is_intended(hold, status) { Severity::Remark } else { severity };
     let (sentence, remedy) = (hold.sentence.clone(), hold.remedy.to_string());
     // What was missed stays missed when its block ends, so no notice calls it over.
@@ -378,11 +379,11 @@ fn commit_alert(policy: &PolicyView, lately: &dyn Fn(Timestamp) -> bool) -> Opti
     })
 }
 
-/// Whether a block concerns a host that is on and should be off.
-fn keeps_needlessly_on(hold: &BlockView, status: &Status) -> bool {
+/// Whether a block concerns a host that should be off, and is in this state.
+fn concerns_unneeded_host(hold: &BlockView, status: &Status, state: &StateCode) -> bool {
     status.hosts.iter().any(|host| {
         hold.host.as_ref() == Some(&host.name)
-            && host.state == StateCode::On
+            && host.state == *state
             && host.desired == Some(Wants::Off)
     })
 }
@@ -390,17 +391,12 @@ fn keeps_needlessly_on(hold: &BlockView, status: &Status) -> bool {
 /// Whether a guest waits only because its host is off as the policy says, for example on a date in
 /// `except`. A guest that went down with its host was not meant to stop.
 fn is_intended(hold: &BlockView, status: &Status) -> bool {
-    let off = |host: &HostView| {
-        hold.host.as_ref() == Some(&host.name)
-            && host.state == StateCode::Off
-            && host.desired == Some(Wants::Off)
-    };
     let interrupted = |guest: &GuestView| {
         let how = guest.put_away.as_ref().map(|stopped| stopped.how);
         hold.guest == Some(guest.vmid) && matches!(how, Some(StopCause::WithHost | StopCause::Died))
     };
     hold.code == BlockCode::GuestWaits
-        && status.hosts.iter().any(off)
+        && concerns_unneeded_host(hold, status, &StateCode::Off)
         && !status.guests.iter().any(interrupted)
 }
 

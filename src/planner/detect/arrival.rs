@@ -102,14 +102,14 @@ fn arrived(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let again = record.leases.iter().any(|one| one.origin.is_manual());
     let as_before = lease.filter(|_| again);
     let never_off = booted + BOOT_MARGIN < off.at;
-    let called =
-        record.last_wake_packet.is_some_and(|at| at >= off.at && booted <= at + TEN_MINUTES);
     // A host that booted before its socket was restored was given its power by somebody else.
-    let powered = |at: Timestamp| at <= booted + BOOT_MARGIN && booted <= at + TEN_MINUTES;
+    let restored = record.socket_restored.filter(|at| *at <= booted + BOOT_MARGIN);
+    let mut calls = record.last_wake_packet.into_iter().chain(restored);
+    let called = calls.any(|at| at >= off.at && booted <= at + TEN_MINUTES);
     if never_off {
         return vec![up(BootCause::Reboot, None)];
     }
-    if called || record.socket_restored.is_some_and(|at| at >= off.at && powered(at)) {
+    if called {
         let over = end_earlier_leases(facts, host, |_| true);
         return [over, vec![up(BootCause::Woken, None)], proofs::woke(facts, host, booted)]
             .concat();

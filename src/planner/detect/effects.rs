@@ -280,16 +280,13 @@ fn settled(at: Timestamp, asked: &InFlight, outcome: &Outcome) -> Option<Vec<Eff
         | Request::Wake { .. }
         | Request::PowerOff { .. } => (None, None, false),
     };
-    let because = match outcome {
+    let (because, reached) = match outcome {
         Outcome::Effective => return Some(vec![Effect::Succeeded(guest, tried?)]),
         // If the request never began or the host went down, that is not a failure of the guest.
         Outcome::NeverBegan | Outcome::HostLeft { .. } => return None,
-        Outcome::Failed { sentence } => Some(sentence.clone()),
+        Outcome::Failed { sentence } => (Some(sentence.clone()), reached),
         // Without its task, nothing shows that it reached the guest. The next attempt will tell.
-        Outcome::Overdue => {
-            let because = Some(cause!("outcome/task_gone"));
-            return Some(vec![Effect::Failed(guest, AttemptKind::Guest, because, None)]);
-        }
+        Outcome::Overdue => (Some(cause!("outcome/task_gone")), false),
     };
     let any = Effect::Failed(guest, AttemptKind::Guest, because.clone(), None);
     let this = tried.filter(|_| reached).map(|tried| Effect::Failed(guest, tried, because, to));

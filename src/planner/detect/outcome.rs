@@ -127,17 +127,10 @@ fn without_task(PendingRequest { asked, seen, .. }: PendingRequest<'_>) -> Optio
     if asked.upid().is_none() {
         return Some(without_effect(asked, cause!("outcome/task_gone")));
     }
-    let allowed = match &asked.request {
-        Request::ShutDownGuest { timeout_seconds, .. } => {
-            EFFECT_WITHIN.max(Duration::from_secs((*timeout_seconds).into()) + REPORTED_WITHIN)
-        }
-        Request::Migrate { .. }
-        | Request::Hibernate { .. }
-        | Request::StartGuest { .. }
-        | Request::ResumeGuest { .. }
-        | Request::Wake { .. }
-        | Request::PowerOff { .. } => EFFECT_WITHIN,
-    };
+    let mut allowed = EFFECT_WITHIN;
+    if let Request::ShutDownGuest { timeout_seconds, .. } = &asked.request {
+        allowed = allowed.max(Duration::from_secs((*timeout_seconds).into()) + REPORTED_WITHIN);
+    }
     (seen.at.civil >= asked.requested_at + allowed).then_some(Outcome::Overdue)
 }
 

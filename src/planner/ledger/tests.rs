@@ -289,7 +289,7 @@ fn asked_to_stop(answer: RequestResult) -> Ledger {
 }
 
 #[test]
-fn only_packets_are_settled_while_the_cluster_cannot_be_seen() {
+fn only_packets_and_unsent_requests_are_settled_while_the_cluster_cannot_be_seen() {
     let blind = Observation::blank(Moment { civil: at(900), monotonic: Duration::from_secs(900) });
     let stopping = asked_to_stop(RequestResult::Accepted { task: None });
     assert_eq!(notice(&stopping, &blind).0, []);
@@ -301,7 +301,11 @@ fn only_packets_are_settled_while_the_cluster_cannot_be_seen() {
     let begun = Entry::Begun { id: 1, purpose: Move::Wake(host3()), because: String::new() };
     let waking = after(&[(10, begun), (10, Entry::Progress { id: 1, event })]);
     let event = UndertakingEvent::Settled { request_id, outcome: Outcome::NeverBegan };
-    assert_eq!(notice(&waking, &blind).0, [Entry::Progress { id: 1, event }]);
+    let settled = [Entry::Progress { id: 1, event }];
+    assert_eq!(notice(&waking, &blind).0, settled);
+
+    let unsent = asked_to_stop(RequestResult::Undelivered { sentence: "no route".into() });
+    assert_eq!(notice(&unsent, &blind).0, settled);
 }
 
 #[test]
