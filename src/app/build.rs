@@ -7,11 +7,16 @@ use std::process::Command;
 
 fn main() {
     println!("cargo::rerun-if-changed=src/app/build.rs");
-    let is_release = std::env::var_os("PROFILE").is_some_and(|profile| profile == "release");
     // Sources that were unpacked inside another repository must not name its commit.
-    let commit = if is_release && Path::new(".git").exists() { commit() } else { None };
+    let commit = if is_release() && Path::new(".git").exists() { commit() } else { None };
     let named = commit.map(|commit| format!(" ({commit})")).unwrap_or_default();
     println!("cargo::rustc-env=SPOT_VERSION={}{named}", env!("CARGO_PKG_VERSION"));
+}
+
+/// Cargo also calls the profile `long` of the tests "release", because it inherits from that one.
+/// Only the profiles that are shipped optimise for size.
+fn is_release() -> bool {
+    std::env::var_os("OPT_LEVEL").is_some_and(|level| level == "s")
 }
 
 fn commit() -> Option<String> {
