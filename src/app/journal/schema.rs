@@ -1,6 +1,7 @@
 //! The tables of the journal: created, recognised, checked, and converted from older schemas.
 
 use std::fs;
+use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 use jiff::Timestamp;
@@ -10,9 +11,9 @@ use super::{BUSY, Journal, JournalError, nanoseconds};
 
 /// "spot" in ASCII: a file with another id is not a journal of `spot`.
 const APPLICATION_ID: i32 = 0x7370_6f74;
-/// The schema of this version. A journal with a higher number is refused. Schema 3 has the tables
-/// of schema 2, and entries that older versions would refuse or silently misread.
-const SCHEMA: i32 = 3;
+/// The schema of this version. A journal with a higher number is refused. Schemas 3 and 4 have the
+/// tables of schema 2, and entries that older versions would refuse or silently misread.
+const SCHEMA: i32 = 4;
 /// The folder beside the journal that keeps the state of the older version, for going back.
 const COPY: &str = concat!("before-", env!("CARGO_PKG_VERSION"));
 /// The last entry written in schema 1, if there is one.
@@ -68,7 +69,7 @@ impl Journal {
         match self.number("PRAGMA user_version")? {
             0 => self.create(),
             1 => self.keep_a_copy().and_then(|()| self.convert()),
-            2 => {
+            2 | 3 => {
                 self.keep_a_copy()?;
                 let marked = self.connection.pragma_update(None, "user_version", SCHEMA);
                 marked.map_err(|fault| self.fault(fault))
@@ -88,6 +89,8 @@ impl Journal {
         fs::create_dir_all(&folder).map_err(unwritable)?;
         // SQLite fills an empty file, and includes what is still in the write-ahead log.
         let file = fs::File::create(&copy).map_err(unwritable)?;
+        // The copy is as private as the journal.
+        file.set_permissions(fs::Permissions::from_mode(0o600)).map_err(unwritable)?;
         let copied = self.connection.execute("VACUUM INTO ?1", [copy.to_string_lossy()]);
         copied.map_err(|fault| self.fault(fault))?;
         file.sync_all().map_err(unwritable)?;

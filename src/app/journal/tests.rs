@@ -423,7 +423,8 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
     };
     let history =
         |path: &Path| Journal::read_only(path).unwrap().history(&HistoryFilter::default());
-    for (name, old, entries) in [("journal-1", 1, 1085), ("journal-2-pool", 2, 1287)] {
+    let journals = [("journal-1", 1, 1085), ("journal-2-pool", 2, 1287), ("journal-3", 3, 1333)];
+    for (name, old, entries) in journals {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("journal.db");
         let released = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests").join(name);
@@ -434,7 +435,9 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
             drop(Journal::open(&path, "home", "host1").unwrap());
         }
         let kept = folder.path().join(concat!("before-", env!("CARGO_PKG_VERSION")));
-        assert_eq!((schema(&kept.join("journal.db")), schema(&path)), (old, 3));
+        assert_eq!((schema(&kept.join("journal.db")), schema(&path)), (old, 4));
+        let permissions = std::fs::metadata(kept.join("journal.db")).unwrap().permissions();
+        assert_eq!(std::os::unix::fs::PermissionsExt::mode(&permissions) & 0o777, 0o600);
         assert_eq!(history(&kept.join("journal.db")).unwrap().len(), entries);
         assert_eq!(history(&path).unwrap().len(), entries);
         assert_eq!(std::fs::read_to_string(kept.join("policies.json")).unwrap(), "{}");

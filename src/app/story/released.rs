@@ -139,6 +139,33 @@ fn a_later_lease_chosen_hours_energy_a_machine_and_the_pool_are_kept() {
     assert_eq!((host("host4").boots.back(), host("host7").boots.back()), (Some(&73), Some(&124)));
 }
 
+#[test]
+fn what_version_0_2_0_left_in_force_is_in_force_again() {
+    let (status, ledger) = reopen("journal-3");
+    // In this home a phone holds a third lease, the magic packet came at another moment, and host14
+    // was switched on manually.
+    let own = [
+        "host2 awake for phone until 2030-05-01T12:00:00Z: music",
+        "ledger: host2 has 3 leases",
+        "host8 awake for 127.0.0.1 until 2030-11-03T06:02:05.613643725Z, guest 208: games",
+        "host14 is awake: by_hand",
+    ];
+    let replaced = ["ledger: host2 has", "host8 awake for", "host14 is"];
+    let same = IN_FORCE.into_iter().filter(|line| !replaced.iter().any(|it| line.starts_with(it)));
+    assert_in_force(same.chain(ALSO_IN_FORCE).chain(own), &status, &ledger);
+
+    let host = |name: &str| ledger.host(&name.into());
+    let [later] = &host("host13").bookings[..] else { panic!("host13 has one later lease") };
+    assert_eq!(later.until, "2030-07-01T12:00:00Z".parse().ok());
+    for (name, watt_hours) in [("filer", 43), ("host1", 18), ("host16", 46), ("host7", 10)] {
+        let (month, used) = host(name).energy.months().next().unwrap();
+        let counted = used.all().millijoules / 3_600_000;
+        assert!(month == "2030-01" && counted.abs_diff(watt_hours) <= 1, "{name}: {counted} Wh");
+    }
+    assert_eq!((host("host4").boots.back(), host("host7").boots.back()), (Some(&73), Some(&123)));
+    assert!(host("host4").hooks.prepared.is_some(), "`after_on` is owed when it is back");
+}
+
 fn word(value: &impl Serialize) -> String {
     serde_json::to_value(value).unwrap().as_str().unwrap_or_default().to_owned()
 }
