@@ -13,6 +13,7 @@ mod claims;
 mod conditions;
 mod declined;
 mod doors;
+mod durations;
 mod effect;
 mod energy;
 mod entry;
@@ -41,6 +42,7 @@ pub use claims::LeaseTally;
 pub use conditions::{ConditionRecord, Conditions};
 pub use declined::DeclinedPowerOff;
 pub use doors::DoorsInUse;
+pub use durations::{NOTICE_BEFORE_SLEEP, SHORT_STAY, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN};
 pub use effect::Effect;
 pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};
 pub use entry::{BootCause, Entry, LeaveCause, StopCause, Wants};
@@ -48,8 +50,8 @@ pub use failure::{AttemptKind, Failure};
 pub use guest::{BroughtUp, GuestRecord, GuestState, Home, LastGuestEvent};
 pub use hooks::{AFTER_ON_TRIES, HookRecord};
 pub use host::{
-    BY_HAND, EndedLease, HALF_AN_HOUR, HoldRecord, HostHold, HostRecord, OffRecord, Pause,
-    PausedBy, Presence, WayAttempt,
+    BY_HAND, EndedLease, HoldRecord, HostHold, HostRecord, OffRecord, Pause, PausedBy, Presence,
+    WayAttempt,
 };
 pub use inventory::{Inventory, ListedGuest, ListedStorage};
 use jiff::{SignedDuration, Timestamp};

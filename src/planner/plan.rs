@@ -40,7 +40,7 @@ use spot_model::{HostName, Mac, Moment, Observation, Question, Vmid};
 use spot_policy::{Condition, Policy};
 pub use state::{HostState, PowerOffStage, Transitions, WakeStage};
 
-use crate::ledger::{Entry, HALF_AN_HOUR, Ledger};
+use crate::ledger::{Entry, Ledger, SHORTEST_SLEEP};
 use crate::reasons::knock::{KnockTarget, watched_macs};
 use crate::reasons::{AnnouncedEnd, Blocked, DesiredState, Facts, May, blocked, schedule, signal};
 
@@ -267,7 +267,7 @@ fn note_revisit_times(ctx: &PlanContext<'_>) {
     let mut edges: Vec<Timestamp> = signal::turning(ctx).into_iter().map(|(at, _)| at).collect();
     edges.extend(ctx.seen.signals.values().filter_map(|signal| signal.next_edge(ctx.now)));
     for (host, case) in ctx.desired.iter().filter(|(host, _)| !ctx.is_always_on(host)) {
-        let lead = if ctx.ledger.host(host).member { HALF_AN_HOUR } else { ctx.lead(host) };
+        let lead = if ctx.ledger.host(host).member { SHORTEST_SLEEP } else { ctx.lead(host) };
         for opens in schedule::openings(ctx, host) {
             edges.extend([opens].into_iter().chain(opens.checked_sub(lead)));
         }

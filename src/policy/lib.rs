@@ -51,6 +51,7 @@ pub use hosts::{Host, Idle, LONGEST_LEASE, PowerModel, WakeHints, Watts};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 pub use matching::Matcher;
+pub use outlook::SHORT_STAY;
 pub use rest_when::RestWhen;
 pub use rules::{ForBackups, Rule};
 use spot_model::{BackupRun, GuestKind, HostName, ObservedGuest, Vmid};

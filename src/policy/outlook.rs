@@ -24,8 +24,8 @@ use super::{Host, Policy, stretches};
 /// of a typical home. Openings beyond that are not checked.
 const OPENINGS_AT_MOST: u32 = 50_000;
 
-/// Guests move to a host only if it stays on for longer than this.
-const HALF_AN_HOUR: Duration = Duration::from_mins(30);
+/// Guests move to a host, or are started again on it, only if it stays on for longer than this.
+pub const SHORT_STAY: Duration = Duration::from_mins(30);
 
 /// The end of the period examined from `now`.
 pub(super) fn end(now: Timestamp) -> Timestamp {
@@ -91,7 +91,7 @@ fn short<'h>(
     let short = |(host, _): &&(HostName, Position)| {
         // Adjacent windows count as one.
         let closes = policy.opening(host, opens, &[]).and_then(|(_, opening)| opening.closes);
-        closes.is_some_and(|closes| closes <= opens + HALF_AN_HOUR)
+        closes.is_some_and(|closes| closes <= opens + SHORT_STAY)
     };
     hosts.iter().find(short).map(|(host, _)| host)
 }

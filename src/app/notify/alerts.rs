@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode, StateCode, advice};
+use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::ledger::{BY_HAND, StopCause, Wants};
 use spot_planner::reasons::in_use;
 use spot_planner::status::{
@@ -315,7 +316,8 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
         && host.switchable()
         && host.proven
         && !host.draining;
-    let soon = |end: &Timestamp| end.duration_since(status.at).unsigned_abs() <= HALF_AN_HOUR;
+    let soon =
+        |end: &Timestamp| end.duration_since(status.at).unsigned_abs() <= NOTICE_BEFORE_SLEEP;
     let end = host.reasons_end().filter(|end| goes_off && soon(end))?;
     // Use ends when it has ceased for a while, or at its limit although it goes on.
     let ceased = |reason: &ReasonView| {

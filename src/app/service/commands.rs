@@ -29,7 +29,7 @@ pub(super) use progress::{ProgressTracker, TurnSnapshot};
 use spot_messages::{Text, reason, reply};
 use spot_model::request::Request;
 use spot_model::{Here, HostName, Mode, Moment, Observation, Question, Tier, Vmid};
-use spot_planner::ledger::{Entry, HALF_AN_HOUR, Lease, LeaseOrigin, Ledger};
+use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger, WINDOW_COUNTS_AS_OPEN};
 use spot_planner::reasons::votes::stand_in;
 use spot_planner::reasons::{Facts, active};
 use spot_planner::status::CommandWant;
@@ -332,7 +332,7 @@ impl CommandContext<'_> {
         granted.downs = self.undo_record(name, taken.collect());
         let backups = self.ledger.backups.runs(self.now.civil);
         // A window that opens within half an hour counts as open already.
-        let after = self.now.civil + HALF_AN_HOUR;
+        let after = self.now.civil + WINDOW_COUNTS_AS_OPEN;
         let next = self.policy.and_then(|policy| policy.next_opening(name, after, &backups));
         let opens = next.as_ref().map(|(_, opening)| opening.opens);
         granted.entries.push(Entry::pause(name, by, until, opens));

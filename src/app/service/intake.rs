@@ -7,7 +7,7 @@ use std::time::Duration;
 use spot_backend::Backend;
 use spot_messages::{BlockCode, Text, advice};
 use spot_model::{Here, HostName, Knock, Moment, Observation, Question};
-use spot_planner::ledger::{Entry, HALF_AN_HOUR, Lease, Ledger, Wants};
+use spot_planner::ledger::{Entry, Lease, Ledger, NOTICE_BEFORE_SLEEP, Wants};
 use spot_planner::plan::{Plan, PreviousTurn};
 use spot_planner::reasons::{AnnouncedEnd, end_now};
 use spot_planner::status::{CommandPreview, PlanView, Status, mode_word};
@@ -65,7 +65,7 @@ impl<S: Backend> Service<S> {
             let taken = ledger.policy_in_force_since();
             let alive = self.store.last_alive();
             let lately = alive.is_some_and(|alive| now <= alive + ANNOUNCED);
-            if lately && taken.is_none_or(|at| now > at + HALF_AN_HOUR) {
+            if lately && taken.is_none_or(|at| now > at + NOTICE_BEFORE_SLEEP) {
                 let ended = AnnouncedEnd { at: Some(now), ..AnnouncedEnd::default() };
                 let on = ledger.hosts.iter().filter(|(_, record)| record.member);
                 self.previous_turn.ends = on.map(|(host, _)| (host.clone(), ended)).collect();

@@ -5,12 +5,12 @@
 //! of its present boot, and facts that PVE forgets.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::{CpuModel, HookRun, HostName};
 
+use super::SHORT_STAY;
 use super::declined::DeclinedPowerOff;
 use super::energy::MonthlyEnergy;
 use super::entry::{Entry, LeaveCause, Wants};
@@ -21,8 +21,6 @@ use super::lease::Lease;
 use super::off_times::OffTimes;
 use super::on_periods::OnPeriods;
 
-/// Only a lease longer than this brings the host's guests along.
-pub const HALF_AN_HOUR: Duration = Duration::from_secs(1800);
 /// The holder of the lease of a host that was switched on manually.
 pub const BY_HAND: &str = "by hand";
 /// Who paused the schedule of a host that was idle.
@@ -98,7 +96,7 @@ impl Lease {
 
     /// Whether the guests that belong on the host come along.
     pub fn brings_guests(&self) -> bool {
-        let long = self.until.is_none_or(|until| until > self.since + HALF_AN_HOUR);
+        let long = self.until.is_none_or(|until| until > self.since + SHORT_STAY);
         self.origin.asked() && self.guest.is_none() && !self.alone && long
     }
 }

@@ -13,8 +13,10 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use super::{HALF_AN_HOUR, Ledger, Presence};
+use super::{Ledger, Presence};
 
+/// A shorter gap between two times off is a restart of `spot`, and no time in which it was on.
+const SHORTEST_TIME_ON: Duration = Duration::from_mins(30);
 /// Single periods are kept for this long; of older ones only the sum.
 pub(super) const RECENT: Duration = Duration::from_secs(7 * 24 * 3600);
 /// With a `min_on` of 15 minutes, a host cannot be off more often than this in a week. Beyond it,
@@ -55,7 +57,7 @@ impl OffTimes {
         let begins = self.recent.iter().map(|(from, _)| *from).chain(self.since).skip(1);
         let next = begins.map(Some).chain([None]);
         let ends = self.recent.iter().map(|(_, to)| *to).zip(next);
-        ends.filter(|(to, next)| next.is_none_or(|next| *to + HALF_AN_HOUR <= next))
+        ends.filter(|(to, next)| next.is_none_or(|next| *to + SHORTEST_TIME_ON <= next))
             .map(|(to, _)| to)
     }
 

@@ -11,7 +11,7 @@ use super::facts::Facts;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::{ActivePause, paused};
 use super::signal;
-use crate::ledger::{Entry, HALF_AN_HOUR, HostRecord, Lease, PausedBy, Wants};
+use crate::ledger::{Entry, HostRecord, Lease, NOTICE_BEFORE_SLEEP, PausedBy, Wants};
 
 /// A host that is rebooted is back within this time.
 const REBOOTS_WITHIN: Duration = Duration::from_mins(10);
@@ -193,7 +193,7 @@ impl DesiredState {
             announced(own, facts.now)
         } else {
             let came_up = facts.ledger.host(host).came_up;
-            let lately = |at: &Timestamp| (*at..*at + HALF_AN_HOUR).contains(&facts.now);
+            let lately = |at: &Timestamp| (*at..*at + NOTICE_BEFORE_SLEEP).contains(&facts.now);
             before.and_then(|known| known.at).filter(|at| lately(at) && came_up <= Some(*at))
         };
         AnnouncedEnd { at, ..AnnouncedEnd::default() }
@@ -212,7 +212,8 @@ impl DesiredState {
             // A window that another policy cuts to end in a moment needs the same notice.
             let last = self.reasons.iter().filter(|reason| reason.until == at);
             let window = last.into_iter().any(|one| one.source == ReasonSource::Window);
-            let cut = at.filter(|at| window && facts.now < *at && *at < facts.now + HALF_AN_HOUR);
+            let cut =
+                at.filter(|at| window && facts.now < *at && *at < facts.now + NOTICE_BEFORE_SLEEP);
             if cut.is_none() || cut >= known.at {
                 return AnnouncedEnd { at, ..AnnouncedEnd::default() };
             }
@@ -231,12 +232,12 @@ impl DesiredState {
         }
         // A restart does not begin the half hour after a turn anew.
         let passed = facts.ledger.voters.passed.get(host).copied();
-        let resumed = passed.filter(|at| before.is_none() && facts.now < *at + HALF_AN_HOUR);
+        let resumed = passed.filter(|at| before.is_none() && facts.now < *at + NOTICE_BEFORE_SLEEP);
         let since = known.notice.or(resumed).unwrap_or(facts.now);
-        let until = since + HALF_AN_HOUR;
+        let until = since + NOTICE_BEFORE_SLEEP;
         if facts.now < until {
             // A turn with the vote is as ordinary as the end of a window, so nobody is warned.
-            let said = match passed.is_some_and(|at| since < at + HALF_AN_HOUR) {
+            let said = match passed.is_some_and(|at| since < at + NOTICE_BEFORE_SLEEP) {
                 true => coded!(REASONS, "vote_passed"),
                 false => coded!(REASONS, "notice"),
             };

@@ -18,7 +18,7 @@ use super::facts::{Facts, Guest};
 use super::lease::stays_after;
 use super::outage;
 use super::reason::{GuestScope, Reason, ReasonSource};
-use crate::ledger::{BroughtUp, Entry, GuestRecord, HALF_AN_HOUR, Ledger};
+use crate::ledger::{BroughtUp, Entry, GuestRecord, Ledger, NOTICE_BEFORE_SLEEP};
 
 /// How long a guest that a person brought up is left running at most.
 pub const LONGEST: Duration = Duration::from_hours(24);
@@ -141,7 +141,7 @@ fn reason(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Reason> {
         let shut = guest.record.shut_since(brought.at).filter(|shut| *shut < quiet)?;
         (Some(shut + stays_after(facts, vmid)), coded!(REASONS, "at_work/was", guest = vmid))
     } else if last >= facts.seen.at.civil {
-        let soon = Some(latest).filter(|latest| *latest <= facts.now + HALF_AN_HOUR);
+        let soon = Some(latest).filter(|latest| *latest <= facts.now + NOTICE_BEFORE_SLEEP);
         (soon, coded!(REASONS, "at_work/guest", guest = vmid))
     } else {
         (Some(quiet.min(latest)), coded!(REASONS, "at_work/was", guest = vmid))

@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use spot_messages::{ReasonCode, coded, list};
 use spot_model::{HostName, Vmid};
 
-use crate::ledger::HALF_AN_HOUR;
+use crate::ledger::SHORT_STAY;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reason {
@@ -142,7 +142,7 @@ impl Reason {
 
     /// Whether it holds for long enough to be worth a migration or a start.
     pub fn lasts(&self, now: Timestamp) -> bool {
-        let long = self.until.is_none_or(|until| until > now + HALF_AN_HOUR);
+        let long = self.until.is_none_or(|until| until > now + SHORT_STAY);
         long && !self.for_backups()
             && !matches!(
                 self.source,

@@ -10,7 +10,7 @@ use spot_policy::{Host, Rule, ScheduledWindow};
 
 use super::facts::{Facts, Guest};
 use super::reason::{GuestScope, Reason, ReasonSource};
-use crate::ledger::{HALF_AN_HOUR, PausedBy};
+use crate::ledger::{PausedBy, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN};
 
 /// A host that was shut down manually stays off for at most this long.
 const LEFT_OFF: Duration = Duration::from_secs(12 * 3600);
@@ -119,7 +119,7 @@ pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &Host) -> Durat
     let boot = record.boot_seconds().unwrap_or(BOOT_TAKES);
     let rest = Duration::from_secs(stop + boot) + settings.min_off;
     let begun = facts.ledger.stopped_for_power_off(host).is_some();
-    if begun { rest } else { rest.max(HALF_AN_HOUR) }.max(facts.lead(host))
+    if begun { rest } else { rest.max(SHORTEST_SLEEP) }.max(facts.lead(host))
 }
 
 /// Whether a person or a signal keeps `host` off. An idle host is woken for new work.
@@ -138,7 +138,7 @@ pub fn paused(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
     let shut = manually || facts.shut_down_manually(host).is_some_and(|at| at > pause.since);
     let taken = facts.ledger.policy_in_force_since();
     // Windows of a new policy count only from the time at which that policy came into force.
-    let after = (pause.since + HALF_AN_HOUR).max(taken.unwrap_or(pause.since));
+    let after = (pause.since + WINDOW_COUNTS_AS_OPEN).max(taken.unwrap_or(pause.since));
     let next = facts.policy.next_opening(host, after, &facts.backups);
     let booked = facts.ledger.host(host).bookings.iter().map(|booked| booked.since);
     // A lease that begins later is an exception to `spot down`, and ends only a manual pause.

@@ -18,7 +18,7 @@ use super::cost::costs;
 use super::facts::Facts;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::{kept_off, paused};
-use crate::ledger::{AttemptKind, HALF_AN_HOUR, LeaveCause};
+use crate::ledger::{AttemptKind, LeaveCause, SHORT_STAY};
 
 /// Hosts that come up together reach quorum within this time.
 const SETTLES: Duration = Duration::from_secs(120);
@@ -84,7 +84,7 @@ impl QuorumHosts {
             // A stand-in may be needed only for minutes. A host that was called is there to stay.
             let called =
                 record.since.is_some_and(|at| facts.ledger.voters.starts_since(host, at) > 0);
-            let long = record.member && known && (called || facts.now > since + HALF_AN_HOUR);
+            let long = record.member && known && (called || facts.now > since + SHORT_STAY);
             let (source, said) = match record.member {
                 true => (ReasonSource::Votes, coded!(REASONS, "votes")),
                 false => (ReasonSource::Rescue, coded!(REASONS, "rescue")),

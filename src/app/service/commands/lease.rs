@@ -5,7 +5,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{Text, cause, exactly, reason, reply};
 use spot_model::{HostName, Tier, Vmid};
-use spot_planner::ledger::{Entry, HALF_AN_HOUR, Lease, Presence};
+use spot_planner::ledger::{Entry, Lease, Presence, SHORT_STAY};
 use spot_planner::reasons::outage::{self, Outage};
 use spot_planner::reasons::{ActivePause, paused};
 use spot_policy::{Host, LONGEST_LEASE};
@@ -13,6 +13,8 @@ use spot_policy::{Host, LONGEST_LEASE};
 use super::progress::up_id;
 use super::{Accepted, CommandContext, CommandReply, LeaseRequest};
 
+/// A later lease that begins within this time is asked about in an outage, like one for now.
+const BEGINS_SOON: Duration = Duration::from_mins(30);
 /// How far ahead a lease may begin, and how many such leases a host may have.
 const BOOKED_WITHIN: Duration = Duration::from_hours(366 * 24);
 const BOOKINGS: usize = 50;
@@ -86,7 +88,7 @@ impl CommandContext<'_> {
             alone: lease_request.alone,
         };
         if let Some(from) = lease_request.from {
-            let soon = from <= now + HALF_AN_HOUR;
+            let soon = from <= now + BEGINS_SOON;
             let warning = soon.then(|| self.despite_outage(name, guest, lease_request.confirmed));
             let warning = warning.transpose()?.flatten();
             let mut booked = self.book_later_lease(name, lease)?;
@@ -99,7 +101,7 @@ impl CommandContext<'_> {
             let why = reason!("over/by", by = lease_request.by);
             granted.entries.push(Entry::TestWakeEnded { host: name.clone(), why });
         }
-        let short = until <= now + HALF_AN_HOUR;
+        let short = until <= now + SHORT_STAY;
         let guests = if record.drained().is_some() {
             reply!("up/drained", host = name)
         } else if guest.is_some() || self.seen.is_machine(name) {

@@ -15,7 +15,7 @@ use spot_model::{HostName, Question, REPORTED_WITHIN, RunState, TaskKind, Vmid};
 
 use super::pacing::migrate;
 use super::stopping::startup_order;
-use crate::ledger::{AttemptKind, GuestState, HALF_AN_HOUR, Lease, LeaseOrigin, StopCause};
+use crate::ledger::{AttemptKind, GuestState, Lease, LeaseOrigin, SHORT_STAY, StopCause};
 use crate::plan::constraints::affinity::along;
 use crate::plan::constraints::pci_cards;
 use crate::plan::constraints::rules::{backoff, unlocked, waits};
@@ -96,7 +96,7 @@ pub fn wanted<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStar
 fn is_back(ctx: &PlanContext<'_>, host: &HostName, how: Option<StopCause>) -> bool {
     let lasts = |lease: &Lease| {
         let whole = lease.origin.is_manual() || lease.origin == LeaseOrigin::Door;
-        let long = lease::end(ctx, lease).is_none_or(|end| end > ctx.now + HALF_AN_HOUR);
+        let long = lease::end(ctx, lease).is_none_or(|end| end > ctx.now + SHORT_STAY);
         whole && lease.guest.is_none() && long
     };
     let leases: Vec<&Lease> = lease::unsuspended(ctx, host).filter(|one| lasts(one)).collect();

@@ -16,7 +16,7 @@ use spot_model::request::{Move, Request};
 use spot_model::{GuestKind, HostName, RunState, Tier};
 use spot_policy::{Host, ScheduledWindow, WakeAhead};
 
-use crate::ledger::{Entry, ExpectedWake, HALF_AN_HOUR, HostRecord};
+use crate::ledger::{Entry, ExpectedWake, HostRecord};
 use crate::plan::context::{IncomingGuests, PlanContext, PlannedMove};
 use crate::plan::guests::pacing::{bandwidth, link, overhead};
 use crate::plan::guests::start::startall_runs;
@@ -25,6 +25,8 @@ use crate::reasons::obstacle::may_restart;
 use crate::reasons::storage::servers;
 use crate::reasons::{Facts, Guest, ReasonSource};
 
+/// For this long after a server has come up, the boot time that was just measured is not used.
+const JUST_BOOTED_FOR: Duration = Duration::from_mins(30);
 /// How early a host is woken whose boot was never measured.
 const FIRST_BOOT: Duration = Duration::from_secs(300);
 /// A measured boot time gets this margin, because no two boots take equally long.
@@ -104,7 +106,7 @@ fn storage_boots_in(facts: &Facts<'_>, host: &HostName) -> Duration {
         // The first boot of another host may be measured while `host` waits for it. The lead time
         // must not shrink then, because that would cancel the wake.
         let lately =
-            record.member && record.since.is_some_and(|since| facts.now < since + HALF_AN_HOUR);
+            record.member && record.since.is_some_and(|since| facts.now < since + JUST_BOOTED_FOR);
         Some(boots_in(record, settings).max(if lately { FIRST_BOOT } else { Duration::ZERO }))
     };
     servers(facts, host).filter_map(boots).max().unwrap_or_default()

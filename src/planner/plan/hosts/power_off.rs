@@ -21,7 +21,7 @@ use spot_policy::Host;
 
 use super::questions::backups_unseen;
 use super::refusal_facts::fingerprint;
-use crate::ledger::{AttemptKind, HALF_AN_HOUR, StopCause, Wants};
+use crate::ledger::{AttemptKind, StopCause, Wants};
 use crate::plan::constraints::inhibit::inhibitors;
 use crate::plan::constraints::rules::sent_off_since;
 use crate::plan::context::{PlanContext, StageOutput};
@@ -31,6 +31,10 @@ use crate::plan::state::{HostState, under_way};
 use crate::reasons::schedule::kept_off;
 use crate::reasons::{Blocked, Blocker, DesiredState, Guest, May, blocked, outage};
 
+/// A pause is named as the cause of a power-off only while it is this new.
+const PAUSE_EXPLAINS_FOR: Duration = Duration::from_mins(30);
+/// After the pause that follows a refused power-off, another refusal is expected for this long.
+const REFUSAL_COUNTS_FOR: Duration = Duration::from_mins(30);
 /// A power-off that takes longer is reported.
 const SLOW_STOP: Duration = Duration::from_secs(900);
 /// A host stays on for this long for a stopped guest that should run and does not yet.
@@ -159,7 +163,7 @@ fn one(
     }
     // A pause is named as the cause of a power-off only during its first half hour.
     let paused = ctx.ledger.host(host).pause.as_ref();
-    let explains = paused.is_none_or(|pause| ctx.now < pause.since + HALF_AN_HOUR);
+    let explains = paused.is_none_or(|pause| ctx.now < pause.since + PAUSE_EXPLAINS_FOR);
     // A drain alone switches nothing off, so it is not named as the cause.
     let told = DesiredState { drained: None, ..case.clone() }
         .texts()
@@ -185,7 +189,7 @@ fn was_refused(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let refused =
         ctx.ledger.refused().any(|key| key.host.as_ref() == Some(host) && key.guest.is_none());
     let declined = ctx.ledger.host(host).declined.as_ref();
-    let declined = declined.is_some_and(|it| ctx.now < it.again + HALF_AN_HOUR);
+    let declined = declined.is_some_and(|it| ctx.now < it.again + REFUSAL_COUNTS_FOR);
     (refused || declined) && !ctx.ledger.stopping().contains(host)
 }
 

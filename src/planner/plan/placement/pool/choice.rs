@@ -13,7 +13,7 @@ use spot_policy::Inhibitor;
 use super::cheapest::{cheapest, cost};
 use super::hysteresis::{may_start, stayed};
 use super::overflow::{helps, margin};
-use crate::ledger::{AttemptKind, Failure, HALF_AN_HOUR};
+use crate::ledger::{AttemptKind, Failure};
 use crate::plan::constraints::inhibit::{inhibitors, untagged};
 use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::capacity::{Candidate, Reservations, demand};
@@ -23,6 +23,8 @@ use crate::reasons::cost::costs;
 use crate::reasons::schedule::{kept_off, openings};
 use crate::reasons::{Blocker, CarriedGuests, Guest};
 
+/// A block that has stood for this long is not expected to end soon.
+const LASTING_BLOCK: Duration = Duration::from_mins(30);
 /// A host that is going off, or was told to, stays only if no other set is enough.
 const GOING: u64 = 1 << 40;
 /// Hosts are exchanged only if that saves a tenth …
@@ -254,7 +256,7 @@ fn takes(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// Whether a block of this kind has stood for a while.
 fn has_lasted(ctx: &PlanContext<'_>, host: &HostName, kind: impl Fn(&BlockCode) -> bool) -> bool {
     let mut blocks = ctx.ledger.blocked.iter().filter(|(key, _)| key.host.as_ref() == Some(host));
-    blocks.any(|(key, standing)| kind(&key.code) && standing.since + HALF_AN_HOUR <= ctx.now)
+    blocks.any(|(key, standing)| kind(&key.code) && standing.since + LASTING_BLOCK <= ctx.now)
 }
 
 /// Whether something other than room keeps a host on.

@@ -1,16 +1,21 @@
 //! Stopped guests that should run again, and lie on a host that is off: `spot` had stopped them, or
 //! the host was lost. It is woken for them once: they start or move, and it sleeps again.
 
+use std::time::Duration;
+
 use jiff::Timestamp;
 use spot_messages::coded;
 use spot_model::HostName;
 
-use crate::ledger::{HALF_AN_HOUR, StopCause};
+use crate::ledger::StopCause;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::capacity::{Reservations, has_room};
 use crate::plan::placement::evacuation::may_stop;
 use crate::reasons::schedule::kept_off;
 use crate::reasons::{Guest, GuestScope, Reason, ReasonSource};
+
+/// A host that was woken for a stopped guest stays on for it this long at most.
+const FETCH_WITHIN: Duration = Duration::from_mins(30);
 
 pub fn reasons(ctx: &PlanContext<'_>) -> Vec<(HostName, Reason)> {
     let reason = |guest: Guest<'_>| Some((reason(ctx, guest)?, guest.host.clone()));
@@ -42,7 +47,7 @@ fn reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
     let tries = match (record.off, record.came_up) {
         (Some(off), _) if lost => off.is_unwanted(),
         (Some(off), _) => off.at < since,
-        (None, came) => came.is_some_and(|at| stopped.at < at && ctx.now < at + HALF_AN_HOUR),
+        (None, came) => came.is_some_and(|at| stopped.at < at && ctx.now < at + FETCH_WITHIN),
     };
     let guests = if lost { GuestScope::None } else { GuestScope::Only(guest.vmid) };
     let said = coded!(REASONS, "left_behind", guest = guest.vmid);

@@ -1,0 +1,19 @@
+//! The durations that the manual states and that several files share, each named for its rule.
+//!
+//! Some are equal today, but each can be changed alone. A duration that only one file needs stands
+//! at the top of that file.
+
+use std::time::Duration;
+
+pub use spot_policy::SHORT_STAY;
+
+/// A host whose last reason ends earlier than announced stays on for this long, and the owner
+/// hears of a power-off this long before it.
+pub const NOTICE_BEFORE_SLEEP: Duration = Duration::from_mins(30);
+
+/// For `spot down` and a manual shutdown, a window that opens within this time counts as open, so
+/// that it does not wake the host again at once.
+pub const WINDOW_COUNTS_AS_OPEN: Duration = Duration::from_mins(30);
+
+/// A host is not powered off for less than this time.
+pub const SHORTEST_SLEEP: Duration = Duration::from_mins(30);
