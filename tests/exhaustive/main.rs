@@ -1,13 +1,14 @@
-//! Tests every pair of one fault and one command at every decision point of a short day, and
+//! Tests every pair of one fault and one command at chosen decision points of a short day, and
 //! checks all safety rules after every turn. One day has uneven votes and two windows. One is on a
 //! stock cluster, where the vote passes to another host and back. The third is that of a host in no
 //! cluster. The change of the voter is also disturbed at all of its points ([`handover`]).
 //!
-//! Storms choose randomly; this test is complete: every moment is tried, so it finds a pair that
-//! breaks a rule only at the worst one. Decision points are the turns of the undisturbed day in
-//! which a request was sent, the voters changed, or a host came up, became ready or left. Equal
-//! states are continued only once. A fault without an effect (a crash of a host that is off) is
-//! skipped.
+//! Storms choose randomly; this test is complete for its points, so it finds a pair that breaks a
+//! rule only at the worst of them. The cost grows with the square of their number, so ten are
+//! spread evenly over the three days, unless `--points` asks for more. Decision points are the
+//! turns of the undisturbed day in which a request was sent, the voters changed, or a host came up,
+//! became ready or left. Equal states are continued only once. A fault without an effect (a crash
+//! of a host that is off) is skipped.
 //!
 //! Prints one line of JSON for each home: `{home, points, faults, commands, states, merged, turns,
 //! seconds, broken}`, and `{handover_points, days, broken}` for the change of the voter.
@@ -66,7 +67,7 @@ fn main() {
     let arguments = Arguments::from_args();
     let points = sample::size("SPOT_EXHAUSTIVE_POINTS", 1, POINTS);
     let trial = |(home, most): (Home, u64)| {
-        let name = format!("{}: no fault and no command at any moment breaks a promise", home.name);
+        let name = format!("{}: no pair of a fault and a command breaks a promise", home.name);
         Trial::test(name, move || search(&home, most))
     };
     let homes = [(STOCK, points.div_ceil(3)), (REFERENCE, points / 3), (SINGLE, (points + 1) / 3)];
