@@ -17,7 +17,7 @@ use std::time::Instant;
 
 use libtest_mimic::{Arguments, Failed, Trial};
 use spot_testkit::home::Played;
-use spot_testkit::storm::{Drawn, Row};
+use spot_testkit::storm::{Drawn, Features, Row};
 use spot_testkit::{sample, storm};
 
 /// How many seeds the default run plays.
@@ -50,6 +50,7 @@ fn main() {
         Ok(())
     }));
     trials.push(Trial::test("every kind of fault is drawn", every_kind_of_fault_is_drawn));
+    trials.push(Trial::test("every two features meet", every_two_features_meet));
     #[expect(clippy::disallowed_methods, reason = "it measures how fast the storms really pass")]
     let began = Instant::now();
     let conclusion = libtest_mimic::run(&arguments, trials);
@@ -173,6 +174,14 @@ fn every_kind_of_fault_is_drawn() -> Result<(), Failed> {
     if missing.is_empty() { Ok(()) } else { Err(format!("never drawn: {missing:?}").into()) }
 }
 
+fn every_two_features_meet() -> Result<(), Failed> {
+    let storms: Vec<Features> = (1..=SEEDS).map(Features::of).collect();
+    let pairs = Features::common().flat_map(|a| Features::common().map(move |b| (a, b)));
+    let apart: Vec<_> =
+        pairs.filter(|(a, b)| !storms.iter().any(|storm| storm.has(*a) && storm.has(*b))).collect();
+    if apart.is_empty() { Ok(()) } else { Err(format!("never together: {apart:?}").into()) }
+}
+
 fn pass(drawn: &Drawn, rows: &[Row]) -> Passed {
     let Ok(played) = catch_unwind(AssertUnwindSafe(|| drawn.play(rows, None))) else {
         let failing = Some((Failing::Panic, "it panicked (see above)".to_owned()));
@@ -235,7 +244,8 @@ fn survives(seed: u64, figures: &Mutex<Figures>) -> Result<(), Failed> {
     let script: String = rows.iter().map(|row| format!("{row}\n")).collect();
     let (all, left) = (drawn.rows.len(), rows.len());
     let sentence = shown.failing.map_or(sentence, |(_, sentence)| sentence);
-    Err(format!("seed {seed}: {sentence}\ncut from {all} rows to {left}:\n{script}{log}").into())
+    let cut = format!("{:?}, cut from {all} rows to {left}", drawn.features);
+    Err(format!("seed {seed}: {sentence}\n{cut}:\n{script}{log}").into())
 }
 
 fn is_cut_to_the_rows_that_matter() {

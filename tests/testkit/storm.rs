@@ -3,6 +3,8 @@
 //! A storm is a list of rows, so that it can be repeated with fewer of them. Each row can be
 //! written as a line of a script, ready for a story.
 
+mod features;
+
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
@@ -17,6 +19,7 @@ use spot_policy::text::{self, PolicyFile};
 use spot_sim::script::{Load, Share, Subject, Wrong};
 use spot_sim::{Event as Fault, FaultScope, Scripted, World, draw_faults, draw_machine_faults};
 
+pub use self::features::{Feature, Features};
 use crate::home::{self, Event, Halt, Home, Played, Refused};
 use crate::story;
 
@@ -27,9 +30,6 @@ const STORM: Duration = Duration::from_secs(3 * 3600);
 const CALM: Duration = Duration::from_secs(7 * 1800);
 /// By then all faults have ended or been repaired, and the last window has closed.
 const OVER: Duration = Duration::from_secs(STORM.as_secs() + 2_700);
-/// Most storms end as soon as the home has settled. One in this many runs for the whole calm phase,
-/// to find actions that start again after a long pause.
-const WATCHED_EVERY: u64 = 8;
 /// The built-in homes, which are all drawn equally often.
 const SHAPES: [&str; 5] = ["reference", "pair", "equals", "stock", SINGLE];
 /// The host in no cluster.
@@ -39,30 +39,7 @@ const MOVES: Vmid = Vmid(101);
 const FAULTS_AT_MOST: usize = 14;
 const MACHINE_FAULTS: usize = 5;
 const WISHES_AT_MOST: usize = 6;
-/// One in this many storms has a journal that waits for a disk.
-const ON_DISK_EVERY: u64 = 50;
-
-/// One in this many has visitors that use a guest or host.
-const VISITED_EVERY: u64 = 4;
-
-/// In one in this many homes, policies depend on signals.
-const SIGNALLED_EVERY: u64 = 4;
-
-/// In one in this many of all homes, the outage has stages, a window follows prices, a guest has
-/// windows, and leases begin later.
-const STAGED_EVERY: u64 = 8;
-
-/// In one in this many homes, `spot` runs in dry-run mode.
-const DRY_RUN_EVERY: u64 = 16;
-
-/// In one in this many homes, hosts are on only while they are used.
-const ON_DEMAND_EVERY: u64 = 4;
-
-/// In one in this many homes, batch work fills what is left, a guest is hibernated, and host2 helps
-/// when host1 is full.
-const BATCH_EVERY: u64 = 4;
-/// One in this many homes has a backup server and a NAS, and BMCs and sockets to wake by.
-const MACHINES_EVERY: u64 = 5;
+const RESTARTS: usize = 4;
 const BATCH: Vmid = Vmid(300);
 const HIBERNATED: Vmid = Vmid(301);
 
@@ -81,6 +58,7 @@ pub enum Row {
 pub struct Drawn {
     seed: u64,
     shape: &'static str,
+    pub features: Features,
     world: Value,
     policies: BTreeMap<String, Result<Policy, String>>,
     pub rows: Vec<Row>,
@@ -127,12 +105,11 @@ pub fn drawn(seed: u64) -> Drawn {
     let disks = json!([{ "storage": storage }]);
     let night = (random.u8(..8) == 0).then(|| NIGHTS[random.usize(..NIGHTS.len())]);
     let mut guests = vec![desktop(&mut random)];
-    let batch = seed % BATCH_EVERY == 3;
-    if batch {
+    let features = Features::of(seed);
+    if features.has(Feature::Batch) {
         guests.extend(batch_guests(&disks, sleeper(shape)));
     }
-    let staged = seed % STAGED_EVERY == 6;
-    if staged {
+    if features.has(Feature::Staged) {
         guests.push(json!({ "vmid": 302, "kind": "ct", "name": "games", "host": "host1",
             "state": "stopped", "memory_mib": 512, "tags": ["kids"], "disks": disks }));
     }
@@ -141,16 +118,12 @@ pub fn drawn(seed: u64) -> Drawn {
         world["start"] = night.into();
     }
     let mut world = story::shaped(world);
-    let machines = seed % MACHINES_EVERY == 2;
-    if machines {
+    if features.has(Feature::Machines) {
         add_machines(&mut world, sleeper(shape));
     }
-    let on_demand = seed % ON_DEMAND_EVERY == 1;
-    let signalled = seed % SIGNALLED_EVERY == 2;
-    let by_night = night.is_some();
-    let kind = HomeKind { by_night, on_demand, signalled, staged, batch, machines };
-    let policies = policies(&mut random, shape, kind);
-    let mut drawn = Drawn { seed, shape, world, policies, rows: Vec::new() };
+    let policies = policies(&mut random, shape, night.is_some(), &features);
+    let mut drawn =
+        Drawn { seed, shape, features: features.clone(), world, policies, rows: Vec::new() };
     let whole = drawn.world(&[]);
     let hosts: Vec<HostName> = whole.hosts().map(|host| host.name.clone()).collect();
     let faults = random.usize(1..=FAULTS_AT_MOST);
@@ -158,42 +131,46 @@ pub fn drawn(seed: u64) -> Drawn {
     let possible = |line: &Scripted| shape != SINGLE || !needs_cluster(&line.event);
     let faults = draw_faults(seed, &scope).into_iter().filter(possible).map(Row::Fault);
     let mut happens = wishes(&mut random, &hosts);
-    if seed % VISITED_EVERY == 1 {
+    if features.has(Feature::Visits) {
         happens.extend(visits(seed, &hosts));
     }
-    if signalled {
+    if features.has(Feature::Signals) || features.has(Feature::Staged) {
         happens.extend(signals(seed));
     }
-    if staged {
+    if features.has(Feature::Restarts) {
+        happens.extend(restarts(seed));
+    }
+    if features.has(Feature::Staged) {
         happens.extend(prices_and_bookings(seed, &hosts, whole.start()));
     }
     let beside: Vec<HostName> = whole.machines().map(|machine| machine.name.clone()).collect();
-    if machines {
+    if features.has(Feature::Machines) {
         let asked = wishes(&mut Rng::with_seed(seed ^ 0xba5e), &beside).into_iter();
         happens.extend(asked.filter(|(_, event)| matches!(event, Event::Asked { .. })));
     }
     let faults = faults.chain(
         draw_machine_faults(seed, &whole, STORM, MACHINE_FAULTS).into_iter().map(Row::Fault),
     );
-    let used = match (on_demand, batch) {
-        (true, _) => used(seed, &hosts),
-        (false, true) => batch_rows(seed, &hosts),
-        (false, false) => Vec::new(),
-    };
     let happens = happens.into_iter().map(|(at, what)| Row::Happens(at, what));
-    drawn.rows = faults.chain(happens).chain(used).collect();
+    drawn.rows = faults.chain(happens).collect();
+    if features.has(Feature::OnDemand) {
+        drawn.rows.extend(used(seed, &hosts));
+    }
+    if features.has(Feature::Batch) {
+        drawn.rows.extend(batch_rows(seed, &hosts));
+    }
     drawn
 }
 
 impl Drawn {
     /// Whether `spot` is in dry-run mode: no request is confirmed, so none may reach the cluster.
     pub fn is_dry_run(&self) -> bool {
-        self.seed % DRY_RUN_EVERY == 5
+        self.features.has(Feature::DryRun)
     }
 
     /// Plays the storm with these rows.
     pub fn play(&self, rows: &[Row], halt: Option<Halt>) -> Played {
-        if self.seed.is_multiple_of(WATCHED_EVERY) {
+        if self.features.has(Feature::LongCalm) {
             return home::play(self.home(rows), halt);
         }
         home::play_until_calm(self.home(rows), halt, OVER)
@@ -213,7 +190,7 @@ impl Drawn {
             policies: self.policies.clone(),
             mode: if self.is_dry_run() { Mode::DryRun } else { Mode::Act },
             here: Here::Outside,
-            on_disk: self.seed.is_multiple_of(ON_DISK_EVERY),
+            on_disk: self.features.has(Feature::JournalOnDisk),
             lasts: STORM + CALM,
             events,
             faults: None,
@@ -334,17 +311,6 @@ fn batch_rows(seed: u64, hosts: &[HostName]) -> Vec<Row> {
     rows
 }
 
-/// What a home is like.
-#[derive(Clone, Copy)]
-struct HomeKind {
-    by_night: bool,
-    on_demand: bool,
-    signalled: bool,
-    staged: bool,
-    batch: bool,
-    machines: bool,
-}
-
 /// The guest that migrates has a different configuration in every home.
 fn desktop(random: &mut Rng) -> Value {
     match random.u8(..10) {
@@ -360,7 +326,8 @@ fn desktop(random: &mut Rng) -> Value {
 fn policies(
     random: &mut Rng,
     shape: &str,
-    HomeKind { by_night, on_demand, signalled, staged, batch, machines }: HomeKind,
+    by_night: bool,
+    features: &Features,
 ) -> BTreeMap<String, Result<Policy, String>> {
     let file = format!("{}/policies/{shape}.yaml", env!("CARGO_MANIFEST_DIR"));
     let mut written = std::fs::read_to_string(Path::new(&file)).expect("the shape has a policy");
@@ -370,7 +337,7 @@ fn policies(
         // No window may open in the morning, when the home must have settled.
         written = written.replace("35 0,7", "35 0").replace("5 1,8", "5 1");
     }
-    if on_demand {
+    if features.has(Feature::OnDemand) {
         let idle = "knock: true, idle: { below: 5%, for: 10m }, min_on: 5m";
         written =
             written.replace("min_on: 5m", idle).replace(", prefer:", ", knock: true, prefer:");
@@ -380,14 +347,14 @@ fn policies(
         // In some homes the web server is batch work.
         written = written.replace("restart: true", "preemptible: true");
     }
-    if signalled {
+    if features.has(Feature::Signals) {
         let rule = format!(
             "policies:\n  - {{ name: builds, hosts: [{host}], when: \"builds > 0\", \
              rest_when: \"mains = battery\" }}\n"
         );
         written = written.replace("policies:\n", &rule);
     }
-    if staged {
+    if features.has(Feature::Staged) {
         let (first, last) = if by_night { (1, 3) } else { (8, 10) };
         let rules = format!(
             "policies:\n  \
@@ -404,7 +371,7 @@ fn policies(
         );
         written = written.replace("guests:\n", &games).replace("policies:\n", &rules);
     }
-    if batch {
+    if features.has(Feature::Batch) {
         let hosts = if alone { "host1" } else { "host2, host1" };
         let rules = format!(
             "guests:\n  - {{ match: {{ tag: batch }}, prefer: [{hosts}], preemptible: true }}\n  \
@@ -436,7 +403,11 @@ fn policies(
     };
     let later = written.replace("for: 25m", "for: 40m").replace("min_on: 5m", "min_on: 10m");
     let sound = |text: &str| {
-        let text = if machines { with_machines(text, host) } else { text.to_owned() };
+        let text = if features.has(Feature::Machines) {
+            with_machines(text, host)
+        } else {
+            text.to_owned()
+        };
         let file = PolicyFile { name: "policy.yaml".into(), text };
         Ok(text::read(&[file]).policy.expect("the policies are sound"))
     };
@@ -450,7 +421,7 @@ fn policies(
 /// The policy with a rule by which host2 helps when host1 lacks `resource`.
 fn with_overflow(written: &str, resource: &str) -> String {
     let full = format!("when_full: {{ hosts: [host1], {resource}: 80% }}");
-    let rule = format!("policies:\n  - {{ name: overflow, hosts: [host2], {full} }}\n");
+    let rule = format!("policies:\n  - {{ name: lacks-{resource}, hosts: [host2], {full} }}\n");
     written.replace("policies:\n", &rule)
 }
 
@@ -512,6 +483,17 @@ fn wishes(random: &mut Rng, hosts: &[HostName]) -> Vec<(Duration, Event)> {
         }
     }
     wishes
+}
+
+/// Short restarts of the service, as after an upgrade. They are spread over the whole time until
+/// the last window has closed, so that most of them come while nothing is in progress.
+fn restarts(seed: u64) -> Vec<(Duration, Event)> {
+    let mut random = Rng::with_seed(seed ^ 0x2e57a27);
+    let restart = |_| {
+        let at = Duration::from_secs(random.u64(..OVER.as_secs()));
+        (at, Event::Down { lasting: Duration::from_secs(random.u64(1..10)) })
+    };
+    (0..RESTARTS).map(restart).collect()
 }
 
 /// Visitors that use a guest or host for a while. They have their own random numbers, so that the
