@@ -130,6 +130,8 @@ pub const ROWS: &[Row] = &[
         "(--yes accepts the suggested values)",
     ),
     ("needed", "An answer is needed here.", ""),
+    ("menu/odd", "Answer with a number from 1 to {last}.", ""),
+    ("interrupted", "cancelled", ""),
     ("ended", "the input ended before all questions were answered", ""),
     ("given_up", "cancelled; nothing was done", ""),
     ("secret/long", "that is too long for a secret", ""),

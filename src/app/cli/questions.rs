@@ -4,9 +4,13 @@
 //! terminal `--yes` accepts the proposals; all remaining questions are reported at once, by the
 //! names of their flags.
 
+mod progress;
+mod terminal;
+
 use std::io::{BufRead, IsTerminal, Write};
 
 use nix::sys::termios::{self, LocalFlags, SetArg};
+pub(super) use progress::Progress;
 use spot_messages::{advice, phrase};
 use spot_pve::Secret;
 
@@ -77,8 +81,7 @@ impl Prompter {
         }
         loop {
             let offer = proposal.map(|one| format!(" [{one}]")).unwrap_or_default();
-            prompt(&format!("{text}{offer}: "))?;
-            let answer = line()?;
+            let answer = line(&format!("{text}{offer}: "))?;
             let answer = match (answer.trim(), proposal) {
                 ("", Some(proposal)) => proposal.to_owned(),
                 (answer, _) => answer.to_owned(),
@@ -101,8 +104,8 @@ impl Prompter {
         read: impl Fn(&str) -> Result<T, String>,
     ) -> anyhow::Result<Option<T>> {
         loop {
-            prompt(&format!("{text}: "))?;
-            match Some(line()?.trim()).filter(|it| !it.is_empty()).map(&read).transpose() {
+            let answer = line(&format!("{text}: "))?;
+            match Some(answer.trim()).filter(|it| !it.is_empty()).map(&read).transpose() {
                 Ok(answer) => return Ok(answer),
                 Err(why) => prompt(&format!("  {why}\n"))?,
             }
@@ -125,8 +128,46 @@ impl Prompter {
         match (given, self.yes) {
             (Some(given), _) => Ok(Some(given)),
             (None, true) => Ok(Some(false)),
-            (None, false) => self.yes_or_no(flag, text),
+            (None, false) => self.yes_or_no(flag, text, Some(false)),
         }
+    }
+
+    /// A yes-or-no choice whose proposal is yes, which Enter and `--yes` accept.
+    pub(super) fn accept(&mut self, flag: &str, text: &str) -> anyhow::Result<Option<bool>> {
+        if self.yes { Ok(Some(true)) } else { self.yes_or_no(flag, text, Some(true)) }
+    }
+
+    /// Asks before something is changed. Enter alone is no answer; `--yes` is.
+    pub(super) fn consent(&mut self, flag: &str, text: &str) -> anyhow::Result<Option<bool>> {
+        if self.yes { Ok(Some(true)) } else { self.yes_or_no(flag, text, None) }
+    }
+
+    /// The index of one of `items`, which the user picks at a terminal. Enter takes `proposal`.
+    pub(super) fn menu(
+        &mut self,
+        text: &str,
+        items: &[String],
+        proposal: usize,
+    ) -> anyhow::Result<usize> {
+        if !self.is_interactive() {
+            return Ok(proposal);
+        }
+        let items: Vec<String> = items.iter().map(|item| plain(item)).collect();
+        if terminal::can_redraw() {
+            prompt(&format!("{text}\n"))?;
+            let picked = terminal::menu(&items, proposal)?;
+            prompt(&format!("> {}\n", items[picked]))?;
+            return Ok(picked);
+        }
+        for (item, number) in items.iter().zip(1..) {
+            prompt(&format!("  {number}. {item}\n"))?;
+        }
+        let read = |answer: &str| {
+            let number = answer.parse::<usize>().ok().filter(|it| (1..=items.len()).contains(it));
+            number.ok_or_else(|| phrase!(INIT, "menu/odd", last = items.len()))
+        };
+        let number = self.optional(&format!("{text} [{}]", proposal + 1), read)?;
+        Ok(number.map_or(proposal, |number| number - 1))
     }
 
     /// Yes or no, only by a person at a terminal.
@@ -135,19 +176,29 @@ impl Prompter {
         flag: &str,
         text: &str,
     ) -> anyhow::Result<Option<bool>> {
-        self.yes_or_no(flag, text)
+        self.yes_or_no(flag, text, Some(false))
     }
 
-    fn yes_or_no(&mut self, flag: &str, text: &str) -> anyhow::Result<Option<bool>> {
+    fn yes_or_no(
+        &mut self,
+        flag: &str,
+        text: &str,
+        proposal: Option<bool>,
+    ) -> anyhow::Result<Option<bool>> {
         if !self.terminal {
             self.missing(flag);
             return Ok(None);
         }
+        let offer = match proposal {
+            Some(true) => "Y/n",
+            Some(false) => "y/N",
+            None => "y/n",
+        };
         loop {
-            prompt(&format!("{text} [y/N] "))?;
-            let answer = line()?;
+            let answer = line(&format!("{text} [{offer}] "))?;
             match answer.trim() {
-                "" => return Ok(Some(false)),
+                "" if proposal.is_some() => return Ok(proposal),
+                "" => prompt(&format!("  {}\n", phrase!(INIT, "needed")))?,
                 answer => match yes_or_no(answer) {
                     Ok(said) => return Ok(Some(said)),
                     Err(why) => prompt(&format!("  {why}\n"))?,
@@ -190,12 +241,19 @@ fn prompt(text: &str) -> anyhow::Result<()> {
 /// break, or the space before the answer. Names from the cluster may contain anything.
 pub(super) fn wrapped(text: &str) -> String {
     let end = &text[text.trim_end().len()..];
+    let text = text.trim_end();
+    let (empty_lines, text) = text.split_at(text.len() - text.trim_start_matches('\n').len());
     let indent = &text[..text.len() - text.trim_start().len()];
     let console = Console::stdout(crate::cli::now());
-    console.wrapped(indent, indent, &plain(text.trim())) + end
+    format!("{empty_lines}{}{end}", console.wrapped(indent, indent, &plain(text.trim())))
 }
 
-fn line() -> anyhow::Result<String> {
+/// Asks `question`, and reads one line.
+fn line(question: &str) -> anyhow::Result<String> {
+    if terminal::can_redraw() {
+        return terminal::line(&wrapped(question));
+    }
+    prompt(question)?;
     let mut answer = String::new();
     if std::io::stdin().lock().read_line(&mut answer)? == 0 {
         anyhow::bail!(phrase!(INIT, "ended"));
@@ -205,7 +263,7 @@ fn line() -> anyhow::Result<String> {
 
 /// Reads one line from the terminal without echo. The terminal neither shows nor interprets input
 /// from the question on, because the secret may be pasted at once, and Ctrl-C must not end the
-/// program and leave the terminal without echo.
+/// program and leave the terminal without echo. The password prompt of `dialoguer` does neither.
 fn unseen(question: &str) -> anyhow::Result<String> {
     let stdin = std::io::stdin();
     let before = termios::tcgetattr(&stdin)?;
@@ -266,6 +324,7 @@ mod tests {
         let mut yes = Prompter { terminal: false, yes: true, missing: Vec::new() };
         assert_eq!(yes.text(question("--b", None, Some("y")), plain).unwrap().unwrap(), "y");
         assert_eq!(yes.decide("--c", "?", None).unwrap(), Some(false));
+        assert_eq!(yes.consent("--e", "?").unwrap(), Some(true));
         assert_eq!(
             yes.confirm_in_person("--d", "?").unwrap(),
             None,
