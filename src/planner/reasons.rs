@@ -16,6 +16,7 @@ pub mod idle;
 pub mod in_use;
 pub mod knock;
 pub(crate) mod lease;
+mod notice;
 pub mod obstacle;
 pub mod outage;
 mod reason;
@@ -67,7 +68,7 @@ pub fn desires(
     for host in hosts {
         let mut case = DesiredState {
             leases: lease::active_with_ends(facts, host),
-            ..DesiredState::of(facts, host)
+            ..DesiredState::without_reasons(facts, host)
         };
         if facts.policy.host(host).is_some() && !case.off_by_command {
             case.reasons = SOURCES.iter().flat_map(|source| source(facts, host)).collect();
@@ -76,9 +77,9 @@ pub fn desires(
             let work = idle::work(facts, host, known.and_then(|known| known.work));
             case.reasons.extend(idle::reason(facts, host, work));
             let end = if quorum_hosts.keeps_on(host) && !quorum_hosts.is_usual(host) {
-                case.end_beside_vote(facts, host, known)
+                notice::end_of_turn(facts, host, &case, known)
             } else {
-                case.extend_early_end(facts, host, known)
+                notice::announce_end(facts, host, &mut case, known)
             };
             ends.insert(host.clone(), AnnouncedEnd { work, ..end });
         }

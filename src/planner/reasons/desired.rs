@@ -8,10 +8,10 @@ use spot_messages::{ReasonCode, coded};
 use spot_model::{HostName, Vmid};
 
 use super::facts::Facts;
-use super::reason::{GuestScope, Reason, ReasonSource};
+use super::reason::{GuestScope, Reason};
 use super::schedule::{ActivePause, paused};
-use super::signal;
-use crate::ledger::{Entry, HostRecord, Lease, NOTICE_BEFORE_SLEEP, PausedBy, Wants};
+use super::{signal, ways};
+use crate::ledger::{Entry, HostRecord, Lease, PausedBy, Wants};
 
 /// A host that is rebooted is back within this time.
 const REBOOTS_WITHIN: Duration = Duration::from_mins(10);
@@ -46,7 +46,7 @@ pub struct ReasonText {
 }
 
 impl ReasonText {
-    fn of((code, sentence): (&'static str, String)) -> ReasonText {
+    fn new((code, sentence): (&'static str, String)) -> ReasonText {
         ReasonText { code: code.into(), sentence, since: None, until: None }
     }
 }
@@ -90,42 +90,21 @@ pub fn end_now(ends: &mut BTreeMap<HostName, AnnouncedEnd>, entries: &[Entry], n
     }
 }
 
-/// When the last of these reasons is announced to end; `None` if unknown.
-fn announced<'r>(reasons: impl Iterator<Item = &'r Reason>, now: Timestamp) -> Option<Timestamp> {
-    // The end of a backup, of a signal's condition or of a test wake is never announced.
-    let end = |reason: &Reason| {
-        let ended =
-            matches!(reason.source, ReasonSource::Signal { holds: false } | ReasonSource::TestWake);
-        if ended || reason.for_backups() { Some(now) } else { reason.until }
-    };
-    reasons.map(end).collect::<Option<Vec<Timestamp>>>()?.into_iter().max()
-}
-
 impl DesiredState {
-    pub(super) fn of(facts: &Facts<'_>, host: &HostName) -> DesiredState {
-        let record = facts.ledger.host(host);
-        let left_alone = if let Some(mark) = record.frozen() {
-            Some(coded!(REASONS, "frozen", by = mark.by))
-        } else if facts.seen.in_maintenance.contains(host) {
-            Some(coded!(REASONS, "maintenance"))
-        } else {
-            facts.policy.host(host).is_none().then(|| coded!(REASONS, "unmanaged"))
-        };
-        let drained = record.drained().map(|mark| coded!(REASONS, "emptying", by = mark.by));
+    /// What people and signals have said about a host. The caller adds its reasons and leases.
+    pub(super) fn without_reasons(facts: &Facts<'_>, host: &HostName) -> DesiredState {
+        let drained = facts.ledger.host(host).drained();
         DesiredState {
             reasons: Vec::new(),
             leases: Vec::new(),
-            left_alone: left_alone.map(ReasonText::of),
-            drained: drained.map(ReasonText::of),
+            left_alone: why_left_alone(facts, host).map(ReasonText::new),
+            drained: drained.map(|mark| ReasonText::new(coded!(REASONS, "emptying", by = mark.by))),
             paused: paused(facts, host),
             may_be_rebooting: facts
                 .shut_down_manually(host)
                 .is_some_and(|at| facts.now < at + REBOOTS_WITHIN),
-            paused_by_signal: signal::schedule_pause(facts, host).map(ReasonText::of),
-            off_by_command: facts.ledger.test_wakes.get(host).is_some_and(|asked| {
-                let again = record.ready.is_some() && super::ways::test_goes_on(facts, host);
-                record.off.is_none() && (again || record.came_up.is_none_or(|came| came <= *asked))
-            }),
+            paused_by_signal: signal::schedule_pause(facts, host).map(ReasonText::new),
+            off_by_command: ways::test_wants_it_off(facts, host),
         }
     }
 
@@ -137,33 +116,32 @@ impl DesiredState {
     /// Whether it should be on or off; `None` if it stays as it is. A drained host goes off only if
     /// a person asks for that after the drain.
     pub fn wants(&self, record: &HostRecord) -> Option<Wants> {
-        let drained = record.drained().map(|mark| mark.since);
+        let sent_off_after_drain = record.down_since() > record.drained().map(|mark| mark.since);
         if self.left_alone.is_some() {
             None
         } else if self.wanted() {
             Some(Wants::On)
         } else {
-            (self.drained.is_none() || record.down_since() > drained).then_some(Wants::Off)
+            (self.drained.is_none() || sent_off_after_drain).then_some(Wants::Off)
         }
     }
 
     /// Whether a person's command decides, and not the schedule.
     pub fn commanded(&self) -> bool {
-        self.off_by_command
-            || self.reasons.iter().any(Reason::commanded)
-            || !self.wanted() && self.paused.as_ref().is_some_and(ActivePause::asked)
+        let is_sent_off = !self.wanted() && self.paused.as_ref().is_some_and(ActivePause::asked);
+        self.off_by_command || is_sent_off || self.reasons.iter().any(Reason::commanded)
     }
 
     /// Whether a person wants it off now. A `down` from before it came up was not meant for that.
     pub fn commanded_off(&self, record: &HostRecord) -> bool {
-        let since_boot = record.down_since() >= record.booted.max(record.came_up);
-        self.off_by_command || self.commanded() && since_boot
+        let sent_off_since_boot = record.down_since() >= record.booted.max(record.came_up);
+        self.off_by_command || (self.commanded() && sent_off_since_boot)
     }
 
     /// Whether a reason brings `guest` along, for long enough to be worth a migration.
     pub fn brings(&self, guest: Vmid, now: Timestamp) -> bool {
         self.reasons.iter().any(|reason| match reason.guests {
-            GuestScope::Only(one) => one == guest,
+            GuestScope::Only(only) => only == guest,
             GuestScope::All => reason.lasts(now),
             GuestScope::None => false,
         })
@@ -176,75 +154,8 @@ impl DesiredState {
 
     /// When its last reason ends; `None` if unknown.
     pub fn until(&self) -> Option<Timestamp> {
-        let ends: Option<Vec<Timestamp>> = self.reasons.iter().map(|one| one.until).collect();
+        let ends: Option<Vec<Timestamp>> = self.reasons.iter().map(|reason| reason.until).collect();
         ends?.into_iter().max()
-    }
-
-    /// The announced end of a host that has the vote in place of a cheaper one: that of its own
-    /// reasons. If it then only waits for the cheaper host, it needs no further half hour.
-    pub(super) fn end_beside_vote(
-        &self,
-        facts: &Facts<'_>,
-        host: &HostName,
-        before: Option<AnnouncedEnd>,
-    ) -> AnnouncedEnd {
-        let own = self.reasons.iter().filter(|reason| reason.source != ReasonSource::Votes);
-        let at = if own.clone().next().is_some() {
-            announced(own, facts.now)
-        } else {
-            let came_up = facts.ledger.host(host).came_up;
-            let lately = |at: &Timestamp| (*at..*at + NOTICE_BEFORE_SLEEP).contains(&facts.now);
-            before.and_then(|known| known.at).filter(|at| lately(at) && came_up <= Some(*at))
-        };
-        AnnouncedEnd { at, ..AnnouncedEnd::default() }
-    }
-
-    /// Keeps a host on for another half hour if its last reason ended earlier than announced.
-    pub(super) fn extend_early_end(
-        &mut self,
-        facts: &Facts<'_>,
-        host: &HostName,
-        before: Option<AnnouncedEnd>,
-    ) -> AnnouncedEnd {
-        let known = before.unwrap_or_default();
-        if self.wanted() {
-            let at = announced(self.reasons.iter(), facts.now);
-            // A window that another policy cuts to end in a moment needs the same notice.
-            let last = self.reasons.iter().filter(|reason| reason.until == at);
-            let window = last.into_iter().any(|one| one.source == ReasonSource::Window);
-            let cut =
-                at.filter(|at| window && facts.now < *at && *at < facts.now + NOTICE_BEFORE_SLEEP);
-            if cut.is_none() || cut >= known.at {
-                return AnnouncedEnd { at, ..AnnouncedEnd::default() };
-            }
-        }
-        let on = facts.ledger.host(host).member;
-        let by_command = self.paused_by_signal.is_some()
-            || self.paused.as_ref().is_some_and(|paused| paused.by != PausedBy::Shutdown);
-        // After a restart the announced end is lost, but an undertaking that has begun continues.
-        // A host that is left alone can go off from the moment when that ends.
-        let passed = known.at.is_some_and(|at| at <= facts.now);
-        if facts.is_leaving(host) || passed && self.left_alone.is_some() {
-            return AnnouncedEnd { at: Some(facts.now), ..AnnouncedEnd::default() };
-        }
-        if !on || by_command || passed {
-            return known;
-        }
-        // A restart does not begin the half hour after a turn anew.
-        let passed = facts.ledger.voters.passed.get(host).copied();
-        let resumed = passed.filter(|at| before.is_none() && facts.now < *at + NOTICE_BEFORE_SLEEP);
-        let since = known.notice.or(resumed).unwrap_or(facts.now);
-        let until = since + NOTICE_BEFORE_SLEEP;
-        if facts.now < until {
-            // A turn with the vote is as ordinary as the end of a window, so nobody is warned.
-            let said = match passed.is_some_and(|at| since < at + NOTICE_BEFORE_SLEEP) {
-                true => coded!(REASONS, "vote_passed"),
-                false => coded!(REASONS, "notice"),
-            };
-            let notice = Reason::new(ReasonSource::Notice, said, since);
-            self.reasons.push(Reason { until: Some(until), ..notice });
-        }
-        AnnouncedEnd { notice: Some(since), ..known }
     }
 
     /// All reasons for its present state, the decisive one first.
@@ -253,31 +164,40 @@ impl DesiredState {
             self.reasons.iter().cloned().map(|Reason { code, sentence, since, until, .. }| {
                 ReasonText { code, sentence, since: Some(since), until }
             });
-        let paused = self.paused.iter().map(|paused| {
-            let told = match &paused.by {
-                PausedBy::Idleness => coded!(REASONS, "idle"),
-                // It is on for another reason.
-                PausedBy::Command(by) if self.wanted() => coded!(REASONS, "lease_rest/on", by),
-                PausedBy::Command(by) => coded!(REASONS, "lease_rest", by),
-                PausedBy::Shutdown if self.may_be_rebooting => {
-                    coded!(REASONS, "shut_by_hand/lately")
-                }
-                PausedBy::Shutdown => coded!(REASONS, "shut_by_hand"),
-            };
-            // While it is drained, no window wakes it.
-            let until =
-                paused.until.filter(|_| paused.by != PausedBy::Shutdown || self.drained.is_none());
-            ReasonText { until, ..ReasonText::of(told) }
-        });
-        let aside = self.left_alone.iter().chain(&self.drained).cloned();
-        let rested = self.paused_by_signal.iter().cloned();
-        let mut told: Vec<ReasonText> = aside.chain(reasons).chain(paused).chain(rested).collect();
+        let set_aside = self.left_alone.iter().chain(&self.drained).cloned();
+        let mut texts: Vec<ReasonText> = set_aside.chain(reasons).collect();
+        texts.extend(self.paused.iter().map(|pause| self.describe_pause(pause)));
+        texts.extend(self.paused_by_signal.clone());
         if self.off_by_command {
-            told.push(ReasonText::of(coded!(REASONS, "proving")));
+            texts.push(ReasonText::new(coded!(REASONS, "proving")));
         }
-        if told.is_empty() {
-            told.push(ReasonText::of(coded!(REASONS, "nothing")));
+        if texts.is_empty() {
+            texts.push(ReasonText::new(coded!(REASONS, "nothing")));
         }
-        told
+        texts
+    }
+
+    fn describe_pause(&self, pause: &ActivePause) -> ReasonText {
+        let text = match &pause.by {
+            PausedBy::Idleness => coded!(REASONS, "idle"),
+            // It is on for another reason.
+            PausedBy::Command(by) if self.wanted() => coded!(REASONS, "lease_rest/on", by),
+            PausedBy::Command(by) => coded!(REASONS, "lease_rest", by),
+            PausedBy::Shutdown if self.may_be_rebooting => coded!(REASONS, "shut_by_hand/lately"),
+            PausedBy::Shutdown => coded!(REASONS, "shut_by_hand"),
+        };
+        // While it is drained, no window wakes it.
+        let has_end = pause.by != PausedBy::Shutdown || self.drained.is_none();
+        ReasonText { until: pause.until.filter(|_| has_end), ..ReasonText::new(text) }
+    }
+}
+
+fn why_left_alone(facts: &Facts<'_>, host: &HostName) -> Option<(&'static str, String)> {
+    if let Some(mark) = facts.ledger.host(host).frozen() {
+        Some(coded!(REASONS, "frozen", by = mark.by))
+    } else if facts.seen.in_maintenance.contains(host) {
+        Some(coded!(REASONS, "maintenance"))
+    } else {
+        facts.policy.host(host).is_none().then(|| coded!(REASONS, "unmanaged"))
     }
 }

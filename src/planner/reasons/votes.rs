@@ -10,6 +10,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use jiff::Timestamp;
 use spot_messages::coded;
 use spot_model::{HostName, shutting_down};
 use spot_policy::Rescue;
@@ -21,7 +22,9 @@ use super::schedule::{kept_off, paused};
 use crate::ledger::{AttemptKind, LeaveCause, SHORT_STAY};
 
 /// Hosts that come up together reach quorum within this time.
-const SETTLES: Duration = Duration::from_secs(120);
+const QUORUM_FORMS_WITHIN: Duration = Duration::from_secs(120);
+/// A stand-in may be needed only for minutes, so it gets guests only after this time.
+const STAND_IN_GETS_GUESTS_AFTER: Duration = SHORT_STAY;
 
 /// The hosts that are on for the cluster's quorum.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -44,6 +47,7 @@ pub struct QuorumHosts {
 enum Rank {
     /// It is always on, or `quorum.voters` names it.
     Fixed,
+    /// The journal names it as a voter.
     Chosen,
     On,
     /// It is on, and a person wants it off. No host is woken for that.
@@ -62,99 +66,119 @@ impl QuorumHosts {
         self.usual.contains(host)
     }
 
+    /// The reason of a host that is on for its vote, or is called to take one over.
     pub(super) fn reason(&self, facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
         if !self.keeps_on(host) {
-            let since = facts.ledger.voters.called.get(host)?;
-            let may = self.candidates.contains(host) && !kept_off(facts, host);
-            let said = coded!(REASONS, "next_voter");
-            return may.then(|| Reason::new(ReasonSource::NextVoter, said, *since));
+            self.reason_of_called_host(facts, host)
+        } else if facts.is_always_on(host) {
+            None
+        } else {
+            Some(self.reason_of_voter(facts, host))
         }
-        let record = facts.ledger.host(host);
-        (!facts.is_always_on(host)).then(|| {
-            // This host replaces the vote of a cheaper host: the one that last went off or was
-            // drained.
-            let others = by_cost(facts).into_iter().take_while(|other| *other != host);
-            let left = others.filter_map(|other| {
-                let record = facts.ledger.host(other);
-                record.off.map(|off| off.at).max(record.drained().map(|mark| mark.since))
-            });
-            let since = record.came_up.max(left.max()).unwrap_or(facts.now);
-            // Until it is known whether a QDevice votes, no guest moves for a vote.
-            let known = facts.ledger.device.is_some();
-            // A stand-in may be needed only for minutes. A host that was called is there to stay.
-            let called =
-                record.since.is_some_and(|at| facts.ledger.voters.starts_since(host, at) > 0);
-            let long = record.member && known && (called || facts.now > since + SHORT_STAY);
-            let (source, said) = match record.member {
-                true => (ReasonSource::Votes, coded!(REASONS, "votes")),
-                false => (ReasonSource::Rescue, coded!(REASONS, "rescue")),
-            };
-            // A host that has the vote because it is on anyway gets no further guests for it.
-            let brings = long && self.is_usual(host);
-            let guests = if brings { GuestScope::All } else { GuestScope::None };
-            Reason { guests, ..Reason::new(source, said, since) }
-        })
+    }
+
+    fn reason_of_called_host(&self, facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
+        let since = facts.ledger.voters.called.get(host)?;
+        let may_come = self.candidates.contains(host) && !kept_off(facts, host);
+        may_come
+            .then(|| Reason::new(ReasonSource::NextVoter, coded!(REASONS, "next_voter"), *since))
+    }
+
+    fn reason_of_voter(&self, facts: &Facts<'_>, host: &HostName) -> Reason {
+        let since = needed_since(facts, host);
+        if !facts.ledger.host(host).member {
+            return Reason::new(ReasonSource::Rescue, coded!(REASONS, "rescue"), since);
+        }
+        // A host that has the vote because it is on anyway gets no further guests for it.
+        let gets_guests = self.is_usual(host) && is_there_to_stay(facts, host, since);
+        let guests = if gets_guests { GuestScope::All } else { GuestScope::None };
+        Reason { guests, ..Reason::new(ReasonSource::Votes, coded!(REASONS, "votes"), since) }
     }
 }
 
+/// Since when the vote of `host` is needed: since it came up, or since the last cheaper host went
+/// off or was drained.
+fn needed_since(facts: &Facts<'_>, host: &HostName) -> Timestamp {
+    let cheaper = by_cost(facts).into_iter().take_while(|other| *other != host);
+    let departures = cheaper.filter_map(|other| {
+        let record = facts.ledger.host(other);
+        record.off.map(|off| off.at).max(record.drained().map(|mark| mark.since))
+    });
+    facts.ledger.host(host).came_up.max(departures.max()).unwrap_or(facts.now)
+}
+
+/// Whether a voter was called to take the vote, or has stood in for long enough.
+fn is_there_to_stay(facts: &Facts<'_>, host: &HostName, needed_since: Timestamp) -> bool {
+    let joined = facts.ledger.host(host).since;
+    let was_called = joined.is_some_and(|at| facts.ledger.voters.starts_since(host, at) > 0);
+    // Until it is known whether a QDevice votes, no guest moves for a vote.
+    facts.ledger.device.is_some()
+        && (was_called || facts.now > needed_since + STAND_IN_GETS_GUESTS_AFTER)
+}
+
 pub(crate) fn quorum_hosts(facts: &Facts<'_>) -> QuorumHosts {
-    let mut quorum_hosts = QuorumHosts::default();
-    let ledger = facts.ledger;
-    // Until the votes are known, the gate keeps all hosts on. Without any host, the votes present
-    // are those of the QDevice.
-    let Some(count) = ledger.vote_count(&BTreeSet::new(), false) else { return quorum_hosts };
-    let votes_of = |host: &HostName| votes_of(facts, host);
-    let expected = count.expected;
-    let needed =
-        count.needed.saturating_add(facts.policy.quorum().spare).saturating_sub(count.present);
-    // There are enough votes but no quorum: corosync waits until it has seen every host.
-    let members = facts.seen.members();
-    let there: u32 = members.iter().map(votes_of).sum();
-    let long = |host: &HostName| ledger.host(host).since.is_some_and(|at| facts.now > at + SETTLES);
-    let waits = facts.seen.quorate == Some(false) && there > expected / 2;
-    let needed = if waits && members.iter().all(long) { expected } else { needed };
-    // Hosts that are not in the policy stay as they are.
-    let unnamed = members.iter().filter(|host| facts.policy.host(host).is_none());
-    let needed = needed.saturating_sub(unnamed.map(votes_of).sum());
-    let mut hosts = by_cost(facts);
-    hosts.retain(|host| able(facts, host));
-    if hosts.iter().map(|host| votes_of(host)).sum::<u32>() < needed {
-        quorum_hosts.in_vain = facts.seen.quorate == Some(false);
+    // Until the votes are known, the gate keeps all hosts on.
+    let Some(needed) = needed_votes(facts) else { return QuorumHosts::default() };
+    let mut available = by_cost(facts);
+    available.retain(|host| is_available(facts, host));
+    if total_votes(facts, available.iter().copied()) < needed {
         // Hosts that are on stay on: none of them can be spared.
-        quorum_hosts.hosts =
-            hosts.into_iter().filter(|it| facts.seen.is_member(it)).cloned().collect();
-        quorum_hosts.usual = quorum_hosts.hosts.clone();
-        return quorum_hosts;
+        let on = available.into_iter().filter(|host| facts.seen.is_member(host));
+        let hosts: BTreeSet<HostName> = on.cloned().collect();
+        let in_vain = facts.seen.quorate == Some(false);
+        return QuorumHosts { usual: hosts.clone(), hosts, in_vain, ..QuorumHosts::default() };
     }
-    let (fixed, others): (Vec<&HostName>, Vec<&HostName>) =
-        hosts.iter().partition(|host| is_fixed(facts, host));
-    let fixed = fixed.into_iter().filter(|host| counts(facts, host));
-    quorum_hosts.open_votes = needed.saturating_sub(fixed.map(votes_of).sum());
-    quorum_hosts.candidates = others.into_iter().cloned().collect();
-    quorum_hosts.usual = first(facts, &hosts, needed).into_iter().cloned().collect();
-    hosts.sort_by_cached_key(|host| rank(facts, host));
-    for host in first(facts, &hosts, needed) {
-        match facts.policy.quorum().rescue {
-            Rescue::Tell if !ledger.host(host).member => {
-                quorum_hosts.reported_only.insert(host.clone())
-            }
-            Rescue::Tell | Rescue::Wake => quorum_hosts.hosts.insert(host.clone()),
-        };
-    }
-    quorum_hosts
+    let (fixed, candidates): (Vec<&HostName>, Vec<&HostName>) =
+        available.iter().partition(|host| is_fixed(facts, host));
+    let reliable = fixed.into_iter().filter(|host| vote_is_expected(facts, host));
+    let open_votes = needed.saturating_sub(total_votes(facts, reliable));
+    let usual = take_until_quorate(facts, &available, needed);
+    available.sort_by_cached_key(|host| rank(facts, host));
+    let may_wake = facts.policy.quorum().rescue == Rescue::Wake;
+    let (hosts, reported_only) = take_until_quorate(facts, &available, needed)
+        .into_iter()
+        .partition(|host| may_wake || facts.ledger.host(host).member);
+    let candidates = candidates.into_iter().cloned().collect();
+    QuorumHosts { hosts, usual, candidates, open_votes, reported_only, in_vain: false }
+}
+
+/// The votes that the hosts of the policy must have together.
+fn needed_votes(facts: &Facts<'_>) -> Option<u32> {
+    // Without any host, the votes present are those of the QDevice.
+    let count = facts.ledger.vote_count(&BTreeSet::new(), false)?;
+    let members = facts.seen.members();
+    let needed = if corosync_waits_for_all(facts, &members, count.expected) {
+        count.expected
+    } else {
+        count.needed.saturating_add(facts.policy.quorum().spare).saturating_sub(count.present)
+    };
+    // Hosts that are not in the policy stay as they are.
+    let unmanaged = members.iter().filter(|host| facts.policy.host(host).is_none());
+    Some(needed.saturating_sub(total_votes(facts, unmanaged)))
+}
+
+/// There are enough votes but no quorum: corosync waits until it has seen every host.
+fn corosync_waits_for_all(facts: &Facts<'_>, members: &BTreeSet<HostName>, expected: u32) -> bool {
+    let mut joined = members.iter().map(|host| facts.ledger.host(host).since);
+    facts.seen.quorate == Some(false)
+        && total_votes(facts, members) > expected / 2
+        && joined.all(|at| at.is_some_and(|at| facts.now > at + QUORUM_FORMS_WITHIN))
 }
 
 /// The host to wake so that `host` may go off, if the other hosts that are on lack its votes.
 pub fn stand_in(facts: &Facts<'_>, host: &HostName) -> Option<HostName> {
     let QuorumHosts { candidates, open_votes, .. } = quorum_hosts(facts);
-    let others = || candidates.iter().filter(|other| *other != host);
-    let on = others().filter(|other| facts.seen.is_member(other));
-    let there: u32 = on.map(|other| votes_of(facts, other)).sum();
-    let needed = candidates.contains(host) && facts.seen.is_member(host) && there < open_votes;
-    let helps = |other: &&HostName| {
-        !facts.seen.is_member(other) && there + votes_of(facts, other) >= open_votes
-    };
-    others().find(helps).filter(|_| needed).cloned()
+    let (on, off): (Vec<&HostName>, Vec<&HostName>) =
+        candidates.iter().partition(|other| facts.seen.is_member(other));
+    let remaining = total_votes(facts, on.iter().copied().filter(|other| *other != host));
+    if !on.contains(&host) || remaining >= open_votes {
+        return None;
+    }
+    off.into_iter().find(|other| remaining + votes_of(facts, other) >= open_votes).cloned()
+}
+
+fn total_votes<'h>(facts: &Facts<'_>, hosts: impl IntoIterator<Item = &'h HostName>) -> u32 {
+    hosts.into_iter().map(|host| votes_of(facts, host)).sum()
 }
 
 /// The votes of `host` in corosync.conf.
@@ -201,12 +225,12 @@ fn rank(facts: &Facts<'_>, host: &HostName) -> Rank {
 }
 
 /// The first of `hosts` that have the `needed` votes together, and all that `quorum.voters` names.
-fn first<'h>(facts: &Facts<'_>, hosts: &[&'h HostName], needed: u32) -> Vec<&'h HostName> {
-    let (mut taken, mut reached) = (Vec::new(), 0);
+fn take_until_quorate(facts: &Facts<'_>, hosts: &[&HostName], needed: u32) -> BTreeSet<HostName> {
+    let (mut taken, mut reached) = (BTreeSet::new(), 0);
     for &host in hosts {
         if reached < needed || facts.policy.quorum().voters.contains(host) {
-            reached += if counts(facts, host) { votes_of(facts, host) } else { 0 };
-            taken.push(host);
+            reached += if vote_is_expected(facts, host) { votes_of(facts, host) } else { 0 };
+            taken.insert(host.clone());
         }
     }
     taken
@@ -215,29 +239,30 @@ fn first<'h>(facts: &Facts<'_>, hosts: &[&'h HostName], needed: u32) -> Vec<&'h 
 /// Whether the votes of a voter can be expected. A lost host may have no power, one that does not
 /// wake is no help, and one that is shutting down is about to be missing. Each is still wanted, but
 /// the next host is woken too.
-fn counts(facts: &Facts<'_>, host: &HostName) -> bool {
+fn vote_is_expected(facts: &Facts<'_>, host: &HostName) -> bool {
     let record = facts.ledger.host(host);
     if record.member {
         let up_since = record.booted.or(record.since);
         return facts.is_always_on(host)
             || !shutting_down(&facts.seen.tasks, host, up_since, facts.now);
     }
-    let gone = record.off.is_some_and(|off| off.by == LeaveCause::Vanished);
-    !gone && record.failure(AttemptKind::Wake).is_none()
+    let is_lost = record.off.is_some_and(|off| off.by == LeaveCause::Vanished);
+    !is_lost && record.failure(AttemptKind::Wake).is_none()
 }
 
 /// Whether its votes can be relied on: it is on and stays on, or may be woken for them.
-fn able(facts: &Facts<'_>, host: &HostName) -> bool {
+fn is_available(facts: &Facts<'_>, host: &HostName) -> bool {
     let record = facts.ledger.host(host);
-    let aside = record.drained().is_some() || facts.seen.in_maintenance.contains(host);
-    if record.member {
-        return !aside;
-    }
-    let settings = facts.policy.host(host);
-    let has_url = settings.is_some_and(|settings| settings.can_wake());
-    // The host may be open for repair.
-    let manually = facts.shut_down_manually(host).is_some() && paused(facts, host).is_some();
+    let is_set_aside = record.drained().is_some() || facts.seen.in_maintenance.contains(host);
+    !is_set_aside && (record.member || may_be_woken_for_votes(facts, host))
+}
+
+fn may_be_woken_for_votes(facts: &Facts<'_>, host: &HostName) -> bool {
+    let can_wake = facts.policy.host(host).is_some_and(|settings| settings.can_wake());
+    let may_be_under_repair =
+        facts.shut_down_manually(host).is_some() && paused(facts, host).is_some();
+    let is_left_off = facts.ledger.host(host).mark.is_some() || may_be_under_repair;
     // Whether a QDevice votes is read after the first look.
-    let unread = facts.ledger.device.is_none() && facts.seen.quorate != Some(false);
-    !aside && record.mark.is_none() && has_url && !manually && !unread
+    let need_is_known = facts.ledger.device.is_some() || facts.seen.quorate == Some(false);
+    can_wake && !is_left_off && need_is_known
 }

@@ -32,3 +32,12 @@ pub(crate) fn test_goes_on(facts: &Facts<'_>, host: &HostName) -> bool {
     let tried = record.ways.values().any(|tried| Some(tried.at) >= record.came_up);
     tried && usable(facts, host).into_iter().any(|way| untested(facts, host, way))
 }
+
+/// Whether a test wake is to power `host` off now: when it begins, and again for each further way.
+pub(super) fn test_wants_it_off(facts: &Facts<'_>, host: &HostName) -> bool {
+    let Some(asked) = facts.ledger.test_wakes.get(host) else { return false };
+    let record = facts.ledger.host(host);
+    let begins = record.came_up.is_none_or(|came_up| came_up <= *asked);
+    let tries_next_way = record.ready.is_some() && test_goes_on(facts, host);
+    record.off.is_none() && (begins || tries_next_way)
+}

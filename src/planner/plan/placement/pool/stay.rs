@@ -16,62 +16,105 @@ use crate::reasons::{Reason, ReasonSource};
 /// A vote is handed over only for this long or more.
 pub const TURN_LASTS: Duration = Duration::from_hours(2);
 
+/// How long a host is expected to stay on without a vote, from the shortest to the longest.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ExpectedStay {
+    /// It has no reason of its own.
+    #[default]
+    NoReason,
+    /// Its reason ends before another host could have taken the vote over.
+    Briefly,
+    /// It was switched on manually, so a person may switch it off at any moment.
+    PowerButton,
+    /// Its reason lasts longer than a handover takes, but is not good for two hours.
+    BeyondHandover,
+    /// It has no reason of its own, but an inhibitor has kept it on for two hours.
+    Inhibited,
+    /// Its reason lasts for two more hours, or has no known end and has held for two hours.
+    TwoHoursOrMore,
+    /// A guest that cannot leave, or the lack of a test wake, keeps it on whatever the time.
+    Indefinitely,
+}
+
+impl ExpectedStay {
+    /// Whether it is long enough for a turn with the vote.
+    pub fn is_long(self) -> bool {
+        self >= ExpectedStay::Inhibited
+    }
+
+    pub fn has_own_reason(self) -> bool {
+        !matches!(self, ExpectedStay::NoReason | ExpectedStay::Inhibited)
+    }
+}
+
 /// What keeps a host on other than its vote.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Stay {
-    /// A guest that cannot leave, or the lack of a test wake, keeps it on whatever the time.
-    pub for_good: bool,
-    /// It stays on for two hours or more, as far as that can be foreseen.
-    pub long: bool,
-    /// A reason keeps it on for longer than a handover takes.
-    pub goes_on: bool,
-    /// The same for its power button, with which a person may switch it off at any moment.
-    pub manual_goes_on: bool,
-    /// It has a reason of its own, however short.
-    pub wanted: bool,
+    pub expected: ExpectedStay,
     /// When it could go off, if that is known.
     pub until: Option<Timestamp>,
 }
 
 impl Stay {
-    /// `handover`: how long before its end a voter begins to pass the vote on.
-    pub fn of(ctx: &PlanContext<'_>, host: &HostName, handover: Duration) -> Stay {
-        let mut stay = Stay::default();
+    /// `handover_takes`: how long before its end a voter begins to pass the vote on.
+    pub fn foresee(ctx: &PlanContext<'_>, host: &HostName, handover_takes: Duration) -> Stay {
+        let own: Vec<&Reason> = ctx.reasons(host).iter().filter(|reason| is_own(reason)).collect();
+        let helping = stay_as_helper(ctx, host);
+        let by_reasons = own.iter().map(|reason| stay_for(ctx, reason, handover_takes));
+        let longest = by_reasons.chain(helping).max();
         // A host that may be switched off soon is not trusted for the guest that came up with it.
-        let mut settled = true;
-        let mut ends = Vec::new();
-        let outlasts =
-            |until: Option<Timestamp>| until.is_none_or(|until| ctx.waits_until(until - handover));
-        for reason in ctx.reasons(host).iter().filter(|reason| is_own(reason)) {
-            stay.wanted = true;
-            if is_manual(reason) {
-                settled = false;
-                stay.manual_goes_on |= outlasts(reason.until);
-                continue;
-            }
-            let open = reason.until.is_none() || may_end_early(&reason.code);
-            let trusted = !open || reason.since + TURN_LASTS <= ctx.now;
-            // Each use moves these ends further.
-            let moves = matches!(reason.code, ReasonCode::Door | ReasonCode::AtWork);
-            let until = reason.until.filter(|_| !moves);
-            let long = until.is_none_or(|until| until >= ctx.now + TURN_LASTS);
-            settled &= trusted;
-            stay.long |= trusted && long && reason.lasts(ctx.now);
-            stay.goes_on |= outlasts(until);
-            ends.push(until);
+        let settled = own.iter().all(|reason| !is_manual(reason) && is_trusted(ctx, reason));
+        if settled && is_bound(ctx, host) {
+            return Stay { expected: ExpectedStay::Indefinitely, until: None };
         }
-        let helping = ctx.ledger.host(host).on_periods.open();
-        if let Some(period) = helping.filter(|_| helps(ctx, host).next().is_some()) {
-            (stay.wanted, stay.goes_on) = (true, true);
-            stay.long |= period.from + TURN_LASTS <= ctx.now;
-            ends.push(None);
-        }
-        stay.for_good = settled && is_bound(ctx, host);
-        stay.long |= stay.for_good || is_inhibited(ctx, host);
-        let ends: Option<Vec<Timestamp>> = ends.into_iter().collect();
-        stay.until = ends.and_then(|ends| ends.into_iter().max()).filter(|_| !stay.for_good);
-        stay
+        let expected = match (longest, is_inhibited(ctx, host)) {
+            (Some(_), true) => ExpectedStay::TwoHoursOrMore,
+            (Some(longest), false) => longest,
+            (None, true) => ExpectedStay::Inhibited,
+            (None, false) => ExpectedStay::NoReason,
+        };
+        let ends: Option<Vec<Timestamp>> =
+            own.iter().filter(|reason| !is_manual(reason)).map(|it| fixed_end(it)).collect();
+        let until = ends.filter(|_| helping.is_none()).and_then(|ends| ends.into_iter().max());
+        Stay { expected, until }
     }
+}
+
+/// How long one reason keeps its host on.
+fn stay_for(ctx: &PlanContext<'_>, reason: &Reason, handover_takes: Duration) -> ExpectedStay {
+    let end = fixed_end(reason);
+    let outlasts_handover = end.is_none_or(|end| ctx.waits_until(end - handover_takes));
+    let outlasts_turn = end.is_none_or(|end| end >= ctx.now + TURN_LASTS) && reason.lasts(ctx.now);
+    if is_manual(reason) {
+        if outlasts_handover { ExpectedStay::PowerButton } else { ExpectedStay::Briefly }
+    } else if outlasts_turn && is_trusted(ctx, reason) {
+        ExpectedStay::TwoHoursOrMore
+    } else if outlasts_handover {
+        ExpectedStay::BeyondHandover
+    } else {
+        ExpectedStay::Briefly
+    }
+}
+
+/// How long a host stays on that relieves full hosts now. Nobody knows the end of that.
+fn stay_as_helper(ctx: &PlanContext<'_>, host: &HostName) -> Option<ExpectedStay> {
+    let period = ctx.ledger.host(host).on_periods.open()?;
+    helps(ctx, host).next()?;
+    Some(match period.from + TURN_LASTS <= ctx.now {
+        true => ExpectedStay::TwoHoursOrMore,
+        false => ExpectedStay::BeyondHandover,
+    })
+}
+
+/// The end of a reason, unless each use moves it further.
+fn fixed_end(reason: &Reason) -> Option<Timestamp> {
+    reason.until.filter(|_| !matches!(reason.code, ReasonCode::Door | ReasonCode::AtWork))
+}
+
+/// A reason that may end at any time is trusted once it has held for two hours.
+fn is_trusted(ctx: &PlanContext<'_>, reason: &Reason) -> bool {
+    let is_open = reason.until.is_none() || may_end_early(&reason.code);
+    !is_open || reason.since + TURN_LASTS <= ctx.now
 }
 
 /// Whether a reason holds whichever host has the vote.

@@ -1,0 +1,175 @@
+//! The hosts from which the voters are chosen, and whether hosts may take turns at all.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use spot_model::{HostName, Question};
+use spot_policy::Rescue;
+
+use super::cost::{Instruction, ReadyHost, Role, VoteCost, vote_cost};
+use crate::ledger::AttemptKind;
+use crate::plan::context::PlanContext;
+use crate::plan::placement::pool::hysteresis::may_start;
+use crate::plan::placement::pool::stay::{Stay, TURN_LASTS};
+use crate::reasons::cost::costs;
+use crate::reasons::schedule::{kept_off, openings};
+use crate::reasons::votes::{sent_off, votes_of};
+
+/// A handover is given the slowest boot, but no less than this …
+const SHORTEST_BOOT: Duration = Duration::from_mins(5);
+/// … and this much more.
+pub const HANDOVER_MARGIN: Duration = Duration::from_mins(3);
+/// The options of corosync.conf are asked for at this interval while they are unknown.
+const OPTIONS_READ_EVERY: Duration = Duration::from_hours(1);
+
+pub type Hosts<'a> = BTreeSet<&'a HostName>;
+
+pub struct Candidates<'a> {
+    /// The present voters that are ready.
+    pub voters: Hosts<'a>,
+    /// The hosts that are ready and may have the vote.
+    pub ready: BTreeMap<&'a HostName, Stay>,
+    /// Those of them that cost nothing, because they stay on anyway.
+    pub free: Hosts<'a>,
+    /// The hosts that are ready or may be woken, the cheapest first.
+    pub by_cost: Vec<&'a HostName>,
+    pub costs: BTreeMap<&'a HostName, u64>,
+    /// How long before the end of its turn a voter begins to pass the vote on.
+    pub handover_takes: Duration,
+}
+
+impl<'a> Candidates<'a> {
+    /// `None` while the present voters do not suffice, or a test wake switches a host off and on.
+    pub fn collect(ctx: &PlanContext<'a>) -> Option<Candidates<'a>> {
+        // Until it is known whether a QDevice votes, it is not known how many voters are needed.
+        ctx.ledger.device?;
+        let in_policy = ctx.quorum_hosts.candidates.iter();
+        let by_cost: Vec<&'a HostName> =
+            in_policy.filter_map(|host| Some(ctx.policy.hosts().get_key_value(host)?.0)).collect();
+        let on: Vec<&'a HostName> =
+            by_cost.iter().copied().filter(|host| is_ready(ctx, host)).collect();
+        let voters: Hosts<'a> =
+            on.iter().copied().filter(|host| ctx.quorum_hosts.keeps_on(host)).collect();
+        if !have_enough_votes(ctx, &voters) || !ctx.ledger.test_wakes.is_empty() {
+            return None;
+        }
+        let mut candidates = Candidates {
+            ready: BTreeMap::new(),
+            free: Hosts::new(),
+            costs: costs(ctx, &by_cost),
+            handover_takes: handover_takes(ctx, &by_cost),
+            voters,
+            by_cost,
+        };
+        if candidates.voters.is_empty() || candidates.voters.len() == candidates.by_cost.len() {
+            candidates.keep_only_voters();
+        } else {
+            candidates.weigh(ctx, &on);
+        }
+        Some(candidates)
+    }
+
+    /// There is nothing to choose if no host is needed for its vote, or all are.
+    fn keep_only_voters(&mut self) {
+        self.by_cost.retain(|host| self.voters.contains(host));
+        self.ready = self.voters.iter().map(|host| (*host, Stay::default())).collect();
+        self.free = self.voters.clone();
+    }
+
+    /// Sorts the hosts that are `on` by [`vote_cost`], and drops the others unless they may be
+    /// called.
+    fn weigh(&mut self, ctx: &PlanContext<'a>, on: &[&'a HostName]) {
+        let turns_allowed = turns_are_safe(ctx);
+        for &host in on {
+            let stay = Stay::foresee(ctx, host, self.handover_takes);
+            match vote_cost(&self.describe(ctx, host, stay), turns_allowed) {
+                VoteCost::Unsuitable => continue,
+                VoteCost::Free => _ = self.free.insert(host),
+                VoteCost::KeepsItOn => {}
+            }
+            self.ready.insert(host, stay);
+        }
+        self.by_cost.retain(|host| {
+            self.ready.contains_key(host) || (!on.contains(host) && may_be_called(ctx, host))
+        });
+    }
+
+    fn describe(&self, ctx: &PlanContext<'_>, host: &HostName, stay: Stay) -> ReadyHost {
+        let role = if self.voters.contains(host) {
+            Role::Voter
+        } else if is_called(ctx, host) {
+            Role::Called
+        } else {
+            Role::Bystander
+        };
+        let instruction = if ctx.left_alone(host) {
+            Some(Instruction::LeaveAlone)
+        } else {
+            sent_off(ctx, host).then_some(Instruction::GoOff)
+        };
+        ReadyHost {
+            role,
+            is_usual_voter: ctx.quorum_hosts.is_usual(host),
+            stay: stay.expected,
+            instruction,
+            window_opens_soon: !kept_off(ctx, host)
+                && openings(ctx, host).any(|opens| opens < ctx.now + TURN_LASTS),
+        }
+    }
+
+    pub fn is_ready(&self, host: &HostName) -> bool {
+        self.ready.contains_key(host)
+    }
+}
+
+/// Whether a host may have the vote only for a while. Whoever shuts such a host down manually costs
+/// the cluster its quorum until a stand-in has booted. That must be harmless: no watchdog of the HA
+/// manager runs, a stand-in is woken, and its vote restores the quorum.
+fn turns_are_safe(ctx: &PlanContext<'_>) -> bool {
+    if let (None, Some(host)) = (ctx.ledger.plain_majority, &ctx.seen.seen_from) {
+        ctx.ask_every(Question::Evidence(host.clone()), OPTIONS_READ_EVERY);
+    }
+    let has_ha_guests =
+        ctx.guests().any(|guest| guest.ha.as_deref().is_some_and(|ha| ha != "ignored"));
+    ctx.ledger.plain_majority == Some(true)
+        && !has_ha_guests
+        && ctx.policy.quorum().rescue == Rescue::Wake
+}
+
+fn is_ready(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let record = ctx.ledger.host(host);
+    ctx.state(host).serves() && record.ready.is_some() && !record.undecided()
+}
+
+fn handover_takes(ctx: &PlanContext<'_>, hosts: &[&HostName]) -> Duration {
+    let slowest = hosts.iter().filter_map(|host| ctx.ledger.host(host).boot_seconds()).max();
+    Duration::from_secs(slowest.unwrap_or(0)).max(SHORTEST_BOOT) + HANDOVER_MARGIN
+}
+
+/// Whether these hosts give the cluster its quorum, together with those that are always on.
+pub fn have_enough_votes(ctx: &PlanContext<'_>, hosts: &Hosts<'_>) -> bool {
+    hosts.iter().map(|host| votes_of(ctx, host)).sum::<u32>() >= ctx.quorum_hosts.open_votes
+}
+
+/// Whether the journal says that a host is woken to take a vote over.
+pub fn is_called(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.ledger.voters.called.contains_key(host)
+}
+
+/// Whether a host that is not ready may be called. One that is missing as a voter is woken anyway.
+fn may_be_called(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let is_coming = is_called(ctx, host) && !ctx.ledger.stopping().contains(host);
+    let may_be_woken =
+        ctx.policy.quorum().rescue == Rescue::Wake && !ctx.left_alone(host) && !kept_off(ctx, host);
+    (ctx.seen.is_absent(host) || is_coming) && may_be_woken && !ctx.quorum_hosts.keeps_on(host)
+}
+
+/// Whether a call may not bring the host up soon.
+pub fn may_not_come(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let record = ctx.ledger.host(host);
+    let has_no_start_left = !is_called(ctx, host) && !may_start(ctx, host);
+    let may_be_broken = record.failure(AttemptKind::Wake).is_some()
+        || record.off.is_some_and(|off| off.is_unwanted());
+    let is_quiet = ctx.policy.quiet_now(host, ctx.now).is_some();
+    !record.member && (has_no_start_left || may_be_broken || is_quiet)
+}

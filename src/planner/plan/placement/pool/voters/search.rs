@@ -1,0 +1,224 @@
+//! The search for the cheapest set of hosts that has the votes and carries the guests.
+
+use std::cell::OnceCell;
+
+use spot_model::HostName;
+
+use super::candidates::{Candidates, Hosts, have_enough_votes, is_called, may_not_come};
+use crate::plan::context::PlanContext;
+use crate::plan::placement::capacity::arriving;
+use crate::plan::placement::pool::cheapest::cheapest;
+use crate::plan::placement::pool::choice::{PoolProblem, is_uninhibited, saves};
+use crate::plan::placement::pool::stay::TURN_LASTS;
+use crate::reasons::Guest;
+
+pub struct VoterChoice<'a> {
+    /// The voters from now on. All of them are ready.
+    pub voters: Hosts<'a>,
+    /// The hosts that are woken to take a vote over, or have no start left for that.
+    pub called: Hosts<'a>,
+    /// The voters once those are ready.
+    pub next_voters: Hosts<'a>,
+}
+
+/// The choice in which only hosts give up the vote that could go off without it.
+pub fn best_choice<'a>(ctx: &PlanContext<'a>, candidates: &Candidates<'a>) -> VoterChoice<'a> {
+    let mut free = candidates.free.clone();
+    // A handover that has begun is finished.
+    let handover_has_begun = !ctx.ledger.voters.called.is_empty();
+    loop {
+        let choice = VoteSearch::new(ctx, candidates, &free).choose();
+        if handover_has_begun {
+            return choice;
+        }
+        // An inhibitor would keep this voter on without its vote, so it costs nothing either.
+        let inhibited = candidates.voters.difference(&choice.next_voters).copied().find(|host| {
+            let has_own_reason = candidates.ready[*host].expected.has_own_reason();
+            !free.contains(*host) && !has_own_reason && !is_uninhibited(ctx, host)
+        });
+        let Some(inhibited) = inhibited else { return choice };
+        free.insert(inhibited);
+    }
+}
+
+/// Which hosts a search may take.
+#[derive(Clone, Copy)]
+enum Among {
+    Ready,
+    /// Also those that are off, if a call would bring them up soon.
+    ReadyOrReachable,
+    All,
+}
+
+/// The order in which hosts that are on get the vote.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Precedence {
+    /// A voter that stays on for two hours or more remains one, a usual voter first.
+    UsualVoterThatStays,
+    VoterThatStays,
+    /// Otherwise the vote returns to a usual voter that is on anyway, so that this does not sleep
+    /// for a short time.
+    UsualVoterThatVotes,
+    UsualVoter,
+    Voter,
+    Other,
+}
+
+struct VoteSearch<'s, 'a> {
+    ctx: &'s PlanContext<'a>,
+    candidates: &'s Candidates<'a>,
+    /// The hosts that stay on whether or not they are chosen.
+    free: &'s Hosts<'a>,
+    /// The hosts that are on only if they are chosen, the cheapest first.
+    options: Vec<&'a HostName>,
+    /// Worked out only if a set is tried for which guests would have to move.
+    room: OnceCell<PoolProblem<'s, 'a>>,
+}
+
+impl<'s, 'a> VoteSearch<'s, 'a> {
+    fn new(
+        ctx: &'s PlanContext<'a>,
+        candidates: &'s Candidates<'a>,
+        free: &'s Hosts<'a>,
+    ) -> VoteSearch<'s, 'a> {
+        let options = candidates.by_cost.iter().copied().filter(|host| !free.contains(host));
+        VoteSearch { ctx, candidates, free, options: options.collect(), room: OnceCell::new() }
+    }
+
+    fn choose(&self) -> VoterChoice<'a> {
+        let kept_on = self.best_of_ready_hosts();
+        let voters = self.voters_among(&kept_on);
+        let mut choice = VoterChoice { next_voters: voters.clone(), voters, called: Hosts::new() };
+        self.call_cheaper_hosts(&kept_on, &mut choice);
+        // While guests move or their configurations are being read, their room is not known.
+        if self.room.get().is_some_and(|room| !room.certain || arriving(self.ctx)) {
+            return self.unchanged();
+        }
+        choice
+    }
+
+    /// The present voters stay on, unless fewer of them are enough or others save a tenth.
+    fn best_of_ready_hosts(&self) -> Hosts<'a> {
+        let present = self.cheapest_set(Among::Ready, &(&self.candidates.voters - self.free));
+        let best = self.cheapest_set(Among::Ready, &Hosts::new());
+        if best.is_subset(&present) || self.saves_a_tenth(&best, &present) { best } else { present }
+    }
+
+    /// Calls hosts that are off if they save a tenth compared with those that are `kept_on`. A host
+    /// that may not come is still called, and so is the next cheapest.
+    fn call_cheaper_hosts(&self, kept_on: &Hosts<'a>, choice: &mut VoterChoice<'a>) {
+        for among in [Among::All, Among::ReadyOrReachable] {
+            let cheaper = self.cheapest_set(among, &Hosts::new());
+            let next_voters = self.voters_among(&cheaper);
+            if !self.saves_a_tenth(&cheaper, kept_on) || next_voters == choice.voters {
+                return;
+            }
+            let awaited = cheaper.difference(&choice.voters).copied();
+            let called: Hosts<'a> = awaited
+                .filter(|host| !self.candidates.is_ready(host) || is_called(self.ctx, host))
+                .collect();
+            let all_will_come =
+                called.iter().all(|host| self.admits(Among::ReadyOrReachable, host));
+            choice.called.extend(called);
+            choice.next_voters = next_voters;
+            if all_will_come {
+                return;
+            }
+        }
+    }
+
+    fn unchanged(&self) -> VoterChoice<'a> {
+        let Candidates { voters, by_cost, .. } = self.candidates;
+        let others = by_cost.iter().copied().filter(|host| !voters.contains(*host));
+        let called = others.filter(|host| is_called(self.ctx, host)).collect();
+        VoterChoice { voters: voters.clone(), next_voters: voters.clone(), called }
+    }
+
+    fn admits(&self, among: Among, host: &HostName) -> bool {
+        match among {
+            Among::Ready => self.candidates.is_ready(host),
+            Among::ReadyOrReachable => {
+                self.candidates.is_ready(host) || !may_not_come(self.ctx, host)
+            }
+            Among::All => true,
+        }
+    }
+
+    /// The cheapest options that contain `kept`, and that have the votes and carry the guests
+    /// together with the free hosts.
+    fn cheapest_set(&self, among: Among, kept: &Hosts<'a>) -> Hosts<'a> {
+        let mut open = self.options.clone();
+        open.retain(|host| self.admits(among, host) && !kept.contains(host));
+        let costs: Vec<u64> = open.iter().map(|host| self.candidates.costs[*host]).collect();
+        let taken = cheapest(&costs, |taken| self.is_enough(&with_taken(kept, &open, taken)));
+        with_taken(kept, &open, &taken)
+    }
+
+    fn is_enough(&self, set: &Hosts<'a>) -> bool {
+        have_enough_votes(self.ctx, &(set | self.free)) && self.carries_the_guests(set)
+    }
+
+    fn carries_the_guests(&self, set: &Hosts<'a>) -> bool {
+        let mut left_out = self.options.iter().filter(|host| !set.contains(*host));
+        left_out.all(|host| self.ctx.runs_no_guest(host))
+            || self.room.get_or_init(|| self.measure_room()).has_room(set)
+    }
+
+    fn measure_room(&self) -> PoolProblem<'s, 'a> {
+        let hosts = self.ctx.policy.hosts().keys();
+        let base = hosts.filter(|host| self.takes_guests_anyway(host)).collect();
+        PoolProblem::among(self.ctx, base, self.options.clone(), &|guest: Guest<'_>| {
+            // No host takes the vote for a guest that runs only until its window closes.
+            !guest.has_schedule() || self.candidates.voters.contains(&guest.seen.host)
+        })
+    }
+
+    fn takes_guests_anyway(&self, host: &HostName) -> bool {
+        let ctx = self.ctx;
+        let is_candidate = ctx.quorum_hosts.candidates.contains(host);
+        let stays_on = self.free.contains(host) || (!is_candidate && ctx.lasts(host, TURN_LASTS));
+        stays_on && ctx.open_to_guests(host)
+    }
+
+    fn saves_a_tenth(&self, new: &Hosts<'a>, old: &Hosts<'a>) -> bool {
+        saves(self.cost_of(new), self.cost_of(old))
+    }
+
+    fn cost_of(&self, set: &Hosts<'a>) -> u64 {
+        set.iter().map(|host| self.candidates.costs[*host]).sum()
+    }
+
+    /// The voters if `set` and the free hosts are on: no more of them than the quorum needs.
+    fn voters_among(&self, set: &Hosts<'a>) -> Hosts<'a> {
+        let mut on = self.candidates.by_cost.clone();
+        on.retain(|host| set.contains(*host) || self.free.contains(*host));
+        on.sort_by_key(|host| self.precedence(host));
+        let mut voters = Hosts::new();
+        for host in on {
+            if !have_enough_votes(self.ctx, &voters) {
+                voters.insert(host);
+            }
+        }
+        voters
+    }
+
+    fn precedence(&self, host: &HostName) -> Precedence {
+        let is_voter = self.candidates.voters.contains(host);
+        let stays = self.candidates.ready.get(host).is_some_and(|stay| stay.expected.is_long());
+        let is_usual = self.ctx.quorum_hosts.is_usual(host) && self.free.contains(host);
+        match (is_voter, is_usual) {
+            (true, true) if stays => Precedence::UsualVoterThatStays,
+            (true, false) if stays => Precedence::VoterThatStays,
+            (true, true) => Precedence::UsualVoterThatVotes,
+            (false, true) => Precedence::UsualVoter,
+            (true, false) => Precedence::Voter,
+            (false, false) => Precedence::Other,
+        }
+    }
+}
+
+/// `kept`, and those of the `open` hosts that are `taken`.
+fn with_taken<'a>(kept: &Hosts<'a>, open: &[&'a HostName], taken: &[bool]) -> Hosts<'a> {
+    let taken = open.iter().zip(taken).filter(|(_, taken)| **taken);
+    taken.map(|(host, _)| *host).chain(kept.iter().copied()).collect()
+}

@@ -1,0 +1,109 @@
+//! No host goes off unannounced: if its last reason ends earlier than was announced, it stays on
+//! for another half hour.
+
+use jiff::Timestamp;
+use spot_messages::coded;
+use spot_model::HostName;
+
+use super::desired::{AnnouncedEnd, DesiredState};
+use super::facts::Facts;
+use super::reason::{Reason, ReasonSource};
+use crate::ledger::{NOTICE_BEFORE_SLEEP, PausedBy};
+
+/// The end that is announced for a host from now on; `before` is that of the last turn. If the
+/// host would go off without having been announced, the notice is added to its reasons.
+pub(super) fn announce_end(
+    facts: &Facts<'_>,
+    host: &HostName,
+    desired: &mut DesiredState,
+    before: Option<AnnouncedEnd>,
+) -> AnnouncedEnd {
+    let known = before.unwrap_or_default();
+    if desired.wanted() {
+        let end = last_end(desired.reasons.iter(), facts.now);
+        if !is_window_cut_short(desired, end, known.at, facts.now) {
+            return ends_at(end);
+        }
+    }
+    let announced_end_has_come = known.at.is_some_and(|at| at <= facts.now);
+    // A power-off that has begun continues. A host that is left alone can go off from the moment
+    // when that ends.
+    if facts.is_leaving(host) || (announced_end_has_come && desired.left_alone.is_some()) {
+        return ends_at(Some(facts.now));
+    }
+    if announced_end_has_come || is_paused_on_purpose(desired) || !facts.ledger.host(host).member {
+        return known;
+    }
+    // A restart does not begin the half hour after a turn anew.
+    let vote_passed = facts.ledger.voters.passed.get(host).copied();
+    let resumed =
+        vote_passed.filter(|at| before.is_none() && facts.now < *at + NOTICE_BEFORE_SLEEP);
+    let since = known.notice.or(resumed).unwrap_or(facts.now);
+    if facts.now < since + NOTICE_BEFORE_SLEEP {
+        desired.reasons.push(notice(since, vote_passed));
+    }
+    AnnouncedEnd { notice: Some(since), ..known }
+}
+
+/// The announced end of a host that has the vote in place of a cheaper one: that of its own
+/// reasons. If it then only waits for the cheaper host, it needs no further half hour.
+pub(super) fn end_of_turn(
+    facts: &Facts<'_>,
+    host: &HostName,
+    desired: &DesiredState,
+    before: Option<AnnouncedEnd>,
+) -> AnnouncedEnd {
+    let own = desired.reasons.iter().filter(|reason| reason.source != ReasonSource::Votes);
+    if own.clone().next().is_some() {
+        return ends_at(last_end(own, facts.now));
+    }
+    let came_up = facts.ledger.host(host).came_up;
+    let ended = before.and_then(|known| known.at).filter(|at| came_up <= Some(*at));
+    ends_at(ended.filter(|at| (*at..*at + NOTICE_BEFORE_SLEEP).contains(&facts.now)))
+}
+
+fn ends_at(at: Option<Timestamp>) -> AnnouncedEnd {
+    AnnouncedEnd { at, ..AnnouncedEnd::default() }
+}
+
+/// When the last of these reasons ends; `None` if unknown.
+fn last_end<'r>(reasons: impl Iterator<Item = &'r Reason>, now: Timestamp) -> Option<Timestamp> {
+    let ends = reasons.map(|reason| if needs_no_notice(reason) { Some(now) } else { reason.until });
+    ends.collect::<Option<Vec<Timestamp>>>()?.into_iter().max()
+}
+
+/// The end of a backup, of a signal's condition or of a test wake is never announced.
+fn needs_no_notice(reason: &Reason) -> bool {
+    matches!(reason.source, ReasonSource::Signal { holds: false } | ReasonSource::TestWake)
+        || reason.for_backups()
+}
+
+/// Whether another policy has moved the end of the last window into the next half hour.
+fn is_window_cut_short(
+    desired: &DesiredState,
+    end: Option<Timestamp>,
+    announced: Option<Timestamp>,
+    now: Timestamp,
+) -> bool {
+    let mut windows = desired.reasons.iter().filter(|reason| reason.source == ReasonSource::Window);
+    let is_near = end.is_some_and(|end| now < end && end < now + NOTICE_BEFORE_SLEEP);
+    is_near && end < announced && windows.any(|window| window.until == end)
+}
+
+/// Whether a command, a signal or idleness has paused the schedule, which takes effect at once.
+fn is_paused_on_purpose(desired: &DesiredState) -> bool {
+    desired.paused_by_signal.is_some()
+        || desired.paused.as_ref().is_some_and(|pause| pause.by != PausedBy::Shutdown)
+}
+
+fn notice(since: Timestamp, vote_passed: Option<Timestamp>) -> Reason {
+    // A turn with the vote is as ordinary as the end of a window, so nobody is warned.
+    let text = match vote_passed.is_some_and(|at| since < at + NOTICE_BEFORE_SLEEP) {
+        true => coded!(REASONS, "vote_passed"),
+        false => coded!(REASONS, "notice"),
+    };
+    Reason {
+        until: Some(since + NOTICE_BEFORE_SLEEP),
+        ..Reason::new(ReasonSource::Notice, text, since)
+    }
+}
