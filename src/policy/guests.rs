@@ -11,11 +11,12 @@ use spot_yaml::yaml::{Value, brief};
 
 use super::calendar::{Opening, Window};
 use super::frame::ParseContext;
+use super::in_use::{IN_USE, InUse, UseSettings};
 use super::keys::{Notation, Section, section};
 use super::notations::{FLAG, HOSTS, LENGTH, STORAGE, named, vmid, word};
 use super::patterns::{defined, one_or_more, with};
 use super::windows::WINDOWS;
-use super::{LocalDisks, OrElse, Otherwise, scalars};
+use super::{Condition, LocalDisks, OrElse, Otherwise, scalars};
 use crate::describe::{Describe, Keyword, said};
 
 section! {
@@ -30,6 +31,9 @@ section! {
         /// `shutdown`, `keep-awake`, or `hibernate: { else: … }`, where `else` says what happens if
         /// PVE refuses that.
         "otherwise" otherwise: Otherwise = OTHERWISE, Otherwise::Migrate;
+        /// `wait`, or the keys below: it is not shut down, hibernated or moved by a restart while
+        /// it is in use. `ignore`: its load is no sign of use.
+        "in_use" in_use: Option<InUse> = IN_USE, None;
         /// It is never moved, and its host stays on while it runs, unless `otherwise` stops it.
         "pinned" pinned: bool = FLAG, false;
         /// A container may be moved by a restart. After one that failed, it stays for a day.
@@ -60,6 +64,21 @@ impl GuestRule {
     /// Its window that is open at this time, and the next one.
     pub fn window_at(&self, at: Timestamp) -> (Option<Opening>, Option<Opening>) {
         self.edges.at(&self.run, at)
+    }
+
+    /// Its settings under `in_use`, if it says to wait.
+    pub fn use_settings(&self) -> Option<&UseSettings> {
+        self.in_use.as_ref()?.settings()
+    }
+
+    /// Whether the load of its guests counts nowhere as use.
+    pub fn ignores_load(&self) -> bool {
+        self.preemptible || self.in_use == Some(InUse::Ignore)
+    }
+
+    /// Its conditions on signals that a running guest provides.
+    pub fn conditions(&self) -> impl Iterator<Item = &Condition> {
+        self.use_settings().and_then(|settings| settings.when.as_ref()).into_iter()
     }
 
     /// Whether guests of this rule may be moved to `host` to make room elsewhere.
@@ -181,6 +200,11 @@ fn contradictions(reader: &mut Reader<'_>, fields: &Fields<'_>, rule: &GuestRule
     if rule.restart && rule.matches.kind == Some(GuestKind::Vm) {
         let message = "VMs move without a restart, so `restart` has no effect";
         reader.warning(&fields.place(), message, "remove `restart`, or write `type: ct`");
+    }
+    let waits_in_vain = rule.preemptible && rule.use_settings().is_some();
+    if let Some(at) = fields.given("in_use").filter(|_| waits_in_vain) {
+        let message = "a preemptible guest is stopped even while it is in use";
+        reader.error(&at.key_place(), message, "remove `in_use`, or `preemptible`");
     }
     let otherwise = fields.given("otherwise").filter(|at| !reader.refused(at));
     let moves =

@@ -21,6 +21,7 @@ mod frame;
 mod guests;
 mod hosts;
 mod hours;
+mod in_use;
 mod keys;
 mod matching;
 mod notations;
@@ -48,6 +49,7 @@ pub use cluster::{Migrations, QuorumPolicy};
 pub use condition::Condition;
 pub use guests::{GuestRule, Match, STAYS_AFTER_GUEST};
 pub use hosts::{Host, Idle, LONGEST_LEASE, PowerModel, WakeHints, Watts};
+pub use in_use::{BytesPerSecond, InUse, UseSettings};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 pub use matching::Matcher;
@@ -216,6 +218,12 @@ impl Policy {
 
     pub fn conditions(&self) -> impl Iterator<Item = &Condition> {
         self.rules.iter().flat_map(Rule::conditions)
+    }
+
+    /// The conditions in the rules for guests. They count from the moment at which they hold, and
+    /// only while their guest runs.
+    pub fn guest_conditions(&self) -> impl Iterator<Item = &Condition> {
+        self.guests.iter().flat_map(GuestRule::conditions)
     }
 
     /// The `when_full` settings of all rules for `host`.
