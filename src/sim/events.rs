@@ -200,7 +200,7 @@ impl World {
                     self.magic_packet(&[&[0xff; 6][..], &mac.0.repeat(16)].concat());
                 }
             }
-            Event::Load(Load { host, guest, cpu, memory, network, disk }) => {
+            Event::Load(Load { host, guest, cpu, memory, network, disk, bursts }) => {
                 if let Some(host) = host {
                     let there = self.host_mut(host);
                     there.cpu = cpu.map_or(there.cpu, |share| share.0);
@@ -211,6 +211,11 @@ impl World {
                     guest.memory = memory.map_or(guest.memory, |share| share.0);
                     guest.network_rate = network.map_or(guest.network_rate, |rate| rate.0);
                     guest.disk_rate = disk.map_or(guest.disk_rate, |rate| rate.0);
+                    if cpu.is_some() || network.is_some() || disk.is_some() || bursts.is_some() {
+                        guest.rhythm.bursts = bursts.map(|bursts| bursts.starting(now));
+                    }
+                    let vmid = guest.vmid;
+                    self.follow_rhythm(vmid);
                 }
             }
             Event::TokenExpires(id) => {

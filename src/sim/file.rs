@@ -12,6 +12,7 @@ use spot_model::{GuestKind, HostName, Mac, Vmid};
 use spot_yaml::reader::complaint;
 
 use super::habit::Habit;
+use super::rhythm::Spikes;
 use super::script::Scripted;
 
 /// No machine boots or shuts down faster than this.
@@ -311,6 +312,9 @@ pub struct GuestFile {
     /// When people use it. If it is stopped, they start it for that.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub habits: Vec<Habit>,
+    /// Short load that is no use, such as that of cron jobs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub spikes: Option<Spikes>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
@@ -592,6 +596,9 @@ impl WorldFile {
             }
             if let Some(fault) = guest.habits.iter().find_map(Habit::fault) {
                 return Err(format!("a habit of {what}: {fault}"));
+            }
+            if let Some(fault) = guest.spikes.as_ref().and_then(Spikes::fault) {
+                return Err(format!("the spikes of {what}: {fault}"));
             }
             for disk in guest.disks.iter().flatten() {
                 if !storages.contains(disk.storage.as_str()) {

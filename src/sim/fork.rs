@@ -42,6 +42,7 @@ impl World {
                 | QueuedEvent::Script(_)
                 | QueuedEvent::HaRound(_)
                 | QueuedEvent::Habits(_)
+                | QueuedEvent::Rhythm(_)
                 | QueuedEvent::Backup(_)
                 | QueuedEvent::Replicated(_) => {
                     format!("{due:?}")

@@ -14,6 +14,7 @@ use spot_model::{GuestKind, HostName, Vmid};
 use super::file::{DiskFile, GuestFile, GuestState, StartupFile};
 use super::habit::Routine;
 use super::power::HA_ROUND;
+use super::rhythm::Rhythm;
 use super::task::{Caller, Step, TaskAction};
 use super::world::{QueuedEvent, World};
 
@@ -22,6 +23,9 @@ use super::world::{QueuedEvent, World};
 const UP_DELAY: Duration = Duration::from_secs(3);
 /// How long startall needs to start one guest.
 const ONE_START: Duration = Duration::from_secs(2);
+
+/// A host reports the figures of its guests more often than this, unless its pvestatd hangs.
+const REPORTED_WITHIN: Duration = Duration::from_secs(30);
 
 /// The share of its processors that an idle guest uses (recorded).
 pub(crate) const IDLE_CPU: f64 = 0.0111015205357642;
@@ -79,6 +83,7 @@ pub struct Guest {
     /// What its network cards and disks carry, in bytes per second.
     pub(crate) network_rate: u64,
     pub(crate) disk_rate: u64,
+    pub(crate) rhythm: Rhythm,
     pub(crate) disks: Vec<DiskFile>,
     pub(crate) onboot: bool,
     pub(crate) startup: StartupFile,
@@ -162,7 +167,7 @@ impl Guest {
         let passed = u64::try_from(now.duration_since(from).as_millis()).unwrap_or(0);
         let runs = self.run != GuestRunState::Stopped;
         let carried = |before: fn(&Figures) -> u64, rate: u64| {
-            let rate = if self.run == GuestRunState::Suspended { 0 } else { rate };
+            let rate = if self.load_pauses() { 0 } else { rate };
             if runs { last.as_ref().map_or(0, before) + rate * passed / 1_000 } else { 0 }
         };
         Figures {
@@ -176,7 +181,24 @@ impl Guest {
 
     /// The share of its processors that it uses now.
     pub(crate) fn cpu_share(&self) -> f64 {
-        if self.run == GuestRunState::Suspended { 0.0 } else { self.cpu }
+        if self.run == GuestRunState::Suspended {
+            return 0.0;
+        }
+        let own = if self.load_pauses() { IDLE_CPU.min(self.cpu) } else { self.cpu };
+        own.max(self.rhythm.spike_cpu)
+    }
+
+    /// The share of its processors and the bytes per second of the load that goes on, without its
+    /// spikes. `None` while PVE cannot show it, or it comes in bursts that are short or far apart.
+    pub fn lasting_load(&self, now: Timestamp) -> Option<(f64, u64)> {
+        let is_reported = self.figures.is_some_and(|figures| now <= figures.at + REPORTED_WITHIN);
+        let is_plain = self.rhythm.bursts.is_none_or(|bursts| bursts.is_plain_to_see());
+        let is_shown = is_reported && !self.hidden && self.lock.is_none();
+        (is_shown && is_plain).then_some((self.cpu, self.network_rate + self.disk_rate))
+    }
+
+    fn load_pauses(&self) -> bool {
+        self.run == GuestRunState::Suspended || self.rhythm.between_bursts
     }
 
     /// `VM` or `CT`, as error texts write it.
@@ -247,6 +269,7 @@ impl World {
             memory: 1.0,
             network_rate: 0,
             disk_rate: 0,
+            rhythm: Rhythm::with_spikes(file.spikes),
             disks: file.disks.clone().unwrap_or_default(),
             onboot: file.onboot,
             startup: file.startup.clone(),
@@ -274,6 +297,7 @@ impl World {
             figures: None,
         };
         self.guests.insert(guest.vmid, guest);
+        self.follow_rhythm(file.vmid);
         if !file.habits.is_empty() {
             let on_demand = file.state == GuestState::Stopped;
             let routine = Routine { habits: file.habits.clone(), on_demand };

@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use spot_model::Vmid;
 
 use super::notations::{Rate, Share, Span, Weekdays};
+use super::rhythm::Bursts;
 
 const LONGEST: Duration = Duration::from_hours(7 * 24);
 const VARIES_AT_MOST: Duration = Duration::from_hours(12);
@@ -32,6 +33,9 @@ pub struct Habit {
     pub cpu: Share,
     #[serde(default)]
     pub network: Option<Rate>,
+    /// The load comes only in bursts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bursts: Option<Bursts>,
     /// How likely it is on each of its days.
     #[serde(default = "certain")]
     pub chance: Share,
@@ -56,6 +60,9 @@ impl Habit {
     pub(crate) fn fault(&self) -> Option<&'static str> {
         if self.lasting.0.is_zero() || self.lasting.0 > LONGEST {
             return Some("`for` must be more than nothing and at most 168h");
+        }
+        if let Some(fault) = self.bursts.as_ref().and_then(Bursts::fault) {
+            return Some(fault);
         }
         self.varies.is_some_and(|it| it.0 > VARIES_AT_MOST).then_some("`varies` is at most 12h")
     }

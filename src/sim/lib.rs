@@ -92,6 +92,7 @@ pub mod memory;
 mod notations;
 pub mod power;
 pub mod random_faults;
+pub mod rhythm;
 pub mod rights;
 pub mod script;
 pub mod server;

@@ -11,6 +11,7 @@ use spot_model::{ClockState, HostName, Mac, Vmid};
 use super::file::GuestFile;
 use super::notations::span;
 pub use super::notations::{Rate, Share, Span};
+use super::rhythm::Bursts;
 
 /// When an event happens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -356,6 +357,9 @@ pub struct Load {
     pub network: Option<Rate>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disk: Option<Rate>,
+    /// The guest has this load only in bursts, the first of them now.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bursts: Option<Bursts>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]

@@ -26,6 +26,8 @@ pub enum SafetyRule {
     AlwaysOn,
     /// No guest is started and stopped, or moved to and fro, without a new reason each time.
     Flapping,
+    /// No guest is interrupted in use against its rule. A caller that knows the policy judges this.
+    InUse,
 }
 
 /// The counts so far.

@@ -43,6 +43,11 @@ impl World {
         if wanted || was_wanted {
             guest.cpu = present().map(|habit| habit.cpu.0).fold(IDLE_CPU, f64::max);
             guest.network_rate = present().map(|habit| habit.bytes_per_second()).sum();
+            // Beside a steady use, bursts make no difference.
+            let begun = near.iter().filter(|one| one.from <= now);
+            let bursts: Option<Vec<_>> =
+                begun.map(|one| Some(one.habit.bursts?.starting(one.from))).collect();
+            guest.rhythm.bursts = bursts.and_then(|all| all.first().copied());
         }
         let stopped = guest.run == GuestRunState::Stopped;
         let action = if stopped && present().any(|habit| habit.knocks) {
@@ -62,6 +67,7 @@ impl World {
             next = if wanted { next.min(now + TRIES_AGAIN) } else { next };
             self.apply_event(&action);
         }
+        self.follow_rhythm(vmid);
         self.at(next, QueuedEvent::Habits(vmid));
     }
 

@@ -105,6 +105,8 @@ pub(crate) enum QueuedEvent {
     HaRound(Vmid),
     /// The use of a guest begins or ends.
     Habits(Vmid),
+    /// A burst or a spike of a guest begins or ends.
+    Rhythm(Vmid),
     /// A backup job starts.
     Backup(usize),
     /// A replication ends.
@@ -377,6 +379,7 @@ impl World {
             QueuedEvent::Task(task, step) => self.task_step(task, step),
             QueuedEvent::Script(event) => self.apply_event(&event),
             QueuedEvent::Habits(guest) => self.follow_habits(guest),
+            QueuedEvent::Rhythm(guest) => self.follow_rhythm(guest),
             QueuedEvent::HaRound(guest) => self.ha_round(guest),
             QueuedEvent::Replicated(guest) => {
                 self.replicating.remove(&guest);
@@ -490,7 +493,7 @@ impl World {
     }
 
     /// Counts a broken safety rule and logs it.
-    pub(crate) fn broken(&mut self, promise: SafetyRule, what: String) {
+    pub fn broken(&mut self, promise: SafetyRule, what: String) {
         *self.tally.broken.entry(promise).or_default() += 1;
         self.tell("promise", format!("broken: {what}"));
         self.tally.promises_broken.push(format!("{}: {what}", self.now));

@@ -127,12 +127,14 @@ pub(super) fn of_guest(asking: &RequestContext, vmid: Vmid) -> Answer {
         let load = match routine {
             _ if !known => None,
             Some(routine) => {
-                let spikes = world.habits.random(vmid, [-1, time]).i64(0..SPIKE_EVERY) < frame.step;
+                let drawn = world.habits.random(vmid, [-1, time]).i64(0..SPIKE_EVERY) < frame.step;
+                let spikes = drawn && guest.rhythm.spikes.is_none();
                 habitual(&frame, time, &uses, routine.on_demand, spikes)
             }
             None => (guest.run != GuestRunState::Stopped)
                 .then(|| (guest.cpu, (guest.network_rate + guest.disk_rate) as f64)),
         };
+        let load = load.map(|(cpu, rate)| (with_own_spikes(guest, &frame, time, cpu), rate));
         let load = load.map(|(cpu, rate)| row_load(guest, cpu, rate));
         let pressure = (load.is_some() && asking.nine()).then(Pressure::default);
         GuestRow { time, size: known.then_some(size), load, pressure }
@@ -154,7 +156,18 @@ fn habitual(
         |one: &Occurrence<'_>| (within(one.until) - within(one.from)) as f64 / frame.step as f64;
     let (mut cpu, mut rate, mut used) = (IDLE_CPU, IDLE_RATE, 0.0);
     for one in uses.iter().filter(|one| share(one) > 0.0) {
-        let weight = if frame.maximum { PEAK } else { share(one) };
+        let weight = match (one.habit.bursts, frame.maximum) {
+            (None, true) => PEAK,
+            (None, false) => share(one),
+            // PVE's finest rows are averages of a minute.
+            (Some(bursts), true) if frame.step > 60 => {
+                (bursts.lasting.0.as_secs_f64() / 60.0).min(1.0).max(bursts.duty())
+            }
+            (Some(bursts), _) => {
+                let cycle = bursts.starting(one.from);
+                cycle.loaded_seconds(within(one.from), within(one.until)) as f64 / frame.step as f64
+            }
+        };
         cpu += one.habit.cpu.0 * weight;
         rate += one.habit.bytes_per_second() as f64 * weight;
         used += share(one);
@@ -165,6 +178,15 @@ fn habitual(
         cpu += SPIKE_CPU * 60.0 / frame.step as f64;
     }
     (!on_demand || used >= 0.5).then_some((cpu.min(1.0), rate))
+}
+
+/// The share of the processors in one row, with the `spikes` that the guest's file names.
+fn with_own_spikes(guest: &Guest, frame: &Frame, time: i64, cpu: f64) -> f64 {
+    let Some(spikes) = guest.rhythm.spikes else { return cpu };
+    let seconds = spikes.cycle().loaded_seconds(time - frame.step, time);
+    let averaged_over = if frame.maximum { 60 } else { frame.step };
+    let share = (seconds as f64 / averaged_over as f64).min(1.0);
+    cpu + (spikes.cpu.0 - cpu).max(0.0) * share
 }
 
 fn row_load(guest: &Guest, cpu: f64, rate: f64) -> RowLoad {

@@ -133,6 +133,12 @@ impl StoryDraft {
                 return None;
             }
         }
+        if let spot_sim::Event::Load(load) = &event
+            && let Some(fault) = load.bursts.and_then(|bursts| bursts.fault())
+        {
+            reader.error(&at.place(), fault, "write `bursts: { every: 4m, for: 20s }`");
+            return None;
+        }
         if let spot_sim::Event::CreateGuest(guest) = &event {
             self.guests.insert(guest.vmid);
         }
