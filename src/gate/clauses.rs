@@ -280,7 +280,8 @@ pub(super) fn no_task(case: &ClauseInput<'_>) -> ClauseResult {
         others.any(|other| other.guest() == Some(guest))
     };
     let ignored = |task: &&spot_model::ObservedTask| {
-        if task.guest.is_some_and(own) {
+        let is_forgotten = task.forgotten_at().is_some_and(|at| at <= case.seen.at.civil);
+        if is_forgotten || task.guest.is_some_and(own) {
             true
         } else if task.kind == TaskKind::Backup {
             case.bounds.backups_ignored.contains(host)

@@ -32,6 +32,8 @@ pub enum TaskKind {
     /// Starts all guests of a host: at boot, or by a person.
     StartAll,
     StopAll,
+    /// A console of the web interface, which runs as long as its browser tab is open.
+    Console,
     Other,
 }
 
@@ -68,6 +70,11 @@ impl ObservedTask {
         self.exit_status.is_none()
     }
 
+    /// From when it counts as forgotten, and no longer keeps its host on. Only a console ever does.
+    pub fn forgotten_at(&self) -> Option<Timestamp> {
+        (self.kind == TaskKind::Console).then(|| self.started + CONSOLE_COUNTS_FOR)
+    }
+
     /// PVE treats `OK` and `WARNINGS: n` as success (`pve-common`, `UPID.pm#status_is_error`).
     pub fn succeeded(&self) -> Option<bool> {
         self.exit_status.as_ref().map(|text| text == "OK" || text.starts_with("WARNINGS: "))
@@ -78,6 +85,9 @@ impl ObservedTask {
         matches!(self.starter, TaskStarter::Person | TaskStarter::Program)
     }
 }
+
+/// An open console keeps its host on for this long, like everything else that a person has begun.
+const CONSOLE_COUNTS_FOR: SignedDuration = SignedDuration::from_hours(24);
 
 /// If a host is still on this long after the last sign of a shutdown, the shutdown hangs or was
 /// cancelled.
@@ -123,6 +133,7 @@ pub fn shutdown_began(
         | TaskKind::Delete
         | TaskKind::Backup
         | TaskKind::StartAll
+        | TaskKind::Console
         | TaskKind::Other => false,
     };
     // A bulk shutdown from the web interface looks the same, but other tasks follow it.

@@ -118,6 +118,7 @@ fn what(kind: &str) -> TaskKind {
         "vzdump" => TaskKind::Backup,
         "startall" => TaskKind::StartAll,
         "stopall" => TaskKind::StopAll,
+        "vncshell" | "vncproxy" | "spiceshell" | "spiceproxy" => TaskKind::Console,
         _ => TaskKind::Other,
     }
 }

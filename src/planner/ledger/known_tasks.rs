@@ -89,6 +89,7 @@ impl KnownTasks {
             | TaskKind::Backup
             | TaskKind::StartAll
             | TaskKind::StopAll
+            | TaskKind::Console
             | TaskKind::Other => false,
         };
         task.starter == TaskStarter::Us

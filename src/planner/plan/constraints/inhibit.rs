@@ -238,7 +238,8 @@ fn next_run<'a>(
     soon.min_by_key(|(_, at)| *at)
 }
 
-/// Any task on the host that `spot` did not start. (Backups have their own sentence.)
+/// Any task on the host that `spot` did not start. (Backups have their own sentence.) A console
+/// counts for a day.
 fn no_foreign_task(ctx: &PlanContext<'_>, host: &HostName) -> May {
     // Guests that the HA manager moves along with one of ours are ours too.
     let along = |task: &ObservedTask| {
@@ -256,7 +257,8 @@ fn no_foreign_task(ctx: &PlanContext<'_>, host: &HostName) -> May {
             asked.upid() == Some(&task.upid) || same_kind && asked.request.guest() == task.guest
         })
     };
-    let task = running(ctx).find(|task| {
+    let mut tasks = running(ctx).filter(|task| task.forgotten_at().is_none_or(|at| ctx.now < at));
+    let task = tasks.find(|task| {
         task.host == *host && task.kind != TaskKind::Backup && !ours(task) && !along(task)
     });
     task.map_or(Ok(()), |task| blocked!("task_running", host, task = task.label).lasting())
