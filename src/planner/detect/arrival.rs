@@ -157,8 +157,9 @@ fn end_earlier_leases(
     over.map(|lease| lease.ended(host, why(), Some(BY_HAND.to_owned()))).collect()
 }
 
-/// The lease of a guest that was started manually. In an open window it is as short as the lease of
-/// its host: what is started every morning must not keep the host on every night.
+/// The lease of a guest that was started manually. Inside an open window or a lease that somebody
+/// asked for, it is as short as the `lease` of its host: what is started every morning, or after an
+/// update, must not keep the host on for a whole day.
 fn started(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
     let Entry::GuestRunning { guest, by_others: true, host: Some(host), .. } = entry else {
         return None;
@@ -176,7 +177,9 @@ fn started(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
     let batch = seen.is_some_and(Guest::preemptible);
     let started = seen.and_then(|guest| guest.up_since(facts.now)).unwrap_or(facts.now);
     let (by, origin) = (BY_HAND.to_owned(), LeaseOrigin::Start);
-    let lasts = if window { settings.lease } else { in_use::LONGEST };
+    let is_leased =
+        lease::unsuspended(facts, host).any(|lease| lease.origin.asked() && lease.guest.is_none());
+    let lasts = if window || is_leased { settings.lease } else { in_use::LONGEST };
     let (until, guest) = (Some(started + lasts), Some(*guest));
     (settings.tier != Tier::Low && !asked && !batch)
         .then(|| Lease { by, origin, until, guest, ..Lease::default() }.granted(host))
