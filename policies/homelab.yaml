@@ -47,11 +47,13 @@ guests:
   - match: { tag: gpu }
     prefer: [host3]
     otherwise: shutdown             # and it is started again when host3 is back
+    in_use: wait                    # not while it is in use, for up to six hours
 
   # Desktops run on the strongest host that is on, and are hibernated when none is.
   - match: { tag: desktop }
     prefer: [host3, host2]
     otherwise: { hibernate: { else: keep-awake } }
+    in_use: wait
 
   # Build containers move by a restart.
   - match: { type: ct, tag: build }

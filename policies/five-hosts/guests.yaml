@@ -12,6 +12,7 @@ guests:
     prefer: [work1, work2]
     restart: true
     otherwise: shutdown
+    in_use: wait
 
   # Models use forge's cards, which are passed through.
   - match: { tag: gpu }
@@ -22,6 +23,7 @@ guests:
   - match: { tag: desktop }
     prefer: [work2, work1]
     otherwise: { hibernate: { else: migrate } }
+    in_use: wait
 
   - match: { any: true }
     prefer: [work1, core2, core1]

@@ -48,8 +48,8 @@ use spot_backend::Backend;
 use spot_messages::cause;
 use spot_model::{Door, GuestActivity, Here, Mac, Mode, Moment, Observation, Question};
 use spot_planner::plan::PreviousTurn;
-use spot_planner::reasons::in_use;
 pub use spot_planner::reasons::knock::KnockTarget;
+use spot_planner::reasons::{activity, signal};
 use spot_planner::status::{
     Counters, EntryView, PlanView, PolicyView, Price, Published, ServiceState, ServiceTrouble,
     Status, plain, stopped_guests,
@@ -244,11 +244,12 @@ impl<S: Backend> Service<S> {
         let mut seen = self.backend.observe(&questions).await;
         spot_planner::detect::complete_standalone(&mut seen, self.store.ledger());
         seen.doors = self.observed_doors(&seen);
+        self.pause_signals_of_stopped_guests(&seen);
+        seen.signals = self.signals.seen(self.policy(), seen.at.civil);
         if let Some(policy) = self.policy() {
-            self.activity = in_use::observe(policy, self.store.ledger(), &seen, &self.activity);
+            self.activity = activity::observe(policy, self.store.ledger(), &seen, &self.activity);
         }
         seen.activity.clone_from(&self.activity);
-        seen.signals = self.signals.seen(self.policy(), seen.at.civil);
         let concluded = match taken {
             // While stopping, the state is published but nothing new is requested.
             Ok(()) if self.halting.load(Ordering::Relaxed) => Ok(self.display_only(&seen)),
@@ -274,6 +275,13 @@ impl<S: Backend> Service<S> {
         self.answer_previews(previews, &seen);
         self.tally.record_turn(self.backend.now().since(began));
         self.publish(seen, concluded)
+    }
+
+    fn pause_signals_of_stopped_guests(&self, seen: &Observation) {
+        let Some(policy) = self.policy().filter(|_| seen.is_complete()) else { return };
+        let mut paused = signal::of_stopped_guests(policy, seen);
+        paused.retain(|name| Some(name) != self.energy.price_signal.as_ref());
+        self.signals.pause(paused);
     }
 
     fn without_policy(&self) -> Option<ServiceTrouble> {

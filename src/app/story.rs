@@ -49,6 +49,7 @@ pub mod play;
 mod record;
 mod times;
 mod truth;
+mod use_watch;
 mod warnings;
 
 pub use format::{BundleLoader, ParsedStory, Story};

@@ -35,6 +35,11 @@ pub const ROWS: &[Row] = &[
         "this is normal if the source runs on that host; otherwise spot doctor shows the error",
     ),
     (
+        "signal_unread/guest",
+        "guest {guest} counts as in use and keeps {host} on, as signal {signal} is unreadable: {why}",
+        "spot doctor reads each signal of spot.yaml and shows the error",
+    ),
+    (
         "signal_unread/odd",
         "signal {signal} is {reading}, which does not fit the condition `{condition}` for {host}",
         "correct the policy, or the signal in spot.yaml",
@@ -287,6 +292,11 @@ pub const ROWS: &[Row] = &[
         "spot tries again; remove the cause, or move or start guest {guest} yourself",
     ),
     ("guest_cannot_come", "guest {guest} cannot move to {host}: it {why}", ""),
+    (
+        "guest_in_use",
+        "guest {guest} is not restarted on {host} while it is or may be in use",
+        "it moves when its use is over; `in_use` in its rule says what counts as use",
+    ),
     (
         "guest_cannot_come/short",
         "guest {guest} does not move to {host}, which stays on for less than half an hour",

@@ -456,6 +456,7 @@ pub const ROWS: &[Row] = &[
         "add {host} to `hosts:` of a policy",
     ),
     ("signal", "reading signal `{signal}` of spot.yaml once", ""),
+    ("signal/guest_off", "{signal} is not read now, because no guest that provides it runs", ""),
     ("signal/read", "signal {signal} is {value}", ""),
     ("signal/listed", "signal {signal} is {value}; {list}", ""),
     ("signal/later", "signal {signal} has no value yet; {list}", ""),

@@ -38,10 +38,13 @@ codes! {
         LeaseEnded "lease_ended"
         LeaseGranted "lease_granted"
         PowerWasOut "power_was_out"
+        PostponementEnded "postponement_ended"
         Progress "progress"
         Refused "refused"
+        SleepPostponed "sleep_postponed"
         StopFailed "stop_failed"
         Thawed "thawed"
+        UseChanged "use_changed"
         VotesSeen "votes_seen"
         WakeEstimated "wake_estimated"
         WakeFailed "wake_failed"
@@ -67,6 +70,7 @@ impl EntryKind {
         GuestParked,
         GuestLeftAlone,
         StopFailed,
+        SleepPostponed,
         Held,
         Refused,
     ];
@@ -88,6 +92,8 @@ impl EntryKind {
         VotesSeen,
         DeviceSeen,
         BackupJobs,
+        UseChanged,
+        PostponementEnded,
         HoldLifted,
     ];
     /// What tells a user how far a command is. The service's own sentences say the rest.

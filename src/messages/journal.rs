@@ -94,6 +94,19 @@ pub const ROWS: &[Row] = &[
     ("guest_moved_away", "guest {guest} was moved {from} → {to} manually or by the HA manager", ""),
     ("guest_survived", "guest {guest} runs on {host} after its migration; others may follow", ""),
     ("guest_started_late", "guest {guest} was started on {host}, which nothing needed", ""),
+    ("use_changed", "{who} is in use", ""),
+    ("use_changed/quiet", "{who} has been quiet since {since}", ""),
+    (
+        "sleep_postponed",
+        "{host} stays on while guest {guest} is in use, until {until} at the latest",
+        "",
+    ),
+    (
+        "sleep_postponed/may",
+        "{host} stays on for up to six minutes, to see whether the load of guest {guest} lasts",
+        "",
+    ),
+    ("postponement_ended", "the power-off of {host} no longer waits for a guest in use", ""),
     (
         "guest_in_use",
         "guest {guest} is in use, and is not stopped while that lasts, until {until} at the latest",

@@ -27,6 +27,17 @@ pub const ROWS: &[Row] = &[
         "to keep it on longer, run spot up {host}",
     ),
     (
+        "sleeps/guests",
+        "to keep it on longer, run spot up {host}; with `in_use: wait` in its rule, a guest is not \
+         stopped while it is in use",
+        "",
+    ),
+    (
+        "sleeps/use_limit",
+        "guest {guest} on {host} is still in use, but spot waits for it only until {until}",
+        "to keep it running, run spot up --guest {guest}; `at_most` under `in_use` sets this limit",
+    ),
+    (
         "sleeps/unneeded",
         "{host} is no longer needed and will be powered off at {until}",
         "to keep it on longer, run spot up {host}",

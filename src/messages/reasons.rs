@@ -57,6 +57,7 @@ pub const ROWS: &[Row] = &[
     ("at_work", "it or one of its guests is in use", "[spot down {host}]"),
     ("at_work/guest", "guest {guest} is in use", ""),
     ("at_work/was", "guest {guest} was in use a moment ago", ""),
+    ("at_work/may", "guest {guest} has had load lately, and may be in use", ""),
     ("pressure", "there is not enough free memory or CPU on {hosts}", "[spot down {host}]"),
     ("pressure/lost", "it failed while it ran guests to relieve {hosts}", ""),
     ("pressure/room", "there is enough free memory and CPU on {hosts} again", ""),

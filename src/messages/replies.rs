@@ -72,6 +72,7 @@ pub const ROWS: &[Row] = &[
     ),
     // What happens to the guests of a host that is switched off or drained.
     ("leave", "guests on {host}: spot {what}", ""),
+    ("leave/in_use", "{guest} (in use)", ""),
     ("leave/moves", "moves {guests} to {to}", ""),
     ("leave/restarts", "restarts {guests} on {to}", ""),
     ("leave/hibernates", "hibernates {guests}", ""),

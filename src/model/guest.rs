@@ -149,15 +149,6 @@ pub struct Traffic {
     pub bytes_per_second: Option<u64>,
 }
 
-/// What the service has seen of guests in its earlier looks. It is not stored.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct GuestActivity {
-    /// When each guest that a person brought up was last in use.
-    pub used: BTreeMap<Vmid, Timestamp>,
-    /// Since when each VM has been seen suspended.
-    pub suspended: BTreeMap<Vmid, Timestamp>,
-}
-
 /// A lock that prevents actions. A hibernated guest is locked until it is resumed, which does not
 /// count.
 fn busy_lock(lock: Option<&str>) -> Option<&str> {

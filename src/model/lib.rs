@@ -6,6 +6,7 @@
 //!
 //! **Does not know:** policies, the format of PVE's replies, the current time.
 
+mod activity;
 pub mod backup;
 pub mod door;
 pub mod guest;
@@ -31,11 +32,12 @@ use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 use std::time::Duration;
 
+pub use activity::{GuestActivity, LoadRecord, LoadSample, LoadStretch};
 pub use backup::{BackupJob, BackupRun, BackupSelection, BackupStage};
 pub use door::{Door, DoorTarget};
 pub use guest::{
-    GuestActivity, GuestFacts, GuestKind, LiveGuest, LocalVolume, ObservedGuest, PassthroughDevice,
-    RunState, Traffic, Vmid, VolumeKind,
+    GuestFacts, GuestKind, LiveGuest, LocalVolume, ObservedGuest, PassthroughDevice, RunState,
+    Traffic, Vmid, VolumeKind,
 };
 pub use guests::Guests;
 pub use hook::{HookPoint, HookRun};

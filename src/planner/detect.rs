@@ -38,7 +38,7 @@ pub use self::standalone::complete_standalone;
 use crate::ledger::{Entry, Ledger, known_tasks};
 use crate::reasons::desired::{AnnouncedEnd, end_now};
 use crate::reasons::facts::Facts;
-use crate::reasons::{booking, cheapest, idle, in_use, knock, signal};
+use crate::reasons::{activity, booking, cheapest, idle, in_use, knock, signal};
 
 /// An empty host that has not begun to stop after this time has ignored the request.
 const STOP_BEGINS_WITHIN: Duration = Duration::from_secs(600);
@@ -59,7 +59,7 @@ pub fn changes(
     let (noticed, ledger) = notice(policy, ledger, seen);
     let Some(policy) = policy else { return noticed };
     let facts = &Facts::new(policy, seen, &ledger, now);
-    let idle = idle::over(facts, ends);
+    let idle = idle::over(facts);
     end_now(ends, &idle, now);
     let follows = [
         signal::turned(facts),
@@ -67,6 +67,7 @@ pub fn changes(
         // end one that was just granted.
         ending::over(facts),
         arrival::follows(facts, &noticed),
+        activity::changed(facts),
         in_use::begun(facts),
         booking::begun(facts),
         cheapest::chosen(facts),

@@ -32,6 +32,7 @@ mod sentences;
 mod sockets;
 #[cfg(test)]
 mod tests;
+mod uses;
 mod voters;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -45,7 +46,7 @@ pub use doors::DoorsInUse;
 pub use durations::{NOTICE_BEFORE_SLEEP, SHORT_STAY, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN};
 pub use effect::Effect;
 pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};
-pub use entry::{BootCause, Entry, LeaveCause, StopCause, Wants};
+pub use entry::{BootCause, Entry, LeaveCause, Postponement, StopCause, Wants};
 pub use failure::{AttemptKind, Failure};
 pub use guest::{BroughtUp, GuestRecord, GuestState, Home, LastGuestEvent};
 pub use hooks::{AFTER_ON_TRIES, HookRecord};
@@ -64,6 +65,7 @@ use spot_messages::{BlockCode, Text};
 use spot_model::request::{Move, Request};
 use spot_model::undertaking::{RequestId, Undertaking, UndertakingId};
 use spot_model::{CowArc, HostName, Hours, Vmid};
+pub use uses::{LastUse, Uses};
 pub use voters::Voters;
 
 /// The number of measured durations kept per host and kind.
@@ -138,6 +140,8 @@ pub struct Ledger {
     pub claims: LeaseTally,
     pub in_use: DoorsInUse,
     pub conditions: Conditions,
+    #[serde(skip_serializing_if = "Uses::is_empty")]
+    pub uses: Uses,
     #[serde(skip_serializing_if = "CutSockets::is_empty")]
     pub cut_sockets: CutSockets,
     /// The hours chosen for policies with `cheapest:`, those of the last week included.

@@ -30,6 +30,7 @@ use placement::capacity::Reservations;
 use placement::pool;
 pub use placement::pool::{Carrier, PoolState, TURN_LASTS, may_end_early};
 pub use reports::forecast::Forecast;
+pub use reports::guest_use::GuestUse;
 pub use reports::missed_backups::missed;
 pub use reports::outcome::GuestOutcome;
 use reports::{forecast, outage, outcome, overdue};
@@ -78,6 +79,8 @@ pub struct Plan {
     pub waits: BTreeMap<HostName, Blocked>,
     /// Guests that cannot migrate when their host sleeps, and what happens to them instead.
     pub forecasts: Vec<Forecast>,
+    /// The guests that are in use, as far as that matters.
+    pub in_use: BTreeMap<Vmid, GuestUse>,
     pub questions: BTreeSet<Question>,
     /// The latest time for the next look, if nothing happens earlier.
     pub revisit_at: Option<Timestamp>,
@@ -158,6 +161,7 @@ pub fn plan(
     note_revisit_times(&ctx);
     all.blocked.iter().filter_map(|one| one.until).for_each(|until| _ = ctx.waits_until(until));
     plan.ahead = ahead::estimates(&ctx);
+    plan.in_use = reports::guest_use::guests_in_use(&ctx);
     (plan.awaited, plan.watched_macs) = (signal::awaited(&ctx), watched_macs(&ctx));
     (plan.questions, plan.revisit_at) = ctx.into_questions_and_revisit();
     (plan.desired, plan.ends) = (ctx.desired, ctx.ends);

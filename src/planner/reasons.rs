@@ -5,6 +5,7 @@
 //! overrides another. If the last reason of a host ends earlier than announced, the host stays on
 //! for another half hour, which is reported.
 
+pub mod activity;
 mod blocked;
 pub(crate) mod booking;
 pub mod cheapest;
@@ -16,6 +17,7 @@ pub mod idle;
 pub mod in_use;
 pub mod knock;
 pub(crate) mod lease;
+pub mod load;
 mod notice;
 pub mod obstacle;
 pub mod outage;
@@ -32,7 +34,7 @@ pub mod ways;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use blocked::{Blocked, Blocker, May};
-pub use desired::{Activity, AnnouncedEnd, DesiredState, ReasonText, end_now};
+pub use desired::{AnnouncedEnd, DesiredState, ReasonText, end_now};
 pub use facts::{Facts, Guest};
 pub use lease::{active, active_with_ends, for_guest};
 pub use reason::{CarriedGuests, GuestScope, Reason, ReasonSource, Urgency};
@@ -73,19 +75,30 @@ pub fn desires(
         if facts.policy.host(host).is_some() && !case.off_by_command {
             case.reasons = SOURCES.iter().flat_map(|source| source(facts, host)).collect();
             case.reasons.extend(quorum_hosts.reason(facts, host));
-            let known = before.get(host).copied();
-            let work = idle::work(facts, host, known.and_then(|known| known.work));
-            case.reasons.extend(idle::reason(facts, host, work));
+            case.reasons.extend(idle::reason(facts, host));
+            let known = known_end(facts, host, before.get(host).copied());
             let end = if quorum_hosts.keeps_on(host) && !quorum_hosts.is_usual(host) {
                 notice::end_of_turn(facts, host, &case, known)
             } else {
                 notice::announce_end(facts, host, &mut case, known)
             };
-            ends.insert(host.clone(), AnnouncedEnd { work, ..end });
+            ends.insert(host.clone(), end);
         }
         desired.insert(host.clone(), case);
     }
     (desired, ends, quorum_hosts)
+}
+
+/// The last announced end of a host. A sleep that has waited for a guest in use needs no further
+/// notice, so the time at which it was due counts as announced.
+fn known_end(
+    facts: &Facts<'_>,
+    host: &HostName,
+    before: Option<AnnouncedEnd>,
+) -> Option<AnnouncedEnd> {
+    let Some(postponed) = facts.ledger.uses.postponed.get(host) else { return before };
+    let before = before.unwrap_or_default();
+    Some(AnnouncedEnd { at: before.at.or(Some(postponed.due)), ..before })
 }
 
 fn always_on(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {

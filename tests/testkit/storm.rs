@@ -4,6 +4,7 @@
 //! written as a line of a script, ready for a story.
 
 mod features;
+mod in_use;
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -113,6 +114,9 @@ pub fn drawn(seed: u64) -> Drawn {
         guests.push(json!({ "vmid": 302, "kind": "ct", "name": "games", "host": "host1",
             "state": "stopped", "memory_mib": 512, "tags": ["kids"], "disks": disks }));
     }
+    if features.has(Feature::InUse) {
+        guests.push(in_use::guest(&disks, sleeper(shape)));
+    }
     let mut world = json!({ "shape": shape, "seed": seed, "guests": guests });
     if let Some(night) = night {
         world["start"] = night.into();
@@ -158,6 +162,9 @@ pub fn drawn(seed: u64) -> Drawn {
     }
     if features.has(Feature::Batch) {
         drawn.rows.extend(batch_rows(seed, &hosts));
+    }
+    if features.has(Feature::InUse) {
+        drawn.rows.extend(in_use::loads(seed, STORM).into_iter().map(Row::Fault));
     }
     drawn
 }
@@ -393,6 +400,9 @@ fn policies(
     if let Some(otherwise) = otherwise {
         let own = format!("], otherwise: {otherwise} }}");
         written = written.replace("], otherwise: shutdown }", &own).replace(", host1] }", &own);
+    }
+    if features.has(Feature::InUse) {
+        written = written.replace("guests:\n", &in_use::rule(host, &mut random.clone()));
     }
     written += match random.u8(..16) {
         0 => "quorum: { spare: 1, qnetd: outside }\n",

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_planner::reasons::in_use::{BYTES_PER_SECOND, PERCENT};
+use spot_planner::reasons::load::{USUAL_BYTES_PER_SECOND, USUAL_PERCENT};
 use spot_pve::{GuestLoad, LoadSample, SampleState};
 
 pub(super) const HALF_HOUR: Duration = Duration::from_mins(30);
@@ -133,7 +133,10 @@ fn short_runs(samples: &[LoadSample]) -> (Vec<bool>, Option<bool>) {
 
 /// The two figures of a load, each as a multiple of its limit.
 fn levels(load: GuestLoad) -> [f64; 2] {
-    [load.cpu * 100.0 / f64::from(PERCENT), load.bytes_per_second / BYTES_PER_SECOND as f64]
+    [
+        load.cpu * 100.0 / f64::from(USUAL_PERCENT),
+        load.bytes_per_second / USUAL_BYTES_PER_SECOND as f64,
+    ]
 }
 
 /// The usual levels while the guest is not in use.

@@ -275,6 +275,7 @@ impl OfflineState {
                 left_off: None,
                 asked,
                 rule: None,
+                in_use: None,
             })
         };
         self.ledger.guests.iter().filter_map(shown).collect()

@@ -561,6 +561,7 @@ mod tests {
             put_away: put_away.map(|how| StoppedBySpotView { how, since }),
             asked: None,
             rule: None,
+            in_use: None,
         }
     }
 

@@ -102,6 +102,15 @@ fn causes(console: &Console, status: &Status, one: &GuestView) -> Vec<String> {
     if !lines.is_empty() && one.asked.is_none() {
         lines.push(adapt_commands(&phrase!(COMMANDS, "guest/start", guest = one.vmid)));
     }
+    if let Some(in_use) = one.in_use {
+        lines.push(match in_use.over_at {
+            Some(until) => phrase!(COMMANDS, "guest/was_in_use", until = console.when(until)),
+            None => phrase!(COMMANDS, "guest/in_use"),
+        });
+        if let Some(limit) = in_use.limit {
+            lines.push(phrase!(COMMANDS, "guest/use_limit", until = console.when(limit)));
+        }
+    }
     for host in &status.hosts {
         for lease in host.leases.iter().filter(|lease| lease.guest == Some(one.vmid)) {
             let until =

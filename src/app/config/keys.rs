@@ -351,6 +351,7 @@ pub const SIGNAL: Section = Section {
     keys: &[
         key("url", URL, "", "The address that returns the value."),
         key("json", POINTER, "the whole answer", "Where the value is in the answer, such as `/state`.").with(&["url"]),
+        key("count", Text("JSONPath"), "", "The value is the number of matches of this JSONPath (RFC 9535, without `match()` and `search()`), such as `$[?@.NowPlayingItem]`.").with(&["url"]),
         key("list", Keys(&LIST), "", "The answer is a list with times, such as hourly prices. `{date}` in `url` or `post` asks for today and tomorrow.").with(&["url"]),
         key("post", Text("JSON"), "", "A body that is sent by POST.").with(&["url"]),
         key("token", SECRET, "", "A bearer token.").with(&["url"]),

@@ -7,14 +7,16 @@ mod limits;
 mod list;
 mod nut;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan};
+use serde_json_path::JsonPath;
 use spot_backend::{Clock, WorkGuard};
 use spot_model::{Period, SignalReading, SignalValues};
 use spot_pve::Secret;
+use tokio::sync::watch;
 
 use self::limits::RateLimiter;
 pub use self::list::ListFormat;
@@ -49,6 +51,8 @@ pub struct SignalSource {
 pub enum SignalProtocol {
     /// The JSON pointer leads to the value (RFC 6901); by default the whole answer is the value.
     Http(SignalRequest, Option<String>),
+    /// The value is the number of matches in the answer.
+    Count(SignalRequest, JsonPath),
     List(SignalRequest, ListFormat),
     Nut {
         server: String,
@@ -75,13 +79,15 @@ impl SignalSource {
     pub fn values(&self) -> Option<Vec<String>> {
         match &self.protocol {
             SignalProtocol::Nut { variable, .. } => nut::values(variable),
-            SignalProtocol::Http(..) | SignalProtocol::List(..) => None,
+            SignalProtocol::Http(..) | SignalProtocol::Count(..) | SignalProtocol::List(..) => None,
         }
     }
 
     fn request(&self) -> Option<&SignalRequest> {
         match &self.protocol {
-            SignalProtocol::Http(request, _) | SignalProtocol::List(request, _) => Some(request),
+            SignalProtocol::Http(request, _)
+            | SignalProtocol::Count(request, _)
+            | SignalProtocol::List(request, _) => Some(request),
             SignalProtocol::Nut { .. } => None,
         }
     }
@@ -99,25 +105,31 @@ impl SignalSource {
     }
 }
 
-/// Reads every source until the service ends, and passes each result to `note`.
+/// Reads every source until the service ends, and passes each result to `note`. A `paused` signal
+/// is not read, and is read at once when its pause ends.
 pub fn follow<C: Clock>(
     sources: &BTreeMap<String, SignalSource>,
     clock: &C,
+    paused: &watch::Receiver<BTreeSet<String>>,
     note: impl Fn(&str, SignalReading) + Clone + 'static,
 ) {
     let limits = RateLimiter::default();
     for (name, source) in sources.clone() {
         let (clock, note, limits) = (clock.clone(), note.clone(), limits.clone());
+        let mut paused = paused.clone();
         let _read = tokio::task::spawn_local(async move {
             let mut failures = 0;
-            loop {
+            while paused.wait_for(|names| !names.contains(&name)).await.is_ok() {
                 let began = limits.reserve(source.request(), clock.now().monotonic);
                 let _rested = clock.rest_until(began, WorkGuard::untracked()).await;
                 let value = read(&source, clock.now().civil).await;
                 failures = if value.is_ok() { 0 } else { failures + 1 };
                 note(&name, SignalReading { at: clock.now().civil, value });
                 let next = began + source.pause(failures);
-                let _rested = clock.rest_until(next, WorkGuard::untracked()).await;
+                tokio::select! {
+                    _rested = clock.rest_until(next, WorkGuard::untracked()) => {}
+                    _paused = paused.wait_for(|names| names.contains(&name)) => failures = 0,
+                }
             }
         });
     }
@@ -129,6 +141,9 @@ pub async fn read(source: &SignalSource, now: Timestamp) -> Result<SignalValues,
         let value = match &source.protocol {
             SignalProtocol::Http(request, json) => {
                 http::value(&http::fetch(request).await?, json.as_deref())?
+            }
+            SignalProtocol::Count(request, path) => {
+                path.query(&http::document(&http::fetch(request).await?)?).len().to_string()
             }
             SignalProtocol::List(request, list) => {
                 return periods(request, list, now).await.map(SignalValues::List);
@@ -254,6 +269,31 @@ mod tests {
             assert!(asked.to_lowercase().contains("authorization: bearer a-token"), "{asked}");
             match value {
                 Ok(value) => assert_eq!(read.as_deref(), Ok(value), "{body}"),
+                Err(why) => assert!(read.as_ref().unwrap_err().contains(why), "{read:?}"),
+            }
+        }
+    }
+
+    #[test]
+    fn the_matches_of_a_path_are_counted() {
+        let sessions = r#"[{"Client": "Web"}, {"NowPlayingItem": {}, "PlayState": {"IsPaused": true}},
+            {"NowPlayingItem": {}, "PlayState": {"IsPaused": false}}]"#;
+        for (body, path, count) in [
+            (sessions, "$[?@.NowPlayingItem]", Ok("2")),
+            (sessions, "$[?@.NowPlayingItem && @.PlayState.IsPaused == false]", Ok("1")),
+            (r#"{"MediaContainer": {"size": 0}}"#, "$.MediaContainer.Metadata[*]", Ok("0")),
+            (r#"{"models": [{"name": "llama"}]}"#, "$.models[*]", Ok("1")),
+            ("<MediaContainer/>", "$.MediaContainer.Metadata[*]", Err("not valid JSON")),
+        ] {
+            let answer = format!("HTTP/1.1 200 OK\r\ncontent-length: {}\r\n\r\n{body}", body.len());
+            let (read, _) = from(&answer, |port| {
+                let url = Secret::new(format!("http://127.0.0.1:{port}/"));
+                let request =
+                    SignalRequest { url, token: None, headers: BTreeMap::new(), post: None };
+                SignalProtocol::Count(request, JsonPath::parse(path).unwrap())
+            });
+            match count {
+                Ok(count) => assert_eq!(read.as_deref(), Ok(count), "{path}"),
                 Err(why) => assert!(read.as_ref().unwrap_err().contains(why), "{read:?}"),
             }
         }

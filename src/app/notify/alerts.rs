@@ -10,10 +10,11 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{BlockCode, ReasonCode, StateCode, advice};
+use spot_messages::{BlockCode, ReasonCode, StateCode, advice, phrase};
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::ledger::{BY_HAND, StopCause, Wants};
 use spot_planner::reasons::in_use;
+use spot_planner::reasons::load::SPIKES_DELAY_AT_MOST;
 use spot_planner::status::{
     BlockView, GuestView, HostView, ModeCode, NOTHING, OtherwiseCode, PolicyView, ReasonView,
     Status,
@@ -239,6 +240,7 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
     found.extend(status.holds.iter().filter_map(|hold| block_alert(hold, status)));
     found.extend(status.hosts.iter().flat_map(|host| event_alerts(host, began, &lately)));
     found.extend(status.hosts.iter().filter_map(|host| power_off_alert(host, status)));
+    found.extend(status.guests.iter().filter_map(|guest| use_limit_alert(guest, status)));
     found.extend(commit_alert(&status.policy, &lately));
     found
 }
@@ -319,6 +321,11 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
     let soon =
         |end: &Timestamp| end.duration_since(status.at).unsigned_abs() <= NOTICE_BEFORE_SLEEP;
     let end = host.reasons_end().filter(|end| goes_off && soon(end))?;
+    // The limit of a use has a warning of its own.
+    let mut guests = status.guests.iter().filter(|guest| guest.host == host.name);
+    if guests.any(|guest| use_limit_alert(guest, status).is_some()) {
+        return None;
+    }
     // Use ends when it has ceased for a while, or at its limit although it goes on.
     let ceased = |reason: &ReasonView| {
         reason.code == ReasonCode::AtWork && reason.since != Some(end - in_use::LONGEST)
@@ -327,7 +334,8 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
         let long = reason.since.is_some_and(|since| since + AN_HOUR <= end);
         let announced = if ceased(reason) {
             // Every pause in the use would be announced otherwise.
-            end <= status.at + TEN_MINUTES
+            let is_spike = reason.since.is_some_and(|since| end <= since + SPIKES_DELAY_AT_MOST);
+            end <= status.at + TEN_MINUTES && !is_spike
         } else {
             matches!(reason.code, ReasonCode::Notice | ReasonCode::AtWork)
                 || long && reason.code.by_person()
@@ -349,10 +357,11 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
     };
     // A person who pressed the power button was never told when the host goes off.
     let untold = reason.code == ReasonCode::ByHand;
-    let interrupts = !ceased(reason) && guests().any(is_stopped);
+    let is_busy = |guest: &GuestView| guest.in_use.is_some_and(|it| it.over_at.is_none());
+    let interrupts = guests().any(|it| is_stopped(it) && (!ceased(reason) || is_busy(it)));
     let severity = if untold || interrupts { Severity::Warning } else { Severity::Remark };
     let (name, until, why) = (&host.name, format!("{end:.0}"), &reason.sentence);
-    let (said, after) = if reason.code == ReasonCode::Notice {
+    let (mut said, after) = if reason.code == ReasonCode::Notice {
         // A service that has just started needs a few turns to find every reason.
         (advice!(NOTICES, "sleeps/unneeded", host = name, until), A_MINUTE)
     } else {
@@ -360,8 +369,25 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
         let after = if ceased(reason) { A_PAUSE } else { AT_ONCE };
         (advice!(NOTICES, "sleeps", host = name, until, why), after)
     };
+    if interrupts && reason.code != ReasonCode::AtWork {
+        said.1 = phrase!(NOTICES, "sleeps/guests", host = name);
+    }
     let alert = happened(AlertTopic::Sleeps.of(host), AlertKind::Hosts, severity, said);
     Some(Alert { after, is_forecast: true, ..alert })
+}
+
+/// Warns that a guest may be interrupted within half an hour, although its use goes on.
+fn use_limit_alert(guest: &GuestView, status: &Status) -> Option<Alert> {
+    let in_use = guest.in_use.filter(|_| status.mode == ModeCode::Act)?;
+    let limit = in_use.limit.filter(|limit| *limit <= status.at + NOTICE_BEFORE_SLEEP)?;
+    if in_use.over_at.is_some_and(|over_at| over_at <= limit) {
+        return None;
+    }
+    let (host, vmid, until) = (&guest.host, guest.vmid, format!("{limit:.0}"));
+    let said = advice!(NOTICES, "sleeps/use_limit", guest = vmid, host, until);
+    let (host, guest) = (Some(host.to_string()), Some(vmid.to_string()));
+    let key = AlertKey { topic: AlertTopic::Sleeps, host, guest };
+    Some(Alert { is_forecast: true, ..happened(key, AlertKind::Hosts, Severity::Warning, said) })
 }
 
 /// A commit that changes when hosts run or where guests go, sent while it can still be reverted.

@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use jiff::Timestamp;
 use spot_model::{Signal, SignalReading, SignalValues};
 use spot_policy::{Condition, Policy};
-use tokio::sync::Notify;
+use tokio::sync::{Notify, watch};
 
 #[derive(Clone, Debug, Default)]
 pub struct Signals(Arc<SharedSignals>);
@@ -18,6 +18,8 @@ pub struct Signals(Arc<SharedSignals>);
 struct SharedSignals {
     known: Mutex<SignalState>,
     notify: Notify,
+    /// The signals that are not read now, because the guests that provide them are off.
+    paused: watch::Sender<BTreeSet<String>>,
 }
 
 #[derive(Debug, Default)]
@@ -44,7 +46,26 @@ impl Signals {
         self.known().signals.entry(name.to_owned()).or_default().ups = true;
     }
 
+    /// Tells the readers which signals are not to be read.
+    pub fn paused(&self) -> watch::Receiver<BTreeSet<String>> {
+        self.0.paused.subscribe()
+    }
+
+    /// Forgets the values of these signals and ends their reading. All others are read.
+    pub(super) fn pause(&self, names: BTreeSet<String>) {
+        if *self.0.paused.borrow() == names {
+            return;
+        }
+        for (_, signal) in self.known().signals.iter_mut().filter(|(it, _)| names.contains(*it)) {
+            *signal = Signal { ups: signal.ups, ..Signal::default() };
+        }
+        self.0.paused.send_replace(names);
+    }
+
     pub fn note(&self, name: &str, reading: SignalReading<impl Into<SignalValues>>) {
+        if self.0.paused.borrow().contains(name) {
+            return;
+        }
         let mut known = self.known();
         let Some(signal) = known.signals.get_mut(name) else { return };
         let value = |signal: &Signal| signal.last.as_ref().map(|(value, _)| value.clone());
@@ -74,7 +95,11 @@ impl Signals {
             known.signals.entry(name.clone()).or_insert_with(unnamed);
         }
         known.signals.values_mut().for_each(|signal| signal.advance(now));
-        known.signals.clone()
+        let mut signals = known.signals.clone();
+        for condition in policy.into_iter().flat_map(Policy::guest_conditions) {
+            signals.entry(condition.signal.clone()).or_insert_with(unnamed);
+        }
+        signals
     }
 
     pub(super) fn wait_for(&self, awaited: BTreeSet<Condition>) {

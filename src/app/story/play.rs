@@ -27,6 +27,7 @@ use tokio::sync::oneshot;
 use super::host_hooks::PlayedHooks;
 use super::machines::with_machines;
 use super::truth::GroundTruth;
+use super::use_watch::UseWatch;
 use crate::io::machines::WithMachines;
 use crate::journal::{Journal, JournalStore};
 use crate::service::{
@@ -198,6 +199,7 @@ pub async fn play<K: Hooks>(home: Scenario, hooks: &Rc<K>) -> Simulation {
         events,
         stirred,
         changes,
+        use_watch: UseWatch::default(),
     };
     stage.world().has_news();
     let mut store = hooks.journal(None);
@@ -228,6 +230,7 @@ struct ScenarioRun {
     /// When something last happened, and the simulated cluster's event counter at that time.
     stirred: Duration,
     changes: u64,
+    use_watch: UseWatch,
 }
 
 /// The coming moments at which a reason that may end at any time has held for long enough to take
@@ -256,6 +259,7 @@ impl ScenarioRun {
     ) -> Option<(Duration, JournalStore)> {
         let mut service = Service::new(stage.backend(hooks), store, self.settings.clone());
         service.set_doors(&self.doors);
+        self.use_watch.service_starts();
         let readings = service.signals();
         readings.name(self.signals.keys());
         let mut inbox = Inbox { policy: Some(self.policy.clone()), ..Inbox::default() };
@@ -305,6 +309,10 @@ impl ScenarioRun {
                 let value = value.clone().ok_or_else(|| "the source does not answer".to_owned());
                 readings.note(name, SignalReading { at: stage.clock.now().civil, value });
             }
+            if let Some(policy) = &self.in_force {
+                let ledger = service.store().ledger();
+                self.use_watch.before_turn(policy, &stage.world(), ledger, &self.signals);
+            }
             hooks.begins(stage, &inbox.commands);
             let report = tokio::select! {
                 biased;
@@ -315,6 +323,7 @@ impl ScenarioRun {
                 let again = stage.clock.now().monotonic + STARTED_AGAIN_AFTER;
                 return Some((again, service.into_parts().1));
             };
+            self.use_watch.after_turn(&report, &mut stage.world());
             self.edges.extend(trusted_from(report.status()));
             waiting.retain_mut(|one| match one.answer.try_recv() {
                 Ok(said) => {

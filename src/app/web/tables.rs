@@ -173,6 +173,7 @@ fn row(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
         td { a href=(host_path(&guest.host)) { (plain(guest.host.as_str())) } }
         td {
             (state)
+            @if guest.in_use.is_some() { ", in use" }
             @if let Some(asked) = &guest.asked { ", will run on " (plain(asked.host.as_str())) }
             @let stopped = guest.put_away.is_some() || guest.left_off.is_some();
             @let idle = guest.status != RunCode::Running && guest.asked.is_none();

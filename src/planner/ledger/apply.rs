@@ -41,6 +41,7 @@ impl Ledger {
         self.claims.apply(entry);
         self.in_use.apply(at, entry);
         self.conditions.apply(at, entry);
+        self.uses.apply(at, entry);
         self.cut_sockets.apply(entry);
         match entry {
             Entry::Started { term, alive, .. } => {
@@ -132,6 +133,10 @@ impl Ledger {
                     record.happened(at, &host, GuestState::Runs);
                 }
             }
+            // `uses` applies these.
+            Entry::UseChanged { .. }
+            | Entry::SleepPostponed { .. }
+            | Entry::PostponementEnded { .. } => {}
             Entry::GuestInUse { guest, .. } => {
                 self.guest_mut(*guest).brought_up.iter_mut().for_each(|it| it.used = true);
             }

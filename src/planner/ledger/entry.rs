@@ -85,6 +85,14 @@ pub enum StopCause {
     WithHost,
 }
 
+/// A sleep that waits for the end of a use.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Postponement {
+    pub due: Timestamp,
+    /// Nobody has scheduled this sleep: it follows from a change of the voter or of the pool.
+    pub is_saving: bool,
+}
+
 /// One event, serialised into the journal: a variant may gain optional fields and is never renamed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "entry", rename_all = "snake_case")]
@@ -407,6 +415,25 @@ pub enum Entry {
         guest: Vmid,
         /// Until when its use keeps it running at the longest.
         until: Timestamp,
+    },
+    /// A guest, or a host with `idle:`, is in use from now on, or has been quiet since then.
+    UseChanged {
+        host: HostName,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        guest: Option<Vmid>,
+        quiet_since: Option<Timestamp>,
+    },
+    /// A host stays on for a guest that is or may be in use, `until` then at the latest.
+    SleepPostponed {
+        host: HostName,
+        guest: Vmid,
+        is_in_use: bool,
+        until: Timestamp,
+        postponement: Postponement,
+    },
+    /// The host has stayed on, and its sleep is no longer due or no longer waits.
+    PostponementEnded {
+        host: HostName,
     },
     /// PVE could not start it at boot, because a storage was missing. It will be started.
     GuestStartFailed {

@@ -34,6 +34,7 @@ impl Entry {
             | Entry::GuestStartedLate { guest, .. }
             | Entry::GuestLeftPaused { guest, .. }
             | Entry::GuestInUse { guest, .. }
+            | Entry::UseChanged { guest: Some(guest), .. }
             | Entry::GuestStartFailed { guest, .. }
             | Entry::GuestMovedAway { guest, .. }
             | Entry::GuestStopped { guest, .. }
@@ -189,6 +190,20 @@ impl fmt::Display for Entry {
             Entry::GuestInUse { guest, until } => {
                 entry!("guest_in_use", guest, until = end(Some(*until)))
             }
+            Entry::UseChanged { host, guest, quiet_since } => {
+                let who = guest.map_or_else(|| host.to_string(), |guest| format!("guest {guest}"));
+                match quiet_since {
+                    Some(since) => entry!("use_changed/quiet", who, since = end(Some(*since))),
+                    None => entry!("use_changed", who),
+                }
+            }
+            Entry::SleepPostponed { host, guest, is_in_use: true, until, .. } => {
+                entry!("sleep_postponed", host, guest, until = end(Some(*until)))
+            }
+            Entry::SleepPostponed { host, guest, is_in_use: false, .. } => {
+                entry!("sleep_postponed/may", host, guest)
+            }
+            Entry::PostponementEnded { host } => entry!("postponement_ended", host),
             Entry::GuestStartFailed { guest, host, why } => {
                 entry!("guest_start_failed", guest, host, why)
             }

@@ -7,6 +7,7 @@ pub(super) mod machines;
 pub mod migratable;
 pub(super) mod pci_cards;
 pub(super) mod processor;
+pub(super) mod restart;
 pub(super) mod rights;
 pub(super) mod rules;
 pub(super) mod shutdown;

@@ -15,6 +15,7 @@ use spot_model::{HostName, Question, Vmid};
 
 use super::state::{HostState, Transitions, is_outside};
 use crate::ledger::Entry;
+use crate::reasons::in_use::SleepWatch;
 use crate::reasons::ways::PROOF_WITHIN;
 use crate::reasons::{
     AnnouncedEnd, Blocked, Blocker, DesiredState, Facts, Guest, GuestScope, May, QuorumHosts,
@@ -126,6 +127,12 @@ pub struct PlanContext<'a> {
     pub stays: BTreeSet<HostName>,
     /// Guests that are being shut down because a policy wants them down.
     pub stopping: BTreeSet<Vmid>,
+    /// When and why the sleep of each host is due; the pool keeps this from turn to turn.
+    pub sleep_watches: RefCell<BTreeMap<HostName, SleepWatch>>,
+    /// Guests that no drain may interrupt now, because they are or may be in use.
+    pub waited_for: BTreeSet<Vmid>,
+    /// Until when at the latest a sleep waits for each guest in use.
+    pub use_limits: BTreeMap<Vmid, Timestamp>,
     freshness: Cell<Freshness>,
     questions: RefCell<BTreeSet<Question>>,
     revisit: Cell<Option<Timestamp>>,
@@ -159,6 +166,9 @@ impl<'a> PlanContext<'a> {
             being_woken: BTreeSet::new(),
             stays: BTreeSet::new(),
             stopping: BTreeSet::new(),
+            sleep_watches: RefCell::default(),
+            waited_for: BTreeSet::new(),
+            use_limits: BTreeMap::new(),
             freshness: Cell::new(Freshness::Fresh),
             questions: RefCell::default(),
             revisit: Cell::new(None),

@@ -5,4 +5,5 @@ pub(super) mod capacity;
 pub(super) mod demand;
 pub(super) mod evacuation;
 pub(super) mod pool;
+pub(super) mod postponement;
 pub(super) mod relief;

@@ -1,6 +1,7 @@
 //! What the owner is told about the plan. Nothing here requests anything.
 
 pub mod forecast;
+pub(super) mod guest_use;
 pub(super) mod missed_backups;
 pub(super) mod outage;
 pub(super) mod outcome;

@@ -57,16 +57,6 @@ pub struct AnnouncedEnd {
     pub at: Option<Timestamp>,
     /// Since when it has been on only because its end had not been announced.
     pub notice: Option<Timestamp>,
-    /// Whether it is in use, if its policy has `idle:`.
-    pub work: Option<Activity>,
-}
-
-/// Whether a host was observed in use.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Activity {
-    Now,
-    /// The first look at which it was idle again: the time between two looks counts as use.
-    Until(Timestamp),
 }
 
 /// Reasons that a command has just ended get no half-hour notice.
@@ -83,10 +73,6 @@ pub fn end_now(ends: &mut BTreeMap<HostName, AnnouncedEnd>, entries: &[Entry], n
         };
         let end = ends.entry(host.clone()).or_default();
         (end.at, end.notice) = (Some(now), None);
-        // The host counts as in use until now, so its idle time begins anew.
-        if let Entry::ScheduleResumed { .. } = entry {
-            end.work = Some(Activity::Until(now));
-        }
     }
 }
 

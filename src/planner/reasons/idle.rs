@@ -1,110 +1,117 @@
-//! Use of a host, if its policy has `idle:`: its processors, and the traffic of its guests.
+//! Use of a host, if its policy has `idle:`: its own load, and the use of its guests.
 //!
 //! A host stays on while it or one of its guests is in use. Once it has been idle for long enough
-//! it sleeps early: its windows and leases end, except leases with an explicit end. The figures
-//! come from the observation that every turn makes anyway.
-
-use std::collections::BTreeMap;
+//! it sleeps early: its windows and leases end, except leases with an explicit end.
 
 use jiff::Timestamp;
 use spot_messages::{about, coded, reason};
-use spot_model::{Cpu, HostName, Tier};
+use spot_model::{HostName, LoadRecord};
 use spot_policy::Idle;
 
-use super::desired::{Activity, AnnouncedEnd};
+use super::activity::{BUSY_STARTING_FOR, idle_rule, load_record, measured_from, quiet_for};
 use super::facts::Facts;
-use super::in_use::{COMES_UP, at_work, measured_from, reaches};
 use super::lease::{active, ended};
+use super::load::{self, SPIKES_DELAY_AT_MOST, UseState};
+use super::outage;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::{self, paused};
 use crate::ledger::{Entry, Lease, PausedBy};
 
-/// Whether `host` is in use, if its policy defines that.
-pub(super) fn work(
-    facts: &Facts<'_>,
-    host: &HostName,
-    before: Option<Activity>,
-) -> Option<Activity> {
-    let idle = rule(facts, host)?;
-    // A drain itself loads the processors, so the previous result is kept while guests leave.
-    if facts.is_leaving(host) {
-        return before;
+/// The use of a host and its guests together, since the host became ready.
+struct HostUse {
+    is_active: bool,
+    /// When the last use is over, or was.
+    over_at: Option<Timestamp>,
+    /// There is load that may still turn out to be use.
+    is_uncertain: bool,
+}
+
+impl HostUse {
+    fn of(facts: &Facts<'_>, host: &HostName, idle: Idle) -> HostUse {
+        let ready = facts.ledger.host(host).ready;
+        let own = facts.seen.activity.hosts.get(host).map(|record| (record, idle.lasts));
+        // A short `quiet_for` of a guest ends no window earlier than `idle.for` does.
+        let guests = facts.guests_on(host).filter_map(|guest| {
+            Some((load_record(facts, guest)?, quiet_for(facts, guest).max(idle.lasts)))
+        });
+        let mut all = HostUse { is_active: false, over_at: None, is_uncertain: false };
+        for (record, quiet_for) in own.into_iter().chain(guests).filter(|_| ready.is_some()) {
+            let last_use = record.last_use.filter(|last| Some(*last) >= ready);
+            let state = load::state(&LoadRecord { last_use, ..*record }, quiet_for, facts.now);
+            all.is_active |= state == UseState::Active;
+            all.is_uncertain |= state == UseState::Uncertain && !facts.is_leaving(host);
+            all.over_at = all.over_at.max(last_use.map(|last| last + quiet_for));
+        }
+        all
     }
-    let up = facts.ledger.host(host).ready?;
-    let busy = facts.now >= up + COMES_UP && busy(facts, host, idle.below_percent);
-    match before {
-        _ if busy => Some(Activity::Now),
-        Some(Activity::Now) => Some(Activity::Until(facts.now)),
-        Some(Activity::Until(_)) | None => before,
+
+    /// When something that waits for idleness happens, if it is `due` without any spikes.
+    fn delayed(&self, due: Timestamp) -> Timestamp {
+        if self.is_uncertain { due + SPIKES_DELAY_AT_MOST } else { due }
     }
 }
 
 /// The host stays on while it is in use, and until it counts as idle.
-pub(super) fn reason(facts: &Facts<'_>, host: &HostName, work: Option<Activity>) -> Option<Reason> {
-    let (idle, work) = rule(facts, host).zip(work)?;
-    // `spot down` switches the host off even while it is in use.
-    let down = paused(facts, host).is_some_and(|paused| paused.asked())
-        || super::outage::suspends(facts, host);
-    let until = match work {
-        Activity::Now => None,
-        Activity::Until(idle_since) => Some(idle_since + idle.lasts),
+pub(super) fn reason(facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
+    let host_use = HostUse::of(facts, host, rule(facts, host)?);
+    let until = match host_use.over_at {
+        _ if host_use.is_active => None,
+        Some(over_at) if facts.now < over_at => Some(over_at),
+        Some(over_at) => Some(host_use.delayed(over_at)),
+        None => return None,
     };
+    // `spot down` switches the host off even while it is in use.
+    let is_sent_off =
+        paused(facts, host).is_some_and(|pause| pause.asked()) || outage::suspends(facts, host);
     let since = facts.ledger.host(host).came_up.unwrap_or(facts.now);
-    let reason =
-        Reason { until, ..Reason::new(ReasonSource::Use, coded!(REASONS, "at_work"), since) };
-    (!down && until.is_none_or(|until| facts.now < until)).then_some(reason)
+    let reason = Reason::new(ReasonSource::Use, coded!(REASONS, "at_work"), since);
+    let lasts = until.is_none_or(|until| facts.now < until);
+    (lasts && !is_sent_off).then_some(Reason { until, ..reason })
 }
 
 /// The leases and windows that end because their host is idle.
-pub fn over(facts: &Facts<'_>, before: &BTreeMap<HostName, AnnouncedEnd>) -> Vec<Entry> {
-    let hosts = facts.policy.hosts().keys();
-    hosts.flat_map(|host| over_on(facts, host, before.get(host))).collect()
+pub fn over(facts: &Facts<'_>) -> Vec<Entry> {
+    facts.policy.hosts().keys().flat_map(|host| over_on(facts, host)).collect()
 }
 
-fn over_on(facts: &Facts<'_>, host: &HostName, before: Option<&AnnouncedEnd>) -> Vec<Entry> {
+fn over_on(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let record = facts.ledger.host(host);
-    let aside = record.mark.is_some() || facts.seen.in_maintenance.contains(host);
-    let Some((idle, ready)) = rule(facts, host).zip(record.ready).filter(|_| !aside) else {
+    let (Some(idle), Some(ready)) = (rule(facts, host), record.ready) else { return Vec::new() };
+    let host_use = HostUse::of(facts, host, idle);
+    if host_use.is_active || record.mark.is_some() || facts.seen.in_maintenance.contains(host) {
         return Vec::new();
+    }
+    let measured = idleness_counts_from(facts, host, ready);
+    let is_idle_since = |since: Timestamp| {
+        let due = since.max(measured) + idle.lasts;
+        host_use.delayed(host_use.over_at.map_or(due, |over_at| over_at.max(due))) <= facts.now
     };
-    let idle_since = match work(facts, host, before.and_then(|before| before.work)) {
-        Some(Activity::Now) => return Vec::new(),
-        Some(Activity::Until(idle_since)) => Some(idle_since),
-        None => None,
-    };
-    // Time that is not measured is not idle: before the service started, and during a start.
-    let guests = facts.guests_on(host).filter(|guest| !guest.preemptible());
-    let started = guests.filter_map(|guest| measured_from(guest.record)).max();
-    let measured = started.max(facts.ledger.started).max(Some(ready + COMES_UP));
-    let since = idle_since.max(measured).unwrap_or(ready);
-    let long = |from: Timestamp| from.max(since) + idle.lasts <= facts.now;
-    let ends = |lease: &Lease| lease.origin.open() && long(lease.since);
     let leases: Vec<&Lease> = active(facts, host).collect();
     let why = reason!("over/idle", host, idle = about(idle.lasts));
-    let leases = ended(&leases, &ends).map(|lease| lease.ended(host, why.clone(), None));
+    let ended_leases = ended(&leases, &|lease| lease.origin.open() && is_idle_since(lease.since));
+    let mut entries = Vec::from_iter(ended_leases.map(|it| it.ended(host, why.clone(), None)));
     let windows = schedule::reasons(facts, host);
-    let idle_in = |one: &Reason| {
-        one.source == ReasonSource::Window && one.guests == GuestScope::All && long(one.since)
+    let ends_early = |window: &Reason| {
+        let is_open = window.source == ReasonSource::Window && window.guests == GuestScope::All;
+        is_open && is_idle_since(window.since)
     };
-    let pause = (!windows.is_empty() && windows.iter().all(idle_in))
-        .then(|| Entry::pause(host, PausedBy::Idleness, None, None));
-    leases.chain(pause).collect()
+    if !windows.is_empty() && windows.iter().all(ends_early) {
+        entries.push(Entry::pause(host, PausedBy::Idleness, None, None));
+    }
+    entries
+}
+
+/// Time that is not measured is not idle: while the host or a guest starts, and while no service
+/// runs. The idle time also begins anew when a pause of the schedule ends.
+fn idleness_counts_from(facts: &Facts<'_>, host: &HostName, ready: Timestamp) -> Timestamp {
+    let guests = facts.guests_on(host).filter(|guest| !guest.preemptible());
+    let guests_started = guests.filter_map(|guest| measured_from(guest.record));
+    let unwatched_until = facts.ledger.started.filter(|_| !facts.ledger.is_watched_since(ready));
+    let resumed = facts.ledger.uses.resumed.get(host).copied();
+    let others = guests_started.chain(unwatched_until).chain(resumed);
+    others.fold(ready + BUSY_STARTING_FOR, Timestamp::max)
 }
 
 fn rule(facts: &Facts<'_>, host: &HostName) -> Option<Idle> {
-    let settings = facts.policy.host(host).filter(|settings| settings.tier != Tier::Low)?;
-    settings.idle.filter(|_| facts.seen.is_member(host) && !facts.seen.is_machine(host))
-}
-
-/// Whether the host or one of its guests uses at least this share of its own processors, or a guest
-/// carries much data. An unknown load of the host counts as use.
-fn busy(facts: &Facts<'_>, host: &HostName, percent: u32) -> bool {
-    let own = facts.seen.hosts.get(host).and_then(|look| look.cpu);
-    // Preemptible guests do not keep a host on.
-    let batch = facts.preemptible_use(host, |_| true).1;
-    let own =
-        own.map(|cpu| Cpu { used_millicores: cpu.used_millicores.saturating_sub(batch), ..cpu });
-    let mut guests = facts.guests_on(host).filter(|guest| !guest.preemptible());
-    own.is_none_or(|cpu| reaches(cpu, percent))
-        || guests.any(|guest| at_work((guest.seen, guest.record), percent, facts.now))
+    idle_rule(facts, host).filter(|_| facts.seen.is_member(host))
 }

@@ -1,130 +1,108 @@
-//! Use of a guest, and the one lifetime of what a person brought up: such a guest is not stopped
-//! while it is in use, for 24 hours at most.
+//! What the use of a guest delays, and for how long.
 //!
-//! This only adds to leases and windows. What a person or the policy said explicitly overrides it:
-//! `spot down`, `spot drain`, the end of the guest's own window, `preemptible` and an outage. A
-//! lease with a named end brings no guest up in this sense (`detect/effects.rs`).
+//! A guest that a person brought up keeps its host on while it is in use, for 24 hours at most.
+//! What a person or the policy said explicitly overrides that: `spot down`, `spot drain`, the end
+//! of the guest's own window, `preemptible` and an outage. A lease with a named end brings no guest
+//! up in this sense (`detect/effects.rs`).
+//!
+//! Whether the sleep of a host waits for other guests depends on what would become of them, so the
+//! plan decides that, in `plan/placement/postponement.rs`.
 
 use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::coded;
-use spot_model::{
-    Cpu, GuestActivity, GuestKind, HostName, Observation, ObservedGuest, RunState, Vmid,
-};
-use spot_policy::Policy;
+use spot_model::{GuestKind, HostName};
 
+use super::activity::{load_record, quiet_for, use_settings, use_state};
 use super::facts::{Facts, Guest};
 use super::lease::stays_after;
+use super::load::{SPIKES_DELAY_AT_MOST, UseState};
 use super::outage;
 use super::reason::{GuestScope, Reason, ReasonSource};
-use crate::ledger::{BroughtUp, Entry, GuestRecord, Ledger, NOTICE_BEFORE_SLEEP};
+use crate::ledger::{BroughtUp, Entry, NOTICE_BEFORE_SLEEP, Postponement};
 
 /// How long a guest that a person brought up is left running at most.
 pub const LONGEST: Duration = Duration::from_hours(24);
-/// A host or guest that has just come up is busy with its own start: that is neither use nor
-/// idleness.
-pub(super) const COMES_UP: Duration = Duration::from_mins(5);
-/// On a host without `idle:`, a guest is in use from this share of its processors …
-pub const PERCENT: u32 = 10;
-/// … until it has been quiet for this long.
-const QUIET_FOR: Duration = Duration::from_mins(20);
-/// A guest whose network cards and disks carry this much is in use, whatever its processors do: a
-/// backup, a copy, a film. An idle one writes its logs.
-pub const BYTES_PER_SECOND: u64 = 1_000_000;
+/// Unless its rule says otherwise, an interruption is put off for this long at most.
+pub const USUAL_WAIT_AT_MOST: Duration = Duration::from_hours(6);
 
-pub(super) fn reaches(cpu: Cpu, percent: u32) -> bool {
-    cpu.used_millicores * 100 >= u64::from(cpu.cores) * 1000 * u64::from(percent)
+/// What the plan remembers of a host from turn to turn, to know when and why its sleep is due.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct SleepWatch {
+    /// The last turn in which it had a reason of its own.
+    pub own_reason_at: Option<Timestamp>,
+    /// The last turn in which no other host was woken in its place, because of a guest in use.
+    pub kept_at: Option<Timestamp>,
+    /// The last turn in which its sleep was due while a guest had load.
+    pub contested_at: Option<Timestamp>,
 }
 
-/// From when the load of a guest counts, if no person started it.
-pub(super) fn measured_from(record: &GuestRecord) -> Option<Timestamp> {
-    record.runs().filter(|_| !record.started_manually).map(|last| last.at + COMES_UP)
+/// Whether a guest is in use, and its rule says to wait for that.
+pub fn is_waited_for(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    use_settings(guest).is_some() && use_state(facts, guest).is_in_use()
 }
 
-/// Whether a guest is in use at this look.
-pub(super) fn at_work(
-    (look, record): (&ObservedGuest, &GuestRecord),
-    percent: u32,
-    now: Timestamp,
-) -> bool {
-    let rate = look.traffic.and_then(|traffic| traffic.bytes_per_second);
-    let loaded = look.cpu.is_some_and(|cpu| reaches(cpu, percent))
-        || rate.is_some_and(|rate| rate >= BYTES_PER_SECOND);
-    loaded && !look.status.is_suspended() && measured_from(record) <= Some(now)
-}
-
-/// The share and the quiet time that define use on `host`.
-fn limits(policy: &Policy, host: &HostName) -> (u32, Duration) {
-    let idle = policy.host(host).and_then(|settings| settings.idle);
-    idle.map_or((PERCENT, QUIET_FOR), |idle| (idle.below_percent, idle.lasts))
-}
-
-/// The activity of the guests, with one more look.
-pub fn observe(
-    policy: &Policy,
-    ledger: &Ledger,
-    seen: &Observation,
-    before: &GuestActivity,
-) -> GuestActivity {
-    if seen.guests.is_empty() {
-        return before.clone();
+/// Until when at the latest the sleep of its host waits for a guest, if it does at all.
+pub fn limit(facts: &Facts<'_>, guest: Guest<'_>, sleep: Postponement) -> Option<Timestamp> {
+    let settings = use_settings(guest);
+    if let Some(at_most) = settings.and_then(|settings| settings.at_most) {
+        return Some(sleep.due + at_most);
     }
-    let now = seen.at.civil;
-    let used = |(vmid, record): (&Vmid, &GuestRecord)| {
-        record.brought_up.filter(|it| now < it.at + LONGEST)?;
-        let look = seen.guests.get(vmid)?;
-        let (percent, quiet) = limits(policy, &look.host);
-        let last = before.used.get(vmid).copied();
-        // Time that is not measured is not idle.
-        let unmeasured = look.status == RunState::Unknown || look.cpu.is_none();
-        let goes_on = unmeasured && last.is_some_and(|last| now < last + quiet);
-        // A shutdown loads the processors, too.
-        let counts = record.runs().is_some() && !ledger.has_request_for(*vmid);
-        let busy = counts && (goes_on || at_work((look, record), percent, now));
-        Some((*vmid, if busy { now } else { last? }))
-    };
-    let suspended = seen.guests.iter().filter(|(_, look)| look.status.is_suspended());
-    let since = |vmid: &Vmid| before.suspended.get(vmid).copied().unwrap_or(now);
-    GuestActivity {
-        used: ledger.guests.iter().filter_map(used).collect(),
-        suspended: suspended.map(|(vmid, _)| (*vmid, since(vmid))).collect(),
-    }
+    let usual = (settings.is_some() || sleep.is_saving).then(|| sleep.due + USUAL_WAIT_AT_MOST);
+    usual.max(brought_up(facts, guest).map(|brought| brought.at + LONGEST))
 }
 
-/// When a person brought a guest up, if `spot` might stop it and nothing overrides its use.
-fn protected(facts: &Facts<'_>, guest: Guest<'_>) -> Option<BroughtUp> {
+/// Whether `spot` would stop or restart a guest that cannot migrate live.
+pub fn may_be_interrupted(guest: Guest<'_>) -> bool {
+    let is_container = guest.kind == GuestKind::Ct;
+    guest.rule.is_some_and(|rule| rule.otherwise.interrupts() || (rule.restart && is_container))
+}
+
+/// When a person brought a guest up, if `spot` might stop it and nothing overrides its use. A rule
+/// with `at_most` has a limit of its own.
+fn brought_up(facts: &Facts<'_>, guest: Guest<'_>) -> Option<BroughtUp> {
     let brought = guest.record.brought_up.filter(|it| facts.now < it.at + LONGEST)?;
-    let (rule, host) = (guest.rule?, facts.ledger.host(&guest.host));
-    let stops = rule.otherwise.interrupts()
-        || guest.has_schedule()
-        || rule.restart && guest.kind == GuestKind::Ct;
-    let closed = guest.has_schedule() && {
-        let (open, next) = rule.window_at(brought.at);
-        open.or(next).and_then(|window| window.closes).is_some_and(|closes| closes <= facts.now)
-    };
-    let overridden = closed
-        || rule.preemptible
-        || host.drained().is_some()
-        || host.down_since() >= Some(brought.at)
+    let host = facts.ledger.host(&guest.host);
+    let has_own_limit = use_settings(guest).is_some_and(|settings| settings.at_most.is_some());
+    let is_sent_off = host.drained().is_some() || host.down_since() >= Some(brought.at);
+    let is_overridden = is_sent_off
+        || own_window_closed_since(facts, guest, brought.at)
         || outage::of(facts, &guest.host, Some(guest)).is_some();
-    (stops && !overridden && facts.seen.is_member(&guest.host)).then_some(brought)
+    let may_stop = may_be_interrupted(guest) || guest.has_schedule();
+    let applies = may_stop && !has_own_limit && !guest.preemptible();
+    (applies && !is_overridden && facts.seen.is_member(&guest.host)).then_some(brought)
 }
 
-/// When a protected guest was last in use. What one did that had been in use before the service
-/// started is unknown, so it counts as in use until then.
-fn last_use(facts: &Facts<'_>, guest: Guest<'_>, brought: BroughtUp) -> Option<Timestamp> {
-    let seen = facts.seen.activity.used.get(&guest.vmid).copied();
-    let unseen = facts.ledger.started.filter(|_| brought.used && !facts.is_leaving(&guest.host));
-    seen.max(unseen).filter(|last| *last >= brought.at)
+fn own_window_closed_since(facts: &Facts<'_>, guest: Guest<'_>, since: Timestamp) -> bool {
+    let Some(rule) = guest.rule.filter(|_| guest.has_schedule()) else { return false };
+    let (open, next) = rule.window_at(since);
+    open.or(next).and_then(|window| window.closes).is_some_and(|closes| closes <= facts.now)
 }
 
-/// Whether a guest keeps running because it is in use.
+/// Whether a guest keeps running outside its own windows, because it is in use.
 pub(super) fn keeps_running(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
-    guest.record.runs().is_some() && reason(facts, guest).is_some()
+    let is_brought_up = guest.record.runs().is_some() && reason(facts, guest).is_some();
+    is_brought_up || limit_after_lease(facts, guest).is_some()
 }
 
-/// The guests on `host` that keep it on, because they are in use.
+/// Until when at the latest a guest with windows of its own goes on after the lease for it has
+/// ended. `None` if its use does not keep it running now.
+pub fn limit_after_lease(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Timestamp> {
+    let started = guest.record.runs().filter(|_| guest.has_schedule())?.at;
+    let due = *facts.ledger.uses.lease_ends.get(&guest.vmid).filter(|ended| **ended >= started)?;
+    let limit = limit(facts, guest, Postponement { due, is_saving: false })?;
+    let limit = match use_state(facts, guest) {
+        UseState::Unused => return None,
+        UseState::Uncertain => limit.min(due + SPIKES_DELAY_AT_MOST),
+        UseState::Paused { .. } | UseState::Active => limit,
+    };
+    let is_outside = guest.rule?.window_at(due).0.is_none();
+    let waits = is_outside && !own_window_closed_since(facts, guest, due);
+    (waits && facts.now < limit).then_some(limit)
+}
+
+/// The guests on `host` that a person brought up and that keep it on, because they are in use.
 pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     if facts.is_always_on(host) {
         return Vec::new();
@@ -133,31 +111,57 @@ pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
 }
 
 fn reason(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Reason> {
-    let (vmid, brought) = (guest.vmid, protected(facts, guest)?);
-    let last = last_use(facts, guest, brought)?;
-    let (quiet, latest) = (last + limits(facts.policy, &guest.host).1, brought.at + LONGEST);
-    let (until, said) = if guest.record.runs().is_none() {
-        // As after a lease for it, its host stays on for a while after its user has shut it down.
-        let shut = guest.record.shut_since(brought.at).filter(|shut| *shut < quiet)?;
-        (Some(shut + stays_after(facts, vmid)), coded!(REASONS, "at_work/was", guest = vmid))
-    } else if last >= facts.seen.at.civil {
-        let soon = Some(latest).filter(|latest| *latest <= facts.now + NOTICE_BEFORE_SLEEP);
-        (soon, coded!(REASONS, "at_work/guest", guest = vmid))
-    } else {
-        (Some(quiet.min(latest)), coded!(REASONS, "at_work/was", guest = vmid))
+    let brought = brought_up(facts, guest)?;
+    let reason = match guest.record.shut_since(brought.at) {
+        Some(shut) => after_shutdown(facts, guest, brought, shut)?,
+        None => while_in_use(facts, guest, brought.at, brought.at + LONGEST)?,
     };
-    let reason = Reason::new(ReasonSource::Use, said, brought.at);
-    let reason = Reason { until, guests: GuestScope::Only(vmid), ..reason };
-    until.is_none_or(|until| facts.now < until).then_some(reason)
+    Some(Reason { guests: GuestScope::Only(guest.vmid), ..reason })
 }
 
-/// Guests whose first use has just been seen. It is journaled, so that a restart of the service in
-/// a quiet moment does not end it.
-pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
-    let first = |(vmid, used): (&Vmid, &Timestamp)| {
-        let brought = protected(facts, facts.guest(*vmid)?)?;
-        let until = brought.at + LONGEST;
-        (!brought.used && *used >= brought.at).then_some(Entry::GuestInUse { guest: *vmid, until })
+/// The reason that a guest gives its host while it is in use, until `limit` at the latest.
+pub fn while_in_use(
+    facts: &Facts<'_>,
+    guest: Guest<'_>,
+    since: Timestamp,
+    limit: Timestamp,
+) -> Option<Reason> {
+    let vmid = guest.vmid;
+    let (until, text) = match use_state(facts, guest) {
+        UseState::Active => {
+            let announced = Some(limit).filter(|limit| *limit <= facts.now + NOTICE_BEFORE_SLEEP);
+            (announced, coded!(REASONS, "at_work/guest", guest = vmid))
+        }
+        UseState::Paused { over_at } => {
+            (Some(over_at.min(limit)), coded!(REASONS, "at_work/was", guest = vmid))
+        }
+        UseState::Uncertain | UseState::Unused => return None,
     };
-    facts.seen.activity.used.iter().filter_map(first).collect()
+    (facts.now < limit).then(|| Reason { until, ..Reason::new(ReasonSource::Use, text, since) })
+}
+
+/// As after a lease for a guest, its host stays on for a while after its user has shut it down.
+fn after_shutdown(
+    facts: &Facts<'_>,
+    guest: Guest<'_>,
+    brought: BroughtUp,
+    shut: Timestamp,
+) -> Option<Reason> {
+    let last_use = load_record(facts, guest)?.last_use.filter(|last| *last >= brought.at)?;
+    let until = shut + stays_after(facts, guest.vmid);
+    let text = coded!(REASONS, "at_work/was", guest = guest.vmid);
+    let reason = Reason { until: Some(until), ..Reason::new(ReasonSource::Use, text, brought.at) };
+    (shut < last_use + quiet_for(facts, guest) && facts.now < until).then_some(reason)
+}
+
+/// Guests that a person brought up, and whose first use has just been seen.
+pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
+    let watched = facts.seen.activity.guests.keys().filter_map(|vmid| facts.guest(*vmid));
+    let active = watched.filter(|guest| use_state(facts, *guest) == UseState::Active);
+    active
+        .filter_map(|guest| {
+            let brought = brought_up(facts, guest).filter(|brought| !brought.used)?;
+            Some(Entry::GuestInUse { guest: guest.vmid, until: brought.at + LONGEST })
+        })
+        .collect()
 }

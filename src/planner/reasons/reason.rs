@@ -81,6 +81,8 @@ pub enum ReasonSource {
     Fetch,
     /// It is used or about to be: by a door, the power button, a later lease, its storage.
     Use,
+    /// Its sleep is due or close, and would interrupt a guest that is in use.
+    Postponed,
     /// Without its votes there is no quorum.
     Rescue,
     Votes,
@@ -116,7 +118,7 @@ impl ReasonSource {
             | ReasonSource::Pressure { .. }
             | ReasonSource::Pool
             | ReasonSource::Fetch => Urgency::Scheduled,
-            ReasonSource::Use | ReasonSource::Notice => Urgency::Needed,
+            ReasonSource::Use | ReasonSource::Postponed | ReasonSource::Notice => Urgency::Needed,
             ReasonSource::Lease { .. } | ReasonSource::TestWake => Urgency::Commanded,
             ReasonSource::AlwaysOn | ReasonSource::Rescue | ReasonSource::Votes => Urgency::Vital,
         }
@@ -146,7 +148,10 @@ impl Reason {
         long && !self.for_backups()
             && !matches!(
                 self.source,
-                ReasonSource::TestWake | ReasonSource::Notice | ReasonSource::Fetch
+                ReasonSource::TestWake
+                    | ReasonSource::Notice
+                    | ReasonSource::Fetch
+                    | ReasonSource::Postponed
             )
     }
 

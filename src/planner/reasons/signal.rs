@@ -11,8 +11,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{about, coded};
-use spot_model::{HostName, SIGNAL_COUNTS_ON, Signal};
-use spot_policy::{Condition, Rule};
+use spot_model::{HostName, Observation, SIGNAL_COUNTS_ON, Signal};
+use spot_policy::{Condition, GuestRule, GuestTraits, Policy, Rule};
 
 use super::blocked::Blocked;
 use super::facts::Facts;
@@ -133,6 +133,29 @@ pub fn turning(facts: &Facts<'_>) -> Vec<(Timestamp, Entry)> {
 pub fn awaited(facts: &Facts<'_>) -> BTreeSet<Condition> {
     let idle = |one: &&Condition| facts.ledger.conditions.counting(one).is_none();
     facts.policy.conditions().filter(idle).cloned().collect()
+}
+
+/// The signals that only the rules of guests name, while none of those guests runs. They are not
+/// read, and what was known of them is forgotten.
+pub fn of_stopped_guests(policy: &Policy, seen: &Observation) -> BTreeSet<String> {
+    let mut signals: BTreeSet<&String> = policy.guest_conditions().map(|it| &it.signal).collect();
+    let prices = policy.rules().iter().filter_map(|rule| rule.cheapest.as_ref());
+    for always_read in policy.conditions().map(|condition| &condition.signal).chain(prices) {
+        signals.remove(always_read);
+    }
+    if signals.is_empty() {
+        return BTreeSet::new();
+    }
+    let matcher = policy.matcher();
+    let running =
+        seen.guests.iter().filter(|(_, it)| it.status.may_run() && seen.is_member(&it.host));
+    for (vmid, guest) in running {
+        let rule = matcher.rule(&GuestTraits::of(*vmid, guest, || None));
+        for condition in rule.into_iter().flat_map(GuestRule::conditions) {
+            signals.remove(&condition.signal);
+        }
+    }
+    signals.into_iter().cloned().collect()
 }
 
 /// Signals in the policies of a host that cannot be read, or whose value cannot be compared.

@@ -32,6 +32,8 @@ pub struct GuestPreview {
     pub outcome: OutcomeCode,
     /// Where it runs afterwards.
     pub to: Option<HostName>,
+    #[serde(default)]
+    pub in_use: bool,
 }
 
 codes! {
@@ -47,7 +49,7 @@ codes! {
 }
 
 impl GuestPreview {
-    fn of(guest: Vmid, name: Option<String>, outcome: GuestOutcome) -> GuestPreview {
+    fn of(guest: Vmid, name: Option<String>, outcome: GuestOutcome, in_use: bool) -> GuestPreview {
         let (outcome, to) = match outcome {
             GuestOutcome::Moves(to) => (OutcomeCode::Moves, Some(to)),
             GuestOutcome::Restarts(to) => (OutcomeCode::Restarts, Some(to)),
@@ -56,7 +58,7 @@ impl GuestPreview {
             GuestOutcome::Stays => (OutcomeCode::Stays, None),
             GuestOutcome::Unknown => (OutcomeCode::Unknown, None),
         };
-        GuestPreview { guest, name, outcome, to }
+        GuestPreview { guest, name, outcome, to, in_use }
     }
 
     fn interrupted(&self) -> bool {
@@ -87,8 +89,9 @@ impl CommandPreview {
         let emptied = on && (record.drained().is_some() || !stays);
         let all =
             if emptied { outcomes(policy, seen, ledger, now, before, host) } else { Vec::new() };
-        let guests =
-            all.into_iter().map(|(guest, what)| GuestPreview::of(guest, name(guest), what));
+        let guests = all.into_iter().map(|(guest, what)| {
+            GuestPreview::of(guest, name(guest), what, plan.in_use.contains_key(&guest))
+        });
         // The reply itself names the leases that remain.
         let reasons = case.into_iter().flat_map(|case| &case.reasons);
         let reasons = reasons.filter(|one| !one.commanded());
@@ -123,6 +126,10 @@ impl CommandPreview {
         let mut alike: BTreeMap<_, Vec<String>> = BTreeMap::new();
         for one in &self.guests {
             let name = one.name.clone().unwrap_or_else(|| format!("guest {}", one.guest));
+            let name = match one.in_use && one.interrupted() {
+                true => phrase!(REPLIES, "leave/in_use", guest = name),
+                false => name,
+            };
             alike.entry((&one.outcome, one.to.as_ref())).or_default().push(name);
         }
         let told = |((outcome, to), guests): (&(&OutcomeCode, Option<&HostName>), &Vec<String>)| {

@@ -10,7 +10,7 @@ use spot_model::{GuestKind, HostName, Observation, ObservedGuest, RunState, Vmid
 use spot_policy::{GuestRule, GuestTraits, Matcher, Otherwise, Policy};
 
 use crate::ledger::{GuestRecord, GuestState, Lease, Ledger, StopCause};
-use crate::plan::{Forecast, Plan};
+use crate::plan::{Forecast, GuestUse, Plan};
 
 codes! {
     /// PVE's status of a guest; `Other` is `stopped`, `paused`, …
@@ -46,6 +46,9 @@ pub struct GuestView {
     /// Where its rule places it; `null` without a rule or policy.
     #[serde(default)]
     pub rule: Option<GuestRuleView>,
+    /// Set while it is in use, if `spot` might stop it or its host has `idle:`.
+    #[serde(default)]
+    pub in_use: Option<GuestUse>,
 }
 
 /// `spot up --guest`: where the guest should run, until when, and who asked.
@@ -154,6 +157,7 @@ pub(super) fn guests(
             put_away,
             left_off,
             asked,
+            in_use: plan.in_use.get(vmid).copied(),
             ..GuestView::of(*vmid, guest, record, matcher.as_ref())
         })
     };
@@ -198,6 +202,7 @@ impl GuestView {
             put_away: None,
             left_off: None,
             asked: None,
+            in_use: None,
             rule: rule.map(GuestRuleView::from),
             name: traits.name.map(str::to_owned),
         }

@@ -27,6 +27,8 @@ pub enum Feature {
     Machines,
     /// The service is restarted at quiet moments.
     Restarts,
+    /// A media server has `in_use`, and guests have load that is steady, in bursts or a spike.
+    InUse,
 }
 
 /// Each feature is in one of this many storms. A new one goes to the end, so that a seed keeps the
@@ -42,6 +44,7 @@ const ONE_IN: &[(Feature, u32)] = &[
     (Feature::Batch, 3),
     (Feature::Machines, 5),
     (Feature::Restarts, 2),
+    (Feature::InUse, 3),
 ];
 
 /// The features of one storm.

@@ -22,7 +22,11 @@ pub fn warnings_of(
         let warnings_of = warnings_of.chain(no_list(rule, signals));
         Some(warnings_of.map(|(why, help)| mark.warning(why, help)).collect::<Vec<_>>())
     };
-    policy.rules().iter().filter_map(of_rule).flatten().collect()
+    let of_guests = policy.guest_rules().iter().zip(&marks.guests).flat_map(|(rule, mark)| {
+        let doubts = rule.conditions().filter_map(|condition| doubt(condition, signals));
+        doubts.map(|(why, help)| mark.warning(why, help))
+    });
+    policy.rules().iter().filter_map(of_rule).flatten().chain(of_guests).collect()
 }
 
 /// Why `cheapest` of a policy will find no prices.

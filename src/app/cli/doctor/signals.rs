@@ -2,6 +2,7 @@
 
 use spot_messages::phrase;
 use spot_model::{Period, Signal, SignalReading};
+use spot_planner::reasons::signal::of_stopped_guests;
 use spot_policy::{Condition, Policy};
 
 use super::{DoctorContext, DoctorFindings, FindingState};
@@ -11,8 +12,13 @@ use crate::io::signals;
 
 pub(super) async fn signals(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let now = visit.seen.at.civil;
+    let not_provided = visit.policy.map(|policy| of_stopped_guests(policy, &visit.seen));
     for (name, source) in &visit.config.signals {
         let mut by = checks.by(told!("signal", signal = name));
+        if not_provided.as_ref().is_some_and(|names| names.contains(name)) {
+            by.good(told!("signal/guest_off", signal = name));
+            continue;
+        }
         let mut signal = Signal::default();
         signal.take(SignalReading { at: now, value: signals::read(source, now).await });
         if let Some((why, _)) = &signal.fault {
@@ -24,7 +30,7 @@ pub(super) async fn signals(visit: &DoctorContext<'_>, checks: &mut DoctorFindin
             by.good(told!("signal/later", list = list.unwrap_or_default(), signal = name));
             continue;
         };
-        let mut conditions = visit.policy.into_iter().flat_map(Policy::conditions);
+        let mut conditions = all_conditions(visit.policy);
         // A condition that can never hold is left out here, because it is reported below.
         let odd = |one: &&Condition| {
             one.signal == *name
@@ -37,7 +43,7 @@ pub(super) async fn signals(visit: &DoctorContext<'_>, checks: &mut DoctorFindin
             (None, None) => by.good(told!("signal/read", value, signal = name)),
         }
     }
-    for condition in visit.policy.into_iter().flat_map(Policy::conditions) {
+    for condition in all_conditions(visit.policy) {
         let mut by = checks.by(told!("signal/condition", condition));
         if let Some(doubt) = doubt(condition, &visit.config.signals) {
             by.add(FindingState::Fault, doubt);
@@ -50,6 +56,10 @@ pub(super) async fn signals(visit: &DoctorContext<'_>, checks: &mut DoctorFindin
                 .add(FindingState::Fault, doubt);
         }
     }
+}
+
+fn all_conditions(policy: Option<&Policy>) -> impl Iterator<Item = &Condition> {
+    policy.into_iter().flat_map(|policy| policy.conditions().chain(policy.guest_conditions()))
 }
 
 /// Enough of a list to see a wrong field, factor or time.

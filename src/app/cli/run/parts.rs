@@ -53,7 +53,10 @@ impl<C: Clock> Links<C> {
         let (sources, clock) = (config.signals.clone(), self.clock.clone());
         let readings = self.signals.clone();
         Part::start(async move {
-            signals::follow(&sources, &clock, move |name, reading| readings.note(name, reading));
+            let paused = readings.paused();
+            signals::follow(&sources, &clock, &paused, move |name, reading| {
+                readings.note(name, reading)
+            });
             std::future::pending().await
         })
     }

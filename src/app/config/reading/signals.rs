@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use http::header::{AUTHORIZATION, CONTENT_LENGTH, HeaderName, HeaderValue, TRANSFER_ENCODING};
+use serde_json_path::JsonPath;
 use spot_pve::Secret;
 
 use super::{ConfigReader, Located, MappingEntries};
@@ -12,6 +13,7 @@ use crate::io::signals::{DATE, EVERY, ListFormat, SignalProtocol, SignalRequest,
 
 const EVERY_AT_LEAST: Duration = Duration::from_secs(5);
 const EVERY_AT_MOST: Duration = Duration::from_secs(3600);
+const BRACKETS_AT_MOST: usize = 10;
 /// The default port of NUT servers.
 const NUT_PORT: u16 = 3493;
 const NUT: &str = "write UPS@SERVER, such as `ups@192.168.1.5`";
@@ -74,6 +76,7 @@ impl ConfigReader<'_> {
     ) -> Option<SignalProtocol> {
         self.refuse_others(entries, "url", what);
         let json = entries.get("json").map(|at| self.pointer(at, "json", what));
+        let count = entries.get("count").map(|at| self.json_path(at, what));
         let list = entries.get("list").map(|at| self.timed_list(at, what));
         let post = entries.get("post").map(|at| {
             let body = self.text(at)?;
@@ -89,7 +92,12 @@ impl ConfigReader<'_> {
         let request = SignalRequest { url, headers, token: sound(token)?, post: sound(post)? };
         let dated = request.post.iter().any(|post| post.contains(DATE))
             || request.url.reveal().contains(DATE);
-        match (sound(json)?, sound(list)?) {
+        let (json, list, count) = (sound(json)?, sound(list)?, sound(count)?);
+        if count.is_some() && (json.is_some() || list.is_some()) {
+            let other = if json.is_some() { "json" } else { "list" };
+            return self.fault(at, format!("{what} has both `count` and `{other}`; keep one"));
+        }
+        match (json, list) {
             (Some(_), Some(_)) => self.fault(
                 at,
                 format!("{what} has both `json` and `list`; write the path of a list as `list.at`"),
@@ -97,7 +105,10 @@ impl ConfigReader<'_> {
             (_, None) if dated => {
                 self.fault(at, format!("`{DATE}` in {what} works only with `list`"))
             }
-            (json, None) => Some(SignalProtocol::Http(request, json)),
+            (json, None) => Some(match count {
+                Some(path) => SignalProtocol::Count(request, path),
+                None => SignalProtocol::Http(request, json),
+            }),
             (None, Some(list)) => Some(SignalProtocol::List(request, list)),
         }
     }
@@ -140,6 +151,23 @@ impl ConfigReader<'_> {
             return Some(pointer.to_owned());
         }
         self.fault(at, format!("`{key}` of {what} must begin with `/`: write `/{pointer}`"))
+    }
+
+    fn json_path(&mut self, at: &Located<'_>, what: &str) -> Option<JsonPath> {
+        let path = self.text(at)?;
+        // The parser's time doubles with each level of brackets.
+        let brackets = path.matches(['[', '(']).count();
+        let why = match brackets > BRACKETS_AT_MOST {
+            true => format!("it has more than {BRACKETS_AT_MOST} brackets"),
+            false => match JsonPath::parse(path) {
+                Ok(path) => return Some(path),
+                Err(fault) => {
+                    format!("it is not understood from character {}", fault.position() + 1)
+                }
+            },
+        };
+        let help = "write one such as `$[?@.NowPlayingItem]`, without `match()` and `search()`";
+        self.fault(at, format!("`count` of {what} is no valid JSONPath: {why}; {help}"))
     }
 
     fn timed_list(&mut self, at: &Located<'_>, what: &str) -> Option<ListFormat> {

@@ -5,6 +5,7 @@ use spot_model::{GuestFacts, HostName, Question, Vmid};
 use super::inhibit::inhibitors;
 use super::shutdown::{finishes, may_shut_down};
 use crate::plan::context::PlanContext;
+use crate::reasons::in_use::is_waited_for;
 use crate::reasons::{Guest, GuestScope, Reason};
 
 /// The guests on `host`, running or among those `coming`, that have a card which `vmid` needs.
@@ -38,13 +39,13 @@ pub fn gives_way(ctx: &PlanContext<'_>, holder: Guest<'_>, guest: Guest<'_>) -> 
     !guest.preemptible() && (finishes(ctx, holder) || anyway())
 }
 
-/// Whether the host of a guest is on only for other single guests, and its rule lets it stop.
+/// Whether the host of a guest is on only for other single guests, and its rule lets it stop now.
 pub fn left_over(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let reasons = ctx.reasons(&guest.host);
     let others =
         |one: &Reason| matches!(one.guests, GuestScope::Only(other) if other != guest.vmid);
     let stops = guest.rule.is_some_and(|rule| rule.otherwise.shuts_down()) && !guest.has_schedule();
-    stops && !reasons.is_empty() && reasons.iter().all(others)
+    stops && !is_waited_for(ctx, guest) && !reasons.is_empty() && reasons.iter().all(others)
 }
 
 /// Whether it is known who has the cards that `vmid` needs on `host`; if not, that is asked for.

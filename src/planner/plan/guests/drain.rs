@@ -13,6 +13,7 @@ use crate::plan::constraints::affinity::kept_together;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::Reservations;
 use crate::plan::placement::evacuation::{Departure, GuestEvacuation, departures};
+use crate::plan::placement::postponement::spare_guests_in_use;
 use crate::reasons::{Blocker, Guest};
 
 /// Guests shut down or hibernated at once on one host.
@@ -40,7 +41,8 @@ pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName
     // Capacity is promised only if the drain goes ahead: a blocked one must not take room from
     // others.
     let mut booked = promised.clone();
-    let fates = departures(ctx, &mut booked, host);
+    let mut fates = departures(ctx, &mut booked, host);
+    spare_guests_in_use(ctx, &mut fates);
     let objections = fates.iter().filter_map(|(_, fate)| fate.as_ref().err());
     let objections: Vec<Blocker> =
         objections.filter(|not| **not != Blocker::AwaitingData).cloned().collect();

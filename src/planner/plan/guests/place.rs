@@ -20,6 +20,7 @@ use crate::plan::constraints::affinity::{along, partners_may_go};
 use crate::plan::constraints::inhibit::backed_up;
 use crate::plan::constraints::load::Margin;
 use crate::plan::constraints::migratable::{may_arrive, may_ever_go, may_go, migratable};
+use crate::plan::constraints::restart::use_allows_move;
 use crate::plan::constraints::rules::{asked_since, backoff, may_try_again, waits};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{
@@ -215,7 +216,8 @@ fn fill<'a>(
     let mut heads: BTreeMap<HostName, usize> = BTreeMap::new();
     for mut preferences in preferences.into_values() {
         preferences.retain_mut(|preference| {
-            let may = may_follow(ctx, preference);
+            let may = may_follow(ctx, preference)
+                .and_then(|()| use_allows_move(ctx, preference.guest, &preference.better[0].0));
             part.add(StageOutput::objections(may.as_ref().err()));
             may.is_ok()
         });

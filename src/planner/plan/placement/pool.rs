@@ -27,8 +27,10 @@ use self::hysteresis::{NeedTimer, PoolNeed};
 pub use self::night::Carrier;
 pub use self::stay::{TURN_LASTS, may_end_early};
 use super::capacity::{SHOWN_WITHIN, arriving};
+use super::postponement;
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
 use crate::plan::state::HostState;
+use crate::reasons::in_use::SleepWatch;
 use crate::reasons::schedule::kept_off;
 use crate::reasons::{Blocked, CarriedGuests, GuestScope, Reason, ReasonSource, blocked, storage};
 
@@ -53,10 +55,12 @@ pub struct PoolState {
     /// The fingerprint of guests and commands, and when it last changed.
     basis: u64,
     changed: Option<Timestamp>,
+    sleep_watches: BTreeMap<HostName, SleepWatch>,
 }
 
 /// Gives the hosts that the pool needs their reasons, and notes which others stay on anyway.
 pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageOutput) {
+    ctx.sleep_watches.replace(postponement::watches(ctx, &before.sleep_watches));
     let measured = measured(ctx) && !begins_in_motion(ctx, before);
     let mut pooled = if measured { voters::choose(ctx) } else { StageOutput::default() };
     let pool = PoolState { watches: BTreeMap::new(), ..before.clone() };
@@ -94,14 +98,25 @@ pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageO
         ctx.add_reason(&host, reason);
     }
     // Storages come last: the hosts that need them are reasons for their servers.
+    add_storage_reasons(ctx);
+    pooled.add(postponement::postpone(ctx));
+    if !ctx.waited_for.is_empty() {
+        add_storage_reasons(ctx);
+    }
+    pool.sleep_watches = ctx.sleep_watches.take();
+    (pool, pooled)
+}
+
+fn add_storage_reasons(ctx: &mut PlanContext<'_>) {
     for server in ctx.policy.hosts().keys() {
         if ctx.desired_state(server).is_some_and(|case| !case.off_by_command) {
             for reason in storage::reasons(ctx, server, &ctx.desired) {
-                ctx.add_reason(server, reason);
+                if !ctx.reasons(server).contains(&reason) {
+                    ctx.add_reason(server, reason);
+                }
             }
         }
     }
-    (pool, pooled)
 }
 
 /// Tells of each host that will be replaced when that begins; `wakes` are the hosts in its place.

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use spot_model::{HostName, Vmid};
+use spot_model::{GuestKind, HostName, Vmid};
 use spot_policy::WhenFull;
 
 use super::capacity::{Candidate, Reservations, SHOWN_WITHIN, fit};
@@ -14,6 +14,7 @@ use crate::plan::constraints::load::{Excess, Margin};
 use crate::plan::constraints::migratable::may_ever_go;
 use crate::plan::constraints::rules::backoff;
 use crate::plan::context::PlanContext;
+use crate::reasons::in_use::is_waited_for;
 use crate::reasons::{Guest, ReasonSource};
 
 /// No guest moves twice within this time for the sake of the pool, unless its host goes.
@@ -110,7 +111,9 @@ pub fn may_help(ctx: &PlanContext<'_>, guest: Guest<'_>, helper: &HostName) -> b
 }
 
 fn moves(ctx: &PlanContext<'_>, guest: Guest<'_>, helper: &HostName) -> bool {
+    let restart_waits = guest.kind == GuestKind::Ct && is_waited_for(ctx, guest);
     !moved_recently(ctx, guest)
+        && !restart_waits
         && backoff(ctx, guest.vmid, helper).is_ok()
         && may_ever_go(ctx, guest, helper)
 }

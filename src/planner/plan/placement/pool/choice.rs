@@ -19,6 +19,7 @@ use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::capacity::{Candidate, Reservations, demand};
 use crate::plan::placement::demand::Demand;
 use crate::plan::placement::evacuation::{may_stop, reachable, stuck};
+use crate::plan::placement::postponement::keeps_its_place;
 use crate::reasons::cost::costs;
 use crate::reasons::schedule::{kept_off, openings};
 use crate::reasons::{Blocker, CarriedGuests, Guest};
@@ -205,7 +206,9 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
             }
             (false, true) | (true, true) | (false, false) => true,
         };
-        self.certain && self.options.iter().zip(on.iter().zip(all)).all(may)
+        let choices = || self.options.iter().zip(on.iter().zip(all));
+        let mut replaced = choices().filter(|(_, (on, all))| **on && !**all);
+        self.certain && choices().all(may) && !replaced.any(|(host, _)| keeps_its_place(ctx, host))
     }
 
     /// The hosts of a set that the pool keeps on, with what each of them carries.

@@ -10,6 +10,7 @@ use crate::plan::placement::capacity::arriving;
 use crate::plan::placement::pool::cheapest::cheapest;
 use crate::plan::placement::pool::choice::{PoolProblem, is_uninhibited, saves};
 use crate::plan::placement::pool::stay::TURN_LASTS;
+use crate::plan::placement::postponement::keeps_its_place;
 use crate::reasons::Guest;
 
 pub struct VoterChoice<'a> {
@@ -31,10 +32,12 @@ pub fn best_choice<'a>(ctx: &PlanContext<'a>, candidates: &Candidates<'a>) -> Vo
         if handover_has_begun {
             return choice;
         }
-        // An inhibitor would keep this voter on without its vote, so it costs nothing either.
+        // An inhibitor or a guest in use would keep this voter on without its vote, so it costs
+        // nothing either.
         let inhibited = candidates.voters.difference(&choice.next_voters).copied().find(|host| {
             let has_own_reason = candidates.ready[*host].expected.has_own_reason();
-            !free.contains(*host) && !has_own_reason && !is_uninhibited(ctx, host)
+            let is_inhibited = || !has_own_reason && !is_uninhibited(ctx, host);
+            !free.contains(*host) && (is_inhibited() || keeps_its_place(ctx, host))
         });
         let Some(inhibited) = inhibited else { return choice };
         free.insert(inhibited);

@@ -1,0 +1,57 @@
+//! What the service has seen of the load of guests and hosts in its earlier looks.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+
+use super::{HostName, Vmid};
+
+/// It is not stored; the journal has only the beginning and the end of each use.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct GuestActivity {
+    /// The guests whose use may matter.
+    pub guests: BTreeMap<Vmid, LoadRecord>,
+    /// The hosts with `idle:`, by the load that none of their guests accounts for.
+    pub hosts: BTreeMap<HostName, LoadRecord>,
+    /// Since when each VM has been seen suspended.
+    pub suspended: BTreeMap<Vmid, Timestamp>,
+}
+
+/// What one look shows of a guest or host.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum LoadSample {
+    #[default]
+    Quiet,
+    /// Load above a threshold, which may be only a spike.
+    Load,
+    /// Certain use: a signal says so.
+    Use,
+    /// There are no figures, or they are those of a backup.
+    Unmeasured,
+    /// The first rate of its traffic, or the first value of its signal, is still to come.
+    Awaited,
+    /// Its signal cannot be read.
+    Unreadable,
+}
+
+/// Load that was seen at every look from `since` on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct LoadStretch {
+    pub since: Timestamp,
+    /// The first look without it.
+    pub until: Option<Timestamp>,
+    /// It is use, and not just a spike.
+    pub is_use: bool,
+}
+
+/// The past load of one guest or host, as far as it still matters.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct LoadRecord {
+    /// The last look, and what it showed.
+    pub looked: Timestamp,
+    pub sample: LoadSample,
+    /// The present load, or the last one.
+    pub stretch: Option<LoadStretch>,
+    /// Until when it was in use.
+    pub last_use: Option<Timestamp>,
+}

@@ -1,0 +1,392 @@
+//! The sleep of a host waits while it would interrupt a guest that is in use.
+//!
+//! It waits for a guest whose rule has `in_use`, and for one that a person brought up. A saving
+//! that nobody has scheduled waits for every guest: a change of the voter, or of the hosts in the
+//! pool. `spot down`, `spot drain` and `rest_when` wait for none, and neither does anything wait
+//! for a guest that migrates live.
+//!
+//! The moment at which the sleep was due is journaled, because every limit counts from it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_messages::{ReasonCode, cause, coded};
+use spot_model::request::Migration;
+use spot_model::{GuestKind, HostName, LoadSample, Vmid};
+
+use super::capacity::Reservations;
+use super::evacuation::{Departure, GuestEvacuation, departures, intrinsic_obstacle};
+use crate::ledger::{Entry, NOTICE_BEFORE_SLEEP, Postponement};
+use crate::plan::constraints::rules::{fallback_hosts, waits};
+use crate::plan::context::{Freshness, PlanContext, StageOutput};
+use crate::reasons::activity::{load_record, quiet_for, use_settings, use_state};
+use crate::reasons::in_use::{self, SleepWatch};
+use crate::reasons::load::{SPIKES_DELAY_AT_MOST, UseState};
+use crate::reasons::{
+    Blocked, Blocker, Guest, GuestScope, Reason, ReasonSource, blocked, outage, timed,
+};
+
+/// A host that passes its vote to a cheaper one this soon after its own reasons have ended goes off
+/// by its schedule.
+const HANDOVER_WITHIN: Duration = Duration::from_mins(30);
+/// The pool makes its choice at least this often while it keeps a host for a guest in use.
+const KEPT_FOR: Duration = Duration::from_mins(2);
+/// A postponement is over when nothing has waited for this long. A later sleep gets limits of its
+/// own.
+const FORGOTTEN_AFTER: Duration = Duration::from_mins(30);
+
+/// How close a host is to its sleep.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Sleep {
+    /// Nothing but the use of guests keeps it on.
+    Due,
+    /// Its last reason ends at this time, which is close.
+    Soon(Timestamp),
+    Far,
+}
+
+/// A guest for which a sleep waits, until `limit` at the latest.
+struct Wait {
+    guest: Vmid,
+    limit: Timestamp,
+    reason: Reason,
+    is_in_use: bool,
+}
+
+/// The watches of the last turn, for the hosts that are on and may sleep.
+pub fn watches(
+    ctx: &PlanContext<'_>,
+    before: &BTreeMap<HostName, SleepWatch>,
+) -> BTreeMap<HostName, SleepWatch> {
+    let hosts = ctx.policy.hosts().keys();
+    let hosts = hosts.filter(|host| ctx.ledger.host(host).member && !ctx.is_always_on(host));
+    let watch = |host: &HostName| {
+        let mut watch = before.get(host).copied().unwrap_or_else(|| first_watch(ctx, host));
+        if has_own_reason(ctx, host) {
+            watch.own_reason_at = Some(ctx.now);
+        }
+        (host.clone(), watch)
+    };
+    hosts.map(watch).collect()
+}
+
+/// After a restart of the service, the announced end stands for that of the host's own reasons.
+fn first_watch(ctx: &PlanContext<'_>, host: &HostName) -> SleepWatch {
+    let announced = ctx.ends.get(host).and_then(|end| end.at).filter(|at| *at <= ctx.now);
+    let own_reason_at = announced.filter(|_| ctx.pausing_signal(host).is_none());
+    SleepWatch { own_reason_at, kept_at: None, contested_at: Some(ctx.now) }
+}
+
+fn watch_of(ctx: &PlanContext<'_>, host: &HostName) -> SleepWatch {
+    ctx.sleep_watches.borrow().get(host).copied().unwrap_or_default()
+}
+
+fn update_watch(ctx: &PlanContext<'_>, host: &HostName, update: impl FnOnce(&mut SleepWatch)) {
+    ctx.sleep_watches.borrow_mut().get_mut(host).map(update);
+}
+
+/// Whether `host` keeps its vote or its guests for now, so that no host is woken to replace one
+/// that could not sleep. The change begins in time for the limit.
+pub fn keeps_its_place(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let waits = waits_of(ctx, host, postponement(ctx, host, ctx.now));
+    let keeps = waits.iter().any(|wait| {
+        wait.is_in_use
+            && ctx.waits_until(wait.limit - NOTICE_BEFORE_SLEEP)
+            && ctx.guest(wait.guest).is_some_and(|guest| never_migrates_live(ctx, guest))
+    });
+    if keeps {
+        update_watch(ctx, host, |watch| watch.kept_at = Some(ctx.now));
+    }
+    keeps
+}
+
+fn never_migrates_live(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let hosts = fallback_hosts(ctx.policy, guest).map(|(host, _)| host);
+    guest.kind == GuestKind::Ct || intrinsic_obstacle(ctx, guest, hosts).is_some()
+}
+
+/// Gives each host whose sleep waits the reasons for that. It must follow the pool.
+pub fn postpone(ctx: &mut PlanContext<'_>) -> StageOutput {
+    let mut output = StageOutput::default();
+    let hosts: Vec<HostName> = ctx.sleep_watches.borrow().keys().cloned().collect();
+    for host in &hosts {
+        if has_own_reason(ctx, host) {
+            update_watch(ctx, host, |watch| watch.own_reason_at = Some(ctx.now));
+        }
+        output.entries.extend(ending(ctx, host));
+        let sleep = sleep_of(ctx, host);
+        let postponement = match sleep {
+            Sleep::Due => postponement(ctx, host, ctx.now),
+            Sleep::Soon(at) => postponement(ctx, host, at),
+            Sleep::Far => continue,
+        };
+        let mut waits = waits_of(ctx, host, postponement);
+        if sleep == Sleep::Due {
+            note_load(ctx, host);
+            ctx.waited_for.extend(waits.iter().map(|wait| wait.guest));
+        } else {
+            waits.retain(|wait| wait.is_in_use);
+        }
+        let interrupted = ctx.with_freshness(Freshness::Cached, || interrupted(ctx, host, &waits));
+        waits.retain(|wait| interrupted.contains(&wait.guest));
+        if sleep == Sleep::Due {
+            output.entries.extend(beginning(ctx, host, postponement, &waits));
+        }
+        add_reasons(ctx, host, waits);
+    }
+    output.and(hosts.iter().flat_map(|host| unread_signals(ctx, host)).collect())
+}
+
+/// Whether a reason is that of a schedule, a lease or a signal, or any other that `host` has for
+/// itself.
+fn has_own_reason(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.reasons(host).iter().any(|reason| match reason.source {
+        ReasonSource::Use => !is_for_use_of_guest(reason),
+        ReasonSource::AlwaysOn
+        | ReasonSource::Window
+        | ReasonSource::Ahead
+        | ReasonSource::Signal { .. }
+        | ReasonSource::Lease { .. }
+        | ReasonSource::Fetch
+        | ReasonSource::TestWake => true,
+        ReasonSource::Pressure { .. }
+        | ReasonSource::Pool
+        | ReasonSource::Rescue
+        | ReasonSource::Votes
+        | ReasonSource::NextVoter
+        | ReasonSource::Notice
+        | ReasonSource::Postponed => false,
+    })
+}
+
+/// Whether it is the reason of a guest that a person brought up.
+fn is_for_use_of_guest(reason: &Reason) -> bool {
+    reason.code == ReasonCode::AtWork && matches!(reason.guests, GuestScope::Only(_))
+}
+
+/// Whether the pool or the vote keeps `host` on only because a guest is in use.
+fn is_kept(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    watch_of(ctx, host).kept_at.is_some_and(|at| ctx.now < at + KEPT_FOR)
+}
+
+fn sleep_of(ctx: &PlanContext<'_>, host: &HostName) -> Sleep {
+    let others = || ctx.reasons(host).iter().filter(|reason| !is_for_use_of_guest(reason));
+    if others().next().is_none() || (is_kept(ctx, host) && !has_own_reason(ctx, host)) {
+        return Sleep::Due;
+    }
+    let ends: Option<Vec<Timestamp>> = others().map(|reason| reason.until).collect();
+    match ends.and_then(|ends| ends.into_iter().max()) {
+        Some(end) if end <= ctx.now + NOTICE_BEFORE_SLEEP => Sleep::Soon(end),
+        Some(_) | None => Sleep::Far,
+    }
+}
+
+/// The postponement that stands, or the one that would begin if the sleep is `due` then.
+fn postponement(ctx: &PlanContext<'_>, host: &HostName, due: Timestamp) -> Postponement {
+    let standing = ctx.ledger.uses.postponed.get(host).filter(|_| !has_own_reason(ctx, host));
+    standing.copied().unwrap_or_else(|| Postponement { due, is_saving: is_saving(ctx, host) })
+}
+
+/// Whether a host has stayed on beyond its own reasons, for its vote or for the pool.
+fn is_saving(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let record = ctx.ledger.host(host);
+    let own_end = watch_of(ctx, host).own_reason_at;
+    let pool_end = record.on_periods.last().map(|period| period.until.unwrap_or(ctx.now));
+    let vote_end = match ctx.quorum_hosts.keeps_on(host) {
+        true => Some(ctx.now),
+        false => ctx.ledger.voters.passed.get(host).copied(),
+    };
+    let handover = if ctx.quorum_hosts.is_usual(host) { Duration::ZERO } else { HANDOVER_WITHIN };
+    let outlasts = |end: Option<Timestamp>, margin: Duration| {
+        end > own_end.map(|own| own + margin) && end >= record.came_up
+    };
+    outlasts(pool_end, Duration::ZERO) || outlasts(vote_end, handover)
+}
+
+/// Whether a person or a `rest_when` wants the host off whatever its guests do. A lease that goes
+/// on in spite of a paused schedule ends like any other.
+fn is_overridden(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let (record, Some(desired)) = (ctx.ledger.host(host), ctx.desired_state(host)) else {
+        return true;
+    };
+    let is_sent_off = desired.paused.as_ref().is_some_and(|pause| pause.asked())
+        && record.down_since() >= record.booted.max(record.came_up);
+    let postponed = ctx.ledger.uses.postponed.get(host).map(|postponement| postponement.due);
+    let own_end = postponed.or(watch_of(ctx, host).own_reason_at);
+    let rests = ctx.pausing_signal(host).is_some_and(|(_, _, rest)| own_end <= Some(rest.since));
+    let is_set_aside = desired.left_alone.is_some() || desired.drained.is_some();
+    let is_commanded = is_sent_off || desired.off_by_command || is_set_aside;
+    is_commanded || rests || outage::of(ctx, host, None).is_some()
+}
+
+/// The guests on `host` that have load, and that its sleep might interrupt.
+fn loaded_guests<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Vec<Guest<'a>> {
+    let is_on = ctx.seen.is_member(host) && !ctx.ledger.stopping().contains(host);
+    if ctx.seen.activity.guests.is_empty() || !is_on || is_overridden(ctx, host) {
+        return Vec::new();
+    }
+    let loaded = ctx.running_on(host).filter(|guest| use_state(ctx, *guest) != UseState::Unused);
+    loaded
+        .filter(|guest| in_use::may_be_interrupted(*guest))
+        .filter(|guest| !ctx.ledger.has_request_for(guest.vmid))
+        .filter(|guest| timed::down(ctx, *guest).is_none())
+        .collect()
+}
+
+fn note_load(ctx: &PlanContext<'_>, host: &HostName) {
+    if !loaded_guests(ctx, host).is_empty() {
+        update_watch(ctx, host, |watch| watch.contested_at = Some(ctx.now));
+    }
+}
+
+/// The guests for which the sleep of `host` waits now, unless they migrate live.
+fn waits_of(ctx: &PlanContext<'_>, host: &HostName, sleep: Postponement) -> Vec<Wait> {
+    let wait = |guest: Guest<'_>| {
+        let limit = in_use::limit(ctx, guest, sleep)?;
+        let is_in_use = use_state(ctx, guest).is_in_use();
+        let reason = match is_in_use {
+            true => in_use::while_in_use(ctx, guest, sleep.due.min(ctx.now), limit),
+            false => while_uncertain(ctx, guest, sleep, limit),
+        };
+        let reason = Reason { source: ReasonSource::Postponed, ..reason? };
+        Some(Wait { guest: guest.vmid, limit, reason, is_in_use })
+    };
+    loaded_guests(ctx, host).into_iter().filter_map(wait).collect()
+}
+
+/// Load that is not yet use delays a sleep once: from when it was due, or from the end of the last
+/// use that delayed it. It is too late for that when guests have been stopped for the sleep.
+fn while_uncertain(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    sleep: Postponement,
+    limit: Timestamp,
+) -> Option<Reason> {
+    let host = &guest.seen.host;
+    let use_ends = ctx.running_on(host).filter_map(|other| {
+        let over_at = load_record(ctx, other)?.last_use? + quiet_for(ctx, other);
+        Some(over_at.min(in_use::limit(ctx, other, sleep)?).min(ctx.now))
+    });
+    let since = use_ends.fold(sleep.due, Timestamp::max);
+    let until = limit.min(since + SPIKES_DELAY_AT_MOST);
+    let mut stops = ctx.ledger.requested().filter(|request| request.stops_guest());
+    let is_too_late = stops.any(|request| request.hosts() == [host])
+        || (ctx.is_leaving(host) && ctx.ledger.stopped_for_power_off(host).is_some());
+    let text = coded!(REASONS, "at_work/may", guest = guest.vmid);
+    let reason = Reason { until: Some(until), ..Reason::new(ReasonSource::Postponed, text, since) };
+    (ctx.now < until && !is_too_late).then_some(reason)
+}
+
+/// The guests among `waits` that the sleep of `host` would interrupt.
+fn interrupted(ctx: &PlanContext<'_>, host: &HostName, waits: &[Wait]) -> BTreeSet<Vmid> {
+    if waits.is_empty() {
+        return BTreeSet::new();
+    }
+    // The host that would take its guests is not on yet.
+    if is_kept(ctx, host) {
+        let guests = waits.iter().filter_map(|wait| ctx.guest(wait.guest));
+        return guests.filter(|it| never_migrates_live(ctx, *it)).map(|it| it.vmid).collect();
+    }
+    let fates = departures(ctx, &mut Reservations::in_flight(ctx), host);
+    let is_postponed = ctx.ledger.uses.postponed.contains_key(host);
+    let stays_on = fates.iter().any(|(_, fate)| fate.as_ref().is_err_and(Blocker::is_lasting));
+    if stays_on && !is_postponed {
+        return BTreeSet::new();
+    }
+    // While the fate of a guest is open, a sleep that has waited for it goes on waiting.
+    let counts = |(guest, fate): &&GuestEvacuation<'_>| match fate {
+        Ok(departure) => interrupts(*guest, departure),
+        Err(_) => is_postponed,
+    };
+    fates.iter().filter(counts).map(|(guest, _)| guest.vmid).collect()
+}
+
+fn interrupts(guest: Guest<'_>, departure: &Departure) -> bool {
+    match departure {
+        Departure::Migrate { how, .. } | Departure::Unassigned { how, .. } => {
+            *how == Migration::Restart
+        }
+        Departure::WithPartner => guest.kind == GuestKind::Ct,
+        Departure::Hibernate | Departure::ShutDown => true,
+    }
+}
+
+/// Keeps a drain from interrupting a guest in use that was expected to migrate live. Another drain
+/// may have taken its room in this turn.
+pub fn spare_guests_in_use(ctx: &PlanContext<'_>, fates: &mut [GuestEvacuation<'_>]) {
+    for (guest, fate) in fates.iter_mut().filter(|(it, _)| ctx.waited_for.contains(&it.vmid)) {
+        if fate.as_ref().is_ok_and(|departure| interrupts(*guest, departure)) {
+            *fate = waits(guest.vmid, &guest.host, cause!("in_use")).temporary();
+        }
+    }
+}
+
+/// Adds the reasons that outlast those which the guests give their host already. Spikes need no
+/// reason beside a use.
+fn add_reasons(ctx: &mut PlanContext<'_>, host: &HostName, waits: Vec<Wait>) {
+    let any_in_use = waits.iter().any(|wait| wait.is_in_use);
+    for wait in waits.into_iter().filter(|wait| wait.is_in_use || !any_in_use) {
+        if !is_covered(ctx, host, &wait) {
+            ctx.use_limits.extend(wait.is_in_use.then_some((wait.guest, wait.limit)));
+            ctx.add_reason(host, wait.reason);
+        }
+    }
+}
+
+/// Whether a guest that a person brought up keeps its host on for as long anyway.
+fn is_covered(ctx: &PlanContext<'_>, host: &HostName, wait: &Wait) -> bool {
+    let end = |reason: &Reason| reason.until.unwrap_or(Timestamp::MAX);
+    let mut own = ctx.reasons(host).iter().filter(|reason| is_for_use_of_guest(reason));
+    own.any(|it| it.guests == GuestScope::Only(wait.guest) && end(it) >= end(&wait.reason))
+}
+
+/// The entry for a sleep that waits from now on.
+fn beginning(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    postponement: Postponement,
+    waits: &[Wait],
+) -> Option<Entry> {
+    let counts_from_due = |wait: &&Wait| {
+        let has_key = ctx.guest(wait.guest).and_then(use_settings).is_some();
+        has_key || postponement.is_saving || !ctx.wanted(host)
+    };
+    let wait = waits.iter().filter(counts_from_due).max_by_key(|it| (it.is_in_use, it.limit))?;
+    let until = wait.reason.until.filter(|_| !wait.is_in_use).unwrap_or(wait.limit);
+    let (guest, is_in_use) = (wait.guest, wait.is_in_use);
+    let entry = Entry::SleepPostponed { host: host.clone(), guest, is_in_use, until, postponement };
+    (!ctx.ledger.uses.postponed.contains_key(host)).then_some(entry)
+}
+
+/// The entry for a sleep that is no longer due, or no longer waits.
+fn ending(ctx: &PlanContext<'_>, host: &HostName) -> Option<Entry> {
+    ctx.ledger.uses.postponed.get(host)?;
+    let contested_at = watch_of(ctx, host).contested_at;
+    let is_forgotten = contested_at.is_none_or(|at| at + FORGOTTEN_AFTER <= ctx.now)
+        && ctx.seen.is_complete()
+        && (sleep_of(ctx, host) == Sleep::Far || loaded_guests(ctx, host).is_empty());
+    let is_over = has_own_reason(ctx, host) || is_forgotten;
+    is_over.then(|| Entry::PostponementEnded { host: host.clone() })
+}
+
+/// The signals that keep `host` on only because they cannot be read.
+fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
+    let reasons = ctx.reasons(host);
+    let only_use = !reasons.is_empty() && reasons.iter().all(|it| it.code == ReasonCode::AtWork);
+    if !only_use && !is_kept(ctx, host) {
+        return Vec::new();
+    }
+    let unread = |guest: Guest<'_>| {
+        load_record(ctx, guest).filter(|record| record.sample == LoadSample::Unreadable)?;
+        let condition = use_settings(guest)?.when.as_ref()?;
+        let signal = ctx.seen.signals.get(&condition.signal)?;
+        let why = match (&signal.fault, &signal.last) {
+            (Some((why, _)), _) => why.clone(),
+            (None, last) => cause!("signal_odd", reading = last.as_ref()?.0, condition),
+        };
+        let (guest, signal) = (guest.vmid, &condition.signal);
+        Some(blocked!("signal_unread/guest", host, guest, signal, why))
+    };
+    ctx.running_on(host).filter_map(unread).collect()
+}

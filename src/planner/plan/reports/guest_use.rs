@@ -1,0 +1,38 @@
+//! Which guests are in use, and for how long `spot` waits for them.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use spot_model::Vmid;
+
+use crate::plan::context::PlanContext;
+use crate::reasons::activity::use_state;
+use crate::reasons::in_use::limit_after_lease;
+use crate::reasons::load::UseState;
+
+/// The use of one guest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GuestUse {
+    /// While it is quiet: when the use is over unless it goes on.
+    pub over_at: Option<Timestamp>,
+    /// While an interruption waits for it: until when at the latest.
+    pub limit: Option<Timestamp>,
+}
+
+/// The plan is made again when one of these uses is over or reaches its limit.
+pub fn guests_in_use(ctx: &PlanContext<'_>) -> BTreeMap<Vmid, GuestUse> {
+    let mut in_use = BTreeMap::new();
+    for guest in ctx.seen.activity.guests.keys().filter_map(|vmid| ctx.guest(*vmid)) {
+        let over_at = match use_state(ctx, guest) {
+            UseState::Active => None,
+            UseState::Paused { over_at } => Some(over_at),
+            UseState::Uncertain | UseState::Unused => continue,
+        };
+        let limits = ctx.use_limits.get(&guest.vmid).copied().into_iter();
+        let limit = limits.chain(limit_after_lease(ctx, guest)).min();
+        over_at.into_iter().chain(limit).for_each(|at| _ = ctx.waits_until(at));
+        in_use.insert(guest.vmid, GuestUse { over_at, limit });
+    }
+    in_use
+}

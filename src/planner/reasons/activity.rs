@@ -1,0 +1,306 @@
+//! Whether each guest is in use: its figures and its signal at every look, by the measures of its
+//! rule and its host. The same is kept for the own load of a host with `idle:`.
+//!
+//! The beginning and the end of each use are journaled, so that a restart of the service neither
+//! ends nor prolongs it.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::{
+    Answer, Cpu, GuestActivity, GuestKind, HostName, LoadRecord, LoadSample, LoadStretch,
+    Observation, Question, RunState, Tier, Vmid,
+};
+use spot_policy::{Condition, GuestRule, Idle, Policy, UseSettings};
+
+use super::facts::{Facts, Guest};
+use super::load::{self, BURST_RETURNS_WITHIN, LONGEST_SPIKE, Thresholds, UseState};
+use crate::ledger::{Entry, GuestRecord, LastUse, Ledger};
+
+/// A host or guest that has just come up is busy with its own start: that is neither use nor
+/// idleness.
+pub(super) const BUSY_STARTING_FOR: Duration = Duration::from_mins(5);
+/// Unless the policy says otherwise, a use is over when there has been none for this long.
+pub const USUAL_QUIET_FOR: Duration = Duration::from_mins(20);
+/// Replications are not read in a quiet turn. A list of them that is older says nothing.
+const REPLICATIONS_KNOWN_FOR: Duration = Duration::from_mins(1);
+
+/// What counts as use of one guest, and when it is over.
+struct Measures<'a> {
+    /// `None` if only its signal counts.
+    thresholds: Option<Thresholds>,
+    condition: Option<&'a Condition>,
+    quiet_for: Duration,
+}
+
+impl<'a> Measures<'a> {
+    fn of(facts: &Facts<'_>, guest: Guest<'a>) -> Measures<'a> {
+        let (idle, settings) = (idle_rule(facts, &guest.host), use_settings(guest));
+        let thresholds = match settings.filter(|settings| settings.names_signs()) {
+            Some(UseSettings { cpu_percent: None, traffic: None, .. }) => None,
+            Some(named) => Some(Thresholds {
+                cpu_percent: named.cpu_percent,
+                bytes_per_second: named.traffic.map(|rate| rate.0),
+            }),
+            None => Some(idle.map_or(Thresholds::USUAL, idle_thresholds)),
+        };
+        let quiet_for = settings.and_then(|it| it.quiet_for).or(idle.map(|idle| idle.lasts));
+        Measures {
+            thresholds,
+            condition: settings.and_then(|settings| settings.when.as_ref()),
+            quiet_for: quiet_for.unwrap_or(USUAL_QUIET_FOR),
+        }
+    }
+}
+
+fn idle_thresholds(idle: Idle) -> Thresholds {
+    Thresholds { cpu_percent: Some(idle.below_percent), ..Thresholds::USUAL }
+}
+
+/// The settings under `in_use` of a guest's rule, if that says to wait.
+pub fn use_settings(guest: Guest<'_>) -> Option<&UseSettings> {
+    guest.rule?.use_settings()
+}
+
+/// The `idle:` of a host that may sleep.
+pub(super) fn idle_rule(facts: &Facts<'_>, host: &HostName) -> Option<Idle> {
+    let settings = facts.policy.host(host).filter(|settings| settings.tier != Tier::Low)?;
+    settings.idle.filter(|_| !facts.seen.is_machine(host))
+}
+
+/// How long a guest must be quiet until its use is over.
+pub fn quiet_for(facts: &Facts<'_>, guest: Guest<'_>) -> Duration {
+    Measures::of(facts, guest).quiet_for
+}
+
+/// The load of a guest as far as it has been watched.
+pub fn load_record<'a>(facts: &Facts<'a>, guest: Guest<'_>) -> Option<&'a LoadRecord> {
+    facts.seen.activity.guests.get(&guest.vmid)
+}
+
+/// Whether a guest runs and is in use.
+pub fn use_state(facts: &Facts<'_>, guest: Guest<'_>) -> UseState {
+    let (Some(record), Some(run)) = (load_record(facts, guest), guest.record.runs()) else {
+        return UseState::Unused;
+    };
+    let this_run = LoadRecord { last_use: record.last_use.filter(|at| *at >= run.at), ..*record };
+    let state = load::state(&this_run, quiet_for(facts, guest), facts.now);
+    let is_awaited = record.sample == LoadSample::Awaited && use_settings(guest).is_some();
+    if is_awaited { state.max(UseState::Uncertain) } else { state }
+}
+
+/// From when the load of a guest counts, if no person started it.
+pub(super) fn measured_from(record: &GuestRecord) -> Option<Timestamp> {
+    record.runs().filter(|_| !record.started_manually).map(|last| last.at + BUSY_STARTING_FOR)
+}
+
+/// The activity of guests and hosts, with one more look.
+pub fn observe(
+    policy: &Policy,
+    ledger: &Ledger,
+    seen: &Observation,
+    before: &GuestActivity,
+) -> GuestActivity {
+    let now = seen.at.civil;
+    let mut activity = before.clone();
+    if seen.guests.is_empty() && !seen.is_complete() {
+        for record in activity.guests.values_mut().chain(activity.hosts.values_mut()) {
+            *record = load::after_look(*record, LoadSample::Unmeasured, now);
+        }
+        return activity;
+    }
+    let suspended = seen.guests.iter().filter(|(_, guest)| guest.status.is_suspended());
+    activity.suspended = suspended
+        .map(|(vmid, _)| (*vmid, before.suspended.get(vmid).copied().unwrap_or(now)))
+        .collect();
+    activity.guests.clear();
+    activity.hosts.clear();
+    let has_idle = policy.hosts().values().any(|host| host.idle.is_some());
+    if !has_idle && !policy.guest_rules().iter().any(may_wait) {
+        return activity;
+    }
+    let facts = &Facts::new(policy, seen, ledger, now);
+    for guest in facts.guests().filter(|guest| use_matters(facts, *guest)) {
+        let known = before.guests.get(&guest.vmid).copied();
+        let last = known.unwrap_or_else(|| restored(journaled_use(ledger, guest), now));
+        let record = load::after_look(last, guest_sample(facts, guest, last.sample), now);
+        // Most guests never have load, and there may be thousands of them.
+        if record.stretch.is_some() || record.sample != LoadSample::Quiet {
+            activity.guests.insert(guest.vmid, record);
+        }
+    }
+    for host in policy.hosts().keys().filter(|host| ledger.host(host).member) {
+        let Some(idle) = idle_rule(facts, host) else { continue };
+        let known = before.hosts.get(host).copied();
+        let last = known.unwrap_or_else(|| restored(ledger.uses.hosts.get(host).copied(), now));
+        let sample = host_sample(facts, &activity, host, idle);
+        activity.hosts.insert(host.clone(), load::after_look(last, sample, now));
+    }
+    activity
+}
+
+/// Whether anything may wait for the guests of a rule.
+fn may_wait(rule: &GuestRule) -> bool {
+    rule.in_use.is_some() || rule.otherwise.interrupts() || rule.restart || !rule.run.is_empty()
+}
+
+/// Whether `spot` may interrupt a guest, or its host sleeps when it is idle.
+fn use_matters(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    let host_watches = idle_rule(facts, &guest.host).is_some();
+    let Some(rule) = guest.rule else { return host_watches };
+    let sleeps_with_host = rule.otherwise.interrupts() && !facts.is_always_on(&guest.host);
+    let restarts = rule.restart && guest.kind == GuestKind::Ct;
+    let may_be_interrupted = sleeps_with_host || restarts || guest.has_schedule();
+    !rule.ignores_load() && (host_watches || may_be_interrupted || rule.in_use.is_some())
+}
+
+/// The last use of a guest by the journal. Earlier versions noted only its first one.
+fn journaled_use(ledger: &Ledger, guest: Guest<'_>) -> Option<LastUse> {
+    let was_used = guest.record.runs().and(guest.record.brought_up).is_some_and(|it| it.used);
+    ledger.uses.guests.get(&guest.vmid).copied().or(was_used.then_some(LastUse::Ongoing))
+}
+
+/// The record at the first look. A use that was going on counts as such until now.
+fn restored(last: Option<LastUse>, now: Timestamp) -> LoadRecord {
+    let stretch = last.map(|last| match last {
+        LastUse::Ongoing => LoadStretch { since: now, until: None, is_use: true },
+        LastUse::Ended(at) => LoadStretch { since: at, until: Some(at), is_use: true },
+    });
+    let last_use = stretch.map(|stretch| stretch.since);
+    LoadRecord { looked: now, sample: LoadSample::Quiet, stretch, last_use }
+}
+
+/// What this look shows of a guest. `previous` is what the last one showed.
+fn guest_sample(facts: &Facts<'_>, guest: Guest<'_>, previous: LoadSample) -> LoadSample {
+    let is_off = guest.record.runs().is_none() || guest.status == RunState::Stopped;
+    // A shutdown loads the processors, too.
+    let is_stopping =
+        facts.ledger.requested().any(|it| it.guest() == Some(guest.vmid) && it.stops_guest());
+    if is_off || is_stopping || guest.status.is_suspended() {
+        return LoadSample::Quiet;
+    }
+    let measures = Measures::of(facts, guest);
+    let by_signal = measures.condition.map(|condition| signal_sample(facts, condition));
+    let by_load = measures.thresholds.map(|it| load_sample(facts, guest, it, previous));
+    match (by_signal, by_load) {
+        (Some(decisive @ (LoadSample::Use | LoadSample::Unreadable)), _) => decisive,
+        (Some(sample), None | Some(LoadSample::Quiet)) | (_, Some(sample)) => sample,
+        (None, None) => LoadSample::Quiet,
+    }
+}
+
+fn signal_sample(facts: &Facts<'_>, condition: &Condition) -> LoadSample {
+    let Some(signal) = facts.seen.signals.get(&condition.signal) else {
+        return LoadSample::Awaited;
+    };
+    if signal.fault.is_some() {
+        return LoadSample::Unreadable;
+    }
+    match signal.last.as_ref().map(|(value, _)| condition.holds(value)) {
+        Some(Some(true)) => LoadSample::Use,
+        Some(Some(false)) => LoadSample::Quiet,
+        Some(None) => LoadSample::Unreadable,
+        None => LoadSample::Awaited,
+    }
+}
+
+fn load_sample(
+    facts: &Facts<'_>,
+    guest: Guest<'_>,
+    thresholds: Thresholds,
+    previous: LoadSample,
+) -> LoadSample {
+    if measured_from(guest.record) > Some(facts.now) {
+        return LoadSample::Quiet;
+    }
+    let is_measured = guest.status != RunState::Unknown && !is_being_copied(facts, guest);
+    let Some(cpu) = guest.cpu.filter(|_| is_measured) else { return LoadSample::Unmeasured };
+    // A rate covers the time since the last look, which may have been part of a backup.
+    let rate = guest.traffic.and_then(|traffic| traffic.bytes_per_second);
+    let rate = rate.filter(|_| previous != LoadSample::Unmeasured);
+    if thresholds.is_load(load::share(cpu), rate.unwrap_or(0) as f64) {
+        return LoadSample::Load;
+    }
+    let needs_rate = thresholds.bytes_per_second.is_some() && guest.traffic.is_some();
+    if needs_rate && rate.is_none() { LoadSample::Awaited } else { LoadSample::Quiet }
+}
+
+/// Whether a guest is being backed up, replicated or migrated.
+fn is_being_copied(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    let replications = facts.seen.answer(&Question::Replications, REPLICATIONS_KNOWN_FOR);
+    let is_replicated = matches!(replications, Some(Answer::Replications(all))
+        if all.jobs.iter().any(|job| job.running && job.guest == guest.vmid));
+    is_replicated || guest.locked_by_backup() || guest.locked_by_migration()
+}
+
+/// What this look shows of the load of a host. An unknown load counts as use.
+fn host_sample(
+    facts: &Facts<'_>,
+    activity: &GuestActivity,
+    host: &HostName,
+    idle: Idle,
+) -> LoadSample {
+    // A drain itself loads the processors.
+    if facts.is_leaving(host) || !facts.seen.is_member(host) {
+        return LoadSample::Unmeasured;
+    }
+    if facts.ledger.host(host).ready.is_none_or(|ready| facts.now < ready + BUSY_STARTING_FOR) {
+        return LoadSample::Quiet;
+    }
+    let Some(cpu) = facts.seen.hosts.get(host).and_then(|host| host.cpu) else {
+        return LoadSample::Use;
+    };
+    let apart = facts.guests_on(host).filter(|guest| is_judged_apart(activity, *guest));
+    let apart: u64 = apart.filter_map(|guest| guest.cpu).map(|cpu| cpu.used_millicores).sum();
+    let own = Cpu { used_millicores: cpu.used_millicores.saturating_sub(apart), ..cpu };
+    match idle_thresholds(idle).is_load(load::share(own), 0.0) {
+        true => LoadSample::Load,
+        false => LoadSample::Quiet,
+    }
+}
+
+/// Whether the load of a guest does not count as that of its host: its rule has measures of its
+/// own, or its own record shows whether this load is use.
+fn is_judged_apart(activity: &GuestActivity, guest: Guest<'_>) -> bool {
+    let sample = activity.guests.get(&guest.vmid).map(|record| record.sample);
+    guest.rule.is_some_and(GuestRule::ignores_load)
+        || use_settings(guest).is_some_and(UseSettings::names_signs)
+        || matches!(sample, Some(LoadSample::Load | LoadSample::Unmeasured))
+}
+
+/// The uses that have begun or ended since they were last journaled.
+pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
+    let (activity, known) = (&facts.seen.activity, &facts.ledger.uses);
+    let of_guests = activity.guests.iter().filter_map(|(vmid, record)| {
+        let last = news(record, known.guests.get(vmid), facts.now)?;
+        Some(entry(&facts.guest(*vmid)?.host, Some(*vmid), last))
+    });
+    let on = activity.hosts.iter().filter(|(host, _)| facts.ledger.host(host).member);
+    let of_hosts = on.filter_map(|(host, record)| {
+        Some(entry(host, None, news(record, known.hosts.get(host), facts.now)?))
+    });
+    of_guests.chain(of_hosts).collect()
+}
+
+/// What the journal does not know yet. The pauses between bursts are left out.
+fn news(record: &LoadRecord, known: Option<&LastUse>, now: Timestamp) -> Option<LastUse> {
+    let last = match record.stretch.filter(|stretch| stretch.is_use) {
+        Some(LoadStretch { until: None, .. }) => LastUse::Ongoing,
+        Some(LoadStretch { since, until: Some(until), .. }) => {
+            let is_burst = since < until && until <= since + LONGEST_SPIKE;
+            let may_return = is_burst && now < until + BURST_RETURNS_WITHIN;
+            if may_return { LastUse::Ongoing } else { LastUse::Ended(until) }
+        }
+        None => LastUse::Ended(record.last_use?),
+    };
+    let was_ongoing = known == Some(&LastUse::Ongoing);
+    ((last == LastUse::Ongoing) != was_ongoing).then_some(last)
+}
+
+fn entry(host: &HostName, guest: Option<Vmid>, last: LastUse) -> Entry {
+    let quiet_since = match last {
+        LastUse::Ongoing => None,
+        LastUse::Ended(at) => Some(at),
+    };
+    Entry::UseChanged { host: host.clone(), guest, quiet_since }
+}

@@ -1,0 +1,177 @@
+//! The one judge of what load is use.
+//!
+//! Real load is not flat: a player fetches a film in bursts, and an idle guest has a spike whenever
+//! its cron jobs run. So load is use when it lasts for more than two minutes or returns within
+//! five. A signal counts at once.
+//!
+//! **Does not know:** whose load it is, or what waits for its end.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::{Cpu, LoadRecord, LoadSample, LoadStretch};
+
+/// Unless the policy says otherwise, a guest has load from this share of its processors …
+pub const USUAL_PERCENT: u32 = 10;
+/// … or from this much traffic over its network cards and disks. An idle one only writes its logs.
+pub const USUAL_BYTES_PER_SECOND: u64 = 1_000_000;
+/// Load that lasts longer than this is use …
+pub const LONGEST_SPIKE: Duration = Duration::from_mins(2);
+/// … and so is load that returns within this time.
+pub const BURST_RETURNS_WITHIN: Duration = Duration::from_mins(5);
+/// Load that is not yet use delays a sleep by this much in all.
+pub const SPIKES_DELAY_AT_MOST: Duration = Duration::from_mins(6);
+
+/// From which figures a guest has load. One of them is enough.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Thresholds {
+    pub cpu_percent: Option<u32>,
+    pub bytes_per_second: Option<u64>,
+}
+
+impl Thresholds {
+    pub const USUAL: Thresholds = Thresholds {
+        cpu_percent: Some(USUAL_PERCENT),
+        bytes_per_second: Some(USUAL_BYTES_PER_SECOND),
+    };
+
+    /// Whether these figures are load. `cpu_share` is 1 if all processors are busy.
+    pub fn is_load(self, cpu_share: f64, bytes_per_second: f64) -> bool {
+        self.cpu_percent.is_some_and(|percent| cpu_share >= f64::from(percent) / 100.0)
+            || self.bytes_per_second.is_some_and(|least| bytes_per_second >= least as f64)
+    }
+}
+
+/// The share of the processors that is busy.
+pub(super) fn share(cpu: Cpu) -> f64 {
+    cpu.used_millicores as f64 / (f64::from(cpu.cores.max(1)) * 1000.0)
+}
+
+/// Whether a guest or host is in use.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum UseState {
+    Unused,
+    /// There is or was load that may still turn out to be use.
+    Uncertain,
+    /// The use pauses, and is over at this time unless it goes on.
+    Paused {
+        over_at: Timestamp,
+    },
+    Active,
+}
+
+impl UseState {
+    pub fn is_in_use(self) -> bool {
+        matches!(self, UseState::Paused { .. } | UseState::Active)
+    }
+}
+
+/// The record after one more look.
+pub fn after_look(before: LoadRecord, sample: LoadSample, now: Timestamp) -> LoadRecord {
+    let stretch = match sample {
+        LoadSample::Use => Some(LoadStretch { is_use: true, ..with_load(before.stretch, now) }),
+        LoadSample::Load => Some(with_load(before.stretch, now)),
+        LoadSample::Quiet => before.stretch.map(|stretch| ended(stretch, now)),
+        LoadSample::Unmeasured | LoadSample::Awaited | LoadSample::Unreadable => {
+            return unmeasured(before, sample, now);
+        }
+    };
+    // The time between two looks counts as use.
+    let use_until = stretch.filter(|it| it.is_use).map(|it| it.until.unwrap_or(now));
+    LoadRecord { looked: now, sample, stretch, last_use: use_until.or(before.last_use) }
+}
+
+/// The stretch to which load at `now` belongs.
+fn with_load(last: Option<LoadStretch>, now: Timestamp) -> LoadStretch {
+    match last {
+        Some(stretch @ LoadStretch { until: None, since, is_use }) => {
+            LoadStretch { is_use: is_use || now > since + LONGEST_SPIKE, ..stretch }
+        }
+        Some(LoadStretch { until: Some(ended), .. }) => {
+            LoadStretch { since: now, until: None, is_use: now <= ended + BURST_RETURNS_WITHIN }
+        }
+        None => LoadStretch { since: now, until: None, is_use: false },
+    }
+}
+
+fn ended(stretch: LoadStretch, now: Timestamp) -> LoadStretch {
+    LoadStretch { until: stretch.until.or(Some(now)), ..stretch }
+}
+
+/// Time that is not measured does not count as quiet, so it prolongs a use by its own length. It
+/// begins none, and turns no spike into one.
+fn unmeasured(before: LoadRecord, sample: LoadSample, now: Timestamp) -> LoadRecord {
+    let passed = Duration::try_from(now.duration_since(before.looked)).unwrap_or_default();
+    let stretch = before.stretch.map(|stretch| match stretch.is_use {
+        true => LoadStretch { until: stretch.until.map(|until| until + passed), ..stretch },
+        false => ended(stretch, now),
+    });
+    LoadRecord { looked: now, sample, stretch, last_use: before.last_use.map(|at| at + passed) }
+}
+
+/// What a record says at `now`, if a use is over after `quiet_for` without any.
+pub fn state(record: &LoadRecord, quiet_for: Duration, now: Timestamp) -> UseState {
+    let goes_on = record.stretch.is_some_and(|it| it.is_use && it.until.is_none());
+    if goes_on || record.sample == LoadSample::Unreadable {
+        return UseState::Active;
+    }
+    if let Some(over_at) = record.last_use.map(|last| last + quiet_for).filter(|at| now < *at) {
+        return UseState::Paused { over_at };
+    }
+    let spike = record.stretch.filter(|stretch| !stretch.is_use);
+    match spike.map(|spike| spike.until) {
+        Some(None) => UseState::Uncertain,
+        Some(Some(ended)) if now < ended + BURST_RETURNS_WITHIN => UseState::Uncertain,
+        Some(Some(_)) | None => UseState::Unused,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// One look a minute. `#` is load, `S` a signal that holds, `?` not measured, and `!` a signal
+    /// that cannot be read. The answer has `A`ctive, `p`aused, `u`ncertain, or a dot.
+    fn judged(looks: &str) -> String {
+        let mut record = LoadRecord::default();
+        let judge = |(look, minute): (char, u64)| {
+            let sample = match look {
+                '#' => LoadSample::Load,
+                'S' => LoadSample::Use,
+                '?' => LoadSample::Unmeasured,
+                '!' => LoadSample::Unreadable,
+                _ => LoadSample::Quiet,
+            };
+            let now = Timestamp::UNIX_EPOCH + Duration::from_mins(minute);
+            record = after_look(record, sample, now);
+            match state(&record, Duration::from_mins(8), now) {
+                UseState::Unused => '.',
+                UseState::Uncertain => 'u',
+                UseState::Paused { .. } => 'p',
+                UseState::Active => 'A',
+            }
+        };
+        looks.chars().zip(0..).map(judge).collect()
+    }
+
+    #[test]
+    fn load_is_use_when_it_lasts_or_returns() {
+        for (what, looks, expected) in [
+            ("a spike", ".#.......", ".uuuuuu.."),
+            ("two minutes", "###......", "uuuuuuuu."),
+            ("longer", "####.........", "uuuApppppppp."),
+            ("bursts", "#.....#..", "uuuuuuApp"),
+            ("spikes that are further apart", "#......#.", "uuuuuu.uu"),
+            ("a spike prolongs no use", "S......#......", "Appppppppuuuu."),
+            ("a signal", ".S.", ".Ap"),
+            ("a backup begins no use", ".????.#", "......u"),
+            ("nor does it join two spikes", "#???????#", "uuuuuu..u"),
+            ("it prolongs a use by its length", "S.???........", "Appppppppppp."),
+            ("and keeps one going", "S??????????.", "AAAAAAAAAAAp"),
+            ("frequent replications end", "S.?..?..?..?..", "Apppppppppppp."),
+            ("an unreadable signal leaves no trace", ".!!.", ".AA."),
+        ] {
+            assert_eq!(judged(looks), expected, "{what}");
+        }
+    }
+}
