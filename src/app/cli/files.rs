@@ -1,8 +1,12 @@
 //! Writes the owner's files so that nothing is lost: whole or not at all, and with a copy of what
 //! they replace.
+//!
+//! A mode is set exactly, whatever the umask: root writes these files, and the service reads them
+//! as another user.
 
+use std::fs::Permissions;
 use std::io::Write as _;
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
@@ -10,13 +14,22 @@ use anyhow::Context;
 /// The name of a policy file that `spot` writes.
 pub const FIRST_POLICY: &str = "home.yaml";
 
+/// Makes the folder and those above it. One that exists keeps its mode.
 pub fn folder(path: &Path, mode: u32) -> anyhow::Result<()> {
-    let mut builder = std::fs::DirBuilder::new();
-    builder
-        .recursive(true)
-        .mode(mode)
-        .create(path)
-        .with_context(|| format!("cannot make the folder {}", path.display()))
+    let is_missing = |folder: &&Path| !folder.as_os_str().is_empty() && !folder.exists();
+    let missing: Vec<&Path> = path.ancestors().take_while(is_missing).collect();
+    let made = std::fs::DirBuilder::new().recursive(true).mode(mode).create(path).and_then(|()| {
+        missing.iter().try_for_each(|made| {
+            // `a/..` is missing only until `a` is made.
+            let is_new = made.file_name().is_some();
+            if is_new {
+                std::fs::set_permissions(made, Permissions::from_mode(mode))
+            } else {
+                Ok(())
+            }
+        })
+    });
+    made.with_context(|| format!("cannot make the folder {}", path.display()))
 }
 
 /// Keeps a file that will be overwritten under another name, with its permissions, and without
@@ -49,9 +62,28 @@ pub fn put(path: &Path, text: &str, mode: u32) -> anyhow::Result<()> {
     let write = || -> std::io::Result<()> {
         let mut file =
             std::fs::OpenOptions::new().write(true).create_new(true).mode(mode).open(&beside)?;
+        file.set_permissions(Permissions::from_mode(mode))?;
         file.write_all(text.as_bytes())?;
         file.sync_all()?;
         std::fs::rename(&beside, path)
     };
     write().with_context(|| format!("cannot write {}", path.display()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Every usual umask takes something from these modes.
+    #[test]
+    fn the_umask_does_not_change_the_mode_of_a_new_file_or_folder() {
+        let top = tempfile::tempdir().unwrap();
+        let mode = |path: &Path| path.metadata().unwrap().permissions().mode() & 0o777;
+        let (before, inner) = (mode(top.path()), top.path().join("spot/policies"));
+        folder(&inner, 0o777).unwrap();
+        put(&inner.join(FIRST_POLICY), "hosts: {}", 0o666).unwrap();
+        assert_eq!([mode(&top.path().join("spot")), mode(&inner)], [0o777; 2]);
+        assert_eq!(mode(&inner.join(FIRST_POLICY)), 0o666);
+        assert_eq!(mode(top.path()), before);
+    }
 }
