@@ -15,6 +15,9 @@ hosts:
       - "3A:41:0E:6D:52:9C:77:18:B0:F3:2D:64:AE:95:01:CC:8B:1F:E0:36:5A:D9:47:82:6E:13:FB:C4:90:2B:75:D8"
   host2:
     url: https://192.168.1.12:8006
+    # A certificate of a public CA (ACME) is renewed too often for a pin. Write the name in it instead, and the
+    # CAs of this system verify it.
+    # certificate_name: host2.example.org
     pins:
       - "91:5C:0B:E2:7F:38:A6:44:DD:10:63:8E:B9:27:F5:0C:46:9A:D1:3B:82:EE:54:07:C8:6F:1D:A3:70:B5:29:F4"
   host3:

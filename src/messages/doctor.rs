@@ -148,6 +148,16 @@ pub const ROWS: &[Row] = &[
         "{host} at {url} shows a certificate that is not pinned in spot.yaml: {new}",
         "compare it with `pvenode cert info` on {host} itself; if they match, add this line under `pins` of {host} in spot.yaml, then systemctl reload spot:\n          - \"{new}\"",
     ),
+    (
+        "endpoint/public",
+        "{host} at {url} shows a public certificate for {name}, which spot.yaml does not accept",
+        "if that is its name, write this line for {host} in spot.yaml; then systemctl reload spot:\n    certificate_name: {name}",
+    ),
+    (
+        "endpoint/not_public",
+        "no CA of this system vouches for the certificate of {host} as {name}",
+        "if it has expired: `ssh root@{host} pvenode acme cert renew`; if it is another one that `pvenode cert info` shows there, add this line for {host} in spot.yaml:\n    pins: [\"{new}\"]",
+    ),
     ("certificate", "the certificate shown at {url}", ""),
     ("certificate/unread", "{why}", "try again"),
     (
@@ -164,6 +174,11 @@ pub const ROWS: &[Row] = &[
         "certificate/expires",
         "PVE renews {host}'s certificate before {date}; the new one has no pin, so spot rejects it",
         "use the cluster's CA instead of pins: copy `/etc/pve/pve-root-ca.pem` beside spot.yaml and write `ca: pve-root-ca.pem`",
+    ),
+    (
+        "certificate/public",
+        "the public certificate of {host} is pinned, so spot rejects it after its next renewal",
+        "replace `pins` of {host} in spot.yaml by this line, then systemctl reload spot:\n    certificate_name: {name}",
     ),
     ("certificate/valid", "the certificate of {host} is valid until {date}; it is {pinned}", ""),
     ("version", "GET /version of {host}", ""),

@@ -17,7 +17,7 @@ use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 
 use super::Fingerprint;
-use super::tls::{SignatureVerifier, server_name};
+use super::tls::{SignatureVerifier, public_name, server_name};
 
 /// A LAN answers within milliseconds.
 const LIMIT: Duration = Duration::from_secs(6);
@@ -28,8 +28,17 @@ pub struct PresentedCertificate {
     pub fingerprint: Fingerprint,
     /// The certificate itself (DER).
     pub certificate: Vec<u8>,
+    /// The certificates that lead from it to its CA.
+    pub issuers: Vec<CertificateDer<'static>>,
     /// Its validity period, if it can be read.
     pub holds: Option<(Timestamp, Timestamp)>,
+}
+
+impl PresentedCertificate {
+    /// The name for which a public CA vouches for it, if one does; `node` is the host's own name.
+    pub fn public_name(&self, node: &str) -> Option<String> {
+        public_name(&CertificateDer::from(self.certificate.as_slice()), &self.issuers, node)
+    }
 }
 
 /// The certificate presented at `url` (`https://ADDRESS:PORT`), or one clause why there was none.
@@ -63,15 +72,18 @@ async fn ask(url: &str) -> Result<PresentedCertificate, String> {
         .await
         .map_err(|why| format!("{url} does not speak TLS as PVE does: {why}"))?;
     let kept = verifier.kept.lock().expect("nothing panics while it holds this").take();
-    let certificate = kept.ok_or_else(|| format!("{url} showed no certificate"))?;
+    let (certificate, issuers) = kept.ok_or_else(|| format!("{url} showed no certificate"))?;
     let (fingerprint, holds) = (Fingerprint::of(&certificate), validity(&certificate));
-    Ok(PresentedCertificate { fingerprint, certificate, holds })
+    Ok(PresentedCertificate { fingerprint, certificate, issuers, holds })
 }
+
+/// A certificate, and those of its issuers.
+type Chain = (Vec<u8>, Vec<CertificateDer<'static>>);
 
 /// Accepts and stores any certificate, verifying only that the server holds its key.
 struct RecordingVerifier {
     signatures: SignatureVerifier,
-    kept: Mutex<Option<Vec<u8>>>,
+    kept: Mutex<Option<Chain>>,
 }
 
 impl fmt::Debug for RecordingVerifier {
@@ -84,13 +96,14 @@ impl ServerCertVerifier for RecordingVerifier {
     fn verify_server_cert(
         &self,
         end_entity: &CertificateDer<'_>,
-        _intermediates: &[CertificateDer<'_>],
+        intermediates: &[CertificateDer<'_>],
         _server_name: &ServerName<'_>,
         _ocsp: &[u8],
         _now: UnixTime,
     ) -> Result<ServerCertVerified, rustls::Error> {
         let mut kept = self.kept.lock().expect("nothing panics while it holds this");
-        *kept = Some(end_entity.as_ref().to_vec());
+        let issuers = intermediates.iter().map(|issuer| issuer.clone().into_owned());
+        *kept = Some((end_entity.as_ref().to_vec(), issuers.collect()));
         Ok(ServerCertVerified::assertion())
     }
 

@@ -1,5 +1,5 @@
 //! The [`Transport`] to real hosts: HTTPS to each host's own address, with its certificate pinned
-//! or verified against the cluster's own CA. This check cannot be switched off.
+//! or verified against the cluster's own CA or a public one. This check cannot be switched off.
 //!
 //! Each host has its own certificate and therefore its own client. Reads reuse connections. A
 //! request that changes something always opens a new one: a reused connection may break during the
@@ -7,6 +7,8 @@
 //!
 //! The token's secret is sent in one header, marked as sensitive, and appears in no error, log line
 //! or `Debug` output.
+
+mod public;
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -19,6 +21,8 @@ use http::header::{
     AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, DATE, HeaderValue, TRANSFER_ENCODING,
 };
 use jiff::fmt::rfc2822;
+pub(super) use public::public_name;
+use public::{NotPublic, PublicAuthorities};
 use ring::hmac;
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
@@ -126,17 +130,20 @@ pub enum Trust {
     Authority(Vec<u8>),
     /// One of these fingerprints, or issued by that CA, so that renewed certificates are accepted.
     Either(Vec<Fingerprint>, Vec<u8>),
+    /// Issued for this name by a CA that the system trusts, whatever the address in the URL; or one
+    /// of these fingerprints.
+    Public { name: String, pins: Vec<Fingerprint> },
 }
 
 impl Trust {
-    /// Whether `certificate` is trusted for the host at `url`.
-    pub fn trusts(&self, url: &str, certificate: &[u8]) -> bool {
+    /// Whether `certificate`, shown with those of its `issuers`, is trusted for the host at `url`.
+    pub fn trusts(&self, url: &str, certificate: &[u8], issuers: &[CertificateDer<'_>]) -> bool {
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let (Ok(verifier), Some(name)) = (verifier(self, provider), server_name(url)) else {
             return false;
         };
         let shown = CertificateDer::from(certificate);
-        verifier.verify_server_cert(&shown, &[], &name, &[], UnixTime::now()).is_ok()
+        verifier.verify_server_cert(&shown, issuers, &name, &[], UnixTime::now()).is_ok()
     }
 }
 
@@ -234,7 +241,10 @@ fn verifier(
     let (pins, authority) = match trust {
         Trust::Pins(pins) => (pins, None),
         Trust::Authority(pem) => return Ok(authority(pem, provider)?),
-        Trust::Either(pins, pem) => (pins, Some(authority(pem, provider.clone())?)),
+        Trust::Either(pins, pem) => (pins, Some(Issuer::Own(authority(pem, provider.clone())?))),
+        Trust::Public { name, pins } => {
+            (pins, Some(Issuer::Public(PublicAuthorities::of_system()?, name.clone())))
+        }
     };
     Ok(Arc::new(PinVerifier {
         pins: pins.clone(),
@@ -314,8 +324,17 @@ impl SignatureVerifier {
 struct PinVerifier {
     pins: Vec<Fingerprint>,
     /// Certificates that it verifies are accepted as well.
-    authority: Option<Arc<WebPkiServerVerifier>>,
+    authority: Option<Issuer>,
     signatures: SignatureVerifier,
+}
+
+/// Who may have issued a certificate that is not pinned.
+#[derive(Debug)]
+enum Issuer {
+    /// The CA of spot.yaml, for the address in the URL.
+    Own(Arc<WebPkiServerVerifier>),
+    /// Any of these, for this name.
+    Public(PublicAuthorities, String),
 }
 
 /// The pinned fingerprints and the one the host presented.
@@ -334,6 +353,11 @@ impl fmt::Display for Mismatch {
 
 impl Error for Mismatch {}
 
+/// Ends a handshake with a cause that can be found in the error later.
+fn refusal(cause: impl Error + Send + Sync + 'static) -> rustls::Error {
+    CertificateError::Other(OtherError(Arc::new(cause))).into()
+}
+
 impl ServerCertVerifier for PinVerifier {
     fn verify_server_cert(
         &self,
@@ -344,14 +368,19 @@ impl ServerCertVerifier for PinVerifier {
         now: UnixTime,
     ) -> Result<ServerCertVerified, rustls::Error> {
         let shown = Fingerprint::of(end_entity);
-        let vouched = |authority: &Arc<WebPkiServerVerifier>| {
-            authority.verify_server_cert(end_entity, intermediates, server_name, ocsp, now).is_ok()
-        };
-        if self.pins.contains(&shown) || self.authority.as_ref().is_some_and(vouched) {
+        if self.pins.contains(&shown) {
             return Ok(ServerCertVerified::assertion());
         }
-        let mismatch = Mismatch { expected: self.pins.clone(), shown };
-        Err(CertificateError::Other(OtherError(Arc::new(mismatch))).into())
+        let mismatch = || refusal(Mismatch { expected: self.pins.clone(), shown });
+        match &self.authority {
+            Some(Issuer::Own(authority)) => authority
+                .verify_server_cert(end_entity, intermediates, server_name, ocsp, now)
+                .map_err(|_| mismatch()),
+            Some(Issuer::Public(authorities, name)) => {
+                authorities.verify(end_entity, intermediates, name, now).map_err(refusal)
+            }
+            None => Err(mismatch()),
+        }
     }
 
     fn verify_tls12_signature(
@@ -482,6 +511,11 @@ impl Failure {
         if let Some(mismatch) = find::<Mismatch>(&why) {
             return TransportError::Untrusted(format!(
                 "{host} ({url}) shows another certificate than the one pinned: {mismatch}. If its certificate was renewed, the new one belongs under its `pins` in spot.yaml (spot doctor shows the line); if not, another machine answers in its place"
+            ));
+        }
+        if let Some(refused) = find::<NotPublic>(&why) {
+            return TransportError::Untrusted(format!(
+                "{host} ({url}) shows {refused}. `pvenode cert info` on {host} shows its certificates, and spot doctor says what to change"
             ));
         }
         if let Some(rustls::Error::InvalidCertificate(CertificateError::BadSignature)) =

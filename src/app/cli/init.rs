@@ -135,11 +135,16 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
     let served = found.served().await;
     let (authority, vouched) = found.authority().await.unzip();
     let vouched = vouched.unwrap_or_default();
+    let public_names = found.public_names().await;
 
     let host = |node: &SurveyedNode| HostAnswers {
         name: node.node.clone(),
         url: urls.get(&node.node).cloned().unwrap_or_default(),
         pin: node.fingerprint.filter(|_| !vouched.contains(&node.node)),
+        certificate_name: public_names
+            .get(&node.node)
+            .filter(|_| !vouched.contains(&node.node))
+            .cloned(),
         tier: tiers.get(&node.node).copied().unwrap_or(Tier::Low),
         macs: macs.get(&node.node).cloned().unwrap_or_default(),
         enforce: enforce && node.online,

@@ -172,7 +172,8 @@ pub const HOST: Section = Section {
     about: "An entry of `hosts`. spot asks each host at its own address, in the order of the file.",
     keys: &[
         key("url", Text("URL"), REQUIRED, "The address of its API, such as `https://192.168.1.11:8006`."),
-        key("pins", PINS, "", "SHA-256 fingerprints of its certificate, as `pvenode cert info` shows them. Required without `ca`."),
+        key("pins", PINS, "", "SHA-256 fingerprints of its certificate, as `pvenode cert info` shows them. Required without `ca` and `certificate_name`."),
+        key("certificate_name", Text("DNS name"), "", "The name in its certificate, if a public CA has issued that, as with ACME. The certificate is verified for this name by the system's CAs, also after each renewal."),
         key("node", TEXT, "the host's name", "Its node name in PVE, if that differs."),
     ],
 };

@@ -313,6 +313,11 @@ impl<'f> ConfigReader<'f> {
             }
             None => None,
         };
+        if let Some(at) = entries.get("certificate_name") {
+            let name = self.value(at, "write a name such as pve1.example.org", dns_name);
+            let trust = Trust::Public { name: name?, pins: pins.unwrap_or(Some(Vec::new()))? };
+            return Some((ApiAddress { url: url?, trust }, own));
+        }
         let trust = match (pins, authority) {
             (Some(pins), Some(Some(authority))) => {
                 pins.map(|pins| Trust::Either(pins, authority.clone()))
@@ -326,7 +331,8 @@ impl<'f> ConfigReader<'f> {
                 at,
                 format!(
                     "the certificate of {name} cannot be verified: add its `pins` (as `pvenode \
-                     cert info` shows them), or a `ca` for the whole cluster"
+                     cert info` shows them), a `ca` for the whole cluster, or the \
+                     `certificate_name` of a public certificate"
                 ),
             ),
         };
@@ -619,6 +625,11 @@ fn millionths(text: &str) -> Option<u64> {
     }
     let padded = format!("{places:0<6}");
     Some(whole.parse::<u64>().ok()? * 1_000_000 + padded.parse::<u64>().ok()?)
+}
+
+fn dns_name(text: &str) -> Option<String> {
+    let is_name = text.split('.').all(plain_name) && text.parse::<std::net::IpAddr>().is_err();
+    is_name.then(|| text.to_ascii_lowercase())
 }
 
 /// Whether the name is valid for a PVE node: letters, digits and inner hyphens.

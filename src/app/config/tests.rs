@@ -553,3 +553,19 @@ fn machines_and_ways_that_cannot_work_are_refused_with_their_cause() {
         assert!(faults.contains(says) && !faults.contains("hunter2"), "{line}: {faults}");
     }
 }
+
+#[test]
+fn a_public_certificate_is_named_in_place_of_a_pin() {
+    let named = |name: &str| {
+        read(
+            &smallest("")
+                .replace(&format!("pins: [\"{PIN}\"]"), &format!("certificate_name: {name}")),
+        )
+    };
+    let config = named("PVE1.example.org").unwrap();
+    let public = spot_pve::Trust::Public { name: "pve1.example.org".into(), pins: Vec::new() };
+    assert_eq!(config.access.addresses[&HostName::from("host1")].trust, public);
+    for wrong in ["192.168.1.11", "'https://pve1.example.org'", "'*.example.org'"] {
+        assert!(named(wrong).unwrap_err()[0].contains("such as pve1.example.org"), "{wrong}");
+    }
+}

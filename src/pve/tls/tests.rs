@@ -308,12 +308,12 @@ fn pins_and_a_ca_may_be_combined() {
         let trust = Trust::Either(vec![pinned.pin()], authority);
         for server in [&vouched, &pinned] {
             let url = format!("https://{}", server.address);
-            assert!(trust.trusts(&url, &server.certificate));
+            assert!(trust.trusts(&url, &server.certificate, &[]));
             let reply = server.transport(trust.clone()).send(call(Method::Get, "/x", &[])).await;
             assert_eq!(reply.unwrap().status, 200);
         }
         let url = format!("https://{}", stranger.address);
-        assert!(!trust.trusts(&url, &stranger.certificate));
+        assert!(!trust.trusts(&url, &stranger.certificate, &[]));
         let refused = stranger.transport(trust).send(call(Method::Get, "/x", &[])).await;
         let Err(TransportError::Untrusted(why)) = refused else { panic!("{refused:?}") };
         assert!(why.contains(&stranger.pin().to_string()), "{why}");

@@ -72,7 +72,7 @@ async fn door(
 async fn other_certificate(visit: &DoctorContext<'_>, host: &HostName) -> Option<CodedMessage> {
     let door = visit.config.access.addresses.get(host)?;
     let shown = spot_pve::presented_certificate(&door.url).await.ok()?;
-    if door.trust.trusts(&door.url, &shown.certificate) {
+    if door.trust.trusts(&door.url, &shown.certificate, &shown.issuers) {
         return None;
     }
     let (url, new) = (&door.url, shown.fingerprint);
@@ -84,18 +84,18 @@ async fn other_certificate(visit: &DoctorContext<'_>, host: &HostName) -> Option
     let known = known.and_then(|cluster| {
         cluster.nodes.into_iter().find(|one| one.node == node).and_then(|one| one.fingerprint)
     });
-    Some(match known {
-        Some(known) if known == new => told!("endpoint/renewed", host, url, new),
-        Some(_) => told!("endpoint/stranger", host, url),
-        None => told!("endpoint/strange", host, url, new),
+    Some(match (known, shown.public_name(node), &door.trust) {
+        (Some(known), _, _) if known != new => told!("endpoint/stranger", host, url),
+        (_, Some(name), _) => told!("endpoint/public", host, url, name),
+        (_, None, Trust::Public { name, .. }) => told!("endpoint/not_public", host, name, new),
+        (Some(_), None, _) => told!("endpoint/renewed", host, url, new),
+        (None, None, _) => told!("endpoint/strange", host, url, new),
     })
 }
 
 async fn certificate(visit: &DoctorContext<'_>, host: &HostName, checks: &mut DoctorFindings) {
     let Some(door) = visit.config.access.addresses.get(host) else { return };
-    if !visit.awake.contains_key(host) {
-        return;
-    }
+    let Some(node) = visit.awake.get(host) else { return };
     let mut by = checks.by(told!("certificate", url = door.url));
     let shown = match spot_pve::presented_certificate(&door.url).await {
         Ok(shown) => shown,
@@ -114,12 +114,23 @@ async fn certificate(visit: &DoctorContext<'_>, host: &HostName, checks: &mut Do
                 "its only pin"
             }
         }
-        Trust::Either(pins, _) if pins.contains(&shown.fingerprint) => "one of its pins",
+        Trust::Either(pins, _) | Trust::Public { pins, .. }
+            if pins.contains(&shown.fingerprint) =>
+        {
+            "one of its pins"
+        }
+        Trust::Public { .. } => "vouched for by a public CA",
         Trust::Authority(_) | Trust::Either(..) => "vouched for by the cluster's own CA",
     };
     let only = matches!(&door.trust, Trust::Pins(pins) if pins.len() == 1);
     if days < 0 {
         return by.warning(told!("certificate/expired", date, pinned, host));
+    }
+    if let Trust::Pins(pins) | Trust::Either(pins, _) = &door.trust
+        && pins.contains(&shown.fingerprint)
+        && let Some(name) = shown.public_name(node)
+    {
+        return by.warning(told!("certificate/public", host, name));
     }
     if days <= 2 * RENEWED_DAYS_BEFORE && only {
         return by.warning(told!("certificate/expires", date, host));

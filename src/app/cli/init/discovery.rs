@@ -122,11 +122,29 @@ impl DiscoveredCluster {
                 continue;
             };
             let shown = spot_pve::presented_certificate(&door.url).await.ok();
-            if shown.is_some_and(|shown| trust.trusts(&door.url, &shown.certificate)) {
+            if shown
+                .is_some_and(|shown| trust.trusts(&door.url, &shown.certificate, &shown.issuers))
+            {
                 vouched.insert(node.node.clone());
             }
         }
         (!vouched.is_empty()).then_some((pem, vouched))
+    }
+
+    /// The hosts whose confirmed certificate is a public one, each with the name in it. Such a
+    /// certificate is renewed every few weeks, so it is not pinned.
+    pub(super) async fn public_names(&self) -> BTreeMap<String, String> {
+        let mut names = BTreeMap::new();
+        for node in self.cluster.nodes.iter().filter(|node| node.online) {
+            let Some(api) = self.access.addresses.get(&HostName::from(node.node.as_str())) else {
+                continue;
+            };
+            let shown = spot_pve::presented_certificate(&api.url).await.ok();
+            let shown = shown.filter(|shown| Some(shown.fingerprint) == node.fingerprint);
+            let name = shown.and_then(|shown| shown.public_name(&node.node));
+            names.extend(name.map(|name| (node.node.clone(), name)));
+        }
+        names
     }
 
     pub(super) async fn has_qdevice(&self) -> bool {

@@ -66,6 +66,8 @@ pub(super) struct HostAnswers {
     pub url: String,
     /// Set if the CA does not cover the host, or this could not be checked.
     pub pin: Option<Fingerprint>,
+    /// The name in its public certificate, which takes the place of the pin.
+    pub certificate_name: Option<String>,
     pub tier: Tier,
     pub macs: Vec<Mac>,
     /// Whether it may be powered off although it was switched on manually.
@@ -191,7 +193,9 @@ impl InitPaths {
         );
         for host in &draft.hosts {
             let _ = write!(out, "  {}:\n    url: \"{}\"\n", host.name, host.url);
-            if let Some(pin) = host.pin {
+            if let Some(name) = &host.certificate_name {
+                let _ = writeln!(out, "    certificate_name: {name}   # verified by a public CA");
+            } else if let Some(pin) = host.pin {
                 let _ = write!(out, "    pins:\n      - \"{pin}\"\n");
             }
         }
