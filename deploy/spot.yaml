@@ -165,6 +165,9 @@ clock: check
 #   ssh: { host: host3, listen: "0.0.0.0:2222", to: "192.168.1.13:22", idle: 20m }
 #   # It counts as open only once this URL (or HOST:PORT) responds.
 #   chat: { guest: 201, token: { file: door-llm }, answers: "http://192.168.1.61:8080/health" }
+#   # While the guest is off, a request at its own address starts it; that needs raw-frames.conf. Every door
+#   # takes `ignore`, for monitors.
+#   tv: { guest: 202, address: 192.168.1.62, ports: [8096, 27015/udp], ignore: [192.168.1.5] }
 
 # Signals: values for `when: "builds > 0"` and `rest_when: "mains = battery"` in policies. Each is read
 # every 10 s (GitHub without a token 5m, aWATTar 20m), or at the interval in `every` (5s to 1h). `json` is a pointer

@@ -9,6 +9,7 @@ pub mod machines;
 pub mod policy_source;
 pub mod process;
 pub mod signals;
+pub mod stand_in;
 pub mod wol;
 
 pub use spot_pve::Secret;

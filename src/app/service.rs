@@ -15,6 +15,7 @@
 mod block_log;
 mod bounds;
 mod commands;
+mod door_addresses;
 mod doors;
 mod energy;
 mod execute;
@@ -37,6 +38,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 pub use bounds::bounds;
+pub use door_addresses::{StandInOrders, StandInReports};
 pub use doors::DoorVisits;
 pub use history::{HistorySearch, SearchResults, backup_took, entry_view, history, past, search};
 pub use inbox::{Command, CommandReply, GuestRef, Inbox, PolicyUpdate, Submission};
@@ -114,6 +116,7 @@ pub struct Service<S: Backend> {
     previous_turn: PreviousTurn,
     /// Doors of `spot.yaml`, by the holders of their leases.
     doors: BTreeMap<String, Door>,
+    door_addresses: door_addresses::DoorAddresses,
     activity: GuestActivity,
     signals: Signals,
     /// What the last plan and safety check still need to know; the next observation reads it.
@@ -162,6 +165,7 @@ impl<S: Backend> Service<S> {
             reached: (0, None),
             previous_turn: PreviousTurn::default(),
             doors: BTreeMap::new(),
+            door_addresses: door_addresses::DoorAddresses::default(),
             activity: GuestActivity::default(),
             signals: Signals::default(),
             questions: BTreeSet::new(),
@@ -272,6 +276,7 @@ impl<S: Backend> Service<S> {
             }
         };
         self.await_sockets(&seen, &mut concluded);
+        self.door_addresses.give_orders();
         self.answer_previews(previews, &seen);
         self.tally.record_turn(self.backend.now().since(began));
         self.publish(seen, concluded)

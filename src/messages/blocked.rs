@@ -5,6 +5,56 @@ use super::Row;
 pub const ROWS: &[Row] = &[
     ("door", "requests at {door} wake nothing: {why}", ""),
     (
+        "door_address_taken",
+        "door {door} is closed, because the device {mac} has its address {address}",
+        "give that device another address, and reserve {address} in your DHCP server",
+    ),
+    (
+        "door_in_vain",
+        "{client} keeps waking guest {number} at door {door}, and the guest is then not used",
+        "if that is a monitor, add `ignore: [{client}]` to door {door} in spot.yaml",
+    ),
+    (
+        "door_unusable/address",
+        "door {door} wakes nothing, because spot cannot tell at which address to listen",
+        "add the IPv4 `address` of its guest or machine to door {door} in spot.yaml",
+    ),
+    (
+        "door_unusable/mac",
+        "door {door} wakes nothing, because spot cannot tell which network card has {address}",
+        "add the `mac` of that card to door {door} in spot.yaml",
+    ),
+    (
+        "door_unusable/unread",
+        "door {door} wakes nothing until spot has read the MAC address of guest {number} on {on}",
+        "run `spot up --guest {number}` once, or add `mac` and `address` to the door in spot.yaml",
+    ),
+    (
+        "door_unusable/use_unseen",
+        "door {door} wakes nothing, because spot could not see whether {machine} is still in use",
+        "give {machine} a `busy_while` check in the policy",
+    ),
+    (
+        "door_unusable/interface",
+        "door {door} wakes nothing, because spot has no interface in the subnet of {address}",
+        "give the machine of spot an address in that subnet; for VLAN 20 on `vmbr0.20`",
+    ),
+    (
+        "door_unusable/capability",
+        "door {door} wakes nothing, because the service lacks the capability CAP_NET_RAW",
+        "`spot doctor` shows how to grant it",
+    ),
+    (
+        "door_unusable/answers",
+        "door {door} wakes nothing, because {address} still answers although it counts as off",
+        "check that it is really off, and switch off the ARP offload of its network card",
+    ),
+    (
+        "door_unusable/failed",
+        "door {door} wakes nothing, because spot cannot use the network: {why}",
+        "spot tries again every 30 s; `ip link` shows whether the interface is up",
+    ),
+    (
         "unseen",
         "{what}; nothing is moved or powered off",
         "spot continues when everything answers again; `spot doctor` shows what is missing",

@@ -441,6 +441,39 @@ pub const ROWS: &[Row] = &[
         "correct its path under `hooks:` in spot.yaml, or `chmod +x {program}`",
     ),
     ("hook/defined", "the hook `{hook}` of {host} is defined", ""),
+    ("door_capability", "the status of the running service", ""),
+    ("door_capability/granted", "the service may listen at the addresses of guests", ""),
+    (
+        "door_capability/unknown",
+        "doors with `ports` need the capability CAP_NET_RAW, and no service runs to be asked",
+        "",
+    ),
+    (
+        "door_capability/missing",
+        "the service lacks the capability CAP_NET_RAW, so doors with `ports` wake nothing",
+        "in a container, add NET_RAW to `cap_add` and run it as root, as compose.yaml shows; else:\n    \
+         mkdir -p /etc/systemd/system/spot.service.d\n    \
+         cp /usr/share/doc/spot/examples/raw-frames.conf /etc/systemd/system/spot.service.d/\n    \
+         systemctl daemon-reload && systemctl restart spot",
+    ),
+    ("door_address", "door `{door}` of spot.yaml, this machine's interfaces, and ARP requests", ""),
+    ("door_address/good", "door {door} can listen for {address} on {interface}", ""),
+    ("door_address/unseen", "the network cards behind door {door} could not be read", ""),
+    (
+        "door_address/unasked",
+        "only root can ask whether another device has {address}",
+        "run spot doctor as root",
+    ),
+    (
+        "door_address/wireless",
+        "door {door} would listen on {interface}, and Wi-Fi passes on no frames for other devices",
+        "connect the machine of spot by cable",
+    ),
+    (
+        "door_address/silent",
+        "the guest or machine of door {door} is on, but nothing answers at {address}",
+        "correct the `address` of door {door}, and make it fixed or reserve it in your DHCP server",
+    ),
     ("door", "door `{door}` of spot.yaml, and the cluster", ""),
     ("door/guest", "door {door} opens guest {guest}", ""),
     (

@@ -61,7 +61,14 @@ pub const ROWS: &[Row] = &[
     // Doors.
     ("door/waiting", "waiting for {door}", ""),
     ("door/dry_run", "{what} is off, and in a dry run a door starts nothing", ""),
+    ("door/ignored", "{door} is off, and its door ignores this request", ""),
     ("door/silent", "{what} runs, and its service does not answer yet: {why}", ""),
+    ("door/stands_in", "door {door} now answers at the address of its guest or machine", ""),
+    (
+        "door/falls_silent",
+        "door {door} no longer answers at the address of its guest or machine",
+        "",
+    ),
     ("door/listens", "door {door} listens at {listen} and leads to {to}", ""),
     (
         "door/unbound",

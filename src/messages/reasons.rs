@@ -40,6 +40,22 @@ pub const ROWS: &[Row] = &[
         "{host} is also on while {door} (guest {guest}) gets requests, and for {idle} afterwards",
         "",
     ),
+    (
+        "door/from",
+        "{client} opened {door} at {since}, which keeps it on for {idle} after the last request",
+        "",
+    ),
+    (
+        "door/port",
+        "{client} called port {port} of {door} at {since}, which keeps it on for {idle}",
+        "",
+    ),
+    ("door/address", "while it is off, requests to {address} at port {ports} start it", ""),
+    (
+        "door/reconnecting",
+        "{clients} kept calling after the shutdown, and must be silent for {idle} to start it",
+        "",
+    ),
     ("door/host", "{host} is also on while {door} gets requests, and for {idle} afterwards", ""),
     ("knock", "{by} sent it a magic packet", "[spot release {host} --yes]"),
     (

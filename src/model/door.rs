@@ -1,9 +1,18 @@
 //! A door: a guest or a host that is on while requests or connections for it arrive.
 
-use std::net::SocketAddr;
+mod ignore;
+mod own_address;
+pub mod reading;
+
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
+pub use ignore::{AddressRange, Ignored};
 use jiff::Timestamp;
+pub use own_address::{
+    Caller, Duty, Gateway, OwnAddress, Port, PortRange, Protocol, Sleeper, StandInOrder,
+    StandInReport,
+};
 
 use super::{HostName, Vmid};
 
@@ -39,11 +48,23 @@ pub struct Door {
     pub idle: Duration,
     /// The time of the last request.
     pub asked: Option<Timestamp>,
+    /// The sender of the first request since the door was last idle, if that is known.
+    pub first_caller: Option<Caller>,
+    pub ignored: Ignored,
+    /// Set if it listens at the address of its guest or machine while that is off.
+    pub own_address: Option<OwnAddress>,
 }
 
 impl Door {
     pub fn new(behind: DoorTarget, idle: Duration) -> Door {
-        Door { behind, idle, asked: None }
+        let ignored = Ignored::default();
+        Door { behind, idle, asked: None, first_caller: None, ignored, own_address: None }
+    }
+
+    /// A request of `client`: at the first port of the guest's own address, if the door has one.
+    pub fn caller(&self, client: IpAddr) -> Caller {
+        let ports = self.own_address.as_ref().and_then(|own| own.ports.first());
+        Caller { client, port: ports.map(PortRange::first_port) }
     }
 
     /// The guest behind it, if it is one.

@@ -338,6 +338,8 @@ pub struct GuestFacts {
     pub protection: bool,
     /// The hardware addresses of its network cards.
     pub macs: BTreeSet<Mac>,
+    /// The fixed IPv4 addresses in its configuration, each with its card.
+    pub addresses: BTreeMap<std::net::Ipv4Addr, Mac>,
 }
 
 impl GuestFacts {

@@ -12,6 +12,7 @@ pub mod backups;
 mod claims;
 mod conditions;
 mod declined;
+mod door_clients;
 mod doors;
 mod durations;
 mod effect;
@@ -42,6 +43,7 @@ pub use backups::{Backups, RunningBackup};
 pub use claims::LeaseTally;
 pub use conditions::{ConditionRecord, Conditions};
 pub use declined::DeclinedPowerOff;
+pub use door_clients::{DoorClients, WakesInVain};
 pub use doors::DoorsInUse;
 pub use durations::{NOTICE_BEFORE_SLEEP, SHORT_STAY, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN};
 pub use effect::Effect;
@@ -139,6 +141,8 @@ pub struct Ledger {
     /// The safety check's own count of leases.
     pub claims: LeaseTally,
     pub in_use: DoorsInUse,
+    #[serde(default, skip_serializing_if = "DoorClients::is_empty")]
+    pub door_clients: DoorClients,
     pub conditions: Conditions,
     #[serde(skip_serializing_if = "Uses::is_empty")]
     pub uses: Uses,

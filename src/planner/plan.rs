@@ -42,6 +42,7 @@ use spot_policy::{Condition, Policy};
 pub use state::{HostState, PowerOffStage, Transitions, WakeStage};
 
 use crate::ledger::{Entry, Ledger, SHORTEST_SLEEP};
+use crate::reasons::door_address::DoorAddressView;
 use crate::reasons::knock::{KnockTarget, watched_macs};
 use crate::reasons::{AnnouncedEnd, Blocked, DesiredState, Facts, May, blocked, schedule, signal};
 
@@ -75,6 +76,8 @@ pub struct Plan {
     pub blocked: Vec<Blocked>,
     /// Why doors stay closed, by the holders of their leases. The service adds these.
     pub closed_doors: BTreeMap<String, Blocked>,
+    /// The doors at the addresses of their guests, likewise.
+    pub door_addresses: BTreeMap<String, DoorAddressView>,
     /// What hosts on their way off wait for, if they do not go on in this turn.
     pub waits: BTreeMap<HostName, Blocked>,
     /// Guests that cannot migrate when their host sleeps, and what happens to them instead.

@@ -12,6 +12,7 @@ pub mod cheapest;
 pub mod cost;
 pub(crate) mod desired;
 pub mod door;
+pub mod door_address;
 pub(crate) mod facts;
 pub mod idle;
 pub mod in_use;

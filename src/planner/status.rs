@@ -30,7 +30,7 @@ pub use command_preview::{CommandPreview, GuestPreview, OutcomeCode};
 pub use commands::{CommandState, CommandView, CommandWant};
 pub use counters::{Counters, DurationHistogram, PowerCounters};
 use doors::doors;
-pub use doors::{DoorState, DoorView};
+pub use doors::{DoorState, DoorView, door_is_open};
 pub use energy::{EnergyView, MonthView};
 use guests::guests;
 pub use guests::{

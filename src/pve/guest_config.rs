@@ -58,6 +58,7 @@ pub fn facts(
         shutdown_seconds: number("down"),
         protection: flag("protection"),
         macs: macs(config),
+        addresses: addresses(config),
     }
 }
 
@@ -127,6 +128,19 @@ fn macs(config: &BTreeMap<String, String>) -> BTreeSet<Mac> {
     let lines = config.iter().filter(|(key, _)| is_card(key));
     let values = lines.flat_map(|(_, line)| line.split(',').filter_map(|it| it.split_once('=')));
     values.filter_map(|(_, value)| value.parse().ok()).collect()
+}
+
+/// `net0: …,hwaddr=…,ip=192.168.1.60/24` of a container; for a VM, cloud-init has the address of
+/// `net0` in `ipconfig0: ip=192.168.1.60/24`.
+fn addresses(config: &BTreeMap<String, String>) -> BTreeMap<std::net::Ipv4Addr, Mac> {
+    let of_card = |(key, line): (&String, &String)| {
+        let number: u32 = key.strip_prefix("net")?.parse().ok()?;
+        let mac = line.split(',').find_map(|part| part.split_once('=')?.1.parse().ok())?;
+        let settings = config.get(&format!("ipconfig{number}")).unwrap_or(line);
+        let subnet = settings.split(',').find_map(|part| part.strip_prefix("ip="))?;
+        Some((subnet.split('/').next()?.parse().ok()?, mac))
+    };
+    config.iter().filter_map(of_card).collect()
 }
 
 fn volume(disk: wire::LocalDisk, config: &BTreeMap<String, String>) -> LocalVolume {

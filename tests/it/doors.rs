@@ -307,14 +307,19 @@ fn caddy(home: &Home, model: SocketAddr) -> (Running, SocketAddr) {
     (Running::start(command.env("HOME", folder).env_remove("XDG_DATA_HOME")), at)
 }
 
-/// A visitor opens the page of a model whose host is off, and waits until it answers.
-fn a_visit(home: &Home, proxy: &mut Running, at: SocketAddr, model: &Model) {
-    #[expect(clippy::disallowed_methods, reason = "it measures how long a visitor really waits")]
+#[expect(clippy::disallowed_methods, reason = "a proxy starts in real time")]
+fn wait_until_it_listens(proxy: &Running, at: SocketAddr) {
     let began = Instant::now();
     while TcpStream::connect(at).is_err() {
         assert!(began.elapsed() < LIMIT, "the proxy does not listen: {:?}", proxy.lines.try_recv());
         std::thread::yield_now();
     }
+}
+
+/// A visitor opens the page of a model whose host is off, and waits until it answers.
+fn a_visit(home: &Home, at: SocketAddr, model: &Model) {
+    #[expect(clippy::disallowed_methods, reason = "it measures how long a visitor really waits")]
+    let began = Instant::now();
     let first = get(at, "/chat?token=x", "Authorization: Bearer of-the-visitor\r\n");
     assert_eq!(first.status, 503, "{}\n{}", first.head, first.body);
     let after: u64 = first.header("retry-after").expect("a time").parse().expect("seconds");
@@ -449,17 +454,61 @@ fn the_first_response_comes_three_seconds_after_boot_and_start() {
 #[test]
 #[ignore = "needs nginx; tests/run installs it"]
 fn the_first_request_through_nginx_wakes_the_model_and_the_page_waits() {
-    let (home, model) = (Home::new(), Model::start());
-    let (mut proxy, at) = nginx(&home, model.at);
-    a_visit(&home, &mut proxy, at, &model);
+    let (home, model) = (Home::with(IGNORING), Model::start());
+    let (proxy, at) = nginx(&home, model.at);
+    monitors_beside_a_visit(&home, &proxy, at, &model);
 }
 
 #[test]
 #[ignore = "needs caddy; tests/run installs it"]
 fn the_first_request_through_caddy_wakes_the_model_and_the_page_waits() {
-    let (home, model) = (Home::new(), Model::start());
-    let (mut proxy, at) = caddy(&home, model.at);
-    a_visit(&home, &mut proxy, at, &model);
+    let (home, model) = (Home::with(IGNORING), Model::start());
+    let (proxy, at) = caddy(&home, model.at);
+    monitors_beside_a_visit(&home, &proxy, at, &model);
+}
+
+const IGNORING: &str = "llm: { guest: 200, token: { env: DOOR_TOKEN }, \
+                        ignore: [/health, { agent: uptime-kuma }] }";
+
+/// Monitors get an error and wake nothing while the guest is off, and pass while it runs.
+fn monitors_beside_a_visit(home: &Home, proxy: &Running, at: SocketAddr, model: &Model) {
+    wait_until_it_listens(proxy, at);
+    let monitors = || {
+        let by_agent = get(at, "/", "User-Agent: Uptime-Kuma/1.23.16\r\n");
+        [by_agent, get(at, "/health?full=1", "")].map(|answer| answer.status)
+    };
+    assert_eq!(monitors(), [503; 2]);
+    let first_turn = home.until(|_| true)["at"].clone();
+    let later = home.until(|status| status["at"] != first_turn);
+    assert_eq!(later["doors"][0]["asked"], Value::Null, "{later}");
+    a_visit(home, at, model);
+    assert_eq!(monitors(), [200; 2]);
+}
+
+#[test]
+fn an_ignored_client_wakes_nothing_and_passes_while_the_guest_runs() {
+    let (listen, model) = (free(), Model::start());
+    let home = Home::with(&format!(
+        "llm: {{ guest: 200, token: {{ env: DOOR_TOKEN }}, ignore: 192.0.2.0/29 }}, \
+         raw: {{ guest: 200, listen: '{listen}', to: '{}', ignore: 127.0.0.1 }}",
+        model.at
+    ));
+    let path = format!("/door/llm?token={TOKEN}&wait=5m");
+    let from = |clients: &str| get(home.spot, &path, &format!("X-Forwarded-For: {clients}\r\n"));
+    let ignored = from("192.0.2.5");
+    assert!(ignored.status == 503 && ignored.body.contains("ignores"), "{}", ignored.body);
+    home.until(|status| status["doors"][1]["name"] == "raw");
+    let mut closed = TcpStream::connect(listen).expect("it listens");
+    closed.set_read_timeout(Some(LIMIT)).expect("a limit");
+    assert_eq!(closed.read(&mut [0]).expect("it is closed"), 0);
+    // Only the last entry is the proxy's own word.
+    assert_eq!(from("192.0.2.5, 192.0.2.40").status, 200);
+    assert_eq!((from("192.0.2.5").status, get(listen, "/", "").status), (200, 200));
+    let first_turn = home.until(|_| true)["at"].clone();
+    let later = home.until(|status| status["at"] != first_turn);
+    assert_eq!(later["doors"][1]["asked"], Value::Null, "{later}");
+    let why = home.look(&["why", "host3"]).to_string();
+    assert!(why.contains("192.0.2.40 opened door llm"), "{why}");
 }
 
 /// All come from one address, like the visitors behind a proxy that `spot.yaml` does not name.

@@ -199,6 +199,21 @@ fn a_storage_that_the_hook_script_of_its_job_enables_is_no_block() {
 }
 
 #[test]
+fn only_a_client_that_wakes_a_guest_in_vain_three_times_in_a_row_is_named() {
+    let path = spot_testkit::root().join("tests/stories/door-woken-in-vain.yaml");
+    let story = std::fs::read_to_string(path).expect("the story exists");
+    let said = Said::of(&story);
+    assert!(said.blocks("door_in_vain")[0].remedy.contains("`ignore: [192.168.1.5]`"));
+    assert_eq!(said.lines("keeps waking").len(), 1);
+    let used = "events:
+  - { at: Mon 21:08, load: { guest: 200, cpu: 90% } }
+  - { at: Mon 21:18, load: { guest: 200, cpu: 1% } }";
+    let said =
+        Said::of(&story.replace("events:", used).replace("ends: Mon 21:40", "ends: Mon 22:00"));
+    assert_eq!((said.lines("guest 200 shut down").len(), said.blocks("door_in_vain")), (3, vec![]));
+}
+
+#[test]
 fn the_end_of_a_game_is_no_block() {
     assert_eq!(Said::of_story("warning-after-every-game").blocks("guest_off"), []);
 }

@@ -588,10 +588,12 @@ cases:
 not_played:
   # These change neither a policy nor anything by a command of spot.
   blocked no_url: it is a line of spot.yaml
+  blocked door_in_vain: it is a line of spot.yaml
   blocked right_missing/read_only: "`spot rights` only prints commands of PVE; tests/rights shows that they suffice"
   refusals rehearsal: it is a line of spot.yaml
   refusals in_no_cluster: it is a line of spot.yaml
   # These are no blocks, and other tests carry them out.
+  blocked door_unusable/unread: a story knows the cards of its guests; tests/wake carries it out
   causes remedy/up_first: it is part of a reply; tests/it/commands.rs carries it out
   machines way/in_vain: &finding it is a finding of doctor; tests/it/machines.rs sees a test wake record each way
   machines way/untried: *finding

@@ -13,6 +13,7 @@ macro_rules! told {
 mod apis;
 mod backups;
 pub(super) mod candidates;
+mod door_addresses;
 mod here;
 mod hooks;
 mod http_doors;
@@ -140,6 +141,7 @@ pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
     own_checks::own_checks(&visit, &mut checks).await;
     hooks::hooks(&visit, &mut checks);
     http_doors::http_doors(&visit, &mut checks);
+    door_addresses::door_addresses(&visit, &mut checks).await?;
     signals::signals(&visit, &mut checks).await;
     backups::backups(&visit, &mut checks);
     jobs::jobs(&visit, &mut checks).await;

@@ -13,6 +13,7 @@ mod parts;
 mod policies;
 mod reload;
 mod sockets;
+mod stand_ins;
 
 use std::net::IpAddr;
 use std::path::Path;
@@ -213,6 +214,8 @@ async fn serve<C: Clock>(
         ear_clock,
         heard,
     ));
+    let (orders, reports) = (service.stand_in_orders(), service.stand_in_reports());
+    let _stood_in = tokio::task::spawn_local(stand_ins::follow(orders, reports, visits.clone()));
     let stop = async {
         if let Err(error) = service::terminated().await {
             tracing::error!("cannot install the signal handlers: {error}");

@@ -120,7 +120,9 @@ fn causes(console: &Console, status: &Status, one: &GuestView) -> Vec<String> {
         }
     }
     let doors = status.doors.iter().filter(|door| door.guest == Some(one.vmid));
-    lines.extend(doors.map(|door| console.localised(&plain(&door.describe()))));
+    let sentences =
+        doors.flat_map(|door| [vec![door.describe()], door.describe_address()].concat());
+    lines.extend(sentences.map(|sentence| console.localised(&plain(&sentence))));
     lines
 }
 

@@ -333,15 +333,29 @@ pub const API_TOKEN: Section = Section {
 #[rustfmt::skip]
 pub const DOOR: Section = Section {
     title: "Door",
-    about: "An entry of `doors`: it starts one `guest` or `host` on demand. Requests reach it at `/door/NAME` of the page, with its `token`, or at a port of its own.",
+    about: "An entry of `doors`: it starts one `guest` or `host` on demand. Requests reach it at `/door/NAME` of the page, with its `token`, at a port of its own, or at the `ports` of the guest itself.",
     keys: &[
         key("guest", Text("VMID or name"), "", "The guest that it starts."),
         key("host", Text("host"), "", "The host that it wakes."),
         key("idle", Duration, "`20m`", "How long it stays open after the last request; from `1m` to `24h`."),
-        key("token", Either(&[TEXT, SECRET]), "", "The token of its requests; at least 16 characters. Required without `listen`."),
+        key("token", Either(&[TEXT, SECRET]), "", "The token of its requests; at least 16 characters. Required without `listen` or `ports`."),
         key("listen", ADDRESS, "", "Where it takes TCP connections."),
         key("to", Text("HOST:PORT"), "", "Where it passes those connections on."),
         key("answers", Text("URL, HOST:PORT or port"), "", "It counts as open only once this responds."),
+        key("ports", OneOrMore(&Text("port")), "", "While the guest or machine is off, a request to one of these ports at its own address starts it: `[8096, 27015/udp, 2456-2458/udp]`."),
+        key("address", Text("IPv4 address"), "from PVE or `machines`", "Beside `ports`: the address of the guest or machine."),
+        key("mac", Text("MAC address"), "from PVE or the policy", "Beside `ports`: the network card that has this address."),
+        key("gateway", Text("ignore, wakes or IPv4 address"), "`ignore`", "Beside `ports`: whether requests from the router's own address count. An address names a router that the machine of `spot` does not use itself."),
+        key("ignore", OneOrMore(&Either(&[Text("address, range or path"), Keys(&IGNORED_AGENT)])), "", "Requests that neither wake nor prolong anything: `[192.168.1.5, 10.0.0.0/24, /health, { agent: Uptime-Kuma }]`. Paths and user agents need a `token`."),
+    ],
+};
+
+#[rustfmt::skip]
+pub const IGNORED_AGENT: Section = Section {
+    title: "Ignored user agent",
+    about: "An entry of a door's `ignore`.",
+    keys: &[
+        key("agent", TEXT, REQUIRED, "A part of the header `User-Agent`, in capital or small letters."),
     ],
 };
 

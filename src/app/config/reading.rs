@@ -185,8 +185,9 @@ impl<'f> ConfigReader<'f> {
         let wake_only = get("wake_only").map_or(Some(Vec::new()), |at| self.wake_only(at));
         let page = get("page").and_then(|at| self.page(at));
         let listens = page.as_ref().map(|page| page.listen);
+        let machines: Vec<&HostName> = beside.machines.keys().collect();
         let opened = get("doors").map_or_else(BTreeMap::new, |at| {
-            self.doors(at, &names, get("page").is_some(), listens)
+            self.doors(at, &names, &machines, get("page").is_some(), listens)
         });
         let signals = get("signals").map_or_else(BTreeMap::new, |at| self.signals(at));
         let (price, price_signal) = get("price").and_then(|at| self.price(at, &signals)).unzip();

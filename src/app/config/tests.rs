@@ -110,7 +110,8 @@ fn every_documented_key_is_valid() {
     let (guest, host) = (DoorTarget::Guest(Vmid(200)), DoorTarget::Host("host3".into()));
     let minutes = |minutes: u64| Duration::from_secs(60 * minutes);
     let (chat, ssh) = ((&DoorTarget::Guest(Vmid(201)), minutes(20)), (&host, minutes(20)));
-    assert_eq!(doors, [chat, (&guest, minutes(20)), (&host, minutes(60)), ssh]);
+    let tv = (&DoorTarget::Guest(Vmid(202)), minutes(20));
+    assert_eq!(doors, [chat, (&guest, minutes(20)), (&host, minutes(60)), ssh, tv]);
     let signals: Vec<&str> = config.signals.keys().map(String::as_str).collect();
     assert_eq!(signals, ["builds", "charge", "mains", "price"]);
     let assistant = config.home_assistant.expect("Home Assistant");

@@ -449,6 +449,9 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
             (AlertKind::Quorum, Severity::Urgent, AT_ONCE)
         }
         BlockCode::DeviceSilent => (AlertKind::Quorum, Severity::Warning, A_MINUTE),
+        BlockCode::DoorAddressTaken => (AlertKind::Guests, Severity::Warning, A_MINUTE),
+        BlockCode::DoorUnusable => (AlertKind::Service, Severity::Warning, TEN_MINUTES),
+        BlockCode::DoorInVain => (AlertKind::Guests, Severity::Remark, AT_ONCE),
         BlockCode::SocketOff => (AlertKind::Hosts, Severity::Urgent, AT_ONCE),
         BlockCode::ConfigRose => (AlertKind::Hosts, Severity::Urgent, AT_ONCE),
         BlockCode::WakeFailing => (AlertKind::Hosts, Severity::Warning, AT_ONCE),

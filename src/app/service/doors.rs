@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use spot_backend::Backend;
+use spot_model::door::Caller;
 use spot_model::{Door, Moment, Observation};
 use spot_planner::reasons::Blocked;
 use tokio::sync::Notify;
@@ -18,6 +19,8 @@ use crate::journal::JournalError;
 /// A waiting client repeats its request. After this time without one the client is gone, and
 /// nothing is started for it.
 const WAITS: Duration = Duration::from_secs(120);
+/// The senders that are noted for one door between two turns; further ones are dropped.
+const CALLERS_A_TURN: usize = 64;
 
 /// Doors with requests since the last turn.
 #[derive(Clone, Debug, Default)]
@@ -26,6 +29,7 @@ pub struct DoorVisits(Arc<VisitState>);
 #[derive(Debug, Default)]
 struct VisitState {
     doors: Mutex<BTreeSet<String>>,
+    calls: Mutex<BTreeMap<String, Vec<Caller>>>,
     /// The number of open connections at each door that has any.
     open: Mutex<BTreeMap<String, usize>>,
     notify: Notify,
@@ -53,8 +57,28 @@ impl DoorVisits {
     pub fn record_request(&self, door: &str, ring: bool) {
         self.0.doors.lock().expect("no code panics while it holds them").insert(door.to_owned());
         if ring {
-            self.0.notify.notify_one();
+            self.ring();
         }
+    }
+
+    /// Notes the sender of a request at `door`, and returns whether it is new since the last turn.
+    pub fn record_call(&self, door: &str, caller: Caller) -> bool {
+        let mut calls = self.0.calls.lock().expect("no code panics while it holds them");
+        let callers = calls.entry(door.to_owned()).or_default();
+        let is_new = callers.len() < CALLERS_A_TURN && !callers.contains(&caller);
+        callers.extend(is_new.then_some(caller));
+        is_new
+    }
+
+    /// Begins the next turn at once.
+    pub fn ring(&self) {
+        self.0.notify.notify_one();
+    }
+
+    pub(super) fn take_calls(&self) -> Vec<(String, Caller)> {
+        let mut calls = self.0.calls.lock().expect("no code panics while it holds them");
+        let by_door = std::mem::take(&mut *calls).into_iter();
+        by_door.flat_map(|(door, all)| all.into_iter().map(move |it| (door.clone(), it))).collect()
     }
 
     /// Notes a connection at `door`.
@@ -103,7 +127,23 @@ impl<S: Backend> Service<S> {
     pub(super) fn visited(&mut self, doors: &BTreeSet<String>, now: Moment) {
         for name in doors {
             if let Some(door) = self.doors.get_mut(&Door::holder(name)) {
-                door.asked = Some(now.civil);
+                note_request(door, None, now);
+            }
+        }
+    }
+
+    /// Takes the requests whose senders are known, unless their doors ignore them.
+    pub(super) fn called(&mut self, calls: &[(String, Caller)], now: Moment) {
+        for (name, caller) in calls {
+            let holder = Door::holder(name);
+            let counts = match caller.port {
+                Some(_) => self.counts_at_address(&holder, *caller, now),
+                None => {
+                    self.doors.get(&holder).is_some_and(|it| !it.ignored.has_client(caller.client))
+                }
+            };
+            if let Some(door) = self.doors.get_mut(&holder).filter(|_| counts) {
+                note_request(door, Some(*caller), now);
             }
         }
     }
@@ -129,4 +169,10 @@ impl<S: Backend> Service<S> {
         self.store.record(now, &entries)?;
         Ok(closed)
     }
+}
+
+fn note_request(door: &mut Door, caller: Option<Caller>, now: Moment) {
+    let was_idle = door.in_use_until().is_none_or(|until| until <= now.civil);
+    door.first_caller = door.first_caller.filter(|_| !was_idle).or(caller);
+    door.asked = Some(now.civil);
 }

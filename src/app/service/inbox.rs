@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::Text;
+use spot_model::door::Caller;
 use spot_model::{HostName, Knock, Vmid};
 use spot_planner::status::{CommandPreview, PlanView};
 use spot_policy::Policy;
@@ -209,6 +210,8 @@ pub struct Inbox {
     pub policy: Option<PolicyUpdate>,
     /// Doors with new requests.
     pub visits: BTreeSet<String>,
+    /// Requests whose senders are known, each with the name of its door. They may be ignored.
+    pub calls: Vec<(String, Caller)>,
     /// Magic packets that were received.
     pub knocks: Vec<Knock>,
 }

@@ -46,6 +46,7 @@ impl<S: Backend> Service<S> {
             ]),
             (Some(_) | None, _) => {}
         }
+        self.called(&inbox.calls, self.backend.now());
         self.visited(&inbox.visits, self.backend.now());
         // Commands are answered even if the journal cannot be written: they are refused then.
         for submission in inbox.commands {

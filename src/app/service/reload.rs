@@ -74,6 +74,7 @@ impl<S: Backend> Service<S> {
         self.set_doors(&doors);
         for (holder, door) in &mut self.doors {
             door.asked = former.get(holder).and_then(|former| former.asked);
+            door.first_caller = former.get(holder).and_then(|former| former.first_caller);
         }
         self.set_price_signal(price_signal);
         if new_source {

@@ -126,6 +126,7 @@ impl InboxReceivers {
             inbox.policy = self.policies.try_recv().ok();
         }
         inbox.visits.extend(self.visits.take());
+        inbox.calls.extend(self.visits.take_calls());
         while inbox.knocks.len() < COMMANDS_PER_TURN
             && let Ok(knock) = self.knocks.try_recv()
         {

@@ -136,6 +136,7 @@ impl<S: Backend> Service<S> {
             closed.values().cloned().chain(self.never_off_together(policy, now)).chain(deaf),
         );
         plan.closed_doors = closed;
+        self.follow_door_addresses(policy, &mut plan, seen, now)?;
         self.signals.wait_for(std::mem::take(&mut plan.awaited));
         if *self.watched_macs.borrow() != plan.watched_macs {
             self.watched_macs.send_replace(plan.watched_macs.clone());

@@ -4,6 +4,7 @@
 //! the file lists only the differences. The policy is read by the reader of policy files, so its
 //! faults have the same text, with the line in the story.
 
+mod doors;
 mod events;
 mod expectations;
 mod hooks;
@@ -359,7 +360,7 @@ fn guest_nics(world: &World, policy: &Policy) -> Vec<Entry> {
     };
     let card = |guest: &spot_sim::guests::Guest| {
         let macs = world.mac_of(guest.vmid).into_iter().collect();
-        Entry::GuestCards { guest: guest.vmid, macs }
+        Entry::GuestCards { guest: guest.vmid, macs, addresses: BTreeMap::new() }
     };
     world.guests().filter(knocked).map(card).collect()
 }

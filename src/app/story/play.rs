@@ -6,12 +6,14 @@
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::{IpAddr, Ipv4Addr};
 use std::rc::Rc;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_backend::{Backend, Call, Clock, Reply, Transport, TransportError};
+use spot_model::door::Caller;
 use spot_model::request::{Request, RequestResult};
 use spot_model::{
     Here, HostName, Knock, Mode, Moment, Observation, Question, SignalReading, SignalValues,
@@ -39,8 +41,8 @@ const STARTED_AGAIN_AFTER: Duration = Duration::from_secs(5);
 /// No run needs more turns per hour; one that does is in an endless loop.
 const TURNS_AN_HOUR_AT_MOST: usize = 3_000;
 
-/// The sender of wake-up packets: a phone.
-const SENDER: &str = "192.168.1.40";
+/// The sender of wake-up packets, and of requests without a named client: a phone.
+const SENDER: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 168, 1, 40));
 
 /// If the service waits this long after a turn, nothing was in progress.
 const QUIET: Duration = Duration::from_secs(29);
@@ -79,6 +81,12 @@ pub enum ScenarioEvent {
     },
     /// One request at the door with this name.
     Visit(String),
+    /// The same from a certain client.
+    Call(String, Caller),
+    /// A client calls again and again from now on, as one that has mounted a share.
+    Mount(String, Caller),
+    /// That client stops calling.
+    Unmount(String, IpAddr),
     /// The value of a signal from now on; `None` if it cannot be read.
     Signal(String, Option<SignalValues>),
     /// The service is killed, and started again after this time.
@@ -181,6 +189,7 @@ pub async fn play<K: Hooks>(home: Scenario, hooks: &Rc<K>) -> Simulation {
         ..
     } = home;
     let (mut events, truth) = (home.events, home.truth);
+    let standing = [standing, cards_behind(&doors, &world)].concat();
     let stage = Simulation::new(world, truth);
     let settings = ServiceSettings { cluster: "home".into(), mode, here, price: None };
     events.reverse();
@@ -190,6 +199,7 @@ pub async fn play<K: Hooks>(home: Scenario, hooks: &Rc<K>) -> Simulation {
         name,
         settings,
         doors,
+        mounts: Vec::new(),
         signals,
         policy,
         in_force,
@@ -211,11 +221,23 @@ pub async fn play<K: Hooks>(home: Scenario, hooks: &Rc<K>) -> Simulation {
     stage
 }
 
+/// `spot` has read the network cards of the guests that have a door at their own address.
+fn cards_behind(doors: &BTreeMap<String, spot_model::Door>, world: &World) -> Vec<Entry> {
+    let at_addresses = doors.values().filter(|door| door.own_address.is_some());
+    let card = |guest| {
+        let macs = world.mac_of(guest).into_iter().collect();
+        Entry::GuestCards { guest, macs, addresses: BTreeMap::new() }
+    };
+    at_addresses.filter_map(spot_model::Door::guest).map(card).collect()
+}
+
 /// The state of a run in progress, with the events that are still to come.
 struct ScenarioRun {
     name: String,
     settings: ServiceSettings,
     doors: BTreeMap<String, spot_model::Door>,
+    /// The clients that call at a door in every turn.
+    mounts: Vec<(String, Caller)>,
     signals: BTreeMap<String, Option<SignalValues>>,
     policy: PolicyUpdate,
     /// The last valid policy, and the windows that were open in the last turn.
@@ -286,7 +308,18 @@ impl ScenarioRun {
                         });
                     }
                     ScenarioEvent::Signal(name, value) => drop(self.signals.insert(name, value)),
-                    ScenarioEvent::Visit(door) => drop(inbox.visits.insert(door)),
+                    ScenarioEvent::Visit(name) => {
+                        let caller = self.doors.get(&name).map(|door| door.caller(SENDER));
+                        match caller.filter(|caller| caller.port.is_some()) {
+                            Some(at_own_address) => inbox.calls.push((name, at_own_address)),
+                            None => drop(inbox.visits.insert(name)),
+                        }
+                    }
+                    ScenarioEvent::Call(door, caller) => inbox.calls.push((door, caller)),
+                    ScenarioEvent::Mount(door, caller) => self.mounts.push((door, caller)),
+                    ScenarioEvent::Unmount(door, client) => {
+                        self.mounts.retain(|(at, by)| (at, by.client) != (&door, client));
+                    }
                     ScenarioEvent::Policy(news) => {
                         self.policy = news.clone();
                         inbox.policy = Some(news);
@@ -305,6 +338,7 @@ impl ScenarioRun {
                 stage.world().has_news();
             }
             inbox.knocks = stage.heard();
+            inbox.calls.extend(self.mounts.iter().cloned());
             for (name, value) in &self.signals {
                 let value = value.clone().ok_or_else(|| "the source does not answer".to_owned());
                 readings.note(name, SignalReading { at: stage.clock.now().civil, value });
@@ -457,7 +491,7 @@ impl Simulation {
     /// Wake-up packets sent since the last turn.
     fn heard(&self) -> Vec<Knock> {
         let at = self.clock.now().civil;
-        let knock = |mac| Knock { mac, from: SENDER.into(), from_here: false, at };
+        let knock = |mac| Knock { mac, from: SENDER.to_string(), from_here: false, at };
         self.world().take_woken_macs().into_iter().map(knock).collect()
     }
 

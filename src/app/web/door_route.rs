@@ -4,20 +4,24 @@
 //! The answer is 200 once that is on, and its service answers if the door names one. Until then it
 //! is 503 with `Retry-After` and a small page that reloads itself. With `?page` it is always 503: a
 //! proxy shows that page until the service behind it answers too.
+//!
+//! A request that the door ignores gets the same answers at once, and has no effect.
 
+use std::net::IpAddr;
 use std::time::Duration;
 
-use axum::extract::{Path, Query, State};
+use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{Html, IntoResponse, Response};
 use maud::{DOCTYPE, Markup, html};
 use serde::Deserialize;
 use spot_messages::{ModeCode, phrase};
+use spot_model::door::Ignored;
 use spot_planner::status::{DoorState, about, plain};
 
 use super::doors::{DoorOutcome, Doors, WAITS_AT_MOST};
 use super::page::PageContext;
-use super::{Web, auth, buttons};
+use super::{PeerAddress, Web, auth, buttons};
 use crate::io::Secret;
 
 /// How often the waiting page reloads. That does not trigger a turn.
@@ -38,6 +42,7 @@ pub(super) async fn handle(
     State(web): State<Web>,
     Path(name): Path<String>,
     Query(asked): Query<DoorQuery>,
+    Extension(PeerAddress(peer)): Extension<PeerAddress>,
     headers: HeaderMap,
 ) -> Response {
     let doors = web.doors();
@@ -53,6 +58,20 @@ pub(super) async fn handle(
         Ok(wait) => wait.unwrap_or_default(),
         Err(sentence) => return (StatusCode::BAD_REQUEST, sentence).into_response(),
     };
+    let client = visitor(&web, peer, &headers);
+    let ignored = doors.ignored.get(&name);
+    let is_ignored = ignored.is_some_and(|ignored| is_ignored(ignored, client, &headers));
+    // A proxy asks for the waiting page after the request itself, and may not say for whom.
+    if is_ignored || (ignored.is_some() && asked.page.is_some()) {
+        let standing = doors.look_at(&name).await;
+        if is_ignored && standing.view.as_ref().is_none_or(|door| door.state != DoorState::Open) {
+            let sentence = phrase!(PAGE, "door/ignored", door = name) + "\n";
+            let uncached = [(header::CACHE_CONTROL, "no-store")];
+            return (StatusCode::SERVICE_UNAVAILABLE, uncached, sentence).into_response();
+        }
+        return answer(&web, doors, &name, &standing, &headers, asked.page.is_some());
+    }
+    doors.note_client(&name, client);
     let until = auth::now() + wait.min(WAITS_AT_MOST);
     let mut slot = None;
     let has_slot = || {
@@ -67,6 +86,19 @@ pub(super) async fn handle(
         answer.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
     }
     answer
+}
+
+/// The client for which a proxy asks. A sender that has the door's token is believed.
+fn visitor(web: &Web, peer: IpAddr, headers: &HeaderMap) -> IpAddr {
+    let proxies = [&web.0.settings.proxies[..], &[peer.to_canonical()]].concat();
+    auth::forwarded_client(headers, peer, &proxies).unwrap_or(peer)
+}
+
+fn is_ignored(ignored: &Ignored, client: IpAddr, headers: &HeaderMap) -> bool {
+    let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
+    ignored.has_client(client)
+        || text("x-forwarded-uri").is_some_and(|target| ignored.has_path(target))
+        || text("user-agent").is_some_and(|agent| ignored.has_agent(agent))
 }
 
 /// Whether the client is a browser, or a proxy on behalf of one.

@@ -2,10 +2,11 @@
 //! HTTP and for a connection that is held.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use spot_model::door::DoorCheck;
+use spot_model::door::{Caller, DoorCheck, Ignored};
 use spot_planner::status::{DoorState, DoorView, Published};
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
@@ -28,6 +29,8 @@ pub struct Doors {
     /// Where visitors reach the page, if that is known.
     pub(super) page_url: Option<String>,
     pub(super) visits: DoorVisits,
+    /// Of the doors that ignore any requests.
+    pub(super) ignored: BTreeMap<String, Ignored>,
     probes: BTreeMap<String, Arc<DoorProbe>>,
     published: watch::Receiver<Arc<Published>>,
 }
@@ -50,12 +53,20 @@ impl Doors {
             tokens: BTreeMap::new(),
             page_url,
             visits,
+            ignored: BTreeMap::new(),
             probes: BTreeMap::new(),
             published: publications,
         }
     }
 
-    pub fn add(&mut self, name: &str, token: Option<Secret>, answers: Option<DoorCheck>) {
+    pub fn add(
+        &mut self,
+        name: &str,
+        token: Option<Secret>,
+        answers: Option<DoorCheck>,
+        ignored: &Ignored,
+    ) {
+        self.ignored.extend((!ignored.is_empty()).then(|| (name.to_owned(), ignored.clone())));
         self.tokens.extend(token.map(|token| (name.to_owned(), token)));
         self.probes.extend(answers.map(|what| (name.to_owned(), Arc::new(DoorProbe::new(what)))));
     }
@@ -67,6 +78,24 @@ impl Doors {
             let shut = published.status.doors.iter().filter(|door| door.state != DoorState::Open);
             shut.filter_map(|door| self.probes.get(&door.name)).for_each(|probe| probe.forget());
         }
+    }
+
+    /// Notes who asks for the door, for the history.
+    pub(super) fn note_client(&self, name: &str, client: IpAddr) {
+        self.visits.record_call(name, Caller { client: client.to_canonical(), port: None });
+    }
+
+    /// The door as it is, for a request that does not count.
+    pub(super) async fn look_at(&self, name: &str) -> DoorOutcome {
+        let published = self.published.borrow().clone();
+        let view = published.status.doors.iter().find(|door| door.name == name).cloned();
+        let probe_failure = self.probe_failure(name, view.as_ref()).await;
+        DoorOutcome { view, probe_failure }
+    }
+
+    async fn probe_failure(&self, name: &str, view: Option<&DoorView>) -> Option<String> {
+        let is_open = view.is_some_and(|door| door.state == DoorState::Open);
+        self.probes.get(name).filter(|_| is_open)?.failure().await
     }
 
     /// Asks for the door, and waits until it is refused, or is open and its service answers: until
@@ -88,10 +117,7 @@ impl Doors {
                 rings = auth::now() + RINGS_EVERY;
             }
             self.visits.record_request(name, ring);
-            let silence = match self.probes.get(name) {
-                Some(probe) if state == Some(DoorState::Open) => probe.failure().await,
-                Some(_) | None => None,
-            };
+            let silence = self.probe_failure(name, shown.as_ref()).await;
             let over =
                 silence.is_none() && matches!(state, Some(DoorState::Open | DoorState::Refused));
             let again = if silence.is_some() { auth::now() + probe::AGAIN_AFTER } else { until };

@@ -3,6 +3,7 @@
 //!
 //! **Does not know:** the protocol, or who connects: the service behind the door checks that.
 
+use std::net::IpAddr;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
@@ -100,8 +101,10 @@ async fn serve(doors: Doors, door: String, forward: DoorForward, places: Places)
         let (doors, door, to) = (doors.clone(), door.clone(), forward.to.clone());
         let crowded = places.crowded.clone();
         tokio::task::spawn_local(async move {
-            if let Err(why) = pass(&doors, &door, client, &to, &crowded).await {
-                let from = from.ip();
+            let from = from.ip();
+            if doors.ignored.get(&door).is_some_and(|ignored| ignored.has_client(from)) {
+                pass_if_open(&doors, &door, client, &to).await;
+            } else if let Err(why) = pass(&doors, &door, (client, from), &to, &crowded).await {
                 tracing::warn!("{}", plain(&phrase!(PAGE, "door/dropped", door, from, why)));
             }
             drop(place);
@@ -124,10 +127,11 @@ async fn bound(door: &str, DoorForward { listen, to }: &DoorForward) -> TcpListe
 async fn pass(
     doors: &Doors,
     door: &str,
-    mut client: TcpStream,
+    (mut client, from): (TcpStream, IpAddr),
     to: &str,
     crowded: &Notify,
 ) -> Result<(), String> {
+    doors.note_client(door, from);
     let _in_use = doors.visits.open_connection(door);
     tune(&client);
     let mut early = Vec::new();
@@ -145,6 +149,16 @@ async fn pass(
         let _gone = copy(&mut client, &mut service).await;
     }
     Ok(())
+}
+
+/// The connection of an ignored client is not held, and does not count as use.
+async fn pass_if_open(doors: &Doors, door: &str, mut client: TcpStream, to: &str) {
+    let is_open = doors.look_at(door).await.view.is_some_and(|it| it.state == DoorState::Open);
+    if is_open && let Ok(mut service) = probe::connect(to).await {
+        tune(&client);
+        tune(&service);
+        let _gone = copy(&mut client, &mut service).await;
+    }
 }
 
 /// Passes bytes both ways. A client may wait long for its answer; but one that leaves its side open

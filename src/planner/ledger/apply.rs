@@ -40,6 +40,7 @@ impl Ledger {
         let last = self.noted_at.replace(at);
         self.claims.apply(entry);
         self.in_use.apply(at, entry);
+        self.door_clients.apply(at, entry);
         self.conditions.apply(at, entry);
         self.uses.apply(at, entry);
         self.cut_sockets.apply(entry);
@@ -89,6 +90,8 @@ impl Ledger {
                     tried.accepted_at.get_or_insert(at);
                 }
             }
+            // `door_clients` applies these.
+            Entry::DoorCalled { .. } | Entry::DoorReconnecting { .. } => {}
             Entry::DoorQuiet { door, .. } => {
                 let its = |lease: &Lease| lease.origin == LeaseOrigin::Door && lease.by == *door;
                 self.hosts.values_mut().for_each(|record| record.leases.retain(|one| !its(one)));
@@ -164,7 +167,10 @@ impl Ledger {
                 record.name = name.clone();
                 record.memory_bytes = *memory_bytes;
             }
-            Entry::GuestCards { guest, macs } => self.guest_mut(*guest).macs.clone_from(macs),
+            Entry::GuestCards { guest, macs, addresses } => {
+                let record = self.guest_mut(*guest);
+                (record.macs, record.addresses) = (macs.clone(), addresses.clone());
+            }
             Entry::InventorySeen { inventory, .. } => {
                 self.inventory = Some(inventory.clone());
                 // The host may have been a cluster of one until now.

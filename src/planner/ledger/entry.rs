@@ -4,10 +4,12 @@
 //! add fields but never renames them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::{IpAddr, Ipv4Addr};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Deserializer, Serialize};
 use spot_messages::{BlockCode, ModeCode, Text};
+use spot_model::door::Caller;
 use spot_model::request::{Move, Request};
 use spot_model::undertaking::{UndertakingEvent, UndertakingId};
 use spot_model::{BackupJob, CpuModel, GuestKind, HookPoint, HostName, Hours, Mac, Vmid};
@@ -155,6 +157,19 @@ pub enum Entry {
         /// Who ended it, if not its holder.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         ended_by: Option<String>,
+    },
+    /// The request that opens a door. `guest` is set if it wakes a guest.
+    DoorCalled {
+        door: String,
+        caller: Caller,
+        host: HostName,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        guest: Option<Vmid>,
+    },
+    /// All clients that keep calling at the address of a door since a shutdown.
+    DoorReconnecting {
+        door: String,
+        clients: BTreeSet<IpAddr>,
     },
     /// A door had no request for its `idle`, which ends its lease.
     DoorQuiet {
@@ -460,11 +475,13 @@ pub enum Entry {
         name: Option<String>,
         memory_bytes: Option<u64>,
     },
-    /// The network cards of a guest that magic packets may start. PVE does not report them while
-    /// its host is off.
+    /// The network cards of a guest that magic packets or a door may start. PVE does not report
+    /// them while its host is off.
     GuestCards {
         guest: Vmid,
         macs: BTreeSet<Mac>,
+        #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+        addresses: BTreeMap<Ipv4Addr, Mac>,
     },
     /// The guests and storages of a standalone host.
     InventorySeen {

@@ -61,8 +61,11 @@ pub struct GuestRecord {
     pub name: Option<String>,
     pub kind: Option<GuestKind>,
     pub memory_bytes: Option<u64>,
-    /// Its network cards, if magic packets may start the guest.
+    /// Its network cards, if magic packets or a door at its address may start the guest.
     pub macs: BTreeSet<Mac>,
+    /// The fixed addresses of those cards in PVE's configuration.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub addresses: BTreeMap<std::net::Ipv4Addr, Mac>,
     /// `None`: it was never seen to run.
     pub last: Option<LastGuestEvent>,
     /// Its last start was by a person or another program.

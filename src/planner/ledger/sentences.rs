@@ -71,6 +71,16 @@ impl fmt::Display for Entry {
                 None if by == BY_HAND => entry!("lease_ended/by_hand", host, why),
                 None => entry!("lease_ended", by, host, why),
             },
+            Entry::DoorCalled { door, caller, .. } => match caller.port {
+                Some(port) => entry!("door_called/port", client = caller.client, port, door),
+                None => entry!("door_called", client = caller.client, door),
+            },
+            Entry::DoorReconnecting { door, clients } if clients.is_empty() => {
+                entry!("door_reconnecting/none", door)
+            }
+            Entry::DoorReconnecting { door, clients } => {
+                entry!("door_reconnecting", door, clients = spot_messages::list(clients))
+            }
             Entry::DoorQuiet { door, host, battery: true, .. } => {
                 entry!("door_quiet/battery", door, host = behind("", host.as_ref()))
             }
@@ -232,7 +242,7 @@ impl fmt::Display for Entry {
                 entry!("guest_known", guest, name)
             }
             Entry::GuestKnown { guest, name: None, .. } => entry!("guest_known/none", guest),
-            Entry::GuestCards { guest, macs } => {
+            Entry::GuestCards { guest, macs, .. } => {
                 let macs: Vec<String> = macs.iter().map(ToString::to_string).collect();
                 entry!("guest_cards", guest, macs = macs.join(" and "))
             }

@@ -6,6 +6,7 @@
 
 use jiff::Timestamp;
 use spot_messages::{about, coded};
+use spot_model::door::Caller;
 use spot_model::{Door, DoorTarget};
 
 use super::facts::Facts;
@@ -23,7 +24,16 @@ pub(super) fn end(facts: &Facts<'_>, lease: &Lease) -> Timestamp {
 pub(super) fn coded(facts: &Facts<'_>, lease: &Lease) -> (&'static str, String) {
     let idle = facts.seen.doors.get(&lease.by).map(|door| door.idle).unwrap_or_default();
     let door = Door::name(&lease.by);
-    coded!(REASONS, "door", door, since = format!("{:.0}", lease.since), idle = about(idle))
+    let (since, idle) = (format!("{:.0}", lease.since), about(idle));
+    match facts.ledger.door_clients.of(&lease.by).and_then(|clients| clients.opened_by) {
+        Some(Caller { client, port: Some(port) }) => {
+            coded!(REASONS, "door/port", client, port, door = lease.by, since, idle)
+        }
+        Some(Caller { client, port: None }) => {
+            coded!(REASONS, "door/from", client, door = lease.by, since, idle)
+        }
+        None => coded!(REASONS, "door", door, since, idle),
+    }
 }
 
 /// Doors that were in use and have had no request for long enough, or lead elsewhere by now, or

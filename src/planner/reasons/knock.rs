@@ -4,10 +4,10 @@
 //! `spot` listens for it and treats each packet as a lease. This applies only to guests and hosts
 //! whose policy has `knock: true`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use spot_model::{HostName, Mac, Question, Tier, Vmid};
+use spot_model::{Door, HostName, Mac, Question, Tier, Vmid};
 
 use super::facts::{Facts, Guest};
 use crate::ledger::Entry;
@@ -40,7 +40,7 @@ pub fn watched_macs(facts: &Facts<'_>) -> BTreeMap<Mac, KnockTarget> {
 pub fn unread(facts: &Facts<'_>) -> Vec<Vmid> {
     let old =
         |guest: &Vmid| facts.seen.age(&Question::Guest(*guest)).is_none_or(|it| it >= READ_AGAIN);
-    let there = guests(facts).filter(|guest| facts.seen.is_member(&guest.host));
+    let there = with_needed_cards(facts).filter(|guest| facts.seen.is_member(&guest.host));
     there.map(|guest| guest.vmid).filter(old).collect()
 }
 
@@ -57,10 +57,20 @@ pub fn unknown<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = (Vmid, &'a Host
 pub fn learned(facts: &Facts<'_>) -> Vec<Entry> {
     let read = |guest: Guest<'_>| {
         let (guest, read) = (guest.vmid, facts.seen.guest_facts(guest.vmid)?);
-        let news = !read.macs.is_empty() && facts.ledger.guest(guest).macs != read.macs;
-        news.then(|| Entry::GuestCards { guest, macs: read.macs.clone() })
+        let known = facts.ledger.guest(guest);
+        let differs = known.macs != read.macs || known.addresses != read.addresses;
+        let (macs, addresses) = (read.macs.clone(), read.addresses.clone());
+        (differs && !macs.is_empty()).then_some(Entry::GuestCards { guest, macs, addresses })
     };
-    guests(facts).filter_map(read).collect()
+    with_needed_cards(facts).filter_map(read).collect()
+}
+
+/// Guests that a packet may start, and those that have a door at their own address.
+fn with_needed_cards<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Guest<'a>> {
+    let doors = facts.seen.doors.values().filter(|door| door.own_address.is_some());
+    let behind_doors: BTreeSet<Vmid> = doors.filter_map(Door::guest).collect();
+    let behind_doors = behind_doors.into_iter().filter_map(|guest| facts.guest(guest));
+    guests(facts).chain(behind_doors.filter(|guest| guest.rule.is_none_or(|rule| !rule.knock)))
 }
 
 /// Guests that a packet may start, by their rule.

@@ -4,12 +4,13 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{BlockCode, about, reason};
+use spot_messages::{BlockCode, about, list, reason};
 use spot_model::{Door, DoorTarget, HostName, Observation, ObservedGuest, RunState, Vmid};
 
 use crate::ledger::{GuestState, Ledger};
 use crate::plan::Plan;
 use crate::reasons::Blocked;
+use crate::reasons::door_address::DoorAddressView;
 
 /// Default times for booting a host and starting a guest, used until they have been measured.
 const BOOT_TAKES: u64 = 180;
@@ -34,6 +35,9 @@ pub struct DoorView {
     pub ready_in_seconds: u64,
     /// Why it is not open yet, if something blocks it.
     pub why: Option<String>,
+    /// Only for a door at the address of its guest or machine.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub own_address: Option<DoorAddressView>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,15 +59,7 @@ impl DoorView {
             (DoorTarget::GuestNamed(_), _) => None,
             (DoorTarget::Guest(_), None) => guest.map(|guest| &guest.host),
         };
-        let on = match &door.behind {
-            DoorTarget::Host(host) => {
-                plan.state(host).serves() && ledger.host(host).ready.is_some()
-            }
-            DoorTarget::GuestNamed(_) => false,
-            DoorTarget::Guest(vmid) => guest.is_some_and(|guest| {
-                seen.is_member(&guest.host) && runs(*vmid, guest, seen, ledger)
-            }),
-        };
+        let on = door_is_open(door, seen, ledger, plan);
         let boots = host.is_some_and(|host| ledger.host(host).ready.is_none());
         let concerns = |one: &&Blocked| match one.guest {
             Some(guest) => door.guest() == Some(guest),
@@ -93,6 +89,7 @@ impl DoorView {
                 (false, None) => BOOT_TAKES,
             },
             why: why.filter(|_| !on).map(|one| one.sentence.clone()),
+            own_address: plan.door_addresses.get(holder).cloned(),
         }
     }
 }
@@ -106,6 +103,28 @@ impl DoorView {
             Some(guest) => reason!("door/guest", host, door, guest, idle),
             None => reason!("door/host", host, door, idle),
         }
+    }
+
+    /// Where it listens while its guest is off, and which clients it ignores for now.
+    pub fn describe_address(&self) -> Vec<String> {
+        let Some(own) = &self.own_address else { return Vec::new() };
+        let (ports, idle) = (own.ports.join(", "), about(Duration::from_secs(self.idle_seconds)));
+        let listens = own.address.map(|address| reason!("door/address", address, ports));
+        let ignores = (!own.reconnecting.is_empty())
+            .then(|| reason!("door/reconnecting", clients = list(&own.reconnecting), idle));
+        listens.into_iter().chain(ignores).collect()
+    }
+}
+
+/// Whether the guest or host behind a door is on.
+pub fn door_is_open(door: &Door, seen: &Observation, ledger: &Ledger, plan: &Plan) -> bool {
+    match &door.behind {
+        DoorTarget::Host(host) => plan.state(host).serves() && ledger.host(host).ready.is_some(),
+        DoorTarget::GuestNamed(_) => false,
+        DoorTarget::Guest(vmid) => seen
+            .guests
+            .get(vmid)
+            .is_some_and(|guest| seen.is_member(&guest.host) && runs(*vmid, guest, seen, ledger)),
     }
 }
 
@@ -151,8 +170,7 @@ mod tests {
         seen.hosts.insert(host.clone(), ObservedHost::plain("host3", Some(true)));
         let mut ledger = Ledger::default();
         ledger.hosts.entry(host.clone()).or_default().ready = Some(now);
-        let door =
-            Door { behind: DoorTarget::Host(host.clone()), idle: Duration::ZERO, asked: None };
+        let door = Door::new(DoorTarget::Host(host.clone()), Duration::ZERO);
         for (stage, expected) in [
             (PowerOffStage::Confirming, DoorState::Open),
             (PowerOffStage::PoweringOff, DoorState::Closed),

@@ -16,7 +16,7 @@ ways:
   plug: { on: { url: "http://127.0.0.1:82/on" }, watts: { url: "http://127.0.0.1:82", json: /w } }
 page: { listen: "127.0.0.1:8010", password: { file: page }, tokens: { ci: { file: ci } } }
 doors:
-  llm: { guest: 200, token: { file: door } }
+  llm: { guest: 200, token: { file: door }, ignore: [{ agent: Uptime-Kuma }] }
 signals:
   tariff: { url: { file: tariff }, list: { at: /data, start: s, value: v } }
 checks:

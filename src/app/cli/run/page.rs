@@ -45,7 +45,7 @@ pub fn serve(
     let url = config.page.as_ref().and_then(|page| page.url.clone());
     let mut doors = web::Doors::new(visits.clone(), control.published.clone(), url);
     for (name, way) in &config.doors {
-        doors.add(name, way.route_token().map(Secret::new), way.answers.clone());
+        doors.add(name, way.route_token().map(Secret::new), way.answers.clone(), &way.door.ignored);
     }
     let all = config.doors.iter();
     let listening = all.filter_map(|(name, way)| Some((name.clone(), way.forward.clone()?)));

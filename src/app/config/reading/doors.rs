@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use spot_model::door::{Door, DoorCheck, DoorForward, DoorTarget};
+use spot_model::door::{Door, DoorCheck, DoorForward, DoorTarget, reading};
 use spot_model::{HostName, Vmid};
 use spot_policy::scalars;
 use spot_pve::Secret;
@@ -28,6 +28,7 @@ impl ConfigReader<'_> {
         &mut self,
         at: &Located<'_>,
         hosts: &[&HostName],
+        machines: &[&HostName],
         page: bool,
         page_listens: Option<SocketAddr>,
     ) -> BTreeMap<String, DoorConfig> {
@@ -53,6 +54,24 @@ impl ConfigReader<'_> {
                 let why = format!("door `{name}` and the page listen at the same port: change one");
                 self.fault::<()>(&at, why);
             }
+            if let (DoorTarget::Host(host), Some(_)) = (&door.door.behind, &door.door.own_address)
+                && !machines.contains(&host)
+            {
+                let why = format!(
+                    "door `{name}` cannot listen at the address of {host}, because the cluster \
+                     talks to its hosts all the time: name a `guest`, or use `listen` and `to`"
+                );
+                self.fault::<()>(&at, why);
+            }
+            if let Some((other, _)) =
+                doors.iter().find(|(_, it)| share_address(&it.door, &door.door))
+            {
+                let why = format!(
+                    "doors `{other}` and `{name}` listen at the same address: write all its \
+                     `ports` into one door"
+                );
+                self.fault::<()>(&at, why);
+            }
             doors.insert(name.to_owned(), door);
         }
         if !page && doors.values().any(|door| door.route_token().is_some()) {
@@ -75,18 +94,22 @@ impl ConfigReader<'_> {
             self.fault(at, format!("`idle` of {what} must be between 1m and 24h"))
         });
         let forward = self.forward(&entries, at, &what);
-        let listens = entries.contains_key("listen") || entries.contains_key("to");
-        let token = if listens && !entries.contains_key("token") {
-            Some(Secret::new(""))
-        } else {
-            self.door_token(&entries, at, name)
-        };
+        let own_address = reading::own_address(&mut self.read, |key| entries.get(key).cloned());
+        let listens =
+            ["listen", "to", "ports", "address"].iter().any(|key| entries.contains_key(key));
+        let takes_http = !listens || entries.contains_key("token");
+        let ignored =
+            entries.get("ignore").map(|at| reading::ignored(&mut self.read, at, takes_http));
+        let token =
+            if takes_http { self.door_token(&entries, at, name) } else { Some(Secret::new("")) };
         let forward = forward?;
         let answers = match entries.get("answers") {
             Some(at) => Some(self.answers(at, forward.as_ref())?),
             None => None,
         };
-        Some(DoorConfig { door: Door::new(behind?, idle?), token: token?, forward, answers })
+        let ignored = ignored.unwrap_or_else(|| Some(Default::default()))?;
+        let door = Door { ignored, own_address: own_address?, ..Door::new(behind?, idle?) };
+        Some(DoorConfig { door, token: token?, forward, answers })
     }
 
     /// `Some(None)`: the door does not listen itself.
@@ -210,6 +233,15 @@ impl ConfigReader<'_> {
     }
 }
 
+/// Whether both would stand in at the same address.
+fn share_address(one: &Door, other: &Door) -> bool {
+    let (Some(first), Some(second)) = (&one.own_address, &other.own_address) else { return false };
+    match first.address.zip(second.address) {
+        Some((first, second)) => first == second,
+        None => one.behind == other.behind,
+    }
+}
+
 /// A name or an address, with a port.
 fn host_and_port(text: &str) -> Option<String> {
     (Address::parse(text)?.port? != 0).then(|| text.to_owned())
@@ -254,6 +286,39 @@ mod tests {
         assert!(faults.contains("`ssh` and the page listen at the same port"), "{faults}");
         let config = read(&format!("{door}\npage: {{ listen: '127.0.0.1:8011' }}")).unwrap();
         assert_eq!(config.doors["ssh"].door.behind, DoorTarget::GuestNamed("llm".into()));
+    }
+
+    #[test]
+    fn a_door_at_the_address_of_its_guest_needs_neither_token_nor_page() {
+        let keys = "address: 192.0.2.60, ports: [8096, 27015/udp], ignore: 192.0.2.0/29";
+        let config = read(&format!("{{ films: {{ guest: jellyfin, {keys} }} }}")).unwrap();
+        let door = &config.doors["films"];
+        assert_eq!(door.route_token(), None);
+        assert_eq!(door.door.own_address.as_ref().unwrap().ports.len(), 2);
+        assert!(door.door.ignored.has_client([192, 0, 2, 5].into()));
+    }
+
+    #[test]
+    fn each_mistake_at_an_own_address_is_one_fault() {
+        for (keys, why) in [
+            ("guest: 200, address: 192.0.2.60", "needs `ports`"),
+            ("guest: 200, ports: []", "between 1 and 64"),
+            ("guest: 200, ports: [smb]", "27015/udp"),
+            ("guest: 200, ports: 445, address: 192.0.2.60/24", "address alone"),
+            ("guest: 200, ports: 445, address: 'fd00::1'", "IPv4"),
+            ("guest: 200, ports: 445, mac: eth0", "MAC address"),
+            ("guest: 200, ports: 445, gateway: yes", "`wakes`"),
+            ("guest: 200, ports: 445, ignore: [kuma.lan]", "write an IP address"),
+            ("guest: 200, ports: 80, ignore: [/health]", "sees no path"),
+            ("guest: 200, ports: 80, ignore: { agent: Kuma }", "no user agent"),
+            ("host: host3, ports: 22", "talks to its hosts"),
+            ("guest: 200, ports: 22, address: 192.0.2.61", "the same address"),
+            ("guest: 201, ports: 22", "the same address"),
+        ] {
+            let other = "games: { guest: 201, address: 192.0.2.61, ports: 27015/udp }";
+            let faults = read(&format!("{{ {other}, films: {{ {keys} }} }}")).unwrap_err();
+            assert!(faults.contains(why) && faults.lines().count() == 1, "{keys}: {faults}");
+        }
     }
 
     #[test]

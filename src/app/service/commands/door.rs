@@ -20,7 +20,8 @@ impl CommandContext<'_> {
         let DoorTarget::GuestNamed(name) = &door.behind else { return door.clone() };
         let held = || self.ledger.door_lease(holder)?.1.guest;
         let guest = self.number(&GuestRef::Name(name.clone())).ok().or_else(held);
-        Door { behind: guest.map_or_else(|| door.behind.clone(), DoorTarget::Guest), ..*door }
+        let behind = guest.map_or_else(|| door.behind.clone(), DoorTarget::Guest);
+        Door { behind, ..door.clone() }
     }
 
     /// The entries that open a door (none if it is open already), or why it stays closed.
@@ -72,6 +73,10 @@ impl CommandContext<'_> {
             self.may_wake(door, host)?;
             if held.is_none() {
                 self.not_ended(door, self.ended(holder, door, None), host)?;
+            }
+            if let (None, None, Some(caller)) = (held, runs_on, door.first_caller) {
+                let (host, guest) = (host.clone(), door.guest());
+                entries.push(Entry::DoorCalled { door: holder.to_owned(), caller, host, guest });
             }
             entries.push(entry);
         }

@@ -72,15 +72,7 @@ impl StoryDraft {
                 let news = self.policy_now(reader, at);
                 self.happens.push((after, ScenarioEvent::Policy(news)));
             }
-            "door" => {
-                let name = reader.word(at, "write the name of a door")?;
-                if !self.doors.contains_key(name) {
-                    let help = "write it into `settings: { doors: … }`";
-                    reader.error(&at.place(), format!("this home has no door `{name}`"), help);
-                    return None;
-                }
-                self.happens.push((after, ScenarioEvent::Visit(name.to_owned())));
-            }
+            "door" => self.happens.push((after, self.door_event(reader, at)?)),
             "signal" => self.signal(reader, at, (after, lasts), times)?,
             "hook_fails" => self.hook_fails(reader, at, after)?,
             "hook_works" => self.hook_works(reader, at, after)?,

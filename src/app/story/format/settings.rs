@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use serde_json::Value;
-use spot_model::{Door, DoorTarget, Here, HostName, Mode, Period, SignalValues};
+use spot_model::{Here, HostName, Mode, Period, SignalValues};
 use spot_policy::scalars;
 use spot_yaml::reader::{Fields, Located, Reader};
 use spot_yaml::yaml;
@@ -104,24 +104,6 @@ impl StoryDraft {
             }));
         }
         Some(())
-    }
-
-    /// A door as in `spot.yaml`, without a token.
-    fn door(&self, reader: &mut Reader<'_>, at: &Located<'_>) -> Option<Door> {
-        let help = "write `{ guest: 200, idle: 20m }`, or a `host`";
-        let fields = reader.fields(at, &["guest", "host", "idle"])?;
-        let behind = match fields.get(reader, "guest") {
-            Some(at) => {
-                let word = reader.word(&at, help)?;
-                DoorTarget::Guest(self.guest(reader, &at, word)?)
-            }
-            None => {
-                let at = fields.need(reader, "host", help)?;
-                DoorTarget::Host(self.host(reader, &at, false)?)
-            }
-        };
-        let idle = fields.need(reader, "idle", help)?;
-        Some(Door::new(behind, reader.positive_duration(&idle)?))
     }
 }
 

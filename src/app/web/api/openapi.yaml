@@ -295,7 +295,7 @@ paths:
         "200": { description: "It is on, and its service answers.", content: &either { text/plain: {}, text/html: {} } }
         "400": { description: "`wait` is no time.", content: *text }
         "403": { description: "There is no such door, or the token is wrong.", content: *text }
-        "503": { description: "It is starting, or stays off; the body says why.", headers: *retry, content: *either }
+        "503": { description: "It is starting, or stays off, also because the door ignores this request; the body says why.", headers: *retry, content: *either }
     post: *door
   /hooks/policies:
     post:

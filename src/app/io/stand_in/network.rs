@@ -1,0 +1,77 @@
+//! The interface by which this machine is in the subnet of a guest, and the routers that it uses.
+
+use std::collections::BTreeSet;
+use std::io;
+use std::net::Ipv4Addr;
+use std::path::Path;
+
+use nix::ifaddrs::{InterfaceAddress, getifaddrs};
+use nix::net::if_::InterfaceFlags;
+use nix::sys::socket::{LinkAddr, SockaddrStorage};
+use spot_model::Mac;
+
+/// The unit hides `/proc/net`, but not the folder of the own process.
+const ROUTES: &str = "/proc/self/net/route";
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Interface {
+    pub name: String,
+    pub mac: Mac,
+    /// Its address in the subnet.
+    pub address: Ipv4Addr,
+    /// Those of all interfaces of this machine.
+    pub own_addresses: BTreeSet<Ipv4Addr>,
+    pub gateways: BTreeSet<Ipv4Addr>,
+}
+
+impl Interface {
+    /// Of several, the one with the smallest subnet. `None` also if this machine has the address.
+    pub fn in_subnet_of(guest: Ipv4Addr) -> io::Result<Option<Interface>> {
+        let all: Vec<InterfaceAddress> = getifaddrs()?.collect();
+        let own_addresses: BTreeSet<_> = all.iter().filter_map(|it| ipv4(it.address)).collect();
+        let in_subnet = |entry: &InterfaceAddress| {
+            let (address, mask) = (ipv4(entry.address)?, ipv4(entry.netmask)?);
+            let usable =
+                entry.flags.contains(InterfaceFlags::IFF_UP | InterfaceFlags::IFF_BROADCAST);
+            // A further address may have a label, such as `vmbr0:1`.
+            let name = entry.interface_name.split(':').next()?;
+            let mac = Mac(link_among(&all, name)?.addr()?);
+            (usable && address & mask == guest & mask)
+                .then(|| (mask, name.to_owned(), mac, address))
+        };
+        let best = all.iter().rev().filter_map(in_subnet).max_by_key(|(mask, ..)| *mask);
+        let Some((_, name, mac, address)) = best.filter(|_| !own_addresses.contains(&guest)) else {
+            return Ok(None);
+        };
+        let gateways = gateways(&std::fs::read_to_string(ROUTES)?);
+        Ok(Some(Interface { name, mac, address, own_addresses, gateways }))
+    }
+
+    /// An access point passes on only the frames for the station's own MAC address.
+    pub fn is_wireless(&self) -> bool {
+        Path::new("/sys/class/net").join(&self.name).join("wireless").exists()
+    }
+
+    /// The form in which a socket is bound to it.
+    pub(super) fn link(&self) -> io::Result<LinkAddr> {
+        let all: Vec<InterfaceAddress> = getifaddrs()?.collect();
+        link_among(&all, &self.name).ok_or_else(|| nix::errno::Errno::ENODEV.into())
+    }
+}
+
+fn ipv4(address: Option<SockaddrStorage>) -> Option<Ipv4Addr> {
+    Some(address?.as_sockaddr_in()?.ip())
+}
+
+fn link_among(all: &[InterfaceAddress], name: &str) -> Option<LinkAddr> {
+    let named = all.iter().filter(|entry| entry.interface_name == name);
+    let mut links = named.filter_map(|entry| entry.address?.as_link_addr().copied());
+    links.find(|link| link.hatype() == nix::libc::ARPHRD_ETHER)
+}
+
+/// The third column of the kernel's table, which prints an address as a number of this processor.
+fn gateways(routes: &str) -> BTreeSet<Ipv4Addr> {
+    let columns = routes.lines().filter_map(|route| route.split_whitespace().nth(2));
+    let numbers = columns.filter_map(|column| u32::from_str_radix(column, 16).ok());
+    numbers.filter(|number| *number != 0).map(|number| number.to_ne_bytes().into()).collect()
+}

@@ -1,0 +1,176 @@
+//! Doors at the address of their guest or machine: where that is in the network, and whether it is
+//! known to be off.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::{IpAddr, Ipv4Addr};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use spot_model::door::{AddressRange, Ignored, OwnAddress, Sleeper};
+use spot_model::{Door, DoorTarget, HostName, Mac, Observation, RunState, Tier, Vmid};
+use spot_policy::Policy;
+
+use super::Blocked;
+use crate::blocked;
+use crate::ledger::{Ledger, Presence, WakesInVain};
+
+/// The owner is told of a client after this many wakes in vain …
+const WAKES_IN_VAIN: u32 = 3;
+/// … until it has woken nothing for this long.
+const IN_VAIN_SHOWN_FOR: Duration = Duration::from_hours(7 * 24);
+
+/// A door at the address of its guest or machine, as all interfaces show it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DoorAddressView {
+    /// `null` until it is known.
+    pub address: Option<Ipv4Addr>,
+    pub ports: Vec<String>,
+    /// Whether `spot` answers for the address now.
+    pub standing_in: bool,
+    /// Clients that called right after a shutdown, and wake nothing until they have been silent.
+    pub reconnecting: BTreeSet<IpAddr>,
+}
+
+/// What is known of the guest or machine behind a door that is not open.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Sleep {
+    Off,
+    /// Its host answers, and does not list it as stopped.
+    MayRun,
+    /// Its host is lost or was not seen, so it may run where `spot` cannot see it.
+    Unknown,
+}
+
+pub fn sleep(door: &Door, seen: &Observation, ledger: &Ledger) -> Sleep {
+    let guest = door.guest().and_then(|guest| seen.guests.get(&guest));
+    let host = match (&door.behind, guest) {
+        (DoorTarget::Host(machine), _) => machine,
+        (DoorTarget::Guest(_), Some(guest)) => &guest.host,
+        (DoorTarget::Guest(_) | DoorTarget::GuestNamed(_), _) => return Sleep::Unknown,
+    };
+    if seen.is_member(host) {
+        let status = guest.map(|guest| &guest.status);
+        let is_off = status.is_some_and(|it| *it == RunState::Stopped || it.is_suspended());
+        return if is_off { Sleep::Off } else { Sleep::MayRun };
+    }
+    match ledger.host(host).presence() {
+        Presence::Off | Presence::Unseen if seen.is_absent(host) => Sleep::Off,
+        Presence::Off | Presence::Unseen | Presence::On | Presence::Lost => Sleep::Unknown,
+    }
+}
+
+/// When the guest or machine was last seen to stop; `None` while it runs, or if it never ran.
+pub fn stopped_at(door: &Door, ledger: &Ledger) -> Option<Timestamp> {
+    match &door.behind {
+        DoorTarget::Guest(guest) => {
+            let record = ledger.guest(*guest);
+            record.last.as_ref().filter(|_| record.runs().is_none()).map(|last| last.at)
+        }
+        DoorTarget::GuestNamed(_) => None,
+        DoorTarget::Host(machine) => ledger.host(machine).off.and_then(|off| off.gone),
+    }
+}
+
+/// What the door ignores at its address. The hosts probe their storages every ten seconds.
+pub fn ignored(door: &Door, seen: &Observation) -> Ignored {
+    let hosts = seen.hosts.iter().filter(|(host, _)| !seen.is_machine(host));
+    let addresses = hosts.filter_map(|(_, host)| host.address.as_ref()?.parse::<IpAddr>().ok());
+    let mut ignored = door.ignored.clone();
+    ignored.clients.extend(addresses.map(AddressRange::from));
+    ignored
+}
+
+/// The address and the card that a door stands in for. `Ok(None)`: its guest is not seen, or its
+/// configuration is about to be read.
+pub fn sleeper(
+    name: &str,
+    (door, own): (&Door, &OwnAddress),
+    policy: &Policy,
+    seen: &Observation,
+    ledger: &Ledger,
+) -> Result<Option<Sleeper>, Blocked> {
+    let network = match &door.behind {
+        DoorTarget::Guest(guest) => guest_network(name, own, *guest, seen, ledger)?,
+        DoorTarget::GuestNamed(_) => None,
+        DoorTarget::Host(machine) => machine_network(name, machine, policy, seen)?,
+    };
+    let Some(Network { mut cards, addresses }) = network else { return Ok(None) };
+    let on_named_card = addresses.iter().filter(|(_, card)| own.mac.is_none_or(|it| it == **card));
+    let of_machine = machine_address(door, seen);
+    let address = own.address.or(of_machine).or(only(on_named_card.map(|(address, _)| *address)));
+    let address = address.ok_or_else(|| blocked!("door_unusable/address", door = name))?;
+    let mac = own.mac.or(addresses.get(&address).copied()).or(only(cards.iter().copied()));
+    let mac = mac.ok_or_else(|| blocked!("door_unusable/mac", door = name, address))?;
+    cards.insert(mac);
+    Ok(Some(Sleeper { address, mac, cards }))
+}
+
+/// The network cards of a guest or machine, and the fixed addresses that they are known to have.
+struct Network {
+    cards: BTreeSet<Mac>,
+    addresses: BTreeMap<Ipv4Addr, Mac>,
+}
+
+fn guest_network(
+    door: &str,
+    own: &OwnAddress,
+    guest: Vmid,
+    seen: &Observation,
+    ledger: &Ledger,
+) -> Result<Option<Network>, Blocked> {
+    let Some(host) = seen.guests.get(&guest).map(|guest| &guest.host) else { return Ok(None) };
+    if let Some(read) = seen.guest_facts(guest) {
+        return Ok(Some(Network { cards: read.macs.clone(), addresses: read.addresses.clone() }));
+    }
+    let record = ledger.guest(guest);
+    if !record.macs.is_empty() || own.mac.is_some() && own.address.is_some() {
+        let addresses = record.addresses.clone();
+        return Ok(Some(Network { cards: record.macs.clone(), addresses }));
+    }
+    if seen.is_absent(host) {
+        return Err(blocked!("door_unusable/unread", door, number = guest, on = host));
+    }
+    Ok(None)
+}
+
+fn machine_network(
+    door: &str,
+    machine: &HostName,
+    policy: &Policy,
+    seen: &Observation,
+) -> Result<Option<Network>, Blocked> {
+    let (Some(settings), Some(info)) = (policy.host(machine), seen.machines.get(machine)) else {
+        return Ok(None);
+    };
+    let may_sleep = settings.tier != Tier::Low && info.stoppable;
+    if may_sleep && settings.busy_while.is_empty() && !info.lists_tasks {
+        return Err(blocked!("door_unusable/use_unseen", door, machine));
+    }
+    let cards = settings.macs.iter().copied().collect();
+    Ok(Some(Network { cards, addresses: BTreeMap::new() }))
+}
+
+fn machine_address(door: &Door, seen: &Observation) -> Option<Ipv4Addr> {
+    let DoorTarget::Host(machine) = &door.behind else { return None };
+    seen.machines.get(machine)?.address.parse().ok()
+}
+
+fn only<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
+    all.next().filter(|_| all.next().is_none())
+}
+
+/// The clients that keep waking the guest of a door, which is then not used.
+pub fn woken_in_vain(holder: &str, door: &Door, ledger: &Ledger, now: Timestamp) -> Vec<Blocked> {
+    let (Some(number), Some(clients)) = (door.guest(), ledger.door_clients.of(holder)) else {
+        return Vec::new();
+    };
+    let is_told = |wakes: &&WakesInVain| {
+        let is_recent = now < wakes.last + IN_VAIN_SHOWN_FOR;
+        wakes.count >= WAKES_IN_VAIN && is_recent && !door.ignored.has_client(wakes.client)
+    };
+    let told = |wakes: &WakesInVain| {
+        blocked!("door_in_vain", client = wakes.client, number, door = Door::name(holder))
+    };
+    clients.in_vain.iter().filter(is_told).map(told).collect()
+}
