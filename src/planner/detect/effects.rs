@@ -50,12 +50,13 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
                 gone: Some(at).filter(|_| gone.is_none()),
                 in_order: *leaving == LeaveCause::Vanished && began.is_some(),
             };
-            left(ledger, host, off, *config_version)
+            of_leaving(ledger, host, off, *config_version)
         }
         Entry::HostUp { host, booted, how, until } => {
             let since = if *how == BootCause::Found { at } else { *booted };
-            let lease = until.map(|until| switched_on(ledger, host, *how, (since, until)));
-            came(ledger, host, *how, *booted).into_iter().chain(lease).collect()
+            let lease =
+                until.map(|until| lease_for_switching_on(ledger, host, *how, (since, until)));
+            of_boot(ledger, host, *how, *booted).into_iter().chain(lease).collect()
         }
         Entry::WakeServed { host, expected_seconds, took_seconds, .. } => {
             let expected = ledger.host(host).expected.as_ref();
@@ -76,22 +77,24 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
                 .map(|(job, at)| Effect::Begun(job, at))
                 .collect()
         }
-        Entry::PowerWasOut { from, until } => outage(ledger, *from, *until),
+        Entry::PowerWasOut { from, until } => of_outage(ledger, *from, *until),
         Entry::LeaseOrPause { host, wants: Wants::On, .. } => {
             let Some(lease) = entry.lease(at) else { return Vec::new() };
-            let asked = asked_for(ledger, &lease);
-            [granted(ledger, host, lease)].into_iter().chain(asked).collect()
+            let asked = brought_up_by_lease(ledger, &lease);
+            [leases_with(ledger, host, lease)].into_iter().chain(asked).collect()
         }
         Entry::GuestRunning { guest, by_others, host: Some(host), .. } => {
-            Vec::from_iter(brought_up(ledger, at, (*guest, host), *by_others))
+            Vec::from_iter(brought_up_by_start(ledger, at, (*guest, host), *by_others))
         }
         Entry::GuestMoved { guest, from, to, bytes, seconds, beside } => {
             let paces = bytes.zip(*seconds).map(|it| paces(ledger, [from, to], it, *beside));
             let tested = left_for_test(ledger, *guest, Some(from));
-            [moved(ledger, *guest, from, to), paces.unwrap_or_default(), tested].concat()
+            [leases_following_guest(ledger, *guest, from, to), paces.unwrap_or_default(), tested]
+                .concat()
         }
         Entry::GuestMovedAway { guest, from, to } => {
-            [moved(ledger, *guest, from, to), left_for_test(ledger, *guest, None)].concat()
+            [leases_following_guest(ledger, *guest, from, to), left_for_test(ledger, *guest, None)]
+                .concat()
         }
         Entry::GuestStopped { host, how: StopCause::Died, .. } => {
             vec![Effect::MigrationKilledGuest(host.clone())]
@@ -112,10 +115,16 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
 }
 
 /// The guests that ran on a host stop with it, and a manual shutdown pauses its schedule.
-fn left(ledger: &Ledger, host: &HostName, off: OffRecord, version: Option<u64>) -> Vec<Effect> {
+fn of_leaving(
+    ledger: &Ledger,
+    host: &HostName,
+    off: OffRecord,
+    version: Option<u64>,
+) -> Vec<Effect> {
     let record = ledger.host(host);
-    let ran = ledger.guests.iter().filter(|(_, one)| one.runs().is_some_and(|it| it.host == *host));
-    let ran = ran.map(|(guest, _)| *guest).collect();
+    let guests = ledger.guests.iter();
+    let ran = guests.filter(|(_, guest)| guest.runs().is_some_and(|run| run.host == *host));
+    let ran = ran.map(|(vmid, _)| *vmid).collect();
     let mut effects = vec![Effect::WentDown(host.clone(), off.at, ran)];
     // A host rejected for an old corosync.conf still has that version.
     if record.ready.is_some() || record.config_version_at_leave.is_none() {
@@ -138,25 +147,29 @@ fn left(ledger: &Ledger, host: &HostName, off: OffRecord, version: Option<u64>) 
 
 /// The pause of a manual shutdown ends with the power button, but not with a wake by `spot` or a
 /// crash after that.
-fn came(ledger: &Ledger, host: &HostName, how: BootCause, booted: Timestamp) -> Vec<Effect> {
+fn of_boot(ledger: &Ledger, host: &HostName, how: BootCause, booted: Timestamp) -> Vec<Effect> {
     let record = ledger.host(host);
-    let shut = record.off.is_some_and(|off| off.is_manual()) && how != BootCause::Woken;
-    let resumes = shut || matches!(how, BootCause::ByHand | BootCause::CameBack);
-    let anew = how != BootCause::Reboot || record.came_up.is_none();
+    let was_shut_manually = record.off.is_some_and(|off| off.is_manual());
+    let ends_pause = match how {
+        BootCause::ByHand | BootCause::CameBack => true,
+        BootCause::Found | BootCause::Reboot | BootCause::PowerBack => was_shut_manually,
+        BootCause::Woken => false,
+    };
+    let is_new_period = how != BootCause::Reboot || record.came_up.is_none();
     // What the returning mains start is in nobody's use if it slept before, or `spot` had woken it.
     let slept = record.off.is_some_and(|off| !off.is_unwanted());
-    let woken = how == BootCause::Woken || how == BootCause::PowerBack && (slept || record.woken);
-    let came = anew.then(|| Effect::CameUp(host.clone(), booted, woken));
-    resumed(ledger, host).filter(|_| resumes).into_iter().chain(came).collect()
+    let woken = how == BootCause::Woken || (how == BootCause::PowerBack && (slept || record.woken));
+    let came_up = is_new_period.then(|| Effect::CameUp(host.clone(), booted, woken));
+    end_of_manual_pause(ledger, host).filter(|_| ends_pause).into_iter().chain(came_up).collect()
 }
 
-fn resumed(ledger: &Ledger, host: &HostName) -> Option<Effect> {
+fn end_of_manual_pause(ledger: &Ledger, host: &HostName) -> Option<Effect> {
     let manual = ledger.host(host).pause.as_ref().is_some_and(Pause::is_manual);
     manual.then(|| Effect::Pause(host.clone(), None))
 }
 
 /// A host that was switched on manually has one lease for that, which a reboot prolongs.
-fn switched_on(
+fn lease_for_switching_on(
     ledger: &Ledger,
     host: &HostName,
     how: BootCause,
@@ -178,17 +191,17 @@ fn switched_on(
 }
 
 /// Nobody meant the shutdowns at the beginning of an outage, nor the boots at its end.
-fn outage(ledger: &Ledger, from: Timestamp, until: Timestamp) -> Vec<Effect> {
+fn of_outage(ledger: &Ledger, from: Timestamp, until: Timestamp) -> Vec<Effect> {
     let mut effects = Vec::new();
     for (host, record) in &ledger.hosts {
         if let Some(off) = record.off.filter(|off| off.is_manual() && near(off.at, from)) {
             let lost = OffRecord { by: LeaveCause::Vanished, in_order: false, ..off };
             effects.push(Effect::Off(host.clone(), lost));
-            effects.extend(resumed(ledger, host));
+            effects.extend(end_of_manual_pause(ledger, host));
         }
-        let meant = |lease: &Lease| !lease.origin.is_manual() || !near(lease.since, until);
-        if !record.leases.iter().all(meant) {
-            let leases = record.leases.iter().filter(|one| meant(one)).cloned().collect();
+        let mut leases = record.leases.clone();
+        leases.retain(|lease| !(lease.origin.is_manual() && near(lease.since, until)));
+        if leases.len() < record.leases.len() {
             effects.push(Effect::Leases(host.clone(), leases));
         }
     }
@@ -197,21 +210,33 @@ fn outage(ledger: &Ledger, from: Timestamp, until: Timestamp) -> Vec<Effect> {
 
 /// A new lease shortens no other. Of its holder's earlier ones, only the last to end is kept beside
 /// it, unless a manual shutdown has ended that.
-fn granted(ledger: &Ledger, host: &HostName, mut new: Lease) -> Effect {
+fn leases_with(ledger: &Ledger, host: &HostName, mut new: Lease) -> Effect {
     let record = ledger.host(host);
-    let manual = |one: &&Lease| one.origin.is_manual() && one.origin == new.origin;
-    new.since = record.leases.iter().find(manual).map_or(new.since, |one| one.since);
-    let theirs = |one: &Lease| (&one.by, one.origin, one.guest) == (&new.by, new.origin, new.guest);
-    let end = |one: &Lease| one.until.unwrap_or(Timestamp::MAX);
-    let shut = record.off.filter(OffRecord::is_manual).map(|off| off.at);
-    let longer = |one: &&Lease| theirs(one) && Some(one.since) > shut && end(one) > end(&new);
-    let longest = record.leases.iter().filter(longer).max_by_key(|one| end(one));
-    let kept = record.leases.iter().filter(|one| !theirs(one) || Some(*one) == longest);
+    if new.origin.is_manual() {
+        let earlier = record.leases.iter().find(|lease| lease.origin == new.origin);
+        new.since = earlier.map_or(new.since, |lease| lease.since);
+    }
+    let shut_at = record.off.filter(OffRecord::is_manual).map(|off| off.at);
+    let of_holder = record.leases.iter().filter(|lease| has_same_holder(lease, &new));
+    let longest = of_holder
+        .filter(|lease| Some(lease.since) > shut_at && end_of(lease) > end_of(&new))
+        .max_by_key(|lease| end_of(lease));
+    let kept = record.leases.iter();
+    let kept = kept.filter(|lease| !has_same_holder(lease, &new) || Some(*lease) == longest);
     Effect::Leases(host.clone(), kept.chain([&new]).cloned().collect())
 }
 
+/// Whether the same person or program took both leases, in the same way and for the same guest.
+fn has_same_holder(lease: &Lease, other: &Lease) -> bool {
+    (&lease.by, lease.origin, lease.guest) == (&other.by, other.origin, other.guest)
+}
+
+fn end_of(lease: &Lease) -> Timestamp {
+    lease.until.unwrap_or(Timestamp::MAX)
+}
+
 /// Whoever asks for a running guest without naming an end has brought it up anew.
-fn asked_for(ledger: &Ledger, lease: &Lease) -> Option<Effect> {
+fn brought_up_by_lease(ledger: &Ledger, lease: &Lease) -> Option<Effect> {
     let guest = lease.guest.filter(|_| lease.origin != LeaseOrigin::Requested)?;
     let record = ledger.guest(guest);
     let used = record.brought_up.is_some_and(|it| it.used);
@@ -220,21 +245,22 @@ fn asked_for(ledger: &Ledger, lease: &Lease) -> Option<Effect> {
 
 /// Whether a person is behind the start of a guest: they started it, or it came up during a lease
 /// for it or its host whose end nobody named. One that stopped with its host stays what it was.
-fn brought_up(
+fn brought_up_by_start(
     ledger: &Ledger,
     at: Timestamp,
     (guest, host): (Vmid, &HostName),
     by_others: bool,
 ) -> Option<Effect> {
     let record = ledger.guest(guest);
-    let stands = |lease: &&Lease| lease.until.is_none_or(|until| at < until);
-    let leases = || ledger.host(host).leases.iter().filter(stands);
-    let named_end = |lease: &Lease| lease.origin == LeaseOrigin::Requested;
-    let open = leases().any(|one| !named_end(one) && one.guest.is_none_or(|it| it == guest));
-    let limited = leases().any(|one| named_end(one) && one.guest == Some(guest));
+    let leases = ledger.host(host).leases.iter().filter(|lease| at < end_of(lease));
+    let (with_end, without_end): (Vec<&Lease>, Vec<&Lease>) =
+        leases.partition(|lease| lease.origin == LeaseOrigin::Requested);
+    let has_named_end = with_end.iter().any(|lease| lease.guest == Some(guest))
+        && without_end.iter().all(|lease| lease.guest != Some(guest));
+    let has_open_lease = without_end.iter().any(|lease| lease.guest.is_none_or(|it| it == guest));
     let brought = match record.stopped() {
-        _ if limited && leases().all(|one| named_end(one) || one.guest != Some(guest)) => None,
-        _ if by_others || open => Some(BroughtUp { at, used: false }),
+        _ if has_named_end => None,
+        _ if by_others || has_open_lease => Some(BroughtUp { at, used: false }),
         Some((_, StopCause::WithHost)) => record.brought_up,
         Some(_) | None => None,
     };
@@ -249,14 +275,20 @@ fn left_for_test(ledger: &Ledger, guest: Vmid, host: Option<&HostName>) -> Vec<E
 }
 
 /// A guest that was started manually keeps the host on to which it has moved.
-fn moved(ledger: &Ledger, guest: Vmid, from: &HostName, to: &HostName) -> Vec<Effect> {
-    let its = |one: &Lease| one.origin == LeaseOrigin::Start && one.guest == Some(guest);
-    let (its, others): (Vec<_>, _) = ledger.host(from).leases.iter().cloned().partition(its);
-    if its.is_empty() {
+fn leases_following_guest(
+    ledger: &Ledger,
+    guest: Vmid,
+    from: &HostName,
+    to: &HostName,
+) -> Vec<Effect> {
+    let leases = ledger.host(from).leases.iter().cloned();
+    let (following, staying): (Vec<_>, _) =
+        leases.partition(|lease| lease.origin == LeaseOrigin::Start && lease.guest == Some(guest));
+    if following.is_empty() {
         return Vec::new();
     }
-    let there = [ledger.host(to).leases.clone(), its].concat();
-    vec![Effect::Leases(from.clone(), others), Effect::Leases(to.clone(), there)]
+    let there = [ledger.host(to).leases.clone(), following].concat();
+    vec![Effect::Leases(from.clone(), staying), Effect::Leases(to.clone(), there)]
 }
 
 /// What the outcome of a request says about its guest.

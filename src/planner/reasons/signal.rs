@@ -23,7 +23,7 @@ use crate::blocked;
 use crate::ledger::{ConditionRecord, Entry};
 
 /// A source may be restarted; after this long without a reading it is reported.
-const UNREAD_FOR: Duration = Duration::from_secs(300);
+const REPORTED_UNREAD_AFTER: Duration = Duration::from_secs(300);
 /// A UPS that tests itself is on battery for up to a minute, and no host goes off because of that.
 const SELF_TEST: Duration = Duration::from_secs(90);
 
@@ -80,14 +80,17 @@ fn describe(
     if condition.holds(last) != Some(false) {
         return (last.clone(), ago(*at), true);
     }
-    match signal.and_then(|signal| held(condition, signal)) {
+    match signal.and_then(|signal| last_fulfilment(condition, signal)) {
         Some((reading, until)) => (reading.clone(), ago(until), false),
         None => (verdict.reading.clone(), ago(verdict.since), false),
     }
 }
 
 /// The last of the earlier values that fulfilled a condition, and until when.
-fn held<'a>(condition: &Condition, signal: &'a Signal) -> Option<(&'a String, Timestamp)> {
+fn last_fulfilment<'a>(
+    condition: &Condition,
+    signal: &'a Signal,
+) -> Option<(&'a String, Timestamp)> {
     let known = signal.before.iter().filter(|(value, _)| !value.is_empty());
     let held = known.filter(|(value, _)| condition.holds(value) == Some(true));
     held.map(|(value, until)| (value, *until)).max_by_key(|(_, until)| *until)
@@ -102,31 +105,35 @@ pub fn turned(facts: &Facts<'_>) -> Vec<Entry> {
 /// Conditions whose last reading differs from what counts, and when they turn if it stays so.
 pub fn turning(facts: &Facts<'_>) -> Vec<(Timestamp, Entry)> {
     let conditions: BTreeSet<&Condition> = facts.policy.conditions().collect();
-    let turning = |condition: &Condition| {
-        let signal = facts.seen.signals.get(&condition.signal)?;
-        let (reading, _) = signal.last.as_ref()?;
-        let holds = condition.holds(reading)?;
-        let waits = match (holds, condition.lasts) {
-            (true, Some(lasts)) => lasts,
-            (true, None) if on_battery(reading) => SELF_TEST,
-            (true, None) => Duration::ZERO,
-            (false, _) => SIGNAL_COUNTS_ON,
-        };
-        let other = |value: &str| value.is_empty() || condition.holds(value) != Some(holds);
-        let others = signal.before.iter().filter(|(value, _)| other(value));
-        let since = others.map(|(_, until)| *until).max();
-        let entry = Entry::ConditionChanged {
-            condition: condition.to_string(),
-            counts: holds,
-            reading: reading.clone(),
-        };
-        let turns = holds != facts.ledger.conditions.counting(condition).is_some();
-        // While a signal cannot be read, a condition that counts goes on counting, so nothing is
-        // stopped.
-        (turns && !(holds && signal.fault.is_some()))
-            .then(|| (since.map_or(facts.now, |since| since + waits), entry))
+    conditions.into_iter().filter_map(|condition| next_change(facts, condition)).collect()
+}
+
+/// When a condition begins or ceases to count if its signal stays as it is, and the entry for that.
+fn next_change(facts: &Facts<'_>, condition: &Condition) -> Option<(Timestamp, Entry)> {
+    let signal = facts.seen.signals.get(&condition.signal)?;
+    let (reading, _) = signal.last.as_ref()?;
+    let holds = condition.holds(reading)?;
+    let counts = facts.ledger.conditions.counting(condition).is_some();
+    // No condition begins to count while its signal cannot be read.
+    if holds == counts || (holds && signal.fault.is_some()) {
+        return None;
+    }
+    let delay = match (holds, condition.lasts) {
+        (true, Some(lasts)) => lasts,
+        (true, None) if on_battery(reading) => SELF_TEST,
+        (true, None) => Duration::ZERO,
+        (false, _) => SIGNAL_COUNTS_ON,
     };
-    conditions.into_iter().filter_map(turning).collect()
+    let earlier = signal.before.iter();
+    let differing =
+        earlier.filter(|(value, _)| value.is_empty() || condition.holds(value) != Some(holds));
+    let unchanged_since = differing.map(|(_, until)| *until).max();
+    let entry = Entry::ConditionChanged {
+        condition: condition.to_string(),
+        counts: holds,
+        reading: reading.clone(),
+    };
+    Some((unchanged_since.map_or(facts.now, |since| since + delay), entry))
 }
 
 /// Conditions that do not count yet. A reading that fulfils one of them triggers a turn at once.
@@ -165,7 +172,7 @@ pub fn unread(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
         let signal = facts.seen.signals.get(&condition.signal)?;
         let signalled = &condition.signal;
         if let Some((why, since)) = &signal.fault {
-            let long = *since + UNREAD_FOR <= facts.now;
+            let long = *since + REPORTED_UNREAD_AFTER <= facts.now;
             return long.then(|| blocked!("signal_unread", host, signal = signalled, why));
         }
         let (reading, _) = signal.last.as_ref()?;
