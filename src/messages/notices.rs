@@ -28,8 +28,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "sleeps/guests",
-        "to keep it on longer, run spot up {host}; with `in_use: wait` in its rule, a guest is not \
-         stopped while it is in use",
+        "with `in_use: wait` in its rule, a guest is not stopped while it is in use",
         "",
     ),
     (

@@ -264,3 +264,21 @@ ends: Mon 09:02"
     ));
     assert_eq!(said.agenda.take().expect("an agenda").windows.len(), 14);
 }
+
+#[test]
+fn the_status_names_the_guest_in_use_and_its_limit_and_announces_no_earlier_end() {
+    let said = Said::of_story("in-use-music-reaches-its-limit");
+    let statuses = said.statuses.borrow();
+    let time = |at: jiff::Timestamp| at.strftime("%H:%M").to_string();
+    // The window closes at 22:00 UTC.
+    let late = |status: &&Status| ("21:35".."22:25").contains(&time(status.at).as_str());
+    assert!(statuses.iter().filter(late).count() > 5);
+    for status in statuses.iter().filter(late) {
+        let music = status.guests.iter().find(|guest| guest.vmid.0 == 103).expect("it runs");
+        let limit = music.in_use.and_then(|in_use| in_use.limit).map(time);
+        assert_eq!(limit.as_deref(), Some("23:00"), "{}", status.at);
+        let host2 = &status.hosts[1];
+        assert!(host2.reasons.iter().any(|reason| reason.sentence == "guest 103 is in use"));
+        assert_eq!(host2.reasons_end(), None, "{}", status.at);
+    }
+}

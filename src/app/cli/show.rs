@@ -209,6 +209,7 @@ fn guests(console: &Console, status: &Status) -> String {
         let here = status.guests.iter().filter(|guest| guest.host == host.name);
         let (away, using): (Vec<&GuestView>, _) = here.partition(|one| one.put_away.is_some());
         let with_wish = |text: String, one: &GuestView| match &one.asked {
+            None if one.in_use.is_some() => format!("{text} (in use)"),
             Some(asked) => format!("{text} (needed on {} by {})", asked.host, plain(&asked.by)),
             None => text,
         };

@@ -300,6 +300,27 @@ mod tests {
     }
 
     #[test]
+    fn a_paused_signal_is_read_only_when_its_pause_ends() {
+        let unused = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+        let protocol = get(&format!("http://{unused}/"), None, None);
+        let source = SignalSource { protocol, every: Duration::from_hours(1) };
+        let sources = ["a-guest", "b-other"].map(|name| (name.to_owned(), source.clone())).into();
+        let paused = watch::Sender::new(BTreeSet::from(["a-guest".to_owned()]));
+        let (note, mut noted) = tokio::sync::mpsc::unbounded_channel();
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+        tokio::task::LocalSet::new().block_on(&runtime, async {
+            let clock = spot_backend::RealClock::new(true);
+            follow(&sources, &clock, &paused.subscribe(), move |name, _| {
+                note.send(name.to_owned()).unwrap();
+            });
+            assert_eq!(noted.recv().await.unwrap(), "b-other");
+            assert!(noted.is_empty());
+            paused.send_replace(BTreeSet::new());
+            while noted.recv().await.unwrap() != "a-guest" {}
+        });
+    }
+
+    #[test]
     fn a_failed_read_is_repeated_soon_and_public_servers_are_spared() {
         let source = |url: &str, token: Option<&str>, every| SignalSource {
             protocol: get(url, token, None),

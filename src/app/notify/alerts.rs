@@ -370,7 +370,7 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
         (advice!(NOTICES, "sleeps", host = name, until, why), after)
     };
     if interrupts && reason.code != ReasonCode::AtWork {
-        said.1 = phrase!(NOTICES, "sleeps/guests", host = name);
+        said.1 = format!("{}; {}", said.1, phrase!(NOTICES, "sleeps/guests"));
     }
     let alert = happened(AlertTopic::Sleeps.of(host), AlertKind::Hosts, severity, said);
     Some(Alert { after, is_forecast: true, ..alert })

@@ -114,3 +114,23 @@ impl Signals {
         self.0.known.lock().expect("no code panics while it holds them")
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_paused_signal_is_forgotten_and_takes_no_reading() {
+        let (signals, name, at) = (Signals::default(), "streams".to_owned(), Timestamp::UNIX_EPOCH);
+        signals.name([&name]);
+        let after_reading = |value: &str| {
+            signals.note(&name, SignalReading { at, value: Ok(value.to_owned()) });
+            signals.seen(None, at)[&name].last.clone().map(|(value, _)| value)
+        };
+        assert_eq!(after_reading("2").as_deref(), Some("2"));
+        signals.pause([name.clone()].into());
+        assert_eq!(after_reading("3"), None);
+        signals.pause(BTreeSet::new());
+        assert_eq!(after_reading("0").as_deref(), Some("0"));
+    }
+}

@@ -86,14 +86,17 @@ impl UseWatch {
             self.busy_since.clear();
         }
         for stored in &report.entries {
-            // A command of this turn takes effect at once.
-            if overrides(&stored.entry) {
-                self.protected.clear();
-            }
-            if let Some(guest) = interrupts(&stored.entry).filter(|it| self.protected.contains(it))
-            {
-                world.broken(SafetyRule::InUse, format!("guest {guest} was interrupted in use"));
-            }
+            self.judge(&stored.entry, world);
+        }
+    }
+
+    fn judge(&mut self, entry: &Entry, world: &mut World) {
+        // A command of this turn takes effect at once.
+        if overrides(entry) {
+            self.protected.clear();
+        }
+        if let Some(guest) = interrupts(entry).filter(|guest| self.protected.contains(guest)) {
+            world.broken(SafetyRule::InUse, format!("guest {guest} was interrupted in use"));
         }
     }
 }
@@ -171,4 +174,50 @@ fn interrupts(entry: &Entry) -> Option<Vmid> {
     };
     let restarts = matches!(request, Request::Migrate { how: Migration::Restart, .. });
     request.guest().filter(|_| restarts || request.stops_guest())
+}
+
+#[cfg(test)]
+mod tests {
+    use spot_policy::text::{PolicyFile, read};
+
+    use super::*;
+
+    const WORLD: &str = "
+hosts: [{ name: a }]
+guests: [{ vmid: 100, kind: vm, host: a }]
+script: [{ after: 1s, load: { guest: 100, cpu: 40% } }]
+";
+
+    /// Whether it breaks the rule to hibernate the busy guest after so many minutes.
+    fn is_broken(in_use: &str, minutes: u64) -> bool {
+        let text = format!(
+            "hosts: {{ a: {{ tier: medium }} }}\n\
+             guests: [{{ match: {{ any: true }}, otherwise: shutdown, in_use: {in_use} }}]\n"
+        );
+        let policy = read(&[PolicyFile { name: "home.yaml".into(), text }]).policy.unwrap();
+        let (mut world, mut watch) = (World::read(WORLD).unwrap(), UseWatch::default());
+        for _ in 0..minutes {
+            world.advance_to(world.now() + Duration::from_mins(1));
+            watch.before_turn(&policy, &world, &Ledger::default(), &Sources::new());
+        }
+        let request = Request::Hibernate { guest: Vmid(100), host: "a".into() };
+        let (at, by_configured_votes) = (world.now(), false);
+        let event = UndertakingEvent::Intended { request_id: 1, request, at, by_configured_votes };
+        watch.judge(&Entry::Progress { id: 1, event }, &mut world);
+        world.tally().broken.contains_key(&SafetyRule::InUse)
+    }
+
+    #[test]
+    fn only_a_clear_use_within_its_limit_must_not_be_interrupted() {
+        for (in_use, minutes, expected) in [
+            ("wait", 20, true),
+            ("wait", 2, false),
+            ("ignore", 20, false),
+            ("{ cpu: 50% }", 20, false),
+            ("{ at_most: 1h }", 20, true),
+            ("{ at_most: 1h }", 60, false),
+        ] {
+            assert_eq!(is_broken(in_use, minutes), expected, "{in_use} after {minutes} minutes");
+        }
+    }
 }

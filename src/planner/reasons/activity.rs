@@ -233,7 +233,8 @@ fn is_being_copied(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     is_replicated || guest.locked_by_backup() || guest.locked_by_migration()
 }
 
-/// What this look shows of the load of a host. An unknown load counts as use.
+/// What this look shows of the load of a host. It counts as use at once, and so does an unknown
+/// load.
 fn host_sample(
     facts: &Facts<'_>,
     activity: &GuestActivity,
@@ -254,7 +255,7 @@ fn host_sample(
     let apart: u64 = apart.filter_map(|guest| guest.cpu).map(|cpu| cpu.used_millicores).sum();
     let own = Cpu { used_millicores: cpu.used_millicores.saturating_sub(apart), ..cpu };
     match idle_thresholds(idle).is_load(load::share(own), 0.0) {
-        true => LoadSample::Load,
+        true => LoadSample::Use,
         false => LoadSample::Quiet,
     }
 }

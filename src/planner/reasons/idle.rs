@@ -11,7 +11,7 @@ use spot_policy::Idle;
 use super::activity::{BUSY_STARTING_FOR, idle_rule, load_record, measured_from, quiet_for};
 use super::facts::Facts;
 use super::lease::{active, ended};
-use super::load::{self, SPIKES_DELAY_AT_MOST, UseState};
+use super::load::{self, UseState};
 use super::outage;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::{self, paused};
@@ -22,8 +22,6 @@ struct HostUse {
     is_active: bool,
     /// When the last use is over, or was.
     over_at: Option<Timestamp>,
-    /// There is load that may still turn out to be use.
-    is_uncertain: bool,
 }
 
 impl HostUse {
@@ -34,32 +32,21 @@ impl HostUse {
         let guests = facts.guests_on(host).filter_map(|guest| {
             Some((load_record(facts, guest)?, quiet_for(facts, guest).max(idle.lasts)))
         });
-        let mut all = HostUse { is_active: false, over_at: None, is_uncertain: false };
+        let mut all = HostUse { is_active: false, over_at: None };
         for (record, quiet_for) in own.into_iter().chain(guests).filter(|_| ready.is_some()) {
             let last_use = record.last_use.filter(|last| Some(*last) >= ready);
             let state = load::state(&LoadRecord { last_use, ..*record }, quiet_for, facts.now);
             all.is_active |= state == UseState::Active;
-            all.is_uncertain |= state == UseState::Uncertain && !facts.is_leaving(host);
             all.over_at = all.over_at.max(last_use.map(|last| last + quiet_for));
         }
         all
-    }
-
-    /// When something that waits for idleness happens, if it is `due` without any spikes.
-    fn delayed(&self, due: Timestamp) -> Timestamp {
-        if self.is_uncertain { due + SPIKES_DELAY_AT_MOST } else { due }
     }
 }
 
 /// The host stays on while it is in use, and until it counts as idle.
 pub(super) fn reason(facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
     let host_use = HostUse::of(facts, host, rule(facts, host)?);
-    let until = match host_use.over_at {
-        _ if host_use.is_active => None,
-        Some(over_at) if facts.now < over_at => Some(over_at),
-        Some(over_at) => Some(host_use.delayed(over_at)),
-        None => return None,
-    };
+    let until = if host_use.is_active { None } else { Some(host_use.over_at?) };
     // `spot down` switches the host off even while it is in use.
     let is_sent_off =
         paused(facts, host).is_some_and(|pause| pause.asked()) || outage::suspends(facts, host);
@@ -83,8 +70,7 @@ fn over_on(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     }
     let measured = idleness_counts_from(facts, host, ready);
     let is_idle_since = |since: Timestamp| {
-        let due = since.max(measured) + idle.lasts;
-        host_use.delayed(host_use.over_at.map_or(due, |over_at| over_at.max(due))) <= facts.now
+        since.max(measured) + idle.lasts <= facts.now && host_use.over_at <= Some(facts.now)
     };
     let leases: Vec<&Lease> = active(facts, host).collect();
     let why = reason!("over/idle", host, idle = about(idle.lasts));

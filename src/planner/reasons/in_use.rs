@@ -14,7 +14,7 @@ use jiff::Timestamp;
 use spot_messages::coded;
 use spot_model::{GuestKind, HostName};
 
-use super::activity::{load_record, quiet_for, use_settings, use_state};
+use super::activity::{idle_rule, load_record, quiet_for, use_settings, use_state};
 use super::facts::{Facts, Guest};
 use super::lease::stays_after;
 use super::load::{SPIKES_DELAY_AT_MOST, UseState};
@@ -49,7 +49,8 @@ pub fn limit(facts: &Facts<'_>, guest: Guest<'_>, sleep: Postponement) -> Option
     if let Some(at_most) = settings.and_then(|settings| settings.at_most) {
         return Some(sleep.due + at_most);
     }
-    let usual = (settings.is_some() || sleep.is_saving).then(|| sleep.due + USUAL_WAIT_AT_MOST);
+    let waits = settings.is_some() || sleep.is_saving || idle_rule(facts, &guest.host).is_some();
+    let usual = waits.then(|| sleep.due + USUAL_WAIT_AT_MOST);
     usual.max(brought_up(facts, guest).map(|brought| brought.at + LONGEST))
 }
 

@@ -147,3 +147,26 @@ impl CommandPreview {
         (!what.is_empty()).then(|| phrase!(REPLIES, "leave", host, what = what.join(", ")))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_guest_in_use_is_named_as_such_if_it_would_be_interrupted() {
+        let guest = |name: &str, outcome, in_use| {
+            GuestPreview::of(Vmid(100), Some(name.to_owned()), outcome, in_use)
+        };
+        let guests = vec![
+            guest("office", GuestOutcome::Moves("host1".into()), true),
+            guest("jellyfin", GuestOutcome::ShutsDown, true),
+            guest("wiki", GuestOutcome::ShutsDown, false),
+        ];
+        let preview =
+            CommandPreview { host: "host2".into(), guests, needed: vec![], reasons: vec![] };
+        assert_eq!(
+            preview.of_guests().unwrap(),
+            "guests on host2: spot moves office to host1, shuts down jellyfin (in use) and wiki"
+        );
+    }
+}

@@ -1,9 +1,9 @@
 //! The sleep of a host waits while it would interrupt a guest that is in use.
 //!
-//! It waits for a guest whose rule has `in_use`, and for one that a person brought up. A saving
-//! that nobody has scheduled waits for every guest: a change of the voter, or of the hosts in the
-//! pool. `spot down`, `spot drain` and `rest_when` wait for none, and neither does anything wait
-//! for a guest that migrates live.
+//! It waits for a guest whose rule has `in_use`, and for one that a person brought up. A host with
+//! `idle:` waits for every guest, and so does a saving that nobody has scheduled: a change of the
+//! voter, or of the hosts in the pool. `spot down`, `spot drain` and `rest_when` wait for none, and
+//! nothing waits for a guest that migrates live.
 //!
 //! The moment at which the sleep was due is journaled, because every limit counts from it.
 
@@ -52,6 +52,17 @@ struct Wait {
     limit: Timestamp,
     reason: Reason,
     is_in_use: bool,
+}
+
+impl Wait {
+    /// Whether it keeps the host on for longer than its other reasons do.
+    fn outlasts(&self, sleep: Sleep) -> bool {
+        match sleep {
+            Sleep::Soon(end) => self.reason.until.is_none_or(|until| until > end),
+            Sleep::Due => true,
+            Sleep::Far => false,
+        }
+    }
 }
 
 /// The watches of the last turn, for the hosts that are on and may sleep.
@@ -126,7 +137,7 @@ pub fn postpone(ctx: &mut PlanContext<'_>) -> StageOutput {
             note_load(ctx, host);
             ctx.waited_for.extend(waits.iter().map(|wait| wait.guest));
         } else {
-            waits.retain(|wait| wait.is_in_use);
+            waits.retain(|wait| wait.is_in_use && wait.outlasts(sleep));
         }
         let interrupted = ctx.with_freshness(Freshness::Cached, || interrupted(ctx, host, &waits));
         waits.retain(|wait| interrupted.contains(&wait.guest));
@@ -290,8 +301,8 @@ fn interrupted(ctx: &PlanContext<'_>, host: &HostName, waits: &[Wait]) -> BTreeS
     }
     let fates = departures(ctx, &mut Reservations::in_flight(ctx), host);
     let is_postponed = ctx.ledger.uses.postponed.contains_key(host);
-    let stays_on = fates.iter().any(|(_, fate)| fate.as_ref().is_err_and(Blocker::is_lasting));
-    if stays_on && !is_postponed {
+    let is_blocked = fates.iter().any(|(_, fate)| fate.as_ref().is_err_and(Blocker::is_lasting));
+    if !ctx.proven(host) || (is_blocked && !is_postponed) {
         return BTreeSet::new();
     }
     // While the fate of a guest is open, a sleep that has waited for it goes on waiting.
