@@ -86,7 +86,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "signal_unread/guest",
-        "guest {guest} counts as in use and keeps {host} on, as signal {signal} is unreadable: {why}",
+        "signal {signal} cannot be read, so guest {guest} counts as in use on {host}: {why}",
         "spot doctor reads each signal of spot.yaml and shows the error",
     ),
     (

@@ -1,5 +1,5 @@
 # A film begins a minute before the window closes, and its player fetches it in bursts four minutes apart. The other guest
-# of host2 keeps running meanwhile. A restart of spot in a pause changes nothing.
+# of host2 keeps running meanwhile. Restarts of spot in the pauses change nothing.
 home: pair
 guests:
   - { vmid: 103, kind: ct, name: jellyfin, host: host2, memory_mib: 512, disks: [{ storage: nas }] }
@@ -18,6 +18,7 @@ policy:
 begins: Fri 22:10
 events:
   - { at: "Fri 22:59", load: { guest: 103, network: 20 MB/s, bursts: { every: 4m, for: 20s } } }
+  - { at: "Fri 23:01", service_down: 5s }
   - { at: "Fri 23:21", service_down: 5s }
   - { at: "Fri 23:40", load: { guest: 103, network: 0 MB/s } }
 ends: Sat 00:10

@@ -22,6 +22,8 @@ pub struct Uses {
     /// Of hosts with `idle:`, since they came up.
     pub hosts: BTreeMap<HostName, LastUse>,
     pub postponed: BTreeMap<HostName, Postponement>,
+    /// When a sleep last began to wait for load of each guest that was not yet use.
+    pub spikes: BTreeMap<Vmid, Timestamp>,
     /// When a lease for each guest last ended.
     pub lease_ends: BTreeMap<Vmid, Timestamp>,
     /// When the schedule of each host that is on was resumed after a pause.
@@ -43,7 +45,8 @@ impl Uses {
                     None => self.hosts.insert(host.clone(), last),
                 };
             }
-            Entry::SleepPostponed { host, postponement, .. } => {
+            Entry::SleepPostponed { host, guest, is_in_use, postponement, .. } => {
+                self.spikes.extend((!is_in_use).then_some((*guest, at)));
                 self.postponed.insert(host.clone(), *postponement);
             }
             Entry::PostponementEnded { host } => drop(self.postponed.remove(host)),
@@ -59,6 +62,7 @@ impl Uses {
             }
             Entry::GuestGone { guest } => {
                 self.guests.remove(guest);
+                self.spikes.remove(guest);
                 self.lease_ends.remove(guest);
             }
             _others => {}

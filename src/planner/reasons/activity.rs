@@ -85,7 +85,10 @@ pub fn use_state(facts: &Facts<'_>, guest: Guest<'_>) -> UseState {
     };
     let this_run = LoadRecord { last_use: record.last_use.filter(|at| *at >= run.at), ..*record };
     let state = load::state(&this_run, quiet_for(facts, guest), facts.now);
-    let is_awaited = record.sample == LoadSample::Awaited && use_settings(guest).is_some();
+    // Missing figures begin no sleep, but do not call one off either.
+    let is_awaited = record.sample == LoadSample::Awaited
+        && use_settings(guest).is_some()
+        && !facts.is_leaving(&guest.host);
     if is_awaited { state.max(UseState::Uncertain) } else { state }
 }
 
@@ -122,7 +125,7 @@ pub fn observe(
     let facts = &Facts::new(policy, seen, ledger, now);
     for guest in facts.guests().filter(|guest| use_matters(facts, *guest)) {
         let known = before.guests.get(&guest.vmid).copied();
-        let last = known.unwrap_or_else(|| restored(journaled_use(ledger, guest), now));
+        let last = known.unwrap_or_else(|| restored_guest(ledger, guest, now));
         let record = load::after_look(last, guest_sample(facts, guest, last.sample), now);
         // Most guests never have load, and there may be thousands of them.
         if record.stretch.is_some() || record.sample != LoadSample::Quiet {
@@ -154,10 +157,15 @@ fn use_matters(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     !rule.ignores_load() && (host_watches || may_be_interrupted || rule.in_use.is_some())
 }
 
-/// The last use of a guest by the journal. Earlier versions noted only its first one.
-fn journaled_use(ledger: &Ledger, guest: Guest<'_>) -> Option<LastUse> {
+/// The record of a guest by the journal, with a spike for which a sleep still waits.
+fn restored_guest(ledger: &Ledger, guest: Guest<'_>, now: Timestamp) -> LoadRecord {
+    // Earlier versions noted only the first use of a guest.
     let was_used = guest.record.runs().and(guest.record.brought_up).is_some_and(|it| it.used);
-    ledger.uses.guests.get(&guest.vmid).copied().or(was_used.then_some(LastUse::Ongoing))
+    let last = ledger.uses.guests.get(&guest.vmid).copied();
+    let record = restored(last.or(was_used.then_some(LastUse::Ongoing)), now);
+    let spike = ledger.uses.spikes.get(&guest.vmid).filter(|at| Some(**at) > record.last_use);
+    let spike = spike.map(|at| LoadStretch { since: *at, until: Some(*at), is_use: false });
+    LoadRecord { stretch: spike.or(record.stretch), ..record }
 }
 
 /// The record at the first look. A use that was going on counts as such until now.
