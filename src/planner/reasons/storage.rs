@@ -17,7 +17,7 @@ use spot_model::{HostName, ObservedStorage, RunState};
 use spot_policy::{BusyWhen, Serves};
 
 use super::desired::DesiredState;
-use super::facts::{Facts, Guest};
+use super::facts::Facts;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::paused;
 use super::{outage, timed, wake_blocks};
@@ -45,8 +45,8 @@ pub fn served<'a>(
 
 /// The machines that serve a storage of `host`.
 pub fn servers<'a>(facts: &'a Facts<'a>, host: &'a HostName) -> impl Iterator<Item = &'a HostName> {
-    let serves = move |machine: &&HostName| served(facts, machine).any(|one| one.host == *host);
-    facts.seen.machines.keys().filter(serves)
+    let machines = facts.seen.machines.keys();
+    machines.filter(move |machine| served(facts, machine).any(|storage| storage.host == *host))
 }
 
 pub fn is_mounted(storage: &ObservedStorage) -> bool {
@@ -60,7 +60,7 @@ pub fn reasons(
     hosts: &BTreeMap<HostName, DesiredState>,
 ) -> Vec<Reason> {
     let mut reasons: Vec<Reason> = served(facts, server)
-        .filter_map(|one| need(facts, server, one, hosts.get(&one.host)))
+        .filter_map(|storage| reason_to_serve(facts, server, storage, hosts.get(&storage.host)))
         .collect();
     if reasons.is_empty() || outage::suspends(facts, server) {
         return Vec::new();
@@ -77,46 +77,73 @@ pub fn reasons(
 /// Whether a machine is in use by the cluster, so that nobody can have meant it to go off.
 pub(crate) fn in_use(facts: &Facts<'_>, machine: &HostName) -> bool {
     facts.open(machine).iter().any(|window| window.for_backups)
-        || served(facts, machine).any(|one| need(facts, machine, one, None).is_some())
+        || served(facts, machine)
+            .any(|storage| reason_to_serve(facts, machine, storage, None).is_some())
 }
 
-fn need(
+/// The reason that one host's use of a storage gives its server. `user` is the desired state of
+/// that host.
+fn reason_to_serve(
     facts: &Facts<'_>,
     server: &HostName,
     storage: &ObservedStorage,
-    case: Option<&DesiredState>,
+    user: Option<&DesiredState>,
 ) -> Option<Reason> {
-    let (host, record) = (&storage.host, facts.ledger.host(&storage.host));
-    let reasons = case.filter(|case| case.left_alone.is_none()).map_or(&[][..], |it| &it.reasons);
-    let on = facts.seen.is_member(host) || record.member;
-    let wanted = reasons.iter().map(|reason| reason.since).min();
-    let wanted = wanted.filter(|_| on || wake_blocks::may_wake(facts, host, reasons).is_ok());
-    let left = record.since.filter(|_| !record.member && record.came_up.is_some());
-    // That keeps a server on, but wakes none.
-    let serves = facts.seen.is_member(server) || facts.ledger.host(server).member;
-    let unmounts = serves && left.is_some_and(|left| facts.now < left + UNMOUNTS_WITHIN);
-    let came = record.came_up.filter(|_| record.off.is_none()).or(record.since);
-    let since: Timestamp =
-        if on { came.or(wanted)? } else { wanted.or(record.came_up.filter(|_| unmounts))? };
-    let machine = facts.seen.is_machine(server);
-    let reason = |said| {
-        Reason::new(if machine { ReasonSource::Use } else { ReasonSource::Fetch }, said, since)
-    };
-    let booted = facts.seen.hosts.get(host).and_then(|look| look.up_since(facts.now));
-    let booted = booted.or(record.booted).or(record.since);
-    let boots = !on || booted.is_none_or(|booted| facts.now < booted + STARTS_WITHIN);
-    if machine && (is_mounted(storage) || boots) {
-        return Some(reason(coded!(REASONS, "storage", user = host, storage = storage.name)));
+    let host = &storage.host;
+    let reasons = user.filter(|user| user.left_alone.is_none()).map_or(&[][..], |it| &it.reasons);
+    let wanted_since = reasons.iter().map(|reason| reason.since).min();
+    let wanted_since = wanted_since
+        .filter(|_| is_on(facts, host) || wake_blocks::may_wake(facts, host, reasons).is_ok());
+    let since = needed_since(facts, server, host, wanted_since)?;
+    let is_machine = facts.seen.is_machine(server);
+    let source = if is_machine { ReasonSource::Use } else { ReasonSource::Fetch };
+    if is_machine && (is_mounted(storage) || may_be_booting(facts, host)) {
+        let text = coded!(REASONS, "storage", user = host, storage = storage.name);
+        return Some(Reason::new(source, text, since));
     }
-    let asked =
-        |guest: &Guest<'_>| reasons.iter().any(|one| one.guests == GuestScope::Only(guest.vmid));
-    let needs = |guest: &Guest<'_>| {
-        let starts = wanted.is_some() && timed::should_run(facts, *guest) || asked(guest);
-        let uses = guest.facts(facts.seen).is_some_and(|it| it.needed.contains(&storage.name));
-        let runs = on && guest.status == RunState::Running;
-        let needs = if runs { !facts.seen.is_member(server) } else { starts };
-        uses && (needs || machine && guest.status.may_run())
-    };
-    let guest = facts.guests_on(host).find(needs)?.vmid;
-    Some(reason(coded!(REASONS, "storage/guest", guest, user = host, storage = storage.name)))
+    let mut guests = facts.guests_on(host).filter(|guest| {
+        guest.facts(facts.seen).is_some_and(|config| config.needed.contains(&storage.name))
+    });
+    let guest = guests.find(|guest| {
+        if is_machine && guest.status.may_run() {
+            return true;
+        }
+        if is_on(facts, host) && guest.status == RunState::Running {
+            return !facts.seen.is_member(server);
+        }
+        let asked_for = reasons.iter().any(|reason| reason.guests == GuestScope::Only(guest.vmid));
+        asked_for || (wanted_since.is_some() && timed::should_run(facts, *guest))
+    })?;
+    let text =
+        coded!(REASONS, "storage/guest", guest = guest.vmid, user = host, storage = storage.name);
+    Some(Reason::new(source, text, since))
+}
+
+fn is_on(facts: &Facts<'_>, host: &HostName) -> bool {
+    facts.seen.is_member(host) || facts.ledger.host(host).member
+}
+
+/// Since when `host` may use the storages of `server`: it is on, is about to be, or has left the
+/// cluster a moment ago and still unmounts them.
+fn needed_since(
+    facts: &Facts<'_>,
+    server: &HostName,
+    host: &HostName,
+    wanted_since: Option<Timestamp>,
+) -> Option<Timestamp> {
+    let record = facts.ledger.host(host);
+    if is_on(facts, host) {
+        return record.came_up.filter(|_| record.off.is_none()).or(record.since).or(wanted_since);
+    }
+    let unmounts = record.since.is_some_and(|left| facts.now < left + UNMOUNTS_WITHIN);
+    // That keeps a server on, but wakes none.
+    wanted_since.or(record.came_up.filter(|_| unmounts && is_on(facts, server)))
+}
+
+/// Whether PVE may still start guests of `host` by itself.
+fn may_be_booting(facts: &Facts<'_>, host: &HostName) -> bool {
+    let record = facts.ledger.host(host);
+    let reported = facts.seen.hosts.get(host).and_then(|observed| observed.up_since(facts.now));
+    let booted = reported.or(record.booted).or(record.since);
+    !is_on(facts, host) || booted.is_none_or(|booted| facts.now < booted + STARTS_WITHIN)
 }

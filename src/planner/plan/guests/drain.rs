@@ -8,7 +8,7 @@ use spot_model::request::{Move, Request};
 use spot_model::{HostName, Vmid};
 
 use super::pacing::migration;
-use super::stopping::{hibernation, shutdown, startup_order, stopping_turn, unresponsive};
+use super::stopping::{StopTurn, hibernation, shutdown};
 use crate::plan::constraints::affinity::kept_together;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::Reservations;
@@ -41,22 +41,20 @@ pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName
     // Capacity is promised only if the drain goes ahead: a blocked one must not take room from
     // others.
     let mut booked = promised.clone();
-    let mut fates = departures(ctx, &mut booked, host);
-    spare_guests_in_use(ctx, &mut fates);
-    let objections = fates.iter().filter_map(|(_, fate)| fate.as_ref().err());
+    let mut departures = departures(ctx, &mut booked, host);
+    spare_guests_in_use(ctx, &mut departures);
+    let blockers = departures.iter().filter_map(|(_, departure)| departure.as_ref().err());
     let objections: Vec<Blocker> =
-        objections.filter(|not| **not != Blocker::AwaitingData).cloned().collect();
-    let requests = if fates.is_empty() {
-        let here = |request: &Request| request.guest().is_some() && request.hosts().contains(&host);
-        ctx.ledger.requested().any(here).then(Vec::new)
-    } else if objections.is_empty() {
+        blockers.filter(|blocker| **blocker != Blocker::AwaitingData).cloned().collect();
+    let requests = if departures.is_empty() {
+        has_guest_request_in_flight(ctx, host).then(Vec::new)
+    } else if !objections.is_empty() {
+        ctx.drained(host).then(|| possible_migrations(ctx, host, &departures)).flatten()
+    } else if departures.iter().any(|evacuation| is_undecided(ctx, evacuation)) {
         // An answer that is still missing might show that a guest cannot leave.
-        let undecided = |(guest, fate): &GuestEvacuation<'_>| {
-            fate.is_err() && !ctx.ledger.has_request_for(guest.vmid)
-        };
-        Some(if fates.iter().any(undecided) { vec![] } else { next(ctx, host, &fates) })
+        Some(Vec::new())
     } else {
-        ctx.drained(host).then(|| migrations(ctx, host, &fates)).flatten()
+        Some(next_requests(ctx, host, &departures))
     };
     if requests.is_some() {
         *promised = booked;
@@ -64,78 +62,97 @@ pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName
     DrainStep { requests, objections }
 }
 
-/// For a power-off, all guests leave or none does. A host drained by command will be switched off
-/// by its owner, so every guest that can migrate leaves it, and no guest is stopped.
-fn migrations(
-    ctx: &PlanContext<'_>,
-    host: &HostName,
-    fates: &[GuestEvacuation<'_>],
-) -> Option<Vec<Request>> {
-    let stays = |partner: &Guest<'_>| {
-        fates
-            .iter()
-            .any(|(one, fate)| one.vmid == partner.vmid && matches!(fate, Err(Blocker::Lasting(_))))
-    };
-    // The HA manager would move its partners along, so all of them must be able to leave.
-    let moves = |request: &Request| {
-        let guest = request.guest().filter(|_| request.migrates());
-        let guest = guest.and_then(|guest| ctx.guest(guest));
-        guest.is_some_and(|guest| !kept_together(ctx, guest).iter().any(stays))
-    };
-    let requests: Vec<Request> = next(ctx, host, fates).into_iter().filter(moves).collect();
-    (!requests.is_empty() || moves_away(ctx, host)).then_some(requests)
+fn has_guest_request_in_flight(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.ledger
+        .requested()
+        .any(|request| request.guest().is_some() && request.hosts().contains(&host))
 }
 
-/// All requests that are decided. Pacing selects the migrations that begin now.
-fn next(ctx: &PlanContext<'_>, host: &HostName, fates: &[GuestEvacuation<'_>]) -> Vec<Request> {
-    let mut requests: Vec<Request> = Vec::new();
-    let here = |request: &&Request| request.stops_guest() && request.hosts() == [host];
-    let stopping = ctx.ledger.requested().filter(here);
-    // Guests are stopped only after the others have migrated: a migration that fails keeps the host
-    // on, and then no guest was stopped for nothing. (PVE shows a guest on its target seconds
-    // before it has arrived.)
-    let leaving = moves_away(ctx, host)
-        || fates.iter().any(|(_, departure)| {
-            matches!(
-                departure,
-                Ok(Departure::Migrate { .. }
-                    | Departure::Unassigned { .. }
-                    | Departure::WithPartner)
-            )
-        });
-    // Guests stop in PVE's reverse start order, so that none loses a guest it depends on.
-    let turn = stopping_turn(ctx, fates);
-    let unresponsive = unresponsive(ctx, fates);
-    let its_turn = |vmid: Vmid| match unresponsive {
-        Some(first) => vmid == first,
-        None => turn.is_none_or(|turn| startup_order(ctx, vmid) >= turn),
-    };
-    let mut stops = if leaving { STOPS_AT_ONCE } else { stopping.count() };
-    // A guest between its windows goes first: it moves in seconds, and after the others it would
-    // have to wait until their memory no longer counts twice.
-    let first = fates
-        .iter()
-        .any(|(one, how)| one.awaits_window() && matches!(how, Ok(Departure::Migrate { .. })));
-    for (guest, departure) in fates {
-        let stop = match departure {
-            Ok(Departure::Migrate { to, how, local_disks }) if !first || guest.awaits_window() => {
-                requests.push(migration(ctx, *guest, to, (*how, *local_disks)));
-                continue;
-            }
-            Ok(Departure::Hibernate) => hibernation(*guest),
-            Ok(Departure::ShutDown) => shutdown(ctx, *guest),
-            Ok(_) | Err(_) => continue,
-        };
-        if stops < STOPS_AT_ONCE && its_turn(guest.vmid) {
-            stops += 1;
-            requests.push(stop);
+/// Whether it is still unknown how a guest leaves, and no request for it is in flight.
+fn is_undecided(ctx: &PlanContext<'_>, (guest, departure): &GuestEvacuation<'_>) -> bool {
+    departure.is_err() && !ctx.ledger.has_request_for(guest.vmid)
+}
+
+/// For a power-off, all guests leave or none does. A host drained by command will be switched off
+/// by its owner, so every guest that can migrate leaves it, and no guest is stopped.
+fn possible_migrations(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    departures: &[GuestEvacuation<'_>],
+) -> Option<Vec<Request>> {
+    let mut requests = migration_requests(ctx, departures);
+    // The HA manager would move the partners of a guest along, so all of them must be able to leave.
+    requests.retain(|request| {
+        let guest = request.guest().and_then(|vmid| ctx.guest(vmid));
+        guest.is_some_and(|guest| {
+            !kept_together(ctx, guest).iter().any(|partner| must_stay(departures, partner.vmid))
+        })
+    });
+    (!requests.is_empty() || has_outgoing_migration(ctx, host)).then_some(requests)
+}
+
+fn must_stay(departures: &[GuestEvacuation<'_>], vmid: Vmid) -> bool {
+    departures.iter().any(|(guest, departure)| {
+        guest.vmid == vmid && matches!(departure, Err(Blocker::Lasting(_)))
+    })
+}
+
+/// Guests are stopped only after the others have migrated: a migration that fails keeps the host
+/// on, and then no guest was stopped for nothing.
+fn next_requests(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    departures: &[GuestEvacuation<'_>],
+) -> Vec<Request> {
+    // PVE shows a guest on its target seconds before it has arrived.
+    let migrations_are_left = has_outgoing_migration(ctx, host)
+        || departures
+            .iter()
+            .any(|(_, departure)| departure.as_ref().is_ok_and(Departure::migrates));
+    if migrations_are_left {
+        migration_requests(ctx, departures)
+    } else {
+        stop_requests(ctx, host, departures)
+    }
+}
+
+/// All migrations whose target is decided. Pacing selects those that begin now.
+fn migration_requests(ctx: &PlanContext<'_>, departures: &[GuestEvacuation<'_>]) -> Vec<Request> {
+    let mut migrations: Vec<(Guest<'_>, Request)> = Vec::new();
+    for (guest, departure) in departures {
+        if let Ok(Departure::Migrate { to, how, local_disks }) = departure {
+            migrations.push((*guest, migration(ctx, *guest, to, (*how, *local_disks))));
         }
     }
-    requests
+    // A guest between its windows goes first: it moves in seconds, and after the others it would
+    // have to wait until their memory no longer counts twice.
+    if migrations.iter().any(|(guest, _)| guest.awaits_window()) {
+        migrations.retain(|(guest, _)| guest.awaits_window());
+    }
+    migrations.into_iter().map(|(_, request)| request).collect()
+}
+
+/// The shutdowns and hibernations whose turn has come.
+fn stop_requests(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    departures: &[GuestEvacuation<'_>],
+) -> Vec<Request> {
+    let turn = StopTurn::among(ctx, departures);
+    let stops_in_flight =
+        ctx.ledger.requested().filter(|request| request.stops_guest() && request.hosts() == [host]);
+    let in_turn = departures.iter().filter(|(guest, _)| turn.includes(ctx, guest.vmid));
+    let requests = in_turn.filter_map(|(guest, departure)| match departure {
+        Ok(Departure::Hibernate) => Some(hibernation(*guest)),
+        Ok(Departure::ShutDown) => Some(shutdown(ctx, *guest)),
+        Ok(_) | Err(_) => None,
+    });
+    requests.take(STOPS_AT_ONCE.saturating_sub(stops_in_flight.count())).collect()
 }
 
 /// Whether a guest is migrating away from `host`.
-fn moves_away(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let away = |request: &Request| matches!(request, Request::Migrate { from, .. } if from == host);
-    ctx.ledger.requested().any(away)
+fn has_outgoing_migration(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.ledger
+        .requested()
+        .any(|request| matches!(request, Request::Migrate { from, .. } if from == host))
 }

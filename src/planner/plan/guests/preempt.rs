@@ -21,37 +21,38 @@ use crate::plan::placement::capacity::{Candidate, Reservations, fit, free_bytes}
 use crate::reasons::{Guest, outage, timed};
 
 /// A guest that was asked to finish starts again after this time at the earliest.
-const PAUSE: Duration = Duration::from_secs(900);
+const PAUSE_AFTER_PREEMPTION: Duration = Duration::from_secs(900);
 
 /// Whether a stopped preemptible guest may start, and where.
 pub fn wanted<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStart<'a>> {
     let rule = guest.rule.filter(|rule| rule.preemptible)?;
-    let spare = |host: &&HostName| {
-        !ctx.leaving(host)
-            && ctx.open_to_guests(host)
-            && ctx.lasts(host, Duration::ZERO)
-            && outage::of(ctx, host, None).is_none()
-    };
     if guest.status != RunState::Stopped
-        || !rested(ctx, guest.vmid)
+        || !may_start_again(ctx, guest.vmid)
         || timed::down(ctx, guest).is_some()
     {
         return None;
     }
     // It does not start elsewhere while a better host is coming up.
-    let host =
-        rule.prefer.iter().find(|host| spare(host) || ctx.is_coming_up(host)).filter(spare)?;
+    let best =
+        rule.prefer.iter().find(|host| takes_batch_work(ctx, host) || ctx.is_coming_up(host));
+    let host = best.filter(|host| takes_batch_work(ctx, host))?;
     let fetch_to = (*host != guest.host).then(|| host.clone());
     Some(PendingStart { guest, asked: false, fetch_to })
 }
 
+/// Whether `host` stays on for a reason of its own, and not on battery.
+fn takes_batch_work(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let stays_on = !ctx.leaving(host) && ctx.lasts(host, Duration::ZERO);
+    stays_on && ctx.open_to_guests(host) && outage::of(ctx, host, None).is_none()
+}
+
 /// Whether a guest may start again: since its host came up it has not ended by itself, and it was
 /// not asked to finish recently.
-fn rested(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
+fn may_start_again(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
     ctx.ledger.since_boot(vmid).is_none_or(|last| match last.what {
         GuestState::Off => false,
         GuestState::Runs => true,
-        GuestState::Stopped { .. } => !ctx.waits_until(last.at + PAUSE),
+        GuestState::Stopped { .. } => !ctx.waits_until(last.at + PAUSE_AFTER_PREEMPTION),
     })
 }
 
@@ -61,29 +62,31 @@ pub fn start(
     promised: &mut Reservations,
     waiting: Vec<PendingStart<'_>>,
 ) -> StageOutput {
-    let mut part = StageOutput::default();
+    let mut output = StageOutput::default();
     if waiting.is_empty() {
-        return part;
+        return output;
     }
     promised.keep_for_waiting(ctx);
-    for one in waiting {
-        let host = one.fetch_to.clone().unwrap_or_else(|| one.guest.host.clone());
-        let candidate = Candidate::new(one.guest, vec![(host.clone(), 0)]);
-        let known = pci_cards::known(ctx, one.guest.vmid, &host);
+    for pending in waiting {
+        let host = pending.fetch_to.clone().unwrap_or_else(|| pending.guest.host.clone());
+        let candidate = Candidate::new(pending.guest, vec![(host.clone(), 0)]);
+        let known = pci_cards::known(ctx, pending.guest.vmid, &host);
         if !known || fit(ctx, promised, &[candidate]).is_err() {
             continue;
         }
-        part.add(match &one.fetch_to {
-            Some(host) => start::fetch(ctx, promised, &one, host),
-            None => start::start(ctx, promised, &host, vec![one]),
+        output.add(match &pending.fetch_to {
+            Some(host) => start::fetch(ctx, promised, &pending, host),
+            None => start::start(ctx, promised, &host, vec![pending]),
         });
     }
     // Batch work that waits for room is normal, so it is not reported.
-    part.blocked.retain(|blocked| blocked.code != BlockCode::GuestWaits || blocked.until.is_some());
-    for planned in &mut part.moves {
+    output
+        .blocked
+        .retain(|blocked| blocked.code != BlockCode::GuestWaits || blocked.until.is_some());
+    for planned in &mut output.moves {
         planned.because = reason!("preemptible");
     }
-    part
+    output
 }
 
 /// Guests that give way to one that is about to arrive, with their memory or their card, are asked
@@ -93,50 +96,69 @@ pub fn make_room(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) {
         return;
     }
     let promised = Reservations::in_flight(ctx);
-    let mut taken: BTreeMap<HostName, u64> = BTreeMap::new();
+    let mut needed_bytes: BTreeMap<HostName, u64> = BTreeMap::new();
     let mut stopping = ctx.in_flight_guests();
     for planned in moves {
-        let mut stops = Vec::new();
+        let mut shutdowns = Vec::new();
         planned.requests.retain(|request| {
             let Some((vmid, host)) = request.guest_and_destination() else { return true };
-            let Some(guest) = ctx.guest(vmid) else { return true };
-            let mut batch = Vec::from_iter(ctx.running_on(host).filter(|it| finishes(ctx, *it)));
-            let mut with_card = pci_cards::holders(ctx, vmid, host, std::iter::empty());
-            with_card.retain(|holder| pci_cards::gives_way(ctx, *holder, guest));
-            batch.retain(|one| with_card.iter().all(|holder| holder.vmid != one.vmid));
-            if batch.is_empty() && with_card.is_empty() || guest.preemptible() {
+            let Some(arriving) = ctx.guest(vmid).filter(|guest| !guest.preemptible()) else {
+                return true;
+            };
+            let (card_holders, batch) = guests_giving_way(ctx, arriving, host);
+            if batch.is_empty() && card_holders.is_empty() {
                 return true;
             }
             if !pci_cards::known(ctx, vmid, host) {
                 return false;
             }
-            let taken = taken.entry(host.clone()).or_default();
-            *taken += ctx.memory(guest).unwrap_or(0);
-            let free = free_bytes(ctx, &promised, host).unwrap_or(0);
-            let missing = taken.saturating_sub(free);
-            let free_cards = with_card.is_empty();
-            let freed: u64 = with_card.iter().filter_map(|one| ctx.memory(*one)).sum();
-            let stopped =
-                with_card.into_iter().chain(enough(ctx, batch, missing.saturating_sub(freed)));
-            let stopped = stopped.filter(|guest| stopping.insert(guest.vmid));
-            stops.extend(stopped.map(|guest| shutdown(ctx, guest)));
-            missing == 0 && free_cards
+            let needed_bytes = needed_bytes.entry(host.clone()).or_default();
+            *needed_bytes += ctx.memory(arriving).unwrap_or(0);
+            let missing_bytes =
+                needed_bytes.saturating_sub(free_bytes(ctx, &promised, host).unwrap_or(0));
+            let has_room = missing_bytes == 0 && card_holders.is_empty();
+            let freed: u64 = card_holders.iter().filter_map(|holder| ctx.memory(*holder)).sum();
+            let for_memory = fewest_to_free(ctx, batch, missing_bytes.saturating_sub(freed));
+            for guest in card_holders.into_iter().chain(for_memory) {
+                if stopping.insert(guest.vmid) {
+                    shutdowns.push(shutdown(ctx, guest));
+                }
+            }
+            has_room
         });
-        planned.requests.extend(stops);
+        planned.requests.extend(shutdowns);
     }
 }
 
+/// The guests on `host` that stop for `arriving`: those that have its PCI card, and the other batch
+/// work, whose memory it may need.
+fn guests_giving_way<'a>(
+    ctx: &PlanContext<'a>,
+    arriving: Guest<'_>,
+    host: &HostName,
+) -> (Vec<Guest<'a>>, Vec<Guest<'a>>) {
+    let mut card_holders = pci_cards::holders(ctx, arriving.vmid, host, std::iter::empty());
+    card_holders.retain(|holder| pci_cards::gives_way(ctx, *holder, arriving));
+    let mut batch = Vec::from_iter(ctx.running_on(host).filter(|guest| finishes(ctx, *guest)));
+    batch.retain(|guest| card_holders.iter().all(|holder| holder.vmid != guest.vmid));
+    (card_holders, batch)
+}
+
 /// The smallest guest that frees enough; if none does, the largest first until it is enough.
-fn enough<'a>(ctx: &PlanContext<'_>, batch: Vec<Guest<'a>>, mut missing: u64) -> Vec<Guest<'a>> {
-    let memory = |guest: &Guest<'_>| ctx.memory(*guest).unwrap_or(0);
-    let mut left = batch;
-    left.sort_by_key(|one| (memory(one), one.vmid));
+fn fewest_to_free<'a>(
+    ctx: &PlanContext<'_>,
+    batch: Vec<Guest<'a>>,
+    mut missing_bytes: u64,
+) -> Vec<Guest<'a>> {
+    let mut by_size: Vec<(u64, Guest<'a>)> =
+        batch.into_iter().map(|guest| (ctx.memory(guest).unwrap_or(0), guest)).collect();
+    by_size.sort_by_key(|(bytes, guest)| (*bytes, guest.vmid));
     let mut chosen = Vec::new();
-    while missing > 0 && !left.is_empty() {
-        let alone = left.iter().position(|one| memory(one) >= missing);
-        let one = left.remove(alone.unwrap_or(left.len() - 1));
-        missing = missing.saturating_sub(memory(&one));
-        chosen.push(one);
+    while missing_bytes > 0 && !by_size.is_empty() {
+        let sufficient = by_size.iter().position(|(bytes, _)| *bytes >= missing_bytes);
+        let (bytes, guest) = by_size.remove(sufficient.unwrap_or(by_size.len() - 1));
+        missing_bytes = missing_bytes.saturating_sub(bytes);
+        chosen.push(guest);
     }
     chosen
 }

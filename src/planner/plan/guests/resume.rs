@@ -4,6 +4,7 @@
 
 use std::time::Duration;
 
+use jiff::Timestamp;
 use spot_messages::cause;
 use spot_model::request::{Move, Request};
 
@@ -17,28 +18,32 @@ const SEEN_WITHIN: Duration = Duration::from_secs(60);
 
 pub fn resume(ctx: &PlanContext<'_>, guest: Guest<'_>) -> StageOutput {
     let (vmid, host) = (guest.vmid, &guest.host);
-    if !asked(ctx, guest) || ctx.leaving(host) {
+    if !is_requested(ctx, guest) || ctx.leaving(host) {
         return StageOutput::default();
     }
-    if let Err(not) = backoff(ctx, vmid, host).and_then(|()| unlocked(guest, guest.busy_lock())) {
-        return StageOutput::objections([&not]);
+    if let Err(blocker) = backoff(ctx, vmid, host).and_then(|()| unlocked(guest, guest.busy_lock()))
+    {
+        return StageOutput::objections([&blocker]);
     }
     let request = Request::ResumeGuest { guest: vmid, host: host.clone() };
     StageOutput::moving(Move::Place(vmid, host.clone()), cause!("step/resumes"), vec![request])
 }
 
 /// Whether it was asked for since it fell asleep, and not started or resumed for that already.
-fn asked(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    let asleep = ctx.seen.activity.suspended.get(&guest.vmid).copied().unwrap_or(ctx.now);
-    let woke = guest.record.runs().map(|last| last.at);
-    let request = |lease: &Lease| {
-        if lease.origin == LeaseOrigin::Door {
-            ctx.seen.doors.get(&lease.by)?.asked
-        } else {
-            lease.origin.asked().then_some(lease.since)
-        }
-    };
-    let leases = for_guest(ctx, guest.vmid);
-    let leases = leases.filter(|lease| outage::suspension(ctx, &guest.host, lease).is_none());
-    leases.filter_map(request).any(|at| at + SEEN_WITHIN >= asleep && Some(at) > woke)
+fn is_requested(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let suspended_at = ctx.seen.activity.suspended.get(&guest.vmid).copied().unwrap_or(ctx.now);
+    let started_at = guest.record.runs().map(|last| last.at);
+    for_guest(ctx, guest.vmid)
+        .filter(|lease| outage::suspension(ctx, &guest.host, lease).is_none())
+        .filter_map(|lease| last_request(ctx, lease))
+        .any(|at| at + SEEN_WITHIN >= suspended_at && Some(at) > started_at)
+}
+
+/// When the holder of a lease last asked for its guest. A door asks with each of its requests.
+fn last_request(ctx: &PlanContext<'_>, lease: &Lease) -> Option<Timestamp> {
+    if lease.origin == LeaseOrigin::Door {
+        ctx.seen.doors.get(&lease.by)?.asked
+    } else {
+        lease.origin.asked().then_some(lease.since)
+    }
 }

@@ -8,7 +8,6 @@
 
 use std::time::Duration;
 
-use jiff::Timestamp;
 use spot_messages::cause;
 use spot_model::request::{Move, Request};
 use spot_model::{HostName, Question, REPORTED_WITHIN, RunState, TaskKind, Vmid};
@@ -21,7 +20,7 @@ use crate::plan::constraints::pci_cards;
 use crate::plan::constraints::rules::{backoff, unlocked, waits};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
-use crate::reasons::{Blocked, Blocker, Guest, GuestScope, May, lease, timed};
+use crate::reasons::{Blocked, Blocker, DesiredState, Guest, GuestScope, May, lease, timed};
 
 /// A host that has been up for this long without a `startall` task will not run one.
 const STARTALL_BEGINS_WITHIN: Duration = Duration::from_secs(900);
@@ -50,64 +49,84 @@ pub fn wanted<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStar
     if guest.status != RunState::Stopped || timed::down(ctx, guest).is_some() {
         return None;
     }
-    let record = guest.record;
-    let (last, should_run) = (record.last.as_ref(), ctx.should_run(guest));
-    // A person has asked for it since it stopped.
-    let asks = |host: &HostName| {
-        ctx.reasons(host).iter().any(|reason| {
-            let newer = last.is_none_or(|last| reason.since > last.at) || record.should_run();
-            reason.guests == GuestScope::Only(guest.vmid) && newer
-        })
-    };
-    let asked = ctx.desired.keys().find(|host| asks(host));
-    if let Some(host) = asked.filter(|host| ctx.open_to_guests(host)) {
+    if let Some(host) = requesting_host(ctx, guest) {
         let fetch_to = (*host != guest.host).then(|| host.clone());
-        return Some(PendingStart { guest, asked: true, fetch_to });
+        return ctx.open_to_guests(host).then_some(PendingStart { guest, asked: true, fetch_to });
     }
-    if asked.is_some() || !should_run {
+    if !ctx.should_run(guest) || !ctx.open_to_guests(&guest.host) {
         return None;
     }
-    let host = &guest.host;
-    let case = ctx.desired_state(host)?;
-    let how = record.stopped().map(|(_, how)| how);
-    let with_host = matches!(how, Some(StopCause::WithHost | StopCause::ByPolicy));
-    let this_boot = last.is_some_and(|last| Some(last.at) >= ctx.ledger.host(host).came_up);
-    let gave_way = how == Some(StopCause::ByPolicy) && pci_cards::left_over(ctx, guest);
-    let stopped_here = (with_host || this_boot || guest.has_schedule()) && !gave_way;
-    // A guest that was stopped for a migration that failed is started again, and so keeps its host
-    // on.
-    let moved_in_vain = record.failures.get(&AttemptKind::Restart).is_some_and(|failed| {
-        let elsewhere = failed.to.as_ref().is_some_and(|to| to != host);
-        elsewhere && ctx.now < failed.until(AttemptKind::Restart)
-    });
-    // If the host stays on, the guests that were stopped there are started again.
-    let starts = case.wanted() && case.brings_guests()
-        || (!ctx.leaving(host) || moved_in_vain) && stopped_here
-        || ctx.returns_after_test(host, guest.vmid)
-        || is_back(ctx, host, how);
-    let open = ctx.open_to_guests(host);
     let fetch_to = elsewhere(ctx, guest);
-    let starts = (starts || fetch_to.is_some()) && open;
+    let starts = starts_on_its_host(ctx, guest) || fetch_to.is_some();
     starts.then_some(PendingStart { guest, asked: false, fetch_to })
 }
 
-/// Whether `host` stays on for more than half an hour because a person switched it on or uses its
-/// door. That moves no guest there, but those that `spot` stopped on it run again.
-fn is_back(ctx: &PlanContext<'_>, host: &HostName, how: Option<StopCause>) -> bool {
-    let lasts = |lease: &Lease| {
-        let whole = lease.origin.is_manual() || lease.origin == LeaseOrigin::Door;
-        let long = lease::end(ctx, lease).is_none_or(|end| end > ctx.now + SHORT_STAY);
-        whole && lease.guest.is_none() && long
-    };
-    let leases: Vec<&Lease> = lease::unsuspended(ctx, host).filter(|one| lasts(one)).collect();
+/// The host that is on for this guest alone, because a person has asked for it since it stopped.
+fn requesting_host<'c>(ctx: &'c PlanContext<'_>, guest: Guest<'_>) -> Option<&'c HostName> {
+    let stopped_at = guest.record.last.as_ref().map(|last| last.at);
+    ctx.desired.keys().find(|host| {
+        ctx.reasons(host).iter().any(|reason| {
+            let still_stands = Some(reason.since) > stopped_at || guest.record.should_run();
+            reason.guests == GuestScope::Only(guest.vmid) && still_stands
+        })
+    })
+}
+
+/// Whether a guest that should run is started where it is.
+fn starts_on_its_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let host = &guest.host;
+    // If the host stays on, the guests that were stopped there are started again.
+    let host_stays_on = !ctx.leaving(host) || was_stopped_in_vain(ctx, guest);
+    ctx.desired_state(host).is_some_and(DesiredState::brings_guests)
+        || (host_stays_on && needs_no_new_reason(ctx, guest))
+        || ctx.returns_after_test(host, guest.vmid)
+        || is_host_in_use_again(ctx, guest)
+}
+
+/// Whether a guest starts whenever its host is on. One that `spot` stopped for an earlier sleep of
+/// the host does not: it waits for a reason that brings guests.
+fn needs_no_new_reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let came_up = ctx.ledger.host(&guest.host).came_up;
+    let stopped_in_this_boot =
+        guest.record.last.as_ref().is_some_and(|last| Some(last.at) >= came_up);
+    match guest.record.stopped().map(|(_, how)| how) {
+        Some(StopCause::WithHost) => true,
+        // It may have given its PCI card to the guest for which the host is on.
+        Some(StopCause::ByPolicy) => !pci_cards::left_over(ctx, guest),
+        Some(StopCause::ShutDown | StopCause::Hibernated | StopCause::Died) | None => {
+            stopped_in_this_boot || guest.has_schedule()
+        }
+    }
+}
+
+/// A guest that was stopped for a migration that failed is started again, and so keeps its host on.
+fn was_stopped_in_vain(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    guest.record.failures.get(&AttemptKind::Restart).is_some_and(|failed| {
+        let to_another_host = failed.to.as_ref().is_some_and(|to| *to != guest.host);
+        to_another_host && ctx.now < failed.until(AttemptKind::Restart)
+    })
+}
+
+/// Whether the host of a guest stays on for more than half an hour because a person switched it on
+/// or uses its door. That moves no guest there, but those that `spot` stopped on it run again.
+fn is_host_in_use_again(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let host = &guest.host;
+    let leases: Vec<&Lease> =
+        lease::unsuspended(ctx, host).filter(|lease| is_long_use_of_host(ctx, lease)).collect();
     if leases.is_empty() || ctx.ledger.test_wakes.contains_key(host) {
         return false;
     }
     let record = ctx.ledger.host(host);
-    let fragile =
-        how == Some(StopCause::Hibernated) && leases.iter().all(|one| one.origin.is_manual());
-    let on_since = record.booted.max(record.came_up).filter(|_| fragile);
+    let hibernated = matches!(guest.record.stopped(), Some((_, StopCause::Hibernated)));
+    let only_by_button = leases.iter().all(|lease| lease.origin.is_manual());
+    let on_since = record.booted.max(record.came_up).filter(|_| hibernated && only_by_button);
     on_since.is_none_or(|since| !ctx.waits_until(since + HIBERNATED_WAITS))
+}
+
+fn is_long_use_of_host(ctx: &PlanContext<'_>, lease: &Lease) -> bool {
+    let by_use = lease.origin.is_manual() || lease.origin == LeaseOrigin::Door;
+    let long = lease::end(ctx, lease).is_none_or(|end| end > ctx.now + SHORT_STAY);
+    by_use && lease.guest.is_none() && long
 }
 
 /// A guest that did not start on the host `spot` moved it to goes back, or to the next host it
@@ -166,25 +185,25 @@ pub fn report_host_off(
 pub fn fetch(
     ctx: &PlanContext<'_>,
     promised: &mut Reservations,
-    one: &PendingStart<'_>,
+    pending: &PendingStart<'_>,
     host: &HostName,
 ) -> StageOutput {
-    let purpose = Move::Place(one.guest.vmid, host.clone());
-    let because = if one.asked { cause!("step/asked") } else { cause!("step/belongs") };
-    let guest = one.guest;
-    if let Err(not) = may_start(ctx, guest) {
-        return StageOutput::objections([&not]);
+    let purpose = Move::Place(pending.guest.vmid, host.clone());
+    let because = if pending.asked { cause!("step/asked") } else { cause!("step/belongs") };
+    let guest = pending.guest;
+    if let Err(blocker) = may_start(ctx, guest) {
+        return StageOutput::objections([&blocker]);
     }
     let request = migrate(ctx, guest, host);
-    let why = match request.and_then(|it| room(ctx, promised, guest, host).map(|()| it)) {
+    let why = match request.and_then(|it| reserve_room(ctx, promised, guest, host).map(|()| it)) {
         Ok(request) => return StageOutput::moving(purpose, because, vec![request]),
-        Err(not) if not == Blocker::AwaitingData || ctx.unmeasured(host) => {
+        Err(blocker) if blocker == Blocker::AwaitingData || ctx.unmeasured(host) => {
             return StageOutput::moving(purpose, because, vec![]);
         }
         Err(Blocker::Intrinsic(Blocked { sentence, remedy, .. })) => {
             cause!("stopped_there", sentence, from = guest.host, remedy)
         }
-        Err(not) => not.to_string(),
+        Err(blocker) => blocker.to_string(),
     };
     StageOutput::blocked(waits(guest.vmid, host, why))
 }
@@ -196,63 +215,70 @@ pub fn start(
     host: &HostName,
     waiting: Vec<PendingStart<'_>>,
 ) -> StageOutput {
-    let mut part = StageOutput::default();
-    let mut able: Vec<(u32, PendingStart<'_>)> = Vec::new();
-    for one in waiting {
-        let vmid = one.guest.vmid;
+    let mut output = StageOutput::default();
+    let mut startable: Vec<(u32, PendingStart<'_>)> = Vec::new();
+    for pending in waiting {
+        let vmid = pending.guest.vmid;
         let place = Move::Place(vmid, host.clone());
         // The guest's configuration must be read first: it has the start order and the devices that
         // the guest needs.
-        if !read(ctx, vmid, host) || !pci_cards::known(ctx, vmid, host) || begun(ctx, one.guest) {
-            part.add(StageOutput::moving(place, cause!("step/reads"), vec![]));
+        if !is_configuration_read(ctx, vmid, host)
+            || !pci_cards::known(ctx, vmid, host)
+            || has_just_started(ctx, pending.guest)
+        {
+            output.add(StageOutput::moving(place, cause!("step/reads"), vec![]));
             continue;
         }
-        match may_start(ctx, one.guest) {
-            Err(not) => {
+        match may_start(ctx, pending.guest) {
+            Err(blocker) => {
                 // Its memory stays reserved.
-                let _kept = room(ctx, promised, one.guest, host);
-                part.add(StageOutput::objections([&not]));
+                let _kept = reserve_room(ctx, promised, pending.guest, host);
+                output.add(StageOutput::objections([&blocker]));
             }
-            Ok(()) => able.push((if one.asked { 0 } else { startup_order(ctx, vmid) }, one)),
+            Ok(()) => {
+                startable.push((if pending.asked { 0 } else { startup_order(ctx, vmid) }, pending))
+            }
         }
     }
-    able.sort_by_key(|(order, one)| (*order, one.guest.vmid));
+    startable.sort_by_key(|(order, pending)| (*order, pending.guest.vmid));
     // The host's figures are missing, or count a starting guest in addition to its promised memory.
-    let unclear = ctx.unmeasured(host) || ctx.starting(host).next().is_some();
+    let memory_is_unclear = ctx.unmeasured(host) || ctx.starting(host).next().is_some();
     // A guest without room does not delay the others.
-    able.retain(|(_, one)| match room(ctx, &mut promised.clone(), one.guest, host) {
-        Err(why) if !unclear => {
-            part.add(StageOutput::blocked(waits(one.guest.vmid, host, why)));
-            false
+    startable.retain(|(_, pending)| {
+        match reserve_room(ctx, &mut promised.clone(), pending.guest, host) {
+            Err(why) if !memory_is_unclear => {
+                output.add(StageOutput::blocked(waits(pending.guest.vmid, host, why)));
+                false
+            }
+            Ok(()) | Err(_) => true,
         }
-        Ok(()) | Err(_) => true,
     });
-    let known = startall_over(ctx, host).is_some();
-    if !able.is_empty() && !known {
+    let startall_is_known = startall_over(ctx, host).is_some();
+    if !startable.is_empty() && !startall_is_known {
         ctx.ask(Question::Readiness(host.clone()));
     }
-    let begin = if known { turn(ctx, host, &able) } else { 0 };
+    let in_turn = if startall_is_known { starts_in_turn(ctx, host, &startable) } else { 0 };
     let mut delayed = false;
-    for (at, (_, one)) in able.iter().enumerate() {
-        let begins = at < begin && !delayed;
-        let has_room = room(ctx, promised, one.guest, host).is_ok();
-        let (guest, kind) = (one.guest.vmid, one.guest.kind);
+    for (at, (_, pending)) in startable.iter().enumerate() {
+        let begins = at < in_turn && !delayed;
+        let has_room = reserve_room(ctx, promised, pending.guest, host).is_ok();
+        let (guest, kind) = (pending.guest.vmid, pending.guest.kind);
         let start = Request::StartGuest { guest, kind, host: host.clone() };
         let requests = if begins && has_room { vec![start] } else { vec![] };
-        delayed |= begins && delay(ctx, guest) > Duration::ZERO;
-        let because = match (one.asked, one.guest.has_schedule()) {
+        delayed |= begins && startup_delay(ctx, guest) > Duration::ZERO;
+        let because = match (pending.asked, pending.guest.has_schedule()) {
             (true, _) => cause!("step/asked"),
             (false, true) => cause!("step/window"),
             (false, false) => cause!("step/ran"),
         };
-        part.add(StageOutput::moving(Move::Place(guest, host.clone()), because, requests));
+        output.add(StageOutput::moving(Move::Place(guest, host.clone()), because, requests));
     }
-    part
+    output
 }
 
 /// Whether the configuration of a guest on `host` is known; if not, it is asked for. It cannot be
 /// read while the host is off.
-fn read(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> bool {
+fn is_configuration_read(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> bool {
     let ready = ctx.ledger.host(host).ready;
     let known = ctx.seen.answers.get(&Question::Guest(vmid));
     let read = known.is_some_and(|it| it.answer.is_ok() || Some(it.asked.civil) >= ready);
@@ -263,7 +289,7 @@ fn read(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> bool {
 }
 
 /// Whether a guest was started a moment ago, which PVE's report does not show yet.
-fn begun(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+fn has_just_started(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let start = ctx.seen.start_of(guest.vmid, guest.record.last.as_ref().map(|last| last.at));
     start.is_some_and(|task| {
         ctx.waits_until(task.ended_at.unwrap_or(task.started) + REPORTED_WITHIN)
@@ -271,39 +297,43 @@ fn begun(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 }
 
 /// `startup: up=`: the delay before the next guest starts.
-fn delay(ctx: &PlanContext<'_>, vmid: Vmid) -> Duration {
-    let told = ctx.seen.guest_facts(vmid).and_then(|facts| facts.startup_seconds);
-    Duration::from_secs(told.unwrap_or(0).into())
+fn startup_delay(ctx: &PlanContext<'_>, vmid: Vmid) -> Duration {
+    let configured = ctx.seen.guest_facts(vmid).and_then(|facts| facts.startup_seconds);
+    Duration::from_secs(configured.unwrap_or(0).into())
 }
 
 /// How many guests from the front may start now: those with the same order number, or none while an
 /// earlier one is starting or its delay runs.
-fn turn(ctx: &PlanContext<'_>, host: &HostName, able: &[(u32, PendingStart<'_>)]) -> usize {
-    let Some((first, one)) = able.first() else { return 0 };
-    if one.asked {
-        return able.iter().take_while(|(_, one)| one.asked).count();
+fn starts_in_turn(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    startable: &[(u32, PendingStart<'_>)],
+) -> usize {
+    let Some((first, pending)) = startable.first() else { return 0 };
+    if pending.asked {
+        return startable.iter().take_while(|(_, pending)| pending.asked).count();
     }
     let mut starting = 0;
     for guest in ctx.starting(host) {
         starting += 1;
-        if !read(ctx, guest, host)
+        if !is_configuration_read(ctx, guest, host)
             || startup_order(ctx, guest) < *first
-            || delay(ctx, guest) > Duration::ZERO
+            || startup_delay(ctx, guest) > Duration::ZERO
         {
             return 0;
         }
     }
     for (vmid, record) in &ctx.ledger.guests {
-        let lately = |at: Timestamp| ctx.now < at + LONGEST_DELAY;
-        let started = record.runs().filter(|last| last.host == *host && lately(last.at));
+        let started =
+            record.runs().filter(|last| last.host == *host && ctx.now < last.at + LONGEST_DELAY);
         let Some(last) = started else { continue };
-        let delay = delay(ctx, *vmid);
+        let delay = startup_delay(ctx, *vmid);
         let waits = delay > Duration::ZERO && ctx.waits_until(last.at + delay);
-        if waits || !read(ctx, *vmid, host) {
+        if waits || !is_configuration_read(ctx, *vmid, host) {
             return 0;
         }
     }
-    let alike = able.iter().take_while(|(order, _)| order == first).count();
+    let alike = startable.iter().take_while(|(order, _)| order == first).count();
     alike.min(STARTS_AT_ONCE.saturating_sub(starting))
 }
 
@@ -312,7 +342,7 @@ fn missing_storage<'a>(ctx: &'a PlanContext<'_>, vmid: Vmid, host: &HostName) ->
     let facts = ctx.seen.guest_facts(vmid)?;
     let here = ctx.seen.storages.iter().filter(|storage| storage.host == *host);
     let mut missing =
-        here.filter(|storage| !ctx.seen.is_active(storage)).map(|one| one.name.as_str());
+        here.filter(|storage| !ctx.seen.is_active(storage)).map(|storage| storage.name.as_str());
     missing.find(|name| facts.needed.contains(*name))
 }
 
@@ -336,7 +366,7 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
 
 /// Promises the guest its memory on `host`, and space for the disks that migrate with it, if there
 /// is enough.
-fn room(
+fn reserve_room(
     ctx: &PlanContext<'_>,
     promised: &mut Reservations,
     guest: Guest<'_>,
@@ -366,7 +396,7 @@ fn had_capacity(
     else {
         return false;
     };
-    let runs = ctx.seen.guests_on(host).filter(|(_, look)| look.status.may_run());
+    let runs = ctx.seen.guests_on(host).filter(|(_, other)| other.status.may_run());
     let mut all = runs.map(|(other, _)| *other).chain(promised.comes(host));
     *how != StopCause::Died && all.all(|other| other == vmid || beside.contains(&other))
 }
@@ -397,8 +427,10 @@ fn startall_over(ctx: &PlanContext<'_>, host: &HostName) -> Option<bool> {
     }
     let since = ctx.ledger.host(host).since;
     let asked = ctx.seen.answers.get(&Question::Readiness(host.clone()))?.asked.civil;
-    let over = ctx.seen.readiness(host, since).is_some_and(|(_, said)| {
-        said.startall_done.unwrap_or(said.uptime_seconds > STARTALL_BEGINS_WITHIN.as_secs())
+    let over = ctx.seen.readiness(host, since).is_some_and(|(_, readiness)| {
+        readiness
+            .startall_done
+            .unwrap_or(readiness.uptime_seconds > STARTALL_BEGINS_WITHIN.as_secs())
     });
     (Some(asked) >= since).then_some(over)
 }

@@ -9,41 +9,58 @@ use spot_model::request::{Migration, Request};
 
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
-use crate::plan::placement::evacuation::{Departure, GuestEvacuation};
+use crate::plan::placement::evacuation::GuestEvacuation;
 use crate::reasons::{Blocker, Guest};
 
 /// PVE's default for a guest without `startup: down=`.
-const SHUTDOWN_SECONDS: u32 = 180;
+const DEFAULT_SHUTDOWN_SECONDS: u32 = 180;
 /// The longest shutdown of a container that only migrates, whatever its `down=` says: if it does
 /// not stop, PVE waits as long again, and even then the request ends within the hour.
 const LONGEST_STOP_SECONDS: u32 = 1500;
 
-/// A guest that did not stop the last time, so that others were stopped in vain. It is asked first
-/// and alone, whatever its place in the order.
-pub fn unresponsive(ctx: &PlanContext<'_>, departures: &[GuestEvacuation<'_>]) -> Option<Vmid> {
-    let failed = |vmid: &Vmid| {
-        let failures = &ctx.ledger.guest(*vmid).failures;
-        [AttemptKind::Stop, AttemptKind::Hibernate].iter().any(|tried| failures.contains_key(tried))
-    };
-    stops(ctx, departures).find(failed)
+/// Which guests of a drain are asked to stop now.
+pub enum StopTurn {
+    /// A guest that did not stop the last time, so that others were stopped in vain. It is asked
+    /// first and alone, whatever its place in the order.
+    Unresponsive(Vmid),
+    /// The guests with the highest start order among those that still run.
+    StartOrder(u32),
 }
 
-/// The highest start order among the guests that are being stopped or will be.
-pub fn stopping_turn(ctx: &PlanContext<'_>, departures: &[GuestEvacuation<'_>]) -> Option<u32> {
-    stops(ctx, departures).map(|vmid| startup_order(ctx, vmid)).max()
+impl StopTurn {
+    pub fn among(ctx: &PlanContext<'_>, departures: &[GuestEvacuation<'_>]) -> StopTurn {
+        let stopping = departures.iter().filter(|evacuation| is_to_stop(ctx, evacuation));
+        let stopping: Vec<Guest<'_>> = stopping.map(|(guest, _)| *guest).collect();
+        if let Some(guest) = stopping.iter().find(|guest| has_failed_to_stop(**guest)) {
+            return StopTurn::Unresponsive(guest.vmid);
+        }
+        let orders = stopping.iter().map(|guest| startup_order(ctx, guest.vmid));
+        StopTurn::StartOrder(orders.max().unwrap_or(0))
+    }
+
+    pub fn includes(&self, ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
+        match self {
+            StopTurn::Unresponsive(first) => vmid == *first,
+            StopTurn::StartOrder(order) => startup_order(ctx, vmid) >= *order,
+        }
+    }
 }
 
-/// The guests that are being stopped or will be.
-fn stops(ctx: &PlanContext<'_>, departures: &[GuestEvacuation<'_>]) -> impl Iterator<Item = Vmid> {
-    let being_stopped = |guest: Vmid| {
-        let its = |request: &&Request| request.guest() == Some(guest) && !request.migrates();
-        ctx.ledger.requested().find(its).is_some()
-    };
-    let stops = departures.iter().filter(move |(guest, departure)| match departure {
-        Ok(departure) => matches!(departure, Departure::Hibernate | Departure::ShutDown),
-        Err(not) => *not == Blocker::AwaitingData && being_stopped(guest.vmid),
-    });
-    stops.map(|(guest, _)| guest.vmid)
+fn has_failed_to_stop(guest: Guest<'_>) -> bool {
+    let failures = &guest.record.failures;
+    failures.contains_key(&AttemptKind::Stop) || failures.contains_key(&AttemptKind::Hibernate)
+}
+
+/// Whether a guest is being stopped or will be.
+fn is_to_stop(ctx: &PlanContext<'_>, (guest, departure): &GuestEvacuation<'_>) -> bool {
+    match departure {
+        Ok(departure) => !departure.migrates(),
+        Err(Blocker::AwaitingData) => ctx
+            .ledger
+            .requested()
+            .any(|request| request.guest() == Some(guest.vmid) && !request.migrates()),
+        Err(Blocker::Temporary(_) | Blocker::Lasting(_) | Blocker::Intrinsic(_)) => false,
+    }
 }
 
 /// `startup: order=`, if known. Guests without one start last.
@@ -59,8 +76,8 @@ pub fn hibernation(guest: Guest<'_>) -> Request {
 
 /// PVE refuses to shut down a VM that has suspended itself, so that is resumed first.
 fn resume_first(guest: Guest<'_>) -> Option<Request> {
-    let resume = || Request::ResumeGuest { guest: guest.vmid, host: guest.host.clone() };
-    guest.status.is_suspended().then(resume)
+    let suspended = guest.status.is_suspended();
+    suspended.then(|| Request::ResumeGuest { guest: guest.vmid, host: guest.host.clone() })
 }
 
 /// The next request to shut a guest down.
@@ -75,8 +92,8 @@ pub fn shutdown(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Request {
 
 /// How long a guest may take to shut down, by its own `startup: down=`.
 fn shutdown_seconds(ctx: &PlanContext<'_>, vmid: Vmid) -> u32 {
-    let told = ctx.seen.guest_facts(vmid).and_then(|facts| facts.shutdown_seconds);
-    told.unwrap_or(SHUTDOWN_SECONDS)
+    let configured = ctx.seen.guest_facts(vmid).and_then(|facts| facts.shutdown_seconds);
+    configured.unwrap_or(DEFAULT_SHUTDOWN_SECONDS)
 }
 
 /// How long a guest may take to stop if it stops only to migrate.

@@ -1,4 +1,13 @@
 //! What becomes of each guest when its host sleeps: it migrates, is stopped, or keeps the host on.
+//!
+//! `departure` decides it for one guest, in this order:
+//!
+//! 1. A guest that is locked, or whose last request failed, waits.
+//! 2. A pinned or preemptible guest is not moved.
+//! 3. `migratable` says whether it can migrate at all, and `open_targets` to which hosts.
+//! 4. `assign_targets` chooses among them for all guests together, by their free memory.
+//! 5. For a guest that is left without a target, `apply_otherwise` follows its rule: it is
+//!    hibernated, is shut down, or keeps its host on.
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -29,7 +38,7 @@ use crate::reasons::{Blocked, Blocker, Guest, May, blocked, outage};
 /// After this, a host's report counts as missing instead of still to come.
 const REPORTS_WITHIN: Duration = Duration::from_secs(300);
 /// The number of hosts named, each with the reason why it cannot take a guest.
-const REASONS_TOLD: usize = 3;
+const MOST_REASONS_NAMED: usize = 3;
 
 /// How one guest leaves a host that is being drained.
 pub enum Departure {
@@ -51,6 +60,18 @@ pub enum Departure {
     WithPartner,
     Hibernate,
     ShutDown,
+}
+
+impl Departure {
+    /// Whether the guest moves to another host, as opposed to being stopped.
+    pub fn migrates(&self) -> bool {
+        match self {
+            Departure::Migrate { .. } | Departure::Unassigned { .. } | Departure::WithPartner => {
+                true
+            }
+            Departure::Hibernate | Departure::ShutDown => false,
+        }
+    }
 }
 
 /// What becomes of a guest. It is undecided while an answer is missing or a request for it is in
@@ -89,7 +110,7 @@ pub fn intrinsic_obstacle<'h>(
         return Some(cause!("obstacle/pinned"));
     } else if guest.preemptible() {
         return Some(cause!("obstacle/preemptible"));
-    } else if halted(guest) {
+    } else if is_halted(guest) {
         return Some(cause!("obstacle/in_state", state = guest.status));
     } else if let Err(Blocker::Intrinsic(obstacle)) = migratable(ctx, guest) {
         return Some(obstacle.sentence);
@@ -97,11 +118,12 @@ pub fn intrinsic_obstacle<'h>(
     let barred: Vec<Blocker> =
         hosts.map(|host| never_goes(ctx, guest, host)).collect::<Option<_>>()?;
     if let Some(Blocker::Intrinsic(obstacle)) =
-        barred.iter().find(|not| matches!(not, Blocker::Intrinsic(_)))
+        barred.iter().find(|blocker| matches!(blocker, Blocker::Intrinsic(_)))
     {
         return Some(obstacle.sentence.clone());
     }
-    let why = Vec::from_iter(barred.iter().take(REASONS_TOLD).map(Blocker::to_string)).join("; ");
+    let why =
+        Vec::from_iter(barred.iter().take(MOST_REASONS_NAMED).map(Blocker::to_string)).join("; ");
     Some(if why.is_empty() {
         cause!("obstacle/no_other_host")
     } else {
@@ -110,14 +132,14 @@ pub fn intrinsic_obstacle<'h>(
 }
 
 /// Whether a guest is in a state in which PVE neither migrates it nor shuts it down.
-fn halted(guest: Guest<'_>) -> bool {
+fn is_halted(guest: Guest<'_>) -> bool {
     let moves = guest.kind == GuestKind::Vm && guest.status.moves_live();
     matches!(guest.status, RunState::Other(_)) && !moves
 }
 
 /// What becomes of a guest that no other host takes.
 pub fn otherwise(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
-    apply_otherwise(ctx, guest, stays(guest, "", String::new()), true)
+    apply_otherwise(ctx, guest, keeps_host_on(guest, "", String::new()), NotMoved::NoHostTakesIt)
 }
 
 /// Whether its rule lets it stop, as far as known.
@@ -132,13 +154,14 @@ pub fn departures<'a>(
     promised: &mut Reservations,
     host: &HostName,
 ) -> Vec<GuestEvacuation<'a>> {
-    let uses = |guest: &Guest<'_>| {
-        let stopped = stuck_after_move(*guest) || leaves_stopped(ctx, *guest);
-        guest.status.may_run() || stopped
-    };
-    let guests = ctx.guests_on(host).filter(uses);
+    let guests = ctx.guests_on(host).filter(|guest| {
+        guest.status.may_run() || stuck_after_move(*guest) || leaves_stopped(ctx, *guest)
+    });
     let mut departures: Vec<_> = guests.map(|guest| (guest, departure(ctx, guest))).collect();
-    settle(ctx, promised, &mut departures, ctx.drained(host));
+    let goal =
+        if ctx.drained(host) { PlacementGoal::AsManyAsFit } else { PlacementGoal::AllOrNone };
+    assign_targets(ctx, promised, &mut departures, goal);
+    // A stopped guest that finds no other host stays where it is, and keeps nothing on.
     departures.retain(|(guest, departure)| {
         let moves = matches!(
             departure,
@@ -168,13 +191,21 @@ fn stuck_after_move(guest: Guest<'_>) -> bool {
         && guest.rule.map_or(died, |rule| !rule.otherwise.shuts_down())
 }
 
-/// Places all candidates together, or none of them; with `each`, as many as possible. Returns the
-/// reason for each guest that found no host; `None` if only the others lack a place.
-fn places(
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PlacementGoal {
+    /// For a power-off: if one guest stays, its host stays on, and no other has to move.
+    AllOrNone,
+    /// For a drain by command.
+    AsManyAsFit,
+}
+
+/// The place of each candidate, or the reason why it found no host; `None` if only the others lack
+/// a place.
+fn find_places(
     ctx: &PlanContext<'_>,
     promised: &mut Reservations,
     candidates: Vec<Candidate<'_>>,
-    each: bool,
+    goal: PlacementGoal,
 ) -> Vec<Result<Placement, Option<Blocker>>> {
     // If it can be helped, the pool fills no host beyond the limits of `when_full:`.
     let limited = ctx.policy.rules().iter().any(|rule| rule.when_full.is_some());
@@ -204,7 +235,7 @@ fn places(
             places[numbers[index]] = Err(Some(why));
             left.insert(numbers[index]);
         }
-        if !each || left.is_empty() {
+        if goal == PlacementGoal::AllOrNone || left.is_empty() {
             break;
         }
         (numbers, candidates) =
@@ -214,13 +245,13 @@ fn places(
 }
 
 /// Gives every guest that needs a host its outcome: a host, a stop, or staying.
-fn settle(
+fn assign_targets(
     ctx: &PlanContext<'_>,
     promised: &mut Reservations,
     departures: &mut [GuestEvacuation<'_>],
-    each: bool,
+    goal: PlacementGoal,
 ) {
-    bundle(ctx, departures);
+    join_ha_partners(ctx, departures);
     let mut unassigned = Vec::new();
     let mut candidates = Vec::new();
     for (index, (guest, departure)) in departures.iter().enumerate() {
@@ -233,12 +264,15 @@ fn settle(
             ..Candidate::new(*guest, hosts.clone())
         });
     }
-    let places = places(ctx, promised, candidates, each);
+    let places = find_places(ctx, promised, candidates, goal);
     for (index, place) in unassigned.into_iter().zip(places) {
         let (guest, departure) = &mut departures[index];
         let no_room = match &place {
             Ok(Placement::Away) => true,
-            Err(Some(_)) => each && !is_reported(ctx, guest.vmid, &BlockCode::GuestStays),
+            Err(Some(_)) => {
+                goal == PlacementGoal::AsManyAsFit
+                    && !is_reported(ctx, guest.vmid, &BlockCode::GuestStays)
+            }
             Ok(Placement::At(_) | Placement::Stays) | Err(None) => false,
         };
         if let Ok(Departure::Unassigned { hosts, .. }) = departure
@@ -259,18 +293,18 @@ fn settle(
             }
             Ok(Placement::Stays | Placement::Away) => None,
             // It may fit once all others have arrived.
-            Err(Some(_)) if !each && arriving(ctx) => continue,
+            Err(Some(_)) if goal == PlacementGoal::AllOrNone && arriving(ctx) => continue,
             Err(Some(why)) => Some(why),
             // No guest moves; this one would have had a place, so there is nothing to report of it.
             Err(None) => continue,
         };
-        *departure = left_over(ctx, *guest, if_unplaced, unplaced);
+        *departure = without_target(ctx, *guest, if_unplaced, unplaced);
     }
 }
 
 /// Guests that the HA manager keeps together need one common target. The first of them chooses for
 /// all: a host that each may use, preferably one where a partner already runs.
-fn bundle(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>]) {
+fn join_ha_partners(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>]) {
     for first in 0..departures.len() {
         let (guest, Ok(Departure::Unassigned { hosts, .. })) = &departures[first] else { continue };
         let kept_together = kept_together(ctx, *guest);
@@ -297,7 +331,7 @@ fn bundle(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>]) {
 }
 
 /// The outcome of a guest that found no host.
-fn left_over(
+fn without_target(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
     if_unplaced: Blocker,
@@ -305,8 +339,8 @@ fn left_over(
 ) -> May<Departure> {
     match (if_unplaced, unplaced) {
         (Blocker::AwaitingData, _) => Err(Blocker::AwaitingData),
-        (not @ Blocker::Intrinsic(_), _) => {
-            apply_otherwise(ctx, guest, held_by(guest, &not), false)
+        (obstacle @ Blocker::Intrinsic(_), _) => {
+            apply_otherwise(ctx, guest, held_by(guest, &obstacle), NotMoved::BoundToItsHost)
         }
         (Blocker::Temporary(why), _) | (Blocker::Lasting(_), Some(Blocker::Temporary(why))) => {
             waits(guest.vmid, &guest.host, why.sentence).temporary()
@@ -316,38 +350,42 @@ fn left_over(
             let all: Vec<String> = all.filter(|why| !why.is_empty()).collect();
             let why = if all.is_empty() { cause!("no_other_host") } else { all.join("; ") };
             let remedy = cause!("remedy/another_host", vmid = guest.vmid);
-            apply_otherwise(ctx, guest, stays(guest, &why, remedy), true)
+            apply_otherwise(ctx, guest, keeps_host_on(guest, &why, remedy), NotMoved::NoHostTakesIt)
         }
     }
 }
 
 /// The guest keeps its host on.
-fn stays(guest: Guest<'_>, why: impl Display, remedy: impl Into<Text>) -> Blocked {
+fn keeps_host_on(guest: Guest<'_>, why: impl Display, remedy: impl Into<Text>) -> Blocked {
     blocked!("guest_stays", host = guest.host, guest = guest.vmid, why).remedy(remedy)
 }
 
 fn held_by(guest: Guest<'_>, obstacle: &Blocker) -> Blocked {
-    stays(guest, obstacle, obstacle.blocked().map(|it| it.remedy.clone()).unwrap_or_default())
+    keeps_host_on(
+        guest,
+        obstacle,
+        obstacle.blocked().map(|it| it.remedy.clone()).unwrap_or_default(),
+    )
 }
 
 fn does_not_stop(
     guest: Guest<'_>,
-    hibernates: bool,
+    attempt: AttemptKind,
     (failed, until): (&Failure, Timestamp),
 ) -> Blocked {
     let why = failed.because.as_deref().unwrap_or("no reason given");
     let (at, host) = (format!("{until:.0}"), &guest.host);
-    let why = if hibernates {
+    let why = if attempt == AttemptKind::Hibernate {
         cause!("not_hibernated", why, at)
     } else {
         cause!("unresponsive", why, at)
     };
-    stays(guest, why, text!(CAUSES, "remedy/stop_now", host)).until(until)
+    keeps_host_on(guest, why, text!(CAUSES, "remedy/stop_now", host)).until(until)
 }
 
 fn in_state(guest: Guest<'_>) -> Blocked {
     let why = cause!("in_state", status = guest.status);
-    stays(guest, &why, cause!("remedy/in_state", vmid = guest.vmid))
+    keeps_host_on(guest, &why, cause!("remedy/in_state", vmid = guest.vmid))
 }
 
 fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
@@ -362,28 +400,28 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
     unlocked(guest, guest.lock.as_deref())?;
     match &guest.status {
         RunState::Running => {}
-        RunState::Other(_) if !halted(guest) => {}
+        RunState::Other(_) if !is_halted(guest) => {}
         RunState::Stopped if stuck_after_move(guest) || leaves_stopped(ctx, guest) => {}
         RunState::Unknown => return Err(unreported(ctx, guest)),
         RunState::Other(_) | RunState::Stopped => return in_state(guest).lasting(),
     }
-    if guest.pinned() || guest.preemptible() && !guest.is_plainly_stopped() {
-        let pinned = stays(guest, cause!("pinned"), cause!("remedy/stop", vmid));
-        return apply_otherwise(ctx, guest, pinned, false);
+    if guest.pinned() || (guest.preemptible() && !guest.is_plainly_stopped()) {
+        let pinned = keeps_host_on(guest, cause!("pinned"), cause!("remedy/stop", vmid));
+        return apply_otherwise(ctx, guest, pinned, NotMoved::BoundToItsHost);
     }
     // Its configuration need not be read: it would not leave in any case.
-    let keeps = guest.rule.is_some_and(|rule| rule.otherwise == Otherwise::KeepAwake);
-    if keeps && fallback_hosts(ctx.policy, guest).next().is_none() {
+    let keeps_awake_by_rule = guest.rule.is_some_and(|rule| rule.otherwise == Otherwise::KeepAwake);
+    if keeps_awake_by_rule && fallback_hosts(ctx.policy, guest).next().is_none() {
         return keeps_awake(guest).lasting();
     }
     let (how, local_disks) = match migratable(ctx, guest) {
         Ok(way) => way,
         Err(Blocker::AwaitingData) => return Err(unread(ctx, guest)),
-        Err(not) => return left_over(ctx, guest, not, None),
+        Err(blocker) => return without_target(ctx, guest, blocker, None),
     };
-    let (hosts, if_unplaced) = destinations(ctx, guest, how);
+    let (hosts, if_unplaced) = open_targets(ctx, guest, how);
     if hosts.is_empty() {
-        return left_over(ctx, guest, if_unplaced, None);
+        return without_target(ctx, guest, if_unplaced, None);
     }
     Ok(Departure::Unassigned { how, local_disks, hosts, if_unplaced })
 }
@@ -399,14 +437,14 @@ fn unreported(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocker {
 }
 
 /// Where a guest can go now, and what to report if none of these hosts has room for it.
-fn destinations(
+fn open_targets(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
     how: Migration,
 ) -> (Vec<(HostName, u32)>, Blocker) {
     let mut barred_there = Vec::new();
     let mut open: Vec<(HostName, u32)> = Vec::new();
-    let mut passing = None;
+    let mut temporary = None;
     let mut obstacle = None;
     for (host, rank) in fallback_hosts(ctx.policy, guest) {
         if !ctx.takes_in(host) {
@@ -427,17 +465,17 @@ fn destinations(
                 open.push((host.clone(), rank.saturating_add(any.into())));
             }
             Err(Blocker::AwaitingData) => return (Vec::new(), Blocker::AwaitingData),
-            Err(Blocker::Temporary(barred)) => _ = passing.get_or_insert(barred),
+            Err(Blocker::Temporary(barred)) => _ = temporary.get_or_insert(barred),
             Err(Blocker::Intrinsic(barred)) => _ = obstacle.get_or_insert(barred),
             Err(Blocker::Lasting(barred)) => barred_there.push(barred.sentence),
         }
     }
-    let nowhere = match (passing, obstacle) {
+    let nowhere = match (temporary, obstacle) {
         (Some(why), _) => Blocker::Temporary(why),
         // If a host would take it, the lack of room is reported instead.
         (None, Some(obstacle)) if open.is_empty() => Blocker::Intrinsic(obstacle),
         (None, _) => {
-            barred_there.truncate(REASONS_TOLD);
+            barred_there.truncate(MOST_REASONS_NAMED);
             Blocker::lasting(barred_there.join("; "))
         }
     };
@@ -445,46 +483,61 @@ fn destinations(
 }
 
 fn keeps_awake(guest: Guest<'_>) -> Blocked {
-    stays(guest, cause!("keep_awake"), cause!("remedy/stop", vmid = guest.vmid))
+    keeps_host_on(guest, cause!("keep_awake"), cause!("remedy/stop", vmid = guest.vmid))
 }
 
-/// Applies `otherwise` to a guest that cannot migrate. `nowhere`: no other host takes it.
+/// Why a guest does not migrate.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum NotMoved {
+    /// It is pinned, or has a device or a disk that cannot move.
+    BoundToItsHost,
+    /// It could migrate, but no host that stays on takes it.
+    NoHostTakesIt,
+}
+
+/// Applies `otherwise` to a guest that does not migrate. `if_it_stays` is reported if its rule does
+/// not let it stop.
 fn apply_otherwise(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
-    closed: Blocked,
-    nowhere: bool,
+    if_it_stays: Blocked,
+    not_moved: NotMoved,
 ) -> May<Departure> {
-    let (vmid, Some(rule)) = (guest.vmid, guest.rule) else { return closed.lasting() };
+    let (vmid, Some(rule)) = (guest.vmid, guest.rule) else { return if_it_stays.lasting() };
     if rule.otherwise.interrupts() {
         // PVE cannot shut down a paused guest, and a hibernated one would run after its resume.
         if matches!(guest.status, RunState::Other(_)) && !guest.status.is_suspended() {
             return in_state(guest).lasting();
         }
         let allowed = device_allows_stop(ctx, vmid, Some(&guest.host));
-        allowed.or_else(|not| held_by(guest, &not).lasting())?;
+        allowed.or_else(|blocker| held_by(guest, &blocker).lasting())?;
     }
-    let fails = could_not_stop(ctx, guest, AttemptKind::Hibernate);
-    if rule.otherwise.hibernates() && fails.is_none() {
-        // PVE hibernates no container, no guest of the HA manager, and no device's state.
-        let facts = facts(ctx, guest).ok_or_else(|| unread(ctx, guest))?;
-        let able = guest.kind == GuestKind::Vm && facts.blocks_hibernation().is_none();
-        if able && guest.ha.is_none() {
-            return Ok(Departure::Hibernate);
-        }
+    let failed_hibernation = could_not_stop(ctx, guest, AttemptKind::Hibernate);
+    if rule.otherwise.hibernates() && failed_hibernation.is_none() && can_hibernate(ctx, guest)? {
+        return Ok(Departure::Hibernate);
     }
     // The HA manager would start its guest again.
-    let shuts_down = rule.otherwise.shuts_down();
-    Err(Blocker::Lasting(if shuts_down && guest.ha.is_none() {
-        let Some(fails) = could_not_stop(ctx, guest, AttemptKind::Stop) else {
-            return Ok(Departure::ShutDown);
+    if rule.otherwise.shuts_down() && guest.ha.is_none() {
+        return match could_not_stop(ctx, guest, AttemptKind::Stop) {
+            None => Ok(Departure::ShutDown),
+            Some(failure) => does_not_stop(guest, AttemptKind::Stop, failure).lasting(),
         };
-        does_not_stop(guest, false, fails)
-    } else if nowhere && shuts_down {
-        stays(guest, cause!("ha"), cause!("remedy/ha", vmid))
-    } else if nowhere && rule.otherwise == Otherwise::KeepAwake {
-        keeps_awake(guest)
-    } else {
-        fails.map_or(closed, |it| does_not_stop(guest, true, it))
-    }))
+    }
+    let blocked = match (not_moved, failed_hibernation) {
+        (NotMoved::NoHostTakesIt, _) if rule.otherwise.shuts_down() => {
+            keeps_host_on(guest, cause!("ha"), cause!("remedy/ha", vmid))
+        }
+        (NotMoved::NoHostTakesIt, _) if rule.otherwise == Otherwise::KeepAwake => {
+            keeps_awake(guest)
+        }
+        (_, Some(failure)) => does_not_stop(guest, AttemptKind::Hibernate, failure),
+        (_, None) => if_it_stays,
+    };
+    blocked.lasting()
+}
+
+/// PVE hibernates no container, no guest of the HA manager, and no device's state.
+fn can_hibernate(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<bool> {
+    let facts = facts(ctx, guest).ok_or_else(|| unread(ctx, guest))?;
+    Ok(guest.kind == GuestKind::Vm && guest.ha.is_none() && facts.blocks_hibernation().is_none())
 }
