@@ -58,6 +58,8 @@ guests:
     idle: 5m
   - { match: { tag: batch }, prefer: [host3], preemptible: true }
   - { match: { tag: backup-server }, prefer: [host2], serves: pbs }
+  - { match: { name: nas }, serves: [tank, iso], ready_when: "smb = open" }
+  - { match: { vmid: [105, 106] }, needs: [nas, 105] }
   - { match: { tag: kids }, run: [{ from: "0 14 * * *", to: "0 20 * * *" }] }
 policies:
   - name: nightly-backup
@@ -85,9 +87,18 @@ quorum: { spare: 1, voters: [host1], evidence: configured, rescue: tell, qnetd: 
 migrations: { per_host: 2, bandwidth: 110 MiB/s }
 "#;
 
+pub(crate) const NEEDS_ITSELF: &str = "guests: [{ match: { name: a }, needs: [a] }]\npolicies:";
+pub(crate) const NEED_EACH_OTHER: &str =
+    "guests: [{ match: { vmid: 101 }, needs: [b] }, { match: { name: b }, needs: 101 }]\npolicies:";
+
 /// Text to replace, replacement, the expected part of the single error, and the text it must point
 /// at.
 pub(crate) const WRONG: &[(&str, &str, &str, &str)] = &[
+    ("policies:", "guests: [{ match: { tag: a }, needs: [] }]\npolicies:", "list is empty", "[]"),
+    ("policies:", "guests: [{ match: { tag: a }, needs: 5 }]\npolicies:", "100", "5"),
+    ("policies:", "guests: [{ match: { tag: a }, needs: db* }]\npolicies:", "no patterns", "db*"),
+    ("policies:", NEEDS_ITSELF, "a circle: a needs a", "[a]"),
+    ("policies:", NEED_EACH_OTHER, "a circle: 101 needs b needs 101", "[b]"),
     ("tier: high", "teir: high", "did you mean `tier`?", "teir"),
     ("tier: high", "tier: hihg", "did you mean `high`?", "hihg"),
     ("tier: high, mac", "mac", "the key `tier` is missing", "host3"),

@@ -9,6 +9,7 @@ use spot_model::{HostName, Mac, Tier};
 use spot_yaml::diagnostic::Severity;
 use spot_yaml::reader::{Position, nearest};
 
+use super::circles::first_circle;
 use super::guests::GuestDraft;
 use super::hosts::HostDraft;
 use super::rules::RuleDraft;
@@ -43,6 +44,7 @@ pub(super) fn together(
     low_hosts_need_no_window(pages, &hosts);
     windows_are_countable(pages);
     nothing_follows_any(pages);
+    needs_form_no_circle(pages);
     helpers_take_guests(pages);
     some_condition_wakes(pages);
     let quorum = once(pages, "quorum", |draft| draft.quorum.as_ref());
@@ -232,6 +234,20 @@ fn nothing_follows_any(pages: &mut [ParsedFile<'_>]) {
             }
         }
     }
+}
+
+/// Guests that need each other could never be started or stopped.
+fn needs_form_no_circle(pages: &mut [ParsedFile<'_>]) {
+    let drafts: Vec<(usize, &GuestDraft)> = (pages.iter().enumerate())
+        .flat_map(|(number, page)| page.draft.guests.iter().map(move |draft| (number, draft)))
+        .collect();
+    let rules: Vec<&GuestRule> = drafts.iter().map(|(_, draft)| &draft.rule).collect();
+    let Some((rule_number, circle)) = first_circle(&rules) else { return };
+    let circle = Vec::from_iter(circle.iter().map(ToString::to_string)).join(" needs ");
+    let (page_number, draft) = drafts[rule_number];
+    let place = draft.needs.as_ref().unwrap_or(&draft.place).clone();
+    let help = "none of them could start first; remove one of these from its `needs`";
+    pages[page_number].reader.error(&place, format!("`needs` forms a circle: {circle}"), help);
 }
 
 /// Warns about hosts that are on while others are full but may not run any of their guests.

@@ -10,10 +10,12 @@ use spot_yaml::reader::{Fields, Located, Position, Reader};
 use spot_yaml::yaml::{Value, brief};
 
 use super::calendar::{Opening, Window};
+use super::condition::{CONDITION, Condition};
 use super::frame::ParseContext;
 use super::in_use::{IN_USE, InUse, UseSettings};
 use super::keys::{Notation, Section, section};
-use super::notations::{FLAG, HOSTS, LENGTH, STORAGE, named, vmid, word};
+use super::needs::{NEEDED_GUESTS, NeededGuest, SERVED_STORAGES};
+use super::notations::{FLAG, HOSTS, LENGTH, named, vmid, word};
 use super::patterns::{defined, one_or_more, with};
 use super::windows::WINDOWS;
 use super::{Condition, LocalDisks, OrElse, Otherwise, scalars};
@@ -50,9 +52,15 @@ section! {
         "idle" idle: Duration = LENGTH, STAYS_AFTER_GUEST;
         /// Batch work: it runs on spare capacity, and stops when other guests need that.
         "preemptible" preemptible: bool = FLAG, false;
-        /// The storage that this guest provides, such as a backup server's: the guest runs while
-        /// its host is on for backups to it.
-        "serves" serves: Option<String> = STORAGE, None;
+        /// The guests that it needs, by name or VMID. They are started before it, and are not
+        /// stopped while it runs.
+        "needs" needs: Vec<NeededGuest> = NEEDED_GUESTS, Vec::new();
+        /// The storages of PVE that this guest provides. Guests with a disk there need it, and it
+        /// runs while its host is on for backups to one of them.
+        "serves" serves: Vec<String> = SERVED_STORAGES, Vec::new();
+        /// When it is ready for the guests that need it: a condition on a signal, such as
+        /// `smb = open`.
+        "ready_when" ready_when: Option<Condition> = CONDITION, None;
         /// Its own windows: it is started when one opens and shut down when it closes, on whatever
         /// host is on. It wakes none.
         "run" run: Vec<Window> = WINDOWS, Vec::new();
@@ -163,6 +171,7 @@ pub(crate) struct GuestDraft {
     pub rule: GuestRule,
     pub place: Position,
     pub prefer: Vec<(HostName, Position)>,
+    pub needs: Option<Position>,
 }
 
 pub(crate) fn read(
@@ -188,7 +197,8 @@ fn rule(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> 
         };
     }
     let place = fields.given("match").map_or_else(|| fields.place(), |at| at.key_place());
-    Some(GuestDraft { rule, place, prefer: std::mem::take(&mut frame.placed.hosts) })
+    let needs = fields.given("needs").map(|at| at.place());
+    Some(GuestDraft { rule, place, needs, prefer: std::mem::take(&mut frame.placed.hosts) })
 }
 
 /// Reports keys that contradict each other, or have no effect together.

@@ -49,7 +49,7 @@ pub fn schema() -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cases::{DOUBTFUL, EVERY_KEY, SOUND, WRONG};
+    use crate::cases::{DOUBTFUL, EVERY_KEY, NEED_EACH_OTHER, NEEDS_ITSELF, SOUND, WRONG};
     use crate::{GuestRule, Rule};
 
     fn validator() -> jsonschema::Validator {
@@ -65,6 +65,9 @@ mod tests {
     /// another key or another place.
     const BEYOND_A_SCHEMA: &[&str] = &[
         "[hots3]",
+        "guests: [{ match: { tag: a }, needs: db* }]\npolicies:",
+        NEEDS_ITSELF,
+        NEED_EACH_OTHER,
         "quorum: { voters: [hots2] }\npolicies:",
         "    when_full: { hosts: [host3], cpu: 80% }\n    run:",
         "    when_full: { hosts: [hots1], cpu: 80% }\n    run:",

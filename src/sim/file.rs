@@ -235,6 +235,9 @@ pub struct StorageFile {
     /// This host serves it: the storage is inactive everywhere while the host is off.
     #[serde(default)]
     pub served_by: Option<HostName>,
+    /// This guest serves it: the storage is active only while the guest runs and has booted.
+    #[serde(default)]
+    pub served_by_guest: Option<Vmid>,
 }
 
 #[derive(Clone, Debug, Deserialize, Serialize)]
@@ -275,6 +278,12 @@ pub struct GuestFile {
     /// Hosts that have what it needs to start (a bridge, a mount); all by default.
     #[serde(default)]
     pub starts_on: Option<BTreeSet<HostName>>,
+    /// The guests that it cannot work without, such as a NAS whose shares it mounts from inside.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub needs: BTreeSet<Vmid>,
+    /// From its start until it serves its storages; half a minute by default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub boot_seconds: Option<u32>,
     /// Ignores a shutdown request.
     #[serde(default)]
     pub deaf: bool,
@@ -608,6 +617,13 @@ impl WorldFile {
                     ));
                 }
             }
+        }
+        let servers = self.storages.iter().filter_map(|storage| storage.served_by_guest.as_ref());
+        let mut needed = self.guests.iter().flat_map(|guest| &guest.needs).chain(servers);
+        if let Some(guest) = needed.find(|guest| !vmids.contains(*guest)) {
+            return Err(format!(
+                "`needs` or `served_by_guest` names {guest}, which is no guest here"
+            ));
         }
         if let Some(device) = &self.qdevice {
             if let Some(host) = &device.server_on {

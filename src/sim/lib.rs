@@ -40,6 +40,7 @@
 //!   - { name: backup, kind: pbs, jobs: [{ id: verify, schedule: daily, lasts: 20m }] }
 //! storages:
 //!   - { name: shared, shared: true, kind: nfs, content: images, hosts: [host1], served_by: host1 }
+//!   - { name: tank, shared: true, kind: iscsi, served_by_guest: 201 }  # active while that runs
 //! guests:
 //!   - vmid: 201
 //!     kind: vm                     # or ct
@@ -53,6 +54,8 @@
 //!     startup: { order: 1, up: 5, down: 60 }
 //!     tags: [desktop]              # also pool, lock, protection, template
 //!     hostpci: ["0000:01:00.0"]    # one running guest has it; PVE refuses to start another
+//!     needs: []                    # guests without which the API must not start or leave it
+//!     boot_seconds: 30             # from its start until it serves its storages
 //!     deaf: false                  # true: ignores a shutdown request
 //!     shutdown_seconds: 15
 //!     ha: started                  # managed by HA
@@ -89,6 +92,7 @@ pub mod hardware;
 mod jobs;
 mod machines;
 pub mod memory;
+mod needs;
 mod notations;
 pub mod power;
 pub mod random_faults;

@@ -28,6 +28,8 @@ pub enum SafetyRule {
     Flapping,
     /// No guest is interrupted in use against its rule. A caller that knows the policy judges this.
     InUse,
+    /// No guest is stopped under one that needs it, or started without one that it needs.
+    Needs,
 }
 
 /// The counts so far.

@@ -239,6 +239,7 @@ impl World {
         }
         if let (Some(guest), Some(_), Some(act)) = (guest, &caller.token, aim.act(host)) {
             self.count_act(guest, act);
+            self.check_needs(guest, &aim);
         }
         let there = self.host_mut(host);
         there.next_pid += 1;
@@ -387,7 +388,10 @@ impl World {
         let what = there.kind_in_capitals();
         let able = there.can_start_on(&there.host);
         let offline = there.disks.iter().map(|disk| disk.storage.clone()).find(|name| {
-            let served = self.storages.get(name).filter(|it| it.file.served_by.is_some());
+            let served = self
+                .storages
+                .get(name)
+                .filter(|it| it.file.served_by.is_some() || it.file.served_by_guest.is_some());
             served.is_some_and(|storage| !self.storage_active(storage, &host))
         });
         let busy = self.is_migrating(guest);
@@ -837,7 +841,7 @@ impl World {
                     self.tally.restarts += 1;
                 } else {
                     // PVE counts the uptime of the new process.
-                    there.since = now;
+                    (there.since, there.migrated_live) = (now, Some(now));
                     self.tally.migrations += 1;
                 }
                 let died = dies && there.run != GuestRunState::Stopped;

@@ -530,6 +530,8 @@ impl World {
             .served_by
             .as_ref()
             .is_none_or(|server| self.phase(server).is_some_and(Phase::in_cluster));
+        let served =
+            served && storage.file.served_by_guest.is_none_or(|guest| self.is_serving(guest));
         there && storage.active && !storage.file.disabled && served
     }
 }

@@ -98,8 +98,8 @@ fn serving(facts: &Facts<'_>, host: &HostName, policy: &str) -> Vec<GuestScope> 
     let mut jobs = facts.policy.backups(host).filter(|(name, _)| *name == policy);
     let storage = jobs.next().map(|(_, jobs)| &jobs.storage);
     let serves = |guest: &Guest<'_>| {
-        let served = guest.rule.and_then(|rule| rule.serves.as_ref());
-        served.is_some() && served == storage && super::timed::should_run(facts, *guest)
+        let serves = guest.rule.zip(storage).is_some_and(|(rule, name)| rule.serves.contains(name));
+        serves && super::timed::should_run(facts, *guest)
     };
     let here = facts.guests().filter(|guest| guest.preferred_hosts().contains(host));
     let guests: Vec<GuestScope> =

@@ -28,8 +28,8 @@ pub(super) fn storages(asking: &RequestContext) -> Answer {
         if file.disabled {
             entry["disable"] = json!(1);
         }
-        if let Some(host) = &file.served_by {
-            entry["server"] = json!(world.address(host));
+        if let Some(address) = world.server_address(file) {
+            entry["server"] = json!(address);
         }
         if let Some(hosts) = &file.hosts {
             let nodes = hosts.iter().map(|host| world.hosts[host].node.as_str());

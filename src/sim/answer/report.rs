@@ -133,7 +133,7 @@ fn storage_cfg(world: &World) -> String {
     let entry = |storage: &crate::world::Storage| {
         let file = &storage.file;
         let shared = if file.shared { "\tshared 1\n" } else { "" };
-        let host = file.served_by.as_ref().map(|host| world.address(host));
+        let host = world.server_address(file);
         let server = host.map(|address| format!("\tserver {address}\n")).unwrap_or_default();
         format!("{}: {}\n\tcontent {}\n{server}{shared}\n", file.kind, file.name, file.content)
     };

@@ -64,7 +64,7 @@ fn relies_on(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob, at: Timest
     let served = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Backups };
     let here = !job.repeats && job.node.as_ref().is_none_or(|node| node == host);
     let needed = |guest: Guest<'_>| {
-        let serves = guest.rule.is_some_and(|rule| rule.serves.as_ref() == Some(storage));
+        let serves = guest.rule.is_some_and(|rule| rule.serves.contains(storage));
         (serves || here && job.whose.includes(guest.vmid, guest.pool.as_deref()))
             && stays(ctx, guest)
     };

@@ -1,0 +1,144 @@
+//! Guests that depend on other guests, and the safety rule about them: no request over the API
+//! interrupts a guest while another one needs it, or starts a guest without one that it needs.
+//!
+//! **Does not know:** policies. The world file says what is really needed.
+
+use std::time::Duration;
+
+use spot_model::Vmid;
+
+use super::file::StorageFile;
+use super::guests::{Guest, GuestRunState};
+use super::tally::SafetyRule;
+use super::task::TaskAction;
+use super::world::World;
+
+const DEFAULT_BOOT_SECONDS: u32 = 30;
+/// PVE's reports show what a person or a crash did to a guest only after some seconds, so no client
+/// can take it into account within this time.
+const UNFORESEEABLE_FOR: Duration = Duration::from_secs(30);
+
+impl World {
+    /// Whether a guest runs and has booted.
+    pub(crate) fn is_serving(&self, vmid: Vmid) -> bool {
+        self.guests.get(&vmid).is_some_and(|guest| {
+            let boot =
+                Duration::from_secs(guest.boot_seconds.unwrap_or(DEFAULT_BOOT_SECONDS).into());
+            let booted = guest.migrated_live == Some(guest.since) || self.now >= guest.since + boot;
+            guest.run == GuestRunState::Running && !guest.runs_for_backup && booted
+        })
+    }
+
+    /// The address of the host, machine or guest that serves a storage.
+    pub(crate) fn server_address(&self, storage: &StorageFile) -> Option<String> {
+        match (storage.served_by_guest, &storage.served_by) {
+            (Some(Vmid(number)), _) => {
+                Some(format!("10.1.{}.{}", number / 100 % 256, number % 100 + 1))
+            }
+            (None, Some(host)) => Some(self.address(host).to_owned()),
+            (None, None) => None,
+        }
+    }
+
+    /// Judges a request over the API for a guest.
+    pub(crate) fn check_needs(&mut self, vmid: Vmid, action: &TaskAction) {
+        let Some(guest) = self.guests.get(&vmid) else { return };
+        let interrupts = matches!(
+            action,
+            TaskAction::ShutDown { .. }
+                | TaskAction::Stop
+                | TaskAction::Hibernate
+                | TaskAction::Migrate { restart: true, .. }
+        );
+        let harm = if *action == TaskAction::Start {
+            let missing = self.missing_for(guest);
+            missing.map(|other| (other, format!("guest {vmid} was started without guest {other}")))
+        } else if interrupts && guest.run != GuestRunState::Stopped {
+            let user = self.running_user_of(vmid);
+            user.map(|other| (other, format!("guest {vmid} was stopped under guest {other}")))
+        } else {
+            None
+        };
+        match harm {
+            Some((other, what)) if self.has_just_changed(other) => self.count_fault(what),
+            Some((_, what)) => self.broken(SafetyRule::Needs, what),
+            None => {}
+        }
+    }
+
+    /// The other guests that serve the disks of `user`.
+    fn storage_servers(&self, user: &Guest) -> Vec<Vmid> {
+        let storages = user.disks.iter().filter_map(|disk| self.storages.get(&disk.storage));
+        let servers = storages.filter_map(|storage| storage.file.served_by_guest);
+        servers.filter(|server| *server != user.vmid).collect()
+    }
+
+    fn missing_for(&self, user: &Guest) -> Option<Vmid> {
+        let needed = user.needs.iter().filter_map(|vmid| self.guests.get(vmid));
+        let stopped = needed.filter(|needed| needed.run != GuestRunState::Running);
+        let not_serving = self.storage_servers(user).into_iter().filter(|it| !self.is_serving(*it));
+        stopped.map(|needed| needed.vmid).chain(not_serving).next()
+    }
+
+    fn running_user_of(&self, needed: Vmid) -> Option<Vmid> {
+        let mut running = self.guests.values().filter(|guest| guest.run != GuestRunState::Stopped);
+        let user = running.find(|user| {
+            user.needs.contains(&needed) || self.storage_servers(user).contains(&needed)
+        });
+        user.map(|user| user.vmid)
+    }
+
+    /// Whether a host has crashed, or somebody else has worked on this guest, a moment ago.
+    fn has_just_changed(&self, vmid: Vmid) -> bool {
+        let recently = self.now - UNFORESEEABLE_FOR;
+        let mut its_tasks = self.tasks.values().filter(|task| task.guest == Some(vmid));
+        self.last_crash > Some(recently)
+            || its_tasks.any(|task| {
+                task.caller.token.is_none()
+                    && task.ended.as_ref().is_none_or(|(ended, _)| *ended > recently)
+            })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::task::Caller;
+
+    const HOME: &str = "
+hosts: [{ name: a }]
+storages: [{ name: tank, shared: true, served_by_guest: 100 }]
+guests:
+  - { vmid: 100, kind: vm, host: a }
+  - { vmid: 101, kind: vm, host: a, disks: [{ storage: tank }] }
+  - { vmid: 102, kind: ct, host: a, needs: [101] }
+";
+
+    /// The broken rules after these requests, each followed by a pause of so many seconds.
+    fn broken_by(requests: &[(u32, TaskAction, u64)]) -> Vec<String> {
+        let mut world = World::read(HOME).unwrap();
+        let caller = Caller { user: "spot@pve".into(), token: Some("spot".into()) };
+        for (vmid, action, seconds) in requests {
+            world.has_news();
+            world.begin(&"a".into(), "qmtask", Some(Vmid(*vmid)), &caller, action.clone());
+            world.advance_to(world.now() + Duration::from_secs(*seconds));
+        }
+        let sentences = world.tally().promises_broken.into_iter();
+        sentences.map(|sentence| sentence.split_once(": ").unwrap().1.to_owned()).collect()
+    }
+
+    #[test]
+    fn only_the_wrong_order_breaks_the_rule() {
+        use TaskAction::{Start, Stop};
+        let stops = [(102, Stop, 5), (101, Stop, 5), (100, Stop, 5)];
+        let in_order = [(100, Start, 40), (101, Start, 5), (102, Start, 5)];
+        assert_eq!(broken_by(&[stops.clone(), in_order].concat()), [""; 0]);
+        assert_eq!(broken_by(&[(100, Stop, 5)]), ["guest 100 was stopped under guest 101"]);
+        assert_eq!(broken_by(&[(101, Stop, 5)]), ["guest 101 was stopped under guest 102"]);
+        let too_early = [(100, Start, 10), (101, Start, 5), (102, Start, 5)];
+        assert_eq!(
+            broken_by(&[stops, too_early].concat()),
+            ["guest 101 was started without guest 100", "guest 102 was started without guest 101"]
+        );
+    }
+}
