@@ -316,7 +316,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "off_on_battery/waits",
-        "{host} is not woken by its schedule while its UPS reports an outage",
+        "{host} is not woken while its UPS reports an outage",
         "wait, or [spot up {host}]",
     ),
     (
@@ -340,6 +340,25 @@ pub const ROWS: &[Row] = &[
         "guest_waits",
         "guest {guest} waits: {why}",
         "spot tries again; remove the cause, or move or start guest {guest} yourself",
+    ),
+    ("guest_needed", "guest {guest} keeps {host} on, because it {why}", ""),
+    ("still_needed", "guest {guest} is not shut down yet, because it {why}", ""),
+    ("obstacle/needed", "{why}", ""),
+    ("runs_without", "guest {guest} runs, but {why}", ""),
+    (
+        "needed_not_ready",
+        "guest {guest} waits for guest {needed}, which is not ready after 10 min: {missing}",
+        "check guest {needed} and the `ready_when` of its rule; spot goes on waiting",
+    ),
+    (
+        "needs_circle",
+        "guests {guests} need each other, so spot neither starts nor stops them",
+        "remove one of them from `needs`, or move its disks off the storage that another one serves",
+    ),
+    (
+        "needs_unknown",
+        "guest {guest} needs guest {needed}, which spot does not know, so it is not started",
+        "correct `needs` in its rule; PVE shows the name of a guest only while its host is on",
     ),
     ("guest_cannot_come", "guest {guest} cannot move to {host}: it {why}", ""),
     (

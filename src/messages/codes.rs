@@ -90,6 +90,7 @@ codes! {
         Evidence "evidence"
         GuestCannotCome "guest_cannot_come"
         GuestLeftPaused "guest_left_paused"
+        GuestNeeded "guest_needed"
         GuestOff "guest_off"
         GuestRunsOn "guest_runs_on"
         GuestStays "guest_stays"
@@ -103,6 +104,9 @@ codes! {
         LowAbsent "low_absent"
         MinOff "min_off"
         MinOn "min_on"
+        NeededNotReady "needed_not_ready"
+        NeedsCircle "needs_circle"
+        NeedsUnknown "needs_unknown"
         NeverTogether "never_together"
         NoMac "no_mac"
         NoPrices "no_prices"
@@ -121,6 +125,7 @@ codes! {
         RescueTold "rescue_told"
         RestInVain "rest_in_vain"
         RightMissing "right_missing"
+        RunsWithout "runs_without"
         ServesBackups "serves_backups"
         ServesGuests "serves_guests"
         ServesQnetd "serves_qnetd"
@@ -162,6 +167,7 @@ impl BlockCode {
                 | HookFailed
                 | Unread
                 | GuestStays
+                | GuestNeeded
                 | GuestCannotCome
                 | Unproven
                 | VotesShort
@@ -194,7 +200,10 @@ impl BlockCode {
     /// Whether it does not end by waiting while nothing is in progress.
     pub fn is_lasting(&self) -> bool {
         use BlockCode::*;
-        matches!(self, VotesShort | GuestStays | NoMac | SpotStay | ServesQnetd | StorageMounted)
+        matches!(
+            self,
+            VotesShort | GuestStays | GuestNeeded | NoMac | SpotStay | ServesQnetd | StorageMounted
+        )
     }
 
     /// Whether the sentence changes with every look although the cause is the same: during an
@@ -221,6 +230,7 @@ codes! {
         Knock "knock"
         LeaseAwake "lease_awake"
         LeaseRest "lease_rest"
+        NeededGuest "needed_guest"
         NextVoter "next_voter"
         Nothing "nothing"
         Notice "notice"
@@ -259,6 +269,7 @@ impl ReasonCode {
                 | NextVoter
                 | VotePassed
                 | Storage
+                | NeededGuest
                 | Idle
                 | LeaseRest
                 | Emptying

@@ -94,6 +94,8 @@ pub const ROWS: &[Row] = &[
     ("guest/was_in_use", "It was in use a moment ago, and counts as in use until {until}.", ""),
     ("guest/use_limit", "spot waits for the end of this use until {until} at the latest.", ""),
     ("guest/no_rule", "No rule of the policies matches it.", ""),
+    ("guest/needs", "It needs {guests}, which spot starts before it.", ""),
+    ("guest/needed_by", "It is needed by {guests}, so spot does not interrupt it.", ""),
     ("guest/pinned", "Its rule pins it, so it is never moved.", ""),
     ("guest/prefers", "Its rule prefers {hosts}, in this order.", ""),
     (

@@ -43,6 +43,7 @@ codes! {
         Refused "refused"
         SleepPostponed "sleep_postponed"
         StopFailed "stop_failed"
+        StoragesMissing "storages_missing"
         Thawed "thawed"
         UseChanged "use_changed"
         VotesSeen "votes_seen"
@@ -87,6 +88,7 @@ impl EntryKind {
         GuestKnown,
         GuestCards,
         InventorySeen,
+        StoragesMissing,
         HooksDue,
         ConfigVersion,
         VotesSeen,

@@ -81,6 +81,12 @@ pub const ROWS: &[Row] = &[
     ("host_answered", "{host} answers", ""),
     ("host_processor", "{host} has the processor {processor}", ""),
     ("host_ready", "{host} is ready", ""),
+    (
+        "storages_missing",
+        "{host} is on without {storages}; the next wake does not wait for that",
+        "",
+    ),
+    ("storages_missing/none", "all storages of {host} are active again", ""),
     ("host_ready/boot", "{host} is ready, {boot_seconds} s after spot began to wake it", ""),
     ("host_left/ours", "{host} is off", ""),
     ("host_left/others", "{host} was shut down or rebooted manually", ""),

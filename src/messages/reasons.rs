@@ -70,6 +70,11 @@ pub const ROWS: &[Row] = &[
         "switch off the hosts that have this storage",
     ),
     ("storage/guest", "guest {guest} on {user} needs its storage {storage}", ""),
+    (
+        "needed_guest",
+        "guest {user} needs guest {guest}, which is stopped on this host",
+        "stop the guest that needs it",
+    ),
     ("at_work", "it or one of its guests is in use", "[spot down {host}]"),
     ("at_work/guest", "guest {guest} is in use", ""),
     ("at_work/was", "guest {guest} was in use a moment ago", ""),

@@ -192,16 +192,7 @@ pub const ROWS: &[Row] = &[
         "guest {guest} is a template, which never runs",
         "name a guest made from it: spot up --guest NUMBER",
     ),
-    (
-        "at_work",
-        "spot is already working on guest {guest}",
-        "ask again when that is done: spot status",
-    ),
-    (
-        "locked",
-        "guest {guest} is locked ({lock})",
-        "ask again when the lock is gone; if no task of guest {guest} runs any more: {unlock}",
-    ),
+    ("guest/locked", "guest {guest} is locked ({lock}), so spot waits until that is over", ""),
     (
         "lies_off",
         "guest {guest} is stopped on {host}, which is off, so it cannot migrate",

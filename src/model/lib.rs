@@ -570,11 +570,17 @@ impl Observation {
         self.hosts.get(host).is_some_and(|look| look.member == Some(false))
     }
 
-    /// Whether a storage is active. Until its host's first report PVE has no status of it; the
-    /// host's own API confirmed its storages when it came up.
+    /// Whether a storage is active. Until its host's first report PVE has no status of it, so what
+    /// the host's own API said when it came up counts.
     pub fn is_active(&self, storage: &ObservedStorage) -> bool {
         let host = self.hosts.get(&storage.host);
-        storage.available || host.is_none_or(|look| look.reported != ReportedStatus::Online)
+        let unreported = host.is_none_or(|look| look.reported != ReportedStatus::Online);
+        let own_answer =
+            || self.readiness(&storage.host, None).filter(|_| self.is_member(&storage.host));
+        storage.available
+            || (unreported
+                && own_answer()
+                    .is_none_or(|(_, own)| !own.storages_missing.contains(&storage.name)))
     }
 
     /// Members of the cluster in this view. Machines beside the cluster are not included.

@@ -19,9 +19,10 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+pub use constraints::needs::fault_of_needs;
 use constraints::rights;
 pub use context::{PlanContext, PlannedMove, StageOutput};
-use guests::{pacing, place, preempt, timed};
+use guests::{needs, pacing, place, preempt, timed};
 pub use hosts::refusal_facts::fingerprint;
 pub use hosts::ways::{MEASURED_FOR, unknown_ways};
 use hosts::{ahead, hooks, power_off, questions, wake, warnings};
@@ -131,7 +132,8 @@ pub fn plan(
 ) -> Plan {
     let mut ctx = build_context(policy, seen, ledger, now.civil, before);
     let (pool, pooled) = pool::pool(&mut ctx, &before.pool);
-    let mut all = questions::ask(&ctx).and(warnings::report(&ctx)).and(pooled);
+    let needed = needs::start_needed(&mut ctx);
+    let mut all = questions::ask(&ctx).and(warnings::report(&ctx)).and(pooled).and(needed);
     all.add(hooks::report(&ctx));
     let wakes = wake::wake(&mut ctx);
     all.add(wakes.output);
@@ -145,6 +147,7 @@ pub fn plan(
         let (stops, stopping) = timed::stop(&ctx);
         all.add(stops);
         ctx.stopping = stopping;
+        power_off::find_joint_sleeps(&mut ctx);
         let mut promised = Reservations::in_flight(&ctx);
         let off = power_off::power_off(&ctx, &mut promised);
         all.add(off.output);
@@ -153,6 +156,7 @@ pub fn plan(
         all.add(place::place(&ctx, &mut promised));
         plan.migrated_at = pacing::begin(&ctx, &mut all.moves);
         preempt::make_room(&ctx, &mut all.moves);
+        needs::stop_users_first(&ctx, &mut all.moves);
         all.blocked.extend(overdue::report(&ctx, &all));
         all.blocked.extend(outage::report(&ctx, &all.blocked));
         plan.forecasts = forecast::look_ahead(&ctx);
@@ -184,7 +188,9 @@ pub fn outcomes(
 ) -> Vec<(Vmid, GuestOutcome)> {
     let mut ctx = build_context(policy, seen, ledger, now.civil, before);
     pool::pool(&mut ctx, &before.pool);
+    needs::start_needed(&mut ctx);
     wake::wake(&mut ctx);
+    power_off::find_joint_sleeps(&mut ctx);
     outcome::outcomes(&ctx, host)
 }
 

@@ -10,7 +10,7 @@ use spot_yaml::reader::{Fields, Located, Position, Reader};
 use spot_yaml::yaml::{Value, brief};
 
 use super::calendar::{Opening, Window};
-use super::condition::{CONDITION, Condition};
+use super::condition::CONDITION;
 use super::frame::ParseContext;
 use super::in_use::{IN_USE, InUse, UseSettings};
 use super::keys::{Notation, Section, section};
@@ -86,7 +86,10 @@ impl GuestRule {
 
     /// Its conditions on signals that a running guest provides.
     pub fn conditions(&self) -> impl Iterator<Item = &Condition> {
-        self.use_settings().and_then(|settings| settings.when.as_ref()).into_iter()
+        self.use_settings()
+            .and_then(|settings| settings.when.as_ref())
+            .into_iter()
+            .chain(&self.ready_when)
     }
 
     /// Whether guests of this rule may be moved to `host` to make room elsewhere.

@@ -88,11 +88,13 @@ impl World {
         user.map(|user| user.vmid)
     }
 
-    /// Whether a host has crashed, or somebody else has worked on this guest, a moment ago.
+    /// Whether a host has crashed, or the owner or another task has acted, a moment ago.
     fn has_just_changed(&self, vmid: Vmid) -> bool {
         let recently = self.now - UNFORESEEABLE_FOR;
         let mut its_tasks = self.tasks.values().filter(|task| task.guest == Some(vmid));
+        let mut recent_events = self.story.iter().rev().take_while(|event| event.at > recently);
         self.last_crash > Some(recently)
+            || recent_events.any(|event| event.who == "owner")
             || its_tasks.any(|task| {
                 task.caller.token.is_none()
                     && task.ended.as_ref().is_none_or(|(ended, _)| *ended > recently)

@@ -372,3 +372,28 @@ fn the_ssh_login_of_a_machine_is_tried_as_the_user_of_the_service() {
     assert!(said.contains(&format!("cannot log in to pc by ssh: {refused}")), "{said}");
     assert!(said.contains(&format!("{ssh} stranger -N")), "{said}");
 }
+
+#[test]
+fn guests_that_need_each_other_get_the_commands_that_make_pve_fit() {
+    let world = WORLD.replace("served_by: host2", "served_by_guest: 140").replace(
+        "backups:",
+        "  - { vmid: 140, kind: vm, name: truenas, host: host2 }
+  - { vmid: 141, kind: ct, name: photos, host: host2, onboot: true, disks: [{ storage: nas }] }
+backups:",
+    );
+    let home = Home::of(&world);
+    let rules = "guests:
+  - { match: { name: truenas }, otherwise: shutdown, serves: [nas, tnak] }
+  - { match: { name: photos }, needs: databse }";
+    let policy = POLICY.replace("guests:", rules);
+    fs::write(home.folder.path().join("policies/home.yaml"), policy).expect("written");
+    let (_, out) = home.doctor(&[]);
+    for expected in [
+        "qm set 140 --onboot 1 --startup order=1,up=60",
+        "pvesm set nas --nodes host2",
+        "serves storage tnak by its rule",
+        "guest 141 needs guest databse, which spot does not know",
+    ] {
+        assert!(out.contains(expected), "{expected}\n{out}");
+    }
+}

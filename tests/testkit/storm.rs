@@ -5,6 +5,7 @@
 
 mod features;
 mod in_use;
+mod needs;
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -124,6 +125,9 @@ pub fn drawn(seed: u64) -> Drawn {
     let mut world = story::shaped(world);
     if features.has(Feature::Machines) {
         add_machines(&mut world, sleeper(shape));
+    }
+    if features.has(Feature::Needs) {
+        needs::add_guests(&mut world, sleeper(shape), &disks);
     }
     let policies = policies(&mut random, shape, night.is_some(), &features);
     let mut drawn =
@@ -403,6 +407,9 @@ fn policies(
     }
     if features.has(Feature::InUse) {
         written = written.replace("guests:\n", &in_use::rule(host, &mut random.clone()));
+    }
+    if features.has(Feature::Needs) {
+        written = needs::with_rules(&written, host, if by_night { "1-3" } else { "8-10" });
     }
     written += match random.u8(..16) {
         0 => "quorum: { spare: 1, qnetd: outside }\n",

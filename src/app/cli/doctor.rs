@@ -20,6 +20,7 @@ mod http_doors;
 mod installation;
 mod jobs;
 mod machines;
+mod needs;
 mod own_checks;
 mod quorum;
 mod rights;
@@ -145,6 +146,7 @@ pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
     signals::signals(&visit, &mut checks).await;
     backups::backups(&visit, &mut checks);
     jobs::jobs(&visit, &mut checks).await;
+    needs::needs(&visit, &mut checks);
     if args.look.json {
         output::json(&DoctorReport { version: 1, checks: &checks.0 })?
     } else {
@@ -269,7 +271,12 @@ async fn look(config: &Config, policy: Option<&Policy>) -> anyhow::Result<Observ
     if policy.is_some() {
         questions.extend([Question::BackupJobs, Question::Storages]);
     }
-    Ok(backend.observe_once(&questions, ANSWERS_WITHIN).await)
+    let seen = backend.observe_once(&questions, ANSWERS_WITHIN).await;
+    let of_guests = policy.map(|policy| needs::questions(policy, &seen)).unwrap_or_default();
+    if of_guests.is_empty() {
+        return Ok(seen);
+    }
+    Ok(backend.observe_once(&of_guests, ANSWERS_WITHIN).await)
 }
 
 /// The answer to `question`, if there is one.

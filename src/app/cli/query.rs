@@ -276,6 +276,8 @@ impl OfflineState {
                 asked,
                 rule: None,
                 in_use: None,
+                needs: Vec::new(),
+                needed_by: Vec::new(),
             })
         };
         self.ledger.guests.iter().filter_map(shown).collect()

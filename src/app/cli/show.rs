@@ -211,7 +211,8 @@ fn guests(console: &Console, status: &Status) -> String {
         let with_wish = |text: String, one: &GuestView| match &one.asked {
             None if one.in_use.is_some() => format!("{text} (in use)"),
             Some(asked) => format!("{text} (needed on {} by {})", asked.host, plain(&asked.by)),
-            None => text,
+            None if one.needed_by.is_empty() => text,
+            None => format!("{text} (needed by {})", spot_messages::list(&one.needed_by)),
         };
         let mut list: Vec<String> =
             using.into_iter().map(|one| with_wish(guest(one), one)).collect();
@@ -563,6 +564,8 @@ mod tests {
             asked: None,
             rule: None,
             in_use: None,
+            needs: Vec::new(),
+            needed_by: Vec::new(),
         }
     }
 

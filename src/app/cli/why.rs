@@ -119,6 +119,14 @@ fn causes(console: &Console, status: &Status, one: &GuestView) -> Vec<String> {
             lines.push(phrase!(COMMANDS, "guest/lease", by, host, until));
         }
     }
+    if !one.needs.is_empty() {
+        let guests = list(one.needs.iter().map(|vmid| console.guest(*vmid)));
+        lines.push(phrase!(COMMANDS, "guest/needs", guests));
+    }
+    if !one.needed_by.is_empty() {
+        let guests = list(one.needed_by.iter().map(|vmid| console.guest(*vmid)));
+        lines.push(phrase!(COMMANDS, "guest/needed_by", guests));
+    }
     let doors = status.doors.iter().filter(|door| door.guest == Some(one.vmid));
     let sentences =
         doors.flat_map(|door| [vec![door.describe()], door.describe_address()].concat());

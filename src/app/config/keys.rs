@@ -362,7 +362,7 @@ pub const IGNORED_AGENT: Section = Section {
 #[rustfmt::skip]
 pub const SIGNAL: Section = Section {
     title: "Signal",
-    about: "An entry of `signals`, read from a `url` or from a UPS by `nut`.",
+    about: "An entry of `signals`, read from a `url`, from a UPS by `nut`, or at a TCP `port`.",
     keys: &[
         key("url", URL, "", "The address that returns the value."),
         key("json", POINTER, "the whole answer", "Where the value is in the answer, such as `/state`.").with(&["url"]),
@@ -373,7 +373,8 @@ pub const SIGNAL: Section = Section {
         key("headers", Named(&Either(&[TEXT, SECRET])), "", "Further headers of the request, such as `X-Api-Key`.").with(&["url"]),
         key("nut", Text("UPS@SERVER"), "", "A UPS at a NUT server; the port is 3493 unless another follows."),
         key("variable", Text("name"), "`ups.status`", "The variable of the UPS. Its status is `online` or `battery`.").with(&["nut"]),
-        key("every", Duration, "`10s`, a list `15m`", "How often it is read; from `5s` to `1h`. Some public servers are asked less often by default."),
+        key("port", Text("ADDRESS:PORT"), "", "A TCP port, such as `192.168.1.20:445`. The signal is `open` if it accepts connections, else `closed`."),
+        key("every", Duration, "`10s`, a list `15m`", "How often it is read; from `5s` to `1h`. Some public servers are asked less often by default.").with(&["url", "nut", "port"]),
     ],
 };
 

@@ -1,4 +1,4 @@
-//! Reads the signals of `spot.yaml` regularly, over HTTP or from a NUT server.
+//! Reads the signals of `spot.yaml` regularly, over HTTP, from a NUT server or at a TCP port.
 //!
 //! Each signal is read by its own task, and turns never wait for it.
 
@@ -6,6 +6,7 @@ mod http;
 mod limits;
 mod list;
 mod nut;
+mod port;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -60,6 +61,11 @@ pub enum SignalProtocol {
         ups: String,
         variable: String,
     },
+    /// `open` if this TCP port accepts connections, else `closed`.
+    Port {
+        server: String,
+        port: u16,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,6 +85,7 @@ impl SignalSource {
     pub fn values(&self) -> Option<Vec<String>> {
         match &self.protocol {
             SignalProtocol::Nut { variable, .. } => nut::values(variable),
+            SignalProtocol::Port { .. } => Some(vec![port::OPEN.into(), port::CLOSED.into()]),
             SignalProtocol::Http(..) | SignalProtocol::Count(..) | SignalProtocol::List(..) => None,
         }
     }
@@ -88,7 +95,7 @@ impl SignalSource {
             SignalProtocol::Http(request, _)
             | SignalProtocol::Count(request, _)
             | SignalProtocol::List(request, _) => Some(request),
-            SignalProtocol::Nut { .. } => None,
+            SignalProtocol::Nut { .. } | SignalProtocol::Port { .. } => None,
         }
     }
 
@@ -151,6 +158,7 @@ pub async fn read(source: &SignalSource, now: Timestamp) -> Result<SignalValues,
             SignalProtocol::Nut { server, port, ups, variable } => {
                 nut::read(server, *port, ups, variable).await?
             }
+            SignalProtocol::Port { server, port } => port::read(server, *port).await?,
         };
         plain(&value).map(SignalValues::One)
     };

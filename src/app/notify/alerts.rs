@@ -467,6 +467,10 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
             (AlertKind::Hosts, Severity::Warning, AT_ONCE)
         }
         BlockCode::OutageHeld => (AlertKind::Hosts, Severity::Urgent, A_MINUTE),
+        BlockCode::NeededNotReady => (AlertKind::Guests, Severity::Warning, AT_ONCE),
+        BlockCode::NeedsCircle | BlockCode::NeedsUnknown | BlockCode::RunsWithout => {
+            (AlertKind::Guests, Severity::Warning, TEN_MINUTES)
+        }
         BlockCode::GuestRunsOn => (AlertKind::Guests, Severity::Warning, A_MINUTE),
         BlockCode::DrainedLong => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
         BlockCode::GuestOff => (AlertKind::Guests, Severity::Remark, TEN_MINUTES),

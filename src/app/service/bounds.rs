@@ -16,6 +16,7 @@ use spot_model::{
 use spot_planner::ledger::{
     GuestRecord, GuestState, HostRecord, Lease, LeaseOrigin, Ledger, Pause, Presence, StopCause,
 };
+use spot_planner::reasons::dependencies::Dependencies;
 use spot_policy::{
     BusyWhen, Condition, ForBackups, GuestRule, GuestTraits, Host, Inhibitor, OrElse, Otherwise,
     Policy, Qnetd, Serves,
@@ -58,6 +59,16 @@ pub fn bounds(
         };
         ledger.guests.iter().filter_map(counts)
     };
+    // Whoever asks for a guest asks for those that it needs, too.
+    let dependencies = Dependencies::of(policy, seen, ledger);
+    let for_leased: BTreeSet<Vmid> =
+        leased.iter().flat_map(|guest| dependencies.transitive_needs_of(*guest)).collect();
+    let their_hosts = for_leased.iter().filter_map(|guest| seen.guests.get(guest));
+    let woken_for_them =
+        their_hosts.map(|guest| guest.host.clone()).filter(|it| !seen.is_member(it));
+    let needed = dependencies.all_needed().filter(|guest| {
+        ledger.guest(*guest).last.as_ref().is_none_or(|last| last.what != GuestState::Off)
+    });
     let ruled = ruled(policy, seen, ledger);
     let guests_where = |may: fn(&GuestRule) -> bool| -> BTreeSet<Vmid> {
         ruled.iter().filter(|(_, rule)| may(rule)).map(|(vmid, _)| *vmid).collect()
@@ -89,6 +100,8 @@ pub fn bounds(
         may_start_guests: stopped(false)
             .chain(leased.clone())
             .chain(at_doors)
+            .chain(needed)
+            .chain(for_leased.clone())
             .chain(clocked(true))
             .chain(preemptible(guests_where(|rule| rule.preemptible), ledger))
             .collect(),
@@ -98,10 +111,10 @@ pub fn bounds(
         tasks_ignored: ignoring(policy, Inhibitor::Tasks),
         backups_ignored: ignoring(policy, Inhibitor::Backups),
         locks_ignored: ignoring(policy, Inhibitor::Locks),
-        commanded: ledger.hosts.iter().filter_map(by_people).collect(),
+        commanded: ledger.hosts.iter().filter_map(by_people).chain(woken_for_them).collect(),
         // In a dry run only a command stops guests, and starting them again is part of that
         // command.
-        commanded_guests: stopped(true).chain(leased).collect(),
+        commanded_guests: stopped(true).chain(leased).chain(for_leased.clone()).collect(),
         here: settings.here.clone(),
         qnetd_on: qnetd_on(policy, seen),
         qnetd_in: qnetd_in(policy, seen, ledger),

@@ -4,6 +4,7 @@
 //! host left decides whether it counts as off or lost. How it came up is decided when it has
 //! reported its boot time (`arrival`).
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
@@ -194,10 +195,15 @@ impl ChangeDetector<'_> {
         }
         // A missing storage holds back only the guests that need it.
         let since = record.since.unwrap_or(asked);
-        let without = readiness.api && readiness.quorate && asked >= since + STORAGES_WITHIN;
-        if !readiness.ready() && !without {
+        let missing = &readiness.storages_missing;
+        let awaits_storage = asked < since + STORAGES_WITHIN
+            && missing.iter().any(|name| self.is_awaited(record, name));
+        if !readiness.api || !readiness.quorate || awaits_storage {
             return;
         }
+        let missing: BTreeSet<String> = missing.iter().cloned().collect();
+        let news = (missing != record.missing_storages)
+            .then(|| Entry::StoragesMissing { host: host.clone(), storages: missing });
         let Some(answering) = record.answering else {
             let (uptime_seconds, processor) =
                 (readiness.uptime_seconds, readiness.processor.clone());
@@ -211,6 +217,7 @@ impl ChangeDetector<'_> {
             });
             if found && uptime_seconds >= LONG_UP.as_secs() {
                 self.note(Entry::HostReady { host: host.clone(), boot_seconds: None });
+                news.into_iter().for_each(|entry| self.note(entry));
             }
             return;
         };
@@ -222,6 +229,15 @@ impl ChangeDetector<'_> {
         let measured = called.filter(|wake| self.ledger.is_watched_since(wake.since));
         let boot_seconds = measured.map(|wake| whole_seconds(self.at, wake.since));
         self.note(Entry::HostReady { host: host.clone(), boot_seconds });
+        news.into_iter().for_each(|entry| self.note(entry));
+    }
+
+    /// Whether a host that comes up waits for this storage. It does not wait for one that was
+    /// missing the last time too, or that a guest serves: `spot` starts guests only on a ready host.
+    fn is_awaited(&self, record: &HostRecord, storage: &String) -> bool {
+        let mut rules = self.policy.into_iter().flat_map(|policy| policy.guest_rules());
+        !record.missing_storages.contains(storage)
+            && !rules.any(|rule| rule.serves.contains(storage))
     }
 }
 

@@ -69,6 +69,7 @@ impl Ledger {
             | Entry::HostProcessor { host, .. }
             | Entry::HostAnswered { host, .. }
             | Entry::HostReady { host, .. }
+            | Entry::StoragesMissing { host, .. }
             | Entry::PoolNeeds { host }
             | Entry::PoolSpares { host, .. }
             | Entry::WakeEstimated { host, .. }

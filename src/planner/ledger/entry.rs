@@ -302,6 +302,11 @@ pub enum Entry {
         host: HostName,
         boot_seconds: Option<u64>,
     },
+    /// The storages for guests without which a host became ready, if they differ from the last time.
+    StoragesMissing {
+        host: HostName,
+        storages: BTreeSet<String>,
+    },
     HostLeft {
         /// When its shutdown began, if a person or another program started it.
         #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -4,7 +4,7 @@
 //! its schedule is paused, and whether a person has drained or frozen it. The rest is the progress
 //! of its present boot, and facts that PVE forgets.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -235,6 +235,9 @@ pub struct HostRecord {
     pub shutdowns: VecDeque<u64>,
     pub processor: Option<CpuModel>,
     pub memory_bytes: Option<u64>,
+    /// The storages for guests that were not active when it last became ready.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub missing_storages: BTreeSet<String>,
     /// When the pool needed it.
     #[serde(rename = "spells")]
     pub on_periods: OnPeriods,
@@ -381,6 +384,7 @@ impl HostRecord {
                     keep(&mut self.boots, *seconds);
                 }
             }
+            Entry::StoragesMissing { storages, .. } => self.missing_storages.clone_from(storages),
             Entry::PoolNeeds { .. } => self.on_periods.begin(at),
             Entry::PoolSpares { since, .. } => self.on_periods.end(*since),
             Entry::WakeEstimated { policy, opens, boot_seconds, guests, move_seconds, .. } => {

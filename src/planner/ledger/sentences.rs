@@ -159,6 +159,12 @@ impl fmt::Display for Entry {
                 entry!("host_ready/boot", host, boot_seconds)
             }
             Entry::HostReady { host, boot_seconds: None } => entry!("host_ready", host),
+            Entry::StoragesMissing { host, storages } if storages.is_empty() => {
+                entry!("storages_missing/none", host)
+            }
+            Entry::StoragesMissing { host, storages } => {
+                entry!("storages_missing", host, storages = list(storages))
+            }
             Entry::HostLeft { host, leaving, began, .. } => match leaving {
                 LeaveCause::BySpot => entry!("host_left/ours", host),
                 LeaveCause::ByOthers => entry!("host_left/others", host),

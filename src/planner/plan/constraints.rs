@@ -5,6 +5,8 @@ pub mod inhibit;
 pub(super) mod load;
 pub(super) mod machines;
 pub mod migratable;
+pub(super) mod needed;
+pub(super) mod needs;
 pub(super) mod pci_cards;
 pub(super) mod processor;
 pub(super) mod restart;

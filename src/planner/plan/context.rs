@@ -107,6 +107,19 @@ pub struct IncomingGuests {
     pub seconds: u64,
 }
 
+/// What follows in this plan from guests that need each other.
+#[derive(Clone, Debug, Default)]
+pub struct NeedsState {
+    /// Stopped guests that are started because another one needs them.
+    pub to_start: BTreeSet<Vmid>,
+    /// Stopped guests that start as soon as what they need is ready, which is kept running for them.
+    pub about_to_start: BTreeSet<Vmid>,
+    /// Hosts that go to sleep together, so that they do not wait for each other's guests to stop …
+    pub sleeping_together: BTreeSet<HostName>,
+    /// … and the guests that stop with them.
+    pub stopping_together: BTreeSet<Vmid>,
+}
+
 /// The most configurations read for one plan: each takes two requests, and a drain may need
 /// hundreds.
 const FACTS_A_TURN: usize = 16;
@@ -133,6 +146,7 @@ pub struct PlanContext<'a> {
     pub waited_for: BTreeSet<Vmid>,
     /// Until when at the latest a sleep waits for each guest in use.
     pub use_limits: BTreeMap<Vmid, Timestamp>,
+    pub needs: NeedsState,
     freshness: Cell<Freshness>,
     questions: RefCell<BTreeSet<Question>>,
     revisit: Cell<Option<Timestamp>>,
@@ -169,6 +183,7 @@ impl<'a> PlanContext<'a> {
             sleep_watches: RefCell::default(),
             waited_for: BTreeSet::new(),
             use_limits: BTreeMap::new(),
+            needs: NeedsState::default(),
             freshness: Cell::new(Freshness::Fresh),
             questions: RefCell::default(),
             revisit: Cell::new(None),

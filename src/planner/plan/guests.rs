@@ -1,6 +1,7 @@
 //! The stages that move, start and stop guests.
 
 pub(super) mod drain;
+pub(super) mod needs;
 pub(super) mod pacing;
 pub(super) mod place;
 pub(super) mod preempt;

@@ -13,7 +13,7 @@ use spot_policy::{Rule, stretches};
 
 use super::blocked::Blocked;
 use super::facts::Facts;
-use super::{outage, signal};
+use super::outage;
 use crate::blocked;
 use crate::ledger::Entry;
 
@@ -62,8 +62,7 @@ pub fn lost(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
             return passed_unwatched(facts, rule, host)
                 .then(|| blocked!("hours_lost/down", host, policy));
         };
-        let outage = outage::of(facts, host, None).map(|outage| outage.condition);
-        let lost = match outage.or_else(|| signal::reported_outage(facts, host)) {
+        let lost = match outage::against_use(facts, host, None).map(|outage| outage.condition) {
             Some(condition) => blocked!("hours_lost", host, policy, condition),
             None if facts.policy.quiet_now(host, facts.now).is_some()
                 && begins_quietly(facts, rule, hours.opens) =>

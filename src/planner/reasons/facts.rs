@@ -11,6 +11,7 @@ use spot_model::{
 };
 use spot_policy::{Condition, GuestRule, GuestTraits, Host, Policy, Rule, ScheduledWindow};
 
+use super::dependencies::Dependencies;
 use crate::ledger::{ConditionRecord, GuestRecord, Ledger};
 
 /// A guest that has just started takes up its memory within this time.
@@ -25,6 +26,7 @@ pub struct Facts<'a> {
     pub backups: Vec<BackupRun>,
     /// How early each host is woken for a window.
     pub leads: BTreeMap<HostName, Duration>,
+    pub dependencies: Dependencies,
     /// The open and the next windows of each host in the policy, kept because they are read many
     /// times.
     windows: BTreeMap<&'a HostName, Windows<'a>>,
@@ -96,6 +98,11 @@ impl<'a> Guest<'a> {
         used.or(self.memory_bytes).or(self.record.memory_bytes)
     }
 
+    /// The storages that it serves, by its rule.
+    pub fn served_storages(self) -> &'a [String] {
+        self.rule.map_or(&[], |rule| &rule.serves)
+    }
+
     pub fn preemptible(self) -> bool {
         self.rule.is_some_and(|rule| rule.preemptible)
     }
@@ -136,7 +143,8 @@ impl<'a> Facts<'a> {
         };
         let guests = seen.guests.iter().filter(|(_, look)| !look.template).map(ruled).collect();
         let leads = BTreeMap::new();
-        Facts { policy, seen, ledger, now, backups, leads, windows, guests }
+        let dependencies = Dependencies::of(policy, seen, ledger);
+        Facts { policy, seen, ledger, now, backups, leads, dependencies, windows, guests }
     }
 
     /// The windows of `host` that are open now.

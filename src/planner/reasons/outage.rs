@@ -66,20 +66,41 @@ pub(crate) fn mains_fail(
     seen: &Observation,
     host: &HostName,
 ) -> bool {
-    failing_mains(policy, ledger, seen, host).is_some()
+    policy.rest_conditions(host).any(|(_, rest)| reports_outage(ledger, seen, &rest.is))
 }
 
-/// The condition by which it does.
-pub(super) fn failing_mains<'a>(
-    policy: &'a Policy,
-    ledger: &Ledger,
-    seen: &Observation,
-    host: &HostName,
-) -> Option<&'a Condition> {
-    policy.rest_conditions(host).map(|(_, rest)| &rest.is).find(|&is| {
-        let last = seen.signals.get(&is.signal).and_then(|signal| signal.last.as_ref());
-        let counted = || ledger.conditions.counting(is).map(|verdict| &verdict.reading);
-        let reading = last.map(|(reading, _)| reading).or_else(counted);
-        reading.is_some_and(|it| is.holds(it) == Some(true) && of_ups(seen, is, it))
+fn reports_outage(ledger: &Ledger, seen: &Observation, condition: &Condition) -> bool {
+    let last = seen.signals.get(&condition.signal).and_then(|signal| signal.last.as_ref());
+    let counted = ledger.conditions.counting(condition).map(|record| &record.reading);
+    last.map(|(reading, _)| reading).or(counted).is_some_and(|reading| {
+        condition.holds(reading) == Some(true) && of_ups(seen, condition, reading)
     })
+}
+
+/// The outage that a UPS reports now for `host`, or for a guest that is to run there, even one that
+/// does not count yet.
+pub(super) fn reported<'a>(
+    facts: &Facts<'a>,
+    host: &HostName,
+    guest: Option<Guest<'_>>,
+) -> Option<Outage<'a>> {
+    let of_guest =
+        guest.into_iter().flat_map(|guest| facts.policy.guest_rest_conditions(guest.traits()));
+    let (rule, rest) = facts.policy.rest_conditions(host).chain(of_guest).find(|(_, rest)| {
+        let signal = facts.seen.signals.get(&rest.is.signal);
+        signal.is_some_and(|signal| signal.fault.is_none())
+            && reports_outage(facts.ledger, facts.seen, &rest.is)
+    })?;
+    Some(Outage { policy: &rule.name, condition: &rest.is, over_leases: false })
+}
+
+/// The outage that speaks against having `host` on for a new use. The delay of a `rest_when` spares
+/// hosts that run, and is no time to boot another.
+pub fn against_use<'a>(
+    facts: &Facts<'a>,
+    host: &HostName,
+    guest: Option<Guest<'_>>,
+) -> Option<Outage<'a>> {
+    let is_off = !facts.seen.is_member(host) && !facts.ledger.host(host).member;
+    of(facts, host, guest).or_else(|| reported(facts, host, guest).filter(|_| is_off))
 }

@@ -79,6 +79,8 @@ pub enum ReasonSource {
     Pool,
     /// A guest is to run that lies there, or needs its storage.
     Fetch,
+    /// A stopped guest lies there that another one needs.
+    NeededGuest,
     /// It is used or about to be: by a door, the power button, a later lease, its storage.
     Use,
     /// Its sleep is due or close, and would interrupt a guest that is in use.
@@ -118,7 +120,10 @@ impl ReasonSource {
             | ReasonSource::Pressure { .. }
             | ReasonSource::Pool
             | ReasonSource::Fetch => Urgency::Scheduled,
-            ReasonSource::Use | ReasonSource::Postponed | ReasonSource::Notice => Urgency::Needed,
+            ReasonSource::Use
+            | ReasonSource::NeededGuest
+            | ReasonSource::Postponed
+            | ReasonSource::Notice => Urgency::Needed,
             ReasonSource::Lease { .. } | ReasonSource::TestWake => Urgency::Commanded,
             ReasonSource::AlwaysOn | ReasonSource::Rescue | ReasonSource::Votes => Urgency::Vital,
         }
@@ -152,6 +157,7 @@ impl Reason {
                     | ReasonSource::Notice
                     | ReasonSource::Fetch
                     | ReasonSource::Postponed
+                    | ReasonSource::NeededGuest
             )
     }
 

@@ -16,7 +16,7 @@ use spot_policy::{Condition, GuestRule, GuestTraits, Policy, Rule};
 
 use super::blocked::Blocked;
 use super::facts::Facts;
-use super::outage::{failing_mains, on_battery};
+use super::outage::on_battery;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::kept_off;
 use crate::blocked;
@@ -55,14 +55,6 @@ pub(super) fn schedule_pause(facts: &Facts<'_>, host: &HostName) -> Option<(&'st
     } else {
         coded!(REASONS, "rested/was", signal, reading, ago, policy)
     })
-}
-
-/// The outage that the UPS of `host` reports now, even one that does not count yet. The delay of
-/// a `rest_when` spares hosts that run, and is no time to boot another.
-pub(super) fn reported_outage<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a Condition> {
-    let mut signals = facts.policy.rest_conditions(host).map(|(_, rest)| &rest.is.signal);
-    let read = |name| facts.seen.signals.get(name).is_some_and(|signal| signal.fault.is_none());
-    failing_mains(facts.policy, facts.ledger, facts.seen, host).filter(|_| signals.any(read))
 }
 
 /// The value because of which a condition counts, how long ago that was read or ended, and whether

@@ -6,7 +6,8 @@
 //! its guests before `spot` can read what they use.
 //!
 //! A host of the cluster is only woken for such guests. Once they run, the inhibitors keep it on,
-//! so that it takes no guests for a reason which ends when they have moved.
+//! so that it takes no guests for a reason which ends when they have moved. A guest that serves a
+//! storage is needed by the same guests (`dependencies`), and is kept running by the same checks.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -17,7 +18,7 @@ use spot_model::{HostName, ObservedStorage, RunState};
 use spot_policy::{BusyWhen, Serves};
 
 use super::desired::DesiredState;
-use super::facts::Facts;
+use super::facts::{Facts, Guest};
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::paused;
 use super::{outage, timed, wake_blocks};
@@ -41,6 +42,16 @@ pub fn served<'a>(
         Serves::Storage { busy_when: BusyWhen::Backups, .. } | Serves::Qnetd => None,
     });
     names.flat_map(move |name| storages.clone().filter(move |storage| storage.name == *name))
+}
+
+/// The storages that a guest serves, once for each host that has them.
+pub fn served_by_guest<'a>(
+    facts: &Facts<'a>,
+    server: Guest<'a>,
+) -> impl Iterator<Item = &'a ObservedStorage> + use<'a> {
+    let storages = &facts.seen.storages;
+    let names = server.served_storages().iter();
+    names.flat_map(move |name| storages.iter().filter(move |storage| storage.name == *name))
 }
 
 /// The machines that serve a storage of `host`.

@@ -53,7 +53,8 @@ pub fn edges<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Timestamp> + 'a {
     })
 }
 
-fn rested(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
+/// Why a `rest_when` keeps a guest down, if one does.
+pub fn rested(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     facts.policy.guest_rest_conditions(guest.traits()).find_map(|(rule, rest)| {
         let since = facts.ledger.conditions.counting(&rest.is)?.since;
         let started = guest.record.runs().filter(|_| guest.record.started_manually);

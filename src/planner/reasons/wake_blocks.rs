@@ -4,7 +4,9 @@ use spot_model::HostName;
 
 use super::facts::Facts;
 use super::reason::{Reason, Urgency};
-use super::{May, blocked, outage, signal};
+use super::schedule::{ActivePause, paused};
+use super::{May, blocked, outage};
+use crate::ledger::PausedBy;
 
 pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> May {
     let asked_after = |at| reasons.iter().any(|one| one.commanded() && one.since > at);
@@ -16,10 +18,27 @@ pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> May {
         return blocked!("off_on_battery", host).temporary();
     }
     let by_schedule = |reason: &Reason| reason.source.urgency() <= Urgency::Scheduled;
-    if reasons.iter().all(by_schedule) && signal::reported_outage(facts, host).is_some() {
+    // A machine is still woken for the hosts that are on and need its storage.
+    let can_wait = |reason: &Reason| {
+        (reason.source.urgency() == Urgency::Needed && !facts.seen.is_machine(host))
+            || by_schedule(reason)
+    };
+    if reasons.iter().all(can_wait) && outage::reported(facts, host, None).is_some() {
         return blocked!("off_on_battery/waits", host).temporary();
     }
     let quiet = facts.policy.quiet_now(host, facts.now);
     let quiet = quiet.filter(|_| reasons.iter().all(by_schedule));
     quiet.map_or(Ok(()), |quiet| blocked!("quiet", host).until(quiet.closes).temporary())
+}
+
+/// The pause by which a person keeps a host off, so that neither a door nor a guest wakes it.
+pub fn pause_against_use(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
+    let record = facts.ledger.host(host);
+    let has_named_end = record.pause.as_ref().is_some_and(|pause| pause.until.is_some());
+    paused(facts, host).filter(|pause| match pause.by {
+        PausedBy::Shutdown => true,
+        // A `spot down` without an end applied only to the users of that time.
+        PausedBy::Command(_) => has_named_end,
+        PausedBy::Idleness => false,
+    })
 }

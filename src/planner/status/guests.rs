@@ -11,6 +11,7 @@ use spot_policy::{GuestRule, GuestTraits, Matcher, Otherwise, Policy};
 
 use crate::ledger::{GuestRecord, GuestState, Lease, Ledger, StopCause};
 use crate::plan::{Forecast, GuestUse, Plan};
+use crate::reasons::dependencies::Dependencies;
 
 codes! {
     /// PVE's status of a guest; `Other` is `stopped`, `paused`, …
@@ -49,6 +50,12 @@ pub struct GuestView {
     /// Set while it is in use, if `spot` might stop it or its host has `idle:`.
     #[serde(default)]
     pub in_use: Option<GuestUse>,
+    /// The guests that it needs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub needs: Vec<Vmid>,
+    /// The running guests that need it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub needed_by: Vec<Vmid>,
 }
 
 /// `spot up --guest`: where the guest should run, until when, and who asked.
@@ -161,7 +168,7 @@ pub(super) fn guests(
             ..GuestView::of(*vmid, guest, record, matcher.as_ref())
         })
     };
-    seen.guests.iter().filter_map(shown).collect()
+    with_needs(seen.guests.iter().filter_map(shown).collect(), policy, seen, ledger)
 }
 
 /// The guests that `listed` leaves out, except templates: they were stopped whenever `spot` looked.
@@ -177,7 +184,23 @@ pub fn stopped_guests(
     let view = |(vmid, guest): (&Vmid, &ObservedGuest)| {
         GuestView::of(*vmid, guest, ledger.guests.get(vmid), matcher.as_ref())
     };
-    others.map(view).collect()
+    with_needs(others.map(view).collect(), policy, seen, ledger)
+}
+
+fn with_needs(
+    mut guests: Vec<GuestView>,
+    policy: Option<&Policy>,
+    seen: &Observation,
+    ledger: &Ledger,
+) -> Vec<GuestView> {
+    let Some(policy) = policy else { return guests };
+    let dependencies = Dependencies::of(policy, seen, ledger);
+    for guest in &mut guests {
+        guest.needs = dependencies.needs_of(guest.vmid).collect();
+        let users = dependencies.users_of(guest.vmid);
+        guest.needed_by = users.filter(|user| ledger.guest(*user).runs().is_some()).collect();
+    }
+    guests
 }
 
 impl GuestView {
@@ -204,6 +227,8 @@ impl GuestView {
             asked: None,
             in_use: None,
             rule: rule.map(GuestRuleView::from),
+            needs: Vec::new(),
+            needed_by: Vec::new(),
             name: traits.name.map(str::to_owned),
         }
     }

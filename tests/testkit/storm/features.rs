@@ -29,6 +29,8 @@ pub enum Feature {
     Restarts,
     /// A media server has `in_use`, and guests have load that is steady, in bursts or a spike.
     InUse,
+    /// A NAS in a VM serves a storage and a share to other guests.
+    Needs,
 }
 
 /// Each feature is in one of this many storms. A new one goes to the end, so that a seed keeps the
@@ -45,6 +47,7 @@ const ONE_IN: &[(Feature, u32)] = &[
     (Feature::Machines, 5),
     (Feature::Restarts, 2),
     (Feature::InUse, 3),
+    (Feature::Needs, 4),
 ];
 
 /// The features of one storm.

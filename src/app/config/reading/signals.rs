@@ -52,9 +52,13 @@ impl ConfigReader<'_> {
             (true, Some(at)) => {
                 self.fault(at, format!("{what} has both `url` and `nut`; keep one"))
             }
-            (false, None) => {
-                self.fault(at, format!("{what} needs a `url`, or a UPS as `nut: ups@server`"))
-            }
+            (false, None) => match entries.get("port") {
+                Some(port) => self.port_source(&entries, port, &what),
+                None => self.fault(
+                    at,
+                    format!("{what} needs a `url`, a `port`, or a UPS as `nut: ups@server`"),
+                ),
+            },
         };
         Some(SignalSource { protocol: asks?, every: every? })
     }
@@ -190,6 +194,18 @@ impl ConfigReader<'_> {
         // The empty pointer is the whole answer.
         let at = sound(places)?.unwrap_or_else(|| vec![String::new()]);
         Some(ListFormat { at, start: start?, end: end?, value: value?, factor: factor? })
+    }
+
+    fn port_source(
+        &mut self,
+        entries: &MappingEntries<'_>,
+        at: &Located<'_>,
+        what: &str,
+    ) -> Option<SignalProtocol> {
+        self.refuse_others(entries, "port", what);
+        let help = "write ADDRESS:PORT, such as `192.168.1.20:445`";
+        let (server, port) = self.value(at, help, |text| address::server(text, None))?;
+        Some(SignalProtocol::Port { server, port })
     }
 
     fn nut_source(

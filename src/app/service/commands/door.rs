@@ -9,7 +9,8 @@ use jiff::Timestamp;
 use spot_messages::{about, reason};
 use spot_model::{Door, DoorTarget, HostName, RunState, Vmid};
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, PausedBy};
-use spot_planner::reasons::{Blocked, blocked, paused};
+use spot_planner::reasons::wake_blocks::pause_against_use;
+use spot_planner::reasons::{Blocked, blocked};
 
 use super::{CommandContext, CommandReply, GuestRef, LeaseRequest};
 
@@ -145,20 +146,14 @@ impl CommandContext<'_> {
         if record.member || self.asked_for(host).next().is_some() {
             return Ok(());
         }
-        let Some(paused) = self.facts().and_then(|facts| paused(&facts, host)) else {
+        let Some(paused) = self.facts().and_then(|facts| pause_against_use(&facts, host)) else {
             return Ok(());
         };
         let until = paused.until.map_or(String::new(), |until| format!("{until:.0}"));
-        match &paused.by {
-            PausedBy::Shutdown => Err(refused!("door/by_hand", host, until)),
-            PausedBy::Command(by)
-                if record.pause.as_ref().is_some_and(|pause| pause.until.is_some()) =>
-            {
-                Err(refused!("door/paused", host, by, until))
-            }
-            // A `spot down` without an end applied only to the users of that time.
-            PausedBy::Command(_) | PausedBy::Idleness => Ok(()),
-        }
+        Err(match &paused.by {
+            PausedBy::Command(by) => refused!("door/paused", host, by, until),
+            PausedBy::Shutdown | PausedBy::Idleness => refused!("door/by_hand", host, until),
+        })
     }
 
     /// The leases that users asked for. With such a lease the host starts anyway, so the door waits

@@ -6,6 +6,7 @@
 //! a guest that uses a device of its host stays there. The reply says which applies, and why.
 
 use spot_messages::{Text, reply};
+use spot_model::request::Request;
 use spot_model::{GuestFacts, HostName, ObservedGuest, RunState, Vmid};
 use spot_planner::reasons::obstacle::migration_method;
 use spot_planner::reasons::{Blocker, Guest};
@@ -31,8 +32,13 @@ impl CommandContext<'_> {
         let settings = self.known_host(host)?;
         self.can_run_on(vmid, guest, host)?;
         let mut granted = self.lease(host, settings, lease_request, Some(vmid))?;
+        let for_backup = guest.locked_by_backup() && self.ledger.guest(vmid).runs().is_none();
         let runs = guest.status == RunState::Running && self.seen.is_member(&guest.host);
+        let runs = runs && !for_backup;
         granted.sentences.push(describe(vmid, guest, runs, &goal));
+        if let Some(lock) = guest.busy_lock().filter(|_| !runs || guest.host != *host) {
+            granted.sentences.push(reply!("guest/locked", guest = vmid, lock));
+        }
         Ok(granted)
     }
 
@@ -65,30 +71,31 @@ impl CommandContext<'_> {
         if guest.template {
             return Err(refused!("template", guest = vmid));
         }
-        match guest.busy_lock() {
-            None => Ok(guest),
-            Some(_) if self.ledger.has_request_for(vmid) => Err(refused!("at_work", guest = vmid)),
-            Some(lock) => {
-                let unlock = guest.kind.unlock(vmid, &guest.host);
-                Err(refused!("locked", guest = vmid, lock, unlock))
-            }
-        }
+        // A lock refuses nothing: the lease waits for it, as a window does.
+        Ok(guest)
+    }
+
+    /// The host of a guest, or that to which `spot` is migrating it.
+    fn next_host(&self, vmid: Vmid, guest: &ObservedGuest) -> HostName {
+        let mut destinations = self.ledger.requested().filter_map(Request::guest_and_destination);
+        destinations.find(|(moved, _)| *moved == vmid).map_or(&guest.host, |(_, to)| to).clone()
     }
 
     /// The host on which it will run.
     fn goal(&self, vmid: Vmid, guest: &ObservedGuest) -> Result<TargetHost, CommandReply> {
         let facts = self.facts();
         let rule = facts.as_ref().and_then(|facts| facts.guest(vmid)?.rule);
-        let there = |because| Ok(TargetHost { host: guest.host.clone(), because });
+        let there = |because| Ok(TargetHost { host: self.next_host(vmid, guest), because });
         let open = |host: &&HostName| self.ledger.host(host).drained().is_none();
         let first = rule.and_then(|rule| rule.prefer.iter().find(open).or(rule.prefer.first()));
-        let Some((rule, first)) = rule.zip(first).filter(|(_, first)| **first != guest.host) else {
-            return there(None);
-        };
+        let Some((rule, first)) = rule.zip(first) else { return there(None) };
+        if *first == guest.host {
+            return Ok(TargetHost { host: first.clone(), because: None });
+        }
         if rule.pinned {
             return there(Some(reply!("guest/pinned")));
         }
-        if guest.lock.is_some() {
+        if guest.lock.is_some() && guest.busy_lock().is_none() {
             return there(Some(reply!("guest/hibernated")));
         }
         let (host, known) = (&guest.host, rule.prefer.contains(&guest.host));
@@ -105,6 +112,8 @@ impl CommandContext<'_> {
             RunState::Running | RunState::Unknown => true,
             RunState::Stopped => false,
             status if status.is_suspended() => true,
+            // PVE starts a stopped VM for its backup, paused.
+            RunState::Other(_) if guest.busy_lock().is_some() => false,
             RunState::Other(_) => return Err(odd_state(vmid, guest)),
         };
         // Whether a container may restart depends only on its rule, everything else on its
@@ -137,7 +146,7 @@ impl CommandContext<'_> {
             return Err(refused!("drained", host, by = mark.by, guest = vmid));
         }
         match &guest.status {
-            status if status.is_suspended() => Ok(()),
+            status if status.is_suspended() || guest.busy_lock().is_some() => Ok(()),
             RunState::Other(_) if guest.host == *host && self.seen.is_member(host) => {
                 Err(odd_state(vmid, guest))
             }
@@ -276,8 +285,8 @@ guests:
             (101, Some("host3")),
             (201, Some("host3")),
             (202, Some("host3")),
-            // A backup of it is running.
-            (203, None),
+            // A backup of it is running, for which the lease waits.
+            (203, Some("host3")),
             // Its host is off, and its rule does not name that host.
             (204, None),
             // Its memory is there.

@@ -165,7 +165,8 @@ impl CommandContext<'_> {
         confirmed: bool,
     ) -> Result<Option<Text>, CommandReply> {
         let facts = self.facts();
-        let of = |facts| outage::of(facts, host, guest.and_then(|guest| facts.guest(guest)));
+        let of =
+            |facts| outage::against_use(facts, host, guest.and_then(|guest| facts.guest(guest)));
         let Some(Outage { policy, condition, over_leases }) = facts.as_ref().and_then(of) else {
             return Ok(None);
         };

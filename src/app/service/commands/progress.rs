@@ -274,8 +274,10 @@ impl TurnSnapshot<'_> {
                 let placing = self.ledger.undertaking(&Move::Place(guest, host.clone())).is_some();
                 let there = self.seen.guests.get(&guest).filter(|seen| seen.host == *host)?;
                 let runs = there.status == RunState::Running && self.seen.is_member(host);
+                let for_backup =
+                    there.locked_by_backup() && self.ledger.guest(guest).runs().is_none();
                 let guest = format!("guest {guest}");
-                (runs && !placing)
+                (runs && !placing && !for_backup)
                     .then(|| (phrase!(COMMANDS, "reached/runs", guest, host), true))?
             }
             (CommandWant::Up, None) => {

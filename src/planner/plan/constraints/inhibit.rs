@@ -12,8 +12,8 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{BlockCode, cause};
 use spot_model::{
-    Answer, BackupJob, BackupSelection, CLOCK_SKEW, HostName, ObservedGuest, ObservedReplication,
-    ObservedTask, Question, TaskKind, Vmid,
+    Answer, BackupJob, BackupSelection, CLOCK_SKEW, GuestFacts, HostName, ObservedGuest,
+    ObservedReplication, ObservedTask, Question, TaskKind, Vmid,
 };
 use spot_policy::{BusyWhen, Host, Inhibitor, Serves};
 
@@ -22,7 +22,7 @@ use super::rights::shows_pool;
 use super::rules::locked;
 use crate::plan::context::PlanContext;
 use crate::reasons::storage::MOUNTED;
-use crate::reasons::{Blocked, Blocker, May, blocked};
+use crate::reasons::{Blocked, Blocker, Guest, May, blocked};
 
 /// How long an answer that found nothing is valid …
 const CLEAR_FOR: Duration = Duration::from_secs(100);
@@ -72,7 +72,7 @@ pub fn inhibitors(
     check(Inhibitor::Ha, pve, &|| ha(ctx, host, empty));
     check(Inhibitor::Locks, pve, &|| no_lock(ctx, host));
     all.extend(settings.busy_while.iter().map(|check| busy(ctx, host, check)));
-    all.extend(serves(ctx, host, settings));
+    all.extend(serves(ctx, host, settings, empty));
     all.into_iter().filter_map(Result::err).collect()
 }
 
@@ -112,7 +112,7 @@ fn asked(
 
 /// Whether a hook is still to run before the sleep. It may set Ceph's flag or disable a storage, so
 /// those are judged after it.
-fn hook_to_come(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+pub(super) fn hook_to_come(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let next = |it: &Host| ctx.ledger.host(host).hooks.next_before_off(&it.before_off).is_some();
     ctx.policy.host(host).is_some_and(next)
 }
@@ -388,7 +388,7 @@ fn ha_services(host: &HostName, sids: &[String], policy: Option<&str>) -> Blocke
 }
 
 /// Services that the host provides to others, according to the policy.
-fn serves(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Vec<May> {
+fn serves(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, empty: bool) -> Vec<May> {
     let mut said = Vec::new();
     for served in &settings.serves {
         match served {
@@ -397,7 +397,7 @@ fn serves(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Vec<May> {
             Serves::Qnetd => said.push(blocked!("serves_qnetd", host).lasting()),
             Serves::Storage { name, busy_when } => {
                 said.push(match busy_when {
-                    BusyWhen::Guests => guests_use(ctx, host, name),
+                    BusyWhen::Guests => guests_use(ctx, host, name, empty),
                     BusyWhen::Backups => backups_use(ctx, host, name),
                 });
                 said.push(mounted(ctx, host, name));
@@ -407,39 +407,51 @@ fn serves(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Vec<May> {
     said
 }
 
-/// The first guest that runs on another host and uses `storage`. One is enough, so no other is
-/// asked about while it is known.
-fn guests_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> May {
+/// A guest that runs on another host and uses `storage`. One that stops together with `host` delays
+/// only its power-off: it may be waiting for a guest of `host` to stop first.
+fn guests_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str, empty: bool) -> May {
+    let elsewhere = ctx.guests().filter(|guest| {
+        guest.host != *host && (empty || !ctx.needs.stopping_together.contains(&guest.vmid))
+    });
+    let user = storage_user(ctx, host, elsewhere, |config| config.storages.contains(storage))?;
+    let Some(user) = user else { return Ok(()) };
+    let blocked = blocked!("serves_guests", host, storage, guest = user.vmid, on = user.host);
+    Blocked { guest: None, ..blocked }.lasting()
+}
+
+/// The first of `guests` that runs and `uses` a storage of `host` or of one of its guests. One is
+/// enough, so no other is asked about while it is known.
+pub(super) fn storage_user<'a>(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    guests: impl Iterator<Item = Guest<'a>>,
+    uses: impl Fn(&GuestFacts) -> bool,
+) -> May<Option<Guest<'a>>> {
     let mut unknown = Vec::new();
-    for guest in ctx.guests().filter(|it| it.status.may_run() && ctx.seen.is_member(&it.host)) {
-        let vmid = &guest.vmid;
-        if guest.host == *host {
-            continue;
-        }
-        let stamped = ctx.seen.answers.get(&Question::Guest(*vmid));
+    for guest in guests.filter(|guest| guest.status.may_run() && ctx.seen.is_member(&guest.host)) {
+        let stamped = ctx.seen.answers.get(&Question::Guest(guest.vmid));
         let age = stamped.map(|one| ctx.seen.turn_began.since(one.asked));
         match stamped.map(|one| &one.answer) {
-            Some(Ok(Answer::Guest(facts))) if facts.storages.contains(storage) => {
+            Some(Ok(Answer::Guest(config))) if uses(config) => {
                 if age > Some(SELDOM) {
-                    ctx.ask_facts(*vmid);
+                    ctx.ask_facts(guest.vmid);
                 }
-                let (guest, on) = (*vmid, &guest.host);
-                let blocked = blocked!("serves_guests", host, storage, guest, on);
-                return Blocked { guest: None, ..blocked }.lasting();
+                return Ok(Some(guest));
             }
             Some(Ok(Answer::Guest(_))) if age <= Some(SELDOM) => {}
             Some(Err(gap)) => {
                 if age > Some(RENEWED) {
-                    ctx.ask_facts(*vmid);
+                    ctx.ask_facts(guest.vmid);
                 }
                 let what = "what other guests have on its storage";
-                return unread(host, what, BlockCode::ServesGuests, &gap.to_string());
+                return unread(host, what, BlockCode::ServesGuests, &gap.to_string())
+                    .map(|()| None);
             }
-            Some(Ok(_)) | None => unknown.push(*vmid),
+            Some(Ok(_)) | None => unknown.push(guest.vmid),
         }
     }
     if unknown.is_empty() {
-        return Ok(());
+        return Ok(None);
     }
     for vmid in unknown {
         ctx.ask_facts(vmid);
@@ -469,21 +481,35 @@ fn backups_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> May {
 
 /// A network file system that remains enabled on a host that stays on: its mount would hang there.
 fn mounted(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> May {
-    let unread = (host, "who mounts the storage", BlockCode::StorageMounted);
-    let members = ctx.seen.members();
-    if ctx.seen.standalone_is_off() || hook_to_come(ctx, host) {
+    if hook_to_come(ctx, host) {
+        return Ok(());
+    }
+    unmounted_elsewhere(ctx, host, storage, |by, kind| {
+        blocked!("storage_mounted", host, storage, by, kind).lasting()
+    })
+}
+
+/// Lets `judge` decide about each other host that has `storage` mounted, given the storage's type.
+pub(super) fn unmounted_elsewhere(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    storage: &str,
+    judge: impl Fn(&HostName, &str) -> May,
+) -> May {
+    if ctx.seen.standalone_is_off() {
         return Ok(());
     }
     read_since_hooks(ctx, host, &Question::Storages)?;
+    let unread = (host, "who mounts the storage", BlockCode::StorageMounted);
     asked(ctx, Question::Storages, unread, |answer| {
         let Answer::Storages(storages) = answer else { return Ok(()) };
         let config =
             storages.get(storage).filter(|it| !it.disabled && MOUNTED.contains(&&*it.kind));
         let Some(config) = config else { return Ok(()) };
-        let uses = |member: &&HostName| {
+        let members = ctx.seen.members();
+        let mut mounting = members.iter().filter(|member| {
             *member != host && config.hosts.as_ref().is_none_or(|hosts| hosts.contains(*member))
-        };
-        let Some(by) = members.iter().find(uses) else { return Ok(()) };
-        blocked!("storage_mounted", host, storage, by, kind = config.kind).lasting()
+        });
+        mounting.try_for_each(|by| judge(by, &config.kind))
     })
 }

@@ -6,14 +6,19 @@ use std::time::Duration;
 use spot_model::{HostName, Question, Vmid};
 use spot_policy::Host;
 
+use super::needed::holds_disks;
+use super::needs::is_running;
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
-use crate::reasons::storage::{is_mounted, served, servers};
+use crate::reasons::storage::{is_mounted, served, served_by_guest, servers};
 use crate::reasons::{DesiredState, May, Urgency, blocked, outage};
 
 /// How old the configuration of a guest may be that could need a sleeping storage.
 const CONFIGURATION_FOR: Duration = Duration::from_secs(1800);
+/// The same while the guest that serves the storage runs: until it is to stop, only the status shows
+/// who needs it.
+const USERS_READ_EVERY: Duration = Duration::from_hours(3);
 
 /// Whether a machine that nothing needs may be switched off, whatever runs on it.
 pub fn may_go_off(
@@ -64,12 +69,21 @@ pub fn storage_asleep<'a>(ctx: &'a PlanContext<'_>, guest: Vmid) -> Option<&'a s
     storages.map(|storage| storage.name.as_str()).find(|name| needed.contains(*name))
 }
 
-/// Reads what the guests use that may need a storage whose server sleeps.
+/// Reads what the guests use that may need a storage whose server sleeps, or that a guest serves.
 pub fn ask(ctx: &PlanContext<'_>) {
+    let mut of_guests = ctx.guests().flat_map(|server| served_by_guest(ctx, server));
+    if of_guests.any(|storage| holds_disks(storage.kind.as_deref())) {
+        for guest in ctx.guests().filter(|guest| is_running(ctx, *guest)) {
+            ctx.ask_every(Question::Guest(guest.vmid), USERS_READ_EVERY);
+        }
+    }
     let hosts = ctx.policy.hosts().keys().filter(|host| ctx.seen.is_absent(host));
     let of_hosts = hosts.filter(|host| !ctx.seen.is_machine(host)).flat_map(|it| served(ctx, it));
     let storages = ctx.seen.machines.keys().flat_map(|machine| served(ctx, machine));
     let storages = storages.filter(|one| !is_mounted(one)).chain(of_hosts);
+    let stopped_servers = ctx.guests().filter(|guest| !is_running(ctx, *guest));
+    let of_guests = stopped_servers.flat_map(|server| served_by_guest(ctx, server));
+    let storages = storages.chain(of_guests.filter(|storage| holds_disks(storage.kind.as_deref())));
     for storage in storages.filter(|one| ctx.seen.is_member(&one.host)) {
         for guest in ctx.guests_on(&storage.host) {
             if guest.status.may_run() || ctx.asked_for(guest.vmid) || ctx.should_run(guest) {

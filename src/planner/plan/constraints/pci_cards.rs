@@ -1,6 +1,8 @@
 //! PCI cards, which only one running guest can have.
 
-use spot_model::{GuestFacts, HostName, Question, Vmid};
+use std::collections::BTreeSet;
+
+use spot_model::{GuestFacts, HostName, ObservedTask, Question, REPORTED_WITHIN, TaskKind, Vmid};
 
 use super::inhibit::inhibitors;
 use super::shutdown::{finishes, may_shut_down};
@@ -59,7 +61,21 @@ fn needs<'a>(ctx: &PlanContext<'a>, vmid: Vmid) -> Option<&'a GuestFacts> {
     ctx.seen.guest_facts(vmid).filter(|facts| !facts.cards.is_empty())
 }
 
-/// The guests that run on `host` or are being started there.
+/// The guests that run on `host`, or that anybody is starting or stopping there. A guest has its
+/// card from the first moment of its start to the last of its stop, whatever PVE's report shows.
 fn occupants(ctx: &PlanContext<'_>, host: &HostName) -> impl Iterator<Item = Vmid> {
-    ctx.running_on(host).map(|guest| guest.vmid).chain(ctx.starting(host))
+    let tasks =
+        ctx.seen.tasks.iter().filter(move |task| task.host == *host && has_cards(ctx, task));
+    let running = ctx.running_on(host).map(|guest| guest.vmid).chain(ctx.starting(host));
+    BTreeSet::from_iter(running.chain(tasks.filter_map(|task| task.guest))).into_iter()
+}
+
+/// Whether the guest of a task has its cards, although PVE may report it as stopped.
+fn has_cards(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
+    let Some(ended) = task.ended_at else {
+        return matches!(task.kind, TaskKind::Start | TaskKind::Stop | TaskKind::Hibernate);
+    };
+    task.kind == TaskKind::Start
+        && task.succeeded() == Some(true)
+        && ctx.waits_until(ended + REPORTED_WITHIN)
 }

@@ -4,10 +4,11 @@
 use spot_messages::cause;
 
 use super::migratable::device_allows_stop;
+use super::needed::{Dependent, Interruption, is_being_stopped, is_unneeded};
 use super::rules::{backoff, could_not_stop, unlocked};
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
-use crate::reasons::{Guest, May, blocked};
+use crate::reasons::{Guest, May, blocked, timed};
 
 pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
     let (vmid, host) = (guest.vmid, &guest.host);
@@ -28,7 +29,40 @@ pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
         let (why, at) = (failed.because.as_deref().unwrap_or("no answer"), format!("{until:.0}"));
         return runs_on(cause!("unresponsive", why, at)).until(until).temporary();
     }
-    backoff(ctx, vmid, host)
+    backoff(ctx, vmid, host)?;
+    is_unneeded(ctx, guest, Interruption::Shutdown, &|dependent| match dependent {
+        Dependent::Guest(user) => stops_anyway(ctx, user),
+        Dependent::Host(_) => false,
+    })
+}
+
+/// Whether a guest that needs another one stops before it: its own time is over, or it is batch
+/// work.
+pub fn stops_anyway(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
+    let is_due = timed::down(ctx, user).is_some() && user.status.can_shut_down();
+    is_being_stopped(ctx, user.vmid)
+        || yields(ctx, user)
+        || (is_due && !ctx.left_alone(&user.host) && may_shut_down(ctx, user).is_ok())
+}
+
+/// Whether a guest is batch work that is stopped so that a guest which it needs can stop.
+pub fn yields(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
+    user.status.can_shut_down() && !ctx.left_alone(&user.host) && finishes(ctx, user)
+}
+
+/// Whether the request that interrupts a guest has to wait until other guests or hosts have
+/// stopped. Batch work is not waited for here, because that very request is what stops it.
+pub fn waits_for_dependents(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    interruption: Interruption,
+) -> bool {
+    !ctx.ledger.has_request_for(guest.vmid)
+        && is_unneeded(ctx, guest, interruption, &|dependent| is_yielding(ctx, dependent)).is_err()
+}
+
+pub fn is_yielding(ctx: &PlanContext<'_>, dependent: Dependent<'_>) -> bool {
+    matches!(dependent, Dependent::Guest(user) if yields(ctx, user))
 }
 
 /// Whether a guest is batch work that ends when another one needs its room.

@@ -10,6 +10,8 @@ use spot_model::{HostName, Vmid};
 use super::pacing::migration;
 use super::stopping::{StopTurn, hibernation, shutdown};
 use crate::plan::constraints::affinity::kept_together;
+use crate::plan::constraints::needed::Interruption;
+use crate::plan::constraints::shutdown::waits_for_dependents;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::Reservations;
 use crate::plan::placement::evacuation::{Departure, GuestEvacuation, departures};
@@ -106,9 +108,7 @@ fn next_requests(
 ) -> Vec<Request> {
     // PVE shows a guest on its target seconds before it has arrived.
     let migrations_are_left = has_outgoing_migration(ctx, host)
-        || departures
-            .iter()
-            .any(|(_, departure)| departure.as_ref().is_ok_and(Departure::migrates));
+        || departures.iter().any(|evacuation| can_migrate_now(ctx, evacuation));
     if migrations_are_left {
         migration_requests(ctx, departures)
     } else {
@@ -116,10 +116,19 @@ fn next_requests(
     }
 }
 
+/// A container that moves by a restart waits until the guests that need it have stopped.
+fn can_migrate_now(ctx: &PlanContext<'_>, (guest, departure): &GuestEvacuation<'_>) -> bool {
+    departure.as_ref().is_ok_and(|departure| {
+        departure.migrates()
+            && !(departure.interrupts(*guest)
+                && waits_for_dependents(ctx, *guest, Interruption::Drain))
+    })
+}
+
 /// All migrations whose target is decided. Pacing selects those that begin now.
 fn migration_requests(ctx: &PlanContext<'_>, departures: &[GuestEvacuation<'_>]) -> Vec<Request> {
     let mut migrations: Vec<(Guest<'_>, Request)> = Vec::new();
-    for (guest, departure) in departures {
+    for (guest, departure) in departures.iter().filter(|it| can_migrate_now(ctx, it)) {
         if let Ok(Departure::Migrate { to, how, local_disks }) = departure {
             migrations.push((*guest, migration(ctx, *guest, to, (*how, *local_disks))));
         }
@@ -138,7 +147,7 @@ fn stop_requests(
     host: &HostName,
     departures: &[GuestEvacuation<'_>],
 ) -> Vec<Request> {
-    let turn = StopTurn::among(ctx, departures);
+    let turn = StopTurn::in_drain(ctx, departures);
     let stops_in_flight =
         ctx.ledger.requested().filter(|request| request.stops_guest() && request.hosts() == [host]);
     let in_turn = departures.iter().filter(|(guest, _)| turn.includes(ctx, guest.vmid));

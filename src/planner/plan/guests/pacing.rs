@@ -17,6 +17,8 @@ use super::transfers::{Link, Network, Transfer};
 use crate::ledger::learned::OVERHEAD_SECONDS;
 use crate::plan::constraints::affinity::beside;
 use crate::plan::constraints::migratable::{may_go, migratable};
+use crate::plan::constraints::needed::{Interruption, is_unneeded};
+use crate::plan::constraints::shutdown::is_yielding;
 use crate::plan::context::{PlanContext, PlannedMove};
 use crate::plan::placement::capacity::local_bytes;
 use crate::reasons::{Facts, Guest, May};
@@ -91,6 +93,9 @@ pub fn volume(
 pub fn migrate(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> May<Request> {
     let (how, local_disks) = migratable(ctx, guest)?;
     may_go(ctx, guest, how, target)?;
+    if how == Migration::Restart {
+        is_unneeded(ctx, guest, Interruption::Restart, &|dependent| is_yielding(ctx, dependent))?;
+    }
     Ok(migration(ctx, guest, target, (how, local_disks)))
 }
 

@@ -68,8 +68,8 @@ pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput 
                 let number = guest.rule.map_or(usize::MAX, |rule| ctx.policy.rule_number(rule));
                 preferences.entry(number).or_default().push(preference);
             }
-        } else if let Some(one) =
-            start::wanted(ctx, guest).filter(|one| one.asked || !guest.preemptible())
+        } else if let Some(one) = start::wanted(ctx, guest)
+            .filter(|one| one.asked || !guest.preemptible() || ctx.needs.to_start.contains(&vmid))
         {
             // A guest does not wait for a host that it cannot migrate to. It starts where it is.
             let takes = |host: &HostName| {

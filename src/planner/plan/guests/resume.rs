@@ -1,4 +1,5 @@
-//! Resumes a VM that has suspended itself when a magic packet, a door or a command asks for it.
+//! Resumes a VM that has suspended itself when a magic packet, a door, a command or another guest
+//! asks for it.
 //!
 //! A lease from before it fell asleep does not wake it: its user may have sent it to sleep.
 
@@ -9,6 +10,7 @@ use spot_messages::cause;
 use spot_model::request::{Move, Request};
 
 use crate::ledger::{Lease, LeaseOrigin};
+use crate::plan::constraints::needs;
 use crate::plan::constraints::rules::{backoff, unlocked};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::reasons::{Guest, for_guest, outage};
@@ -18,11 +20,11 @@ const SEEN_WITHIN: Duration = Duration::from_secs(60);
 
 pub fn resume(ctx: &PlanContext<'_>, guest: Guest<'_>) -> StageOutput {
     let (vmid, host) = (guest.vmid, &guest.host);
-    if !is_requested(ctx, guest) || ctx.leaving(host) {
+    if !(is_requested(ctx, guest) || ctx.needs.to_start.contains(&vmid)) || ctx.leaving(host) {
         return StageOutput::default();
     }
-    if let Err(blocker) = backoff(ctx, vmid, host).and_then(|()| unlocked(guest, guest.busy_lock()))
-    {
+    let may_resume = backoff(ctx, vmid, host).and_then(|()| unlocked(guest, guest.busy_lock()));
+    if let Err(blocker) = may_resume.and_then(|()| needs::are_ready(ctx, guest)) {
         return StageOutput::objections([&blocker]);
     }
     let request = Request::ResumeGuest { guest: vmid, host: host.clone() };

@@ -1,6 +1,6 @@
 //! Starts: which stopped guests are started. These are the guests that ran when their host went
-//! off, those stopped by `spot`, and those that a person asked for. What was stopped manually stays
-//! off.
+//! off, those stopped by `spot`, those that a person asked for, and those that another guest needs.
+//! What was stopped manually stays off.
 //!
 //! They start in PVE's own order (`startup: order=,up=`): one order number after the other, with
 //! each guest's delay before the next. PVE's own start of `onboot` guests goes first, because ours
@@ -16,8 +16,8 @@ use super::pacing::migrate;
 use super::stopping::startup_order;
 use crate::ledger::{AttemptKind, GuestState, Lease, LeaseOrigin, SHORT_STAY, StopCause};
 use crate::plan::constraints::affinity::along;
-use crate::plan::constraints::pci_cards;
 use crate::plan::constraints::rules::{backoff, unlocked, waits};
+use crate::plan::constraints::{needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
 use crate::reasons::{Blocked, Blocker, DesiredState, Guest, GuestScope, May, lease, timed};
@@ -46,7 +46,25 @@ pub struct PendingStart<'a> {
 
 /// Whether a stopped guest should be started now.
 pub fn wanted<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStart<'a>> {
-    if guest.status != RunState::Stopped || timed::down(ctx, guest).is_some() {
+    if guest.status != RunState::Stopped {
+        return None;
+    }
+    wanted_for_itself(ctx, guest).or_else(|| {
+        let is_needed = ctx.needs.to_start.contains(&guest.vmid);
+        let starts = is_needed && ctx.open_to_guests(&guest.host) && !ctx.leaving(&guest.host);
+        starts.then_some(PendingStart { guest, asked: false, fetch_to: None })
+    })
+}
+
+/// Whether a guest that does not run will be started as soon as its host is ready.
+pub fn is_due_with_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let is_brought = ctx.desired_state(&guest.host).is_some_and(DesiredState::brings_guests);
+    timed::down(ctx, guest).is_none()
+        && (requesting_host(ctx, guest).is_some() || (is_brought && ctx.should_run(guest)))
+}
+
+fn wanted_for_itself<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStart<'a>> {
+    if timed::down(ctx, guest).is_some() {
         return None;
     }
     if let Some(host) = requesting_host(ctx, guest) {
@@ -268,6 +286,7 @@ pub fn start(
         delayed |= begins && startup_delay(ctx, guest) > Duration::ZERO;
         let because = match (pending.asked, pending.guest.has_schedule()) {
             (true, _) => cause!("step/asked"),
+            (false, _) if ctx.needs.to_start.contains(&guest) => cause!("step/needed"),
             (false, true) => cause!("step/window"),
             (false, false) => cause!("step/ran"),
         };
@@ -356,6 +375,7 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
     if startall_runs(ctx, host) {
         return waits(vmid, host, cause!("startall", host)).temporary();
     }
+    needs::are_ready(ctx, guest)?;
     let asleep = crate::plan::constraints::machines::storage_asleep(ctx, vmid);
     if let Some(name) = asleep.or_else(|| missing_storage(ctx, vmid, host)) {
         return waits(vmid, host, cause!("storage_inactive", name, target = host)).temporary();

@@ -1,13 +1,17 @@
 //! How guests that cannot migrate are stopped: in what order, and how long each may take.
 //!
-//! They stop in PVE's reverse start order, so that none loses a guest it depends on. No guest is
-//! stopped by force. A guest that ignored its last shutdown request is asked first: if it does so
-//! again, the others have not been stopped for nothing.
+//! They stop in PVE's reverse start order, and a needed guest after those that need it. No guest
+//! is stopped by force. A guest that ignored its last shutdown request is asked first: if it does
+//! so again, the others have not been stopped for nothing.
+
+use std::collections::BTreeSet;
 
 use spot_model::Vmid;
 use spot_model::request::{Migration, Request};
 
 use crate::ledger::AttemptKind;
+use crate::plan::constraints::needed::Interruption;
+use crate::plan::constraints::shutdown::waits_for_dependents;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::evacuation::GuestEvacuation;
 use crate::reasons::{Blocker, Guest};
@@ -18,32 +22,69 @@ const DEFAULT_SHUTDOWN_SECONDS: u32 = 180;
 /// not stop, PVE waits as long again, and even then the request ends within the hour.
 const LONGEST_STOP_SECONDS: u32 = 1500;
 
-/// Which guests of a drain are asked to stop now.
-pub enum StopTurn {
+/// Which of the guests that are to stop are asked to do so now.
+pub struct StopTurn {
+    /// The guests that wait until those that need them have stopped.
+    waiting: BTreeSet<Vmid>,
+    next: NextToStop,
+}
+
+enum NextToStop {
     /// A guest that did not stop the last time, so that others were stopped in vain. It is asked
     /// first and alone, whatever its place in the order.
     Unresponsive(Vmid),
     /// The guests with the highest start order among those that still run.
     StartOrder(u32),
+    /// All of those wait, so the guests that need others go ahead, again by their start order.
+    UsersFirst(u32),
 }
 
 impl StopTurn {
-    pub fn among(ctx: &PlanContext<'_>, departures: &[GuestEvacuation<'_>]) -> StopTurn {
+    pub fn in_drain(ctx: &PlanContext<'_>, departures: &[GuestEvacuation<'_>]) -> StopTurn {
         let stopping = departures.iter().filter(|evacuation| is_to_stop(ctx, evacuation));
         let stopping: Vec<Guest<'_>> = stopping.map(|(guest, _)| *guest).collect();
-        if let Some(guest) = stopping.iter().find(|guest| has_failed_to_stop(**guest)) {
-            return StopTurn::Unresponsive(guest.vmid);
+        let mut turn = StopTurn::among(ctx, &stopping, Interruption::Drain);
+        let mut free = stopping.iter().filter(|guest| !turn.waiting.contains(&guest.vmid));
+        if let Some(guest) = free.find(|guest| has_failed_to_stop(**guest)) {
+            turn.next = NextToStop::Unresponsive(guest.vmid);
         }
-        let orders = stopping.iter().map(|guest| startup_order(ctx, guest.vmid));
-        StopTurn::StartOrder(orders.max().unwrap_or(0))
+        turn
+    }
+
+    pub fn among(ctx: &PlanContext<'_>, guests: &[Guest<'_>], why: Interruption) -> StopTurn {
+        let waiting = guests.iter().filter(|guest| waits_for_dependents(ctx, **guest, why));
+        let waiting: BTreeSet<Vmid> = waiting.map(|guest| guest.vmid).collect();
+        let all = guests.iter().map(|guest| guest.vmid);
+        let free = all.clone().filter(|vmid| !waiting.contains(vmid));
+        let last_order = highest_order(ctx, all);
+        let next = if free.clone().any(|vmid| startup_order(ctx, vmid) == last_order)
+            || waiting.is_empty()
+        {
+            NextToStop::StartOrder(last_order)
+        } else {
+            NextToStop::UsersFirst(highest_order(ctx, free.filter(|vmid| needs_others(ctx, *vmid))))
+        };
+        StopTurn { waiting, next }
     }
 
     pub fn includes(&self, ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
-        match self {
-            StopTurn::Unresponsive(first) => vmid == *first,
-            StopTurn::StartOrder(order) => startup_order(ctx, vmid) >= *order,
-        }
+        !self.waiting.contains(&vmid)
+            && match self.next {
+                NextToStop::Unresponsive(first) => vmid == first,
+                NextToStop::StartOrder(order) => startup_order(ctx, vmid) >= order,
+                NextToStop::UsersFirst(order) => {
+                    needs_others(ctx, vmid) && startup_order(ctx, vmid) >= order
+                }
+            }
     }
+}
+
+fn highest_order(ctx: &PlanContext<'_>, guests: impl Iterator<Item = Vmid>) -> u32 {
+    guests.map(|vmid| startup_order(ctx, vmid)).max().unwrap_or(0)
+}
+
+fn needs_others(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
+    ctx.dependencies.needs_of(vmid).next().is_some()
 }
 
 fn has_failed_to_stop(guest: Guest<'_>) -> bool {

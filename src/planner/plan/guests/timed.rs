@@ -5,8 +5,9 @@ use std::collections::BTreeSet;
 use spot_model::Vmid;
 use spot_model::request::Move;
 
-use super::stopping::{shutdown, startup_order};
+use super::stopping::{StopTurn, shutdown};
 use crate::plan::constraints::migratable::{facts, unread};
+use crate::plan::constraints::needed::Interruption;
 use crate::plan::constraints::shutdown::may_shut_down;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::reasons::{Blocker, Guest, timed};
@@ -32,9 +33,10 @@ pub fn stop(ctx: &PlanContext<'_>) -> (StageOutput, BTreeSet<Vmid>) {
     // A guest whose shutdown the safety check has refused does not delay the others.
     let refused: BTreeSet<Vmid> = ctx.ledger.refused().filter_map(|key| key.guest).collect();
     let in_line = stopping.iter().filter(|(guest, _)| !refused.contains(&guest.vmid));
-    let last_order = in_line.map(|(guest, _)| startup_order(ctx, guest.vmid)).max();
+    let in_line: Vec<Guest<'_>> = in_line.map(|(guest, _)| *guest).collect();
+    let turn = StopTurn::among(ctx, &in_line, Interruption::Shutdown);
     for (guest, because) in &stopping {
-        let in_turn = unread == 0 && last_order <= Some(startup_order(ctx, guest.vmid));
+        let in_turn = unread == 0 && turn.includes(ctx, guest.vmid);
         let request =
             (in_turn && !ctx.ledger.has_request_for(guest.vmid)).then(|| shutdown(ctx, *guest));
         let purpose = Move::Stop(guest.vmid, guest.host.clone());

@@ -23,10 +23,12 @@ use super::questions::backups_unseen;
 use super::refusal_facts::fingerprint;
 use crate::ledger::{AttemptKind, StopCause, Wants};
 use crate::plan::constraints::inhibit::inhibitors;
+use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::constraints::rules::sent_off_since;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::guests::drain::{DrainStep, drain};
 use crate::plan::placement::capacity::Reservations;
+use crate::plan::placement::evacuation::guests_to_stop;
 use crate::plan::state::{HostState, under_way};
 use crate::reasons::schedule::kept_off;
 use crate::reasons::{Blocked, Blocker, DesiredState, Guest, May, blocked, outage};
@@ -97,6 +99,40 @@ pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOff
         off.output.add(part);
     }
     off
+}
+
+/// Notes the hosts that go to sleep together although guests of one need guests of another. Each of
+/// them would otherwise wait for the other, perhaps for ever.
+///
+/// It is first assumed that all of them sleep. A host that could not sleep even so is taken out,
+/// until the rest agree, so no guest is stopped in reliance on a host that stays on.
+pub fn find_joint_sleeps(ctx: &mut PlanContext<'_>) {
+    let mut hosts: BTreeSet<HostName> = candidates(ctx).into_iter().collect();
+    while hosts.len() > 1 && hosts.iter().any(|host| is_needed_by_others(ctx, host, &hosts)) {
+        ctx.needs.stopping_together = hosts.iter().flat_map(|it| guests_to_stop(ctx, it)).collect();
+        ctx.needs.sleeping_together = hosts.clone();
+        let trial = power_off(ctx, &mut Reservations::in_flight(ctx)).output.moves;
+        hosts.retain(|host| {
+            let is_empty = ctx.runs_no_guest(host);
+            let next =
+                if is_empty { Move::PowerOff(host.clone()) } else { Move::Drain(host.clone()) };
+            trial.iter().any(|planned| planned.purpose == next)
+        });
+        if hosts == ctx.needs.sleeping_together {
+            return;
+        }
+    }
+    ctx.needs.sleeping_together.clear();
+    ctx.needs.stopping_together.clear();
+}
+
+/// Whether a guest of `host` may be needed on another one of `hosts`.
+fn is_needed_by_others(ctx: &PlanContext<'_>, host: &HostName, hosts: &BTreeSet<HostName>) -> bool {
+    ctx.running_on(host).any(|guest| {
+        serves_other_hosts(ctx, guest)
+            || active_users(ctx, guest.vmid)
+                .any(|user| user.host != *host && hosts.contains(&user.host))
+    })
 }
 
 /// What a host without a reason to be on does in this turn.

@@ -175,7 +175,7 @@ fn guests(ctx: &PlanContext<'_>) -> Vec<Blocked> {
         if left_locked && ctx.seen.is_member(&look.host) && !ctx.ledger.has_request_for(*guest) {
             blocked.push(locked(look, "migrate"));
         }
-        let asked = ctx.asked_for(*guest);
+        let asked = ctx.asked_for(*guest) || ctx.needs.to_start.contains(guest);
         // Batch work that is done starts again by itself.
         let batch = look.preemptible();
         let stays_off = off && !asked && !batch && !ctx.should_run(look) && is_missed(ctx, look);

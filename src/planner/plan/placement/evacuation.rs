@@ -8,6 +8,7 @@
 //! 4. `assign_targets` chooses among them for all guests together, by their free memory.
 //! 5. For a guest that is left without a target, `apply_otherwise` follows its rule: it is
 //!    hibernated, is shut down, or keeps its host on.
+//! 6. `keep_needed_guests` lets a guest stay that would be interrupted under one that needs it.
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -28,9 +29,11 @@ use crate::plan::constraints::load::Margin;
 use crate::plan::constraints::migratable::{
     device_allows_stop, facts, may_ever_go, may_go, migratable, never_goes, unread,
 };
+use crate::plan::constraints::needed::{Dependent, Interruption, is_unneeded, serves_other_hosts};
 use crate::plan::constraints::rules::{
     backoff, could_not_stop, fallback_hosts, may_try_again, unlocked, waits,
 };
+use crate::plan::constraints::shutdown::stops_anyway;
 use crate::plan::context::PlanContext;
 use crate::reasons::schedule::kept_off;
 use crate::reasons::{Blocked, Blocker, Guest, May, blocked, outage};
@@ -63,6 +66,17 @@ pub enum Departure {
 }
 
 impl Departure {
+    /// Whether the guest stops, even if only for its move.
+    pub fn interrupts(&self, guest: Guest<'_>) -> bool {
+        match self {
+            Departure::Migrate { how, .. } | Departure::Unassigned { how, .. } => {
+                *how == Migration::Restart
+            }
+            Departure::WithPartner => guest.kind == GuestKind::Ct,
+            Departure::Hibernate | Departure::ShutDown => true,
+        }
+    }
+
     /// Whether the guest moves to another host, as opposed to being stopped.
     pub fn migrates(&self) -> bool {
         match self {
@@ -150,6 +164,54 @@ pub fn may_stop(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 
 /// What would happen to each guest that uses `host` if the host were drained now.
 pub fn departures<'a>(
+    ctx: &PlanContext<'a>,
+    promised: &mut Reservations,
+    host: &HostName,
+) -> Vec<GuestEvacuation<'a>> {
+    let mut departures = departures_by_rule(ctx, promised, host);
+    keep_needed_guests(ctx, &mut departures);
+    departures
+}
+
+/// The guests of `host` that its drain would stop, if no other guest needed them.
+pub fn guests_to_stop(ctx: &PlanContext<'_>, host: &HostName) -> BTreeSet<Vmid> {
+    let departures = departures_by_rule(ctx, &mut Reservations::in_flight(ctx), host);
+    let stops = departures.iter().filter(|(_, it)| it.as_ref().is_ok_and(|it| !it.migrates()));
+    stops.map(|(guest, _)| guest.vmid).collect()
+}
+
+/// A guest is interrupted only if everything that depends on it stops too, and so can go first.
+fn keep_needed_guests(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>]) {
+    // While the departure of any guest is undecided, none is stopped.
+    let may_stop_here = departures.iter().filter(|(guest, departure)| match departure {
+        Ok(Departure::Unassigned { .. }) => guest.rule.is_some_and(|it| it.otherwise.interrupts()),
+        Ok(departure) => !departure.migrates(),
+        Err(blocker) => *blocker == Blocker::AwaitingData,
+    });
+    let may_stop_here: BTreeSet<Vmid> = may_stop_here.map(|(guest, _)| guest.vmid).collect();
+    let goes_first = |dependent: Dependent<'_>| match dependent {
+        Dependent::Guest(user) => {
+            may_stop_here.contains(&user.vmid)
+                || ctx.needs.stopping_together.contains(&user.vmid)
+                || stops_anyway(ctx, user)
+        }
+        // Two hosts that have each other's storages mounted would wait for each other.
+        Dependent::Host(host) => {
+            ctx.needs.sleeping_together.contains(host)
+                && !ctx.running_on(host).any(|guest| serves_other_hosts(ctx, guest))
+        }
+    };
+    for (guest, departure) in departures {
+        if departure.as_ref().is_ok_and(|departure| departure.interrupts(*guest))
+            && let Err(blocker) = is_unneeded(ctx, *guest, Interruption::Drain, &goes_first)
+        {
+            *departure = Err(blocker);
+        }
+    }
+}
+
+/// The same as [`departures`], if no guest needed another.
+pub fn departures_by_rule<'a>(
     ctx: &PlanContext<'a>,
     promised: &mut Reservations,
     host: &HostName,

@@ -12,11 +12,10 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{ReasonCode, cause, coded};
-use spot_model::request::Migration;
 use spot_model::{GuestKind, HostName, LoadSample, Vmid};
 
 use super::capacity::Reservations;
-use super::evacuation::{Departure, GuestEvacuation, departures, intrinsic_obstacle};
+use super::evacuation::{GuestEvacuation, departures_by_rule, intrinsic_obstacle};
 use crate::ledger::{Entry, NOTICE_BEFORE_SLEEP, Postponement};
 use crate::plan::constraints::rules::{fallback_hosts, waits};
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
@@ -160,6 +159,7 @@ fn has_own_reason(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         | ReasonSource::Signal { .. }
         | ReasonSource::Lease { .. }
         | ReasonSource::Fetch
+        | ReasonSource::NeededGuest
         | ReasonSource::TestWake => true,
         ReasonSource::Pressure { .. }
         | ReasonSource::Pool
@@ -299,7 +299,8 @@ fn interrupted(ctx: &PlanContext<'_>, host: &HostName, waits: &[Wait]) -> BTreeS
         let guests = waits.iter().filter_map(|wait| ctx.guest(wait.guest));
         return guests.filter(|it| never_migrates_live(ctx, *it)).map(|it| it.vmid).collect();
     }
-    let fates = departures(ctx, &mut Reservations::in_flight(ctx), host);
+    // Whether a needed guest keeps the host on is known only later, when other hosts are planned.
+    let fates = departures_by_rule(ctx, &mut Reservations::in_flight(ctx), host);
     let is_postponed = ctx.ledger.uses.postponed.contains_key(host);
     let is_blocked = fates.iter().any(|(_, fate)| fate.as_ref().is_err_and(Blocker::is_lasting));
     if !ctx.proven(host) || (is_blocked && !is_postponed) {
@@ -307,27 +308,17 @@ fn interrupted(ctx: &PlanContext<'_>, host: &HostName, waits: &[Wait]) -> BTreeS
     }
     // While the fate of a guest is open, a sleep that has waited for it goes on waiting.
     let counts = |(guest, fate): &&GuestEvacuation<'_>| match fate {
-        Ok(departure) => interrupts(*guest, departure),
+        Ok(departure) => departure.interrupts(*guest),
         Err(_) => is_postponed,
     };
     fates.iter().filter(counts).map(|(guest, _)| guest.vmid).collect()
-}
-
-fn interrupts(guest: Guest<'_>, departure: &Departure) -> bool {
-    match departure {
-        Departure::Migrate { how, .. } | Departure::Unassigned { how, .. } => {
-            *how == Migration::Restart
-        }
-        Departure::WithPartner => guest.kind == GuestKind::Ct,
-        Departure::Hibernate | Departure::ShutDown => true,
-    }
 }
 
 /// Keeps a drain from interrupting a guest in use that was expected to migrate live. Another drain
 /// may have taken its room in this turn.
 pub fn spare_guests_in_use(ctx: &PlanContext<'_>, fates: &mut [GuestEvacuation<'_>]) {
     for (guest, fate) in fates.iter_mut().filter(|(it, _)| ctx.waited_for.contains(&it.vmid)) {
-        if fate.as_ref().is_ok_and(|departure| interrupts(*guest, departure)) {
+        if fate.as_ref().is_ok_and(|departure| departure.interrupts(*guest)) {
             *fate = waits(guest.vmid, &guest.host, cause!("in_use")).temporary();
         }
     }

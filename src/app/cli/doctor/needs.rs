@@ -1,0 +1,77 @@
+//! Guests that need each other: faults of `needs` and `serves`, and the settings of PVE that do not
+//! fit them.
+
+use spot_messages::list;
+use spot_model::Observation;
+use spot_model::Question;
+use spot_planner::plan::{PlanContext, fault_of_needs, plan_without_journal};
+use spot_planner::reasons::Guest;
+use spot_planner::reasons::dependencies::are_declared;
+use spot_planner::reasons::pve_settings::{restrict_storage, startup_changes};
+use spot_planner::reasons::storage::{is_mounted, served_by_guest};
+use spot_policy::Policy;
+
+use super::{CheckRecorder, DoctorContext, DoctorFindings, FindingState};
+
+/// The number of guests whose configuration is read for this check.
+const MOST_GUESTS_READ: usize = 1_000;
+
+/// The configurations that show who has a disk on a guest's storage, and who starts at boot.
+pub(super) fn questions(policy: &Policy, seen: &Observation) -> Vec<Question> {
+    let readable = seen.guests.iter().filter(|(_, it)| !it.template && seen.is_member(&it.host));
+    let most = if are_declared(policy) { MOST_GUESTS_READ } else { 0 };
+    readable.take(most).map(|(vmid, _)| Question::Guest(*vmid)).collect()
+}
+
+pub(super) fn needs(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
+    let policy = visit.policy.filter(|policy| are_declared(policy) && visit.seen.is_complete());
+    let Some(policy) = policy else { return };
+    let findings_before = checks.0.len();
+    plan_without_journal(policy, &visit.seen, |ctx| {
+        let mut by = checks.by(told!("needs"));
+        report_faults(ctx, &mut by);
+        for server in ctx.guests() {
+            report_storages(ctx, server, &mut by);
+        }
+        for change in startup_changes(&ctx.dependencies, ctx.seen) {
+            let (guest, host, command) = (change.guest, change.host, change.command);
+            by.warning(told!("needs/startup", guest, host, command));
+        }
+    });
+    if checks.0.len() == findings_before {
+        checks.by(told!("needs")).good(told!("needs/fit"));
+    }
+}
+
+fn report_faults(ctx: &PlanContext<'_>, by: &mut CheckRecorder<'_>) {
+    // The name that is missing may be that of a guest whose host is off.
+    let all_are_named = ctx.guests().all(|guest| guest.name.is_some());
+    let mut reported = Vec::new();
+    for guest in ctx.guests() {
+        let Some(fault) = fault_of_needs(ctx, guest) else { continue };
+        let is_certain = all_are_named || ctx.dependencies.is_in_circle(guest.vmid);
+        let state = if is_certain { FindingState::Fault } else { FindingState::Unknown };
+        let finding = (fault.sentence, fault.remedy.into());
+        if !reported.contains(&finding) {
+            by.add(state, finding.clone());
+            reported.push(finding);
+        }
+    }
+}
+
+fn report_storages(ctx: &PlanContext<'_>, server: Guest<'_>, by: &mut CheckRecorder<'_>) {
+    let (guest, host) = (server.vmid, &server.host);
+    let may_be_stopped = server.has_schedule()
+        || (!ctx.is_always_on(host) && server.rule.is_some_and(|it| it.otherwise.interrupts()));
+    for storage in server.served_storages() {
+        let listed = Vec::from_iter(served_by_guest(ctx, server).filter(|it| it.name == *storage));
+        let mounts = listed.iter().filter(|it| is_mounted(it) && it.host != *host);
+        let hosts = list(mounts.map(|mount| &mount.host));
+        if listed.is_empty() {
+            by.warning(told!("needs/no_storage", guest, storage));
+        } else if may_be_stopped && !hosts.is_empty() {
+            let command = restrict_storage(ctx.seen, storage, host);
+            by.warning(told!("needs/mounted", guest, storage, hosts, command));
+        }
+    }
+}

@@ -1,0 +1,181 @@
+//! Whether a guest may be interrupted: not while anything else depends on it.
+//!
+//! That is a guest that needs it and runs or is about to start, another host that has its storage
+//! mounted, or a running backup to its storage. A shutdown, a hibernation and a move by restart
+//! interrupt a guest; a live migration does not.
+
+use spot_messages::cause;
+use spot_model::{HostName, Vmid};
+
+use super::inhibit::{hook_to_come, storage_user, unmounted_elsewhere};
+use crate::plan::context::PlanContext;
+use crate::reasons::pve_settings::restrict_storage;
+use crate::reasons::storage::{is_mounted, served_by_guest};
+use crate::reasons::{Blocked, Guest, May, blocked};
+
+/// Why a guest is to be interrupted.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Interruption {
+    /// Its host is being drained.
+    Drain,
+    /// It is shut down while its host stays on.
+    Shutdown,
+    /// It moves to a better host by a restart.
+    Restart,
+}
+
+/// Something that depends on a guest.
+#[derive(Clone, Copy)]
+pub enum Dependent<'a> {
+    Guest(Guest<'a>),
+    /// A host that has its storage mounted.
+    Host(&'a HostName),
+}
+
+/// Whether nothing depends on `guest`, apart from what `goes_first` and so only delays it.
+pub fn is_unneeded(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    interruption: Interruption,
+    goes_first: &dyn Fn(Dependent<'_>) -> bool,
+) -> May {
+    let mut users = active_users(ctx, guest.vmid).peekable();
+    // In a circle nobody can go first.
+    let in_circle = users.peek().is_some() && ctx.dependencies.is_in_circle(guest.vmid);
+    let user = match users.find(|user| in_circle || !goes_first(Dependent::Guest(*user))) {
+        Some(user) => {
+            // Its disks may be moved to another storage, so its configuration is read now and then.
+            let _renewed = disk_user(ctx, guest, std::iter::once(user));
+            Some(user)
+        }
+        None => {
+            let known = Vec::from_iter(ctx.dependencies.users_of(guest.vmid));
+            disk_user(ctx, guest, ctx.guests().filter(|other| !known.contains(&other.vmid)))?
+        }
+    };
+    if let Some(user) = user {
+        let (why, remedy) =
+            (cause!("needed/guest", user = user.vmid), cause!("remedy/user", user = user.vmid));
+        let blocked = still_needed(guest, interruption, why).remedy(remedy);
+        return match interruption {
+            Interruption::Restart => blocked.intrinsic(),
+            Interruption::Drain if !stops_with_its_host(ctx, user, &guest.host) => {
+                blocked.lasting()
+            }
+            Interruption::Drain | Interruption::Shutdown => blocked.temporary(),
+        };
+    }
+    no_backup_to_it(ctx, guest, interruption)?;
+    is_unmounted(ctx, guest, interruption, goes_first)
+}
+
+/// The guests that need this one, and run or are about to.
+pub fn active_users<'a>(ctx: &PlanContext<'a>, needed: Vmid) -> impl Iterator<Item = Guest<'a>> {
+    let users = ctx.dependencies.users_of(needed).filter_map(|vmid| ctx.guest(vmid));
+    users.filter(|user| may_be_running(ctx, *user) || ctx.needs.about_to_start.contains(&user.vmid))
+}
+
+/// PVE's report lags behind a start, and a container is stopped while it moves.
+fn may_be_running(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let last_event = guest.record.last.as_ref().map(|last| last.at);
+    let may_run = guest.status.may_run()
+        || guest.record.runs().is_some()
+        || ctx.starting(&guest.host).any(|vmid| vmid == guest.vmid)
+        || ctx.seen.start_of(guest.vmid, last_event).is_some_and(|task| task.running());
+    may_run && ctx.seen.is_member(&guest.host)
+}
+
+/// Whether `spot` has asked this guest to stop, and waits for that.
+pub fn is_being_stopped(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
+    ctx.ledger.requested().any(|request| request.stops_guest() && request.guest() == Some(vmid))
+}
+
+/// One of `others` that has a disk on a storage of `server`, by a configuration that is up to date.
+fn disk_user<'a>(
+    ctx: &PlanContext<'_>,
+    server: Guest<'_>,
+    others: impl Iterator<Item = Guest<'a>>,
+) -> May<Option<Guest<'a>>> {
+    if !served_by_guest(ctx, server).any(|storage| holds_disks(storage.kind.as_deref())) {
+        return Ok(None);
+    }
+    let others = others.filter(|other| other.vmid != server.vmid);
+    storage_user(ctx, &server.host, others, |config| {
+        server.served_storages().iter().any(|name| config.needed.contains(name))
+    })
+}
+
+/// A backup server holds no disks of guests.
+pub fn holds_disks(storage_kind: Option<&str>) -> bool {
+    storage_kind != Some("pbs")
+}
+
+/// Whether a user on another host than `host` is expected to stop soon, because that host has no
+/// reason to be on either.
+fn stops_with_its_host(ctx: &PlanContext<'_>, user: Guest<'_>, host: &HostName) -> bool {
+    let may_stop = user.rule.is_some_and(|rule| rule.otherwise.interrupts());
+    may_stop && user.host != *host && !ctx.wanted(&user.host) && !ctx.left_alone(&user.host)
+}
+
+fn no_backup_to_it(ctx: &PlanContext<'_>, server: Guest<'_>, interruption: Interruption) -> May {
+    for backup in ctx.ledger.backups.running.values() {
+        let storage = server.served_storages().iter().find(|name| backup.storages.contains(*name));
+        let Some(storage) = storage else { continue };
+        let why = cause!("needed/backup", storage, on = backup.host);
+        let blocked = still_needed(server, interruption, why).remedy(cause!("remedy/backup_ends"));
+        return if interruption == Interruption::Restart {
+            blocked.intrinsic()
+        } else {
+            blocked.temporary()
+        };
+    }
+    Ok(())
+}
+
+fn is_unmounted(
+    ctx: &PlanContext<'_>,
+    server: Guest<'_>,
+    interruption: Interruption,
+    goes_first: &dyn Fn(Dependent<'_>) -> bool,
+) -> May {
+    let host = &server.host;
+    // A hook before the sleep may disable the storage, so that is judged after it.
+    let is_sleep = interruption == Interruption::Drain && !ctx.drained(host);
+    if !serves_other_hosts(ctx, server) || (is_sleep && hook_to_come(ctx, host)) {
+        return Ok(());
+    }
+    server.served_storages().iter().try_for_each(|storage| {
+        unmounted_elsewhere(ctx, host, storage, |by, kind| {
+            if goes_first(Dependent::Host(by)) {
+                return Ok(());
+            }
+            let why = cause!("needed/mounted", storage, by, kind);
+            let command = restrict_storage(ctx.seen, storage, host);
+            let remedy = cause!("remedy/restrict_storage", by, command, storage);
+            let blocked = still_needed(server, interruption, why).remedy(remedy);
+            if interruption == Interruption::Restart {
+                blocked.intrinsic()
+            } else {
+                blocked.lasting()
+            }
+        })
+    })
+}
+
+/// Whether a guest serves a network file system that another host, which is on, lists.
+pub fn serves_other_hosts(ctx: &PlanContext<'_>, server: Guest<'_>) -> bool {
+    served_by_guest(ctx, server).any(|storage| {
+        is_mounted(storage) && storage.host != server.host && ctx.seen.is_member(&storage.host)
+    })
+}
+
+/// `why` is a predicate of the guest: `is needed by guest 141`.
+fn still_needed(guest: Guest<'_>, interruption: Interruption, why: String) -> Blocked {
+    match interruption {
+        Interruption::Drain => blocked!("guest_needed", guest = guest.vmid, host = guest.host, why),
+        Interruption::Shutdown => {
+            blocked!("still_needed", guest = guest.vmid, why).host(&guest.host)
+        }
+        Interruption::Restart => blocked!("obstacle/needed", why).guest(guest.vmid),
+    }
+}

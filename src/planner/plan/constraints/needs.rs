@@ -1,0 +1,221 @@
+//! Whether the guests that a guest needs are ready for it, and why one of them is not started.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_messages::{Text, cause, list, text};
+use spot_model::{HostName, Question, RunState, TaskKind, Vmid};
+
+use super::needed::is_being_stopped;
+use super::rules::waits;
+use crate::ledger::{GuestState, LeaseOrigin};
+use crate::plan::context::PlanContext;
+use crate::plan::state::{HostState, under_way};
+use crate::reasons::storage::served_by_guest;
+use crate::reasons::wake_blocks::pause_against_use;
+use crate::reasons::{Blocked, Blocker, Guest, May, blocked, for_guest, outage, timed};
+
+/// The owner is told of a needed guest that is not ready this long after its start.
+const READY_WITHIN: Duration = Duration::from_mins(10);
+/// Until then, the plan looks at it this often.
+const READINESS_CHECKED_EVERY: Duration = Duration::from_secs(5);
+
+/// Why `spot` does not start a needed guest, as a clause about its user, and what would help.
+pub struct LeftStopped {
+    pub why: String,
+    pub remedy: Text,
+}
+
+/// Whether everything that `user` needs runs and is ready.
+pub fn are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> May {
+    if let Some(fault) = fault_of_needs(ctx, user) {
+        return fault.lasting();
+    }
+    if let Some(LeftStopped { why, remedy }) = first_left_stopped(ctx, user) {
+        return waits(user.vmid, &user.host, why).remedy(remedy).temporary();
+    }
+    let mut needed = ctx.dependencies.needs_of(user.vmid).filter_map(|vmid| ctx.guest(vmid));
+    needed.try_for_each(|needed| is_ready(ctx, needed, user))
+}
+
+/// A circle, or a needed guest that does not exist.
+pub fn fault_of_needs(ctx: &PlanContext<'_>, user: Guest<'_>) -> Option<Blocked> {
+    let (guest, host) = (user.vmid, &user.host);
+    if ctx.dependencies.is_in_circle(guest) {
+        let guests = list(ctx.dependencies.circle_of(guest));
+        return Some(blocked!("needs_circle", guests).guest(guest).host(host));
+    }
+    let needed = ctx.dependencies.unknown_needs().get(&guest)?;
+    Some(blocked!("needs_unknown", guest, needed).host(host))
+}
+
+/// Whether a guest is known to run, and not only for its backup.
+pub fn is_running(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    ctx.seen.is_member(&guest.host) && guest.record.runs().is_some()
+}
+
+/// Whether a guest runs only as batch work, which nobody has asked for.
+pub fn is_batch_work(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    guest.preemptible() && !ctx.asked_for(guest.vmid) && !ctx.needs.to_start.contains(&guest.vmid)
+}
+
+/// The first guest that `user` needs, itself or through others, and that `spot` leaves stopped.
+pub fn first_left_stopped(ctx: &PlanContext<'_>, user: Guest<'_>) -> Option<LeftStopped> {
+    let needed = ctx.dependencies.transitive_needs_of(user.vmid);
+    needed.into_iter().find_map(|vmid| left_stopped(ctx, ctx.guest(vmid)?, user))
+}
+
+/// Why `spot` does not start `needed` for `user`, or does not keep it running for it.
+pub fn left_stopped(
+    ctx: &PlanContext<'_>,
+    needed: Guest<'_>,
+    user: Guest<'_>,
+) -> Option<LeftStopped> {
+    let (vmid, host) = (needed.vmid, &needed.host);
+    let start_it = cause!("remedy/up_guest", vmid).into();
+    if ctx.needs.to_start.contains(&vmid) {
+        return None;
+    }
+    // Batch work keeps no guest running, so it relies only on one that runs on anyway.
+    let kept_down = match is_batch_work(ctx, user) {
+        true => timed::down(ctx, needed),
+        false => timed::rested(ctx, needed)
+            .filter(|_| !is_running(ctx, user) || !is_running(ctx, needed)),
+    };
+    if let Some(because) = kept_down {
+        let why = cause!("needs/kept_down", needed = vmid, because);
+        return Some(LeftStopped { why, remedy: start_it });
+    }
+    if is_running(ctx, needed) || (needed.status == RunState::Running && ctx.seen.is_member(host)) {
+        return None;
+    }
+    if was_stopped_manually(ctx, needed, user) {
+        return Some(LeftStopped { why: cause!("needs/stopped", needed = vmid), remedy: start_it });
+    }
+    let state = unavailable_host(ctx, needed, user)?;
+    let why = cause!("needs/host", needed = vmid, host, state);
+    Some(LeftStopped { why, remedy: text!(CAUSES, "remedy/why", host) })
+}
+
+/// A guest that a person stopped stays off, unless `spot up` has asked for it or its user since.
+fn was_stopped_manually(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> bool {
+    let stopped = needed.record.last.as_ref().filter(|last| last.what == GuestState::Off);
+    let by_command = for_guest(ctx, user.vmid).filter(|lease| {
+        matches!(lease.origin, LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength)
+    });
+    let last_request = by_command.chain(for_guest(ctx, needed.vmid)).map(|lease| lease.since).max();
+    stopped.is_some_and(|stop| last_request < Some(stop.at)) && !ctx.should_run(needed)
+}
+
+/// The state of the host of `needed`, if no guest is started there for `user`.
+fn unavailable_host(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> Option<String> {
+    let host = &needed.host;
+    if ctx.left_alone(host) {
+        return Some(cause!("host/left_alone"));
+    } else if ctx.drained(host) {
+        return Some(cause!("host/drained"));
+    } else if is_batch_work(ctx, user) && !ctx.lasts(host, Duration::ZERO) {
+        return Some(cause!("host/not_for_guest"));
+    }
+    let stays_on = ctx.seen.is_member(host) && !under_way(ctx.ledger, host);
+    if stays_on || ctx.wanted(host) { None } else { why_not_woken(ctx, needed, user) }
+}
+
+/// Why the host of `needed` is not woken or kept on for `user`. The rules are those of a door.
+pub fn why_not_woken(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> Option<String> {
+    let host = &needed.host;
+    let only_by_its_rule = (user.has_schedule() || user.preemptible()) && !ctx.asked_for(user.vmid);
+    let is_tested = ctx.desired_state(host).is_some_and(|desired| desired.off_by_command);
+    if only_by_its_rule || is_tested {
+        Some(cause!("host/not_for_guest"))
+    } else if outage::against_use(ctx, host, Some(needed)).is_some() {
+        Some(cause!("host/on_battery"))
+    } else if !ctx.ledger.host(host).member && pause_against_use(ctx, host).is_some() {
+        Some(cause!("host/switched_off"))
+    } else {
+        None
+    }
+}
+
+fn is_ready(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> May {
+    let (vmid, host) = (needed.vmid, &needed.host);
+    let started = needed.record.runs().filter(|_| runs_on(ctx, needed, user)).map(|last| last.at);
+    let Some(started) = started else {
+        let blocked = waits(user.vmid, &user.host, cause!("needs/not_running", needed = vmid));
+        return blocked.until(expected_start(ctx, vmid, host)).temporary();
+    };
+    let Some(missing) = missing_for_readiness(ctx, needed, started, &user.host)? else {
+        return Ok(());
+    };
+    if !ctx.waits_until(started + READY_WITHIN) {
+        let blocked = blocked!("needed_not_ready", guest = user.vmid, needed = vmid, missing);
+        return blocked.host(&user.host).temporary();
+    }
+    ctx.waits_until(ctx.now + READINESS_CHECKED_EVERY);
+    let why = cause!("needs/not_ready", needed = vmid, missing);
+    waits(user.vmid, &user.host, why).until(started + READY_WITHIN).temporary()
+}
+
+/// Whether `needed` runs, and is not about to stop.
+fn runs_on(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> bool {
+    let (vmid, state) = (needed.vmid, ctx.state(&needed.host));
+    let has_stop_task = ctx.seen.tasks.iter().any(|task| {
+        let stops = matches!(task.kind, TaskKind::Stop | TaskKind::Hibernate);
+        stops && task.guest == Some(vmid) && task.running()
+    });
+    let goes_with_host = matches!(state, HostState::ShuttingDown(_))
+        && !ctx.needs.about_to_start.contains(&user.vmid);
+    let stops = has_stop_task
+        || goes_with_host
+        || ctx.stopping.contains(&vmid)
+        || is_being_stopped(ctx, vmid);
+    needed.status == RunState::Running && state.serves() && !stops
+}
+
+/// When a guest that is being started runs at the latest, so that a command waits for it.
+fn expected_start(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> Option<Timestamp> {
+    let has_failed =
+        !ctx.ledger.guest(vmid).failures.is_empty() || !ctx.ledger.host(host).failures.is_empty();
+    let since = match ctx.ledger.waking(host) {
+        Some(wake) => wake.since,
+        None if ctx.needs.to_start.contains(&vmid) && !has_failed => ctx.now,
+        None => return None,
+    };
+    Some(since + READY_WITHIN).filter(|until| ctx.now < *until)
+}
+
+/// What is still missing before `needed` is ready for a guest on `user_host`: the storages that it
+/// serves and its `ready_when`, or with neither, PVE's own startup delay.
+fn missing_for_readiness(
+    ctx: &PlanContext<'_>,
+    needed: Guest<'_>,
+    started: Timestamp,
+    user_host: &HostName,
+) -> May<Option<String>> {
+    let mut storages = Vec::from_iter(served_by_guest(ctx, needed));
+    let is_listed_there = storages.iter().any(|storage| storage.host == *user_host);
+    let host = if is_listed_there { user_host } else { &needed.host };
+    storages.retain(|storage| storage.host == *host);
+    if let Some(inactive) = storages.iter().find(|storage| !ctx.seen.is_active(storage)) {
+        return Ok(Some(cause!("storage_inactive", name = inactive.name, target = host)));
+    }
+    if let Some(condition) = needed.rule.and_then(|rule| rule.ready_when.as_ref()) {
+        let signal = ctx.seen.signals.get(&condition.signal);
+        if let Some((why, _)) = signal.and_then(|signal| signal.fault.as_ref()) {
+            return Ok(Some(cause!("ready/unread", signal = condition.signal, why)));
+        }
+        let reading = signal.and_then(|signal| signal.last.as_ref());
+        let holds = reading.is_some_and(|(value, _)| condition.holds(value) == Some(true));
+        return Ok((!holds).then(|| cause!("ready/condition", condition)));
+    }
+    if !storages.is_empty() {
+        return Ok(None);
+    }
+    if !ctx.seen.answers.contains_key(&Question::Guest(needed.vmid)) {
+        ctx.ask_facts(needed.vmid);
+        return Err(Blocker::AwaitingData);
+    }
+    let seconds = ctx.seen.guest_facts(needed.vmid).and_then(|config| config.startup_seconds);
+    let over_at = started + Duration::from_secs(seconds.unwrap_or(0).into());
+    Ok(ctx.waits_until(over_at).then(|| cause!("ready/delay")))
+}

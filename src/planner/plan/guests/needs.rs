@@ -1,0 +1,193 @@
+//! What follows from guests that need each other: needed guests are started and their hosts woken,
+//! and no request interrupts one before those that need it have stopped.
+//!
+//! As for a storage, a host is only woken for a needed guest. Once that runs it blocks the host's
+//! sleep, which brings no other guests there.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use spot_messages::{cause, coded};
+use spot_model::request::{Migration, Move, Request};
+use spot_model::{HostName, Vmid};
+
+use super::stopping::shutdown;
+use super::{preempt, start};
+use crate::plan::constraints::needed::{Interruption, active_users, is_unneeded};
+use crate::plan::constraints::needs::{
+    LeftStopped, fault_of_needs, first_left_stopped, is_batch_work, is_running, left_stopped,
+    why_not_woken,
+};
+use crate::plan::constraints::shutdown::yields;
+use crate::plan::context::{PlanContext, PlannedMove, StageOutput};
+use crate::plan::state::under_way;
+use crate::reasons::{
+    Guest, Reason, ReasonSource, blocked, for_guest, storage, timed, wake_blocks,
+};
+
+/// Notes the guests that are started for others, and gives their hosts a reason to be on.
+pub fn start_needed(ctx: &mut PlanContext<'_>) -> StageOutput {
+    let users = Vec::from_iter(ctx.dependencies.all_users().filter_map(|vmid| ctx.guest(vmid)));
+    let mut reasons = Vec::new();
+    for user in &users {
+        if !is_active(ctx, *user) {
+            continue;
+        }
+        let keeps_running = !is_batch_work(ctx, *user);
+        let stopped = stopped_needs(ctx, *user);
+        reasons.extend(stopped.iter().filter_map(|needed| reason_for_host(ctx, *needed, *user)));
+        let stopped = Vec::from_iter(stopped.iter().map(|needed| needed.vmid));
+        if keeps_running {
+            let waiting = (!is_running(ctx, *user)).then_some(user.vmid);
+            ctx.needs.about_to_start.extend(stopped.iter().copied().chain(waiting));
+        }
+        ctx.needs.to_start.extend(stopped);
+    }
+    add_reasons(ctx, reasons);
+    report(ctx, &users)
+}
+
+/// Whether a guest runs and goes on running, or is to be started.
+fn is_active(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
+    let host = &user.host;
+    if is_running(ctx, user) {
+        let goes_with_host = !ctx.wanted(host)
+            && under_way(ctx.ledger, host)
+            && user.rule.is_some_and(|rule| rule.otherwise.interrupts());
+        let is_due_to_stop =
+            timed::down(ctx, user).is_some() && active_users(ctx, user.vmid).next().is_none();
+        return !goes_with_host && !is_due_to_stop;
+    }
+    let is_due = if is_batch_work(ctx, user) {
+        preempt::wanted(ctx, user).is_some()
+    } else if ctx.open_to_guests(host) {
+        start::wanted(ctx, user)
+            .is_some_and(|start| start.asked || start.fetch_to.is_some() || ctx.wanted(host))
+    } else {
+        let comes_up = !ctx.left_alone(host)
+            && !ctx.drained(host)
+            && (ctx.seen.is_member(host)
+                || wake_blocks::may_wake(ctx, host, ctx.reasons(host)).is_ok());
+        comes_up && start::is_due_with_host(ctx, user)
+    };
+    // Nothing is started or kept running for a guest that cannot start anyway.
+    is_due && fault_of_needs(ctx, user).is_none() && first_left_stopped(ctx, user).is_none()
+}
+
+/// The guests that `user` needs, itself or through others, which do not run and may be started.
+fn stopped_needs<'a>(ctx: &PlanContext<'a>, user: Guest<'_>) -> Vec<Guest<'a>> {
+    let needed = ctx.dependencies.transitive_needs_of(user.vmid);
+    let needed = needed.into_iter().filter_map(|vmid| ctx.guest(vmid));
+    let stopped = needed.filter(|needed| !is_running(ctx, *needed) || needed.status.is_suspended());
+    let startable = stopped.filter(|needed| {
+        fault_of_needs(ctx, *needed).is_none() && left_stopped(ctx, *needed, user).is_none()
+    });
+    startable.collect()
+}
+
+fn reason_for_host(
+    ctx: &PlanContext<'_>,
+    needed: Guest<'_>,
+    user: Guest<'_>,
+) -> Option<(HostName, Reason)> {
+    // A host that goes to sleep with both of them is not kept on to start one of them first.
+    let sleeps_with_it =
+        user.host == needed.host && user.rule.is_some_and(|rule| rule.otherwise.interrupts());
+    if sleeps_with_it || why_not_woken(ctx, needed, user).is_some() {
+        return None;
+    }
+    let text = coded!(REASONS, "needed_guest", guest = needed.vmid, user = user.vmid);
+    let reason = Reason::new(ReasonSource::NeededGuest, text, needed_since(ctx, user));
+    Some((needed.host.clone(), reason))
+}
+
+/// Since when `user` has been running or wanted. A wake that failed is tried again at once only for
+/// a newer reason.
+fn needed_since(ctx: &PlanContext<'_>, user: Guest<'_>) -> Timestamp {
+    let leased = for_guest(ctx, user.vmid).map(|lease| lease.since).max();
+    let brought = ctx.reasons(&user.host).iter().filter(|reason| reason.brings(user.vmid));
+    let brought = brought.map(|reason| reason.since.min(ctx.now)).min();
+    let last_event = user.record.last.as_ref().map(|last| last.at);
+    leased.max(brought).max(last_event).or(ctx.ledger.started).unwrap_or(ctx.now)
+}
+
+/// Adds one reason for each host, and those of the machines whose storages these hosts need.
+fn add_reasons(ctx: &mut PlanContext<'_>, reasons: Vec<(HostName, Reason)>) {
+    let mut hosts = BTreeSet::new();
+    for (host, reason) in reasons {
+        if hosts.insert(host.clone()) {
+            ctx.add_reason(&host, reason);
+        }
+    }
+    for server in ctx.policy.hosts().keys().filter(|_| !hosts.is_empty()) {
+        if ctx.desired_state(server).is_some_and(|desired| !desired.off_by_command) {
+            let mut reasons = storage::reasons(ctx, server, &ctx.desired);
+            reasons.retain(|reason| !ctx.reasons(server).contains(reason));
+            reasons.into_iter().for_each(|reason| ctx.add_reason(server, reason));
+        }
+    }
+}
+
+/// Circles, names that fit no guest, and guests that run without one that they need.
+fn report(ctx: &PlanContext<'_>, users: &[Guest<'_>]) -> StageOutput {
+    if !ctx.seen.is_complete() {
+        return StageOutput::default();
+    }
+    let unknown = ctx.dependencies.unknown_needs().keys().filter_map(|vmid| ctx.guest(*vmid));
+    let faults = users.iter().copied().chain(unknown).filter_map(|user| fault_of_needs(ctx, user));
+    let running = users.iter().filter(|user| is_running(ctx, **user) && is_active(ctx, **user));
+    let deprived = running.filter(|user| !is_batch_work(ctx, **user)).filter_map(|user| {
+        let LeftStopped { why, remedy } = first_left_stopped(ctx, *user)?;
+        Some(blocked!("runs_without", guest = user.vmid, why).host(&user.host).remedy(remedy))
+    });
+    StageOutput::default().and(faults.chain(deprived).collect())
+}
+
+/// Takes back every planned request that would interrupt a guest on which anything still depends.
+/// Batch work that needs such a guest is shut down, so that the request can follow.
+pub fn stop_users_first(ctx: &PlanContext<'_>, moves: &mut Vec<PlannedMove>) {
+    let mut yielding = Vec::new();
+    for planned in moves.iter_mut() {
+        let is_drain = matches!(planned.purpose, Move::Drain(_));
+        let interruption = if is_drain { Interruption::Drain } else { Interruption::Shutdown };
+        planned.requests.retain(|request| {
+            let Some(guest) = interrupted_guest(request).and_then(|vmid| ctx.guest(vmid)) else {
+                return true;
+            };
+            add_yielding_users(ctx, guest, &mut yielding);
+            is_unneeded(ctx, guest, interruption, &|_| false).is_ok()
+        });
+    }
+    for (user, needed) in yielding {
+        let purpose = Move::Stop(user.vmid, user.host.clone());
+        let is_planned = moves.iter().any(|planned| {
+            planned.purpose == purpose
+                || planned.requests.iter().any(|it| it.guest() == Some(user.vmid))
+        });
+        if !is_planned {
+            let may_stop_now = !ctx.ledger.has_request_for(user.vmid)
+                && is_unneeded(ctx, user, Interruption::Shutdown, &|_| false).is_ok();
+            let requests = Vec::from_iter(may_stop_now.then(|| shutdown(ctx, user)));
+            moves.push(PlannedMove { purpose, because: cause!("step/yields", needed), requests });
+        }
+    }
+}
+
+fn interrupted_guest(request: &Request) -> Option<Vmid> {
+    let restarts = matches!(request, Request::Migrate { how: Migration::Restart, .. });
+    request.guest().filter(|_| restarts || request.stops_guest())
+}
+
+/// Collects the batch work that needs `needed`, itself or through other batch work.
+fn add_yielding_users<'a>(
+    ctx: &PlanContext<'a>,
+    needed: Guest<'_>,
+    yielding: &mut Vec<(Guest<'a>, Vmid)>,
+) {
+    for user in active_users(ctx, needed.vmid).filter(|user| yields(ctx, *user)) {
+        if yielding.iter().all(|(known, _)| known.vmid != user.vmid) {
+            yielding.push((user, needed.vmid));
+            add_yielding_users(ctx, user, yielding);
+        }
+    }
+}
