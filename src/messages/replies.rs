@@ -192,6 +192,7 @@ pub const ROWS: &[Row] = &[
         "guest {guest} is a template, which never runs",
         "name a guest made from it: spot up --guest NUMBER",
     ),
+    ("guest/needs", "guest {guest} starts when the guests that it needs are ready: {needed}", ""),
     ("guest/locked", "guest {guest} is locked ({lock}), so spot waits until that is over", ""),
     (
         "lies_off",

@@ -5,7 +5,7 @@
 //! hibernated guest resumes where its memory is, a guest on a host that is off cannot leave it, and
 //! a guest that uses a device of its host stays there. The reply says which applies, and why.
 
-use spot_messages::{Text, reply};
+use spot_messages::{Text, list, reply};
 use spot_model::request::Request;
 use spot_model::{GuestFacts, HostName, ObservedGuest, RunState, Vmid};
 use spot_planner::reasons::obstacle::migration_method;
@@ -36,6 +36,11 @@ impl CommandContext<'_> {
         let runs = guest.status == RunState::Running && self.seen.is_member(&guest.host);
         let runs = runs && !for_backup;
         granted.sentences.push(describe(vmid, guest, runs, &goal));
+        let facts = self.facts().filter(|_| !runs);
+        let needed = Vec::from_iter(facts.iter().flat_map(|it| it.dependencies.needs_of(vmid)));
+        if !needed.is_empty() {
+            granted.sentences.push(reply!("guest/needs", guest = vmid, needed = list(needed)));
+        }
         if let Some(lock) = guest.busy_lock().filter(|_| !runs || guest.host != *host) {
             granted.sentences.push(reply!("guest/locked", guest = vmid, lock));
         }

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{Text, cause, list, text};
-use spot_model::{HostName, Question, RunState, TaskKind, Vmid};
+use spot_messages::{BlockCode, Text, cause, list, text};
+use spot_model::{HostName, Question, RunState, TaskKind};
 
 use super::needed::is_being_stopped;
 use super::rules::waits;
@@ -138,11 +138,11 @@ pub fn why_not_woken(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) 
 }
 
 fn is_ready(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> May {
-    let (vmid, host) = (needed.vmid, &needed.host);
+    let vmid = needed.vmid;
     let started = needed.record.runs().filter(|_| runs_on(ctx, needed, user)).map(|last| last.at);
     let Some(started) = started else {
         let blocked = waits(user.vmid, &user.host, cause!("needs/not_running", needed = vmid));
-        return blocked.until(expected_start(ctx, vmid, host)).temporary();
+        return blocked.until(expected_start(ctx, needed, user)).temporary();
     };
     let Some(missing) = missing_for_readiness(ctx, needed, started, &user.host)? else {
         return Ok(());
@@ -172,15 +172,20 @@ fn runs_on(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> bool {
     needed.status == RunState::Running && state.serves() && !stops
 }
 
-/// When a guest that is being started runs at the latest, so that a command waits for it.
-fn expected_start(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> Option<Timestamp> {
-    let has_failed =
-        !ctx.ledger.guest(vmid).failures.is_empty() || !ctx.ledger.host(host).failures.is_empty();
-    let since = match ctx.ledger.waking(host) {
-        Some(wake) => wake.since,
-        None if ctx.needs.to_start.contains(&vmid) && !has_failed => ctx.now,
-        None => return None,
-    };
+/// Until when a needed guest that is being started is expected to run, so that a command waits for
+/// it. That time begins anew with each request for `user`, and when the host is woken or ready.
+fn expected_start(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> Option<Timestamp> {
+    if !ctx.needs.to_start.contains(&needed.vmid) {
+        return None;
+    }
+    let mut blocks = ctx.ledger.blocked.iter();
+    let its_block =
+        blocks.find(|(key, _)| key.guest == Some(user.vmid) && key.code == BlockCode::GuestWaits);
+    let waits_since = its_block.map_or(ctx.now, |(_, block)| block.since);
+    let requested = for_guest(ctx, user.vmid).map(|lease| lease.since).max();
+    let woken = ctx.ledger.waking(&needed.host).map(|wake| wake.since);
+    let since =
+        Some(waits_since).max(requested).max(woken).max(ctx.ledger.host(&needed.host).ready)?;
     Some(since + READY_WITHIN).filter(|until| ctx.now < *until)
 }
 
