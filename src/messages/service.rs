@@ -125,6 +125,7 @@ pub const ROWS: &[Row] = &[
         "the request is not understood: {why}",
         r#"one JSON line such as {"v":1,"look":{"at":"status"}}"#,
     ),
+    ("implausible_time", "there is no agenda for {time}", "name a time in the years 1970 to 8999"),
     (
         "version",
         "this service speaks version {ours}, not {theirs}",

@@ -17,6 +17,7 @@ pub mod host_services;
 mod hours;
 pub mod knock;
 pub mod machine;
+pub mod outside_time;
 pub mod processor;
 pub mod quorum;
 pub mod request;

@@ -11,7 +11,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::Deserialize;
 use spot_backend::Transport;
-use spot_model::{GuestKind, HostName, Vmid};
+use spot_model::{GuestKind, HostName, Vmid, outside_time};
 
 use super::client::{ReadError, STORAGE_LIMIT};
 use super::survey::Survey;
@@ -20,6 +20,8 @@ use super::wire::{self, Scalar};
 /// Longer steps say nothing about the time of day.
 const LONGEST_STEP: Duration = Duration::from_hours(3);
 const WEEK: Duration = Duration::from_hours(7 * 24);
+/// No answer covers more than a month, so a row this far from the middle one has a wrong date.
+const FARTHEST_ROW: Duration = Duration::from_hours(62 * 24);
 
 /// One step of a guest's history.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -64,7 +66,7 @@ struct Row {
 
 impl Row {
     fn end(&self) -> Option<Timestamp> {
-        Timestamp::from_second(i64::try_from(self.time.number()?).ok()?).ok()
+        outside_time::from_seconds(self.time.number()?)
     }
 
     fn load(&self) -> Option<GuestLoad> {
@@ -114,7 +116,13 @@ fn steps(rows: &[Row]) -> impl Iterator<Item = (Duration, Timestamp, &Row)> {
     let between = |earlier: &Row, later: &Row| {
         Duration::try_from(later.end()?.duration_since(earlier.end()?)).ok()
     };
+    let mut ends: Vec<Timestamp> = rows.iter().filter_map(Row::end).collect();
+    ends.sort();
+    let middle = ends.get(ends.len() / 2).copied();
     rows.iter().enumerate().filter_map(move |(at, row)| {
+        if row.end()?.duration_since(middle?).unsigned_abs() > FARTHEST_ROW {
+            return None;
+        }
         // The first row is as long as the second.
         let later = at.max(1);
         let step = between(&rows[later - 1], rows.get(later)?)?;
@@ -165,5 +173,16 @@ mod tests {
         let (unknown, stopped) = (SampleState::Unknown, SampleState::Stopped);
         assert_eq!(states, [(86_400, unknown), (88_200, stopped), (90_000, running)]);
         assert_eq!(samples(&rows(r#"{"time":60}"#), &[]), []);
+    }
+
+    #[test]
+    fn rows_with_a_wrong_date_are_left_out() {
+        let right = r#"{"time":1800000000},{"time":1800001800},{"time":1800003600}"#;
+        // In the years 9999 and 5000.
+        for wrong in [253_402_128_000_u64, 95_617_584_000] {
+            let all = rows(&format!(r#"{right},{{"time":{wrong}}},{{"time":{}}}"#, wrong + 1800));
+            assert_eq!(samples(&all, &[]), samples(&rows(right), &[]));
+        }
+        assert_eq!(samples(&rows(r#"{"time":253402128000},{"time":253402129800}"#), &[]), []);
     }
 }

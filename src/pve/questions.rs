@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
 use std::time::Duration;
 
-use jiff::Timestamp;
 use spot_backend::{Clock, Transport, WorkGuard};
 use spot_model::{
     Answer, BackupJob, ConfiguredVotes, Gap, GuestKind, HaPlacement, HaStatus, HostName, LiveGuest,
@@ -433,8 +432,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
         let jobs = self.at(host, self.context.client.backup_jobs(host)).await?;
         let job = |job: wire::BackupEntry| {
             let next_run = job.next_run.map(|seconds| {
-                let seconds = i64::try_from(seconds).unwrap_or(i64::MAX);
-                Timestamp::from_second(seconds).map_err(|_| {
+                spot_model::outside_time::from_seconds(seconds).ok_or_else(|| {
                     let why = format!("the next run of backup job {} is garbled", job.id);
                     ReadError::Unreadable(why)
                 })

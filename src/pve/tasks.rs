@@ -4,7 +4,9 @@
 //! and looked up at the right host without a search.
 
 use jiff::Timestamp;
-use spot_model::{CowArc, HostName, MigrationProgress, ObservedTask, TaskKind, TaskStarter, Vmid};
+use spot_model::{
+    CowArc, HostName, MigrationProgress, ObservedTask, TaskKind, TaskStarter, Vmid, outside_time,
+};
 
 use super::Endpoints;
 use super::wire::{TaskEntry, tasks};
@@ -40,7 +42,7 @@ impl<'a> Upid<'a> {
             return Err(garbled());
         };
         let seconds = i64::from_str_radix(started, 16).map_err(|_| garbled())?;
-        let started = Timestamp::from_second(seconds).map_err(|_| garbled())?;
+        let started = outside_time::from_seconds(seconds).ok_or_else(garbled)?;
         // The node becomes part of a path, so only characters that PVE allows in names are
         // accepted.
         let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-';
@@ -102,7 +104,7 @@ pub fn seen(
         label: format!("{} of {user}", upid.kind),
         started: upid.started,
         exit_status: entry.ended,
-        ended_at: entry.ended_at.and_then(instant),
+        ended_at: entry.ended_at.and_then(outside_time::from_seconds),
         upid: entry.upid,
     })
 }
@@ -210,10 +212,6 @@ fn length(word: &str) -> Option<u64> {
         _ => return None,
     };
     number.parse::<u64>().ok()?.checked_mul(seconds)
-}
-
-fn instant(seconds: u64) -> Option<Timestamp> {
-    Timestamp::from_second(i64::try_from(seconds).ok()?).ok()
 }
 
 #[cfg(test)]

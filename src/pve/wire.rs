@@ -34,6 +34,7 @@ pub use host::{
 pub use resources::{GuestResource, NodeResource, Resources, StorageResource, resources};
 use serde::de::{Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, de};
+use spot_model::outside_time::LONGEST_UPTIME_SECONDS;
 pub use task::{TaskEntry, task_log, task_status, tasks};
 
 /// Any JSON scalar; nested values are skipped. Text is copied only if `T` owns it.
@@ -143,6 +144,11 @@ impl<'de, T: From<Cow<'de, str>>> Deserialize<'de> for Scalar<T> {
 
 fn number<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
     Ok(Scalar::<Cow<'de, str>>::deserialize(deserializer)?.number())
+}
+
+/// One that cannot be true counts as missing, because times are calculated from it.
+fn uptime<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
+    Ok(number(deserializer)?.filter(|seconds| *seconds <= LONGEST_UPTIME_SECONDS))
 }
 
 fn flag<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<bool>, D::Error> {

@@ -108,6 +108,34 @@ fn a_wrong_token_or_option_is_refused_and_changes_nothing() {
 }
 
 #[test]
+fn no_time_at_the_edge_of_the_calendar_ends_the_service() {
+    let home = Home::start();
+    let control = |token, what: Value| {
+        let mut request = json!({ "v": 1 });
+        request.as_object_mut().expect("an object").extend(what.as_object().expect("one").clone());
+        home.send("post", "/api/v1/control", token, &request.to_string())
+    };
+    for time in ["9999-12-30T00:00:00Z", "9999-12-30T22:00:00Z", "-009999-01-02T02:00:00Z"] {
+        let agenda =
+            control(READER, json!({ "look": { "at": "agenda", "days": 7, "from": time } }));
+        assert!(agenda.status == 400 && agenda.body.contains("1970 to 8999"), "{}", agenda.body);
+        let history = json!({ "look": { "at": "history", "since": time, "limit": u32::MAX } });
+        assert_eq!(control(READER, history).status, 200);
+        for want in ["up", "down"] {
+            let ask = json!({ "ask": { "want": want, "hosts": ["host3"], "until": time } });
+            assert_eq!(control(ANNA, ask).json()["answered"]["said"], "refused", "{want} {time}");
+        }
+    }
+    let last = json!({ "at": "agenda", "days": u32::MAX, "from": "8999-12-31T00:00:00Z" });
+    assert_eq!(control(READER, json!({ "look": last })).json()["seen"]["days"], 400);
+    for options in ["from=9999-12-30T21:59:00Z&until=18:00", "from=9999-12-30T21:59:00Z&for=1h"] {
+        let answer = home.send("post", "/api/v1/hosts/host3/up", ANNA, options);
+        assert!([400, 409].contains(&answer.status), "{options}: {}", answer.body);
+    }
+    assert_eq!(home.commands(), 0, "and it still answers");
+}
+
+#[test]
 fn tokens_hold_leases_and_a_repeated_request_does_no_harm() {
     let home = Home::start();
     let post = |path: &str, token, body| home.send("post", &format!("/api/v1/{path}"), token, body);

@@ -302,8 +302,21 @@ impl Bundle {
             }
             Err(_) => return Err("is not a bundle written by spot history --bundle".into()),
         }
-        serde_json::from_slice(bytes)
-            .map_err(|why| format!("is a bundle that was edited: {}", plain(&why.to_string())))
+        let bundle: Bundle = serde_json::from_slice(bytes)
+            .map_err(|why| format!("is a bundle that was edited: {}", plain(&why.to_string())))?;
+        if !bundle.has_plausible_times() {
+            return Err("is a bundle that was edited: one of its times cannot be true".into());
+        }
+        Ok(bundle)
+    }
+
+    /// A replay moves all times by the same length, which must not take one out of the calendar.
+    fn has_plausible_times(&self) -> bool {
+        const CENTURY: Duration = Duration::from_hours(100 * 365 * 24);
+        let ends = self.standing.leases.iter().filter_map(|lease| lease.until.as_ref());
+        let mut times = self.standing.came_up.values().chain(ends);
+        spot_model::outside_time::is_plausible(&self.at)
+            && times.all(|time| time.duration_since(self.at).unsigned_abs() < CENTURY)
     }
 
     pub fn policy(&self) -> anyhow::Result<Policy> {

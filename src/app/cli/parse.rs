@@ -128,9 +128,9 @@ pub fn start(text: &str) -> Result<StartTime, String> {
          2026-11-23T06:00:00Z"
             .to_owned()
     })?;
-    match start.within(&TimeZone::UTC).map(|at| at.to_zoned(TimeZone::UTC).year()) {
-        Some(1970..9000) => Ok(start),
-        Some(_) | None => Err("write a timestamp between the years 1970 and 8999".into()),
+    match start.within(&TimeZone::UTC).filter(spot_model::outside_time::is_plausible) {
+        Some(_) => Ok(start),
+        None => Err("write a timestamp between the years 1970 and 8999".into()),
     }
 }
 

@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use spot_messages::advice;
+use spot_model::outside_time;
 use spot_planner::status::{Agenda, EntryView, History, Published, ServiceTrouble, Status};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
@@ -425,7 +426,14 @@ pub fn parse_request(line: &[u8]) -> Result<ClientEnvelope, ServiceTrouble> {
     if versioned.v != VERSION {
         return Err(trouble(advice!(SERVICE, "version", ours = VERSION, theirs = versioned.v)));
     }
-    serde_json::from_slice(line).map_err(strange)
+    let request: ClientEnvelope = serde_json::from_slice(line).map_err(strange)?;
+    // A command has limits of its own, which the service judges with the command.
+    if let ClientMessage::Query(Query::Agenda { from: Some(time), .. }) = &request.what
+        && !outside_time::is_plausible(time)
+    {
+        return Err(trouble(advice!(SERVICE, "implausible_time", time)));
+    }
+    Ok(request)
 }
 
 async fn send_message(write: &mut OwnedWriteHalf, what: ServerMessage) -> io::Result<()> {

@@ -189,7 +189,7 @@ impl QuietView {
 impl Agenda {
     /// Adds the leases that begin later.
     pub fn with_booked(mut self, booked: &[WindowView]) -> Agenda {
-        let end = self.at + A_DAY * self.days;
+        let end = self.at.checked_add(A_DAY * self.days).unwrap_or(Timestamp::MAX);
         let within = |one: &&WindowView| one.opens < end && one.closes > Some(self.at);
         self.windows.extend(booked.iter().filter(within).cloned());
         self.windows.sort_by_key(|one| one.opens);

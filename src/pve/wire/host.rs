@@ -10,7 +10,7 @@ use super::{Scalar, data, flag, number, text};
 pub fn node_status(body: &[u8]) -> Result<(u64, Option<CpuModel>, Option<Memory>), String> {
     #[derive(Deserialize)]
     struct Status {
-        #[serde(default, deserialize_with = "number")]
+        #[serde(default, deserialize_with = "super::uptime")]
         uptime: Option<u64>,
         /// A garbled value counts as missing: without a known CPU no guest is migrated.
         #[serde(default)]

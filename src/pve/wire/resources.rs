@@ -97,7 +97,7 @@ struct ResourceEntry<'a> {
     node: Option<Cow<'a, str>>,
     #[serde(borrow, default, deserialize_with = "text")]
     status: Option<Cow<'a, str>>,
-    #[serde(default, deserialize_with = "number")]
+    #[serde(default, deserialize_with = "super::uptime")]
     uptime: Option<u64>,
     #[serde(default, deserialize_with = "number")]
     mem: Option<u64>,

@@ -253,3 +253,11 @@ fn a_damaged_answer_is_a_gap_and_never_another_fact() {
         }
     }
 }
+
+#[test]
+fn an_uptime_that_cannot_be_true_counts_as_missing() {
+    let status =
+        |uptime: u64| node_status(format!(r#"{{"data":{{"uptime":{uptime}}}}}"#).as_bytes());
+    assert_eq!(status(86_400).unwrap().0, 86_400);
+    assert!(status(370_000_000_000).is_err() && status(u64::MAX).is_err());
+}

@@ -1,7 +1,6 @@
 //! PVE's own functions that a sleeping host would miss or disturb: high availability, replication,
 //! backups, and storages served by a host that may sleep.
 
-use jiff::Timestamp;
 use spot_messages::list;
 use spot_model::{Answer, HostName, Question};
 use spot_planner::plan::{missed, plan_without_journal};
@@ -179,7 +178,7 @@ fn covered(policy: &Policy, host: &HostName, job: &SurveyedJob) -> bool {
         let for_this = rule.for_backups.as_ref().map(|one| &one.storage) == job.storage.as_ref();
         rule.hosts.contains(host) && rule.for_backups.is_some() && for_this
     });
-    let next = job.next_run.and_then(|seconds| Timestamp::from_second(seconds).ok());
+    let next = job.next_run.and_then(spot_model::outside_time::from_seconds);
     for_backups || next.is_some_and(|at| policy.opening(host, at, &[]).is_some())
 }
 

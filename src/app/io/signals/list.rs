@@ -142,14 +142,16 @@ fn time(written: &Value) -> Result<Timestamp, String> {
         Ok(milliseconds) => Timestamp::from_millisecond(milliseconds).ok(),
         Err(_) => text.parse().ok(),
     };
-    time.ok_or_else(|| match text.parse::<jiff::civil::DateTime>() {
-        Ok(_) if whole.is_err() => {
-            format!(
-                "the time `{}` names no zone; ask the source for UTC or Unix time",
-                brief(&text)
-            )
+    time.filter(spot_model::outside_time::is_plausible).ok_or_else(|| {
+        match text.parse::<jiff::civil::DateTime>() {
+            Ok(_) if whole.is_err() && time.is_none() => {
+                format!(
+                    "the time `{}` names no zone; ask the source for UTC or Unix time",
+                    brief(&text)
+                )
+            }
+            _ => format!("`{}` in the list is neither RFC 3339 nor Unix time", brief(&text)),
         }
-        _ => format!("`{}` in the list is neither RFC 3339 nor Unix time", brief(&text)),
     })
 }
 

@@ -6,7 +6,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use jiff::Timestamp;
 
 use super::super::Commit;
 use super::super::program::{self, GitError, GitLimits, bytes_in, git};
@@ -247,8 +246,8 @@ impl Mirror<'_> {
         let words = |text: &str| text.chars().take(WORDS_CHARACTERS).collect::<String>();
         let mut parts = said.splitn(3, '\0');
         let author = parts.next().map(words);
-        let committed = parts.next().and_then(|seconds| seconds.parse().ok());
-        let committed = committed.and_then(|seconds| Timestamp::from_second(seconds).ok());
+        let committed = parts.next().and_then(|seconds| seconds.parse::<i64>().ok());
+        let committed = committed.and_then(spot_model::outside_time::from_seconds);
         let subject = parts.next().map(words);
         let rewritten = match in_force {
             Some(before) => !self.descends(&id, &before.id).await?,
