@@ -37,6 +37,13 @@ pub const ROWS: &[Row] = &[
     ("option/single", "write a text, a number, true or false", ""),
     ("option/long", "a request waits {most} at most", ""),
     ("body", "the body is not understood: {why}", "send a JSON object, a form, or no body"),
+    ("body/large", "the body is larger than {most} KiB", "send only the options of the request"),
+    (
+        "body/late",
+        "the body did not arrive within {seconds} s",
+        "send as many bytes as `Content-Length` says",
+    ),
+    ("path", "the path is not valid UTF-8", "write the name as the policy or PVE has it"),
     ("not_leased", "{name} has no lease of {host} now, and it is neither paused nor drained", ""),
     (
         "too_many",

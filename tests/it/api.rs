@@ -76,6 +76,7 @@ fn a_wrong_token_or_option_is_refused_and_changes_nothing() {
     let home = Home::start();
     let up = "/api/v1/hosts/host3/up";
     let ask = r#"{"v":1,"ask":{"want":"up","hosts":["host3"]}}"#;
+    let large = "x".repeat(64 * 1024 + 1);
     for (path, token, body, status, why) in [
         (up, "", "", 401, "has no API token"),
         (up, "0123456789abcdef", "", 401, "not listed in spot.yaml"),
@@ -88,6 +89,9 @@ fn a_wrong_token_or_option_is_refused_and_changes_nothing() {
         (up, ANNA, r#"{"until":"teatime"}"#, 400, "`until` does not fit"),
         (up, ANNA, r#"{"for":"#, 400, "not understood"),
         (up, ANNA, "wait=2h", 400, "at most"),
+        (up, ANNA, large.as_str(), 413, "larger than 64 KiB"),
+        ("/api/v1/control", READER, large.as_str(), 413, "larger than 64 KiB"),
+        ("/api/v1/hosts/%FF/up", ANNA, "", 400, "not valid UTF-8"),
         ("/api/v1/hosts/host3/up?for=1h", ANNA, "for=2h", 400, "twice"),
         ("/api/v1/hosts/host3/freeze", ANNA, "for=2h", 400, "`for` is not an option"),
         ("/api/v1/hosts/host9/up", ANNA, "", 409, "no policy names a host host9"),

@@ -5,6 +5,7 @@
 //! its leases. Cookies count for nothing here, so another site cannot act through a browser.
 
 mod access;
+mod body;
 mod commands;
 mod description;
 mod options;
@@ -14,17 +15,15 @@ mod relay;
 use access::{ApiCaller, ApiError};
 pub use access::{ApiToken, ApiTokens};
 use axum::Router;
-use axum::extract::DefaultBodyLimit;
-use axum::http::{Method, StatusCode, Uri};
+use axum::http::{Method, StatusCode, Uri, header};
+use axum::middleware::map_response;
+use axum::response::{IntoResponse, Response};
 use axum::routing::{any, get, post};
 pub use options::ValueParsers;
 use spot_messages::advice;
 
 use super::Web;
 use crate::control::ControlServer;
-
-/// The size limit of a request's body, as at the socket.
-const BODY_BYTES: usize = 64 * 1024;
 
 /// What the API needs beside the page's own data.
 #[derive(Clone)]
@@ -47,7 +46,17 @@ pub(super) fn routes() -> Router<Web> {
         .route("/api/v1/control", post(relay::control))
         .method_not_allowed_fallback(wrong_method)
         .route("/api/{*rest}", any(unknown))
-        .layer(DefaultBodyLimit::max(BODY_BYTES))
+        .route_layer(map_response(always_json))
+}
+
+/// The router itself refuses a path that is not UTF-8, and does so in plain text.
+async fn always_json(answer: Response) -> Response {
+    let kind = answer.headers().get(header::CONTENT_TYPE);
+    let is_json = kind.is_some_and(|kind| kind == "application/json");
+    if answer.status() == StatusCode::BAD_REQUEST && !is_json {
+        return ApiError::bad(advice!(API, "path")).into_response();
+    }
+    answer
 }
 
 async fn unknown(_caller: ApiCaller, method: Method, uri: Uri) -> ApiError {

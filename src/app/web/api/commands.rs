@@ -4,7 +4,6 @@
 
 use std::time::Duration;
 
-use axum::body::Bytes;
 use axum::extract::Path;
 use axum::http::{StatusCode, Uri};
 use axum::response::Response;
@@ -15,6 +14,7 @@ use spot_planner::ledger::Wants;
 use spot_planner::status::{CommandPreview, CommandView, LeaseView};
 
 use super::access::{ApiCaller, ApiError, json};
+use super::body::ApiBody;
 use super::options::{Options, wrong};
 use crate::control::{ClientMessage, CommandTracker, ServerMessage};
 use crate::service::{Command, CommandReply, GuestRef};
@@ -54,7 +54,7 @@ pub(super) async fn for_host(
     caller: ApiCaller,
     Path((host, name)): Path<(String, String)>,
     uri: Uri,
-    body: Bytes,
+    ApiBody(body): ApiBody,
 ) -> Result<Response, ApiError> {
     caller.may_act()?;
     let unknown = || {
@@ -89,7 +89,7 @@ pub(super) async fn for_guest(
     caller: ApiCaller,
     Path(guest): Path<String>,
     uri: Uri,
-    body: Bytes,
+    ApiBody(body): ApiBody,
 ) -> Result<Response, ApiError> {
     caller.may_act()?;
     let options = Options::read(&uri, &body, &[UP, &COMMON[..]].concat())?;

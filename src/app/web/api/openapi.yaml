@@ -113,7 +113,9 @@ paths:
         "400": *malformed
         "401": *no-token
         "403": &read-only { $ref: "#/components/responses/ReadOnly" }
+        "408": &slow { $ref: "#/components/responses/SlowBody" }
         "409": { $ref: "#/components/responses/NotDone" }
+        "413": &large { $ref: "#/components/responses/LargeBody" }
         "428": { $ref: "#/components/responses/Unconfirmed" }
         "503": { $ref: "#/components/responses/NotYet" }
   /api/v1/hosts/{host}/down:
@@ -224,6 +226,8 @@ paths:
         "400": *malformed
         "401": *no-token
         "403": *read-only
+        "408": *slow
+        "413": *large
         "503": *unavailable
   /ok:
     get:
@@ -492,6 +496,8 @@ components:
         application/json:
           schema: { oneOf: [{ $ref: "#/components/schemas/Reply" }, { $ref: "#/components/schemas/Error" }] }
     Malformed: { description: An option or the body is wrong. Nothing was changed., content: *error }
+    SlowBody: { description: The body did not arrive within 30 seconds. Nothing was changed., content: *error }
+    LargeBody: { description: The body is larger than 64 KiB. Nothing was changed., content: *error }
     NoToken: { description: The token is missing or wrong. Nothing was changed., content: *error }
     ReadOnly: { description: The token may only read. Nothing was changed., content: *error }
     Unavailable: { description: The service cannot answer this now., headers: *retry, content: *error }

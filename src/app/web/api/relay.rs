@@ -4,7 +4,7 @@
 
 use std::convert::Infallible;
 
-use axum::body::{Body, Bytes};
+use axum::body::Body;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use futures_util::stream;
@@ -12,9 +12,13 @@ use spot_messages::advice;
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::access::{ApiCaller, ApiError, json};
+use super::body::ApiBody;
 use crate::control::{self, ClientMessage, EventFeed, ServerEnvelope, VERSION};
 
-pub(super) async fn control(caller: ApiCaller, body: Bytes) -> Result<Response, ApiError> {
+pub(super) async fn control(
+    caller: ApiCaller,
+    ApiBody(body): ApiBody,
+) -> Result<Response, ApiError> {
     let malformed = |trouble| ApiError { status: StatusCode::BAD_REQUEST, trouble };
     let sent = control::parse_request(&body).map_err(malformed)?;
     if sent.what != ClientMessage::Follow(true) {

@@ -1,0 +1,55 @@
+//! The body of a request, within its limits of size and time.
+
+use std::time::Duration;
+
+use axum::body::{Bytes, to_bytes};
+use axum::extract::{FromRequest, Request};
+use axum::http::StatusCode;
+use spot_messages::advice;
+
+use super::access::ApiError;
+
+/// The size limit, as at the socket.
+const BODY_BYTES: usize = 64 * 1024;
+/// A client that sends more slowly would hold its connection for as long as it likes.
+const BODY_WITHIN: Duration = Duration::from_secs(30);
+
+pub(super) struct ApiBody(pub Bytes);
+
+impl<S: Sync> FromRequest<S> for ApiBody {
+    type Rejection = ApiError;
+
+    async fn from_request(request: Request, _state: &S) -> Result<ApiBody, ApiError> {
+        read(request, BODY_WITHIN).await.map(ApiBody)
+    }
+}
+
+async fn read(request: Request, within: Duration) -> Result<Bytes, ApiError> {
+    match tokio::time::timeout(within, to_bytes(request.into_body(), BODY_BYTES)).await {
+        Ok(Ok(body)) => Ok(body),
+        // A client whose connection has broken reads no answer, so only the size is named.
+        Ok(Err(_)) => {
+            let said = advice!(API, "body/large", most = BODY_BYTES / 1024);
+            Err(ApiError::new(StatusCode::PAYLOAD_TOO_LARGE, said))
+        }
+        Err(_late) => {
+            let said = advice!(API, "body/late", seconds = within.as_secs());
+            Err(ApiError::new(StatusCode::REQUEST_TIMEOUT, said))
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::body::Body;
+    use futures_util::stream;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_body_that_never_ends_is_given_up() {
+        let endless = Body::from_stream(stream::pending::<std::io::Result<Bytes>>());
+        let refused = read(Request::new(endless), Duration::from_millis(1)).await.unwrap_err();
+        assert_eq!(refused.status, StatusCode::REQUEST_TIMEOUT);
+    }
+}
