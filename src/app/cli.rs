@@ -509,6 +509,8 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         cli.place.print_if_unusual();
         config = if only_asks {
             connect::read_config_for_service(place)?
+        } else if matches!(command, ClusterCommand::Run(_)) {
+            connect::read_config_discreetly(place, false)?
         } else {
             connect::read_config(place)?
         };

@@ -5,10 +5,11 @@
 //! the token's secret is. So it is parsed strictly: unknown keys are faults, all faults are
 //! reported at once with their line and remedy, and nothing is guessed. Secrets are read from
 //! files, the environment or systemd's credentials, and never appear in the text, in an error or in
-//! `Debug` output.
+//! `Debug` output. In the log and the status, a fault quotes nothing of the file but known keys.
 
 pub mod address;
 pub mod changes;
+mod discretion;
 pub mod keys;
 mod page;
 mod reading;
@@ -23,6 +24,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use discretion::Discretion;
 pub use page::*;
 use reading::ConfigReader;
 use spot_messages::advice;
@@ -134,6 +136,15 @@ impl Config {
     /// Reads only `path`, without secrets, so the result cannot be used to access the cluster.
     pub fn read_without_secrets(path: impl AsRef<Path>) -> Result<Config, Vec<String>> {
         Config::read_by(path.as_ref(), true)
+    }
+
+    /// Reads `path` for the log or the status: a fault quotes nothing of it but known keys.
+    pub fn read_discreetly(path: &Path, secretless: bool) -> Result<Config, Vec<String>> {
+        let text = text_of(path).map_err(|why| vec![why])?;
+        Config::parse(path, &text, secretless).map_err(|faults| {
+            let discretion = Discretion::of(path, &text);
+            faults.into_iter().map(|fault| describe(path, &discretion.fault(fault))).collect()
+        })
     }
 
     fn read_by(path: &Path, secretless: bool) -> Result<Config, Vec<String>> {

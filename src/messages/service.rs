@@ -85,6 +85,11 @@ pub const ROWS: &[Row] = &[
     ),
     ("config/hangup", "SIGHUP: spot.yaml and the policies are read again", ""),
     (
+        "config/unquoted",
+        "Text of the file may be a secret, and is left out here; `spot check {place}` shows it.",
+        "",
+    ),
+    (
         "config/salvaged",
         "{place} has faults (see `spot check {place}`); the running service is asked anyway.",
         "",

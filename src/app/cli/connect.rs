@@ -38,9 +38,18 @@ pub fn read_config_without_secrets(path: &Path) -> anyhow::Result<Config> {
     Config::read_without_secrets(path).map_err(describe)
 }
 
-/// The same, but faults of the file do not matter while its service runs and can be asked.
+/// Reads `spot.yaml` for a command whose output may end in a log, so no error quotes the file.
+pub fn read_config_discreetly(path: &Path, secretless: bool) -> anyhow::Result<Config> {
+    ensure_exists(path)?;
+    Config::read_discreetly(path, secretless).map_err(|faults| {
+        let quoted = phrase!(SERVICE, "config/unquoted", place = path.display());
+        anyhow::anyhow!("{}\n{quoted}", describe(faults))
+    })
+}
+
+/// The same without secrets, but faults do not matter while the service runs and can be asked.
 pub fn read_config_for_service(path: &Path) -> anyhow::Result<Config> {
-    read_config_without_secrets(path).or_else(|faults| {
+    read_config_discreetly(path, true).or_else(|faults| {
         let answers = |config: &Config| UnixStream::connect(&config.socket).is_ok();
         let config = Config::salvage(path).filter(answers).ok_or(faults)?;
         output::remark(&phrase!(SERVICE, "config/salvaged", place = path.display()));

@@ -59,7 +59,8 @@ impl RunningConfig {
     /// Why the service does not run with the file as it is now, if so.
     pub fn outdated(&self) -> Option<ServiceTrouble> {
         let (place, state) = (self.place.display(), self.state());
-        let (sentence, remedy) = match (Config::read(&self.place), &state.refused) {
+        let (sentence, remedy) = match (Config::read_discreetly(&self.place, false), &state.refused)
+        {
             (Err(faults), _) => advice!(SERVICE, "config/faulty", place, why = faults.first()?),
             (Ok(read), Some((refused, why))) if read == *refused => {
                 advice!(SERVICE, "config/refused", place, why)
@@ -99,7 +100,7 @@ impl<C: Clock> Reloader<C> {
         loop {
             hangup.notified().await;
             tracing::info!("{}", phrase!(SERVICE, "config/hangup"));
-            match Config::read(&self.running.place) {
+            match Config::read_discreetly(&self.running.place, false) {
                 Ok(read) => {
                     let refused = self.take(&read).await.err();
                     self.running.state().refused = refused.map(|why| (read, format!("{why:#}")));

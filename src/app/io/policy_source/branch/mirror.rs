@@ -6,7 +6,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-
 use super::super::Commit;
 use super::super::program::{self, GitError, GitLimits, bytes_in, git};
 use super::{Branch, LISTING_BYTES, Signers};

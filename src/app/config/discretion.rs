@@ -1,0 +1,173 @@
+//! Words the faults of `spot.yaml` for the log and the status, which others can read.
+//!
+//! A typo can put a secret anywhere, even into a key: `{ token:SECRET }`. So such a sentence keeps
+//! its line and the known keys, and loses every part that has any other word of the file. Only
+//! `spot check` quotes the file.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use spot_yaml::diagnostic::Diagnostic;
+
+use super::keys::{FILE, Form};
+
+/// Words that stand in most files and in many sentences.
+const COMMON_WORDS: &str = "spot pve http https credentials";
+/// A longer word may be the beginning of a value that a sentence has shortened.
+const LONGEST_CHANCE_MATCH: usize = 7;
+
+pub(super) struct Discretion<'a> {
+    /// The file without its comments.
+    settings: String,
+    /// The words that may be shown although the file has them.
+    harmless: BTreeSet<&'a str>,
+}
+
+impl<'a> Discretion<'a> {
+    pub(super) fn of(path: &'a Path, text: &str) -> Discretion<'a> {
+        let keys = FILE.all().into_iter().flat_map(|section| section.keys);
+        let known = keys.flat_map(|key| {
+            let values: &[&str] = match key.form {
+                Form::Words(values) | Form::OneOrMore(&Form::Words(values)) => values,
+                _ => &[],
+            };
+            values.iter().copied().chain([key.name])
+        });
+        let harmless = known.chain([COMMON_WORDS]).chain(path.to_str()).flat_map(words).collect();
+        let settings = text.lines().map(without_comment).collect::<Vec<_>>().join("\n");
+        Discretion { settings, harmless }
+    }
+
+    pub(super) fn fault(&self, fault: Diagnostic) -> Diagnostic {
+        let mut path: Vec<&str> = fault.path.split('.').map(known_key).collect();
+        path.dedup_by(|step, before| [*step, *before] == ["…"; 2]);
+        let path = path.join(".");
+        let (whole_path, known_path) = (format!("`{}`", fault.path), format!("`{path}`"));
+        let message = self.sentence(&fault.message.replace(&whole_path, &known_path));
+        Diagnostic { path, message, help: self.sentence(&fault.help), ..fault }
+    }
+
+    fn sentence(&self, sentence: &str) -> String {
+        let mut said = String::new();
+        let mut rest = sentence;
+        while !rest.is_empty() {
+            let part;
+            (part, rest) = rest.split_at(part_length(rest));
+            if !self.is_from_file(part) {
+                said += part;
+            } else if part.starts_with(['`', '"']) {
+                said += "`…`";
+            } else {
+                said += "…";
+                said.extend(part.chars().last().filter(|last| ",;:".contains(*last)));
+            }
+        }
+        said
+    }
+
+    fn is_from_file(&self, part: &str) -> bool {
+        let unquoted = part.trim_matches(['`', '"']);
+        if unquoted != part && words(part).next().is_none() {
+            return unquoted.chars().count() > 1 && self.settings.contains(unquoted);
+        }
+        words(part).filter(|word| !self.harmless.contains(word)).any(|word| {
+            // The file may have a letter outside ASCII as an escape sequence.
+            !word.is_ascii()
+                || (word.len() > LONGEST_CHANCE_MATCH && self.settings.contains(word))
+                || words(&self.settings).any(|written| written == word)
+        })
+    }
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty())
+}
+
+/// A `#` after an open quote belongs to a value.
+fn without_comment(line: &str) -> &str {
+    let has_open_quote =
+        |text: &str| ['"', '\''].iter().any(|it| text.matches(*it).count() % 2 == 1);
+    match line.split_once(" #") {
+        _ if line.trim_start().starts_with('#') => "",
+        Some((setting, _)) if !has_open_quote(setting) => setting,
+        Some(_) | None => line,
+    }
+}
+
+/// One step of a path, such as `notices[0]`, unless the owner has chosen its name.
+fn known_key(step: &str) -> &str {
+    let (name, index) = step.split_at(step.find('[').unwrap_or(step.len()));
+    let is_known = name.is_empty() || FILE.all().iter().any(|it| it.names().contains(&name));
+    let is_index = index.chars().all(|c| c.is_ascii_digit() || "[]".contains(c));
+    if is_known && is_index { step } else { "…" }
+}
+
+/// The length of the first part of a sentence: a quotation, a blank, or all up to one of these.
+fn part_length(sentence: &str) -> usize {
+    let mut signs = sentence.char_indices();
+    let end = match signs.next() {
+        Some((_, ' ')) => Some(1),
+        Some((_, quote @ ('`' | '"'))) => signs.find(|(_, c)| *c == quote).map(|(at, _)| at + 1),
+        Some(_) | None => signs.find(|(_, c)| " `\"".contains(*c)).map(|(at, _)| at),
+    };
+    end.unwrap_or(sentence.len())
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::config::Config;
+
+    const VALID: &str = "# The first line is no setting.
+hosts: { host1: { url: 192.168.1.11, certificate_name: pve1.example.org } } # the one that is on
+token: { id: 'spot@pve!spot', env: CARGO_PKG_NAME }
+signals:
+  tariff: { url: 'http://127.0.0.1/', headers: { X-Api-Key: abc }, every: 10s }
+notices: [{ ntfy: 'https://127.0.0.1/topic', token: { env: CARGO_PKG_NAME }, only: [hosts] }]
+page:
+  listen: 127.0.0.1:8010
+  names: spot.example.org
+";
+
+    fn faults(text: &str) -> String {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("spot.yaml");
+        std::fs::write(&path, text).unwrap();
+        let faults = Config::read_discreetly(&path, false).err().unwrap_or_default();
+        faults.join("\n").replace(&format!("{}/", folder.path().display()), "")
+    }
+
+    #[test]
+    fn a_secret_is_not_quoted_wherever_a_typo_puts_it() {
+        assert_eq!(faults(VALID), "");
+        let long = "Zq7wXk".repeat(20);
+        let secrets =
+            [":Zq7wXk", ": Zq7wXk", " Zq7`wXk ", ",Zq7-wXk", "\"Zq7 #wXk\"", "@Zq7.wXk", &long];
+        let mut with_faults = 0;
+        for (at, _) in VALID.match_indices([':', ' ', '\n']) {
+            for secret in secrets {
+                let faults = faults(&format!("{}{secret}{}", &VALID[..at], &VALID[at + 1..]));
+                assert!(!faults.contains("Zq7") && !faults.contains("wXk"), "{faults}");
+                with_faults += usize::from(!faults.is_empty());
+            }
+        }
+        assert!(with_faults > 300, "{with_faults}");
+    }
+
+    #[test]
+    fn the_line_the_known_keys_and_the_cause_remain() {
+        for (right, wrong, said) in [
+            ("X-Api-Key: abc", "X-Api-Key:abc", "spot.yaml:5: "),
+            (
+                "token: { env: CARGO_PKG_NAME },",
+                "token:abc,",
+                "the space after the colon is missing",
+            ),
+            ("every:", "evrey:", "5: signals.…: unknown key `…`; did you mean `every`?"),
+            ("127.0.0.1:8010", "!$%&", "spot.yaml:8: page.listen: "),
+            ("env: CARGO_PKG_NAME }\ns", "file: abc }\ns", "3: `token.file`: … does not exist"),
+        ] {
+            let faults = faults(&VALID.replace(right, wrong));
+            assert!(faults.contains(said) && !faults.contains("abc"), "{faults}");
+        }
+    }
+}
