@@ -255,6 +255,12 @@ fn credential_file(name: &str, folder: &Path) -> Result<PathBuf, String> {
     let path = folder.join(name);
     match path.try_exists() {
         Ok(true) => Ok(path),
+        // systemd runs this process, and has not passed the folder on as the unit says.
+        Err(_) if given.is_none() && std::env::var_os("INVOCATION_ID").is_some() => {
+            let folder = folder.display();
+            let (why, remedy) = advice!(SERVICE, "config/no_credentials", name, folder);
+            Err(format!("{why}; {remedy}"))
+        }
         // Without access to the folder, it is unknown whether the credential exists.
         Err(_) if given.is_none() => Err(format!(
             "the credential `{name}` cannot be read, because only root may enter {}: run this as \

@@ -100,6 +100,11 @@ pub const ROWS: &[Row] = &[
         "write it to {path} (mode 0600), and then: systemctl restart spot",
     ),
     (
+        "config/no_credentials",
+        "systemd gave the service no credentials, so `{name}` is missing. The LXC images of linuxcontainers.org clear `LoadCredential` in every unit",
+        "set it again with the lines `[Service]` and `LoadCredential=credentials:{folder}` in a drop-in whose name sorts last, such as `/etc/systemd/system/spot.service.d/zzzz-credentials.conf`",
+    ),
+    (
         "socket/no_socket",
         "{path} is in the way: it is not a socket",
         "give another path as `socket:` in spot.yaml, or move that file away",

@@ -191,3 +191,18 @@ fn spot_check_judges_the_file_without_its_secrets() {
     let faults = report["faults"].as_array().expect("faults");
     assert!(faults.iter().any(|one| one["path"] == "moed" && one["line"] == 7), "{report}");
 }
+
+#[test]
+fn a_unit_that_got_no_credentials_is_told_why() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let text = "hosts: { host1: { url: 127.0.0.1, certificate_name: pve1.example.org } }\n\
+                token: { id: 'spot@pve!spot', credential: pve-token }\nwake_only: 127.0.0.1:9\n";
+    fs::write(folder.path().join("spot.yaml"), text).expect("written");
+    // Not even root can look into this.
+    fs::write(folder.path().join("credentials"), "").expect("written");
+    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
+    command.current_dir(folder.path()).args(["--config", "spot.yaml", "run"]);
+    let output = command.env("INVOCATION_ID", "1").env_remove("CREDENTIALS_DIRECTORY").output();
+    let said = String::from_utf8(output.expect("it runs").stderr).expect("UTF-8");
+    assert!(said.contains("linuxcontainers.org") && said.contains("zzzz-credentials"), "{said}");
+}
