@@ -69,13 +69,13 @@ claim "the status names a changed spot.yaml" shows "systemctl reload spot"
 claim "it is reloaded" systemctl reload spot
 claim "and takes the change" logs spot "it changes: price"
 echo 'moed: act' >>/etc/spot/spot.yaml
-claim "it is reloaded with a faulty file" systemctl reload spot
+claim "the reload of a faulty file fails" bash -c "! systemctl reload spot"
 claim "and keeps the old one" logs spot "still runs on the old"
 claim "the status works, and names the fault" shows "unknown key"
 sed -i '$d' /etc/spot/spot.yaml
 install -m 600 /dev/stdin /etc/spot/credentials/phone <<<0123456789abcdef
 echo 'page: { listen: "127.0.0.1:18010", tokens: { phone: { credential: phone } } }' >>/etc/spot/spot.yaml
-claim "a new credential needs a restart" shows "systemctl restart spot"
+claim "a new credential needs a restart" bash -c "spot reload | grep 'systemctl restart spot'"
 claim "the lease has lasted" shows "lease of root"
 claim "in the same process" [ "$(systemctl show -P MainPID spot)" = "$before" ]
 

@@ -28,6 +28,7 @@ mod query;
 mod questions;
 mod quorum;
 mod reference;
+mod reload;
 mod rights;
 mod run;
 mod schema;
@@ -155,6 +156,9 @@ pub enum ClusterCommand {
     Notify,
     /// Run the service
     Run(RunArgs),
+    /// Have the service read spot.yaml and the policies again
+    // It takes the options of `run`, because systemd's unit passes the same ones to both.
+    Reload(RunArgs),
 }
 
 #[derive(Debug, Args)]
@@ -490,6 +494,7 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         | ClusterCommand::Release(_)
         | ClusterCommand::Freeze(_)
         | ClusterCommand::Unfreeze(_)
+        | ClusterCommand::Reload(_)
         | ClusterCommand::TestWake(_) => true,
         ClusterCommand::History(_)
         | ClusterCommand::Run(_)
@@ -499,7 +504,7 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         | ClusterCommand::Notify => false,
     };
     let (remote, config);
-    let named = Remote::is_named(&cli.place);
+    let named = Remote::is_named(&cli.place) && !matches!(command, ClusterCommand::Reload(_));
     let service = if named && only_asks {
         remote = Remote::open().await?;
         remote.target()
@@ -554,6 +559,7 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         ClusterCommand::Doctor(args) => doctor::doctor(config()?, *args).await,
         ClusterCommand::Advise(args) => advise::advise(config()?, args, cli.yes).await,
         ClusterCommand::Quorum(args) => quorum::quorum(config()?, args).await,
+        ClusterCommand::Reload(_) => reload::reload(config()?).await,
         ClusterCommand::Run(args) => run::run(place, config()?, args).await,
     }
 }

@@ -16,6 +16,7 @@ mod reading;
 pub mod reference;
 mod salvage;
 pub mod schema;
+mod withdrawn;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;

@@ -10,6 +10,8 @@
 //!     {"v":1,"seen":{…}}
 //! {"v":1,"follow":true}
 //!     {"v":1,"status":{…}} and {"v":1,"entry":{…}} until closed
+//! {"v":1,"upkeep":{"do":"reload"}}
+//!     {"v":1,"seen":…}, only at the socket
 //! anything else
 //!     {"v":1,"error":{"sentence":…,"remedy":…}}
 //! ```
@@ -25,6 +27,7 @@ mod history;
 mod progress;
 mod remote;
 mod server;
+mod upkeep;
 
 pub use client::{ControlClient, Subscription};
 pub use history::HistoryDocument;
@@ -35,6 +38,7 @@ use serde::{Deserialize, Serialize};
 pub use server::{ControlServer, EventFeed, bind, parse_request};
 use spot_model::HostName;
 use spot_planner::status::{EntryView, ServiceTrouble, Status};
+pub use upkeep::{Upkeep, UpkeepRequest};
 
 use crate::service::{Command, CommandReply};
 
@@ -64,6 +68,7 @@ pub enum ClientMessage {
     #[serde(rename = "look")]
     Query(Query),
     Follow(bool),
+    Upkeep(Upkeep),
 }
 
 /// The documents that a peer can read.

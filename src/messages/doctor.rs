@@ -422,6 +422,17 @@ pub const ROWS: &[Row] = &[
         "{host} could not be asked, so `{check}` was not run for it",
         "fix the problem above first",
     ),
+    (
+        "busy_while/no_service",
+        "no service runs, so `{check}` is tried as your user, without the service's sandbox",
+        "run spot doctor again while the service runs",
+    ),
+    ("busy_while/untried", "the service could not try `{check}`: {why}", "{remedy}"),
+    (
+        "busy_while/privileged",
+        "`{check}` runs {program}, which fails in the service's sandbox; that counts as not in use",
+        "use a command that the user spot may run itself, such as ssh with a key of its own",
+    ),
     ("busy_while/busy", "`{check}` reports {host} as in use", ""),
     ("busy_while/idle", "`{check}` reports {host} as idle", ""),
     (
@@ -439,6 +450,11 @@ pub const ROWS: &[Row] = &[
         "hook/no_program",
         "{program} of hook `{hook}` is not a program that can be run",
         "correct its path under `hooks:` in spot.yaml, or `chmod +x {program}`",
+    ),
+    (
+        "hook/hidden",
+        "the service cannot run {program} of hook `{hook}`, although you can",
+        "let the user spot run it; the service does not see /root, /home and /tmp",
     ),
     ("hook/defined", "the hook `{hook}` of {host} is defined", ""),
     ("door_capability", "the status of the running service", ""),

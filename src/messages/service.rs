@@ -83,6 +83,32 @@ pub const ROWS: &[Row] = &[
         "no host answers at the new addresses, so they may not belong to the cluster `{cluster}`",
         "",
     ),
+    (
+        "config/token_gone",
+        "the service finds no file for the API token `{name}`, so that token does not work",
+        "remove it from `page.tokens`, or write its file; for a new credential: systemctl restart spot",
+    ),
+    (
+        "config/withdrawn",
+        "secrets whose files were deleted or changed no longer work, although spot.yaml is refused",
+        "",
+    ),
+    ("config/reloaded", "The service has taken spot.yaml, and reads the policies again.", ""),
+    (
+        "config/not_running",
+        "no service runs, so there is nothing to reload",
+        "systemctl start spot",
+    ),
+    (
+        "upkeep/remote",
+        "this request is taken only at the socket",
+        "run it on the machine of the service",
+    ),
+    (
+        "upkeep/unknown",
+        "the spot.yaml that the service runs with does not have `{name}`",
+        "systemctl reload spot",
+    ),
     ("config/hangup", "SIGHUP: spot.yaml and the policies are read again", ""),
     (
         "config/unquoted",

@@ -84,6 +84,7 @@ fn a_wrong_token_or_option_is_refused_and_changes_nothing() {
         (up, READER, "", 403, "dashboard may only read"),
         ("/api/v1/control", READER, ask, 403, "dashboard may only read"),
         ("/api/v1/control", ANNA, "{}", 400, "not understood"),
+        ("/api/v1/control", ANNA, r#"{"v":1,"upkeep":{"do":"reload"}}"#, 403, "only at the socket"),
         (up, ANNA, "fro=4h", 400, "`fro` is not an option"),
         (up, ANNA, "for=soon", 400, "`for` does not fit"),
         (up, ANNA, r#"{"until":"teatime"}"#, 400, "`until` does not fit"),

@@ -32,6 +32,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use serde::Serialize;
+use serde::de::DeserializeOwned;
 use spot_backend::RealClock;
 use spot_messages::phrase;
 use spot_model::{Answer, HostName, Observation, Question, Tier};
@@ -41,6 +42,7 @@ use spot_pve::{ReportFacts, Survey, TlsTransport};
 use super::output::{Console, Style, plain};
 use super::{DoctorArgs, Exit, connect, hints, output};
 use crate::config::Config;
+use crate::control::{ControlClient, ControlError, Upkeep};
 
 /// A host that has not answered within this time counts as unreachable.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(12);
@@ -140,7 +142,7 @@ pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
     waking::waking(&visit, &mut checks).await;
     machines::machines(&visit, &mut checks).await?;
     own_checks::own_checks(&visit, &mut checks).await;
-    hooks::hooks(&visit, &mut checks);
+    hooks::hooks(&visit, &mut checks).await;
     http_doors::http_doors(&visit, &mut checks);
     door_addresses::door_addresses(&visit, &mut checks).await?;
     signals::signals(&visit, &mut checks).await;
@@ -216,6 +218,11 @@ impl<'a> DoctorContext<'a> {
                 self.reports.insert(host, report);
             }
         }
+    }
+
+    /// Has the running service try something as its own user, and in its sandbox.
+    async fn ask_service<T: DeserializeOwned>(&self, what: Upkeep) -> Result<T, ControlError> {
+        ControlClient::connect(&self.config.socket).await?.upkeep(what).await
     }
 
     /// Why something is unknown. If no host answers, the cause has already been reported for each

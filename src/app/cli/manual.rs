@@ -17,7 +17,7 @@ const GROUPS: [(&str, &[&str]); 6] = [
     ("Work on a host", &["drain", "undrain", "freeze", "unfreeze"]),
     (
         "Set up and check",
-        &["init", "advise", "rights", "check", "doctor", "test-wake", "notify", "run"],
+        &["init", "advise", "rights", "check", "doctor", "test-wake", "notify", "run", "reload"],
     ),
     ("Try it without a cluster", &["demo", "simulate"]),
     ("Files for shells and editors", &["completions", "schema", "man"]),
@@ -61,6 +61,7 @@ const MANUAL: &[(&str, &[&str], &str)] = &[
     ("doctor", &["spot doctor", "spot doctor -v"], CLEAN),
     ("notify", &["spot notify"], "0: all were sent; 1: at least one was not sent"),
     ("run", &["spot --config spot.yaml run"], "0: the service was stopped"),
+    ("reload", &["spot reload"], "0: spot.yaml was taken; 1: the service refused it"),
     ("agenda", &["spot agenda", "spot agenda --policies policies --days 14"], ANSWERED),
     ("check", &["spot check policies", "spot check spot.yaml", "spot check --live"], CLEAN),
     (

@@ -14,6 +14,7 @@ mod policies;
 mod reload;
 mod sockets;
 mod stand_ins;
+mod trials;
 
 use std::net::IpAddr;
 use std::path::Path;
@@ -158,6 +159,7 @@ async fn serve<C: Clock>(
     let journal = connect::journal_path(config);
     let recall =
         move |host: Option<&HostName>, since, limit| service::history(&journal, host, since, limit);
+    let (upkeep, upkeep_requests) = mpsc::channel(1);
     let control = ControlServer {
         mailbox: mailbox.clone(),
         published: service.published(),
@@ -171,6 +173,7 @@ async fn serve<C: Clock>(
             let running = running.clone();
             Arc::new(move || running.outdated())
         },
+        upkeep,
     };
     let told = notify::NoticeCounts::default();
     let (counts, log, counted) = (told.clone(), log.clone(), running.clone());
@@ -206,7 +209,7 @@ async fn serve<C: Clock>(
     };
     let parts = Parts::start(config, links, source, looked);
     let reloader = Reloader { running, parts, service: service.reloads(), allowed };
-    let _reloaded = tokio::task::spawn_local(reloader.follow());
+    let _reloaded = tokio::task::spawn_local(reloader.follow(upkeep_requests));
     let (heard, knocks) = mpsc::channel(MAILBOX);
     let _heard = tokio::task::spawn_local(knocks::listen(
         service.watched_macs(),

@@ -44,6 +44,8 @@ pub struct ConfigReader<'f> {
     warnings: Vec<(String, String)>,
     /// Whether secrets are not read.
     secretless: bool,
+    /// By the path of its key, each secret that was looked for; `None` if it could not be read.
+    pub secrets: BTreeMap<String, Option<Secret>>,
 }
 
 /// The placeholder for a secret that was not read; longer than any required minimum.
@@ -66,7 +68,7 @@ type MappingEntries<'n> = BTreeMap<&'n str, Located<'n>>;
 impl<'f> ConfigReader<'f> {
     pub fn new(text: &'f str, folder: PathBuf, secretless: bool) -> ConfigReader<'f> {
         let read = reader::Reader::without_values("spot.yaml", text);
-        ConfigReader { read, folder, warnings: Vec::new(), secretless }
+        ConfigReader { read, folder, warnings: Vec::new(), secretless, secrets: BTreeMap::new() }
     }
 
     /// Sorted by position, without duplicates.
@@ -378,6 +380,7 @@ impl<'f> ConfigReader<'f> {
         entries: &MappingEntries<'n>,
         at: &Located<'_>,
     ) -> Option<(Secret, Located<'n>)> {
+        self.secrets.insert(at.path.clone(), None);
         let places = keys::SECRET_PLACE.names().into_iter();
         let places: Vec<(&str, &Located<'n>)> =
             places.filter_map(|key| Some((key, entries.get(key)?))).collect();
@@ -405,7 +408,10 @@ impl<'f> ConfigReader<'f> {
             _ => credential(&named, &self.folder.join("credentials")),
         };
         match secret {
-            Ok(secret) => Some((secret, (*place).clone())),
+            Ok(secret) => {
+                self.secrets.insert(at.path.clone(), Some(secret.clone()));
+                Some((secret, (*place).clone()))
+            }
             Err(why) => self.fault(place, format!("`{}`: {why}", place.path)),
         }
     }

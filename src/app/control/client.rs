@@ -4,13 +4,14 @@ use std::io::ErrorKind;
 use std::path::Path;
 use std::time::Duration;
 
+use serde::de::DeserializeOwned;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
 
 use super::remote::{RemoteAnswer, RemoteService};
 use super::{
     ClientEnvelope, ClientMessage, ControlError, FeedEvent, Query, ServerEnvelope, ServerMessage,
-    VERSION,
+    Upkeep, VERSION,
 };
 use crate::service::{Command, CommandReply};
 
@@ -62,6 +63,15 @@ impl ControlClient {
     pub async fn query(&mut self, look: Query) -> Result<serde_json::Value, ControlError> {
         match self.exchange(ClientMessage::Query(look), false).await? {
             ServerMessage::QueryResult(document) => Ok(document),
+            other => Err(unexpected(&other)),
+        }
+    }
+
+    /// Has the service's own process do something.
+    pub async fn upkeep<T: DeserializeOwned>(&mut self, what: Upkeep) -> Result<T, ControlError> {
+        match self.exchange(ClientMessage::Upkeep(what), false).await? {
+            ServerMessage::QueryResult(document) => serde_json::from_value(document)
+                .map_err(|fault| ControlError::Unexpected(fault.to_string())),
             other => Err(unexpected(&other)),
         }
     }

@@ -16,7 +16,8 @@ use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::{Semaphore, broadcast, mpsc, oneshot, watch};
 
 use super::{
-    ClientEnvelope, ClientMessage, LINE_BYTES, PEERS, Query, ServerEnvelope, ServerMessage, VERSION,
+    ClientEnvelope, ClientMessage, LINE_BYTES, PEERS, Query, ServerEnvelope, ServerMessage, Upkeep,
+    UpkeepRequest, VERSION,
 };
 use crate::service::Submission;
 
@@ -53,6 +54,7 @@ pub struct ControlServer {
     pub read_history: HistoryReader,
     pub backup_took: BackupDurationReader,
     pub outdated: RestartCheck,
+    pub upkeep: mpsc::Sender<UpkeepRequest>,
 }
 
 /// Opens the socket with mode 0660. Replaces a stale socket of a crashed service, but never an
@@ -252,6 +254,21 @@ impl ControlServer {
             ClientMessage::Follow(_) => error(advice!(SERVICE, "follow")),
             ClientMessage::Command(ask) => self.submit(ask, by, confirmed).await,
             ClientMessage::Query(look) => self.query(look),
+            ClientMessage::Upkeep(what) => self.pass_on(what).await,
+        }
+    }
+
+    async fn pass_on(&self, what: Upkeep) -> ServerMessage {
+        let (reply_to, reply) = oneshot::channel();
+        let answered = async {
+            self.upkeep.send(UpkeepRequest { what, reply_to }).await.ok()?;
+            reply.await.ok()
+        };
+        match tokio::time::timeout(TURN_WITHIN, answered).await {
+            Ok(Some(Ok(document))) => ServerMessage::QueryResult(document),
+            Ok(Some(Err(trouble))) => ServerMessage::Error(trouble),
+            Ok(None) => stopping(),
+            Err(_late) => error(advice!(SERVICE, "busy")),
         }
     }
 

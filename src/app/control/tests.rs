@@ -60,6 +60,7 @@ fn fixture() -> Fixture {
         }),
         backup_took: Arc::new(|_| None),
         outdated: Arc::new(|| None),
+        upkeep: mpsc::channel(1).0,
     };
     tokio::spawn(control.serve(bind(&path).unwrap()));
     Fixture { _folder: folder, path, asks, publications, entries }

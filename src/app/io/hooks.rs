@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::time::Duration;
 
+use nix::unistd::{AccessFlags, access};
 use spot_backend::Backend;
 use spot_backend::link::Program;
 use spot_model::request::{Request, RequestResult};
@@ -32,6 +33,15 @@ const CHARACTERS_A_LINE: usize = 160;
 pub struct HostHook {
     pub method: CheckMethod,
     pub limit: Duration,
+}
+
+impl HostHook {
+    /// Its program for `host`, if this process cannot run that.
+    pub fn missing_program(&self, host: &HostName) -> Option<String> {
+        let CheckMethod::Run(words) = &self.method else { return None };
+        let program = words.first()?.replace(HOST, host.as_str());
+        access(program.as_str(), AccessFlags::X_OK).is_err().then_some(program)
+    }
 }
 
 /// The last run for each host, with its end once there is one.

@@ -106,6 +106,61 @@ fn a_faulty_file_changes_nothing_and_commands_still_work() {
 }
 
 #[test]
+fn a_token_whose_file_was_deleted_stops_working_and_a_failed_reload_says_so() {
+    let (home, page) = (Home::new(), listener().1);
+    let tokens = ["ci", "phone", "tablet"];
+    for name in tokens {
+        fs::write(home.path(name), format!("the-secret-of-the-{name}")).expect("written");
+        fs::set_permissions(home.path(name), fs::Permissions::from_mode(0o600)).expect("set");
+    }
+    let named = tokens.map(|name| format!("{name}: {{ file: {name} }}")).join(", ");
+    let page_key = format!("page: {{ listen: '{page}', tokens: {{ {named} }} }}\n");
+    home.configure(|config| format!("{config}{page_key}"));
+    let mut service = home.service();
+    let working = || {
+        tokens.map(|name| {
+            let mut command = super::spot();
+            command.env("SPOT_URL", format!("http://{page}"));
+            command.env("SPOT_API_TOKEN", format!("the-secret-of-the-{name}"));
+            command.arg("status").output().expect("it runs").status.success()
+        })
+    };
+
+    fs::remove_file(home.path("phone")).expect("removed");
+    let (code, out, err) = home.spot(&["reload"]);
+    assert!(code == 0 && out.contains("API token `phone`"), "{out}{err}");
+    assert_eq!(working(), [true, false, true]);
+
+    fs::remove_file(home.path("tablet")).expect("removed");
+    let typo = "signals: { a: { url: 'http://127.0.0.1:9', headers: { X-Api-Key:hunter2 } } }";
+    home.configure(|config| format!("{config}{page_key}{typo}\n"));
+    let (code, out, err) = home.spot(&["reload"]);
+    assert!(code == 1 && out.contains("still runs on the old"), "{out}{err}");
+    assert_eq!(working(), [true, false, false]);
+    service.says("still runs on the old");
+    let (_, status, _) = home.spot(&["status", "--json"]);
+    let said = [out, err, status, service.seen.concat()].concat();
+    assert!(!said.contains("hunter2"), "{said}");
+}
+
+#[test]
+fn doctor_has_the_service_run_the_checks() {
+    let home = Home::of(
+        &WORLD.replacen(", state: off", "", 1),
+        &POLICY.replacen("tier: medium", "busy_while: [whose], tier: medium", 1),
+    );
+    // In use only for a child of the service.
+    let script = format!("test $PPID = $(cat {})", home.path("pid").display());
+    home.configure(|config| {
+        format!("{config}checks: {{ whose: {{ run: [/bin/sh, -c, '{script}'] }} }}\n")
+    });
+    let service = home.service();
+    fs::write(home.path("pid"), service.child.id().to_string()).expect("written");
+    let (_, out, err) = home.spot(&["doctor", "--json"]);
+    assert!(out.contains("`whose` reports host2 as in use"), "{out}{err}");
+}
+
+#[test]
 fn a_reload_takes_new_hosts_signals_and_policies_but_no_other_cluster() {
     let home = Home::new();
     let lines = home.config.lines().filter(|line| !line.starts_with("  host3:"));

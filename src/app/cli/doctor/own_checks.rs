@@ -1,11 +1,14 @@
 //! The present results of the owner's own checks for each host that may be powered off. A check
 //! without a clear result keeps its host on forever, and one with a wrong result lets it be powered
-//! off while in use.
+//! off while in use. A running service tries them itself, because it has another user than this
+//! command, and a sandbox.
 
 use spot_model::HostName;
 
 use super::{DoctorContext, DoctorFindings};
-use crate::io::checks;
+use crate::cli::hints;
+use crate::control::{ControlError, Upkeep};
+use crate::io::checks::{self, BusyCheck, CheckMethod};
 use crate::io::machines::{ProbeResult, RealLink, probe_machine};
 
 pub(super) async fn own_checks(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
@@ -26,13 +29,40 @@ pub(super) async fn own_checks(visit: &DoctorContext<'_>, checks: &mut DoctorFin
                 });
                 continue;
             }
-            match checks::busy(check, name).await {
+            if let Some(program) = gains_privileges(check).filter(|_| hints::uses_systemd()) {
+                by.warning(told!("busy_while/privileged", check = word, program));
+            }
+            let asked = Upkeep::Check { host: name.clone(), check: word.clone() };
+            let result: Result<bool, String> = match visit.ask_service(asked).await {
+                Ok(result) => result,
+                Err(ControlError::NotRunning { .. }) => {
+                    by.unknown(told!("busy_while/no_service", check = word));
+                    checks::busy(check, name).await
+                }
+                Err(why) => {
+                    by.unknown(told!(
+                        "busy_while/untried",
+                        check = word,
+                        why,
+                        remedy = why.remedy()
+                    ));
+                    continue;
+                }
+            };
+            match result {
                 Ok(true) => by.good(told!("busy_while/busy", host = name, check = word)),
                 Ok(false) => by.good(told!("busy_while/idle", host = name, check = word)),
                 Err(why) => by.fault(told!("busy_while/unclear", why, host = name, check = word)),
             }
         }
     }
+}
+
+/// The sandbox forbids these programs, and their exit code 1 then reads as "not in use".
+fn gains_privileges(check: &BusyCheck) -> Option<&str> {
+    let CheckMethod::Run(words) = &check.method else { return None };
+    let program = words.first()?.rsplit('/').next()?;
+    ["sudo", "su", "doas"].contains(&program).then_some(program)
 }
 
 /// Whether `name` is a machine that is on.

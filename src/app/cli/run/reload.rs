@@ -1,24 +1,27 @@
-//! SIGHUP: the running service takes up a changed `spot.yaml`.
+//! `spot reload` and SIGHUP: the running service takes up a changed `spot.yaml`.
 //!
-//! Everything that can fail is prepared first, so a faulty file changes nothing. The keys that
-//! need a restart keep their values, and the others are taken.
+//! Everything that can fail is prepared first, so a faulty file changes nothing, except that
+//! withdrawn secrets stop working. The keys that need a restart keep their values, and the others
+//! are taken.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use serde_json::json;
 use spot_backend::{Backend, Clock};
 use spot_messages::{advice, phrase};
 use spot_model::Mode;
 use spot_planner::status::ServiceTrouble;
 use spot_pve::CallCounts;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, mpsc};
 
 use super::parts::Parts;
-use super::{Equipped, NAMELESS};
+use super::{Equipped, NAMELESS, trials};
 use crate::cli::connect::{self, ConnectedBackend};
 use crate::cli::{hints, local_machine, output};
 use crate::config::Config;
 use crate::config::changes::ConfigChanges;
+use crate::control::{Upkeep, UpkeepRequest};
 use crate::io::machines::RealLink;
 use crate::service::{self, Reload, ReloadSender, ServiceSettings};
 
@@ -90,44 +93,94 @@ pub struct Reloader<C> {
 
 impl<C: Clock> Reloader<C> {
     /// Never ends by itself.
-    pub fn follow(self) -> impl Future<Output = ()> {
+    pub fn follow(
+        mut self,
+        mut requests: mpsc::Receiver<UpkeepRequest>,
+    ) -> impl Future<Output = ()> {
         let hangup = Arc::new(Notify::new());
         let _rung = tokio::task::spawn_local(service::hangups(hangup.clone()));
-        self.reload_at(hangup)
+        async move {
+            loop {
+                tokio::select! {
+                    () = hangup.notified() => {
+                        tracing::info!("{}", phrase!(SERVICE, "config/hangup"));
+                        // The log has the outcome.
+                        let _logged = self.reload().await;
+                    }
+                    Some(request) = requests.recv() => self.serve(request).await,
+                }
+            }
+        }
     }
 
-    async fn reload_at(mut self, hangup: Arc<Notify>) {
-        loop {
-            hangup.notified().await;
-            tracing::info!("{}", phrase!(SERVICE, "config/hangup"));
-            match Config::read_discreetly(&self.running.place, false) {
-                Ok(read) => {
-                    let refused = self.take(&read).await.err();
-                    self.running.state().refused = refused.map(|why| (read, format!("{why:#}")));
-                }
-                Err(faults) => {
-                    faults.iter().for_each(|fault| tracing::error!("{}", output::plain(fault)));
-                }
+    /// A client that has left gets no reply, and its request is carried out all the same.
+    async fn serve(&mut self, UpkeepRequest { what, reply_to }: UpkeepRequest) {
+        let config = self.running.state().config.clone();
+        match what {
+            Upkeep::Reload => {
+                self.parts.links.policies.reload.notify_one();
+                let _left = reply_to.send(self.reload().await.map(|remarks| json!(remarks)));
             }
-            if let Some(ServiceTrouble { sentence, remedy }) = self.running.outdated() {
-                tracing::warn!("{}", output::plain(&format!("{sentence}; {remedy}")));
+            Upkeep::Check { host, check } => {
+                let _running = tokio::task::spawn_local(async move {
+                    let _left = reply_to.send(trials::check(&config, &host, &check).await);
+                });
             }
+            Upkeep::FindHook { host, hook } => {
+                let _left = reply_to.send(trials::find_hook(&config, &host, &hook));
+            }
+        }
+    }
+
+    /// Returns the warnings and what still needs a restart, or why the file was not taken.
+    async fn reload(&mut self) -> Result<Vec<ServiceTrouble>, ServiceTrouble> {
+        let is_taken = match Config::read_discreetly(&self.running.place, false) {
+            Ok(read) => {
+                let refused = self.take(&read).await.err();
+                let is_taken = refused.is_none();
+                self.running.state().refused = refused.map(|why| (read, format!("{why:#}")));
+                is_taken
+            }
+            Err(faults) => {
+                faults.iter().for_each(|fault| tracing::error!("{}", output::plain(fault)));
+                false
+            }
+        };
+        if !is_taken {
+            self.drop_withdrawn_secrets().await;
+        }
+        let warnings = self.running.state().config.warnings.clone().into_iter();
+        let warnings = warnings.map(|(sentence, remedy)| ServiceTrouble { sentence, remedy });
+        let Some(trouble) = self.running.outdated() else { return Ok(warnings.collect()) };
+        tracing::warn!("{}", output::plain(&format!("{}; {}", trouble.sentence, trouble.remedy)));
+        if is_taken { Ok(warnings.chain([trouble]).collect()) } else { Err(trouble) }
+    }
+
+    /// Only the page and its doors use these secrets, so nothing here can fail.
+    async fn drop_withdrawn_secrets(&mut self) {
+        let old = self.running.state().config.clone();
+        let next = old.without_withdrawn_secrets(&self.running.place);
+        if next != old {
+            self.parts.renew(&old, &next).await;
+            self.running.state().config = next;
+            tracing::warn!("{}", phrase!(SERVICE, "config/withdrawn"));
         }
     }
 
     async fn take(&mut self, read: &Config) -> anyhow::Result<()> {
         let old = self.running.state().config.clone();
         let ConfigChanges { next, taken, .. } = ConfigChanges::of(&old, read);
+        for (sentence, remedy) in next.warnings.iter().filter(|one| !old.warnings.contains(one)) {
+            tracing::warn!("{}; {}", output::plain(sentence), output::plain(remedy));
+        }
         if taken.is_empty() {
+            self.running.state().config = next;
             return Ok(());
         }
         (self.allowed)(&next)?;
         let link = RealLink::new(&next.beside).map_err(anyhow::Error::msg)?;
         let (cluster, calls) = self.reconnect(&old, &next).await?.unzip();
 
-        for (sentence, remedy) in next.warnings.iter().filter(|one| !old.warnings.contains(one)) {
-            tracing::warn!("{}; {}", output::plain(sentence), output::plain(remedy));
-        }
         let with_value = |key: &&str| match *key {
             "mode" if next.mode == Mode::Act => "mode (now act)".to_owned(),
             "mode" => "mode (now dry-run)".to_owned(),

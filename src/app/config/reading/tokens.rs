@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use super::{ConfigReader, Located};
-use crate::config::keys;
+use spot_messages::advice;
+
+use super::{ConfigReader, Located, MappingEntries};
+use crate::config::{credential_file, keys};
 use crate::web::ApiToken;
 
 /// Wrong tokens are not slowed down, so that an old one never locks out a right one. A token must
@@ -43,6 +45,12 @@ impl ConfigReader<'_> {
         }
         let entries = self.entries(at, &keys::API_TOKEN)?;
         let read_only = entries.get("read_only").map_or(Some(false), |at| self.read.yes_or_no(at));
+        // Deleting its file is how a token is withdrawn, so that must not stop the service.
+        if !self.secretless && self.file_is_gone(&entries) {
+            self.secrets.insert(at.path.clone(), None);
+            self.warnings.push(advice!(SERVICE, "config/token_gone", name));
+            return None;
+        }
         let (secret, place) = self.secret(&entries, at)?;
         let text = secret.reveal();
         if text.len() < SHORTEST_TOKEN || !text.bytes().all(|b| b.is_ascii_graphic()) {
@@ -53,6 +61,19 @@ impl ConfigReader<'_> {
             return self.fault(&place, why);
         }
         Some(ApiToken { secret, read_only: read_only? })
+    }
+
+    fn file_is_gone(&mut self, entries: &MappingEntries<'_>) -> bool {
+        match (entries.get("file"), entries.get("credential"), entries.get("env")) {
+            (Some(file), None, None) => {
+                self.path(file).is_some_and(|path| path.try_exists().is_ok_and(|exists| !exists))
+            }
+            (None, Some(name), None) => {
+                let folder = self.folder.join("credentials");
+                self.text(name).is_some_and(|name| credential_file(name, &folder).is_err())
+            }
+            (_, _, _) => false,
+        }
     }
 }
 
@@ -78,6 +99,14 @@ mod tests {
         let path = folder.path().join("spot.yaml");
         std::fs::write(&path, text).unwrap();
         Config::read(path).map_err(|faults| faults.join("\n"))
+    }
+
+    #[test]
+    fn a_token_whose_file_is_gone_is_left_out_with_a_warning() {
+        let tokens = "{ ci: { file: one }, old: { file: gone }, phone: { credential: gone } }";
+        let config = read(tokens).unwrap();
+        assert_eq!(Vec::from_iter(config.page.unwrap().tokens.keys()), ["ci"]);
+        assert_eq!(config.warnings.len(), 2, "{:?}", config.warnings);
     }
 
     #[test]

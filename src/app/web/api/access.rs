@@ -127,6 +127,12 @@ impl ApiCaller {
                 self.may_act()?;
                 control.answer(what, &self.name, confirmed).await
             }
+            ClientMessage::Upkeep(_) => {
+                return Err(ApiError::new(
+                    StatusCode::FORBIDDEN,
+                    advice!(SERVICE, "upkeep/remote"),
+                ));
+            }
             ClientMessage::Query(_) | ClientMessage::Follow(_) => {
                 control.answer(what, &self.name, confirmed).await
             }

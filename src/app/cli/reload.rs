@@ -1,0 +1,32 @@
+//! `spot reload`: has the service read `spot.yaml` and the policies again, and tells what came of
+//! it. `systemctl reload spot` runs this command, so it fails when the reload does.
+
+use spot_messages::{advice, phrase};
+use spot_planner::status::ServiceTrouble;
+
+use super::{Exit, hints, output, query};
+use crate::config::Config;
+use crate::control::{ControlError, Upkeep};
+
+pub async fn reload(config: &Config) -> anyhow::Result<Exit> {
+    let Some(mut client) = query::connect_service(config).await? else {
+        let (sentence, remedy) = advice!(SERVICE, "config/not_running");
+        anyhow::bail!("{sentence}; {remedy}");
+    };
+    let (exit, said) = match client.upkeep::<Vec<ServiceTrouble>>(Upkeep::Reload).await {
+        Ok(warnings) => {
+            let reloaded = [phrase!(SERVICE, "config/reloaded")].into_iter();
+            (Exit::Success, reloaded.chain(warnings.iter().map(with_its_remedy)).collect())
+        }
+        Err(ControlError::Refused(refused)) => (Exit::Failure, vec![with_its_remedy(&refused)]),
+        Err(error) => return Err(query::with_remedy(error)),
+    };
+    for line in said {
+        output::line(&output::plain(&line))?;
+    }
+    Ok(exit)
+}
+
+fn with_its_remedy(ServiceTrouble { sentence, remedy }: &ServiceTrouble) -> String {
+    hints::adapt_commands(&format!("{sentence}; {remedy}"))
+}
