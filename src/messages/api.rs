@@ -44,7 +44,6 @@ pub const ROWS: &[Row] = &[
         "send as many bytes as `Content-Length` says",
     ),
     ("path", "the path is not valid UTF-8", "write the name as the policy or PVE has it"),
-    ("not_leased", "{name} has no lease of {host} now, and it is neither paused nor drained", ""),
     (
         "too_many",
         "too many requests are already waiting or streaming",

@@ -52,6 +52,11 @@ pub const ROWS: &[Row] = &[
     ("undrain/not", "{host} is not drained", ""),
     ("release/pause", "{host} follows its schedule again", ""),
     ("release/lease", "your lease of {host} is over", ""),
+    (
+        "release/nothing",
+        "{by} has no lease of {host} now, and has neither paused nor drained it",
+        "",
+    ),
     ("release/proof", "the test wake of {host} is cancelled", ""),
     ("freeze", "{host} and its guests stay exactly as they are [until spot unfreeze {host}]", ""),
     ("freeze/already", "{host} is already frozen, by {by}", ""),
@@ -161,6 +166,11 @@ pub const ROWS: &[Row] = &[
         "nothing_to_end",
         "{host} has no lease of yours, no pause and no drain",
         "spot why {host} shows what keeps it on or off",
+    ),
+    (
+        "not_yours",
+        "the drain, pause or test wake of {host} was not begun by {by}",
+        "[spot release {host} --yes] ends it all the same",
     ),
     ("undo/nothing", "{host} has no power-off that can be undone", "[spot up {host}]"),
     ("only_others", "{host} is on only for {leases}", "[spot release {host} --yes] ends that too"),

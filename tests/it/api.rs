@@ -183,6 +183,35 @@ fn tokens_hold_leases_and_a_repeated_request_does_no_harm() {
 }
 
 #[test]
+fn a_token_releases_only_what_it_began() {
+    let home = Home::start();
+    let post = |command: &str, token| {
+        let answer = home.send("post", &format!("/api/v1/hosts/host2/{command}"), token, "");
+        assert_eq!(answer.status, 200, "{command}: {}", answer.body);
+    };
+    let shown = || host(&home.get("/api/v1/status", READER).json(), "host2").clone();
+    let paused = || shown()["leases"].to_string().contains("\"rest\"");
+    let drained = || shown()["emptying"] == true;
+    let testing = || shown()["proving"] == true;
+    let cases: [(&str, &dyn Fn() -> bool); 3] =
+        [("down", &paused), ("drain", &drained), ("test-wake", &testing)];
+    for (command, stands) in cases {
+        post(command, ANNA);
+        post("release", CI);
+        let (code, said) = home.laptop(CI, &["release", "host2"]);
+        assert!(code == 1 && said.contains("--yes") && stands(), "{command}: {said}");
+        post("release", ANNA);
+        assert!(!stands(), "{command}");
+    }
+    post("drain", ANNA);
+    post("up", CI);
+    post("release", CI);
+    assert!(drained() && !holders(&home, "host2").contains(&"ci".to_owned()));
+    post("release?yes", CI);
+    assert!(!drained());
+}
+
+#[test]
 fn a_laptop_without_spot_yaml_gets_what_the_socket_gives() {
     let home = Home::start();
     let (code, said) = home.laptop(ANNA, &["up", "host3", "--for", "4h"]);

@@ -117,6 +117,7 @@ impl Watch {
             Command::Up { .. }
             | Command::Drain { .. }
             | Command::Undrain { .. }
+            | Command::ReleaseOwn { .. }
             | Command::Preview { .. } => {}
         }
     }

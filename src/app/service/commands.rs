@@ -62,6 +62,13 @@ pub(super) struct Requester<'a> {
     pub confirmed: bool,
 }
 
+/// Whose drain, pause and test wake a `release` ends.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ReleaseScope {
+    All,
+    Own { repeatable: bool },
+}
+
 /// The entries to journal, and the sentences of the reply.
 #[derive(Debug, Default)]
 pub(super) struct Accepted {
@@ -159,7 +166,10 @@ impl CommandContext<'_> {
             Command::Drain { host, leave_others } => self.drain(host, asker, *leave_others)?,
             Command::Undo { host } => self.undo(host, asker)?,
             Command::Undrain { host } => self.undrain(host, by)?,
-            Command::Release { host } => self.release(host, asker)?,
+            Command::Release { host } => self.release(host, asker, ReleaseScope::All)?,
+            Command::ReleaseOwn { host, repeatable } => {
+                self.release(host, asker, ReleaseScope::Own { repeatable: *repeatable })?
+            }
             Command::Freeze { host } => self.freeze(host, by)?,
             Command::Unfreeze { host } => self.unfreeze(host, by)?,
             Command::TestWake { host } => self.test_wake(host, by)?,
@@ -366,21 +376,28 @@ impl CommandContext<'_> {
         Ok(granted.followed(host_id(CommandWant::Down, name)))
     }
 
-    /// Ends a drain; if there is none, a `down` of any user and the user's own leases. Leases of
+    /// Ends a drain; if there is none, a `down`, a test wake and the user's own leases. Leases of
     /// others end only after a confirmation.
-    fn release(&self, name: &HostName, asker: Requester<'_>) -> Result<Accepted, CommandReply> {
+    fn release(
+        &self,
+        name: &HostName,
+        asker: Requester<'_>,
+        scope: ReleaseScope,
+    ) -> Result<Accepted, CommandReply> {
         let (record, by) = (self.ledger.host(name), asker.by);
         let host = || name.clone();
-        if record.drained().is_some() {
+        let may_end = |began: &str| scope == ReleaseScope::All || began == by;
+        if record.drained().is_some_and(|drain| may_end(&drain.by)) {
             return self.undrain(name, by);
         }
         let why = reason!("over/by", by);
         let mut granted = Accepted::default();
-        if record.pause.is_some() {
+        if record.pause.as_ref().is_some_and(|pause| may_end(&String::from(pause.by.clone()))) {
             let ended = Entry::ScheduleResumed { host: host(), why: why.clone() };
             granted.add(Accepted::one(ended, reply!("release/pause", host = name)));
         }
-        if self.ledger.test_wakes.contains_key(name) {
+        let tester = record.tested_by.as_deref().unwrap_or_default();
+        if self.ledger.test_wakes.contains_key(name) && may_end(tester) {
             let ended = Entry::TestWakeEnded { host: host(), why };
             granted.add(Accepted::one(ended, reply!("release/proof", host = name)));
         }
@@ -389,6 +406,10 @@ impl CommandContext<'_> {
         if !own.is_empty() {
             granted.entries.extend(own.iter().map(|lease| self.end_lease(name, lease, by)));
             granted.sentences.push(reply!("release/lease", host = name));
+        }
+        if granted.entries.is_empty() && scope == (ReleaseScope::Own { repeatable: true }) {
+            self.known_host(name)?;
+            return Ok(Accepted::said(reply!("release/nothing", by, host = name)));
         }
         if granted.entries.is_empty() && !record.bookings.is_empty() {
             let own = record.bookings.iter().any(|one| one.by == by);
@@ -410,6 +431,10 @@ impl CommandContext<'_> {
         }
         if granted.entries.is_empty() {
             self.known_host(name)?;
+            let is_testing = self.ledger.test_wakes.contains_key(name);
+            if record.drained().is_some() || record.pause.is_some() || is_testing {
+                return Err(refused!("not_yours", by, host = name));
+            }
             return Err(refused!("nothing_to_end", host = name));
         }
         Ok(granted)

@@ -70,6 +70,14 @@ pub enum Command {
     Release {
         host: HostName,
     },
+    /// The same for a token of the API without a confirmation: it ends only what that token began.
+    #[serde(skip)]
+    ReleaseOwn {
+        host: HostName,
+        /// Its client may send it twice. So it cancels no later lease, and succeeds if there is
+        /// nothing to end.
+        repeatable: bool,
+    },
     Freeze {
         host: HostName,
     },
@@ -114,6 +122,7 @@ impl Command {
             | Command::Undo { .. }
             | Command::Undrain { .. }
             | Command::Release { .. }
+            | Command::ReleaseOwn { .. }
             | Command::Freeze { .. }
             | Command::Unfreeze { .. }
             | Command::TestWake { .. }
@@ -133,6 +142,7 @@ impl Command {
             | Command::Undo { .. }
             | Command::Undrain { .. }
             | Command::Release { .. }
+            | Command::ReleaseOwn { .. }
             | Command::Freeze { .. }
             | Command::Unfreeze { .. } => &[],
         }

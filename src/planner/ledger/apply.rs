@@ -106,8 +106,14 @@ impl Ledger {
                 self.hours.retain(|one| other(one) && at < one.until + RECENT);
                 self.hours.push(hours.clone());
             }
-            Entry::TestWakeRequested { host, .. } => drop(self.test_wakes.insert(host.clone(), at)),
-            Entry::TestWakeEnded { host, .. } => drop(self.test_wakes.remove(host)),
+            Entry::TestWakeRequested { host, by } => {
+                self.test_wakes.insert(host.clone(), at);
+                self.host_mut(host).tested_by = Some(by.clone());
+            }
+            Entry::TestWakeEnded { host, .. } => {
+                self.test_wakes.remove(host);
+                self.host_mut(host).tested_by = None;
+            }
             Entry::PowerWasOut { until, .. } => self.power_back = Some(*until),
             Entry::GuestMoved { guest, from, to, .. } => {
                 let record = self.moved(*guest, to);

@@ -204,6 +204,9 @@ pub struct HostRecord {
     pub ended: Vec<EndedLease>,
     pub pause: Option<Pause>,
     pub mark: Option<HoldRecord>,
+    /// Who asked for the test wake that is under way.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tested_by: Option<String>,
     /// Whether it is a member of the cluster, and since when that has been so.
     pub member: bool,
     pub since: Option<Timestamp>,

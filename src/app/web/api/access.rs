@@ -17,6 +17,7 @@ use tokio::time::Instant;
 use super::Api;
 use crate::control::{ClientMessage, ServerEnvelope, ServerMessage, VERSION};
 use crate::io::Secret;
+use crate::service::Command;
 use crate::web::{PeerAddress, Web, auth};
 
 /// Wrong tokens are logged this often at most, so that they cannot fill the log.
@@ -123,9 +124,15 @@ impl ApiCaller {
                 let read = self.web.on_thread(move || Ok(control.query(query))).await;
                 read.unwrap_or_else(ServerMessage::Error)
             }
-            ClientMessage::Command(_) => {
+            ClientMessage::Command(command) => {
                 self.may_act()?;
-                control.answer(what, &self.name, confirmed).await
+                let command = match command {
+                    Command::Release { host } if !confirmed => {
+                        Command::ReleaseOwn { host, repeatable: false }
+                    }
+                    other => other,
+                };
+                control.answer(ClientMessage::Command(command), &self.name, confirmed).await
             }
             ClientMessage::Upkeep(_) => {
                 return Err(ApiError::new(

@@ -10,8 +10,7 @@ use axum::response::Response;
 use serde::Serialize;
 use spot_messages::{about, advice, phrase};
 use spot_model::HostName;
-use spot_planner::ledger::Wants;
-use spot_planner::status::{CommandPreview, CommandView, LeaseView};
+use spot_planner::status::{CommandPreview, CommandView};
 
 use super::access::{ApiCaller, ApiError, json};
 use super::body::ApiBody;
@@ -73,7 +72,8 @@ pub(super) async fn for_host(
             Command::Down { hosts: vec![host], until, for_seconds, leave_others: false }
         }
         "undo" => Command::Undo { host },
-        "release" => Command::Release { host },
+        "release" if options.flag("yes")? || options.flag("preview")? => Command::Release { host },
+        "release" => Command::ReleaseOwn { host, repeatable: true },
         "drain" => Command::Drain { host, leave_others: false },
         "undrain" => Command::Undrain { host },
         "freeze" => Command::Freeze { host },
@@ -139,8 +139,6 @@ async fn execute(
     let _place = wait.map(|_| caller.web.0.api_waiters.try_acquire()).transpose().map_err(full)?;
     let reply = if only_shown {
         preview(caller, command).await?
-    } else if let Some(reply) = already_released(caller, &command).filter(|_| !yes) {
-        reply
     } else {
         submit(caller, command, yes).await?
     };
@@ -174,20 +172,6 @@ async fn preview(caller: &ApiCaller, of: Command) -> Result<CommandReply, ApiErr
         }
     }
     Ok(reply)
-}
-
-/// The reply to a `release` that has nothing to end now. A client may repeat a request whose answer
-/// was lost, and the service would then refuse it, or cancel the caller's later leases.
-fn already_released(caller: &ApiCaller, command: &Command) -> Option<CommandReply> {
-    let Command::Release { host } = command else { return None };
-    let published = caller.web.published();
-    let shown = published.status.hosts.iter().find(|shown| shown.name == *host)?;
-    let ends = |lease: &LeaseView| lease.wants == Wants::Off || lease.by == caller.name;
-    if shown.draining || shown.testing_wake || shown.leases.iter().any(ends) {
-        return None;
-    }
-    let sentence = phrase!(API, "not_leased", name = caller.name, host);
-    Some(CommandReply::Accepted { sentences: vec![sentence.into()], follow: Vec::new() })
 }
 
 /// How far these commands are, after at most `wait`. Without it, being accepted is success.

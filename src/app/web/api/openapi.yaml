@@ -136,10 +136,10 @@ paths:
   /api/v1/hosts/{host}/release:
     post:
       tags: [commands]
-      summary: End the token's lease of a host, or its pause, test wake or drain.
+      summary: End the lease, pause, test wake or drain of a host that this token began.
       description: >-
-        If there is nothing to end, the answer is 200 all the same. Only with `yes` does it end the
-        leases of others, or cancel leases that begin later.
+        If there is nothing to end, the answer is 200 all the same. Only with `yes` does it end
+        what others began, or cancel leases that begin later.
       parameters: *plain
       responses: *outcomes
   /api/v1/hosts/{host}/drain:
