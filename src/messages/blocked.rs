@@ -514,7 +514,7 @@ pub const ROWS: &[Row] = &[
     (
         "hook_failed/after_on",
         "hook {hook} of {host} failed {times}: {why}",
-        "remove the cause; after {most} failures, do manually what the hook does",
+        "remove the cause; [spot up {host}] runs the hook again",
     ),
     (
         "busy_while",

@@ -14,6 +14,7 @@ pub const ROWS: &[Row] = &[
     ("up/alone", ", without its guests", ""),
     ("up/drained", ", drained [until spot undrain {host}]", ""),
     ("up/guests", ", and guests that prefer it move there", ""),
+    ("up/hooks", "these hooks of {host} run now, because one has failed: {hooks}", ""),
     ("up/low", "{host} is always on", ""),
     ("down", "{host} is set to stay off until {until}", ""),
     ("down/window", "{host} is set to stay off until policy {policy} opens at {until}", ""),

@@ -368,6 +368,16 @@ cases:
         - { at: Mon 07:58, hook_fails: { hook: prepare, output: busy } }
         - { at: Mon 08:01, hook_works: prepare }
       ends: Mon 08:04
+  blocked hook_failed/after_on:
+    at: Mon 08:50
+    then: { on: [host3] }
+    story:
+      settings: { hooks: { unlock: { takes: 5s } } }
+      policy: { hosts: { host3: { after_on: unlock } }, policies: [*day] }
+      events:
+        - { at: Mon 07:57, hook_fails: { hook: unlock, output: busy } }
+        - { at: Mon 08:48, hook_works: unlock }
+      ends: Mon 08:53
   blocked rest_in_vain:
     at: Mon 08:22
     then: *off

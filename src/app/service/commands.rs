@@ -15,6 +15,7 @@ macro_rules! refused {
 
 mod door;
 mod drain_freeze;
+mod failed_hooks;
 mod guest;
 mod knock;
 mod lease;
@@ -154,8 +155,9 @@ impl CommandContext<'_> {
                     granted.add(self.up_guest(self.number(guest)?, &lease_request)?);
                 }
                 if !hosts.is_empty() || guest.is_none() {
-                    granted
-                        .add(self.each(hosts, |name, host| self.up(name, host, &lease_request))?);
+                    granted.add(self.each(hosts, |name, host| {
+                        self.up_with_hooks(name, host, &lease_request)
+                    })?);
                 }
                 granted
             }

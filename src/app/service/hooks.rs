@@ -24,7 +24,9 @@ pub(super) fn of_ready_hosts(
         let Entry::HostReady { host, .. } = entry else { return None };
         let named = policy.host(host).is_some_and(|settings| !settings.after_on.is_empty());
         let wanted = named && (mode == Mode::Act || ledger.waking(host).is_some());
-        (wanted || ledger.host(host).hooks.prepared.is_some()).then(|| due(policy, host, false))
+        let hooks = &ledger.host(host).hooks;
+        let is_owed = hooks.prepared.is_some() || !hooks.owed.is_empty();
+        (wanted || is_owed).then(|| due(policy, ledger, host, false))
     };
     news.iter().filter_map(ready).collect()
 }
@@ -56,7 +58,7 @@ pub(super) fn ended(
                 ..DeclinedPowerOff::after(record.declined.as_ref(), now)
             };
             entries.push(Entry::PowerOffDeclined { host: host.clone(), declined });
-            entries.push(due(policy, host, true));
+            entries.push(due(policy, ledger, host, true));
         }
     }
     entries
@@ -76,7 +78,7 @@ pub(super) fn next_after_on(ledger: &Ledger, seen: &Observation, now: Timestamp)
             && record.ready.is_some()
             && seen.is_member(host)
         {
-            entries.push(started(host, hook, HookPoint::AfterOn));
+            entries.push(started(host, hook, HookPoint::AfterOn, &[]));
         }
     }
     entries
@@ -93,21 +95,28 @@ pub(super) fn of_sleeps(
     for (host, record) in &ledger.hosts {
         let sleeps = plan.transitions.sleeping.contains(host) || ledger.stopping().contains(host);
         if !sleeps && record.prepares_sleep() && seen.is_complete() && seen.is_member(host) {
-            entries.push(due(policy, host, true));
+            entries.push(due(policy, ledger, host, true));
         } else if ruling.hooks_cleared.contains(host) && record.hooks.running.is_none() {
-            let next =
-                policy.host(host).and_then(|it| record.hooks.next_before_off(&it.before_off));
-            entries.extend(next.map(|hook| started(host, hook, HookPoint::BeforeOff)));
+            let Some(settings) = policy.host(host) else { continue };
+            let next = record.hooks.next_before_off(&settings.before_off);
+            let begin =
+                |hook: &String| started(host, hook, HookPoint::BeforeOff, &settings.after_on);
+            entries.extend(next.map(begin));
         }
     }
     entries
 }
 
-fn started(host: &HostName, hook: &str, point: HookPoint) -> Entry {
-    Entry::HookStarted { host: host.clone(), hook: hook.to_owned(), point }
+fn started(host: &HostName, hook: &str, point: HookPoint, after_on: &[String]) -> Entry {
+    Entry::HookStarted {
+        host: host.clone(),
+        hook: hook.to_owned(),
+        point,
+        after_on: after_on.to_vec(),
+    }
 }
 
-fn due(policy: &Policy, host: &HostName, given_up: bool) -> Entry {
-    let hooks = policy.host(host).map(|settings| settings.after_on.clone()).unwrap_or_default();
-    Entry::HooksDue { host: host.clone(), hooks, given_up }
+fn due(policy: &Policy, ledger: &Ledger, host: &HostName, given_up: bool) -> Entry {
+    let named = policy.host(host).map_or(&[][..], |settings| &settings.after_on);
+    Entry::HooksDue { host: host.clone(), hooks: ledger.host(host).hooks.owed_and(named), given_up }
 }

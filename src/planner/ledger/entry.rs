@@ -583,6 +583,9 @@ pub enum Entry {
         host: HostName,
         hook: String,
         point: HookPoint,
+        /// With a hook of `before_off`: those that the policy names to undo it.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        after_on: Vec<String>,
     },
     HookEnded {
         host: HostName,
@@ -590,7 +593,8 @@ pub enum Entry {
         /// Why it failed, with the end of its output.
         failure: Option<String>,
     },
-    /// The hooks of `after_on` are to run: the host is ready, or its sleep was `given_up`.
+    /// The hooks of `after_on` are to run: the host is ready, its sleep was `given_up`, or a user
+    /// has failed ones tried again.
     HooksDue {
         host: HostName,
         hooks: Vec<String>,

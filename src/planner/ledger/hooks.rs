@@ -6,7 +6,7 @@ use spot_model::{HookPoint, HookRun};
 
 use super::failure::{AttemptKind, Failure};
 
-/// How often a hook of `after_on` is tried. After that it is only reported.
+/// How often a hook of `after_on` is tried. After that it is reported, and the next one runs.
 pub const AFTER_ON_TRIES: u32 = 3;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,6 +20,13 @@ pub struct HookRecord {
     pub due: Vec<String>,
     /// The failures of the first of them.
     pub failure: Option<Failure>,
+    /// The hooks of `after_on` that were given up, each with its failures.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub failed: Vec<(String, Failure)>,
+    /// The hooks of `after_on` that undo a `before_off` which has begun. They run even if the
+    /// policy no longer names them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub owed: Vec<String>,
     /// When the last hook ended. What was read before may no longer be true.
     pub ended_at: Option<Timestamp>,
 }
@@ -40,8 +47,22 @@ impl HookRecord {
         Some(failure.until(AttemptKind::Drain))
     }
 
-    pub(super) fn started(&mut self, run: HookRun) {
+    /// The hooks of `after_on` that are owed but no longer `named`, and then those that are.
+    pub fn owed_and(&self, named: &[String]) -> Vec<String> {
+        let dropped = self.owed.iter().filter(|hook| !named.contains(hook));
+        dropped.chain(named).cloned().collect()
+    }
+
+    /// The hooks of `after_on` that have not succeeded, if one of them has failed.
+    pub fn to_try_again(&self) -> Option<Vec<String>> {
+        let failed = self.failed.iter().map(|(hook, _)| hook);
+        let has_failed = !self.failed.is_empty() || self.failure.is_some();
+        has_failed.then(|| failed.chain(&self.due).cloned().collect())
+    }
+
+    pub(super) fn started(&mut self, run: HookRun, after_on: &[String]) {
         if run.point == HookPoint::BeforeOff {
+            self.owed = self.owed_and(after_on);
             self.prepared.get_or_insert_default();
             self.drop_due();
         }
@@ -60,20 +81,35 @@ impl HookRecord {
             // The record of the declined power-off has its cause.
             (HookPoint::BeforeOff, Some(_)) => {}
             (HookPoint::AfterOn, None) => {
-                self.due.retain(|hook| *hook != run.hook);
-                self.failure = None;
+                self.settle(&run.hook);
             }
+            // Earlier hooks have become due again while it ran, and it has its turn after them.
+            (HookPoint::AfterOn, Some(_)) if self.due.first() != Some(&run.hook) => {}
             (HookPoint::AfterOn, Some(why)) => {
-                self.failure = Some(Failure::again(self.failure.as_ref(), at, Some(why.clone())));
+                let failure = Failure::again(self.failure.as_ref(), at, Some(why.clone()));
+                if failure.times < AFTER_ON_TRIES {
+                    self.failure = Some(failure);
+                } else {
+                    self.settle(&run.hook);
+                    self.failed.push((run.hook, failure));
+                }
             }
         }
     }
 
+    /// A hook of `after_on` has succeeded, or is given up.
+    fn settle(&mut self, hook: &str) {
+        self.due.retain(|due| due != hook);
+        self.owed.retain(|owed| owed != hook);
+        self.failure = None;
+    }
+
     pub(super) fn became_due(&mut self, hooks: &[String]) {
-        (self.prepared, self.due, self.failure) = (None, hooks.to_vec(), None);
+        self.drop_due();
+        (self.prepared, self.due) = (None, hooks.to_vec());
     }
 
     pub(super) fn drop_due(&mut self) {
-        (self.due, self.failure) = (Vec::new(), None);
+        (self.due, self.failure, self.failed) = Default::default();
     }
 }

@@ -422,9 +422,9 @@ impl HostRecord {
                 // With pauses between attempts, this duration says nothing about the next wake.
                 self.expected = None;
             }
-            Entry::HookStarted { host, hook, point } => {
+            Entry::HookStarted { host, hook, point, after_on } => {
                 let (host, hook, point) = (host.clone(), hook.clone(), *point);
-                self.hooks.started(HookRun { host, hook, point, since: at });
+                self.hooks.started(HookRun { host, hook, point, since: at }, after_on);
             }
             Entry::HookEnded { failure, .. } => self.hooks.ended(at, failure.as_ref()),
             Entry::HooksDue { hooks, .. } => self.hooks.became_due(hooks),

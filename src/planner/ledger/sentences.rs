@@ -135,7 +135,9 @@ impl fmt::Display for Entry {
             Entry::PowerWasOut { until, .. } => {
                 entry!("power_was_out/unseen", until = end(Some(*until)))
             }
-            Entry::HookStarted { host, hook, point } => entry!("hook_started", host, hook, point),
+            Entry::HookStarted { host, hook, point, .. } => {
+                entry!("hook_started", host, hook, point)
+            }
             Entry::HookEnded { host, hook, failure: None } => entry!("hook_ended", host, hook),
             Entry::HookEnded { host, hook, failure: Some(why) } => {
                 entry!("hook_ended/failed", host, hook, why)

@@ -4,7 +4,6 @@ use spot_messages::BlockCode;
 use spot_model::HostName;
 use spot_policy::Host;
 
-use crate::ledger::AFTER_ON_TRIES;
 use crate::plan::constraints::rules::sent_off_since;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::reasons::{Blocked, blocked};
@@ -26,9 +25,10 @@ fn before_off(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option
 
 fn after_on(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
     let hooks = &ctx.ledger.host(host).hooks;
-    let (hook, failure) = hooks.due.first().zip(hooks.failure.as_ref())?;
+    let given_up = hooks.failed.first().map(|(hook, failure)| (hook, failure));
+    let (hook, failure) = hooks.due.first().zip(hooks.failure.as_ref()).or(given_up)?;
     let why = failure.because.as_deref().unwrap_or_default();
     let times = if failure.times == 1 { "once".into() } else { format!("{} times", failure.times) };
-    let blocked = blocked!("hook_failed/after_on", host, hook, times, why, most = AFTER_ON_TRIES);
+    let blocked = blocked!("hook_failed/after_on", host, hook, times, why);
     Some(blocked.until(hooks.next_try()))
 }
