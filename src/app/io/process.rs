@@ -26,6 +26,8 @@ const LONGEST_COMPLAINT: usize = 160;
 /// How long output is still read after a program has ended. What it has left running, such as the
 /// master connection of `ssh`, may keep the pipes open for hours.
 const OUTPUT_WITHIN: Duration = Duration::from_millis(200);
+/// Waits until its input is closed, and then kills its process group.
+const GUARD_SCRIPT: &str = "read -r never; kill -s KILL 0";
 
 /// What a program wrote until it ended or was killed.
 pub struct Attempt {
@@ -103,24 +105,43 @@ async fn collect(pipe: Option<impl AsyncRead + Unpin>, kept: &mut Vec<u8>) {
     }
 }
 
-/// Killed as a whole when dropped, unless its program has ended by itself.
-pub struct ProcessGroup(Option<Pid>);
+/// Killed as a whole when it is dropped or `spot` dies, unless its program has ended by itself.
+pub struct ProcessGroup {
+    id: Option<Pid>,
+    /// A shell in the group that reads from a pipe which only this process holds open.
+    guard: Option<Child>,
+}
 
 impl ProcessGroup {
     /// The group of a program that was started with `process_group(0)`.
     pub fn of(program: &Child) -> ProcessGroup {
-        ProcessGroup(program.id().and_then(|id| i32::try_from(id).ok()).map(Pid::from_raw))
+        let id = program.id().and_then(|id| i32::try_from(id).ok());
+        // systemd ends all processes of its unit by itself.
+        let is_unit = std::env::var_os("NOTIFY_SOCKET").is_some();
+        let guard = id.filter(|_| !is_unit).and_then(start_guard);
+        ProcessGroup { id: id.map(Pid::from_raw), guard }
     }
 
     /// The program ended by itself. Its process id may soon belong to another process.
     pub fn disarm(&mut self) {
-        self.0 = None;
+        self.id = None;
+        // The guard is killed before its pipe is closed, so that it spares what was left running.
+        if let Some(mut guard) = self.guard.take() {
+            let _gone = guard.start_kill();
+        }
     }
+}
+
+/// Without a shell there is no guard, and the program runs all the same.
+fn start_guard(group: i32) -> Option<Child> {
+    let mut shell = Command::new("/bin/sh");
+    shell.args(["-c", GUARD_SCRIPT]).env_clear().process_group(group);
+    shell.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().ok()
 }
 
 impl Drop for ProcessGroup {
     fn drop(&mut self) {
-        if let Some(group) = self.0 {
+        if let Some(group) = self.id {
             // An error means that the group has ended already.
             let _gone = killpg(group, Signal::SIGKILL);
         }
@@ -142,6 +163,17 @@ mod tests {
         let ran = ran("head -c 3000000 /dev/zero && echo done >&2").await;
         assert_eq!((ran.code, ran.output.len()), (Some(0), LARGEST_BYTES));
         assert_eq!(ran.complaint, "done");
+    }
+
+    #[tokio::test]
+    async fn a_program_ends_when_spot_is_killed() {
+        let mut program = Command::new("/bin/sleep").arg("300").process_group(0).spawn().unwrap();
+        let mut group = ProcessGroup::of(&program);
+        // That is all that the kernel does when it kills this process.
+        drop(group.guard.as_mut().unwrap().stdin.take());
+        let ended = timeout(Duration::from_secs(60), program.wait()).await.unwrap().unwrap();
+        group.disarm();
+        assert_eq!(ended.code(), None);
     }
 
     #[tokio::test]
