@@ -13,6 +13,7 @@
 //! URLs and tokens never appear in the log: the name of an ntfy topic is often its only protection.
 
 mod alerts;
+mod links;
 mod outbox;
 mod providers;
 
@@ -23,6 +24,7 @@ use std::time::Duration;
 pub use alerts::{Alert, AlertKind, AlertTopic, KINDS, SEVERITIES, Severity};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+pub use links::{HourOffer, LinkMaker};
 pub use outbox::{NoticeContent, Outbox, QuietHours};
 use providers::SendError;
 pub use providers::{Mail, MailTls, Provider, send_test};
@@ -63,6 +65,20 @@ pub struct Notice {
     pub title: String,
     /// One sentence per alert, each followed by its remedy.
     pub text: String,
+    pub offers: Vec<HourOffer>,
+}
+
+impl Notice {
+    /// The label and the address of each link.
+    fn links(&self) -> impl Iterator<Item = (String, &str)> {
+        self.offers.iter().filter_map(|offer| Some((offer.label(), offer.link.as_ref()?.reveal())))
+    }
+
+    /// The text, followed by the links but for the first `buttons`.
+    fn text_with_links(&self, buttons: usize) -> String {
+        let lines = self.links().skip(buttons).map(|(label, link)| format!("\n\n{label}: {link}"));
+        lines.fold(self.text.clone(), |text, line| text + &line)
+    }
 }
 
 /// Per channel, how many notices were sent, retried, refused, dropped or lost.
@@ -87,9 +103,10 @@ pub fn send_notices(
     here: TimeZone,
     mut publications: watch::Receiver<Arc<Published>>,
     told: NoticeCounts,
+    links: LinkMaker,
 ) -> impl Future<Output = ()> {
     publications.mark_unchanged();
-    run(ways, here, publications, told)
+    run(ways, here, publications, told, links)
 }
 
 async fn run(
@@ -97,6 +114,7 @@ async fn run(
     here: TimeZone,
     mut publications: watch::Receiver<Arc<Published>>,
     told: NoticeCounts,
+    links: LinkMaker,
 ) {
     let mut desks: Vec<(Outbox, mpsc::Sender<Notice>, &'static str, usize)> = Vec::new();
     for way in ways {
@@ -111,6 +129,9 @@ async fn run(
         for (outbox, queue, way, lost) in &mut desks {
             outbox.set_zone(zone.unwrap_or(&here));
             for mut notice in outbox.take(&published.status) {
+                for offer in &mut notice.offers {
+                    offer.link = links.make(offer).await;
+                }
                 if *lost > 0 {
                     notice.text += &format!("\n\n{lost} earlier notifications could not be sent.");
                 }
@@ -240,6 +261,7 @@ fn notice(cluster: &str, local: &LocalClock, content: &NoticeContent) -> Notice 
         over: content.over,
         title: shortened(&said(&title)),
         text: lines.iter().flat_map(|text| text.lines()).map(said).collect::<Vec<_>>().join("\n"),
+        offers: Vec::new(),
     }
 }
 

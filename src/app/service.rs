@@ -23,6 +23,7 @@ mod history;
 mod hooks;
 mod inbox;
 mod intake;
+mod link_key;
 mod pace;
 mod policies;
 mod power_off_watch;
@@ -43,6 +44,7 @@ pub use doors::DoorVisits;
 pub use history::{HistorySearch, SearchResults, backup_took, entry_view, history, past, search};
 pub use inbox::{Command, CommandReply, GuestRef, Inbox, PolicyUpdate, Submission};
 use jiff::Timestamp;
+pub use link_key::LinkKey;
 pub use reload::{Reload, ReloadSender};
 pub use run_loop::{InboxReceivers, hangups, terminated};
 pub use signals::Signals;
@@ -343,8 +345,9 @@ impl<S: Backend> Service<S> {
             self.tally.record(&kept.entry);
         }
         let tally = self.tally.clone();
+        let links = self.store.ledger().links.clone();
         let published =
-            Arc::new(Published { status, plan: shown, policy, backups, stopped, tally });
+            Arc::new(Published { status, plan: shown, policy, backups, stopped, tally, links });
         for kept in &entries {
             let shown = entry_view(kept);
             tracing::info!("{}", plain(&shown.describe()));

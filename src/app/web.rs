@@ -7,9 +7,10 @@
 //! All requests are untrusted. Connections, sizes and times are limited, and the templates escape
 //! names. Requests under a foreign host name are refused, because a foreign site could read the
 //! page through its visitors (DNS rebinding). Every action needs the owner's password,
-//! or a token of the API.
+//! a token of the API, or the key in the link of a notification.
 
 mod actions;
+mod another_hour;
 mod api;
 mod assets;
 mod auth;
@@ -343,6 +344,7 @@ impl Web {
             .route("/undertaking/{id}", get(history::undertaking))
             .route("/history", get(history::page))
             .merge(actions::routes())
+            .merge(another_hour::routes())
             .merge(login::routes())
             .merge(monitors::routes())
             .merge(assets::routes())

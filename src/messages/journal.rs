@@ -69,6 +69,8 @@ pub const ROWS: &[Row] = &[
     ("power_was_out/unseen", "the power was out until {until}", ""),
     ("power_was_out", "the power failed after {from} and was back by {until}", ""),
     ("inventory", "{host} is standalone and has these guests: {guests}", ""),
+    ("link_made", "a notification has a link for another hour of {host}, valid until {until}", ""),
+    ("link_used", "the link for another hour of {host} was used", ""),
     ("hook_started", "hook {hook} of {host} begins ({point})", ""),
     ("hook_ended", "hook {hook} of {host} has succeeded", ""),
     ("hook_ended/failed", "hook {hook} of {host} failed: {why}", ""),

@@ -61,5 +61,8 @@ pub const ROWS: &[Row] = &[
         "{host} was shut down manually, which ended the lease of {by}",
         "if it is still needed, run spot up {host}",
     ),
+    ("hour/keep", "Keep {host} on for another hour", ""),
+    ("hour/wake", "Wake {host} for an hour", ""),
+    ("hour/log", "a notification about {host} goes without its link: {why}", ""),
     ("taken", "the commit \"{subject}\" by {author} is in force: {changes}", ""),
 ];

@@ -31,6 +31,13 @@ pub const ROWS: &[Row] = &[
     ("start/title", "Start {guest}", ""),
     ("start/other", "Start a guest by its name or number", ""),
     ("stopped", "Other stopped guests", ""),
+    ("hour", "Another hour", "It stays on for one more hour."),
+    (
+        "hour/question",
+        "Another hour for {host}?",
+        "It stays on for one more hour, or is woken for it.",
+    ),
+    ("hour/by", "the notification link", ""),
     ("start_anyway", "Start anyway", ""),
     ("until_pressed", "until you press", ""),
     ("untested", "not tested yet: [spot test-wake {host}]", ""),

@@ -222,6 +222,20 @@ pub const ROWS: &[Row] = &[
         "{host} is drained by {by}, so guest {guest} cannot run there",
         "[spot undrain {host}]",
     ),
+    // Why a host gets no other hour.
+    (
+        "hour/spent",
+        "this link has been used, or is older than two hours",
+        "use the web UI, or the link in a newer notification",
+    ),
+    ("hour/dry", "in a dry run spot keeps no host on for this", "write `mode: act` in spot.yaml"),
+    ("hour/battery", "the UPS of {host} is on battery", "try again when the power is back"),
+    ("hour/test_wake", "the wake of {host} is being tested", "try again when that is over"),
+    (
+        "hour/paused",
+        "somebody has switched {host} off on purpose",
+        "[spot up {host}] overrides that",
+    ),
     // Why a door stays closed.
     (
         "door/ended",

@@ -27,6 +27,7 @@ pub mod known_tasks;
 pub mod learned;
 mod lease;
 pub mod legacy;
+mod links;
 mod off_times;
 mod on_periods;
 mod sentences;
@@ -60,6 +61,7 @@ pub use inventory::{Inventory, ListedGuest, ListedStorage};
 use jiff::{SignedDuration, Timestamp};
 pub use learned::{ExpectedWake, LastMigration};
 pub use lease::{Lease, LeaseOrigin};
+pub use links::{HourLink, HourLinks};
 pub use off_times::OffTimes;
 use serde::{Deserialize, Serialize};
 pub use sockets::{CutSocket, CutSockets};
@@ -148,6 +150,8 @@ pub struct Ledger {
     pub uses: Uses,
     #[serde(skip_serializing_if = "CutSockets::is_empty")]
     pub cut_sockets: CutSockets,
+    #[serde(skip_serializing_if = "HourLinks::is_empty")]
+    pub links: HourLinks,
     /// The hours chosen for policies with `cheapest:`, those of the last week included.
     pub hours: Vec<Hours>,
     /// Open undertakings, and ended ones that still have requests in flight.

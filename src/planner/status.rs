@@ -462,6 +462,8 @@ pub struct Published {
     pub stopped: Vec<GuestView>,
     /// Counts since the service started.
     pub tally: Counters,
+    /// So that a wrong link is refused without a turn. They are in no document.
+    pub links: crate::ledger::HourLinks,
 }
 
 impl Published {
@@ -469,7 +471,15 @@ impl Published {
     pub fn unplanned(status: Status) -> Published {
         let plan = PlanView::of(&Plan::default(), &status);
         let (backups, stopped) = (Vec::new(), Vec::new());
-        Published { status, plan, policy: None, backups, stopped, tally: Counters::default() }
+        Published {
+            status,
+            plan,
+            policy: None,
+            backups,
+            stopped,
+            tally: Counters::default(),
+            links: Default::default(),
+        }
     }
 
     /// The details of one host, including its next window; `None` if it is unknown.

@@ -50,7 +50,7 @@ fn every_route_is_described_and_answers_as_described() {
     let values = [("{host}", "host2"), ("{name}", "host2"), ("{guest}", "games"), ("{id}", "1")];
     for (path, item) in paths.iter().filter(|(path, _)| *path != "/events") {
         let filled = values.iter().fold(path.clone(), |path, (name, to)| path.replace(name, to));
-        let filled = filled.replace("{want}", "up");
+        let filled = filled.replace("{want}", "up").replace("{key}", "unknown");
         for method in ["get", "post"].into_iter().filter(|method| item.get(method).is_some()) {
             let is_command = item[method]["tags"][0] == "commands" && !path.ends_with("control");
             let path = if is_command { format!("{filled}?preview") } else { filled.clone() };

@@ -4,6 +4,7 @@
 //! forty times as fast as real time, so a boot takes two seconds.
 
 mod announced;
+mod another_hour;
 mod one_subject;
 mod outlook;
 mod reload;

@@ -118,6 +118,9 @@ impl Watch {
             | Command::Drain { .. }
             | Command::Undrain { .. }
             | Command::ReleaseOwn { .. }
+            | Command::AnotherHour { .. }
+            | Command::MakeLink { .. }
+            | Command::UseLink { .. }
             | Command::Preview { .. } => {}
         }
     }

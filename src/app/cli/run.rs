@@ -206,6 +206,7 @@ async fn serve<C: Clock>(
         visits: visits.clone(),
         signals: service.signals(),
         policies: policies::PolicyFeed { news, reach, reload },
+        page_url: watch::Sender::default(),
     };
     let parts = Parts::start(config, links, source, looked);
     let reloader = Reloader { running, parts, service: service.reloads(), allowed };

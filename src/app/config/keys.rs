@@ -313,7 +313,7 @@ pub const PAGE: Section = Section {
         key("listen", ADDRESS, REQUIRED, "Where it listens, such as `127.0.0.1:8010`."),
         key("password", SECRET, "", "The password for its buttons; at least 8 characters. Without one the page is read-only."),
         key("private", Flag, "`false`", "Nothing is shown before the login."),
-        key("url", Text("URL"), "", "Where browsers reach it, for links from other pages."),
+        key("url", Text("URL"), "", "Where browsers reach it, for links from other pages. With this key, notifications have a link for another hour."),
         key("names", OneOrMore(&Text("name")), "", "Further host names under which browsers open it. Addresses and local names are always accepted."),
         key("proxies", OneOrMore(&Text("address")), "", "Reverse proxies whose `X-Forwarded-For` is trusted."),
         key("tokens", Named(&Keys(&API_TOKEN)), "", "The tokens of the HTTP API. Leases are recorded under the name of the token."),

@@ -22,8 +22,17 @@ pub struct PageConfig {
     pub proxies: Vec<IpAddr>,
     /// Where browsers reach it, without a `/` at the end; for links on other sites.
     pub url: Option<String>,
+    /// Whether the owner wrote `url`; otherwise it follows from `listen`.
+    pub url_is_written: bool,
     /// The tokens of the HTTP API, by the names that hold their leases.
     pub tokens: BTreeMap<String, ApiToken>,
+}
+
+impl PageConfig {
+    /// The address for links that leave the home network, such as those in notifications.
+    pub fn written_url(&self) -> Option<String> {
+        self.url.clone().filter(|_| self.url_is_written)
+    }
 }
 
 /// A door, and its access rules.

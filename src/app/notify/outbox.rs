@@ -17,7 +17,7 @@ use jiff::tz::TimeZone;
 use spot_planner::status::{LocalClock, Status};
 
 use super::alerts::{Alert, AlertKey, AlertTopic, Severity, alerts, undecided};
-use super::{AlertKind, Channel, Notice, notice};
+use super::{AlertKind, Channel, HourOffer, Notice, notice};
 
 /// An alert is over once it has been gone for this long.
 const SETTLED: Duration = Duration::from_secs(120);
@@ -112,7 +112,11 @@ impl Outbox {
         let contents = self.contents(status);
         let cluster = status.cluster.as_deref().unwrap_or("cluster");
         let local = LocalClock { now: status.at, zone: self.zone.clone() };
-        contents.iter().map(|content| notice(cluster, &local, content)).collect()
+        let with_offers = |content: &NoticeContent| Notice {
+            offers: content.alerts.iter().filter_map(|it| HourOffer::of(it, status)).collect(),
+            ..notice(cluster, &local, content)
+        };
+        contents.iter().map(with_offers).collect()
     }
 
     /// The same before formatting.

@@ -24,6 +24,8 @@ const LIMIT: Duration = Duration::from_secs(15);
 
 /// ntfy turns a longer message into an attachment, or refuses it (`message-size-limit` is 4096).
 const NTFY_BYTES: usize = 3_900;
+/// ntfy refuses a message with more buttons.
+const NTFY_ACTIONS: usize = 3;
 
 /// One channel with its settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -94,13 +96,17 @@ impl Provider {
         match self {
             Provider::Ntfy { server, topic, token } => {
                 // Sent as JSON, because headers cannot contain `→` or `ä`.
-                let body = json!({
+                let mut body = json!({
                     "topic": topic.reveal(),
                     "title": notice.title,
-                    "message": truncated(&notice.text, NTFY_BYTES),
+                    "message": truncated(&notice.text_with_links(NTFY_ACTIONS), NTFY_BYTES),
                     "priority": ntfy_priority(notice),
                     "tags": [ntfy_tag(notice)],
                 });
+                let actions: Vec<_> = notice.links().take(NTFY_ACTIONS).map(ntfy_action).collect();
+                if !actions.is_empty() {
+                    body["actions"] = actions.into();
+                }
                 let token = token.as_ref().map(|token| format!("Bearer {}", token.reveal()));
                 post(server.reveal(), token.map(|token| ("authorization", token)), body.to_string())
                     .await
@@ -108,7 +114,7 @@ impl Provider {
             Provider::Gotify { server, token } => {
                 let body = json!({
                     "title": notice.title,
-                    "message": notice.text,
+                    "message": notice.text_with_links(0),
                     "priority": gotify_priority(notice),
                 });
                 let url = format!("{}/message", server.reveal());
@@ -133,6 +139,11 @@ fn truncated(text: &str, most: usize) -> Cow<'_, str> {
     let start = &text[..text.floor_char_boundary(most)];
     let start = start.rsplit_once('\n').map_or(start, |(lines, _)| lines);
     Cow::Owned(format!("{start}\n… `spot status` shows all of it"))
+}
+
+/// A button that uses the link with one tap, and removes the notification if that has worked.
+fn ntfy_action((label, link): (String, &str)) -> serde_json::Value {
+    json!({ "action": "http", "label": label, "url": link, "method": "POST", "clear": true })
 }
 
 /// ntfy has priorities 1 to 5; 5 also rings on a silent phone.
@@ -171,7 +182,7 @@ pub(super) fn fill_template(template: &str, notice: &Notice) -> String {
         ("{state}", state.to_owned()),
         ("{at}", format!("{:.0}", notice.at)),
         ("{title}", notice.title.clone()),
-        ("{text}", notice.text.clone()),
+        ("{text}", notice.text_with_links(0)),
     ];
     let mut out = String::with_capacity(template.len() + notice.text.len());
     let mut rest = template;
@@ -247,7 +258,7 @@ impl Mail {
 
     async fn send(&self, notice: &Notice) -> Result<(), SendError> {
         let never = |why: &(dyn std::error::Error + 'static)| SendError::Never(describe(why));
-        let text = format!("{}\n\n{:.0}, by spot\n", notice.text, notice.at);
+        let text = format!("{}\n\n{:.0}, by spot\n", notice.text_with_links(0), notice.at);
         let message = Message::builder()
             .from(self.from.clone())
             .to(self.to.clone())
@@ -286,6 +297,7 @@ pub async fn send_test(how: &Provider, cluster: &str, at: jiff::Timestamp) -> Re
         over: false,
         title: format!("{cluster}: test notification"),
         text: "This is a test notification from spot.".into(),
+        offers: Vec::new(),
     };
     match tokio::time::timeout(super::LIMIT, how.send(&notice)).await {
         Ok(Ok(())) => Ok(()),

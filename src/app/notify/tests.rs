@@ -304,6 +304,7 @@ fn a_filled_template_stays_valid_json() {
         over: true,
         title: "a \"b\" {text}".into(),
         text: "one\ntwo".into(),
+        offers: Vec::new(),
     };
     let template = r#"{"a": "{title}", "b": ["{text}", "{severity} {state} {at}", "{other}"]}"#;
     let read: Value = serde_json::from_str(&providers::fill_template(template, &notice)).unwrap();
@@ -362,6 +363,7 @@ fn vanished() -> Notice {
         over: false,
         title: "home: host3 vanished".into(),
         text: "host3 vanished\n→ look at it".into(),
+        offers: Vec::new(),
     }
 }
 
@@ -628,4 +630,43 @@ fn no_power_off_is_announced_that_will_not_happen() {
         }
     };
     assert_eq!(sent(found_later), 0);
+}
+
+#[test]
+fn only_a_lost_host_that_is_standalone_is_offered_an_hour() {
+    use spot_planner::status::ModeCode::{Act, DryRun};
+    for (standalone, mode, offers) in [(true, Act, 1), (false, Act, 0), (true, DryRun, 0)] {
+        let mut outbox = outbox(Severity::Warning);
+        let notices = [0, 90].map(|seconds| {
+            let mut status =
+                Status { standalone, mode: mode.clone(), ..missing(seconds, "missing") };
+            status.hosts[0].node = Some("host3".into());
+            outbox.take(&status)
+        });
+        assert_eq!(notices[1][0].offers.len(), offers, "{standalone} {mode}");
+    }
+}
+
+#[test]
+fn a_link_is_a_button_in_ntfy_and_a_line_elsewhere() {
+    let offer = |number: u8| HourOffer {
+        host: format!("host{number}").as_str().into(),
+        goes_off: Some(at(600)),
+        link: Some(Secret::new(format!("https://spot.example.org/hour/key{number}"))),
+    };
+    let notice = Notice { offers: (1..=4).map(offer).collect(), ..vanished() };
+    let first = "Keep host1 on for another hour: https://spot.example.org/hour/key1";
+    assert!(providers::fill_template("{text}", &notice).contains(first));
+    assert!(!format!("{notice:?}").contains("key1"));
+    in_time(async {
+        let (url, heard) = server(&[200]).await;
+        let (server, topic) = (Secret::new(url), Secret::new("home"));
+        assert_eq!(Provider::Ntfy { server, topic, token: None }.send(&notice).await, Ok(()));
+        let (_, body) = heard.await.unwrap().remove(0);
+        let action = json!({ "action": "http", "label": "Keep host3 on for another hour",
+            "url": "https://spot.example.org/hour/key3", "method": "POST", "clear": true });
+        assert_eq!(body["actions"].as_array().unwrap()[2..], [action]);
+        let message = body["message"].as_str().unwrap();
+        assert!(message.ends_with("/hour/key4") && !message.contains("key3"), "{message}");
+    });
 }

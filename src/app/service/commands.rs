@@ -13,6 +13,7 @@ macro_rules! refused {
     }};
 }
 
+mod another_hour;
 mod door;
 mod drain_freeze;
 mod failed_hooks;
@@ -175,6 +176,11 @@ impl CommandContext<'_> {
             Command::Freeze { host } => self.freeze(host, by)?,
             Command::Unfreeze { host } => self.unfreeze(host, by)?,
             Command::TestWake { host } => self.test_wake(host, by)?,
+            Command::AnotherHour { host, goes_off } => self.another_hour(host, *goes_off, by)?,
+            Command::MakeLink { host, goes_off, digest } => {
+                self.make_link(host, *goes_off, digest)?
+            }
+            Command::UseLink { digest } => self.use_link(digest, by)?,
             // A preview is shown but never carried out.
             Command::Preview { of } => return self.evaluate(of, Requester { by, confirmed: true }),
         };

@@ -90,6 +90,23 @@ pub enum Command {
     TestWake {
         host: HostName,
     },
+    /// Keeps a host on for an hour from `goes_off`, or from now. It overrides nothing.
+    #[serde(skip)]
+    AnotherHour {
+        host: HostName,
+        goes_off: Option<Timestamp>,
+    },
+    /// Notes a link that does the same once.
+    #[serde(skip)]
+    MakeLink {
+        host: HostName,
+        goes_off: Option<Timestamp>,
+        digest: String,
+    },
+    #[serde(skip)]
+    UseLink {
+        digest: String,
+    },
     /// Shows what a command would do now, without doing or journaling anything.
     Preview {
         of: Box<Command>,
@@ -123,6 +140,9 @@ impl Command {
             | Command::Undrain { .. }
             | Command::Release { .. }
             | Command::ReleaseOwn { .. }
+            | Command::AnotherHour { .. }
+            | Command::MakeLink { .. }
+            | Command::UseLink { .. }
             | Command::Freeze { .. }
             | Command::Unfreeze { .. }
             | Command::TestWake { .. }
@@ -143,6 +163,9 @@ impl Command {
             | Command::Undrain { .. }
             | Command::Release { .. }
             | Command::ReleaseOwn { .. }
+            | Command::AnotherHour { .. }
+            | Command::MakeLink { .. }
+            | Command::UseLink { .. }
             | Command::Freeze { .. }
             | Command::Unfreeze { .. } => &[],
         }

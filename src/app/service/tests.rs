@@ -2,6 +2,7 @@
 //! what is sent, and what happens while nothing can be written. Whole stories are played on the
 //! simulated cluster.
 
+mod another_hour;
 mod sockets;
 
 use std::cell::{Cell, RefCell};

@@ -253,7 +253,7 @@ fn named(ctx: &PageContext<'_>, want: &str, host: &str) -> Option<Action> {
     Some(Action::Host(want, Box::new(host.clone())))
 }
 
-fn nothing_there() -> Response {
+pub(super) fn nothing_there() -> Response {
     let (why, so) = advice!(PAGE, "nothing_there");
     refusal(StatusCode::NOT_FOUND, &why, &so)
 }
@@ -319,7 +319,7 @@ async fn ask(
     }
 }
 
-fn unknown_asker(web: &Web) -> Response {
+pub(super) fn unknown_asker(web: &Web) -> Response {
     match web.0.settings.password {
         Some(_) => login::login_required(Some(&phrase!(PAGE, "log_in"))),
         None => login::read_only(),
@@ -344,7 +344,7 @@ async fn preview(web: &Web, of: Command, by: &str) -> Result<CommandReply, Servi
 }
 
 /// Sends a request to the service and waits for the answer.
-async fn put(web: &Web, ask: Command, by: &str) -> Result<CommandReply, ServiceTrouble> {
+pub(super) async fn put(web: &Web, ask: Command, by: &str) -> Result<CommandReply, ServiceTrouble> {
     let trouble = |(sentence, remedy)| ServiceTrouble { sentence, remedy };
     let (answer, answered) = oneshot::channel();
     // The page with the button was the confirmation.

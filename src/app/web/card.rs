@@ -6,7 +6,7 @@ use spot_planner::ledger::Wants;
 use spot_planner::status::{BlockView, HostView, ReasonView, StateCode, WindowView, plain};
 
 use super::page::{PageContext, host_path};
-use super::{actions, buttons};
+use super::{actions, another_hour, buttons};
 
 /// The card of the overview; the host's page has the rest.
 pub(super) fn card(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup {
@@ -35,7 +35,7 @@ pub(super) fn framed(ctx: &PageContext<'_>, host: &HostView, body: &Markup) -> M
                     @if let Some(since) = since { span.since { " since " (ctx.when(since)) } }
                 }
             }
-            div.lines { (body) }
+            div.lines { (body) (another_hour::button(ctx, host)) }
             (actions::switch(ctx, host))
         }
     }

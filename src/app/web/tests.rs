@@ -789,3 +789,35 @@ fn only_the_commands_that_a_sentence_offers_become_buttons() {
         assert!(page.contains("(do not run spot down host3 today)"), "{page}");
     });
 }
+
+#[tokio::test]
+async fn a_card_offers_another_hour_after_the_login() {
+    let work = async {
+        let mut fixture = fixture("host3", true, false);
+        let mut thawed = (*published("host3")).clone();
+        (thawed.status.hosts[0].frozen, thawed.status.hosts[0].draining) = (false, false);
+        let goes_off = thawed.status.hosts[0].reasons[0].until;
+        fixture.publications.send_replace(Arc::new(thawed));
+        assert!(!fixture.get("/", "").await.body.contains("Another hour"));
+        assert_eq!(fixture.post("/host/host3/hour", "", "").await.status, 401);
+        let (cookie, form) = fixture.logged_in().await;
+        assert!(fixture.get("/", &cookie).await.body.contains("action=\"/host/host3/hour\""));
+        assert_eq!(fixture.post("/host/host3/hour", &cookie, "form=wrong").await.status, 403);
+
+        let mut asks = std::mem::replace(&mut fixture.asks, mpsc::channel(1).1);
+        let service = async {
+            let Submission { command, reply_to, .. } = asks.recv().await.unwrap();
+            let taken = CommandReply::Accepted { sentences: Vec::new(), follow: Vec::new() };
+            reply_to.unwrap().send(taken).unwrap();
+            command
+        };
+        let body = format!("form={form}");
+        let (answer, command) =
+            tokio::join!(fixture.post("/host/host3/hour", &cookie, &body), service);
+        assert_eq!(
+            (answer.status, command),
+            (303, Command::AnotherHour { host: "host3".into(), goes_off })
+        );
+    };
+    LocalSet::new().run_until(work).await;
+}

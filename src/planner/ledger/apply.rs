@@ -93,6 +93,8 @@ impl Ledger {
             }
             // `door_clients` applies these.
             Entry::DoorCalled { .. } | Entry::DoorReconnecting { .. } => {}
+            Entry::LinkMade { link } => self.links.made(at, link),
+            Entry::LinkUsed { digest, .. } => self.links.used(digest),
             Entry::DoorQuiet { door, .. } => {
                 let its = |lease: &Lease| lease.origin == LeaseOrigin::Door && lease.by == *door;
                 self.hosts.values_mut().for_each(|record| record.leases.retain(|one| !its(one)));

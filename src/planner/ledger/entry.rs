@@ -17,6 +17,7 @@ use spot_model::{BackupJob, CpuModel, GuestKind, HookPoint, HostName, Hours, Mac
 use super::declined::DeclinedPowerOff;
 use super::inventory::Inventory;
 use super::lease::{Lease, LeaseOrigin};
+use super::links::HourLink;
 
 /// What a lease or a pause asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -170,6 +171,15 @@ pub enum Entry {
     DoorReconnecting {
         door: String,
         clients: BTreeSet<IpAddr>,
+    },
+    /// A notification gets a link for another hour.
+    LinkMade {
+        #[serde(flatten)]
+        link: HourLink,
+    },
+    LinkUsed {
+        host: HostName,
+        digest: String,
     },
     /// A door had no request for its `idle`, which ends its lease.
     DoorQuiet {

@@ -92,6 +92,10 @@ impl fmt::Display for Entry {
                     None => entry!("door_quiet/open", door, idle),
                 }
             }
+            Entry::LinkMade { link } => {
+                entry!("link_made", host = link.host, until = end(Some(link.expires)))
+            }
+            Entry::LinkUsed { host, .. } => entry!("link_used", host),
             Entry::LeaseBooked { host, lease } => {
                 let (from, until) = (end(Some(lease.since)), end(lease.until));
                 let because = behind(": ", lease.because.as_ref());

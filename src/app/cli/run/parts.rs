@@ -3,12 +3,13 @@
 
 use jiff::tz::TimeZone;
 use spot_backend::Clock;
+use tokio::sync::watch;
 use tokio::task::{JoinHandle, LocalSet};
 
 use super::dead_man;
 use super::page::{self, ServedPage};
 use super::policies::{self, PolicyFeed};
-use crate::config::Config;
+use crate::config::{Config, PageConfig};
 use crate::control::ControlServer;
 use crate::io::policy_source::{PolicySource, Reachability};
 use crate::io::signals::{self, SignalProtocol, SignalSource};
@@ -41,10 +42,13 @@ pub struct Links<C> {
     pub visits: DoorVisits,
     pub signals: Signals,
     pub policies: PolicyFeed,
+    /// Where the links in notifications lead.
+    pub page_url: watch::Sender<Option<String>>,
 }
 
 impl<C: Clock> Links<C> {
     fn page(&self, config: &Config, tokens: web::ApiTokens) -> ServedPage {
+        self.page_url.send_replace(config.page.as_ref().and_then(PageConfig::written_url));
         let counting = self.counting.clone();
         page::serve(config, &self.control, counting, &self.policies.reload, &self.visits, tokens)
     }
@@ -77,7 +81,10 @@ impl<C: Clock> Links<C> {
 
     fn notices(&self, channel: &Channel) -> (Channel, Part) {
         let (published, told) = (self.control.published.clone(), self.told.clone());
-        let work = notify::send_notices(vec![channel.clone()], TimeZone::system(), published, told);
+        let (mailbox, page_url) = (self.control.mailbox.clone(), self.page_url.subscribe());
+        let links = notify::LinkMaker { mailbox, page_url };
+        let work =
+            notify::send_notices(vec![channel.clone()], TimeZone::system(), published, told, links);
         (channel.clone(), Part::start(work))
     }
 }

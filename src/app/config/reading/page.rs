@@ -65,7 +65,8 @@ impl ConfigReader<'_> {
         let own = url.as_deref().and_then(web_address);
         let own = own.and_then(|uri| uri.host().map(str::to_ascii_lowercase));
         let names = names.into_iter().chain(own.filter(|_| entries.contains_key("url"))).collect();
-        Some(PageConfig { listen, password, names, private, proxies, url, tokens })
+        let url_is_written = entries.contains_key("url");
+        Some(PageConfig { listen, password, names, private, proxies, url, url_is_written, tokens })
     }
 
     fn proxies(&mut self, at: &Located<'_>) -> Option<Vec<IpAddr>> {

@@ -13,7 +13,7 @@ tags:
   - { name: reading, description: The documents that the commands print with `--json`. }
   - { name: commands, description: "The commands, with the same previews and safety check." }
   - { name: monitors, description: For monitors and dashboards. }
-  - { name: triggers, description: Doors and webhooks; each has a secret of its own. }
+  - { name: triggers, description: "Doors, webhooks and links; each has a secret of its own." }
   - { name: page, description: For browsers. The HTML may change with every version. }
 security: [{ token: [] }]
 paths:
@@ -301,6 +301,27 @@ paths:
         "403": { description: "There is no such door, or the token is wrong.", content: *text }
         "503": { description: "It is starting, or stays off, also because the door ignores this request; the body says why.", headers: *retry, content: *either }
     post: *door
+  /hour/{key}:
+    parameters:
+      - { name: key, in: path, required: true, description: The key in the link of a notification., schema: { type: string } }
+    get:
+      tags: [triggers]
+      summary: The page of a link for another hour. It changes nothing.
+      security: []
+      responses:
+        "200": { description: The page with its button., content: *html }
+        "410": &spent { description: "The link is unknown, used or expired.", content: *html }
+        "421": *foreign
+    post:
+      tags: [triggers]
+      summary: Keep the host of the link on for another hour, or wake it. It works once.
+      security: []
+      responses:
+        "200": { description: The host has its lease., content: *html }
+        "409": { description: "It was refused, and the link stays valid.", content: *html }
+        "410": *spent
+        "421": *foreign
+        "503": { description: The service is busy or stopping., content: *html }
   /hooks/policies:
     post:
       tags: [triggers]
@@ -393,6 +414,19 @@ paths:
         "200": { description: "Its effects have changed, and are shown again.", content: *html }
         "303": *onward
         "400": *mistimed
+        "401": *login
+        "403": *forbidden
+        "404": *nothing
+        "409": { description: It was refused., content: *html }
+        "503": { description: The service is busy or stopping., content: *html }
+  /host/{name}/hour:
+    post:
+      tags: [page]
+      summary: Keep a host on for another hour.
+      security: *user
+      parameters: [{ name: name, in: path, required: true, description: A host., schema: { type: string } }]
+      responses:
+        "303": *onward
         "401": *login
         "403": *forbidden
         "404": *nothing

@@ -1,0 +1,93 @@
+//! Another hour for a host, by the link in a notification or the button on its card.
+//!
+//! It is a lease like that of `spot up`, but one tap confirms nothing. So it is refused wherever
+//! `spot up` would ask, or would override what a person has decided.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::{HostName, Mode};
+use spot_planner::ledger::{Entry, HourLink, LeaseOrigin, PausedBy};
+use spot_planner::reasons::paused;
+
+use super::{Accepted, CommandContext, CommandReply, LeaseRequest};
+
+const EXTENSION: Duration = Duration::from_hours(1);
+const LINK_VALID_FOR: Duration = Duration::from_hours(2);
+
+impl CommandContext<'_> {
+    pub(super) fn make_link(
+        &self,
+        host: &HostName,
+        goes_off: Option<Timestamp>,
+        digest: &str,
+    ) -> Result<Accepted, CommandReply> {
+        self.not_dry_run()?;
+        if !self.known_host(host)?.can_wake() && !self.seen.is_member(host) {
+            return Err(refused!("no_address", host));
+        }
+        let (host, digest, expires) =
+            (host.clone(), digest.into(), self.now.civil + LINK_VALID_FOR);
+        let link = HourLink { host, digest, expires, goes_off };
+        Ok(Accepted { entries: vec![Entry::LinkMade { link }], ..Accepted::default() })
+    }
+
+    /// A link that is refused is not used up.
+    pub(super) fn use_link(&self, digest: &str, by: &str) -> Result<Accepted, CommandReply> {
+        let Some(link) = self.ledger.links.valid(digest, self.now.civil) else {
+            return Err(refused!("hour/spent"));
+        };
+        let mut granted = self.another_hour(&link.host, link.goes_off, by)?;
+        granted
+            .entries
+            .insert(0, Entry::LinkUsed { host: link.host.clone(), digest: digest.into() });
+        Ok(granted)
+    }
+
+    pub(super) fn another_hour(
+        &self,
+        host: &HostName,
+        goes_off: Option<Timestamp>,
+        by: &str,
+    ) -> Result<Accepted, CommandReply> {
+        self.not_dry_run()?;
+        let settings = self.known_host(host)?;
+        self.not_set_aside(host)?;
+        if self.despite_outage(host, None, false).is_err() {
+            return Err(refused!("hour/battery", host));
+        }
+        let begins = goes_off.unwrap_or(self.now.civil).max(self.now.civil);
+        let lease_request = LeaseRequest {
+            end: Some(begins + EXTENSION),
+            because: None,
+            alone: false,
+            by,
+            origin: LeaseOrigin::Requested,
+            from: None,
+            confirmed: false,
+        };
+        self.up(host, settings, &lease_request)
+    }
+
+    fn not_dry_run(&self) -> Result<(), CommandReply> {
+        match self.mode {
+            Mode::Act => Ok(()),
+            Mode::DryRun => Err(refused!("hour/dry")),
+        }
+    }
+
+    /// Refuses a host that a person has frozen, drained, switched off or is testing.
+    fn not_set_aside(&self, host: &HostName) -> Result<(), CommandReply> {
+        self.unfrozen(host)?;
+        if self.ledger.host(host).drained().is_some() {
+            return Err(refused!("in_use/drained", host));
+        }
+        if self.ledger.test_wakes.contains_key(host) {
+            return Err(refused!("hour/test_wake", host));
+        }
+        match self.facts().and_then(|facts| paused(&facts, host)).map(|pause| pause.by) {
+            Some(PausedBy::Command(_) | PausedBy::Shutdown) => Err(refused!("hour/paused", host)),
+            Some(PausedBy::Idleness) | None => Ok(()),
+        }
+    }
+}
