@@ -7,6 +7,7 @@ mod announced;
 mod another_hour;
 mod one_subject;
 mod outlook;
+mod public_certificate;
 mod reload;
 mod voters;
 
