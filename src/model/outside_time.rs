@@ -1,7 +1,7 @@
 //! The limits of times that come from outside: from PVE, a price list, a request or a file.
 //!
-//! They are checked where they enter. Every duration in `spot` is far shorter than the distance from
-//! these limits to those of a `Timestamp`, so later arithmetic cannot overflow.
+//! They are checked where they enter. Every duration in `spot` is far shorter than the distance
+//! from these limits to those of a `Timestamp`, so later arithmetic cannot overflow.
 
 use std::ops::Range;
 

@@ -12,7 +12,7 @@ use spot_yaml::diagnostic::Diagnostic;
 use super::keys::{FILE, Form};
 
 /// Words that stand in most files and in many sentences.
-const COMMON_WORDS: &str = "spot pve http https credentials";
+const COMMON_WORDS: &str = "spot pve http https org com net credentials";
 /// A longer word may be the beginning of a value that a sentence has shortened.
 const LONGEST_CHANCE_MATCH: usize = 7;
 

@@ -52,7 +52,10 @@ mod tests {
         }
         let text = "hosts: { host1: { url: 127.0.0.1, certificate_name: pve1.example.org } }
 token: { id: 'spot@pve!spot', env: CARGO_PKG_NAME }
-page: { listen: '127.0.0.1:8010', password: { file: password }, tokens: { ci: { file: ci }, phone: { file: phone } } }
+page:
+  listen: 127.0.0.1:8010
+  password: { file: password }
+  tokens: { ci: { file: ci }, phone: { file: phone } }
 doors: { llm: { host: host1, token: { file: door } } }
 policies: { git: /srv/home.git, hook: { file: hook } }
 ";

@@ -1,5 +1,5 @@
-//! `spot up` also runs the hooks of `after_on` again that have failed, as `spot down` does for those
-//! of `before_off`. A door or a packet does not, because nobody has removed the cause then.
+//! `spot up` also runs the hooks of `after_on` again that have failed, as `spot down` does for
+//! those of `before_off`. A door or a packet does not, because the cause is still there then.
 
 use spot_messages::{list, reply};
 use spot_model::{HostName, Tier};
