@@ -131,8 +131,10 @@ pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
                 if !seen.tasks.iter().any(|task| task.upid == *upid && !task.running()) {
                     questions.insert(Question::Task(upid.clone()));
                 }
-                questions.extend(outcome::silent(sight).map(Question::TaskReason));
-                questions.extend(progress(asked, upid, seen).filter(|_| !outcome::over(sight)));
+                questions.extend(outcome::task_without_cause(sight).map(Question::TaskReason));
+                questions.extend(
+                    progress(asked, upid, seen).filter(|_| !outcome::task_has_ended(sight)),
+                );
             }
             None
             | Some(RequestResult::Ambiguous { .. } | RequestResult::Accepted { task: None }) => {
@@ -149,10 +151,10 @@ pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
         {
             let arrived = look.host != *runs_on;
             let to_be_seen = !look.status.may_run() || outcome::target_knows(sight);
-            let locked = look.lock.is_some() && outcome::over(sight);
+            let locked = look.lock.is_some() && outcome::task_has_ended(sight);
             // PVE's report of a start or stop comes up to ten seconds after its task has ended.
 
-            let turned = !asked.request.migrates() && outcome::over(sight);
+            let turned = !asked.request.migrates() && outcome::task_has_ended(sight);
             if look.status == RunState::Unknown || arrived && to_be_seen || locked || turned {
                 questions.insert(Question::LiveGuests(look.host.clone()));
             }

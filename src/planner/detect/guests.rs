@@ -24,9 +24,9 @@ use crate::ledger::{
 use crate::reasons::{Facts, Guest, timed};
 
 /// A guest whose shutdown timed out may still stop by itself within this time.
-const STOPS_LATE: Duration = Duration::from_secs(3600);
+const LATE_STOP_WITHIN: Duration = Duration::from_secs(3600);
 /// A guest that was just started or stopped may show its old state for this long.
-const SETTLES: Duration = Duration::from_secs(30);
+const OLD_STATE_SHOWN_FOR: Duration = Duration::from_secs(30);
 /// A host that came up has reported its guests by then.
 const FIRST_REPORT: Duration = Duration::from_secs(60);
 /// A failed start at boot that is older than this when it is first seen is left to the owner.
@@ -39,9 +39,9 @@ impl ChangeDetector<'_> {
         let failed = |(host, record): (&HostName, &crate::ledger::HostRecord)| {
             Some((host.clone(), record.failure(AttemptKind::Arrival)?.at))
         };
-        let deadly: Vec<_> = self.ledger.hosts.iter().filter_map(failed).collect();
-        for (host, died) in deadly {
-            self.survived(&host, died);
+        let hosts_with_deaths: Vec<_> = self.ledger.hosts.iter().filter_map(failed).collect();
+        for (host, died) in hosts_with_deaths {
+            self.note_survivor(&host, died);
         }
         let deleted = |task: &ObservedTask| {
             let over = task.kind == TaskKind::Delete && task.succeeded() == Some(true);
@@ -53,66 +53,66 @@ impl ChangeDetector<'_> {
                 self.note(Entry::GuestGone { guest });
             }
         }
-        for (guest, look) in &self.seen.guests {
-            if !look.template {
-                self.guest(*guest, look);
+        for (guest, observed) in &self.seen.guests {
+            if !observed.template {
+                self.guest(*guest, observed);
             }
         }
     }
 
-    fn guest(&mut self, guest: Vmid, look: &ObservedGuest) {
-        if another(self.ledger.guest(guest), look) {
+    fn guest(&mut self, guest: Vmid, observed: &ObservedGuest) {
+        if is_another_guest(self.ledger.guest(guest), observed) {
             self.note(Entry::GuestGone { guest });
         }
-        self.moved_away(guest, look).into_iter().for_each(|entry| self.note(entry));
-        self.turned(guest, look).into_iter().for_each(|entry| self.note(entry));
+        self.moved_away(guest, observed).into_iter().for_each(|entry| self.note(entry));
+        self.start_or_stop(guest, observed).into_iter().for_each(|entry| self.note(entry));
         let known = self.ledger.guests.get(&guest);
         if let Some(record) = known
-            && (look.name.is_some() && look.name != record.name
-                || look.memory_bytes.is_some() && look.memory_bytes != record.memory_bytes)
-            && let name @ Some(_) = look.name.clone().or(record.name.clone())
+            && (observed.name.is_some() && observed.name != record.name
+                || observed.memory_bytes.is_some() && observed.memory_bytes != record.memory_bytes)
+            && let name @ Some(_) = observed.name.clone().or(record.name.clone())
         {
-            let memory_bytes = look.memory_bytes.or(record.memory_bytes);
+            let memory_bytes = observed.memory_bytes.or(record.memory_bytes);
             self.note(Entry::GuestKnown { guest, name, memory_bytes });
         }
     }
 
     /// Whether it started or stopped.
-    fn turned(&self, guest: Vmid, look: &ObservedGuest) -> Option<Entry> {
+    fn start_or_stop(&self, guest: Vmid, observed: &ObservedGuest) -> Option<Entry> {
         let record = self.ledger.guest(guest);
         let last = record.last.as_ref();
         let ran = record.runs().is_some();
-        let up_since = look.up_since(self.at);
-        let settled = last.is_none_or(|last| self.at >= last.at + SETTLES);
-        match &look.status {
+        let up_since = observed.up_since(self.at);
+        let settled = last.is_none_or(|last| self.at >= last.at + OLD_STATE_SHOWN_FOR);
+        match &observed.status {
             RunState::Running
                 if !ran
-                    && self.decided(&look.host)
-                    && runs(&self.ledger, self.seen, guest, look) =>
+                    && self.boot_is_decided(&observed.host)
+                    && really_runs(&self.ledger, self.seen, guest, observed) =>
             {
                 // PVE starts a stopped VM for its backup, paused, and stops it again.
-                let backup = look.locked_by_backup();
+                let backup = observed.locked_by_backup();
                 let anew =
                     last.zip(up_since).is_some_and(|(last, up)| up + REPORTED_WITHIN > last.at);
                 if backup || !(settled || anew) {
                     return None;
                 }
-                let (by_others, why) = self.started(guest, last);
-                let host = Some(look.host.clone());
+                let (by_others, why) = self.start_cause(guest, last);
+                let host = Some(observed.host.clone());
                 Some(Entry::GuestRunning { guest, why, by_others, host })
             }
             RunState::Stopped
                 if ran
                     && settled
-                    && !self.stopped_by_migration(guest, look)
-                    && self.seen.is_member(&look.host)
+                    && !self.stopped_by_migration(guest, observed)
+                    && self.seen.is_member(&observed.host)
                     && !self.ledger.has_request_for(guest) =>
             {
-                self.stopped(guest, look, last?)
+                self.stop_entry(guest, observed, last?)
             }
-            RunState::Stopped => {
-                self.meanwhile(guest, &look.host).or_else(|| self.missed_storage(guest, &look.host))
-            }
+            RunState::Stopped => self
+                .stopped_manually_meanwhile(guest, &observed.host)
+                .or_else(|| self.missed_storage(guest, &observed.host)),
             RunState::Running | RunState::Unknown | RunState::Other(_) => None,
         }
     }
@@ -120,21 +120,21 @@ impl ChangeDetector<'_> {
     /// Whether a migration explains why a guest shows as stopped. PVE stops a container for that
     /// and starts it again by itself, and its report lags behind an arrival. The ledger knows the
     /// migrations of `spot`; only their tasks show those of a person.
-    fn stopped_by_migration(&self, guest: Vmid, look: &ObservedGuest) -> bool {
-        let recent = |ended: Timestamp| self.at < ended + SETTLES;
+    fn stopped_by_migration(&self, guest: Vmid, observed: &ObservedGuest) -> bool {
+        let recent = |ended: Timestamp| self.at < ended + OLD_STATE_SHOWN_FOR;
         let placed = self.ledger.guest(guest).placed.as_ref();
-        let mut migrations = self.of_guest(guest, |what| what == TaskKind::Migrate);
+        let mut migrations = self.tasks_of(guest, |what| what == TaskKind::Migrate);
         let restarts = |task: &ObservedTask| {
             self.by_person(task) && (task.running() || task.ended_at.is_some_and(recent))
         };
         placed.is_some_and(|placed| recent(placed.at))
-            || look.kind == GuestKind::Ct && migrations.any(restarts)
+            || observed.kind == GuestKind::Ct && migrations.any(restarts)
     }
 
     /// Whether it is decided how this host came up; who started its guests depends on that.
-    fn decided(&self, host: &HostName) -> bool {
+    fn boot_is_decided(&self, host: &HostName) -> bool {
         let record = self.ledger.host(host);
-        let has_url = self.seen.hosts.get(host).is_some_and(|look| look.has_url);
+        let has_url = self.seen.hosts.get(host).is_some_and(|observed| observed.has_url);
         !record.undecided() || !has_url
     }
 
@@ -145,13 +145,13 @@ impl ChangeDetector<'_> {
     }
 
     /// Whether it was started manually, and the sentence that reports it.
-    fn started(&self, guest: Vmid, last: Option<&LastGuestEvent>) -> (bool, String) {
+    fn start_cause(&self, guest: Vmid, last: Option<&LastGuestEvent>) -> (bool, String) {
         if self.ledger.has_request_for(guest) {
             // A guest that is seen for the first time may have run before.
             return (false, last.map_or(String::new(), |_| cause!("started/spot")));
         }
         let task = self
-            .of_guest(guest, |what| what == TaskKind::Start)
+            .tasks_of(guest, |what| what == TaskKind::Start)
             .filter(|task| last.is_none_or(|last| task.started + CLOCK_SKEW >= last.at))
             .max_by_key(|task| task.started);
         match task {
@@ -165,8 +165,13 @@ impl ChangeDetector<'_> {
     }
 
     /// Why it stopped, which decides whether it is started again; `None` until that can be told.
-    fn stopped(&self, guest: Vmid, look: &ObservedGuest, last: &LastGuestEvent) -> Option<Entry> {
-        let (kind, host) = (look.kind, look.host.clone());
+    fn stop_entry(
+        &self,
+        guest: Vmid,
+        observed: &ObservedGuest,
+        last: &LastGuestEvent,
+    ) -> Option<Entry> {
+        let (kind, host) = (observed.kind, observed.host.clone());
         let off = |why: String| Entry::GuestLeftAlone { guest, why };
         let again = |how: StopCause| {
             let beside = self.ran_beside(guest, &host);
@@ -175,12 +180,12 @@ impl ChangeDetector<'_> {
         let stops = |what: TaskKind| matches!(what, TaskKind::Stop | TaskKind::Hibernate);
         // A task that failed, such as a shutdown that the guest ignored, stopped nothing.
         let task = self
-            .of_guest(guest, stops)
+            .tasks_of(guest, stops)
             .filter(|task| task.started + REPORTED_WITHIN >= last.at)
             .filter(|task| task.succeeded() != Some(false))
             .max_by_key(|task| task.started);
         let moved =
-            self.of_guest(guest, |what| what == TaskKind::Migrate).map(|task| task.started).max();
+            self.tasks_of(guest, |what| what == TaskKind::Migrate).map(|task| task.started).max();
         let up_since = self.ledger.host(&host).booted;
         let with_host = || {
             let since = self.ledger.guest(guest).arrived().map_or(last.at, |at| at.max(last.at));
@@ -192,7 +197,8 @@ impl ChangeDetector<'_> {
             let failure = self.ledger.guest(guest).failures.get(&tried);
             failure.is_some_and(|failure| self.at < failure.at + within)
         };
-        let reported = self.seen.hosts.get(&host).is_some_and(|look| look.uptime_seconds.is_some());
+        let reported =
+            self.seen.hosts.get(&host).is_some_and(|observed| observed.uptime_seconds.is_some());
         Some(match task {
             Some(task) if task.starter == TaskStarter::System => again(StopCause::WithHost),
             Some(task) if self.ledger.tasks.may_be_ours(task) => {
@@ -202,9 +208,11 @@ impl ChangeDetector<'_> {
                 off(cause!("shut/task", label = task.label))
             }
             _ if with_host() => again(StopCause::WithHost),
-            _ if look.locked_by_migration() => again(self.died(&host, moved.unwrap_or(last.at))),
-            _ if lately(AttemptKind::Stop, STOPS_LATE)
-                || lately(AttemptKind::Restart, STOPS_LATE) =>
+            _ if observed.locked_by_migration() => {
+                again(self.cause_of_stop_on_arrival(&host, moved.unwrap_or(last.at)))
+            }
+            _ if lately(AttemptKind::Stop, LATE_STOP_WITHIN)
+                || lately(AttemptKind::Restart, LATE_STOP_WITHIN) =>
             {
                 again(self.stopped_for(guest, &host, None))
             }
@@ -216,14 +224,14 @@ impl ChangeDetector<'_> {
 
     /// What became of a VM that stopped as it arrived on `host`: it died of that only if the host
     /// has stayed up since.
-    fn died(&self, host: &HostName, since: Timestamp) -> StopCause {
+    fn cause_of_stop_on_arrival(&self, host: &HostName, since: Timestamp) -> StopCause {
         let fell = self.ledger.host(host).since > Some(since);
         if fell { StopCause::WithHost } else { StopCause::Died }
     }
 
     /// A guest that was to be started again, but was started and stopped manually while `spot` was
     /// not looking, or stopped with all guests of a host that stays on.
-    fn meanwhile(&self, guest: Vmid, host: &HostName) -> Option<Entry> {
+    fn stopped_manually_meanwhile(&self, guest: Vmid, host: &HostName) -> Option<Entry> {
         let (last, how) = self.ledger.guest(guest).stopped()?;
         if how == StopCause::WithHost
             && let Some(label) = self.stopped_in_bulk(host, last.at)
@@ -231,9 +239,9 @@ impl ChangeDetector<'_> {
             return Some(Entry::GuestLeftAlone { guest, why: cause!("shut/task", label) });
         }
         let task = self
-            .of_guest(guest, |what| matches!(what, TaskKind::Start | TaskKind::Stop))
+            .tasks_of(guest, |what| matches!(what, TaskKind::Start | TaskKind::Stop))
             .find(|task| {
-                let over = task.ended_at.is_some_and(|ended| ended + SETTLES < self.at);
+                let over = task.ended_at.is_some_and(|ended| ended + OLD_STATE_SHOWN_FOR < self.at);
                 let done = task.succeeded() == Some(true);
                 done && over && task.started > last.at && self.by_person(task)
             })?;
@@ -243,7 +251,7 @@ impl ChangeDetector<'_> {
 
     /// A guest whose "Start at boot" has just failed, because a storage was not there yet.
     fn missed_storage(&self, guest: Vmid, host: &HostName) -> Option<Entry> {
-        let starts = self.of_guest(guest, |what| what == TaskKind::Start);
+        let starts = self.tasks_of(guest, |what| what == TaskKind::Start);
         let task = starts.max_by_key(|task| task.started)?;
         let why = task.exit_status.as_ref().filter(|_| task.succeeded() == Some(false))?;
         let record = self.ledger.guest(guest);
@@ -264,7 +272,7 @@ impl ChangeDetector<'_> {
     fn stopped_in_bulk(&self, host: &HostName, by: Timestamp) -> Option<&String> {
         let up_since = self.ledger.host(host).booted.filter(|booted| *booted < by)?;
         let stays = self.seen.is_member(host)
-            && self.decided(host)
+            && self.boot_is_decided(host)
             && !shutting_down(&self.seen.tasks, host, Some(up_since), self.at);
         let bulk = self.bulk_stop(host, up_since..=by).filter(|_| stays)?;
         (!self.rebooted_after(bulk)).then_some(&bulk.label)
@@ -281,8 +289,8 @@ impl ChangeDetector<'_> {
 
     /// Whether a host has rebooted since it stopped all its guests, which no look may have seen.
     fn rebooted_after(&self, stopall: &ObservedTask) -> bool {
-        let look = self.seen.hosts.get(&stopall.host);
-        let booted = look.and_then(|look| look.up_since(self.at));
+        let observed = self.seen.hosts.get(&stopall.host);
+        let booted = observed.and_then(|observed| observed.up_since(self.at));
         let starts = |task: &ObservedTask| {
             task.host == stopall.host
                 && task.kind == TaskKind::StartAll
@@ -296,13 +304,13 @@ impl ChangeDetector<'_> {
         let is_manual = |(guest, record): (&Vmid, &GuestRecord)| {
             let last = record.runs().filter(|last| last.host == *host)?;
             let turns =
-                self.of_guest(*guest, |what| matches!(what, TaskKind::Start | TaskKind::Stop));
+                self.tasks_of(*guest, |what| matches!(what, TaskKind::Start | TaskKind::Stop));
             let latest = turns
                 .filter(|task| task.started > last.at && task.succeeded() == Some(true))
                 .max_by_key(|task| task.started);
             let task = latest.filter(|task| task.kind == TaskKind::Stop && self.by_person(task))?;
             // PVE still showed it as running.
-            let shown = self.seen.guests.get(guest).is_none_or(|look| look.host == *host);
+            let shown = self.seen.guests.get(guest).is_none_or(|observed| observed.host == *host);
             shown.then(|| (*guest, cause!("shut/task", label = task.label)))
         };
         let stopped: Vec<_> = self.ledger.guests.iter().filter_map(is_manual).collect();
@@ -311,7 +319,7 @@ impl ChangeDetector<'_> {
         }
     }
 
-    fn of_guest(
+    fn tasks_of(
         &self,
         guest: Vmid,
         what: impl Fn(TaskKind) -> bool,
@@ -323,7 +331,7 @@ impl ChangeDetector<'_> {
     /// run with all that are left, its list is used; otherwise it is those that run there or are
     /// being stopped.
     fn ran_beside(&self, guest: Vmid, host: &HostName) -> BTreeSet<Vmid> {
-        let runs = self.seen.guests_on(host).filter(|(_, look)| look.status.may_run());
+        let runs = self.seen.guests_on(host).filter(|(_, observed)| observed.status.may_run());
         let runs: BTreeSet<Vmid> = runs.map(|(other, _)| *other).collect();
         let before = self.ledger.guests.iter().filter_map(|(other, record)| {
             let last = record.last.as_ref().filter(|last| last.host == *host)?;
@@ -344,20 +352,20 @@ impl ChangeDetector<'_> {
     }
 
     /// It is on another host, but `spot` did not request that.
-    fn moved_away(&self, guest: Vmid, look: &ObservedGuest) -> Option<Entry> {
+    fn moved_away(&self, guest: Vmid, observed: &ObservedGuest) -> Option<Entry> {
         let record = self.ledger.guest(guest);
         let last = record.last.as_ref().map(|last| &last.host);
         let known = last.or(record.home.as_ref().map(|home| &home.host))?;
         // A guest that was just created has no name yet, and may be another one of that number.
-        let unnamed = look.name.is_none() && record.name.is_some();
-        let there = look.host == *known;
-        if there || unnamed || look.lock.is_some() || self.ledger.has_request_for(guest) {
+        let unnamed = observed.name.is_none() && record.name.is_some();
+        let there = observed.host == *known;
+        if there || unnamed || observed.lock.is_some() || self.ledger.has_request_for(guest) {
             return None;
         }
-        let (from, to) = (known.clone(), look.host.clone());
+        let (from, to) = (known.clone(), observed.host.clone());
         // The HA manager moves partners along with a guest that `spot` migrated.
         let mut placed = self.ledger.guests.values().filter_map(|other| other.placed.as_ref());
-        let along = look.ha.is_some()
+        let along = observed.ha.is_some()
             && placed.any(|other| {
                 other.from == from && other.to == to && self.at < other.at + ALONG_WITHIN
             });
@@ -371,12 +379,15 @@ impl ChangeDetector<'_> {
 
     /// A VM that runs on after a live migration to a host where another had died, even if `spot`
     /// did not request that migration.
-    fn survived(&mut self, host: &HostName, died: Timestamp) {
+    fn note_survivor(&mut self, host: &HostName, died: Timestamp) {
         let guest = self.seen.tasks.iter().find_map(|task| {
             let guest = task.guest.filter(|_| task.moves() && !task.ha && task.started > died)?;
-            let look = self.seen.guests.get(&guest).filter(|look| look.host == *host)?;
-            let runs = look.lock.is_none() && runs(&self.ledger, self.seen, guest, look);
-            (task.succeeded() == Some(true) && runs && look.kind == GuestKind::Vm).then_some(guest)
+            let observed =
+                self.seen.guests.get(&guest).filter(|observed| observed.host == *host)?;
+            let runs =
+                observed.lock.is_none() && really_runs(&self.ledger, self.seen, guest, observed);
+            (task.succeeded() == Some(true) && runs && observed.kind == GuestKind::Vm)
+                .then_some(guest)
         });
         if let Some(guest) = guest {
             self.note(Entry::GuestSurvived { guest, host: host.clone() });
@@ -391,7 +402,7 @@ impl ChangeDetector<'_> {
     /// Whether it had been stopped manually when `spot` requested that, while PVE still showed it
     /// as running.
     fn was_stopped(&self, guest: Vmid, asked: Timestamp) -> bool {
-        self.of_guest(guest, |what| what == TaskKind::Stop).any(|task| {
+        self.tasks_of(guest, |what| what == TaskKind::Stop).any(|task| {
             let ended = task.ended_at.filter(|_| task.succeeded() == Some(true));
             let before =
                 ended.is_some_and(|ended| ended <= asked && ended + REPORTED_WITHIN >= asked);
@@ -403,8 +414,8 @@ impl ChangeDetector<'_> {
     /// `spot` to start. So is a VM that died on arrival, as its task shows.
     pub(super) fn left_stopped(&mut self, asked: &InFlight) {
         let Request::Migrate { guest, kind, from, to, how, .. } = &asked.request else { return };
-        let shown = self.seen.guests.get(guest).filter(|look| look.host == *to);
-        let paused = shown.is_some_and(|look| matches!(look.status, RunState::Other(_)));
+        let shown = self.seen.guests.get(guest).filter(|observed| observed.host == *to);
+        let paused = shown.is_some_and(|observed| matches!(observed.status, RunState::Other(_)));
         let moved = || {
             let (from, to, bytes, seconds, beside) = (from.clone(), to.clone(), None, None, 0);
             Entry::GuestMoved { guest: *guest, from, to, bytes, seconds, beside }
@@ -413,10 +424,10 @@ impl ChangeDetector<'_> {
             self.note(moved());
             return self.note(Entry::GuestLeftPaused { guest: *guest, host: to.clone() });
         }
-        let there = shown.is_some_and(|look| {
+        let there = shown.is_some_and(|observed| {
             // For guests on a host that has left, PVE shows the last report.
-            let stopped = look.status == RunState::Stopped || gone(to, &self.ledger, self.seen);
-            look.lock.is_none() && stopped
+            let stopped = observed.status == RunState::Stopped || gone(to, &self.ledger, self.seen);
+            observed.lock.is_none() && stopped
         });
         let by_us = match how {
             Migration::Restart => true,
@@ -426,7 +437,7 @@ impl ChangeDetector<'_> {
         if there && by_us {
             self.note(moved());
             let how = match how {
-                Migration::Live => self.died(to, asked.requested_at),
+                Migration::Live => self.cause_of_stop_on_arrival(to, asked.requested_at),
                 Migration::Restart | Migration::Offline => StopCause::ShutDown,
             };
             self.note_stopped(*guest, *kind, to.clone(), how);
@@ -434,7 +445,13 @@ impl ChangeDetector<'_> {
     }
 
     /// Bytes that a migration transferred: memory if it was live, and the disks that went along.
-    fn carried(&self, vmid: Vmid, to: &HostName, how: Migration, local_disks: bool) -> Option<u64> {
+    fn migrated_bytes(
+        &self,
+        vmid: Vmid,
+        to: &HostName,
+        how: Migration,
+        local_disks: bool,
+    ) -> Option<u64> {
         let (seen, record) = (self.seen.guests.get(&vmid)?, self.ledger.guest(vmid));
         let memory = match how {
             Migration::Live => Guest { vmid, seen, record, rule: None }.memory(self.at)?,
@@ -465,9 +482,9 @@ impl ChangeDetector<'_> {
     pub(super) fn effect(&mut self, purpose: &Move, asked: &InFlight) {
         match &asked.request {
             Request::Migrate { guest, from, to, how, local_disks, .. } => {
-                let bytes = self.carried(*guest, to, *how, *local_disks);
+                let bytes = self.migrated_bytes(*guest, to, *how, *local_disks);
                 let seconds = task_seconds(asked, self.seen);
-                let beside = beside(&self.ledger, [from, to]);
+                let beside = parallel_migrations(&self.ledger, [from, to]);
                 let (guest, from, to) = (*guest, from.clone(), to.clone());
                 self.note(Entry::GuestMoved { guest, from, to, bytes, seconds, beside });
             }
@@ -500,12 +517,12 @@ impl ChangeDetector<'_> {
 }
 
 /// Whether the number belongs to another guest now. (A new name alone is a rename.)
-fn another(record: &GuestRecord, look: &ObservedGuest) -> bool {
-    let renamed = look.name.is_some() && record.name.is_some() && look.name != record.name;
-    let size = look.memory_bytes.zip(record.memory_bytes);
+fn is_another_guest(record: &GuestRecord, observed: &ObservedGuest) -> bool {
+    let renamed = observed.name.is_some() && record.name.is_some() && observed.name != record.name;
+    let size = observed.memory_bytes.zip(record.memory_bytes);
     let resized = size.is_some_and(|(is, was)| is != was);
-    let moved = record.stopped().is_some_and(|(last, _)| last.host != look.host);
-    record.kind.is_some_and(|kind| kind != look.kind) || renamed && (resized || moved)
+    let moved = record.stopped().is_some_and(|(last, _)| last.host != observed.host);
+    record.kind.is_some_and(|kind| kind != observed.kind) || renamed && (resized || moved)
 }
 
 /// The duration of a request's task, by its own host's clock.
@@ -523,7 +540,7 @@ fn task_seconds(asked: &InFlight, seen: &Observation) -> Option<u64> {
 }
 
 /// Other migrations by `spot` from or to either host.
-fn beside(ledger: &Ledger, hosts: [&HostName; 2]) -> u32 {
+fn parallel_migrations(ledger: &Ledger, hosts: [&HostName; 2]) -> u32 {
     let shares = |request: &&Request| {
         request.migrates() && request.hosts().iter().any(|host| hosts.contains(host))
     };
@@ -533,17 +550,17 @@ fn beside(ledger: &Ledger, hosts: [&HostName; 2]) -> u32 {
 /// Whether a guest that PVE shows as running does run. PVE shows the last report of a lost host for
 /// five minutes, and that of a host that came back until it reports again. An old report may show
 /// an uptime of seconds, so until then only a task proves a start.
-fn runs(ledger: &Ledger, seen: &Observation, guest: Vmid, look: &ObservedGuest) -> bool {
-    let up = seen.is_member(&look.host);
-    let began = look.up_since(seen.at.civil);
+fn really_runs(ledger: &Ledger, seen: &Observation, guest: Vmid, observed: &ObservedGuest) -> bool {
+    let up = seen.is_member(&observed.host);
+    let began = observed.up_since(seen.at.civil);
     let started = |came: Timestamp| {
         let its = |task: &&ObservedTask| task.guest == Some(guest);
         seen.tasks.iter().filter(its).any(|task| {
             (task.kind == TaskKind::Start || task.moves()) && task.started + REPORTED_WITHIN >= came
         })
     };
-    let old_report = ledger.host(&look.host).since.is_some_and(|came| {
+    let old_report = ledger.host(&observed.host).since.is_some_and(|came| {
         seen.at.civil < came + FIRST_REPORT && !(began >= Some(came) && started(came))
     });
-    look.status == RunState::Running && up && !old_report
+    observed.status == RunState::Running && up && !old_report
 }

@@ -45,13 +45,13 @@ fn failed(sentence: String) -> Option<Outcome> {
 }
 
 /// A host went off meanwhile, which is no failure of the guest.
-fn lost(sentence: String) -> Option<Outcome> {
+fn host_left(sentence: String) -> Option<Outcome> {
     Some(Outcome::HostLeft { sentence })
 }
 
 /// The outcome of a request, once it can be seen.
-pub(super) fn outcome(sight: PendingRequest<'_>) -> Option<Outcome> {
-    match &sight.asked.result {
+pub(super) fn outcome(pending: PendingRequest<'_>) -> Option<Outcome> {
+    match &pending.asked.result {
         Some(RequestResult::Refused { sentence }) => return failed(sentence.clone()),
         Some(RequestResult::Undelivered { .. }) => return Some(Outcome::NeverBegan),
         Some(
@@ -61,23 +61,23 @@ pub(super) fn outcome(sight: PendingRequest<'_>) -> Option<Outcome> {
         )
         | None => {}
     }
-    match &sight.asked.request {
+    match &pending.asked.request {
         // These packets belong to an earlier run of the service. Whether or not they were sent,
         // there is nothing to wait for.
         Request::Wake { .. } => Some(Outcome::NeverBegan),
-        Request::PowerOff { host } => power_off_outcome(sight, host),
-        Request::Migrate { guest, from, to, .. } => migrate_outcome(sight, *guest, from, to),
+        Request::PowerOff { host } => power_off_outcome(pending, host),
+        Request::Migrate { guest, from, to, .. } => migrate_outcome(pending, *guest, from, to),
         Request::Hibernate { guest, host } | Request::ShutDownGuest { guest, host, .. } => {
-            guest_outcome(sight, *guest, host, false)
+            guest_outcome(pending, *guest, host, false)
         }
         Request::StartGuest { guest, host, .. } | Request::ResumeGuest { guest, host } => {
-            guest_outcome(sight, *guest, host, true)
+            guest_outcome(pending, *guest, host, true)
         }
     }
 }
 
-fn power_off_outcome(sight: PendingRequest<'_>, host: &HostName) -> Option<Outcome> {
-    let PendingRequest { asked, ledger, seen } = sight;
+fn power_off_outcome(pending: PendingRequest<'_>, host: &HostName) -> Option<Outcome> {
+    let PendingRequest { asked, ledger, seen } = pending;
     let record = ledger.host(host);
     if !record.member {
         // Without quorum the host may be up on the other side of a partition, so the power-off
@@ -165,8 +165,8 @@ fn task_of(PendingRequest { asked, seen, .. }: PendingRequest<'_>, host: &HostNa
         Some(Ok(_) | Err(_)) | None => None,
     };
     match (listed, looked_up) {
-        (Some(task), _) if !task.running() => ended(task),
-        (_, Some(Some(task))) => ended(task),
+        (Some(task), _) if !task.running() => state_of(task),
+        (_, Some(Some(task))) => state_of(task),
         (Some(_), None) => TaskState::Running,
         (Some(_) | None, Some(None)) => TaskState::Absent,
         (None, None) => TaskState::Unknown,
@@ -174,12 +174,12 @@ fn task_of(PendingRequest { asked, seen, .. }: PendingRequest<'_>, host: &HostNa
 }
 
 /// The task of a request, if that is a migration.
-fn migration(sight: PendingRequest<'_>) -> Option<TaskState> {
-    let Request::Migrate { from, .. } = &sight.asked.request else { return None };
-    Some(task_of(sight, from))
+fn migration_task(pending: PendingRequest<'_>) -> Option<TaskState> {
+    let Request::Migrate { from, .. } = &pending.asked.request else { return None };
+    Some(task_of(pending, from))
 }
 
-fn ended(task: &ObservedTask) -> TaskState {
+fn state_of(task: &ObservedTask) -> TaskState {
     match (&task.exit_status, task.succeeded()) {
         (Some(text), Some(ok)) => {
             TaskState::Ended { ok, text: text.clone(), ended_at: task.ended_at }
@@ -205,64 +205,66 @@ fn lost_task(asked: &InFlight, host: &HostName, seen: &Observation) -> TaskState
         .filter(|task| task.started >= asked.requested_at - CLOCK_SKEW)
         .max_by_key(|task| (task.started, task.exit_status.is_some()));
     match (found, answered) {
-        (Some(task), _) => ended(task),
+        (Some(task), _) => state_of(task),
         (None, Some((at, _))) if at >= asked.requested_at + LOOK_UP_AFTER => TaskState::Absent,
         (None, Some(_)) | (None, None) => TaskState::Unknown,
     }
 }
 
 fn migrate_outcome(
-    sight: PendingRequest<'_>,
+    pending: PendingRequest<'_>,
     guest: Vmid,
     from: &HostName,
     to: &HostName,
 ) -> Option<Outcome> {
-    let PendingRequest { asked, ledger, seen } = sight;
+    let PendingRequest { asked, ledger, seen } = pending;
     if !seen.has_part(ObservationPart::Resources) {
         return None;
     }
-    let Some(look) = seen.guests.get(&guest) else {
+    let Some(observed) = seen.guests.get(&guest) else {
         return failed(cause!("outcome/guest_gone", guest));
     };
-    let task = &task_of(sight, from);
+    let task = &task_of(pending, from);
     let source_gone = gone(from, ledger, seen);
     // It counts as arrived only when it is on the target, unlocked, and its task has ended: PVE
     // shows the new node seconds before the guest has arrived (recorded).
-    if look.host == *to {
+    if observed.host == *to {
         let over = match task {
             TaskState::Ended { .. } | TaskState::Absent => true,
             TaskState::Running | TaskState::Unknown => source_gone,
         };
-        if let Some(sentence) = left_locked(sight, guest, look, task) {
+        if let Some(sentence) = left_locked(pending, guest, observed, task) {
             return failed(sentence);
         }
-        if look.lock.is_some() || !over {
+        if observed.lock.is_some() || !over {
             return None;
         }
         if gone(to, ledger, seen) {
             return Some(arrived_and_left(guest, to, task));
         }
-        return arrived(sight, guest, to, look);
+        return arrival_outcome(pending, guest, to, observed);
     }
-    let elsewhere = look.host != *from;
+    let elsewhere = observed.host != *from;
     match task {
-        _ if source_gone => lost(cause!("outcome/source_gone", from, guest)),
-        _ if elsewhere && look.lock.is_none() => {
-            failed(cause!("outcome/moved_by_others", guest, host = look.host))
+        _ if source_gone => host_left(cause!("outcome/source_gone", from, guest)),
+        _ if elsewhere && observed.lock.is_none() => {
+            failed(cause!("outcome/moved_by_others", guest, host = observed.host))
         }
         // While it is locked the migration is not over, unless the lock was left behind.
-        TaskState::Ended { .. } if look.locked_by_migration() => {
-            left_locked(sight, guest, look, task).and_then(failed)
+        TaskState::Ended { .. } if observed.locked_by_migration() => {
+            left_locked(pending, guest, observed, task).and_then(failed)
         }
         TaskState::Ended { ok: false, text, ended_at, .. } => {
-            reasoned(sight, text, *ended_at).and_then(failed)
+            result_with_cause(pending, text, *ended_at).and_then(failed)
         }
-        TaskState::Ended { ok: true, .. } if moved_on(sight, guest, to) => Some(Outcome::Effective),
+        TaskState::Ended { ok: true, .. } if moved_on(pending, guest, to) => {
+            Some(Outcome::Effective)
+        }
         TaskState::Ended { ok: true, ended_at, .. } => {
             let waited = seen.at.civil >= over_since(asked, *ended_at) + EFFECT_WITHIN;
             failed(cause!("outcome/not_moved", guest)).filter(|_| waited)
         }
-        TaskState::Absent => without_task(sight).filter(|_| !look.locked_by_migration()),
+        TaskState::Absent => without_task(pending).filter(|_| !observed.locked_by_migration()),
         TaskState::Running | TaskState::Unknown => None,
     }
 }
@@ -289,20 +291,24 @@ fn moved_on(
 }
 
 /// The task of a migration that failed without naming a cause; its log has it.
-pub(super) fn silent(sight: PendingRequest<'_>) -> Option<String> {
-    let TaskState::Ended { ok: false, text, .. } = migration(sight)? else { return None };
-    sight.asked.upid().filter(|_| SILENT.contains(&text.as_str())).cloned()
+pub(super) fn task_without_cause(pending: PendingRequest<'_>) -> Option<String> {
+    let TaskState::Ended { ok: false, text, .. } = migration_task(pending)? else { return None };
+    pending.asked.upid().filter(|_| RESULTS_WITHOUT_CAUSE.contains(&text.as_str())).cloned()
 }
 
 /// Task results that name no cause.
-const SILENT: [&str; 2] = ["migration aborted", "migration problems"];
+const RESULTS_WITHOUT_CAUSE: [&str; 2] = ["migration aborted", "migration problems"];
 /// How long to wait for its log.
 const REASON_WITHIN: Duration = Duration::from_secs(60);
 
 /// A task's result with the cause from its log; `None` while that is being read.
-fn reasoned(sight: PendingRequest<'_>, text: &str, ended_at: Option<Timestamp>) -> Option<String> {
-    let PendingRequest { asked, seen, .. } = sight;
-    let Some(upid) = silent(sight) else { return Some(text.to_owned()) };
+fn result_with_cause(
+    pending: PendingRequest<'_>,
+    text: &str,
+    ended_at: Option<Timestamp>,
+) -> Option<String> {
+    let PendingRequest { asked, seen, .. } = pending;
+    let Some(upid) = task_without_cause(pending) else { return Some(text.to_owned()) };
     match seen.answers.get(&Question::TaskReason(upid)).map(|one| &one.answer) {
         Some(Ok(Answer::TaskReason(Some(reason)))) => Some(format!("{text}: {reason}")),
         Some(Ok(_) | Err(_)) => Some(text.to_owned()),
@@ -316,52 +322,54 @@ fn reasoned(sight: PendingRequest<'_>, text: &str, ended_at: Option<Timestamp>) 
 /// A lock that stays behind when its task has ended can be removed only by the owner. The guest's
 /// own host tells whether it is still there.
 fn left_locked(
-    sight: PendingRequest<'_>,
+    pending: PendingRequest<'_>,
     guest: Vmid,
-    look: &ObservedGuest,
+    observed: &ObservedGuest,
     task: &TaskState,
 ) -> Option<String> {
-    let PendingRequest { asked, seen, .. } = sight;
+    let PendingRequest { asked, seen, .. } = pending;
     let TaskState::Ended { text, ended_at: Some(ended), .. } = task else { return None };
-    let live = Question::LiveGuests(look.host.clone());
+    let live = Question::LiveGuests(observed.host.clone());
     let Some(Answer::LiveGuests(guests)) = seen.answer(&live, Duration::ZERO) else { return None };
     let locked = guests.get(&guest).is_some_and(|live| live.lock.as_deref() == Some("migrate"));
     let moves = |task: &ObservedTask| task.running() && task.moves() && task.guest == Some(guest);
     let still = seen.tasks.iter().any(moves);
-    let within = if look.ha.is_some() { RELEASED_BY_HA_WITHIN } else { RELEASED_WITHIN };
+    let within = if observed.ha.is_some() { RELEASED_BY_HA_WITHIN } else { RELEASED_WITHIN };
     let late = seen.at.civil >= over_since(asked, Some(*ended)) + within;
     (locked && !still && late).then(|| cause!("outcome/left_locked", text, guest))
 }
 
 /// Whether the task of a request has ended.
-pub(super) fn over(sight: PendingRequest<'_>) -> bool {
-    matches!(task_of(sight, sight.asked.request.hosts()[0]), TaskState::Ended { .. })
+pub(super) fn task_has_ended(pending: PendingRequest<'_>) -> bool {
+    matches!(task_of(pending, pending.asked.request.hosts()[0]), TaskState::Ended { .. })
 }
 
 /// Whether only the target itself can tell if a guest runs: a container was stopped for its
 /// migration, and a VM whose task failed may have died on arrival. PVE's report may be older than
 /// that.
-pub(super) fn target_knows(sight: PendingRequest<'_>) -> bool {
-    let request = &sight.asked.request;
+pub(super) fn target_knows(pending: PendingRequest<'_>) -> bool {
+    let request = &pending.asked.request;
     matches!(request, Request::Migrate { how: Migration::Restart, .. })
-        || failed_at(sight).is_some()
+        || failed_at(pending).is_some()
 }
 
 /// When a migration's task failed, wherever its guest is now.
-pub(super) fn failed_at(sight: PendingRequest<'_>) -> Option<Timestamp> {
-    let TaskState::Ended { ok: false, ended_at, .. } = migration(sight)? else { return None };
-    Some(ended_at.unwrap_or(sight.asked.requested_at))
+pub(super) fn failed_at(pending: PendingRequest<'_>) -> Option<Timestamp> {
+    let TaskState::Ended { ok: false, ended_at, .. } = migration_task(pending)? else {
+        return None;
+    };
+    Some(ended_at.unwrap_or(pending.asked.requested_at))
 }
 
 /// The HA manager starts a migrated container in one of its next rounds.
 fn to_be_started(
     PendingRequest { asked, seen, .. }: PendingRequest<'_>,
     guest: Vmid,
-    look: &ObservedGuest,
+    observed: &ObservedGuest,
 ) -> bool {
     let its = |task: &&ObservedTask| task.moves() && task.guest == Some(guest);
     let moved = seen.tasks.iter().filter(its).filter_map(|task| task.ended_at).max();
-    look.ha.is_some() && seen.at.civil < moved.unwrap_or(asked.requested_at) + EFFECT_WITHIN
+    observed.ha.is_some() && seen.at.civil < moved.unwrap_or(asked.requested_at) + EFFECT_WITHIN
 }
 
 /// The outcome for a guest whose target has left since. Only its task can tell, because a migration
@@ -375,16 +383,16 @@ fn arrived_and_left(guest: Vmid, to: &HostName, task: &TaskState) -> Outcome {
 
 /// The outcome for a guest on its target: success if it runs as before. PVE's report is up to 10 s
 /// old, so only the target's own list can prove that it has stopped.
-fn arrived(
-    sight: PendingRequest<'_>,
+fn arrival_outcome(
+    pending: PendingRequest<'_>,
     guest: Vmid,
     to: &HostName,
-    look: &ObservedGuest,
+    observed: &ObservedGuest,
 ) -> Option<Outcome> {
-    let PendingRequest { asked, seen, .. } = sight;
+    let PendingRequest { asked, seen, .. } = pending;
     let ran = matches!(&asked.request, Request::Migrate { how, .. } if *how != Migration::Offline);
-    let itself = target_knows(sight);
-    if !itself && (!ran || look.status.may_run() && look.status != RunState::Unknown) {
+    let itself = target_knows(pending);
+    if !itself && (!ran || (observed.status.may_run() && observed.status != RunState::Unknown)) {
         return Some(Outcome::Effective);
     }
     // Answers from before the end of its task may describe the guest on its way.
@@ -394,15 +402,15 @@ fn arrived(
     }
     // If PVE could not resume the guest there, it is paused. The host's list calls that running;
     // PVE's report shows it a moment later.
-    let broke = failed_at(sight).filter(|_| look.status.may_run());
+    let broke = failed_at(pending).filter(|_| observed.status.may_run());
     if broke.is_some_and(|ended| seen.at.civil < ended + REPORTED_WITHIN) {
         return None;
     }
-    let how = match &look.status {
-        RunState::Other(_) if broke.is_some() => format!("is {}", look.status),
+    let how = match &observed.status {
+        RunState::Other(_) if broke.is_some() => format!("is {}", observed.status),
         RunState::Running | RunState::Other(_) => return Some(Outcome::Effective),
         RunState::Unknown => return None,
-        RunState::Stopped if to_be_started(sight, guest, look) => return None,
+        RunState::Stopped if to_be_started(pending, guest, observed) => return None,
         RunState::Stopped => "does not run".into(),
     };
     failed(cause!("outcome/arrived_so", guest, to, how))
@@ -410,26 +418,26 @@ fn arrived(
 
 /// The outcome of a start, resume, shutdown or hibernation: whether the guest is seen running.
 fn guest_outcome(
-    sight: PendingRequest<'_>,
+    pending: PendingRequest<'_>,
     guest: Vmid,
     host: &HostName,
     should_run: bool,
 ) -> Option<Outcome> {
-    let PendingRequest { asked, ledger, seen } = sight;
+    let PendingRequest { asked, ledger, seen } = pending;
     if !seen.has_part(ObservationPart::Resources) {
         return None;
     }
-    let Some(look) = seen.guests.get(&guest) else {
+    let Some(observed) = seen.guests.get(&guest) else {
         return failed(cause!("outcome/guest_gone", guest));
     };
     if gone(host, ledger, seen) {
-        return lost(cause!("outcome/host_left", host, guest));
+        return host_left(cause!("outcome/host_left", host, guest));
     }
-    let known = look.status != RunState::Unknown;
-    let asleep = should_run && look.status.is_suspended();
-    let runs = look.status.may_run() && known && !asleep;
+    let known = observed.status != RunState::Unknown;
+    let asleep = should_run && observed.status.is_suspended();
+    let runs = observed.status.may_run() && known && !asleep;
     let starts = |task: &ObservedTask| task.guest == Some(guest) && task.kind == TaskKind::Start;
-    match task_of(sight, host) {
+    match task_of(pending, host) {
         TaskState::Running | TaskState::Unknown => None,
         TaskState::Ended { .. } if runs == should_run && known => Some(Outcome::Effective),
         TaskState::Ended { ok: false, text, .. } => failed(text),
@@ -447,6 +455,6 @@ fn guest_outcome(
             failed(cause!("outcome/no_change", guest, state)).filter(|_| waited)
         }
         TaskState::Absent if runs == should_run && known => Some(Outcome::Effective),
-        TaskState::Absent => without_task(sight),
+        TaskState::Absent => without_task(pending),
     }
 }

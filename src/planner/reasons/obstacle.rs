@@ -12,9 +12,9 @@ use super::facts::Guest;
 use crate::blocked;
 
 /// Storage types whose volumes PVE can copy between hosts.
-const COPIED: [&str; 5] = ["dir", "btrfs", "zfspool", "lvm", "lvmthin"];
+const COPIED_STORAGE_TYPES: [&str; 5] = ["dir", "btrfs", "zfspool", "lvm", "lvmthin"];
 /// Of these, the types that also copy the snapshots of a container.
-const WITH_SNAPSHOTS: [&str; 2] = ["btrfs", "zfspool"];
+const TYPES_THAT_COPY_SNAPSHOTS: [&str; 2] = ["btrfs", "zfspool"];
 
 /// What keeps a guest in place. Each is named once, with the first device or volume that it is
 /// true of.
@@ -54,20 +54,20 @@ pub fn migration_method(
     runs: bool,
     facts: &GuestFacts,
 ) -> May<(Migration, bool)> {
-    let restart = may_restart(guest, runs).err().and_then(|not| not.blocked().cloned());
+    let restart = may_restart(guest, runs).err().and_then(|blocker| blocker.blocked().cloned());
     let device =
         facts.devices.iter().find(|device| device.holds).map(|device| {
             blocked!("obstacle/device", guest = guest.vmid, device = device.described())
         });
-    let mut found = Vec::from_iter(restart.map(|it| (Obstacle::Container, it)));
-    found.extend(device.map(|it| (Obstacle::Device, it)));
+    let mut found = Vec::from_iter(restart.map(|blocked| (Obstacle::Container, blocked)));
+    found.extend(device.map(|blocked| (Obstacle::Device, blocked)));
     for volume in &facts.local {
         found.extend(kept_by_rule(guest, facts, volume));
         found.extend(kept_by_pve(seen, guest, facts, volume));
     }
     found.sort_by_key(|(obstacle, _)| *obstacle);
     found.dedup_by_key(|(obstacle, _)| *obstacle);
-    if let Some(all) = together(guest, &found) {
+    if let Some(all) = in_one_sentence(guest, &found) {
         return all.intrinsic();
     }
     let how = match (runs, guest.kind) {
@@ -75,19 +75,21 @@ pub fn migration_method(
         (true, GuestKind::Ct) => Migration::Restart,
         (false, GuestKind::Vm | GuestKind::Ct) => Migration::Offline,
     };
-    // PVE copies a cloud-init drive and the state of a TPM in every migration (`QemuMigrate.pm`).
-    let unasked =
-        |one: &LocalVolume| matches!(one.kind, VolumeKind::CloudInit | VolumeKind::TpmState);
-    Ok((how, !facts.local.iter().all(unasked)))
+    Ok((how, !facts.local.iter().all(is_always_copied)))
+}
+
+/// PVE copies a cloud-init drive and the state of a TPM in every migration (`QemuMigrate.pm`).
+fn is_always_copied(volume: &LocalVolume) -> bool {
+    matches!(volume.kind, VolumeKind::CloudInit | VolumeKind::TpmState)
 }
 
 /// All obstacles in one sentence, with the one rule that removes them all.
-fn together(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> Option<Blocked> {
+fn in_one_sentence(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> Option<Blocked> {
     let ((_, first), more) = found.split_first()?;
     if more.is_empty() {
         return Some(first.clone());
     }
-    let keys: Option<Vec<&str>> = found.iter().map(|(one, _)| one.lifted_by()).collect();
+    let keys: Option<Vec<&str>> = found.iter().map(|(obstacle, _)| obstacle.lifted_by()).collect();
     let (vmid, keys) = (guest.vmid, keys.unwrap_or_else(|| vec!["otherwise: shutdown"]));
     let remedy = if guest.rule.is_some() {
         cause!("remedy/rule_keys", keys = list(keys.iter().map(|key| format!("`{key}`"))), vmid)
@@ -95,20 +97,24 @@ fn together(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> Option<Blocked> 
         let rule = format!("- {{ match: {{ vmid: [{vmid}] }}, {} }}", keys.join(", "));
         cause!("remedy/rule_new", rule)
     };
-    let more = list(more.iter().map(|(_, one)| &one.sentence));
+    let more = list(more.iter().map(|(_, blocked)| &blocked.sentence));
     let sentence = cause!("obstacle/also", first = first.sentence, more);
     Some(Blocked { sentence, ..first.clone() }.remedy(remedy))
 }
 
 /// Whether a guest may go only where PVE has replicated its disks.
 pub fn needs_replica(guest: Guest<'_>, facts: &GuestFacts) -> bool {
-    local_disks(guest) == LocalDisks::Replicated && !only_small(facts)
+    local_disks(guest) == LocalDisks::Replicated && !has_only_small_volumes(facts)
 }
 
 /// Whether a guest has no local volumes of its own but a few megabytes, which go along.
-fn only_small(facts: &GuestFacts) -> bool {
-    let foreign = |kind| matches!(kind, VolumeKind::Iso | VolumeKind::Mount);
-    facts.local.iter().all(|volume| volume.kind.is_small() || foreign(volume.kind))
+fn has_only_small_volumes(facts: &GuestFacts) -> bool {
+    facts.local.iter().all(|volume| volume.kind.is_small() || belongs_to_host(volume.kind))
+}
+
+/// An image or a path of the host is used by the guest, but is not its own.
+fn belongs_to_host(kind: VolumeKind) -> bool {
+    matches!(kind, VolumeKind::Iso | VolumeKind::Mount)
 }
 
 fn local_disks(guest: Guest<'_>) -> LocalDisks {
@@ -121,16 +127,18 @@ fn is_replicated(facts: &GuestFacts, local: &LocalVolume) -> bool {
 
 /// A volume that `local_disks:` does not let go along.
 fn kept_by_rule(
-    its: Guest<'_>,
+    owner: Guest<'_>,
     facts: &GuestFacts,
     local: &LocalVolume,
 ) -> Option<(Obstacle, Blocked)> {
-    let (guest, volume, kind) = (its.vmid, &local.name, local.kind);
-    let stays = match local_disks(its) {
-        _ if matches!(kind, VolumeKind::Iso | VolumeKind::Mount) || local.linked => false,
+    let (guest, volume, kind) = (owner.vmid, &local.name, local.kind);
+    let stays = match local_disks(owner) {
+        _ if belongs_to_host(kind) || local.linked => false,
         LocalDisks::Stay => true,
         LocalDisks::Replicated => {
-            kind != VolumeKind::CloudInit && !only_small(facts) && !is_replicated(facts, local)
+            kind != VolumeKind::CloudInit
+                && !has_only_small_volumes(facts)
+                && !is_replicated(facts, local)
         }
         LocalDisks::Move => false,
     };
@@ -138,7 +146,7 @@ fn kept_by_rule(
         return None;
     } else if kind == VolumeKind::Unused {
         blocked!("obstacle/unused", guest, volume)
-    } else if local_disks(its) == LocalDisks::Stay {
+    } else if local_disks(owner) == LocalDisks::Stay {
         blocked!("obstacle/disk_stays", guest, volume)
     } else if volume.contains('/') {
         // PVE replicates only ZFS, whose volumes are not files.
@@ -152,19 +160,19 @@ fn kept_by_rule(
 /// A volume that PVE does not take along, whatever the rule says.
 fn kept_by_pve(
     seen: &Observation,
-    its: Guest<'_>,
+    owner: Guest<'_>,
     facts: &GuestFacts,
     local: &LocalVolume,
 ) -> Option<(Obstacle, Blocked)> {
-    let (guest, volume) = (its.vmid, &local.name);
+    let (guest, volume) = (owner.vmid, &local.name);
     let storage = seen.storages.iter().find(|it| Some(it.name.as_str()) == local.storage());
     let kind = storage.and_then(|it| it.kind.as_deref());
-    let loses_snapshots = match its.kind {
+    let loses_snapshots = match owner.kind {
         // For a running VM, PVE mirrors disks without their snapshots, unless replication has
         // copied them already.
         GuestKind::Vm => !local.kind.is_small() && !is_replicated(facts, local),
         // PVE notices this only after it has stopped the container (`PVE::LXC::Migrate`).
-        GuestKind::Ct => kind.is_some_and(|kind| !WITH_SNAPSHOTS.contains(&kind)),
+        GuestKind::Ct => kind.is_some_and(|kind| !TYPES_THAT_COPY_SNAPSHOTS.contains(&kind)),
     };
     Some(if local.kind == VolumeKind::Iso {
         (Obstacle::Image, blocked!("obstacle/iso", guest, volume))
@@ -172,7 +180,7 @@ fn kept_by_pve(
         (Obstacle::Mount, blocked!("obstacle/mount", guest, volume))
     } else if local.linked {
         (Obstacle::LinkedClone, blocked!("obstacle/linked_clone", guest, volume))
-    } else if let Some(kind) = kind.filter(|kind| !COPIED.contains(kind)) {
+    } else if let Some(kind) = kind.filter(|kind| !COPIED_STORAGE_TYPES.contains(kind)) {
         (Obstacle::Storage, blocked!("obstacle/storage", guest, volume, kind))
     } else if facts.snapshots && loses_snapshots {
         (Obstacle::Snapshots, blocked!("obstacle/snapshots", guest, volume))

@@ -23,11 +23,11 @@ use crate::reasons::obstacle::{may_restart, migration_method, needs_replica};
 use crate::reasons::{Blocked, Blocker, Guest, May, blocked};
 
 /// A guest's configuration is valid for planning up to this age. (PVE checks again.)
-const FACTS_AGE: Duration = Duration::from_secs(300);
+const FACTS_VALID_FOR: Duration = Duration::from_secs(300);
 /// From this age on it is read again, so that a plan never has to wait for an expired answer.
-const FACTS_RENEWED: Duration = Duration::from_secs(200);
+const FACTS_RENEWED_AFTER: Duration = Duration::from_secs(200);
 /// The configuration of a container that stays anyway is read this often, for its other obstacles.
-const FACTS_RARELY: Duration = Duration::from_hours(3);
+const FACTS_OF_STAYING_GUEST_EVERY: Duration = Duration::from_hours(3);
 
 /// How a guest can leave its host, given its configuration and its rule, and whether its local
 /// disks are copied along.
@@ -40,7 +40,7 @@ pub fn migratable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<(Migration, bo
     // for that.
     if may_restart(guest, runs).is_err() {
         if guest.lock.is_none() && ctx.seen.is_member(&guest.host) {
-            ctx.ask_every(Question::Guest(guest.vmid), FACTS_RARELY);
+            ctx.ask_every(Question::Guest(guest.vmid), FACTS_OF_STAYING_GUEST_EVERY);
         }
         let unknown = GuestFacts::default();
         return migration_method(ctx.seen, guest, runs, guest.facts(ctx.seen).unwrap_or(&unknown));
@@ -52,27 +52,39 @@ pub fn migratable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<(Migration, bo
 /// No guest stops that may serve the QDevice while the remaining hosts need its votes. `leaving`:
 /// the host to be powered off.
 pub fn device_allows_stop(ctx: &PlanContext<'_>, guest: Vmid, leaving: Option<&HostName>) -> May {
-    let on_host = || ctx.policy.hosts().values().any(|host| host.serves.contains(&Serves::Qnetd));
-    let needed = |device: u32| {
-        let mut stay = &ctx.seen.members() - &ctx.ledger.stopping();
-        stay.retain(|host| Some(host) != leaving);
-        let count = ctx.ledger.vote_count(&stay, false);
-        count.is_some_and(|count| count.present.saturating_sub(device) < count.needed)
-    };
     match (ctx.policy.quorum().qnetd, ctx.ledger.device) {
-        (Some(Qnetd::Guest(it)), _) if it == guest => {
+        (Some(Qnetd::Guest(server)), _) if server == guest => {
             blocked!("obstacle/qnetd").guest(guest).intrinsic()
         }
-        (None, Some((_, device, true))) if !on_host() && needed(device) => {
+        (None, Some((_, votes, true)))
+            if !a_host_serves_qnetd(ctx) && device_votes_are_needed(ctx, votes, leaving) =>
+        {
             blocked!("obstacle/qnetd_maybe").guest(guest).intrinsic()
         }
         (Some(_) | None, _) => Ok(()),
     }
 }
 
+fn a_host_serves_qnetd(ctx: &PlanContext<'_>) -> bool {
+    ctx.policy.hosts().values().any(|host| host.serves.contains(&Serves::Qnetd))
+}
+
+/// Whether the hosts that remain without `leaving` have no quorum without the QDevice's `votes`.
+fn device_votes_are_needed(ctx: &PlanContext<'_>, votes: u32, leaving: Option<&HostName>) -> bool {
+    let mut remaining = &ctx.seen.members() - &ctx.ledger.stopping();
+    remaining.retain(|host| Some(host) != leaving);
+    let count = ctx.ledger.vote_count(&remaining, false);
+    count.is_some_and(|count| count.present.saturating_sub(votes) < count.needed)
+}
+
 /// Whether a guest may go to `target`, judged by its configuration and the storages there. (A
 /// target that is off is never tried: PVE accepts that migration and fails it later.)
-fn fits_there(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts, target: &HostName) -> May {
+fn storages_allow(
+    seen: &Observation,
+    guest: Guest<'_>,
+    facts: &GuestFacts,
+    target: &HostName,
+) -> May {
     if let Some(why) = facts.barred.get(target) {
         return Err(Blocker::lasting(cause!("pve_refuses/why", target, why)));
     }
@@ -83,13 +95,12 @@ fn fits_there(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts, target: 
         return Err(Blocker::lasting(cause!("not_replicated", target)));
     }
     // PVE's precondition call ignores a container's storages, and whether a storage is active.
-
     for name in &facts.storages {
-        let mut listed = seen.storages.iter().filter(|one| one.name == *name).peekable();
+        let mut listed = seen.storages.iter().filter(|storage| storage.name == *name).peekable();
         if listed.peek().is_none() {
             continue;
         }
-        match listed.find(|one| one.host == *target) {
+        match listed.find(|storage| storage.host == *target) {
             None => return Err(Blocker::lasting(cause!("no_storage", name, target))),
             Some(storage) if !seen.is_active(storage) => {
                 return Err(Blocker::temporary(cause!("storage_inactive", name, target)));
@@ -100,19 +111,21 @@ fn fits_there(seen: &Observation, guest: Guest<'_>, facts: &GuestFacts, target: 
     Ok(())
 }
 
-/// The maximum age of its view, and the age at which it is read again.
-const MANAGER_AGE: Duration = Duration::from_secs(60);
-const MANAGER_RENEWED: Duration = Duration::from_secs(20);
+/// The maximum age of the HA manager's view, and the age at which it is read again.
+const HA_STATUS_VALID_FOR: Duration = Duration::from_secs(60);
+const HA_STATUS_RENEWED_AFTER: Duration = Duration::from_secs(20);
 
 /// The HA manager's view. The HA manager silently drops a request to move a guest to a host that it
 /// does not see online, so its view is checked first.
-fn manager<'a>(ctx: &PlanContext<'a>) -> May<&'a HaStatus> {
+fn ha_manager_status<'a>(ctx: &PlanContext<'a>) -> May<&'a HaStatus> {
     let question = Question::HaStatus;
-    if ctx.seen.answer(&question, MANAGER_RENEWED).is_none() {
+    if ctx.seen.answer(&question, HA_STATUS_RENEWED_AFTER).is_none() {
         ctx.ask(question.clone());
     }
     let known = ctx.seen.answers.get(&question);
-    match known.filter(|one| ctx.seen.turn_began.since(one.asked) <= ctx.oldest(MANAGER_AGE)) {
+    match known
+        .filter(|answer| ctx.seen.turn_began.since(answer.asked) <= ctx.oldest(HA_STATUS_VALID_FOR))
+    {
         Some(StampedAnswer { answer: Ok(Answer::HaStatus(status)), .. }) => Ok(status),
         Some(StampedAnswer { answer: Err(gap), .. }) => Err(Blocker::temporary(gap.to_string())),
         Some(_) | None => Err(Blocker::AwaitingData),
@@ -120,16 +133,16 @@ fn manager<'a>(ctx: &PlanContext<'a>) -> May<&'a HaStatus> {
 }
 
 /// Whether the HA manager would leave a guest on `target`.
-fn left_by_ha(status: &HaStatus, guest: Guest<'_>, target: &HostName) -> May {
+fn ha_leaves_it_there(status: &HaStatus, guest: Guest<'_>, target: &HostName) -> May {
     if let Some(mode) = status.disarmed_mode() {
         return blocked!("obstacle/disarmed", mode).guest(guest.vmid).intrinsic();
     }
     let back = status.moved_back_by_ha(guest.kind, guest.vmid, target);
-    back.map_or(Ok(()), |back| moved_back(guest.vmid, &back).intrinsic())
+    back.map_or(Ok(()), |back| moved_back_obstacle(guest.vmid, &back).intrinsic())
 }
 
 /// The obstacle of a guest that the HA manager would move away again.
-fn moved_back(vmid: Vmid, back: &HaMoveBack) -> Blocked {
+fn moved_back_obstacle(vmid: Vmid, back: &HaMoveBack) -> Blocked {
     let (name, not_to) = (&back.place.name, &back.not_to);
     if let Some(word) = &back.place.unknown {
         return blocked!("obstacle/unknown_rule", guest = vmid, name, word);
@@ -149,7 +162,7 @@ fn moved_back(vmid: Vmid, back: &HaMoveBack) -> Blocked {
 }
 
 /// Whether the HA manager can move a guest to `target` now.
-fn seen_by_manager(status: &HaStatus, target: &HostName) -> May {
+fn ha_sees_target(status: &HaStatus, target: &HostName) -> May {
     match status.hosts.get(target).map(String::as_str) {
         _ if status.ignores() => Ok(()),
         Some("online") => Ok(()),
@@ -160,10 +173,10 @@ fn seen_by_manager(status: &HaStatus, target: &HostName) -> May {
 
 /// Whether the HA manager, the guest itself and its target allow that it goes there now.
 pub fn may_go(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration, target: &HostName) -> May {
-    let status = guest.ha.as_ref().map(|_| manager(ctx)).transpose()?;
-    status.map_or(Ok(()), |status| left_by_ha(status, guest, target))?;
-    may_enter(ctx, guest, how, target)?;
-    status.map_or(Ok(()), |status| seen_by_manager(status, target))
+    let status = guest.ha.as_ref().map(|_| ha_manager_status(ctx)).transpose()?;
+    status.map_or(Ok(()), |status| ha_leaves_it_there(status, guest, target))?;
+    target_allows(ctx, guest, how, target)?;
+    status.map_or(Ok(()), |status| ha_sees_target(status, target))
 }
 
 /// The lasting obstacle that keeps a guest from migrating to `target`, as far as known.
@@ -178,7 +191,12 @@ pub fn may_ever_go(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -
 
 /// [`may_go`] without the HA manager. An unknown configuration counts as no obstacle; for a live
 /// migration the processors are compared too.
-fn may_enter(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration, target: &HostName) -> May {
+fn target_allows(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    how: Migration,
+    target: &HostName,
+) -> May {
     let vmid = guest.vmid;
     may_arrive(ctx, vmid, how, target)?;
     // PVE starts no VM with more processors than its host has, and a live migration starts it there
@@ -190,7 +208,7 @@ fn may_enter(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration, target: &H
         let (has, needs) = (host.cores, own.cores);
         return Err(Blocker::lasting(cause!("too_few_processors", target, has, needs)));
     }
-    let answer = ctx.seen.answer(&Question::Guest(vmid), ctx.oldest(FACTS_AGE));
+    let answer = ctx.seen.answer(&Question::Guest(vmid), ctx.oldest(FACTS_VALID_FOR));
     let Some(Answer::Guest(facts)) = answer else {
         return Ok(());
     };
@@ -198,7 +216,7 @@ fn may_enter(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration, target: &H
         ctx.ask_facts(vmid);
         return Err(Blocker::temporary(cause!("replicating")));
     }
-    fits_there(ctx.seen, guest, facts, target)?;
+    storages_allow(ctx.seen, guest, facts, target)?;
     if how != Migration::Live {
         return Ok(());
     }
@@ -206,7 +224,7 @@ fn may_enter(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration, target: &H
     if !facts.replication_targets.is_empty() && !facts.replication_targets.contains(target) {
         return Err(Blocker::lasting(cause!("replicated_elsewhere", target)));
     }
-    continues_on(ctx, guest, facts, target)
+    processor_allows(ctx, guest, facts, target)
 }
 
 /// After a VM has died in its live migration to a host, no other is sent there for a while unless a
@@ -220,7 +238,7 @@ pub fn may_arrive(ctx: &PlanContext<'_>, vmid: Vmid, how: Migration, target: &Ho
 
 /// Whether a running VM can continue on the processor of `target`. If one of the two is unknown, it
 /// is asked for and the guest waits.
-fn continues_on(
+fn processor_allows(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
     facts: &GuestFacts,
@@ -249,7 +267,7 @@ pub fn unread(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocker {
 /// A guest's configuration, if known; if it is missing or old, it is asked for.
 pub fn facts<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Option<&'a GuestFacts> {
     let question = Question::Guest(guest.vmid);
-    if ctx.seen.answer(&question, FACTS_RENEWED).is_none() {
+    if ctx.seen.answer(&question, FACTS_RENEWED_AFTER).is_none() {
         ctx.ask_facts(guest.vmid);
     }
     // Changes of the configuration apply from the next start on.
@@ -258,7 +276,7 @@ pub fn facts<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Option<&'a GuestFac
         age > ctx.oldest(Duration::from_secs(uptime) + REPORTED_WITHIN)
     });
     let seen: &'a Observation = ctx.seen;
-    let Some(Answer::Guest(facts)) = seen.answer(&question, ctx.oldest(FACTS_AGE)) else {
+    let Some(Answer::Guest(facts)) = seen.answer(&question, ctx.oldest(FACTS_VALID_FOR)) else {
         return None;
     };
     let here = facts.on.as_ref().is_none_or(|on| *on == guest.host);

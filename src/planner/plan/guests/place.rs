@@ -31,14 +31,14 @@ use crate::plan::placement::relief;
 use crate::reasons::{Blocked, Blocker, Guest, May, ReasonSource, blocked};
 
 /// Guests checked in detail for each target: more than ever begin at once.
-const HEADS: usize = 20;
+const CHECKED_FOR_EACH_TARGET: usize = 20;
 
 /// Moves every guest that has a better place, and starts every guest that should run. Hosts on
 /// their way off are drained as a whole.
 pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput {
     let moving = ctx.in_flight_guests();
     let relieving = relief::leaving(ctx, promised);
-    let mut part = StageOutput::default();
+    let mut output = StageOutput::default();
     let mut preferences: BTreeMap<usize, Vec<Preference<'_>>> = BTreeMap::new();
     let mut starts: BTreeMap<&HostName, Vec<PendingStart<'_>>> = BTreeMap::new();
     let mut spare: Vec<PendingStart<'_>> = Vec::new();
@@ -48,19 +48,19 @@ pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput 
             continue;
         }
         if !ctx.seen.is_member(&guest.host) {
-            part.blocked.extend(start::report_host_off(ctx, promised, guest));
+            output.blocked.extend(start::report_host_off(ctx, promised, guest));
             continue;
         }
         let runs = guest.status == RunState::Running;
-        if ctx.left_alone(&guest.host) || runs && ctx.leaving(&guest.host) {
+        if ctx.left_alone(&guest.host) || (runs && ctx.leaving(&guest.host)) {
             continue;
         }
         if guest.status.is_suspended() {
-            part.add(resume(ctx, guest));
+            output.add(resume(ctx, guest));
             continue;
         }
         let preference = match relieving.get(&vmid) {
-            Some(helper) => Some(relieves(guest, helper)),
+            Some(helper) => Some(relief_preference(guest, helper)),
             None => preference(ctx, promised, guest),
         };
         if runs {
@@ -68,54 +68,66 @@ pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput 
                 let number = guest.rule.map_or(usize::MAX, |rule| ctx.policy.rule_number(rule));
                 preferences.entry(number).or_default().push(preference);
             }
-        } else if let Some(one) = start::wanted(ctx, guest)
-            .filter(|one| one.asked || !guest.preemptible() || ctx.needs.to_start.contains(&vmid))
+        } else if let Some(pending) = start::wanted(ctx, guest)
+            .filter(|pending| pending.asked || !guest.preemptible() || ctx.needs.to_start.contains(&vmid))
         {
-            // A guest does not wait for a host that it cannot migrate to. It starts where it is.
-            let takes = |host: &HostName| {
-                let deadly = may_arrive(ctx, vmid, Migration::Live, host).is_err();
-                let died = guest.record.stopped().is_some_and(|(_, how)| how == StopCause::Died);
-                may_ever_go(ctx, guest, host)
-                    && has_room(ctx, promised, guest, host)
-                    && !(died && deadly)
-            };
             // A guest that was asked for starts on the host of its lease, which would fetch it back
             // from any other.
-            let preference = preference.filter(|_| !one.asked);
+            let preference = preference.filter(|_| !pending.asked);
             let better = preference.into_iter().flat_map(|preference| preference.better);
-            let target = better.map(|(host, _)| host).find(takes).or(one.fetch_to.clone());
+            let target = better
+                .map(|(host, _)| host)
+                .find(|host| can_start_on(ctx, promised, guest, host))
+                .or(pending.fetch_to.clone());
             let next = target.as_ref().unwrap_or(&guest.host);
-            if let Some(host) = awaited(ctx, &one, next).find(|host| takes(host)) {
+            if let Some(host) = awaited_hosts(ctx, &pending, next)
+                .find(|host| can_start_on(ctx, promised, guest, host))
+            {
                 let purpose = Move::Place(vmid, host.clone());
-                part.add(StageOutput::moving(purpose, prefers(guest, host), vec![]));
+                output.add(StageOutput::moving(purpose, why_preferred(guest, host), vec![]));
                 continue;
             }
             match target {
-                Some(host) => part.add(start::fetch(ctx, promised, &one, &host)),
-                None => starts.entry(&guest.seen.host).or_default().push(one),
+                Some(host) => output.add(start::fetch(ctx, promised, &pending, &host)),
+                None => starts.entry(&guest.seen.host).or_default().push(pending),
             }
         } else {
             spare.extend(preempt::wanted(ctx, guest));
         }
     }
     for (host, waiting) in starts {
-        part.add(start::start(ctx, promised, host, waiting));
+        output.add(start::start(ctx, promised, host, waiting));
     }
-    part.add(fill(ctx, promised, preferences));
-    part.add(preempt::start(ctx, promised, spare));
-    part
+    output.add(fill_preferred_hosts(ctx, promised, preferences));
+    output.add(preempt::start(ctx, promised, spare));
+    output
+}
+
+/// Whether a stopped guest can be moved to `host` for its start. It does not wait for a host that
+/// it cannot migrate to, and starts where it is.
+fn can_start_on(
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
+    guest: Guest<'_>,
+    host: &HostName,
+) -> bool {
+    let died = guest.record.stopped().is_some_and(|(_, how)| how == StopCause::Died);
+    let vms_die_there = may_arrive(ctx, guest.vmid, Migration::Live, host).is_err();
+    may_ever_go(ctx, guest, host)
+        && has_room(ctx, promised, guest, host)
+        && !(died && vms_die_there)
 }
 
 /// The hosts that a stopped guest prefers to `next`, and that are being woken. It waits for them,
 /// because a container that has started elsewhere may have to stay there all day.
 /// It does not wait for a host whose last wake has failed.
-fn awaited<'a>(
+fn awaited_hosts<'a>(
     ctx: &PlanContext<'_>,
-    one: &PendingStart<'a>,
+    pending: &PendingStart<'a>,
     next: &HostName,
 ) -> impl Iterator<Item = &'a HostName> {
-    let guest = one.guest;
-    let waits = !one.asked && !guest.pinned();
+    let guest = pending.guest;
+    let waits = !pending.asked && !guest.pinned();
     let better = guest.preferred_hosts().iter().take_while(move |host| waits && *host != next);
     better.filter(move |host| {
         let brings = ctx.desired_state(host).is_some_and(|case| case.brings(guest.vmid, ctx.now));
@@ -141,7 +153,7 @@ impl Preference<'_> {
         if self.relieves {
             return reason!("pressure", hosts = self.guest.host);
         }
-        prefers(self.guest, host)
+        why_preferred(self.guest, host)
     }
 }
 
@@ -160,26 +172,30 @@ fn preference<'a>(
     let here = here.unwrap_or_else(|| u32::try_from(preferred_hosts.len()).unwrap_or(u32::MAX));
     // A guest that was put here manually stays until a newer reason wants it elsewhere.
     let home = guest.record.home.as_ref();
-    let put = home.filter(|home| home.host == guest.host).and_then(|home| home.since);
-    let news = |host: &HostName| {
-        put.is_none_or(|put| ctx.reasons(host).iter().any(|reason| reason.since > put))
+    let put_here_at = home.filter(|home| home.host == guest.host).and_then(|home| home.since);
+    let has_newer_reason = |host: &HostName| {
+        put_here_at.is_none_or(|put_here_at| {
+            ctx.reasons(host).iter().any(|reason| reason.since > put_here_at)
+        })
     };
     let better: Vec<(HostName, u32)> = ranked()
-        .filter(|(rank, host)| *rank < here && news(host) && ctx.takes(host, guest.vmid))
-        .filter(|(_, host)| !unsettles(ctx, promised, guest, host))
+        .filter(|(rank, host)| {
+            *rank < here && has_newer_reason(host) && ctx.takes(host, guest.vmid)
+        })
+        .filter(|(_, host)| !works_against_pool(ctx, promised, guest, host))
         .map(|(rank, host)| (host.clone(), rank))
         .collect();
     let first = better.first()?;
     // If an even better host is coming up, the guest waits for it, so that it does not move twice.
     let mut liked_more = ranked().filter(|(rank, _)| *rank < first.1);
-    if liked_more.any(|(_, host)| ctx.is_coming_up(host) && news(host)) {
+    if liked_more.any(|(_, host)| ctx.is_coming_up(host) && has_newer_reason(host)) {
         return None;
     }
     Some(Preference { guest, here, relieves: false, better })
 }
 
 /// Whether a move to a better host would work against the pool.
-fn unsettles(
+fn works_against_pool(
     ctx: &PlanContext<'_>,
     promised: &Reservations,
     guest: Guest<'_>,
@@ -195,64 +211,64 @@ fn unsettles(
         let candidate = || Candidate::new(guest, vec![(to.clone(), 0)]);
         limited && guest.record.placed.is_some() && fit(ctx, &within(), &[candidate()]).is_err()
     };
-    relief::helps(ctx, &guest.host, to) || helps && relief::moved_recently(ctx, guest) || fills()
+    relief::helps(ctx, &guest.host, to) || (helps && relief::moved_recently(ctx, guest)) || fills()
 }
 
 /// A guest that leaves a full host.
-fn relieves<'a>(guest: Guest<'a>, helper: &HostName) -> Preference<'a> {
+fn relief_preference<'a>(guest: Guest<'a>, helper: &HostName) -> Preference<'a> {
     Preference { guest, here: 1, relieves: true, better: vec![(helper.clone(), 0)] }
 }
 
 /// Fills hosts with the guests that prefer them: rule after rule in the policy's order, the guests
 /// of one rule as a set.
-fn fill<'a>(
+fn fill_preferred_hosts<'a>(
     ctx: &PlanContext<'a>,
     promised: &mut Reservations,
     preferences: BTreeMap<usize, Vec<Preference<'a>>>,
 ) -> StageOutput {
-    let mut part = StageOutput::default();
+    let mut output = StageOutput::default();
     // How many guests of each target were checked in detail. The others wait for their turn, and
     // their configuration is not read before.
-    let mut heads: BTreeMap<HostName, usize> = BTreeMap::new();
+    let mut checked: BTreeMap<HostName, usize> = BTreeMap::new();
     for mut preferences in preferences.into_values() {
         preferences.retain_mut(|preference| {
-            let may = may_follow(ctx, preference)
+            let may = drop_failed_targets(ctx, preference)
                 .and_then(|()| use_allows_move(ctx, preference.guest, &preference.better[0].0));
-            part.add(StageOutput::objections(may.as_ref().err()));
+            output.add(StageOutput::objections(may.as_ref().err()));
             may.is_ok()
         });
-        preferences.iter_mut().for_each(|preference| keep_possible(ctx, preference));
-        for (preference, placements) in improved(ctx, promised, &preferences) {
+        preferences.iter_mut().for_each(|preference| drop_impossible_targets(ctx, preference));
+        for (preference, placements) in better_placements(ctx, promised, &preferences) {
             // Its rule keeps it away from there.
             if matches!(placements, Ok(Placement::Stays)) && kept_apart(ctx, preference) {
                 continue;
             }
             let placed = placements.and_then(|placement| match placement {
                 Placement::At(target) => Ok(target),
-                Placement::Stays | Placement::Away => Err(tight(ctx, promised, preference)),
+                Placement::Stays | Placement::Away => Err(why_no_room(ctx, promised, preference)),
             });
             let target = match placed {
                 Ok(target) => target,
                 Err(why) => {
-                    part.add(report_unplaced(ctx, preference, why));
+                    output.add(report_unplaced(ctx, preference, why));
                     continue;
                 }
             };
             let mut preferred = preference.better.iter().take_while(|(host, _)| *host != target);
             if let Some((better, _)) = preferred.find(|(host, _)| ctx.unmeasured(host)) {
                 let purpose = Move::Place(preference.guest.vmid, better.clone());
-                part.add(StageOutput::moving(purpose, preference.because(better), vec![]));
+                output.add(StageOutput::moving(purpose, preference.because(better), vec![]));
                 continue;
             }
-            part.add(carry(ctx, &mut heads, preference, target));
+            output.add(plan_migration(ctx, &mut checked, preference, target));
         }
     }
-    part
+    output
 }
 
 /// Drops hosts that cannot take the guest while another one may. (The last one stays, so that its
 /// obstacle is reported.)
-fn keep_possible(ctx: &PlanContext<'_>, preference: &mut Preference<'_>) {
+fn drop_impossible_targets(ctx: &PlanContext<'_>, preference: &mut Preference<'_>) {
     if preference.better.len() < 2 {
         return;
     }
@@ -262,7 +278,8 @@ fn keep_possible(ctx: &PlanContext<'_>, preference: &mut Preference<'_>) {
     };
     let mut possible = preference.better.clone();
     possible.retain(|(host, _)| {
-        let never = may_go(ctx, preference.guest, how, host).is_err_and(|not| not.is_lasting());
+        let never =
+            may_go(ctx, preference.guest, how, host).is_err_and(|blocker| blocker.is_lasting());
         !never && may_arrive(ctx, preference.guest.vmid, how, host).is_ok()
     });
     if !possible.is_empty() {
@@ -282,7 +299,7 @@ fn report_unplaced(
         Err(Blocker::AwaitingData) => true,
         Ok(_) => {
             let told = is_reported(ctx, vmid, &BlockCode::GuestWaits);
-            ctx.unmeasured(&target) || !told && room_in_doubt(ctx, preference.guest, &target)
+            ctx.unmeasured(&target) || (!told && room_in_doubt(ctx, preference.guest, &target))
         }
         Err(_) => false,
     };
@@ -302,7 +319,7 @@ fn candidate<'a>(ctx: &PlanContext<'a>, preference: &Preference<'a>) -> Candidat
 }
 
 /// Where each of them goes. If they do not all fit, each is placed alone.
-fn improved<'w, 'a>(
+fn better_placements<'w, 'a>(
     ctx: &PlanContext<'_>,
     promised: &mut Reservations,
     preferences: &'w [Preference<'a>],
@@ -328,24 +345,28 @@ fn kept_apart(ctx: &PlanContext<'_>, preference: &Preference<'_>) -> bool {
 }
 
 /// Why a guest stays although a better host is on.
-fn tight(ctx: &PlanContext<'_>, promised: &Reservations, preference: &Preference<'_>) -> Blocker {
+fn why_no_room(
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
+    preference: &Preference<'_>,
+) -> Blocker {
     let candidate = Candidate { stays: None, ..candidate(ctx, preference) };
     let unplaced = fit(ctx, promised, &[candidate]).err();
     unplaced.map_or_else(|| Blocker::lasting(cause!("memory_needed")), first_cause)
 }
 
 /// Plans the migration of a guest, with its request if its turn has come.
-fn carry(
+fn plan_migration(
     ctx: &PlanContext<'_>,
-    heads: &mut BTreeMap<HostName, usize>,
+    checked: &mut BTreeMap<HostName, usize>,
     preference: &Preference<'_>,
     target: HostName,
 ) -> StageOutput {
     let vmid = preference.guest.vmid;
     let because = preference.because(&target);
     let purpose = Move::Place(vmid, target.clone());
-    let ahead = heads.entry(target.clone()).or_default();
-    match request(ctx, preference.guest, &target, *ahead) {
+    let ahead = checked.entry(target.clone()).or_default();
+    match migration_request(ctx, preference.guest, &target, *ahead) {
         Ok(requests) => {
             *ahead += 1;
             StageOutput::moving(purpose, because, requests)
@@ -360,7 +381,7 @@ fn carry(
 }
 
 /// The request to migrate a guest; none while its configuration is being read.
-fn request(
+fn migration_request(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
     target: &HostName,
@@ -381,7 +402,7 @@ fn request(
     if !asked {
         backed_up(ctx, vmid, &guest)?;
     }
-    if guest.lock.is_some() || ahead >= HEADS {
+    if guest.lock.is_some() || ahead >= CHECKED_FOR_EACH_TARGET {
         return Err(Blocker::AwaitingData);
     }
     match migrate(ctx, guest, target) {
@@ -396,13 +417,13 @@ fn cannot_come(vmid: Vmid, host: &HostName, obstacle: &Blocked) -> Blocked {
         .remedy(obstacle.remedy.clone())
 }
 
-fn prefers(guest: Guest<'_>, host: &HostName) -> String {
+fn why_preferred(guest: Guest<'_>, host: &HostName) -> String {
     let ruled = guest.rule.is_some_and(|rule| rule.prefer.contains(host));
     if ruled { cause!("prefers", host) } else { cause!("belongs", host) }
 }
 
 /// Removes hosts where a recent migration by restart failed, and says why if none is left.
-fn may_follow(ctx: &PlanContext<'_>, preference: &mut Preference<'_>) -> May {
+fn drop_failed_targets(ctx: &PlanContext<'_>, preference: &mut Preference<'_>) -> May {
     let (vmid, first) = (preference.guest.vmid, preference.better[0].0.clone());
 
     preference.better.retain(|(host, _)| may_try_again(ctx, vmid, host).is_ok());

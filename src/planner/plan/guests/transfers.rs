@@ -10,7 +10,7 @@
 use std::time::Duration;
 
 /// Above this number nothing is simulated: the time of a simulation grows with the square.
-const TRIED: usize = 250;
+const SIMULATED_AT_MOST: usize = 250;
 
 /// What a host can send and receive at once.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -51,14 +51,27 @@ const GOOD_ENOUGH: f64 = 1.005;
 struct QueuedTransfer {
     index: usize,
     transfer: Transfer,
-    alone: f64,
+    seconds_alone: f64,
 }
 
 struct RunningTransfer {
     transfer: Transfer,
     left: f64,
     /// Remaining seconds of its overhead.
-    idle: f64,
+    overhead_left: f64,
+}
+
+impl QueuedTransfer {
+    fn has_free_slots(&self, slots: &[u32]) -> bool {
+        slots[self.transfer.from] > 0 && slots[self.transfer.to] > 0
+    }
+}
+
+impl RunningTransfer {
+    /// The seconds until its overhead is over, or else until its last byte is sent at this `rate`.
+    fn seconds_to_next_change(&self, rate: f64) -> f64 {
+        if self.overhead_left > 0.0 { self.overhead_left } else { self.left / rate }
+    }
 }
 
 pub struct TransferSchedule {
@@ -72,77 +85,80 @@ impl Network<'_> {
     /// The schedule that ends first, given the transfers that are `running` (with their remaining
     /// bytes).
     pub fn schedule(&self, waiting: &[Transfer], running: &[Transfer]) -> TransferSchedule {
-        let begun: Vec<RunningTransfer> = running.iter().map(|one| self.run(*one)).collect();
+        let begun: Vec<RunningTransfer> = running.iter().map(|entry| self.begin(*entry)).collect();
         // A lower bound: no order of transfers can end before the busiest host has finished.
-        let least = self.loads(&self.queue(waiting), &begun).into_iter().fold(0.0, f64::max);
-        let (seconds, begin) = if waiting.len() > TRIED {
-            let picked = self.pick(&mut self.queue(waiting), &begun, false);
-            (least, picked.into_iter().map(|one| one.index).collect())
+        let lower_bound =
+            self.busy_seconds(&self.queue(waiting), &begun).into_iter().fold(0.0, f64::max);
+        let (seconds, begin) = if waiting.len() > SIMULATED_AT_MOST {
+            let picked = self.take_beginning(&mut self.queue(waiting), &begun, false);
+            (lower_bound, picked.into_iter().map(|entry| entry.index).collect())
         } else {
-            let careful = self.play(waiting, running, true);
-            let eager =
-                (careful.0 > least * GOOD_ENOUGH).then(|| self.play(waiting, running, false));
+            let careful = self.simulate(waiting, running, true);
+            let eager = (careful.0 > lower_bound * GOOD_ENOUGH)
+                .then(|| self.simulate(waiting, running, false));
             eager.filter(|eager| eager.0 < careful.0).unwrap_or(careful)
         };
         TransferSchedule { lasts: Duration::from_secs_f64(seconds.clamp(0.0, 1e9)), begin }
     }
 
     /// Simulates a schedule to its end and returns that end, with the transfers that begin at once.
-    fn play(
+    fn simulate(
         &self,
         waiting: &[Transfer],
         running: &[Transfer],
-        small_steps: bool,
+        spare_full_links: bool,
     ) -> (f64, Vec<usize>) {
-        let mut running: Vec<RunningTransfer> = running.iter().map(|one| self.run(*one)).collect();
+        let mut running: Vec<RunningTransfer> =
+            running.iter().map(|entry| self.begin(*entry)).collect();
         let mut waiting = self.queue(waiting);
         let mut first: Option<Vec<usize>> = None;
         let mut now = 0.0;
         loop {
-            let begun = self.pick(&mut waiting, &running, small_steps);
-            first.get_or_insert_with(|| begun.iter().map(|one| one.index).collect());
-            running.extend(begun.into_iter().map(|one| self.run(one.transfer)));
+            let begun = self.take_beginning(&mut waiting, &running, spare_full_links);
+            first.get_or_insert_with(|| begun.iter().map(|entry| entry.index).collect());
+            running.extend(begun.into_iter().map(|entry| self.begin(entry.transfer)));
             if running.is_empty() {
                 return (now, first.unwrap_or_default());
             }
             let rates = self.rates(&running);
-            let ends = |one: &RunningTransfer, rate: f64| {
-                if one.idle > 0.0 { one.idle } else { one.left / rate }
-            };
             let step = running
                 .iter()
                 .zip(&rates)
-                .map(|(one, rate)| ends(one, *rate))
+                .map(|(entry, rate)| entry.seconds_to_next_change(*rate))
                 .fold(f64::MAX, f64::min);
             now += step;
-            for (one, rate) in running.iter_mut().zip(&rates) {
-                if one.idle > 0.0 {
-                    one.idle -= step;
+            for (entry, rate) in running.iter_mut().zip(&rates) {
+                if entry.overhead_left > 0.0 {
+                    entry.overhead_left -= step;
                 } else {
-                    one.left -= rate * step;
+                    entry.left -= rate * step;
                 }
             }
             // Less than a byte or a millisecond is a rounding error.
-            running.iter_mut().filter(|one| one.idle < 1e-3).for_each(|one| one.idle = 0.0);
-            running.retain(|one| one.left >= 1.0 || one.idle > 0.0);
+            running
+                .iter_mut()
+                .filter(|entry| entry.overhead_left < 1e-3)
+                .for_each(|entry| entry.overhead_left = 0.0);
+            running.retain(|entry| entry.left >= 1.0 || entry.overhead_left > 0.0);
         }
     }
 
-    fn run(&self, transfer: Transfer) -> RunningTransfer {
+    fn begin(&self, transfer: Transfer) -> RunningTransfer {
         let left = transfer.bytes.max(1.0);
-        RunningTransfer { transfer, left, idle: self.overhead.as_secs_f64() }
+        RunningTransfer { transfer, left, overhead_left: self.overhead.as_secs_f64() }
     }
 
     fn queue(&self, waiting: &[Transfer]) -> Vec<QueuedTransfer> {
-        let one = |(index, transfer): (usize, &Transfer)| {
-            let alone = self.overhead.as_secs_f64() + transfer.bytes / self.pace(transfer);
-            QueuedTransfer { index, transfer: *transfer, alone }
-        };
-        waiting.iter().enumerate().map(one).collect()
+        let queued = waiting.iter().enumerate().map(|(index, transfer)| {
+            let seconds_alone =
+                self.overhead.as_secs_f64() + transfer.bytes / self.speed_alone(transfer);
+            QueuedTransfer { index, transfer: *transfer, seconds_alone }
+        });
+        queued.collect()
     }
 
     /// Bytes per second of a transfer that has both links to itself.
-    fn pace(&self, transfer: &Transfer) -> f64 {
+    fn speed_alone(&self, transfer: &Transfer) -> f64 {
         let links = self.links[transfer.from]
             .bytes_per_second
             .min(self.links[transfer.to].bytes_per_second);
@@ -152,14 +168,14 @@ impl Network<'_> {
     /// The speed of each running transfer: an equal share of the slower link.
     fn rates(&self, running: &[RunningTransfer]) -> Vec<f64> {
         let mut sharing = vec![0u32; self.links.len()];
-        for one in running.iter().filter(|one| one.idle <= 0.0) {
-            sharing[one.transfer.from] += 1;
-            sharing[one.transfer.to] += 1;
+        for entry in running.iter().filter(|entry| entry.overhead_left <= 0.0) {
+            sharing[entry.transfer.from] += 1;
+            sharing[entry.transfer.to] += 1;
         }
         let share =
             |host: usize| self.links[host].bytes_per_second / f64::from(sharing[host].max(1));
-        let rate = |one: &RunningTransfer| {
-            let links = share(one.transfer.from).min(share(one.transfer.to));
+        let rate = |entry: &RunningTransfer| {
+            let links = share(entry.transfer.from).min(share(entry.transfer.to));
             self.each.map_or(links, |each| each.min(links)).max(1.0)
         };
         running.iter().map(rate).collect()
@@ -167,86 +183,87 @@ impl Network<'_> {
 
     /// The minimum number of seconds that each host stays busy: its bytes over its link, or its
     /// transfers through its slots.
-    fn loads(&self, waiting: &[QueuedTransfer], running: &[RunningTransfer]) -> Vec<f64> {
+    fn busy_seconds(&self, waiting: &[QueuedTransfer], running: &[RunningTransfer]) -> Vec<f64> {
         let mut bytes = vec![0.0; self.links.len()];
-        let mut places = vec![0.0; self.links.len()];
-        let mut add = |transfer: &Transfer, left: f64, alone: f64| {
+        let mut slots = vec![0.0; self.links.len()];
+        let mut add = |transfer: &Transfer, left: f64, seconds_alone: f64| {
             for host in [transfer.from, transfer.to] {
                 bytes[host] += left;
-                places[host] += alone;
+                slots[host] += seconds_alone;
             }
         };
-        for one in waiting {
-            add(&one.transfer, one.transfer.bytes, one.alone);
+        for entry in waiting {
+            add(&entry.transfer, entry.transfer.bytes, entry.seconds_alone);
         }
-        for one in running {
-            add(&one.transfer, one.left, one.idle + one.left / self.pace(&one.transfer));
+        for entry in running {
+            add(
+                &entry.transfer,
+                entry.left,
+                entry.overhead_left + entry.left / self.speed_alone(&entry.transfer),
+            );
         }
         let load = |(host, link): (usize, &Link)| {
             let over = bytes[host] / link.bytes_per_second.max(1.0);
-            over.max(places[host] / f64::from(link.at_once.max(1)))
+            over.max(slots[host] / f64::from(link.at_once.max(1)))
         };
         self.links.iter().enumerate().map(load).collect()
     }
 
     /// The unused speed of each link.
-    fn left(&self, running: &[RunningTransfer]) -> Vec<f64> {
+    fn unused_speeds(&self, running: &[RunningTransfer]) -> Vec<f64> {
         let mut left: Vec<f64> = self.links.iter().map(|link| link.bytes_per_second).collect();
-        for one in running {
-            let Transfer { from, to, .. } = one.transfer;
-            let gets = self.pace(&one.transfer).min(left[from]).min(left[to]).max(0.0);
+        for entry in running {
+            let Transfer { from, to, .. } = entry.transfer;
+            let gets = self.speed_alone(&entry.transfer).min(left[from]).min(left[to]).max(0.0);
             left[from] -= gets;
             left[to] -= gets;
         }
         left
     }
 
-    /// Removes the transfers that begin now from `waiting`. In small steps none begins on a full
-    /// link: it would only slow down the others and occupy a slot that is more useful later.
-    fn pick(
+    /// Removes the transfers that begin now from `waiting`. With `spare_full_links` none begins on
+    /// a full link: it would only slow down the others and occupy a slot that is of use later.
+    fn take_beginning(
         &self,
         waiting: &mut Vec<QueuedTransfer>,
         running: &[RunningTransfer],
-        small_steps: bool,
+        spare_full_links: bool,
     ) -> Vec<QueuedTransfer> {
-        let mut places: Vec<u32> = self.links.iter().map(|link| link.at_once).collect();
-        for one in running {
-            for host in [one.transfer.from, one.transfer.to] {
-                places[host] = places[host].saturating_sub(1);
+        let mut slots: Vec<u32> = self.links.iter().map(|link| link.at_once).collect();
+        for entry in running {
+            for host in [entry.transfer.from, entry.transfer.to] {
+                slots[host] = slots[host].saturating_sub(1);
             }
         }
-        let open = |places: &[u32], one: &QueuedTransfer| {
-            places[one.transfer.from] > 0 && places[one.transfer.to] > 0
-        };
-        if !waiting.iter().any(|one| open(&places, one)) {
+        if !waiting.iter().any(|entry| entry.has_free_slots(&slots)) {
             return Vec::new();
         }
-        let loads = self.loads(waiting, running);
-        let urgency = |one: &QueuedTransfer| {
-            let (from, to) = (loads[one.transfer.from], loads[one.transfer.to]);
-            (from.max(to), from.min(to), one.alone)
+        let loads = self.busy_seconds(waiting, running);
+        let urgency = |entry: &QueuedTransfer| {
+            let (from, to) = (loads[entry.transfer.from], loads[entry.transfer.to]);
+            (from.max(to), from.min(to), entry.seconds_alone)
         };
         let mut queue: Vec<(u32, (f64, f64, f64), usize)> = waiting
             .iter()
             .enumerate()
-            .filter(|(_, one)| open(&places, one))
-            .map(|(at, one)| (one.transfer.class, urgency(one), at))
+            .filter(|(_, entry)| entry.has_free_slots(&slots))
+            .map(|(at, entry)| (entry.transfer.class, urgency(entry), at))
             .collect();
-        queue.sort_by(|one, other| {
-            let ((a, b, c), (x, y, z)) = (one.1, other.1);
+        queue.sort_by(|first, second| {
+            let ((a, b, c), (x, y, z)) = (first.1, second.1);
             let urgent = x.total_cmp(&a).then(y.total_cmp(&b)).then(z.total_cmp(&c));
-            one.0.cmp(&other.0).then(urgent).then(one.2.cmp(&other.2))
+            first.0.cmp(&second.0).then(urgent).then(first.2.cmp(&second.2))
         });
         let mut chosen = vec![false; waiting.len()];
-        let mut left = self.left(running);
+        let mut left = self.unused_speeds(running);
         for (_, _, at) in queue {
-            let one = &waiting[at].transfer;
-            let pace = self.pace(one);
-            let gets = pace.min(left[one.from]).min(left[one.to]);
-            let worth = !small_steps || gets >= pace * WORTH_BEGINNING;
-            if worth && open(&places, &waiting[at]) {
-                for host in [one.from, one.to] {
-                    places[host] -= 1;
+            let entry = &waiting[at].transfer;
+            let pace = self.speed_alone(entry);
+            let gets = pace.min(left[entry.from]).min(left[entry.to]);
+            let worth = !spare_full_links || gets >= pace * WORTH_BEGINNING;
+            if worth && waiting[at].has_free_slots(&slots) {
+                for host in [entry.from, entry.to] {
+                    slots[host] -= 1;
                     left[host] -= gets.max(0.0);
                 }
                 chosen[at] = true;
@@ -254,8 +271,8 @@ impl Network<'_> {
         }
         let (begun, left): (Vec<_>, Vec<_>) =
             std::mem::take(waiting).into_iter().enumerate().partition(|(at, _)| chosen[*at]);
-        *waiting = left.into_iter().map(|(_, one)| one).collect();
-        begun.into_iter().map(|(_, one)| one).collect()
+        *waiting = left.into_iter().map(|(_, entry)| entry).collect();
+        begun.into_iter().map(|(_, entry)| entry).collect()
     }
 }
 
