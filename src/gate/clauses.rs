@@ -14,6 +14,7 @@ macro_rules! refuse {
     }};
 }
 
+mod fence;
 mod guest;
 mod machine;
 mod quorum;
@@ -29,6 +30,7 @@ use spot_model::{
     RunState, StampedAnswer, TaskKind, Vmid,
 };
 
+pub(super) use self::fence::no_fence;
 pub(super) use self::guest::{
     device_guest, guest_as_said, guest_free, hosts_up, live_only_for_vms, may_start_guest,
     may_stop_guest, no_ha_stop, own_guest,

@@ -403,6 +403,7 @@ const CLAUSES: &[Clause] = &[
     clause!(can_return, MEMBER_OFF, OnEvidence, Counting),
     clause!(no_hidden_guest, POWER_OFF, OnEvidence, Host),
     clause!(no_running_guest, POWER_OFF, OnEvidence),
+    clause!(no_fence, MEMBER_OFF, OnEvidence),
     // The last look, in the turn of the request.
     clause!(empty_itself, POWER_OFF, LastLook),
     clause!(survivors_agree, MEMBER_OFF, LastLook),

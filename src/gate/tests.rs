@@ -313,6 +313,37 @@ fn changed(mut world: World, change: impl FnOnce(&mut World)) -> World {
     world
 }
 
+/// host3 is to go off with its stopped guest 203, which the HA manager has in this `state`.
+fn with_ha_guest(state: &str, requested: &str, shutdown_policy: Option<&str>) -> World {
+    changed(power_off(), |w| {
+        w.guest(203).ha = Some(state.into());
+        let status = spot_model::HaStatus {
+            requested: [("vm:203".to_owned(), requested.to_owned())].into(),
+            shutdown_policy: shutdown_policy.map(str::to_owned),
+            ..Default::default()
+        };
+        w.answer(Question::HaStatus, Answer::HaStatus(status.into()));
+    })
+}
+
+#[test]
+fn a_host_goes_off_with_an_ha_guest_only_if_it_is_not_fenced_for_it() {
+    for (state, requested, policy, verdict) in [
+        ("stopped", "stopped", Some("failover"), "no_fence"),
+        ("stopped", "stopped", Some("migrate"), "no_fence"),
+        ("started", "started", None, "no_fence"),
+        ("stopped", "stopped", Some("freeze"), "cleared"),
+        ("stopped", "disabled", None, "cleared"),
+        ("error", "started", None, "cleared"),
+    ] {
+        let found = with_ha_guest(state, requested, policy).verdict();
+        assert_eq!(found, verdict, "{state} {requested} {policy:?}");
+    }
+    let mut unread = with_ha_guest("stopped", "disabled", None);
+    unread.seen.answers.remove(&Question::HaStatus);
+    assert_eq!(unread.ruling(&|_| true).questions, [Question::HaStatus].into());
+}
+
 /// For each clause, the worlds in which it alone refuses.
 fn dangers() -> Vec<(&'static str, World)> {
     let live = LiveGuest {
@@ -335,6 +366,7 @@ fn dangers() -> Vec<(&'static str, World)> {
             changed(migrate(Migration::Live), |w| w.look("host3").node = "LocalHost".into()),
         ),
         ("known_host", changed(wake(), |w| w.look("host3").listed = false)),
+        ("no_fence", with_ha_guest("stopped", "stopped", None)),
         ("frozen", changed(power_off(), |w| w.bounds.frozen = [host("host3")].into())),
         ("frozen", changed(migrate(Migration::Live), |w| w.bounds.frozen = [host("host3")].into())),
         ("frozen", changed(wake(), |w| w.bounds.frozen = [host("host3")].into())),

@@ -341,6 +341,16 @@ pub const ROWS: &[Row] = &[
         "guest {guest} waits: {why}",
         "spot tries again; remove the cause, or move or start guest {guest} yourself",
     ),
+    (
+        "guest_waits/harmed",
+        "the move of guest {guest} to {to} failed: {why}",
+        "spot tries once more from {at} on; if you have removed the cause: {command}",
+    ),
+    (
+        "guest_waits/harmed_twice",
+        "spot no longer moves guest {guest} to {to}, because that failed twice: {why}",
+        "remove the cause, then {command}; a change of the guest's configuration or an update of PVE allows another try too",
+    ),
     ("guest_needed", "guest {guest} keeps {host} on, because it {why}", ""),
     ("still_needed", "guest {guest} is not shut down yet, because it {why}", ""),
     ("obstacle/needed", "{why}", ""),
@@ -484,12 +494,22 @@ pub const ROWS: &[Row] = &[
     (
         "ha",
         "the HA manager still counts {sids} as active on {host}; at a shutdown ({policy}) {what}",
-        "migrate or disable them with the HA manager (`ha-manager status`), or set `inhibit: {ha: false}` for {host}",
+        "`ha-manager status` shows their state; migrate them, or `ha-manager set {sid} --state ignored`",
     ),
     (
         "ha/armed",
         "the HA watchdog of {host} stays armed for 10 min after its last service has left",
         "wait, or set `inhibit: {ha: false}` for {host}",
+    ),
+    (
+        "ha/stopped",
+        "stopped HA guest {guest} cannot leave {host}, which PVE would fence once it is off",
+        "migrate it to another host, or `ha-manager set {sid} --state ignored`",
+    ),
+    (
+        "ha/kept_armed",
+        "the HA watchdog of {host} stays armed as long as HA guest {guest} is configured there",
+        "migrate it to another host, or `ha-manager set {sid} --state ignored`",
     ),
     (
         "ha/disarmed",
@@ -550,6 +570,26 @@ pub const ROWS: &[Row] = &[
         "obstacle/processor",
         "{processor}",
         "`qm set {guest} --cpu x86-64-v2-AES` (or any type that all its hosts support), then stop and start it once; or set `otherwise: shutdown` in the rule of guest {guest}",
+    ),
+    (
+        "obstacle/bridge",
+        "needs the bridge {bridge}, which {target} does not have",
+        "create {bridge} on {target} and apply its network configuration, or set `otherwise: shutdown` in the rule of guest {guest}",
+    ),
+    (
+        "obstacle/hook_script",
+        "needs the hook script {volume}, which {target} does not have",
+        "copy the script to {target}, or keep it on a shared storage and name that for guest {guest}",
+    ),
+    (
+        "obstacle/architecture",
+        "is made for {own} processors, and {target} has {other}",
+        "keep a host with {own} processors on, or set `otherwise: shutdown` in the rule of guest {guest}",
+    ),
+    (
+        "obstacle/ha_timeout",
+        "may take {seconds} s to shut down, and the HA manager would stop it hard after 60 s",
+        "`ha-manager set ct:{guest} --state ignored` lets spot move it with its own timeout",
     ),
     (
         "obstacle/taken_back",

@@ -569,6 +569,32 @@ pub const ROWS: &[Row] = &[
         "in Datacenter → Options → HA Settings, or `pvesh set /cluster/options --ha shutdown_policy=migrate`",
     ),
     ("ha/policy_unknown", "the shutdown policy of the HA manager is not known: {why}", "try again"),
+    ("moves", "the configuration of each guest that may be moved, against its rule and hosts", ""),
+    ("moves/none", "nothing is known that a guest would miss on another host", ""),
+    ("moves/unread", "{count} guests could not be checked: {why}", "try again"),
+    ("moves/target", "guest {guest} prefers a host that it cannot move to: {why}", "{remedy}"),
+    (
+        "moves/optional",
+        "container {guest} mounts {mounts} if its host has that, and moves even to a host without",
+        "if it needs that, remove `optional` from its `lxc.mount.entry` in /etc/pve/lxc/{guest}.conf, and it stays on its host; if not, delete the line",
+    ),
+    (
+        "moves/hook_unseen",
+        "spot cannot see which hosts have {volume}, the hook script of guest {guest}",
+        "keep the script on a shared storage, or on every host. PVE lists scripts only to a token that may also delete the volumes of {storage}; to allow that:
+    pveum role add SpotSnippets --privs Datastore.Audit,Datastore.Allocate
+    pveum acl modify /storage/{storage} --roles SpotSnippets --tokens '{token}' --users '{user}'",
+    ),
+    (
+        "moves/ha_bandwidth",
+        "the HA manager ignores the `bandwidth` of your policy when it migrates {guests}",
+        "set a limit for migrations in Datacenter → Options → Bandwidth Limits",
+    ),
+    (
+        "moves/ha_timeout",
+        "the HA manager stops container {guest} hard if it takes over 60 s to shut down for a move",
+        "if it needs longer: `ha-manager set ct:{guest} --state ignored`",
+    ),
     ("replication", "GET /cluster/replication, against the policies", ""),
     ("replication/unknown", "replication jobs are not known: {why}", "try again"),
     ("replication/none", "no replication goes to a host that may be off", ""),

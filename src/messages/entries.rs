@@ -29,6 +29,7 @@ codes! {
         HooksDue "hooks_due"
         HostAnswered "host_answered"
         HostCame "host_came"
+        HostEquipped "host_equipped"
         HostLeft "host_left"
         HostProcessor "host_processor"
         HostReady "host_ready"
@@ -82,6 +83,7 @@ impl EntryKind {
         HostCame,
         HostAnswered,
         HostProcessor,
+        HostEquipped,
         HostWanted,
         WakeEstimated,
         WakeServed,

@@ -81,6 +81,8 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("host_answered", "{host} answers", ""),
+    ("host_equipped", "{host} runs PVE {version}, and connects guests to {bridges}", ""),
+    ("host_equipped/architecture", "{host} has the architecture {name}", ""),
     ("host_processor", "{host} has the processor {processor}", ""),
     ("host_ready", "{host} is ready", ""),
     (
@@ -163,6 +165,12 @@ pub const ROWS: &[Row] = &[
     ("pool_needs", "{host} is needed for guests that no other host can take", ""),
     ("pool_spares", "{host} is no longer needed for guests", ""),
     ("guest_cards", "guest {guest} has the MAC address {macs}", ""),
+    ("guest_harmed", "the move of guest {guest} to {to} failed: {why}", ""),
+    (
+        "guest_harm_dropped",
+        "guest {guest} may move to {to} again: its configuration or PVE has changed",
+        "",
+    ),
     ("guest_known", "guest {guest} is called {name}", ""),
     ("guest_known/none", "guest {guest} has no name", ""),
     ("signal_turned", "{signal} is {reading}: `{condition}` applies from now on", ""),

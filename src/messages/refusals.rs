@@ -170,6 +170,11 @@ pub const ROWS: &[Row] = &[
     ),
     ("own_guest", "spot itself runs in that guest", "run spot on the always-on host"),
     (
+        "no_fence",
+        "the HA manager would fence {host} once it is off, because {sid} is configured there",
+        "migrate {sid} to another host, or `ha-manager set {sid} --state ignored`",
+    ),
+    (
         "ha_stop",
         "the HA manager runs that guest, so spot does not stop it",
         "let it migrate, or take it out of HA",

@@ -35,6 +35,11 @@ impl GuestKind {
             GuestKind::Ct => format!("`pct unlock {guest}` on {host}"),
         }
     }
+
+    /// The name of a guest in the HA manager: `vm:100`.
+    pub fn service_id(self, guest: Vmid) -> String {
+        format!("{self}:{guest}")
+    }
 }
 
 impl fmt::Display for GuestKind {
@@ -291,6 +296,21 @@ impl PassthroughDevice {
     }
 }
 
+/// A guest's hook script on a storage that is not shared. PVE does not start the guest without it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HookScript {
+    /// `local:snippets/gpu.sh`
+    pub volume: String,
+    /// Whether each host that was asked has it. Empty if the API token may not list snippets.
+    pub is_on: BTreeMap<HostName, bool>,
+}
+
+impl HookScript {
+    pub fn storage(&self) -> &str {
+        self.volume.split(':').next().unwrap_or_default()
+    }
+}
+
 /// What a guest's configuration and PVE's precondition say about migrating it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct GuestFacts {
@@ -303,9 +323,10 @@ pub struct GuestFacts {
     /// The PCI devices that only one running guest can have: addresses, with their function or as a
     /// whole, and names of mappings.
     pub cards: BTreeSet<String>,
-    /// Every storage that holds a disk, an inserted image or an unused volume of it.
+    /// Every storage that holds a disk, an inserted image, an unused volume or the hook script of
+    /// it, or a folder that it mounts.
     pub storages: BTreeSet<String>,
-    /// The storages that it needs to start: those that hold more than unused volumes.
+    /// The storages that it needs to start: all but those of unused volumes and optional mounts.
     pub needed: BTreeSet<String>,
     /// Whether it has snapshots.
     pub snapshots: bool,
@@ -340,6 +361,16 @@ pub struct GuestFacts {
     pub macs: BTreeSet<Mac>,
     /// The fixed IPv4 addresses in its configuration, each with its card.
     pub addresses: BTreeMap<std::net::Ipv4Addr, Mac>,
+    /// The bridges and VNets of its network cards.
+    pub bridges: BTreeSet<String>,
+    pub hook_script: Option<HookScript>,
+    /// Devices and folders of its host that a container mounts if they are there. It starts without
+    /// them on a host that lacks them.
+    pub optional_mounts: Vec<String>,
+    /// Its host can hand the firewall's state of its connections over in a live migration.
+    pub hands_connections_over: bool,
+    /// Changes when the owner changes its configuration, but not by a migration or a backup.
+    pub checksum: Option<u32>,
 }
 
 impl GuestFacts {

@@ -189,6 +189,8 @@ pub struct Memory {
 /// integers compare and store without rounding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cpu {
+    /// A container that is limited to a fraction of a core counts as having the whole core, of
+    /// which it uses the same share.
     pub cores: u32,
     pub used_millicores: u64,
 }

@@ -34,6 +34,9 @@ pub struct HaStatus {
     pub agents: BTreeMap<HostName, String>,
     /// Location and state by service ID (`vm:100`).
     pub services: BTreeMap<String, (HostName, String)>,
+    /// The state that the owner has requested, by service ID. The manager's own state is `stopped`
+    /// both for `stopped` and for `disabled`.
+    pub requested: BTreeMap<String, String>,
     /// `conditional` by default.
     pub shutdown_policy: Option<String>,
     /// By service ID (`vm:100`): where the resource belongs, if there is a rule for it.
@@ -82,9 +85,19 @@ impl HaStatus {
     /// Services on `host` that are not known to be stopped.
     fn on<'a>(&'a self, host: &'a HostName) -> impl Iterator<Item = (&'a str, &'a str)> {
         self.services.iter().filter_map(move |(sid, (on, state))| {
-            let stopped = matches!(state.as_str(), "stopped" | "disabled" | "ignored");
+            let stopped = matches!(state.as_str(), "stopped" | "disabled" | "ignored" | "error");
             (on == host && !stopped).then_some((sid.as_str(), state.as_str()))
         })
+    }
+
+    /// Whether the HA manager would fence a host that goes off with this stopped service on it. It
+    /// then moves the configuration to another host, without local disks (`next_state_stopped`).
+    /// Under the shutdown policy `migrate` it does so when somebody starts the guest.
+    pub fn fences_for_stopped(&self, sid: &str) -> bool {
+        let requested = self.requested.get(sid).map(String::as_str);
+        !matches!(requested, Some("disabled" | "ignored"))
+            && self.shutdown_policy.as_deref() != Some("freeze")
+            && self.disarmed.is_none()
     }
 
     /// HA is disarmed, and its resources are treated like any other guest.
@@ -113,7 +126,7 @@ impl HaStatus {
         guest: Vmid,
         host: &HostName,
     ) -> Option<HaMoveBack> {
-        let place = self.places.get(&format!("{kind}:{guest}")).filter(|_| !self.ignores())?;
+        let place = self.places.get(&kind.service_id(guest)).filter(|_| !self.ignores())?;
         // Unlisted hosts come last, or are not allowed.
         let priority = |host: &HostName| match place.hosts.get(host) {
             Some(priority) => Some(i64::from(*priority)),
@@ -131,7 +144,7 @@ impl HaStatus {
     }
 
     /// Whether the agent holds its watchdog. It does so until ten minutes after its last service
-    /// has left.
+    /// has left, even a stopped or disabled one.
     pub fn armed(&self, host: &HostName) -> bool {
         self.agents.get(host).is_some_and(|state| state == "active" || state == "lost_agent_lock")
     }
@@ -140,12 +153,21 @@ impl HaStatus {
 /// Ceph's daemons on one host; empty if Ceph is not in use.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ObservedCeph {
-    /// `mon.host3`, `osd.2`.
+    /// `mon.host3`, `osd.2`, `mds.host3`, `mgr.host3`.
     pub daemons: Vec<String>,
     /// Without this flag Ceph copies a missing disk's data elsewhere after a while.
     pub noout: bool,
     /// The first daemon that Ceph does not consider safe to stop, and its reason.
     pub needed: Option<(String, String)>,
+}
+
+impl ObservedCeph {
+    /// Whether the flag `noout` has to be set before the host goes off. Metadata servers and
+    /// managers keep no data of their own.
+    pub fn misses_noout(&self) -> bool {
+        let keeps_data = |name: &String| name.starts_with("mon.") || name.starts_with("osd.");
+        !self.noout && self.daemons.iter().any(keeps_data)
+    }
 }
 
 /// A storage in the cluster's configuration.

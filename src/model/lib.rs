@@ -9,6 +9,7 @@
 mod activity;
 pub mod backup;
 pub mod door;
+mod equipment;
 pub mod guest;
 pub mod guests;
 mod hook;
@@ -36,9 +37,10 @@ use std::time::Duration;
 pub use activity::{GuestActivity, LoadRecord, LoadSample, LoadStretch};
 pub use backup::{BackupJob, BackupRun, BackupSelection, BackupStage};
 pub use door::{Door, DoorTarget};
+pub use equipment::{Equipment, ObservedEquipment, USUAL_ARCHITECTURE};
 pub use guest::{
-    GuestFacts, GuestKind, LiveGuest, LocalVolume, ObservedGuest, PassthroughDevice, RunState,
-    Traffic, Vmid, VolumeKind,
+    GuestFacts, GuestKind, HookScript, LiveGuest, LocalVolume, ObservedGuest, PassthroughDevice,
+    RunState, Traffic, Vmid, VolumeKind,
 };
 pub use guests::Guests;
 pub use hook::{HookPoint, HookRun};
@@ -415,6 +417,8 @@ pub struct Observation {
     pub config_version: Option<u64>,
     /// Every host that is configured in `spot.yaml` or listed by PVE.
     pub hosts: BTreeMap<HostName, ObservedHost>,
+    /// What these hosts offer to guests.
+    pub equipment: BTreeMap<HostName, ObservedEquipment>,
     /// Those of them that are machines beside the cluster.
     pub machines: BTreeMap<HostName, MachineInfo>,
     /// The ways of `spot.yaml`, by name.
@@ -450,6 +454,7 @@ impl Observation {
             quorate: None,
             config_version: None,
             hosts: BTreeMap::new(),
+            equipment: BTreeMap::new(),
             machines: BTreeMap::new(),
             ways: BTreeMap::new(),
             in_maintenance: BTreeSet::new(),

@@ -11,6 +11,7 @@ mod backups;
 mod effects;
 mod ending;
 mod guests;
+mod harm;
 mod hosts;
 mod links;
 mod outcome;
@@ -95,8 +96,10 @@ pub fn notice<'a>(
     for (host, look) in &seen.hosts {
         changes.host(host, look);
     }
+    changes.equipment();
     if seen.has_part(ObservationPart::Resources) {
         changes.guests();
+        changes.drop_outdated_harms();
         changes.inventory();
     }
     changes.backups();
@@ -131,7 +134,6 @@ pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
                 if !seen.tasks.iter().any(|task| task.upid == *upid && !task.running()) {
                     questions.insert(Question::Task(upid.clone()));
                 }
-                questions.extend(outcome::task_without_cause(sight).map(Question::TaskReason));
                 questions.extend(
                     progress(asked, upid, seen).filter(|_| !outcome::task_has_ended(sight)),
                 );
@@ -146,6 +148,9 @@ pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
                 | RequestResult::Undelivered { .. },
             ) => {}
         }
+        questions.extend(outcome::task_without_cause(sight).map(Question::TaskReason));
+        let by_ha_manager = outcome::ha_managers_migration(sight).filter(|task| task.running());
+        questions.extend(by_ha_manager.map(|task| Question::Task(task.upid.clone())));
         if let Some(guest) = asked.request.guest()
             && let Some(look) = seen.guests.get(&guest)
         {
@@ -237,6 +242,11 @@ impl ChangeDetector<'_> {
         for (id, purpose, request_id, asked) in in_flight {
             let Some(outcome) = outcome(self.sight(&asked)) else { continue };
             let effective = outcome == Outcome::Effective;
+            let failure = if let Outcome::Failed { sentence } = &outcome {
+                Some(sentence.clone())
+            } else {
+                None
+            };
             if let (Request::PowerOff { host }, Outcome::Failed { sentence }) =
                 (&asked.request, &outcome)
             {
@@ -250,6 +260,9 @@ impl ChangeDetector<'_> {
                 self.effect(&purpose, &asked);
             } else {
                 self.left_stopped(&asked);
+            }
+            if let Some(why) = failure {
+                self.note_harm(&asked, &why);
             }
         }
     }

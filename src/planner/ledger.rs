@@ -20,6 +20,7 @@ mod energy;
 mod entry;
 mod failure;
 mod guest;
+mod harm;
 mod hooks;
 mod host;
 mod inventory;
@@ -52,6 +53,7 @@ pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};
 pub use entry::{BootCause, Entry, LeaveCause, Postponement, StopCause, Wants};
 pub use failure::{AttemptKind, Failure};
 pub use guest::{BroughtUp, GuestRecord, GuestState, Home, LastGuestEvent};
+pub use harm::{Circumstances, Harm};
 pub use hooks::{AFTER_ON_TRIES, HookRecord};
 pub use host::{
     BY_HAND, EndedLease, HoldRecord, HostHold, HostRecord, OffRecord, Pause, PausedBy, Presence,

@@ -20,7 +20,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 pub use constraints::needs::fault_of_needs;
-use constraints::rights;
+use constraints::{harm, rights, target};
 pub use context::{PlanContext, PlannedMove, StageOutput};
 use guests::{needs, pacing, place, preempt, timed};
 pub use hosts::refusal_facts::fingerprint;
@@ -157,7 +157,9 @@ pub fn plan(
         plan.migrated_at = pacing::begin(&ctx, &mut all.moves);
         preempt::make_room(&ctx, &mut all.moves);
         needs::stop_users_first(&ctx, &mut all.moves);
+        target::name_optional_mounts(&ctx, &mut all.moves);
         all.blocked.extend(overdue::report(&ctx, &all));
+        all.add(harm::report(&ctx).into_iter().collect());
         all.blocked.extend(outage::report(&ctx, &all.blocked));
         plan.forecasts = forecast::look_ahead(&ctx);
         all.entries.extend(ahead::entries(&ctx, &all.moves));
@@ -203,7 +205,10 @@ pub fn plan_without_journal<T>(
     let mut ledger = Ledger::default();
     for host in seen.hosts.keys() {
         let processor = seen.readiness(host, None).and_then(|(_, it)| it.processor.clone());
-        ledger.hosts.entry(host.clone()).or_default().processor = processor;
+        let record = ledger.hosts.entry(host.clone()).or_default();
+        record.processor = processor;
+        record.equipment =
+            seen.equipment.get(host).map(|it| it.equipment.clone()).unwrap_or_default();
     }
     judge(&build_context(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
 }

@@ -17,6 +17,8 @@ use super::wire;
 
 /// A quick read: PVE answers these in well under a second, a refused token after 3.
 pub const READ_LIMIT: Duration = Duration::from_secs(4);
+/// A read that a cleared request waits for, and that it can do without.
+const BEFORE_REQUEST_LIMIT: Duration = Duration::from_secs(2);
 /// Lines read from the end of a task's log; the cause of a failure is near the end.
 const LOG_LINES: usize = 60;
 /// `GET /nodes/{n}/storage` probes every storage; a storage server that is off slows it down.
@@ -291,6 +293,23 @@ impl<T: Transport> Client<T> {
         }
     }
 
+    /// The snippets on a storage of `node`. Without `Datastore.Allocate` the list is empty.
+    pub async fn snippets(
+        &self,
+        to: &HostName,
+        node: &str,
+        storage: &str,
+    ) -> Result<Vec<String>, ReadError> {
+        let path = format!("/nodes/{node}/storage/{storage}/content");
+        self.get(to, path, &[("content", "snippets")], READ_LIMIT, wire::volumes).await
+    }
+
+    /// Whether `node` takes over the firewall's state of a VM's connections (PVE 9).
+    pub async fn takes_connections(&self, to: &HostName, node: &str) -> Result<bool, ReadError> {
+        let path = format!("/nodes/{node}/capabilities/qemu/migration");
+        self.get(to, path, &[], BEFORE_REQUEST_LIMIT, wire::takes_connections).await
+    }
+
     /// Replication jobs of the guests on a node, or only those of `guest`.
     pub async fn replications(
         &self,
@@ -357,6 +376,17 @@ impl<T: Transport> Client<T> {
             }
             Err(trouble) => Err(trouble),
         }
+    }
+
+    /// `kind` is `mgr` or `mds`.
+    pub async fn ceph_daemons(
+        &self,
+        to: &HostName,
+        node: &str,
+        kind: &str,
+    ) -> Result<Vec<wire::CephDaemon>, ReadError> {
+        self.get(to, format!("/nodes/{node}/ceph/{kind}"), &[], READ_LIMIT, wire::ceph_daemons)
+            .await
     }
 
     pub async fn ceph_disks(&self, to: &HostName, node: &str) -> Result<Vec<u64>, ReadError> {

@@ -80,7 +80,7 @@ pub fn read(report: &str, node: &str, host: impl Fn(&str) -> HostName) -> Result
 }
 
 /// The lines of the section `==== title ====`.
-fn section<'a>(report: &'a str, title: &str) -> Result<Vec<&'a str>, String> {
+pub(crate) fn section<'a>(report: &'a str, title: &str) -> Result<Vec<&'a str>, String> {
     let heading = format!("==== {title} ====");
     let mut lines = report.lines().skip_while(|line| line.trim_end() != heading);
     if lines.next().is_none() {
@@ -93,7 +93,7 @@ fn section<'a>(report: &'a str, title: &str) -> Result<Vec<&'a str>, String> {
 ///
 /// Comments in corosync.conf look like headings, so only the headings of PVE's next commands end
 /// it.
-fn command(section: &[&str], name: &str) -> Result<String, String> {
+pub(crate) fn command(section: &[&str], name: &str) -> Result<String, String> {
     let is_heading = |line: &&str| {
         let rest = line.strip_prefix("# ").and_then(|line| line.strip_prefix(name));
         rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))

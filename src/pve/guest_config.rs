@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use spot_model::{
-    GuestFacts, GuestKind, HostName, LocalVolume, Mac, PassthroughDevice, VolumeKind,
+    GuestFacts, GuestKind, HookScript, HostName, LocalVolume, Mac, PassthroughDevice, VolumeKind,
 };
 
 use super::wire::{self, Precondition};
@@ -31,10 +31,16 @@ pub fn facts(
         // PVE does not check the storages of containers.
         GuestKind::Ct => container_locals(config, shared),
     };
-    let holding = |used: bool| {
-        let volumes = storages(config).filter(move |(key, _)| !used || !key.starts_with("unused"));
-        volumes.map(|(_, storage)| storage.to_owned()).collect::<BTreeSet<String>>()
-    };
+    let mut needed: BTreeSet<String> = needed_storages(config).map(str::to_owned).collect();
+    let hook_script = config.get("hookscript").and_then(|volume| {
+        let (storage, _) = volume.split_once(':')?;
+        needed.insert(storage.to_owned());
+        let script = HookScript { volume: volume.clone(), is_on: BTreeMap::new() };
+        (!shared.contains(storage)).then_some(script)
+    });
+    let optional = || raw_mounts(config).filter(|mount| mount.optional).map(|mount| mount.source);
+    let unneeded =
+        storages(config).map(|(_, storage)| storage).chain(optional().filter_map(storage_of));
     GuestFacts {
         on: None,
         local,
@@ -50,8 +56,8 @@ pub fn facts(
         replicated_to: BTreeSet::new(),
         replicating: false,
         replication_targets: BTreeSet::new(),
-        storages: holding(false),
-        needed: holding(true),
+        storages: unneeded.map(str::to_owned).chain(needed.clone()).collect(),
+        needed,
         onboot: flag("onboot"),
         startup_order: number("order"),
         startup_seconds: number("up"),
@@ -59,6 +65,14 @@ pub fn facts(
         protection: flag("protection"),
         macs: macs(config),
         addresses: addresses(config),
+        bridges: bridges(config),
+        hook_script,
+        optional_mounts: optional()
+            .filter(|path| !on_every_host(path, shared))
+            .map(str::to_owned)
+            .collect(),
+        hands_connections_over: seen.hands_connections_over,
+        checksum: Some(checksum(config)),
     }
 }
 
@@ -123,11 +137,37 @@ fn cards(config: &BTreeMap<String, String>) -> BTreeSet<String> {
 /// `net0: virtio=BC:24:11:00:00:65,bridge=vmbr0` of a VM, `net0: name=eth0,hwaddr=…` of a
 /// container.
 fn macs(config: &BTreeMap<String, String>) -> BTreeSet<Mac> {
-    let is_card =
-        |key: &str| key.strip_prefix("net").is_some_and(|rest| rest.parse::<u32>().is_ok());
-    let lines = config.iter().filter(|(key, _)| is_card(key));
-    let values = lines.flat_map(|(_, line)| line.split(',').filter_map(|it| it.split_once('=')));
-    values.filter_map(|(_, value)| value.parse().ok()).collect()
+    card_options(config).filter_map(|(_, value)| value.parse().ok()).collect()
+}
+
+fn bridges(config: &BTreeMap<String, String>) -> BTreeSet<String> {
+    let named = card_options(config).filter(|(option, _)| *option == "bridge");
+    named.map(|(_, bridge)| bridge.to_owned()).collect()
+}
+
+/// The options of all network cards, with their values.
+fn card_options(config: &BTreeMap<String, String>) -> impl Iterator<Item = (&str, &str)> {
+    let lines = config.iter().filter(|(key, _)| is_numbered(key, "net"));
+    lines.flat_map(|(_, line)| line.split(',').filter_map(|option| option.split_once('=')))
+}
+
+/// Whether `key` is `prefix` with a number: `mp0`.
+fn is_numbered(key: &str, prefix: &str) -> bool {
+    key.strip_prefix(prefix).is_some_and(|number| number.parse::<u32>().is_ok())
+}
+
+/// FNV-1a of what the owner has configured. A migration renames volumes, a backup adds a lock and a
+/// snapshot, and notes and tags do not affect a start.
+fn checksum(config: &BTreeMap<String, String>) -> u32 {
+    const IGNORED: [&str; 6] = ["digest", "lock", "parent", "description", "tags", "vmgenid"];
+    let volumes: BTreeMap<&str, &str> = storages(config).collect();
+    let lines = config.iter().filter(|(key, _)| !IGNORED.contains(&key.as_str()));
+    let parts = lines.flat_map(|(key, line)| match volumes.get(key.as_str()) {
+        Some(storage) => [key.as_str(), storage, line.split_once(',').map_or("", |it| it.1)],
+        None => [key.as_str(), line.as_str(), ""],
+    });
+    let bytes = parts.flat_map(|part| part.bytes().chain([b'\n']));
+    bytes.fold(0x811c_9dc5, |sum, byte| (sum ^ u32::from(byte)).wrapping_mul(0x0100_0193))
 }
 
 /// `net0: …,hwaddr=…,ip=192.168.1.60/24` of a container; for a VM, cloud-init has the address of
@@ -231,6 +271,24 @@ fn storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = (&str, &s
     })
 }
 
+/// The storages without which a guest does not start, or starts without its data: those of its
+/// volumes, and those of the folders and files that it names by their paths.
+fn needed_storages(config: &BTreeMap<String, String>) -> impl Iterator<Item = &str> {
+    let volumes = storages(config).filter(|(key, _)| !key.starts_with("unused"));
+    let mount_points = config.iter().filter(|(key, _)| is_numbered(key, "mp") || *key == "args");
+    let words = mount_points.flat_map(|(_, line)| line.split([',', ' ', '\'', '"']));
+    // `mp=` is the path inside the container.
+    let paths = words.filter(|word| !word.starts_with("mp="));
+    let paths = paths.map(|word| word.split_once('=').map_or(word, |(_, value)| value));
+    let raw = raw_mounts(config).filter(|mount| !mount.optional).map(|mount| mount.source);
+    volumes.map(|(_, storage)| storage).chain(paths.chain(raw).filter_map(storage_of))
+}
+
+/// The storage that PVE mounts above `path`.
+fn storage_of(path: &str) -> Option<&str> {
+    path.strip_prefix("/mnt/pve/")?.split('/').next().filter(|name| !name.is_empty())
+}
+
 /// `startup: order=2,up=30,down=60`, where a bare number is the order.
 fn startup_value<'a>(config: &'a BTreeMap<String, String>, key: &str) -> Option<&'a str> {
     config.get("startup")?.split(',').find_map(|part| match part.trim().split_once('=') {
@@ -244,20 +302,17 @@ fn container_locals(
     config: &BTreeMap<String, String>,
     shared: &BTreeSet<String>,
 ) -> (Vec<LocalVolume>, Vec<PassthroughDevice>) {
-    let numbered = |key: &str, prefix: &str| {
-        key.strip_prefix(prefix)
-            .is_some_and(|n| !n.is_empty() && n.bytes().all(|b| b.is_ascii_digit()))
-    };
     let (mut disks, mut devices) = (Vec::new(), Vec::new());
     for (key, line) in config {
-        let unused = numbered(key, "unused");
-        if key == "rootfs" || numbered(key, "mp") || unused {
+        let unused = is_numbered(key, "unused");
+        if key == "rootfs" || is_numbered(key, "mp") || unused {
             let name = line.split(',').next().unwrap_or("");
             let name = name.strip_prefix("volume=").unwrap_or(name);
             let option = |option: &str| line.split(',').any(|part| part == option);
             let storage = name.split_once(':').map(|(storage, _)| storage);
             let on_shared = storage.is_some_and(|storage| shared.contains(storage));
-            if option("shared=1") || on_shared {
+            // PVE heeds `shared=1` only for paths; a volume is shared if its storage is.
+            if on_shared || (name.starts_with('/') && option("shared=1")) {
                 continue;
             }
             let kind = match (name.starts_with('/'), unused) {
@@ -268,35 +323,47 @@ fn container_locals(
             disks.push(LocalVolume {
                 name: name.to_owned(),
                 kind,
-                replicated: kind == VolumeKind::Disk && !option("replicate=0"),
+                replicated: kind != VolumeKind::Mount && !option("replicate=0"),
                 linked: is_linked(name),
                 bytes: line.split(',').find_map(|part| bytes(part.strip_prefix("size=")?)),
             });
-        } else if numbered(key, "dev") && !on_every_host(line.trim_start_matches("path="), shared) {
+        } else if is_numbered(key, "dev")
+            && !on_every_host(line.trim_start_matches("path="), shared)
+        {
             devices.push(PassthroughDevice { key: key.clone(), mapped: false, holds: true });
         } else if key == "lxc.mount.entry" {
-            disks.extend(raw_mounts(line, shared));
+            let needed = raw_mounts(config).filter(|mount| !mount.optional);
+            disks.extend(
+                needed.filter(|it| !on_every_host(it.source, shared)).map(RawMount::volume),
+            );
         }
     }
     (disks, devices)
 }
 
-/// Host paths that a container mounts by raw `lxc.` lines. PVE ignores them and migrates the
-/// container anyway; on the target it does not start, or starts without its data.
-fn raw_mounts(lines: &str, shared: &BTreeSet<String>) -> Vec<LocalVolume> {
-    // As in fstab(5): source, target, type, options.
-    let optional = |line: &&str| {
-        let options = line.split_whitespace().nth(3).unwrap_or_default();
-        options.split(',').any(|option| option == "optional")
-    };
-    let needed = lines.lines().filter(|line| !optional(line));
-    let sources = needed.filter_map(|line| line.split_whitespace().next());
-    let local = sources.filter(|source| source.starts_with('/') && !on_every_host(source, shared));
-    let mount = |source: &str| {
-        let (name, kind) = (source.to_owned(), VolumeKind::Mount);
+/// A path of its host that a container mounts by an `lxc.mount.entry`. PVE ignores these lines and
+/// migrates the container anyway; on the target it does not start, or starts without its data.
+struct RawMount<'a> {
+    source: &'a str,
+    optional: bool,
+}
+
+impl RawMount<'_> {
+    fn volume(self) -> LocalVolume {
+        let (name, kind) = (self.source.to_owned(), VolumeKind::Mount);
         LocalVolume { name, kind, replicated: false, linked: false, bytes: None }
-    };
-    local.map(mount).collect()
+    }
+}
+
+fn raw_mounts(config: &BTreeMap<String, String>) -> impl Iterator<Item = RawMount<'_>> {
+    let lines = config.get("lxc.mount.entry").into_iter().flat_map(|lines| lines.lines());
+    lines.filter_map(|line| {
+        // As in fstab(5): source, target, type, options.
+        let mut fields = line.split_whitespace();
+        let source = fields.next().filter(|source| source.starts_with('/'))?;
+        let optional = fields.nth(2).is_some_and(|all| all.split(',').any(|it| it == "optional"));
+        Some(RawMount { source, optional })
+    })
 }
 
 /// Whether a path exists on every host: system paths, the cluster's files, and shared storages.
@@ -321,11 +388,10 @@ fn on_every_host(path: &str, shared: &BTreeSet<String>) -> bool {
     let below = |top: &str| {
         path.strip_prefix(top).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
     };
-    let mounted = path.strip_prefix("/mnt/pve/").and_then(|rest| rest.split('/').next());
-    ALIKE.into_iter().any(below) || mounted.is_some_and(|storage| shared.contains(storage))
+    ALIKE.into_iter().any(below) || storage_of(path).is_some_and(|storage| shared.contains(storage))
 }
 
-/// `8G`, `512M`, `4096K`, `1T`, or plain bytes.
+/// `8G`, `1.5G`, `512M`, `4096K`, `1T`, or plain bytes.
 fn bytes(text: &str) -> Option<u64> {
     let (number, shift) = match text.char_indices().last()? {
         (end, 'K') => (&text[..end], 10),
@@ -334,7 +400,7 @@ fn bytes(text: &str) -> Option<u64> {
         (end, 'T') => (&text[..end], 40),
         _ => (text, 0),
     };
-    number.parse::<u64>().ok()?.checked_mul(1 << shift)
+    wire::Scalar::<&str>::Real((number.parse::<f64>().ok()? * 2f64.powi(shift)).ceil()).number()
 }
 
 #[cfg(test)]
@@ -381,6 +447,56 @@ mod tests {
         assert_eq!(facts.allowed, None);
         assert!(facts.onboot && !facts.protection);
         assert_eq!((facts.startup_order, facts.shutdown_seconds), (Some(2), Some(90)));
+    }
+
+    fn of_container(lines: &[(&str, &str)]) -> GuestFacts {
+        let shared = BTreeSet::from(["nas", "films", "music"].map(str::to_owned));
+        facts(GuestKind::Ct, &config(lines), None, &shared, |node| node.into())
+    }
+
+    #[test]
+    fn a_container_needs_what_it_names_by_a_path() {
+        let facts = of_container(&[
+            ("mp0", "/mnt/pve/films/all,mp=/mnt/pve/inside,shared=1"),
+            ("net0", "name=eth0,bridge=vmbr0,tag=10"),
+            ("net1", "bridge=iot,name=eth1"),
+            ("hookscript", "local:snippets/mount.sh"),
+            (
+                "lxc.mount.entry",
+                "/mnt/pve/nas data none bind\n\
+                 /mnt/pve/music music none bind,optional\n\
+                 /dev/net/tun dev/net/tun none bind,optional\n\
+                 /dev/ttyUSB0 dev/ttyUSB0 none bind,optional,create=file",
+            ),
+        ]);
+        assert_eq!(Vec::from_iter(&facts.needed), ["films", "local", "nas"]);
+        assert_eq!(Vec::from_iter(&facts.storages), ["films", "local", "music", "nas"]);
+        assert_eq!(Vec::from_iter(&facts.bridges), ["iot", "vmbr0"]);
+        assert_eq!(facts.optional_mounts, ["/dev/ttyUSB0"]);
+        assert_eq!(facts.hook_script.unwrap().storage(), "local");
+        assert_eq!(facts.local, []);
+        let shared_script = of_container(&[("hookscript", "nas:snippets/mount.sh")]);
+        assert_eq!((shared_script.hook_script, shared_script.needed.len()), (None, 1));
+    }
+
+    #[test]
+    fn a_volume_is_local_and_replicated_as_pve_treats_it() {
+        let facts = of_container(&[
+            ("mp0", "local-zfs:subvol-201-disk-1,mp=/data,shared=1,size=1.5G"),
+            ("unused0", "local-zfs:subvol-201-disk-2"),
+        ]);
+        let found = Vec::from_iter(facts.local.iter().map(|it| (it.replicated, it.bytes)));
+        assert_eq!(found, [(true, Some(3 << 29)), (true, None)]);
+    }
+
+    #[test]
+    fn only_changes_of_the_owner_change_the_checksum() {
+        let (disk, card) = (("rootfs", "lvm:vm-201-disk-0,size=8G"), ("net0", "bridge=vmbr1"));
+        let before = of_container(&[disk, card]).checksum;
+        let moved = [("rootfs", "lvm:vm-201-disk-1,size=8G"), card, ("lock", "backup")];
+        assert_eq!(of_container(&moved).checksum, before);
+        assert_ne!(of_container(&[disk, ("net0", "bridge=vmbr0")]).checksum, before);
+        assert_ne!(of_container(&[("rootfs", "nas:vm-201-disk-0,size=8G"), card]).checksum, before);
     }
 
     #[test]

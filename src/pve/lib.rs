@@ -22,6 +22,7 @@
 pub mod client;
 mod counted;
 mod dated;
+mod equipment;
 pub mod evidence;
 mod guest_config;
 mod history;
@@ -55,8 +56,8 @@ use read_limiter::ReadLimiter;
 use spot_backend::{Backend, Clock, Transport, Waker, WorkGuard};
 use spot_model::request::{Migration, Request, RequestResult};
 use spot_model::{
-    Answers, CowArc, Gap, GuestKind, Guests, HostName, Moment, Observation, Question,
-    StampedAnswer, Vmid,
+    Answer, Answers, CowArc, Gap, GuestKind, Guests, HostName, Moment, Observation,
+    ObservedEquipment, Question, StampedAnswer, Vmid,
 };
 pub use survey::{
     HaOptions, Nic, ReportFacts, Survey, SurveyedCluster, SurveyedJob, SurveyedNode, WakeProperty,
@@ -241,6 +242,8 @@ struct ResultCache {
     tasks: Option<TaskList>,
     /// The uptime in each node's last report to the cluster, and when that report was first seen.
     reports: BTreeMap<String, (u64, Moment)>,
+    /// What the last readable report of each host showed. It is kept longer than its evidence.
+    equipment: BTreeMap<HostName, ObservedEquipment>,
 }
 
 impl ResultCache {
@@ -401,6 +404,23 @@ impl<T: Transport, W: Waker, C: Clock> PveBackend<T, W, C> {
         self.jobs
             .borrow_mut()
             .spawn_local(async move { ApiJob::new(&context, working).watch(task).await });
+    }
+
+    /// Whether a request is a live migration between two hosts that can both hand over the
+    /// firewall's state of connections. PVE's web UI decides the same way, and PVE 8 rejects the
+    /// parameter.
+    async fn keeps_connections(&self, request: &Request) -> bool {
+        let Request::Migrate { guest, to, how: Migration::Live, .. } = request else {
+            return false;
+        };
+        let answers = self.context.cache.borrow().answers.clone();
+        let known = answers.get(&Question::Guest(*guest)).map(|stamped| &stamped.answer);
+        if !matches!(known, Some(Ok(Answer::Guest(facts))) if facts.hands_connections_over) {
+            return false;
+        }
+        drop(answers);
+        let (endpoints, entry) = (self.context.endpoints(), self.context.entry_host(to));
+        self.context.client.takes_connections(&entry, endpoints.node(to)).await == Ok(true)
     }
 
     /// Collects ended jobs. A panic in a job is a bug in `spot` and is raised again here.
@@ -570,6 +590,7 @@ impl<T: Transport, W: Waker, C: Clock> Backend for PveBackend<T, W, C> {
         cache.answers.clear();
         cache.listed = None;
         cache.online.clear();
+        cache.equipment.clear();
         cache.guests = CowArc::default();
         cache.tasks = None;
     }
@@ -655,7 +676,10 @@ impl<T: Transport, W: Waker, C: Clock> Backend for PveBackend<T, W, C> {
             | Request::ResumeGuest { .. }
             | Request::StartGuest { .. }
             | Request::PowerOff { .. } => match self.context.endpoints().api_call(request) {
-                Ok((about, path, params)) => {
+                Ok((about, path, mut params)) => {
+                    if self.keeps_connections(request).await {
+                        params.push(("with-conntrack-state".into(), "1".into()));
+                    }
                     let to = self.context.entry_host(&about);
                     let answered = self.context.client.post(&to, path, params).await;
                     if let RequestResult::Accepted { task: Some(upid) } = &answered {

@@ -348,6 +348,9 @@ impl PollResult {
                 cpu: reported.and_then(|entry| entry.cpu),
                 node,
             };
+            let mut offered = cache.equipment.get(&host).cloned().unwrap_or_default();
+            offered.equipment.architecture = reported.and_then(|entry| entry.architecture.clone());
+            seen.equipment.insert(host.clone(), offered);
             seen.hosts.insert(host, entry);
         }
     }

@@ -10,15 +10,16 @@ use std::time::Duration;
 
 use spot_backend::{Clock, Transport, WorkGuard};
 use spot_model::{
-    Answer, BackupJob, ConfiguredVotes, Gap, GuestKind, HaPlacement, HaStatus, HostName, LiveGuest,
-    Membership, Moment, ObservedCeph, ObservedReplication, ObservedTask, Permissions, Question,
-    Readiness, Replications, RunState, StampedAnswer, StorageConfig, Vmid,
+    Answer, BackupJob, ConfiguredVotes, Gap, GuestKind, HaPlacement, HaStatus, HookScript,
+    HostName, LiveGuest, Membership, Moment, ObservedCeph, ObservedEquipment, ObservedReplication,
+    ObservedTask, Permissions, Question, Readiness, Replications, RunState, StampedAnswer,
+    StorageConfig, Vmid,
 };
 
 use super::client::ReadError;
 use super::guest_config::{facts, precondition_of};
 use super::wire;
-use super::{JobContext, TASK_AGAIN, api_name, evidence, tasks};
+use super::{JobContext, TASK_AGAIN, api_name, equipment, evidence, tasks};
 use crate::read_limiter;
 
 /// PVE may delay its own start of guests by up to 300 s after the boot. If no such task is listed
@@ -247,11 +248,13 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
     async fn evidence(&mut self, host: &HostName) -> Result<Answer, String> {
         self.own_address(host)?;
         let endpoints = self.context.endpoints();
-        let node = endpoints.node(host);
+        let (node, reported) = (endpoints.node(host), Some(self.now()));
         let report =
             self.at(host, self.context.client.report(host, node)).await.map_err(describe)?;
         let evidence = evidence::read(&report, node, |node| endpoints.host(node))
             .map_err(|why| format!("the report of {host}: {why}"))?;
+        let offered = ObservedEquipment { equipment: equipment::read(&report), reported };
+        self.context.cache.borrow_mut().equipment.insert(host.clone(), offered);
         Ok(Answer::Evidence(evidence.into()))
     }
 
@@ -497,8 +500,44 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
             let all = jobs.iter().filter(|job| job.guest == guest.0);
             facts.replication_targets = all.map(|job| named(&job.target)).collect();
         }
+        if let Some(script) = &mut facts.hook_script {
+            script.is_on = self.hosts_with(script, guest, &host).await;
+        }
         facts.on = Some(host);
         Ok(Answer::Guest(facts.into()))
+    }
+
+    /// Which hosts have the hook script of a guest on `own`. A host that cannot be asked now keeps
+    /// its last answer.
+    async fn hosts_with(
+        &mut self,
+        script: &HookScript,
+        guest: Vmid,
+        own: &HostName,
+    ) -> BTreeMap<HostName, bool> {
+        let (mut is_on, online) = {
+            let cache = self.context.cache.borrow();
+            let last = match cache.answers.get(&Question::Guest(guest)).map(|it| &it.answer) {
+                Some(Ok(Answer::Guest(facts))) => facts.hook_script.as_ref(),
+                Some(_) | None => None,
+            };
+            let last = last.filter(|last| last.volume == script.volume);
+            (last.map(|last| last.is_on.clone()).unwrap_or_default(), cache.online.clone())
+        };
+        // PVE hides snippets from a token without an error. Unless some host shows the script, an
+        // empty list therefore proves nothing.
+        let mut lists = BTreeMap::new();
+        for host in [own].into_iter().chain(online.iter().filter(|host| *host != own)) {
+            let (to, endpoints) = (self.context.entry_host(host), self.context.endpoints());
+            let call = self.context.client.snippets(&to, endpoints.node(host), script.storage());
+            if let Ok(volumes) = self.at(&to, call).await {
+                lists.insert(host.clone(), volumes.contains(&script.volume));
+            }
+        }
+        if lists.values().any(|listed| *listed) {
+            is_on.extend(lists);
+        }
+        is_on
     }
 
     /// Each node lists only the jobs of its own guests, so every member is asked.
@@ -539,18 +578,22 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
         let by_host = |all: BTreeMap<String, String>| {
             all.into_iter().map(|(node, word)| (named(&node), word)).collect()
         };
-        // Without HA resources no placement needs to be read.
-        let places = if manager.services.is_empty() {
-            BTreeMap::new()
-        } else {
-            self.ha_places(to, &manager.nodes).await?
-        };
+        // Without HA resources nothing more needs to be read.
+        let (mut places, mut requested) = (BTreeMap::new(), BTreeMap::new());
+        if !manager.services.is_empty() {
+            let resources = self.at(to, client.ha_resources(to)).await?;
+            let states =
+                resources.iter().filter_map(|it| Some((it.sid.clone(), it.state.clone()?)));
+            requested = states.collect();
+            places = self.ha_places(to, resources, &manager.nodes).await?;
+        }
         let services = manager.services.into_iter();
         Ok(Answer::HaStatus(Box::new(HaStatus {
             disarmed: manager.disarmed,
             hosts: by_host(manager.nodes),
             agents: by_host(manager.agents),
             services: services.map(|(sid, (node, word))| (sid, (named(&node), word))).collect(),
+            requested,
             shutdown_policy,
             places,
         })))
@@ -560,10 +603,10 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
     async fn ha_places(
         &mut self,
         to: &HostName,
+        resources: Vec<wire::HaResource>,
         nodes: &BTreeMap<String, String>,
     ) -> Result<BTreeMap<String, HaPlacement>, ReadError> {
         let client = &self.context.client;
-        let resources = self.at(to, client.ha_resources(to)).await?;
         let rules = self.at(to, client.ha_rules(to)).await?;
         let by_group = rules.is_none();
         let all = match rules {
@@ -629,10 +672,26 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
         let own = monitors.iter().filter(|(_, on)| *on == node).map(|(name, _)| ("mon", name));
         let mut daemons: Vec<(&str, String)> = own.map(|(kind, id)| (kind, id.clone())).collect();
         daemons.extend(disks.iter().map(|number| ("osd", number.to_string())));
+        let servers =
+            self.at(&to, client.ceph_daemons(&to, &node, "mds")).await.map_err(describe)?;
+        let own_servers = servers.into_iter().filter(|server| server.node == node);
+        daemons.extend(own_servers.map(|server| ("mds", server.name)));
+        let managers =
+            self.at(&to, client.ceph_daemons(&to, &node, "mgr")).await.map_err(describe)?;
+        let (own_managers, other_managers): (Vec<_>, Vec<_>) =
+            managers.into_iter().partition(|manager| manager.node == node);
         let mut seen = ObservedCeph {
             daemons: daemons.iter().map(|(kind, id)| format!("{kind}.{id}")).collect(),
             ..ObservedCeph::default()
         };
+        seen.daemons.extend(own_managers.iter().map(|manager| format!("mgr.{}", manager.name)));
+        // `cmd-safety` does not know managers.
+        let online = self.context.cache.borrow().online.clone();
+        let endpoints = self.context.endpoints();
+        let has_relief = other_managers.iter().any(|it| online.contains(&endpoints.host(&it.node)));
+        if let Some(last) = own_managers.first().filter(|_| !has_relief) {
+            seen.needed = Some((format!("mgr.{}", last.name), "no other manager runs".into()));
+        }
         if daemons.is_empty() {
             return Ok(Answer::Ceph(seen));
         }

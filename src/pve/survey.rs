@@ -66,6 +66,7 @@ pub struct ReportFacts {
     /// The hardware addresses of its guests, with the guests' numbers.
     pub guest_nics: BTreeMap<Mac, u32>,
     pub evidence: Result<Evidence, String>,
+    pub equipment: spot_model::Equipment,
 }
 
 /// The `wakeonlan` option of a node.
@@ -320,6 +321,7 @@ impl<T: Transport> Survey<T> {
             servers: servers(&report),
             guest_nics: guest_nics(&report),
             evidence: evidence::read(&report, node, host),
+            equipment: crate::equipment::read(&report),
         })
     }
 }

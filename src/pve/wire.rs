@@ -28,8 +28,8 @@ pub use guest::{
     precondition, replications,
 };
 pub use host::{
-    ceph_disks, ceph_monitors, ceph_noout, ceph_safety, node_status, node_time, storages_missing,
-    wake_address,
+    CephDaemon, ceph_daemons, ceph_disks, ceph_monitors, ceph_noout, ceph_safety, node_status,
+    node_time, storages_missing, takes_connections, volumes, wake_address,
 };
 pub use resources::{GuestResource, NodeResource, Resources, StorageResource, resources};
 use serde::de::{Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
@@ -148,7 +148,13 @@ fn number<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::
 
 /// One that cannot be true counts as missing, because times are calculated from it.
 fn uptime<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
-    Ok(number(deserializer)?.filter(|seconds| *seconds <= LONGEST_UPTIME_SECONDS))
+    Ok(amount(deserializer)?.filter(|seconds| *seconds <= LONGEST_UPTIME_SECONDS))
+}
+
+/// A measured amount. PVE passes those on as its daemons computed them, so it may have a fraction.
+fn amount<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
+    let scalar = Scalar::<Cow<'de, str>>::deserialize(deserializer)?;
+    Ok(scalar.number().or_else(|| Scalar::<&str>::Real(scalar.real()?.round()).number()))
 }
 
 fn flag<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<bool>, D::Error> {

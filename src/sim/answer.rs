@@ -328,6 +328,7 @@ fn take_fault(world: &mut World, asked: &HostName, request: &ApiRequest) -> Opti
     hit.times -= 1;
     let how = hit.how.clone();
     world.flapping.new_reason();
+    world.stranding.last_fault = Some(world.now);
     world.answer_faults.retain(|fault| fault.times > 0);
     Some(how)
 }

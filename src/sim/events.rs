@@ -115,6 +115,19 @@ impl World {
                 self.tell("ha", format!("moves guest {guest} to {to} of its own accord"));
                 self.ha_set_requested(*guest, HaRequested::Migrate(to.clone()));
             }
+            Event::HaState { guest, state } => self.set_ha_state(*guest, state),
+            Event::Configure { guest, config } => self.manually(*guest, |there| {
+                there.config.extend(config.clone());
+                format!("changed the configuration of guest {}", there.vmid)
+            }),
+            Event::AddBridge { host, bridge } => {
+                self.host_mut(host).bridges.insert(bridge.clone());
+                self.tell("owner", format!("added the bridge {bridge} to {host}"));
+            }
+            Event::Upgrade { host, version } => {
+                self.host_mut(host).version.clone_from(version);
+                self.tell("owner", format!("updated {host} to PVE {version}"));
+            }
             Event::HaBlind { host, lasting } => {
                 self.ha_blind.insert(host.clone(), now + lasting.0);
                 self.tell("ha", format!("does not see {host} online"));
@@ -291,11 +304,14 @@ impl World {
                 there.hidden = false;
                 format!("gave back the right to see guest {}", there.vmid)
             }),
-            Event::StopGuest(guest) => self.manually(*guest, |there| {
-                there.run = GuestRunState::Stopped;
-                there.tell_ha("stopped");
-                format!("stopped guest {}", there.vmid)
-            }),
+            Event::StopGuest(guest) => {
+                self.ha_agent_works(*guest);
+                self.manually(*guest, |there| {
+                    there.run = GuestRunState::Stopped;
+                    there.tell_ha("stopped");
+                    format!("stopped guest {}", there.vmid)
+                });
+            }
             Event::PauseGuest(guest) => self.manually(*guest, |there| {
                 if there.run == GuestRunState::Running {
                     there.run = GuestRunState::Paused;

@@ -125,7 +125,15 @@ pub struct HostFile {
     /// Its processor; by default the same on all hosts.
     #[serde(default)]
     pub processor: ProcessorFile,
-    /// Its Ceph daemons: `mon`, or the number of an OSD.
+    #[serde(default = "default_architecture")]
+    pub architecture: String,
+    /// The bridges and VNets that guests can use there. Every host has `vmbr0` as well.
+    #[serde(default)]
+    pub bridges: BTreeSet<String>,
+    /// The hook scripts on its own storages: `local:snippets/up.sh`.
+    #[serde(default)]
+    pub snippets: BTreeSet<String>,
+    /// Its Ceph daemons: `mon`, `mgr`, `mds`, or the number of an OSD.
     #[serde(default)]
     pub ceph: Vec<String>,
     /// PVE's `wakeonlan` property; by default the MAC address, `""` for none.
@@ -275,7 +283,7 @@ pub struct GuestFile {
     /// Hosts that have a replica of its local disks.
     #[serde(default)]
     pub replicated_to: BTreeSet<HostName>,
-    /// Hosts that have what it needs to start (a bridge, a mount); all by default.
+    /// The hosts on which it starts, for a cause that no configuration shows; all by default.
     #[serde(default)]
     pub starts_on: Option<BTreeSet<HostName>>,
     /// The guests that it cannot work without, such as a NAS whose shares it mounts from inside.
@@ -431,6 +439,10 @@ fn default_link() -> u64 {
 
 fn default_version() -> String {
     "8.4.21".into()
+}
+
+fn default_architecture() -> String {
+    spot_model::USUAL_ARCHITECTURE.into()
 }
 
 fn default_host_memory() -> u64 {

@@ -82,12 +82,17 @@ impl Flapping {
         if kind == "qmigrate"
             && let Some(guest) = guest
         {
-            self.retries.insert(guest, now + RETRIED_AFTER);
+            self.may_retry(now, guest);
         }
         let last = self.failures.insert((kind, guest), now);
         if last.is_none_or(|last| last + SAME_FAILURE < now) {
             self.forget_requests();
         }
+    }
+
+    /// A migration has failed without interrupting its guest.
+    pub fn may_retry(&mut self, now: Timestamp, guest: Vmid) {
+        self.retries.insert(guest, now + RETRIED_AFTER);
     }
 
     /// A task of this kind has ended, and has `worked` or not. When a guest stops that did not the

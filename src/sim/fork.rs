@@ -41,6 +41,8 @@ impl World {
                 QueuedEvent::Machine(..)
                 | QueuedEvent::Script(_)
                 | QueuedEvent::HaRound(_)
+                | QueuedEvent::HaFence(_)
+                | QueuedEvent::Stranded(..)
                 | QueuedEvent::Habits(_)
                 | QueuedEvent::Rhythm(_)
                 | QueuedEvent::Backup(_)

@@ -75,6 +75,8 @@ pub struct Guest {
     pub hibernated: bool,
     pub template: bool,
     pub hidden: bool,
+    /// That of the host on which it was made.
+    pub(crate) architecture: String,
     pub(crate) cores: u32,
     /// The share of its processors that it uses.
     pub(crate) cpu: f64,
@@ -213,10 +215,6 @@ impl Guest {
         }
     }
 
-    pub(crate) fn can_start_on(&self, host: &HostName) -> bool {
-        self.starts_on.as_ref().is_none_or(|hosts| hosts.contains(host))
-    }
-
     pub(crate) fn responds_to_shutdown(&self) -> bool {
         !self.deaf && self.run == GuestRunState::Running
     }
@@ -224,6 +222,12 @@ impl Guest {
     /// Whether the HA manager should keep it running on `host`.
     pub(crate) fn ha_wants(&self, host: &HostName) -> bool {
         self.host == *host && self.ha.as_ref().is_some_and(|ha| ha.requested == "started")
+    }
+
+    /// The cores that PVE shows: a container with `cpulimit` may have a fraction of one.
+    pub(crate) fn shown_cores(&self) -> serde_json::Number {
+        let limit = self.config.get("cpulimit").filter(|_| self.kind == GuestKind::Ct);
+        limit.and_then(|limit| limit.parse().ok()).unwrap_or_else(|| self.cores.into())
     }
 
     pub fn pool(&self) -> Option<&str> {
@@ -254,8 +258,7 @@ impl World {
             GuestKind::Vm => format!("VM {}", file.vmid),
             GuestKind::Ct => format!("CT{}", file.vmid),
         };
-        let ha =
-            file.ha.clone().map(|requested| Ha { state: requested.clone(), requested, next: None });
+        let ha = file.ha.as_deref().and_then(Ha::requested);
         let guest = Guest {
             vmid: file.vmid,
             kind: file.kind,
@@ -268,6 +271,7 @@ impl World {
             hibernated,
             template: file.template,
             hidden: file.hidden,
+            architecture: self.hosts[&file.host].architecture.clone(),
             cores: file.cores,
             cpu: IDLE_CPU,
             memory: 1.0,
@@ -305,6 +309,10 @@ impl World {
         };
         self.guests.insert(guest.vmid, guest);
         self.follow_rhythm(file.vmid);
+        // The agent has tried to start a guest before the manager gave it up.
+        if file.ha.as_deref() == Some("error") {
+            self.ha_agent_works(file.vmid);
+        }
         if !file.habits.is_empty() {
             let on_demand = file.state == GuestState::Stopped;
             let routine = Routine { habits: file.habits.clone(), on_demand };
@@ -517,7 +525,6 @@ impl World {
             }
             // The HA manager silently drops a migration to a host that it considers offline.
             Some(HaRequested::Migrate(_)) => {
-                state(self, "started");
                 self.flapping.new_reason();
             }
             Some(HaRequested::Start) if run == GuestRunState::Stopped => {
@@ -526,6 +533,7 @@ impl World {
             }
             Some(HaRequested::Stop) if run != GuestRunState::Stopped => {
                 state(self, "stopped");
+                self.ha_agent_works(vmid);
                 let kind = if self.guests[&vmid].kind == GuestKind::Ct {
                     "vzshutdown"
                 } else {
@@ -580,11 +588,13 @@ impl World {
         let Some(guest) = self.guests.get_mut(&vmid).filter(|guest| guest.host != *to) else {
             return;
         };
-        let (from, restart) = (guest.host.clone(), guest.kind == GuestKind::Ct);
+        let (from, is_container) = (guest.host.clone(), guest.kind == GuestKind::Ct);
+        let restart = is_container && guest.run != GuestRunState::Stopped;
         if let Some(ha) = &mut guest.ha {
             ha.state = "migrate".into();
         }
-        let kind = if restart { "vzmigrate" } else { "qmigrate" };
+        self.ha_agent_works(vmid);
+        let kind = if is_container { "vzmigrate" } else { "qmigrate" };
         self.begin(
             &from,
             kind,

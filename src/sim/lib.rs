@@ -27,6 +27,7 @@
 //!     version: "8.4.21"            # or 9.x: its API follows
 //!     memory_gib: 32
 //!     cores: 8
+//!     bridges: [vmbr0]             # also `architecture: aarch64`, and `snippets` (hook scripts)
 //!     boot_seconds: 75             # from power to membership
 //!     api_seconds: 10              # from membership to an API that answers
 //!     shutdown_seconds: 40         # from the request to power off, without guests
@@ -83,6 +84,7 @@ pub mod answer;
 pub mod clock;
 mod devices;
 mod events;
+mod fencing;
 pub mod file;
 mod flapping;
 mod fork;
@@ -100,6 +102,7 @@ pub mod rhythm;
 pub mod rights;
 pub mod script;
 pub mod server;
+mod stranding;
 pub mod tally;
 pub mod task;
 mod users;

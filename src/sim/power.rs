@@ -5,6 +5,7 @@
 //! stops some 3 s before the host leaves the cluster, and power goes off well after that. A wake-up
 //! packet starts a host only if it is completely off.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -155,12 +156,16 @@ pub struct Host {
     /// Its pvestatd hangs until then: the other hosts keep showing its last figures.
     pub(crate) figures_frozen_until: Option<Timestamp>,
     pub(crate) packets_to_lose: u32,
-    /// Its Ceph daemons: `mon`, or the number of an OSD.
+    pub(crate) architecture: String,
+    pub(crate) bridges: BTreeSet<String>,
+    /// The hook scripts on its own storages.
+    pub(crate) snippets: BTreeSet<String>,
+    /// Its Ceph daemons: `mon`, `mgr`, `mds`, or the number of an OSD.
     pub(crate) ceph: Vec<String>,
     /// The shares of its processors and memory that the host itself uses.
     pub(crate) cpu: f64,
     pub(crate) memory: f64,
-    /// When the HA agent last had a service here.
+    /// When the HA agent last worked on a service here, in this boot.
     pub(crate) ha_busy_at: Option<Timestamp>,
     /// SHA-256 of its certificate, in PVE's notation.
     pub fingerprint: String,
@@ -220,6 +225,9 @@ impl Host {
             comes_back: false,
             figures_frozen_until: None,
             packets_to_lose: 0,
+            architecture: file.architecture.clone(),
+            bridges: file.bridges.iter().cloned().chain(["vmbr0".to_owned()]).collect(),
+            snippets: file.snippets.clone(),
             ceph: file.ceph.clone(),
             cpu: 0.0171471172962227,
             memory: 0.0,
@@ -435,6 +443,7 @@ impl World {
         }
         if was_in_cluster && asked.is_none() {
             self.ha_will_recover(name, HA_RECOVERY);
+            self.ha_will_fence(name, HA_RECOVERY);
         }
         self.device_server_follows();
         self.membership_changed();
@@ -497,6 +506,7 @@ impl World {
         let host = self.host_mut(name);
         host.phase = Phase::Joined;
         host.joined_at = now;
+        host.ha_busy_at = None;
         self.hardware.power_on(name, now);
         self.tell(name.as_str(), "joined the cluster");
         self.ha_check_all();
@@ -520,6 +530,7 @@ impl World {
         self.tell(name.as_str(), "left the cluster");
         self.flapping.new_reason();
         self.ha_will_recover(name, HA_RECOVERY_AFTER_LEAVING);
+        self.ha_may_fence(name, HA_RECOVERY_AFTER_LEAVING);
         if survivors.iter().any(|other| !self.quorate(other)) {
             self.quorum_was_lost_by(name);
         }

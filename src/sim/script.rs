@@ -239,6 +239,26 @@ pub enum Event {
         guest: Vmid,
         to: HostName,
     },
+    /// `ha-manager set SID --state STATE`.
+    HaState {
+        guest: Vmid,
+        state: String,
+    },
+    /// The owner sets lines of a guest's configuration.
+    Configure {
+        guest: Vmid,
+        config: std::collections::BTreeMap<String, String>,
+    },
+    /// The owner adds a bridge to a host.
+    AddBridge {
+        host: HostName,
+        bridge: String,
+    },
+    /// The owner updates PVE on a host, without a reboot.
+    Upgrade {
+        host: HostName,
+        version: String,
+    },
     /// The HA manager considers a host offline for this long, whatever corosync reports.
     HaBlind {
         host: HostName,
@@ -479,6 +499,8 @@ impl Event {
             | Event::Relocate { to: host, .. }
             | Event::Task { host, .. }
             | Event::HaBlind { host, .. }
+            | Event::AddBridge { host, .. }
+            | Event::Upgrade { host, .. }
             | Event::Maintenance { host, .. }
             | Event::Backup { host, .. }
             | Event::EditVotes { host, .. }
@@ -498,6 +520,8 @@ impl Event {
             | Event::StorageFull(_)
             | Event::HibernationFails(_)
             | Event::ArmHa(_)
+            | Event::HaState { .. }
+            | Event::Configure { .. }
             | Event::Noout(_)
             | Event::CephNeeded(_)
             | Event::DisableStorage { .. }

@@ -31,6 +31,8 @@ const NO_ROUTE_TO_TARGET: Duration = Duration::from_millis(2_500);
 const STARTS: Duration = Duration::from_millis(1_500);
 /// The default time in which a container must stop for its migration.
 pub(crate) const RESTART_PATIENCE: Duration = Duration::from_secs(180);
+/// The HA manager gives a container this long, and then stops it hard.
+const HA_PATIENCE: Duration = Duration::from_secs(60);
 const SHORT: Duration = Duration::from_millis(200);
 /// How long PVE waits for a guest's lock file.
 const LOCK_FILE_WAIT: Duration = Duration::from_secs(10);
@@ -386,7 +388,7 @@ impl World {
         };
         let (run, lock, hibernated) = (there.run, there.lock.clone(), there.hibernated);
         let what = there.kind_in_capitals();
-        let able = there.can_start_on(&there.host);
+        let error = if aim == TaskAction::Start { self.start_error(there) } else { None };
         let offline = there.disks.iter().map(|disk| disk.storage.clone()).find(|name| {
             let served = self
                 .storages
@@ -410,9 +412,8 @@ impl World {
             TaskAction::Start if run == GuestRunState::Running && lock.is_none() => {
                 self.then(id, SHORT, Step::Fail(format!("{what} {guest} already running")));
             }
-            TaskAction::Start if !able => {
-                let text = format!("startup for {what} {guest} failed");
-                self.then(id, SHORT, Step::Fail(text));
+            TaskAction::Start if error.is_some() => {
+                self.then(id, SHORT, Step::Fail(error.expect("just seen")));
             }
             TaskAction::Start if offline.is_some() => {
                 let text = format!("storage '{}' is not online", offline.expect("just seen"));
@@ -520,6 +521,11 @@ impl World {
             self.stamped(id, &format!("ERROR: online migrate failure - {error}"));
             return self.then(id, OTHER_SIDE_STARTS, Step::Fail("migration aborted".into()));
         }
+        if let Some(error) = self.lack(there, to).filter(|_| running && there.kind == GuestKind::Vm)
+        {
+            self.stamped(id, &format!("ERROR: online migrate failure - {error}"));
+            return self.then(id, OTHER_SIDE_STARTS, Step::Fail("migration aborted".into()));
+        }
         let has_local = there.disks.iter().any(|disk| !self.is_shared(&disk.storage))
             || self.has_local_efi_disk(there);
         if running && there.kind == GuestKind::Vm && has_local && local_bytes == 0 {
@@ -532,6 +538,13 @@ impl World {
             let TaskAction::Migrate { patience, .. } = self.tasks[&id].aim else {
                 return;
             };
+            if there.ha.is_some() {
+                let is_cut_off = !there.responds_to_shutdown() || heeds > HA_PATIENCE;
+                if is_cut_off {
+                    self.count_fault(format!("the HA manager stops container {guest} hard"));
+                }
+                return self.then(id, if is_cut_off { HA_PATIENCE } else { heeds }, Step::Lock);
+            }
             // After `lxc-stop` gives up, PVE waits as long again and five seconds more.
             let waits = patience * 2 + Duration::from_secs(5);
             let (stops, late) =
@@ -751,10 +764,12 @@ impl World {
                 there.lock = None;
             }
             if std::mem::take(&mut there.to_start_again) {
-                there.run = GuestRunState::Running;
+                (there.run, there.since) = (GuestRunState::Running, self.now);
+            } else {
+                self.flapping.may_retry(self.now, there.vmid);
             }
             if let Some(ha) = &mut there.ha {
-                ha.state = "started".into();
+                ha.settle();
             }
         }
         if matches!(aim, TaskAction::Backup { .. }) {
@@ -801,11 +816,17 @@ impl World {
         let by_manager = there.is_some_and(|there| there.to_start_again && there.ha.is_some());
         let starts = there.is_none_or(|there| {
             let up = self.hosts[&there.host].phase.in_cluster();
-            !there.to_start_again || by_manager || up && !dies && there.can_start_on(&there.host)
+            !there.to_start_again || by_manager || up && !dies && self.start_error(there).is_none()
         });
         let pauses = task.failure == Some(InjectedFailure::Pauses)
             && matches!(aim, TaskAction::Migrate { .. });
         let problems = task.failure == Some(InjectedFailure::Problems) || dies || pauses || !starts;
+        let error = there.filter(|_| !starts).and_then(|there| self.start_error(there));
+        let error =
+            error.or((dies || pauses).then(|| "tunnel replied 'ERR: resume failed'".into()));
+        if let Some(error) = error {
+            self.stamped(id, &format!("ERROR: {error}"));
+        }
         self.end(id, if problems { "migration problems" } else { "OK" });
         let Some(guest) = guest else {
             return;
@@ -817,14 +838,15 @@ impl World {
             TaskAction::Nothing | TaskAction::Backup { .. } => {}
             TaskAction::Migrate { to, restart, .. } => {
                 there.lock = None;
-                if there.ha.is_some()
-                    && let Some(left) = self.hosts.get_mut(&from)
-                {
-                    left.ha_busy_at = Some(now);
-                }
                 if let Some(ha) = &mut there.ha {
-                    ha.state = "started".into();
+                    ha.settle();
+                    for agent in
+                        self.hosts.values_mut().filter(|it| [&from, &to].contains(&&it.name))
+                    {
+                        agent.ha_busy_at = Some(now);
+                    }
                 }
+                let ran = there.run != GuestRunState::Stopped || there.to_start_again;
                 let moved = if restart { "by a restart" } else { "live" };
                 let how = match there.run {
                     GuestRunState::Stopped if !there.to_start_again => "stopped",
@@ -853,6 +875,9 @@ impl World {
                 if died {
                     (there.run, there.died) = (GuestRunState::Stopped, true);
                     self.tally.bad_luck += 1;
+                }
+                if over_api && ran && there.run == GuestRunState::Stopped {
+                    self.watch_stranded(guest, started);
                 }
                 let seconds = took / 1_000.0;
                 self.tell(who.clone(), format!("moved {from} → {to} ({how}, {seconds:.1} s)"));

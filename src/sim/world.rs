@@ -27,6 +27,7 @@ use super::machines::{ExternalDevices, MachineStage};
 use super::power::{Host, Phase, PowerStep};
 use super::rights::Token;
 use super::script::{AnswerFault, Event, Scripted};
+use super::stranding::Stranding;
 use super::tally::{LoggedEvent, SafetyRule, Tally};
 use super::task::{Step, Task, TaskId};
 
@@ -78,6 +79,7 @@ pub struct World {
     pub(crate) wall: WallClockError,
     pub(crate) tally: Tally,
     pub(crate) flapping: Flapping,
+    pub(crate) stranding: Stranding,
     pub(crate) story: Vec<LoggedEvent>,
     /// Counts events, except the regular reports of the hosts.
     pub(crate) changes: u64,
@@ -103,6 +105,10 @@ pub(crate) enum QueuedEvent {
     Script(Box<Event>),
     /// The HA manager checks a guest.
     HaRound(Vmid),
+    /// The HA manager fences a host for its stopped guests.
+    HaFence(HostName),
+    /// A guest that a move left stopped should have been taken care of; when that move began.
+    Stranded(Vmid, Timestamp),
     /// The use of a guest begins or ends.
     Habits(Vmid),
     /// A burst or a spike of a guest begins or ends.
@@ -207,6 +213,7 @@ impl World {
             wall: WallClockError::default(),
             tally: Tally::default(),
             flapping: Flapping::default(),
+            stranding: Stranding::default(),
             story: Vec::new(),
             changes: 0,
             heard: Vec::new(),
@@ -377,7 +384,12 @@ impl World {
             QueuedEvent::Host(host, boot, stage) => self.host_stage(&host, boot, stage),
             QueuedEvent::Machine(name, boot, stage) => self.machine_stage(&name, boot, stage),
             QueuedEvent::Task(task, step) => self.task_step(task, step),
-            QueuedEvent::Script(event) => self.apply_event(&event),
+            QueuedEvent::Script(event) => {
+                self.stranding.last_fault = Some(self.now);
+                self.apply_event(&event);
+            }
+            QueuedEvent::HaFence(host) => self.ha_fence(&host),
+            QueuedEvent::Stranded(guest, began) => self.count_stranded(guest, began),
             QueuedEvent::Habits(guest) => self.follow_habits(guest),
             QueuedEvent::Rhythm(guest) => self.follow_rhythm(guest),
             QueuedEvent::HaRound(guest) => self.ha_round(guest),
@@ -503,11 +515,13 @@ impl World {
     /// edge of a window or a lease, another policy or signal.
     pub fn has_news(&mut self) {
         self.flapping.informed = true;
+        self.stranding.last_news = Some(self.now);
         self.flapping.new_reason();
     }
 
     /// Compares a request for a guest with the earlier ones.
     pub(crate) fn count_act(&mut self, guest: Vmid, act: GuestAction) {
+        self.stranding.untried.remove(&guest);
         if let Some(flaps) = self.flapping.count(self.now, guest, act) {
             self.broken(SafetyRule::Flapping, flaps);
         }

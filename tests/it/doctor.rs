@@ -162,6 +162,32 @@ fn every_problem_is_reported_with_evidence_and_remedy() {
 }
 
 #[test]
+fn what_a_guest_would_miss_on_another_host_is_reported() {
+    let guests = "guests:
+  - { vmid: 201, kind: ct, name: a, host: host1, disks: [{ storage: nas }], ha: started }
+  - vmid: 202
+    kind: vm
+    name: b
+    host: host1
+    disks: [{ storage: nas }]
+    config: { net0: 'virtio,bridge=vmbr1', hookscript: 'local:snippets/b.sh' }
+";
+    let equipped = "bridges: [vmbr1], snippets: ['local:snippets/b.sh']";
+    let home = Home::of(&WORLD.replace("guests:\n", guests).replace("version: '8.1.4'", equipped));
+    let policy = POLICY.replace("prefer: [host2]", "prefer: [host2]\n    restart: true");
+    fs::write(home.folder.path().join("policies/home.yaml"), policy).expect("written");
+    let (_, out) = home.doctor(&[]);
+    for expected in [
+        "needs the bridge vmbr1, which host2 does not have",
+        "cannot see which hosts have local:snippets/b.sh",
+        "pveum acl modify /storage/local --roles SpotSnippets",
+        "the HA manager stops container 201 hard",
+    ] {
+        assert!(out.contains(expected), "{expected}\n{out}");
+    }
+}
+
+#[test]
 fn a_host_missing_in_the_cluster_is_reported() {
     let home = Home::new();
     let host1 = home.config.lines().find(|line| line.starts_with("  host1:")).expect("there");

@@ -390,8 +390,20 @@ cases:
   blocked ha:
     at: Mon 08:05
     then: *off
+    commands: &ignore
+      ha-manager set vm:130 --state ignored: { ha_state: { guest: 130, state: ignored } }
     story:
       guests: [&stopped { vmid: 130, kind: vm, host: host2, state: stopped, memory_mib: 512, ha: started, disks: [{ storage: nas }] }]
+      ends: Mon 08:30
+  blocked ha/stopped:
+    at: Mon 08:05
+    then: *off
+    commands: *ignore
+    story:
+      storages: [{ name: zfs, kind: zfspool }]
+      guests: [{ vmid: 130, kind: vm, host: host2, ha: started, disks: [{ storage: zfs }] }]
+      events: [{ at: Mon 07:58, stop_guest: 130 }]
+      ends: Mon 08:30
   blocked ha/disarmed:
     at: Mon 08:05
     then: *off
@@ -461,6 +473,21 @@ cases:
       guests: [{ vmid: 130, kind: vm, host: host2, config: { cpu: host }, disks: [{ storage: nas }] }]
       policy: *rule
       events: [{ at: Mon 08:00, down: host2, yes: true }]
+  blocked obstacle/bridge:
+    at: Mon 08:05
+    then: *off
+    story:
+      hosts: [{ name: host2, bridges: [vmbr1] }]
+      guests: [{ vmid: 130, kind: ct, host: host2, config: { net0: "name=eth0,bridge=vmbr1" }, disks: [{ storage: nas }] }]
+      policy: { guests: [{ match: { vmid: [130] }, prefer: [host2, host1], restart: true }] }
+      events: [{ at: Mon 08:00, down: host2, yes: true }]
+  blocked obstacle/architecture:
+    at: Mon 08:05
+    then: *off
+    story:
+      hosts: [{ name: host2, architecture: aarch64 }]
+      guests: [{ vmid: 130, kind: vm, host: host2, disks: [{ storage: nas }] }]
+      policy: *rule
   blocked obstacle/disk:
     at: Mon 08:05
     then: *off
@@ -571,6 +598,14 @@ cases:
       guests: [{ vmid: 160, kind: vm, host: host3, state: stopped, disks: [{ storage: nas }] }]
       events:
         - { at: Mon 07:58, policy: { guests: [{ match: { vmid: [160] }, prefer: [host3], otherwise: shutdown, knock: true }] } }
+  causes remedy/down:
+    at: Mon 08:07
+    then: { running: { 130: host1 } }
+    story:
+      begins: Mon 07:45
+      guests: [{ vmid: 130, kind: ct, host: host2, disks: [{ storage: nas }] }]
+      policy: { guests: [{ match: { vmid: [130] }, prefer: [host2, host1], restart: true }] }
+      events: [{ at: Mon 07:58, migration_aborted: 130 }]
   causes remedy/up_guest:
     at: Mon 08:05
     then: { running: [160] }

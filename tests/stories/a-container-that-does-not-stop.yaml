@@ -25,3 +25,4 @@ expect:
   - { at: "Mon 19:00", told: [host2] }
   - { at: "Mon 22:00", off: [host2] }
   - { at: "Tue 08:30", running: [101], stopped: [102] }
+  - { warned: [guest_waits], of: [102] }

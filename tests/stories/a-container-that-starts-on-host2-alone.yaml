@@ -1,4 +1,4 @@
-# The web container needs a network bridge that only host2 has, but its rule allows host1 as well.
+# The web container starts only on host2, for a reason that PVE does not show, but its rule allows host1 as well.
 # At six it is moved to host1 and cannot start there.
 # It goes back to host2 and runs, and host2 stays on for it.
 # The owner is notified. The container is not moved back and forth all night.
@@ -24,3 +24,4 @@ expect:
   - { from: "Mon 18:15", until: "Tue 07:55", at_most: { moves: 2 }, of: [102] }
   - { from: "Mon 18:15", running: { 102: host2 } }
   - { at: "Mon 19:00", told: [host2] }
+  - { warned: [guest_waits], of: [102] }

@@ -1,4 +1,5 @@
 # The owner stops an HA guest in the window. Nothing runs on host3, so it must sleep.
+# PVE would fence a host that sleeps with that guest, so the guest leaves first, and stays stopped.
 home: equals
 hosts:
   - { name: host1 }
@@ -22,4 +23,5 @@ events:
   - { at: "Mon 20:00", stop_guest: 140 }
 ends: Tue 12:00
 expect:
-  - { from: "Tue 01:00", until: "Tue 12:00", off: [host3] }
+  - { from: "Tue 01:00", until: "Tue 12:00", off: [host3], stopped: [140] }
+  - { from: "Mon 22:00", at_most: { moves: 1 }, of: [140] }

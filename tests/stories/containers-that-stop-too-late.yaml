@@ -27,3 +27,4 @@ expect:
   - { from: "Mon 18:30", running: [103] }
   - { at: "Tue 07:00", off: [host2], or: told }
   - { warned: [guest_waits], of: [102] }
+  - { warned: [guest_waits], of: [103] }

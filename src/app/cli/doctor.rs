@@ -20,6 +20,7 @@ mod http_doors;
 mod installation;
 mod jobs;
 mod machines;
+mod moves;
 mod needs;
 mod own_checks;
 mod quorum;
@@ -149,6 +150,7 @@ pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
     backups::backups(&visit, &mut checks);
     jobs::jobs(&visit, &mut checks).await;
     needs::needs(&visit, &mut checks);
+    moves::moves(&visit, &mut checks).await?;
     if args.look.json {
         output::json(&DoctorReport { version: 1, checks: &checks.0 })?
     } else {

@@ -56,7 +56,8 @@ pub(super) fn guest(
     }
     if let Some(state) = &look.ha {
         let at_rest = is_word(state) && ["stopped", "disabled", "ignored"].contains(&&**state);
-        guest["ha"] = if at_rest { state.as_str() } else { "started" }.into();
+        let state = if at_rest { state.as_str() } else { "started" };
+        guest["ha"] = if is_disabled(seen, vmid, look.kind) { "disabled" } else { state }.into();
         add_ha_rule(&mut guest, seen, (vmid, look.kind), names);
     }
     guest
@@ -125,6 +126,14 @@ fn add_devices(guest: &mut Value, kind: GuestKind, facts: &GuestFacts, names: &m
         let is_known = is_technical(cpu) && !cpu.starts_with("custom-");
         guest["config"]["cpu"] = if is_known { cpu.as_str() } else { "host" }.into();
     }
+}
+
+/// The HA manager shows a disabled guest as stopped.
+fn is_disabled(seen: &Observation, vmid: Vmid, kind: GuestKind) -> bool {
+    let Some(Answer::HaStatus(status)) = seen.last_answer(&Question::HaStatus) else {
+        return false;
+    };
+    status.requested.get(&kind.service_id(vmid)).is_some_and(|state| state == "disabled")
 }
 
 fn add_ha_rule(

@@ -105,6 +105,10 @@ fn is_ordinary(event: &Event) -> bool {
             | Event::Migrate { .. }
             | Event::MoveGuest { .. }
             | Event::Relocate { .. }
+            | Event::HaState { .. }
+            | Event::Configure { .. }
+            | Event::AddBridge { .. }
+            | Event::Upgrade { .. }
             | Event::Load(_)
             | Event::Backup { .. }
             | Event::Replicate { .. }

@@ -108,7 +108,9 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
         }
         Entry::Progress { id, event: UndertakingEvent::Settled { request_id, outcome } } => {
             let asked = ledger.undertakings.get(id).and_then(|one| one.in_flight.get(request_id));
-            asked.and_then(|asked| settled(at, asked, outcome)).unwrap_or_default()
+            let Some(asked) = asked else { return Vec::new() };
+            let unharmed = moved_unharmed(ledger, &asked.request, outcome);
+            settled(at, asked, outcome).into_iter().flatten().chain(unharmed).collect()
         }
         _others => Vec::new(),
     }
@@ -289,6 +291,14 @@ fn leases_following_guest(
     }
     let there = [ledger.host(to).leases.clone(), following].concat();
     vec![Effect::Leases(from.clone(), staying), Effect::Leases(to.clone(), there)]
+}
+
+/// A guest that ran before and after its migration starts the count of harms anew.
+fn moved_unharmed(ledger: &Ledger, request: &Request, outcome: &Outcome) -> Option<Effect> {
+    let Request::Migrate { guest, to, how, .. } = request else { return None };
+    let runs_on = *outcome == Outcome::Effective && *how != Migration::Offline;
+    (runs_on && ledger.guest(*guest).harms.contains_key(to))
+        .then(|| Effect::MovedUnharmed(*guest, to.clone()))
 }
 
 /// What the outcome of a request says about its guest.

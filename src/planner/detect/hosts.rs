@@ -182,6 +182,17 @@ impl ChangeDetector<'_> {
         shutdown_began(&tasks, host, up_since, self.at, age)
     }
 
+    /// Notes what is new about the equipment of each host.
+    pub(super) fn equipment(&mut self) {
+        for (host, observed) in &self.seen.equipment {
+            let known = &self.ledger.host(host).equipment;
+            let equipment = known.updated_by(&observed.equipment);
+            if equipment != *known {
+                self.note(Entry::HostEquipped { host: host.clone(), equipment });
+            }
+        }
+    }
+
     fn readiness(&mut self, host: &HostName) {
         let record = self.ledger.host(host);
         let Some((asked, readiness)) = self.seen.readiness(host, record.since) else { return };

@@ -144,6 +144,7 @@ pub(super) fn gone(host: &HostName, ledger: &Ledger, seen: &Observation) -> bool
 enum TaskState {
     Running,
     Ended {
+        upid: String,
         ok: bool,
         text: String,
         /// As reported by PVE, if it was.
@@ -155,10 +156,28 @@ enum TaskState {
     Unknown,
 }
 
-fn task_of(PendingRequest { asked, seen, .. }: PendingRequest<'_>, host: &HostName) -> TaskState {
-    let Some(upid) = asked.upid() else {
-        return lost_task(asked, host, seen);
-    };
+fn task_of(pending: PendingRequest<'_>, host: &HostName) -> TaskState {
+    let PendingRequest { asked, seen, .. } = pending;
+    match ha_managers_migration(pending).map(|task| &task.upid).or(asked.upid()) {
+        Some(upid) => task_named(seen, upid),
+        None => lost_task(asked, host, seen),
+    }
+}
+
+/// The migration that the HA manager has begun for a request. The task of the request only passes
+/// it on, so this one has the outcome and the cause of a failure. Both run on the same host.
+pub(super) fn ha_managers_migration<'a>(pending: PendingRequest<'a>) -> Option<&'a ObservedTask> {
+    let PendingRequest { asked, seen, .. } = pending;
+    let upid = asked.upid().filter(|_| asked.request.migrates())?;
+    let request = seen.tasks.iter().find(|task| task.upid == *upid && task.ha)?;
+    let migrations = seen.tasks.iter().filter(|task| task.moves() && !task.ha);
+    migrations
+        .filter(|task| (&task.host, task.guest) == (&request.host, request.guest))
+        .filter(|task| task.started >= request.started)
+        .min_by_key(|task| task.started)
+}
+
+fn task_named(seen: &Observation, upid: &String) -> TaskState {
     let listed = seen.tasks.iter().find(|task| task.upid == *upid);
     let looked_up = match seen.answers.get(&Question::Task(upid.clone())).map(|one| &one.answer) {
         Some(Ok(Answer::Task(task))) => Some(task.as_ref()),
@@ -181,9 +200,12 @@ fn migration_task(pending: PendingRequest<'_>) -> Option<TaskState> {
 
 fn state_of(task: &ObservedTask) -> TaskState {
     match (&task.exit_status, task.succeeded()) {
-        (Some(text), Some(ok)) => {
-            TaskState::Ended { ok, text: text.clone(), ended_at: task.ended_at }
-        }
+        (Some(text), Some(ok)) => TaskState::Ended {
+            upid: task.upid.clone(),
+            ok,
+            text: text.clone(),
+            ended_at: task.ended_at,
+        },
         (None, _) | (_, None) => TaskState::Running,
     }
 }
@@ -254,6 +276,11 @@ fn migrate_outcome(
         TaskState::Ended { .. } if observed.locked_by_migration() => {
             left_locked(pending, guest, observed, task).and_then(failed)
         }
+        TaskState::Ended { ok: false, ended_at, .. }
+            if container_is_unsettled(pending, guest, observed, *ended_at) =>
+        {
+            None
+        }
         TaskState::Ended { ok: false, text, ended_at, .. } => {
             result_with_cause(pending, text, *ended_at).and_then(failed)
         }
@@ -262,11 +289,31 @@ fn migrate_outcome(
         }
         TaskState::Ended { ok: true, ended_at, .. } => {
             let waited = seen.at.civil >= over_since(asked, *ended_at) + EFFECT_WITHIN;
-            failed(cause!("outcome/not_moved", guest)).filter(|_| waited)
+            let sentence = match observed.ha {
+                Some(_) => cause!("outcome/not_moved/ha", guest),
+                None => cause!("outcome/not_moved", guest),
+            };
+            failed(sentence).filter(|_| waited)
         }
         TaskState::Absent => without_task(pending).filter(|_| !observed.locked_by_migration()),
         TaskState::Running | TaskState::Unknown => None,
     }
+}
+
+/// Whether a container whose migration has failed may still be started again where it was, or has
+/// been without PVE's report showing it. Only its uptime tells whether it was interrupted.
+fn container_is_unsettled(
+    pending: PendingRequest<'_>,
+    guest: Vmid,
+    observed: &ObservedGuest,
+    ended_at: Option<Timestamp>,
+) -> bool {
+    let PendingRequest { asked, seen, .. } = pending;
+    let restarts = matches!(asked.request, Request::Migrate { how: Migration::Restart, .. });
+    let unreported = seen.at.civil < over_since(asked, ended_at) + REPORTED_WITHIN;
+    let left_to_ha =
+        observed.status == RunState::Stopped && to_be_started(pending, guest, observed);
+    restarts && (unreported || left_to_ha)
 }
 
 /// When a task ended, but never before its request: its host's clock may be far behind.
@@ -292,8 +339,10 @@ fn moved_on(
 
 /// The task of a migration that failed without naming a cause; its log has it.
 pub(super) fn task_without_cause(pending: PendingRequest<'_>) -> Option<String> {
-    let TaskState::Ended { ok: false, text, .. } = migration_task(pending)? else { return None };
-    pending.asked.upid().filter(|_| RESULTS_WITHOUT_CAUSE.contains(&text.as_str())).cloned()
+    let TaskState::Ended { ok: false, text, upid, .. } = migration_task(pending)? else {
+        return None;
+    };
+    RESULTS_WITHOUT_CAUSE.contains(&text.as_str()).then_some(upid)
 }
 
 /// Task results that name no cause.
@@ -413,7 +462,11 @@ fn arrival_outcome(
         RunState::Stopped if to_be_started(pending, guest, observed) => return None,
         RunState::Stopped => "does not run".into(),
     };
-    failed(cause!("outcome/arrived_so", guest, to, how))
+    let Some(TaskState::Ended { ok: false, text, ended_at, .. }) = migration_task(pending) else {
+        return failed(cause!("outcome/arrived_so", guest, to, how));
+    };
+    let why = result_with_cause(pending, &text, ended_at)?;
+    failed(cause!("outcome/arrived_so/why", guest, to, how, why))
 }
 
 /// The outcome of a start, resume, shutdown or hibernation: whether the guest is seen running.

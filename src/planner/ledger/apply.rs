@@ -5,7 +5,7 @@
 
 use jiff::Timestamp;
 use spot_messages::BlockCode;
-use spot_model::request::{Request, RequestResult};
+use spot_model::request::{Migration, Request, RequestResult};
 use spot_model::undertaking::{
     OutOfOrder, Undertaking, UndertakingEvent, UndertakingId, UndertakingStage,
 };
@@ -67,6 +67,7 @@ impl Ledger {
             | Entry::HostUp { host, .. }
             | Entry::HostLeft { host, .. }
             | Entry::HostProcessor { host, .. }
+            | Entry::HostEquipped { host, .. }
             | Entry::HostAnswered { host, .. }
             | Entry::HostReady { host, .. }
             | Entry::StoragesMissing { host, .. }
@@ -126,7 +127,17 @@ impl Ledger {
                 let record = self.moved(*guest, to);
                 record.home = Some(Home { host: to.clone(), since: Some(at) });
                 record.placed = None;
+                record.harms.remove(to);
             }
+            Entry::GuestHarmed { guest, to, harm } => {
+                let record = self.guest_mut(*guest);
+                record.harms.insert(to.clone(), (**harm).clone());
+                // The way back does not wait for the pause after the failed start.
+                if harm.start_failed {
+                    record.failures.remove(&AttemptKind::Guest);
+                }
+            }
+            Entry::GuestHarmDropped { guest, to } => drop(self.guest_mut(*guest).harms.remove(to)),
             Entry::GuestSurvived { host, .. } => {
                 self.host_mut(host).failures.remove(&AttemptKind::Arrival);
             }
@@ -143,6 +154,8 @@ impl Ledger {
                 if let Some(host) = host.clone().or(known) {
                     record.home.get_or_insert(Home { host: host.clone(), since: None });
                     record.happened(at, &host, GuestState::Runs);
+                    // A move of the stopped guest is harmless if it starts there after all.
+                    record.harms.retain(|to, harm| *to != host || harm.how != Migration::Offline);
                 }
             }
             // `uses` applies these.
@@ -309,6 +322,7 @@ impl Ledger {
                 self.guest_mut(guest).failed(at, tried, because, to);
             }
             Effect::Succeeded(guest, tried) => drop(self.guest_mut(guest).failures.remove(&tried)),
+            Effect::MovedUnharmed(guest, to) => drop(self.guest_mut(guest).harms.remove(&to)),
             Effect::Begun(job, due) => self.backups.begun(&job, due),
             Effect::Watched(until) => self.noted_before = until,
         }

@@ -40,6 +40,8 @@ pub enum Effect {
     /// One more failure of a guest, with its cause and its target.
     Failed(Vmid, AttemptKind, Option<String>, Option<HostName>),
     Succeeded(Vmid, AttemptKind),
+    /// A guest has moved to this host without harm.
+    MovedUnharmed(Vmid, HostName),
     /// The run of a backup job that was due then has begun.
     Begun(String, Timestamp),
     /// Until when earlier services have watched the cluster.

@@ -12,9 +12,12 @@ use spot_messages::{BlockCode, ModeCode, Text};
 use spot_model::door::Caller;
 use spot_model::request::{Move, Request};
 use spot_model::undertaking::{UndertakingEvent, UndertakingId};
-use spot_model::{BackupJob, CpuModel, GuestKind, HookPoint, HostName, Hours, Mac, Vmid};
+use spot_model::{
+    BackupJob, CpuModel, Equipment, GuestKind, HookPoint, HostName, Hours, Mac, Vmid,
+};
 
 use super::declined::DeclinedPowerOff;
+use super::harm::Harm;
 use super::inventory::Inventory;
 use super::lease::{Lease, LeaseOrigin};
 use super::links::HourLink;
@@ -307,6 +310,11 @@ pub enum Entry {
         host: HostName,
         processor: CpuModel,
     },
+    /// Its architecture, its version of PVE or its bridges were first seen, or have changed.
+    HostEquipped {
+        host: HostName,
+        equipment: Equipment,
+    },
     /// The same again a moment later: it may take guests.
     HostReady {
         host: HostName,
@@ -409,6 +417,17 @@ pub enum Entry {
     GuestLeftPaused {
         guest: Vmid,
         host: HostName,
+    },
+    /// A move by `spot` did harm to the guest, or the guest did not start after that move.
+    GuestHarmed {
+        guest: Vmid,
+        to: HostName,
+        harm: Box<Harm>,
+    },
+    /// The circumstances of a harmful move have changed, so it counts no longer.
+    GuestHarmDropped {
+        guest: Vmid,
+        to: HostName,
     },
     /// A person, a program or the HA manager moved it.
     GuestMovedAway {

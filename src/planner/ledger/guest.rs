@@ -12,6 +12,7 @@ use spot_model::{GuestKind, HostName, Mac, Vmid};
 
 use super::entry::StopCause;
 use super::failure::{AttemptKind, Failure};
+use super::harm::Harm;
 use super::learned::LastMigration;
 
 /// The last thing that happened to a guest.
@@ -80,6 +81,9 @@ pub struct GuestRecord {
     /// Its last migration by `spot`, unless it has been moved since.
     pub placed: Option<LastMigration>,
     pub failures: BTreeMap<AttemptKind, Failure>,
+    /// Its harmful moves, by their target.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub harms: BTreeMap<HostName, Harm>,
 }
 
 impl GuestRecord {
@@ -111,6 +115,19 @@ impl GuestRecord {
 
     pub fn runs(&self) -> Option<&LastGuestEvent> {
         self.last.as_ref().filter(|last| last.what == GuestState::Runs)
+    }
+
+    /// Its harmful moves since it last ran, with their targets.
+    pub fn harms_since_it_ran(&self) -> impl Iterator<Item = (&HostName, &Harm)> {
+        let stopped_at = self.last.as_ref().map(|last| last.at);
+        self.harms
+            .iter()
+            .filter(move |(_, harm)| self.runs().is_none() && Some(harm.at) >= stopped_at)
+    }
+
+    /// The harm of its move to `host`, if it has not run since.
+    pub fn stranded_on(&self, host: &HostName) -> Option<&Harm> {
+        self.harms_since_it_ran().find(|(target, _)| *target == host).map(|(_, harm)| harm)
     }
 
     pub(super) fn failed(

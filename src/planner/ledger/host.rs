@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_model::{CpuModel, HookRun, HostName};
+use spot_model::{CpuModel, Equipment, HookRun, HostName};
 
 use super::SHORT_STAY;
 use super::declined::DeclinedPowerOff;
@@ -237,6 +237,8 @@ pub struct HostRecord {
     pub boots: VecDeque<u64>,
     pub shutdowns: VecDeque<u64>,
     pub processor: Option<CpuModel>,
+    /// Kept because guests are planned for a host while it is off.
+    pub equipment: Equipment,
     pub memory_bytes: Option<u64>,
     /// The storages for guests that were not active when it last became ready.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
@@ -372,6 +374,7 @@ impl HostRecord {
                 drop(self.mark.take_if(|it| it.what == HostHold::Drained))
             }
             Entry::Unfrozen { .. } => drop(self.mark.take_if(|it| it.what == HostHold::Frozen)),
+            Entry::HostEquipped { equipment, .. } => self.equipment = equipment.clone(),
             Entry::HostProcessor { processor, .. } => self.processor = Some(processor.clone()),
             Entry::HostAnswered { uptime_seconds, processor, memory_bytes, .. } => {
                 self.memory_bytes = memory_bytes.or(self.memory_bytes);

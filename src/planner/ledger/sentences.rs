@@ -33,6 +33,8 @@ impl Entry {
             | Entry::GuestSurvived { guest, .. }
             | Entry::GuestStartedLate { guest, .. }
             | Entry::GuestLeftPaused { guest, .. }
+            | Entry::GuestHarmed { guest, .. }
+            | Entry::GuestHarmDropped { guest, .. }
             | Entry::GuestInUse { guest, .. }
             | Entry::UseChanged { guest: Some(guest), .. }
             | Entry::GuestStartFailed { guest, .. }
@@ -158,6 +160,14 @@ impl fmt::Display for Entry {
                 entry!("inventory", host, guests = if guests.is_empty() { "none" } else { &guests })
             }
             Entry::HostAnswered { host, .. } => entry!("host_answered", host),
+            Entry::HostEquipped { host, equipment } => match &equipment.version {
+                Some(version) if !equipment.bridges.is_empty() => {
+                    entry!("host_equipped", host, version, bridges = list(&equipment.bridges))
+                }
+                Some(_) | None => {
+                    entry!("host_equipped/architecture", host, name = equipment.architecture())
+                }
+            },
             Entry::HostProcessor { host, processor } => {
                 entry!("host_processor", host, processor = processor.model)
             }
@@ -229,6 +239,10 @@ impl fmt::Display for Entry {
             Entry::GuestStartFailed { guest, host, why } => {
                 entry!("guest_start_failed", guest, host, why)
             }
+            Entry::GuestHarmed { guest, to, harm } => {
+                entry!("guest_harmed", guest, to, why = harm.why)
+            }
+            Entry::GuestHarmDropped { guest, to } => entry!("guest_harm_dropped", guest, to),
             Entry::GuestLeftPaused { guest, host } => entry!("guest_left_paused", guest, host),
             Entry::GuestMovedAway { guest, from, to } => {
                 entry!("guest_moved_away", guest, from, to)

@@ -1,6 +1,7 @@
 //! What may and may not be done with one host or guest.
 
 pub(super) mod affinity;
+pub(super) mod harm;
 pub mod inhibit;
 pub(super) mod load;
 pub(super) mod machines;
@@ -13,3 +14,5 @@ pub(super) mod restart;
 pub(super) mod rights;
 pub(super) mod rules;
 pub(super) mod shutdown;
+pub(super) mod stopped_ha;
+pub mod target;

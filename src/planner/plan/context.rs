@@ -243,9 +243,14 @@ impl<'a> PlanContext<'a> {
         judged
     }
 
+    /// Whether a request may follow from this judgement, so that it waits for missing answers.
+    pub fn is_for_a_request(&self) -> bool {
+        self.freshness.get() == Freshness::Fresh
+    }
+
     /// How old an answer may be that has to be at most `fresh` for a request.
     pub fn oldest(&self, fresh: Duration) -> Duration {
-        if self.freshness.get() == Freshness::Fresh { fresh } else { Duration::MAX }
+        if self.is_for_a_request() { fresh } else { Duration::MAX }
     }
 
     /// Whether `at` is in the future; if so, the plan is made again then.

@@ -10,3 +10,4 @@ pub(super) mod start;
 pub(super) mod stopping;
 pub(super) mod timed;
 pub mod transfers;
+pub(super) mod undo;

@@ -16,11 +16,16 @@ const COPIED_STORAGE_TYPES: [&str; 5] = ["dir", "btrfs", "zfspool", "lvm", "lvmt
 /// Of these, the types that also copy the snapshots of a container.
 const TYPES_THAT_COPY_SNAPSHOTS: [&str; 2] = ["btrfs", "zfspool"];
 
+/// The HA manager gives a container this long to shut down for a migration, whatever is requested,
+/// and then stops it hard.
+const HA_SHUTDOWN_SECONDS: u32 = 60;
+
 /// What keeps a guest in place. Each is named once, with the first device or volume that it is
 /// true of.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Obstacle {
     Container,
+    SlowShutdown,
     Device,
     Image,
     Mount,
@@ -36,7 +41,8 @@ impl Obstacle {
         match self {
             Obstacle::Container => Some("restart: true"),
             Obstacle::Disk => Some("local_disks: move"),
-            Obstacle::Device
+            Obstacle::SlowShutdown
+            | Obstacle::Device
             | Obstacle::Image
             | Obstacle::Mount
             | Obstacle::LinkedClone
@@ -61,6 +67,7 @@ pub fn migration_method(
         });
     let mut found = Vec::from_iter(restart.map(|blocked| (Obstacle::Container, blocked)));
     found.extend(device.map(|blocked| (Obstacle::Device, blocked)));
+    found.extend(cut_off_by_ha(guest, facts).filter(|_| runs));
     for volume in &facts.local {
         found.extend(kept_by_rule(guest, facts, volume));
         found.extend(kept_by_pve(seen, guest, facts, volume));
@@ -76,6 +83,14 @@ pub fn migration_method(
         (false, GuestKind::Vm | GuestKind::Ct) => Migration::Offline,
     };
     Ok((how, !facts.local.iter().all(is_always_copied)))
+}
+
+/// A container of the HA manager that needs more time for its shutdown, by its `startup: down=`.
+fn cut_off_by_ha(guest: Guest<'_>, facts: &GuestFacts) -> Option<(Obstacle, Blocked)> {
+    let seconds = facts.shutdown_seconds.filter(|seconds| *seconds > HA_SHUTDOWN_SECONDS)?;
+    (guest.kind == GuestKind::Ct && guest.ha.is_some()).then(|| {
+        (Obstacle::SlowShutdown, blocked!("obstacle/ha_timeout", guest = guest.vmid, seconds))
+    })
 }
 
 /// PVE copies a cloud-init drive and the state of a TPM in every migration (`QemuMigrate.pm`).

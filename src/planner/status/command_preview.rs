@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use spot_messages::{codes, phrase};
+use spot_messages::{cause, codes, list, phrase};
 use spot_model::{HostName, Moment, Observation, Vmid};
 use spot_policy::Policy;
 
@@ -34,6 +34,9 @@ pub struct GuestPreview {
     pub to: Option<HostName>,
     #[serde(default)]
     pub in_use: bool,
+    /// Devices and folders of its host that it loses if the host it moves to lacks them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub optional_mounts: Vec<String>,
 }
 
 codes! {
@@ -58,7 +61,18 @@ impl GuestPreview {
             GuestOutcome::Stays => (OutcomeCode::Stays, None),
             GuestOutcome::Unknown => (OutcomeCode::Unknown, None),
         };
-        GuestPreview { guest, name, outcome, to, in_use }
+        GuestPreview { guest, name, outcome, to, in_use, optional_mounts: Vec::new() }
+    }
+
+    fn with_optional_mounts(self, seen: &Observation) -> GuestPreview {
+        let moving = seen.guest_facts(self.guest).filter(|_| self.to.is_some());
+        let optional_mounts = moving.map(|facts| facts.optional_mounts.clone()).unwrap_or_default();
+        GuestPreview { optional_mounts, ..self }
+    }
+
+    fn possible_loss(&self) -> Option<String> {
+        let to = self.to.as_ref().filter(|_| !self.optional_mounts.is_empty())?;
+        Some(cause!("without_mounts", guest = self.guest, mounts = list(&self.optional_mounts), to))
     }
 
     fn interrupted(&self) -> bool {
@@ -91,6 +105,7 @@ impl CommandPreview {
             if emptied { outcomes(policy, seen, ledger, now, before, host) } else { Vec::new() };
         let guests = all.into_iter().map(|(guest, what)| {
             GuestPreview::of(guest, name(guest), what, plan.in_use.contains_key(&guest))
+                .with_optional_mounts(seen)
         });
         // The reply itself names the leases that remain.
         let reasons = case.into_iter().flat_map(|case| &case.reasons);
@@ -144,13 +159,26 @@ impl CommandPreview {
             }
         };
         let what: Vec<String> = alike.iter().map(told).collect();
-        (!what.is_empty()).then(|| phrase!(REPLIES, "leave", host, what = what.join(", ")))
+        let losses = self.guests.iter().filter_map(GuestPreview::possible_loss);
+        let what = Vec::from_iter([what.join(", ")].into_iter().chain(losses)).join("; ");
+        (!what.is_empty()).then(|| phrase!(REPLIES, "leave", host, what))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_optional_mounts_of_a_container_that_moves_are_named() {
+        let moved =
+            GuestPreview::of(Vmid(201), None, GuestOutcome::Restarts("host1".into()), false);
+        let guests = vec![GuestPreview { optional_mounts: vec!["/dev/dri".into()], ..moved }];
+        let preview =
+            CommandPreview { host: "host2".into(), guests, needed: vec![], reasons: vec![] };
+        let sentence = preview.of_guests().unwrap();
+        assert!(sentence.ends_with("; guest 201 will lack /dev/dri if host1 does not have that"));
+    }
 
     #[test]
     fn a_guest_in_use_is_named_as_such_if_it_would_be_interrupted() {

@@ -317,7 +317,7 @@ backups: [{{ id: nightly, schedule: '23:00', storage: nas, all: 1 }}]
 }
 
 /// PVE rejects parameters and calls that its release does not have. `spot` uses none that any
-/// release since 7.4 lacks, except for one read.
+/// release since 7.4 lacks, except for two reads.
 #[test]
 fn requests_fit_every_pve_release() {
     let releases = [
@@ -407,11 +407,17 @@ fn requests_fit_every_pve_release() {
                 home.until(|seen| seen.tasks.iter().all(|task| !task.running())).await;
             }
             let mut served = served.lock().unwrap().clone();
+            // Both live migrations keep their connections where both hosts can do that.
+            let keeping = served.iter().filter(|(_, call)| call.contains("with-conntrack-state"));
+            let expected = if first.starts_with('9') && second.starts_with('9') { 2 } else { 0 };
+            assert_eq!(keeping.count(), expected, "{first}, {second}");
             served.retain(|(status, _)| matches!(status, 400 | 501));
             for (status, call) in &served {
                 let container = call.starts_with("GET ") && call.contains("/lxc/");
                 assert!(
-                    *status == 501 && container && call.contains("/migrate "),
+                    *status == 501
+                        && (container && call.contains("/migrate ")
+                            || call.contains("/capabilities/qemu/migration ")),
                     "{first}, {second}: {status} {call}"
                 );
             }

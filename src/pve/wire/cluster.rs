@@ -307,10 +307,12 @@ pub fn manager_status(body: &[u8]) -> Result<HighAvailability, String> {
     Ok(manager)
 }
 
-/// `GET /cluster/ha/resources`: group and failback of one resource.
+/// `GET /cluster/ha/resources`: requested state, group and failback of one resource.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HaResource {
     pub sid: String,
+    /// `started` by default.
+    pub state: Option<String>,
     /// PVE 8 only.
     pub group: Option<String>,
     /// PVE 9 only; on by default.
@@ -323,6 +325,8 @@ pub fn ha_resources(body: &[u8]) -> Result<Vec<HaResource>, String> {
         #[serde(default, deserialize_with = "text")]
         sid: Option<String>,
         #[serde(default, deserialize_with = "text")]
+        state: Option<String>,
+        #[serde(default, deserialize_with = "text")]
         group: Option<String>,
         #[serde(default, deserialize_with = "flag")]
         failback: Option<bool>,
@@ -330,6 +334,7 @@ pub fn ha_resources(body: &[u8]) -> Result<Vec<HaResource>, String> {
     let one = |entry: Entry| {
         Ok(HaResource {
             sid: entry.sid.ok_or("a resource without an id")?,
+            state: entry.state,
             group: entry.group.filter(|group| !group.is_empty()),
             failback: entry.failback != Some(false),
         })

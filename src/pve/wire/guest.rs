@@ -82,6 +82,8 @@ pub struct Precondition {
     pub devices: Vec<LocalDevice>,
     /// HA resources that migrate along with it.
     pub dependents: Vec<String>,
+    /// The host can hand the firewall's state of connections over (PVE 9).
+    pub hands_connections_over: bool,
 }
 
 /// A volume that PVE lists as local.
@@ -149,6 +151,8 @@ pub fn precondition(body: &[u8]) -> Result<Precondition, String> {
         mapping: Option<BTreeMap<String, Mapping>>,
         #[serde(default, rename = "dependent-ha-resources")]
         dependents: Option<Vec<String>>,
+        #[serde(default, rename = "has-dbus-vmstate", deserialize_with = "flag")]
+        hands_connections_over: Option<bool>,
     }
     let wire = data::<Wire>(body)?;
     let mapped = wire.mapped.unwrap_or_default();
@@ -187,6 +191,7 @@ pub fn precondition(body: &[u8]) -> Result<Precondition, String> {
         local_disks,
         devices: keys.into_iter().map(device).collect(),
         dependents: wire.dependents.unwrap_or_default(),
+        hands_connections_over: wire.hands_connections_over == Some(true),
     })
 }
 

@@ -105,6 +105,55 @@ pub fn ceph_monitors(body: &[u8]) -> Result<Vec<(String, String)>, String> {
     data::<Vec<Entry>>(body)?.into_iter().map(one).collect()
 }
 
+/// A manager or a metadata server of Ceph.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CephDaemon {
+    pub name: String,
+    pub node: String,
+}
+
+/// `GET /nodes/{n}/ceph/mgr` and `/mds`: those of the whole cluster that run.
+pub fn ceph_daemons(body: &[u8]) -> Result<Vec<CephDaemon>, String> {
+    #[derive(Deserialize)]
+    struct Entry {
+        #[serde(default, deserialize_with = "text")]
+        name: Option<String>,
+        #[serde(default, deserialize_with = "text")]
+        host: Option<String>,
+        #[serde(default, deserialize_with = "text")]
+        state: Option<String>,
+    }
+    let entries = data::<Vec<Entry>>(body)?.into_iter();
+    let running = entries.filter(|it| !matches!(it.state.as_deref(), Some("stopped" | "unknown")));
+    let daemons = running.map(|entry| {
+        let name = entry.name.ok_or("a daemon of Ceph without a name")?;
+        Ok(CephDaemon { node: entry.host.unwrap_or_else(|| name.clone()), name })
+    });
+    daemons.collect()
+}
+
+/// `GET /nodes/{n}/storage/{s}/content`: the volumes that the token may see.
+pub fn volumes(body: &[u8]) -> Result<Vec<String>, String> {
+    #[derive(Deserialize)]
+    struct Entry {
+        #[serde(default, deserialize_with = "text")]
+        volid: Option<String>,
+    }
+    let entries = data::<Vec<Entry>>(body)?.into_iter();
+    entries.map(|entry| entry.volid.ok_or_else(|| "a volume without a name".into())).collect()
+}
+
+/// `GET /nodes/{n}/capabilities/qemu/migration`: whether the host takes over the firewall's state
+/// of a VM's connections.
+pub fn takes_connections(body: &[u8]) -> Result<bool, String> {
+    #[derive(Deserialize)]
+    struct Wire {
+        #[serde(default, rename = "has-dbus-vmstate", deserialize_with = "flag")]
+        able: Option<bool>,
+    }
+    Ok(data::<Wire>(body)?.able == Some(true))
+}
+
 /// `GET /nodes/{n}/ceph/osd`: numbers of the OSDs below `node` in the tree.
 pub fn ceph_disks(body: &[u8], node: &str) -> Result<Vec<u64>, String> {
     fn below(tree: &serde_json::Value, node: &str, inside: bool, found: &mut Vec<u64>) {

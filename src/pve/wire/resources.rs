@@ -7,9 +7,9 @@ use std::fmt;
 
 use serde::Deserialize;
 use serde::de::{self, Deserializer, SeqAccess, Visitor};
-use spot_model::{CowArc, Cpu, RunState};
+use spot_model::{CowArc, Cpu, RunState, USUAL_ARCHITECTURE};
 
-use super::{Scalar, data, flag, number, text, vmid};
+use super::{Scalar, amount, data, flag, number, text, vmid};
 
 /// `GET /cluster/resources`.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -30,6 +30,8 @@ pub struct NodeResource {
     pub cpu: Option<Cpu>,
     /// The HA manager's maintenance mode.
     pub maintenance: bool,
+    /// `None` until the host has broadcast it.
+    pub architecture: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -99,27 +101,31 @@ struct ResourceEntry<'a> {
     status: Option<Cow<'a, str>>,
     #[serde(default, deserialize_with = "super::uptime")]
     uptime: Option<u64>,
-    #[serde(default, deserialize_with = "number")]
+    #[serde(default, deserialize_with = "amount")]
     mem: Option<u64>,
-    #[serde(default, deserialize_with = "number")]
+    #[serde(default, deserialize_with = "amount")]
     maxmem: Option<u64>,
-    #[serde(default, deserialize_with = "number")]
+    #[serde(default, deserialize_with = "amount")]
     memhost: Option<u64>,
     #[serde(default)]
     cpu: Scalar,
-    #[serde(default, deserialize_with = "number")]
-    maxcpu: Option<u64>,
-    #[serde(default, deserialize_with = "number")]
+    #[serde(default)]
+    maxcpu: Scalar,
+    #[serde(default, rename = "host-arch", deserialize_with = "text")]
+    host_arch: Option<String>,
+    #[serde(default, rename = "cgroup-mode", deserialize_with = "number")]
+    cgroup_mode: Option<u64>,
+    #[serde(default, deserialize_with = "amount")]
     disk: Option<u64>,
-    #[serde(default, deserialize_with = "number")]
+    #[serde(default, deserialize_with = "amount")]
     maxdisk: Option<u64>,
-    #[serde(default, deserialize_with = "number")]
+    #[serde(default, deserialize_with = "amount")]
     netin: Option<u64>,
-    #[serde(default, deserialize_with = "number")]
+    #[serde(default, deserialize_with = "amount")]
     netout: Option<u64>,
-    #[serde(default, deserialize_with = "number")]
+    #[serde(default, deserialize_with = "amount")]
     diskread: Option<u64>,
-    #[serde(default, deserialize_with = "number")]
+    #[serde(default, deserialize_with = "amount")]
     diskwrite: Option<u64>,
     #[serde(default, deserialize_with = "number")]
     vmid: Option<u64>,
@@ -163,8 +169,12 @@ impl Resources {
                 uptime_seconds: entry.uptime,
                 memory_total_bytes: entry.maxmem,
                 memory_used_bytes: entry.mem,
-                cpu: cpu(&entry.cpu, entry.maxcpu),
+                cpu: cpu(&entry.cpu, &entry.maxcpu),
                 maintenance: entry.hastate.as_deref() == Some("maintenance"),
+                // Both are part of one broadcast, which leaves the usual architecture out.
+                architecture: entry
+                    .host_arch
+                    .or(entry.cgroup_mode.map(|_| USUAL_ARCHITECTURE.into())),
             }),
             "qemu" | "lxc" => self.guests.push(GuestResource {
                 vmid: vmid(entry.vmid).ok_or_else(|| format!("{what} has no VMID"))?,
@@ -183,7 +193,7 @@ impl Resources {
                 // PVE takes `mem` from the guest itself if its balloon driver reports, and shows 0
                 // as long as it knows nothing.
                 used_bytes: entry.mem.max(entry.memhost).filter(|bytes| *bytes > 0),
-                cpu: cpu(&entry.cpu, entry.maxcpu),
+                cpu: cpu(&entry.cpu, &entry.maxcpu),
                 // `ignored`: HA lists the guest but does not manage it.
                 ha: entry
                     .hastate
@@ -215,10 +225,11 @@ fn tags(text: &str) -> BTreeSet<String> {
     text.split([';', ',', ' ']).filter(|tag| !tag.is_empty()).map(str::to_owned).collect()
 }
 
-/// PVE reports the load as a fraction of all cores.
-fn cpu(share: &Scalar, cores: Option<u64>) -> Option<Cpu> {
+/// PVE reports the load as a fraction of all cores. A container with `cpulimit: 0.5` and without
+/// `cores` has half a core.
+fn cpu(share: &Scalar, cores: &Scalar) -> Option<Cpu> {
     let share = share.real()?;
-    let cores = u32::try_from(cores?).ok()?;
+    let cores = u32::try_from(Scalar::<&str>::Real(cores.real()?.ceil()).number()?).ok()?;
     // Every real load is within this range, so the cast cannot overflow.
     let used_millicores = (share.clamp(0.0, 1000.0) * f64::from(cores) * 1000.0).round() as u64;
     Some(Cpu { cores, used_millicores })
@@ -227,4 +238,27 @@ fn cpu(share: &Scalar, cores: Option<u64>) -> Option<Cpu> {
 fn free(used: Option<u64>, total: Option<u64>) -> Option<u64> {
     // An unavailable storage is listed without any values.
     Some(total.filter(|total| *total > 0)?.saturating_sub(used?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn figures_with_a_fraction_are_read() {
+        let body = br#"{"data":[{"type":"lxc","vmid":201,"node":"pve2","status":"running",
+            "cpu":0.95,"maxcpu":0.5,"mem":1024.4,"netin":"10.6","netout":1}]}"#;
+        let guest = resources(body).unwrap().guests.remove(0);
+        assert_eq!(guest.cpu, Some(Cpu { cores: 1, used_millicores: 950 }));
+        assert_eq!((guest.used_bytes, guest.carried_bytes), (Some(1024), Some(12)));
+    }
+
+    #[test]
+    fn the_architecture_is_the_usual_one_only_if_the_host_has_broadcast() {
+        let body = br#"{"data":[{"type":"node","node":"a","cgroup-mode":2,"host-arch":"aarch64"},
+            {"type":"node","node":"b","cgroup-mode":2},{"type":"node","node":"c"}]}"#;
+        let nodes = resources(body).unwrap().nodes;
+        let found = Vec::from_iter(nodes.iter().map(|node| node.architecture.as_deref()));
+        assert_eq!(found, [Some("aarch64"), Some("x86_64"), None]);
+    }
 }

@@ -123,6 +123,7 @@ fn ha_rules_and_groups_define_where_resources_belong() {
     ]}"#;
     let one = |sid: &str, group: Option<&str>, failback| HaResource {
         sid: sid.into(),
+        state: Some("started".into()),
         group: group.map(Into::into),
         failback,
     };

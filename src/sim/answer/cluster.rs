@@ -19,8 +19,6 @@ use crate::world::FIGURES_KEPT;
 
 /// A host broadcasts this many entries of its task list.
 const TASKS_BROADCAST: usize = 25;
-/// An agent without services keeps its watchdog armed for this long (`LRM.pm`: 60 idle rounds).
-const HA_ARMED_SECONDS: i64 = 600;
 
 pub(super) fn route(asking: &mut RequestContext, method: &str, rest: &[&str]) -> Answer {
     match (method, rest) {
@@ -159,6 +157,9 @@ fn resources(asking: &RequestContext) -> Answer {
             let since = asking.world.hosts[&asking.at].joined_at;
             if host.reported_at.is_some_and(|at| at >= since) {
                 entry.insert("cgroup-mode".into(), json!(2));
+                if host.architecture != spot_model::USUAL_ARCHITECTURE {
+                    entry.insert("host-arch".into(), json!(host.architecture));
+                }
             }
             let word = if asking.world.in_maintenance.contains(&host.name) {
                 "maintenance"
@@ -222,7 +223,7 @@ struct GuestFigures<'a> {
     template: u8,
     uptime: u64,
     cpu: f64,
-    maxcpu: u32,
+    maxcpu: serde_json::Number,
     mem: u64,
     maxmem: u64,
     disk: u64,
@@ -264,7 +265,7 @@ impl<'a> GuestEntry<'a> {
                 template: guest.template.into(),
                 uptime: known.uptime,
                 cpu: if runs { guest.cpu_share() } else { 0.0 },
-                maxcpu: guest.cores,
+                maxcpu: guest.shown_cores(),
                 mem: used,
                 maxmem: memory,
                 disk: 0,
@@ -602,11 +603,6 @@ fn ha_current(asking: &RequestContext) -> Value {
     Value::Array(entries)
 }
 
-/// Whether the HA agent has to keep the guest running.
-fn guest_is_served(guest: &Guest) -> bool {
-    guest.ha.as_ref().is_some_and(|ha| ha.requested == "started")
-}
-
 fn manager_status(asking: &RequestContext) -> Value {
     let world = &asking.world;
     let quorate = if world.quorate(&asking.at) { "1" } else { "" };
@@ -614,12 +610,7 @@ fn manager_status(asking: &RequestContext) -> Value {
     let mut lrm = Map::new();
     let mut nodes = Map::new();
     for host in world.hosts() {
-        let busy = services.iter().any(|guest| guest.host == host.name && guest_is_served(guest));
-        // The watchdog stays armed for ten minutes after the last service has left.
-        let lately = host.ha_busy_at.is_some_and(|at| {
-            host.phase.in_cluster() && world.now().duration_since(at).as_secs() < HA_ARMED_SECONDS
-        });
-        let state = if busy || lately { "active" } else { "wait_for_agent_lock" };
+        let state = if world.ha_armed(host) { "active" } else { "wait_for_agent_lock" };
         lrm.insert(
             host.node.clone(),
             json!({

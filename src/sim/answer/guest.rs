@@ -408,6 +408,7 @@ fn migrate(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
     let online = asking.flag("online")?;
     let with_disks = asking.flag("with-local-disks")?;
     let restart = asking.flag("restart")?;
+    let with_connections = asking.flag("with-conntrack-state")?;
     let patience = if kind == GuestKind::Ct { asking.number("timeout")? } else { None };
     for name in ["force", "migration_type", "migration_network"] {
         if asking.params.contains_key(name) {
@@ -452,6 +453,9 @@ fn migrate(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
             "Cannot live-migrate replicated VM to node '{node}' - not a replication target. Use 'force' to override."
         )));
     }
+    if kind == GuestKind::Ct && running {
+        asking.world.count_restart_on(&guest, &to);
+    }
     let (at, caller) = (asking.at.clone(), asking.token.caller());
     if guest.ha.is_some() {
         let text = format!(
@@ -467,6 +471,11 @@ fn migrate(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
         .map(|disk| disk.gib << 30)
         .sum();
     let local = local + if asking.world.has_local_efi_disk(&guest) { 4 << 20 } else { 0 };
+    // PVE copies a container's volume on a local storage even if it is marked as shared.
+    let lines = asking.world.local_lines(&guest).into_iter().filter(|_| kind == GuestKind::Ct);
+    let sizes = lines.filter_map(|(.., line)| line.split_once("size=")?.1.split_once('G'));
+    let local =
+        local + sizes.filter_map(|(gib, _)| gib.parse::<u64>().ok()).sum::<u64>() * (1 << 30);
     let takes_disks = with_disks || !running || kind == GuestKind::Ct;
     // A replica needs only the changes of the last minutes.
     let local = if guest.replicated_to.contains(&to) { 1 } else { local };
@@ -479,6 +488,9 @@ fn migrate(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
     };
     let name = if kind == GuestKind::Ct { "vzmigrate" } else { "qmigrate" };
     let id = asking.world.begin(&at, name, Some(vmid), &caller, aim);
+    if with_connections {
+        asking.world.log(id, "migrating the conntrack state of the VM's connections");
+    }
     Ok(Value::String(asking.world.upid(id)).into())
 }
 

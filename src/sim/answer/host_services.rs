@@ -117,11 +117,23 @@ pub(super) fn monitors(asking: &RequestContext) -> Answer {
     Ok(with.map(entry).collect::<Value>().into())
 }
 
+/// `GET /nodes/{n}/ceph/mgr` and `/mds`: every daemon of this `kind` in the cluster.
+pub(super) fn daemons(asking: &RequestContext, kind: &str) -> Answer {
+    with_ceph(asking)?;
+    let with = asking.world.hosts.values().filter(|host| host.ceph.iter().any(|it| it == kind));
+    let running = if kind == "mgr" { "standby" } else { "up:standby" };
+    let entries = with.map(|host| {
+        let state = if host.phase.in_cluster() { running } else { "stopped" };
+        json!({ "name": host.node, "host": host.node, "state": state })
+    });
+    Ok(entries.collect::<Value>().into())
+}
+
 /// `GET /nodes/{n}/ceph/osd`: the tree of disks.
 pub(super) fn disks(asking: &RequestContext) -> Answer {
     with_ceph(asking)?;
     let host = |host: &crate::power::Host| {
-        let disks = host.ceph.iter().filter(|daemon| *daemon != "mon");
+        let disks = host.ceph.iter().filter(|daemon| daemon.parse::<u32>().is_ok());
         let disk = |id: &String| json!({ "id": id, "name": format!("osd.{id}"), "type": "osd" });
         json!({
             "id": format!("-{}", host.number + 1), "name": host.node, "type": "host",
@@ -149,6 +161,7 @@ pub(super) fn flags(asking: &RequestContext) -> Answer {
 pub(super) fn safety(asking: &RequestContext) -> Answer {
     with_ceph(asking)?;
     let service = asking.params.get("service").cloned().unwrap_or_default();
+    asking.word("service", &["osd", "mon", "mds"])?;
     let id = asking.params.get("id").cloned().unwrap_or_default();
     let mut data = Map::new();
     data.insert("safe".into(), json!(u8::from(!asking.world.ceph_needed)));

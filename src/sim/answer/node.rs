@@ -151,6 +151,19 @@ pub(super) fn route(mut asking: RequestContext, method: &str, node: &str, rest: 
             let known = ["content", "enabled", "target", "storage", "format"];
             forwarded(asking, node, &known, |asking| Ok(storages(asking).into()))
         }
+        ("GET", ["storage", storage, "content"]) => {
+            asking.need(&format!("/storage/{storage}"), "Datastore.Audit")?;
+            forwarded(asking, node, &["content", "vmid"], |asking| {
+                Ok(snippets(asking, storage).into())
+            })
+        }
+        ("GET", ["capabilities", "qemu", "migration"]) => {
+            asking.need(&own, "Sys.Audit")?;
+            forwarded(asking, node, &[], |asking| match asking.nine() {
+                true => Ok(json!({ "has-dbus-vmstate": true }).into()),
+                false => Err(ApiRefusal::NotThere),
+            })
+        }
         ("GET", ["replication"]) => forwarded(asking, node, &["guest"], |asking| {
             let wanted = asking.number("guest")?;
             let here = |guest: &Guest| {
@@ -159,13 +172,14 @@ pub(super) fn route(mut asking: RequestContext, method: &str, node: &str, rest: 
             };
             Ok(Value::Array(host_services::replications(asking, true, here)).into())
         }),
-        ("GET", ["ceph", what @ ("mon" | "osd" | "cmd-safety")]) => {
+        ("GET", ["ceph", what @ ("mon" | "mgr" | "mds" | "osd" | "cmd-safety")]) => {
             asking.need("/", "Sys.Audit")?;
             let known: &[&str] =
                 if *what == "cmd-safety" { &["service", "id", "action"] } else { &[] };
             let what = (*what).to_owned();
             forwarded(asking, node, known, move |asking| match what.as_str() {
                 "mon" => host_services::monitors(asking),
+                "mgr" | "mds" => host_services::daemons(asking, &what),
                 "osd" => host_services::disks(asking),
                 _ => host_services::safety(asking),
             })
@@ -317,6 +331,7 @@ fn shut_down(asking: &mut RequestContext) -> Answer {
     let at = asking.at.clone();
     if asking.word("command", &["reboot", "shutdown"])?.as_deref() == Some("shutdown") {
         asking.world.tell(at.as_str(), "was asked over the API to power off");
+        asking.world.count_fence(&at);
         asking.world.ask_off(&at, true);
     } else {
         asking.world.reboot(&at);
@@ -419,6 +434,16 @@ fn storages(asking: &RequestContext) -> Value {
                 || asking.may(&path, "Datastore.AllocateSpace"))
     };
     world.storages.values().filter(seen).map(entry).collect()
+}
+
+/// The content of a storage, as far as it is simulated. PVE lists a snippet only to a token that
+/// may allocate on the storage (`check_volume_access`).
+fn snippets(asking: &RequestContext, storage: &str) -> Value {
+    let may = asking.may(&format!("/storage/{storage}"), "Datastore.Allocate");
+    let all = asking.world.hosts[&asking.at].snippets.iter();
+    let seen = all.filter(|volume| may && volume.split(':').next() == Some(storage));
+    seen.map(|volume| json!({ "volid": volume, "content": "snippets", "format": "snippet" }))
+        .collect()
 }
 
 /// One task as the lists show it.

@@ -155,6 +155,12 @@ fn pvesm_status(world: &World, at: &HostName) -> String {
 fn addresses(world: &World, at: &HostName) -> String {
     let host = &world.hosts[at];
     let mac = host.mac.map(|mac| mac.to_string()).unwrap_or_else(|| "00:00:00:00:00:00".into());
+    let further = host.bridges.iter().filter(|name| *name != "vmbr0").zip(4..).map(|(name, number)| {
+        format!(
+            "{number}: {name}: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc noqueue state UP \
+             group default\n    bridge forward_delay 0 hello_time 200 max_age 2000\n"
+        )
+    });
     format!(
         "1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 qdisc noqueue state UNKNOWN group default\n    \
          link/loopback 00:00:00:00:00:00 brd 00:00:00:00:00:00 promiscuity 0\n    \
@@ -167,8 +173,9 @@ fn addresses(world: &World, at: &HostName) -> String {
          group default\n    \
          link/ether {mac} brd ff:ff:ff:ff:ff:ff promiscuity 0\n    \
          bridge forward_delay 0 hello_time 200 max_age 2000\n    \
-         inet {}/24 scope global vmbr0\n       valid_lft forever preferred_lft forever\n",
-        host.address
+         inet {}/24 scope global vmbr0\n       valid_lft forever preferred_lft forever\n{}",
+        host.address,
+        further.collect::<String>()
     )
 }
 

@@ -105,8 +105,9 @@ pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<
     if seen.members().is_empty() {
         anyhow::bail!(why_no_answer(&seen));
     }
-    // The host that answered shows the QDevice as well as any other.
-    questions.extend(seen.seen_from.clone().filter(|_| has_votes).map(Question::Evidence));
+    // The reports show the QDevice, and the bridges of each host.
+    let reporting = seen.members().into_iter().filter(|host| has_votes && seen.hosts[host].has_url);
+    questions.extend(reporting.map(Question::Evidence));
     questions.extend(warnings::questions(policy, &seen));
     questions.extend(seen.members().into_iter().map(Question::Readiness));
     let guests = seen.guests.iter().filter(|(_, guest)| !guest.template && !hibernated(guest));

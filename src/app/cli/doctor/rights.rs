@@ -156,7 +156,12 @@ fn home(visit: &DoctorContext<'_>) -> RightsScope {
 /// Privileges that `spot` never uses.
 fn unused(permissions: &Permissions) -> BTreeSet<&str> {
     let used = |privilege: &str| ROLES.iter().any(|role| role.holds(privilege));
-    let all = permissions.by_path.values().flat_map(BTreeMap::keys);
+    // On a single storage, this privilege lets `spot` see which hosts have a hook script.
+    let all = permissions.by_path.iter().flat_map(|(path, privileges)| {
+        privileges
+            .keys()
+            .filter(|name| !path.starts_with("/storage/") || *name != "Datastore.Allocate")
+    });
     all.map(String::as_str).filter(|one| !used(one)).collect()
 }
 

@@ -20,6 +20,7 @@ use spot_policy::{BusyWhen, Host, Inhibitor, Serves};
 use super::affinity::follows;
 use super::rights::shows_pool;
 use super::rules::locked;
+use super::stopped_ha::{keeps_watchdog_armed, must_leave};
 use crate::plan::context::PlanContext;
 use crate::reasons::storage::MOUNTED;
 use crate::reasons::{Blocked, Blocker, Guest, May, blocked};
@@ -313,7 +314,7 @@ fn ceph(ctx: &PlanContext<'_>, host: &HostName) -> May {
     read_since_hooks(ctx, host, &question)?;
     asked(ctx, question.clone(), unread, |answer| {
         let Answer::Ceph(seen) = answer else { return Ok(()) };
-        match (&seen.needed, seen.daemons.is_empty() || seen.noout || hook_to_come(ctx, host)) {
+        match (&seen.needed, !seen.misses_noout() || hook_to_come(ctx, host)) {
             (Some((daemon, words)), _) => blocked!("ceph", host, daemon, words).lasting(),
             (None, false) => {
                 blocked!("ceph/flag", host, daemons = seen.daemons.join(", ")).lasting()
@@ -348,27 +349,50 @@ fn ha(ctx: &PlanContext<'_>, host: &HostName, empty: bool) -> May {
         if let Some(mode) = status.disarmed_mode().filter(|_| !stuck.is_empty()) {
             return blocked!("ha/disarmed", host, mode, sids = stuck.join(", ")).lasting();
         }
-        // A drain leaves a stopped guest where it is, so no other guest is stopped in vain for it.
-        let remains = |(sid, state): &(&str, &str)| {
-            let number = sid.split_once(':').and_then(|(_, number)| number.parse().ok());
-            let Some(guest) = number.and_then(|number| ctx.guest(Vmid(number))) else {
-                return empty;
-            };
-            let moves =
-                matches!(*state, "migrate" | "relocate") || ctx.ledger.has_request_for(guest.vmid);
-            guest.host == *host && (empty || guest.is_plainly_stopped() && !moves)
-        };
-        let ha_managed = status.ha_managed(host).filter(remains);
-        let sids: Vec<String> = ha_managed.map(|(sid, _)| sid.to_owned()).collect();
-        if !sids.is_empty() {
-            return ha_services(host, &sids, status.shutdown_policy.as_deref()).lasting();
+        let remaining = status.ha_managed(host).filter(|it| remains_active(ctx, host, *it, empty));
+        let sids: Vec<&str> = remaining.map(|(sid, _)| sid).collect();
+        if let Some(first) = sids.first() {
+            return ha_services(host, &sids, first, status.shutdown_policy.as_deref()).lasting();
         }
-        if !empty || !status.armed(host) {
+        if !status.armed(host) {
+            return Ok(());
+        }
+        let managed = ctx.guests_on(host).filter(|guest| guest.ha.is_some());
+        let (leaving, staying): (Vec<_>, Vec<_>) =
+            managed.partition(|it| leaves_with_drain(ctx, *it));
+        // A drain does not move a guest that the HA manager has given up, so no other guest is
+        // stopped in vain for it.
+        let given_up = |guest: &Guest<'_>| matches!(guest.ha.as_deref(), Some("error" | "stopped"));
+        if let Some(guest) = staying.into_iter().find(given_up) {
+            return keeps_watchdog_armed(guest).lasting();
+        }
+        if !empty || !leaving.is_empty() {
             return Ok(());
         }
         ctx.ask_every(Question::HaStatus, UNREAD_FOR);
         blocked!("ha/armed", host).until(disarmed_at(ctx, host)).temporary()
     })
+}
+
+/// Whether an active service of the HA manager will still be on `host` after its drain, which
+/// leaves a guest where it is that should run and does not.
+fn remains_active(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    (sid, state): (&str, &str),
+    empty: bool,
+) -> bool {
+    let number = sid.split_once(':').and_then(|(_, number)| number.parse().ok());
+    let Some(guest) = number.and_then(|number| ctx.guest(Vmid(number))) else { return empty };
+    // The guest's own state is newer than the answer of the HA manager.
+    let is_active = guest.ha.as_deref().is_some_and(|state| state != "stopped");
+    let moves = matches!(state, "migrate" | "relocate");
+    let is_left_behind = empty || (guest.is_plainly_stopped() && !moves);
+    guest.host == *host && is_active && is_left_behind && !ctx.ledger.has_request_for(guest.vmid)
+}
+
+fn leaves_with_drain(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    ctx.ledger.has_request_for(guest.vmid) || must_leave(ctx, guest) != Ok(None)
 }
 
 /// When the HA manager closes its watchdog, if a guest has left the host lately.
@@ -377,14 +401,21 @@ fn disarmed_at(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
     Some(last + ARMED_FOR).filter(|until| *until > ctx.now)
 }
 
-fn ha_services(host: &HostName, sids: &[String], policy: Option<&str>) -> Blocked {
+fn ha_services(host: &HostName, sids: &[&str], sid: &str, policy: Option<&str>) -> Blocked {
     let what = match policy {
         Some("migrate") => "it would wait until it has moved them",
         Some("failover") => "they would stop and start elsewhere",
         Some("freeze") => "they would stop until the host is back",
         Some(_) | None => "they would stop and start elsewhere a minute later",
     };
-    blocked!("ha", host, sids = sids.join(", "), policy = policy.unwrap_or("conditional"), what)
+    blocked!(
+        "ha",
+        host,
+        sids = sids.join(", "),
+        sid,
+        policy = policy.unwrap_or("conditional"),
+        what
+    )
 }
 
 /// Services that the host provides to others, according to the policy.

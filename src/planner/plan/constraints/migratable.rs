@@ -15,8 +15,10 @@ use spot_model::{
 };
 use spot_policy::{Qnetd, Serves};
 
+use super::harm::may_repeat;
 use super::processor;
-use super::rules::{asked_since, may_try_again, waits};
+use super::rules::{asked_since, waits};
+use super::target::{has_bridges, has_hook_script, has_same_architecture};
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
 use crate::reasons::obstacle::{may_restart, migration_method, needs_replica};
@@ -181,8 +183,19 @@ pub fn may_go(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration, target: &
 
 /// The lasting obstacle that keeps a guest from migrating to `target`, as far as known.
 pub fn never_goes(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> Option<Blocker> {
-    let way = may_try_again(ctx, guest.vmid, target).and_then(|()| migratable(ctx, guest));
+    let way = may_repeat(ctx, guest, target).and_then(|()| migratable(ctx, guest));
     way.and_then(|(how, _)| may_go(ctx, guest, how, target)).err().filter(Blocker::is_lasting)
+}
+
+/// What is known to keep a guest from one of the hosts that its rule prefers, although it could
+/// migrate to others.
+pub fn unfit_preferred_hosts(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Vec<Blocker> {
+    if guest.pinned() || migratable(ctx, guest).is_err() {
+        return Vec::new();
+    }
+    let preferred = guest.rule.into_iter().flat_map(|rule| &rule.prefer);
+    let others = preferred.filter(|host| **host != guest.host);
+    others.filter_map(|host| never_goes(ctx, guest, host)).collect()
 }
 
 pub fn may_ever_go(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> bool {
@@ -198,6 +211,7 @@ fn target_allows(
     target: &HostName,
 ) -> May {
     let vmid = guest.vmid;
+    has_same_architecture(ctx, guest, target)?;
     may_arrive(ctx, vmid, how, target)?;
     // PVE starts no VM with more processors than its host has, and a live migration starts it there
     // (`MAX 4 vcpus allowed per VM on this node`).
@@ -217,6 +231,8 @@ fn target_allows(
         return Err(Blocker::temporary(cause!("replicating")));
     }
     storages_allow(ctx.seen, guest, facts, target)?;
+    has_bridges(ctx, guest, (facts, how), target)?;
+    has_hook_script(ctx, guest, facts, target)?;
     if how != Migration::Live {
         return Ok(());
     }

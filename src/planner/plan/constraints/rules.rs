@@ -92,17 +92,3 @@ pub fn could_not_stop<'a>(
     let stands = !sent_off_since(ctx, host, failed.at) && ctx.waits_until(until);
     stands.then_some((failed, until))
 }
-
-/// A container that was stopped to migrate to `host` and did not start there is brought back and
-/// stays where it runs for a while: each further try is an outage.
-pub fn may_try_again(ctx: &PlanContext<'_>, guest: Vmid, host: &HostName) -> May {
-    let there = |it: &&Failure| {
-        it.to.as_ref().is_none_or(|to| to == host)
-            && ctx.waits_until(it.until(AttemptKind::Restart))
-    };
-    let Some(failed) = failed(ctx, guest, AttemptKind::Restart).filter(there) else {
-        return Ok(());
-    };
-    let why = cause!("restart_failed", host, times = failed.times);
-    waits(guest, host, why).until(failed.until(AttemptKind::Restart)).lasting()
-}

@@ -17,11 +17,12 @@ use super::resume::resume;
 use super::start::{self, PendingStart};
 use crate::ledger::{AttemptKind, StopCause};
 use crate::plan::constraints::affinity::{along, partners_may_go};
+use crate::plan::constraints::harm::may_repeat;
 use crate::plan::constraints::inhibit::backed_up;
 use crate::plan::constraints::load::Margin;
 use crate::plan::constraints::migratable::{may_arrive, may_ever_go, may_go, migratable};
 use crate::plan::constraints::restart::use_allows_move;
-use crate::plan::constraints::rules::{asked_since, backoff, may_try_again, waits};
+use crate::plan::constraints::rules::{asked_since, backoff, waits};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{
     Candidate, Placement, Reservations, first_cause, fit, has_room, is_reported, place_all,
@@ -68,9 +69,9 @@ pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput 
                 let number = guest.rule.map_or(usize::MAX, |rule| ctx.policy.rule_number(rule));
                 preferences.entry(number).or_default().push(preference);
             }
-        } else if let Some(pending) = start::wanted(ctx, guest)
-            .filter(|pending| pending.asked || !guest.preemptible() || ctx.needs.to_start.contains(&vmid))
-        {
+        } else if let Some(pending) = start::wanted(ctx, guest).filter(|pending| {
+            pending.asked || !guest.preemptible() || ctx.needs.to_start.contains(&vmid)
+        }) {
             // A guest that was asked for starts on the host of its lease, which would fetch it back
             // from any other.
             let preference = preference.filter(|_| !pending.asked);
@@ -113,7 +114,8 @@ fn can_start_on(
 ) -> bool {
     let died = guest.record.stopped().is_some_and(|(_, how)| how == StopCause::Died);
     let vms_die_there = may_arrive(ctx, guest.vmid, Migration::Live, host).is_err();
-    may_ever_go(ctx, guest, host)
+    guest.record.stranded_on(host).is_none()
+        && may_ever_go(ctx, guest, host)
         && has_room(ctx, promised, guest, host)
         && !(died && vms_die_there)
 }
@@ -422,13 +424,12 @@ fn why_preferred(guest: Guest<'_>, host: &HostName) -> String {
     if ruled { cause!("prefers", host) } else { cause!("belongs", host) }
 }
 
-/// Removes hosts where a recent migration by restart failed, and says why if none is left.
+/// Removes hosts to which an earlier move did harm, and says why if none is left.
 fn drop_failed_targets(ctx: &PlanContext<'_>, preference: &mut Preference<'_>) -> May {
-    let (vmid, first) = (preference.guest.vmid, preference.better[0].0.clone());
-
-    preference.better.retain(|(host, _)| may_try_again(ctx, vmid, host).is_ok());
+    let (guest, first) = (preference.guest, preference.better[0].0.clone());
+    preference.better.retain(|(host, _)| may_repeat(ctx, guest, host).is_ok());
     match preference.better.first() {
-        Some((host, _)) => backoff(ctx, vmid, host),
-        None => may_try_again(ctx, vmid, &first),
+        Some((host, _)) => backoff(ctx, guest.vmid, host),
+        None => may_repeat(ctx, guest, &first),
     }
 }

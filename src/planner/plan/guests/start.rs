@@ -14,8 +14,10 @@ use spot_model::{HostName, Question, REPORTED_WITHIN, RunState, TaskKind, Vmid};
 
 use super::pacing::migrate;
 use super::stopping::startup_order;
+use super::undo::{has_retreated, retreat};
 use crate::ledger::{AttemptKind, GuestState, Lease, LeaseOrigin, SHORT_STAY, StopCause};
 use crate::plan::constraints::affinity::along;
+use crate::plan::constraints::harm::may_repeat;
 use crate::plan::constraints::rules::{backoff, unlocked, waits};
 use crate::plan::constraints::{needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
@@ -68,13 +70,16 @@ fn wanted_for_itself<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<Pend
         return None;
     }
     if let Some(host) = requesting_host(ctx, guest) {
-        let fetch_to = (*host != guest.host).then(|| host.clone());
+        // A guest that does not start on the host of its lease runs where it can.
+        let is_barred = may_repeat(ctx, guest, host).is_err() && ctx.open_to_guests(&guest.host);
+        let stays = *host == guest.host || is_barred;
+        let fetch_to = if stays { retreat(ctx, guest) } else { Some(host.clone()) };
         return ctx.open_to_guests(host).then_some(PendingStart { guest, asked: true, fetch_to });
     }
     if !ctx.should_run(guest) || !ctx.open_to_guests(&guest.host) {
         return None;
     }
-    let fetch_to = elsewhere(ctx, guest);
+    let fetch_to = retreat(ctx, guest);
     let starts = starts_on_its_host(ctx, guest) || fetch_to.is_some();
     starts.then_some(PendingStart { guest, asked: false, fetch_to })
 }
@@ -97,6 +102,7 @@ fn starts_on_its_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let host_stays_on = !ctx.leaving(host) || was_stopped_in_vain(ctx, guest);
     ctx.desired_state(host).is_some_and(DesiredState::brings_guests)
         || (host_stays_on && needs_no_new_reason(ctx, guest))
+        || has_retreated(guest)
         || ctx.returns_after_test(host, guest.vmid)
         || is_host_in_use_again(ctx, guest)
 }
@@ -147,29 +153,6 @@ fn is_long_use_of_host(ctx: &PlanContext<'_>, lease: &Lease) -> bool {
     by_use && lease.guest.is_none() && long
 }
 
-/// A guest that did not start on the host `spot` moved it to goes back, or to the next host it
-/// prefers.
-fn elsewhere(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<HostName> {
-    let record = guest.record;
-    let placed = record.placed.as_ref().filter(|placed| placed.to == guest.host)?;
-    // After a second move it is not moved again.
-    let restarted = record
-        .failures
-        .get(&AttemptKind::Restart)
-        .is_some_and(|failed| failed.to.as_ref() == Some(&guest.host) && failed.at >= placed.at);
-    let died =
-        record.stopped().filter(|(last, how)| *how == StopCause::Died && last.at >= placed.at);
-    if !restarted && died.is_none() || guest.pinned() || guest.lock.is_some() {
-        return None;
-    }
-    let mut others = guest.preferred_hosts().iter().filter(|host| **host != guest.host);
-    let other = others.find(|host| ctx.takes_in(host));
-    // A container returns to the host where it ran, even if that host was about to sleep.
-    let open = |host: &HostName| restarted && ctx.open_to_guests(host);
-    let back = Some(&placed.from).filter(|host| ctx.takes_in(host) || open(host));
-    other.or(back).cloned()
-}
-
 /// Reports a guest that should run and whose host is off, while another host that it prefers is on:
 /// `spot` cannot fetch a guest from a host that is off.
 pub fn report_host_off(
@@ -207,8 +190,12 @@ pub fn fetch(
     host: &HostName,
 ) -> StageOutput {
     let purpose = Move::Place(pending.guest.vmid, host.clone());
-    let because = if pending.asked { cause!("step/asked") } else { cause!("step/belongs") };
     let guest = pending.guest;
+    let because = match guest.record.stranded_on(&guest.host) {
+        Some(_) => cause!("step/undo", host = guest.host),
+        None if pending.asked => cause!("step/asked"),
+        None => cause!("step/belongs"),
+    };
     if let Err(blocker) = may_start(ctx, guest) {
         return StageOutput::objections([&blocker]);
     }

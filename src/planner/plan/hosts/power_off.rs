@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use spot_messages::{cause, reason};
 use spot_model::request::{Move, Request};
-use spot_model::{Answer, BackupJob, HookPoint, HostName, Question, RunState, Vmid};
+use spot_model::{Answer, BackupJob, HookPoint, HostName, Question, Vmid};
 use spot_policy::Host;
 
 use super::questions::backups_unseen;
@@ -27,6 +27,7 @@ use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::constraints::rules::sent_off_since;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::guests::drain::{DrainStep, drain};
+use crate::plan::guests::undo::may_return;
 use crate::plan::placement::capacity::Reservations;
 use crate::plan::placement::evacuation::guests_to_stop;
 use crate::plan::state::{HostState, under_way};
@@ -385,19 +386,6 @@ fn to_be_restarted(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
     let since = ctx.ledger.host(host).ready.max(ctx.ends.get(host).and_then(|end| end.at))?;
     let waits = !kept_off(ctx, host) && !under_way(ctx.ledger, host);
     (waits && ctx.waits_until(since + RETURNS_WITHIN)).then_some(guest.vmid)
-}
-
-/// A guest that was stopped to leave `host` and does not run on its target yet. It may have to come
-/// back, which is impossible once `host` is off.
-fn may_return(ctx: &PlanContext<'_>, host: &HostName) -> Option<(Vmid, HostName)> {
-    ctx.ledger.guests.iter().find_map(|(vmid, record)| {
-        let placed = record.placed.as_ref().filter(|placed| placed.from == *host)?;
-        let look = ctx.seen.guests.get(vmid)?;
-        let lies = look.host == placed.to && look.status == RunState::Stopped;
-        let failed = record.failures.contains_key(&AttemptKind::Restart) && record.should_run();
-        let lately = failed && lies && ctx.waits_until(placed.at + RETURNS_WITHIN);
-        lately.then(|| (*vmid, placed.to.clone()))
-    })
 }
 
 /// A power-off that the votes forbid is not begun. This counts configured votes, and the QDevice as

@@ -25,15 +25,15 @@ use super::capacity::{
 };
 use crate::ledger::{AttemptKind, Failure, StopCause};
 use crate::plan::constraints::affinity::{beside, follows, kept_together};
+use crate::plan::constraints::harm::may_repeat;
 use crate::plan::constraints::load::Margin;
 use crate::plan::constraints::migratable::{
     device_allows_stop, facts, may_ever_go, may_go, migratable, never_goes, unread,
 };
 use crate::plan::constraints::needed::{Dependent, Interruption, is_unneeded, serves_other_hosts};
-use crate::plan::constraints::rules::{
-    backoff, could_not_stop, fallback_hosts, may_try_again, unlocked, waits,
-};
+use crate::plan::constraints::rules::{backoff, could_not_stop, fallback_hosts, unlocked, waits};
 use crate::plan::constraints::shutdown::stops_anyway;
+use crate::plan::constraints::stopped_ha::must_leave;
 use crate::plan::context::PlanContext;
 use crate::reasons::schedule::kept_off;
 use crate::reasons::{Blocked, Blocker, Guest, May, blocked, outage};
@@ -217,14 +217,21 @@ pub fn departures_by_rule<'a>(
     host: &HostName,
 ) -> Vec<GuestEvacuation<'a>> {
     let guests = ctx.guests_on(host).filter(|guest| {
-        guest.status.may_run() || stuck_after_move(*guest) || leaves_stopped(ctx, *guest)
+        let leaves = stuck_after_move(*guest) || leaves_stopped(ctx, *guest);
+        guest.status.may_run() || leaves || must_leave(ctx, *guest) != Ok(None)
     });
     let mut departures: Vec<_> = guests.map(|guest| (guest, departure(ctx, guest))).collect();
     let goal =
         if ctx.drained(host) { PlacementGoal::AsManyAsFit } else { PlacementGoal::AllOrNone };
     assign_targets(ctx, promised, &mut departures, goal);
-    // A stopped guest that finds no other host stays where it is, and keeps nothing on.
-    departures.retain(|(guest, departure)| {
+    departures.retain_mut(|(guest, departure)| {
+        if let Ok(Some(stays)) = must_leave(ctx, *guest) {
+            if departure.as_ref().is_err_and(Blocker::is_lasting) {
+                *departure = stays.lasting();
+            }
+            return true;
+        }
+        // Any other stopped guest that finds no host stays where it is, and keeps nothing on.
         let moves = matches!(
             departure,
             Ok(Departure::Migrate { .. } | Departure::Unassigned { .. })
@@ -464,6 +471,7 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
         RunState::Running => {}
         RunState::Other(_) if !is_halted(guest) => {}
         RunState::Stopped if stuck_after_move(guest) || leaves_stopped(ctx, guest) => {}
+        RunState::Stopped if must_leave(ctx, guest)?.is_some() => {}
         RunState::Unknown => return Err(unreported(ctx, guest)),
         RunState::Other(_) | RunState::Stopped => return in_state(guest).lasting(),
     }
@@ -519,7 +527,7 @@ fn open_targets(
         if ctx.unmeasured(host) {
             return (open, Blocker::temporary(cause!("memory_unread", host)));
         }
-        match may_try_again(ctx, guest.vmid, host).and_then(|()| may_go(ctx, guest, how, host)) {
+        match may_repeat(ctx, guest, host).and_then(|()| may_go(ctx, guest, how, host)) {
             // Hosts that are on for a reason of their own are preferred to those that only stay on
             // for guests.
             Ok(()) => {

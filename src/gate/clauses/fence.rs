@@ -1,0 +1,34 @@
+//! The clause about the HA manager, which fences a host that goes off with one of its guests.
+
+use spot_model::{Answer, Question};
+
+use super::{ask, ask_again, is_fresh};
+use crate::{ClauseInput, ClauseResult};
+
+/// The HA manager fences the host a minute after it has left, even for a stopped guest, and moves
+/// the guest's configuration to another host without its local disks.
+pub(crate) fn no_fence(case: &ClauseInput<'_>) -> ClauseResult {
+    let host = case.host();
+    let recovered = |state: &str| !matches!(state, "error" | "freeze");
+    let managed =
+        case.seen.guests_on(host).filter(|(_, it)| it.ha.as_deref().is_some_and(recovered));
+    let services: Vec<String> = managed.map(|(vmid, guest)| guest.kind.service_id(*vmid)).collect();
+    if services.is_empty() {
+        return ClauseResult::Pass;
+    }
+    let question = Question::HaStatus;
+    let stamped = case.seen.answers.get(&question).filter(|answer| is_fresh(case.seen, answer));
+    let status = match stamped.map(|stamped| &stamped.answer) {
+        Some(Ok(Answer::HaStatus(status))) => status,
+        Some(Err(gap)) => return ask_again(question, gap.to_string()),
+        Some(Ok(_)) | None => return ask([question]),
+    };
+    if status.disarmed.is_some() || status.shutdown_policy.as_deref() == Some("freeze") {
+        return ClauseResult::Pass;
+    }
+    let is_disabled = |sid: &&String| status.requested.get(*sid).is_some_and(|it| it == "disabled");
+    match services.iter().find(|sid| !is_disabled(sid)) {
+        Some(sid) => refuse!("no_fence", host, sid),
+        None => ClauseResult::Pass,
+    }
+}

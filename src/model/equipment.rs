@@ -1,0 +1,65 @@
+//! What a host offers to the guests that move to it, beyond memory and storages.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+
+use super::Moment;
+
+/// PVE names the architecture of a host only if it is not this one.
+pub const USUAL_ARCHITECTURE: &str = "x86_64";
+
+/// What is known of a host. A part that is `None` or empty has not been read.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Equipment {
+    /// `x86_64` or `aarch64`.
+    pub architecture: Option<String>,
+    /// The version of PVE: `9.2.11`.
+    pub version: Option<String>,
+    /// The bridges and VNets that exist there now, without those that are only configured.
+    pub bridges: BTreeSet<String>,
+}
+
+impl Equipment {
+    pub fn architecture(&self) -> &str {
+        self.architecture.as_deref().unwrap_or(USUAL_ARCHITECTURE)
+    }
+
+    /// This equipment, with each part replaced that `newer` knows to be different.
+    #[must_use]
+    pub fn updated_by(&self, newer: &Equipment) -> Equipment {
+        let architecture = newer.architecture.as_ref().filter(|name| *name != self.architecture());
+        Equipment {
+            architecture: architecture.or(self.architecture.as_ref()).cloned(),
+            version: newer.version.as_ref().or(self.version.as_ref()).cloned(),
+            bridges: if newer.bridges.is_empty() { &self.bridges } else { &newer.bridges }.clone(),
+        }
+    }
+}
+
+/// The equipment of a host as far as this run of `spot` has seen it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ObservedEquipment {
+    pub equipment: Equipment,
+    /// When the host's report was last asked for with success. It has the version and the bridges.
+    pub reported: Option<Moment>,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_was_not_read_again_stays_known() {
+        let known = Equipment {
+            architecture: Some("aarch64".into()),
+            version: Some("9.1.10".into()),
+            bridges: ["vmbr0".to_owned()].into(),
+        };
+        assert_eq!(known.updated_by(&Equipment::default()), known);
+        let usual = Equipment { architecture: Some("x86_64".into()), ..Equipment::default() };
+        assert_eq!(known.updated_by(&usual).architecture(), "x86_64");
+        assert_eq!(Equipment::default().updated_by(&usual), Equipment::default(), "it is no news");
+    }
+}

@@ -1,0 +1,126 @@
+//! Which failed requests did harm to a guest that `spot` moved, and when that counts no longer.
+
+use std::time::Duration;
+
+use spot_model::request::{Migration, Request};
+use spot_model::undertaking::InFlight;
+use spot_model::{HostName, RunState, Vmid};
+
+use super::ChangeDetector;
+use super::outcome::failed_at;
+use crate::ledger::{Circumstances, Entry, Harm};
+
+impl ChangeDetector<'_> {
+    /// Notes the harm of a request that has failed for this reason, if it did any.
+    pub(super) fn note_harm(&mut self, asked: &InFlight, why: &str) {
+        let harmed = match &asked.request {
+            _ if asked.was_refused() => None,
+            Request::Migrate { guest, from, to, how, .. } if self.harmed_by_migration(asked) => {
+                Some((*guest, to, self.further_harm(*guest, (from, to), *how, why)))
+            }
+            Request::StartGuest { guest, host, .. } => {
+                self.harm_of_failed_start(*guest, host, why).map(|harm| (*guest, host, harm))
+            }
+            Request::Migrate { .. }
+            | Request::Hibernate { .. }
+            | Request::ShutDownGuest { .. }
+            | Request::ResumeGuest { .. }
+            | Request::Wake { .. }
+            | Request::PowerOff { .. } => None,
+        };
+        if let Some((guest, to, harm)) = harmed {
+            self.note(Entry::GuestHarmed { guest, to: to.clone(), harm: harm.into() });
+        }
+    }
+
+    /// Whether a failed migration has interrupted its guest. If the target went off meanwhile, that
+    /// was the cause, and not the move.
+    fn harmed_by_migration(&self, asked: &InFlight) -> bool {
+        let Request::Migrate { guest, from, to, how, .. } = &asked.request else { return false };
+        let Some(observed) = self.seen.guests.get(guest) else { return false };
+        if !self.seen.is_member(to) || self.ledger.host(to).since > Some(asked.requested_at) {
+            return false;
+        }
+        let arrived = observed.host == *to;
+        let runs = observed.status == RunState::Running;
+        match how {
+            Migration::Offline => false,
+            Migration::Live => arrived && !runs,
+            Migration::Restart if arrived => !runs,
+            Migration::Restart => {
+                let up_since = observed.up_since(self.at);
+                let ran_on = runs && up_since.is_some_and(|since| since < asked.requested_at);
+                observed.host == *from && (!ran_on || self.ignored_its_shutdown(asked))
+            }
+        }
+    }
+
+    /// Whether a container was asked to stop for its migration, and PVE gave up waiting. It may be
+    /// half stopped.
+    fn ignored_its_shutdown(&self, asked: &InFlight) -> bool {
+        let Request::Migrate { timeout_seconds: Some(seconds), .. } = &asked.request else {
+            return false;
+        };
+        let gives_up = asked.requested_at + Duration::from_secs((*seconds).into());
+        failed_at(self.sight(asked)).is_some_and(|failed| failed >= gives_up)
+    }
+
+    /// The harm of the first failed start on the host to which `spot` has moved a guest.
+    fn harm_of_failed_start(&self, guest: Vmid, host: &HostName, why: &str) -> Option<Harm> {
+        let record = self.ledger.guest(guest);
+        let placed = record.placed.as_ref().filter(|placed| placed.to == *host)?;
+        if record.runs().is_some() || record.last.as_ref().is_some_and(|last| last.at > placed.at) {
+            return None;
+        }
+        let harm = match record.harms.get(host).filter(|harm| harm.at >= placed.at) {
+            Some(known) if known.start_failed => return None,
+            Some(known) => Harm { why: why.to_owned(), ..known.clone() },
+            None => self.further_harm(guest, (&placed.from, host), Migration::Offline, why),
+        };
+        Some(Harm { start_failed: true, ..harm })
+    }
+
+    /// The first harm of a move to `to`, or one more.
+    fn further_harm(
+        &self,
+        guest: Vmid,
+        (from, to): (&HostName, &HostName),
+        how: Migration,
+        why: &str,
+    ) -> Harm {
+        let before = self.ledger.guest(guest).harms.get(to);
+        let earlier = before.filter(|harm| harm.from == *from).map(|it| it.circumstances.clone());
+        Harm {
+            from: from.clone(),
+            how,
+            at: self.at,
+            times: before.map_or(0, |harm| harm.times).saturating_add(1),
+            why: why.to_owned(),
+            start_failed: false,
+            circumstances: self.circumstances(guest, from, to).or(earlier.unwrap_or_default()),
+        }
+    }
+
+    fn circumstances(&self, guest: Vmid, from: &HostName, to: &HostName) -> Circumstances {
+        Circumstances {
+            configuration: self.seen.guest_facts(guest).and_then(|facts| facts.checksum),
+            source_version: self.ledger.host(from).equipment.version.clone(),
+            target_version: self.ledger.host(to).equipment.version.clone(),
+        }
+    }
+
+    /// Drops the harms whose circumstances have changed. A guest that has not run since keeps them,
+    /// because they show its way back.
+    pub(super) fn drop_outdated_harms(&mut self) {
+        let mut outdated = Vec::new();
+        for (guest, record) in &self.ledger.guests {
+            for (to, harm) in record.harms.iter().filter(|(to, _)| record.stranded_on(to).is_none())
+            {
+                if harm.circumstances.differ_from(&self.circumstances(*guest, &harm.from, to)) {
+                    outdated.push(Entry::GuestHarmDropped { guest: *guest, to: to.clone() });
+                }
+            }
+        }
+        outdated.into_iter().for_each(|entry| self.note(entry));
+    }
+}

@@ -1,0 +1,104 @@
+//! Whether a move that did harm to its guest may be made again, and what the owner is told of it.
+
+use std::time::Duration;
+
+use spot_messages::{Text, cause, text};
+use spot_model::request::{Move, Request};
+use spot_model::{HostName, Question};
+
+use super::rules::waits;
+use super::target::read_report_if_older;
+use crate::ledger::{AttemptKind, Harm, LeaseOrigin};
+use crate::plan::context::PlanContext;
+use crate::reasons::{Blocked, Guest, May, blocked, for_guest};
+
+/// While a move is barred, the guest's configuration is read this often to see whether it changed …
+const CONFIGURATION_READ_EVERY: Duration = Duration::from_mins(30);
+/// … and the versions of both hosts this often.
+const VERSIONS_READ_EVERY: Duration = Duration::from_hours(6);
+/// After this many failures in a row a migration counts as failing even while it is tried again.
+const FAILING_FROM: u32 = 3;
+
+/// Whether no earlier harm stands against moving a guest to `target`.
+pub fn may_repeat(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> May {
+    let Some(harm) = guest.record.harms.get(target) else { return Ok(()) };
+    if harm.is_of_live_state() && !guest.status.may_run() {
+        return Ok(());
+    }
+    match barred(ctx, guest, target, harm) {
+        None => Ok(()),
+        // For an hour, the guest is neither stopped instead nor is another host woken for it.
+        Some(blocked) if harm.is_of_live_state() && blocked.until.is_some() => blocked.temporary(),
+        Some(blocked) => blocked.lasting(),
+    }
+}
+
+/// The block of a harmful move, unless its pause is over or the owner has asked for it since.
+fn barred(ctx: &PlanContext<'_>, guest: Guest<'_>, to: &HostName, harm: &Harm) -> Option<Blocked> {
+    if is_commanded(ctx, guest, harm) {
+        return None;
+    }
+    let (why, command, guest) = (&harm.why, command_for(guest, to, harm), guest.vmid);
+    match harm.retry_at() {
+        None => Some(blocked!("guest_waits/harmed_twice", guest, to, why, command)),
+        Some(retry) => ctx.waits_until(retry).then(|| {
+            let at = format!("{retry:.0}");
+            blocked!("guest_waits/harmed", guest, to, why, at, command).until(retry)
+        }),
+    }
+}
+
+/// The command that asks for the move: a guest is fetched to a host that it prefers, and leaves
+/// any other when its own host is sent off.
+fn command_for(guest: Guest<'_>, to: &HostName, harm: &Harm) -> Text {
+    let source = if guest.host == *to { &harm.from } else { &guest.host };
+    let mut better = guest.preferred_hosts().iter().take_while(|host| *host != source);
+    if better.any(|host| host == to) {
+        return text!(CAUSES, "remedy/up_guest", vmid = guest.vmid);
+    }
+    text!(CAUSES, "remedy/down", host = source)
+}
+
+/// Whether one of these commands was given after the harm. A door or a wake-up packet does not
+/// count, because nobody has looked at the cause for it.
+fn is_commanded(ctx: &PlanContext<'_>, guest: Guest<'_>, harm: &Harm) -> bool {
+    let by_command = for_guest(ctx, guest.vmid).filter(|lease| {
+        matches!(lease.origin, LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength)
+    });
+    let sent_off = ctx.ledger.host(&guest.host).down_since();
+    let mut commands = by_command.map(|lease| lease.since).chain(sent_off);
+    commands.any(|at| harm.at < at && at <= ctx.now)
+}
+
+/// The blocks of all barred moves, whether or not they are wanted now, so that the owner hears of a
+/// guest that crashed and was started again. What may lift them is read now and then.
+pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
+    let mut blocks = failing_migrations(ctx);
+    for guest in ctx.guests() {
+        for (to, harm) in &guest.record.harms {
+            let Some(blocked) = barred(ctx, guest, to, harm) else { continue };
+            blocks.push(blocked);
+            if guest.lock.is_none() && ctx.seen.is_member(&guest.host) {
+                ctx.ask_every(Question::Guest(guest.vmid), CONFIGURATION_READ_EVERY);
+            }
+            for host in [&harm.from, to] {
+                read_report_if_older(ctx, host, VERSIONS_READ_EVERY);
+            }
+        }
+    }
+    blocks
+}
+
+/// Migrations that keep failing without harm and are being tried again. Their blocks stand
+/// meanwhile, so that the owner gets no all-clear and no new warning for every try.
+fn failing_migrations(ctx: &PlanContext<'_>) -> Vec<Blocked> {
+    let failing = ctx.ledger.in_flight().filter_map(|(undertaking, _, asked)| {
+        let Request::Migrate { guest, from, to, .. } = &asked.request else { return None };
+        let failure = ctx.ledger.guest(*guest).failures.get(&AttemptKind::Guest)?;
+        let host = if matches!(undertaking.purpose, Move::Drain(_)) { from } else { to };
+        let because = failure.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
+        let why = cause!("failed/retrying", times = failure.times, because);
+        (failure.times >= FAILING_FROM).then(|| waits(*guest, host, why))
+    });
+    failing.collect()
+}

@@ -1,0 +1,48 @@
+//! Stopped guests of the HA manager. They use nothing of their host, but it cannot sleep with them:
+//! PVE would fence it, or its watchdog would stay armed.
+//!
+//! So such a guest migrates while it is stopped, and keeps its host on if it cannot.
+
+use std::time::Duration;
+
+use spot_model::{Answer, Question};
+use spot_policy::Inhibitor;
+
+use crate::plan::context::PlanContext;
+use crate::reasons::{Blocked, Blocker, Guest, May, blocked};
+
+/// How often the HA manager is asked while such a guest is on a host that is to sleep.
+const HA_STATUS_READ_EVERY: Duration = Duration::from_mins(5);
+/// An older answer is not used.
+const HA_STATUS_VALID_FOR: Duration = Duration::from_mins(10);
+
+/// Whether a guest has to leave its host although it is stopped. If so, the result is what is
+/// reported when it cannot.
+pub fn must_leave(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Option<Blocked>> {
+    let is_stopped = guest.ha.as_deref() == Some("stopped") && guest.is_plainly_stopped();
+    if !is_stopped || ctx.seen.standalone.is_some() {
+        return Ok(None);
+    }
+    let question = Question::HaStatus;
+    ctx.ask_every(question.clone(), HA_STATUS_READ_EVERY);
+    ctx.seen
+        .age(&question)
+        .filter(|age| *age <= HA_STATUS_VALID_FOR)
+        .ok_or(Blocker::AwaitingData)?;
+    // The inhibitor and the safety check report an answer that is missing.
+    let Some(Answer::HaStatus(status)) = ctx.seen.last_answer(&question) else { return Ok(None) };
+    let (host, sid) = (&guest.host, guest.kind.service_id(guest.vmid));
+    if status.fences_for_stopped(&sid) {
+        return Ok(Some(blocked!("ha/stopped", guest = guest.vmid, host, sid)));
+    }
+    let settings = ctx.policy.host(host);
+    let minds_watchdog = settings.is_some_and(|it| !it.uninhibited.contains(&Inhibitor::Ha));
+    let holds_watchdog = minds_watchdog && status.armed(host) && !ctx.drained(host);
+    Ok(holds_watchdog.then(|| keeps_watchdog_armed(guest)))
+}
+
+/// The HA agent of a host does not go idle while any service is configured there.
+pub fn keeps_watchdog_armed(guest: Guest<'_>) -> Blocked {
+    let sid = guest.kind.service_id(guest.vmid);
+    blocked!("ha/kept_armed", host = guest.host, guest = guest.vmid, sid)
+}

@@ -1,0 +1,113 @@
+//! What a guest needs to start on another host, beyond memory and storages: its architecture, its
+//! bridges and its hook script.
+//!
+//! PVE checks none of them before it moves a container or a stopped VM. What is not known stands
+//! against nothing: the move goes on, and is undone if the guest does not start.
+
+use std::time::Duration;
+
+use spot_messages::{cause, list};
+use spot_model::request::{Migration, Request};
+use spot_model::{GuestFacts, HostName, Question};
+
+use crate::plan::context::{PlanContext, PlannedMove};
+use crate::reasons::{Blocker, Guest, May, blocked};
+
+/// The report of a host that lacks a bridge is read again this often, to see whether it was added.
+const MISSING_BRIDGE_READ_EVERY: Duration = Duration::from_mins(30);
+
+/// Whether both hosts have the same architecture.
+pub fn has_same_architecture(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> May {
+    let own = ctx.ledger.host(&guest.host).equipment.architecture();
+    let other = ctx.ledger.host(target).equipment.architecture();
+    if own == other {
+        return Ok(());
+    }
+    blocked!("obstacle/architecture", guest = guest.vmid, own, target, other).intrinsic()
+}
+
+/// Whether `target` has the bridges of a guest's network cards.
+pub fn has_bridges(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    (facts, how): (&GuestFacts, Migration),
+    target: &HostName,
+) -> May {
+    let bridges = &ctx.ledger.host(target).equipment.bridges;
+    if bridges.is_empty() {
+        // A live migration that lacks a bridge fails without harm, so it waits for no report.
+        let matters = how != Migration::Live && !facts.bridges.is_empty();
+        return if matters { await_first_report(ctx, target) } else { Ok(()) };
+    }
+    let Some(bridge) = facts.bridges.difference(bridges).next() else { return Ok(()) };
+    // The owner may have added the bridge before they booted the target or sent this host off.
+    let changed = ctx.ledger.host(target).ready.max(ctx.ledger.host(&guest.host).down_since());
+    let since_change = changed.and_then(|at| ctx.now.duration_since(at).try_into().ok());
+    let age = since_change.unwrap_or(Duration::MAX).min(MISSING_BRIDGE_READ_EVERY);
+    read_report_if_older(ctx, target, age);
+    blocked!("obstacle/bridge", guest = guest.vmid, bridge, target).intrinsic()
+}
+
+/// A request waits for the first report of its target, unless that cannot be read.
+fn await_first_report(ctx: &PlanContext<'_>, target: &HostName) -> May {
+    let question = Question::Evidence(target.clone());
+    let was_asked = report_age(ctx, target).is_some() || ctx.seen.age(&question).is_some();
+    if was_asked || !ctx.is_for_a_request() || !can_report(ctx, target) {
+        return Ok(());
+    }
+    ctx.ask(question);
+    Err(Blocker::AwaitingData)
+}
+
+/// Asks for the report of a host, which shows its equipment, unless one was asked for lately.
+pub(super) fn read_report_if_older(ctx: &PlanContext<'_>, host: &HostName, than: Duration) {
+    if can_report(ctx, host) && report_age(ctx, host).is_none_or(|age| age > than) {
+        ctx.ask_every(Question::Evidence(host.clone()), than);
+    }
+}
+
+fn report_age(ctx: &PlanContext<'_>, host: &HostName) -> Option<Duration> {
+    Some(ctx.seen.turn_began.since(ctx.seen.equipment.get(host)?.reported?))
+}
+
+fn can_report(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.open_to_guests(host) && ctx.seen.hosts.get(host).is_some_and(|seen| seen.has_url)
+}
+
+/// Whether `target` has the guest's hook script.
+pub fn has_hook_script(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    facts: &GuestFacts,
+    target: &HostName,
+) -> May {
+    let Some(script) = facts.hook_script.as_ref().filter(|script| !script.is_on.is_empty()) else {
+        return Ok(());
+    };
+    let read_at = ctx.seen.answers.get(&Question::Guest(guest.vmid)).map(|it| it.asked.civil);
+    let read_while_off = ctx.open_to_guests(target) && read_at < ctx.ledger.host(target).ready;
+    if read_while_off && ctx.is_for_a_request() {
+        ctx.ask_facts(guest.vmid);
+        return Err(Blocker::AwaitingData);
+    }
+    if script.is_on.get(target) == Some(&false) {
+        let volume = &script.volume;
+        return blocked!("obstacle/hook_script", guest = guest.vmid, volume, target).intrinsic();
+    }
+    Ok(())
+}
+
+/// Adds to the reason of each planned move what its containers may lose on their way.
+pub fn name_optional_mounts(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) {
+    for planned in moves {
+        for request in &planned.requests {
+            let Request::Migrate { guest, to, .. } = request else { continue };
+            let facts = ctx.seen.guest_facts(*guest);
+            if let Some(facts) = facts.filter(|facts| !facts.optional_mounts.is_empty()) {
+                let note =
+                    cause!("without_mounts", guest, mounts = list(&facts.optional_mounts), to);
+                planned.because = format!("{}; {note}", planned.because);
+            }
+        }
+    }
+}

@@ -1,0 +1,69 @@
+//! Undoing a move after which its guest does not run.
+//!
+//! If its old host is to sleep, the guest is first started where it is. Otherwise, or if that fails,
+//! it goes to another host of its rule that stays on, or back. It tries each host only once, and its
+//! old host waits for it for a while.
+
+use std::time::Duration;
+
+use spot_model::request::Migration;
+use spot_model::{HostName, Vmid};
+
+use crate::ledger::{GuestRecord, Harm};
+use crate::plan::constraints::migratable::may_ever_go;
+use crate::plan::context::PlanContext;
+use crate::reasons::{Guest, outage};
+
+/// A start on the new host that has not begun after this time is not waited for any longer.
+const STARTS_IN_PLACE_WITHIN: Duration = Duration::from_mins(3);
+/// A host stays on for this long for a guest that left it running and has not run since.
+const OLD_HOST_WAITS_FOR: Duration = Duration::from_mins(10);
+
+/// The move that began the trouble of a guest that has not run since.
+fn first_harm(record: &GuestRecord) -> Option<&Harm> {
+    record.harms_since_it_ran().map(|(_, harm)| harm).min_by_key(|harm| harm.at)
+}
+
+/// The host to which a guest goes that does not run where `spot` has moved it.
+pub fn retreat(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<HostName> {
+    let (harm, first) = (guest.record.stranded_on(&guest.host)?, first_harm(guest.record)?);
+    let old_host = &first.from;
+    if guest.pinned() || guest.lock.is_some() {
+        return None;
+    }
+    // The HA manager has tried to start its guest already.
+    let is_untried_here = !harm.start_failed && guest.ha.is_none();
+    if is_untried_here
+        && !ctx.takes_in(old_host)
+        && ctx.waits_until(harm.at + STARTS_IN_PLACE_WITHIN)
+    {
+        return None;
+    }
+    let is_untried = |host: &&HostName| guest.record.stranded_on(host).is_none();
+    let mut others = guest.preferred_hosts().iter().filter(is_untried);
+    let other = others.find(|host| ctx.takes_in(host) && may_ever_go(ctx, guest, host));
+    // A guest returns to the host where it ran, even if that host was about to sleep.
+    let ran_there = first.how != Migration::Offline;
+    let takes_it_back = ctx.takes_in(old_host) || (ran_there && ctx.open_to_guests(old_host));
+    other.or(Some(old_host).filter(is_untried).filter(|_| takes_it_back)).cloned()
+}
+
+/// Whether a guest is stopped because its move to another host failed. It is started again, even on
+/// a host that was about to sleep.
+pub fn has_retreated(guest: Guest<'_>) -> bool {
+    first_harm(guest.record).is_some() && guest.record.stranded_on(&guest.host).is_none()
+}
+
+/// A guest that left `host` running and has not run since, with the host that it is on. It may have
+/// to come back, which is impossible once `host` is off. A battery does not last for that.
+pub fn may_return(ctx: &PlanContext<'_>, host: &HostName) -> Option<(Vmid, HostName)> {
+    let mut elsewhere =
+        ctx.guests().filter(|guest| guest.host != *host && guest.record.should_run());
+    let awaited = elsewhere.find(|guest| {
+        first_harm(guest.record).is_some_and(|harm| {
+            let left_it_running = harm.from == *host && harm.how != Migration::Offline;
+            left_it_running && ctx.waits_until(harm.at + OLD_HOST_WAITS_FOR)
+        })
+    })?;
+    outage::of(ctx, host, None).is_none().then(|| (awaited.vmid, awaited.host.clone()))
+}

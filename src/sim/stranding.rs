@@ -1,0 +1,187 @@
+//! What a guest needs to start on a host, and the rule that a guest which ran before an API token
+//! moved it is not left stopped.
+//!
+//! PVE moves a container or a stopped VM without looking at the target. Only the start fails there.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::{HostName, Vmid};
+
+use super::guests::{Guest, GuestRunState};
+use super::tally::SafetyRule;
+use super::world::{QueuedEvent, World};
+
+/// By then a caller has tried to start a guest that its move left stopped, or to move it on.
+const TRIED_WITHIN: Duration = Duration::from_mins(15);
+/// For this long after a fault, a caller may lack what PVE tells about a target.
+const UNINFORMED_FOR: Duration = Duration::from_mins(15);
+
+/// The moves of API tokens that left a guest stopped, and what may excuse their caller.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Stranding {
+    /// When each of these moves began. A further request for the guest removes it.
+    pub untried: BTreeMap<Vmid, Timestamp>,
+    /// The last event of the script, or the last answer that went wrong.
+    pub last_fault: Option<Timestamp>,
+    /// The last command, signal or edge of a window.
+    pub last_news: Option<Timestamp>,
+}
+
+impl Guest {
+    /// The bridges of its network cards.
+    fn bridges(&self) -> impl Iterator<Item = &str> {
+        let cards = self.config.iter().filter(|(key, _)| key.starts_with("net"));
+        let options = cards.flat_map(|(_, line)| line.split(','));
+        let usual = (!self.config.contains_key("net0")).then_some("vmbr0");
+        options.filter_map(|option| option.strip_prefix("bridge=")).chain(usual)
+    }
+
+    /// The storages of which it mounts a folder.
+    fn bound_storages(&self) -> impl Iterator<Item = &str> {
+        let mounts = self.config.iter().filter(|(key, _)| key.starts_with("mp"));
+        mounts.filter_map(|(_, line)| line.strip_prefix("/mnt/pve/")?.split(['/', ',']).next())
+    }
+}
+
+impl World {
+    /// PVE's error if a guest is started on a host that lacks something that every token can see.
+    fn visible_lack(&self, guest: &Guest, host: &HostName) -> Option<String> {
+        let there = &self.hosts[host];
+        if there.architecture != guest.architecture {
+            return Some("Exec format error".into());
+        }
+        if let Some(bridge) = guest.bridges().find(|name| !there.bridges.contains(*name)) {
+            return Some(format!("bridge '{bridge}' does not exist"));
+        }
+        let missing = guest.bound_storages().find(|name| {
+            let hosts = self.storages.get(*name).and_then(|storage| storage.file.hosts.as_ref());
+            hosts.is_some_and(|hosts| !hosts.contains(host))
+        });
+        missing.map(|name| format!("directory '/mnt/pve/{name}' does not exist"))
+    }
+
+    /// PVE's error if a guest is started on a host that lacks something its configuration names.
+    pub(crate) fn lack(&self, guest: &Guest, host: &HostName) -> Option<String> {
+        let script = guest.config.get("hookscript").filter(|volume| {
+            let is_shared = volume.split(':').next().is_some_and(|name| self.is_shared(name));
+            !is_shared && !self.hosts[host].snippets.contains(*volume)
+        });
+        self.visible_lack(guest, host).or(script.map(|volume| {
+            format!(
+                "hookscript error for {} on pre-start: script '{volume}' does not exist",
+                guest.vmid
+            )
+        }))
+    }
+
+    /// PVE's error if a guest cannot start on the host that it is on.
+    pub(crate) fn start_error(&self, guest: &Guest) -> Option<String> {
+        let starts = guest.starts_on.as_ref().is_none_or(|hosts| hosts.contains(&guest.host));
+        let failed = || format!("startup for {} {} failed", guest.kind_in_capitals(), guest.vmid);
+        self.lack(guest, &guest.host).or_else(|| (!starts).then(failed))
+    }
+
+    /// Counts the restart of a container on a host where PVE shows that it cannot start.
+    pub(crate) fn count_restart_on(&mut self, guest: &Guest, target: &HostName) {
+        let informed = self.stranding.last_fault.is_none_or(|at| at + UNINFORMED_FOR < self.now);
+        if let Some(error) = self.visible_lack(guest, target).filter(|_| informed) {
+            let what = format!("guest {} was asked to restart on {target}: {error}", guest.vmid);
+            self.broken(SafetyRule::Guests, what);
+        }
+    }
+
+    /// A move that a token `began` has left a guest stopped that ran before.
+    pub(crate) fn watch_stranded(&mut self, guest: Vmid, began: Timestamp) {
+        self.stranding.untried.insert(guest, began);
+        self.after(TRIED_WITHIN, QueuedEvent::Stranded(guest, began));
+    }
+
+    /// Counts a guest for which nothing was tried since, although nothing else has happened.
+    pub(crate) fn count_stranded(&mut self, vmid: Vmid, began: Timestamp) {
+        let Stranding { untried, last_fault, last_news } = &self.stranding;
+        let is_excused =
+            untried.get(&vmid) != Some(&began) || *last_fault.max(last_news) > Some(began);
+        let Some(guest) = self.guests.get(&vmid).filter(|_| !is_excused) else { return };
+        let host = &guest.host;
+        let could_try = self.hosts[host].phase.api_answers() && self.quorate(host);
+        if guest.run == GuestRunState::Stopped && guest.lock.is_none() && could_try {
+            let what = format!("guest {vmid} ran before its move to {host}, and was left stopped");
+            self.broken(SafetyRule::Guests, what);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::answer::{ApiRequest, answer};
+
+    const WORLD: &str = "
+hosts:
+  - { name: a, bridges: [vmbr0, iot], snippets: ['local:snippets/up.sh'] }
+  - { name: b }
+  - { name: arm, architecture: aarch64 }
+storages: [{ name: s, shared: true }, { name: local }, { name: films, shared: true, hosts: [a] }]
+guests:
+  - { vmid: 100, kind: ct, host: a }
+  - { vmid: 101, kind: ct, host: a, config: { net1: 'name=eth1,bridge=iot' } }
+  - { vmid: 102, kind: ct, host: a, config: { mp0: '/mnt/pve/films,mp=/films,shared=1' } }
+  - { vmid: 103, kind: ct, host: a, config: { hookscript: 'local:snippets/up.sh' } }
+  - { vmid: 104, kind: vm, host: a, state: stopped, ha: stopped }
+tokens: [{ id: 'u@pve!t', secret: s }]
+";
+
+    fn post(world: &mut World, path: &str, form: &[(&str, &str)]) {
+        let request = ApiRequest {
+            method: "POST".into(),
+            path: path.into(),
+            query: Vec::new(),
+            form: form.iter().map(|(key, value)| ((*key).into(), (*value).into())).collect(),
+            authorization: Some("PVEAPIToken=u@pve!t=s".into()),
+        };
+        assert_eq!(answer(world, &"a".into(), &request).status, 200, "{path}");
+    }
+
+    fn pass(world: &mut World, minutes: u64) {
+        world.advance_to(world.now() + Duration::from_mins(minutes));
+    }
+
+    #[test]
+    fn a_container_stays_stopped_on_a_host_that_lacks_what_it_needs() {
+        for (guest, target, runs, broken) in [
+            (100, "b", true, 0),
+            (100, "arm", false, 2),
+            (101, "b", false, 2),
+            (102, "b", false, 2),
+            // No token of spot sees a hook script, so only leaving the guest stopped counts.
+            (103, "b", false, 1),
+        ] {
+            let mut world = World::read(WORLD).unwrap();
+            let path = format!("/nodes/a/lxc/{guest}/migrate");
+            post(&mut world, &path, &[("target", target), ("restart", "1")]);
+            pass(&mut world, 20);
+            let moved = world.guest(Vmid(guest)).unwrap();
+            assert_eq!((moved.host.as_str(), moved.run == GuestRunState::Running), (target, runs));
+            assert_eq!(world.tally().promises_broken.len(), broken, "{guest} to {target}");
+        }
+    }
+
+    #[test]
+    fn a_host_that_goes_off_with_a_stopped_ha_guest_is_fenced() {
+        for (more, state, broken, moves) in [
+            ("", "stopped", 1, true),
+            ("shutdown_policy: migrate", "stopped", 1, false),
+            ("shutdown_policy: freeze", "stopped", 0, false),
+            ("", "disabled", 0, false),
+        ] {
+            let text = WORLD.replace("ha: stopped", &format!("ha: {state}")) + more;
+            let mut world = World::read(&text).unwrap();
+            post(&mut world, "/nodes/a/status", &[("command", "shutdown")]);
+            pass(&mut world, 5);
+            assert_eq!(world.tally().promises_broken.len(), broken, "{state} {more}");
+            assert_eq!(world.guest(Vmid(104)).unwrap().host.as_str() != "a", moves);
+        }
+    }
+}

@@ -1,0 +1,26 @@
+# The first migration of container 201 fails before the container is stopped.
+# Nothing was interrupted, so the move is tried again that evening, and host2 sleeps.
+home: reference
+hosts: [{ name: host2, state: on }, { name: host3, state: off }]
+guests:
+  - vmid: 201
+    kind: ct
+    name: media
+    host: host2
+    disks: [{ storage: nas }]
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true }, enforce: true }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  guests:
+    - { match: { vmid: [201] }, prefer: [host2, host1], restart: true }
+  policies:
+    - { name: day, hosts: [host2], run: [{ from: "08:00", for: 10h }] }
+begins: Mon 17:00
+events:
+  - { at: "Mon 17:55", answers: { path: /migrate, method: POST, how: { status: 500 } } }
+ends: Mon 19:00
+expect:
+  - { at: "Mon 18:55", running: { 201: host1 }, off: [host2] }

@@ -1,0 +1,28 @@
+# Container 201 has a volume of 500 GiB on local storage with `shared=1`.
+# PVE heeds that option only for bind and device mounts, and would copy the volume while the container is down.
+# It counts as a local disk, so the container stays.
+home: reference
+hosts: [{ name: host2, state: on }, { name: host3, state: off }]
+storages: [{ name: local-zfs, kind: zfspool }]
+guests:
+  - vmid: 201
+    kind: ct
+    name: media
+    host: host2
+    disks: [{ storage: nas }]
+    config: { mp0: "local-zfs:subvol-201-disk-1,mp=/data,shared=1,size=500G" }
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true }, enforce: true }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  guests:
+    - { match: { vmid: [201] }, prefer: [host2, host1], restart: true }
+  policies:
+    - { name: day, hosts: [host2], run: [{ from: "08:00", for: 10h }] }
+begins: Mon 17:00
+ends: Mon 19:00
+expect:
+  - { running: { 201: host2 }, at_most: { moves: 0 } }
+  - { at: "Mon 18:45", told: [201] }
