@@ -19,6 +19,7 @@ pub const ROWS: &[Row] = &[
     ("belongs", "it belongs on {host}", ""),
     ("boot_unread", "its boot time is not known yet", ""),
     ("card_taken", "guest {holder} uses its PCI card on {host}", ""),
+    ("night/obstacle", "{why}; guest {guest} {sentence}", ""),
     ("night/woken", "{host} is to be woken in place of a more expensive host: {why}", ""),
     ("cpu_short", "the processors of {host} would be too busy", ""),
     ("checked_again", "it answers; spot checks it once more", ""),

@@ -105,6 +105,15 @@ fn the_outlook_for_the_night_follows_a_moved_guest_a_command_and_a_policy_at_onc
 }
 
 #[test]
+fn the_outlook_for_the_night_names_what_a_guest_would_miss_on_another_host() {
+    let night = Said::of_story("a-container-stays-with-its-hook-script").last().night;
+    let [carrier] = &night[..] else { panic!("{night:?}") };
+    let missing = "guest 201 needs the hook script local:snippets/mount.sh, which host1 does not";
+    assert!(carrier.sentence.contains(missing), "{carrier:?}");
+    assert!(carrier.remedy.starts_with("copy the script to host1"), "{carrier:?}");
+}
+
+#[test]
 fn an_exchange_of_hosts_is_announced_with_its_time() {
     let said = Said::of(&format!(
         "{HOSTS}

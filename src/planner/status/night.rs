@@ -7,7 +7,7 @@ use spot_policy::GuestTraits;
 
 use super::hosts::StatusInputs;
 use crate::plan::Carrier;
-use crate::reasons::CarriedGuests;
+use crate::reasons::{Blocked, CarriedGuests};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CarrierView {
@@ -21,15 +21,20 @@ pub struct CarrierView {
 
 impl CarrierView {
     pub(super) fn of(
-        Carrier { host, carries }: &Carrier,
+        Carrier { host, carries, obstacle }: &Carrier,
         inputs: &StatusInputs<'_>,
     ) -> CarrierView {
-        let why = carries.coded().1;
+        let (why, remedy) = match obstacle {
+            Some((guest, Blocked { sentence, remedy, .. })) => {
+                let why = carries.coded().1;
+                (cause!("night/obstacle", why, guest, sentence), remedy.to_string())
+            }
+            None => (carries.coded().1, remedy(host, carries, inputs)),
+        };
         let sentence = match inputs.seen.is_member(host) {
             true => reason!("night", host, why),
             false => cause!("night/woken", host, why),
         };
-        let remedy = remedy(host, carries, inputs);
         CarrierView { host: host.clone(), guests: carries.guests.clone(), sentence, remedy }
     }
 }

@@ -3,18 +3,21 @@
 //!
 //! It is the pool's own choice, made for the guests as they are now.
 
-use spot_model::HostName;
+use spot_model::{HostName, Vmid};
 
 use super::choice::PoolProblem;
+use crate::plan::constraints::migratable::unfit_preferred_hosts;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::evacuation::stuck;
-use crate::reasons::{CarriedGuests, ReasonSource};
+use crate::reasons::{Blocked, Blocker, CarriedGuests, ReasonSource};
 
 /// A host that stays on at night.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Carrier {
     pub host: HostName,
     pub carries: CarriedGuests,
+    /// One of these guests, with what it would miss on another host that it prefers.
+    pub obstacle: Option<(Vmid, Blocked)>,
 }
 
 pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
@@ -33,5 +36,19 @@ pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
         Some((host.clone(), CarriedGuests { guests, full: Vec::new(), bytes: 0 }))
     });
     carriers.extend(held);
-    carriers.into_iter().map(|(host, carries)| Carrier { host, carries }).collect()
+    let carrier = |(host, carries)| Carrier { obstacle: obstacle(ctx, &carries), host, carries };
+    carriers.into_iter().map(carrier).collect()
+}
+
+/// The first obstacle of guests that do not stay for lack of room.
+fn obstacle(ctx: &PlanContext<'_>, carries: &CarriedGuests) -> Option<(Vmid, Blocked)> {
+    let mut bound = ctx
+        .guests()
+        .filter(|guest| carries.full.is_empty() && carries.guests.contains(&guest.vmid));
+    bound.find_map(|guest| {
+        unfit_preferred_hosts(ctx, guest).into_iter().find_map(|blocker| match blocker {
+            Blocker::Intrinsic(obstacle) => Some((guest.vmid, obstacle)),
+            Blocker::AwaitingData | Blocker::Temporary(_) | Blocker::Lasting(_) => None,
+        })
+    })
 }
