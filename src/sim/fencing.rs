@@ -80,7 +80,7 @@ impl World {
         }
     }
 
-    /// A host has left in order. Its shutdown policy decides whether it is fenced `after` this time.
+    /// A host has left in order. Its shutdown policy decides if it is fenced `after` this time.
     pub(crate) fn ha_may_fence(&mut self, host: &HostName, after: Duration) {
         let reboots = self.hosts[host].asked_off.is_some_and(|asked| asked.reboot);
         let fences = match self.shutdown_policy.as_deref() {

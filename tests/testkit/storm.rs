@@ -4,6 +4,7 @@
 //! written as a line of a script, ready for a story.
 
 mod features;
+mod fragile;
 mod in_use;
 mod needs;
 
@@ -22,6 +23,7 @@ use spot_sim::script::{Load, Share, Subject, Wrong};
 use spot_sim::{Event as Fault, FaultScope, Scripted, World, draw_faults, draw_machine_faults};
 
 pub use self::features::{Feature, Features};
+use self::fragile::Weakness;
 use crate::home::{self, Event, Halt, Home, Played, Refused};
 use crate::story;
 
@@ -129,6 +131,10 @@ pub fn drawn(seed: u64) -> Drawn {
     if features.has(Feature::Needs) {
         needs::add_guests(&mut world, sleeper(shape), &disks);
     }
+    let weakness = (features.has(Feature::Fragile) && shape != SINGLE).then(|| Weakness::of(seed));
+    if let Some(weakness) = weakness {
+        weakness.add_guest(&mut world, &disks);
+    }
     let policies = policies(&mut random, shape, night.is_some(), &features);
     let mut drawn =
         Drawn { seed, shape, features: features.clone(), world, policies, rows: Vec::new() };
@@ -169,6 +175,9 @@ pub fn drawn(seed: u64) -> Drawn {
     }
     if features.has(Feature::InUse) {
         drawn.rows.extend(in_use::loads(seed, STORM).into_iter().map(Row::Fault));
+    }
+    if let Some(weakness) = weakness {
+        drawn.rows.extend(weakness.faults(seed, STORM).into_iter().map(Row::Fault));
     }
     drawn
 }
@@ -410,6 +419,9 @@ fn policies(
     }
     if features.has(Feature::Needs) {
         written = needs::with_rules(&written, host, if by_night { "1-3" } else { "8-10" });
+    }
+    if features.has(Feature::Fragile) && !alone {
+        written = written.replace("guests:\n", fragile::RULE);
     }
     written += match random.u8(..16) {
         0 => "quorum: { spare: 1, qnetd: outside }\n",

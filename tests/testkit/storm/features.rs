@@ -31,6 +31,8 @@ pub enum Feature {
     InUse,
     /// A NAS in a VM serves a storage and a share to other guests.
     Needs,
+    /// In a cluster, the moves of one guest go wrong, or it is a stopped HA guest.
+    Fragile,
 }
 
 /// Each feature is in one of this many storms. A new one goes to the end, so that a seed keeps the
@@ -48,6 +50,7 @@ const ONE_IN: &[(Feature, u32)] = &[
     (Feature::Restarts, 2),
     (Feature::InUse, 3),
     (Feature::Needs, 4),
+    (Feature::Fragile, 4),
 ];
 
 /// The features of one storm.

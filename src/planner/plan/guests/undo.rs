@@ -1,8 +1,8 @@
 //! Undoing a move after which its guest does not run.
 //!
-//! If its old host is to sleep, the guest is first started where it is. Otherwise, or if that fails,
-//! it goes to another host of its rule that stays on, or back. It tries each host only once, and its
-//! old host waits for it for a while.
+//! If its old host is to sleep, the guest is first started where it is. Otherwise, or if that
+//! fails, it goes to another host of its rule that stays on, or back. It tries each host only once,
+//! and its old host waits for it for a while.
 
 use std::time::Duration;
 
