@@ -40,7 +40,7 @@ pub const ROWS: &[Row] = &[
         "give the machine of spot an address in that subnet; for VLAN 20 on `vmbr0.20`",
     ),
     (
-        "door_unusable/capability",
+        "door_not_permitted",
         "door {door} wakes nothing, because the service lacks the capability CAP_NET_RAW",
         "`spot doctor` shows how to grant it",
     ),

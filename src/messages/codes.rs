@@ -85,6 +85,7 @@ codes! {
         Door "door"
         DoorAddressTaken "door_address_taken"
         DoorInVain "door_in_vain"
+        DoorNotPermitted "door_not_permitted"
         DoorUnusable "door_unusable"
         DrainedLong "drained_long"
         Evidence "evidence"

@@ -50,10 +50,14 @@ pub const ROWS: &[Row] = &[
         "{client} called port {port} of {door} at {since}, which keeps it on for {idle}",
         "",
     ),
-    ("door/address", "while it is off, requests to {address} at port {ports} start it", ""),
+    (
+        "door/address",
+        "door {door} listens at {address}, port {ports}, while its guest or machine is off",
+        "",
+    ),
     (
         "door/reconnecting",
-        "{clients} kept calling after the shutdown, and must be silent for {idle} to start it",
+        "{clients} kept calling after the shutdown, and must first be silent for {idle}",
         "",
     ),
     ("door/host", "{host} is also on while {door} gets requests, and for {idle} afterwards", ""),

@@ -407,6 +407,20 @@ fn bytes(text: &str) -> Option<u64> {
 mod tests {
     use super::*;
 
+    #[test]
+    fn fixed_addresses_come_from_a_container_or_from_cloud_init() {
+        let config = [
+            ("net0", "name=eth0,gw=192.0.2.1,hwaddr=BC:24:11:00:00:01,ip=192.0.2.60/24,ip6=auto"),
+            ("net1", "name=eth1,hwaddr=BC:24:11:00:00:02,ip=dhcp"),
+            ("net2", "virtio=BC:24:11:00:00:03,bridge=vmbr0,tag=20"),
+            ("ipconfig2", "gw=198.51.100.1,ip=198.51.100.7/24"),
+            ("ipconfig3", "ip=203.0.113.9/24"),
+        ];
+        let found = addresses(&config.map(|(key, line)| (key.into(), line.into())).into());
+        let found: Vec<_> = found.iter().map(|(ip, mac)| (ip.to_string(), mac.0[5])).collect();
+        assert_eq!(found, [("192.0.2.60".into(), 1), ("198.51.100.7".into(), 3)]);
+    }
+
     fn config(lines: &[(&str, &str)]) -> BTreeMap<String, String> {
         lines.iter().map(|(k, v)| ((*k).to_owned(), (*v).to_owned())).collect()
     }

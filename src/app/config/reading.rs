@@ -188,9 +188,10 @@ impl<'f> ConfigReader<'f> {
         let page = get("page").and_then(|at| self.page(at));
         let listens = page.as_ref().map(|page| page.listen);
         let machines: Vec<&HostName> = beside.machines.keys().collect();
-        let opened = get("doors").map_or_else(BTreeMap::new, |at| {
+        let mut opened = get("doors").map_or_else(BTreeMap::new, |at| {
             self.doors(at, &names, &machines, get("page").is_some(), listens)
         });
+        doors::ignore_hosts(&mut opened, apis.iter().map(|(_, api)| api.url.as_str()));
         let signals = get("signals").map_or_else(BTreeMap::new, |at| self.signals(at));
         let (price, price_signal) = get("price").and_then(|at| self.price(at, &signals)).unzip();
         let checks = get("checks").map_or_else(BTreeMap::new, |at| self.checks(at));

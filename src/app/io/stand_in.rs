@@ -17,7 +17,7 @@ use frames::Frame;
 use network::Interface;
 use protocol::{Action, StandIn};
 pub use socket::is_permitted;
-use socket::{FrameSocket, Hearing};
+use socket::{FilteredSocket, Hearing};
 use spot_model::Mac;
 use spot_model::door::{Caller, Duty, Sleeper, StandInOrder, StandInReport};
 use tokio::sync::watch;
@@ -57,7 +57,7 @@ pub async fn listen(mut orders: watch::Receiver<StandInOrder>, bell: impl Doorbe
 
 /// The MAC address that answers for the address of `sleeper`, if any does.
 pub async fn who_answers(interface: &Interface, sleeper: &Sleeper) -> io::Result<Option<Mac>> {
-    let socket = FrameSocket::open(interface, sleeper.address)?;
+    let socket = FilteredSocket::open(interface, sleeper.address)?;
     for _ in 0..protocol::ASKED_TIMES {
         socket.send(&frames::arp_request(interface.mac, interface.address, sleeper.address))?;
         let until = now() + protocol::ANSWERS_WITHIN;
@@ -84,7 +84,7 @@ struct Listener<B> {
 }
 
 struct Session {
-    socket: FrameSocket,
+    socket: FilteredSocket,
     protocol: StandIn,
 }
 
@@ -107,14 +107,14 @@ impl<B: Doorbell> Listener<B> {
         let interface = Interface::in_subnet_of(order.sleeper.address).map_err(failure)?;
         let interface = interface.ok_or(StandInReport::NoInterface)?;
         if let Some(mut session) = former.filter(|it| it.protocol.is_for(&interface, order)) {
-            session.protocol.follow(order.clone());
+            session.protocol.follow(interface, order.clone());
             return Ok(Some(session));
         }
         if !matches!(order.duty, Duty::StandIn | Duty::StandInWhileStarting) {
             // The owner is told before the door is needed.
             return if is_permitted() { Ok(None) } else { Err(StandInReport::NotPermitted) };
         }
-        let socket = FrameSocket::open(&interface, order.sleeper.address).map_err(failure)?;
+        let socket = FilteredSocket::open(&interface, order.sleeper.address).map_err(failure)?;
         let protocol = StandIn::new(interface, order.clone(), now() - self.began);
         Ok(Some(Session { socket, protocol }))
     }

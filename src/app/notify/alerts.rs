@@ -450,7 +450,9 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
         }
         BlockCode::DeviceSilent => (AlertKind::Quorum, Severity::Warning, A_MINUTE),
         BlockCode::DoorAddressTaken => (AlertKind::Guests, Severity::Warning, A_MINUTE),
-        BlockCode::DoorUnusable => (AlertKind::Service, Severity::Warning, TEN_MINUTES),
+        BlockCode::DoorNotPermitted | BlockCode::DoorUnusable => {
+            (AlertKind::Service, Severity::Warning, TEN_MINUTES)
+        }
         BlockCode::DoorInVain => (AlertKind::Guests, Severity::Remark, AT_ONCE),
         BlockCode::SocketOff => (AlertKind::Hosts, Severity::Urgent, AT_ONCE),
         BlockCode::ConfigRose => (AlertKind::Hosts, Severity::Urgent, AT_ONCE),

@@ -10,8 +10,10 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_backend::Backend;
-use spot_model::door::{Caller, Duty, OwnAddress, Sleeper, StandInOrder, StandInReport};
-use spot_model::{Door, DoorTarget, Mode, Moment, Observation};
+use spot_model::door::{
+    AddressRange, Caller, Duty, Ignored, OwnAddress, Sleeper, StandInOrder, StandInReport,
+};
+use spot_model::{Door, DoorTarget, HostName, Mode, Moment, Observation};
 use spot_planner::ledger::{Entry, Ledger};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::door_address::{self, DoorAddressView, Sleep};
@@ -38,6 +40,8 @@ pub type StandInReports = BTreeMap<String, StandInReport>;
 pub(super) struct DoorAddresses {
     /// By the holder of the door's lease.
     watches: BTreeMap<String, AddressWatch>,
+    /// The address of each host as it was last seen: PVE may not name that of a host that is off.
+    host_addresses: BTreeMap<HostName, IpAddr>,
     /// The orders of this turn. A turn that decides nothing leaves none, and so silences all doors.
     decided: StandInOrders,
     orders: watch::Sender<StandInOrders>,
@@ -104,13 +108,29 @@ impl AddressWatch {
             }
             StandInReport::Taken(mac) => Some(blocked!("door_address_taken", door, address, mac)),
             StandInReport::NoInterface => Some(blocked!("door_unusable/interface", door, address)),
-            StandInReport::NotPermitted => Some(blocked!("door_unusable/capability", door)),
+            StandInReport::NotPermitted => Some(blocked!("door_not_permitted", door)),
             StandInReport::Failed(why) => Some(blocked!("door_unusable/failed", door, why)),
         }
     }
 }
 
 impl DoorAddresses {
+    fn learn_host_addresses(&mut self, seen: &Observation) {
+        for (name, host) in seen.hosts.iter().filter(|(name, _)| !seen.is_machine(name)) {
+            let address = host.address.as_ref().and_then(|address| address.parse().ok());
+            self.host_addresses.extend(address.map(|address| (name.clone(), address)));
+        }
+    }
+
+    /// What a door ignores at its address. The hosts probe their storages every ten seconds.
+    fn ignored(&self, door: &Door) -> Ignored {
+        let of_apis = door.own_address.iter().flat_map(|own| &own.api_addresses);
+        let hosts = self.host_addresses.values().chain(of_apis);
+        let mut ignored = door.ignored.clone();
+        ignored.clients.extend(hosts.map(|address| AddressRange::from(*address)));
+        ignored
+    }
+
     /// Ends a turn: tells the listeners what it has decided.
     pub(super) fn give_orders(&mut self) {
         let decided = std::mem::take(&mut self.decided);
@@ -143,11 +163,11 @@ impl<S: Backend> Service<S> {
             // Nothing is decided before the first turn, and its plan judges the request.
             None => self.last_observation.is_none() && !ran_last(&door, ledger),
         };
-        let ports = door.own_address.iter().flat_map(|own| &own.ports);
-        let is_its_port = ports.into_iter().any(|it| caller.port.is_some_and(|to| it.contains(to)));
+        let mut ports = door.own_address.iter().flat_map(|own| &own.ports);
+        let is_its_port = ports.any(|it| caller.port.is_some_and(|to| it.contains(to)));
         if !stands_in
             || !is_its_port
-            || door_address::ignored(&door, seen).has_client(caller.client)
+            || self.door_addresses.ignored(&door).has_client(caller.client)
         {
             return false;
         }
@@ -164,6 +184,7 @@ impl<S: Backend> Service<S> {
         seen: &Observation,
         now: Moment,
     ) -> Result<(), JournalError> {
+        self.door_addresses.learn_host_addresses(seen);
         self.door_addresses.watches.retain(|holder, _| seen.doors.contains_key(holder));
         for (holder, door) in &seen.doors {
             let ledger = self.store.ledger();
@@ -210,7 +231,7 @@ impl<S: Backend> Service<S> {
         if let Some(sleeper) = sleeper {
             plan.blocked.extend(watch.trouble(name, &sleeper, &report, now.civil));
             let (ports, gateway) = (own.ports.clone(), own.gateway);
-            let ignored = door_address::ignored(door, seen);
+            let ignored = self.door_addresses.ignored(door);
             let order = StandInOrder { duty, sleeper, ports, gateway, ignored, reconnecting };
             self.door_addresses.decided.insert(name.to_owned(), order);
         }

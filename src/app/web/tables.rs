@@ -60,6 +60,7 @@ pub(super) fn coming(ctx: &PageContext<'_>, windows: &[WindowView]) -> Markup {
             @for door in &ctx.status().doors {
                 p.small {
                     (ctx.localise(&door.describe())) "."
+                    @for sentence in door.describe_address() { br; (sentence) "." }
                     @if let Some(address) = start_anyway(door).filter(|_| ctx.offers_actions()) {
                         " It stays closed now. "
                         a href=(address) { (phrase!(PAGE, "start_anyway")) }

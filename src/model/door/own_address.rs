@@ -91,6 +91,8 @@ pub struct OwnAddress {
     pub mac: Option<Mac>,
     pub ports: Vec<PortRange>,
     pub gateway: Gateway,
+    /// The addresses at which `spot.yaml` reaches the hosts. They wake nothing.
+    pub api_addresses: Vec<IpAddr>,
 }
 
 /// The sender of a request at a door.

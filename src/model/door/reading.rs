@@ -90,7 +90,8 @@ pub fn own_address<'n>(
     let gateway = get("gateway").and_then(|at| {
         parsed(reader, &at, "write `ignore`, `wakes` or the IPv4 address of the router", gateway)
     });
-    let own = OwnAddress { address, mac, ports, gateway: gateway.unwrap_or_default() };
+    let gateway = gateway.unwrap_or_default();
+    let own = OwnAddress { address, mac, ports, gateway, api_addresses: Vec::new() };
     (reader.errors() == errors).then_some(Some(own))
 }
 

@@ -7,13 +7,13 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_model::door::{AddressRange, Ignored, OwnAddress, Sleeper};
+use spot_model::door::{OwnAddress, Sleeper};
 use spot_model::{Door, DoorTarget, HostName, Mac, Observation, RunState, Tier, Vmid};
 use spot_policy::Policy;
 
 use super::Blocked;
 use crate::blocked;
-use crate::ledger::{Ledger, Presence, WakesInVain};
+use crate::ledger::{LeaveCause, Ledger, Presence, WakesInVain};
 
 /// The owner is told of a client after this many wakes in vain …
 const WAKES_IN_VAIN: u32 = 3;
@@ -68,17 +68,10 @@ pub fn stopped_at(door: &Door, ledger: &Ledger) -> Option<Timestamp> {
             record.last.as_ref().filter(|_| record.runs().is_none()).map(|last| last.at)
         }
         DoorTarget::GuestNamed(_) => None,
-        DoorTarget::Host(machine) => ledger.host(machine).off.and_then(|off| off.gone),
+        DoorTarget::Host(machine) => {
+            ledger.host(machine).off.filter(|off| off.by != LeaveCause::BeforeFirstLook)?.gone
+        }
     }
-}
-
-/// What the door ignores at its address. The hosts probe their storages every ten seconds.
-pub fn ignored(door: &Door, seen: &Observation) -> Ignored {
-    let hosts = seen.hosts.iter().filter(|(host, _)| !seen.is_machine(host));
-    let addresses = hosts.filter_map(|(_, host)| host.address.as_ref()?.parse::<IpAddr>().ok());
-    let mut ignored = door.ignored.clone();
-    ignored.clients.extend(addresses.map(AddressRange::from));
-    ignored
 }
 
 /// The address and the card that a door stands in for. `Ok(None)`: its guest is not seen, or its

@@ -109,7 +109,8 @@ impl DoorView {
     pub fn describe_address(&self) -> Vec<String> {
         let Some(own) = &self.own_address else { return Vec::new() };
         let (ports, idle) = (own.ports.join(", "), about(Duration::from_secs(self.idle_seconds)));
-        let listens = own.address.map(|address| reason!("door/address", address, ports));
+        let listens =
+            own.address.map(|address| reason!("door/address", door = self.name, address, ports));
         let ignores = (!own.reconnecting.is_empty())
             .then(|| reason!("door/reconnecting", clients = list(&own.reconnecting), idle));
         listens.into_iter().chain(ignores).collect()

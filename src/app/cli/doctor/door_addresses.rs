@@ -72,14 +72,10 @@ async fn with_cards(
 fn capability(status: Option<&Status>, checks: &mut DoctorFindings) {
     let mut by = checks.by(told!("door_capability"));
     let Some(status) = status else { return by.unknown(told!("door_capability/unknown")) };
-    let blocks = || status.holds.iter().filter(|block| block.code == BlockCode::DoorUnusable);
-    let lacks = |door: &String| {
-        let lacking = blocked!("door_unusable/capability", door).sentence;
-        blocks().any(|block| block.sentence == lacking)
-    };
-    if status.doors.iter().any(|door| lacks(&door.name)) {
+    let has_block = |code: BlockCode| status.holds.iter().any(|block| block.code == code);
+    if has_block(BlockCode::DoorNotPermitted) {
         by.fault(told!("door_capability/missing"));
-    } else if blocks().next().is_none() {
+    } else if !has_block(BlockCode::DoorUnusable) {
         by.good(told!("door_capability/granted"));
     }
 }

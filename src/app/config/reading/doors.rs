@@ -1,7 +1,7 @@
 //! The key `doors`: guests and hosts that are on while requests or connections arrive.
 
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use spot_model::door::{Door, DoorCheck, DoorForward, DoorTarget, reading};
@@ -233,6 +233,17 @@ impl ConfigReader<'_> {
     }
 }
 
+/// Tells the doors at the addresses of guests where the hosts with these URLs are.
+pub(super) fn ignore_hosts<'u>(
+    doors: &mut BTreeMap<String, DoorConfig>,
+    urls: impl Iterator<Item = &'u str>,
+) {
+    let addresses: Vec<IpAddr> = urls.filter_map(|url| host_of(url).parse().ok()).collect();
+    for own in doors.values_mut().filter_map(|way| way.door.own_address.as_mut()) {
+        own.api_addresses.clone_from(&addresses);
+    }
+}
+
 /// Whether both would stand in at the same address.
 fn share_address(one: &Door, other: &Door) -> bool {
     let (Some(first), Some(second)) = (&one.own_address, &other.own_address) else { return false };
@@ -294,7 +305,9 @@ mod tests {
         let config = read(&format!("{{ films: {{ guest: jellyfin, {keys} }} }}")).unwrap();
         let door = &config.doors["films"];
         assert_eq!(door.route_token(), None);
-        assert_eq!(door.door.own_address.as_ref().unwrap().ports.len(), 2);
+        let own = door.door.own_address.as_ref().unwrap();
+        assert_eq!(own.ports.len(), 2);
+        assert_eq!(own.api_addresses, [IpAddr::from([127, 0, 0, 1])]);
         assert!(door.door.ignored.has_client([192, 0, 2, 5].into()));
     }
 

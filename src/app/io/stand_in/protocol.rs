@@ -77,12 +77,15 @@ impl StandIn {
 
     /// Whether it can go on with this order; if not, it must begin anew.
     pub fn is_for(&self, interface: &Interface, order: &StandInOrder) -> bool {
-        let is_same = (&order.sleeper, &order.ports) == (&self.order.sleeper, &self.order.ports);
-        is_same && *interface == self.interface
+        let (old, new) = (&self.order.sleeper, &order.sleeper);
+        let is_same_card = (old.address, old.mac) == (new.address, new.mac);
+        let is_same_link =
+            (&interface.name, interface.mac) == (&self.interface.name, self.interface.mac);
+        is_same_card && is_same_link && order.ports == self.order.ports
     }
 
-    pub fn follow(&mut self, order: StandInOrder) {
-        self.order = order;
+    pub fn follow(&mut self, interface: Interface, order: StandInOrder) {
+        (self.interface, self.order) = (interface, order);
         self.next_question = self.next_question.min(self.asked + self.interval());
     }
 

@@ -53,7 +53,7 @@ pub enum Hearing<'p> {
     Requests(&'p [PortRange]),
 }
 
-pub struct FrameSocket {
+pub struct FilteredSocket {
     /// A packet socket; it receives by the same call as this type.
     socket: UdpSocket,
     address: Ipv4Addr,
@@ -61,9 +61,9 @@ pub struct FrameSocket {
     is_promiscuous: bool,
 }
 
-impl FrameSocket {
+impl FilteredSocket {
     /// It hears ARP about `address`.
-    pub fn open(interface: &Interface, address: Ipv4Addr) -> io::Result<FrameSocket> {
+    pub fn open(interface: &Interface, address: Ipv4Addr) -> io::Result<FilteredSocket> {
         let link = interface.link()?;
         let all_types = i32::from((libc::ETH_P_ALL as u16).to_be());
         let socket = Socket::new(Domain::PACKET, Type::RAW, Some(all_types.into()))?;
@@ -75,7 +75,7 @@ impl FrameSocket {
         attach(&socket, &filter(address, Hearing::ArpOnly))?;
         let socket = UdpSocket::from_std(OwnedFd::from(socket).into())?;
         let interface_index = i32::try_from(link.ifindex()).map_err(io::Error::other)?;
-        Ok(FrameSocket { socket, address, interface_index, is_promiscuous: false })
+        Ok(FilteredSocket { socket, address, interface_index, is_promiscuous: false })
     }
 
     pub fn hear(&mut self, hearing: Hearing<'_>) -> io::Result<()> {

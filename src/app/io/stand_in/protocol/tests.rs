@@ -71,7 +71,7 @@ impl Network {
     fn order(&mut self, change: impl Fn(&mut StandInOrder)) {
         let mut order = self.door.order.clone();
         change(&mut order);
-        self.door.follow(order);
+        self.door.follow(self.door.interface.clone(), order);
     }
 
     fn carry_out(&mut self, actions: Vec<Action>) {
