@@ -18,6 +18,7 @@ use spot::io::wol::{NetworkWaker, magic_packet};
 use spot_backend::Waker;
 use spot_model::{Mac, WolTarget};
 
+use super::guest;
 use super::wires::SLEEPER;
 
 /// An EtherType for experiments: it marks the end of the test.
@@ -25,7 +26,7 @@ const MARK: [u8; 2] = [0x88, 0xb5];
 /// A mark arrives at once; a listener without one has lost its interface.
 const LISTEN_SECONDS: i64 = 20;
 
-type Outcome = Result<(), Box<dyn Error>>;
+pub type Outcome = Result<(), Box<dyn Error>>;
 
 pub fn act(arguments: &[String]) -> Outcome {
     let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
@@ -46,6 +47,9 @@ pub fn act(arguments: &[String]) -> Outcome {
             throw(interface, &[&[0xff; 6][..], &from.0, &[0x88, 0xb6], &[0; 46]].concat())
         }
         ["flood", to, packets] => flood(to.parse()?, packets.parse()?),
+        ["serve", name] => guest::serve(name),
+        ["tag", trunk, access] => guest::tag(trunk, access),
+        ["crowd", count, what @ ..] => guest::crowd(what, count.parse()?),
         ["udp", to, how @ ..] => udp(to.parse()?, how),
         ["volley", ways, only @ ..] => send_wake_packets(ways, only),
         other => Err(format!("there is no {other:?}").into()),
@@ -101,18 +105,18 @@ fn send_wake_packets(ways: &str, only: &[&str]) -> Outcome {
 }
 
 /// The link address of an interface, for sending and receiving frames.
-fn link(interface: &str) -> Result<LinkAddr, Box<dyn Error>> {
+pub fn link(interface: &str) -> Result<LinkAddr, Box<dyn Error>> {
     nix::ifaddrs::getifaddrs()?
         .filter(|found| found.interface_name == interface)
         .find_map(|found| found.address.as_ref().and_then(|a| a.as_link_addr()).copied())
         .ok_or_else(|| format!("there is no interface {interface}").into())
 }
 
-fn own(interface: &str) -> Result<[u8; 6], Box<dyn Error>> {
+pub fn own(interface: &str) -> Result<[u8; 6], Box<dyn Error>> {
     link(interface)?.addr().ok_or_else(|| "it has no address".into())
 }
 
-fn frames(listens: bool) -> Result<OwnedFd, Box<dyn Error>> {
+pub fn frames(listens: bool) -> Result<OwnedFd, Box<dyn Error>> {
     let everything = listens.then_some(SockProtocol::EthAll);
     Ok(socket(AddressFamily::Packet, SockType::Raw, SockFlag::SOCK_CLOEXEC, everything)?)
 }

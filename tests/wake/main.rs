@@ -5,10 +5,15 @@
 //! card of a host that is off. Debian's `wakeonlan` and `etherwake` confirm the format: their
 //! packets must wake the simulated hosts.
 //!
-//! Needs root, `ip`, `wakeonlan` and `etherwake`; `tests/run wake` installs what is missing.
+//! The tests in `doors` have real clients call a guest that is off.
+//!
+//! Needs root, `ip`, those two programs and the clients; `tests/run wake` installs what is missing.
 
+mod doors;
+mod guest;
 mod inside;
 mod knocks;
+mod lan;
 mod wires;
 
 use std::process::ExitCode;
@@ -22,6 +27,8 @@ use wires::{SLEEPER, TestNetwork, done, ways};
 
 /// The first argument of this program when it runs inside a machine.
 const INSIDE: &str = "inside";
+/// The tests of doors mostly wait for the network, so more of them run together than there are cores.
+const DOORS_AT_ONCE: usize = 5;
 
 type Test = fn() -> Result<(), Failed>;
 
@@ -68,8 +75,17 @@ fn main() -> ExitCode {
         };
     }
     let arguments = Arguments::from_args();
+    let trials_of = |tests: &[(&str, Test)]| {
+        tests.iter().map(|(name, test)| Trial::test(*name, *test)).collect()
+    };
     let trials = match missing() {
-        None => TESTS.iter().map(|(name, test)| Trial::test(*name, *test)).collect(),
+        None => {
+            let test_threads = arguments.test_threads.or(Some(DOORS_AT_ONCE));
+            let side_by_side = Arguments { test_threads, ..arguments.clone() };
+            let doors = libtest_mimic::run(&side_by_side, trials_of(doors::TESTS));
+            let packets = libtest_mimic::run(&arguments, trials_of(TESTS));
+            return if doors.has_failed() { doors.exit_code() } else { packets.exit_code() };
+        }
         // tests/run reads this line, and with CI=true treats it as a failure; so does this test.
         Some(why) => {
             println!("skipped: no namespaces for magic packets: {why}");
@@ -83,7 +99,8 @@ fn main() -> ExitCode {
 
 /// Why the test cannot run here.
 fn missing() -> Option<String> {
-    for program in ["ip", "wakeonlan", "etherwake", "setpriv", "sysctl"] {
+    for program in ["ip", "wakeonlan", "etherwake", "setpriv", "sysctl", "curl", "ssh", "smbclient"]
+    {
         if done("sh", &["-c", &format!("command -v {program}")]).is_err() {
             return Some(format!("{program} is not installed"));
         }
