@@ -130,6 +130,7 @@ pub(crate) fn evidence() -> Evidence {
         },
         guests: Ok(BTreeMap::from([(Vmid(203), RunState::Stopped)])),
         addresses: vec![],
+        cards: vec![],
     }
 }
 

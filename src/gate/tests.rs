@@ -243,7 +243,10 @@ fn a_clearance_expires_with_its_observation() {
 impl World {
     fn reports(&mut self, guests: &[(u32, RunState)]) {
         let guests = guests.iter().map(|(vmid, state)| (Vmid(*vmid), state.clone())).collect();
-        self.answer(Question::ReportedGuests(host("host3")), Answer::ReportedGuests(guests));
+        self.answer(
+            Question::ReportedGuests(host("host3")),
+            Answer::ReportedGuests(guests, vec![]),
+        );
     }
 
     fn tank(&mut self, kind: &str) {

@@ -216,6 +216,11 @@ pub const ROWS: &[Row] = &[
         "[spot test-wake {host}]",
     ),
     (
+        "unproven/disarmed",
+        "{host} stays on, because its card {card} is no longer armed for Wake-on-LAN",
+        "run `ethtool -s {card} wol g` on {host}; `spot doctor` shows how to keep that after a boot",
+    ),
+    (
         "wake_failing",
         "{host} did not come up after {times}; spot keeps trying",
         "check its power, its `mac:`, and Wake-on-LAN in its firmware; then [spot up {host}]",

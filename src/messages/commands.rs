@@ -40,6 +40,7 @@ pub const ROWS: &[Row] = &[
     ("not_done/yet", "Not done yet: {why}", ""),
     ("goes_on", "The service carries on: see spot status. To undo it: {undo}", ""),
     ("unconfirmed", "you did not confirm it", "to confirm it in advance, add --yes"),
+    ("reading_card", "Reading whether the network card is armed for Wake-on-LAN.", ""),
     ("meanwhile", "The situation changed while spot waited for your answer:", ""),
     ("no_terminal", "{question} There is no terminal for an answer; confirm it with --yes", ""),
     (

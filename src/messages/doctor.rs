@@ -10,6 +10,12 @@ const ARM: &str = "enable Wake-on-LAN on its card, now and after every boot, the
     spot test-wake {host}
 In /etc/network/interfaces it belongs under `iface {interface}` as `post-up ethtool -s {interface} wol g`; the firmware must allow waking by network, too.";
 
+/// What arms a card that is known to be disarmed.
+const ARM_FOR_GOOD: &str = "arm it now, as root on {host}:
+    ethtool -s {card} wol g
+To arm it after every boot, add this line below `iface {card}` in /etc/network/interfaces:
+    post-up /usr/sbin/ethtool -s {card} wol g";
+
 pub const ROWS: &[Row] = &[
     // This machine.
     ("config", "reading spot.yaml", ""),
@@ -386,6 +392,33 @@ pub const ROWS: &[Row] = &[
         "wake_mac/wrong",
         "{host} has no network card {mac}",
         "correct `mac:` of {host} in its policy; its network cards: {own}",
+    ),
+    ("wake_card", "the output of `ethtool` in the report of {host}", ""),
+    ("wake_card/armed", "card {card} of {host} supports magic packets, and is armed", ""),
+    (
+        "wake_card/disarmed",
+        "card {card} of {host} supports magic packets, but is not armed",
+        ARM_FOR_GOOD,
+    ),
+    (
+        "wake_card/no_longer",
+        "card {card} of {host} was armed for its last wake and is not now, so {host} stays on",
+        ARM_FOR_GOOD,
+    ),
+    (
+        "wake_card/unsupported",
+        "card {card} of {host} does not support magic packets, according to its driver",
+        "turn on Wake-on-LAN in the firmware; or use another card, a BMC or a smart plug",
+    ),
+    (
+        "wake_card/unknown",
+        "the report of {host} does not say whether its card {card} is armed for Wake-on-LAN",
+        "PVE reports that since 9.2.7; `ethtool {card}` on {host} should show `Wake-on: g`",
+    ),
+    (
+        "wake_proven/untested",
+        "the wake of {host} is not proven, so spot does not power it off by itself",
+        "spot test-wake {host}",
     ),
     ("wake_proven", "the journal's entries about {host}", ""),
     (

@@ -69,6 +69,16 @@ pub const ROWS: &[Row] = &[
         "{host} will be powered off and woken once; if no packet wakes it, switch it on manually",
         "",
     ),
+    (
+        "prove/disarmed",
+        "card {card} of {host} is not armed for Wake-on-LAN, so the test will probably fail. To arm it, run `ethtool -s {card} wol g` on {host}",
+        "",
+    ),
+    (
+        "prove/unsupported",
+        "card {card} of {host} does not support magic packets, so the test will probably fail",
+        "",
+    ),
     ("prove/already", "the test wake of {host} is already running", ""),
     ("dry", "this command is real, even in dry-run mode: {what}", ""),
     (

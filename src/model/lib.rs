@@ -28,6 +28,7 @@ pub mod signal;
 pub mod task;
 #[warn(clippy::wildcard_enum_match_arm)]
 pub mod undertaking;
+mod wake_card;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Deref, DerefMut};
@@ -63,6 +64,7 @@ pub use signal::{Period, SIGNAL_COUNTS_ON, Signal, SignalReading, SignalValues};
 pub use task::{
     ObservedTask, SHUTDOWN_AT_MOST, TaskKind, TaskStarter, shutdown_began, shutting_down,
 };
+pub use wake_card::{WakeCard, WolState};
 
 /// Clocks of the hosts and of `spot` may differ by this much.
 pub const CLOCK_SKEW: Duration = Duration::from_secs(90);
@@ -222,7 +224,8 @@ pub enum Answer {
     Membership(Membership),
     Device(DeviceLink),
     OtherNodes(BTreeSet<String>),
-    ReportedGuests(BTreeMap<Vmid, RunState>),
+    /// With the network cards of the same report.
+    ReportedGuests(BTreeMap<Vmid, RunState>, Vec<WakeCard>),
     Up(bool),
     Readiness(Readiness),
     Permissions(Permissions),

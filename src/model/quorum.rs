@@ -100,6 +100,8 @@ pub struct Evidence {
     pub guests: Result<BTreeMap<Vmid, RunState>, String>,
     /// Addresses of the reporting host, if the report contains them.
     pub addresses: Vec<String>,
+    /// Its physical network cards.
+    pub cards: Vec<crate::WakeCard>,
 }
 
 /// The votes that remain after a set of stops.
@@ -343,6 +345,7 @@ mod tally_tests {
             conf,
             guests: Ok(BTreeMap::new()),
             addresses: vec![],
+            cards: vec![],
         };
         (0..votes.len()).map(|i| (name(i), view.clone())).collect()
     }

@@ -75,6 +75,7 @@ pub fn changes(
         knock::learned(facts),
         idle,
         proofs::settings_changed(facts),
+        proofs::cards_changed(facts),
     ];
     noticed.into_iter().chain(follows.into_iter().flatten()).collect()
 }

@@ -37,6 +37,7 @@ mod sockets;
 mod tests;
 mod uses;
 mod voters;
+mod wake_card;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;

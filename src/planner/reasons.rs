@@ -31,6 +31,7 @@ pub mod storage;
 pub mod timed;
 pub mod votes;
 pub mod wake_blocks;
+pub mod wake_card;
 pub mod watts;
 pub mod ways;
 

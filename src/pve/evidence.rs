@@ -76,6 +76,7 @@ pub fn read(report: &str, node: &str, host: impl Fn(&str) -> HostName) -> Result
         conf,
         guests: guests(report),
         addresses,
+        cards: crate::wake_cards::read(report),
     })
 }
 

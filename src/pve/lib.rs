@@ -34,6 +34,7 @@ mod survey;
 pub mod tasks;
 pub mod tls;
 mod wake;
+mod wake_cards;
 pub mod wire;
 
 use std::cell::RefCell;

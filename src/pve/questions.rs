@@ -270,7 +270,7 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
         let endpoints = self.context.endpoints();
         let call = self.context.client.report(host, endpoints.node(host));
         let report = self.at(host, call).await.map_err(describe)?;
-        evidence::guests(&report).map(Answer::ReportedGuests)
+        Ok(Answer::ReportedGuests(evidence::guests(&report)?, crate::wake_cards::read(&report)))
     }
 
     async fn live_guests(&mut self, host: &HostName) -> Result<Answer, String> {

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 use spot_backend::Transport;
-use spot_model::{DeviceLink, Evidence, HostName, Mac, Permissions};
+use spot_model::{DeviceLink, Evidence, HostName, Mac, Permissions, WakeCard};
 
 use super::client::{Client, READ_LIMIT, REPORT_LIMIT, ReadError};
 use super::wire::{self, Scalar};
@@ -61,6 +61,7 @@ pub struct Nic {
 #[derive(Clone, Debug, PartialEq)]
 pub struct ReportFacts {
     pub nics: Vec<Nic>,
+    pub cards: Vec<WakeCard>,
     /// The address of each storage's server, where storage.cfg names one.
     pub servers: BTreeMap<String, String>,
     /// The hardware addresses of its guests, with the guests' numbers.
@@ -318,6 +319,7 @@ impl<T: Transport> Survey<T> {
         let report = found.map_err(|why| why.to_string())?;
         Ok(ReportFacts {
             nics: nics(&report),
+            cards: crate::wake_cards::read(&report),
             servers: servers(&report),
             guest_nics: guest_nics(&report),
             evidence: evidence::read(&report, node, host),
@@ -402,7 +404,7 @@ const MADE: [&str; 10] = [
 const NICS_AT_MOST: usize = 4_096;
 
 /// The interfaces in a report's `ip -details -statistics address`.
-fn nics(report: &str) -> Vec<Nic> {
+pub(crate) fn nics(report: &str) -> Vec<Nic> {
     let mut nics: Vec<Nic> = Vec::new();
     let lines = report.lines().skip_while(|line| !line.starts_with("# ip -details -statistics a"));
     for line in

@@ -60,6 +60,14 @@ impl World {
                 self.tell("cluster", "the list of tasks stands still");
             }
             Event::LosePackets { host, packets } => self.host_mut(host).packets_to_lose = *packets,
+            Event::Ethtool { host, wol, for_good } => {
+                let there = self.host_mut(host);
+                there.wol = *wol;
+                if *for_good {
+                    there.wol_after_boot = *wol;
+                }
+                self.tell("owner", format!("set the Wake-on-LAN of {host} with ethtool"));
+            }
             Event::ChangeMac { host, mac } => {
                 let there = self.host_mut(host);
                 there.mac = Some(*mac);

@@ -114,6 +114,9 @@ pub struct HostFile {
     /// SecureOn: packets without these six bytes at their end are ignored.
     #[serde(default)]
     pub wol_password: Option<String>,
+    /// The Wake-on-LAN of its network card after each boot.
+    #[serde(default)]
+    pub wol: CardSetting,
     /// A power-off of it breaks a safety rule.
     #[serde(default)]
     pub always_on: bool,
@@ -145,6 +148,18 @@ pub struct HostFile {
     /// It is behind a switched socket with a meter, and starts when that is switched on.
     #[serde(default)]
     pub plug: bool,
+}
+
+/// Whether a network card wakes its host, and what `ethtool` shows of that.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum CardSetting {
+    #[default]
+    Armed,
+    Disarmed,
+    Unsupported,
+    /// It is shown as disarmed, but the firmware arms it at each power-off.
+    Firmware,
 }
 
 /// A machine beside the cluster.

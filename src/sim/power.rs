@@ -11,7 +11,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::{GuestKind, HostName, Mac, Vmid};
 
-use super::file::{HostFile, ProcessorFile};
+use super::file::{CardSetting, HostFile, ProcessorFile};
 use super::guests::GuestRunState;
 use super::hardware::QuorumChange;
 use super::tally::SafetyRule;
@@ -133,6 +133,8 @@ pub struct Host {
     pub(crate) shutdown_takes: Duration,
     pub(crate) report_takes: Duration,
     pub(crate) password: Option<[u8; 6]>,
+    pub(crate) wol: CardSetting,
+    pub(crate) wol_after_boot: CardSetting,
     pub(crate) starts_with_power: bool,
     /// Counts boots; steps queued for an earlier boot are dropped.
     pub(crate) boot: u64,
@@ -204,6 +206,8 @@ impl Host {
             shutdown_takes: seconds(file.shutdown_seconds),
             report_takes: seconds(file.report_seconds),
             password: password.map(|mac| mac.0),
+            wol: file.wol,
+            wol_after_boot: file.wol,
             starts_with_power: file.starts_with_power,
             boot: 0,
             mains: true,
@@ -243,6 +247,12 @@ impl Host {
     /// `8` of `8.4.21`.
     pub(crate) fn major(&self) -> u32 {
         self.release().0
+    }
+
+    /// Whether its report has the output of `ethtool`.
+    pub(crate) fn reports_ethtool(&self) -> bool {
+        let patch = self.version.split(['.', '-']).nth(2).and_then(|part| part.parse().ok());
+        (self.release(), patch.unwrap_or(0)) >= ((9, 2), 7_u32)
     }
 
     /// `(8, 4)` of `8.4.21`, `(7, 4)` of `7.4-17`.
@@ -307,6 +317,8 @@ impl World {
             if host.packets_to_lose > 0 {
                 host.packets_to_lose -= 1;
                 self.tell(name.as_str(), "a magic packet was lost on its way");
+            } else if matches!(host.wol, CardSetting::Disarmed | CardSetting::Unsupported) {
+                self.tell(name.as_str(), "its network card ignored a magic packet");
             } else if host.phase == Phase::Off && host.mains {
                 self.tell(name.as_str(), "firmware got the magic packet");
                 self.tally.wakes += 1;
@@ -324,6 +336,7 @@ impl World {
         let host = self.host_mut(name);
         host.phase = Phase::Firmware;
         host.boot += 1;
+        host.wol = host.wol_after_boot;
         host.vanished_at = None;
         host.asked_off = None;
         host.had_quorum = false;

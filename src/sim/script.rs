@@ -8,7 +8,7 @@ use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use spot_model::{ClockState, HostName, Mac, Vmid};
 
-use super::file::GuestFile;
+use super::file::{CardSetting, GuestFile};
 use super::notations::span;
 pub use super::notations::{Rate, Share, Span};
 use super::rhythm::Bursts;
@@ -176,6 +176,13 @@ pub enum Event {
     LosePackets {
         host: HostName,
         packets: u32,
+    },
+    /// The owner sets the Wake-on-LAN of the network card, until the next boot or for good.
+    Ethtool {
+        host: HostName,
+        wol: CardSetting,
+        #[serde(default)]
+        for_good: bool,
     },
     /// The network card is replaced.
     ChangeMac {
@@ -491,6 +498,7 @@ impl Event {
             | Event::Migrate { to: host, .. }
             | Event::BootSlow { host, .. }
             | Event::LosePackets { host, .. }
+            | Event::Ethtool { host, .. }
             | Event::ChangeMac { host, .. }
             | Event::ApiHang { host, .. }
             | Event::ApiDown { host, .. }

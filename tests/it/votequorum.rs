@@ -65,6 +65,7 @@ fn evidence(model: &Model, member: &Member) -> Evidence {
         },
         guests: Ok(BTreeMap::new()),
         addresses: vec![],
+        cards: vec![],
     }
 }
 

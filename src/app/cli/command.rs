@@ -20,6 +20,7 @@ use spot_planner::status::{
     CommandPreview, CommandView, EntryView, GuestNames, GuestPreview, ModeCode, Status, guest_names,
 };
 
+use super::questions::Progress;
 use super::target::Target;
 use super::{Cli, DownArgs, Exit, LeaseArgs, UpArgs, hints, output, parse, query, without_service};
 use crate::control::{CommandTracker, ControlError, FeedEvent, Subscription};
@@ -28,6 +29,9 @@ use crate::service::{Command, CommandReply};
 /// How long a command waits for a service that was stopped, and how often it looks.
 const RESTART_TIMEOUT: Duration = Duration::from_secs(120);
 const RESTART_POLL: Duration = Duration::from_millis(250);
+/// How often a test wake looks for the report of its host, which takes 6 to 11 s.
+const CARD_POLL: Duration = Duration::from_secs(1);
+const CARD_POLLS: u32 = 20;
 
 /// The beginning and the end of a lease, in the form that the service accepts.
 struct LeaseTerm {
@@ -127,9 +131,12 @@ pub async fn confirm_and_submit(
         whole(CommandReply::Refused { sentence, remedy: remedy.into() })
     };
     let terminal = std::io::stdin().is_terminal();
+    // After a test wake that fails, the host has to be switched on manually.
+    let proves = matches!(command, Command::TestWake { .. });
+    if proves && terminal && !yes {
+        wait_for_card(&command, &submit).await?;
+    }
     if let Some(mut shown) = preview(&command, &submit).await? {
-        // After a test wake that fails, the host has to be switched on manually.
-        let proves = matches!(command, Command::TestWake { .. });
         let asks = terminal && !yes && (proves || shown.needs_confirmation());
         // If there is no question, the reply contains these sentences.
         let first = if asks { &shown.sentences[..] } else { &[] };
@@ -248,6 +255,24 @@ async fn preview(
         }
     }
     Ok(seen)
+}
+
+/// Waits until the service has read whether the host's network card is armed.
+#[expect(clippy::disallowed_methods, reason = "a person waits, whatever a site's clock says")]
+async fn wait_for_card(
+    command: &Command,
+    submit: &impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
+) -> anyhow::Result<()> {
+    let mut progress = None;
+    for _ in 0..CARD_POLLS {
+        let shown = preview(command, submit).await?;
+        if !shown.is_some_and(|shown| shown.effects.iter().any(|effect| effect.reading_card)) {
+            break;
+        }
+        progress.get_or_insert_with(|| Progress::start(&phrase!(COMMANDS, "reading_card")));
+        tokio::time::sleep(CARD_POLL).await;
+    }
+    Ok(())
 }
 
 /// Prints sentences of the service, with times in the local zone.

@@ -30,7 +30,9 @@ use progress::host_id;
 pub(super) use progress::{ProgressTracker, TurnSnapshot};
 use spot_messages::{Text, reason, reply};
 use spot_model::request::Request;
-use spot_model::{Here, HostName, Mode, Moment, Observation, Question, Tier, Vmid};
+use spot_model::{
+    Here, HostName, Mode, Moment, Observation, Question, Tier, Vmid, WakeCard, WolState,
+};
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger, WINDOW_COUNTS_AS_OPEN};
 use spot_planner::reasons::votes::stand_in;
 use spot_planner::reasons::{Facts, active};
@@ -501,7 +503,18 @@ impl CommandContext<'_> {
             return Ok(Accepted::said(reply!("prove/already", host = name)).followed(id));
         }
         let proof = Entry::TestWakeRequested { host: name.clone(), by: by.to_owned() };
-        Ok(Accepted::one(proof, reply!("prove", host = name)).followed(id))
+        let mut granted = Accepted::one(proof, reply!("prove", host = name));
+        let card = self.seen.wake_card(name, &host.macs);
+        granted.sentences.extend(card.and_then(|card| card_warning(name, card)));
+        Ok(granted.followed(id))
+    }
+}
+
+fn card_warning(host: &HostName, WakeCard { name: card, wol, .. }: &WakeCard) -> Option<Text> {
+    match wol {
+        WolState::Disarmed => Some(reply!("prove/disarmed", host, card)),
+        WolState::Unsupported => Some(reply!("prove/unsupported", host, card)),
+        WolState::Armed | WolState::Unknown => None,
     }
 }
 

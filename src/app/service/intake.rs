@@ -221,6 +221,7 @@ impl<S: Backend> Service<S> {
         if let Some(seen) = &self.last_observation {
             for Submission { command, .. } in &previews {
                 self.questions.extend(questions_to_refresh(command, seen));
+                self.questions.extend(awaited_card_report(command, seen));
                 // PVE's report shows a guest up to ten seconds after its start.
                 let hosts = command.hosts_to_drain().iter();
                 let on = hosts.filter(|host| seen.is_member(host) && !seen.is_machine(host));
@@ -256,6 +257,7 @@ impl<S: Backend> Service<S> {
         let effect = |host| {
             let mut effect = CommandPreview::of(policy, seen, &ledger, now, (&before, &plan), host);
             effect.needed.retain(|sentence| !missed.iter().any(|told| told == sentence));
+            effect.reading_card = awaited_card_report(&submission.command, seen).is_some();
             effect
         };
         let effects = entries.iter().filter_map(host_to_drain).map(effect).collect();
@@ -293,6 +295,19 @@ struct Foreseen {
     ledger: Ledger,
     before: PreviousTurn,
     plan: Plan,
+}
+
+/// The report that the preview of a test wake lacks. The owner may just have armed the card.
+fn awaited_card_report(command: &Command, seen: &Observation) -> Option<Question> {
+    const CARD_IS_FRESH_FOR: std::time::Duration = std::time::Duration::from_secs(45);
+    let host = match command {
+        Command::Preview { of } => return awaited_card_report(of, seen),
+        Command::TestWake { host } => host,
+        _ => return None,
+    };
+    let report = seen.report_question(host);
+    let is_fresh = seen.age(&report).is_some_and(|age| age <= CARD_IS_FRESH_FOR);
+    (seen.is_member(host) && !seen.is_machine(host) && !is_fresh).then_some(report)
 }
 
 /// The backups that will miss the hosts which a `down` switches off.

@@ -48,7 +48,7 @@ pub(super) fn reported_guests<'a>(
     let question = Question::ReportedGuests(case.host().clone());
     let stamped = case.seen.answers.get(&question).filter(|one| is_fresh(case.seen, one));
     match stamped.map(|one| &one.answer) {
-        Some(Ok(Answer::ReportedGuests(guests))) => Ok(guests),
+        Some(Ok(Answer::ReportedGuests(guests, _))) => Ok(guests),
         Some(Err(gap)) => Err(ask_again(question, gap.to_string())),
         Some(Ok(_)) | None => Err(ask([question])),
     }

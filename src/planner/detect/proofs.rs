@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::reason;
-use spot_model::HostName;
+use spot_model::{HostName, WolState};
 use spot_policy::Host;
 
 use super::BOOT_MARGIN;
 use super::effects::TEN_MINUTES;
 use crate::ledger::{AttemptKind, Entry, Presence};
-use crate::reasons::Facts;
+use crate::reasons::{Facts, wake_card};
 
 /// A test wake requires this much silence before the first packet: the host may still have been
 /// shutting down, or booting.
@@ -74,6 +74,27 @@ pub(super) fn settings_changed(facts: &Facts<'_>) -> Vec<Entry> {
         }
     };
     facts.policy.hosts().iter().filter_map(changed).collect()
+}
+
+/// The hosts whose last report shows another state of their card than the ledger has.
+pub(super) fn cards_changed(facts: &Facts<'_>) -> Vec<Entry> {
+    let changed = |host: &HostName| {
+        let card = wake_card::reported(facts, host)?;
+        let known = &facts.ledger.host(host).card;
+        let is_renamed = card.wol != WolState::Unknown && card.name != known.name;
+        (card.wol != known.wol || is_renamed).then(|| Entry::WakeCardSeen {
+            host: host.clone(),
+            card: card.name.clone(),
+            wol: card.wol,
+        })
+    };
+    facts
+        .policy
+        .hosts()
+        .keys()
+        .filter(|host| !facts.is_always_on(host))
+        .filter_map(changed)
+        .collect()
 }
 
 /// What follows from a wake that failed, after so many `attempts`.

@@ -78,6 +78,7 @@ impl Ledger {
             | Entry::WakeProven { host, .. }
             | Entry::WayTried { host, .. }
             | Entry::WakeVouched { host, .. }
+            | Entry::WakeCardSeen { host, .. }
             | Entry::WakeUnproven { host, .. }
             | Entry::WakeFailed { host, .. }
             | Entry::PowerOffFailed { host, .. }

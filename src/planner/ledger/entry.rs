@@ -384,6 +384,12 @@ pub enum Entry {
         host: HostName,
         print: String,
     },
+    /// The report of the host shows another state of the card that wakes it.
+    WakeCardSeen {
+        host: HostName,
+        card: String,
+        wol: spot_model::WolState,
+    },
     WakeFailed {
         host: HostName,
         attempts: u32,

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_model::{CpuModel, Equipment, HookRun, HostName};
+use spot_model::{CpuModel, Equipment, HookRun, HostName, WolState};
 
 use super::SHORT_STAY;
 use super::declined::DeclinedPowerOff;
@@ -20,6 +20,7 @@ use super::learned::{ExpectedWake, keep};
 use super::lease::Lease;
 use super::off_times::OffTimes;
 use super::on_periods::OnPeriods;
+use super::wake_card::WakeCardRecord;
 
 /// The holder of the lease of a host that was switched on manually.
 pub const BY_HAND: &str = "by hand";
@@ -225,6 +226,8 @@ pub struct HostRecord {
     pub proof: Option<String>,
     pub proven_at: Option<Timestamp>,
     pub unproven_because: Option<String>,
+    #[serde(skip_serializing_if = "WakeCardRecord::is_empty")]
+    pub card: WakeCardRecord,
     pub failures: BTreeMap<AttemptKind, Failure>,
     /// The last refusal to switch it off, since it came up.
     pub declined: Option<DeclinedPowerOff>,
@@ -346,6 +349,7 @@ impl HostRecord {
                 (self.answering, self.ready, self.expected, self.declined) = Default::default();
                 self.failures.remove(&AttemptKind::PowerOff);
                 self.hooks.drop_due();
+                self.card.armed_at_power_off = self.card.wol == WolState::Armed;
                 seconds.iter().for_each(|seconds| keep(&mut self.shutdowns, *seconds));
             }
             Entry::LeaseEnded { by: None, guest: None, .. } => {
@@ -410,7 +414,11 @@ impl HostRecord {
                 self.unproven_because = None;
                 if matches!(entry, Entry::WakeProven { .. }) {
                     self.proven_at = Some(at);
+                    self.card.armed_for_last_wake = self.card.armed_at_power_off;
                 }
+            }
+            Entry::WakeCardSeen { card, wol, .. } => {
+                (self.card.name, self.card.wol) = (card.clone(), *wol);
             }
             Entry::WayTried { way, woke, .. } => {
                 self.ways.insert(way.clone(), WayAttempt { at, woke: *woke });

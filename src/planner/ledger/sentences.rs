@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{ModeCode, about, entry, list, phrase, purpose, takes};
+use spot_model::WolState;
 use spot_model::request::Request;
 use spot_model::undertaking::UndertakingEvent;
 use spot_model::{BackupJob, Hours};
@@ -212,6 +213,12 @@ impl fmt::Display for Entry {
             }
             Entry::WakeProven { host, .. } => entry!("wake_proven", host),
             Entry::WakeUnproven { host, why } => entry!("wake_unproven", host, why),
+            Entry::WakeCardSeen { host, card, wol } => match wol {
+                WolState::Armed => entry!("wake_card_seen/armed", host, card),
+                WolState::Disarmed => entry!("wake_card_seen/disarmed", host, card),
+                WolState::Unsupported => entry!("wake_card_seen/unsupported", host, card),
+                WolState::Unknown => entry!("wake_card_seen/unknown", host),
+            },
             Entry::WakeVouched { host, .. } => entry!("wake_vouched", host),
             Entry::WakeFailed { host, attempts } => entry!("wake_failed", host, attempts),
             Entry::GuestMoved { guest, from, to, .. } => entry!("guest_moved", guest, from, to),

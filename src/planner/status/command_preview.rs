@@ -23,6 +23,9 @@ pub struct CommandPreview {
     /// The part of it that is no block. It is known only in the service's process.
     #[serde(skip)]
     pub reasons: Vec<String>,
+    /// For a test wake: the report with the state of the network card is still being read.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub reading_card: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -117,7 +120,13 @@ impl CommandPreview {
         let reasons: Vec<String> = reasons.filter(|_| matters).collect();
         let blocked = blocked.filter(|_| matters).map(|one| one.sentence.clone());
         let needed = reasons.iter().cloned().chain(blocked).collect();
-        CommandPreview { host: host.clone(), guests: guests.collect(), needed, reasons }
+        CommandPreview {
+            host: host.clone(),
+            guests: guests.collect(),
+            needed,
+            reasons,
+            reading_card: false,
+        }
     }
 
     /// Whether the command interrupts any guest, as far as known.

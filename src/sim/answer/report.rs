@@ -8,7 +8,7 @@ use std::fmt::Write;
 
 use spot_model::{GuestKind, HostName};
 
-use crate::file::DeviceKind;
+use crate::file::{CardSetting, DeviceKind};
 use crate::guests::{Guest, GuestRunState};
 use crate::hardware::{CorosyncReport, Member};
 use crate::world::World;
@@ -40,6 +40,9 @@ pub(super) fn text(world: &World, at: &HostName) -> String {
     }
     let _ = writeln!(out, "==== info about network ====\n");
     command(&mut out, "ip -details -statistics address", &addresses(world, at));
+    if host.reports_ethtool() {
+        command(&mut out, "ethtool eno1", &ethtool(host.wol));
+    }
     let _ = writeln!(out, "==== info about firewall ====\n");
     command(&mut out, "cat /etc/pve/local/host.fw", "");
     let _ = writeln!(out, "==== info about cluster ====\n");
@@ -176,6 +179,18 @@ fn addresses(world: &World, at: &HostName) -> String {
          inet {}/24 scope global vmbr0\n       valid_lft forever preferred_lft forever\n{}",
         host.address,
         further.collect::<String>()
+    )
+}
+
+fn ethtool(wol: CardSetting) -> String {
+    let (supported, set) = match wol {
+        CardSetting::Armed => ("pumbg", "g"),
+        CardSetting::Disarmed | CardSetting::Firmware => ("pumbg", "d"),
+        CardSetting::Unsupported => ("d", "d"),
+    };
+    format!(
+        "Settings for eno1:\n\tSupported ports: [ TP ]\n\tSpeed: 1000Mb/s\n\tDuplex: Full\n\
+         \tSupports Wake-on: {supported}\n\tWake-on: {set}\n\tLink detected: yes\n"
     )
 }
 

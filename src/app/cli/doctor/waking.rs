@@ -1,12 +1,11 @@
 //! Whether every host that may be powered off can be woken: its hardware address, the sending
-//! interface, earlier successful wakes, and the command that enables Wake-on-LAN on its network
-//! card.
+//! interface, whether its network card is armed, and earlier successful wakes.
 //!
-//! PVE does not report whether a card has Wake-on-LAN enabled. So the command is shown unless the
-//! host was seen to wake.
+//! Before 9.2.7 PVE does not report whether a card is armed. Then the command that arms it is shown
+//! unless the host was seen to wake.
 
 use spot_messages::list;
-use spot_model::{HostName, Mac};
+use spot_model::{HostName, Mac, PACKET, WakeCard, WolState};
 use spot_planner::ledger::HostRecord;
 use spot_policy::Host;
 use spot_pve::{Nic, nics_behind};
@@ -27,6 +26,7 @@ pub(super) async fn waking(visit: &DoctorContext<'_>, checks: &mut DoctorFinding
         }
         address(visit, name, host, checks).await;
         let record = ledger.as_ref().and_then(|ledger| ledger.hosts.get(name));
+        card(visit, name, host, record, checks);
         proof(visit, name, host, record, checks);
     }
 }
@@ -85,7 +85,9 @@ async fn address(
     };
     let nics = visit.reports.get(name).and_then(|one| one.as_ref().ok()).map(|one| &one.nics);
     let nics = nics.filter(|nics| !nics.is_empty());
-    let has = |mac: Mac| nics.is_none_or(|nics| nic(nics, mac).is_some());
+    let has = |mac: Mac| {
+        nics.is_none_or(|nics| nics.iter().any(|nic| [nic.mac, nic.own_mac].contains(&Some(mac))))
+    };
     let wrong = host.macs.iter().find(|mac| !has(**mac));
     let property = visit.survey.wake_property(name, node).await.ok().flatten();
     let theirs = property.map(|property| property.mac).filter(|mac| !host.macs.contains(mac));
@@ -114,18 +116,36 @@ async fn address(
     }
 }
 
-fn nic(nics: &[Nic], mac: Mac) -> Option<&Nic> {
-    let has = |nic: &&Nic| nic.mac == Some(mac) || nic.own_mac == Some(mac);
-    // A bridge has the address of one of its cards.
-    nics.iter().find(|nic| has(nic) && !nic.made).or_else(|| nics.iter().find(has))
+fn reported_card<'a>(
+    visit: &'a DoctorContext<'_>,
+    name: &HostName,
+    host: &Host,
+) -> Option<&'a WakeCard> {
+    WakeCard::best_for(&visit.reports.get(name)?.as_ref().ok()?.cards, &host.macs)
 }
 
-/// The network card with `mac` on which `ethtool` can enable Wake-on-LAN. A bridge or bond does not
-/// support that, but its members do.
-fn wol_capable(nics: &[Nic], mac: Mac) -> Option<&Nic> {
-    let found = nic(nics, mac)?;
-    let part = |nic: &&Nic| !nic.made && nic.master.as_ref() == Some(&found.name);
-    if found.made { nics.iter().find(part) } else { Some(found) }
+/// What `ethtool` shows in the host's report. A card that is not armed is a fault only if a wake is
+/// known to depend on it, because some firmware wakes a host whatever Linux shows.
+fn card(
+    visit: &DoctorContext<'_>,
+    name: &HostName,
+    host: &Host,
+    record: Option<&HostRecord>,
+    checks: &mut DoctorFindings,
+) {
+    let Some(WakeCard { name: card, wol, .. }) = reported_card(visit, name, host) else { return };
+    let mut by = checks.by(told!("wake_card", host = name));
+    let was_armed = record.is_some_and(|record| record.card.armed_for_last_wake);
+    let is_only_way = host.wake.by.iter().all(|way| way == PACKET);
+    match wol {
+        WolState::Armed => by.good(told!("wake_card/armed", card, host = name)),
+        WolState::Disarmed if was_armed && is_only_way => {
+            by.fault(told!("wake_card/no_longer", card, host = name));
+        }
+        WolState::Disarmed => by.warning(told!("wake_card/disarmed", card, host = name)),
+        WolState::Unsupported => by.warning(told!("wake_card/unsupported", card, host = name)),
+        WolState::Unknown => by.unknown(told!("wake_card/unknown", card, host = name)),
+    }
 }
 
 fn own(visit: &DoctorContext<'_>, name: &HostName, nics: &[Nic]) -> String {
@@ -150,9 +170,9 @@ fn proof(
     if host.macs.is_empty() {
         return;
     }
-    let nics = visit.reports.get(name).and_then(|one| one.as_ref().ok()).map(|one| &one.nics);
-    let found = nics.and_then(|nics| host.macs.iter().find_map(|mac| wol_capable(nics, *mac)));
-    let interface = found.map_or("IFACE", |nic| nic.name.as_str());
+    let card = reported_card(visit, name, host);
+    let interface = card.map_or("IFACE", |card| card.name.as_str());
+    let is_card_known = card.is_some_and(|card| card.wol != WolState::Unknown);
     let mut by = checks.by(told!("wake_proven", host = name));
     let proven = record.and_then(|record| record.proof.as_ref());
     // A failed wake or a new address invalidates `proven: true`.
@@ -173,34 +193,7 @@ fn proof(
         (None, Some(HostRecord { unproven_because: Some(why), .. })) => {
             by.warning(told!("wake_proven/lost", why, host = name, interface));
         }
+        (None, _) if is_card_known => by.warning(told!("wake_proven/untested", host = name)),
         (None, Some(_) | None) => by.warning(told!("wake_proven/never", host = name, interface)),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn named(name: &str, mac: &str, master: Option<&str>, made: bool) -> Nic {
-        Nic {
-            name: name.into(),
-            mac: mac.parse().ok(),
-            master: master.map(str::to_owned),
-            made,
-            ..Nic::default()
-        }
-    }
-
-    #[test]
-    fn only_the_physical_nic_is_wol_capable() {
-        let (mac, other) = ("a8:a1:59:00:00:02", "a8:a1:59:00:00:22");
-        let name =
-            |nics: &[Nic]| wol_capable(nics, mac.parse().unwrap()).map(|nic| nic.name.clone());
-        let bridge = || named("vmbr0", mac, None, true);
-        let borrowed = [bridge(), named("eno1", mac, Some("vmbr0"), false)];
-        assert_eq!(name(&borrowed).as_deref(), Some("eno1"));
-        let own_address = [bridge(), named("eno1", other, Some("vmbr0"), false)];
-        assert_eq!(name(&own_address).as_deref(), Some("eno1"));
-        assert_eq!(name(&[bridge()]), None, "nothing is known below it");
     }
 }

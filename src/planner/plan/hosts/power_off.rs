@@ -32,7 +32,7 @@ use crate::plan::placement::capacity::Reservations;
 use crate::plan::placement::evacuation::guests_to_stop;
 use crate::plan::state::{HostState, under_way};
 use crate::reasons::schedule::kept_off;
-use crate::reasons::{Blocked, Blocker, DesiredState, Guest, May, blocked, outage};
+use crate::reasons::{Blocked, Blocker, DesiredState, Guest, May, blocked, outage, wake_card};
 
 /// A pause is named as the cause of a power-off only while it is this new.
 const PAUSE_EXPLAINS_FOR: Duration = Duration::from_mins(30);
@@ -336,6 +336,9 @@ fn may_go_off(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, case: &De
             Some(why) => blocked!("unproven/lost", host, why).lasting(),
             None => blocked!("unproven", host).lasting(),
         };
+    }
+    if let Some(card) = wake_card::disarmed_since_last_wake(ctx, host).filter(|_| !commanded) {
+        return blocked!("unproven/disarmed", host, card).lasting();
     }
     let at_once = case.commanded_off(record) || outage::of(ctx, host, None).is_some();
     if let Some(since) = record.booted.max(record.came_up).filter(|_| !at_once) {

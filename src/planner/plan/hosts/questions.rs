@@ -13,7 +13,7 @@ use crate::plan::constraints::rights;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::reports::missed_backups::missed;
 use crate::plan::state::is_outside;
-use crate::reasons::{Blocked, GuestScope, blocked, cheapest, knock};
+use crate::reasons::{Blocked, GuestScope, blocked, cheapest, knock, wake_card};
 
 /// How often a quorum report is read again if it shows no active QDevice, or nothing: each runs
 /// dozens of commands on the host that writes it.
@@ -43,12 +43,15 @@ const BACKUPS_AFTER_A_GAP: Duration = Duration::from_secs(120);
 const NEW_JOB_WITHIN: Duration = Duration::from_secs(120);
 /// The reports that a drain begins with are asked for this long before it: they take up to 11 s.
 const REPORTS_AHEAD: Duration = Duration::from_secs(20);
+/// How often the report of a host is read while its disarmed network card keeps it on.
+const DISARMED_CARD_AGAIN: Duration = Duration::from_secs(540);
 
 pub fn ask(ctx: &PlanContext<'_>) -> StageOutput {
     votes(ctx);
     readiness(ctx);
     outside(ctx);
     before_a_drain(ctx);
+    disarmed_cards(ctx);
     crate::plan::constraints::machines::ask(ctx);
     knock::unread(ctx).into_iter().for_each(|guest| ctx.ask_facts(guest));
     let unknown =
@@ -108,6 +111,15 @@ fn before_a_drain(ctx: &PlanContext<'_>) {
         }
         // A question is sent with the next look.
         ctx.waits_until(from + Duration::from_secs(1));
+    }
+}
+
+/// Only its report shows that a card has been armed again.
+fn disarmed_cards(ctx: &PlanContext<'_>) {
+    for host in ctx.policy.hosts().keys().filter(|host| ctx.seen.is_member(host)) {
+        if !ctx.is_always_on(host) && wake_card::disarmed_since_last_wake(ctx, host).is_some() {
+            ctx.ask_every(ctx.seen.report_question(host), DISARMED_CARD_AGAIN);
+        }
     }
 }
 

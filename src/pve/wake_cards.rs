@@ -1,0 +1,98 @@
+//! The physical cards in a host's report, with what `ethtool` says of their Wake-on-LAN.
+//!
+//! Since PVE 9.2.7 the section on the network ends with `# ethtool eno1` for each physical card.
+
+use spot_model::{Mac, WakeCard, WolState};
+
+use super::survey::{Nic, nics};
+
+pub(crate) fn read(report: &str) -> Vec<WakeCard> {
+    // The description of a guest, which comes earlier, may imitate any line but a section's title.
+    let Some((_, network)) = report.split_once("==== info about network ====\n") else {
+        return Vec::new();
+    };
+    let network = network.split("\n==== ").next().unwrap_or_default();
+    let nics = nics(network);
+    let card = |nic: &Nic| WakeCard {
+        name: nic.name.clone(),
+        macs: addresses(nic, &nics),
+        wol: wol_state(network, &nic.name),
+    };
+    nics.iter().filter(|nic| !nic.made && nic.mac.is_some()).map(card).collect()
+}
+
+/// A bridge mostly borrows the address of one of its cards. One of its own stands for all of them.
+fn addresses(card: &Nic, nics: &[Nic]) -> Vec<Mac> {
+    let master = nics.iter().find(|nic| Some(&nic.name) == card.master.as_ref());
+    let is_borrowed = |mac: &Mac| nics.iter().any(|nic| !nic.made && nic.mac == Some(*mac));
+    let of_master = master.and_then(|master| master.mac).filter(|mac| !is_borrowed(mac));
+    [card.mac, card.own_mac, of_master].into_iter().flatten().collect()
+}
+
+/// In the lines `Supports Wake-on: pumbg` and `Wake-on: d`, the letter `g` is the magic packet.
+fn wol_state(network: &str, card: &str) -> WolState {
+    let is_heading = |line: &str| {
+        line.strip_prefix("# ethtool ").is_some_and(|name| name.trim().trim_matches('\'') == card)
+    };
+    let output = network.lines().skip_while(|line| !is_heading(line)).skip(1);
+    let output = output.take_while(|line| !line.starts_with("# "));
+    let has_magic = |key: &str| {
+        let letters = output.clone().find_map(|line| line.trim().strip_prefix(key))?.trim();
+        let is_readable = !letters.is_empty() && letters.chars().all(|c| "pumbagsfd".contains(c));
+        is_readable.then(|| letters.contains('g'))
+    };
+    match (has_magic("Supports Wake-on:"), has_magic("Wake-on:")) {
+        (_, Some(true)) => WolState::Armed,
+        (Some(false), _) => WolState::Unsupported,
+        (Some(true), Some(false)) => WolState::Disarmed,
+        (None, _) | (_, None) => WolState::Unknown,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const FIRST: &str = "a8:a1:59:00:00:02";
+
+    /// Two cards in a bridge with the address `bridge`; the second one is armed.
+    fn card_for(bridge: &str, ethtool: &str, mac: &str) -> Option<(String, WolState)> {
+        let report = format!(
+            "==== info about virtual guests ====\n# ethtool eno1\n\tWake-on: g\n\
+             ==== info about network ====\n\n# ip -details -statistics address\n\
+             2: eno1: <UP> mtu 1500 master vmbr0 state UP\n    link/ether {FIRST} brd ff\n\
+             3: eno10: <UP> mtu 1500 master vmbr0 state UP\n    link/ether a8:a1:59:00:00:12 brd ff\n\
+             4: vmbr0: <UP> mtu 1500 state UP\n    link/ether {bridge} brd ff\n    bridge stp 0\n\n\
+             {ethtool}\n# ethtool eno10\nSettings for eno10:\n\tSupports Wake-on: g\n\tWake-on: g\n\n\
+             ==== info about firewall ====\n"
+        );
+        let cards = read(&report);
+        WakeCard::best_for(&cards, &[mac.parse().unwrap()]).map(|it| (it.name.clone(), it.wol))
+    }
+
+    #[test]
+    fn only_clear_lines_of_the_card_itself_say_whether_it_is_armed() {
+        for (lines, expected) in [
+            ("\tSupports Wake-on: pumbg\n\tWake-on: g\n", WolState::Armed),
+            ("\tSupports Wake-on: pumbg\n\tWake-on: ug\n", WolState::Armed),
+            ("\tSupports Wake-on: pumbg\n\tWake-on: d\n", WolState::Disarmed),
+            ("\tSupports Wake-on: pumbg\n\tWake-on: u\n", WolState::Disarmed),
+            ("\tSupports Wake-on: d\n\tWake-on: d\n", WolState::Unsupported),
+            ("\tSupports Wake-on: pumbg\n", WolState::Unknown),
+            ("\tSupports Wake-on: pumbg\n\tWake-on: nothing\n", WolState::Unknown),
+            ("\tLink detected: yes\n", WolState::Unknown),
+        ] {
+            let ethtool = format!("# ethtool eno1\nSettings for eno1:\n{lines}");
+            let found = card_for(FIRST, &ethtool, FIRST);
+            assert_eq!(found, Some(("eno1".into(), expected)), "{lines}");
+        }
+        assert_eq!(card_for(FIRST, "", FIRST), Some(("eno1".into(), WolState::Unknown)));
+    }
+
+    #[test]
+    fn an_address_of_the_bridge_alone_stands_for_its_cards() {
+        let own = "ea:00:00:00:00:8f";
+        assert_eq!(card_for(own, "", own), Some(("eno10".into(), WolState::Armed)));
+        assert_eq!(card_for(FIRST, "", own), None);
+    }
+}
