@@ -553,8 +553,8 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "obstacle/no_restart",
-        "is a container, and its rule does not allow a restart",
-        "set `restart: true` in the rule of guest {guest}",
+        "is a container, which moves only by a restart, and no rule allows that",
+        "set `restart: true` in a rule for guest {guest}",
     ),
     (
         "obstacle/qnetd",

@@ -23,7 +23,7 @@ pub const ROWS: &[Row] = &[
     ("rescue", "spot is waking {host}, because {why}", ""),
     (
         "sleeps",
-        "{host} will be powered off at {until}, when its last reason to be on ends: {why}",
+        "{host} will be powered off at {until}. Until then it is on for this reason: {why}",
         "to keep it on longer, run spot up {host}",
     ),
     (

@@ -282,6 +282,11 @@ pub const ROWS: &[Row] = &[
     ),
     // What `spot quorum --advise` shows.
     ("no_report", "no member has sent its report, and only that shows corosync.conf: {why}", ""),
+    (
+        "advice/risk",
+        "The risk: if {hosts} fails or reboots, the cluster loses its quorum, even with all other hosts on. Until it is back no guest can be started or changed, and hosts with HA guests reset themselves.",
+        "",
+    ),
     ("advice/nothing", "nothing needs to change", ""),
     ("advice/no_diff", "{change} (no diff can be shown: {why})", ""),
     ("awake", "Hosts that the policies leave on: {sets}.", ""),

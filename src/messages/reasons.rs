@@ -64,7 +64,7 @@ pub const ROWS: &[Row] = &[
     ("knock", "{by} sent it a magic packet", "[spot release {host} --yes]"),
     (
         "knock/guest",
-        "{by} sent a packet for guest {guest}{called}; the host may sleep {idle} after its shutdown",
+        "{by} sent a packet for guest {guest}{called}. The host stays on until {idle} after that guest is shut down",
         "",
     ),
     ("left_behind", "guest {guest} should run, and is stopped on this host", "[spot down {host}]"),

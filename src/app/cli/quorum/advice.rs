@@ -254,9 +254,17 @@ fn changed(from: &Conf, change: &Change, text: &str) -> AdviceView {
         device: change
             .device
             .map(|one| QdeviceView { algorithm: name(one.algorithm), votes: one.votes }),
-        cost: change.cost.clone(),
+        cost: change.cost.clone().or_else(|| risk_of_votes(&change.conf)),
         steps,
     }
+}
+
+/// Names the hosts that have so many votes that the others are no majority.
+fn risk_of_votes(conf: &Conf) -> Option<String> {
+    let all: u32 = conf.nodes.values().map(|node| node.votes).sum();
+    let critical = conf.nodes.values().filter(|node| node.votes * 2 >= all);
+    let hosts = Vec::from_iter(critical.map(|node| node.name.as_str())).join(" or ");
+    (!hosts.is_empty() && conf.device.is_none()).then(|| phrase!(QUORUM, "advice/risk", hosts))
 }
 
 fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<AdviceStepView>, String> {

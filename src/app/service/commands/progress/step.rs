@@ -40,12 +40,14 @@ impl TurnSnapshot<'_> {
             {
                 phrase!(COMMANDS, "step/guests", host)
             }
-            HostState::Waking(WakeStage::Settling) if one.want == CommandWant::TestWake => {
+            HostState::Waking(WakeStage::Settling) => phrase!(COMMANDS, "step/boots", host),
+            HostState::On if one.want == CommandWant::TestWake && self.has_booted_since(one) => {
                 phrase!(COMMANDS, "step/boots", host)
             }
-            HostState::On
-            | HostState::ShuttingDown(PowerOffStage::Draining)
-            | HostState::Waking(WakeStage::Settling) => phrase!(COMMANDS, "step/leaves", host),
+            HostState::On if !self.runs_guests(host) => phrase!(COMMANDS, "step/confirms", host),
+            HostState::On | HostState::ShuttingDown(PowerOffStage::Draining) => {
+                phrase!(COMMANDS, "step/leaves", host)
+            }
             HostState::ShuttingDown(PowerOffStage::Checking) => {
                 phrase!(COMMANDS, "step/checks", host)
             }
@@ -73,6 +75,14 @@ impl TurnSnapshot<'_> {
             true => phrase!(COMMANDS, "step/late", step),
             false => phrase!(COMMANDS, "step/usual", step, at = *told),
         }
+    }
+
+    fn has_booted_since(&self, command: &CommandView) -> bool {
+        self.ledger.host(&command.host).since.is_some_and(|joined| joined > command.since)
+    }
+
+    fn runs_guests(&self, host: &HostName) -> bool {
+        self.seen.guests.values().any(|guest| guest.host == *host && guest.status.may_run())
     }
 
     fn end_of(
