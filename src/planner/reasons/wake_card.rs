@@ -13,6 +13,11 @@ pub fn reported<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a WakeCard> 
     facts.seen.wake_card(host, &facts.policy.host(host)?.macs)
 }
 
+/// Whether `spot` may power `host` off by itself, as far as its next wake is concerned.
+pub fn is_expected_to_wake(facts: &Facts<'_>, host: &HostName) -> bool {
+    facts.proven(host) && disarmed_since_last_wake(facts, host).is_none()
+}
+
 /// The name of the card of `host`, if it was armed for its last wake and is disarmed now, and there
 /// is no other way to switch the host on.
 pub fn disarmed_since_last_wake<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a str> {

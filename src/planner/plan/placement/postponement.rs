@@ -22,6 +22,7 @@ use crate::plan::context::{Freshness, PlanContext, StageOutput};
 use crate::reasons::activity::{load_record, quiet_for, use_settings, use_state};
 use crate::reasons::in_use::{self, SleepWatch};
 use crate::reasons::load::{SPIKES_DELAY_AT_MOST, UseState};
+use crate::reasons::wake_card::is_expected_to_wake;
 use crate::reasons::{
     Blocked, Blocker, Guest, GuestScope, Reason, ReasonSource, blocked, outage, timed,
 };
@@ -303,7 +304,7 @@ fn interrupted(ctx: &PlanContext<'_>, host: &HostName, waits: &[Wait]) -> BTreeS
     let fates = departures_by_rule(ctx, &mut Reservations::in_flight(ctx), host);
     let is_postponed = ctx.ledger.uses.postponed.contains_key(host);
     let is_blocked = fates.iter().any(|(_, fate)| fate.as_ref().is_err_and(Blocker::is_lasting));
-    if !ctx.proven(host) || (is_blocked && !is_postponed) {
+    if !is_expected_to_wake(ctx, host) || (is_blocked && !is_postponed) {
         return BTreeSet::new();
     }
     // While the fate of a guest is open, a sleep that has waited for it goes on waiting.

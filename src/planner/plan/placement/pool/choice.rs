@@ -22,6 +22,7 @@ use crate::plan::placement::evacuation::{may_stop, reachable, stuck};
 use crate::plan::placement::postponement::keeps_its_place;
 use crate::reasons::cost::costs;
 use crate::reasons::schedule::{kept_off, openings};
+use crate::reasons::wake_card::is_expected_to_wake;
 use crate::reasons::{Blocker, CarriedGuests, Guest};
 
 /// A block that has stood for this long is not expected to end soon.
@@ -268,7 +269,7 @@ fn is_held(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let holds =
         |code: &BlockCode| *code != BlockCode::GuestStays && (code.keeps_on() || code.is_lasting());
     has_lasted(ctx, host, holds)
-        || !ctx.proven(host) && takes(ctx, host)
+        || !is_expected_to_wake(ctx, host) && takes(ctx, host)
         || !settings.uninhibited.contains(&Inhibitor::StayTag) && untagged(ctx, host).is_err()
         || stuck(ctx, host).is_some()
 }

@@ -11,6 +11,7 @@ use super::overflow::helps;
 use crate::plan::constraints::inhibit::untagged;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::evacuation::stuck;
+use crate::reasons::wake_card::is_expected_to_wake;
 use crate::reasons::{Reason, ReasonSource};
 
 /// A vote is handed over only for this long or more.
@@ -140,7 +141,7 @@ fn is_bound(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let Some(settings) = ctx.policy.host(host) else { return false };
     // A guest with windows of its own keeps its host on only until they close.
     let stays = || stuck(ctx, host).and_then(|guest| ctx.guest(guest));
-    !ctx.proven(host)
+    !is_expected_to_wake(ctx, host)
         || !settings.uninhibited.contains(&Inhibitor::StayTag) && untagged(ctx, host).is_err()
         || stays().is_some_and(|guest| !guest.has_schedule())
 }
