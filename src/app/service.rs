@@ -344,10 +344,18 @@ impl<S: Backend> Service<S> {
         for kept in &entries {
             self.tally.record(&kept.entry);
         }
-        let tally = self.tally.clone();
         let links = self.store.ledger().links.clone();
-        let published =
-            Arc::new(Published { status, plan: shown, policy, backups, stopped, tally, links });
+        let (tally, vote_outlook) = (self.tally.clone(), plan.vote_outlook.clone());
+        let published = Arc::new(Published {
+            status,
+            plan: shown,
+            policy,
+            backups,
+            stopped,
+            tally,
+            links,
+            vote_outlook,
+        });
         for kept in &entries {
             let shown = entry_view(kept);
             tracing::info!("{}", plain(&shown.describe()));

@@ -247,6 +247,11 @@ pub const ROWS: &[Row] = &[
         "switch {way} on by its button or its app; spot keeps trying until {host} has power",
     ),
     (
+        "power_offs_an_hour",
+        "{host} stays on for now, because it was powered off {most} times within an hour",
+        "`spot history` shows what wakes it; wait, or [spot down {host}]",
+    ),
+    (
         "stop_failing",
         "{host} did not power off when asked; spot tries again",
         "check the console of {host}",

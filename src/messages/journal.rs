@@ -56,7 +56,7 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("host_up/called", "{host} booted after spot woke it", ""),
-    ("host_up/break", "{host} is back after a short break", ""),
+    ("host_up/break", "{host} is back after an interruption", ""),
     ("host_up/power_back", "{host} is back after the power outage", ""),
     ("host_up/by_hand", "{host} was switched on manually; it stays on until {until}", ""),
     (

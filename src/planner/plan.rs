@@ -29,7 +29,7 @@ use hosts::{ahead, hooks, power_off, questions, wake, warnings};
 use jiff::Timestamp;
 use placement::capacity::Reservations;
 use placement::pool;
-pub use placement::pool::{Carrier, PoolState, TURN_LASTS, may_end_early};
+pub use placement::pool::{Carrier, PoolState, TURN_LASTS, VoteOutlook, may_end_early};
 pub use reports::forecast::Forecast;
 pub use reports::guest_use::GuestUse;
 pub use reports::missed_backups::missed;
@@ -85,6 +85,7 @@ pub struct Plan {
     pub forecasts: Vec<Forecast>,
     /// The guests that are in use, as far as that matters.
     pub in_use: BTreeMap<Vmid, GuestUse>,
+    pub vote_outlook: VoteOutlook,
     pub questions: BTreeSet<Question>,
     /// The latest time for the next look, if nothing happens earlier.
     pub revisit_at: Option<Timestamp>,
@@ -171,6 +172,7 @@ pub fn plan(
     all.blocked.iter().filter_map(|one| one.until).for_each(|until| _ = ctx.waits_until(until));
     plan.ahead = ahead::estimates(&ctx);
     plan.in_use = reports::guest_use::guests_in_use(&ctx);
+    plan.vote_outlook = VoteOutlook::new(&ctx);
     (plan.awaited, plan.watched_macs) = (signal::awaited(&ctx), watched_macs(&ctx));
     (plan.questions, plan.revisit_at) = ctx.into_questions_and_revisit();
     (plan.desired, plan.ends) = (ctx.desired, ctx.ends);

@@ -464,6 +464,7 @@ pub struct Published {
     pub tally: Counters,
     /// So that a wrong link is refused without a turn. They are in no document.
     pub links: crate::ledger::HourLinks,
+    pub vote_outlook: crate::plan::VoteOutlook,
 }
 
 impl Published {
@@ -471,15 +472,14 @@ impl Published {
     pub fn unplanned(status: Status) -> Published {
         let plan = PlanView::of(&Plan::default(), &status);
         let (backups, stopped) = (Vec::new(), Vec::new());
-        Published {
-            status,
-            plan,
-            policy: None,
-            backups,
-            stopped,
-            tally: Counters::default(),
-            links: Default::default(),
-        }
+        let (tally, links, vote_outlook) = Default::default();
+        Published { status, plan, policy: None, backups, stopped, tally, links, vote_outlook }
+    }
+
+    /// The periods from now `until` then in which a host is expected to be on only for its vote.
+    pub fn planned_voters(&self, until: Timestamp) -> Vec<(HostName, Timestamp, Timestamp)> {
+        let Some(policy) = &self.policy else { return Vec::new() };
+        self.vote_outlook.periods(policy, self.status.at, until)
     }
 
     /// The details of one host, including its next window; `None` if it is unknown.

@@ -156,6 +156,20 @@ cases:
     story:
       policy: { hosts: { host3: { min_on: 2h } } }
       events: [{ at: Mon 07:57, up: host3, for: 5m }]
+  blocked power_offs_an_hour:
+    at: Mon 08:50
+    then: { off: [host3] }
+    story:
+      policy: { hosts: { host3: { min_on: 1m } } }
+      events:
+        - { at: Mon 08:00, up: host3, for: 3m }
+        - { at: Mon 08:07, up: host3, for: 3m }
+        - { at: Mon 08:14, up: host3, for: 3m }
+        - { at: Mon 08:21, up: host3, for: 3m }
+        - { at: Mon 08:28, up: host3, for: 3m }
+        - { at: Mon 08:35, up: host3, for: 3m }
+        - { at: Mon 08:42, up: host3, for: 3m }
+      ends: Mon 08:58
   blocked unproven:
     at: Mon 08:05
     then: *off

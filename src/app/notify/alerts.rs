@@ -220,7 +220,10 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
         let missing = |hold: &BlockView| hold.code == BlockCode::HostMissing;
         let just_lost =
             host.node.is_some() && host.since.is_some_and(lately) && host.holds.iter().any(missing);
-        if host.state == StateCode::Lost || just_lost {
+        // A voter that is shut down in order counts as lost until the quorum is back. The plan
+        // knows the difference for every host of the policy.
+        let left_in_order = host.tier.is_some() && !host.holds.iter().any(missing);
+        if (host.state == StateCode::Lost && !left_in_order) || just_lost {
             let said = if host.always_on() {
                 advice!(NOTICES, "missing/always_on", host = name)
             } else {

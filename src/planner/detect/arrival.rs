@@ -10,68 +10,87 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::reason;
 use spot_model::{HostName, Tier};
+use spot_policy::Host;
 
 use super::effects::{TEN_MINUTES, near};
 use super::{BOOT_MARGIN, proofs};
-use crate::ledger::{BY_HAND, BootCause, Entry, Lease, LeaseOrigin, LeaveCause, Ledger, OffRecord};
+use crate::ledger::{
+    BY_HAND, BootCause, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause, Ledger, OffRecord,
+};
 use crate::reasons::votes::quorum_hosts;
 use crate::reasons::{Facts, Guest, GuestScope, ReasonSource, in_use, lease, schedule, signal};
 
 /// Entries that follow from those just noticed, which the ledger already contains.
 pub(super) fn follows(facts: &Facts<'_>, noticed: &[Entry]) -> Vec<Entry> {
-    let mut entries = Vec::new();
-    // Always-on hosts are judged first: if one of them lost power, that explains why the others
-    // booted.
-    let always_on = |host: &&HostName| {
-        let lost = |off: OffRecord| off.by == LeaveCause::Vanished && !off.is_manual();
-        let lost = facts.ledger.host(host).off.is_some_and(lost);
-        facts.is_always_on(host) || lost && quorum_hosts(facts).keeps_on(host)
-    };
-    let (always, others): (Vec<&HostName>, Vec<&HostName>) = undecided(facts).partition(always_on);
-    for host in always {
-        entries.extend(back(facts, host));
-    }
+    // These are judged first: if one of them lost power, that explains why the others booted.
+    let (witnesses, others): (Vec<&HostName>, Vec<&HostName>) =
+        undecided_hosts(facts).partition(|host| should_never_have_left(facts, host));
+    let mut entries: Vec<Entry> =
+        witnesses.into_iter().flat_map(|host| witness_is_back(facts, host)).collect();
     if entries.is_empty() {
-        for host in others {
-            entries.extend(arrived(facts, host));
-        }
+        entries.extend(others.into_iter().flat_map(|host| host_came_up(facts, host)));
     }
-    let started = noticed.iter().filter_map(|entry| started(facts, entry));
-    entries.extend(started);
+    entries.extend(noticed.iter().filter_map(|entry| lease_of_started_guest(facts, entry)));
     entries
 }
 
 /// Hosts that are up and whose arrival is not decided yet.
-fn undecided<'a>(facts: &'a Facts<'a>) -> impl Iterator<Item = &'a HostName> {
+fn undecided_hosts<'a>(facts: &'a Facts<'a>) -> impl Iterator<Item = &'a HostName> {
     facts.seen.hosts.keys().filter(|host| {
         let record = facts.ledger.host(host);
         record.member && record.undecided()
     })
 }
 
-/// When the host booted, by its own report since it joined.
-fn booted(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
-    let (asked, said) = facts.seen.readiness(host, Some(facts.ledger.host(host).since?))?;
-    asked.checked_sub(Duration::from_secs(said.uptime_seconds)).ok().filter(|_| said.api)
+/// An always-on host, or a voter that was lost: its absence may be the sign of an outage.
+fn should_never_have_left(facts: &Facts<'_>, host: &HostName) -> bool {
+    let off = facts.ledger.host(host).off;
+    let was_lost = off.is_some_and(|off| off.by == LeaveCause::Vanished && !off.is_manual());
+    facts.is_always_on(host) || (was_lost && quorum_hosts(facts).keeps_on(host))
 }
 
-/// An always-on host is back.
-fn back(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
-    let Some(booted) = booted(facts, host) else { return Vec::new() };
-    let record = facts.ledger.host(host);
-    let up = |how| Entry::HostUp { host: host.clone(), booted, how, until: None };
-    let Some(off) = record.off.filter(|off| off.by != LeaveCause::BeforeFirstLook) else {
-        return vec![up(BootCause::Found)];
-    };
-    let outage = off.is_unwanted() && booted + BOOT_MARGIN >= off.at
-        || booted > off.gone(booted) + TEN_MINUTES;
-    let from = off.at;
-    // A machine also falls silent when only its service or its cable fails.
-    if outage && !facts.seen.is_machine(host) {
-        vec![Entry::PowerWasOut { from, until: booted }, up(BootCause::PowerBack)]
-    } else {
-        vec![up(BootCause::Reboot)]
+/// When the host booted, by its own report since it joined.
+fn boot_time(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
+    let (asked, report) = facts.seen.readiness(host, Some(facts.ledger.host(host).since?))?;
+    asked.checked_sub(Duration::from_secs(report.uptime_seconds)).ok().filter(|_| report.api)
+}
+
+/// A host is back that should never have left: after an outage, or after a reboot or crash.
+fn witness_is_back(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
+    let Some(booted) = boot_time(facts, host) else { return Vec::new() };
+    let off = facts.ledger.host(host).off.filter(|off| off.by != LeaveCause::BeforeFirstLook);
+    match off {
+        None => vec![host_up(host, booted, BootCause::Found, None)],
+        Some(off) if was_an_outage(facts, host, off, booted) => vec![
+            Entry::PowerWasOut { from: off.at, until: booted },
+            host_up(host, booted, BootCause::PowerBack, None),
+        ],
+        Some(_) => vec![host_up(host, booted, BootCause::Reboot, None)],
     }
+}
+
+fn was_an_outage(facts: &Facts<'_>, host: &HostName, off: OffRecord, booted: Timestamp) -> bool {
+    let went_down = off.is_unwanted() && booted + BOOT_MARGIN >= off.at;
+    // A machine also falls silent when only its service or its cable fails.
+    (went_down || !was_a_short_break(off, booted))
+        && !facts.seen.is_machine(host)
+        && !failed_alone(facts, host, off)
+}
+
+/// The crash of one host is no outage: another host of the cluster ran on, and none failed with it.
+fn failed_alone(facts: &Facts<'_>, host: &HostName, off: OffRecord) -> bool {
+    let cluster = facts.seen.hosts.iter().filter(|(other, _)| !facts.seen.is_machine(other));
+    let mut others = cluster.filter(|(other, _)| *other != host);
+    let one_ran_on = others.clone().any(|(other, observed)| {
+        let record = facts.ledger.host(other);
+        let up_since = observed.up_since(facts.now).max(record.booted);
+        record.member && record.booted.is_some() && up_since < Some(off.at)
+    });
+    let one_failed_too = others.any(|(other, _)| {
+        let its_off = facts.ledger.host(other).off;
+        its_off.is_some_and(|its_off| its_off.is_unwanted() && near(its_off.at, off.at))
+    });
+    off.by != LeaveCause::OnBattery && one_ran_on && !one_failed_too
 }
 
 /// If `spot` runs outside the cluster, its own machine shows an outage as an always-on host does:
@@ -84,65 +103,115 @@ pub fn own_outage(ledger: &Ledger, alive: Timestamp, booted: Timestamp) -> Optio
     (alive < booted && !reboot).then_some(Entry::PowerWasOut { from, until: booted })
 }
 
-fn arrived(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
-    let Some(booted) = booted(facts, host) else { return Vec::new() };
-    let record = facts.ledger.host(host);
+/// Why a host that may sleep is on.
+enum Arrival {
+    /// It was on at the first look.
+    Found,
+    /// Only its membership was interrupted.
+    NeverOff,
+    Woken,
+    /// It goes on as before, after a reboot or an outage.
+    Resumed(BootCause),
+    /// By its button, or by itself right after its power-off.
+    SwitchedOn(BootCause),
+}
+
+fn host_came_up(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
+    let Some(booted) = boot_time(facts, host) else { return Vec::new() };
     let Some(settings) = facts.policy.host(host) else {
-        let (host, how) = (host.clone(), BootCause::Found);
-        return vec![Entry::HostUp { host, booted, how, until: None }];
+        return vec![host_up(host, booted, BootCause::Found, None)];
     };
-    // `spot down` ends earlier reasons. With `enforce` the power button does not count.
-    let since_down = record.pause.as_ref().is_some_and(|pause| pause.since >= booted);
-    let counts = !settings.enforce && !since_down;
-    let lease = Some(booted + settings.lease).filter(|_| counts);
-    let found_until = Some(facts.now + settings.lease).filter(|_| counts);
-    let up = |how, until| Entry::HostUp { host: host.clone(), booted, how, until };
-    let Some(off) = record.off else { return vec![up(BootCause::Found, found_until)] };
-    // A host that had been switched on manually is in use again.
-    let again = record.leases.iter().any(|one| one.origin.is_manual());
-    let as_before = lease.filter(|_| again);
-    let never_off = booted + BOOT_MARGIN < off.at;
+    let record = facts.ledger.host(host);
+    let lease = manual_lease(record, settings, booted);
+    let lease_end = lease.map(|lease| booted + lease);
+    match judge_arrival(facts, host, booted) {
+        None => Vec::new(),
+        Some(Arrival::Found) => {
+            vec![host_up(host, booted, BootCause::Found, lease.map(|lease| facts.now + lease))]
+        }
+        Some(Arrival::NeverOff) => vec![host_up(host, booted, BootCause::Reboot, None)],
+        Some(Arrival::Woken) => {
+            let mut entries = end_earlier_leases(facts, host, |_| true);
+            entries.push(host_up(host, booted, BootCause::Woken, None));
+            entries.extend(proofs::woke(facts, host, booted));
+            entries
+        }
+        Some(Arrival::Resumed(cause)) => {
+            // A host that had been switched on manually is in use again.
+            let was_in_use = record.leases.iter().any(|lease| lease.origin.is_manual());
+            vec![host_up(host, booted, cause, lease_end.filter(|_| was_in_use))]
+        }
+        Some(Arrival::SwitchedOn(cause)) => {
+            // Guests that were started manually continue when their host is switched on again.
+            let mut entries =
+                end_earlier_leases(facts, host, |lease| lease.origin != LeaseOrigin::Start);
+            entries.push(host_up(host, booted, cause, lease_end));
+            // The power button ends the pause of `spot down`.
+            if cause == BootCause::ByHand && lease.is_some() && record.down_since().is_some() {
+                let why = reason!("over/button");
+                entries.push(Entry::ScheduleResumed { host: host.clone(), why });
+            }
+            entries
+        }
+    }
+}
+
+/// The first case that applies; `None` while an outage may still be reported.
+fn judge_arrival(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Option<Arrival> {
+    let record = facts.ledger.host(host);
+    let Some(off) = record.off else { return Some(Arrival::Found) };
+    let left_by_itself = !matches!(off.by, LeaveCause::BySpot | LeaveCause::BeforeFirstLook);
+    let power_came_back = facts.ledger.power_back.is_some_and(|back| near(back, booted));
+    Some(if booted + BOOT_MARGIN < off.at {
+        Arrival::NeverOff
+    } else if was_woken(record, off, booted) {
+        Arrival::Woken
+    } else if left_by_itself && was_a_short_break(off, booted) {
+        Arrival::Resumed(BootCause::Reboot)
+    } else if off.by == LeaveCause::OnBattery || power_came_back {
+        Arrival::Resumed(BootCause::PowerBack)
+    } else if facts.now < booted + TEN_MINUTES && outage_may_be_reported(facts, off) {
+        return None;
+    } else if off.by == LeaveCause::BySpot && was_a_short_break(off, booted) {
+        Arrival::SwitchedOn(BootCause::CameBack)
+    } else {
+        Arrival::SwitchedOn(BootCause::ByHand)
+    })
+}
+
+fn was_a_short_break(off: OffRecord, booted: Timestamp) -> bool {
+    booted <= off.gone(booted) + TEN_MINUTES
+}
+
+fn was_woken(record: &HostRecord, off: OffRecord, booted: Timestamp) -> bool {
     // A host that booted before its socket was restored was given its power by somebody else.
     let restored = record.socket_restored.filter(|at| *at <= booted + BOOT_MARGIN);
-    let mut calls = record.last_wake_packet.into_iter().chain(restored);
-    let called = calls.any(|at| at >= off.at && booted <= at + TEN_MINUTES);
-    if never_off {
-        return vec![up(BootCause::Reboot, None)];
-    }
-    if called {
-        let over = end_earlier_leases(facts, host, |_| true);
-        return [over, vec![up(BootCause::Woken, None)], proofs::woke(facts, host, booted)]
-            .concat();
-    }
-    let unseen = off.by == LeaveCause::BeforeFirstLook;
-    if off.by != LeaveCause::BySpot && !unseen && booted <= off.gone(booted) + TEN_MINUTES {
-        return vec![up(BootCause::Reboot, as_before)];
-    }
-    if off.by == LeaveCause::OnBattery
-        || facts.ledger.power_back.is_some_and(|back| near(back, booted))
-    {
-        return vec![up(BootCause::PowerBack, as_before)];
-    }
-    // An always-on host that went off or came up at the same time may still report an outage.
-    let mut low = facts.policy.hosts().iter().filter(|(_, host)| host.tier == Tier::Low);
-    let may_say = |name: &HostName| {
-        let record = facts.ledger.host(name);
+    let mut wakes = record.last_wake_packet.into_iter().chain(restored);
+    wakes.any(|at| at >= off.at && booted <= at + TEN_MINUTES)
+}
+
+/// An always-on host that went off or came up at the same time may still report an outage.
+fn outage_may_be_reported(facts: &Facts<'_>, off: OffRecord) -> bool {
+    let mut always_on = facts.policy.hosts().iter().filter(|(_, host)| host.tier == Tier::Low);
+    always_on.any(|(host, _)| {
+        let record = facts.ledger.host(host);
         // PVE has no uptime of a host until its first report after a boot.
-        let unreported = facts.seen.hosts.get(name).is_some_and(|it| it.uptime_seconds.is_none());
-        let unreported = unreported && record.member && !facts.seen.is_machine(name);
-        unreported || record.off.is_some_and(|other| record.member || near(other.at, off.at))
-    };
-    if facts.now < booted + TEN_MINUTES && low.any(|(name, _)| may_say(name)) {
-        return Vec::new();
-    }
-    let how = if off.by == LeaveCause::BySpot && booted <= off.gone(booted) + TEN_MINUTES {
-        BootCause::CameBack
-    } else {
-        BootCause::ByHand
-    };
-    // Guests that were started manually continue when their host is switched on again.
-    let over = end_earlier_leases(facts, host, |lease| lease.origin != LeaseOrigin::Start);
-    over.into_iter().chain([up(how, lease)]).collect()
+        let has_no_uptime =
+            facts.seen.hosts.get(host).is_some_and(|it| it.uptime_seconds.is_none());
+        let has_just_booted = has_no_uptime && record.member && !facts.seen.is_machine(host);
+        has_just_booted || record.off.is_some_and(|its| record.member || near(its.at, off.at))
+    })
+}
+
+/// How long a manual start keeps a host on. With `enforce` it does not count, and `spot down` ends
+/// earlier reasons.
+fn manual_lease(record: &HostRecord, settings: &Host, booted: Timestamp) -> Option<Duration> {
+    let paused_since_boot = record.pause.as_ref().is_some_and(|pause| pause.since >= booted);
+    (!settings.enforce && !paused_since_boot).then_some(settings.lease)
+}
+
+fn host_up(host: &HostName, booted: Timestamp, how: BootCause, until: Option<Timestamp>) -> Entry {
+    Entry::HostUp { host: host.clone(), booted, how, until }
 }
 
 /// A manual shutdown has ended earlier leases.
@@ -160,27 +229,28 @@ fn end_earlier_leases(
 /// The lease of a guest that was started manually. Inside an open window or a lease that somebody
 /// asked for, it is as short as the `lease` of its host: what is started every morning, or after an
 /// update, must not keep the host on for a whole day.
-fn started(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
+fn lease_of_started_guest(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
     let Entry::GuestRunning { guest, by_others: true, host: Some(host), .. } = entry else {
         return None;
     };
     let settings = facts.policy.host(host)?;
-    let mut open = schedule::reasons(facts, host).into_iter().chain(signal::reasons(facts, host));
-    let window = open.any(|one| {
-        let open = matches!(one.source, ReasonSource::Window | ReasonSource::Signal { .. });
-        open && one.guests == GuestScope::All
+    let mut scheduled =
+        schedule::reasons(facts, host).into_iter().chain(signal::reasons(facts, host));
+    let in_window = scheduled.any(|reason| {
+        let is_open = matches!(reason.source, ReasonSource::Window | ReasonSource::Signal { .. });
+        is_open && reason.guests == GuestScope::All
     });
     // A guest that is started again gets a new lease.
-    let asks = |lease: &Lease| lease.guest == Some(*guest) && lease.origin.asked();
-    let asked = lease::unsuspended(facts, host).any(asks);
-    let seen = facts.guest(*guest);
-    let batch = seen.is_some_and(Guest::preemptible);
-    let started = seen.and_then(|guest| guest.up_since(facts.now)).unwrap_or(facts.now);
+    let was_asked_for = lease::unsuspended(facts, host)
+        .any(|lease| lease.guest == Some(*guest) && lease.origin.asked());
+    let observed = facts.guest(*guest);
+    let is_batch_work = observed.is_some_and(Guest::preemptible);
+    let started = observed.and_then(|guest| guest.up_since(facts.now)).unwrap_or(facts.now);
     let (by, origin) = (BY_HAND.to_owned(), LeaseOrigin::Start);
     let is_leased =
         lease::unsuspended(facts, host).any(|lease| lease.origin.asked() && lease.guest.is_none());
-    let lasts = if window || is_leased { settings.lease } else { in_use::LONGEST };
+    let lasts = if in_window || is_leased { settings.lease } else { in_use::LONGEST };
     let (until, guest) = (Some(started + lasts), Some(*guest));
-    (settings.tier != Tier::Low && !asked && !batch)
+    (settings.tier != Tier::Low && !was_asked_for && !is_batch_work)
         .then(|| Lease { by, origin, until, guest, ..Lease::default() }.granted(host))
 }

@@ -60,10 +60,16 @@ pub(super) fn over(facts: &Facts<'_>) -> Vec<Entry> {
             && record.ready.is_some()
             && !ways::test_goes_on(facts, host);
         let late = *since + ways::PROOF_WITHIN <= facts.now;
-        if proven || late {
-            let why = if proven { reason!("over/proven") } else { reason!("over/late") };
-            entries.push(Entry::TestWakeEnded { host: host.clone(), why });
-        }
+        let why = if proven {
+            reason!("over/proven")
+        } else if ways::test_is_through(facts, host, *since) {
+            reason!("over/unproven")
+        } else if late {
+            reason!("over/late")
+        } else {
+            continue;
+        };
+        entries.push(Entry::TestWakeEnded { host: host.clone(), why });
     }
     entries
 }

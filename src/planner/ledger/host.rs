@@ -239,6 +239,9 @@ pub struct HostRecord {
     /// the newest last.
     pub boots: VecDeque<u64>,
     pub shutdowns: VecDeque<u64>,
+    /// When it left after its latest power-offs by `spot`; the newest last.
+    #[serde(skip_serializing_if = "VecDeque::is_empty")]
+    pub power_offs: VecDeque<Timestamp>,
     pub processor: Option<CpuModel>,
     /// Kept because guests are planned for a host while it is off.
     pub equipment: Equipment,
@@ -293,6 +296,11 @@ impl HostRecord {
         self.pause.as_ref().filter(|pause| pause.asked()).map(|pause| pause.since)
     }
 
+    /// How often `spot` has powered it off since then.
+    pub fn power_offs_since(&self, since: Timestamp) -> usize {
+        self.power_offs.iter().filter(|at| **at >= since).count()
+    }
+
     pub fn drained(&self) -> Option<&HoldRecord> {
         self.mark.as_ref().filter(|mark| mark.what == HostHold::Drained)
     }
@@ -344,7 +352,10 @@ impl HostRecord {
                 }
             }
             Entry::HostUp { .. } => self.off = None,
-            Entry::HostLeft { seconds, .. } => {
+            Entry::HostLeft { seconds, leaving, .. } => {
+                if *leaving == LeaveCause::BySpot {
+                    keep(&mut self.power_offs, at);
+                }
                 (self.member, self.since) = (false, Some(at));
                 (self.answering, self.ready, self.expected, self.declined) = Default::default();
                 self.failures.remove(&AttemptKind::PowerOff);

@@ -2,6 +2,7 @@
 
 pub mod ahead;
 pub(super) mod hooks;
+mod hourly_limit;
 pub(super) mod power_off;
 pub(super) mod questions;
 pub(super) mod refusal_facts;

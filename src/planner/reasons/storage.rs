@@ -64,6 +64,29 @@ pub fn is_mounted(storage: &ObservedStorage) -> bool {
     storage.kind.as_deref().is_some_and(|kind| MOUNTED.contains(&kind))
 }
 
+/// Whether `server` would have to be on as long as `host` is: for a mount, or for a guest of
+/// `host`. A guest whose configuration cannot be read may use any storage of its host.
+pub fn keeps_server_on(facts: &Facts<'_>, host: &HostName, server: &HostName) -> bool {
+    let Some(settings) = facts.policy.host(server).filter(|_| host != server) else { return false };
+    settings.serves.iter().any(|served| {
+        let Serves::Storage { name, busy_when } = served else { return false };
+        let mut listed = facts.seen.storages.iter().filter(|storage| storage.name == *name);
+        // A hook may disable the storage before its server goes off.
+        let is_stuck_mount = settings.before_off.is_empty() && listed.clone().any(is_mounted);
+        listed.any(|storage| storage.host == *host)
+            && (is_stuck_mount || (*busy_when == BusyWhen::Guests && may_use(facts, host, name)))
+    })
+}
+
+/// Whether a guest that runs while `host` is on may use `storage`.
+fn may_use(facts: &Facts<'_>, host: &HostName, storage: &str) -> bool {
+    let mut guests = facts.guests_on(host);
+    guests.any(|guest| {
+        let runs = guest.record.runs().is_some() || guest.record.should_run();
+        runs && guest.facts(facts.seen).is_none_or(|config| config.storages.contains(storage))
+    })
+}
+
 /// The reasons of `server`, given those of the cluster's hosts.
 pub fn reasons(
     facts: &Facts<'_>,

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use jiff::Timestamp;
 use spot_model::{HostName, PACKET, PowerDeviceKind};
 
 use super::facts::Facts;
@@ -26,18 +27,32 @@ pub fn untested(facts: &Facts<'_>, host: &HostName, way: &str) -> bool {
     facts.ledger.test_wakes.get(host).is_some_and(|asked| tried.is_none_or(|it| it.at < *asked))
 }
 
-/// Whether a test wake goes on with another way. Each round must have tried one, so they end.
+/// Whether a test wake goes on with another way. Each of its power-offs must have led to the trial
+/// of a way, so there is at most one for each way, whatever the host reports of its boots.
 pub(crate) fn test_goes_on(facts: &Facts<'_>, host: &HostName) -> bool {
+    let Some(asked) = facts.ledger.test_wakes.get(host) else { return false };
     let record = facts.ledger.host(host);
-    let tried = record.ways.values().any(|tried| Some(tried.at) >= record.came_up);
-    tried && usable(facts, host).into_iter().any(|way| untested(facts, host, way))
+    let last_round = record.came_up.max(record.power_offs.back().copied());
+    let tried_one = record.ways.values().any(|tried| Some(tried.at) >= last_round);
+    let ways = usable(facts, host);
+    tried_one
+        && record.power_offs_since(*asked) < ways.len()
+        && ways.into_iter().any(|way| untested(facts, host, way))
 }
 
 /// Whether a test wake is to power `host` off now: when it begins, and again for each further way.
 pub(super) fn test_wants_it_off(facts: &Facts<'_>, host: &HostName) -> bool {
     let Some(asked) = facts.ledger.test_wakes.get(host) else { return false };
     let record = facts.ledger.host(host);
-    let begins = record.came_up.is_none_or(|came_up| came_up <= *asked);
+    let begins = record.came_up.is_none_or(|came_up| came_up <= *asked)
+        && record.power_offs_since(*asked) == 0;
     let tries_next_way = record.ready.is_some() && test_goes_on(facts, host);
     record.off.is_none() && (begins || tries_next_way)
+}
+
+/// Whether the host of a test wake is back from a power-off, and no further one follows.
+pub(crate) fn test_is_through(facts: &Facts<'_>, host: &HostName, asked: Timestamp) -> bool {
+    let record = facts.ledger.host(host);
+    let is_back = record.ready.is_some() && !record.undecided();
+    is_back && record.power_offs_since(asked) > 0 && !test_goes_on(facts, host)
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use spot_messages::{Text, reply, text};
+use spot_messages::{Text, reason, reply, text};
 use spot_model::quorum::votes;
 use spot_model::{Here, HostName, ObservedHost};
 use spot_planner::ledger::{Entry, Presence};
@@ -86,7 +86,14 @@ impl CommandContext<'_> {
     pub(super) fn undrain(&self, name: &HostName, by: &str) -> Result<Accepted, CommandReply> {
         if self.ledger.host(name).drained().is_some() {
             let ended = Entry::DrainReleased { host: name.clone(), by: by.to_owned() };
-            return Ok(Accepted::one(ended, reply!("undrain", host = name)));
+            let mut granted = Accepted::one(ended, reply!("undrain", host = name));
+            // The host is back in service, so a `spot down` for the same work ends too.
+            if self.ledger.host(name).down_since().is_some() {
+                let why = reason!("over/by", by);
+                let resumed = Entry::ScheduleResumed { host: name.clone(), why };
+                granted.add(Accepted::one(resumed, reply!("release/pause", host = name)));
+            }
+            return Ok(granted);
         }
         self.known_host(name)?;
         Ok(Accepted::said(reply!("undrain/not", host = name)))

@@ -19,6 +19,7 @@ use spot_model::request::{Move, Request};
 use spot_model::{Answer, BackupJob, HookPoint, HostName, Question, Vmid};
 use spot_policy::Host;
 
+use super::hourly_limit::below_hourly_limit;
 use super::questions::backups_unseen;
 use super::refusal_facts::fingerprint;
 use crate::ledger::{AttemptKind, StopCause, Wants};
@@ -169,6 +170,7 @@ fn one(
     }
     let may = may_go_off(ctx, host, settings, case).and_then(|()| votes_suffice(ctx, host, going));
     let may = may.and_then(|()| may_try_again(ctx, host));
+    let may = may.and_then(|()| below_hourly_limit(ctx, host));
     if let Err(not) = may.and_then(|()| members_answer(ctx, host)) {
         return (StageOutput::objections([&not]), PowerOffStep::Waits);
     }

@@ -26,6 +26,7 @@ use self::choice::PoolChoice;
 use self::hysteresis::{NeedTimer, PoolNeed};
 pub use self::night::Carrier;
 pub use self::stay::{TURN_LASTS, may_end_early};
+pub use self::voters::VoteOutlook;
 use super::capacity::{SHOWN_WITHIN, arriving};
 use super::postponement;
 use crate::plan::context::{Freshness, PlanContext, StageOutput};

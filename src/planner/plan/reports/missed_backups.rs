@@ -14,6 +14,7 @@ use spot_policy::{BusyWhen, Policy, Serves};
 
 use super::forecast::for_guest;
 use crate::plan::context::PlanContext;
+use crate::plan::placement::pool::VoteOutlook;
 use crate::reasons::{Blocked, Guest, blocked, paused};
 
 /// PVE's scheduler has begun a job this long after it was due.
@@ -146,7 +147,7 @@ fn asleep(
     }
     let covered = ctx.guests_on(host).filter(|it| job.whose.includes(it.vmid, it.pool.as_deref()));
     let left: Vec<String> = covered.filter(|guest| stays(ctx, *guest)).map(named).collect();
-    if left.is_empty() {
+    if left.is_empty() || VoteOutlook::new(ctx).voters_at(policy, at).contains(&host) {
         return None;
     }
     let storage = job.storage.as_deref().unwrap_or("STORAGE");

@@ -63,9 +63,7 @@ impl Stay {
         let helping = stay_as_helper(ctx, host);
         let by_reasons = own.iter().map(|reason| stay_for(ctx, reason, handover_takes));
         let longest = by_reasons.chain(helping).max();
-        // A host that may be switched off soon is not trusted for the guest that came up with it.
-        let settled = own.iter().all(|reason| !is_manual(reason) && is_trusted(ctx, reason));
-        if settled && is_bound(ctx, host) {
+        if stays_indefinitely(ctx, host) {
             return Stay { expected: ExpectedStay::Indefinitely, until: None };
         }
         let expected = match (longest, is_inhibited(ctx, host)) {
@@ -79,6 +77,13 @@ impl Stay {
         let until = ends.filter(|_| helping.is_none()).and_then(|ends| ends.into_iter().max());
         Stay { expected, until }
     }
+}
+
+/// Whether a host can never go off. One that may be switched off soon is not trusted for the guest
+/// that came up with it.
+pub fn stays_indefinitely(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let mut own = ctx.reasons(host).iter().filter(|reason| is_own(reason));
+    own.all(|reason| !is_manual(reason) && is_trusted(ctx, reason)) && is_bound(ctx, host)
 }
 
 /// How long one reason keeps its host on.

@@ -15,6 +15,7 @@
 mod candidates;
 mod cost;
 mod handover;
+mod outlook;
 mod search;
 
 use std::collections::BTreeSet;
@@ -24,6 +25,7 @@ use spot_model::HostName;
 
 use self::candidates::{Candidates, Hosts, is_called};
 use self::handover::Handover;
+pub use self::outlook::VoteOutlook;
 use self::search::VoterChoice;
 use super::hysteresis::{may_start, out_of_starts};
 use crate::ledger::Entry;

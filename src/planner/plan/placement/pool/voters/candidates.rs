@@ -27,6 +27,8 @@ pub type Hosts<'a> = BTreeSet<&'a HostName>;
 pub struct Candidates<'a> {
     /// The present voters that are ready.
     pub voters: Hosts<'a>,
+    /// Those of them that only stood in for a usual voter, which is back.
+    pub stand_ins: Hosts<'a>,
     /// The hosts that are ready and may have the vote.
     pub ready: BTreeMap<&'a HostName, Stay>,
     /// Those of them that cost nothing, because they stay on anyway.
@@ -54,6 +56,7 @@ impl<'a> Candidates<'a> {
             return None;
         }
         let mut candidates = Candidates {
+            stand_ins: Hosts::new(),
             ready: BTreeMap::new(),
             free: Hosts::new(),
             costs: costs(ctx, &by_cost),
@@ -82,6 +85,9 @@ impl<'a> Candidates<'a> {
         let turns_allowed = turns_are_safe(ctx);
         for &host in on {
             let stay = Stay::foresee(ctx, host, self.handover_takes);
+            if self.only_stands_in(ctx, host, stay, on) {
+                self.stand_ins.insert(host);
+            }
             match vote_cost(&self.describe(ctx, host, stay), turns_allowed) {
                 VoteCost::Unsuitable => continue,
                 VoteCost::Free => _ = self.free.insert(host),
@@ -94,8 +100,29 @@ impl<'a> Candidates<'a> {
         });
     }
 
+    /// Whether `host` has the vote in place of a usual voter that is `on` and could have it, and
+    /// did not take it for a turn of two hours.
+    fn only_stands_in(
+        &self,
+        ctx: &PlanContext<'_>,
+        host: &HostName,
+        stay: Stay,
+        on: &[&HostName],
+    ) -> bool {
+        let quorum = &ctx.quorum_hosts;
+        let mut replaced = on.iter().filter(|other| {
+            let stays_in_service = !kept_off(ctx, other) && !ctx.is_leaving(other);
+            quorum.is_usual(other) && !self.voters.contains(**other) && stays_in_service
+        });
+        self.voters.contains(host)
+            && !quorum.is_usual(host)
+            && replaced.any(|usual| !rests_for_a_turn(ctx, usual, stay))
+    }
+
     fn describe(&self, ctx: &PlanContext<'_>, host: &HostName, stay: Stay) -> ReadyHost {
-        let role = if self.voters.contains(host) {
+        let role = if self.stand_ins.contains(host) {
+            Role::StandIn
+        } else if self.voters.contains(host) {
             Role::Voter
         } else if is_called(ctx, host) {
             Role::Called
@@ -122,10 +149,18 @@ impl<'a> Candidates<'a> {
     }
 }
 
+/// Whether a usual voter has passed its vote on since it came up, to a host whose `stay` then had
+/// two hours or more to go.
+fn rests_for_a_turn(ctx: &PlanContext<'_>, usual: &HostName, stay: Stay) -> bool {
+    let Some(&passed) = ctx.ledger.voters.passed.get(usual) else { return false };
+    ctx.ledger.host(usual).since <= Some(passed)
+        && stay.until.is_some_and(|until| until >= passed + TURN_LASTS)
+}
+
 /// Whether a host may have the vote only for a while. Whoever shuts such a host down manually costs
 /// the cluster its quorum until a stand-in has booted. That must be harmless: no watchdog of the HA
 /// manager runs, a stand-in is woken, and its vote restores the quorum.
-fn turns_are_safe(ctx: &PlanContext<'_>) -> bool {
+pub fn turns_are_safe(ctx: &PlanContext<'_>) -> bool {
     if let (None, Some(host)) = (ctx.ledger.plain_majority, &ctx.seen.seen_from) {
         ctx.ask_every(Question::Evidence(host.clone()), OPTIONS_READ_EVERY);
     }

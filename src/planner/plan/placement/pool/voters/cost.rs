@@ -19,6 +19,8 @@ pub enum VoteCost {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
     Voter,
+    /// It has the vote only because a usual voter was missing, and that one is back.
+    StandIn,
     /// It was woken to take the vote over.
     Called,
     /// Neither of these.
@@ -51,7 +53,7 @@ pub fn vote_cost(host: &ReadyHost, turns_allowed: bool) -> VoteCost {
     use ExpectedStay::{
         BeyondHandover, Briefly, Indefinitely, Inhibited, NoReason, PowerButton, TwoHoursOrMore,
     };
-    let is_voter = host.role == Role::Voter;
+    let is_voter = matches!(host.role, Role::Voter | Role::StandIn);
     let is_newcomer = host.role == Role::Bystander && !host.is_usual_voter;
     match host.stay {
         // A host that is frozen or was sent off gets no vote, but a frozen voter keeps its own.
@@ -67,6 +69,8 @@ pub fn vote_cost(host: &ReadyHost, turns_allowed: bool) -> VoteCost {
         }
         // Without turns the vote stays with the cheapest hosts.
         _ if !turns_allowed => VoteCost::KeepsItOn,
+        // A stand-in gives the vote back.
+        _ if host.role == Role::StandIn => VoteCost::KeepsItOn,
         // A voter keeps the vote until it is time to wake the cheaper host.
         BeyondHandover if is_voter => VoteCost::Free,
         // The cheapest host may take the vote, however short its reason is.
@@ -148,6 +152,13 @@ mod tests {
     fn without_turns_the_vote_stays_with_the_cheapest_hosts() {
         assert_eq!(vote_cost(&bystander(TwoHoursOrMore), NO_TURNS), Unsuitable);
         assert_eq!(vote_cost(&voter(TwoHoursOrMore), NO_TURNS), KeepsItOn);
+    }
+
+    #[test]
+    fn a_stand_in_gives_the_vote_back_unless_it_stays_on_for_two_hours() {
+        let stand_in = |stay| ReadyHost { role: Role::StandIn, ..bystander(stay) };
+        assert_eq!(vote_cost(&stand_in(BeyondHandover), TURNS), KeepsItOn);
+        assert_eq!(vote_cost(&stand_in(TwoHoursOrMore), TURNS), Free);
     }
 
     #[test]

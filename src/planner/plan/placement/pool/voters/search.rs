@@ -12,6 +12,7 @@ use crate::plan::placement::pool::choice::{PoolProblem, is_uninhibited, saves};
 use crate::plan::placement::pool::stay::TURN_LASTS;
 use crate::plan::placement::postponement::keeps_its_place;
 use crate::reasons::Guest;
+use crate::reasons::storage::keeps_server_on;
 
 pub struct VoterChoice<'a> {
     /// The voters from now on. All of them are ready.
@@ -100,9 +101,11 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         choice
     }
 
-    /// The present voters stay on, unless fewer of them are enough or others save a tenth.
+    /// The present voters stay on, unless they only stood in, fewer of them are enough, or others
+    /// save a tenth.
     fn best_of_ready_hosts(&self) -> Hosts<'a> {
-        let present = self.cheapest_set(Among::Ready, &(&self.candidates.voters - self.free));
+        let regular = &self.candidates.voters - &self.candidates.stand_ins;
+        let present = self.cheapest_set(Among::Ready, &(&regular - self.free));
         let best = self.cheapest_set(Among::Ready, &Hosts::new());
         if best.is_subset(&present) || self.saves_a_tenth(&best, &present) { best } else { present }
     }
@@ -153,8 +156,18 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         let mut open = self.options.clone();
         open.retain(|host| self.admits(among, host) && !kept.contains(host));
         let costs: Vec<u64> = open.iter().map(|host| self.candidates.costs[*host]).collect();
-        let taken = cheapest(&costs, |taken| self.is_enough(&with_taken(kept, &open, taken)));
+        let taken = cheapest(&costs, |taken| {
+            let set = with_taken(kept, &open, taken);
+            self.contains_its_servers(&set, &open) && self.is_enough(&set)
+        });
         with_taken(kept, &open, &taken)
+    }
+
+    /// A host keeps the servers of its storages on, so a set pays for those of them that are `open`
+    /// to the choice.
+    fn contains_its_servers(&self, set: &Hosts<'a>, open: &[&'a HostName]) -> bool {
+        let mut left_out = open.iter().filter(|host| !set.contains(**host));
+        !left_out.any(|server| set.iter().any(|host| keeps_server_on(self.ctx, host, server)))
     }
 
     fn is_enough(&self, set: &Hosts<'a>) -> bool {
