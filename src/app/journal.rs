@@ -17,6 +17,7 @@ mod history;
 mod lock;
 mod replay;
 mod schema;
+mod timers;
 
 use std::fs::File;
 use std::path::Path;
@@ -214,7 +215,9 @@ impl Journal {
     fn acquire(self, holder: &str) -> Result<JournalStore, JournalError> {
         let ledger = self.replay()?;
         let authority = Authority { holder: holder.to_owned(), term: ledger.term + 1 };
-        self.connection.execute_batch(ALIVE).map_err(|fault| self.fault(fault))?;
+        for table in [ALIVE, timers::TABLE] {
+            self.connection.execute_batch(table).map_err(|fault| self.fault(fault))?;
+        }
         let alive = self.number("SELECT coalesce(max(at), 0) FROM alive")?;
         let alive = ledger.noted_at.max((alive > 0).then(|| instant(alive)));
         Ok(JournalStore {

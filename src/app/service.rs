@@ -1,9 +1,9 @@
 //! The service runs one turn after another. Each turn takes the inbox, observes the cluster,
 //! detects changes, plans, runs the safety check, sends requests and publishes the status.
 //!
-//! A turn does not depend on *what changed*. It looks at everything and plans afresh, so a restart
-//! or a missed message needs no code of its own. Commands enter only here, and each becomes a
-//! journal entry before it has any effect.
+//! A turn does not depend on *what changed*. It looks at everything and plans afresh, so a missed
+//! message needs no code of its own, and a restart only takes over the running timers. Commands
+//! enter only here, and each becomes a journal entry before it has any effect.
 //!
 //! While the journal cannot be written, nothing is requested: `spot` reports that, keeps observing
 //! and tries again. Only a socket that it has switched off is switched on all the same.
@@ -28,6 +28,7 @@ mod pace;
 mod policies;
 mod power_off_watch;
 mod reload;
+mod restart;
 mod run_loop;
 mod signals;
 mod sockets;
@@ -116,6 +117,7 @@ pub struct Service<S: Backend> {
     /// How often the source of policies has been reached, and when it was last reached.
     reached: (u64, Option<Timestamp>),
     previous_turn: PreviousTurn,
+    restart: restart::RestartState,
     /// Doors of `spot.yaml`, by the holders of their leases.
     doors: BTreeMap<String, Door>,
     door_addresses: door_addresses::DoorAddresses,
@@ -166,6 +168,7 @@ impl<S: Backend> Service<S> {
             source: None,
             reached: (0, None),
             previous_turn: PreviousTurn::default(),
+            restart: restart::RestartState::default(),
             doors: BTreeMap::new(),
             door_addresses: door_addresses::DoorAddresses::default(),
             activity: GuestActivity::default(),
@@ -251,6 +254,7 @@ impl<S: Backend> Service<S> {
         spot_planner::detect::complete_standalone(&mut seen, self.store.ledger());
         seen.doors = self.observed_doors(&seen);
         self.pause_signals_of_stopped_guests(&seen);
+        self.resume_signals(seen.at.civil);
         seen.signals = self.signals.seen(self.policy(), seen.at.civil);
         if let Some(policy) = self.policy() {
             self.activity = activity::observe(policy, self.store.ledger(), &seen, &self.activity);

@@ -250,9 +250,9 @@ async fn synchronised() -> spot_model::ClockState {
 
 impl Clock for RealClock {
     fn booted(&self) -> Option<Timestamp> {
-        let text = std::fs::read_to_string("/proc/uptime").ok()?;
-        let seconds: f64 = text.split_whitespace().next()?.parse().ok()?;
-        self.now().civil.checked_sub(Duration::try_from_secs_f64(seconds).ok()?).ok()
+        // The unit of `spot` hides /proc/uptime.
+        let uptime = nix::time::ClockId::CLOCK_BOOTTIME.now().ok()?;
+        self.now().civil.checked_sub(Duration::from(uptime)).ok()
     }
 
     #[expect(clippy::disallowed_methods, reason = "the real clock itself")]

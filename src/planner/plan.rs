@@ -29,7 +29,7 @@ use hosts::{ahead, hooks, power_off, questions, wake, warnings};
 use jiff::Timestamp;
 use placement::capacity::Reservations;
 use placement::pool;
-pub use placement::pool::{Carrier, PoolState, TURN_LASTS, VoteOutlook, may_end_early};
+pub use placement::pool::{Carrier, NeedTimer, PoolState, TURN_LASTS, VoteOutlook, may_end_early};
 pub use reports::forecast::Forecast;
 pub use reports::guest_use::GuestUse;
 pub use reports::missed_backups::missed;

@@ -329,6 +329,7 @@ fn take_fault(world: &mut World, asked: &HostName, request: &ApiRequest) -> Opti
     let how = hit.how.clone();
     world.flapping.new_reason();
     world.stranding.last_fault = Some(world.now);
+    world.explains_circles();
     world.answer_faults.retain(|fault| fault.times > 0);
     Some(how)
 }

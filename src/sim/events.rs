@@ -51,6 +51,7 @@ impl World {
             Event::HangInShutdown(host) => self.host_mut(host).hangs_in_shutdown = true,
             Event::BootTwice(host) => self.host_mut(host).boots_twice = true,
             Event::ComesBack(host) => self.host_mut(host).comes_back = true,
+            Event::KeepsUptime(host) => self.host_mut(host).keeps_uptime = true,
             Event::FiguresFreeze { host, lasting } => {
                 self.host_mut(host).figures_frozen_until = Some(now + lasting.0);
                 self.tell(host.as_str(), "its pvestatd hangs");

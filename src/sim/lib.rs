@@ -81,6 +81,7 @@
 //! agree by construction would prove nothing.
 
 pub mod answer;
+mod circles;
 pub mod clock;
 mod devices;
 mod events;

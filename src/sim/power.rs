@@ -155,6 +155,7 @@ pub struct Host {
     pub(crate) hangs_in_shutdown: bool,
     pub(crate) boots_twice: bool,
     pub(crate) comes_back: bool,
+    pub(crate) keeps_uptime: bool,
     /// Its pvestatd hangs until then: the other hosts keep showing its last figures.
     pub(crate) figures_frozen_until: Option<Timestamp>,
     pub(crate) packets_to_lose: u32,
@@ -227,6 +228,7 @@ impl Host {
             hangs_in_shutdown: false,
             boots_twice: false,
             comes_back: false,
+            keeps_uptime: false,
             figures_frozen_until: None,
             packets_to_lose: 0,
             architecture: file.architecture.clone(),
@@ -348,7 +350,9 @@ impl World {
             self.tell(name.as_str(), "stays in its firmware");
             return;
         }
-        host.booted_at = now + takes / 3;
+        if !host.keeps_uptime {
+            host.booted_at = now + takes / 3;
+        }
         let kernel = takes.saturating_sub(REFUSES_BEFORE_JOINING);
         self.after(kernel, QueuedEvent::Host(name.clone(), boot, PowerStep::KernelUp));
         self.after(takes, QueuedEvent::Host(name.clone(), boot, PowerStep::Join));
@@ -374,6 +378,8 @@ impl World {
             return;
         }
         self.tally.power_offs += 1;
+        let circle = self.circles.powered_off(now, name);
+        self.count_circle(circle);
         if always_on {
             self.broken(
                 SafetyRule::AlwaysOn,
@@ -522,6 +528,8 @@ impl World {
         host.ha_busy_at = None;
         self.hardware.power_on(name, now);
         self.tell(name.as_str(), "joined the cluster");
+        let circle = self.circles.joined(now, name);
+        self.count_circle(circle);
         self.ha_check_all();
         self.end_lost_tasks(name);
         self.device_server_follows();
@@ -599,6 +607,7 @@ impl World {
         self.tell(name.as_str(), "is off");
         if comes_back {
             self.tell(name.as_str(), "starts again by itself");
+            self.circles.outside_reason(now);
             self.power_on(name);
         }
     }

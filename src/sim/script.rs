@@ -161,6 +161,8 @@ pub enum Event {
     BootTwice(HostName),
     /// After its next power-off, the host starts by itself.
     ComesBack(HostName),
+    /// From now on its uptime goes on through every boot, as that of PVE in a container does.
+    KeepsUptime(HostName),
     /// pvestatd hangs: the other hosts show outdated figures of the host and its guests.
     FiguresFreeze {
         host: HostName,
@@ -494,6 +496,7 @@ impl Event {
             | Event::HangInShutdown(host)
             | Event::BootTwice(host)
             | Event::ComesBack(host)
+            | Event::KeepsUptime(host)
             | Event::FiguresFreeze { host, .. }
             | Event::Migrate { to: host, .. }
             | Event::BootSlow { host, .. }

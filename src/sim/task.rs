@@ -356,6 +356,9 @@ impl World {
             let of_others = guest.is_none() && task.caller.token.is_none();
             let worked = text == "OK" && task.failure != Some(InjectedFailure::Idle);
             self.flapping.ended(&kind, guest, worked);
+            if !worked {
+                self.circles.outside_reason(now);
+            }
             if text != "OK" {
                 self.flapping.failed(now, kind, guest);
             } else if of_others {

@@ -16,6 +16,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_model::{ClockState, HostName, Mac, Vmid};
 
+use super::circles::Circles;
 use super::clock::WallClockError;
 use super::file::{DeviceFile, DeviceKind, HostFile, Power, StorageFile, WorldFile};
 use super::flapping::{Flapping, GuestAction};
@@ -80,6 +81,7 @@ pub struct World {
     pub(crate) tally: Tally,
     pub(crate) flapping: Flapping,
     pub(crate) stranding: Stranding,
+    pub(crate) circles: Circles,
     pub(crate) story: Vec<LoggedEvent>,
     /// Counts events, except the regular reports of the hosts.
     pub(crate) changes: u64,
@@ -214,6 +216,7 @@ impl World {
             tally: Tally::default(),
             flapping: Flapping::default(),
             stranding: Stranding::default(),
+            circles: Circles::default(),
             story: Vec::new(),
             changes: 0,
             heard: Vec::new(),
@@ -401,6 +404,7 @@ impl World {
         }
         if others {
             self.flapping.new_reason();
+            self.circles.outside_reason(self.now);
         }
     }
 
@@ -517,13 +521,30 @@ impl World {
         self.flapping.informed = true;
         self.stranding.last_news = Some(self.now);
         self.flapping.new_reason();
+        self.explains_circles();
+    }
+
+    /// Something goes on that explains a host's next power-off or wake, although it is no reason to
+    /// repeat a request for a guest at once: a test wake, a window ahead, a try after a failure.
+    pub fn explains_circles(&mut self) {
+        self.circles.outside_reason(self.now);
+    }
+
+    /// A circle can be told from a schedule only if a caller reports commands and windows.
+    pub(crate) fn count_circle(&mut self, circle: Option<String>) {
+        if let Some(circle) = circle.filter(|_| self.flapping.informed) {
+            self.broken(SafetyRule::Flapping, circle);
+        }
     }
 
     /// Compares a request for a guest with the earlier ones.
     pub(crate) fn count_act(&mut self, guest: Vmid, act: GuestAction) {
         self.stranding.untried.remove(&guest);
+        let circle = self.circles.requested(self.now, guest, &act);
         if let Some(flaps) = self.flapping.count(self.now, guest, act) {
             self.broken(SafetyRule::Flapping, flaps);
+        } else {
+            self.count_circle(circle);
         }
     }
 

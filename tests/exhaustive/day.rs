@@ -39,6 +39,8 @@ const CALM: Duration = Duration::from_secs(3 * 3600);
 pub struct State {
     pub world: World,
     pub ledger: Ledger,
+    /// The running timers, as the service saves them beside its journal.
+    pub timers: Option<String>,
     /// Since the start of the day.
     pub at: Duration,
 }
@@ -140,15 +142,15 @@ impl Day {
 
     /// `to_rest`: the run ends as soon as the home has settled, which it must.
     fn lived(&self, state: State, ask: Option<&Command>, end: Duration, to_rest: bool) -> Lived {
-        let State { world, ledger, at } = state;
+        let State { world, ledger, timers, at } = state;
         let clock =
             Still { start: world.start(), now: Rc::new(tokio::sync::watch::Sender::new(at)) };
         let shared: SharedWorld = Arc::new(Mutex::new(world));
         let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
         let room = tokio::task::LocalSet::new();
         let mut life = Life::new(&shared, &clock);
-        let ledger = room.block_on(&runtime, async {
-            let mut service = self.service(&shared, &clock, &life, ledger);
+        let store = room.block_on(&runtime, async {
+            let mut service = self.service(&shared, &clock, &life, ledger, timers);
             let policy = Box::new(self.policy.clone());
             let news = PolicyUpdate::Valid { policy, commit: "the day's".into() };
             let mut inbox = Inbox { policy: Some(news), ..Inbox::default() };
@@ -174,7 +176,7 @@ impl Day {
                     if to_rest && life.broken.is_empty() {
                         life.has_settled(&report);
                     }
-                    return service.into_parts().1.ledger().clone();
+                    return service.into_parts().1;
                 }
                 life.wait(&report, end);
             }
@@ -183,7 +185,8 @@ impl Day {
         let Life { turns, decisive, broken, .. } = life;
         let world = Arc::into_inner(shared).expect("no other reference is left");
         let world = world.into_inner().expect("not poisoned");
-        let state = State { world, ledger, at: clock.elapsed() };
+        let (ledger, timers) = (store.ledger().clone(), store.saved_timers().expect("in memory"));
+        let state = State { world, ledger, timers, at: clock.elapsed() };
         Lived { state, turns, decisive, broken }
     }
 
@@ -193,8 +196,13 @@ impl Day {
         clock: &Still,
         life: &Life,
         ledger: Ledger,
+        timers: Option<String>,
     ) -> Service<Door> {
-        let store = Journal::in_memory_after(ledger, "home", "test").expect("a journal in memory");
+        let mut store =
+            Journal::in_memory_after(ledger, "home", "test").expect("a journal in memory");
+        if let Some(timers) = timers {
+            store.save_timers(&timers).expect("memory can be written");
+        }
         let settings = ServiceSettings {
             cluster: "home".into(),
             mode: Mode::Act,

@@ -33,7 +33,7 @@ impl Home {
     /// The state before the first turn.
     pub fn morning(&self) -> State {
         let world = World::read(self.world).expect("the home is sound");
-        State { world, ledger: Ledger::default(), at: Duration::ZERO }
+        State { world, ledger: Ledger::default(), timers: None, at: Duration::ZERO }
     }
 }
 

@@ -115,7 +115,7 @@ impl<S: Backend> Service<S> {
         self.doors.iter().map(numbered).collect()
     }
 
-    /// After a restart the last request at each door in use is unknown, so it counts as made now.
+    /// After a restart each door in use counts as asked now, unless its timer is taken over.
     pub(super) fn resume_doors(&mut self, now: Moment) {
         for door in self.store.ledger().in_use.doors() {
             if let Some(door) = self.doors.get_mut(door) {

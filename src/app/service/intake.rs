@@ -2,14 +2,12 @@
 //! packets. Each is journaled before it has any effect. A preview has none, and is answered after
 //! the observation.
 
-use std::time::Duration;
-
 use spot_backend::Backend;
 use spot_messages::{BlockCode, Text, advice};
 use spot_model::{Here, HostName, Knock, Moment, Observation, Question};
-use spot_planner::ledger::{Entry, Lease, Ledger, NOTICE_BEFORE_SLEEP, Wants};
+use spot_planner::ledger::{Entry, Ledger, Wants};
 use spot_planner::plan::{Plan, PreviousTurn};
-use spot_planner::reasons::{AnnouncedEnd, end_now};
+use spot_planner::reasons::end_now;
 use spot_planner::status::{CommandPreview, PlanView, Status, mode_word};
 use spot_planner::{detect, plan};
 
@@ -19,10 +17,6 @@ use crate::journal::JournalError;
 
 /// How many policy updates are kept while the journal cannot be written; only the newest matter.
 const NEWS_AT_MOST: usize = 8;
-/// If the service was down for less than this, any window that ended meanwhile had already been
-/// announced, half an hour ahead. The extra minutes allow for the last heartbeat of the previous
-/// service being older than its end.
-const ANNOUNCED: Duration = Duration::from_secs(36 * 60);
 
 impl<S: Backend> Service<S> {
     /// Journals the start of the service, policy news and commands.
@@ -35,16 +29,15 @@ impl<S: Backend> Service<S> {
         let started = self
             .start()
             .and_then(|()| self.handle_policy_update())
+            .and_then(|()| self.resume_timers())
             .and_then(|()| self.report_reachability());
-        match (in_force, &self.policy) {
-            (None, Some(_)) => self.end_past_windows(),
-            // A new policy often comes with a new backup job, or with the rights that it needs.
-            (Some(before), Some(now)) if before != now.commit => self.questions.extend([
+        // A new policy often comes with a new backup job, or with the rights that it needs.
+        if in_force.zip(self.policy.as_ref()).is_some_and(|(before, now)| before != now.commit) {
+            self.questions.extend([
                 Question::Permissions,
                 Question::BackupJobs,
                 Question::Storages,
-            ]),
-            (Some(_) | None, _) => {}
+            ]);
         }
         self.called(&inbox.calls, self.backend.now());
         self.visited(&inbox.visits, self.backend.now());
@@ -55,22 +48,14 @@ impl<S: Backend> Service<S> {
         for knock in inbox.knocks {
             self.handle_knock(&knock);
         }
-        started
+        started.and_then(|()| self.save_timers(None))
     }
 
     fn start(&mut self) -> Result<(), JournalError> {
         self.store.refresh()?;
         if !self.started {
-            // A power-off that was announced before the restart is not announced and delayed again.
-            let (now, ledger) = (self.backend.now().civil, self.store.ledger());
-            let taken = ledger.policy_in_force_since();
-            let alive = self.store.last_alive();
-            let lately = alive.is_some_and(|alive| now <= alive + ANNOUNCED);
-            if lately && taken.is_none_or(|at| now > at + NOTICE_BEFORE_SLEEP) {
-                let ended = AnnouncedEnd { at: Some(now), ..AnnouncedEnd::default() };
-                let on = ledger.hosts.iter().filter(|(_, record)| record.member);
-                self.previous_turn.ends = on.map(|(host, _)| (host.clone(), ended)).collect();
-            }
+            let (ledger, alive) = (self.store.ledger(), self.store.last_alive());
+            self.restart.previous_alive = alive;
             let booted = self.backend.booted().filter(|_| self.settings.here == Here::Outside);
             let outage = alive
                 .zip(booted)
@@ -89,30 +74,6 @@ impl<S: Backend> Service<S> {
             self.started = true;
         }
         Ok(())
-    }
-
-    /// A window that closed while the service was down ended when its policy had said it would, so
-    /// its host needs no further notice, unless a lease has lasted longer. Nor does a host whose
-    /// guests had all been stopped for its power-off.
-    fn end_past_windows(&mut self) {
-        let (now, ledger) = (self.backend.now().civil, self.store.ledger());
-        let alive = ledger.noted_before.filter(|at| ledger.policy_in_force_since() <= Some(*at));
-        let (Some(alive), Some(in_force)) = (alive, &self.policy) else { return };
-        for (host, record) in ledger.hosts.iter().filter(|(_, record)| record.member) {
-            let open = in_force.policy.opening(host, alive, &[]);
-            let window = open.or_else(|| in_force.policy.next_opening(host, alive, &[]));
-            let closed = window.and_then(|(_, window)| window.closes).is_some_and(|closes| {
-                let shorter = |lease: &Lease| lease.until.is_some_and(|until| until <= closes);
-                closes <= now && record.leases.iter().all(shorter)
-            });
-            let mut running = ledger.guests.values().filter_map(|guest| guest.runs());
-            let emptied = ledger.stopped_for_power_off(host).is_some()
-                && record.leases.is_empty()
-                && !running.any(|last| last.host == *host);
-            if closed || emptied {
-                self.previous_turn.ends.entry(host.clone()).or_default().at = Some(now);
-            }
-        }
     }
 
     /// A magic packet gets no reply; a refusal is only logged.

@@ -29,7 +29,7 @@ const RESOLVED_WITHIN: Duration = Duration::from_secs(900);
 #[derive(Default)]
 pub(super) struct PowerOffWatch {
     /// Since when each host has only been waiting.
-    waits: BTreeMap<HostName, Timestamp>,
+    pub waits: BTreeMap<HostName, Timestamp>,
 }
 
 impl PowerOffWatch {

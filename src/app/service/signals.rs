@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
 use spot_model::{Signal, SignalReading, SignalValues};
 use spot_policy::{Condition, Policy};
 use tokio::sync::{Notify, watch};
@@ -29,7 +30,34 @@ struct SignalState {
     awaited: BTreeSet<Condition>,
 }
 
+/// The values of a signal, from which follows for how long a condition has held.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(super) struct SignalHistory {
+    pub last: String,
+    before: BTreeMap<String, Timestamp>,
+}
+
+impl SignalHistory {
+    pub fn of(signal: &Signal) -> Option<SignalHistory> {
+        Some(SignalHistory { last: signal.last.clone()?.0, before: signal.before.clone() })
+    }
+}
+
 impl Signals {
+    /// Puts the `history` from before a restart in place of the unknown value before the first
+    /// reading. Returns `false` while there is no reading.
+    pub(super) fn resume(&self, name: &str, history: &SignalHistory) -> bool {
+        let mut known = self.known();
+        let Some(signal) = known.signals.get_mut(name) else { return false };
+        let Some((value, _)) = signal.last.clone() else { return false };
+        let first_read = signal.before.remove("").filter(|_| value != history.last);
+        let mut before = history.before.clone();
+        before.extend(first_read.map(|at| (history.last.clone(), at)));
+        before.append(&mut signal.before);
+        signal.before = before;
+        true
+    }
+
     /// Sets the signals that `spot.yaml` names.
     pub fn name<'n>(&self, names: impl IntoIterator<Item = &'n String>) {
         let blank = names.into_iter().map(|name| (name.clone(), Signal::default()));

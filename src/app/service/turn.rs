@@ -61,6 +61,7 @@ impl<S: Backend> Service<S> {
         let mut plan = self.plan(&policy, seen, now)?;
         let ruling = self.run_gate(&policy, &plan, seen, now);
         self.journal_decisions(&policy, &mut plan, &ruling, seen, now)?;
+        self.save_timers(Some(seen))?;
         let waiting = ruling.refusals.iter().any(|refusal| refusal.waiting);
         let requests_sent = self.send_requests(&mut plan, ruling.cleared).await?;
         plan.refresh_states(seen, self.store.ledger(), now.civil);

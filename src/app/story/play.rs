@@ -4,7 +4,7 @@
 //! The [`Hooks`] observe the run: they receive every call, request and turn, and can stop the
 //! service in the middle of a turn, as a crash would.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv4Addr};
 use std::rc::Rc;
@@ -14,6 +14,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_backend::{Backend, Call, Clock, Reply, Transport, TransportError};
 use spot_model::door::Caller;
+use spot_messages::ReasonCode;
 use spot_model::request::{Request, RequestResult};
 use spot_model::{
     Here, HostName, Knock, Mode, Moment, Observation, Question, SignalReading, SignalValues,
@@ -105,6 +106,8 @@ pub struct Simulation {
     pub clock: LeapClock,
     pub start: Timestamp,
     pub(super) host_hooks: Rc<RefCell<PlayedHooks>>,
+    /// When the machine of `spot` booted, if it has lost power.
+    pub(super) booted: Cell<Option<Timestamp>>,
 }
 
 /// Observes the service's calls and turns, and can interfere with them.
@@ -263,6 +266,29 @@ fn trusted_from(status: &Status) -> impl Iterator<Item = Timestamp> {
     open.filter_map(|reason| Some(reason.since? + TURN_LASTS)).filter(|at| status.at < *at)
 }
 
+/// Whether a turn shows a cause that the simulated cluster cannot see, for which a host may be
+/// woken or powered off again.
+fn explains_circles(report: &TurnReport) -> bool {
+    let mut reasons = report.status().hosts.iter().flat_map(|host| &host.reasons);
+    let is_cause = |entry: &Entry| {
+        matches!(
+            entry,
+            Entry::ConditionChanged { .. }
+                | Entry::HoursChosen { .. }
+                | Entry::PowerOffDeclined { .. }
+                | Entry::PowerOffFailed { .. }
+                | Entry::WakeFailed { .. }
+                | Entry::BackupOver { .. }
+                | Entry::DoorQuiet { .. }
+                | Entry::LeaseEnded { .. }
+                | Entry::ScheduleResumed { .. }
+        )
+    };
+    reasons.any(|reason| reason.code == ReasonCode::Ahead)
+        || report.status().hosts.iter().any(|host| host.testing_wake)
+        || report.entries.iter().any(|stored| is_cause(&stored.entry))
+}
+
 /// A request that waits for its answer.
 struct PendingCommand {
     by: String,
@@ -359,6 +385,9 @@ impl ScenarioRun {
             };
             self.use_watch.after_turn(&report, &mut stage.world());
             self.edges.extend(trusted_from(report.status()));
+            if explains_circles(&report) {
+                stage.world().explains_circles();
+            }
             waiting.retain_mut(|one| match one.answer.try_recv() {
                 Ok(said) => {
                     hooks.says(stage, &one.by, &one.ask, &said);
@@ -464,6 +493,7 @@ impl Simulation {
                 clock,
                 start,
                 host_hooks: Rc::default(),
+                booted: Cell::default(),
             };
         };
         let world = Arc::new(Mutex::new(world));
@@ -481,7 +511,7 @@ impl Simulation {
             truth.sample(&world, start);
             world.wall()
         });
-        Simulation { world, clock, start, host_hooks: Rc::default() }
+        Simulation { world, clock, start, host_hooks: Rc::default(), booted: Cell::default() }
     }
 
     pub fn world(&self) -> MutexGuard<'_, World> {
@@ -526,6 +556,7 @@ impl Simulation {
             hooks: hooks.clone(),
             world: self.world.clone(),
             host_hooks: self.host_hooks.clone(),
+            booted: self.booted.get(),
         }
     }
 }
@@ -536,11 +567,16 @@ struct ObservedSite<K> {
     hooks: Rc<K>,
     world: SharedWorld,
     host_hooks: Rc<RefCell<PlayedHooks>>,
+    booted: Option<Timestamp>,
 }
 
 impl<K: Hooks> Backend for ObservedSite<K> {
     fn now(&self) -> Moment {
         self.live.now()
+    }
+
+    fn booted(&self) -> Option<Timestamp> {
+        self.booted
     }
 
     async fn wait_until(&self, at: Moment) {

@@ -118,6 +118,8 @@ impl ChangeDetector<'_> {
             // shutdown.
             (_, None) if began.is_some() && self.on_battery(host) => LeaveCause::OnBattery,
             (_, None) if began.is_some() => LeaveCause::ByOthers,
+            // No other host keeps the tasks of a standalone one, so only the UPS explains its end.
+            (_, None) if self.is_standalone_in_an_outage(host) => LeaveCause::OnBattery,
             (_, None) => LeaveCause::Vanished,
         };
         let others = match leaving {
@@ -156,6 +158,11 @@ impl ChangeDetector<'_> {
             facts.is_always_on(host) || storage::in_use(&facts, host)
         });
         (!needed || self.on_battery(host)).then_some(self.at)
+    }
+
+    fn is_standalone_in_an_outage(&self, host: &HostName) -> bool {
+        self.seen.standalone.as_ref().is_some_and(|standalone| standalone.host == *host)
+            && (self.on_battery(host) || outage::any_ups_on_battery(self.seen))
     }
 
     fn on_battery(&self, host: &HostName) -> bool {

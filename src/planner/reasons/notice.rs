@@ -34,11 +34,8 @@ pub(super) fn announce_end(
     if announced_end_has_come || is_paused_on_purpose(desired) || !facts.ledger.host(host).member {
         return known;
     }
-    // A restart does not begin the half hour after a turn anew.
     let vote_passed = facts.ledger.voters.passed.get(host).copied();
-    let resumed =
-        vote_passed.filter(|at| before.is_none() && facts.now < *at + NOTICE_BEFORE_SLEEP);
-    let since = known.notice.or(resumed).unwrap_or(facts.now);
+    let since = known.notice.unwrap_or(facts.now);
     if facts.now < since + NOTICE_BEFORE_SLEEP {
         desired.reasons.push(notice(since, vote_passed));
     }

@@ -56,7 +56,15 @@ fn of_ups(seen: &Observation, condition: &Condition, reading: &str) -> bool {
 /// When the UPS's client shut `host` down, as long as that outage lasts.
 pub(super) fn shut_down(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
     let off = facts.ledger.host(host).off.filter(|off| off.by == LeaveCause::OnBattery)?;
-    mains_fail(facts.policy, facts.ledger, facts.seen, host).then_some(off.at)
+    let lasts =
+        mains_fail(facts.policy, facts.ledger, facts.seen, host) || any_ups_on_battery(facts.seen);
+    lasts.then_some(off.at)
+}
+
+/// Whether a UPS of `spot.yaml` says that it is on battery, even one that no policy names.
+pub(crate) fn any_ups_on_battery(seen: &Observation) -> bool {
+    let answering = seen.signals.values().filter(|signal| signal.ups && signal.fault.is_none());
+    answering.filter_map(|signal| signal.last.as_ref()).any(|(reading, _)| on_battery(reading))
 }
 
 /// Whether the UPS of `host` reports an outage by its last reading, however short that may be.

@@ -4,12 +4,13 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use serde_json::{Map, Value};
+use spot_backend::Clock;
 use spot_sim::Scripted;
 use spot_yaml::reader::{Fields, Located, Reader, either, nearest};
 
 use super::{StoryDraft, moment, plain};
 use crate::service::Command;
-use crate::story::play::ScenarioEvent;
+use crate::story::play::{ScenarioEvent, Simulation};
 use crate::story::times::{self, StoryCalendar};
 
 /// Requests to `spot`.
@@ -78,6 +79,14 @@ impl StoryDraft {
             "hook_works" => self.hook_works(reader, at, after)?,
             "service_down" => {
                 let lasting = reader.positive_duration(at)?;
+                self.happens.push((after, ScenarioEvent::Down { lasting }));
+            }
+            "spot_loses_power" => {
+                let lasting = reader.positive_duration(at)?;
+                let boots = move |stage: &Simulation| {
+                    stage.booted.set(Some(stage.clock.now().civil + lasting));
+                };
+                self.happens.push((after, ScenarioEvent::Custom(Rc::new(boots))));
                 self.happens.push((after, ScenarioEvent::Down { lasting }));
             }
             _ => self.home_event(reader, what, at, after)?,

@@ -100,14 +100,14 @@ pub fn left_to_owner(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 /// Whether a lost standalone host may be open for repair: a manual shutdown between two looks
 /// leaves no sign, because no other host keeps its tasks. So only a new reason wakes it, or the end
-/// of an outage.
+/// of an outage. An always-on host gets no new reasons, so it is woken in any case.
 fn may_be_under_repair(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> bool {
     let only = ctx.seen.standalone.as_ref().is_some_and(|it| it.host == *host);
     let lost = ctx.ledger.host(host).off.filter(|off| off.by == LeaveCause::Vanished);
     lost.is_some_and(|off| {
         let anew = desired.reasons.iter().any(|reason| reason.since > off.at);
         let outage = ctx.ledger.power_back >= Some(off.at);
-        only && ctx.seen.is_absent(host) && !anew && !outage
+        only && ctx.seen.is_absent(host) && !ctx.is_always_on(host) && !anew && !outage
     })
 }
 

@@ -23,7 +23,8 @@ use spot_messages::{coded, list};
 use spot_model::{HostName, Tier};
 
 use self::choice::PoolChoice;
-use self::hysteresis::{NeedTimer, PoolNeed};
+pub use self::hysteresis::NeedTimer;
+use self::hysteresis::PoolNeed;
 pub use self::night::Carrier;
 pub use self::stay::{TURN_LASTS, may_end_early};
 pub use self::voters::VoteOutlook;
@@ -49,7 +50,8 @@ const MOVES_WITHIN: Duration = Duration::from_mins(30);
 pub struct PoolState {
     choice: PoolChoice,
     chosen: Option<Timestamp>,
-    watches: BTreeMap<HostName, NeedTimer>,
+    /// These go on after a quick restart of the service.
+    pub watches: BTreeMap<HostName, NeedTimer>,
     /// The hosts that will stay on for guests when all windows and leases have ended.
     pub night: Vec<Carrier>,
     foreseen: Option<Timestamp>,

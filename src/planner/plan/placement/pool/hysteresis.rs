@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use serde::{Deserialize, Serialize};
 use spot_model::HostName;
 
 use crate::ledger::Entry;
@@ -27,7 +28,7 @@ const A_BREAK: Duration = Duration::from_mins(65);
 const LONGER_BY: Duration = Duration::from_mins(5);
 
 /// Why the pool needs a host.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PoolNeed {
     /// The other hosts are full.
     Full,
@@ -40,7 +41,7 @@ pub enum PoolNeed {
 }
 
 /// Whether a host is needed, and since when without a change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NeedTimer {
     pub need: Option<PoolNeed>,
     since: Timestamp,

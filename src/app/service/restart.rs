@@ -1,0 +1,185 @@
+//! What a restart of the service carries over beyond the ledger: the timers that are running, and
+//! which power-offs have been announced.
+//!
+//! They are saved whenever they change. After a quick restart all of them go on. After a longer
+//! absence nobody knows what happened meanwhile, so the timers begin anew.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use spot_backend::Backend;
+use spot_model::{HostName, Mode, Observation};
+use spot_planner::ledger::Ledger;
+use spot_planner::plan::NeedTimer;
+use spot_planner::reasons::AnnouncedEnd;
+use spot_policy::Policy;
+
+use super::Service;
+use super::signals::SignalHistory;
+use crate::journal::JournalError;
+
+/// Timers go on after an absence of at most this long, counted from the last sign of life, which is
+/// up to five minutes older than the end of a service.
+const QUICK_RESTART: Duration = Duration::from_mins(10);
+/// An end within this time after the last sign of life had been announced, half an hour ahead.
+const ANNOUNCED_AHEAD: Duration = Duration::from_mins(36);
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+struct Timers {
+    /// They were saved in a dry run, whose announcements have warned nobody.
+    dry_run: bool,
+    ends: BTreeMap<HostName, SavedEnd>,
+    /// The last request at each door that is in use.
+    doors: BTreeMap<String, Timestamp>,
+    /// The signals on which a condition is about to begin or cease to count.
+    signals: BTreeMap<String, SignalHistory>,
+    /// Since when the pool has needed each host, or has not.
+    pool: BTreeMap<HostName, NeedTimer>,
+    /// Since when each power-off has only been waiting.
+    waiting: BTreeMap<HostName, Timestamp>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct SavedEnd {
+    at: Option<Timestamp>,
+    notice: Option<Timestamp>,
+}
+
+#[derive(Default)]
+pub(super) struct RestartState {
+    /// The last sign of life of the previous service.
+    pub previous_alive: Option<Timestamp>,
+    /// The timers on disk; `None` until they have been taken over.
+    saved: Option<Timers>,
+    /// These histories go on as soon as their signals have been read.
+    unread_signals: BTreeMap<String, SignalHistory>,
+}
+
+impl<S: Backend> Service<S> {
+    /// Takes over the timers of the previous service, once there is a policy to judge them by.
+    pub(super) fn resume_timers(&mut self) -> Result<(), JournalError> {
+        let (None, Some(in_force)) = (&self.restart.saved, &self.policy) else { return Ok(()) };
+        let json = self.store.saved_timers()?;
+        // Without them hosts only stay on longer.
+        let saved: Timers = json.and_then(|it| serde_json::from_str(&it).ok()).unwrap_or_default();
+        let now = self.backend.now().civil;
+        if let Some(alive) = self.restart.previous_alive {
+            let absence =
+                Absence { policy: &in_force.policy, ledger: self.store.ledger(), alive, now };
+            let newly_armed = saved.dry_run && self.settings.mode == Mode::Act;
+            for host in in_force.policy.hosts().keys().filter(|_| !newly_armed) {
+                let Some(SavedEnd { at, notice }) = absence.announced_end(host, &saved) else {
+                    continue;
+                };
+                let end = AnnouncedEnd { at, notice, ..AnnouncedEnd::default() };
+                self.previous_turn.ends.insert(host.clone(), end);
+            }
+            if now <= alive + QUICK_RESTART {
+                for (holder, door) in &mut self.doors {
+                    door.asked = saved.doors.get(holder).copied().or(door.asked);
+                }
+                self.restart.unread_signals.clone_from(&saved.signals);
+                self.previous_turn.pool.watches.clone_from(&saved.pool);
+                self.power_off_watch.waits.clone_from(&saved.waiting);
+            }
+        }
+        self.restart.saved = Some(saved);
+        Ok(())
+    }
+
+    /// Lets the histories of those signals go on that have been read again.
+    pub(super) fn resume_signals(&mut self, now: Timestamp) {
+        let RestartState { previous_alive, unread_signals, .. } = &mut self.restart;
+        let in_time = previous_alive.is_some_and(|alive| now <= alive + QUICK_RESTART);
+        unread_signals.retain(|name, history| in_time && !self.signals.resume(name, history));
+    }
+
+    /// Saves the timers if they have changed; those of signals as of the look that was `seen`.
+    pub(super) fn save_timers(&mut self, seen: Option<&Observation>) -> Result<(), JournalError> {
+        let (Some(saved), Some(policy)) = (&self.restart.saved, self.policy()) else {
+            return Ok(());
+        };
+        let (ledger, now) = (self.store.ledger(), self.backend.now().civil);
+        let ends = self.previous_turn.ends.iter().map(|(host, end)| {
+            // An end that follows the clock would otherwise be written in every turn.
+            let passed = saved.ends.get(host).and_then(|end| end.at).filter(|at| *at <= now);
+            let at = end.at.map(|at| if at <= now { passed.unwrap_or(at) } else { at });
+            (host.clone(), SavedEnd { at, notice: end.notice })
+        });
+        let doors = ledger.in_use.doors();
+        let mut signals = seen
+            .map_or_else(|| saved.signals.clone(), |seen| turning_signals(policy, ledger, seen));
+        signals.extend(self.restart.unread_signals.clone());
+        let timers = Timers {
+            dry_run: self.settings.mode == Mode::DryRun,
+            ends: ends.collect(),
+            doors: doors.filter_map(|by| Some((by.clone(), self.doors.get(by)?.asked?))).collect(),
+            signals,
+            pool: self.previous_turn.pool.watches.clone(),
+            waiting: self.power_off_watch.waits.clone(),
+        };
+        if timers != *saved {
+            let json = serde_json::to_string(&timers).expect("timers are always JSON");
+            self.store.save_timers(&json)?;
+            self.restart.saved = Some(timers);
+        }
+        Ok(())
+    }
+}
+
+/// The signals whose last reading differs from what counts.
+fn turning_signals(
+    policy: &Policy,
+    ledger: &Ledger,
+    seen: &Observation,
+) -> BTreeMap<String, SignalHistory> {
+    let turning = policy.conditions().filter_map(|condition| {
+        let history = SignalHistory::of(seen.signals.get(&condition.signal)?)?;
+        let counts = ledger.conditions.counting(condition).is_some();
+        (condition.holds(&history.last)? != counts).then(|| (condition.signal.clone(), history))
+    });
+    turning.collect()
+}
+
+/// The time in which no service ran.
+struct Absence<'a> {
+    policy: &'a Policy,
+    ledger: &'a Ledger,
+    alive: Timestamp,
+    now: Timestamp,
+}
+
+impl Absence<'_> {
+    /// The end of `host` that still counts as announced. Without one, the host gets half an hour of
+    /// notice before it goes off.
+    fn announced_end(&self, host: &HostName, saved: &Timers) -> Option<SavedEnd> {
+        if self.now <= self.alive + ANNOUNCED_AHEAD && saved.ends.contains_key(host) {
+            return saved.ends.get(host).copied();
+        }
+        let needs_no_notice = self.window_has_closed(host) || self.was_emptied(host);
+        (self.ledger.host(host).member && needs_no_notice)
+            .then_some(SavedEnd { at: Some(self.now), notice: None })
+    }
+
+    /// A window ends when its policy has said it would, unless a lease has lasted longer.
+    fn window_has_closed(&self, host: &HostName) -> bool {
+        let open = self.policy.opening(host, self.alive, &[]);
+        let window = open.or_else(|| self.policy.next_opening(host, self.alive, &[]));
+        let Some(closes) = window.and_then(|(_, window)| window.closes) else { return false };
+        let mut leases = self.ledger.host(host).leases.iter();
+        self.ledger.policy_in_force_since() <= Some(self.alive)
+            && closes <= self.now
+            && leases.all(|lease| lease.until.is_some_and(|until| until <= closes))
+    }
+
+    /// Whether all its guests had been stopped for its power-off.
+    fn was_emptied(&self, host: &HostName) -> bool {
+        let mut running = self.ledger.guests.values().filter_map(|guest| guest.runs());
+        self.ledger.stopped_for_power_off(host).is_some()
+            && self.ledger.host(host).leases.is_empty()
+            && !running.any(|last| last.host == *host)
+    }
+}
