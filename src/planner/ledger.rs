@@ -19,6 +19,7 @@ mod effect;
 mod energy;
 mod entry;
 mod failure;
+mod going_off;
 mod guest;
 mod harm;
 mod hooks;
@@ -53,6 +54,7 @@ pub use effect::Effect;
 pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};
 pub use entry::{BootCause, Entry, LeaveCause, Postponement, StopCause, Wants};
 pub use failure::{AttemptKind, Failure};
+pub use going_off::PowerOffProgress;
 pub use guest::{BroughtUp, GuestRecord, GuestState, Home, LastGuestEvent};
 pub use harm::{Circumstances, Harm};
 pub use hooks::{AFTER_ON_TRIES, HookRecord};
@@ -364,26 +366,5 @@ impl Ledger {
     /// `spot` too.
     pub fn has_request_for(&self, guest: Vmid) -> bool {
         self.requested().any(|request| request.guest() == Some(guest))
-    }
-
-    /// When a guest was last stopped for the power-off of `host`, if it is still down: since the
-    /// host came up, or since that power-off was last declined.
-    pub fn stopped_for_power_off(&self, host: &HostName) -> Option<Timestamp> {
-        let record = self.host(host);
-        let since = record.came_up.max(record.declined.as_ref().map(|declined| declined.since));
-        let down = self.guests.values().filter_map(GuestRecord::stopped);
-        let down = down.filter(|(last, how)| {
-            last.host == *host && !matches!(how, StopCause::WithHost | StopCause::ByPolicy)
-        });
-        down.map(|(last, _)| last.at).filter(|at| Some(*at) > since).max()
-    }
-
-    /// Hosts with an open power-off: requested, and still members.
-    pub fn stopping(&self) -> BTreeSet<HostName> {
-        let stop = |request: &Request| {
-            let Request::PowerOff { host } = request else { return None };
-            Some(host.clone())
-        };
-        self.requested().filter_map(stop).collect()
     }
 }

@@ -70,7 +70,8 @@ pub(super) fn next_after_on(ledger: &Ledger, seen: &Observation, now: Timestamp)
     for (host, record) in &ledger.hosts {
         let hooks = &record.hooks;
         let pauses = hooks.failure.is_some() && hooks.next_try().is_none_or(|at| now < at);
-        let left_alone = record.frozen().is_some() || ledger.stopping().contains(host);
+        let left_alone =
+            record.frozen().is_some() || ledger.power_off_progress(host).is_requested();
         if let Some(hook) = hooks.due.first()
             && hooks.running.is_none()
             && !pauses
@@ -93,7 +94,8 @@ pub(super) fn of_sleeps(
 ) -> Vec<Entry> {
     let mut entries = Vec::new();
     for (host, record) in &ledger.hosts {
-        let sleeps = plan.transitions.sleeping.contains(host) || ledger.stopping().contains(host);
+        let sleeps = plan.transitions.sleeping.contains(host)
+            || ledger.power_off_progress(host).is_requested();
         if !sleeps && record.prepares_sleep() && seen.is_complete() && seen.is_member(host) {
             entries.push(due(policy, ledger, host, true));
         } else if ruling.hooks_cleared.contains(host) && record.hooks.running.is_none() {

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use spot_model::{
     Answer, HostName, Observation, ObservationPart, ObservedGuest, ObservedStorage, Question,
-    ReportedStatus, RunState, StampedAnswer, StandaloneHost, Vmid, shutting_down,
+    ReportedStatus, RunState, StampedAnswer, StandaloneHost, Vmid,
 };
 
 use super::ChangeDetector;
@@ -27,8 +27,8 @@ pub fn complete_standalone(seen: &mut Observation, ledger: &Ledger) {
         return;
     };
     let record = ledger.host(&host);
-    let goes_off = ledger.stopping().contains(&host)
-        || shutting_down(&seen.tasks, &host, record.booted.or(record.since), seen.at.civil);
+    let goes_off = ledger.power_off_progress(&host).is_requested()
+        || ledger.shows_shutdown(&host, &seen.tasks, seen.at.civil);
     if record.member && !goes_off && silent_for < LOST_AFTER {
         return;
     }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{StageCode, StateCode};
 use spot_model::request::Request;
-use spot_model::{Answer, HostName, Observation, Question, shutting_down};
+use spot_model::{Answer, HostName, Observation, Question};
 
 use crate::ledger::{Ledger, Presence};
 
@@ -150,7 +150,7 @@ impl Transitions {
     ) -> HostState {
         let (record, look) = (ledger.host(host), seen.hosts.get(host));
         let Some(member) = look.and_then(|look| look.member) else { return HostState::Unknown };
-        let stopping = ledger.stopping().contains(host);
+        let progress = ledger.power_off_progress(host);
         if !member {
             let called = ledger.waking(host).is_some_and(|wake| wake.wake_rounds > 0);
             return match record.presence() {
@@ -158,7 +158,7 @@ impl Transitions {
                 _ if called => HostState::Waking(WakeStage::SendingPackets),
                 Presence::Lost => HostState::Lost,
                 // The journal does not know how it left. Only a power-off by `spot` is certain.
-                Presence::On if !stopping => HostState::Lost,
+                Presence::On if !progress.is_requested() => HostState::Lost,
                 Presence::Off | Presence::On | Presence::Unseen => HostState::Off,
             };
         }
@@ -172,13 +172,11 @@ impl Transitions {
                 && !seen.guests_on(host).any(|(_, guest)| !guest.template && guest.status.may_run())
         };
         match self.sleeping.contains(host) {
-            _ if stopping => HostState::ShuttingDown(PowerOffStage::PoweringOff),
-            _ if shutting_down(&seen.tasks, host, record.booted.or(record.since), now) => {
-                HostState::ShutByOthers
-            }
+            _ if progress.is_requested() => HostState::ShuttingDown(PowerOffStage::PoweringOff),
+            _ if ledger.shows_shutdown(host, &seen.tasks, now) => HostState::ShutByOthers,
             _ if young && record.ready.is_none() => HostState::Waking(WakeStage::Booting),
             true if empty() => HostState::ShuttingDown(PowerOffStage::Confirming),
-            true if under_way(ledger, host) => HostState::ShuttingDown(PowerOffStage::Draining),
+            true if progress.has_begun() => HostState::ShuttingDown(PowerOffStage::Draining),
             true => HostState::ShuttingDown(PowerOffStage::Checking),
             false if settles && self.filling.contains(host) => {
                 HostState::Waking(WakeStage::Settling)
@@ -186,14 +184,6 @@ impl Transitions {
             false => HostState::On,
         }
     }
-}
-
-/// Whether the `before_off` of a host has begun, or guests leave it for its power-off, or were
-/// stopped for it and are still down.
-pub fn under_way(ledger: &Ledger, host: &HostName) -> bool {
-    ledger.host(host).prepares_sleep()
-        || ledger.draining(host)
-        || ledger.stopped_for_power_off(host).is_some()
 }
 
 /// Whether a host is on but not a member: its own API answers, and the others do not see it.

@@ -174,9 +174,7 @@ impl<'a> Facts<'a> {
 
     /// Whether `host` is being emptied or powered off.
     pub fn is_leaving(&self, host: &HostName) -> bool {
-        self.ledger.draining(host)
-            || self.ledger.host(host).prepares_sleep()
-            || self.ledger.undertaking(&Move::PowerOff(host.clone())).is_some()
+        self.ledger.power_off_progress(host).is_active()
     }
 
     pub fn lead(&self, host: &HostName) -> Duration {

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::coded;
-use spot_model::{HostName, shutting_down};
+use spot_model::HostName;
 use spot_policy::Rescue;
 
 use super::cost::costs;
@@ -211,7 +211,7 @@ fn rank(facts: &Facts<'_>, host: &HostName) -> Rank {
     let member = facts.ledger.host(host).member;
     if is_fixed(facts, host) {
         Rank::Fixed
-    } else if member && facts.ledger.stopping().contains(host) {
+    } else if member && facts.ledger.power_off_progress(host).is_requested() {
         Rank::Off
     } else if sent_off(facts, host) {
         if member { Rank::SentOff } else { Rank::Off }
@@ -242,9 +242,8 @@ fn take_until_quorate(facts: &Facts<'_>, hosts: &[&HostName], needed: u32) -> BT
 fn vote_is_expected(facts: &Facts<'_>, host: &HostName) -> bool {
     let record = facts.ledger.host(host);
     if record.member {
-        let up_since = record.booted.or(record.since);
         return facts.is_always_on(host)
-            || !shutting_down(&facts.seen.tasks, host, up_since, facts.now);
+            || !facts.ledger.shows_shutdown(host, &facts.seen.tasks, facts.now);
     }
     let is_lost = record.off.is_some_and(|off| off.by == LeaveCause::Vanished);
     !is_lost && record.failure(AttemptKind::Wake).is_none()

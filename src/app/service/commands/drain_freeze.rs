@@ -32,7 +32,7 @@ impl CommandContext<'_> {
         if !others.is_empty() && !asker.confirmed && !leave_others {
             return Err(CommandReply::Confirm { sentence: told.into() });
         }
-        let leaves = self.ledger.stopping().contains(name);
+        let leaves = self.ledger.power_off_progress(name).is_requested();
         let off = leaves || record.presence() != Presence::On;
         let said =
             if off { reply!("drain/off", host = name) } else { reply!("drain", host = name) };

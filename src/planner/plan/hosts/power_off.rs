@@ -31,7 +31,7 @@ use crate::plan::guests::drain::{DrainStep, drain};
 use crate::plan::guests::undo::may_return;
 use crate::plan::placement::capacity::Reservations;
 use crate::plan::placement::evacuation::guests_to_stop;
-use crate::plan::state::{HostState, under_way};
+use crate::plan::state::HostState;
 use crate::reasons::schedule::kept_off;
 use crate::reasons::{Blocked, Blocker, DesiredState, Guest, May, blocked, outage, wake_card};
 
@@ -79,7 +79,7 @@ pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOff
             Some(part) => (part, PowerOffStep::Goes),
             None => one(ctx, promised, &host, settings, case, &going),
         };
-        let under_way = under_way(ctx.ledger, &host);
+        let under_way = ctx.ledger.power_off_progress(&host).has_begun();
         let sleeps = match step {
             PowerOffStep::Goes => true,
             PowerOffStep::Waits | PowerOffStep::Passes => under_way,
@@ -220,7 +220,10 @@ fn one(
 
 /// The hosts that keep their stage in a turn that plans nothing.
 pub fn begun(ctx: &PlanContext<'_>) -> BTreeSet<HostName> {
-    candidates(ctx).into_iter().filter(|host| under_way(ctx.ledger, host)).collect()
+    candidates(ctx)
+        .into_iter()
+        .filter(|host| ctx.ledger.power_off_progress(host).has_begun())
+        .collect()
 }
 
 /// Whether the safety check has refused the power-off of a host, and may well do so again.
@@ -229,7 +232,7 @@ fn was_refused(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         ctx.ledger.refused().any(|key| key.host.as_ref() == Some(host) && key.guest.is_none());
     let declined = ctx.ledger.host(host).declined.as_ref();
     let declined = declined.is_some_and(|it| ctx.now < it.again + REFUSAL_COUNTS_FOR);
-    (refused || declined) && !ctx.ledger.stopping().contains(host)
+    (refused || declined) && !ctx.ledger.power_off_progress(host).is_requested()
 }
 
 /// The last refusal stands until the next try.
@@ -389,7 +392,7 @@ fn to_be_restarted(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
     };
     let guest = ctx.guests_on(host).find(restarts).filter(|_| ctx.open_to_guests(host))?;
     let since = ctx.ledger.host(host).ready.max(ctx.ends.get(host).and_then(|end| end.at))?;
-    let waits = !kept_off(ctx, host) && !under_way(ctx.ledger, host);
+    let waits = !kept_off(ctx, host) && !ctx.ledger.power_off_progress(host).has_begun();
     (waits && ctx.waits_until(since + RETURNS_WITHIN)).then_some(guest.vmid)
 }
 

@@ -1,0 +1,80 @@
+//! Is this host going off? The answer by the journal, for the plan and for the service. The safety
+//! check and the simulated cluster answer for themselves.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use spot_model::request::{Move, Request};
+use spot_model::{HostName, ObservedTask, shutting_down};
+
+use super::{GuestRecord, Ledger, StopCause};
+
+/// How far `spot` has taken a host towards its power-off. Each step is further than the one before.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum PowerOffProgress {
+    NotBegun,
+    /// Guests were stopped for it and are still down, but nothing is in progress. The power-off
+    /// waits, or was called off.
+    GuestsAreDown,
+    /// Its `before_off` has begun, or its guests are leaving.
+    Leaving,
+    /// The power-off was requested, and the host is still a member.
+    Requested,
+}
+
+impl PowerOffProgress {
+    pub fn has_begun(self) -> bool {
+        self != PowerOffProgress::NotBegun
+    }
+
+    /// Whether `spot` is at work on it.
+    pub fn is_active(self) -> bool {
+        self >= PowerOffProgress::Leaving
+    }
+
+    pub fn is_requested(self) -> bool {
+        self == PowerOffProgress::Requested
+    }
+}
+
+impl Ledger {
+    pub fn power_off_progress(&self, host: &HostName) -> PowerOffProgress {
+        let is_open = self.undertaking(&Move::PowerOff(host.clone())).is_some();
+        if self.stopping().contains(host) {
+            PowerOffProgress::Requested
+        } else if is_open || self.draining(host) || self.host(host).prepares_sleep() {
+            PowerOffProgress::Leaving
+        } else if self.stopped_for_power_off(host).is_some() {
+            PowerOffProgress::GuestsAreDown
+        } else {
+            PowerOffProgress::NotBegun
+        }
+    }
+
+    /// The hosts whose power-off is [`PowerOffProgress::Requested`].
+    pub fn stopping(&self) -> BTreeSet<HostName> {
+        let hosts = self.requested().filter_map(|request| {
+            let Request::PowerOff { host } = request else { return None };
+            Some(host.clone())
+        });
+        hosts.collect()
+    }
+
+    /// When a guest was last stopped for the power-off of `host`, if it is still down: since the
+    /// host came up, or since that power-off was last declined.
+    pub fn stopped_for_power_off(&self, host: &HostName) -> Option<Timestamp> {
+        let record = self.host(host);
+        let since = record.came_up.max(record.declined.as_ref().map(|declined| declined.since));
+        let down = self.guests.values().filter_map(GuestRecord::stopped);
+        let down = down.filter(|(last, how)| {
+            last.host == *host && !matches!(how, StopCause::WithHost | StopCause::ByPolicy)
+        });
+        down.map(|(last, _)| last.at).filter(|at| Some(*at) > since).max()
+    }
+
+    /// Whether the `tasks` of PVE show that `host` is shutting down, whoever asked for that.
+    pub fn shows_shutdown(&self, host: &HostName, tasks: &[ObservedTask], now: Timestamp) -> bool {
+        let record = self.host(host);
+        shutting_down(tasks, host, record.booted.or(record.since), now)
+    }
+}
