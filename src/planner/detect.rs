@@ -62,7 +62,7 @@ pub fn changes(
     let facts = &Facts::new(policy, seen, &ledger, now);
     let idle = idle::over(facts);
     end_now(ends, &idle, now);
-    let follows = [
+    let consequences = [
         signal::turned(facts),
         // Endings are written first, because one entry ends all leases of a holder and would also
         // end one that was just granted.
@@ -77,7 +77,7 @@ pub fn changes(
         proofs::settings_changed(facts),
         proofs::cards_changed(facts),
     ];
-    noticed.into_iter().chain(follows.into_iter().flatten()).collect()
+    noticed.into_iter().chain(consequences.into_iter().flatten()).collect()
 }
 
 /// All differences between the ledger and the observation, and the ledger that contains them.
@@ -89,24 +89,23 @@ pub fn notice<'a>(
     let (ledger, at) = (Cow::Borrowed(ledger), seen.at.civil);
     let mut changes = ChangeDetector { policy, ledger, seen, at, entries: vec![] };
     if seen.quorate.is_none() {
-        changes.without_the_cluster();
+        changes.note_without_cluster_status();
         return (changes.entries, changes.ledger);
     }
-    changes.config_version();
-    changes.votes();
-    for (host, look) in &seen.hosts {
-        changes.host(host, look);
+    changes.note_votes();
+    for (host, observed) in &seen.hosts {
+        changes.note_host(host, observed);
     }
     changes.equipment();
     if seen.has_part(ObservationPart::Resources) {
         changes.guests();
         changes.drop_outdated_harms();
-        changes.inventory();
+        changes.note_inventory();
     }
     changes.backups();
-    changes.other_instances();
-    changes.requests(|_| true);
-    changes.undertakings(|_| true);
+    changes.note_other_instances();
+    changes.settle_requests(|_| true);
+    changes.end_undertakings(|_| true);
     (changes.entries, changes.ledger)
 }
 
@@ -114,34 +113,34 @@ pub fn notice<'a>(
 pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
     let hooks = ledger.hosts.values().filter_map(|record| record.hooks.running.clone());
     let mut questions: BTreeSet<Question> = hooks.map(Question::Hook).collect();
-    for (_, _, asked) in ledger.in_flight() {
-        let sight = PendingRequest { asked, ledger, seen };
-        let runs_on = match &asked.request {
+    for (_, _, sent) in ledger.in_flight() {
+        let pending = PendingRequest { asked: sent, ledger, seen };
+        let runs_on = match &sent.request {
             Request::Migrate { from, .. } => from,
             Request::Hibernate { host, .. }
             | Request::ShutDownGuest { host, .. }
             | Request::ResumeGuest { host, .. }
             | Request::StartGuest { host, .. } => host,
             Request::PowerOff { host } => {
-                if seen.at.civil >= asked.requested_at + STOP_BEGINS_WITHIN {
+                if seen.at.civil >= sent.requested_at + STOP_BEGINS_WITHIN {
                     questions.insert(Question::Readiness(host.clone()));
                 }
                 continue;
             }
             Request::Wake { .. } => continue,
         };
-        match &asked.result {
+        match &sent.result {
             Some(RequestResult::Accepted { task: Some(upid) }) => {
                 if !seen.tasks.iter().any(|task| task.upid == *upid && !task.running()) {
                     questions.insert(Question::Task(upid.clone()));
                 }
                 questions.extend(
-                    progress(asked, upid, seen).filter(|_| !outcome::task_has_ended(sight)),
+                    progress_question(sent, upid, seen).filter(|_| !outcome::task_has_ended(pending)),
                 );
             }
             None
             | Some(RequestResult::Ambiguous { .. } | RequestResult::Accepted { task: None }) => {
-                questions.insert(lookup(asked, runs_on));
+                questions.insert(search_for_task(sent, runs_on));
             }
             Some(
                 RequestResult::Sent { .. }
@@ -149,40 +148,41 @@ pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
                 | RequestResult::Undelivered { .. },
             ) => {}
         }
-        questions.extend(outcome::task_without_cause(sight).map(Question::TaskReason));
-        let by_ha_manager = outcome::ha_managers_migration(sight).filter(|task| task.running());
+        questions.extend(outcome::task_without_cause(pending).map(Question::TaskReason));
+        let by_ha_manager = outcome::ha_managers_migration(pending).filter(|task| task.running());
         questions.extend(by_ha_manager.map(|task| Question::Task(task.upid.clone())));
-        if let Some(guest) = asked.request.guest()
-            && let Some(look) = seen.guests.get(&guest)
-        {
-            let arrived = look.host != *runs_on;
-            let to_be_seen = !look.status.may_run() || outcome::target_knows(sight);
-            let locked = look.lock.is_some() && outcome::task_has_ended(sight);
-            // PVE's report of a start or stop comes up to ten seconds after its task has ended.
-
-            let turned = !asked.request.migrates() && outcome::task_has_ended(sight);
-            if look.status == RunState::Unknown || arrived && to_be_seen || locked || turned {
-                questions.insert(Question::LiveGuests(look.host.clone()));
-            }
-        }
+        questions.extend(live_guests_question(pending, runs_on));
     }
     questions
 }
 
+/// Asks the host of a guest itself where PVE's report cannot show the outcome of a request yet.
+fn live_guests_question(pending: PendingRequest<'_>, runs_on: &HostName) -> Option<Question> {
+    let request = &pending.asked.request;
+    let guest = pending.seen.guests.get(&request.guest()?)?;
+    let has_arrived = guest.host != *runs_on;
+    let state_on_target_is_open =
+        has_arrived && (!guest.status.may_run() || outcome::target_knows(pending));
+    // PVE's report of a start, a stop or a lock comes up to ten seconds after the task has ended.
+    let report_is_late = outcome::task_has_ended(pending) && (guest.lock.is_some() || !request.migrates());
+    (guest.status == RunState::Unknown || state_on_target_is_open || report_is_late)
+        .then(|| Question::LiveGuests(guest.host.clone()))
+}
+
 /// The progress of a migration, read now and then. It is for display only.
-fn progress(asked: &InFlight, upid: &str, seen: &Observation) -> Option<Question> {
+fn progress_question(sent: &InFlight, upid: &str, seen: &Observation) -> Option<Question> {
     let question = Question::TaskProgress(upid.to_owned());
     let known = seen.answers.get(&question);
     let fresh = known.is_some_and(|stamped| seen.at.since(stamped.asked) < PROGRESS_EVERY);
-    (asked.request.migrates() && !fresh).then_some(question)
+    (sent.request.migrates() && !fresh).then_some(question)
 }
 
 /// Where to look for a request whose answer was lost.
-fn lookup(asked: &InFlight, host: &HostName) -> Question {
+fn search_for_task(sent: &InFlight, host: &HostName) -> Question {
     Question::Tasks {
         host: host.clone(),
-        guest: asked.request.guest(),
-        since: asked.requested_at - CLOCK_SKEW,
+        guest: sent.request.guest(),
+        since: sent.requested_at - CLOCK_SKEW,
     }
 }
 
@@ -202,12 +202,12 @@ impl ChangeDetector<'_> {
         self.entries.push(entry);
     }
 
-    fn sight<'s>(&'s self, asked: &'s InFlight) -> PendingRequest<'s> {
-        PendingRequest { asked, ledger: &self.ledger, seen: self.seen }
+    fn sight<'s>(&'s self, sent: &'s InFlight) -> PendingRequest<'s> {
+        PendingRequest { asked: sent, ledger: &self.ledger, seen: self.seen }
     }
 
     /// Tasks that another `spot` started with the same API token, each once.
-    fn other_instances(&mut self) {
+    fn note_other_instances(&mut self) {
         for task in &self.seen.tasks {
             if self.ledger.tasks.is_from_other_instance(task, self.at) {
                 let what = known_tasks::describe(task);
@@ -219,29 +219,31 @@ impl ChangeDetector<'_> {
     /// The little that can be concluded without the cluster's status: a machine that is being woken
     /// answers for itself, and neither a packet nor a refused request has an outcome to wait for.
     /// Why any other machine came or went depends on what happened to the cluster.
-    fn without_the_cluster(&mut self) {
+    fn note_without_cluster_status(&mut self) {
         let seen = self.seen;
-        for (host, look) in &seen.hosts {
+        for (host, observed) in &seen.hosts {
             if seen.is_machine(host) && seen.is_member(host) && self.ledger.waking(host).is_some() {
-                self.host(host, look);
+                self.note_host(host, observed);
             }
         }
-        self.requests(|asked| asked.was_refused() || matches!(asked.request, Request::Wake { .. }));
-        self.undertakings(|purpose| matches!(purpose, Move::Wake(_)));
+        self.settle_requests(|sent| {
+            sent.was_refused() || matches!(sent.request, Request::Wake { .. })
+        });
+        self.end_undertakings(|purpose| matches!(purpose, Move::Wake(_)));
     }
 
-    /// Settles each of these requests whose outcome can be seen.
-    fn requests(&mut self, these: impl Fn(&InFlight) -> bool) {
+    /// Settles each selected request whose outcome can be seen.
+    fn settle_requests(&mut self, is_selected: impl Fn(&InFlight) -> bool) {
         let in_flight: Vec<_> = self
             .ledger
             .in_flight()
-            .filter(|(_, _, asked)| these(asked))
-            .map(|(one, request_id, asked)| {
-                (one.id, one.purpose.clone(), request_id, asked.clone())
+            .filter(|(_, _, sent)| is_selected(sent))
+            .map(|(undertaking, request_id, sent)| {
+                (undertaking.id, undertaking.purpose.clone(), request_id, sent.clone())
             })
             .collect();
-        for (id, purpose, request_id, asked) in in_flight {
-            let Some(outcome) = outcome(self.sight(&asked)) else { continue };
+        for (id, purpose, request_id, sent) in in_flight {
+            let Some(outcome) = outcome(self.sight(&sent)) else { continue };
             let effective = outcome == Outcome::Effective;
             let failure = if let Outcome::Failed { sentence } = &outcome {
                 Some(sentence.clone())
@@ -249,7 +251,7 @@ impl ChangeDetector<'_> {
                 None
             };
             if let (Request::PowerOff { host }, Outcome::Failed { sentence }) =
-                (&asked.request, &outcome)
+                (&sent.request, &outcome)
             {
                 self.note(Entry::PowerOffFailed { host: host.clone(), sentence: sentence.clone() });
             }
@@ -258,27 +260,31 @@ impl ChangeDetector<'_> {
                 event: UndertakingEvent::Settled { request_id, outcome },
             });
             if effective {
-                self.effect(&purpose, &asked);
+                self.effect(&purpose, &sent);
             } else {
-                self.left_stopped(&asked);
+                self.left_stopped(&sent);
             }
             if let Some(why) = failure {
-                self.note_harm(&asked, &why);
+                self.note_harm(&sent, &why);
             }
         }
     }
 
-    /// Ends each of these undertakings whose purpose is fulfilled.
-    fn undertakings(&mut self, these: impl Fn(&Move) -> bool) {
+    /// Ends each selected undertaking whose purpose is fulfilled.
+    fn end_undertakings(&mut self, is_selected: impl Fn(&Move) -> bool) {
         let open: Vec<_> = self
             .ledger
             .undertakings
             .values()
-            .filter(|one| one.open() && one.in_flight.is_empty() && these(&one.purpose))
-            .map(|one| (one.id, one.purpose.clone()))
+            .filter(|undertaking| {
+                undertaking.open()
+                    && undertaking.in_flight.is_empty()
+                    && is_selected(&undertaking.purpose)
+            })
+            .map(|undertaking| (undertaking.id, undertaking.purpose.clone()))
             .collect();
         for (id, purpose) in open {
-            if let Some(because) = fulfilled(&purpose, &self.ledger, self.seen) {
+            if let Some(because) = why_fulfilled(&purpose, &self.ledger, self.seen) {
                 let event = UndertakingEvent::Ended { stage: UndertakingStage::Done, because };
                 self.note(Entry::Progress { id, event });
             }
@@ -287,7 +293,7 @@ impl ChangeDetector<'_> {
 }
 
 /// Why a purpose counts as fulfilled, if it does.
-fn fulfilled(purpose: &Move, ledger: &Ledger, seen: &Observation) -> Option<String> {
+fn why_fulfilled(purpose: &Move, ledger: &Ledger, seen: &Observation) -> Option<String> {
     match purpose {
         Move::Wake(host) => ledger.host(host).ready.map(|_| cause!("done/ready", host)),
         Move::PowerOff(host) => {
@@ -307,10 +313,10 @@ fn fulfilled(purpose: &Move, ledger: &Ledger, seen: &Observation) -> Option<Stri
             ledger.guest(*guest).runs().is_none().then(|| cause!("done/stopped", guest))
         }
         Move::Place(guest, host) => {
-            let look = seen.guests.get(guest)?;
+            let observed = seen.guests.get(guest)?;
             let runs = ledger.guest(*guest).runs().is_some_and(|last| last.host == *host);
-            let paused = matches!(look.status, RunState::Other(_));
-            let there = runs && look.host == *host && look.lock.is_none() && !paused;
+            let paused = matches!(observed.status, RunState::Other(_));
+            let there = runs && observed.host == *host && observed.lock.is_none() && !paused;
             there.then(|| cause!("done/runs", guest, host))
         }
     }

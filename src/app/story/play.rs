@@ -13,8 +13,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_backend::{Backend, Call, Clock, Reply, Transport, TransportError};
-use spot_model::door::Caller;
 use spot_messages::ReasonCode;
+use spot_model::door::Caller;
 use spot_model::request::{Request, RequestResult};
 use spot_model::{
     Here, HostName, Knock, Mode, Moment, Observation, Question, SignalReading, SignalValues,

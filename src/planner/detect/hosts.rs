@@ -9,8 +9,7 @@ use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
 use spot_model::request::Request;
-use spot_model::undertaking::InFlight;
-use spot_model::{HostName, ObservedHost, ObservedTask, SHUTDOWN_AT_MOST, shutdown_began};
+use spot_model::{HostName, ObservedHost, SHUTDOWN_AT_MOST, shutdown_began};
 
 use super::{BOOT_MARGIN, ChangeDetector, whole_seconds};
 use crate::ledger::{Entry, HostRecord, LeaveCause, Presence};
@@ -30,124 +29,143 @@ const FIRST_LOOK: Duration = Duration::from_secs(60);
 /// … at most this long ago, which is as far as PVE's task list reaches.
 const UNWATCHED_AT_MOST: SignedDuration = SignedDuration::from_hours(12);
 
+/// What is known of the boot of a host that joins the cluster.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Join {
+    FirstLook,
+    NewBoot,
+    /// Only its membership may have been interrupted.
+    MaybeSameBoot,
+}
+
 impl ChangeDetector<'_> {
-    pub(super) fn host(&mut self, host: &HostName, look: &ObservedHost) {
+    /// Compares the membership of a host with what the ledger knows.
+    pub(super) fn note_host(&mut self, host: &HostName, observed: &ObservedHost) {
+        let Some(is_member) = observed.member else { return };
         let record = self.ledger.host(host);
-        match (look.member, record.presence()) {
-            (None, _) => {}
-            (Some(true), Presence::On) => {
-                // Until the host has answered itself, it may have rebooted unnoticed.
-                let answered = record.answering.is_some();
-                if answered && rebooted(record, look, self.at) {
-                    let up = Duration::from_secs(look.uptime_seconds.unwrap_or(0));
-                    let booted = Some(self.at - up);
-                    self.left(host, booted);
-                    self.came(host, false, false);
+        match (is_member, record.presence()) {
+            (true, Presence::On) => {
+                if let Some(booted) = unnoticed_reboot(record, observed, self.at) {
+                    self.note_leave(host, Some(booted));
+                    self.note_join(host, Join::NewBoot);
                 }
-                self.readiness(host);
+                self.note_readiness(host);
             }
-            (Some(true), Presence::Unseen) => self.came(host, true, false),
-            (Some(true), Presence::Off | Presence::Lost) => {
-                self.came(host, false, may_be_same_boot(record));
+            (true, Presence::Unseen) => self.note_join(host, Join::FirstLook),
+            // A lost host may have been running behind a failed switch.
+            (true, Presence::Lost) if record.booted.is_some() => {
+                self.note_join(host, Join::MaybeSameBoot);
             }
-            (Some(false), Presence::On | Presence::Unseen) => self.left(host, None),
-            // The host may have shut down in order while there was no quorum. Only a quorate
-            // cluster can tell, so its leave is judged again now.
-            (Some(false), Presence::Lost) if self.quorate() => {
-                let ours = self.stopping(host);
-                let shut = record.off.filter(|off| !ours && off.in_order);
-                if ours || shut.is_some() {
-                    let leaving = match ours {
-                        true => LeaveCause::BySpot,
-                        false if self.on_battery(host) => LeaveCause::OnBattery,
-                        false => LeaveCause::ByOthers,
-                    };
-                    let (host, began) = (host.clone(), shut.map(|off| off.at));
-                    let (config_version, seconds, gone) = (self.seen.config_version, None, None);
-                    let left =
-                        Entry::HostLeft { host, leaving, config_version, seconds, began, gone };
-                    self.note(left);
-                }
-            }
-            (Some(false), Presence::Off | Presence::Lost) => {}
+            (true, Presence::Off | Presence::Lost) => self.note_join(host, Join::NewBoot),
+            (false, Presence::On | Presence::Unseen) => self.note_leave(host, None),
+            (false, Presence::Lost) if self.sees_majority() => self.judge_leave_again(host),
+            (false, Presence::Off | Presence::Lost) => {}
         }
     }
 
     /// Whether this view is one of the majority. A host that is cut off sees all others gone,
     /// although they may well be up.
-    fn quorate(&self) -> bool {
+    fn sees_majority(&self) -> bool {
         self.seen.quorate == Some(true)
     }
 
-    /// Whether a power-off by `spot` is in flight and may have reached the host.
-    fn stopping(&self, host: &HostName) -> bool {
-        self.power_offs(host).any(|asked| !asked.was_refused())
+    /// When `spot` requested the power-off of `host`, if that is in flight. A request that was
+    /// refused or never sent has switched nothing off.
+    fn power_off_requested_at(&self, host: &HostName) -> Option<Timestamp> {
+        let power_off = Request::PowerOff { host: host.clone() };
+        let mut in_flight = self.ledger.in_flight().map(|(_, _, sent)| sent);
+        let sent = in_flight.find(|sent| sent.request == power_off && !sent.was_refused())?;
+        Some(sent.requested_at)
     }
 
-    fn power_offs(&self, host: &HostName) -> impl Iterator<Item = &InFlight> {
-        self.ledger.in_flight().map(|(_, _, asked)| asked).filter(move |asked| {
-            matches!(&asked.request, Request::PowerOff { host: stopping } if stopping == host)
-        })
-    }
-
-    fn first_look(&self) -> bool {
+    fn is_first_look(&self) -> bool {
         self.ledger.started.is_some_and(|started| self.at < started + FIRST_LOOK)
     }
 
-    fn came(&mut self, host: &HostName, first_look: bool, same_boot: bool) {
+    fn note_join(&mut self, host: &HostName, join: Join) {
+        let (first_look, same_boot) = (join == Join::FirstLook, join == Join::MaybeSameBoot);
         self.note(Entry::HostJoined { host: host.clone(), first_look, same_boot });
     }
 
     /// A host has left; it is up again since `back` if that is noticed only now.
-    fn left(&mut self, host: &HostName, back: Option<Timestamp>) {
-        let record = self.ledger.host(host);
-        let machine = self.seen.is_machine(host);
-        let began = match machine {
+    fn note_leave(&mut self, host: &HostName, back: Option<Timestamp>) {
+        let shutdown_began = match self.seen.is_machine(host) {
             true => self.machine_shut_down(host),
-            false => self.stopped_in_order(host, record, back),
+            false => self.stopped_in_order(host, self.ledger.host(host), back),
         };
-        // A request that was refused or never sent has switched nothing off.
-        let asked = self.power_offs(host).find(|asked| !asked.was_refused());
-        let asked = asked.map(|asked| asked.requested_at);
-        let leaving = match (record.presence(), asked) {
-            (Presence::Unseen, _) => LeaveCause::BeforeFirstLook,
+        let requested = self.power_off_requested_at(host);
+        let leaving = self.leave_cause(host, requested.is_some(), shutdown_began.is_some());
+        let by_others = requested.is_none() && leaving != LeaveCause::BeforeFirstLook;
+        let timed_from = requested.filter(|_| leaving == LeaveCause::BySpot);
+        let left = Entry::HostLeft {
+            host: host.clone(),
+            leaving,
+            config_version: self.seen.config_version,
+            seconds: timed_from.map(|requested| whole_seconds(self.at, requested)),
+            began: shutdown_began.filter(|_| by_others),
+            gone: self.unobserved_since(leaving, back),
+        };
+        self.stopped_before(host);
+        self.note(left);
+    }
+
+    /// The first case that applies.
+    fn leave_cause(&self, host: &HostName, was_requested: bool, was_orderly: bool) -> LeaveCause {
+        if self.ledger.host(host).presence() == Presence::Unseen {
+            LeaveCause::BeforeFirstLook
+        } else if !self.sees_majority() && !self.seen.is_machine(host) {
             // Only the majority can tell an orderly leave; until then the host counts as lost.
-            _ if !self.quorate() && !machine => LeaveCause::Vanished,
-            (_, Some(_)) => LeaveCause::BySpot,
-            // A shutdown on battery is the work of the UPS, so it does not count as a manual
-            // shutdown.
-            (_, None) if began.is_some() && self.on_battery(host) => LeaveCause::OnBattery,
-            (_, None) if began.is_some() => LeaveCause::ByOthers,
+            LeaveCause::Vanished
+        } else if was_requested {
+            LeaveCause::BySpot
+        } else if was_orderly {
+            self.cause_of_orderly_leave(host)
+        } else if self.is_standalone_in_an_outage(host) {
             // No other host keeps the tasks of a standalone one, so only the UPS explains its end.
-            (_, None) if self.is_standalone_in_an_outage(host) => LeaveCause::OnBattery,
-            (_, None) => LeaveCause::Vanished,
+            LeaveCause::OnBattery
+        } else {
+            LeaveCause::Vanished
+        }
+    }
+
+    /// A shutdown on battery is the work of the UPS, so it does not count as a manual shutdown.
+    fn cause_of_orderly_leave(&self, host: &HostName) -> LeaveCause {
+        if self.on_battery(host) { LeaveCause::OnBattery } else { LeaveCause::ByOthers }
+    }
+
+    /// A lost host may have shut down in order while there was no quorum. Only a quorate cluster
+    /// can tell, so its leave is judged again now.
+    fn judge_leave_again(&mut self, host: &HostName) {
+        let orderly = self.ledger.host(host).off.filter(|off| off.in_order);
+        let (leaving, began) = match (self.power_off_requested_at(host), orderly) {
+            (Some(_), _) => (LeaveCause::BySpot, None),
+            (None, Some(off)) => (self.cause_of_orderly_leave(host), Some(off.at)),
+            (None, None) => return,
         };
-        let others = match leaving {
-            LeaveCause::ByOthers | LeaveCause::OnBattery => true,
-            LeaveCause::Vanished => asked.is_none(),
-            LeaveCause::BySpot | LeaveCause::BeforeFirstLook => false,
-        };
-        let began = began.filter(|_| others);
-        let ours = asked.filter(|_| leaving == LeaveCause::BySpot);
-        let seconds = ours.map(|asked| whole_seconds(self.at, asked));
-        let config_version = self.seen.config_version;
+        self.note(Entry::HostLeft {
+            host: host.clone(),
+            leaving,
+            config_version: self.seen.config_version,
+            seconds: None,
+            began,
+            gone: None,
+        });
+    }
+
+    /// The earliest time at which a host may have left, if nobody saw it leave.
+    fn unobserved_since(&self, cause: LeaveCause, back: Option<Timestamp>) -> Option<Timestamp> {
         // A service that has just started knows only when the previous one last wrote.
-        let last = self.ledger.noted_before.filter(|_| self.first_look());
-        let gone = back.map(|back| last.map_or(back, |last| last.min(back)));
-        // While the cluster could not be seen, the host may have left at any time.
-        // A reboot in that time may show only with a later report.
-        let within = |(from, until): &(Timestamp, Timestamp)| {
-            back.is_some_and(|it| *from <= it && it <= *until)
-        };
-        let before = self.ledger.was_unseen.filter(within).map(|(from, _)| from);
-        let unseen =
-            self.ledger.unseen_since().or(before).filter(|_| leaving == LeaveCause::Vanished);
-        // It may have left at any time since the previous service.
-        let missed = last.filter(|_| leaving == LeaveCause::Vanished);
-        let gone = gone.into_iter().chain(unseen).chain(missed).min();
-        let host = host.clone();
-        self.stopped_before(&host);
-        self.note(Entry::HostLeft { host, leaving, config_version, seconds, began, gone });
+        let previous_service = self.ledger.noted_before.filter(|_| self.is_first_look());
+        if cause != LeaveCause::Vanished {
+            return back.map(|back| previous_service.map_or(back, |last| last.min(back)));
+        }
+        // While the cluster could not be seen, the host may have left at any time. A reboot in that
+        // time may show only with a later report.
+        let last_gap = self.ledger.was_unseen;
+        let gap_with_boot =
+            last_gap.filter(|(from, until)| back.is_some_and(|it| (*from..=*until).contains(&it)));
+        let gap_began = self.ledger.unseen_since().or(gap_with_boot.map(|(from, _)| from));
+        [back, previous_service, gap_began].into_iter().flatten().min()
     }
 
     /// A machine does not tell how it went off. It counts as shut down manually, unless it is
@@ -166,8 +184,7 @@ impl ChangeDetector<'_> {
     }
 
     fn on_battery(&self, host: &HostName) -> bool {
-        let fails = |policy| outage::mains_fail(policy, &self.ledger, self.seen, host);
-        self.policy.is_some_and(fails)
+        self.policy.is_some_and(|policy| outage::mains_fail(policy, &self.ledger, self.seen, host))
     }
 
     /// When the orderly stop of its guests began, if that was the last thing the host did before it
@@ -179,13 +196,12 @@ impl ChangeDetector<'_> {
         back: Option<Timestamp>,
     ) -> Option<Timestamp> {
         // Nothing was observed until now, so it may have left long ago.
-        let unwatched = self.first_look() || back.is_some();
+        let unwatched = self.is_first_look() || back.is_some();
         let age = if unwatched { UNWATCHED_AT_MOST } else { SHUTDOWN_AT_MOST };
         let up_since = record.booted.or(record.since);
         // Tasks that started after the host came back say nothing about how it left.
-        let before =
-            |task: &&ObservedTask| back.is_none_or(|back| task.started + BOOT_MARGIN < back);
-        let tasks: Vec<ObservedTask> = self.seen.tasks.iter().filter(before).cloned().collect();
+        let mut tasks = self.seen.tasks.to_vec();
+        tasks.retain(|task| back.is_none_or(|back| task.started + BOOT_MARGIN < back));
         shutdown_began(&tasks, host, up_since, self.at, age)
     }
 
@@ -200,7 +216,7 @@ impl ChangeDetector<'_> {
         }
     }
 
-    fn readiness(&mut self, host: &HostName) {
+    fn note_readiness(&mut self, host: &HostName) {
         let record = self.ledger.host(host);
         let Some((asked, readiness)) = self.seen.readiness(host, record.since) else { return };
         if record.ready.is_some() {
@@ -225,7 +241,7 @@ impl ChangeDetector<'_> {
         let Some(answering) = record.answering else {
             let (uptime_seconds, processor) =
                 (readiness.uptime_seconds, readiness.processor.clone());
-            let found = self.first_look() && record.came_up.is_none() && record.off.is_none();
+            let found = self.is_first_look() && record.came_up.is_none() && record.off.is_none();
             let memory_bytes = readiness.memory.map(|it| it.total_bytes);
             self.note(Entry::HostAnswered {
                 host: host.clone(),
@@ -259,14 +275,15 @@ impl ChangeDetector<'_> {
     }
 }
 
-/// Whether a host that is a member again may never have been off: a lost host may have been running
-/// behind a failed switch.
-fn may_be_same_boot(record: &HostRecord) -> bool {
-    record.off.is_some_and(|off| off.by == LeaveCause::Vanished) && record.booted.is_some()
-}
-
-fn rebooted(record: &HostRecord, look: &ObservedHost, at: Timestamp) -> bool {
-    let (Some(booted), Some(uptime)) = (record.booted, look.uptime_seconds) else { return false };
-    let up_at_least = whole_seconds(at, booted);
-    Duration::from_secs(uptime).saturating_add(REBOOT_MARGIN) < Duration::from_secs(up_at_least)
+/// When a host booted whose uptime shows a reboot between two looks. Until the host has answered
+/// itself since it joined, the uptime that PVE reports of it may be an old one.
+fn unnoticed_reboot(
+    record: &HostRecord,
+    observed: &ObservedHost,
+    now: Timestamp,
+) -> Option<Timestamp> {
+    record.answering?;
+    let expected = Duration::from_secs(whole_seconds(now, record.booted?));
+    let uptime = Duration::from_secs(observed.uptime_seconds?);
+    (uptime.saturating_add(REBOOT_MARGIN) < expected).then(|| now - uptime)
 }

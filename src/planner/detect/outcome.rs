@@ -15,7 +15,7 @@ use spot_model::{
     Question, REPORTED_WITHIN, RunState, TaskKind, Vmid,
 };
 
-use super::{STOP_BEGINS_WITHIN, lookup};
+use super::{STOP_BEGINS_WITHIN, search_for_task};
 use crate::ledger::Ledger;
 
 /// PVE forwards requests with a limit of 30 s. Only after that can a lost request count as never
@@ -213,7 +213,7 @@ fn state_of(task: &ObservedTask) -> TaskState {
 /// The task of a request whose answer was lost: the newest of its kind for its guest since then.
 fn lost_task(asked: &InFlight, host: &HostName, seen: &Observation) -> TaskState {
     let (what, guest) = (asked.request.task(), asked.request.guest());
-    let looked_up = seen.answers.get(&lookup(asked, host));
+    let looked_up = seen.answers.get(&search_for_task(asked, host));
     let answered = looked_up.and_then(|stamped| match &stamped.answer {
         Ok(Answer::Tasks(tasks)) => Some((stamped.asked.civil, tasks)),
         Ok(_) | Err(_) => None,

@@ -5,6 +5,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::reason;
 use spot_model::{HostName, WolState};
+use spot_model::undertaking::Undertaking;
 use spot_policy::Host;
 
 use super::BOOT_MARGIN;
@@ -18,44 +19,60 @@ pub const SILENT_FOR: Duration = Duration::from_secs(60);
 /// A host that wakes by a packet starts its kernel within this time, even after a long self-test.
 const STARTS_WITHIN: Duration = Duration::from_secs(360);
 
-/// The host woke by our packet if it was silent before and booted soon after the first one, even if
-/// the wake was given up since. After that it may have been the power button.
+/// What a host has proven that `booted` after a wake by `spot`.
 pub(super) fn woke(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Vec<Entry> {
-    let wake = facts.ledger.waking(host);
-    let record = facts.ledger.host(host);
-    let by_first = wake.and_then(|wake| {
-        let silent = record.off.is_none_or(|off| off.at + SILENT_FOR <= wake.since);
-        let turn = wake.ways.last().map(|tried| tried.accepted_at.unwrap_or(tried.since));
-        // Most machines do not report when they booted. The time at which they first answer is used
-        // instead, so they get their whole boot time.
-        let slow = facts.policy.host(host).filter(|_| facts.seen.is_machine(host));
-        let within = slow.map_or(STARTS_WITHIN, |settings| settings.boot_within);
-        let after =
-            booted + BOOT_MARGIN >= wake.since && booted <= turn.unwrap_or(wake.since) + within;
-        wake.fingerprint.clone().filter(|_| silent && after && !wake.settings_changed)
-    });
-    // A wake is given up after ten minutes.
-    let failed = record.failure(AttemptKind::Wake);
-    let failed = failed.filter(|failed| booted + TEN_MINUTES <= failed.at + STARTS_WITHIN);
-    let settings = facts.policy.host(host).filter(|_| failed.is_some());
-    let taken = facts.ledger.policy_in_force_since();
-    let mixed = wake.is_some_and(|wake| wake.settings_changed);
-    let late =
-        settings.filter(|_| !mixed && taken <= record.last_wake_packet).map(Host::wake_fingerprint);
-    let tried = if by_first.is_some() { tried(facts, host) } else { Vec::new() };
-    let print = by_first.or(late);
-    let proof = print.map(|print| Entry::WakeProven { host: host.clone(), print });
-    tried.into_iter().chain(proof).collect()
+    let open_wake = facts.ledger.waking(host);
+    let proving = open_wake.filter(|wake| is_caused_by(facts, host, wake, booted));
+    let (mut entries, print) = match proving {
+        Some(wake @ Undertaking { fingerprint: Some(print), .. }) => {
+            (ways_tried(host, wake), Some(print.clone()))
+        }
+        Some(_) | None => (Vec::new(), proven_by_abandoned_wake(facts, host, booted)),
+    };
+    entries.extend(print.map(|print| Entry::WakeProven { host: host.clone(), print }));
+    entries
 }
 
-/// The last way of the open wake has woken the host, and those before it have not.
-fn tried(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
-    let wake = facts.ledger.waking(host);
-    let ways = wake.map_or(&[][..], |wake| &wake.ways);
-    let tried = ways.iter().zip(1..).map(|(tried, nth)| Entry::WayTried {
+/// A wake has caused a boot if the host was silent before it, and booted soon after the first
+/// packet or command of its last way. After that it may have been the power button.
+fn is_caused_by(facts: &Facts<'_>, host: &HostName, wake: &Undertaking, booted: Timestamp) -> bool {
+    let was_silent =
+        facts.ledger.host(host).off.is_none_or(|off| off.at + SILENT_FOR <= wake.since);
+    let last_way = wake.ways.last().map_or(wake.since, |way| way.accepted_at.unwrap_or(way.since));
+    // Most machines do not report when they booted. The time at which they first answer is used
+    // instead, so they get their whole boot time.
+    let machine = facts.policy.host(host).filter(|_| facts.seen.is_machine(host));
+    let starts_within = machine.map_or(STARTS_WITHIN, |settings| settings.boot_within);
+    let booted_in_time = booted + BOOT_MARGIN >= wake.since && booted <= last_way + starts_within;
+    was_silent && booted_in_time && !wake.settings_changed
+}
+
+/// The fingerprint of the settings that woke a host in time, although it joined so late that its
+/// wake had been given up.
+fn proven_by_abandoned_wake(
+    facts: &Facts<'_>,
+    host: &HostName,
+    booted: Timestamp,
+) -> Option<String> {
+    let record = facts.ledger.host(host);
+    // A wake is given up after ten minutes.
+    let booted_in_time =
+        booted + TEN_MINUTES <= record.failure(AttemptKind::Wake)?.at + STARTS_WITHIN;
+    let settings_changed = facts.ledger.waking(host).is_some_and(|wake| wake.settings_changed)
+        || facts.ledger.policy_in_force_since() > record.last_wake_packet;
+    facts
+        .policy
+        .host(host)
+        .filter(|_| booted_in_time && !settings_changed)
+        .map(Host::wake_fingerprint)
+}
+
+/// The last way of a wake has woken the host, and those before it have not.
+fn ways_tried(host: &HostName, wake: &Undertaking) -> Vec<Entry> {
+    let tried = wake.ways.iter().zip(1..).map(|(tried, nth)| Entry::WayTried {
         host: host.clone(),
         way: tried.way.clone(),
-        woke: nth == ways.len(),
+        woke: nth == wake.ways.len(),
     });
     tried.collect()
 }
@@ -63,17 +80,19 @@ fn tried(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
 /// A proof is valid for the wake settings it was made with, whatever `proven:` says. That key
 /// covers the present settings, until a wake fails or they change.
 pub(super) fn settings_changed(facts: &Facts<'_>) -> Vec<Entry> {
-    let changed = |(host, settings): (&HostName, &Host)| {
-        let (record, print) = (facts.ledger.hosts.get(host)?, settings.wake_fingerprint());
-        match (record.proof.is_some(), facts.proven(host)) {
+    let changes = facts.policy.hosts().iter().filter_map(|(host, settings)| {
+        let has_proof = facts.ledger.hosts.get(host)?.proof.is_some();
+        match (has_proof, facts.proven(host)) {
             (true, false) => {
                 Some(Entry::WakeUnproven { host: host.clone(), why: reason!("over/ways") })
             }
-            (false, true) => Some(Entry::WakeVouched { host: host.clone(), print }),
+            (false, true) => {
+                Some(Entry::WakeVouched { host: host.clone(), print: settings.wake_fingerprint() })
+            }
             (true, true) | (false, false) => None,
         }
-    };
-    facts.policy.hosts().iter().filter_map(changed).collect()
+    });
+    changes.collect()
 }
 
 /// The hosts whose last report shows another state of their card than the ledger has.

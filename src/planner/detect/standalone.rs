@@ -32,28 +32,21 @@ pub fn complete_standalone(seen: &mut Observation, ledger: &Ledger) {
     if record.member && !goes_off && silent_for < LOST_AFTER {
         return;
     }
-    let Some(look) = seen.hosts.get_mut(&host) else { return };
-    (look.member, look.listed, look.reported) = (Some(false), true, ReportedStatus::Offline);
+    let Some(observed) = seen.hosts.get_mut(&host) else { return };
+    observed.member = Some(false);
+    observed.listed = true;
+    observed.reported = ReportedStatus::Offline;
     seen.quorate = Some(true);
     let parts = [ObservationPart::Status, ObservationPart::Resources, ObservationPart::Tasks];
     seen.gaps.retain(|gap| parts.iter().all(|part| gap.what != part.name()));
     let Some(inventory) = &ledger.inventory else { return };
     // The guests of a lost host may still be running.
-    let in_order = goes_off || record.presence() == Presence::Off;
-    let status = if in_order { RunState::Stopped } else { RunState::Unknown };
+    let left_in_order = goes_off || record.presence() == Presence::Off;
+    let status = if left_in_order { RunState::Stopped } else { RunState::Unknown };
     for guest in &inventory.guests {
-        let look = ObservedGuest {
-            name: guest.name.clone(),
-            template: guest.template,
-            tags: guest.tags.clone().into(),
-            pool: guest.pool.clone(),
-            lock: guest.hibernated.then(|| SUSPENDED.to_owned()),
-            memory_bytes: guest.memory_bytes,
-            ..ObservedGuest::plain(guest.kind, host.clone(), status.clone())
-        };
-        seen.guests.insert(guest.vmid, look);
+        seen.guests.insert(guest.vmid, recall_guest(guest, &host, status.clone()));
     }
-    let storages = inventory.storages.iter().map(|storage| unavailable(storage, &host));
+    let storages = inventory.storages.iter().map(|storage| recall_storage(storage, &host));
     seen.storages = storages.collect::<Vec<_>>().into();
     // Nobody can change the jobs while the host is off.
     let answer = Ok(Answer::BackupJobs(ledger.backups.jobs.clone()));
@@ -61,41 +54,57 @@ pub fn complete_standalone(seen: &mut Observation, ledger: &Ledger) {
     seen.answers.insert(Question::BackupJobs, StampedAnswer { asked, answer });
 }
 
-fn unavailable(storage: &ListedStorage, host: &HostName) -> ObservedStorage {
+fn recall_guest(guest: &ListedGuest, host: &HostName, status: RunState) -> ObservedGuest {
+    ObservedGuest {
+        name: guest.name.clone(),
+        template: guest.template,
+        tags: guest.tags.clone().into(),
+        pool: guest.pool.clone(),
+        lock: guest.hibernated.then(|| SUSPENDED.to_owned()),
+        memory_bytes: guest.memory_bytes,
+        ..ObservedGuest::plain(guest.kind, host.clone(), status)
+    }
+}
+
+fn recall_storage(storage: &ListedStorage, host: &HostName) -> ObservedStorage {
     let ListedStorage { name, kind, shared } = storage.clone();
     ObservedStorage { host: host.clone(), name, kind, shared, available: false, free_bytes: None }
 }
 
+fn list_guest((vmid, guest): (&Vmid, &ObservedGuest)) -> ListedGuest {
+    ListedGuest {
+        vmid: *vmid,
+        kind: guest.kind,
+        name: guest.name.clone(),
+        template: guest.template,
+        tags: (*guest.tags).clone(),
+        pool: guest.pool.clone(),
+        hibernated: guest.lock.as_deref() == Some(SUSPENDED),
+        memory_bytes: guest.memory_bytes,
+    }
+}
+
+fn list_storage(storage: &ObservedStorage) -> ListedStorage {
+    ListedStorage { name: storage.name.clone(), kind: storage.kind.clone(), shared: storage.shared }
+}
+
 impl ChangeDetector<'_> {
     /// Notes the guests and storages of a standalone host when they have changed.
-    pub(super) fn inventory(&mut self) {
+    pub(super) fn note_inventory(&mut self) {
         let Some(StandaloneHost { host, .. }) = &self.seen.standalone else { return };
         // Until its first report after a boot, PVE lists guests without their names.
-        let online =
-            self.seen.hosts.get(host).is_some_and(|it| it.reported == ReportedStatus::Online);
-        if !online || self.seen.guests.values().any(|look| look.status == RunState::Unknown) {
+        let has_reported =
+            self.seen.hosts.get(host).is_some_and(|it| it.reported == ReportedStatus::Online)
+                && self.seen.guests.values().all(|guest| guest.status != RunState::Unknown);
+        if !has_reported {
             return;
         }
-        let guest = |(vmid, look): (&Vmid, &ObservedGuest)| ListedGuest {
-            vmid: *vmid,
-            kind: look.kind,
-            name: look.name.clone(),
-            template: look.template,
-            tags: (*look.tags).clone(),
-            pool: look.pool.clone(),
-            hibernated: look.lock.as_deref() == Some(SUSPENDED),
-            memory_bytes: look.memory_bytes,
-        };
-        let storage = |look: &ObservedStorage| ListedStorage {
-            name: look.name.clone(),
-            kind: look.kind.clone(),
-            shared: look.shared,
-        };
-        let mut storages: Vec<ListedStorage> = self.seen.storages.iter().map(storage).collect();
+        let mut storages: Vec<ListedStorage> =
+            self.seen.storages.iter().map(list_storage).collect();
         // PVE lists them in another order each time.
         storages.sort();
         let inventory =
-            Inventory { guests: self.seen.guests.iter().map(guest).collect(), storages };
+            Inventory { guests: self.seen.guests.iter().map(list_guest).collect(), storages };
         if self.ledger.inventory.as_ref() != Some(&inventory) {
             self.note(Entry::InventorySeen { host: host.clone(), inventory });
         }

@@ -1,77 +1,82 @@
 //! Changes of corosync.conf, and whether the QDevice votes.
 
+use spot_model::quorum::Evidence;
 use spot_model::quorum::disorder::written_device_votes;
-use spot_model::{Answer, DeviceLink, Question};
+use spot_model::{Answer, DeviceLink, Moment, Observation, Question};
 
 use super::ChangeDetector;
 use crate::ledger::Entry;
 
 /// The flags of votequorum with which the quorum depends on more than the votes present.
-const SPECIAL: [&str; 5] =
+const SPECIAL_FLAGS: [&str; 5] =
     ["WaitForAll", "2Node", "LastManStanding", "AutoTieBreaker", "AllowDownscale"];
 
 impl ChangeDetector<'_> {
-    pub(super) fn config_version(&mut self) {
-        if let Some(version) = self.seen.config_version
-            && self.ledger.config_version != Some(version)
-        {
+    /// Notes the version of corosync.conf and its votes, which are used for planning.
+    pub(super) fn note_votes(&mut self) {
+        let Some(version) = self.seen.config_version else { return };
+        if self.ledger.config_version != Some(version) {
             self.note(Entry::ConfigVersion { version });
+        }
+        self.note_votes_of_hosts(version);
+        self.note_votes_of_device(version);
+    }
+
+    fn note_votes_of_hosts(&mut self, version: u64) {
+        let Some(read) = self.seen.answers.get(&Question::ConfiguredVotes) else { return };
+        let Ok(Answer::ConfiguredVotes(file)) = &read.answer else { return };
+        // An answer from before the change does not describe the new file, and the votes of a file
+        // that is not in effect yet do not count.
+        let is_current =
+            Some(read.asked.civil) >= self.ledger.config_changed && file.config_version == version;
+        let known = self.ledger.votes.as_ref().map(|(version, votes)| (*version, votes));
+        if is_current && known != Some((version, &file.hosts)) {
+            self.note(Entry::VotesSeen { version, votes: file.hosts.clone() });
         }
     }
 
-    /// Votes for planning, read again after every change of corosync.conf.
-    pub(super) fn votes(&mut self) {
-        let Some(version) = self.seen.config_version else { return };
-        // An answer from before the change does not describe the new file.
-        let changed = self.ledger.config_changed;
-        let configured = self.seen.answers.get(&Question::ConfiguredVotes);
-        let configured =
-            configured.filter(|one| changed.is_none_or(|changed| one.asked.civil >= changed));
-        if let Some(Ok(Answer::ConfiguredVotes(file))) = configured.map(|one| &one.answer) {
-            let known = self.ledger.votes.as_ref();
-            // Votes of a file that is not in effect yet do not count.
-            let runs = file.config_version == version;
-            if runs && known.is_none_or(|(at, known)| (*at, known) != (version, &file.hosts)) {
-                self.note(Entry::VotesSeen { version, votes: file.hosts.clone() });
-            }
-        }
-        let evidence = self.seen.answers.iter().filter_map(|(question, stamped)| {
-            match (question, &stamped.answer) {
-                (Question::Evidence(_), Ok(Answer::Evidence(evidence))) => {
-                    Some((stamped.asked, evidence))
-                }
-                (_, Ok(_) | Err(_)) => None,
-            }
-        });
-        let evidence = evidence.max_by_key(|(asked, _)| *asked);
+    fn note_votes_of_device(&mut self, version: u64) {
+        let evidence = newest_evidence(self.seen);
         // The loss of the QDevice's server changes neither members nor quorum, but each host's own
         // daemon notices it.
-        let links = self.seen.answers.iter().filter_map(|(question, stamped)| {
-            match (question, &stamped.answer) {
-                (Question::Device(_), Ok(Answer::Device(link))) => Some((stamped.asked, link)),
-                (_, Ok(_) | Err(_)) => None,
-            }
+        let link_is_lost = newest_device_link(self.seen).is_some_and(|(asked, link)| {
+            *link != DeviceLink::Connected && evidence.is_none_or(|(at, _)| at < asked)
         });
-        let silent = links.max_by_key(|(asked, _)| *asked).filter(|(asked, link)| {
-            let newer = evidence.as_ref().is_none_or(|(at, _)| at < asked);
-            newer && **link != DeviceLink::Connected
-        });
-        if silent.is_some() {
-            if let Some((at, votes, true)) = self.ledger.device
-                && at == version
+        if link_is_lost {
+            if let Some((known_version, votes, true)) = self.ledger.device
+                && known_version == version
             {
                 self.note(Entry::DeviceSeen { version, votes, cast: false, plain_majority: None });
             }
-        } else if let Some((_, newest)) = evidence
-            && newest.conf.config_version == Some(version)
+        } else if let Some((_, evidence)) = evidence
+            && evidence.conf.config_version == Some(version)
         {
-            let cast = newest.device_votes.is_some_and(|votes| votes > 0);
-            let votes = written_device_votes(&newest.conf);
-            let plain_majority = Some(!SPECIAL.iter().any(|flag| newest.flags.contains(*flag)));
+            let cast = evidence.device_votes.is_some_and(|votes| votes > 0);
+            let votes = written_device_votes(&evidence.conf);
+            let is_special = SPECIAL_FLAGS.iter().any(|flag| evidence.flags.contains(*flag));
+            let plain_majority = Some(!is_special);
             let known = (self.ledger.device, self.ledger.plain_majority);
             if known != (Some((version, votes, cast)), plain_majority) {
                 self.note(Entry::DeviceSeen { version, votes, cast, plain_majority });
             }
         }
     }
+}
+
+/// The last report of any member on its quorum, and when it was asked for.
+fn newest_evidence(seen: &Observation) -> Option<(Moment, &Evidence)> {
+    let reports = seen.answers.values().filter_map(|read| {
+        let Ok(Answer::Evidence(evidence)) = &read.answer else { return None };
+        Some((read.asked, &**evidence))
+    });
+    reports.max_by_key(|(asked, _)| *asked)
+}
+
+/// The last report of any member on its link to the QDevice, and when it was asked for.
+fn newest_device_link(seen: &Observation) -> Option<(Moment, &DeviceLink)> {
+    let reports = seen.answers.values().filter_map(|read| {
+        let Ok(Answer::Device(link)) = &read.answer else { return None };
+        Some((read.asked, link))
+    });
+    reports.max_by_key(|(asked, _)| *asked)
 }

@@ -10,7 +10,7 @@ use super::needed::is_being_stopped;
 use super::rules::waits;
 use crate::ledger::{GuestState, LeaseOrigin};
 use crate::plan::context::PlanContext;
-use crate::plan::state::{HostState, under_way};
+use crate::plan::state::HostState;
 use crate::reasons::storage::served_by_guest;
 use crate::reasons::wake_blocks::pause_against_use;
 use crate::reasons::{Blocked, Blocker, Guest, May, blocked, for_guest, outage, timed};
@@ -117,7 +117,7 @@ fn unavailable_host(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -
     } else if is_batch_work(ctx, user) && !ctx.lasts(host, Duration::ZERO) {
         return Some(cause!("host/not_for_guest"));
     }
-    let stays_on = ctx.seen.is_member(host) && !under_way(ctx.ledger, host);
+    let stays_on = ctx.seen.is_member(host) && !ctx.ledger.power_off_progress(host).has_begun();
     if stays_on || ctx.wanted(host) { None } else { why_not_woken(ctx, needed, user) }
 }
 

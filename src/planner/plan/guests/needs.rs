@@ -20,7 +20,6 @@ use crate::plan::constraints::needs::{
 };
 use crate::plan::constraints::shutdown::yields;
 use crate::plan::context::{PlanContext, PlannedMove, StageOutput};
-use crate::plan::state::under_way;
 use crate::reasons::{
     Guest, Reason, ReasonSource, blocked, for_guest, storage, timed, wake_blocks,
 };
@@ -52,7 +51,7 @@ fn is_active(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
     let host = &user.host;
     if is_running(ctx, user) {
         let goes_with_host = !ctx.wanted(host)
-            && under_way(ctx.ledger, host)
+            && ctx.ledger.power_off_progress(host).has_begun()
             && user.rule.is_some_and(|rule| rule.otherwise.interrupts());
         let is_due_to_stop =
             timed::down(ctx, user).is_some() && active_users(ctx, user.vmid).next().is_none();
