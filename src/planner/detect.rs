@@ -135,7 +135,8 @@ pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
                     questions.insert(Question::Task(upid.clone()));
                 }
                 questions.extend(
-                    progress_question(sent, upid, seen).filter(|_| !outcome::task_has_ended(pending)),
+                    progress_question(sent, upid, seen)
+                        .filter(|_| !outcome::task_has_ended(pending)),
                 );
             }
             None
@@ -164,7 +165,8 @@ fn live_guests_question(pending: PendingRequest<'_>, runs_on: &HostName) -> Opti
     let state_on_target_is_open =
         has_arrived && (!guest.status.may_run() || outcome::target_knows(pending));
     // PVE's report of a start, a stop or a lock comes up to ten seconds after the task has ended.
-    let report_is_late = outcome::task_has_ended(pending) && (guest.lock.is_some() || !request.migrates());
+    let report_is_late =
+        outcome::task_has_ended(pending) && (guest.lock.is_some() || !request.migrates());
     (guest.status == RunState::Unknown || state_on_target_is_open || report_is_late)
         .then(|| Question::LiveGuests(guest.host.clone()))
 }

@@ -170,7 +170,7 @@ impl CommandContext<'_> {
             }
             Command::Drain { host, leave_others } => self.drain(host, asker, *leave_others)?,
             Command::Undo { host } => self.undo(host, asker)?,
-            Command::Undrain { host } => self.undrain(host, by)?,
+            Command::Undrain { host } => self.undrain(host, by, |_| true)?,
             Command::Release { host } => self.release(host, asker, ReleaseScope::All)?,
             Command::ReleaseOwn { host, repeatable } => {
                 self.release(host, asker, ReleaseScope::Own { repeatable: *repeatable })?
@@ -398,7 +398,7 @@ impl CommandContext<'_> {
         let host = || name.clone();
         let may_end = |began: &str| scope == ReleaseScope::All || began == by;
         if record.drained().is_some_and(|drain| may_end(&drain.by)) {
-            return self.undrain(name, by);
+            return self.undrain(name, by, may_end);
         }
         let why = reason!("over/by", by);
         let mut granted = Accepted::default();

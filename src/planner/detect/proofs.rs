@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::reason;
-use spot_model::{HostName, WolState};
 use spot_model::undertaking::Undertaking;
+use spot_model::{HostName, WolState};
 use spot_policy::Host;
 
 use super::BOOT_MARGIN;

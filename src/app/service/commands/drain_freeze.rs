@@ -82,13 +82,19 @@ impl CommandContext<'_> {
         ))
     }
 
-    /// Possible for a host that no policy names any more.
-    pub(super) fn undrain(&self, name: &HostName, by: &str) -> Result<Accepted, CommandReply> {
+    /// Possible for a host that no policy names any more. `may_end` says whose pause may end too.
+    pub(super) fn undrain(
+        &self,
+        name: &HostName,
+        by: &str,
+        may_end: impl Fn(&str) -> bool,
+    ) -> Result<Accepted, CommandReply> {
         if self.ledger.host(name).drained().is_some() {
             let ended = Entry::DrainReleased { host: name.clone(), by: by.to_owned() };
             let mut granted = Accepted::one(ended, reply!("undrain", host = name));
             // The host is back in service, so a `spot down` for the same work ends too.
-            if self.ledger.host(name).down_since().is_some() {
+            let down = self.ledger.host(name).pause.as_ref().filter(|pause| pause.asked());
+            if down.is_some_and(|pause| may_end(&String::from(pause.by.clone()))) {
                 let why = reason!("over/by", by);
                 let resumed = Entry::ScheduleResumed { host: name.clone(), why };
                 granted.add(Accepted::one(resumed, reply!("release/pause", host = name)));
