@@ -361,7 +361,11 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
     // A person who pressed the power button was never told when the host goes off.
     let untold = reason.code == ReasonCode::ByHand;
     let is_busy = |guest: &GuestView| guest.in_use.is_some_and(|it| it.over_at.is_none());
-    let interrupts = guests().any(|it| is_stopped(it) && (!ceased(reason) || is_busy(it)));
+    let interrupts = guests().filter(|guest| is_stopped(guest)).any(|guest| match reason.code {
+        // Whoever asked for the lease was told its end, so it matters only to a guest in use.
+        ReasonCode::LeaseAwake => guest.in_use.is_some(),
+        _ => !ceased(reason) || is_busy(guest),
+    });
     let severity = if untold || interrupts { Severity::Warning } else { Severity::Remark };
     let (name, until, why) = (&host.name, format!("{end:.0}"), &reason.sentence);
     let (mut said, after) = if reason.code == ReasonCode::Notice {

@@ -1,0 +1,20 @@
+# The owner runs `spot up host1 --for 2h` for a standalone host, whose guests are idle all evening. He named the end
+# himself, so it is a remark at most.
+home: single
+guests:
+  - { vmid: 100, kind: ct, name: paperless, host: host1, onboot: true, disks: [{ storage: local-lvm }] }
+  - { vmid: 101, kind: vm, name: windows, host: host1, state: stopped, onboot: false, disks: [{ storage: local-lvm }] }
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: medium, mac: "a8:a1:59:00:00:01", wake: { proven: true } }
+  guests:
+    - { match: { any: true }, prefer: [host1], otherwise: shutdown }
+begins: Mon 10:00
+events:
+  - { at: "Mon 19:00", up: host1, for: 2h }
+ends: Mon 22:00
+expect:
+  - { at: "Mon 21:10", off: [host1] }
+  - { from: "Mon 15:00", until: "Mon 22:00", at_most: { notices: 0 } }
+  - { from: "Mon 13:00", until: "Mon 14:00", warned: [goes_off], of: [host1] }   # the lease of the first look
