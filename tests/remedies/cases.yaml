@@ -157,7 +157,7 @@ cases:
       policy: { hosts: { host3: { min_on: 2h } } }
       events: [{ at: Mon 07:57, up: host3, for: 5m }]
   blocked power_offs_an_hour:
-    at: Mon 08:50
+    at: Mon 08:57
     then: { off: [host3] }
     story:
       policy: { hosts: { host3: { min_on: 1m } } }
@@ -169,7 +169,8 @@ cases:
         - { at: Mon 08:28, up: host3, for: 3m }
         - { at: Mon 08:35, up: host3, for: 3m }
         - { at: Mon 08:42, up: host3, for: 3m }
-      ends: Mon 08:58
+        - { at: Mon 08:49, up: host3, for: 3m }
+      ends: Mon 09:05
   blocked unproven:
     at: Mon 08:05
     then: *off

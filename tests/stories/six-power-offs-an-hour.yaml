@@ -14,8 +14,9 @@ events:
   - { at: "Mon 08:28", up: host3, for: 3m }
   - { at: "Mon 08:35", up: host3, for: 3m }
   - { at: "Mon 08:42", up: host3, for: 3m }
+  - { at: "Mon 08:49", up: host3, for: 3m }
 ends: Mon 09:20
 expect:
-  - { from: "Mon 08:45", until: "Mon 09:02", on: [host3] }
-  - { at: "Mon 08:55", told: [host3] }
+  - { from: "Mon 08:52", until: "Mon 09:09", on: [host3] }
+  - { at: "Mon 08:57", told: [host3] }
   - { from: "Mon 09:15", off: [host3] }

@@ -12,7 +12,7 @@ policy:
   guests:
     - { match: { vmid: [103] }, prefer: [host2], otherwise: shutdown }
   policies: [{ name: night, hosts: [host3], run: [{ from: "22:00", to: "06:00" }] }]
-begins: Sat 21:00
+begins: Sat 17:00
 events: []
 ends: Sun 01:00
 expect:

@@ -15,6 +15,6 @@ expect:
   - { at: "Mon 14:55", off: [host2], on: [host3] }
   - { from: "Mon 15:03", on: [host2], off: [host3] }
   - { at_most: { seconds_without_quorum: 120 } }
-  - { warned: [host_lost], of: [host3] }
+  - { from: "Mon 14:55", at_most: { notices: 0 }, of: [host3] }
   - { warned: [no_quorum] }
   - { warned: [rescue], of: [host2] }

@@ -74,7 +74,7 @@ impl<S: Backend> Service<S> {
                 let Some(SavedEnd { at, notice }) = absence.announced_end(host, &saved) else {
                     continue;
                 };
-                let end = AnnouncedEnd { at, notice, ..AnnouncedEnd::default() };
+                let end = AnnouncedEnd { at, notice };
                 self.previous_turn.ends.insert(host.clone(), end);
             }
             if now <= alive + QUICK_RESTART {

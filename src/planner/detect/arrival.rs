@@ -18,7 +18,9 @@ use crate::ledger::{
     BY_HAND, BootCause, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause, Ledger, OffRecord,
 };
 use crate::reasons::votes::quorum_hosts;
-use crate::reasons::{Facts, Guest, GuestScope, ReasonSource, in_use, lease, schedule, signal};
+use crate::reasons::{
+    Facts, Guest, GuestScope, ReasonSource, in_use, lease, outage, schedule, signal,
+};
 
 /// Entries that follow from those just noticed, which the ledger already contains.
 pub(super) fn follows(facts: &Facts<'_>, noticed: &[Entry]) -> Vec<Entry> {
@@ -161,7 +163,9 @@ fn judge_arrival(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Optio
     let record = facts.ledger.host(host);
     let Some(off) = record.off else { return Some(Arrival::Found) };
     let left_by_itself = !matches!(off.by, LeaveCause::BySpot | LeaveCause::BeforeFirstLook);
-    let power_came_back = facts.ledger.power_back.is_some_and(|back| near(back, booted));
+    let mut returns =
+        outage::mains_returned(facts, host).into_iter().chain(facts.ledger.power_back);
+    let power_came_back = returns.any(|back| near(back, booted));
     Some(if booted + BOOT_MARGIN < off.at {
         Arrival::NeverOff
     } else if was_woken(record, off, booted) {

@@ -79,7 +79,11 @@ impl ChangeDetector<'_> {
     }
 
     fn is_first_look(&self) -> bool {
-        self.ledger.started.is_some_and(|started| self.at < started + FIRST_LOOK)
+        self.is_first_look_at(self.at)
+    }
+
+    fn is_first_look_at(&self, at: Timestamp) -> bool {
+        self.ledger.started.is_some_and(|started| at < started + FIRST_LOOK)
     }
 
     fn note_join(&mut self, host: &HostName, join: Join) {
@@ -154,8 +158,10 @@ impl ChangeDetector<'_> {
 
     /// The earliest time at which a host may have left, if nobody saw it leave.
     fn unobserved_since(&self, cause: LeaveCause, back: Option<Timestamp>) -> Option<Timestamp> {
-        // A service that has just started knows only when the previous one last wrote.
-        let previous_service = self.ledger.noted_before.filter(|_| self.is_first_look());
+        // A service that has seen nothing yet knows only when the previous one last wrote.
+        let blind_since = self.ledger.unseen_since().filter(|_| cause == LeaveCause::Vanished);
+        let has_seen_nothing = self.is_first_look_at(blind_since.unwrap_or(self.at));
+        let previous_service = self.ledger.noted_before.filter(|_| has_seen_nothing);
         if cause != LeaveCause::Vanished {
             return back.map(|back| previous_service.map_or(back, |last| last.min(back)));
         }

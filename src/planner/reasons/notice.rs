@@ -60,7 +60,7 @@ pub(super) fn end_of_turn(
 }
 
 fn ends_at(at: Option<Timestamp>) -> AnnouncedEnd {
-    AnnouncedEnd { at, ..AnnouncedEnd::default() }
+    AnnouncedEnd { at, notice: None }
 }
 
 /// When the last of these reasons ends; `None` if unknown.

@@ -61,6 +61,17 @@ pub(super) fn shut_down(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp>
     lasts.then_some(off.at)
 }
 
+/// When a UPS last ceased to be on battery, if that was in the last quarter of an hour or so.
+pub(crate) fn mains_returned(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
+    let of_ups = facts.seen.signals.iter().filter(|(name, signal)| {
+        let mut conditions = facts.policy.rest_conditions(host);
+        let has_mains = signal.last.as_ref().is_some_and(|(reading, _)| !on_battery(reading));
+        has_mains && (signal.ups || conditions.any(|(_, rest)| rest.is.signal == **name))
+    });
+    let earlier = of_ups.flat_map(|(_, signal)| &signal.before);
+    earlier.filter(|(reading, _)| on_battery(reading)).map(|(_, until)| *until).max()
+}
+
 /// Whether a UPS of `spot.yaml` says that it is on battery, even one that no policy names.
 pub(crate) fn any_ups_on_battery(seen: &Observation) -> bool {
     let answering = seen.signals.values().filter(|signal| signal.ups && signal.fault.is_none());

@@ -110,9 +110,10 @@ fn starts_on_its_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 /// Whether a guest starts whenever its host is on. One that `spot` stopped for an earlier sleep of
 /// the host does not: it waits for a reason that brings guests.
 fn needs_no_new_reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    let came_up = ctx.ledger.host(&guest.host).came_up;
-    let stopped_in_this_boot =
-        guest.record.last.as_ref().is_some_and(|last| Some(last.at) >= came_up);
+    let host = ctx.ledger.host(&guest.host);
+    // Until it is known how the host came up, `came_up` is that of its previous boot.
+    let stopped_in_this_boot = host.off.is_none()
+        && guest.record.last.as_ref().is_some_and(|last| Some(last.at) >= host.came_up);
     match guest.record.stopped().map(|(_, how)| how) {
         Some(StopCause::WithHost) => true,
         // It may have given its PCI card to the guest for which the host is on.
