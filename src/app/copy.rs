@@ -13,6 +13,7 @@ use jiff::Timestamp;
 pub use names::{NameKind, Names, is_word};
 use names::{is_technical, is_version};
 use serde_json::{Value, json};
+use spot_model::calendar_event::CalendarEvent;
 use spot_model::processor::CpuVendor;
 use spot_model::{
     BackupJob, BackupSelection, CpuModel, HostName, Observation, PowerDeviceKind, Question, Tier,
@@ -179,7 +180,7 @@ fn backup(found: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Value
     let mut entry =
         json!({ "id": names(NameKind::Backup, &job.id), "enabled": u8::from(job.enabled) });
     match job.next_run {
-        _ if spot_sim::understands(&job.schedule) => {
+        _ if CalendarEvent::parse(&job.schedule).is_some() => {
             entry["schedule"] = job.schedule.as_str().into();
         }
         Some(next) => entry["next-run"] = next.as_second().into(),

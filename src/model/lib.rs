@@ -8,6 +8,7 @@
 
 mod activity;
 pub mod backup;
+pub mod calendar_event;
 pub mod door;
 mod equipment;
 pub mod guest;

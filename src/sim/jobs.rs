@@ -2,49 +2,33 @@
 //! them.
 //!
 //! Each host runs a job for its own guests with its own scheduler; a host that is off misses the
-//! job. A job fails at once if its storage is unavailable, as in PVE. Schedules are calendar events
-//! as PVE's web interface offers them (`02:30`, `mon..fri 22:00`, `sat 18:15`, `*/2:00`, `daily`),
-//! read in the time zone of the hosts; dates in them are not supported.
+//! job. A job fails at once if its storage is unavailable, as in PVE. Schedules are read in the
+//! time zone of the hosts.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
-use jiff::{SignedDuration, Timestamp, ToSpan};
+use jiff::{SignedDuration, Timestamp};
 use serde_json::{Map, Value, json};
+use spot_model::calendar_event::CalendarEvent;
 use spot_model::{HostName, Vmid};
 
-use super::notations::weekdays;
 use super::world::{QueuedEvent, World};
 
 /// How long a run takes for all guests of one host, unless the world file says (`lasts`).
 const LASTS: Duration = Duration::from_secs(1200);
 /// PVE's scheduler checks once a minute, so a job starts late.
 const SCHEDULER_LATE: Duration = Duration::from_secs(40);
-/// A week and a day: every schedule that can run does so within it.
-const DAYS_AHEAD: usize = 8;
 
 /// One entry of the world file's `backups`.
 #[derive(Clone, Debug)]
 pub(crate) struct Job {
     /// Returned as it is, except for `next-run`.
     entry: Map<String, Value>,
-    schedule: Option<Schedule>,
+    schedule: Option<CalendarEvent>,
     zone: TimeZone,
     pub lasts: Duration,
-}
-
-/// Whether the simulated cluster can run a backup job with this schedule.
-pub fn understands(schedule: &str) -> bool {
-    Schedule::read(schedule).is_some()
-}
-
-/// When a job with this schedule runs in the week after `from`, if the schedule is understood.
-pub fn runs_in_a_week(schedule: &str, zone: &TimeZone, from: Timestamp) -> Option<Vec<Timestamp>> {
-    let schedule = Schedule::read(schedule)?;
-    let next = |after: &Timestamp| schedule.next(after.to_zoned(zone.clone()));
-    let runs = std::iter::successors(next(&from), next);
-    Some(runs.take_while(|at| *at <= from + Duration::from_hours(7 * 24)).collect())
 }
 
 impl Job {
@@ -69,7 +53,7 @@ impl Job {
         let schedule = match entry.get("schedule").and_then(Value::as_str) {
             None => None,
             Some(text) => Some(
-                Schedule::read(text)
+                CalendarEvent::parse(text)
                     .ok_or(format!("the schedule `{text}` of {id} is not understood here"))?,
             ),
         };
@@ -78,7 +62,7 @@ impl Job {
     }
 
     pub fn next_run(&self, now: Timestamp) -> Option<Timestamp> {
-        self.schedule.as_ref()?.next(now.to_zoned(self.zone.clone()))
+        self.schedule.as_ref()?.next_after(now, &self.zone)
     }
 
     pub fn text(&self, key: &str) -> Option<&str> {
@@ -203,114 +187,11 @@ impl World {
     }
 }
 
-/// Weekdays, hours and minutes at which a job starts.
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct Schedule {
-    /// 0 is Monday.
-    days: BTreeSet<i8>,
-    hours: BTreeSet<i8>,
-    minutes: BTreeSet<i8>,
-}
-
-impl Schedule {
-    fn read(text: &str) -> Option<Schedule> {
-        let text = text.trim().to_lowercase();
-        let text = match text.as_str() {
-            "minutely" => "*:*",
-            "hourly" => "*:00",
-            "daily" => "00:00",
-            "weekly" => "mon 00:00",
-            other => other,
-        };
-        let parts: Vec<&str> = text.split_whitespace().collect();
-        let (days, time) = match parts.as_slice() {
-            [days, time] => (weekdays(days)?, *time),
-            [days] if days.starts_with(|c: char| c.is_ascii_alphabetic()) => {
-                (weekdays(days)?, "00:00")
-            }
-            [time] => ((0..7).collect(), *time),
-            _ => return None,
-        };
-        let time = time.strip_suffix(":00").filter(|rest| rest.contains(':')).unwrap_or(time);
-        // Without a colon, the time gives minutes of every hour.
-        let (hours, minutes) = time.split_once(':').unwrap_or(("*", time));
-        Some(Schedule { days, hours: numbers(hours, 24)?, minutes: numbers(minutes, 60)? })
-    }
-
-    fn next(&self, now: jiff::Zoned) -> Option<Timestamp> {
-        let dates = now.date().series(1.day()).take(DAYS_AHEAD);
-        let dates =
-            dates.filter(|date| self.days.contains(&date.weekday().to_monday_zero_offset()));
-        let times =
-            || self.hours.iter().flat_map(|hour| self.minutes.iter().map(move |it| (*hour, *it)));
-        let runs =
-            dates.flat_map(|date| times().map(move |(hour, minute)| date.at(hour, minute, 0, 0)));
-        let later = runs.filter(|at| *at > now.datetime());
-        later
-            .filter_map(|at| now.time_zone().to_timestamp(at).ok())
-            .find(|at| *at > now.timestamp())
-    }
-}
-
-/// `*`, `8`, `8..17,22`, `0/15`, `*/2` below `end`.
-fn numbers(text: &str, end: i8) -> Option<BTreeSet<i8>> {
-    let mut found = BTreeSet::new();
-    for part in text.split(',') {
-        let (range, step) = match part.split_once('/') {
-            Some((range, step)) => (range, Some(step.parse::<usize>().ok().filter(|n| *n > 0)?)),
-            None => (part, None),
-        };
-        let (first, last) = match range.split_once("..") {
-            Some((first, last)) => (first.parse().ok()?, last.parse().ok()?),
-            None if range == "*" => (0, end - 1),
-            None => {
-                let first: i8 = range.parse().ok()?;
-                (first, if step.is_some() { end - 1 } else { first })
-            }
-        };
-        if first < 0 || last >= end {
-            return None;
-        }
-        found.extend((first..=last).step_by(step.unwrap_or(1)));
-    }
-    (!found.is_empty()).then_some(found)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::answer::{ApiRequest, answer};
     use crate::rights::{DEFAULT_SECRET, DEFAULT_TOKEN};
-
-    fn next(schedule: &str) -> String {
-        // A Monday.
-        let now: Timestamp = "2026-01-05T05:10:30Z".parse().expect("an instant");
-        let schedule = Schedule::read(schedule).expect("it is understood");
-        schedule.next(now.to_zoned(TimeZone::UTC)).expect("it comes").to_string()
-    }
-
-    #[test]
-    fn schedules_follow_pves_calendar_events() {
-        for (schedule, at) in [
-            ("02:30", "2026-01-06T02:30:00Z"),
-            ("21:00", "2026-01-05T21:00:00Z"),
-            ("mon..fri 22:00", "2026-01-05T22:00:00Z"),
-            ("sat 18:15", "2026-01-10T18:15:00Z"),
-            ("sun", "2026-01-11T00:00:00Z"),
-            ("*/2:00", "2026-01-05T06:00:00Z"),
-            ("*:0/15", "2026-01-05T05:15:00Z"),
-            ("8..17,22:30", "2026-01-05T08:30:00Z"),
-            ("05:10", "2026-01-06T05:10:00Z"),
-            ("06:00:00", "2026-01-05T06:00:00Z"),
-            ("daily", "2026-01-06T00:00:00Z"),
-            ("45", "2026-01-05T05:45:00Z"),
-        ] {
-            assert_eq!(next(schedule), at, "{schedule}");
-        }
-        for odd in ["", "25:00", "2026-01-01 02:00", "moon 02:00", "2:60", "0/0"] {
-            assert_eq!(Schedule::read(odd), None, "{odd}");
-        }
-    }
 
     const WORLD: &str = "
 hosts: [{ name: a }, { name: b }, { name: c, state: off }]

@@ -115,7 +115,6 @@ pub use devices::{BMC_USER, MemoryLink, PBS_TOKEN};
 pub use file::{LEAST_BOOT_SECONDS, LEAST_SHUTDOWN_SECONDS, WayFile};
 pub use habit::MissedUse;
 pub use hardware::{CorosyncReport, Hardware};
-pub use jobs::{runs_in_a_week, understands};
 pub use machines::Machine;
 pub use memory::{Log, MemoryTransport, MemoryWaker, RequestLine};
 pub use power::{ApiState, Phase};

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use jiff::SignedDuration;
 use serde::{Deserialize, Serialize};
+use spot_model::calendar_event::parse_weekdays;
 
 /// A length of time as people write it: `90s`, `5m`, `2h 30m`.
 pub(crate) fn span(text: &str) -> Result<Duration, String> {
@@ -82,22 +83,6 @@ impl From<Share> for String {
 
 const DAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
-/// `mon..fri`, `sat,sun`; 0 is Monday.
-pub(crate) fn weekdays(text: &str) -> Option<BTreeSet<i8>> {
-    let day = |name: &str| {
-        let at = DAYS.iter().position(|day| name.len() >= 3 && name.starts_with(day))?;
-        i8::try_from(at).ok()
-    };
-    let mut days = BTreeSet::new();
-    for part in text.split(',') {
-        match part.split_once("..") {
-            None => days.extend([day(part)?]),
-            Some((first, last)) => days.extend(day(first)?..=day(last)?),
-        }
-    }
-    Some(days)
-}
-
 /// `Mon-Fri`, `Sat,Sun`.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(try_from = "String", into = "String")]
@@ -113,8 +98,8 @@ impl TryFrom<String> for Weekdays {
     type Error = String;
 
     fn try_from(text: String) -> Result<Weekdays, String> {
-        let days = weekdays(&text.to_lowercase().replace('-', "..").replace(' ', ""));
-        let days = days.filter(|days| !days.is_empty()).map(Weekdays);
+        let days = parse_weekdays(&text.to_lowercase().replace('-', "..").replace(' ', ""));
+        let days = days.map(|days| Weekdays(days.into_iter().map(|day| day as i8).collect()));
         days.ok_or(format!("`{text}` names no weekdays: write `Mon-Fri` or `Sat,Sun`"))
     }
 }

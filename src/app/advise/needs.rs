@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use serde::Serialize;
 use spot_messages::{list, phrase};
+use spot_model::calendar_event::CalendarEvent;
 use spot_model::{HostName, Vmid};
 use spot_planner::plan::Forecast;
 
@@ -144,8 +145,10 @@ fn irregular(home: &Home, vmid: Vmid, usage: &GuestUse, open: &HalfHours) -> Opt
 }
 
 fn runs(home: &Home, schedule: &str) -> Option<HalfHours> {
-    let runs = spot_sim::runs_in_a_week(schedule, &home.zone, home.now())?;
-    Some(runs.into_iter().map(|at| half_hour(at, &home.zone)).collect())
+    let event = CalendarEvent::parse(schedule).filter(CalendarEvent::is_weekly)?;
+    let end = home.now() + Duration::from_hours(7 * 24);
+    let runs = event.runs_after(home.now(), &home.zone).take_while(|at| *at <= end);
+    Some(runs.map(|at| half_hour(at, &home.zone)).collect())
 }
 
 /// When backups include guests of `host`: all, and those that `for_backups` cannot wait for,

@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use spot_model::calendar_event::CalendarEvent;
 use spot_model::{BackupRun, BackupStage};
-use spot_policy::calendar::Window;
 
 /// Enough for a nightly job in the longest agenda.
 const RUNS_AT_MOST: usize = 400;
@@ -22,30 +22,20 @@ pub(super) fn later_runs(
     from: Timestamp,
     end: Timestamp,
 ) -> Vec<BackupRun> {
-    let line = run.schedule.as_deref().and_then(crontab);
-    let (BackupStage::Due(next), Some(line)) = (run.stage, line) else { return Vec::new() };
-    let after = |window: &Window, at: Timestamp| Some(window.next_after(at)?.opens);
-    let zones = zone.and_then(TimeZone::iana_name).into_iter().chain(["UTC"]);
-    let mut windows = zones.filter_map(|zone| Window::parse(&line, "1s", zone).ok());
+    let event = run.schedule.as_deref().and_then(CalendarEvent::parse);
+    let (BackupStage::Due(next), Some(event)) = (run.stage, event) else { return Vec::new() };
+    let mut zones = zone.cloned().into_iter().chain([TimeZone::UTC]);
     let before = next.checked_sub(A_SECOND).unwrap_or(next);
-    let Some(window) = windows.find(|window| after(window, before) == Some(next)) else {
+    let Some(zone) = zones.find(|zone| event.next_after(before, zone) == Some(next)) else {
         return Vec::new();
     };
-    let runs = std::iter::successors(after(&window, next.max(from)), |at| after(&window, *at));
+    let runs = event.runs_after(next.max(from), &zone);
     let due = |at| BackupRun {
         storage: run.storage.clone(),
         stage: BackupStage::Due(at),
         schedule: None,
     };
     runs.take_while(|at| *at < end).take(RUNS_AT_MOST).map(due).collect()
-}
-
-/// A schedule of weekdays and a time, such as `mon..fri 02:30`, as a crontab line.
-fn crontab(schedule: &str) -> Option<String> {
-    let schedule = if schedule == "daily" { "0:0".to_owned() } else { schedule.replace("..", "-") };
-    let (days, time) = schedule.split_once(' ').unwrap_or(("*", schedule.as_str()));
-    let (hour, minute) = time.split_once(':')?;
-    Some(format!("{minute} {hour} * * {days}"))
 }
 
 #[cfg(test)]
@@ -62,6 +52,7 @@ mod tests {
             ("02:30", "2026-11-24T02:30:00Z", 13),
             ("daily", "2026-11-23T23:00:00Z", 13),
             ("mon..fri 21:00", "2026-11-23T20:00:00Z", 9),
+            ("*-*-* 03:00", "2026-11-24T02:00:00Z", 13),
             ("sun 01:00", "2026-11-29T00:00:00Z", 1),
             ("02:30", "2026-11-24T07:30:00Z", 0),
             ("monthly", "2026-11-30T23:00:00Z", 0),

@@ -365,5 +365,5 @@ pub fn is_schedule(text: &str) -> bool {
             || scalars::size(text).is_ok()
             || scalars::bandwidth(text).is_ok()
             || scalars::except(text).is_ok()
-            || spot_sim::understands(text))
+            || spot_model::calendar_event::CalendarEvent::parse(text).is_some())
 }

@@ -1,0 +1,199 @@
+//! The schedule of a backup or replication job in PVE: `[WEEKDAYS] [[YEAR-]MONTH-DAY] [TIME]`.
+//!
+//! It is a calendar event of systemd, except that a time without a colon gives the minutes of every
+//! hour. Unlike in a crontab, the weekday and the date must both match.
+
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
+use jiff::{Timestamp, ToSpan};
+
+const WEEKDAYS: [&str; 7] =
+    ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
+/// A run is looked for this far ahead, which includes the next 29 February.
+const DAYS_AHEAD: usize = 8 * 366;
+
+/// The times at which a job starts. PVE's scheduler runs once a minute, so seconds do not count.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CalendarEvent {
+    /// 0 is Monday.
+    weekdays: BTreeSet<i16>,
+    /// `None` is every year.
+    years: Option<BTreeSet<i16>>,
+    months: BTreeSet<i16>,
+    days: BTreeSet<i16>,
+    hours: BTreeSet<i16>,
+    minutes: BTreeSet<i16>,
+    is_in_utc: bool,
+}
+
+impl CalendarEvent {
+    pub fn parse(text: &str) -> Option<CalendarEvent> {
+        let text = text.trim().to_lowercase();
+        let without_zone = text.strip_suffix(" utc");
+        let text = written_out(without_zone.unwrap_or(&text).trim_end());
+        let mut words = text.split_whitespace().peekable();
+        words.peek()?;
+        let weekdays = words.next_if(|word| word.starts_with(char::is_alphabetic));
+        let date = words.next_if(|word| word.contains('-')).unwrap_or("*-*");
+        let time = words.next().unwrap_or("0:0");
+        let (year, month, day) = match date.split('-').collect::<Vec<_>>()[..] {
+            [month, day] => ("*", month, day),
+            [year, month, day] => (year, month, day),
+            _ => return None,
+        };
+        let (hour, minute, second) = match time.split(':').collect::<Vec<_>>()[..] {
+            [minute] => ("*", minute, "0"),
+            [hour, minute] => (hour, minute, "0"),
+            [hour, minute, second] => (hour, minute, second),
+            _ => return None,
+        };
+        numbers(second, 0..=59).filter(|_| words.next().is_none())?;
+        Some(CalendarEvent {
+            weekdays: parse_weekdays(weekdays.unwrap_or("mon..sun"))?,
+            years: if year == "*" { None } else { Some(numbers(year, 1970..=2200)?) },
+            months: numbers(month, 1..=12)?,
+            days: numbers(day, 1..=31)?,
+            hours: numbers(hour, 0..=23)?,
+            minutes: numbers(minute, 0..=59)?,
+            is_in_utc: without_zone.is_some(),
+        })
+    }
+
+    /// Whether it runs at the same times in every week.
+    pub fn is_weekly(&self) -> bool {
+        self.years.is_none() && self.months.len() == 12 && self.days.len() == 31
+    }
+
+    /// Its runs after `after`, on hosts whose clocks are in `zone`.
+    pub fn runs_after(&self, after: Timestamp, zone: &TimeZone) -> impl Iterator<Item = Timestamp> {
+        std::iter::successors(self.next_after(after, zone), |last| self.next_after(*last, zone))
+    }
+
+    pub fn next_after(&self, after: Timestamp, zone: &TimeZone) -> Option<Timestamp> {
+        let zone = if self.is_in_utc { TimeZone::UTC } else { zone.clone() };
+        let now = zone.to_datetime(after);
+        let dates = now.date().series(1.day()).take(DAYS_AHEAD).filter(|date| self.runs_on(*date));
+        let runs = dates.flat_map(|date| {
+            self.times().map(move |(hour, minute)| date.at(hour as i8, minute as i8, 0, 0))
+        });
+        let mut later = runs.filter(|at| *at > now).filter_map(|at| zone.to_timestamp(at).ok());
+        later.find(|at| *at > after)
+    }
+
+    fn times(&self) -> impl Iterator<Item = (i16, i16)> {
+        self.hours.iter().flat_map(|hour| self.minutes.iter().map(|minute| (*hour, *minute)))
+    }
+
+    fn runs_on(&self, date: Date) -> bool {
+        self.years.as_ref().is_none_or(|years| years.contains(&date.year()))
+            && self.months.contains(&date.month().into())
+            && self.days.contains(&date.day().into())
+            && self.weekdays.contains(&date.weekday().to_monday_zero_offset().into())
+    }
+}
+
+fn written_out(text: &str) -> &str {
+    match text {
+        "minutely" => "*:*",
+        "hourly" => "*:0",
+        "daily" => "0:0",
+        "weekly" => "mon",
+        "monthly" => "*-1",
+        "quarterly" => "1,4,7,10-1",
+        "semiannually" | "semi-annually" => "1,7-1",
+        "yearly" | "annually" => "1-1",
+        other => other,
+    }
+}
+
+/// `mon..fri`, `sat,sunday` or `fri..mon`, in lower case; 0 is Monday.
+pub fn parse_weekdays(text: &str) -> Option<BTreeSet<i16>> {
+    let mut days = BTreeSet::new();
+    for part in text.split(',') {
+        let (first, last) = part.split_once("..").unwrap_or((part, part));
+        let (first, last) = (weekday(first)?, weekday(last)?);
+        days.extend((0..=(last - first).rem_euclid(7)).map(|step| (first + step) % 7));
+    }
+    Some(days)
+}
+
+fn weekday(name: &str) -> Option<i16> {
+    let found = WEEKDAYS.iter().zip(0..).find(|(day, _)| name.len() >= 3 && day.starts_with(name));
+    found.map(|(_, number)| number)
+}
+
+/// `*`, `8`, `8..17,22`, `0/15` or `*/2`.
+fn numbers(text: &str, allowed: RangeInclusive<i16>) -> Option<BTreeSet<i16>> {
+    let mut found = BTreeSet::new();
+    for part in text.split(',') {
+        let (range, step) = match part.split_once('/') {
+            Some((range, step)) => (range, Some(step.parse::<usize>().ok().filter(|it| *it > 0)?)),
+            None => (part, None),
+        };
+        let (first, last) = match range.split_once("..") {
+            Some((first, last)) => (first.parse().ok()?, last.parse().ok()?),
+            None if range == "*" => (*allowed.start(), *allowed.end()),
+            None if step.is_some() => (range.parse().ok()?, *allowed.end()),
+            None => (range.parse().ok()?, range.parse().ok()?),
+        };
+        if !allowed.contains(&first) || !allowed.contains(&last) {
+            return None;
+        }
+        found.extend((first..=last).step_by(step.unwrap_or(1)));
+    }
+    (!found.is_empty()).then_some(found)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The next two runs after Monday, 5 January 2026, 05:10:30.
+    fn next_two(schedule: &str) -> String {
+        let now: Timestamp = "2026-01-05T05:10:30Z".parse().unwrap();
+        let event = CalendarEvent::parse(schedule).expect(schedule);
+        let runs = event.runs_after(now, &TimeZone::UTC).take(2);
+        Vec::from_iter(runs.map(|at| at.strftime("%y-%m-%d %H:%M").to_string())).join(", ")
+    }
+
+    #[test]
+    fn every_schedule_that_the_web_ui_of_pve_offers_is_read() {
+        for (schedule, runs) in [
+            ("*/30", "26-01-05 05:30, 26-01-05 06:00"),
+            ("*/2:00", "26-01-05 06:00, 26-01-05 08:00"),
+            ("21:00", "26-01-05 21:00, 26-01-06 21:00"),
+            ("2,22:30", "26-01-05 22:30, 26-01-06 02:30"),
+            ("mon..fri 00:00", "26-01-06 00:00, 26-01-07 00:00"),
+            ("mon..fri */1:00", "26-01-05 06:00, 26-01-05 07:00"),
+            ("mon..fri 7..18:00/15", "26-01-05 07:00, 26-01-05 07:15"),
+            ("sun 01:00", "26-01-11 01:00, 26-01-18 01:00"),
+            ("monthly", "26-02-01 00:00, 26-03-01 00:00"),
+            ("sat *-1..7 15:00", "26-02-07 15:00, 26-03-07 15:00"),
+            ("yearly", "27-01-01 00:00, 28-01-01 00:00"),
+        ] {
+            assert_eq!(next_two(schedule), runs, "{schedule}");
+        }
+    }
+
+    #[test]
+    fn typed_schedules_are_read_or_refused() {
+        for (schedule, runs) in [
+            ("*-*-* 03:00", "26-01-06 03:00, 26-01-07 03:00"),
+            ("Sunday", "26-01-11 00:00, 26-01-18 00:00"),
+            ("sun..mon 06:00:00", "26-01-05 06:00, 26-01-11 06:00"),
+            ("05:10", "26-01-06 05:10, 26-01-07 05:10"),
+            ("45", "26-01-05 05:45, 26-01-05 06:45"),
+            ("quarterly", "26-04-01 00:00, 26-07-01 00:00"),
+            ("2026-10-21 01:00 UTC", "26-10-21 01:00"),
+            ("*-02-30", ""),
+        ] {
+            assert_eq!(next_two(schedule), runs, "{schedule}");
+        }
+        for odd in ["", "25:00", "moon 02:00", "monsoon", "2:60", "0/0", "02:30 mon", "*-13-01"] {
+            assert_eq!(CalendarEvent::parse(odd), None, "{odd}");
+        }
+    }
+}
