@@ -111,6 +111,11 @@ pub const ROWS: &[Row] = &[
     ),
     ("ahead/past", "this window of {day} is over", "remove it, or correct its year"),
     (
+        "key/hours_off",
+        "unknown key `{key}`",
+        "a policy names the hours in which its hosts are on; for off from 01:00 to 07:00, give it `run: [{ from: \"07:00\", to: \"01:00\" }]`",
+    ),
+    (
         "window/comment",
         "`{place}` after a blank is a comment, so this means every week",
         "write `{text}{place}`; if it is meant as a comment, put a blank after the `#`",

@@ -19,6 +19,7 @@ mod cross_checks;
 mod describe;
 mod dialects;
 mod frame;
+mod guessed_keys;
 mod guests;
 mod hosts;
 mod hours;

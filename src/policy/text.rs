@@ -111,6 +111,7 @@ pub fn read_despite(
     for page in pages {
         let mut found = page.reader.faults;
         found.sort_by_key(|fault| fault.span.start);
+        found.iter_mut().for_each(crate::guessed_keys::explain_hours_off);
         faults.extend(found);
     }
     let refused = faults.iter().any(|fault| fault.severity == Severity::Error);

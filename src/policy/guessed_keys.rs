@@ -1,0 +1,47 @@
+//! The help for keys that people guess when they think of the hours in which a host is off.
+
+use spot_messages::advice;
+use spot_yaml::diagnostic::Diagnostic;
+
+/// An unknown key with one of these words in it is taken to name hours in which a host is off.
+const WORDS_FOR_OFF: [&str; 9] =
+    ["off", "poweroff", "sleep", "asleep", "shutdown", "down", "downtime", "suspend", "night"];
+
+/// Says in the error for such a key how those hours are written.
+pub(crate) fn explain_hours_off(fault: &mut Diagnostic) {
+    let key = fault.path.rsplit('.').next().unwrap_or_default();
+    let means_off = key.split(['_', '-', ' ']).any(|word| WORDS_FOR_OFF.contains(&word));
+    let (unknown, help) = advice!(POLICIES, "key/hours_off", key);
+    // A misspelt `min_off` has its own help, and a guest's rule names no hours of a host.
+    let is_misspelt = fault.help.ends_with('?');
+    if means_off && fault.message == unknown && !is_misspelt && !fault.path.starts_with("guests") {
+        fault.help = help;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::cases::SOUND;
+    use crate::text::{PolicyFile, must_read, read};
+
+    #[test]
+    fn the_help_for_a_guessed_key_is_a_window_that_leaves_those_hours_off() {
+        let window = r#"run: [{ from: "0 8 * * Mon-Fri", for: 10h }]"#;
+        for (right, guessed) in [
+            (window, "off: 01:00-07:00"),
+            (window, "sleep: [{ from: '01:00', to: '07:00' }]"),
+            ("tier: high", "tier: high, off_hours: 01:00-07:00"),
+        ] {
+            let text = SOUND.replace(right, guessed);
+            let faults = read(&[PolicyFile { name: "a.yaml".into(), text }]).faults;
+            let fault = faults.iter().find(|it| it.help.contains("off from 01:00 to 07:00"));
+            let line = fault.expect(guessed).help.split('`').nth(1).unwrap();
+            let policy = must_read(&SOUND.replace(window, line));
+            let is_on = |time: &str| {
+                let at = format!("2026-11-24T{time}:00+01:00").parse().unwrap();
+                policy.opening(&"host3".into(), at, &[]).is_some()
+            };
+            assert_eq!(["00:59", "01:00", "06:59", "07:00"].map(is_on), [true, false, false, true]);
+        }
+    }
+}
