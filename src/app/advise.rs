@@ -1,21 +1,34 @@
 //! `spot advise`: a policy from the cluster's own history, and what it would save.
 //!
-//! `reading` asks the cluster and changes nothing. Everything after it is calculated: `usage` finds
-//! when each guest was in use, `week` and `needs` make windows of that, `votes` says which hosts
-//! may sleep, and `choices` asks the planner what keeps each on. `proposal` writes the policy, and
+//! `reading` asks the cluster and changes nothing. Everything after it is calculated from that and
+//! from the owner's `answers`: `usage` finds when each guest was in use, `week` and `needs` make
+//! windows of that, `votes` says which hosts may sleep, and `deciding` what happens to each guest.
+//! `proposal` writes the policy, `whole` puts these steps together, `summary` tells the result, and
 //! `trial` lets the real service play it for a week on a simulated copy of the cluster.
 
+pub mod answers;
 pub mod choices;
+mod deciding;
+pub mod dependencies;
+pub mod doors;
 mod draft;
 mod home;
 pub mod hosts;
+mod hours;
+mod jobs;
 pub mod needs;
+pub mod prices;
 pub mod proposal;
 pub mod reading;
+pub mod roles;
+mod rules;
 pub mod savings;
+pub mod summary;
 pub mod trial;
 mod usage;
 pub mod votes;
 mod week;
+mod whole;
 
 pub use home::{Home, Setting};
+pub use whole::WholeAdvice;

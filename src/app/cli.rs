@@ -557,7 +557,7 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         }
         ClusterCommand::Notify => notify::notify(config()?).await,
         ClusterCommand::Doctor(args) => doctor::doctor(config()?, *args).await,
-        ClusterCommand::Advise(args) => advise::advise(config()?, args, cli.yes).await,
+        ClusterCommand::Advise(args) => advise::advise(config()?, place, args, cli.yes).await,
         ClusterCommand::Quorum(args) => quorum::quorum(config()?, args).await,
         ClusterCommand::Reload(_) => reload::reload(config()?).await,
         ClusterCommand::Run(args) => run::run(place, config()?, args).await,

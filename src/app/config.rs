@@ -28,6 +28,7 @@ use std::time::Duration;
 use discretion::Discretion;
 pub use page::*;
 use reading::ConfigReader;
+pub use reading::LONGEST_CURRENCY;
 use spot_messages::advice;
 use spot_model::{Here, HostName, Mode};
 use spot_planner::status::Price;

@@ -56,6 +56,9 @@ pub struct Door {
 }
 
 impl Door {
+    /// The `idle` of a door for which `spot.yaml` names none.
+    pub const USUAL_IDLE: Duration = Duration::from_mins(20);
+
     pub fn new(behind: DoorTarget, idle: Duration) -> Door {
         let ignored = Ignored::default();
         Door { behind, idle, asked: None, first_caller: None, ignored, own_address: None }

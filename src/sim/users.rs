@@ -26,6 +26,16 @@ impl World {
         &self.habits.missed
     }
 
+    /// The times at which somebody uses a guest by its habits, or wants to.
+    pub fn uses_of(
+        &self,
+        guest: Vmid,
+        from: Timestamp,
+        until: Timestamp,
+    ) -> Vec<std::ops::Range<Timestamp>> {
+        self.habits.between(guest, from, until).iter().map(|one| one.from..one.until).collect()
+    }
+
     /// Begins or ends the use of a guest, and queues the next change.
     pub(crate) fn follow_habits(&mut self, vmid: Vmid) {
         let now = self.now;

@@ -2,32 +2,54 @@
 //!
 //! Each home is advised on one month, and then lives another week of the same habits: once under
 //! the advice, and once under a policy that is written from the true habits. Its owner has run the
-//! test wakes, and lets guests be shut down. `SPOT_ADVICE_HOMES` sets the number of homes.
+//! test wakes, lets guests be shut down, and says where the proposed doors are. The `houses` live
+//! four weeks under the proposal as it is.
+//!
+//! `SPOT_ADVICE_HOMES` sets the number of homes, `SPOT_ADVICE_FIRST` the seed of the first,
+//! `SPOT_ADVICE_HOUSES` the number of houses, and `SPOT_ADVICE_WEEKS` their weeks.
 //!
 //! Prints a line for each home to standard error, and ends standard output with one line of JSON.
 
 #[path = "advice/homes.rs"]
 mod homes;
+#[path = "advice/houses.rs"]
+mod houses;
 
 use std::collections::BTreeMap;
+use std::net::{IpAddr, Ipv4Addr};
+use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use homes::DrawnHome;
+use houses::{House, HouseOutcome};
 use jiff::Timestamp;
 use serde_json::{Value, json};
-use spot::advise::choices::{self, ChoiceKind};
-use spot::advise::savings::Tariff;
+use spot::advise::answers::{Answers, ChoiceKind, DoorAnswer};
+use spot::advise::doors::ProposedDoor;
 use spot::advise::trial::{PlayedWeek, Trial, WARM_UP};
-use spot::advise::{Home, Setting, needs, proposal, reading, votes};
+use spot::advise::{Home, Setting, WholeAdvice, reading};
 use spot::story::block_on_local;
+use spot::story::play::ScenarioEvent;
 use spot_model::Here;
 use spot_policy::text::must_read;
 use spot_policy::{Policy, Qnetd};
+use spot_sim::World;
+use spot_testkit::sample::size;
 
 const HOMES: u64 = 100;
+const HOUSES: u64 = 4;
+const WEEKS_OF_A_HOUSE: u64 = 4;
 /// When the advice is given; the week that is lived follows at once.
 const NOW: &str = "2026-06-08T04:00:00Z";
+const WEEK: Duration = Duration::from_hours(7 * 24);
+/// A user whose guest is off tries again this often.
+const TRIES_AGAIN: Duration = Duration::from_mins(5);
+/// A user who waits for longer has waited for more than one boot of the slowest host.
+const ONE_BOOT: Duration = Duration::from_mins(5);
+/// A monitor that the doors are told to ignore, and a client that has mounted a share.
+const MONITOR: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 168, 1, 5));
+const MOUNTING_CLIENT: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 168, 1, 6));
 
 /// What became of one home.
 struct Outcome {
@@ -40,25 +62,30 @@ struct Outcome {
     best_hours_off: f64,
     hours_in_use: f64,
     hours_missed: f64,
+    /// For each use of a guest with a door: how long its user waited.
+    waits: Vec<Duration>,
+    /// What a monitor and a mounted share at each door cost.
+    hours_off_lost: f64,
 }
 
 fn main() {
-    let count = spot_testkit::sample::size("SPOT_ADVICE_HOMES", HOMES, HOMES);
-    let before = cpu_time();
-    block_on_local(advised(&DrawnHome::large()));
-    let large = cpu_time() - before;
-    eprintln!("three hosts and 30 guests: {large:.1?} of CPU time");
-    let next = AtomicU64::new(1);
-    let work = || {
-        let seeds = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
-        Vec::from_iter(
-            seeds.take_while(|seed| *seed <= count).map(|seed| block_on_local(lived(seed))),
-        )
-    };
-    let outcomes: Vec<Outcome> = std::thread::scope(|scope| {
-        let threads = std::thread::available_parallelism().map_or(1, usize::from);
-        let all = Vec::from_iter((0..threads).map(|_| scope.spawn(work)));
-        all.into_iter().flat_map(|thread| thread.join().expect("no home panics")).collect()
+    let (first, count) = (size("SPOT_ADVICE_FIRST", 1, 1), size("SPOT_ADVICE_HOMES", HOMES, HOMES));
+    let large = (count >= HOMES).then(|| {
+        let before = cpu_time();
+        block_on_local(advised(&DrawnHome::large()));
+        cpu_time() - before
+    });
+    let outcomes = on_all_cores(first..first + count, |seed| block_on_local(lived(seed)));
+    let weeks = size("SPOT_ADVICE_WEEKS", WEEKS_OF_A_HOUSE, WEEKS_OF_A_HOUSE) as u32;
+    let houses = on_all_cores(1..size("SPOT_ADVICE_HOUSES", HOUSES, HOUSES) + 1, |seed| {
+        let outcome = block_on_local(House::of(seed).lived(weeks));
+        let HouseOutcome { hours_off, best_hours_off, uses_cut_off, uses, guests_harmed, .. } =
+            outcome;
+        eprintln!(
+            "house {seed}: off {hours_off:.0} h of {best_hours_off:.0}, {uses_cut_off} of {uses} \
+             uses cut off, {guests_harmed} guests harmed"
+        );
+        outcome
     });
     let of =
         |is: fn(&Outcome) -> bool| summary(&Vec::from_iter(outcomes.iter().filter(|it| is(it))));
@@ -67,9 +94,24 @@ fn main() {
         "regular_on_pve_9": of(|it| it.regular && !it.old_pve),
         "regular_on_pve_8": of(|it| it.regular && it.old_pve),
         "irregular": of(|it| !it.regular),
-        "cpu_seconds_for_30_guests": rounded(large.as_secs_f64()),
+        "doors": summary_of_doors(&outcomes),
+        "houses": summary_of_houses(&houses),
+        "cpu_seconds_for_30_guests": large.map(|it| rounded(it.as_secs_f64())),
     });
     println!("{line}");
+}
+
+fn on_all_cores<T: Send>(seeds: Range<u64>, outcome: impl Fn(u64) -> T + Sync) -> Vec<T> {
+    let next = AtomicU64::new(seeds.start);
+    let work = || {
+        let taken = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
+        Vec::from_iter(taken.take_while(|seed| *seed < seeds.end).map(&outcome))
+    };
+    std::thread::scope(|scope| {
+        let threads = std::thread::available_parallelism().map_or(1, usize::from);
+        let all = Vec::from_iter((0..threads).map(|_| scope.spawn(work)));
+        all.into_iter().flat_map(|thread| thread.join().expect("no home panics")).collect()
+    })
 }
 
 /// The CPU time of this thread.
@@ -90,47 +132,106 @@ fn here(home: &DrawnHome) -> Here {
     if home.is_standalone() { Here::Outside } else { Here::Host("host1".into()) }
 }
 
-/// The proposed policy, and its forecast.
-async fn advised(drawn: &DrawnHome) -> (Policy, PlayedWeek) {
-    let world = drawn.world(now());
-    let setting = Setting {
-        here: here(drawn),
-        doors: BTreeMap::new(),
-        ledger: Default::default(),
-        zone: world.zone().clone(),
-    };
+async fn read_home(world: World, here: Here) -> Home {
+    let zone = world.zone().clone();
+    let setting = Setting { here, doors: BTreeMap::new(), ledger: Default::default(), zone };
     let findings = reading::read_simulated(world, None, &|_| {}).await.expect("the hosts answer");
     assert_eq!(findings.gaps, [""; 0]);
-    let home = Home::new(findings, &[], setting).expect("a first policy");
-    let needs = needs::of(&home, &Default::default());
-    let mut stuck = choices::stuck(&home, &needs, &votes::of(&home).may_sleep);
-    for guest in stuck.iter_mut().filter(|it| it.possible.contains(&ChoiceKind::Stop)) {
-        guest.chosen = ChoiceKind::Stop;
+    Home::new(findings, &[], setting).and_then(Home::with_rules_for_tags).expect("a first policy")
+}
+
+/// The advice, and its forecast.
+async fn advised(drawn: &DrawnHome) -> (WholeAdvice, PlayedWeek) {
+    let home = read_home(drawn.world(now()), here(drawn)).await;
+    let (unanswered, mut answers) = (WholeAdvice::judging(&home), Answers::default());
+    let stuck = unanswered.guests.iter().filter(|guest| guest.why.is_some());
+    for guest in stuck.filter(|guest| guest.possible.contains(&ChoiceKind::Stop)) {
+        answers.choices.insert(guest.vmid, ChoiceKind::Stop);
+        if unanswered.needs.iter().any(|host| host.irregular.contains(&guest.vmid)) {
+            let address = Some(Ipv4Addr::new(192, 168, 1, guest.vmid.0 as u8));
+            answers
+                .doors
+                .insert(guest.vmid, Some(DoorAnswer { address, ports: vec!["445".into()] }));
+        }
     }
-    let policy =
-        proposal::of(&home, &needs, &stuck, &Tariff::default()).expect("a proposal").policy;
-    let (trial, _) = Trial::of(&home, &policy, &stuck).expect("a copy");
-    (policy, trial.play(|_| {}).await)
+    let advice = WholeAdvice::proposing(&home, &answers).expect("a proposal");
+    let (trial, _) = Trial::of(&home, &advice).expect("a copy");
+    (advice, trial.play(|_| {}).await)
+}
+
+/// Who calls at the doors.
+#[derive(Clone, Copy, PartialEq)]
+enum Callers {
+    Users,
+    UsersMonitorAndMount,
 }
 
 /// The week after the advice, on the home itself.
-async fn live(drawn: &DrawnHome, mut policy: Policy) -> PlayedWeek {
+async fn live(
+    drawn: &DrawnHome,
+    mut policy: Policy,
+    proposed: &[ProposedDoor],
+    callers: Callers,
+) -> PlayedWeek {
     policy.hosts.values_mut().for_each(|host| host.wake.proven = true);
     policy.quorum.qnetd = Some(Qnetd::Outside);
     let (world, here) = (drawn.world(now() - WARM_UP), here(drawn));
-    Trial { world, policy, here, doors: BTreeMap::new(), visits: Vec::new() }.play(|_| {}).await
+    let (mut doors, mut events) = (BTreeMap::new(), Vec::new());
+    for one in proposed {
+        let mut door = one.door();
+        door.ignored.clients.push(MONITOR.into());
+        for used in world.uses_of(one.guest, now(), now() + WEEK) {
+            let tries =
+                std::iter::successors(Some(used.start.max(now())), |at| Some(*at + TRIES_AGAIN));
+            let times =
+                tries.take_while(|at| *at < used.end).map(|at| at.duration_since(world.now()));
+            events.extend(
+                times.map(|at| (at.unsigned_abs(), ScenarioEvent::Visit(one.name.clone()))),
+            );
+        }
+        for client in [MONITOR, MOUNTING_CLIENT].into_iter().filter(|_| callers != Callers::Users) {
+            events.push((
+                Duration::ZERO,
+                ScenarioEvent::Mount(one.name.clone(), door.caller(client)),
+            ));
+        }
+        doors.insert(one.name.clone(), door);
+    }
+    Trial { world, policy, here, doors, events }.play(|_| {}).await
+}
+
+/// For each use of a guest with a door, the time for which the guest was not there.
+fn waits(drawn: &DrawnHome, doors: &[ProposedDoor], week: &PlayedWeek) -> Vec<Duration> {
+    let (world, mut waits) = (drawn.world(now()), Vec::new());
+    for door in doors {
+        for used in world.uses_of(door.guest, now(), now() + WEEK) {
+            let missed =
+                week.missed.iter().filter(|it| it.guest == door.guest && used.contains(&it.from));
+            waits.push(missed.map(|it| it.until.duration_since(it.from).unsigned_abs()).sum());
+        }
+    }
+    waits
 }
 
 async fn lived(seed: u64) -> Outcome {
     let drawn = DrawnHome::of(seed);
-    let (policy, forecast) = advised(&drawn).await;
-    let week = live(&drawn, policy).await;
+    let (WholeAdvice { policy, doors, .. }, forecast) = advised(&drawn).await;
+    let week = live(&drawn, policy.clone(), &doors, Callers::Users).await;
     let hours_off = |week: &PlayedWeek| week.hosts.iter().map(|it| it.hours_off).sum::<f64>();
     let saved =
         |week: &PlayedWeek| week.hosts.iter().map(|it| it.hours_off * drawn.watts(&it.name)).sum();
     let best_hours_off = match drawn.regular {
-        true => hours_off(&live(&drawn, must_read(&drawn.true_policy())).await),
+        true => {
+            hours_off(&live(&drawn, must_read(&drawn.true_policy()), &[], Callers::Users).await)
+        }
         false => 0.0,
+    };
+    let hours_off_lost = match doors.is_empty() {
+        true => 0.0,
+        false => {
+            hours_off(&week)
+                - hours_off(&live(&drawn, policy, &doors, Callers::UsersMonitorAndMount).await)
+        }
     };
     let missed =
         week.missed.iter().map(|it| it.until.duration_since(it.from).as_secs_f64() / 3600.0);
@@ -143,11 +244,14 @@ async fn lived(seed: u64) -> Outcome {
         best_hours_off,
         hours_in_use: week.hours_in_use,
         hours_missed: missed.sum(),
+        waits: waits(&drawn, &doors, &week),
+        hours_off_lost,
     };
     let Outcome { forecast, saved, hours_off, hours_in_use, hours_missed, .. } = outcome;
     eprintln!(
         "home {seed} ({drawn}): off {hours_off:.0} h of {best_hours_off:.0}, saved {saved:.0} Wh of \
-         {forecast:.0} forecast, missed {hours_missed:.1} h of {hours_in_use:.0} in use"
+         {forecast:.0} forecast, missed {hours_missed:.1} h of {hours_in_use:.0} in use, {} doors",
+        doors.len()
     );
     outcome
 }
@@ -165,5 +269,33 @@ fn summary(all: &[&Outcome]) -> Value {
         "on_percent_of_use": percent(in_use - sum(|it| it.hours_missed), in_use),
         "homes_below_99_percent": count(|it| it.hours_missed > 0.01 * it.hours_in_use),
         "forecasts_off_by_more_than_15_percent": count(|it| (it.forecast - it.saved).abs() > 0.15 * it.saved),
+    })
+}
+
+fn summary_of_doors(all: &[Outcome]) -> Value {
+    let mut waits = Vec::from_iter(all.iter().flat_map(|home| &home.waits));
+    let uses = waits.len();
+    waits.retain(|wait| !wait.is_zero());
+    waits.sort();
+    json!({
+        "uses": uses,
+        "uses_that_waited": waits.len(),
+        "median_wait_seconds": waits.get(waits.len() / 2).map(|it| it.as_secs()),
+        "longest_wait_seconds": waits.last().map(|it| it.as_secs()),
+        "uses_not_served_after_one_boot": waits.iter().filter(|it| ***it > ONE_BOOT).count(),
+        "hours_off_lost_to_monitors_and_mounts": rounded(all.iter().map(|it| it.hours_off_lost).sum()),
+    })
+}
+
+fn summary_of_houses(all: &[HouseOutcome]) -> Value {
+    let best: f64 = all.iter().map(|house| house.best_hours_off).sum();
+    let hours_off: f64 = all.iter().map(|house| house.hours_off).sum();
+    json!({
+        "houses": all.len(),
+        "uses": all.iter().map(|house| house.uses).sum::<usize>(),
+        "uses_cut_off": all.iter().map(|house| house.uses_cut_off).sum::<usize>(),
+        "guests_stranded_or_without_a_needed_one": all.iter().map(|house| house.guests_harmed).sum::<usize>(),
+        "hours_off_percent_of_true_habits": (best > 0.0).then(|| rounded(hours_off * 100.0 / best)),
+        "requests_of_a_quiet_turn": all.iter().map(|house| house.requests_of_a_quiet_turn).max(),
     })
 }

@@ -1,6 +1,7 @@
 //! `spot advise` from outside, on a simulated cluster with PVE's defaults and a read-only token.
 
 use std::fs;
+use std::io::Write;
 use std::process::{Command, Stdio};
 
 use serde_json::{Value, json};
@@ -66,8 +67,30 @@ impl Home {
 
     /// The exit code, standard output and standard error.
     fn spot(&self, args: &[&str]) -> (i32, String, String) {
+        self.spot_reading(args, Stdio::null())
+    }
+
+    /// The same for `spot advise` at a terminal, at which these lines are typed.
+    fn typed(&self, lines: &[&str]) -> (i32, String, String) {
+        let terminal = nix::pty::openpty(None, None).expect("a terminal");
+        let mut keyboard = fs::File::from(terminal.master);
+        // Ctrl-D ends a question too many.
+        write!(keyboard, "{}\n\x04", lines.join("\n")).expect("typed");
+        self.spot_reading(&["advise"], terminal.slave.into())
+    }
+
+    fn write_policy(&self, name: &str, text: &str) {
+        fs::create_dir_all(self.folder.path().join("policies")).expect("made");
+        fs::write(self.folder.path().join("policies").join(name), text).expect("written");
+    }
+
+    fn spot_reading(&self, args: &[&str], input: Stdio) -> (i32, String, String) {
         let mut command = spot();
-        command.current_dir(self.folder.path()).args(["--config", "spot.yaml"]).args(args);
+        command
+            .stdin(input)
+            .current_dir(self.folder.path())
+            .args(["--config", "spot.yaml"])
+            .args(args);
         let output = command.env("SPOT_TOKEN", "11111111-2222-3333-4444-555555555555").output();
         let (output, text) =
             (output.expect("it runs"), |bytes| String::from_utf8(bytes).expect("text"));
@@ -92,6 +115,18 @@ fn hours_off(advice: &Value) -> f64 {
     advice["savings"]["week"]["hosts"][0]["hours_off"].as_f64().expect("a number")
 }
 
+/// What the one screen says of a guest: its fate, and its sentence.
+fn fate(advice: &Value, vmid: u32) -> (&str, &str) {
+    let guests = advice["summary"]["guests"].as_array().expect("a list");
+    let guest = guests.iter().find(|guest| guest["vmid"] == vmid).expect("a line");
+    (guest["fate"].as_str().expect("text"), guest["sentence"].as_str().expect("text"))
+}
+
+/// The home without its GPU, so that host2 can sleep as proposed.
+fn without_gpu() -> String {
+    WORLD.lines().filter(|line| !line.contains("name: gpu")).map(|it| format!("{it}\n")).collect()
+}
+
 #[test]
 fn unasked_it_only_reads_and_stops_no_guest() {
     let home = Home::of(WORLD);
@@ -113,7 +148,8 @@ fn unasked_it_only_reads_and_stops_no_guest() {
     assert_eq!(offered(102), json!(["stop", "keep"]));
     assert_eq!(offered(103), json!(["move", "replicate", "stop", "move-once", "keep"]));
     assert_eq!(hours_off(&advice), 0.0);
-    assert!(!advice["policy"]["text"].as_str().expect("text").contains("guests:"), "{advice:#}");
+    assert!(!advice["policy"]["text"].as_str().expect("text").contains("vmid"), "{advice:#}");
+    assert!(!advice["next_steps"].to_string().contains("mode: act"), "there is nothing to arm");
     assert!(!home.folder.path().join("policies").exists());
     assert!(home.read("requests.jsonl").lines().all(|line| line.contains("\"GET\"")));
 
@@ -170,6 +206,7 @@ policies:
     assert!((money - off * 52.18 * 0.05 * 0.4).abs() < 0.1, "{savings:#}");
     assert_eq!(savings["week"]["missed"], json!([]));
     assert!(!advice["assumed"].to_string().contains("kWh"), "{advice:#}");
+    assert!(home.read("spot.yaml").ends_with("\nprice: 0.40 EUR\n"));
 }
 
 #[test]
@@ -212,7 +249,7 @@ fn too_little_history_gives_no_hours_and_no_shutdown() {
     let (host, text) = (&advice["hosts"][0], advice["policy"]["text"].as_str().expect("text"));
     assert_eq!((&host["enough_history"], &host["windows"]), (&json!(false), &json!([])));
     assert!(host["notes"][0].as_str().expect("text").contains("3 days of history"), "{host}");
-    assert!(!text.contains("shutdown") && !text.contains("run:"), "{text}");
+    assert!(!text.contains("vmid") && !text.contains("run:"), "{text}");
 }
 
 #[test]
@@ -248,4 +285,153 @@ fn the_demo_advises_a_home_with_default_votes_on_both_versions_of_pve() {
     }
     let old = said(&["--world", old.to_str().expect("text")]);
     assert!(old.contains("steps of three hours") && old.contains("host2-in-use"), "{old}");
+}
+
+#[test]
+fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
+    let home = Home::of(&without_gpu());
+    let (code, out, err) = home.typed(&[""]);
+    assert_eq!(code, 0, "{out}{err}");
+    let screen = out.split("\nThe policy is written").next().expect("a screen");
+    assert!(screen.lines().count() <= 24, "{screen}");
+    let lines = [
+        "spot moves it to host1 for good",
+        "It is shut down with host2: off except Mon-Fri 08:30 to 17:30. That waits while",
+    ];
+    assert!(lines.iter().all(|line| screen.contains(line)), "{screen}");
+    let first = home.read("policies/home.yaml");
+    for part in ["prefer: [host1]", "in_use: { cpu: ", "tag: spot-stop", "tag: spot-move"] {
+        assert!(first.contains(part), "{part}: {first}");
+    }
+
+    let edited = first.replace("\nhosts:\n", "\nhosts:\n  # In the cellar.\n");
+    home.write_policy("home.yaml", &edited);
+    let (code, out, err) = home.typed(&["9", "1", "1-7", "55", ""]);
+    assert!(code == 0 && err.contains("type a number from 1 to 4"), "{out}{err}");
+    assert!(lines.iter().all(|line| out.contains(line)), "{out}");
+    assert!(out.contains("shut down with host2: off from 01:00 to 07:00"), "{out}");
+    let second = home.read("policies/home.yaml");
+    let rules = |text: &str| {
+        text.split(['\n'])
+            .skip_while(|it| *it != "guests:")
+            .take_while(|it| !it.is_empty())
+            .collect::<String>()
+    };
+    assert_eq!(rules(&second), rules(&first));
+    for part in ["# In the cellar.", "watts: 55", r#"from: "07:00", to: "01:00""#] {
+        assert!(second.contains(part), "{part}: {second}");
+    }
+
+    home.advice(&["--yes", "--write"]);
+    assert_eq!(home.read("policies/home.yaml"), second, "a third run changes nothing");
+}
+
+#[test]
+fn without_a_week_of_history_it_asks_for_the_hours_and_stops_only_what_is_chosen() {
+    let home = Home::of(&format!("history_days: 2{WORLD}"));
+    let (code, out, err) = home.typed(&["23:30-06:00", "3", "1", ""]);
+    assert!(code == 0 && err.contains("In which hours may host2 be off?"), "{out}{err}");
+    let (before, after) = out.rsplit_once("WHAT WILL HAPPEN").expect("two screens");
+    assert!(
+        before.contains("No host can sleep") && before.contains("`--choose 102=stop`"),
+        "{out}"
+    );
+    assert_eq!(after.matches("shut down with host2: off from 23:30 to 06:00").count(), 1, "{out}");
+    assert_eq!(after.matches("spot moves it to host1").count(), 2, "{out}");
+}
+
+#[test]
+fn on_a_standalone_host_dns_is_named_and_stopped_only_by_its_owner() {
+    let world =
+        without_gpu().replace("votes: 2, ", "").replace("hosts:", "standalone: true\nhosts:");
+    let world: String = world
+        .lines()
+        .filter(|it| !it.contains("name: host1"))
+        .map(|it| format!("{it}\n"))
+        .collect();
+    let home = Home::of(&world);
+    home.write_policy(
+        "home.yaml",
+        "timezone: UTC
+hosts: { host2: { tier: medium, mac: 'a8:a1:59:00:00:02' } }
+guests: [{ match: { any: true }, otherwise: shutdown }]
+",
+    );
+    let unasked = home.advice(&[]);
+    let (dns, sentence) = fate(&unasked, 101);
+    assert!(dns == "off" && sentence.contains("looks like a DNS server"), "{sentence}");
+    let proposed = home.advice(&["--yes", "--choose", "stop"]);
+    assert_eq!((fate(&proposed, 101).0, hours_off(&proposed)), ("keeps_host_on", 0.0));
+    assert!(proposed["summary"]["obstacles"].to_string().contains("--choose 101=stop"));
+    assert!(!proposed["next_steps"].to_string().contains("mode: act"), "{proposed:#}");
+}
+
+#[test]
+fn a_backup_gets_no_window_and_a_mount_is_called_by_its_real_path() {
+    let world = without_gpu()
+        .replace("for: 8h }]", "for: 8h }, { from: '03:00', for: 25m, network: 80 MB/s }]")
+        .replace("gib: 2 }]", "gib: 2 }], config: { mp0: '/tank/lists,mp=/lists' }");
+    let jobs = "backups:
+  - { schedule: '*-*-* 03:00', storage: local-zfs, vmid: '103' }
+  - { schedule: monthly, vmid: '103' }";
+    let advice = Home::of(&format!("{world}{jobs}")).advice(&[]);
+    assert_eq!(advice["hosts"][0]["windows"], json!([{ "from": "Mon-Fri 08:30", "for": "9h" }]));
+    let block = advice["savings"]["week"]["hosts"][0]["blocked_by"].to_string();
+    assert!(block.contains("/tank/lists") && !advice.to_string().contains("/srv"), "{block}");
+}
+
+#[test]
+fn a_policy_that_would_mean_something_else_as_one_file_is_not_saved() {
+    let home = Home::of(&without_gpu());
+    home.write_policy("a.yaml", "timezone: UTC\nhosts: { host1: { tier: low } }\n");
+    home.write_policy(
+        "b.yaml",
+        "timezone: Asia/Tokyo
+hosts: { host2: { tier: high, mac: 'a8:a1:59:00:00:02', quiet: [{ from: '22:00', to: '06:00' }] } }
+",
+    );
+    let (code, _, err) = home.spot(&["advise", "--write", "merged.yaml"]);
+    assert!(code == 2 && err.contains("would mean something else"), "{err}");
+    assert_eq!(home.read("merged.yaml"), "");
+}
+
+#[test]
+fn a_nas_a_player_and_a_recorder_get_their_rules_commands_and_door() {
+    let guests = "
+  - { vmid: 110, kind: vm, name: truenas, host: host2, onboot: true, hostpci: ['0000:02:00.0'], disks: [{ storage: local-zfs }] }
+  - { vmid: 111, kind: ct, name: frigate, host: host2, disks: [{ storage: local-zfs }], habits: [{ from: '00:00', for: 24h }] }
+  - vmid: 112
+    kind: ct
+    name: navidrome
+    host: host2
+    onboot: true
+    disks: [{ storage: local-zfs }]
+    config: { net0: 'name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:01:12,ip=192.168.1.60/24' }
+    habits: [{ from: '13:00', for: 1h, varies: 11h, chance: 40%, cpu: 2%, network: 40 kB/s }]
+tokens:";
+    let tank = "zfspool }, { name: tank, kind: nfs, shared: true, served_by_guest: 110 }]";
+    let home = Home::of(&without_gpu().replace("\ntokens:", guests).replace("zfspool }]", tank));
+    let advice = home.advice(&[
+        "--yes",
+        "--choose",
+        "truenas,frigate=stop",
+        "--needed-by",
+        "truenas=112",
+        "--write",
+    ]);
+    let policy = home.read("policies/home.yaml").split_whitespace().collect::<Vec<_>>().join(" ");
+    for part in ["serves: tank", "in_use: ignore", "traffic: 20 kB/s }", "needs: [110]"] {
+        assert!(policy.contains(part), "{part}: {policy}");
+    }
+    let steps = advice["next_steps"].to_string();
+    for command in ["pvesm set tank --nodes host2", "qm set 110 --onboot 1 --startup order=1"] {
+        assert!(steps.contains(command), "{command}: {steps}");
+    }
+    let door = "navidrome: { guest: 112, address: 192.168.1.60, ports: [4533] }";
+    assert!(home.read("spot.yaml").contains(door), "{advice:#}");
+    assert!(
+        fate(&advice, 111).1.contains("always busy") && hours_off(&advice) > 90.0,
+        "{advice:#}"
+    );
+    assert_eq!(home.spot(&["check"]).0, 0);
 }

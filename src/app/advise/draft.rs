@@ -1,24 +1,35 @@
 //! The text of a policy while it is put together: what the owner has written, and what is added,
 //! one line for each host, rule and policy.
 
+mod comments;
+mod values;
+
+use std::collections::BTreeMap;
 use std::fmt::Write;
 
+use comments::{CommentedPart, Comments};
 use serde_yaml::{Mapping, Value};
 use spot_model::HostName;
 use spot_planner::status::plain;
 use spot_policy::Policy;
 use spot_policy::text::{self, PolicyFile};
+use spot_yaml::yaml;
+pub(super) use values::{flow, items, name};
 
 /// The keys of a policy that has nothing but windows.
 const ONLY_WINDOWS: [&str; 5] = ["name", "hosts", "run", "timezone", "except"];
 /// A longer entry is written with one key a line.
 const WIDTH: usize = 100;
 
-/// One host, rule or policy, with the comment above it.
+/// One host, rule or policy.
 #[derive(Clone, Debug, Default)]
 pub(super) struct DraftEntry {
     pub keys: Mapping,
+    /// The advice's own sentence above it.
     pub comment: String,
+    /// The owner's comments on the entry, and on each of its keys.
+    own_comments: Comments,
+    key_comments: BTreeMap<String, Comments>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -28,18 +39,47 @@ pub(super) struct Draft {
     pub hosts: Vec<(String, DraftEntry)>,
     pub guests: Vec<DraftEntry>,
     pub policies: Vec<DraftEntry>,
+    /// The owner's comments outside the entries.
+    comments: BTreeMap<CommentedPart, Comments>,
 }
 
 impl DraftEntry {
     pub fn new<const N: usize>(comment: String, keys: [(&str, Value); N]) -> DraftEntry {
-        DraftEntry {
-            keys: keys.into_iter().map(|(key, value)| (key.into(), value)).collect(),
-            comment,
-        }
+        let keys = keys.into_iter().map(|(key, value)| (key.into(), value)).collect();
+        DraftEntry { keys, comment, ..DraftEntry::default() }
     }
 
-    fn of(value: &Value) -> DraftEntry {
-        DraftEntry { keys: value.as_mapping().cloned().unwrap_or_default(), comment: String::new() }
+    /// The entry at this position of a section, which takes its comments out of `comments`.
+    fn of(
+        (section, number): (&str, usize),
+        value: &Value,
+        comments: &mut BTreeMap<CommentedPart, Comments>,
+    ) -> DraftEntry {
+        let keys = value.as_mapping().cloned().unwrap_or_default();
+        let mut own_comments =
+            comments.remove(&CommentedPart::Entry(section.into(), number)).unwrap_or_default();
+        let key_comments = keys.keys().map(name).filter_map(|key| {
+            let found =
+                comments.remove(&CommentedPart::Key(section.into(), number, key.clone()))?;
+            Some((key, found))
+        });
+        let key_comments = key_comments.collect();
+        let comment = own_comments.take_generated().unwrap_or_default();
+        DraftEntry { keys, comment, own_comments, key_comments }
+    }
+
+    pub fn name(&self) -> String {
+        self.keys.get("name").map(name).unwrap_or_default()
+    }
+
+    /// Takes the owner's comments over from an entry that this one replaces.
+    pub fn inherit_comments(&mut self, replaced: &DraftEntry) {
+        self.own_comments = replaced.own_comments.clone();
+        self.key_comments = replaced.key_comments.clone();
+    }
+
+    fn comment_lines(&self) -> impl Iterator<Item = &String> {
+        self.own_comments.lines().chain(self.key_comments.values().flat_map(Comments::lines))
     }
 }
 
@@ -48,32 +88,45 @@ pub(super) fn single(key: &str, value: impl Into<Value>) -> Value {
     Value::Mapping(Mapping::from_iter([(key.into(), value.into())]))
 }
 
-/// A name, which YAML may have read as a number.
-fn name(value: &Value) -> String {
-    value.as_str().map_or_else(|| flow(value), str::to_owned)
-}
-
 impl Draft {
     /// The files of a valid policy as one. A file's own time zone and holidays go to its policies.
-    pub fn of(files: &[PolicyFile]) -> Result<Draft, String> {
+    pub fn of(files: &[PolicyFile]) -> Draft {
         let mut files: Vec<&PolicyFile> = files.iter().collect();
         files.sort_by_key(|file| &file.name);
         let mut draft = Draft::default();
         for file in &files {
-            let faulty = |why: serde_yaml::Error| format!("{}: {why}", file.name);
-            let mut top: Value = serde_yaml::from_str(&file.text).map_err(faulty)?;
-            top.apply_merge().map_err(faulty)?;
-            let list = |key: &str| top[key].as_sequence().into_iter().flatten().map(DraftEntry::of);
+            let text = file.text.trim_start_matches('\u{feff}');
+            let Some(root) = yaml::tree(text).root else {
+                // The file has nothing but comments.
+                let lines = text.lines().map(str::trim).filter(|line| line.starts_with('#'));
+                let end = draft.comments.entry(CommentedPart::EndOfFile).or_default();
+                end.above.extend(lines.map(str::to_owned));
+                continue;
+            };
+            let (top, mut comments) = (values::as_written(&root), comments::by_part(text, &root));
+            let mut list = |section: &str| {
+                let items = top[section].as_sequence().into_iter().flatten().zip(0..);
+                Vec::from_iter(
+                    items.map(|(it, at)| DraftEntry::of((section, at), it, &mut comments)),
+                )
+            };
+            let (guests, policies) = (list("guests"), list("policies"));
             let own = ["timezone", "quorum", "migrations"].into_iter();
             for key in own.chain((files.len() == 1).then_some("except")) {
                 if !top[key].is_null() && !draft.settings.contains_key(key) {
                     draft.settings.insert(key.into(), top[key].clone());
                 }
             }
-            let hosts = top["hosts"].as_mapping().into_iter().flatten();
-            draft.hosts.extend(hosts.map(|(host, keys)| (name(host), DraftEntry::of(keys))));
-            draft.guests.extend(list("guests"));
-            for mut policy in list("policies") {
+            for ((host, keys), at) in top["hosts"].as_mapping().into_iter().flatten().zip(0..) {
+                draft.hosts.push((name(host), DraftEntry::of(("hosts", at), keys, &mut comments)));
+            }
+            for (part, mut found) in comments {
+                // The title is written anew.
+                found.take_generated();
+                draft.comments.entry(part).or_default().append(found);
+            }
+            draft.guests.extend(guests);
+            for mut policy in policies {
                 if top.get("timezone").is_some_and(|it| Some(it) != draft.settings.get("timezone"))
                 {
                     policy.keys.entry("timezone".into()).or_insert(top["timezone"].clone());
@@ -87,34 +140,42 @@ impl Draft {
                 draft.policies.push(policy);
             }
         }
-        Ok(draft)
+        draft
     }
 
     pub fn host(&mut self, host: &HostName) -> Option<&mut DraftEntry> {
         self.hosts.iter_mut().find(|(name, _)| name == host.as_str()).map(|(_, entry)| entry)
     }
 
-    /// Takes `host` out of the policies that have only windows, and returns the name and the
-    /// holidays of each.
-    pub fn remove_windows(&mut self, host: &HostName) -> Vec<(String, Option<Value>)> {
+    /// Takes `host` out of the policies that have only windows, and returns them as they were.
+    pub fn remove_windows(&mut self, host: &HostName) -> Vec<DraftEntry> {
         let mut changed = Vec::new();
-        self.policies.retain_mut(|DraftEntry { keys, .. }| {
-            let mut hosts = keys.get("hosts").map(items).unwrap_or_default();
-            let only_windows = keys.keys().all(|key| ONLY_WINDOWS.contains(&name(key).as_str()));
+        self.policies.retain_mut(|entry| {
+            let mut hosts = entry.keys.get("hosts").map(items).unwrap_or_default();
+            let only_windows =
+                entry.keys.keys().all(|key| ONLY_WINDOWS.contains(&name(key).as_str()));
             let at = hosts.iter().position(|one| name(one) == host.as_str());
             let Some(at) = at.filter(|_| only_windows) else { return true };
             hosts.remove(at);
-            changed.extend(keys.get("name").map(|it| (name(it), keys.get("except").cloned())));
-            keys.insert("hosts".into(), hosts.clone().into());
+            changed.push(entry.clone());
+            entry.keys.insert("hosts".into(), hosts.clone().into());
             !hosts.is_empty()
         });
         changed
     }
 
+    /// The owner's comments that are not in `text`.
+    pub fn comments_missing_in(&self, text: &str) -> Vec<&String> {
+        let hosts = self.hosts.iter().map(|(_, entry)| entry);
+        let entries = hosts.chain(&self.guests).chain(&self.policies);
+        let lines = self.comments.values().flat_map(Comments::lines);
+        let lines = lines.chain(entries.flat_map(DraftEntry::comment_lines));
+        lines.filter(|comment| !text.lines().any(|line| line.ends_with(*comment))).collect()
+    }
+
     /// `wanted`, with a number after it if a policy has that name.
     pub fn free_name(&self, wanted: &str) -> String {
-        let is_taken =
-            |it: &str| self.policies.iter().any(|one| one.keys.get("name") == Some(&it.into()));
+        let is_taken = |it: &str| self.policies.iter().any(|one| one.name() == it);
         let names =
             std::iter::once(wanted.to_owned()).chain((2..).map(|at| format!("{wanted}-{at}")));
         names.into_iter().find(|one| !is_taken(one)).expect("some number is free")
@@ -122,26 +183,33 @@ impl Draft {
 
     pub fn text(&self) -> String {
         let mut out = String::new();
-        let settings = |out: &mut String, keys: [&str; 2]| {
-            for (key, value) in
-                keys.into_iter().filter_map(|key| Some((key, self.settings.get(key)?)))
-            {
-                let _ = writeln!(out, "{key}: {}", flow(value));
-            }
-        };
-        settings(&mut out, ["timezone", "except"]);
-        settings(&mut out, ["quorum", "migrations"]);
-        out += "\nhosts:\n";
+        for section in ["timezone", "except", "quorum", "migrations"] {
+            let value = self.settings.get(section);
+            self.write_section(&mut out, section, value.map(|it| format!(" {}", flow(it))));
+        }
+        out.push('\n');
+        self.write_section(&mut out, "hosts", Some(String::new()));
         for (host, entry) in &self.hosts {
             write_entry(&mut out, &format!("{}:", flow(&host.as_str().into())), entry);
         }
-        for (key, entries) in [("guests", &self.guests), ("policies", &self.policies)] {
-            if !entries.is_empty() {
-                let _ = writeln!(out, "\n{key}:");
-                entries.iter().for_each(|entry| write_entry(&mut out, "-", entry));
-            }
+        for (section, entries) in [("guests", &self.guests), ("policies", &self.policies)] {
+            out.extend((!entries.is_empty()).then_some('\n'));
+            self.write_section(&mut out, section, (!entries.is_empty()).then(String::new));
+            entries.iter().for_each(|entry| write_entry(&mut out, "-", entry));
         }
+        let last = self.comments.get(&CommentedPart::EndOfFile).into_iter();
+        out.extend(last.flat_map(Comments::lines).map(|line| format!("{line}\n")));
         out
+    }
+
+    /// The first line of a section. Of one without a value, only the comments remain.
+    fn write_section(&self, out: &mut String, section: &str, value: Option<String>) {
+        let comments = self.comments.get(&CommentedPart::Section(section.into()));
+        let comments = comments.cloned().unwrap_or_default();
+        match value {
+            Some(value) => write_line(out, "", &format!("{section}:{value}"), &comments),
+            None => out.extend(comments.lines().map(|line| format!("{line}\n"))),
+        }
     }
 
     /// The policy that the text is read as.
@@ -152,62 +220,51 @@ impl Draft {
     }
 }
 
-/// A list, or a single value that stands for one.
-fn items(value: &Value) -> Vec<Value> {
-    value.as_sequence().cloned().unwrap_or_else(|| vec![value.clone()])
+fn write_line(out: &mut String, indent: &str, line: &str, comments: &Comments) {
+    out.extend(comments.above.iter().map(|comment| format!("{indent}{comment}\n")));
+    let beside = comments.beside.as_ref().map(|comment| format!("    {comment}"));
+    let _ = writeln!(out, "{indent}{line}{}", beside.unwrap_or_default());
 }
 
 fn write_entry(out: &mut String, lead: &str, entry: &DraftEntry) {
-    let mut line = String::new();
-    for word in entry.comment.split_whitespace().map(plain) {
-        if line.len() + word.len() + 4 > WIDTH {
-            let _ = writeln!(out, "  #{}", std::mem::take(&mut line));
-        }
-        line += &format!(" {word}");
+    let mut comments = entry.own_comments.clone();
+    comments.above.extend(wrapped_comment(&entry.comment));
+    let whole = format!("{lead} {}", flow(&entry.keys.clone().into()));
+    if whole.len() + 2 <= WIDTH && entry.key_comments.is_empty() {
+        return write_line(out, "  ", &whole, &comments);
     }
-    if !line.is_empty() {
-        let _ = writeln!(out, "  #{line}");
+    // The first key of a list's item stands on the line of its dash.
+    let mut dash = (lead == "-").then(|| comments.clone());
+    if dash.is_none() {
+        write_line(out, "  ", lead, &comments);
     }
-    let whole = format!("  {lead} {}", flow(&entry.keys.clone().into()));
-    if whole.len() <= WIDTH {
-        let _ = writeln!(out, "{whole}");
-        return;
-    }
-    let mut indent = if lead == "-" { "  - ".to_owned() } else { format!("  {lead}\n    ") };
     for (key, value) in &entry.keys {
-        let _ = write!(out, "{indent}{}:", flow(key));
-        let _ = match value.as_sequence().filter(|all| all.len() > 1 && all[0].is_mapping()) {
-            Some(all) => all.iter().try_for_each(|one| write!(out, "\n      - {}", flow(one))),
-            None => write!(out, " {}", flow(value)),
+        let own = entry.key_comments.get(&name(key)).cloned().unwrap_or_default();
+        let rows = value.as_sequence().filter(|all| all.len() > 1 && all[0].is_mapping());
+        let line = match rows {
+            Some(_) => format!("{}:", flow(key)),
+            None => format!("{}: {}", flow(key), flow(value)),
         };
-        out.push('\n');
-        indent = "    ".into();
+        match dash.take() {
+            Some(mut comments) => {
+                comments.append(own);
+                write_line(out, "  ", &format!("- {line}"), &comments);
+            }
+            None => write_line(out, "    ", &line, &own),
+        }
+        out.extend(rows.into_iter().flatten().map(|row| format!("      - {}\n", flow(row))));
     }
 }
 
-/// A value on one line. The library writes only the block style, in which a rule takes six.
-fn flow(value: &Value) -> String {
-    match value {
-        Value::Null => "null".into(),
-        Value::Bool(flag) => flag.to_string(),
-        Value::Number(number) => number.to_string(),
-        Value::String(text) => {
-            let is_word = text.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-/".contains(&b));
-            let stays_text =
-                is_word && serde_yaml::from_str(text).is_ok_and(|it: Value| it == *value);
-            if stays_text {
-                text.clone()
-            } else {
-                serde_json::Value::from(text.as_str()).to_string()
-            }
+fn wrapped_comment(sentence: &str) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for word in sentence.split_whitespace().map(plain) {
+        match lines.last_mut().filter(|line| line.len() + word.len() + 3 <= WIDTH) {
+            Some(line) => *line += &format!(" {word}"),
+            None => lines.push(format!("# {word}")),
         }
-        Value::Sequence(all) => format!("[{}]", Vec::from_iter(all.iter().map(flow)).join(", ")),
-        Value::Mapping(keys) => {
-            let pairs = keys.iter().map(|(key, value)| format!("{}: {}", flow(key), flow(value)));
-            format!("{{ {} }}", Vec::from_iter(pairs).join(", "))
-        }
-        Value::Tagged(tagged) => flow(&tagged.value),
     }
+    lines
 }
 
 #[cfg(test)]
@@ -221,9 +278,64 @@ mod tests {
         let folders = folders.filter(|path| path.is_dir() && !path.ends_with("worlds"));
         for folder in folders.chain([examples.clone()]) {
             let revision = crate::io::policy_source::read_folder(&folder);
-            let again = Draft::of(&revision.files).unwrap().policy();
-            assert_eq!(again, Ok(revision.read().policy.unwrap()), "{}", folder.display());
+            let draft = Draft::of(&revision.files);
+            assert_eq!(draft.policy(), Ok(revision.read().policy.unwrap()), "{}", folder.display());
+            let (text, lines) =
+                (draft.text(), revision.files.iter().flat_map(|it| it.text.lines()));
+            for (_, comment) in lines.filter_map(|line| line.split_once("# ")) {
+                assert!(text.contains(comment.trim()), "{}: {comment}", folder.display());
+            }
         }
+    }
+
+    fn draft(text: &str) -> Draft {
+        Draft::of(&[PolicyFile { name: "a".into(), text: text.into() }])
+    }
+
+    #[test]
+    fn values_that_look_like_numbers_stay_as_they_are_written() {
+        for value in ["1.30", "1e3", "0x10", "007", "True", "+1", ".inf", "1_000", "\"1.30\"", "12"]
+        {
+            let text = format!(
+                "hosts: {{ a: {{ tier: low }} }}\nguests: [{{ match: {{ tag: {value}, pool: {value} }} }}]"
+            );
+            assert_eq!(draft(&text).policy(), Ok(text::must_read(&text)), "{value}");
+        }
+        assert!(draft("guests: [{ match: { tag: 1.30 } }]").text().contains("{ tag: 1.30 }"));
+    }
+
+    #[test]
+    fn comments_stay_with_what_they_are_about() {
+        let text = r#"# Anna's rack
+timezone: UTC    # not Berlin
+
+hosts:
+  # The small one.
+  a: { tier: low }    # under the desk
+  b:    # the loud one
+    tier: high
+    # Its second card is not plugged in.
+    mac: "a8:a1:59:00:00:02"    # eno1, it's "left"
+
+policies:
+  # Ask first. b is always on.
+  - name: "no # comment"    # or is it
+    hosts: [b]
+    run: [{ from: "0 9 * * Sat#1", for: 1h }]    # patch day
+# The end.
+"#;
+        assert_eq!(draft(text).text(), text);
+        let mut without = draft(text);
+        without.remove_windows(&"b".into());
+        let lost = ["# Ask first. b is always on.", "# or is it", "# patch day"];
+        assert_eq!(draft(text).comments_missing_in(&without.text()), lost);
+    }
+
+    #[test]
+    fn a_comment_of_an_earlier_advice_is_not_taken_for_the_owners() {
+        let found = draft("hosts:\n  # Mine.\n  # a is always on.\n  a: { tier: low }\n");
+        assert_eq!(found.hosts[0].1.comment, "a is always on.");
+        assert_eq!(found.comments_missing_in(""), ["# Mine."]);
     }
 
     #[test]
@@ -235,11 +347,9 @@ policies:
   - { name: own, hosts: [b], run: [{ from: '10:00', for: 1h }] }
   - { name: sun, hosts: [b], run: [{ from: '12:00', for: 1h }], when: 'solar > 5' }
 ";
-        let mut draft = Draft::of(&[PolicyFile { name: "a".into(), text: text.into() }]).unwrap();
-        assert_eq!(
-            draft.remove_windows(&"b".into()),
-            [("both".into(), None), ("own".into(), None)]
-        );
+        let mut draft = draft(text);
+        let removed = draft.remove_windows(&"b".into());
+        assert_eq!(Vec::from_iter(removed.iter().map(DraftEntry::name)), ["both", "own"]);
         let text = draft.text();
         assert!(text.contains("name: both, hosts: [c]") && text.contains("name: sun"), "{text}");
         assert_eq!(

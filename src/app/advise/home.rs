@@ -2,10 +2,12 @@
 //! the use of its guests.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use serde_yaml::Value;
+use serde_yaml::{Mapping, Value};
+use spot_messages::{advice, list, phrase};
 use spot_model::{
     Answer, Door, GuestFacts, Here, HostName, LocalVolume, Observation, Question, RunState,
     StampedAnswer, Tier, Vmid, VolumeKind,
@@ -13,13 +15,21 @@ use spot_model::{
 use spot_planner::ledger::Ledger;
 use spot_planner::plan::reports::forecast::for_guest;
 use spot_planner::plan::{Forecast, plan_without_journal};
+use spot_planner::reasons::load::Thresholds;
 use spot_policy::text::{self, PolicyFile};
 use spot_policy::{GuestRule, GuestTraits, Policy};
 
-use super::draft::{Draft, DraftEntry};
+use super::draft::{Draft, DraftEntry, single};
 use super::hosts::{ServedStorage, proposed_tier};
+use super::jobs;
 use super::reading::Findings;
 use super::usage::{GuestUse, RunPattern};
+
+/// A week, but for the step that PVE has not finished yet.
+pub(super) const ENOUGH_HISTORY: Duration = Duration::from_hours(7 * 24 - 6);
+/// The tags by which a guest is decided in PVE's own web UI.
+const STOP_TAG: &str = "spot-stop";
+const MOVE_TAG: &str = "spot-move";
 
 /// What `spot.yaml`, the journal and this machine say.
 pub struct Setting {
@@ -41,30 +51,107 @@ pub struct Home {
     pub(super) uses: BTreeMap<Vmid, GuestUse>,
     /// The guests that usually run and cannot migrate under that policy.
     pub(super) immobile: BTreeMap<Vmid, Forecast>,
+    /// Those that could not migrate without a rule.
+    pub(super) obstacles: BTreeMap<Vmid, Forecast>,
+    /// Whether the present policy comes from an earlier advice.
+    pub was_advised: bool,
+    /// The number of files that the present policy has.
+    pub(super) policy_files: usize,
+    /// Whether the draft, as one file, means what the owner's files do.
+    is_draft_faithful: bool,
 }
 
 impl Home {
     /// `files` are those of a valid policy, or none.
     pub fn new(findings: Findings, files: &[PolicyFile], setting: Setting) -> Result<Home, String> {
-        let mut draft = Draft::of(files)?;
+        let mut draft = Draft::of(files);
+        let present = text::read(files).policy;
+        let is_draft_faithful = files.is_empty() || draft.policy().ok() == present;
         if files.is_empty() {
             draft.hosts = first_hosts(&findings, &setting.here);
         }
         let zone = setting.zone.iana_name().unwrap_or("UTC");
         draft.settings.entry("timezone".into()).or_insert(zone.into());
-        let policy = text::read(files).policy.map_or_else(|| draft.policy(), Ok)?;
+        let policy = present.map_or_else(|| draft.policy(), Ok)?;
         let zone = policy.zone().cloned().unwrap_or_else(|| setting.zone.clone());
         let guests = findings.seen.guests.iter().filter(|(_, look)| !look.template);
         let uses = guests.map(|(vmid, look)| {
             let history = findings.histories.get(vmid).map_or(&[][..], Vec::as_slice);
             let runs = findings.seen.is_member(&look.host) && look.status.may_run();
-            (*vmid, GuestUse::of(history, runs))
+            let known =
+                history.first().zip(history.last()).map(|(first, last)| first.from..last.until);
+            let jobs = known.map(|known| jobs::times_of_load(&findings, *vmid, &known, &zone));
+            let rule = policy.guest_rule(&GuestTraits::of(*vmid, look, || None));
+            (
+                *vmid,
+                GuestUse::of(
+                    history,
+                    runs,
+                    rule.and_then(stated_thresholds),
+                    &jobs.unwrap_or_default(),
+                ),
+            )
         });
-        let uses = uses.collect();
-        let mut home =
-            Home { findings, policy, zone, setting, draft, uses, immobile: BTreeMap::new() };
-        home.immobile = forecasts(&home.policy, &home.awake());
+        let (uses, was_advised) = (uses.collect(), has_rule_for_tag(&policy, STOP_TAG));
+        let (immobile, obstacles) = Default::default();
+        let mut home = Home {
+            findings,
+            policy,
+            zone,
+            setting,
+            draft,
+            uses,
+            immobile,
+            obstacles,
+            was_advised,
+            policy_files: files.len(),
+            is_draft_faithful,
+        };
+        let (seen, without_rules) =
+            (home.awake(), Policy { guests: Vec::new(), ..home.policy.clone() });
+        (home.immobile, home.obstacles) =
+            (forecasts(&home.policy, &seen), forecasts(&without_rules, &seen));
         Ok(home)
+    }
+
+    /// The home with rules for the tags `spot-stop` and `spot-move`, from which a proposal starts.
+    /// They come after the rules for single guests, and before those for many.
+    pub fn with_rules_for_tags(mut self) -> Result<Home, String> {
+        let stop = DraftEntry::new(
+            phrase!(ADVISE, "rule/stop_tag"),
+            [
+                ("match", single("tag", STOP_TAG)),
+                ("otherwise", "shutdown".into()),
+                ("in_use", "wait".into()),
+            ],
+        );
+        let moves = DraftEntry::new(
+            phrase!(ADVISE, "rule/move_tag"),
+            [
+                ("match", single("tag", MOVE_TAG)),
+                ("restart", true.into()),
+                ("local_disks", "move".into()),
+                ("in_use", "wait".into()),
+            ],
+        );
+        let mut missing = vec![(STOP_TAG, stop)];
+        missing.extend(self.findings.seen.standalone.is_none().then_some((MOVE_TAG, moves)));
+        missing.retain(|(tag, _)| !has_rule_for_tag(&self.policy, tag));
+        let for_single_guests = self.policy.guests.iter().take_while(|rule| {
+            let (vmids, name) = (&rule.matches.vmids, rule.matches.name.as_ref());
+            vmids.is_some() || name.is_some_and(|name| !name.contains('*'))
+        });
+        let at = for_single_guests.count();
+        self.draft.guests.splice(at..at, missing.into_iter().map(|(_, rule)| rule));
+        self.policy = self.draft.policy()?;
+        self.immobile = forecasts(&self.policy, &self.awake());
+        Ok(self)
+    }
+
+    /// A proposal may be saved only if all that it carries over keeps its meaning.
+    pub fn may_save(&self) -> Result<(), String> {
+        let (why, remedy) = advice!(ADVISE, "write/unfaithful");
+        if self.is_draft_faithful { Ok(()) } else { Err(format!("{why}; {remedy}")) }
     }
 
     pub fn now(&self) -> Timestamp {
@@ -88,7 +175,7 @@ impl Home {
         hosts
     }
 
-    pub(super) fn always_on(&self) -> Vec<&HostName> {
+    pub fn always_on(&self) -> Vec<&HostName> {
         self.hosts_where(|tier| tier == Tier::Low)
     }
 
@@ -107,13 +194,69 @@ impl Home {
         ))
     }
 
+    /// The keys of a guest's present rule, without its `match`.
+    pub(super) fn rule_keys(&self, vmid: Vmid) -> Mapping {
+        let entry = self.rule(vmid).map(|rule| &self.draft.guests[self.policy.rule_number(rule)]);
+        let mut keys = entry.map(|entry| entry.keys.clone()).unwrap_or_default();
+        keys.shift_remove("match");
+        keys
+    }
+
+    /// Whether the rule of a guest prefers a host that is always on.
+    pub(super) fn is_bound_for_always_on(&self, vmid: Vmid) -> bool {
+        let first = self.rule(vmid).and_then(|rule| rule.prefer.first());
+        first.is_some_and(|host| self.always_on().contains(&host))
+    }
+
+    pub(super) fn has_history(&self, vmid: Vmid) -> bool {
+        self.uses[&vmid].known_for() >= ENOUGH_HISTORY
+    }
+
+    pub(super) fn memory_of(&self, vmid: Vmid) -> u64 {
+        let look = &self.findings.seen.guests[&vmid];
+        look.used_bytes.filter(|it| *it > 0).or(look.memory_bytes).unwrap_or_default()
+    }
+
+    /// The size of a guest's local disks.
+    pub(super) fn disk_bytes(&self, vmid: Vmid) -> u64 {
+        let volumes = self.findings.seen.guest_facts(vmid).into_iter().flat_map(|it| &it.local);
+        volumes.filter_map(|volume| volume.bytes).sum()
+    }
+
+    /// A sentence that names the devices of its host which a guest loses when it moves.
+    pub(super) fn devices_left_behind(&self, vmid: Vmid) -> Option<String> {
+        let facts = self.findings.seen.guest_facts(vmid)?;
+        let devices = facts.devices.iter().map(|device| device.described());
+        let devices = list(devices.chain(facts.optional_mounts.iter().cloned()));
+        (!devices.is_empty())
+            .then(|| phrase!(ADVISE, "guest/devices", guest = self.label(vmid), devices))
+    }
+
+    /// What the owner types for a guest: its name if that is unique, or else its number.
+    pub fn short_name(&self, vmid: Vmid) -> String {
+        let name = self.findings.seen.guests[&vmid].name.clone();
+        name.filter(|name| self.guests_called(name) == [vmid]).unwrap_or_else(|| vmid.to_string())
+    }
+
+    /// The guests with this number or name.
+    pub fn guests_called(&self, name: &str) -> Vec<Vmid> {
+        let all = self.uses.keys().copied().filter(|vmid| {
+            vmid.to_string() == name
+                || self.findings.seen.guests[vmid].name.as_deref() == Some(name)
+        });
+        all.collect()
+    }
+
     /// The host that a guest is meant to be used on: the first that it prefers, or the one that a
     /// person last put it on. A guest that cannot migrate is used where it is.
     pub(super) fn host_of(&self, vmid: Vmid) -> Option<&HostName> {
         let (rule, record) = (self.rule(vmid), self.setting.ledger.guests.get(&vmid));
         let preferred = rule.and_then(|rule| rule.prefer.first());
         let meant = preferred.or(record.and_then(|it| it.home.as_ref()).map(|home| &home.host));
-        let stays = rule.is_some_and(|rule| rule.pinned) || self.immobile.contains_key(&vmid);
+        // It is still to be moved once, which the owner may take back.
+        let leaves = self.is_bound_for_always_on(vmid);
+        let stays =
+            leaves || rule.is_some_and(|rule| rule.pinned) || self.immobile.contains_key(&vmid);
         meant.filter(|_| !stays).or(self.findings.seen.guests.get(&vmid).map(|look| &look.host))
     }
 
@@ -152,6 +295,17 @@ impl Home {
         }
         seen
     }
+}
+
+fn stated_thresholds(rule: &GuestRule) -> Option<Thresholds> {
+    let settings = rule.in_use.as_ref()?.settings()?;
+    let (cpu_percent, bytes_per_second) = (settings.cpu_percent, settings.traffic.map(|it| it.0));
+    (cpu_percent.is_some() || bytes_per_second.is_some())
+        .then_some(Thresholds { cpu_percent, bytes_per_second })
+}
+
+fn has_rule_for_tag(policy: &Policy, tag: &str) -> bool {
+    policy.guests.iter().any(|rule| rule.matches.tag.as_deref() == Some(tag))
 }
 
 /// The running guests that cannot migrate.

@@ -1,20 +1,20 @@
 //! When each host is needed: by the use of its guests, and by PVE's backup and replication jobs.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
+use jiff::civil::Time;
 use serde::Serialize;
 use spot_messages::{list, phrase};
-use spot_model::calendar_event::CalendarEvent;
 use spot_model::{HostName, Vmid};
 use spot_planner::plan::Forecast;
 
-use super::home::Home;
+use super::answers::{Answers, HostHours};
+use super::home::{ENOUGH_HISTORY, Home};
+use super::hours::clock;
+use super::jobs::weekly_runs;
 use super::usage::{GuestUse, HALF_HOUR, RunPattern};
 use super::week::{self, DAY, DAYS, HalfHours, WEEK, WeeklyUse, WeeklyWindow, half_hour};
 
-/// A week, but for the step that PVE has not finished yet.
-pub(super) const ENOUGH_HISTORY: Duration = Duration::from_hours(7 * 24 - 6);
 /// A job that runs more often in a week is not worth a window for each run.
 const RUNS_AT_MOST: usize = 14;
 /// A guest that was used so often outside the windows has a pattern that hours do not catch.
@@ -38,6 +38,18 @@ pub struct HostNeeds {
     pub hours_a_week: f64,
     /// What stands out, one sentence each.
     pub notes: Vec<String>,
+    #[serde(skip)]
+    pub hours: HostHours,
+    /// The guests that were often used outside the windows.
+    #[serde(skip)]
+    pub irregular: BTreeSet<Vmid>,
+}
+
+impl HostNeeds {
+    /// Whether the history or the owner has given it hours in which its guests run.
+    pub fn has_hours(&self) -> bool {
+        !self.windows.is_empty() || self.hours == HostHours::Unchanged
+    }
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -55,11 +67,50 @@ pub struct WindowText {
 }
 
 /// The needs of every host that may sleep, without the guests that are `moved` away for good.
-pub fn of(home: &Home, moved: &BTreeSet<Vmid>) -> Vec<HostNeeds> {
-    home.sleepers().into_iter().map(|host| of_host(home, host, moved)).collect()
+pub fn of(home: &Home, answers: &Answers, moved: &BTreeSet<Vmid>) -> Vec<HostNeeds> {
+    home.sleepers().into_iter().map(|host| of_host(home, answers, host, moved)).collect()
 }
 
-fn of_host(home: &Home, host: &HostName, moved: &BTreeSet<Vmid>) -> HostNeeds {
+/// The name of the policy with the hours that the owner has given a host.
+pub(super) fn own_hours_name(host: &HostName) -> String {
+    format!("{host}-hours")
+}
+
+/// Whether the owner has given an earlier advice the hours of a host.
+pub fn has_own_hours(home: &Home, host: &HostName) -> bool {
+    home.policy.rules().iter().any(|rule| rule.name == own_hours_name(host))
+}
+
+/// Where the hours of a host come from. Those that the owner gave an earlier advice stay.
+fn hours_of(home: &Home, answers: &Answers, host: &HostName, enough_history: bool) -> HostHours {
+    let mut policies = home.policy.rules().iter().filter(|rule| rule.hosts.contains(host));
+    match answers.hours.get(host) {
+        Some(hours) => *hours,
+        None if has_own_hours(home, host) => HostHours::Unchanged,
+        None if enough_history || !answers.takes_proposal => HostHours::History,
+        None if policies.any(|rule| !rule.run.is_empty()) => HostHours::Unchanged,
+        None => HostHours::AT_NIGHT,
+    }
+}
+
+/// The half hours of the coming week in which the present policy has a window open for `host`.
+fn present_windows(home: &Home, host: &HostName) -> HalfHours {
+    let all = std::iter::successors(Some(home.now()), |at| Some(*at + HALF_HOUR)).take(WEEK);
+    let open = all.filter(|at| home.policy.opening(host, *at, &[]).is_some());
+    open.map(|at| half_hour(at, &home.zone)).collect()
+}
+
+/// The window between two nights, and its half hours.
+fn daily_window(opens: Time, closes: Time) -> (WindowText, HalfHours) {
+    let minutes =
+        closes.duration_since(opens).as_mins().rem_euclid(24 * 60).unsigned_abs() as usize;
+    let first = opens.duration_since(Time::MIN).as_mins().unsigned_abs() as usize / 30;
+    let length = format!("{}h{}m", minutes / 60, minutes % 60).replace("h0m", "h");
+    let open = (0..WEEK).filter(|at| (at + DAY - first) % DAY < minutes.div_ceil(30));
+    (WindowText { from: clock(opens), length }, open.collect())
+}
+
+fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmid>) -> HostNeeds {
     let its = |(vmid, _): &(&Vmid, &GuestUse)| {
         home.host_of(**vmid) == Some(host) && !moved.contains(vmid)
     };
@@ -87,14 +138,36 @@ fn of_host(home: &Home, host: &HostName, moved: &BTreeSet<Vmid>) -> HostNeeds {
     needed.extend(replication_runs(home, host, &mut notes));
     let jobs = &backups | &needed;
     needed.extend(&regular);
-    let windows = if enough_history { week::windows(&needed) } else { Vec::new() };
-    let open: HalfHours = windows.iter().flat_map(WeeklyWindow::half_hours).collect();
+    let hours = hours_of(home, answers, host, enough_history);
+    let (windows, open) = match hours {
+        HostHours::History if enough_history => {
+            let windows = week::windows(&needed);
+            let texts =
+                windows.iter().map(|it| WindowText { from: it.from(), length: it.length() });
+            (texts.collect(), windows.iter().flat_map(WeeklyWindow::half_hours).collect())
+        }
+        HostHours::History => (Vec::new(), HalfHours::new()),
+        HostHours::Unchanged => (Vec::new(), present_windows(home, host)),
+        HostHours::Off { from, until } => {
+            let (window, open) = daily_window(until, from);
+            (vec![window], open)
+        }
+    };
 
+    let mut irregular = BTreeSet::new();
     if enough_history {
-        notes.extend(timed.iter().filter_map(|(vmid, it)| irregular(home, **vmid, it, &open)));
+        for (vmid, usage) in &timed {
+            let (guest, times) = (home.label(**vmid), uses_outside(home, usage, &open));
+            if times >= OFTEN {
+                irregular.insert(**vmid);
+                notes.push(phrase!(ADVISE, "use/irregular", guest, times));
+            }
+        }
         if timed.iter().any(|(_, it)| it.step > HALF_HOUR) {
             notes.push(phrase!(ADVISE, "history/coarse"));
         }
+    } else if hours != HostHours::History {
+        notes.push(phrase!(ADVISE, "history/replaced"));
     } else if unread {
         notes.push(phrase!(ADVISE, "history/unread"));
     } else {
@@ -109,8 +182,9 @@ fn of_host(home: &Home, host: &HostName, moved: &BTreeSet<Vmid>) -> HostNeeds {
     let suffers = |it: &Forecast| windows.is_empty() || home.uses[&it.guest].is_always_busy();
     let exposed = home.immobile.values().filter(stops).filter(|it| suffers(it));
     let exposed = Vec::from_iter(exposed.map(|it| home.label(it.guest)));
-    let renewed = enough_history && exposed.is_empty();
-    if enough_history && !renewed {
+    let follows_history = enough_history && hours == HostHours::History;
+    let renewed = (follows_history && exposed.is_empty()) || matches!(hours, HostHours::Off { .. });
+    if follows_history && !renewed {
         notes.push(phrase!(ADVISE, "windows/kept", guests = list(exposed)));
     }
     let sign = |at: usize| {
@@ -121,34 +195,32 @@ fn of_host(home: &Home, host: &HostName, moved: &BTreeSet<Vmid>) -> HostNeeds {
         day,
         half_hours: (first..first + DAY).map(sign).collect(),
     };
-    let text = |one: &WeeklyWindow| WindowText { from: one.from(), length: one.length() };
     HostNeeds {
         name: host.clone(),
         history_days,
         enough_history,
         renewed,
         week: DAYS.into_iter().zip((0..WEEK).step_by(DAY)).map(picture).collect(),
-        windows: windows.iter().map(text).collect(),
+        windows,
         hours_a_week: open.len() as f64 / 2.0,
         notes,
+        hours,
+        irregular,
     }
 }
 
-/// What to do about a guest that is often used outside the windows.
-fn irregular(home: &Home, vmid: Vmid, usage: &GuestUse, open: &HalfHours) -> Option<String> {
+/// How often a guest was used outside these half hours.
+fn uses_outside(home: &Home, usage: &GuestUse, open: &HalfHours) -> usize {
     let is_outside = |(from, until): &(jiff::Timestamp, jiff::Timestamp)| {
         let all = std::iter::successors(Some(*from), |at| Some(*at + HALF_HOUR));
         all.take_while(|at| at < until).any(|at| !open.contains(&half_hour(at, &home.zone)))
     };
-    let (guest, times) = (home.label(vmid), usage.periods().filter(is_outside).count());
-    (times >= OFTEN).then(|| phrase!(ADVISE, "use/irregular", guest, times))
+    usage.periods().filter(is_outside).count()
 }
 
 fn runs(home: &Home, schedule: &str) -> Option<HalfHours> {
-    let event = CalendarEvent::parse(schedule).filter(CalendarEvent::is_weekly)?;
-    let end = home.now() + Duration::from_hours(7 * 24);
-    let runs = event.runs_after(home.now(), &home.zone).take_while(|at| *at <= end);
-    Some(runs.map(|at| half_hour(at, &home.zone)).collect())
+    let runs = weekly_runs(schedule, &home.zone, home.now())?;
+    Some(runs.into_iter().map(|at| half_hour(at, &home.zone)).collect())
 }
 
 /// When backups include guests of `host`: all, and those that `for_backups` cannot wait for,

@@ -4,29 +4,33 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_yaml::{Mapping, Value};
-use spot_messages::{list, phrase};
+use spot_messages::phrase;
 use spot_model::{BackupJob, HostName, Observation, Tier};
 use spot_planner::plan::{missed, plan_without_journal};
-use spot_policy::{BusyWhen, Policy, PowerModel, Serves};
+use spot_policy::{BusyWhen, Policy, Serves};
 
+use super::answers::{Answers, HostHours};
 use super::choices::{self, StuckGuest};
+use super::dependencies::DeclaredNeeds;
 use super::draft::{Draft, DraftEntry, single};
 use super::home::Home;
-use super::needs::{HostNeeds, WindowText};
-use super::savings::Tariff;
+use super::hours::clock;
+use super::needs::{HostNeeds, WindowText, own_hours_name};
+use super::rules;
 
 pub struct Proposal {
     pub text: String,
-    pub policy: Policy,
+    pub(super) draft: Draft,
     /// What differs from the owner's policy beyond what was added, one sentence each.
     pub notes: Vec<String>,
 }
 
-pub fn of(
+pub(super) fn of(
     home: &Home,
+    answers: &Answers,
     needs: &[HostNeeds],
     stuck: &[StuckGuest],
-    tariff: &Tariff,
+    dependencies: &DeclaredNeeds,
 ) -> Result<Proposal, String> {
     let (mut draft, mut notes) = (home.draft.clone(), Vec::new());
     for (host, settings) in home.policy.hosts() {
@@ -34,11 +38,11 @@ pub fn of(
         if remove_proof(&mut entry.keys) {
             notes.push(phrase!(ADVISE, "changed/proven", host));
         }
-        if let Some(watts) = tariff.watts.get(host) {
+        if let Some(watts) = answers.tariff.watts.get(host) {
             let figure =
                 if watts.fract() == 0.0 { (*watts as u64).into() } else { (*watts).into() };
-            // The figures or the meter that the policy names stay.
-            if settings.watts == PowerModel::default() {
+            // Several figures, or a meter, that the policy names stay.
+            if entry.keys.get("watts").is_none_or(|present| !present.is_mapping()) {
                 entry.keys.insert("watts".into(), figure);
             }
         }
@@ -49,27 +53,14 @@ pub fn of(
         };
     }
     notes.extend(choices::overfull(home, stuck));
-    draft.guests.splice(0..0, choices::rules(home, stuck));
-    let renewed: Vec<&HostNeeds> = needs.iter().filter(|it| it.renewed).collect();
-    let mut holidays = BTreeMap::new();
-    let mut replaced: BTreeMap<String, Vec<&HostName>> = BTreeMap::new();
-    for HostNeeds { name: host, .. } in &renewed {
-        let (policies, mut dates): (Vec<_>, Vec<_>) =
-            draft.remove_windows(host).into_iter().unzip();
-        policies.into_iter().for_each(|policy| replaced.entry(policy).or_default().push(host));
-        dates.dedup();
-        match dates.as_slice() {
-            [] | [None] => {}
-            [Some(same)] => drop(holidays.insert(host, same.clone())),
-            _ => notes.push(phrase!(ADVISE, "changed/holidays", host)),
-        }
-    }
-    for (policy, hosts) in replaced {
-        notes.push(phrase!(ADVISE, "changed/windows", hosts = list(hosts), policy));
-    }
+    let (guests, lost_values) = rules::proposed(home, stuck, dependencies, answers.mover);
+    draft.guests = guests;
+    notes.extend(lost_values);
+    let renewed = needs.iter().filter(|it| it.renewed);
+    let renewed = Vec::from_iter(renewed.map(|it| (it, draft.remove_windows(&it.name))));
     let backups = backups(home, &draft.policy()?, &after_choices(home, stuck));
-    for one in renewed {
-        add_windows(&mut draft, one, holidays.remove(&one.name));
+    for (needs, replaced) in renewed {
+        add_windows(&mut draft, needs, &replaced, &mut notes);
     }
     for (storage, hosts) in backups {
         let hosts = Vec::from_iter(hosts.iter().map(HostName::as_str));
@@ -81,9 +72,15 @@ pub fn of(
         ];
         draft.policies.push(DraftEntry::new(phrase!(ADVISE, "policy/backups"), keys));
     }
+    notes.extend(
+        (home.policy_files > 1)
+            .then(|| phrase!(ADVISE, "changed/merged", count = home.policy_files)),
+    );
     let date = home.now().to_zoned(home.zone.clone()).date();
     let text = format!("# {}\n\n{}", phrase!(ADVISE, "policy/title", date), draft.text());
-    Ok(Proposal { text, policy: draft.policy()?, notes })
+    let lost = home.draft.comments_missing_in(&text).into_iter();
+    notes.extend(lost.map(|comment| phrase!(ADVISE, "changed/comment", comment)));
+    Ok(Proposal { text, draft, notes })
 }
 
 /// The cluster on an ordinary day, after the owner has run the commands of their choices.
@@ -103,24 +100,64 @@ fn remove_proof(host: &mut Mapping) -> bool {
     was_proven
 }
 
-fn add_windows(draft: &mut Draft, needs: &HostNeeds, holidays: Option<Value>) {
+/// Gives a host its windows in place of those of the `replaced` policies.
+fn add_windows(
+    draft: &mut Draft,
+    needs: &HostNeeds,
+    replaced: &[DraftEntry],
+    notes: &mut Vec<String>,
+) {
     let host = &needs.name;
-    if needs.windows.is_empty() {
+    let mut entry = windows_entry(draft, needs);
+    let run = entry.as_ref().and_then(|entry| entry.keys.get("run"));
+    for old in replaced
+        .iter()
+        .filter(|old| old.keys.get("run") != run || old.keys.contains_key("timezone"))
+    {
+        notes.push(phrase!(ADVISE, "changed/windows", hosts = host, policy = old.name()));
+    }
+    let Some(entry) = entry.as_mut() else {
         let entry = draft.host(host).filter(|entry| entry.comment.is_empty());
         entry.into_iter().for_each(|it| it.comment = phrase!(ADVISE, "host/on_demand", host));
         return;
-    }
-    let window = |WindowText { from, length }: &WindowText| {
-        let keys = [("from", from.as_str().into()), ("for", length.as_str().into())];
-        Value::from(DraftEntry::new(String::new(), keys).keys)
     };
-    let run = Vec::from_iter(needs.windows.iter().map(window));
-    let name = draft.free_name(&format!("{host}-in-use"));
-    let comment = phrase!(ADVISE, "policy/windows", host, hours = needs.hours_a_week);
-    let keys = [("name", name.into()), ("hosts", vec![host.as_str()].into()), ("run", run.into())];
-    let mut entry = DraftEntry::new(comment, keys);
-    entry.keys.extend(holidays.map(|dates| ("except".into(), dates)));
-    draft.policies.push(entry);
+    let mut holidays = Vec::from_iter(replaced.iter().map(|old| old.keys.get("except")));
+    holidays.dedup();
+    match holidays.as_slice() {
+        [] | [None] => {}
+        [Some(same)] => drop(entry.keys.insert("except".into(), (*same).clone())),
+        _ => notes.push(phrase!(ADVISE, "changed/holidays", host)),
+    }
+    if let Some(old) = replaced.iter().find(|old| old.name() == entry.name()) {
+        entry.inherit_comments(old);
+    }
+    draft.policies.push(entry.clone());
+}
+
+fn windows_entry(draft: &Draft, needs: &HostNeeds) -> Option<DraftEntry> {
+    let host = &needs.name;
+    let (name, comment, run) = match needs.hours {
+        HostHours::Off { from, until } => {
+            let (from, until) = (clock(from), clock(until));
+            let comment = phrase!(ADVISE, "policy/own_hours", host, from, until);
+            (own_hours_name(host), comment, vec![window(&until, ("to", &from))])
+        }
+        HostHours::History | HostHours::Unchanged => {
+            let comment = phrase!(ADVISE, "policy/windows", host, hours = needs.hours_a_week);
+            let run = needs
+                .windows
+                .iter()
+                .map(|WindowText { from, length }| window(from, ("for", length)));
+            (format!("{host}-in-use"), comment, run.collect())
+        }
+    };
+    let (name, hosts) = (draft.free_name(&name), vec![host.as_str()]);
+    let keys = [("name", name.into()), ("hosts", hosts.into()), ("run", run.into())];
+    (!needs.windows.is_empty()).then(|| DraftEntry::new(comment, keys))
+}
+
+fn window(from: &str, (key, end): (&str, &str)) -> Value {
+    DraftEntry::new(String::new(), [("from", from.into()), (key, end.into())]).keys.into()
 }
 
 /// For each storage, the hosts that its backups would miss, or that serve it.

@@ -1,6 +1,7 @@
 //! Reads what the advice needs from the cluster. Every call is a GET that a read-only token may
 //! send.
 
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -19,8 +20,6 @@ use crate::story::play::Simulation;
 const MEMBERS_WITHIN: Duration = Duration::from_secs(12);
 /// Only a report shows a QDevice, and it may take 45 s.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(50);
-/// The progress is reported after so many guests.
-const GUESTS_A_LINE: usize = 25;
 
 /// What the cluster has answered.
 pub struct Findings {
@@ -33,8 +32,24 @@ pub struct Findings {
     pub(super) macs: BTreeMap<HostName, Vec<Mac>>,
     /// By PVE's name of their host.
     pub(super) served: BTreeMap<String, Vec<ServedStorage>>,
+    pub(super) remote_storages: Vec<RemoteStorage>,
     /// What could not be read, one sentence each.
     pub gaps: Vec<String>,
+}
+
+/// An NFS, SMB or PBS storage whose server is no host of the cluster.
+#[derive(Clone, Debug)]
+pub struct RemoteStorage {
+    pub name: String,
+    /// `nfs`, `cifs` or `pbs`
+    pub kind: String,
+    pub server: String,
+}
+
+/// What the reading is busy with.
+pub enum ReadingStep<'a> {
+    Sentence(&'a str),
+    Histories { done: usize, all: usize },
 }
 
 impl Findings {
@@ -62,9 +77,10 @@ pub async fn read<T: Transport, W: Waker, C: Clock, S: Transport>(
     backend: &mut PveBackend<T, W, C>,
     survey: &Survey<S>,
     policy: Option<&Policy>,
-    progress: &dyn Fn(&str),
+    progress: &dyn Fn(ReadingStep<'_>),
 ) -> Result<Findings, Box<Observation>> {
-    progress(&phrase!(ADVISE, "reads"));
+    let tell = |sentence: &str| progress(ReadingStep::Sentence(sentence));
+    tell(&phrase!(ADVISE, "reads"));
     let first = backend.observe_once(&[], MEMBERS_WITHIN).await;
     let Some(asked) = longest_on(&first, policy) else { return Err(Box::new(first)) };
     let mut questions = copy::questions(&first);
@@ -79,6 +95,7 @@ pub async fn read<T: Transport, W: Waker, C: Clock, S: Transport>(
         seen.gaps.iter().chain(unanswered).map(ToString::to_string).collect();
     let cluster = or_gap(survey.cluster(&asked).await, &mut gaps);
     let served = served(survey, &asked, &cluster).await;
+    let remote_storages = remote_storages(survey, &asked, &cluster).await;
     let replications = or_gap(survey.replications(&asked).await, &mut gaps);
 
     let (mut versions, mut macs) = (BTreeMap::new(), BTreeMap::new());
@@ -87,29 +104,75 @@ pub async fn read<T: Transport, W: Waker, C: Clock, S: Transport>(
         versions.extend(survey.version(to).await.map(|version| (host.clone(), version)));
         let node = cluster.nodes.iter().find(|node| node.node == look.node);
         if let Some(node) = node.filter(|_| policy.is_none()) {
-            macs.insert(host.clone(), wake_addresses(survey, to, node, progress).await.0);
+            macs.insert(host.clone(), wake_addresses(survey, to, node, &tell).await.0);
         }
     }
 
-    let guests: Vec<_> = seen.guests.iter().filter(|(_, look)| !look.template).collect();
-    let (mut histories, all) = (BTreeMap::new(), guests.len());
-    for (done, (vmid, look)) in guests.into_iter().enumerate() {
-        if done.is_multiple_of(GUESTS_A_LINE) {
-            progress(&phrase!(ADVISE, "reads/history", done, all));
-        }
-        match survey.history(&asked, &seen.hosts[&asked].node, (look.kind, *vmid)).await {
-            Ok(samples) => drop(histories.insert(*vmid, samples)),
+    let mut histories = BTreeMap::new();
+    for (vmid, history) in read_histories(survey, &seen, &asked, progress).await {
+        match history {
+            Ok(samples) => drop(histories.insert(vmid, samples)),
             Err(why) => gaps.push(phrase!(ADVISE, "gap/history", guest = vmid, why)),
         }
     }
-    Ok(Findings { seen, cluster, histories, replications, versions, macs, served, gaps })
+    Ok(Findings {
+        seen,
+        cluster,
+        histories,
+        replications,
+        versions,
+        macs,
+        served,
+        remote_storages,
+        gaps,
+    })
+}
+
+/// Reads two histories at a time. PVE runs three workers, and one is left for the owner's browser.
+async fn read_histories<S: Transport>(
+    survey: &Survey<S>,
+    seen: &Observation,
+    asked: &HostName,
+    progress: &dyn Fn(ReadingStep<'_>),
+) -> BTreeMap<Vmid, Result<Vec<LoadSample>, String>> {
+    let guests = Vec::from_iter(seen.guests.iter().filter(|(_, look)| !look.template));
+    let (taken, found) = (Cell::new(0), RefCell::new(BTreeMap::new()));
+    let reader = async || {
+        while let Some((vmid, look)) = guests.get(taken.replace(taken.get() + 1)) {
+            let history = survey.history(asked, &seen.hosts[asked].node, (look.kind, **vmid)).await;
+            found.borrow_mut().insert(**vmid, history);
+            progress(ReadingStep::Histories { done: found.borrow().len(), all: guests.len() });
+        }
+    };
+    tokio::join!(reader(), reader());
+    found.into_inner()
+}
+
+/// If PVE does not report its storages, there are none here.
+async fn remote_storages<S: Transport>(
+    survey: &Survey<S>,
+    asked: &HostName,
+    cluster: &SurveyedCluster,
+) -> Vec<RemoteStorage> {
+    let mut servers = survey.servers(asked).await.unwrap_or_default();
+    servers.retain(|server, _| {
+        !cluster.nodes.iter().any(|it| it.address.as_ref() == Some(server) || it.node == *server)
+    });
+    let all = servers.into_iter().flat_map(|(server, storages)| {
+        storages.into_iter().map(move |(name, kind)| RemoteStorage {
+            name,
+            kind,
+            server: server.clone(),
+        })
+    });
+    all.filter(|it| ["nfs", "cifs", "pbs"].contains(&it.kind.as_str())).collect()
 }
 
 /// Reads a simulated cluster in memory, with its first token.
 pub async fn read_simulated(
     world: World,
     policy: Option<&Policy>,
-    progress: &dyn Fn(&str),
+    progress: &dyn Fn(ReadingStep<'_>),
 ) -> Result<Findings, Box<Observation>> {
     let standalone = world.is_standalone();
     let stage = Simulation::new(world, None);

@@ -56,7 +56,9 @@ impl Tariff {
     /// `0.30 EUR`
     pub fn price_text(&self) -> String {
         let Price { per_kwh_millionths, currency } = self.price();
-        format!("{:.2} {currency}", per_kwh_millionths as f64 / 1e6).trim_end().to_owned()
+        let amount = format!("{:.6}", per_kwh_millionths as f64 / 1e6);
+        let places_needed = amount.trim_end_matches('0').len().max(amount.len() - 4);
+        format!("{} {currency}", &amount[..places_needed]).trim_end().to_owned()
     }
 
     /// The saving of so many watt-hours a week.

@@ -9,18 +9,20 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::Serialize;
 use serde_json::{Value, json};
-use spot_messages::{ReasonCode, phrase};
-use spot_model::{Door, DoorTarget, Here, HostName, Mac, Mode, Observation, TaskKind, Tier, Vmid};
+use spot_messages::{BlockCode, ReasonCode, phrase};
+use spot_model::{Door, DoorTarget, Here, HostName, Mac, Mode, Observation, Tier, Vmid};
 use spot_planner::ledger::{BootCause, Entry};
 use spot_planner::status::HostView;
 use spot_policy::votes::Votes;
-use spot_policy::{Policy, Qnetd};
+use spot_policy::{InUse, Policy, Qnetd};
 use spot_sim::{MissedUse, Tally, World};
 
-use super::choices::{StuckGuest, link_speed};
 use super::home::Home;
+use super::jobs::longest_backup;
+use super::prices::link_speed;
 use super::proposal::after_choices;
 use super::votes;
+use super::whole::WholeAdvice;
 use crate::copy::{self, Original};
 use crate::service::PolicyUpdate;
 use crate::story::play::{CompletedTurn, Hooks, Scenario, ScenarioEvent, Simulation, play};
@@ -74,7 +76,13 @@ pub struct PlayedHost {
     pub hours_on_for: BTreeMap<OnFor, f64>,
     /// The block that kept it on the longest.
     pub blocked_by: Option<String>,
+    /// The guest of that block, if it cannot leave.
+    #[serde(skip)]
+    pub blocking_guest: Option<Vmid>,
 }
+
+/// The sentence of a block, and the guest that it says cannot leave.
+type SeenBlock = (String, Option<Vmid>);
 
 /// A week to be played.
 pub struct Trial {
@@ -83,16 +91,13 @@ pub struct Trial {
     pub here: Here,
     pub doors: BTreeMap<String, Door>,
     /// The requests at doors, since the start of the world.
-    pub visits: Vec<(Duration, String)>,
+    pub events: Vec<(Duration, ScenarioEvent)>,
 }
 
 impl Trial {
-    /// The last seven days of a home under `policy`, and what is assumed for that.
-    pub fn of(
-        home: &Home,
-        policy: &Policy,
-        stuck: &[StuckGuest],
-    ) -> Result<(Trial, Vec<String>), String> {
+    /// The last seven days of a home under the advice, and what is assumed for that.
+    pub fn of(home: &Home, advice: &WholeAdvice) -> Result<(Trial, Vec<String>), String> {
+        let (policy, stuck) = (&advice.policy, &advice.guests);
         let (from, mut assumed) = (home.history_end() - WEEK, Vec::new());
         let Votes { hosts: votes, device: device_votes } = votes::counted(home);
         let policy = armed(policy, device_votes > 0, &mut assumed);
@@ -121,33 +126,35 @@ impl Trial {
         for guest in entries(&mut world, "guests") {
             add_habits(guest, home, &policy, from);
         }
+        let mounts_to_end = advice.mounts_to_end(home);
+        for storage in entries(&mut world, "storages") {
+            let server = storage["name"].as_str().and_then(|it| advice.dependencies.server_of(it));
+            // The owner has run the command that leaves it to the host of its server.
+            if let Some((_, host, _)) =
+                mounts_to_end.iter().find(|(name, ..)| storage["name"] == **name)
+            {
+                storage["hosts"] = json!([host]);
+            }
+            if let Some(server) = server {
+                storage["served_by_guest"] = json!(server);
+            }
+        }
         world["script"] = memory_in_use(home, &seen).into();
         let world = World::read(&world.to_string())?;
-        let doors = home.setting.doors.clone();
-        let visits = doors.iter().flat_map(|(name, door)| visits(home, name, door, from)).collect();
+        let mut doors = home.setting.doors.clone();
+        doors.extend(advice.doors.iter().map(|it| (it.name.clone(), it.door())));
+        let events = doors.iter().flat_map(|(name, door)| visits(home, name, door, from)).collect();
         let here = Some(home.setting.here.clone()).filter(|here| *here != Here::Unknown);
-        Ok((Trial { world, policy, here: here.unwrap_or(Here::Outside), doors, visits }, assumed))
+        Ok((Trial { world, policy, here: here.unwrap_or(Here::Outside), doors, events }, assumed))
     }
 
-    /// Plays the warm-up and a week. `progress` gets the number of each day that has passed.
-    pub async fn play(self, progress: impl Fn(u64) + 'static) -> PlayedWeek {
-        let Trial { world, policy, here, doors, visits } = self;
-        let start = world.now();
+    /// The warm-up, and then `lasts`.
+    pub fn scenario(self, lasts: Duration) -> Scenario {
+        let Trial { world, policy, here, doors, mut events } = self;
         let on = world.hosts().filter(|host| host.phase.in_cluster()).map(|host| &host.name);
-        let initial_entries = on.flat_map(|host| woken_before(host, start)).collect();
-        let sleeps = |host: &HostName| policy.host(host).is_some_and(|it| it.tier != Tier::Low);
-        let hosts: Vec<HostName> = world.hosts().map(|it| it.name.clone()).filter(sleeps).collect();
-        let before = Rc::new(RefCell::new((Tally::default(), Duration::ZERO)));
-        let noted = before.clone();
-        let note = move |stage: &Simulation| {
-            let world = stage.world();
-            noted.replace((world.tally(), world.time_in_use()));
-        };
-        let visits = visits.into_iter().map(|(at, door)| (at, ScenarioEvent::Visit(door)));
-        let mut events: Vec<_> =
-            visits.chain([(WARM_UP, ScenarioEvent::Custom(Rc::new(note)))]).collect();
+        let initial_entries = on.flat_map(|host| woken_before(host, world.now())).collect();
         events.sort_by_key(|(at, _)| *at);
-        let scenario = Scenario {
+        Scenario {
             name: "the trial".into(),
             world,
             initial_entries,
@@ -156,10 +163,27 @@ impl Trial {
             mode: Mode::Act,
             here,
             doors,
-            lasts: WARM_UP + WEEK,
+            lasts: WARM_UP + lasts,
             events,
             truth: None,
+        }
+    }
+
+    /// Plays the warm-up and a week. `progress` gets the number of each day that has passed.
+    pub async fn play(mut self, progress: impl Fn(u64) + 'static) -> PlayedWeek {
+        let start = self.world.now();
+        let sleeps =
+            |host: &HostName| self.policy.host(host).is_some_and(|it| it.tier != Tier::Low);
+        let hosts: Vec<HostName> =
+            self.world.hosts().map(|it| it.name.clone()).filter(sleeps).collect();
+        let before = Rc::new(RefCell::new((Tally::default(), Duration::ZERO)));
+        let noted = before.clone();
+        let note = move |stage: &Simulation| {
+            let world = stage.world();
+            noted.replace((world.tally(), world.time_in_use()));
         };
+        self.events.push((WARM_UP, ScenarioEvent::Custom(Rc::new(note))));
+        let scenario = self.scenario(WEEK);
         let watch = Rc::new(CauseCounter::new(Box::new(progress)));
         let stage = play(scenario, &watch).await;
         let (world, (before, used_before)) = (stage.world(), before.take());
@@ -181,6 +205,19 @@ impl Trial {
             hours_in_use: hours(world.time_in_use() - used_before),
             missed: missed.filter(|it| it.from + A_START < it.until).collect(),
             failed_backups: after.backups_failed - before.backups_failed,
+        }
+    }
+}
+
+impl PlayedWeek {
+    /// The copy has stand-ins for devices, mounts and the names of disks, which the owner would
+    /// look for in vain. So a block that quotes one is told as it is in the real cluster.
+    pub fn name_real_obstacles(&mut self, home: &Home, advice: &WholeAdvice) {
+        for host in &mut self.hosts {
+            let guest = advice.guests.iter().find(|it| Some(it.vmid) == host.blocking_guest);
+            if let Some((guest, why)) = guest.and_then(|it| Some((it.vmid, it.why.as_ref()?))) {
+                host.blocked_by = Some(format!("{} {why}", home.label(guest)));
+            }
         }
     }
 }
@@ -210,6 +247,13 @@ fn armed(policy: &Policy, has_qdevice: bool, assumed: &mut Vec<String>) -> Polic
             asks_outside |= !std::mem::take(names).is_empty();
         }
     }
+    for rule in &mut policy.guests {
+        rule.ready_when = None;
+        // The recorded load stands in for the signal.
+        if let Some(InUse::Wait(settings)) = &mut rule.in_use {
+            settings.when = None;
+        }
+    }
     assumed.push(phrase!(ADVISE, "assumed/wakes"));
     assumed.extend(asks_outside.then(|| phrase!(ADVISE, "assumed/signals")));
     if has_qdevice && !policy.locates_qnetd() {
@@ -217,14 +261,6 @@ fn armed(policy: &Policy, has_qdevice: bool, assumed: &mut Vec<String>) -> Polic
         assumed.push(phrase!(ADVISE, "assumed/qnetd"));
     }
     policy
-}
-
-/// The longest of the backups that PVE still lists.
-fn longest_backup(seen: &Observation) -> Option<Duration> {
-    let backups =
-        seen.tasks.iter().filter(|it| it.kind == TaskKind::Backup && it.succeeded() == Some(true));
-    let lengths = backups.filter_map(|it| it.ended_at?.duration_since(it.started).try_into().ok());
-    lengths.max().map(|longest: Duration| longest.max(Duration::from_mins(1)))
 }
 
 /// The uses of a guest in the week after `from`.
@@ -271,7 +307,7 @@ fn memory_in_use(home: &Home, seen: &Observation) -> Vec<Value> {
 }
 
 /// The requests at a door: all the time in which what is behind it was in use.
-fn visits(home: &Home, name: &str, door: &Door, from: Timestamp) -> Vec<(Duration, String)> {
+fn visits(home: &Home, name: &str, door: &Door, from: Timestamp) -> Vec<(Duration, ScenarioEvent)> {
     let is_behind = |(vmid, look): &(&Vmid, &spot_model::ObservedGuest)| match &door.behind {
         DoorTarget::Guest(guest) => guest == *vmid,
         DoorTarget::GuestNamed(name) => look.name.as_ref() == Some(name),
@@ -283,7 +319,14 @@ fn visits(home: &Home, name: &str, door: &Door, from: Timestamp) -> Vec<(Duratio
         std::iter::successors(Some(begins), move |at| Some(*at + every))
             .take_while(move |at| *at < ends)
     });
-    times.map(|at| (WARM_UP + at.duration_since(from).unsigned_abs(), name.to_owned())).collect()
+    times
+        .map(|at| {
+            (
+                WARM_UP + at.duration_since(from).unsigned_abs(),
+                ScenarioEvent::Visit(name.to_owned()),
+            )
+        })
+        .collect()
 }
 
 /// The journal of a host that `spot` woke a day ago, so that no lease keeps it on.
@@ -304,9 +347,9 @@ struct CauseCounter {
     progress: Box<dyn Fn(u64)>,
     last: Cell<Duration>,
     /// What each host that is on has been on for since the last turn.
-    present: RefCell<Vec<(HostName, OnFor, Option<String>)>>,
+    present: RefCell<Vec<(HostName, OnFor, Option<SeenBlock>)>>,
     causes: RefCell<BTreeMap<(HostName, OnFor), Duration>>,
-    blocks: RefCell<BTreeMap<(HostName, String), Duration>>,
+    blocks: RefCell<BTreeMap<(HostName, SeenBlock), Duration>>,
 }
 
 impl CauseCounter {
@@ -322,12 +365,18 @@ impl CauseCounter {
         let longest =
             blocks.iter().filter(|((host, _), _)| *host == name).max_by_key(|(_, it)| **it);
         let longest = longest.filter(|(_, length)| **length >= Duration::from_hours(2));
-        let blocked_by = longest.map(|((_, sentence), _)| sentence.clone());
-        PlayedHost { name, hours_off: hours(off), hours_on_for, blocked_by }
+        let (blocked_by, guest) = longest.map(|((_, block), _)| block.clone()).unzip();
+        PlayedHost {
+            name,
+            hours_off: hours(off),
+            hours_on_for,
+            blocked_by,
+            blocking_guest: guest.flatten(),
+        }
     }
 }
 
-fn cause(host: &HostView) -> (HostName, OnFor, Option<String>) {
+fn cause(host: &HostView) -> (HostName, OnFor, Option<SeenBlock>) {
     use ReasonCode::*;
     let causes = host.reasons.iter().filter_map(|reason| match reason.code {
         Window | Ahead | Signal => Some(OnFor::Windows),
@@ -338,7 +387,10 @@ fn cause(host: &HostView) -> (HostName, OnFor, Option<String>) {
     });
     let (cause, block) = match (causes.min(), host.holds.first()) {
         (Some(cause), _) => (cause, None),
-        (None, Some(block)) => (OnFor::Blocked, Some(block.sentence.clone())),
+        (None, Some(block)) => {
+            let guest = block.guest.filter(|_| block.code == BlockCode::GuestStays);
+            (OnFor::Blocked, Some((block.sentence.clone(), guest)))
+        }
         (None, None) => (OnFor::Changes, None),
     };
     (host.name.clone(), cause, block)

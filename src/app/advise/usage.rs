@@ -1,12 +1,14 @@
 //! When a guest was in use, by its history.
 //!
-//! The limits of use are those of the service. A guest that its owner starts for some hours is in
-//! use for as long as it runs.
+//! What counts as load is the service's judgement, by the thresholds of the guest's rule. Without
+//! any they lie well above its own idle level, and its rule gets them. A guest that its owner
+//! starts for some hours is in use for as long as it runs.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_planner::reasons::load::{USUAL_BYTES_PER_SECOND, USUAL_PERCENT};
+use spot_planner::reasons::load::{Thresholds, USUAL_BYTES_PER_SECOND, USUAL_PERCENT};
 use spot_pve::{GuestLoad, LoadSample, SampleState};
 
 pub(super) const HALF_HOUR: Duration = Duration::from_mins(30);
@@ -18,6 +20,23 @@ const SHORT_RUN: Duration = Duration::from_hours(24);
 const SELDOM_STOPPED: f64 = 0.25;
 /// A guest that is in use for this share of its history counts as always in use.
 const ALWAYS: f64 = 0.9;
+
+/// Load is use from this multiple of the guest's idle level …
+const ABOVE_IDLE: f64 = 4.0;
+/// … or from this one, where the first would be more than the service's own limit.
+const JUST_ABOVE_IDLE: f64 = 1.5;
+/// No limit is lower than these. Music at 320 kbit/s takes 40 kB/s.
+const LOWEST_PERCENT: f64 = 5.0;
+const LOWEST_BYTES_PER_SECOND: f64 = 20_000.0;
+/// A backup may take this much longer than the longest one that PVE still lists.
+const BACKUP_SLACK: f64 = 1.25;
+
+/// From which load a guest is in use.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct OwnLimits {
+    pub percent: u32,
+    pub kilobytes_per_second: u64,
+}
 
 /// How a guest usually runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -37,6 +56,7 @@ pub(super) struct GuestUse {
     pub half_hours: Vec<(Timestamp, bool)>,
     /// The length of the newest step.
     pub step: Duration,
+    pub limits: OwnLimits,
     /// The average while it was in use.
     pub load: GuestLoad,
     /// The average while it ran.
@@ -44,7 +64,14 @@ pub(super) struct GuestUse {
 }
 
 impl GuestUse {
-    pub fn of(samples: &[LoadSample], runs_now: bool) -> GuestUse {
+    /// `stated` are the thresholds of its rule, and `jobs` the times in which it may have been
+    /// backed up or replicated.
+    pub fn of(
+        samples: &[LoadSample],
+        runs_now: bool,
+        stated: Option<Thresholds>,
+        jobs: &[Range<Timestamp>],
+    ) -> GuestUse {
         let first = samples.iter().position(|one| one.state != SampleState::Unknown);
         let samples = &samples[first.unwrap_or(samples.len())..];
         let (mut started_for_use, mut last_was_short) = short_runs(samples);
@@ -55,11 +82,13 @@ impl GuestUse {
             last_was_short = Some(false);
         }
         let idle = idle_load(samples);
+        let limits = OwnLimits::above(idle);
+        let loaded = used_steps(samples, idle, stated.unwrap_or(limits.thresholds()), jobs);
         let (mut half_hours, mut loads, mut memory) = (Vec::new(), Vec::new(), Vec::new());
-        for (sample, started) in samples.iter().zip(started_for_use) {
+        for ((sample, started), loaded) in samples.iter().zip(started_for_use).zip(loaded) {
             let mut used = false;
-            if let SampleState::Running { average, peak, memory_bytes } = sample.state {
-                used = started || is_busy(length(sample), average, peak, idle);
+            if let SampleState::Running { average, memory_bytes, .. } = sample.state {
+                used = started || loaded;
                 loads.extend(used.then_some(average));
                 memory.extend(memory_bytes.map(|bytes| bytes as f64));
             }
@@ -81,7 +110,7 @@ impl GuestUse {
         };
         let memory_bytes = mean(memory.into_iter()).map(|bytes| bytes as u64);
         let step = samples.last().map(length).unwrap_or_default();
-        GuestUse { runs, half_hours, step, load, memory_bytes }
+        GuestUse { runs, half_hours, step, limits, load, memory_bytes }
     }
 
     /// How far its history reaches back.
@@ -96,6 +125,11 @@ impl GuestUse {
 
     pub fn is_always_busy(&self) -> bool {
         self.share() >= ALWAYS
+    }
+
+    /// Whether its history shows use at some hours, and none at others.
+    pub fn is_used_at_times(&self) -> bool {
+        self.share() > 0.0 && !self.is_always_busy()
     }
 
     /// The start and end of each use.
@@ -131,37 +165,100 @@ fn short_runs(samples: &[LoadSample]) -> (Vec<bool>, Option<bool>) {
     (marks, last)
 }
 
-/// The two figures of a load, each as a multiple of its limit.
-fn levels(load: GuestLoad) -> [f64; 2] {
-    [
-        load.cpu * 100.0 / f64::from(USUAL_PERCENT),
-        load.bytes_per_second / USUAL_BYTES_PER_SECOND as f64,
-    ]
+/// The limits of the service: a percentage of the processors, and bytes a second.
+const USUAL_LIMITS: [f64; 2] = [USUAL_PERCENT as f64, USUAL_BYTES_PER_SECOND as f64];
+
+fn figures(load: GuestLoad) -> [f64; 2] {
+    [load.cpu * 100.0, load.bytes_per_second]
 }
 
-/// The usual levels while the guest is not in use.
+/// The figures while the guest is not in use: the lower quartile of those below the usual limits.
 fn idle_load(samples: &[LoadSample]) -> [f64; 2] {
     [0, 1].map(|figure| {
-        let below = |sample: &LoadSample| match sample.state {
-            SampleState::Running { average, .. } => {
-                Some(levels(average)[figure]).filter(|it| *it < 1.0)
-            }
+        let all = samples.iter().filter_map(|sample| match sample.state {
+            SampleState::Running { average, .. } => Some(figures(average)[figure]),
             SampleState::Unknown | SampleState::Stopped => None,
-        };
-        let mut all: Vec<f64> = samples.iter().filter_map(below).collect();
-        all.sort_by(f64::total_cmp);
-        all.get(all.len() / 2).copied().unwrap_or_default()
+        });
+        let mut low = Vec::from_iter(all.filter(|it| *it < USUAL_LIMITS[figure]));
+        low.sort_by(f64::total_cmp);
+        low.get(low.len() / 4).copied().unwrap_or_default()
     })
 }
 
-/// Whether a step had use. If only its busiest minute reached a limit, the average shows how long
-/// that lasted at least.
-fn is_busy(step: Duration, average: GuestLoad, peak: GuestLoad, idle: [f64; 2]) -> bool {
+impl OwnLimits {
+    fn above(idle: [f64; 2]) -> OwnLimits {
+        let lowest = [LOWEST_PERCENT, LOWEST_BYTES_PER_SECOND];
+        let [percent, bytes] = [0, 1].map(|figure| {
+            let highest = USUAL_LIMITS[figure].max(idle[figure] * JUST_ABOVE_IDLE);
+            (idle[figure] * ABOVE_IDLE).clamp(lowest[figure], highest)
+        });
+        let kilobytes_per_second = (bytes / 10_000.0).round() as u64 * 10;
+        OwnLimits { percent: percent.round() as u32, kilobytes_per_second }
+    }
+
+    fn thresholds(self) -> Thresholds {
+        Thresholds {
+            cpu_percent: Some(self.percent),
+            bytes_per_second: Some(self.kilobytes_per_second * 1_000),
+        }
+    }
+}
+
+/// What a step shows.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum StepLoad {
+    Idle,
+    Use,
+    /// Load that a backup or a replication explains.
+    Job,
+}
+
+/// For each step whether its load was use. That of a job counts only next to a use.
+fn used_steps(
+    samples: &[LoadSample],
+    idle: [f64; 2],
+    thresholds: Thresholds,
+    jobs: &[Range<Timestamp>],
+) -> Vec<bool> {
+    let steps = samples.iter().map(|sample| match busy_share(sample, idle, thresholds) {
+        None => StepLoad::Idle,
+        Some(busy) if busy <= share_of_jobs(sample, jobs) * BACKUP_SLACK => StepLoad::Job,
+        Some(_) => StepLoad::Use,
+    });
+    let steps = Vec::from_iter(steps);
+    let runs = steps.chunk_by(|one, next| *one != StepLoad::Idle && *next != StepLoad::Idle);
+    runs.flat_map(|run| std::iter::repeat_n(run.contains(&StepLoad::Use), run.len())).collect()
+}
+
+/// The share of a step for which the guest was busy at least, if that is long enough for a use. The
+/// average shows how long the load of its busiest minute has lasted.
+fn busy_share(sample: &LoadSample, idle: [f64; 2], thresholds: Thresholds) -> Option<f64> {
+    let SampleState::Running { average, peak, .. } = sample.state else { return None };
+    let (step, average, peak) = (length(sample), figures(average), figures(peak));
     let shortest = SHORTEST_USE.max(step / 12).div_duration_f64(step);
-    let figures = levels(average).into_iter().zip(levels(peak)).zip(idle);
-    figures.into_iter().any(|((average, peak), idle)| {
-        average >= 1.0 || peak >= 1.0 && (average - idle) / (peak - idle) >= shortest
-    })
+    let shares = [0, 1].into_iter().filter_map(|figure| {
+        let share = (average[figure] - idle[figure]) / (peak[figure] - idle[figure]);
+        let lasts = is_load(thresholds, peak, figure) && share >= shortest;
+        // One very busy minute hides how long the rest of a high load has lasted.
+        let is_high =
+            [thresholds, Thresholds::USUAL].iter().all(|it| is_load(*it, average, figure));
+        (lasts || is_high).then_some(share.min(1.0))
+    });
+    shares.max_by(f64::total_cmp)
+}
+
+/// Whether one of the two figures alone is load.
+fn is_load(thresholds: Thresholds, figures: [f64; 2], figure: usize) -> bool {
+    let mut alone = [0.0; 2];
+    alone[figure] = figures[figure];
+    thresholds.is_load(alone[0] / 100.0, alone[1])
+}
+
+fn share_of_jobs(sample: &LoadSample, jobs: &[Range<Timestamp>]) -> f64 {
+    let overlaps = jobs.iter().map(|job| {
+        job.end.min(sample.until).duration_since(job.start.max(sample.from)).as_secs_f64().max(0.0)
+    });
+    overlaps.sum::<f64>() / length(sample).as_secs_f64()
 }
 
 #[cfg(test)]
@@ -169,7 +266,7 @@ mod tests {
     use super::*;
 
     /// One half hour for each character: no data, stopped, idle, a spike of a minute, ten busy
-    /// minutes, busy, and a download without load on the processors.
+    /// minutes, busy, music, and a download without load on the processors.
     fn history(text: &str) -> Vec<LoadSample> {
         let load = |cpu, bytes_per_second| GuestLoad { cpu, bytes_per_second };
         let running = |average, peak| SampleState::Running { average, peak, memory_bytes: None };
@@ -181,6 +278,7 @@ mod tests {
                 '!' => running(load(0.03, 100.0), load(0.6, 900.0)),
                 't' => running(load(0.07, 100.0), load(0.2, 900.0)),
                 '#' => running(load(0.4, 100.0), load(0.9, 900.0)),
+                'm' => running(load(0.01, 4e4), load(0.02, 6e4)),
                 _ => running(load(0.01, 3e6), load(0.02, 5e6)),
             };
             let from = Timestamp::UNIX_EPOCH + HALF_HOUR * at;
@@ -190,7 +288,7 @@ mod tests {
     }
 
     fn judged(text: &str, runs_now: bool) -> (String, RunPattern) {
-        let found = GuestUse::of(&history(text), runs_now);
+        let found = GuestUse::of(&history(text), runs_now, None, &[]);
         (
             found.half_hours.iter().map(|(_, used)| if *used { '#' } else { '-' }).collect(),
             found.runs,
@@ -200,6 +298,28 @@ mod tests {
     #[test]
     fn load_is_use_unless_it_lasts_only_a_minute() {
         assert_eq!(judged("  ..!.t.#.n.", true), ("----#-#-#-".into(), RunPattern::WithItsHost));
+    }
+
+    #[test]
+    fn music_is_use_of_a_guest_that_is_otherwise_quiet() {
+        assert_eq!(judged("...mm...", true).0, "---##---");
+        let limits = GuestUse::of(&history("...mm..."), true, None, &[]).limits;
+        assert_eq!(limits, OwnLimits { percent: 5, kilobytes_per_second: 20 });
+    }
+
+    #[test]
+    fn the_thresholds_of_a_rule_count_in_the_history_too() {
+        let only_traffic = Thresholds { cpu_percent: None, bytes_per_second: Some(1_000_000) };
+        let found = GuestUse::of(&history("..#.m.n."), true, Some(only_traffic), &[]);
+        assert_eq!(found.periods().count(), 1);
+    }
+
+    #[test]
+    fn the_load_of_a_backup_prolongs_a_use_and_is_none_itself() {
+        let at = |step: u32| Timestamp::UNIX_EPOCH + HALF_HOUR * step;
+        let found =
+            GuestUse::of(&history("..nn...##n..n."), true, None, &[at(2)..at(4), at(9)..at(10)]);
+        assert_eq!(Vec::from_iter(found.periods()), [(at(7), at(10)), (at(12), at(13))]);
     }
 
     #[test]

@@ -32,6 +32,15 @@ pub(super) fn half_hour(at: Timestamp, zone: &TimeZone) -> usize {
         + count(local.minute()) / 30
 }
 
+/// `Mon-Wed,Fri` for these days, which are in order.
+pub(super) fn day_names(days: &[usize]) -> String {
+    let runs = days.chunk_by(|day, next| day + 1 == *next).map(|run| match run {
+        [first, _, .., last] => format!("{}-{}", DAYS[*first], DAYS[*last]),
+        few => Vec::from_iter(few.iter().map(|day| DAYS[*day])).join(","),
+    });
+    Vec::from_iter(runs).join(",")
+}
+
 /// These half hours, and those up to `by` before and after them.
 fn widened(all: &HalfHours, by: usize) -> HalfHours {
     all.iter().flat_map(|at| (0..=2 * by).map(move |step| (at + WEEK + step - by) % WEEK)).collect()
@@ -105,12 +114,7 @@ impl WeeklyWindow {
         if self.days.len() == DAYS.len() {
             return time;
         }
-        let named = |run: &[usize]| match run {
-            [first, _, .., last] => format!("{}-{}", DAYS[*first], DAYS[*last]),
-            few => Vec::from_iter(few.iter().map(|day| DAYS[*day])).join(","),
-        };
-        let runs = self.days.chunk_by(|day, next| day + 1 == *next);
-        format!("{} {time}", Vec::from_iter(runs.map(named)).join(","))
+        format!("{} {time}", day_names(&self.days))
     }
 
     /// `10h30m`

@@ -1,32 +1,42 @@
 //! `spot advise`: its options, and the order of its parts.
 //!
-//! Each part is printed as soon as it is known, so that the questions at a terminal follow the
-//! picture that they are about. Without a terminal, and with `--yes` or `--json`, nothing is asked.
+//! At a terminal the proposal is one screen, whose lines can be changed until it is accepted.
+//! Without a terminal, and with `--yes` or `--json`, nothing is asked.
 
+mod agreement;
 mod asking;
 mod drawing;
+mod options;
 mod report;
+mod review;
+mod saving;
+mod screen;
 
-use std::io::{IsTerminal, Write};
+use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 
+pub use agreement::{AcceptedAdvice, Agreement};
 use anyhow::anyhow;
-pub use asking::Preference;
+use asking::{Interview, ScreenReply};
 use clap::Args;
 use jiff::tz::TimeZone;
-use report::{PolicyPart, Report, SavingsPart};
+pub use options::AdviseAnswers;
+use report::{NextStep, PolicyPart, Report};
+use review::Review;
+use saving::ConfigAdditions;
+use screen::AdviceScreen;
 use spot_backend::RealClock;
-use spot_messages::{advice, list, phrase};
-use spot_model::{HostName, Mode};
+use spot_messages::{advice, phrase};
+use spot_model::Mode;
 use spot_planner::status::Price;
 use spot_pve::{Survey, TlsTransport};
 
 use super::output::{self, Console};
-use super::questions::Prompter;
+use super::questions::{Progress, Prompter};
 use super::{Exit, OutputArgs, check, connect, files};
-use crate::advise::savings::Tariff;
-use crate::advise::trial::Trial;
-use crate::advise::{Home, Setting, choices, needs, proposal, reading, votes};
+use crate::advise::answers::Answers;
+use crate::advise::reading::{self, ReadingStep};
+use crate::advise::{Home, Setting, WholeAdvice};
 use crate::config::Config;
 use crate::io::policy_source::{PolicyOrigin, PolicyRevision, read_folder};
 use crate::journal::Journal;
@@ -34,21 +44,13 @@ use crate::journal::Journal;
 #[derive(Debug, Default, Args)]
 pub struct AdviseArgs {
     /// Judge this policy file or folder instead of proposing one
-    #[arg(long, value_name = "PATH", conflicts_with_all = ["choose", "write"])]
+    #[arg(long, value_name = "PATH")]
+    #[arg(conflicts_with_all = ["choose", "off", "move_by", "serves", "needed_by", "door", "write"])]
     pub policy: Option<PathBuf>,
-    /// What happens to guests that keep a host on: move, replicate, restart, stop, move-once or
-    /// keep. Without GUESTS it applies to all for which it is possible and harmless, and the first
-    /// one counts
-    #[arg(long, value_name = "[GUESTS=]CHOICE")]
-    pub choose: Vec<Preference>,
-    /// What a host draws when it is idle; once for each host
-    #[arg(long, value_name = "HOST=WATTS", value_parser = asking::host_watts)]
-    pub watts: Vec<(HostName, f64)>,
-    /// The price of a kWh, such as "0.32 EUR" [default: that of spot.yaml]
-    #[arg(long, value_name = "PRICE", value_parser = asking::price)]
-    pub price: Option<Price>,
-    /// Save the policy, and keep a copy of the file that it replaces [default: the present policy
-    /// file]
+    #[command(flatten)]
+    pub answers: AdviseAnswers,
+    /// Save the policy, and keep a copy of the file that it replaces; a price and doors go into
+    /// spot.yaml [default: the present policy file]
     #[arg(long, value_name = "FILE")]
     pub write: Option<Option<PathBuf>>,
     #[command(flatten)]
@@ -57,16 +59,88 @@ pub struct AdviseArgs {
 
 /// What the advice for a real cluster and that for the demo's differ in.
 pub struct Occasion {
+    /// That of `spot.yaml`.
     pub price: Option<Price>,
+    /// Then a price that the owner types is not saved.
+    pub price_follows_signal: bool,
     pub mode: Mode,
-    /// The number of the present policy's files.
-    pub policy_files: usize,
     /// Where the policy would be written.
     pub file: Option<PathBuf>,
-    pub may_ask: bool,
+    /// `spot.yaml`, unless the policy is written for another place.
+    pub config_file: Option<PathBuf>,
+    /// The proposal is taken without a question.
+    pub yes: bool,
 }
 
-pub async fn advise(config: &Config, args: &AdviseArgs, yes: bool) -> anyhow::Result<Exit> {
+/// An advice as the owner has left it.
+struct Consultation {
+    answers: Answers,
+    review: Review,
+    /// `None` if nobody was asked.
+    is_accepted: Option<bool>,
+}
+
+/// What was saved.
+struct SavedAdvice {
+    kept: Option<PathBuf>,
+    changed_config: bool,
+    /// What the owner must write into `spot.yaml` by hand.
+    left_to_do: Option<NextStep>,
+}
+
+pub async fn advise(
+    config: &Config,
+    config_file: &Path,
+    args: &AdviseArgs,
+    yes: bool,
+) -> anyhow::Result<Exit> {
+    let (home, occasion) = read_home(config, config_file, args, yes).await?;
+    give(home, args, occasion).await
+}
+
+/// The advice as a step of another command: one screen, and the policy is saved once it is
+/// accepted, which `yes` does in advance.
+pub async fn agree(
+    config: &Config,
+    config_file: &Path,
+    answers: &AdviseAnswers,
+    yes: bool,
+) -> anyhow::Result<Agreement> {
+    let args = AdviseArgs { answers: answers.clone(), write: Some(None), ..AdviseArgs::default() };
+    let (home, occasion) = read_home(config, config_file, &args, yes).await?;
+    let home = home.with_rules_for_tags().map_err(anyhow::Error::msg)?;
+    let console = Console::stdout(home.now()).in_zone(home.zone.clone());
+    show(drawing::gaps(&console, &home.findings.gaps))?;
+    let Consultation { answers, review, is_accepted } =
+        consult(&console, &home, &args, &occasion).await?;
+    if is_accepted.is_none() {
+        show(AdviceScreen::of(&console, &home, &review, &answers.tariff).drawn(&console, false))?;
+    }
+    if answers.takes_proposal && !review.lets_a_host_sleep() {
+        return Ok(Agreement::NoHostCanSleep);
+    }
+    let Some(file) = occasion.file.as_ref().filter(|_| is_accepted.unwrap_or(yes)) else {
+        return Ok(Agreement::Declined);
+    };
+    let saved = save(&home, &review, &answers, &occasion, file)?;
+    show(drawing::written(&console, file, &saved, &occasion))?;
+    show(drawing::next_steps(&console, saved.left_to_do.as_slice()))?;
+    Ok(Agreement::Accepted(AcceptedAdvice::of(
+        &home,
+        &review,
+        answers.mover,
+        file,
+        saved.changed_config,
+    )))
+}
+
+/// Reads the cluster, and the policy that is to be replaced or judged.
+async fn read_home(
+    config: &Config,
+    config_file: &Path,
+    args: &AdviseArgs,
+    yes: bool,
+) -> anyhow::Result<(Home, Occasion)> {
     let (revision, policy) = match &args.policy {
         Some(path) => (read_folder(path), Some(check::load_policy(path)?)),
         None => {
@@ -86,7 +160,8 @@ pub async fn advise(config: &Config, args: &AdviseArgs, yes: bool) -> anyhow::Re
         connect::backend(config, policy.as_ref(), RealClock::new(true))?.only_reading();
     let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
     let survey = Survey::new(transport, config.access.token.clone());
-    let findings = reading::read(&mut backend, &survey, policy.as_ref(), &output::remark).await;
+    let findings =
+        reading::read(&mut backend, &survey, policy.as_ref(), &progress_of_reading()).await;
     let mut findings = findings.map_err(|seen| anyhow!(check::why_no_answer(&seen)))?;
     config.beside.describe(&mut findings.seen);
     // It knows the boot times, and where guests belong; the advice works without it.
@@ -100,15 +175,38 @@ pub async fn advise(config: &Config, args: &AdviseArgs, yes: bool) -> anyhow::Re
             .unwrap_or(TimeZone::UTC),
     };
     let home = Home::new(findings, &revision.files, setting).map_err(anyhow::Error::msg)?;
+    let is_in_force = file == usual_file(&config.policies, &revision).ok();
     let occasion = Occasion {
         // A price that follows a signal has no figure here.
         price: config.price.clone().filter(|_| config.price_signal.is_none()),
+        price_follows_signal: config.price_signal.is_some(),
         mode: config.mode,
-        policy_files: revision.files.len(),
         file,
-        may_ask: !yes,
+        config_file: is_in_force.then(|| config_file.to_owned()),
+        yes,
     };
-    give(&home, args, occasion).await
+    Ok((home, occasion))
+}
+
+/// Shows each step of the reading, until it is dropped.
+pub fn progress_of_reading() -> impl Fn(ReadingStep<'_>) {
+    let shown: RefCell<Option<Progress>> = RefCell::default();
+    move |step| match step {
+        ReadingStep::Sentence(sentence) => {
+            drop(shown.take());
+            shown.replace(Some(Progress::start(sentence)));
+        }
+        ReadingStep::Histories { done, all } => {
+            if done == 1 {
+                drop(shown.take());
+                shown.replace(Some(Progress::of_steps(
+                    &phrase!(ADVISE, "reads/history", all),
+                    all as u64,
+                )));
+            }
+            shown.borrow().iter().for_each(Progress::advance);
+        }
+    }
 }
 
 /// `file`, unless it would stand beside the present policy and define every host twice.
@@ -141,81 +239,60 @@ fn usual_file(origin: &PolicyOrigin, revision: &PolicyRevision) -> anyhow::Resul
     Err(anyhow!("{why}; {remedy}"))
 }
 
+fn show(text: String) -> anyhow::Result<()> {
+    Ok(output::raw(text.as_bytes())?)
+}
+
 /// Gives the advice for a home that has been read.
-pub async fn give(home: &Home, args: &AdviseArgs, occasion: Occasion) -> anyhow::Result<Exit> {
+pub async fn give(home: Home, args: &AdviseArgs, occasion: Occasion) -> anyhow::Result<Exit> {
+    let home = match args.policy {
+        None => home.with_rules_for_tags().map_err(anyhow::Error::msg)?,
+        Some(_) => home,
+    };
     let console = Console::stdout(home.now()).in_zone(home.zone.clone());
-    let show = |text: String| if args.look.json { Ok(()) } else { output::raw(text.as_bytes()) };
-    let mut ask = Prompter::new(!occasion.may_ask || args.look.json);
-    let (proposes, sleepers) = (args.policy.is_none(), home.sleepers());
-    if let Some((host, _)) = args.watts.iter().find(|(host, _)| !sleepers.contains(&host)) {
-        anyhow::bail!(phrase!(ADVISE, "watts/unknown", host, known = list(&sleepers)));
-    }
-    let watts = args.watts.iter().cloned().collect();
-    let mut tariff = Tariff { watts, price: args.price.clone().or(occasion.price.clone()) };
-
-    let (votes, mut needs) = (votes::of(home), needs::of(home, &Default::default()));
-    let mut stuck = choices::stuck(home, &needs, &votes.may_sleep);
-    let answered = asking::apply(home, &args.choose, &mut stuck)?;
+    let show = |text: String| if args.look.json { Ok(()) } else { show(text) };
     show(drawing::gaps(&console, &home.findings.gaps))?;
-    show(drawing::needs(&console, &needs))?;
-    show(drawing::votes(&console, &votes))?;
-    if ask.is_interactive() && !votes.may_sleep.is_empty() {
-        show("\n".into())?;
-        asking::tariff(&mut ask, home, &votes.may_sleep, &mut tariff)?;
+    let Consultation { answers, review, is_accepted } =
+        consult(&console, &home, args, &occasion).await?;
+    if is_accepted.is_none() {
+        show(drawing::details(&console, &home, &review))?;
+        show(AdviceScreen::of(&console, &home, &review, &answers.tariff).drawn(&console, false))?;
     }
-    let groups = |stuck: &[choices::StuckGuest]| choices::groups(home, &needs, &tariff, stuck);
-    if ask.is_interactive() && proposes && stuck.len() > answered.len() {
-        show(drawing::guests_title(&console))?;
-        asking::choices(&mut ask, &console, &groups, &answered, &mut stuck)?;
-    } else if !votes.may_sleep.is_empty() {
-        show(drawing::guests(&console, &groups(&stuck), proposes && stuck.len() > answered.len()))?;
-    }
-    let guests = groups(&stuck);
-
-    let (mut policy, mut proposed) = (home.policy.clone(), None);
-    if proposes {
-        needs = needs::of(home, &choices::moved(&stuck));
-        let proposal = proposal::of(home, &needs, &stuck, &tariff).map_err(anyhow::Error::msg)?;
-        let (count, mut notes) = (occasion.policy_files, proposal.notes);
-        notes.extend((count > 1).then(|| phrase!(ADVISE, "changed/merged", count)));
-        let part = PolicyPart { text: proposal.text, notes, written: None, kept: None };
-        show(drawing::policy(&console, &part))?;
-        (policy, proposed) = (proposal.policy, Some(part));
-    }
-
-    let (trial, mut assumed) = Trial::of(home, &policy, &stuck).map_err(anyhow::Error::msg)?;
-    output::remark(&format!("\n{}", phrase!(ADVISE, "plays")));
-    let savings = SavingsPart::of(trial.play(show_day).await, &policy, &tariff);
-    assumed.splice(0..0, tariff.assumptions(&policy, &Vec::from_iter(&votes.may_sleep)));
-    show(drawing::savings(&console, home, &savings, &assumed))?;
-
-    if let (Some(part), Some(file)) = (&mut proposed, &occasion.file) {
-        let question = format!("\n{}", phrase!(ADVISE, "ask/write", file = file.display()));
-        if args.write.is_some()
-            || ask.is_interactive() && ask.decide("--write", &question, None)? == Some(true)
-        {
-            part.kept = write(file, &part.text)?;
-            part.written = Some(file.clone());
-            show(drawing::written(&console, part))?;
+    let (mut policy, mut next_steps) = (None, Vec::new());
+    if let Some(proposal) = &review.advice.proposal {
+        let (text, notes) = (proposal.text.clone(), proposal.notes.clone());
+        let part = policy.insert(PolicyPart { text, notes, written: None, kept: None });
+        match occasion.file.as_ref().filter(|_| is_accepted.unwrap_or(args.write.is_some())) {
+            Some(file) => {
+                let saved = save(&home, &review, &answers, &occasion, file)?;
+                show(drawing::written(&console, file, &saved, &occasion))?;
+                (part.written, part.kept) = (Some(file.clone()), saved.kept);
+                next_steps.extend(saved.left_to_do);
+            }
+            None if review.advice.votes.may_sleep.is_empty() => {}
+            None => next_steps.push(step_that_saves(&answers, &occasion)),
+        }
+        if !answers.takes_proposal && review.advice.has_open_guests() {
+            let sentence = phrase!(ADVISE, "next/proposal");
+            next_steps.insert(0, NextStep { sentence, commands: vec!["spot advise --yes".into()] });
+        }
+        if is_accepted != Some(false) {
+            next_steps.extend(report::next_steps(&home, &review, answers.mover, occasion.mode));
         }
     }
-    let unsaved = proposed.as_ref().is_some_and(|it| it.written.is_none());
-    let write = unsaved.then(|| report::write_command(&guests, &tariff, occasion.file.is_none()));
-    let next_steps = match proposes {
-        true => report::next_steps(home, &policy, &votes, &guests, (write, occasion.mode)),
-        false => Vec::new(),
-    };
     show(drawing::next_steps(&console, &next_steps))?;
     if args.look.json {
+        let Review { advice, summary, groups, savings, assumed } = review;
         output::json(&Report {
             version: 1,
             cluster: home.findings.seen.cluster.clone(),
             at: home.now(),
             timezone: home.zone.iana_name().map(str::to_owned),
-            hosts: needs,
-            votes,
-            guests,
-            policy: proposed,
+            summary,
+            hosts: advice.needs,
+            votes: advice.votes,
+            guests: groups,
+            policy,
             savings,
             assumed,
             next_steps,
@@ -225,22 +302,91 @@ pub async fn give(home: &Home, args: &AdviseArgs, occasion: Occasion) -> anyhow:
     Ok(Exit::Success)
 }
 
-/// At a terminal the days replace each other on one line.
-fn show_day(day: u64) {
-    let mut out = std::io::stderr();
-    if out.is_terminal() {
-        let end = if day == 7 { "\n" } else { "" };
-        // Progress that cannot be shown is no reason to stop.
-        let _ = write!(out, "\r{}{end}", phrase!(ADVISE, "plays/day", day));
+fn step_that_saves(answers: &Answers, occasion: &Occasion) -> NextStep {
+    let file = if occasion.file.is_none() { " FILE" } else { "" };
+    let command = format!("spot advise{} --write{file}", options::as_options(answers));
+    NextStep { sentence: phrase!(ADVISE, "next/write"), commands: vec![command] }
+}
+
+/// Makes the advice. At a terminal it is shown and changed until the owner accepts it or gives up.
+async fn consult(
+    console: &Console,
+    home: &Home,
+    args: &AdviseArgs,
+    occasion: &Occasion,
+) -> anyhow::Result<Consultation> {
+    let mut ask = Prompter::new(occasion.yes || args.look.json);
+    let asks = ask.is_interactive() && args.policy.is_none();
+    let mut answers = args.answers.resolve(home, asks || occasion.yes, occasion.price.as_ref())?;
+    if asks {
+        Interview { ask: &mut ask, home, answers: &mut answers }.before_the_proposal()?;
+    }
+    let advice = match args.policy {
+        None => WholeAdvice::proposing(home, &answers).map_err(anyhow::Error::msg)?,
+        Some(_) => WholeAdvice::judging(home),
+    };
+    let mut review = Review::of(home, &answers, advice).await?;
+    if !asks {
+        return Ok(Consultation { answers, review, is_accepted: None });
+    }
+    loop {
+        let screen = AdviceScreen::of(console, home, &review, &answers.tariff);
+        show(screen.drawn(console, true))?;
+        let may_save = review.lets_a_host_sleep() && home.may_save().is_ok();
+        let question = match occasion.file.as_ref().filter(|_| may_save) {
+            Some(file) => phrase!(ADVISE, "ask/line/save", file = file.display()),
+            None => phrase!(ADVISE, "ask/line/end"),
+        };
+        let mut changed = answers.clone();
+        let mut interview = Interview { ask: &mut ask, home, answers: &mut changed };
+        match interview.reply(&format!("\n{question}"), &screen.lines())? {
+            ScreenReply::Accept => {
+                return Ok(Consultation { answers, review, is_accepted: Some(may_save) });
+            }
+            ScreenReply::Quit => {
+                return Ok(Consultation { answers, review, is_accepted: Some(false) });
+            }
+            ScreenReply::Details => show(drawing::details(console, home, &review))?,
+            ScreenReply::Change(line) => {
+                interview.change(&line, &review)?;
+                match WholeAdvice::proposing(home, &changed) {
+                    Ok(advice) => {
+                        (review, answers) = (Review::of(home, &changed, advice).await?, changed)
+                    }
+                    Err(why) => output::remark(&phrase!(ADVISE, "ask/line/refused", why)),
+                }
+            }
+        }
     }
 }
 
-/// Writes the policy, and returns where the file that it replaces is kept.
-fn write(file: &Path, text: &str) -> anyhow::Result<Option<PathBuf>> {
-    if let Some(folder) = file.parent().filter(|it| !it.as_os_str().is_empty()) {
-        files::folder(folder, 0o755)?;
-    }
-    let kept = file.is_file().then(|| files::keep(file)).transpose()?;
-    files::put(file, text, 0o644)?;
-    Ok(kept)
+fn save(
+    home: &Home,
+    review: &Review,
+    answers: &Answers,
+    occasion: &Occasion,
+    file: &Path,
+) -> anyhow::Result<SavedAdvice> {
+    home.may_save().map_err(anyhow::Error::msg)?;
+    let proposal = review.advice.proposal.as_ref().expect("only a proposal is saved");
+    let kept = saving::write_policy(file, &proposal.text)?;
+    let has_new_price = answers.tariff.price != occasion.price && !occasion.price_follows_signal;
+    let price = has_new_price.then(|| answers.tariff.price_text());
+    let additions = ConfigAdditions { price, doors: &review.advice.doors };
+    let commands = additions.lines();
+    let sentence = match occasion.config_file.as_ref() {
+        _ if commands.is_empty() => {
+            return Ok(SavedAdvice { kept, changed_config: false, left_to_do: None });
+        }
+        Some(config_file) => match additions.write(config_file) {
+            Ok(()) => return Ok(SavedAdvice { kept, changed_config: true, left_to_do: None }),
+            Err(why) => phrase!(ADVISE, "next/config/failed", why = format!("{why:#}")),
+        },
+        None => phrase!(ADVISE, "next/config"),
+    };
+    Ok(SavedAdvice {
+        kept,
+        changed_config: false,
+        left_to_do: Some(NextStep { sentence, commands }),
+    })
 }

@@ -176,7 +176,7 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
         votes(&config, &draft, args, &mut ask).await?;
     }
     // The files are written, so nothing from here on is a failure of the command.
-    if let Err(why) = offer_advice(&config, &mut ask).await {
+    if let Err(why) = offer_advice(&config, &places.config, &mut ask).await {
         say(&phrase!(ADVISE, "offer/failed", why = format!("{why:#}")));
     }
     let start = match hints::unit(&places.config).filter(|_| hints::uses_systemd()) {
@@ -189,10 +189,14 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
 }
 
 /// The first policy only guesses the hours, and lets no guest with a local disk leave.
-async fn offer_advice(config: &Config, ask: &mut Prompter) -> anyhow::Result<()> {
+async fn offer_advice(
+    config: &Config,
+    file: &std::path::Path,
+    ask: &mut Prompter,
+) -> anyhow::Result<()> {
     let question = format!("\n{}", phrase!(ADVISE, "ask/offer"));
     if ask.is_interactive() && ask.decide("", &question, None)? == Some(true) {
-        advise(config, &AdviseArgs::default(), false).await?;
+        advise(config, file, &AdviseArgs::default(), false).await?;
     } else {
         say(&format!("\n{}", phrase!(ADVISE, "offer/later")));
     }

@@ -53,7 +53,7 @@ const UNREAD: &str = "----------------------------------------------------------
 const UNREAD_URL: &str = "https://unread.invalid/unread";
 
 /// Longer currencies would not fit in tables.
-const LONGEST_CURRENCY: usize = 8;
+pub const LONGEST_CURRENCY: usize = 8;
 /// The maximum duration of a check; later answers would be too old for a power-off.
 const CHECKS_WITHIN: Duration = Duration::from_secs(30);
 

@@ -10,7 +10,7 @@ use spot_model::HostName;
 use spot_sim::World;
 
 const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
-const ZONE: &str = "Europe/Berlin";
+pub const ZONE: &str = "Europe/Berlin";
 
 pub struct DrawnHome {
     pub regular: bool,
@@ -63,7 +63,7 @@ fn mac(host: usize) -> String {
     format!("a8:a1:59:00:00:0{}", host + 1)
 }
 
-fn clock(minutes: usize) -> String {
+pub fn clock(minutes: usize) -> String {
     format!("{:02}:{:02}", minutes / 60, minutes % 60)
 }
 

@@ -1,169 +1,184 @@
-//! The owner's answers to `spot advise`: from its options, or from questions at a terminal.
+//! The questions of `spot advise` at a terminal: the few that come before the proposal, and those
+//! that change one of its lines.
 
-use std::collections::BTreeSet;
-use std::str::FromStr;
-
-use spot_messages::{advice, phrase};
+use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
-use spot_planner::status::Price;
-use spot_policy::scalars;
 
-use super::drawing;
-use crate::advise::Home;
-use crate::advise::choices::{ChoiceKind, GuestGroup, StuckGuest};
-use crate::advise::savings::Tariff;
-use crate::cli::output::{self, Console};
-use crate::cli::parse;
+use super::options::{self, NONE, or_none};
+use super::review::Review;
+use super::screen::ScreenLine;
+use crate::advise::answers::{Answers, ChoiceKind, HostHours, Mover};
+use crate::advise::choices::{Care, StuckGuest};
+use crate::advise::dependencies::{self, DeclaredNeeds};
+use crate::advise::roles::EssentialRole;
+use crate::advise::{Home, doors, needs, prices, votes};
+use crate::cli::output;
 use crate::cli::questions::{Prompt, Prompter};
 
-/// The answer that takes a group apart.
-const EACH: &str = "each";
-
-/// One `--choose`.
-#[derive(Clone, Debug)]
-pub struct Preference {
-    /// By number or name; none means all.
-    guests: Vec<String>,
-    choice: ChoiceKind,
+/// What the owner says to the screen.
+pub enum ScreenReply {
+    Accept,
+    Change(ScreenLine),
+    Details,
+    Quit,
 }
 
-impl FromStr for Preference {
-    type Err = String;
+/// The questions about one home, whose answers go to `answers`.
+pub struct Interview<'a> {
+    pub ask: &'a mut Prompter,
+    pub home: &'a Home,
+    pub answers: &'a mut Answers,
+}
 
-    fn from_str(text: &str) -> Result<Preference, String> {
-        let (guests, choice) = text.rsplit_once('=').map_or((None, text), |(a, b)| (Some(a), b));
-        let guests = guests.into_iter().flat_map(|it| it.split(',')).map(|it| it.trim().to_owned());
-        Ok(Preference { guests: guests.collect(), choice: choice.trim().parse()? })
+impl Interview<'_> {
+    /// Asks for what the cluster cannot tell: hours without a history, and the server of a storage.
+    pub fn before_the_proposal(&mut self) -> anyhow::Result<()> {
+        let (home, may_sleep) = (self.home, votes::of(self.home).may_sleep);
+        let all = needs::of(home, self.answers, &Default::default()).into_iter();
+        let unknown =
+            all.filter(|it| !it.enough_history && may_sleep.contains(&it.name)).map(|it| it.name);
+        let unknown = unknown.filter(|host| !self.answers.hours.contains_key(host));
+        let hosts = Vec::from_iter(unknown.filter(|host| !needs::has_own_hours(home, host)));
+        if !hosts.is_empty() {
+            let text = phrase!(ADVISE, "ask/hours/unknown", hosts = list(&hosts));
+            let hours = self.text(&text, &HostHours::AT_NIGHT.to_string(), str::parse)?;
+            self.answers.hours.extend(hosts.into_iter().map(|host| (host, hours)));
+        }
+        for storage in dependencies::storages(home).into_iter().filter(|_| !home.was_advised) {
+            let is_known = self.answers.servers.contains_key(&storage.name)
+                || dependencies::certain_server(home, storage).is_some();
+            if !is_known && !may_sleep.is_empty() {
+                self.change_server(&storage.name)?;
+            }
+        }
+        Ok(())
     }
-}
 
-/// `host2=45`
-pub fn host_watts(text: &str) -> Result<(HostName, f64), String> {
-    let (host, figure) = text.split_once('=').ok_or("it must be HOST=WATTS")?;
-    Ok((parse::host(host)?, watts(figure)?))
-}
+    /// `question` says what Enter does.
+    pub fn reply(&mut self, question: &str, lines: &[ScreenLine]) -> anyhow::Result<ScreenReply> {
+        let reply = self.ask.optional(question, |text| match text.to_lowercase().as_str() {
+            "y" | "yes" => Ok(ScreenReply::Accept),
+            "d" | "details" => Ok(ScreenReply::Details),
+            "q" | "quit" | "n" | "no" => Ok(ScreenReply::Quit),
+            number => {
+                let line =
+                    number.parse::<usize>().ok().and_then(|it| lines.get(it.checked_sub(1)?));
+                line.cloned()
+                    .map(ScreenReply::Change)
+                    .ok_or_else(|| phrase!(ADVISE, "ask/line/odd", last = lines.len()))
+            }
+        });
+        Ok(reply?.unwrap_or(ScreenReply::Accept))
+    }
 
-fn watts(text: &str) -> Result<f64, String> {
-    scalars::watts(text).map_err(|fault| format!("{}; {}", fault.message, fault.help))
-}
-
-/// `0.32`, `0,32 EUR`, `32 ct`
-pub fn price(text: &str) -> Result<Price, String> {
-    let (amount, currency) = text.trim().split_once(' ').unwrap_or((text.trim(), ""));
-    let amount = scalars::decimal(amount).and_then(|it| it.parse::<f64>().ok());
-    let amount =
-        amount.filter(|it| (0.0..1e6).contains(it) && !currency.contains(char::is_numeric));
-    let amount = amount.ok_or_else(|| phrase!(ADVISE, "price/odd", text))?;
-    let (millionths, currency) = match currency.trim() {
-        "ct" | "cent" | "cents" => (amount * 1e4, ""),
-        currency => (amount * 1e6, currency),
-    };
-    Ok(Price { per_kwh_millionths: millionths.round() as u64, currency: currency.into() })
-}
-
-/// Applies the options, those that name guests first. Returns the guests that have their answer.
-pub fn apply(
-    home: &Home,
-    preferences: &[Preference],
-    stuck: &mut [StuckGuest],
-) -> anyhow::Result<BTreeSet<Vmid>> {
-    let mut answered = BTreeSet::new();
-    for Preference { guests, choice } in preferences {
-        for guest in guests {
-            let is_meant = |one: &&mut StuckGuest| {
-                let name = home.findings.seen.guests[&one.vmid].name.as_ref();
-                one.vmid.to_string() == *guest || name == Some(guest)
-            };
-            let meant: Vec<&mut StuckGuest> = stuck.iter_mut().filter(is_meant).collect();
-            let (why, remedy) = advice!(ADVISE, "choice/no_guest", guest);
-            anyhow::ensure!(!meant.is_empty(), "{why}; {remedy}");
-            for one in meant {
-                let (guest, possible) = (home.label(one.vmid), words(&one.possible));
-                let (why, remedy) = advice!(ADVISE, "choice/impossible", choice, guest, possible);
-                anyhow::ensure!(one.possible.contains(choice), "{why}; {remedy}");
-                one.chosen = *choice;
-                answered.insert(one.vmid);
+    pub fn change(&mut self, line: &ScreenLine, review: &Review) -> anyhow::Result<()> {
+        match line {
+            ScreenLine::Host(host) => self.change_host(host, review),
+            ScreenLine::Guest(vmid) => self.change_guest(*vmid, review),
+            ScreenLine::Storage(name) => self.change_server(name),
+            ScreenLine::Price => {
+                let present = self.answers.tariff.price_text();
+                let price = self
+                    .ask
+                    .optional(&phrase!(ADVISE, "ask/price", price = present), options::price)?;
+                self.answers.tariff.price = price.or(self.answers.tariff.price.take());
+                Ok(())
             }
         }
     }
-    for Preference { choice, .. } in preferences.iter().filter(|it| it.guests.is_empty()) {
-        for one in stuck
-            .iter_mut()
-            .filter(|one| one.possible.contains(choice) && !one.delicate.contains(choice))
+
+    fn text<T>(
+        &mut self,
+        text: &str,
+        proposal: &str,
+        read: impl Fn(&str) -> Result<T, String>,
+    ) -> anyhow::Result<T> {
+        let question = Prompt { flag: "", text, given: None, proposal: Some(proposal) };
+        Ok(self.ask.text(question, read)?.expect("a terminal gives an answer"))
+    }
+
+    fn change_host(&mut self, host: &HostName, review: &Review) -> anyhow::Result<()> {
+        let present = review.advice.needs.iter().find(|it| it.name == *host).map(|it| it.hours);
+        let present = present.unwrap_or(HostHours::History).to_string();
+        let hours = self.text(&phrase!(ADVISE, "ask/hours", host), &present, str::parse)?;
+        self.answers.hours.insert(host.clone(), hours);
+        let assumed = self.answers.tariff.saved_watts(&self.home.policy, host);
+        let watts = self
+            .ask
+            .optional(&phrase!(ADVISE, "ask/watts", host, watts = assumed), options::watts)?;
+        self.answers.tariff.watts.extend(watts.map(|watts| (host.clone(), watts)));
+        Ok(())
+    }
+
+    fn change_server(&mut self, storage: &str) -> anyhow::Result<()> {
+        let home = self.home;
+        let server = dependencies::storages(home).into_iter().find(|it| it.name == storage);
+        let server = server.map(|it| it.server.as_str()).unwrap_or_default();
+        let present = DeclaredNeeds::of(home, self.answers).server_of(storage);
+        let text = phrase!(ADVISE, "ask/server", storage, server);
+        let present = or_none(present.map(|vmid| home.short_name(vmid)));
+        let guest = self.text(&text, &present, |text| options::guest_or_none(home, text))?;
+        self.answers.servers.insert(storage.into(), guest);
+        Ok(())
+    }
+
+    fn change_guest(&mut self, vmid: Vmid, review: &Review) -> anyhow::Result<()> {
+        let Some(guest) = review.advice.guests.iter().find(|it| it.vmid == vmid) else {
+            return Ok(());
+        };
+        let group = prices::groups(
+            self.home,
+            &review.advice.needs,
+            &self.answers.tariff,
+            std::slice::from_ref(guest),
+        )
+        .remove(0);
+        let (label, host) = (self.home.label(vmid), &guest.host);
+        let about = phrase!(ADVISE, "guest", guest = label, host, why = group.guests[0].why);
+        output::remark(&output::plain(&format!("{about} {}", group.usage)));
+        let items = Vec::from_iter(
+            group.choices.iter().map(|it| format!("{:<10} {}", it.kind.to_string(), it.sentence)),
+        );
+        let present =
+            group.choices.iter().position(|it| it.kind == guest.chosen).unwrap_or_default();
+        let choice =
+            group.choices[self.ask.menu(&phrase!(ADVISE, "ask/choice"), &items, present)?].kind;
+        self.answers.choices.insert(vmid, choice);
+        match choice {
+            ChoiceKind::MoveOnce if guest.present != ChoiceKind::MoveOnce => self.choose_mover(),
+            ChoiceKind::Stop => self.details_of_a_stop(guest, review),
+            _ => Ok(()),
+        }
+    }
+
+    fn choose_mover(&mut self) -> anyhow::Result<()> {
+        let by_spot = self.ask.accept("--move-by", &phrase!(ADVISE, "ask/mover"))? == Some(true);
+        self.answers.mover = if by_spot { Mover::Spot } else { Mover::Hand };
+        Ok(())
+    }
+
+    /// Asks who uses a NAS, and for the door of a guest with irregular hours.
+    fn details_of_a_stop(&mut self, guest: &StuckGuest, review: &Review) -> anyhow::Result<()> {
+        let (home, vmid) = (self.home, guest.vmid);
+        if guest.care.and_then(Care::role) == Some(EssentialRole::Nas) {
+            let stopped = crate::advise::WholeAdvice::proposing(home, self.answers)
+                .map_err(anyhow::Error::msg)?;
+            let users =
+                stopped.dependencies.named_users(vmid).into_iter().map(|it| home.short_name(it));
+            let text = phrase!(ADVISE, "ask/users", guest = home.label(vmid));
+            let users = self.text(&text, &or_none(users), |text| options::guests(home, text))?;
+            self.answers.users.insert(vmid, users);
+        }
+        if review.advice.needs.iter().any(|host| host.irregular.contains(&vmid))
+            && !doors::has_door_or_knock(home, vmid)
         {
-            if answered.insert(one.vmid) {
-                one.chosen = *choice;
-            }
+            let present = doors::possible(home, self.answers, vmid);
+            let present =
+                present.map_or(NONE.into(), |it| format!("{}:{}", it.address, it.ports.join(",")));
+            let text = phrase!(ADVISE, "ask/door", guest = home.label(vmid));
+            let door = self.text(&text, &present, options::door)?;
+            self.answers.doors.insert(vmid, door);
         }
+        Ok(())
     }
-    Ok(answered)
-}
-
-fn words(choices: &[ChoiceKind]) -> String {
-    Vec::from_iter(choices.iter().map(ToString::to_string)).join(", ")
-}
-
-/// Asks for the watts and the price that are not known. An empty answer leaves them assumed.
-pub fn tariff(
-    ask: &mut Prompter,
-    home: &Home,
-    hosts: &[HostName],
-    tariff: &mut Tariff,
-) -> anyhow::Result<()> {
-    for host in hosts {
-        if tariff.known_watts(&home.policy, host).is_none() {
-            let assumed = tariff.saved_watts(&home.policy, host);
-            let answer =
-                ask.optional(&phrase!(ADVISE, "ask/watts", host, watts = assumed), watts)?;
-            tariff.watts.extend(answer.map(|watts| (host.clone(), watts)));
-        }
-    }
-    if tariff.price.is_none() {
-        tariff.price =
-            ask.optional(&phrase!(ADVISE, "ask/price", price = tariff.price_text()), price)?;
-    }
-    Ok(())
-}
-
-/// Asks what happens to each group of like guests that has no answer yet.
-pub fn choices(
-    ask: &mut Prompter,
-    console: &Console,
-    groups: &dyn Fn(&[StuckGuest]) -> Vec<GuestGroup>,
-    answered: &BTreeSet<Vmid>,
-    stuck: &mut [StuckGuest],
-) -> anyhow::Result<()> {
-    let open: Vec<StuckGuest> =
-        stuck.iter().filter(|it| !answered.contains(&it.vmid)).cloned().collect();
-    let mut waiting: Vec<GuestGroup> = groups(&open).into_iter().rev().collect();
-    while let Some(group) = waiting.pop() {
-        output::raw(drawing::group(console, &group).as_bytes())?;
-        let is_member = |one: &StuckGuest| group.guests.iter().any(|it| it.vmid == one.vmid);
-        match choice(ask, &group)? {
-            Some(chosen) => {
-                stuck.iter_mut().filter(|it| is_member(it)).for_each(|it| it.chosen = chosen);
-            }
-            None => {
-                let members = open.iter().filter(|it| is_member(it)).rev();
-                waiting.extend(members.flat_map(|one| groups(std::slice::from_ref(one))));
-            }
-        }
-    }
-    Ok(())
-}
-
-/// `None`: the guests are to be asked about one by one.
-fn choice(ask: &mut Prompter, group: &GuestGroup) -> anyhow::Result<Option<ChoiceKind>> {
-    let possible = Vec::from_iter(group.choices.iter().map(|it| it.kind));
-    let several = group.guests.len() > 1;
-    let read = |text: &str| match text.parse() {
-        Ok(kind) if possible.contains(&kind) => Ok(Some(kind)),
-        _ if several && text == EACH => Ok(None),
-        _ => Err(phrase!(ADVISE, "choice/unknown", text, known = words(&possible))),
-    };
-    let text =
-        if several { phrase!(ADVISE, "ask/choice/each") } else { phrase!(ADVISE, "ask/choice") };
-    let keep = ChoiceKind::Keep.to_string();
-    let question = Prompt { flag: "--choose", text: &text, given: None, proposal: Some(&keep) };
-    Ok(ask.text(question, read)?.unwrap_or(Some(ChoiceKind::Keep)))
 }

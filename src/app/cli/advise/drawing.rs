@@ -1,11 +1,15 @@
-//! The parts of `spot advise` as a person reads them.
+//! The details of `spot advise` as a person reads them.
+
+use std::path::Path;
 
 use spot_messages::{about, list, phrase};
 
-use super::report::{NextStep, PolicyPart, SavingsPart};
+use super::report::NextStep;
+use super::review::{Review, SavingsPart};
+use super::{Occasion, SavedAdvice};
 use crate::advise::Home;
-use crate::advise::choices::GuestGroup;
 use crate::advise::needs::{HostNeeds, WindowText};
+use crate::advise::prices::GuestGroup;
 use crate::advise::trial::{OnFor, PlayedHost};
 use crate::advise::votes::VoteAdvice;
 use crate::cli::hints::adapt_commands;
@@ -14,17 +18,17 @@ use crate::cli::output::{Console, Style, plain, table};
 /// The hours above the picture of a week, with two signs for each.
 const HOURS: &str = "0     3     6     9     12    15    18    21    24";
 
-fn title(console: &Console, text: &str) -> String {
+pub(super) fn title(console: &Console, text: &str) -> String {
     format!("\n{}\n", console.style(Style::Bold, &text.to_uppercase()))
 }
 
 /// A paragraph; `lead` stands before its first line.
-fn text(console: &Console, lead: &str, text: &str) -> String {
+pub(super) fn text(console: &Console, lead: &str, text: &str) -> String {
     let indent = " ".repeat(lead.chars().count());
     console.wrapped(lead, &indent, &plain(&adapt_commands(text))) + "\n"
 }
 
-fn items(console: &Console, items: &[String]) -> String {
+pub(super) fn items(console: &Console, items: &[String]) -> String {
     items.iter().map(|item| text(console, "  - ", item)).collect()
 }
 
@@ -35,7 +39,18 @@ pub(super) fn gaps(console: &Console, gaps: &[String]) -> String {
     text(console, "", &phrase!(ADVISE, "gap")) + &items(console, gaps)
 }
 
-pub(super) fn needs(console: &Console, hosts: &[HostNeeds]) -> String {
+/// All that stands behind the one screen.
+pub(super) fn details(console: &Console, home: &Home, review: &Review) -> String {
+    let advice = &review.advice;
+    let mut out = needs(console, &advice.needs) + &votes(console, &advice.votes);
+    if !advice.votes.may_sleep.is_empty() {
+        out += &guests(console, &review.groups);
+    }
+    out.extend(advice.proposal.as_ref().map(|proposal| policy(console, &proposal.text)));
+    out + &savings(console, home, &review.savings, &review.assumed)
+}
+
+fn needs(console: &Console, hosts: &[HostNeeds]) -> String {
     if hosts.is_empty() {
         return String::new();
     }
@@ -64,36 +79,29 @@ pub(super) fn needs(console: &Console, hosts: &[HostNeeds]) -> String {
     out
 }
 
-pub(super) fn votes(console: &Console, votes: &VoteAdvice) -> String {
+fn votes(console: &Console, votes: &VoteAdvice) -> String {
     let (first, more) = votes.sentences.split_first().expect("something is always said");
     title(console, &phrase!(ADVISE, "title/votes"))
         + &text(console, "  ", first)
         + &items(console, more)
 }
 
-pub(super) fn guests_title(console: &Console) -> String {
-    title(console, &phrase!(ADVISE, "title/guests"))
-        + &text(console, "  ", &phrase!(ADVISE, "guests/calculated"))
-}
-
-/// Every group with what was chosen. `unasked`: some have no answer.
-pub(super) fn guests(console: &Console, groups: &[GuestGroup], unasked: bool) -> String {
+/// Every group with what was chosen.
+fn guests(console: &Console, groups: &[GuestGroup]) -> String {
     if groups.is_empty() {
         return title(console, &phrase!(ADVISE, "title/guests"))
             + &text(console, "  ", &phrase!(ADVISE, "guests/none"));
     }
-    let mut out = guests_title(console);
+    let mut out = title(console, &phrase!(ADVISE, "title/guests"))
+        + &text(console, "  ", &phrase!(ADVISE, "guests/calculated"));
     for one in groups {
         out += &group(console, one);
         out += &text(console, "  ", &phrase!(ADVISE, "chosen", choice = one.chosen));
     }
-    if unasked {
-        out += &format!("\n{}", text(console, "  ", &phrase!(ADVISE, "chosen/unasked")));
-    }
     out
 }
 
-pub(super) fn group(console: &Console, group: &GuestGroup) -> String {
+fn group(console: &Console, group: &GuestGroup) -> String {
     let mut out = "\n".to_owned();
     for one in &group.guests {
         out += &text(
@@ -113,14 +121,10 @@ pub(super) fn group(console: &Console, group: &GuestGroup) -> String {
     out + &table(console, &rows.collect::<Vec<_>>())
 }
 
-pub(super) fn policy(console: &Console, policy: &PolicyPart) -> String {
-    let indented = |line: &str| format!("  {}", plain(line)).trim_end().to_owned() + "\n";
-    let mut out = title(console, &phrase!(ADVISE, "title/policy"));
-    out.extend(policy.text.lines().map(indented));
-    if !policy.notes.is_empty() {
-        out += &format!("\n{}", text(console, "  ", &policy.notes.join(" ")));
-    }
-    out
+fn policy(console: &Console, policy: &str) -> String {
+    let lines =
+        policy.lines().map(|line| format!("  {}", plain(line)).trim_end().to_owned() + "\n");
+    title(console, &phrase!(ADVISE, "title/policy")) + &lines.collect::<String>()
 }
 
 fn on_for(host: &PlayedHost) -> String {
@@ -138,12 +142,7 @@ fn on_for(host: &PlayedHost) -> String {
     Vec::from_iter(host.hours_on_for.iter().filter(|(_, hours)| **hours > 0.5).map(said)).join(", ")
 }
 
-pub(super) fn savings(
-    console: &Console,
-    home: &Home,
-    savings: &SavingsPart,
-    assumed: &[String],
-) -> String {
+fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[String]) -> String {
     let week = &savings.week;
     let mut out = title(console, &phrase!(ADVISE, "title/savings"));
     let titles =
@@ -159,18 +158,8 @@ pub(super) fn savings(
     };
     let rows = Vec::from_iter([titles.to_vec()].into_iter().chain(week.hosts.iter().map(row)));
     out += &table(console, &rows);
-    let mut sentences = vec![match week.hosts.iter().any(|it| it.hours_off > 0.0) {
-        true => phrase!(ADVISE, "saves", saving = savings.a_year),
-        false => phrase!(ADVISE, "saves/nothing"),
-    }];
-    for PlayedHost { name: host, blocked_by, .. } in &week.hosts {
-        let block = blocked_by.as_ref().map(|it| console.localised(it));
-        sentences.extend(block.map(|block| phrase!(ADVISE, "saves/blocked", host, block)));
-    }
-    let (moves, stops, count) = (week.moves_a_day, week.interruptions_a_day, week.failed_backups);
-    sentences.push(phrase!(ADVISE, "saves/guests", moves, stops));
-    sentences.extend((count > 0).then(|| phrase!(ADVISE, "saves/backups", count)));
-    out += &format!("\n{}\n", text(console, "  ", &sentences.join(" ")));
+    let (moves, stops) = (week.moves_a_day, week.interruptions_a_day);
+    out += &format!("\n{}\n", text(console, "  ", &phrase!(ADVISE, "saves/guests", moves, stops)));
     let missed = week.missed.iter().map(|it| {
         let length = about(it.until.duration_since(it.from).unsigned_abs());
         format!(
@@ -186,12 +175,20 @@ pub(super) fn savings(
     out + "\n" + &text(console, "  ", &phrase!(ADVISE, "assumed")) + &items(console, assumed)
 }
 
-pub(super) fn written(console: &Console, policy: &PolicyPart) -> String {
-    let written =
-        policy.written.iter().map(|file| phrase!(ADVISE, "written", file = file.display()));
-    let kept =
-        policy.kept.iter().map(|file| phrase!(ADVISE, "written/kept", file = file.display()));
-    format!("\n{}", text(console, "", &Vec::from_iter(written.chain(kept)).join(" ")))
+pub(super) fn written(
+    console: &Console,
+    file: &Path,
+    saved: &SavedAdvice,
+    occasion: &Occasion,
+) -> String {
+    let mut sentences = vec![phrase!(ADVISE, "written", file = file.display())];
+    sentences.extend(
+        saved.kept.iter().map(|file| phrase!(ADVISE, "written/kept", file = file.display())),
+    );
+    let config_file = occasion.config_file.iter().filter(|_| saved.changed_config);
+    sentences
+        .extend(config_file.map(|file| phrase!(ADVISE, "written/config", file = file.display())));
+    format!("\n{}", text(console, "", &sentences.join(" ")))
 }
 
 pub(super) fn next_steps(console: &Console, steps: &[NextStep]) -> String {
@@ -200,13 +197,8 @@ pub(super) fn next_steps(console: &Console, steps: &[NextStep]) -> String {
     }
     // A command stands on a line of its own, so that it can be pasted.
     let numbered = steps.iter().zip(1..).map(|(step, at)| {
-        let commands = step.commands.iter().map(|it| {
-            format!(
-                "       {}
-",
-                plain(&adapt_commands(it))
-            )
-        });
+        let commands =
+            step.commands.iter().map(|it| format!("       {}\n", plain(&adapt_commands(it))));
         text(console, &format!("  {at}. "), &step.sentence) + &commands.collect::<String>()
     });
     title(console, &phrase!(ADVISE, "title/next")) + &numbered.collect::<String>()

@@ -1,19 +1,19 @@
-//! The JSON of `spot advise`, the sums of its savings, and its next steps.
+//! The JSON of `spot advise`, and its next steps.
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use jiff::Timestamp;
 use serde::Serialize;
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Mode};
-use spot_policy::Policy;
 
+use super::review::{Review, SavingsPart};
 use crate::advise::Home;
-use crate::advise::choices::{ChoiceKind, GuestGroup};
+use crate::advise::answers::{ChoiceKind, Mover};
 use crate::advise::needs::HostNeeds;
-use crate::advise::savings::{Tariff, YearlySaving};
-use crate::advise::trial::{PlayedHost, PlayedWeek};
+use crate::advise::prices::{self, GuestGroup};
+use crate::advise::savings::Tariff;
+use crate::advise::summary::AdviceSummary;
 use crate::advise::votes::VoteAdvice;
 
 #[derive(Serialize)]
@@ -22,6 +22,7 @@ pub(super) struct Report {
     pub cluster: Option<String>,
     pub at: Timestamp,
     pub timezone: Option<String>,
+    pub summary: AdviceSummary,
     pub hosts: Vec<HostNeeds>,
     pub votes: VoteAdvice,
     pub guests: Vec<GuestGroup>,
@@ -43,69 +44,50 @@ pub(super) struct PolicyPart {
 }
 
 #[derive(Serialize)]
-pub(super) struct SavingsPart {
-    pub week: PlayedWeek,
-    pub a_year: YearlySaving,
-    pub a_year_by_host: BTreeMap<HostName, YearlySaving>,
-}
-
-impl SavingsPart {
-    pub fn of(week: PlayedWeek, policy: &Policy, tariff: &Tariff) -> SavingsPart {
-        let watt_hours =
-            |host: &PlayedHost| host.hours_off * tariff.saved_watts(policy, &host.name);
-        let by_host = week.hosts.iter().map(|it| (it.name.clone(), tariff.yearly(watt_hours(it))));
-        let a_year = tariff.yearly(week.hosts.iter().map(watt_hours).sum::<f64>().abs());
-        SavingsPart { a_year, a_year_by_host: by_host.collect(), week }
-    }
-}
-
-#[derive(Serialize)]
 pub(super) struct NextStep {
     pub sentence: String,
     pub commands: Vec<String>,
 }
 
-/// The command that writes the same policy.
-pub(super) fn write_command(groups: &[GuestGroup], tariff: &Tariff, needs_file: bool) -> String {
-    let mut chosen: BTreeMap<ChoiceKind, Vec<String>> = BTreeMap::new();
-    for group in groups.iter().filter(|it| it.chosen != ChoiceKind::Keep) {
-        chosen
-            .entry(group.chosen)
-            .or_default()
-            .extend(group.guests.iter().map(|it| it.vmid.to_string()));
+/// What the owner must run as root, each with its host.
+pub(super) fn root_commands(home: &Home, review: &Review, mover: Mover) -> Vec<(HostName, String)> {
+    let advice = &review.advice;
+    let newly_chosen =
+        advice.guests.iter().filter(|it| it.chosen != it.present && !it.is_moved_by_spot(mover));
+    let groups = prices::groups(
+        home,
+        &advice.needs,
+        &Tariff::default(),
+        &Vec::from_iter(newly_chosen.cloned()),
+    );
+    let mut commands = Vec::new();
+    for group in groups.iter().filter(|group| group.chosen != ChoiceKind::Keep) {
+        let chosen = group.choices.iter().filter(|choice| choice.kind == group.chosen);
+        commands
+            .extend(chosen.flat_map(|it| &it.commands).map(|it| (group.host.clone(), it.clone())));
     }
-    let choices =
-        chosen.iter().map(|(kind, guests)| format!(" --choose {}={kind}", guests.join(",")));
-    let watts = tariff.watts.iter().map(|(host, watts)| format!(" --watts {host}={watts}"));
-    let price = tariff.price.iter().map(|_| format!(" --price '{}'", tariff.price_text()));
-    let file = if needs_file { " FILE" } else { "" };
-    format!("spot advise{} --write{file}", choices.chain(watts).chain(price).collect::<String>())
+    commands
+        .extend(advice.mounts_to_end(home).into_iter().map(|(_, host, command)| (host, command)));
+    commands.extend(advice.startup_commands(home));
+    commands.sort_by(|(one, _), (other, _)| one.cmp(other));
+    commands
 }
 
-/// What the owner does until the first host sleeps, in order. `write` saves the policy, unless that
-/// is done.
-pub(super) fn next_steps(
-    home: &Home,
-    policy: &Policy,
-    votes: &VoteAdvice,
-    groups: &[GuestGroup],
-    (write, mode): (Option<String>, Mode),
-) -> Vec<NextStep> {
+/// What the owner does until the first host sleeps, in order, after the steps that save the advice.
+/// If no host would sleep, there is nothing to arm.
+pub(super) fn next_steps(home: &Home, review: &Review, mover: Mover, mode: Mode) -> Vec<NextStep> {
     let mut steps = Vec::new();
-    if votes.may_sleep.is_empty() {
+    if !review.lets_a_host_sleep() {
         return steps;
     }
+    let policy = &review.advice.policy;
     let mut step = |sentence, commands| steps.push(NextStep { sentence, commands });
-    if let Some(command) = write {
-        step(phrase!(ADVISE, "next/write"), vec![command]);
+    for on_host in root_commands(home, review, mover).chunk_by(|(one, _), (next, _)| one == next) {
+        let commands = on_host.iter().map(|(_, command)| command.clone()).collect();
+        step(phrase!(ADVISE, "next/commands", host = on_host[0].0), commands);
     }
-    for group in groups {
-        let chosen = group.choices.iter().find(|it| it.kind == group.chosen);
-        if let Some(choice) = chosen.filter(|it| !it.commands.is_empty()) {
-            step(phrase!(ADVISE, "next/commands", host = group.host), choice.commands.clone());
-        }
-    }
-    let hosts = || votes.may_sleep.iter().filter_map(|host| Some((host, policy.host(host)?)));
+    let sleepers = || review.summary.hosts.iter().filter(|host| host.can_sleep);
+    let hosts = || sleepers().filter_map(|host| Some((&host.name, policy.host(&host.name)?)));
     let unwakeable = Vec::from_iter(hosts().filter(|(_, it)| !it.can_wake()).map(|(host, _)| host));
     if !unwakeable.is_empty() {
         step(phrase!(ADVISE, "next/mac", hosts = list(unwakeable)), Vec::new());
@@ -116,6 +98,11 @@ pub(super) fn next_steps(
     if home.findings.seen.permissions().is_none_or(|it| it.read_only()) {
         let nodes = Vec::from_iter(hosts().map(|(_, it)| it.node.as_str()));
         step(phrase!(ADVISE, "next/rights"), vec![format!("spot rights {}", nodes.join(" "))]);
+    }
+    let moved = review.advice.guests.iter().filter(|guest| guest.is_moved_by_spot(mover));
+    let moves = Vec::from_iter(moved.map(|guest| format!("spot up --guest {}", guest.vmid)));
+    if !moves.is_empty() {
+        step(phrase!(ADVISE, "next/move"), moves);
     }
     let tests = hosts().map(|(host, _)| format!("spot test-wake {host}"));
     step(phrase!(ADVISE, "next/test_wake"), tests.collect());

@@ -7,13 +7,13 @@ use spot_messages::phrase;
 use spot_model::{Here, Mode};
 
 use crate::advise::{Home, Setting, reading};
-use crate::cli::advise::{AdviseArgs, Occasion, give};
+use crate::cli::advise::{AdviseAnswers, AdviseArgs, Occasion, give, progress_of_reading};
 use crate::cli::{DemoArgs, Exit, OutputArgs, check, output, simulate};
 use crate::io::policy_source::read_folder;
 
 /// A home as the installer of PVE leaves it, with a month of use.
 const WORLD: &str = include_str!("habits.yaml");
-/// What its owner answers.
+/// What its owner changes in the proposal.
 const CHOICES: [&str; 2] = ["dns=move-once", "stop"];
 
 pub async fn show(args: &DemoArgs) -> anyhow::Result<Exit> {
@@ -22,10 +22,8 @@ pub async fn show(args: &DemoArgs) -> anyhow::Result<Exit> {
     let policy = args.policies.as_deref().map(check::load_policy).transpose()?;
     let files = args.policies.as_deref().map(|path| read_folder(path).files).unwrap_or_default();
     output::remark(&phrase!(ADVISE, "demo"));
-    let choices = CHOICES.iter().filter(|_| args.world.is_none() && policy.is_none());
-    let choose =
-        choices.map(|it| it.parse()).collect::<Result<Vec<_>, _>>().map_err(anyhow::Error::msg)?;
-    if !choose.is_empty() {
+    let is_answered = args.world.is_none() && policy.is_none();
+    if is_answered {
         output::remark(&phrase!(ADVISE, "demo/answers"));
     }
     let always_on = world.hosts().find(|host| host.always_on).map(|host| host.name.clone());
@@ -35,16 +33,21 @@ pub async fn show(args: &DemoArgs) -> anyhow::Result<Exit> {
         ledger: Default::default(),
         zone: world.zone().clone(),
     };
-    let findings = reading::read_simulated(world, policy.as_ref(), &output::remark).await;
+    let findings = reading::read_simulated(world, policy.as_ref(), &progress_of_reading()).await;
     let findings = findings.map_err(|seen| anyhow!(check::why_no_answer(&seen)))?;
     let home = Home::new(findings, &files, setting).map_err(anyhow::Error::msg)?;
     let occasion = Occasion {
         price: Some(super::page::price()),
         mode: Mode::DryRun,
-        policy_files: files.len(),
+        price_follows_signal: false,
         file: None,
-        may_ask: choose.is_empty(),
+        config_file: None,
+        yes: is_answered,
     };
-    let args = AdviseArgs { choose, look: OutputArgs { json: args.json }, ..AdviseArgs::default() };
-    give(&home, &args, occasion).await
+    let choices = CHOICES.iter().filter(|_| is_answered).map(|choice| choice.parse());
+    let choose = choices.collect::<Result<_, String>>().map_err(anyhow::Error::msg)?;
+    let answers = AdviseAnswers { choose, ..AdviseAnswers::default() };
+    let args =
+        AdviseArgs { answers, look: OutputArgs { json: args.json }, ..AdviseArgs::default() };
+    give(home, &args, occasion).await
 }

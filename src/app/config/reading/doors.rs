@@ -14,8 +14,6 @@ use super::{ConfigReader, Located, MappingEntries, Value};
 use crate::config::{DoorConfig, address, keys};
 use crate::io::address::{Address, host_of};
 
-/// The default idle time.
-const IDLE: Duration = Duration::from_secs(20 * 60);
 /// With a shorter time the door would close while a page is being read, because reading sends no
 /// requests. With a time above the maximum, a forgotten door would waste energy.
 const IDLE_AT_LEAST: Duration = Duration::from_secs(60);
@@ -86,7 +84,7 @@ impl ConfigReader<'_> {
         let what = format!("door `{name}`");
         let entries = self.entries(at, &keys::DOOR)?;
         let behind = self.behind(&entries, at, &what, hosts);
-        let idle = entries.get("idle").map_or(Some(IDLE), |at| {
+        let idle = entries.get("idle").map_or(Some(Door::USUAL_IDLE), |at| {
             let idle = self.duration(at)?;
             if (IDLE_AT_LEAST..=IDLE_AT_MOST).contains(&idle) {
                 return Some(idle);

@@ -1,0 +1,225 @@
+//! What happens to each guest: what the owner has answered, or else what is proposed.
+//!
+//! The planner is asked about every choice, with the rule that it would write. So a choice is
+//! offered only if the service would carry it out. The proposal saves what it can, but stops only
+//! guests whose hours of use are known.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use spot_messages::advice;
+use spot_model::{HostName, Vmid};
+
+use super::answers::{Answers, ChoiceKind, Mover};
+use super::choices::{self, Care, StuckGuest};
+use super::home::{Home, forecasts};
+use super::needs::HostNeeds;
+use super::roles::EssentialRole;
+use super::votes::{self, VoteAdvice};
+use super::{doors, rules};
+
+/// The proposal fills the memory and the storages of the always-on host up to this share.
+const FILLS_AT_MOST: f64 = 0.9;
+
+/// Sets the `possible` choices of every guest.
+pub(super) fn find_possible(home: &Home, all: &mut [StuckGuest]) {
+    let awake = home.awake();
+    for (_, kind) in ChoiceKind::WORDS {
+        let tried = all.iter().map(|guest| StuckGuest { chosen: kind, ..guest.clone() });
+        let tried = Vec::from_iter(tried.filter(|guest| choices::applies(home, guest)));
+        let mut draft = home.draft.clone();
+        let trial_rules = tried.iter().map(|guest| {
+            let mut keys = home.rule_keys(guest.vmid);
+            rules::apply_choice(home, guest, Mover::Spot, &mut keys);
+            // Such a rule could contradict itself, and no choice but the present one suits it.
+            keys.shift_remove("preemptible");
+            rules::matching(&[guest.vmid], keys)
+        });
+        draft.guests.splice(0..0, trial_rules);
+        let mut seen = awake.clone();
+        choices::replicate(home, &tried, &mut seen);
+        let after = draft.policy().ok().map(|policy| forecasts(&policy, &seen));
+        for guest in all.iter_mut() {
+            let is_batch_work = home.rule(guest.vmid).is_some_and(|rule| rule.preemptible);
+            let was_tried = !is_batch_work && tried.iter().any(|it| it.vmid == guest.vmid);
+            let works = after.as_ref().is_some_and(|after| match (kind, after.get(&guest.vmid)) {
+                (ChoiceKind::Keep, _) => true,
+                (ChoiceKind::Stop, forecast) => forecast.is_some_and(|it| it.stops),
+                (_, forecast) => forecast.is_none(),
+            });
+            guest.possible.extend((kind == guest.present || (was_tried && works)).then_some(kind));
+        }
+    }
+}
+
+/// What the proposal is made from.
+pub(super) struct Deciding<'a> {
+    pub home: &'a Home,
+    pub answers: &'a Answers,
+    pub needs: &'a [HostNeeds],
+    pub votes: &'a VoteAdvice,
+}
+
+impl Deciding<'_> {
+    /// Sets the choice of every guest.
+    pub fn decide(&self, all: &mut [StuckGuest]) -> Result<(), String> {
+        let answered = self.apply_answers(all)?;
+        if !self.answers.takes_proposal {
+            return Ok(());
+        }
+        let mut room = RoomOnTarget::of(self.home);
+        choices::moved(all).into_iter().for_each(|vmid| _ = room.take(self.home, vmid));
+        // A host that is on for its vote comes last, because it sleeps only in place of another.
+        let voters = votes::usual_voters(self.home);
+        let mut hosts = Vec::from_iter(&self.votes.may_sleep);
+        hosts.sort_by_key(|host| voters.contains(host));
+        let mut freed = 0;
+        for host in hosts {
+            let mut guests = Vec::from_iter(all.iter_mut().filter(|it| it.host == *host));
+            let may_move_for_good = freed < self.votes.off_together;
+            freed +=
+                usize::from(self.free_host(&mut guests, &answered, &mut room, may_move_for_good));
+        }
+        Ok(())
+    }
+
+    /// Returns the guests that have an answer.
+    fn apply_answers(&self, all: &mut [StuckGuest]) -> Result<BTreeSet<Vmid>, String> {
+        let mut answered = BTreeSet::new();
+        for (vmid, choice) in &self.answers.choices {
+            let guest = self.home.label(*vmid);
+            let Some(found) = all.iter().find(|it| it.vmid == *vmid) else {
+                let (why, remedy) = advice!(ADVISE, "choice/no_guest", guest);
+                return Err(format!("{why}; {remedy}"));
+            };
+            if !found.possible.contains(choice) {
+                let possible = choice_words(&found.possible);
+                let (why, remedy) = advice!(ADVISE, "choice/impossible", choice, guest, possible);
+                return Err(format!("{why}; {remedy}"));
+            }
+        }
+        for guest in all {
+            let named = self.answers.choices.get(&guest.vmid).copied();
+            let Some(choice) = named.or_else(|| self.choice_for_all(guest)) else { continue };
+            answered.insert(guest.vmid);
+            guest.chosen = choice;
+            guest.declines_proposal = choice == ChoiceKind::Keep
+                && guest.is_open
+                && self.proposed(guest, true) != ChoiceKind::Keep;
+        }
+        Ok(answered)
+    }
+
+    fn choice_for_all(&self, guest: &StuckGuest) -> Option<ChoiceKind> {
+        let has_hours = self.needs_of(&guest.host).is_some_and(HostNeeds::has_hours);
+        let mut harmless = self.answers.choices_for_all.iter().copied().filter(|kind| {
+            guest.possible.contains(kind)
+                && !choices::is_delicate(self.home, guest, *kind, has_hours)
+        });
+        harmless.next().filter(|_| guest.present == ChoiceKind::Keep || guest.is_open)
+    }
+
+    fn needs_of(&self, host: &HostName) -> Option<&HostNeeds> {
+        self.needs.iter().find(|needs| needs.name == *host)
+    }
+
+    /// Decides the open guests of one host, and returns whether it can sleep then. If it cannot,
+    /// no guest is moved or stopped in vain.
+    fn free_host(
+        &self,
+        guests: &mut [&mut StuckGuest],
+        answered: &BTreeSet<Vmid>,
+        room: &mut RoomOnTarget,
+        may_move_for_good: bool,
+    ) -> bool {
+        let (mut room_after, mut open) = (room.clone(), BTreeSet::new());
+        for guest in guests.iter_mut().filter(|it| it.is_open && !answered.contains(&it.vmid)) {
+            open.insert(guest.vmid);
+            guest.chosen = self.proposed(guest, may_move_for_good);
+            if guest.chosen == ChoiceKind::MoveOnce && !room_after.take(self.home, guest.vmid) {
+                guest.chosen = self.proposed(guest, false);
+            }
+        }
+        if guests.iter().all(|guest| guest.chosen != ChoiceKind::Keep) {
+            *room = room_after;
+            return true;
+        }
+        for guest in guests.iter_mut().filter(|it| open.contains(&it.vmid)) {
+            guest.is_left_alone = guest.chosen != ChoiceKind::Keep;
+            guest.chosen = ChoiceKind::Keep;
+        }
+        false
+    }
+
+    /// The choice for one guest that harms nobody.
+    fn proposed(&self, guest: &StuckGuest, may_move_for_good: bool) -> ChoiceKind {
+        use ChoiceKind::{Keep, MoveOnce, Stop};
+        let needs = self.needs_of(&guest.host);
+        let has_hours = needs.is_some_and(HostNeeds::has_hours);
+        let is_irregular = needs.is_some_and(|needs| needs.irregular.contains(&guest.vmid));
+        let wakes_on_use = is_irregular && doors::wakes_on_use(self.home, self.answers, guest.vmid);
+        let in_order: &[ChoiceKind] = match guest.care {
+            // Its cables, or its disks, are on this host.
+            Some(Care::Essential(
+                EssentialRole::Router | EssentialRole::Nas | EssentialRole::BackupServer,
+            )) => &[],
+            // Its radio stick would stay behind.
+            Some(Care::Essential(EssentialRole::HomeAutomation))
+                if self.home.devices_left_behind(guest.vmid).is_some() =>
+            {
+                &[]
+            }
+            Some(_) => &[MoveOnce],
+            None if wakes_on_use || (has_hours && !is_irregular) => &[Stop, MoveOnce],
+            None if has_hours => &[MoveOnce, Stop],
+            None => &[MoveOnce],
+        };
+        let mut allowed = in_order.iter().filter(|kind| may_move_for_good || **kind != MoveOnce);
+        allowed.find(|kind| guest.possible.contains(kind)).copied().unwrap_or(Keep)
+    }
+}
+
+fn choice_words(choices: &[ChoiceKind]) -> String {
+    Vec::from_iter(choices.iter().map(ToString::to_string)).join(", ")
+}
+
+/// The bytes that the always-on host can still take.
+#[derive(Clone)]
+struct RoomOnTarget {
+    memory: u64,
+    storages: BTreeMap<String, u64>,
+}
+
+impl RoomOnTarget {
+    fn of(home: &Home) -> RoomOnTarget {
+        let (seen, target) = (&home.findings.seen, choices::target(home));
+        let memory = target.and_then(|host| seen.hosts[host].memory);
+        let storages = seen.storages.iter().filter(|storage| Some(&storage.host) == target);
+        RoomOnTarget {
+            memory: memory.map_or(0, |it| usable(it.total_bytes).saturating_sub(it.used_bytes)),
+            storages: storages
+                .filter_map(|it| Some((it.name.clone(), usable(it.free_bytes?))))
+                .collect(),
+        }
+    }
+
+    /// Takes the room of a guest, if it fits.
+    fn take(&mut self, home: &Home, vmid: Vmid) -> bool {
+        let facts = home.findings.seen.guest_facts(vmid);
+        let volumes = facts.map(|it| it.copied_volumes(choices::target(home))).unwrap_or_default();
+        let has_space = volumes
+            .iter()
+            .all(|(name, bytes)| self.storages.get(name).is_none_or(|free| free >= bytes));
+        if !has_space || self.memory < home.memory_of(vmid) {
+            return false;
+        }
+        self.memory -= home.memory_of(vmid);
+        for (name, bytes) in volumes {
+            self.storages.entry(name).and_modify(|free| *free -= bytes);
+        }
+        true
+    }
+}
+
+fn usable(bytes: u64) -> u64 {
+    (bytes as f64 * FILLS_AT_MOST) as u64
+}

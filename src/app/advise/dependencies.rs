@@ -1,0 +1,162 @@
+//! Which guest serves a storage, and which guests need it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use spot_model::{HostName, Vmid};
+use spot_policy::Serves;
+
+use super::answers::{Answers, ChoiceKind};
+use super::choices::{Care, StuckGuest};
+use super::home::Home;
+use super::reading::RemoteStorage;
+use super::roles::EssentialRole;
+
+/// What the rules of the proposal say under `serves` and `needs`.
+#[derive(Debug, Default)]
+pub struct DeclaredNeeds {
+    /// The guest that serves each storage.
+    servers: BTreeMap<String, Vmid>,
+    /// The guests that each one names under `needs`.
+    needs: BTreeMap<Vmid, BTreeSet<Vmid>>,
+    /// The new values of `serves` and `needs`, for the guests whose rules say something else.
+    pub(super) changed_serves: BTreeMap<Vmid, Vec<String>>,
+    pub(super) changed_needs: BTreeMap<Vmid, BTreeSet<Vmid>>,
+}
+
+/// The storages that a guest may serve: neither a host nor a machine of the policy does.
+pub fn storages(home: &Home) -> Vec<&RemoteStorage> {
+    let served = Vec::from_iter(home.policy.hosts().values().flat_map(|host| &host.serves));
+    let all = home.findings.remote_storages.iter().filter(|storage| {
+        !served.iter().any(|it| matches!(it, Serves::Storage { name, .. } if *name == storage.name))
+    });
+    all.collect()
+}
+
+/// The guest whose configuration has the address of a storage's server.
+pub fn certain_server(home: &Home, storage: &RemoteStorage) -> Option<Vmid> {
+    let address = storage.server.parse().ok()?;
+    let mut guests = home.uses.keys().copied();
+    guests.find(|vmid| {
+        home.findings.seen.guest_facts(*vmid).is_some_and(|it| it.addresses.contains_key(&address))
+    })
+}
+
+/// That guest, or else the only one that looks like a server of this kind of storage.
+fn likely_server(home: &Home, storage: &RemoteStorage) -> Option<Vmid> {
+    let role = if storage.kind == "pbs" { EssentialRole::BackupServer } else { EssentialRole::Nas };
+    let seen = &home.findings.seen;
+    let like = Vec::from_iter(home.uses.keys().copied().filter(|vmid| {
+        // One with another fixed address, or with its own disk there, is not the server.
+        let may_serve = seen.guest_facts(*vmid).is_none_or(|facts| {
+            facts.addresses.is_empty() && !facts.needed.contains(&storage.name)
+        });
+        may_serve && EssentialRole::of(&seen.guests[vmid]) == Some(role)
+    }));
+    certain_server(home, storage).or(like.first().copied().filter(|_| like.len() == 1))
+}
+
+impl DeclaredNeeds {
+    /// What the present policy says, changed by the answers.
+    pub fn of(home: &Home, answers: &Answers) -> DeclaredNeeds {
+        let mut found = DeclaredNeeds::default();
+        for (vmid, rule) in home.uses.keys().filter_map(|vmid| Some((*vmid, home.rule(*vmid)?))) {
+            found.servers.extend(rule.serves.iter().map(|storage| (storage.clone(), vmid)));
+            let needed = rule.needs.iter().flat_map(|it| home.guests_called(&it.to_string()));
+            found.needs.insert(vmid, needed.filter(|it| *it != vmid).collect());
+        }
+        // After the first advice, a storage without a server in the policy has none.
+        let may_guess = answers.takes_proposal && !home.was_advised;
+        for storage in storages(home) {
+            let server = match (answers.servers.get(&storage.name), found.server_of(&storage.name))
+            {
+                (Some(answer), _) => *answer,
+                (None, Some(present)) => Some(present),
+                (None, None) if may_guess => likely_server(home, storage),
+                (None, None) => certain_server(home, storage).filter(|_| answers.takes_proposal),
+            };
+            found.set_server(&storage.name, server);
+        }
+        for (server, users) in &answers.users {
+            found.set_users(home, *server, users);
+        }
+        found
+    }
+
+    /// A NAS that is newly to stop starts before the guests that stop beside it, and stops after
+    /// them, unless the owner has said which of them use it.
+    pub(super) fn add_likely_users(
+        &mut self,
+        home: &Home,
+        answers: &Answers,
+        guests: &[StuckGuest],
+    ) {
+        let stopped = || guests.iter().filter(|guest| guest.chosen == ChoiceKind::Stop);
+        for nas in stopped().filter(|it| it.care.and_then(Care::role) == Some(EssentialRole::Nas)) {
+            let is_known =
+                answers.users.contains_key(&nas.vmid) || !self.named_users(nas.vmid).is_empty();
+            if !is_known && (nas.present != ChoiceKind::Stop || nas.is_open) {
+                let beside = stopped()
+                    .filter(|it| it.host == nas.host && it.care.and_then(Care::role).is_none());
+                self.set_users(home, nas.vmid, &beside.map(|it| it.vmid).collect());
+            }
+        }
+    }
+
+    fn set_server(&mut self, storage: &str, server: Option<Vmid>) {
+        let before = match server {
+            Some(server) => self.servers.insert(storage.into(), server),
+            None => self.servers.remove(storage),
+        };
+        for vmid in before.into_iter().chain(server).filter(|_| before != server) {
+            self.changed_serves.insert(vmid, self.served_by(vmid));
+        }
+    }
+
+    fn set_users(&mut self, home: &Home, server: Vmid, users: &BTreeSet<Vmid>) {
+        for vmid in home.uses.keys().filter(|vmid| **vmid != server) {
+            let needs = self.needs.entry(*vmid).or_default();
+            let has_changed =
+                if users.contains(vmid) { needs.insert(server) } else { needs.remove(&server) };
+            if has_changed {
+                self.changed_needs.insert(*vmid, needs.clone());
+            }
+        }
+    }
+
+    pub fn server_of(&self, storage: &str) -> Option<Vmid> {
+        self.servers.get(storage).copied()
+    }
+
+    fn served_by(&self, vmid: Vmid) -> Vec<String> {
+        self.servers.iter().filter(|(_, it)| **it == vmid).map(|(name, _)| name.clone()).collect()
+    }
+
+    /// The guests that serve a storage, or that another one needs.
+    pub(super) fn needed(&self) -> BTreeSet<Vmid> {
+        self.servers.values().chain(self.needs.values().flatten()).copied().collect()
+    }
+
+    /// The guests that name `server` under `needs`.
+    pub fn named_users(&self, server: Vmid) -> BTreeSet<Vmid> {
+        self.needs.iter().filter(|(_, it)| it.contains(&server)).map(|(vmid, _)| *vmid).collect()
+    }
+
+    /// The NFS and SMB storages that would keep their stopped server running, because other hosts
+    /// mount them. Each comes with the host of its server.
+    pub(super) fn mounted_elsewhere<'a>(
+        &self,
+        home: &'a Home,
+        guests: &'a [StuckGuest],
+    ) -> Vec<(&'a str, &'a HostName)> {
+        let mounted = home.findings.remote_storages.iter().filter(|storage| storage.kind != "pbs");
+        let found = mounted.filter_map(|storage| {
+            let server = self.server_of(&storage.name)?;
+            let server =
+                guests.iter().find(|it| it.vmid == server && it.chosen == ChoiceKind::Stop)?;
+            let mut listed = home.findings.seen.storages.iter();
+            let is_elsewhere = listed.any(|it| it.name == storage.name && it.host != server.host);
+            is_elsewhere.then_some((storage.name.as_str(), &server.host))
+        });
+        found.collect()
+    }
+}

@@ -1,0 +1,97 @@
+//! Doors at their own addresses, for guests that are off at hours in which they were often used.
+
+use std::net::Ipv4Addr;
+
+use serde::Serialize;
+use spot_messages::phrase;
+use spot_model::door::{OwnAddress, PortRange};
+use spot_model::{Door, DoorTarget, Vmid};
+
+use super::answers::{Answers, ChoiceKind, DoorAnswer};
+use super::choices::StuckGuest;
+use super::home::Home;
+use super::needs::HostNeeds;
+use super::roles::usual_port;
+
+/// A door that `spot.yaml` is to get.
+#[derive(Clone, Debug, Serialize)]
+pub struct ProposedDoor {
+    pub name: String,
+    pub guest: Vmid,
+    pub address: Ipv4Addr,
+    pub ports: Vec<String>,
+}
+
+impl ProposedDoor {
+    /// Its line under `doors:`.
+    pub fn line(&self) -> String {
+        let ProposedDoor { name, guest, address, ports } = self;
+        format!("{name}: {{ guest: {guest}, address: {address}, ports: [{}] }}", ports.join(", "))
+    }
+
+    pub fn door(&self) -> Door {
+        let ports = self.ports.iter().filter_map(|port| PortRange::parse(port)).collect();
+        let own_address =
+            Some(OwnAddress { address: Some(self.address), ports, ..OwnAddress::default() });
+        Door { own_address, ..Door::new(DoorTarget::Guest(self.guest), Door::USUAL_IDLE) }
+    }
+}
+
+/// Whether a guest that is off starts when it is used: by a door or a packet that it has, or by a
+/// door that it can get.
+pub(super) fn wakes_on_use(home: &Home, answers: &Answers, vmid: Vmid) -> bool {
+    has_door_or_knock(home, vmid) || possible(home, answers, vmid).is_some()
+}
+
+pub fn has_door_or_knock(home: &Home, vmid: Vmid) -> bool {
+    let name = home.findings.seen.guests[&vmid].name.as_ref();
+    let has_door = home.setting.doors.values().any(|door| match &door.behind {
+        DoorTarget::Guest(guest) => *guest == vmid,
+        DoorTarget::GuestNamed(guest) => Some(guest) == name,
+        DoorTarget::Host(_) => false,
+    });
+    has_door || home.rule(vmid).is_some_and(|rule| rule.knock)
+}
+
+/// The address in a guest's configuration, if it has exactly one.
+fn known_address(home: &Home, vmid: Vmid) -> Option<Ipv4Addr> {
+    let addresses = &home.findings.seen.guest_facts(vmid)?.addresses;
+    addresses.keys().next().copied().filter(|_| addresses.len() == 1)
+}
+
+/// The door of a guest, if its address and its ports are known and the owner has not declined it.
+pub fn possible(home: &Home, answers: &Answers, vmid: Vmid) -> Option<ProposedDoor> {
+    let look = &home.findings.seen.guests[&vmid];
+    let DoorAnswer { address, ports } = match answers.doors.get(&vmid) {
+        Some(answer) => answer.clone()?,
+        None => DoorAnswer { address: None, ports: vec![usual_port(look)?.into()] },
+    };
+    let address = address.or_else(|| known_address(home, vmid))?;
+    let is_usable = |name: &String| {
+        let is_word = name.starts_with(char::is_alphabetic)
+            && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
+        is_word && !home.setting.doors.contains_key(name) && home.guests_called(name).len() == 1
+    };
+    let name = look.name.clone().filter(is_usable).unwrap_or_else(|| format!("guest-{vmid}"));
+    Some(ProposedDoor { name, guest: vmid, address, ports })
+}
+
+/// The doors that the owner has asked for, and those that are proposed.
+pub(super) fn proposed(
+    home: &Home,
+    answers: &Answers,
+    needs: &[HostNeeds],
+    guests: &[StuckGuest],
+) -> Result<Vec<ProposedDoor>, String> {
+    let mut wanted =
+        Vec::from_iter(answers.doors.iter().filter(|(_, it)| it.is_some()).map(|it| *it.0));
+    if let Some(vmid) = wanted.iter().find(|vmid| possible(home, answers, **vmid).is_none()) {
+        return Err(phrase!(ADVISE, "door/no_address", guest = home.label(*vmid), vmid));
+    }
+    let stopped =
+        guests.iter().filter(|it| answers.takes_proposal && it.chosen == ChoiceKind::Stop);
+    let unasked = stopped.map(|it| it.vmid).filter(|vmid| !answers.doors.contains_key(vmid));
+    wanted.extend(unasked.filter(|vmid| needs.iter().any(|host| host.irregular.contains(vmid))));
+    wanted.retain(|vmid| !has_door_or_knock(home, *vmid));
+    Ok(wanted.into_iter().filter_map(|vmid| possible(home, answers, vmid)).collect())
+}

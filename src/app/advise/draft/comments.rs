@@ -1,0 +1,206 @@
+//! The comments of a policy file, each with the section, entry or key that it is about.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use spot_messages::ADVISE;
+use spot_policy::matches_pattern;
+use spot_yaml::yaml::{Entry, Node, Value};
+
+/// The rows of [`ADVISE`] that an earlier advice may have written as comments.
+const WRITTEN_BY_ADVICE: [&str; 3] = ["policy/", "host/", "rule/"];
+/// None of those comments has more lines.
+const LINES_AT_MOST: usize = 40;
+
+/// The comments of one section, entry or key. Each begins with its `#`.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Comments {
+    pub above: Vec<String>,
+    /// The comment at the end of its first line.
+    pub beside: Option<String>,
+}
+
+/// What a comment is about.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum CommentedPart {
+    Section(String),
+    /// A host, rule or policy, by its section and its position there.
+    Entry(String, usize),
+    Key(String, usize, String),
+    EndOfFile,
+}
+
+/// A part with the bytes from its first value to its last.
+struct Anchor {
+    part: CommentedPart,
+    bytes: Range<usize>,
+}
+
+impl Comments {
+    pub fn lines(&self) -> impl Iterator<Item = &String> {
+        self.above.iter().chain(&self.beside)
+    }
+
+    pub fn append(&mut self, other: Comments) {
+        self.above.extend(other.above);
+        match self.beside {
+            None => self.beside = other.beside,
+            Some(_) => self.above.extend(other.beside),
+        }
+    }
+
+    /// Takes out the sentence that an earlier advice wrote. What remains is the owner's.
+    pub fn take_generated(&mut self) -> Option<String> {
+        let count = self.above.len();
+        let ranges = (1..=count.min(LINES_AT_MOST))
+            .flat_map(|length| (0..=count - length).map(move |first| first..first + length));
+        let mut sentences = ranges.map(|range| (joined(&self.above[range.clone()]), range));
+        let (sentence, range) = sentences.find(|(sentence, _)| is_generated(sentence))?;
+        self.above.drain(range);
+        Some(sentence)
+    }
+}
+
+fn joined(lines: &[String]) -> String {
+    Vec::from_iter(lines.iter().map(|line| line.trim_start_matches('#').trim())).join(" ")
+}
+
+/// Whether the text is a comment of the advice, without a further sentence of the owner.
+fn is_generated(text: &str) -> bool {
+    let rows = ADVISE.iter().filter(|row| WRITTEN_BY_ADVICE.iter().any(|it| row.0.starts_with(it)));
+    rows.into_iter().any(|(_, sentence, _)| {
+        let fixed = Vec::from_iter(sentence.split(['{', '}']).step_by(2));
+        // A name at the beginning is one word.
+        let rest =
+            if fixed[0].is_empty() { text.find(' ').map(|at| &text[at..]) } else { Some(text) };
+        let pattern = fixed[usize::from(fixed[0].is_empty())..].join("*");
+        rest.is_some_and(|rest| matches_pattern(&pattern, rest))
+            && text.matches(". ").count() == sentence.matches(". ").count()
+    })
+}
+
+/// All comments of the text that `root` was read from.
+pub fn by_part(text: &str, root: &Node) -> BTreeMap<CommentedPart, Comments> {
+    let (anchors, mut values) = (anchors(text, root), Vec::new());
+    collect_values(text, root, &mut values);
+    let mut found: BTreeMap<CommentedPart, Comments> = BTreeMap::new();
+    let mut start = 0;
+    for line in text.split_inclusive('\n') {
+        if let Some(column) = comment_column(line, start, &values) {
+            let (at, comment) = (start + column, line[column..].trim_end().to_owned());
+            let is_alone = line[..column].trim().is_empty();
+            let (before, after) =
+                anchors.split_at(anchors.partition_point(|it| it.bytes.start < at));
+            let is_deeper = |next: &Anchor| column > indent(text, next.bytes.start);
+            let goes_on = |last: &&Anchor| {
+                !is_alone || at < last.bytes.end || after.first().is_some_and(is_deeper)
+            };
+            let anchor = before.last().filter(goes_on).or(after.first());
+            let part = anchor.map_or(CommentedPart::EndOfFile, |it| it.part.clone());
+            let comments = found.entry(part).or_default();
+            if anchor.is_some_and(|it| (start..at).contains(&it.bytes.start)) {
+                comments.beside = Some(comment);
+            } else {
+                comments.above.push(comment);
+            }
+        }
+        start += line.len();
+    }
+    found
+}
+
+/// Where the comment of the line that begins at byte `start` begins.
+fn comment_column(line: &str, start: usize, values: &[Range<usize>]) -> Option<usize> {
+    line.match_indices('#').map(|(column, _)| column).find(|column| {
+        let follows_blank = line[..*column].chars().next_back().is_none_or(char::is_whitespace);
+        follows_blank && !values.iter().any(|value| value.contains(&(start + column)))
+    })
+}
+
+/// The text of its line before byte `at`.
+fn line_before(text: &str, at: usize) -> &str {
+    text[..at].rsplit('\n').next().unwrap_or_default()
+}
+
+fn indent(text: &str, at: usize) -> usize {
+    line_before(text, at).bytes().take_while(|byte| *byte == b' ').count()
+}
+
+/// Every part, in the order of the text.
+fn anchors(text: &str, root: &Node) -> Vec<Anchor> {
+    let mut all = Vec::new();
+    for Entry { key: section, key_span, node } in entries(root) {
+        let items: Vec<(usize, &Node)> = match (section.as_str(), &node.value) {
+            ("hosts", _) => entries(node).iter().map(|it| (it.key_span.start, &it.node)).collect(),
+            ("guests" | "policies", Value::List(items)) => {
+                items.iter().map(|item| (item.span.start, item)).collect()
+            }
+            _ => Vec::new(),
+        };
+        let end = if items.is_empty() { last_byte(text, node) } else { key_span.end };
+        all.push(Anchor {
+            part: CommentedPart::Section(section.clone()),
+            bytes: key_span.start..end,
+        });
+        for (number, (start, item)) in items.into_iter().enumerate() {
+            let keys = entries(item)
+                .iter()
+                .filter(|it| line_before(text, it.key_span.start).trim().is_empty());
+            let keys = Vec::from_iter(keys.map(|it| Anchor {
+                part: CommentedPart::Key(section.clone(), number, it.key.clone()),
+                bytes: it.key_span.start..last_byte(text, &it.node),
+            }));
+            let end = if keys.is_empty() { last_byte(text, item) } else { start };
+            all.push(Anchor {
+                part: CommentedPart::Entry(section.clone(), number),
+                bytes: start..end,
+            });
+            all.extend(keys);
+        }
+    }
+    all
+}
+
+fn entries(node: &Node) -> &[Entry] {
+    match &node.value {
+        Value::Map(entries) => entries,
+        Value::Scalar { .. } | Value::List(_) | Value::Refused => &[],
+    }
+}
+
+fn last_byte(text: &str, node: &Node) -> usize {
+    let mut values = Vec::new();
+    collect_values(text, node, &mut values);
+    values.last().map_or(node.span.start, |last| last.end)
+}
+
+/// The bytes of every key and single value, in which a `#` begins no comment.
+fn collect_values(text: &str, node: &Node, values: &mut Vec<Range<usize>>) {
+    match &node.value {
+        Value::Scalar { .. } => values.push(until_closing_quote(text, &node.span)),
+        Value::List(items) => items.iter().for_each(|item| collect_values(text, item, values)),
+        Value::Map(entries) => {
+            for entry in entries {
+                values.push(until_closing_quote(text, &entry.key_span));
+                collect_values(text, &entry.node, values);
+            }
+        }
+        Value::Refused => {}
+    }
+}
+
+/// The parser counts a comment after a quoted value as a part of it.
+fn until_closing_quote(text: &str, span: &Range<usize>) -> Range<usize> {
+    let mut bytes = text[span.clone()].bytes().zip(span.clone()).peekable();
+    let Some((quote @ (b'"' | b'\''), _)) = bytes.next() else { return span.clone() };
+    while let Some((byte, at)) = bytes.next() {
+        let is_doubled = byte == b'\'' && bytes.peek().is_some_and(|(next, _)| *next == b'\'');
+        let escapes_next = if quote == b'"' { byte == b'\\' } else { is_doubled };
+        if escapes_next {
+            bytes.next();
+        } else if byte == quote {
+            return span.start..at + 1;
+        }
+    }
+    span.clone()
+}

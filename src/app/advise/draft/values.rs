@@ -1,0 +1,63 @@
+//! The values of a draft: read as the policy's own reader sees them, and written on one line.
+
+use serde_yaml::Value;
+use serde_yaml::value::{Tag, TaggedValue};
+use spot_yaml::yaml::{self, Node};
+
+/// In a policy every single value is text, and its key says what it means. So `1.30` must not
+/// become the number 1.3. Such a value gets a tag, which makes [`flow`] write it as it was.
+pub fn as_written(node: &Node) -> Value {
+    match &node.value {
+        _ if node.is_nothing() => Value::Null,
+        yaml::Value::Scalar { text, plain: true } => match serde_yaml::from_str(text) {
+            Ok(typed @ (Value::Bool(_) | Value::Number(_))) if flow(&typed) == *text => typed,
+            Ok(Value::Bool(_) | Value::Number(_)) => {
+                let (tag, value) = (Tag::new("plain"), text.as_str().into());
+                Value::Tagged(Box::new(TaggedValue { tag, value }))
+            }
+            _ => text.as_str().into(),
+        },
+        yaml::Value::Scalar { text, plain: false } => text.as_str().into(),
+        yaml::Value::List(items) => items.iter().map(as_written).collect(),
+        yaml::Value::Map(entries) => {
+            let pairs = entries.iter().map(|it| (it.key.as_str().into(), as_written(&it.node)));
+            Value::Mapping(pairs.collect())
+        }
+        yaml::Value::Refused => Value::Null,
+    }
+}
+
+/// A name, which may look like a number.
+pub fn name(value: &Value) -> String {
+    value.as_str().map_or_else(|| flow(value), str::to_owned)
+}
+
+/// A list, or a single value that stands for one.
+pub fn items(value: &Value) -> Vec<Value> {
+    value.as_sequence().cloned().unwrap_or_else(|| vec![value.clone()])
+}
+
+/// A value on one line. The library writes only the block style, in which a rule takes six.
+pub fn flow(value: &Value) -> String {
+    match value {
+        Value::Null => "null".into(),
+        Value::Bool(flag) => flag.to_string(),
+        Value::Number(number) => number.to_string(),
+        Value::String(text) => {
+            let is_word = text.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-/% ".contains(&b));
+            let stays_text =
+                is_word && serde_yaml::from_str(text).is_ok_and(|it: Value| it == *value);
+            if stays_text {
+                text.clone()
+            } else {
+                serde_json::Value::from(text.as_str()).to_string()
+            }
+        }
+        Value::Sequence(all) => format!("[{}]", Vec::from_iter(all.iter().map(flow)).join(", ")),
+        Value::Mapping(keys) => {
+            let pairs = keys.iter().map(|(key, value)| format!("{}: {}", flow(key), flow(value)));
+            format!("{{ {} }}", Vec::from_iter(pairs).join(", "))
+        }
+        Value::Tagged(tagged) => name(&tagged.value),
+    }
+}

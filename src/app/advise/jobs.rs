@@ -1,0 +1,74 @@
+//! When PVE's backup and replication jobs run, and when their load was on a guest.
+
+use std::ops::Range;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use spot_model::calendar_event::CalendarEvent;
+use spot_model::{Observation, ObservedTask, TaskKind, Vmid};
+
+use super::reading::Findings;
+
+const WEEK: Duration = Duration::from_hours(7 * 24);
+/// How long a job is taken to load its guests if PVE lists no backup, and at least.
+const USUAL_JOB: Duration = Duration::from_mins(30);
+/// A job that runs for more than this share of the time would hide every use.
+const HIDES_AT_MOST: f64 = 0.3;
+
+/// The runs of a job in the week after `from`, if they are the same in every week.
+pub(super) fn weekly_runs(
+    schedule: &str,
+    zone: &TimeZone,
+    from: Timestamp,
+) -> Option<Vec<Timestamp>> {
+    let event = CalendarEvent::parse(schedule).filter(CalendarEvent::is_weekly)?;
+    Some(event.runs_after(from, zone).take_while(|at| *at <= from + WEEK).collect())
+}
+
+/// The longest of the backups that PVE still lists.
+pub(super) fn longest_backup(seen: &Observation) -> Option<Duration> {
+    let backups = listed_backups(seen).filter(|it| it.succeeded() == Some(true));
+    let lengths = backups.filter_map(|it| it.ended_at?.duration_since(it.started).try_into().ok());
+    lengths.max().map(|longest: Duration| longest.max(Duration::from_mins(1)))
+}
+
+fn listed_backups(seen: &Observation) -> impl Iterator<Item = &ObservedTask> {
+    seen.tasks.iter().filter(|it| it.kind == TaskKind::Backup)
+}
+
+/// The times within `history` in which a guest may have been backed up or replicated.
+pub(super) fn times_of_load(
+    findings: &Findings,
+    vmid: Vmid,
+    history: &Range<Timestamp>,
+    zone: &TimeZone,
+) -> Vec<Range<Timestamp>> {
+    let pool = findings.seen.guests.get(&vmid).and_then(|look| look.pool.as_deref());
+    let backup_lasts = longest_backup(&findings.seen).unwrap_or_default().max(USUAL_JOB);
+    let mut times = Vec::new();
+    for job in findings.backups().iter().filter(|job| job.whose.includes(vmid, pool)) {
+        times.extend(past_runs(&job.schedule, backup_lasts, history, zone));
+    }
+    let replications = findings.replications.iter().filter(|job| job.enabled);
+    for job in replications.filter(|job| job.guest == Some(vmid.to_string())) {
+        times.extend(past_runs(&job.schedule, USUAL_JOB, history, zone));
+    }
+    let by_hand = listed_backups(&findings.seen).filter(|task| task.guest == Some(vmid));
+    times.extend(by_hand.filter_map(|task| Some(task.started..task.ended_at?)));
+    times
+}
+
+fn past_runs(
+    schedule: &str,
+    lasts: Duration,
+    history: &Range<Timestamp>,
+    zone: &TimeZone,
+) -> Vec<Range<Timestamp>> {
+    let Some(event) = CalendarEvent::parse(schedule) else { return Vec::new() };
+    let length = history.end.duration_since(history.start).unsigned_abs();
+    let most = (length.max(WEEK).div_duration_f64(lasts) * HIDES_AT_MOST) as usize;
+    let runs = event.runs_after(history.start - lasts, zone).take_while(|at| *at < history.end);
+    let runs = Vec::from_iter(runs.take(most + 1).map(|at| at..at + lasts));
+    if runs.len() > most { Vec::new() } else { runs }
+}

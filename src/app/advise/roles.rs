@@ -1,0 +1,108 @@
+//! What a guest is for, as far as its name and its tags show it.
+
+use spot_messages::phrase;
+use spot_model::ObservedGuest;
+
+/// A service that the house misses at once, although it shows hardly any load.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum EssentialRole {
+    Dns,
+    Router,
+    HomeAutomation,
+    Nas,
+    BackupServer,
+}
+
+const ROLES: [(EssentialRole, &str); 5] = [
+    (EssentialRole::Dns, "dns dhcp pihole adguard unbound technitium blocky bind dnsmasq powerdns"),
+    (
+        EssentialRole::Router,
+        "router firewall fw gateway opnsense pfsense openwrt vyos ipfire routeros mikrotik sophos",
+    ),
+    (
+        EssentialRole::HomeAutomation,
+        "homeassistant haos hass hassio ha openhab iobroker homebridge zigbee zwave mqtt mosquitto",
+    ),
+    (
+        EssentialRole::Nas,
+        "nas truenas freenas openmediavault omv unraid xpenology dsm fileserver samba smb nfs",
+    ),
+    (EssentialRole::BackupServer, "pbs proxmoxbackup backupserver"),
+];
+
+/// The ports on which well-known services listen unless their owner has changed that.
+const USUAL_PORTS: [(&str, &str); 10] = [
+    ("jellyfin", "8096"),
+    ("emby", "8096"),
+    ("plex", "32400"),
+    ("navidrome", "4533"),
+    ("immich", "2283"),
+    ("ollama", "11434"),
+    ("minecraft", "25565"),
+    ("paperless", "8000"),
+    ("photoprism", "2342"),
+    ("nextcloud", "443"),
+];
+
+/// A shorter word counts only where it stands alone: `ha` is not in `share`, nor `nas` in `jonas`.
+const SHORTEST_PART_OF_A_WORD: usize = 6;
+
+impl EssentialRole {
+    pub fn of(guest: &ObservedGuest) -> Option<EssentialRole> {
+        let mut roles = ROLES.iter();
+        roles.find(|(_, words)| words.split(' ').any(|word| is_called(guest, word))).map(|it| it.0)
+    }
+
+    /// `a DNS server`
+    pub fn described(self) -> String {
+        match self {
+            EssentialRole::Dns => phrase!(ADVISE, "role/dns"),
+            EssentialRole::Router => phrase!(ADVISE, "role/router"),
+            EssentialRole::HomeAutomation => phrase!(ADVISE, "role/home"),
+            EssentialRole::Nas => phrase!(ADVISE, "role/nas"),
+            EssentialRole::BackupServer => phrase!(ADVISE, "role/backups"),
+        }
+    }
+}
+
+pub fn usual_port(guest: &ObservedGuest) -> Option<&'static str> {
+    USUAL_PORTS.iter().find(|(service, _)| is_called(guest, service)).map(|(_, port)| *port)
+}
+
+fn is_called(guest: &ObservedGuest, word: &str) -> bool {
+    guest.name.iter().chain(guest.tags.iter()).any(|name| {
+        let name = name.to_lowercase();
+        let parts = Vec::from_iter(name.split(|c: char| !c.is_ascii_alphabetic()));
+        parts.contains(&word)
+            || (word.len() >= SHORTEST_PART_OF_A_WORD && parts.concat().contains(word))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use spot_model::{GuestKind, RunState};
+
+    use super::*;
+
+    #[test]
+    fn the_names_that_installers_and_owners_give_are_recognised() {
+        use EssentialRole::*;
+        for (name, role) in [
+            ("Pi-hole2", Some(Dns)),
+            ("adguardhome", Some(Dns)),
+            ("dns01", Some(Dns)),
+            ("OPNsense", Some(Router)),
+            ("haos14.1", Some(HomeAutomation)),
+            ("home-assistant", Some(HomeAutomation)),
+            ("zigbee2mqtt", Some(HomeAutomation)),
+            ("truenas-scale", Some(Nas)),
+            ("proxmox-backup-server", Some(BackupServer)),
+            ("jonas-desktop", None),
+            ("shared-games", None),
+        ] {
+            let plain = ObservedGuest::plain(GuestKind::Vm, "a".into(), RunState::Running);
+            let guest = ObservedGuest { name: Some(name.into()), ..plain };
+            assert_eq!(EssentialRole::of(&guest), role, "{name}");
+        }
+    }
+}

@@ -1,0 +1,232 @@
+//! The rules of guests that the proposal adds or changes: for the owner's choices, for `in_use`,
+//! and for guests that others need.
+
+use serde_yaml::{Mapping, Value};
+use spot_messages::{list, phrase};
+use spot_model::{GuestKind, Vmid};
+use spot_policy::Match;
+
+use super::answers::{ChoiceKind, Mover};
+use super::choices::{self, StuckGuest};
+use super::dependencies::DeclaredNeeds;
+use super::draft::{self, DraftEntry, single};
+use super::home::Home;
+use super::usage::OwnLimits;
+
+/// A guest whose rule gets other keys.
+struct ChangedRule {
+    vmid: Vmid,
+    /// Without `match`.
+    keys: Mapping,
+    /// What its comment tells; `None` for a guest on a host that stays on.
+    choice: Option<ChoiceKind>,
+}
+
+/// All rules of the proposal, and a sentence for each value of the owner that is not carried over.
+pub(super) fn proposed(
+    home: &Home,
+    stuck: &[StuckGuest],
+    dependencies: &DeclaredNeeds,
+    mover: Mover,
+) -> (Vec<DraftEntry>, Vec<String>) {
+    let (mut rules, mut notes) = (home.draft.guests.clone(), Vec::new());
+    let mut added: Vec<(Vec<Vmid>, ChangedRule)> = Vec::new();
+    for vmid in home.uses.keys().copied() {
+        let guest = stuck.iter().find(|it| it.vmid == vmid);
+        let present = home.rule_keys(vmid);
+        let mut keys = guest.map_or_else(|| present.clone(), |it| keys_for(home, it, mover));
+        add_dependencies(&mut keys, vmid, dependencies);
+        if keys == present {
+            continue;
+        }
+        notes.extend(lost_values(home, vmid, &present, &keys));
+        let changed = ChangedRule { vmid, keys, choice: guest.map(|it| it.chosen) };
+        let adds_only = guest.is_none_or(|it| it.chosen == it.present);
+        match home.rule(vmid).map(|rule| (home.policy.rule_number(rule), &rule.matches)) {
+            Some((number, matches)) if is_its_own(matches, adds_only) => {
+                rewrite(home, &mut rules[number], changed);
+                continue;
+            }
+            Some((number, matches)) if names_only_numbers(matches) => {
+                leave(home, &mut rules[number], vmid);
+            }
+            Some(_) | None => {}
+        }
+        let like = added
+            .iter_mut()
+            .find(|(_, it)| (&it.keys, it.choice) == (&changed.keys, changed.choice));
+        match like {
+            Some((guests, _)) => guests.push(vmid),
+            None => added.push((vec![vmid], changed)),
+        }
+    }
+    rules.retain(|rule| rule.keys.contains_key("match"));
+    let added = added.into_iter().map(|(guests, ChangedRule { keys, choice, .. })| {
+        let mut entry = matching(&guests, keys);
+        entry.comment = comment(home, &guests, choice);
+        entry
+    });
+    (added.chain(rules).collect(), notes)
+}
+
+pub(super) fn matching(guests: &[Vmid], keys: Mapping) -> DraftEntry {
+    let mut entry = DraftEntry::new(String::new(), [("match", single("vmid", numbers(guests)))]);
+    entry.keys.extend(keys);
+    entry
+}
+
+fn numbers<'a>(guests: impl IntoIterator<Item = &'a Vmid>) -> Value {
+    guests.into_iter().map(|vmid| vmid.0).collect()
+}
+
+fn names_only_numbers(matches: &Match) -> bool {
+    matches.vmids.is_some()
+        && *matches == Match { vmids: matches.vmids.clone(), ..Match::default() }
+}
+
+/// Whether a rule is for one guest alone, and so is changed in its place. One that names the guest
+/// stays as the owner wrote it if they now choose something else.
+fn is_its_own(matches: &Match, adds_only: bool) -> bool {
+    let one_number = matches.vmids.as_ref().is_some_and(|vmids| vmids.len() == 1);
+    let one_name = matches.name.as_ref().is_some_and(|name| !name.contains('*'));
+    one_number || (one_name && adds_only)
+}
+
+fn rewrite(home: &Home, rule: &mut DraftEntry, changed: ChangedRule) {
+    rule.keys.retain(|key, _| key == "match");
+    rule.keys.extend(changed.keys);
+    if !rule.comment.is_empty() {
+        rule.comment = comment(home, &[changed.vmid], changed.choice);
+    }
+}
+
+/// Takes a guest out of a rule for several. A rule that is left without guests loses its `match`.
+fn leave(home: &Home, rule: &mut DraftEntry, vmid: Vmid) {
+    let listed = rule.keys.get("match").map(|it| draft::items(&it["vmid"])).unwrap_or_default();
+    let listed = listed.iter().filter_map(|it| draft::name(it).parse().ok().map(Vmid));
+    let others = Vec::from_iter(listed.filter(|it| *it != vmid));
+    if others.is_empty() {
+        rule.keys.shift_remove("match");
+    } else {
+        rule.keys.insert("match".into(), single("vmid", numbers(&others)));
+    }
+    if !rule.comment.is_empty() {
+        rule.comment = comment(home, &others, None);
+    }
+}
+
+fn comment(home: &Home, guests: &[Vmid], choice: Option<ChoiceKind>) -> String {
+    let names = list(guests.iter().map(|vmid| home.label(*vmid)));
+    match choice {
+        Some(ChoiceKind::Stop) => phrase!(ADVISE, "rule/stop", names, host = "its host"),
+        Some(ChoiceKind::Move | ChoiceKind::Replicate | ChoiceKind::Restart) => {
+            phrase!(ADVISE, "rule/move", names, host = "its host")
+        }
+        Some(ChoiceKind::MoveOnce) => phrase!(ADVISE, "rule/move_once", names),
+        Some(ChoiceKind::Keep) | None => phrase!(ADVISE, "rule/for", names),
+    }
+}
+
+/// The keys of a guest's present rule, changed for its choice and for its use.
+fn keys_for(home: &Home, guest: &StuckGuest, mover: Mover) -> Mapping {
+    let mut keys = home.rule_keys(guest.vmid);
+    if guest.chosen != guest.present || guest.declines_proposal {
+        apply_choice(home, guest, mover, &mut keys);
+    }
+    let is_container = home.findings.seen.guests[&guest.vmid].kind == GuestKind::Ct;
+    let is_interrupted = match guest.chosen {
+        ChoiceKind::Stop => true,
+        ChoiceKind::Move | ChoiceKind::Replicate | ChoiceKind::Restart => is_container,
+        ChoiceKind::MoveOnce => is_container && guest.is_moved_by_spot(mover),
+        ChoiceKind::Keep => false,
+    };
+    let is_batch_work = home.rule(guest.vmid).is_some_and(|rule| rule.preemptible);
+    if is_interrupted && !is_batch_work && !keys.contains_key("in_use") {
+        keys.extend(in_use(home, guest.vmid).map(|value| ("in_use".into(), value)));
+    }
+    keys
+}
+
+pub(super) fn apply_choice(home: &Home, guest: &StuckGuest, mover: Mover, keys: &mut Mapping) {
+    const KEEP_IT_IN_PLACE: [&str; 3] = ["pinned", "otherwise", "local_disks"];
+    const LET_IT_MOVE: [&str; 3] = ["prefer", "restart", "local_disks"];
+    let is_container = home.findings.seen.guests[&guest.vmid].kind == GuestKind::Ct;
+    let moved_so_far = !matches!(guest.present, ChoiceKind::Stop | ChoiceKind::Keep);
+    match guest.chosen {
+        ChoiceKind::Stop | ChoiceKind::Keep => {
+            if moved_so_far {
+                remove(keys, &LET_IT_MOVE);
+            }
+            let stops = guest.chosen == ChoiceKind::Stop;
+            keys.insert("otherwise".into(), if stops { "shutdown" } else { "keep-awake" }.into());
+        }
+        // Its present rule must not send it back.
+        ChoiceKind::MoveOnce if mover == Mover::Hand => remove(keys, &["prefer"]),
+        ChoiceKind::MoveOnce => {
+            remove(keys, &KEEP_IT_IN_PLACE);
+            let target = Vec::from_iter(choices::target(home).map(|host| host.as_str()));
+            keys.insert("prefer".into(), target.into());
+            keys.insert("otherwise".into(), "keep-awake".into());
+            keys.extend(is_container.then(|| ("restart".into(), true.into())));
+            keys.insert("local_disks".into(), "move".into());
+        }
+        ChoiceKind::Move | ChoiceKind::Replicate | ChoiceKind::Restart => {
+            remove(keys, &KEEP_IT_IN_PLACE);
+            if guest.present == ChoiceKind::MoveOnce {
+                remove(keys, &["prefer"]);
+            }
+            keys.entry("prefer".into()).or_insert(Value::from(vec![guest.host.as_str()]));
+            keys.extend(is_container.then(|| ("restart".into(), true.into())));
+            if guest.chosen != ChoiceKind::Replicate && home.disk_bytes(guest.vmid) > 0 {
+                keys.insert("local_disks".into(), "move".into());
+            }
+        }
+    }
+}
+
+fn remove(keys: &mut Mapping, names: &[&str]) {
+    keys.retain(|key, _| !names.iter().any(|name| key == name));
+}
+
+/// What the history says about `in_use` of a guest, if anything.
+fn in_use(home: &Home, vmid: Vmid) -> Option<Value> {
+    let usage = &home.uses[&vmid];
+    let OwnLimits { percent, kilobytes_per_second } = usage.limits;
+    if !home.has_history(vmid) {
+        Some("wait".into())
+    } else if usage.is_always_busy() {
+        Some("ignore".into())
+    } else if usage.is_used_at_times() {
+        let (cpu, traffic) = (format!("{percent}%"), format!("{kilobytes_per_second} kB/s"));
+        Some(
+            DraftEntry::new(String::new(), [("cpu", cpu.into()), ("traffic", traffic.into())])
+                .keys
+                .into(),
+        )
+    } else {
+        None
+    }
+}
+
+/// Writes `serves` and `needs`, where they differ from what the present rule says.
+fn add_dependencies(keys: &mut Mapping, vmid: Vmid, dependencies: &DeclaredNeeds) {
+    let serves = dependencies.changed_serves.get(&vmid).map(|storages| match storages.as_slice() {
+        [one] => one.as_str().into(),
+        many => many.iter().map(String::as_str).collect(),
+    });
+    let needs = dependencies.changed_needs.get(&vmid).map(numbers);
+    for (key, value) in [("serves", serves), ("needs", needs)] {
+        match value {
+            Some(Value::Sequence(none)) if none.is_empty() => drop(keys.shift_remove(key)),
+            Some(value) => drop(keys.insert(key.into(), value)),
+            None => {}
+        }
+    }
+}
+
+fn lost_values(home: &Home, vmid: Vmid, before: &Mapping, after: &Mapping) -> Option<String> {
+    let lost = before.iter().filter(|(key, value)| after.get(key) != Some(value));
+    let lost = lost.map(|(key, value)| format!("`{}: {}`", draft::name(key), draft::flow(value)));
+    let values = Some(list(lost)).filter(|it| !it.is_empty())?;
+    Some(phrase!(ADVISE, "changed/rule", guest = home.label(vmid), values))
+}

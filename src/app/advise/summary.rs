@@ -1,0 +1,283 @@
+//! The advice in few lines: the hours of each host, what happens to each guest, and what keeps a
+//! host on. The fate of a guest is the planner's forecast under the advised policy.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+use spot_messages::{list, phrase};
+use spot_model::{GuestKind, HostName, Vmid};
+use spot_planner::plan::Forecast;
+use spot_planner::reasons::dependencies::Dependencies;
+use spot_policy::{GuestRule, GuestTraits, InUse, Policy};
+
+use super::answers::{ChoiceKind, Mover};
+use super::choices::{self, Care, StuckGuest};
+use super::doors::{self, ProposedDoor};
+use super::home::{Home, forecasts};
+use super::proposal::after_choices;
+use super::usage::RunPattern;
+use super::whole::WholeAdvice;
+use super::{dependencies, hours, votes};
+
+#[derive(Debug, Serialize)]
+pub struct AdviceSummary {
+    pub hosts: Vec<HostSummary>,
+    pub guests: Vec<GuestSummary>,
+    pub storages: Vec<StorageSummary>,
+    pub doors: Vec<ProposedDoor>,
+    /// What keeps a host on all the time, each with the change that would help.
+    pub obstacles: Vec<String>,
+}
+
+#[derive(Debug, Serialize)]
+pub struct HostSummary {
+    pub name: HostName,
+    /// Its votes can be missed, and no guest keeps it on.
+    pub can_sleep: bool,
+    /// `off from 01:00 to 07:00`
+    pub hours: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum GuestFate {
+    /// Its host stays on for another reason.
+    RunsOn,
+    KeepsHostOn,
+    Off,
+    Migrates,
+    MovedOnce,
+    /// It runs only when its owner starts it.
+    OnDemand,
+}
+
+#[derive(Debug, Serialize)]
+pub struct GuestSummary {
+    pub vmid: Vmid,
+    pub label: String,
+    pub host: HostName,
+    pub fate: GuestFate,
+    pub sentence: String,
+}
+
+#[derive(Debug, Serialize)]
+pub struct StorageSummary {
+    pub name: String,
+    /// The address or name that PVE has for its server.
+    pub server: String,
+    pub guest: Option<Vmid>,
+}
+
+/// What the lines are made from.
+struct Telling<'a> {
+    home: &'a Home,
+    advice: &'a WholeAdvice,
+    mover: Mover,
+    forecasts: BTreeMap<Vmid, Forecast>,
+    needs: Dependencies,
+    hours: BTreeMap<&'a HostName, String>,
+}
+
+impl AdviceSummary {
+    pub fn of(home: &Home, advice: &WholeAdvice, mover: Mover) -> AdviceSummary {
+        let ordinary = without_holidays(home, advice);
+        let hours = advice
+            .votes
+            .may_sleep
+            .iter()
+            .map(|host| (host, hours::described(&ordinary, host, home.now(), &home.zone)));
+        let forecasts = forecasts(&advice.policy, &after_choices(home, &advice.guests));
+        let telling = Telling {
+            home,
+            advice,
+            mover,
+            forecasts,
+            needs: advice.needs_of_guests(home),
+            hours: hours.collect(),
+        };
+        let running = home.uses.iter().filter(|(_, usage)| usage.runs != RunPattern::Never);
+        let mut guests = Vec::from_iter(running.map(|(vmid, _)| telling.guest(*vmid)));
+        guests.sort_by(|one, other| one.host.cmp(&other.host));
+        let hosts = home.findings.seen.hosts.iter().filter(|(_, look)| look.listed);
+        let storages = dependencies::storages(home).into_iter().map(|storage| StorageSummary {
+            name: storage.name.clone(),
+            server: storage.server.clone(),
+            guest: advice.dependencies.server_of(&storage.name),
+        });
+        AdviceSummary {
+            hosts: hosts.map(|(host, _)| telling.host(host, &guests)).collect(),
+            storages: storages.collect(),
+            doors: advice.doors.clone(),
+            obstacles: telling.obstacles(&guests),
+            guests,
+        }
+    }
+}
+
+/// The advised policy as it is in a week without holidays.
+fn without_holidays(home: &Home, advice: &WholeAdvice) -> Policy {
+    let mut draft = advice.proposal.as_ref().map_or(&home.draft, |it| &it.draft).clone();
+    draft.settings.shift_remove("except");
+    draft.policies.iter_mut().for_each(|policy| drop(policy.keys.shift_remove("except")));
+    draft.policy().unwrap_or_else(|_| advice.policy.clone())
+}
+
+impl Telling<'_> {
+    fn host(&self, host: &HostName, guests: &[GuestSummary]) -> HostSummary {
+        let holders =
+            guests.iter().filter(|it| it.host == *host && it.fate == GuestFate::KeepsHostOn);
+        let holders = list(holders.map(|it| &it.label));
+        let can_sleep = self.hours.contains_key(host) && holders.is_empty();
+        let hours = match self.hours.get(host) {
+            None if self.home.sleepers().contains(&host) => phrase!(ADVISE, "line/voter"),
+            None => phrase!(ADVISE, "line/always_on"),
+            Some(_) if !can_sleep => phrase!(ADVISE, "line/held", guests = holders),
+            Some(hours) if votes::usual_voters(self.home).contains(host) => {
+                phrase!(ADVISE, "line/takes_turns", hours)
+            }
+            Some(hours) => hours.clone(),
+        };
+        HostSummary { name: host.clone(), can_sleep, hours }
+    }
+
+    fn stuck(&self, vmid: Vmid) -> Option<&StuckGuest> {
+        self.advice.guests.iter().find(|guest| guest.vmid == vmid)
+    }
+
+    fn rule(&self, vmid: Vmid) -> Option<&GuestRule> {
+        let traits = GuestTraits::of(vmid, &self.home.findings.seen.guests[&vmid], || None);
+        self.advice.policy.guest_rule(&traits)
+    }
+
+    fn guest(&self, vmid: Vmid) -> GuestSummary {
+        let host = &self.home.findings.seen.guests[&vmid].host;
+        let (fate, sentence) = match self.stuck(vmid) {
+            Some(guest) => self.fate(guest),
+            None if self.hours.contains_key(host) => {
+                (GuestFate::OnDemand, phrase!(ADVISE, "line/on_demand", host))
+            }
+            None => (GuestFate::RunsOn, phrase!(ADVISE, "line/runs_on", host)),
+        };
+        let mut sentences = vec![sentence];
+        if matches!(fate, GuestFate::Migrates | GuestFate::MovedOnce) {
+            sentences.extend(self.home.devices_left_behind(vmid));
+        }
+        if matches!(fate, GuestFate::Off | GuestFate::Migrates) {
+            sentences.extend(self.use_of(vmid));
+        }
+        sentences.extend(self.door_of(vmid).filter(|_| fate == GuestFate::Off));
+        let users = list(self.needs.users_of(vmid).map(|it| self.home.label(it)));
+        sentences.extend((!users.is_empty()).then(|| phrase!(ADVISE, "line/needed", users)));
+        let (label, sentence) = (self.home.label(vmid), sentences.join(" "));
+        GuestSummary { vmid, label, host: host.clone(), fate, sentence }
+    }
+
+    fn fate(&self, guest: &StuckGuest) -> (GuestFate, String) {
+        let host = &guest.host;
+        let is_container = self.home.findings.seen.guests[&guest.vmid].kind == GuestKind::Ct;
+        let target = choices::target(self.home).unwrap_or(host);
+        let (fate, sentence) = match self.forecasts.get(&guest.vmid) {
+            _ if guest.is_moved_by_spot(self.mover) => {
+                (GuestFate::MovedOnce, phrase!(ADVISE, "line/moved_by_spot", target))
+            }
+            _ if guest.chosen == ChoiceKind::MoveOnce => {
+                (GuestFate::MovedOnce, phrase!(ADVISE, "line/moved_by_hand", target))
+            }
+            _ if guest.is_left_alone => {
+                return (GuestFate::RunsOn, phrase!(ADVISE, "line/left_alone", host));
+            }
+            Some(forecast) if forecast.stops => {
+                (GuestFate::Off, phrase!(ADVISE, "line/off", host, hours = self.hours[host]))
+            }
+            Some(_) => (GuestFate::KeepsHostOn, phrase!(ADVISE, "line/keeps_on", host)),
+            None if is_container => {
+                return (GuestFate::Migrates, phrase!(ADVISE, "line/restarts", host));
+            }
+            None => return (GuestFate::Migrates, phrase!(ADVISE, "line/migrates", host)),
+        };
+        let care = guest.care.map(|care| match care {
+            Care::Essential(role) => phrase!(ADVISE, "group/role", role = role.described()),
+            Care::TooLittleHistory => phrase!(ADVISE, "line/unknown"),
+            Care::AlwaysBusy => phrase!(ADVISE, "line/always_busy"),
+            Care::Quiet => phrase!(ADVISE, "line/quiet"),
+        });
+        (fate, Vec::from_iter([sentence].into_iter().chain(care)).join(" "))
+    }
+
+    fn use_of(&self, vmid: Vmid) -> Option<String> {
+        Some(match self.rule(vmid)?.in_use.as_ref()? {
+            InUse::Wait(_) => phrase!(ADVISE, "line/waits"),
+            InUse::Ignore => phrase!(ADVISE, "line/ignored"),
+        })
+    }
+
+    fn door_of(&self, vmid: Vmid) -> Option<String> {
+        let is_irregular = self.advice.needs.iter().any(|host| host.irregular.contains(&vmid));
+        match self.advice.doors.iter().find(|door| door.guest == vmid) {
+            Some(ProposedDoor { address, ports, .. }) => {
+                Some(phrase!(ADVISE, "line/door", address, ports = list(ports)))
+            }
+            None if doors::has_door_or_knock(self.home, vmid) => {
+                Some(phrase!(ADVISE, "line/wakes"))
+            }
+            None => is_irregular.then(|| phrase!(ADVISE, "line/no_door", vmid)),
+        }
+    }
+
+    fn obstacles(&self, guests: &[GuestSummary]) -> Vec<String> {
+        let mut found = Vec::new();
+        for host in &self.advice.votes.may_sleep {
+            let holders =
+                guests.iter().filter(|it| it.host == *host && it.fate == GuestFate::KeepsHostOn);
+            let holders = Vec::from_iter(holders.filter_map(|it| self.stuck(it.vmid)));
+            found.extend((!holders.is_empty()).then(|| self.held_by(host, &holders)));
+        }
+        for server in guests.iter().filter(|it| it.fate == GuestFate::Off) {
+            let users = Vec::from_iter(self.needs.users_of(server.vmid));
+            let running = guests.iter().filter(|it| {
+                users.contains(&it.vmid)
+                    && ![GuestFate::Off, GuestFate::OnDemand].contains(&it.fate)
+            });
+            let (users, guest) = (list(running.map(|it| &it.label)), &server.label);
+            found.extend(
+                (!users.is_empty()).then(|| phrase!(ADVISE, "obstacle/users", guest, users)),
+            );
+        }
+        let mounted = self.advice.mounts_to_end(self.home).into_iter();
+        found
+            .extend(mounted.map(|(storage, _, command)| {
+                phrase!(ADVISE, "obstacle/mounted", storage, command)
+            }));
+        found
+    }
+
+    /// What would let a host sleep that these guests keep on.
+    fn held_by(&self, host: &HostName, holders: &[&StuckGuest]) -> String {
+        const MILDEST_FIRST: [ChoiceKind; 4] =
+            [ChoiceKind::MoveOnce, ChoiceKind::Stop, ChoiceKind::Move, ChoiceKind::Restart];
+        let mut changes: BTreeMap<ChoiceKind, Vec<String>> = BTreeMap::new();
+        for guest in holders {
+            match MILDEST_FIRST.into_iter().find(|kind| guest.possible.contains(kind)) {
+                Some(kind) => changes.entry(kind).or_default().push(guest.vmid.to_string()),
+                None => {
+                    return phrase!(
+                        ADVISE,
+                        "obstacle/tied",
+                        host,
+                        guest = self.home.label(guest.vmid)
+                    );
+                }
+            }
+        }
+        let options =
+            changes.iter().map(|(kind, guests)| format!("--choose {}={kind}", guests.join(",")));
+        let guests = list(holders.iter().map(|guest| self.home.label(guest.vmid)));
+        phrase!(
+            ADVISE,
+            "obstacle/guests",
+            host,
+            guests,
+            options = Vec::from_iter(options).join(" ")
+        )
+    }
+}

@@ -1,0 +1,109 @@
+//! What came of the advice, for the command that goes on from there.
+
+use std::path::{Path, PathBuf};
+
+use spot_model::{HostName, Vmid};
+
+use super::report::root_commands;
+use super::review::Review;
+use crate::advise::Home;
+use crate::advise::answers::Mover;
+use crate::advise::summary::GuestFate;
+
+/// The end of [`agree`](super::agree).
+#[derive(Debug)]
+pub enum Agreement {
+    /// The owner has accepted the proposal, and its policy is saved.
+    Accepted(AcceptedAdvice),
+    /// Nothing was saved, because the owner said no or could not be asked.
+    Declined,
+    /// Nothing was saved. Why, and which change would help, has been printed.
+    NoHostCanSleep,
+}
+
+#[derive(Debug)]
+pub struct AcceptedAdvice {
+    /// The hosts that are to sleep, each with its hours: `off from 01:00 to 07:00`.
+    pub sleepers: Vec<(HostName, String)>,
+    pub guests_off: Vec<GuestOff>,
+    /// The guests that go to the always-on host for good. The policy has a rule for each that
+    /// `spot` is to move, so the service does that in the first drain or as soon as it is armed.
+    pub moves_once: Vec<MoveOnce>,
+    /// What the owner must still run as root, each with its host.
+    pub commands: Vec<(HostName, String)>,
+    /// The file of the policy.
+    pub file: PathBuf,
+    /// Whether `spot.yaml` has got a price or a door, so that the service must be reloaded.
+    pub changed_config: bool,
+    /// `520 kWh (156 EUR)`
+    pub saving_a_year: String,
+}
+
+/// A guest that is off while its host is.
+#[derive(Clone, Debug)]
+pub struct GuestOff {
+    pub vmid: Vmid,
+    /// `desktop (101)`
+    pub label: String,
+    pub host: HostName,
+    /// `off from 01:00 to 07:00`
+    pub hours: String,
+}
+
+#[derive(Clone, Debug)]
+pub struct MoveOnce {
+    pub vmid: Vmid,
+    pub label: String,
+    pub from: HostName,
+    pub to: HostName,
+    /// Otherwise its command is among the `commands`.
+    pub by_spot: bool,
+}
+
+impl AcceptedAdvice {
+    pub(super) fn of(
+        home: &Home,
+        review: &Review,
+        mover: Mover,
+        file: &Path,
+        changed_config: bool,
+    ) -> AcceptedAdvice {
+        let sleepers = review.summary.hosts.iter().filter(|host| host.can_sleep);
+        let sleepers = Vec::from_iter(sleepers.map(|host| (host.name.clone(), host.hours.clone())));
+        let (mut guests_off, mut moves_once) = (Vec::new(), Vec::new());
+        for guest in &review.summary.guests {
+            let (vmid, label, host) = (guest.vmid, guest.label.clone(), guest.host.clone());
+            let hours =
+                sleepers.iter().find(|(sleeper, _)| *sleeper == host).map(|it| it.1.clone());
+            match (guest.fate, hours, home.always_on().first()) {
+                (GuestFate::Off, Some(hours), _) => {
+                    guests_off.push(GuestOff { vmid, label, host, hours })
+                }
+                (GuestFate::MovedOnce, _, Some(target)) => {
+                    let by_spot = review
+                        .advice
+                        .guests
+                        .iter()
+                        .any(|it| it.vmid == vmid && it.is_moved_by_spot(mover));
+                    moves_once.push(MoveOnce {
+                        vmid,
+                        label,
+                        from: host,
+                        to: (*target).clone(),
+                        by_spot,
+                    });
+                }
+                _ => {}
+            }
+        }
+        AcceptedAdvice {
+            sleepers,
+            guests_off,
+            moves_once,
+            commands: root_commands(home, review, mover),
+            file: file.to_owned(),
+            changed_config,
+            saving_a_year: review.savings.a_year.to_string(),
+        }
+    }
+}
