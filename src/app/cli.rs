@@ -36,6 +36,7 @@ mod show;
 mod simulate;
 mod target;
 mod watch;
+mod week;
 mod why;
 mod without_service;
 
@@ -330,6 +331,10 @@ pub struct HistoryArgs {
     #[arg(long, value_name = "N", default_value_t = 200)]
     #[arg(value_parser = clap::value_parser!(u32).range(1..=10_000))]
     pub last: u32,
+    /// Show why each host was on in the past 7 days, the plan for the next 7, and what would save
+    /// most
+    #[arg(long, conflicts_with_all = ["last", "bundle"])]
+    pub week: bool,
     /// Write an anonymised support bundle to this file
     #[arg(long, value_name = "FILE", conflicts_with_all = ["host", "json"])]
     pub bundle: Option<PathBuf>,

@@ -92,6 +92,11 @@ pub enum Query {
         #[serde(default)]
         from: Option<Timestamp>,
     },
+    /// Where the hours of the past week went, and the plan for the next.
+    Week {
+        #[serde(default)]
+        host: Option<HostName>,
+    },
     History {
         #[serde(default)]
         host: Option<HostName>,
@@ -105,7 +110,7 @@ pub enum Query {
 impl Query {
     /// Whether its answer is read from the disk.
     pub fn reads_journal(&self) -> bool {
-        matches!(self, Query::History { .. } | Query::Agenda { .. })
+        matches!(self, Query::History { .. } | Query::Week { .. } | Query::Agenda { .. })
     }
 }
 

@@ -24,6 +24,7 @@ mod hooks;
 mod inbox;
 mod intake;
 mod link_key;
+mod on_causes;
 mod pace;
 mod policies;
 mod power_off_watch;
@@ -131,6 +132,7 @@ pub struct Service<S: Backend> {
     power_off_watch: power_off_watch::PowerOffWatch,
     sockets: sockets::OwedSockets,
     energy: energy::EnergyCounter,
+    on_causes: on_causes::OnCauses,
     commands: commands::ProgressTracker,
     /// The hosts that the quorum never allows to be off together, cached with the policy and the
     /// votes for which they were computed.
@@ -179,6 +181,7 @@ impl<S: Backend> Service<S> {
             power_off_watch: power_off_watch::PowerOffWatch::default(),
             sockets: sockets::OwedSockets::default(),
             energy: energy::EnergyCounter::default(),
+            on_causes: on_causes::OnCauses::default(),
             commands: commands::ProgressTracker::default(),
             never_off_together: None,
             pending_replies: Vec::new(),

@@ -37,6 +37,7 @@ mod successor;
 mod tables;
 mod timeline;
 mod under_way;
+mod week;
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
@@ -59,6 +60,7 @@ use jiff::{Timestamp, Zoned};
 pub use metrics::{CountersFn, ProcessCounters};
 pub use socket::{bind, bind_when_available};
 use spot_messages::{advice, phrase};
+use spot_planner::status::week::Week;
 use spot_planner::status::{ClusterHistory, Published, ServiceTrouble};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::{Semaphore, mpsc, watch};
@@ -274,7 +276,7 @@ impl Web {
             return Ok(past.clone());
         }
         let read = self.0.feed.past.clone();
-        let from = timeline::days_before(at, page::DAYS);
+        let from = Week::journal_since(at);
         let past = Arc::new(self.on_thread(move || read(from)).await?);
         *kept() = Some((at, past.clone()));
         Ok(past)
@@ -342,6 +344,7 @@ impl Web {
             .route("/hooks/policies", post(hooks::policies).layer(pushed))
             .route("/host/{name}", get(host::page))
             .route("/undertaking/{id}", get(history::undertaking))
+            .route("/week", get(week::page))
             .route("/history", get(history::page))
             .merge(actions::routes())
             .merge(another_hour::routes())

@@ -38,13 +38,16 @@ codes! {
         InventorySeen "inventory_seen"
         LeaseEnded "lease_ended"
         LeaseGranted "lease_granted"
+        OnFor "on_for"
         PowerWasOut "power_was_out"
         PostponementEnded "postponement_ended"
         Progress "progress"
         Refused "refused"
         SleepPostponed "sleep_postponed"
+        Started "started"
         StopFailed "stop_failed"
         StoragesMissing "storages_missing"
+        Stopped "stopped"
         Thawed "thawed"
         UseChanged "use_changed"
         VotesSeen "votes_seen"
@@ -85,6 +88,7 @@ impl EntryKind {
         HostProcessor,
         HostEquipped,
         HostWanted,
+        OnFor,
         WakeEstimated,
         WakeServed,
         GuestKnown,
@@ -125,9 +129,12 @@ impl EntryKind {
         HostReady,
         LeaseEnded,
         LeaseGranted,
+        OnFor,
         Progress,
         Refused,
+        Started,
         StopFailed,
+        Stopped,
         WakeFailed,
     ];
     pub const OF_BACKUPS: &[EntryKind] = &[BackupBegan, BackupOver];

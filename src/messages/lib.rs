@@ -29,6 +29,7 @@ pub mod sentence;
 mod service;
 mod states;
 pub mod text;
+mod week;
 
 use std::fmt::Display;
 use std::time::Duration;
@@ -57,12 +58,13 @@ pub use sentence::fill;
 pub use service::ROWS as SERVICE;
 pub use states::{StageCode, StateCode};
 pub use text::{SuggestedCommand, Text, Verb};
+pub use week::ROWS as WEEK;
 
 /// A code (with a suffix after `/` if it has several sentences), a sentence, and its remedy.
 pub type Row = (&'static str, &'static str, &'static str);
 
 /// All tables with their names.
-pub const TABLES: [(&str, &[Row]); 20] = [
+pub const TABLES: [(&str, &[Row]); 21] = [
     ("blocked", BLOCKED),
     ("causes", CAUSES),
     ("refusals", REFUSALS),
@@ -80,6 +82,7 @@ pub const TABLES: [(&str, &[Row]); 20] = [
     ("init", INIT),
     ("advise", ADVISE),
     ("page", PAGE),
+    ("week", WEEK),
     ("api", API),
     ("states", states::ROWS),
     ("purposes", purposes::ROWS),

@@ -21,6 +21,7 @@ mod savings;
 mod under_way;
 mod usage;
 mod votes;
+pub mod week;
 
 use std::collections::BTreeSet;
 

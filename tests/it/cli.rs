@@ -175,6 +175,7 @@ fn every_read_command_prints_the_documented_json() {
         ("why", &["why", "host3", "--json"]),
         ("agenda", &["agenda", "--days", "3", "--json"]),
         ("history", &["history", "--json"]),
+        ("week", &["history", "--week", "--json"]),
         ("quorum", &["quorum", "--json"]),
         ("advice", &["quorum", "--advise", "--json"]),
         ("check", &["check", "--format", "json"]),
@@ -460,6 +461,7 @@ fn without_the_service_the_journal_is_shown_with_its_age() {
         ("plan", &["plan", "--json"]),
         ("why", &["why", "host3", "--json"]),
         ("history", &["history", "--json"]),
+        ("week", &["history", "--week", "--json"]),
     ] {
         let (code, out, err) = home.spot(args);
         assert!(code == 0 && err.contains("No service runs"), "{args:?} {code}: {err}");

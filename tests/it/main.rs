@@ -29,4 +29,5 @@ mod serialized;
 mod spellings;
 mod tidy;
 mod votequorum;
+mod week;
 mod words;

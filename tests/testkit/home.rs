@@ -657,9 +657,10 @@ impl Hooks for Recorder {
         let turns = &mut *self.turns.borrow_mut();
         let (now, report) = (turn.at, turn.report);
         let mut lasts = lasts;
-        // Energy is counted for ever.
+        // Energy and hours are counted for ever.
         let entries = report.entries.iter().map(|kept| &kept.entry);
-        let changes = entries.filter(|entry| !matches!(entry, Entry::EnergyCounted { .. }));
+        let changes = entries
+            .filter(|entry| !matches!(entry, Entry::EnergyCounted { .. } | Entry::OnFor { .. }));
         let changes = changes.map(ToString::to_string);
         let asked = self.posts.borrow()[self.posted.get()..].to_vec();
         let asked: Vec<String> = changes.chain(asked).collect();

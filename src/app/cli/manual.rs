@@ -52,7 +52,11 @@ const MANUAL: &[(&str, &[&str], &str)] = &[
     ("unfreeze", &["spot unfreeze host3"], DONE),
     ("test-wake", &["spot test-wake host3"], DONE),
     ("plan", &["spot plan"], ANSWERED),
-    ("history", &["spot history --host host3", "spot history --bundle support.json"], ANSWERED),
+    (
+        "history",
+        &["spot history --host host3", "spot history --week", "spot history --bundle support.json"],
+        ANSWERED,
+    ),
     (
         "quorum",
         &["spot quorum", "spot quorum --off host2,host3", "spot quorum --advise"],

@@ -8,10 +8,11 @@ use spot_model::{GuestKind, HostName, Moment, Observation, RunState, Vmid};
 use spot_planner::ledger::{GuestRecord, Ledger};
 use spot_planner::plan::{HostState, Plan};
 use spot_planner::reasons::{Facts, active, active_with_ends};
+use spot_planner::status::week::Week;
 use spot_planner::status::{
-    BlockView, EntryView, GuestLeaseView, GuestNames, GuestView, HereCode, History, HostView,
-    LeaseView, ModeCode, PlanView, PolicyView, Savings, Status, StoppedBySpotView, UndertakingView,
-    Usage, VotesView, WhyView, about, guest_names,
+    BlockView, ClusterHistory, EntryKind, EntryView, GuestLeaseView, GuestNames, GuestView,
+    HereCode, History, HostView, LeaseView, ModeCode, PlanView, PolicyView, Published, Savings,
+    Status, StoppedBySpotView, UndertakingView, Usage, VotesView, WhyView, about, guest_names,
 };
 use spot_policy::Policy;
 
@@ -119,6 +120,9 @@ pub async fn why(service: Target<'_>, args: &WhyArgs) -> anyhow::Result<Exit> {
 }
 
 pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<Exit> {
+    if args.week {
+        return week(service, args).await;
+    }
     let look = Query::History { host: args.host.clone(), since: None, limit: Some(args.last) };
     let history: History = match query_service(service, look).await? {
         Some(history) => history,
@@ -140,6 +144,20 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
         };
         let rows: Vec<Vec<String>> = history.entries.iter().map(line).collect();
         output::raw(output::table(&console, &rows).as_bytes())?;
+    }
+    Ok(Exit::Success)
+}
+
+async fn week(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<Exit> {
+    let week: Week = match query_service(service, Query::Week { host: args.host.clone() }).await? {
+        Some(week) => week,
+        None => remembered(service)?.week(args.host.as_ref())?,
+    };
+    if args.look.json {
+        output::json(&week)?;
+    } else {
+        let console = Console::stdout(week.at).with_guest_names(names(service).await);
+        output::raw(super::week::show(&console, &week).as_bytes())?;
     }
     Ok(Exit::Success)
 }
@@ -332,6 +350,18 @@ impl OfflineState {
     /// Without an observation there is no plan, but the last known blocks are still useful.
     fn plan(&self) -> PlanView {
         PlanView::of(&Plan::default(), &self.status())
+    }
+
+    /// The week before the last entry. The turns with the vote are not known without the service.
+    fn week(&self, host: Option<&HostName>) -> anyhow::Result<Week> {
+        let status = narrow::to_host(self.status(), host)?;
+        let since = Week::journal_since(status.at);
+        let kinds = EntryKind::OF_TIMELINE;
+        let filter = HistoryFilter { since: Some(since), kinds, ..HistoryFilter::default() };
+        let kept = self.journal.history(&filter).map_err(journal_error)?;
+        let past = ClusterHistory::of(since, kept.iter().map(|kept| (kept.at, &kept.entry)));
+        let policy = Some(self.policy.clone().into());
+        Ok(Week::of(&Published { policy, ..Published::unplanned(status) }, &past.on_times, host))
     }
 
     fn history(&self, args: &HistoryArgs) -> anyhow::Result<History> {

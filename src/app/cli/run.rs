@@ -165,6 +165,10 @@ async fn serve<C: Clock>(
         published: service.published(),
         entries: service.entries(),
         read_history: Arc::new(recall),
+        read_past: {
+            let journal = connect::journal_path(config);
+            Arc::new(move |from| service::past(&journal, from))
+        },
         backup_took: {
             let journal = connect::journal_path(config);
             Arc::new(move |now: Timestamp| service::backup_took(&journal, now - BACKUPS_OF))

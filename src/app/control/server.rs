@@ -9,7 +9,10 @@ use std::time::Duration;
 
 use spot_messages::advice;
 use spot_model::outside_time;
-use spot_planner::status::{Agenda, EntryView, History, Published, ServiceTrouble, Status};
+use spot_planner::status::week::Week;
+use spot_planner::status::{
+    Agenda, ClusterHistory, EntryView, History, Published, ServiceTrouble, Status,
+};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{UnixListener, UnixStream};
@@ -42,6 +45,10 @@ pub type HistoryReader = Arc<
 /// How long backups took since an instant, if any did.
 pub type BackupDurationReader = Arc<dyn Fn(jiff::Timestamp) -> Option<Duration> + Send + Sync>;
 
+/// Reads what happened since an instant.
+pub type PastReader =
+    Arc<dyn Fn(jiff::Timestamp) -> Result<ClusterHistory, ServiceTrouble> + Send + Sync>;
+
 /// Returns why the service does not run with the current spot.yaml.
 pub type RestartCheck = Arc<dyn Fn() -> Option<ServiceTrouble> + Send + Sync>;
 
@@ -52,6 +59,7 @@ pub struct ControlServer {
     pub published: watch::Receiver<Arc<Published>>,
     pub entries: broadcast::Sender<EntryView>,
     pub read_history: HistoryReader,
+    pub read_past: PastReader,
     pub backup_took: BackupDurationReader,
     pub outdated: RestartCheck,
     pub upkeep: mpsc::Sender<UpkeepRequest>,
@@ -308,11 +316,16 @@ impl ControlServer {
             }
             Query::Why { host } => match published.why(&host) {
                 Some(why) => serde_json::to_value(why),
-                None => {
-                    let known: Vec<&str> =
-                        status.hosts.iter().map(|shown| shown.name.as_str()).collect();
-                    return error(advice!(SERVICE, "no_host", host, known = known.join(", ")));
+                None => return unknown_host(status, &host),
+            },
+            Query::Week { host: Some(host) } if published.why(&host).is_none() => {
+                return unknown_host(status, &host);
+            }
+            Query::Week { host } => match (self.read_past)(Week::journal_since(status.at)) {
+                Ok(past) => {
+                    serde_json::to_value(Week::of(&published, &past.on_times, host.as_ref()))
                 }
+                Err(trouble) => return ServerMessage::Error(trouble),
             },
             Query::Agenda { days, from } => match &published.policy {
                 Some(policy) => serde_json::to_value(Agenda {
@@ -407,6 +420,11 @@ impl EventFeed {
 /// The file is compared now, because its owner may have saved it since the last turn.
 fn with_config_change(status: &Status, outdated: &RestartCheck) -> Status {
     Status { config_change: outdated(), ..status.clone() }
+}
+
+fn unknown_host(status: &Status, host: &spot_model::HostName) -> ServerMessage {
+    let known: Vec<&str> = status.hosts.iter().map(|shown| shown.name.as_str()).collect();
+    error(advice!(SERVICE, "no_host", host, known = known.join(", ")))
 }
 
 fn stopping() -> ServerMessage {

@@ -58,6 +58,7 @@ fn fixture() -> Fixture {
                 Err(ServiceTrouble { sentence: "no journal".into(), remedy: "start spot".into() })
             }
         }),
+        read_past: Arc::new(|_| Ok(spot_planner::status::ClusterHistory::default())),
         backup_took: Arc::new(|_| None),
         outdated: Arc::new(|| None),
         upkeep: mpsc::channel(1).0,

@@ -198,7 +198,13 @@ impl<S: Backend> Service<S> {
             seen.is_complete(),
             now.civil,
         ));
-        self.store.record(now, &entries)
+        if seen.is_complete() {
+            let mode = self.settings.mode;
+            entries.extend(self.on_causes.changes((policy, plan), ledger, mode, now.civil));
+        }
+        self.store.record(now, &entries)?;
+        self.on_causes.journaled(&entries, now.civil);
+        Ok(())
     }
 
     /// Sends the cleared requests, and returns how many there were.

@@ -40,6 +40,7 @@ pub(super) fn routes() -> Router<Web> {
         .route("/api/v1/plan", get(reading::plan))
         .route("/api/v1/agenda", get(reading::agenda))
         .route("/api/v1/history", get(reading::history))
+        .route("/api/v1/week", get(reading::week))
         .route("/api/v1/hosts/{host}", get(reading::host))
         .route("/api/v1/hosts/{host}/{command}", post(commands::for_host))
         .route("/api/v1/guests/{guest}/up", post(commands::for_guest))

@@ -64,7 +64,7 @@ pub(super) async fn page(
             }
         }
         (ctx.visitor())
-        (timeline::of_one(&ctx, &past, &windows, shown))
+        (timeline::draw(&ctx, &past, &windows, shown))
         section.card id="events" data-live aria-labelledby="events-title" {
             h2 id="events-title" { "History" }
             (history::list(&ctx, &found, true))

@@ -1,5 +1,5 @@
 //! `GET /`: the whole home at a glance. The most important parts come first: hosts and their
-//! buttons, then what is blocked, then figures and the timeline.
+//! buttons, then what is blocked, then figures and the guests.
 
 use std::time::Duration;
 
@@ -51,12 +51,7 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
         (warnings(&ctx))
         (ctx.visitor())
         (figures(&ctx))
-        (timeline::draw(&ctx, &past, &windows))
-        div.pair {
-            (tables::coming(&ctx, &windows))
-            (tables::guests(&ctx))
-        }
-        (super::energy::energy(ctx.status()))
+        (tables::guests(&ctx))
         (now::forecasts(&ctx))
         (foot(&ctx))
     };
@@ -177,6 +172,7 @@ fn saved(ctx: &PageContext<'_>, savings: &Savings) -> Markup {
                 span.figure.word { "Nothing saved yet" }
                 span.label { (phrase!(PAGE, "saved/nothing")) }
             }
+            a.label href="/week" { "Where the hours went" }
         }
     }
 }

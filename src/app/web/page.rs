@@ -17,7 +17,7 @@ pub(super) use super::buttons::encoded;
 use super::{Web, buttons};
 use crate::io::address::Address;
 
-/// With more hosts than this, cards and the timeline are smaller, and blocks are grouped by kind.
+/// With more hosts than this, cards are smaller, and blocks are grouped by kind.
 pub(super) const CARDS: usize = 8;
 /// Days that the timeline covers, back and ahead.
 pub(super) const DAYS: u32 = 7;
@@ -168,7 +168,7 @@ impl<'a> PageContext<'a> {
             header.top {
                 a.brand href="/" { img src="/icon.svg" alt="" width="24" height="24"; "spot" }
                 span.cluster { (plain(cluster)) }
-                nav aria-label="Pages" { (link("/", "Overview")) (link("/history", "History")) }
+                nav aria-label="Pages" { (link("/", "Overview")) (link("/week", "Week")) (link("/history", "History")) }
                 span.grow {}
                 (self.clock())
                 span.live id="live" data-state="off" hidden { "live" }

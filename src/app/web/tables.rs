@@ -1,4 +1,4 @@
-//! Coming windows and guests as tables: the timeline in words, and where each guest runs.
+//! Coming windows and guests as tables: the plan in words, and where each guest runs.
 
 use jiff::Timestamp;
 use maud::{Markup, html};
@@ -10,7 +10,7 @@ use spot_planner::status::{GuestView, OtherwiseCode, RunCode, WindowView, plain}
 use super::buttons::{start_anyway, start_guest};
 use super::page::{PageContext, encoded, host_path};
 
-/// How many windows the list beside the timeline shows.
+/// How many windows the list below the calendars shows.
 const COMING: usize = 12;
 /// How many hosts of one window are named.
 const HOSTS: usize = 4;

@@ -1,4 +1,4 @@
-//! The timeline: the history of each host and its windows, as one drawing.
+//! The timeline: the history of one host and its windows, as one drawing.
 //!
 //! It covers a week back and a week ahead, and is three and a half times as wide as the visible
 //! part. The last and the next 48 hours therefore fill the screen, and the rest is reached by
@@ -12,14 +12,14 @@ use maud::{Markup, html};
 use spot_messages::{ReasonCode, StateCode};
 use spot_planner::ledger::Wants;
 use spot_planner::status::cluster_history::{HostTrack, MarkKind, TimelineMark};
-use spot_planner::status::{ClusterHistory, HostView, QuietView, WindowView, plain};
+use spot_planner::status::{ClusterHistory, HostView, QuietView, WindowView};
 
-use super::page::{CARDS, DAYS, PageContext, host_path, percent};
+use super::page::{DAYS, PageContext, percent};
 
 /// The height of the time axis at the top.
 const AXIS: u32 = 34;
 
-/// The vertical position and height of each element in a host's row.
+/// The vertical position and height of each element in the host's row.
 #[derive(Clone, Copy)]
 struct RowLayout {
     height: u32,
@@ -30,70 +30,40 @@ struct RowLayout {
     lease: (u32, u32),
 }
 
-const TALL: RowLayout =
+const ROW: RowLayout =
     RowLayout { height: 48, state: (10, 17), rest: (17, 3), window: (32, 6), lease: (40, 4) };
-/// Smaller rows for clusters with many hosts.
-const LOW: RowLayout =
-    RowLayout { height: 26, state: (4, 9), rest: (7, 3), window: (16, 4), lease: (21, 3) };
 
 pub(super) fn days_before(at: Timestamp, days: u32) -> Timestamp {
     at.checked_sub(SignedDuration::from_hours(24 * i64::from(days))).unwrap_or(Timestamp::MIN)
 }
 
-/// The timeline of all hosts.
-pub(super) fn draw(ctx: &PageContext<'_>, past: &ClusterHistory, windows: &[WindowView]) -> Markup {
-    let hosts: Vec<&HostView> = ctx.status().hosts.iter().collect();
-    card(ctx, past, windows, &hosts)
-}
-
-/// The timeline of one host.
-pub(super) fn of_one(
+pub(super) fn draw(
     ctx: &PageContext<'_>,
     past: &ClusterHistory,
     windows: &[WindowView],
     host: &HostView,
 ) -> Markup {
-    card(ctx, past, windows, &[host])
-}
-
-fn card(
-    ctx: &PageContext<'_>,
-    past: &ClusterHistory,
-    windows: &[WindowView],
-    hosts: &[&HostView],
-) -> Markup {
-    let low = hosts.len() > CARDS;
-    let drawing = TimelineScale::around(ctx, if low { LOW } else { TALL });
-    let height = AXIS + drawing.row.height * u32::try_from(hosts.len()).unwrap_or(0) + 4;
+    let drawing = TimelineScale::around(ctx);
+    let height = AXIS + ROW.height + 4;
     let policy = ctx.published.policy.as_deref();
     let quiet = policy.map(|policy| QuietView::between(policy, drawing.from, 2 * DAYS));
     let quiet = quiet.unwrap_or_default();
-    let label = "Timeline: what happened in the last week and the windows of the next; the list of \
-                 coming windows and the history say the same in words";
+    let label = "Timeline: what happened in the last week and the windows of the next; the page \
+                 of the week and the history say the same in words";
     html! {
         section.card.timeline id="timeline" data-live aria-labelledby="timeline-title" {
             h2 id="timeline-title" {
                 "Timeline" span.dim { " in " (ctx.local.at(drawing.now).strftime("%Z").to_string()) }
             }
-            div.strip.low[low] {
-                div.names {
-                    @for host in hosts {
-                        a href=(host_path(&host.name)) data-state=(host.state) {
-                            span.dot aria-hidden="true" {} (plain(host.name.as_str()))
-                        }
-                    }
-                }
+            div.strip {
                 div.window id="strip" tabindex="0" role="region"
                     aria-label="Timeline of a week back and a week ahead, scrollable" {
                     div.sheet {
                         span.now-anchor id="now" {}
                         svg role="img" aria-label=(label) width="100%" height=(height) {
                             (drawing.axis(height))
-                            @for (place, host) in (0..).zip(hosts) {
-                                @let top = AXIS + drawing.row.height * place;
-                                (drawing.quiet(top, host, &quiet))
-                                (drawing.host(top, host, past, windows))
-                            }
+                            (drawing.quiet(AXIS, host, &quiet))
+                            (drawing.host(AXIS, host, past, windows))
                             line.now x1="50%" x2="50%" y1=(AXIS - 6) y2=(height) {}
                         }
                     }
@@ -118,17 +88,16 @@ struct TimelineScale<'a> {
     now: Timestamp,
     from: Timestamp,
     to: Timestamp,
-    row: RowLayout,
 }
 
 impl<'a> TimelineScale<'a> {
-    fn around(ctx: &'a PageContext<'a>, row: RowLayout) -> TimelineScale<'a> {
+    fn around(ctx: &'a PageContext<'a>) -> TimelineScale<'a> {
         let now = ctx.status().at;
         let from = days_before(now, DAYS);
         let to = now
             .checked_add(SignedDuration::from_hours(24 * i64::from(DAYS)))
             .unwrap_or(Timestamp::MAX);
-        TimelineScale { ctx, now, from, to, row }
+        TimelineScale { ctx, now, from, to }
     }
 
     fn place(&self, at: Timestamp) -> f64 {
@@ -165,7 +134,7 @@ impl<'a> TimelineScale<'a> {
 
     /// Quiet hours, drawn behind everything else.
     fn quiet(&self, top: u32, host: &HostView, quiet: &[QuietView]) -> Markup {
-        let height = self.row.height;
+        let height = ROW.height;
         html! {
             @for one in quiet.iter().filter(|one| one.host == host.name) {
                 (self.bar("quiet", one.from, one.until.unwrap_or(self.to), (top, height),
@@ -182,7 +151,7 @@ impl<'a> TimelineScale<'a> {
         windows: &[WindowView],
     ) -> Markup {
         let below = |(offset, height): (u32, u32)| (top + offset, height);
-        let RowLayout { state: awake, rest, window, lease: leased, .. } = self.row;
+        let RowLayout { state: awake, rest, window, lease: leased, .. } = ROW;
         let track = past.tracks.get(&host.name).cloned().unwrap_or_default();
         let own = windows.iter().filter(|one| one.host == host.name);
         html! {
@@ -256,7 +225,7 @@ impl<'a> TimelineScale<'a> {
             MarkKind::Booted | MarkKind::Guest => 3,
             MarkKind::Refused | MarkKind::Failed => 5,
         };
-        let (offset, height) = self.row.state;
+        let (offset, height) = ROW.state;
         html! {
             circle class={ "m " (mark.kind.word()) } cx=(percent(self.place(mark.at)))
                 cy=(top + offset + height / 2) r=(radius) {

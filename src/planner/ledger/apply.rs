@@ -231,6 +231,8 @@ impl Ledger {
             Entry::EnergyCounted { month, used } => {
                 used.iter().for_each(|(host, used)| self.host_mut(host).energy.add(month, used));
             }
+            // Only the history reads it.
+            Entry::OnFor { .. } => {}
             Entry::ClockSettled => self.clock_stepped = None,
             Entry::OtherInstanceSeen { upid, what } => {
                 self.tasks.learn(at, upid);

@@ -276,6 +276,13 @@ pub enum Entry {
         way: String,
         woke: bool,
     },
+    /// From now on the hours of the host are attributed to this cause.
+    OnFor {
+        host: HostName,
+        cause: super::on_cause::OnCause,
+        /// What it usually draws while it is on.
+        watts: Option<u32>,
+    },
     /// What the hosts have used since the last entry of this kind.
     EnergyCounted {
         month: String,

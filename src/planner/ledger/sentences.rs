@@ -205,6 +205,7 @@ impl fmt::Display for Entry {
             Entry::WayTried { host, way, woke: false } => {
                 phrase!(MACHINES, "way/failed", host, way)
             }
+            Entry::OnFor { host, cause, .. } => phrase!(WEEK, "entry", host, why = cause.sentence),
             Entry::EnergyCounted { used, .. } => {
                 let each = used.iter().map(|(host, used)| {
                     format!("{host} {} Wh", used.all().millijoules / 3_600_000)

@@ -12,6 +12,7 @@ use spot_model::request::Move;
 use spot_model::undertaking::{UndertakingEvent, UndertakingId, UndertakingStage};
 use spot_model::{HostName, Vmid};
 
+use super::week::OnTimes;
 use crate::ledger::{Entry, LeaveCause, Wants};
 
 /// The most events for one host; more would fill the timeline completely.
@@ -28,6 +29,8 @@ pub struct ClusterHistory {
     pub backup: Option<Duration>,
     /// Running backups by UPID.
     pub backups: BTreeMap<String, Timestamp>,
+    /// For what the hosts were on.
+    pub on_times: OnTimes,
 }
 
 /// The history of one host.
@@ -109,6 +112,7 @@ impl ClusterHistory {
         let mut open: BTreeMap<UndertakingId, Move> = BTreeMap::new();
         for (at, entry) in entries {
             past.take(at, entry, &mut open);
+            past.on_times.take(at, entry);
         }
         past
     }

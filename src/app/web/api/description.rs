@@ -12,11 +12,12 @@ use serde_json::Value;
 use super::access::json;
 
 const ROUTES: &str = include_str!("openapi.yaml");
-const DOCUMENTS: [(&str, &str); 5] = [
+const DOCUMENTS: [(&str, &str); 6] = [
     ("Status", include_str!("../../../../tests/shapes/status.schema.json")),
     ("Plan", include_str!("../../../../tests/shapes/plan.schema.json")),
     ("Why", include_str!("../../../../tests/shapes/why.schema.json")),
     ("Agenda", include_str!("../../../../tests/shapes/agenda.schema.json")),
+    ("Week", include_str!("../../../../tests/shapes/week.schema.json")),
     ("History", include_str!("../../../../tests/shapes/history.schema.json")),
 ];
 

@@ -79,6 +79,17 @@ paths:
         "400": *malformed
         "401": *no-token
         "503": *unavailable
+  /api/v1/week:
+    get:
+      tags: [reading]
+      summary: Why each host was on in the past 7 days, and the plan for the next 7, like `spot history --week`.
+      responses:
+        "200":
+          description: The periods and sums of each host, and the change that would save most.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Week" } } }
+        "400": *malformed
+        "401": *no-token
+        "503": *unavailable
   /api/v1/hosts/{host}:
     get:
       tags: [reading]

@@ -55,6 +55,11 @@ pub(super) async fn history(caller: ApiCaller, uri: Uri) -> Result<Response, Api
     Ok(json(StatusCode::OK, &HistoryDocument::from(history)))
 }
 
+pub(super) async fn week(caller: ApiCaller, uri: Uri) -> Result<Response, ApiError> {
+    Options::read(&uri, &[], &[])?;
+    Ok(json(StatusCode::OK, &document(&caller, Query::Week { host: None }).await?))
+}
+
 async fn document(caller: &ApiCaller, query: Query) -> Result<Value, ApiError> {
     match caller.ask(ClientMessage::Query(query), false).await? {
         ServerMessage::QueryResult(document) => Ok(document),

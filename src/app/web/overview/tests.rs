@@ -49,8 +49,16 @@ fn blank() -> Published {
     Published::unplanned(status)
 }
 
-/// The page as it is sent.
+/// The overview as it is sent.
 fn drawn(published: Published, past: ClusterHistory) -> String {
+    sent(published, past, async |web| draw(&web, &HeaderMap::new()).await)
+}
+
+fn sent(
+    published: Published,
+    past: ClusterHistory,
+    page: impl AsyncFnOnce(Web) -> Response,
+) -> String {
     let (_pictures, watched) = watch::channel(Arc::new(published));
     let feed = ServiceFeed {
         mailbox: mpsc::channel(1).0,
@@ -69,7 +77,7 @@ fn drawn(published: Published, past: ClusterHistory) -> String {
     let web = Web::new(feed, settings);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     runtime.block_on(async {
-        let body = draw(&web, &HeaderMap::new()).await.into_body();
+        let body = page(web).await.into_body();
         let bytes = axum::body::to_bytes(body, 10 << 20).await.expect("it is whole");
         String::from_utf8(bytes.to_vec()).expect("text")
     })
@@ -342,7 +350,10 @@ fn the_timeline_shows_windows_leases_quiet_hours_and_past_states() {
     };
     let past =
         ClusterHistory { tracks: [("host3".into(), track)].into(), ..ClusterHistory::default() };
-    let page = drawn(published, past);
+    let name = axum::extract::Path("host3".to_owned());
+    let page = sent(published, past, async |web| {
+        crate::web::host::page(State(web), HeaderMap::new(), name).await
+    });
     let (_, line) = page.split_once("id=\"timeline\"").expect("a timeline");
     for (class, title) in [
         ("s resting", "host3 off, Fri 09:00 to 09:00"),

@@ -1,0 +1,86 @@
+//! `spot history --week`: the calendar of each host in letters, and the hours of each cause.
+
+use jiff::Timestamp;
+use spot_messages::phrase;
+use spot_planner::ledger::OnKind;
+use spot_planner::status::week::{HostWeek, Week, days, kind_name};
+
+use super::output::{Console, Style, plain, table};
+
+/// A day of the calendar has a letter for each half hour.
+const CELLS: i32 = 48;
+
+pub fn show(console: &Console, week: &Week) -> String {
+    let mut out = String::new();
+    for host in &week.hosts {
+        out += &format!("{}\n", console.style(Style::Bold, host.host.as_str()));
+        // Its calendar would be one letter throughout.
+        if !host.planned.iter().any(|period| period.kind == OnKind::AlwaysOn) {
+            out += &calendar(console, week, host);
+        }
+        let rows = host.causes.iter().map(|total| {
+            let sentence = console.localised(&plain(&total.sentence));
+            let energy = total.energy().unwrap_or_default();
+            vec![format!("  {}", letter(total.kind)), total.hours(), energy, sentence]
+        });
+        out += &table(console, &rows.collect::<Vec<_>>());
+        out.push('\n');
+    }
+    let kinds =
+        week.kinds().into_iter().map(|kind| format!("{} {}", letter(kind), kind_name(kind)));
+    let legend = kinds.collect::<Vec<_>>().join(", ");
+    let mut paragraph = |text: &str| out += &(console.wrapped("", "  ", text) + "\n");
+    if !legend.is_empty() {
+        paragraph(&format!("{legend}. Small letters are planned."));
+    }
+    match &week.saves_most {
+        Some(change) => {
+            let (title, sentence) = (phrase!(WEEK, "saves_most/title"), plain(&change.sentence));
+            paragraph(&format!("{title}: {}", console.localised(&sentence)));
+            paragraph(&format!("→ {}", plain(&change.remedy.to_string())));
+        }
+        None if week.hosts.iter().all(|host| host.past.is_empty()) => {
+            paragraph(&phrase!(WEEK, "unknown"));
+        }
+        None => paragraph(&phrase!(WEEK, "nothing_to_save")),
+    }
+    out
+}
+
+fn calendar(console: &Console, week: &Week, host: &HostWeek) -> String {
+    let mut out = format!("{:10}{:12}{:12}{:12}18\n", "", "00", "06", "12");
+    for (day, end) in days(week, console.local(week.at).time_zone()) {
+        let begin = day.timestamp();
+        let cell = end.duration_since(begin) / CELLS;
+        let middles = (0..CELLS).map(|nth| begin + cell * nth + cell / 2);
+        let cells: String = middles.map(|middle| cell_at(week, host, middle)).collect();
+        let today = if (begin..end).contains(&week.at) { "  today" } else { "" };
+        let line = format!("  {:8}{cells}{today}", day.strftime("%a %d").to_string());
+        out += &format!("{}\n", line.trim_end());
+    }
+    out
+}
+
+fn cell_at(week: &Week, host: &HostWeek, at: Timestamp) -> char {
+    let periods = if at < week.at { &host.past } else { &host.planned };
+    match periods.iter().find(|period| (period.from..period.until).contains(&at)) {
+        Some(period) if at < week.at => letter(period.kind),
+        Some(period) => letter(period.kind).to_ascii_lowercase(),
+        None if (week.from..week.until).contains(&at) => '.',
+        None => ' ',
+    }
+}
+
+fn letter(kind: OnKind) -> char {
+    match kind {
+        OnKind::AlwaysOn => 'O',
+        OnKind::Schedule => 'S',
+        OnKind::Person => 'A',
+        OnKind::InUse => 'U',
+        OnKind::Guests => 'G',
+        OnKind::Vote => 'V',
+        OnKind::Blocked => 'B',
+        OnKind::LeftAlone => 'L',
+        OnKind::Switching => '~',
+    }
+}

@@ -1,0 +1,48 @@
+//! Where the hours of a week went: the causes for which hosts were on, and what would save them.
+
+use super::Row;
+
+pub const ROWS: &[Row] = &[
+    // The kinds, as the legend of the calendar names them.
+    ("kind/always_on", "always on", ""),
+    ("kind/schedule", "schedule", ""),
+    ("kind/person", "asked for", ""),
+    ("kind/in_use", "in use", ""),
+    ("kind/guests", "for guests", ""),
+    ("kind/vote", "vote", ""),
+    ("kind/blocked", "blocked", ""),
+    ("kind/left_alone", "left alone", ""),
+    ("kind/switching", "switching", ""),
+    // Causes whose reasons have a sentence that changes from minute to minute, or none.
+    ("signal", "a signal of its policy holds", ""),
+    ("door", "a door is used", ""),
+    ("in_use", "it or one of its guests is in use", ""),
+    ("vote", "the cluster needs its vote", ""),
+    ("switching", "it is on its way on or off", ""),
+    ("dry_run", "spot is in a dry run", ""),
+    // What would save the hours.
+    (
+        "change/schedule",
+        "shorten its windows; `spot advise` shows the hours in which it was used",
+        "",
+    ),
+    ("change/person", "ask for less time with `--for`, or set a shorter `lease:` for {host}", ""),
+    (
+        "change/in_use",
+        "if nobody used it then, raise the thresholds of `in_use`, or `ignore` a client",
+        "",
+    ),
+    ("change/guests", "`spot plan` shows what would let {host} sleep", ""),
+    (
+        "change/vote",
+        "a QDevice lets more hosts sleep; `spot quorum --advise` shows the choices",
+        "",
+    ),
+    ("change/dry_run", "set `mode: act` in spot.yaml", ""),
+    ("entry", "{host} is on: {why}", ""),
+    ("saves_most", "{host} was on for {hours}{energy}: {why}", ""),
+    ("saves_most/title", "The change that would save most", ""),
+    ("nothing_to_save", "No host that may sleep was on for more than an hour.", ""),
+    ("unknown", "No hours are known yet. They are counted while the service runs.", ""),
+    ("estimate", "Energy is estimated from what each host usually draws while it is on.", ""),
+];

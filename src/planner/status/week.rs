@@ -1,0 +1,217 @@
+//! Where the hours went: for what each host was on in the past seven days, what is planned for the
+//! next seven, and which one change would save most.
+
+mod cause;
+mod past;
+mod planned;
+
+use std::time::Duration;
+
+pub use cause::on_cause;
+use jiff::{SignedDuration, Timestamp};
+use past::OnTime;
+pub use past::OnTimes;
+use planned::Outlook;
+use serde::{Deserialize, Serialize};
+use spot_messages::{Text, phrase};
+use spot_model::{HostName, Vmid};
+
+use super::{Published, VERSION};
+use crate::ledger::{OnCause, OnKind};
+
+/// How many days it looks back, and ahead.
+pub const DAYS: u32 = 7;
+const LENGTH: SignedDuration = SignedDuration::from_hours(24 * DAYS as i64);
+/// The cause of a host is journaled again at this interval, so that a reader of the last days finds
+/// it.
+pub const RESTATED_EVERY: Duration = Duration::from_hours(23);
+/// A cause that took less of the week is not worth a change.
+const WORTH_A_CHANGE_SECONDS: u64 = 3600;
+
+/// `spot history --week`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Week {
+    pub version: u32,
+    pub cluster: Option<String>,
+    pub at: Timestamp,
+    pub from: Timestamp,
+    pub until: Timestamp,
+    pub hosts: Vec<HostWeek>,
+    /// Null if no host that may sleep was on for long.
+    pub saves_most: Option<BestChange>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HostWeek {
+    pub host: HostName,
+    pub past: Vec<WeekPeriod>,
+    pub planned: Vec<WeekPeriod>,
+    /// The sums of `past`, the longest first.
+    pub causes: Vec<CauseTotal>,
+}
+
+/// A period in which a host is on.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WeekPeriod {
+    pub from: Timestamp,
+    pub until: Timestamp,
+    pub kind: OnKind,
+    pub sentence: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CauseTotal {
+    pub kind: OnKind,
+    pub code: String,
+    pub guest: Option<Vmid>,
+    pub sentence: String,
+    pub remedy: Text,
+    pub seconds: u64,
+    /// Null if it is not known what the host draws.
+    pub watt_hours: Option<u64>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BestChange {
+    pub host: HostName,
+    pub sentence: String,
+    pub remedy: Text,
+}
+
+impl Week {
+    /// From when on the journal must be read for the week before `now`.
+    pub fn journal_since(now: Timestamp) -> Timestamp {
+        now.checked_sub(LENGTH + SignedDuration::from_hours(24)).unwrap_or(Timestamp::MIN)
+    }
+
+    /// The week of one host, or of all.
+    pub fn of(published: &Published, times: &OnTimes, only: Option<&HostName>) -> Week {
+        let status = &published.status;
+        let from = status.at.checked_sub(LENGTH).unwrap_or(Timestamp::MIN);
+        let until = status.at.checked_add(LENGTH).unwrap_or(Timestamp::MAX);
+        let outlook = Outlook::of(published, until);
+        let shown = status.hosts.iter().filter(|host| only.is_none_or(|only| host.name == *only));
+        let hosts: Vec<HostWeek> = shown
+            .map(|host| {
+                let times = times.hosts.get(&host.name).map_or(&[][..], Vec::as_slice);
+                let (past, causes) = past_of(times, from, status.at);
+                let planned = outlook.periods(published, host);
+                HostWeek { host: host.name.clone(), past, planned, causes }
+            })
+            .collect();
+        let (cluster, saves_most) = (status.cluster.clone(), best_change(&hosts));
+        Week { version: VERSION, cluster, at: status.at, from, until, hosts, saves_most }
+    }
+
+    /// The kinds that occur, for the legend.
+    pub fn kinds(&self) -> std::collections::BTreeSet<OnKind> {
+        let periods = self.hosts.iter().flat_map(|host| host.past.iter().chain(&host.planned));
+        periods.map(|period| period.kind).collect()
+    }
+}
+
+/// The periods between `from` and `now`, and their sums.
+fn past_of(
+    times: &[OnTime],
+    from: Timestamp,
+    now: Timestamp,
+) -> (Vec<WeekPeriod>, Vec<CauseTotal>) {
+    let mut periods = Vec::new();
+    // Each cause in its newest words, with its seconds and watt-seconds.
+    let mut sums: Vec<(&OnCause, u64, Option<u64>)> = Vec::new();
+    for OnTime { from: began, until, cause, watts } in times {
+        let (from, until) = (from.max(*began), until.unwrap_or(now).min(now));
+        let seconds = u64::try_from(until.duration_since(from).as_secs()).unwrap_or(0);
+        if seconds == 0 {
+            continue;
+        }
+        let (kind, sentence) = (cause.kind, cause.sentence.clone());
+        WeekPeriod { from, until, kind, sentence }.append_to(&mut periods);
+        let energy = watts.map(|watts| u64::from(watts) * seconds);
+        match sums.iter_mut().find(|(known, ..)| known.is_same_as(cause)) {
+            Some(sum) => {
+                let energy = sum.2.into_iter().chain(energy).reduce(u64::saturating_add);
+                *sum = (cause, sum.1 + seconds, energy);
+            }
+            None => sums.push((cause, seconds, energy)),
+        }
+    }
+    sums.sort_by_key(|(_, seconds, _)| std::cmp::Reverse(*seconds));
+    let totals = sums.into_iter().map(|(cause, seconds, energy)| {
+        let OnCause { kind, code, guest, sentence, remedy } = cause.clone();
+        let watt_hours = energy.map(|energy| energy / 3600);
+        CauseTotal { kind, code, guest, sentence, remedy, seconds, watt_hours }
+    });
+    (periods, totals.collect())
+}
+
+/// The largest cause that the owner has not asked for, else the largest that they can shorten.
+/// Causes are compared by energy if that is known of all, and by hours otherwise.
+fn best_change(hosts: &[HostWeek]) -> Option<BestChange> {
+    let all = hosts.iter().flat_map(|week| week.causes.iter().map(|total| (&week.host, total)));
+    let changeable: Vec<(&HostName, &CauseTotal)> = all
+        .filter(|(_, total)| total.seconds >= WORTH_A_CHANGE_SECONDS && !total.remedy.is_empty())
+        .collect();
+    let by_energy = changeable.iter().all(|(_, total)| total.watt_hours.is_some());
+    let (host, total) = changeable.into_iter().max_by_key(|(_, total)| {
+        let unasked = !matches!(total.kind, OnKind::Schedule | OnKind::Person | OnKind::InUse);
+        (unasked, total.watt_hours.filter(|_| by_energy), total.seconds)
+    })?;
+    let energy = total.energy().map_or(String::new(), |energy| format!(" ({energy})"));
+    let (hours, why) = (total.hours(), &total.sentence);
+    let sentence = phrase!(WEEK, "saves_most", host, hours, energy, why);
+    Some(BestChange { host: host.clone(), sentence, remedy: total.remedy.clone() })
+}
+
+impl WeekPeriod {
+    /// Adds it to a list, as part of the last period if it continues that one.
+    fn append_to(self, periods: &mut Vec<WeekPeriod>) {
+        match periods.last_mut() {
+            Some(last) if (last.until, &last.sentence) == (self.from, &self.sentence) => {
+                last.until = self.until;
+            }
+            Some(_) | None => periods.push(self),
+        }
+    }
+}
+
+impl CauseTotal {
+    /// `31 h`, `2.5 h`, `12 min`.
+    pub fn hours(&self) -> String {
+        let tenths = (self.seconds + 180) / 360;
+        match tenths {
+            0..10 => format!("{} min", self.seconds.div_ceil(60)),
+            10..100 => format!("{}.{} h", tenths / 10, tenths % 10),
+            _ => format!("{} h", (tenths + 5) / 10),
+        }
+    }
+
+    /// `1.4 kWh`.
+    pub fn energy(&self) -> Option<String> {
+        let tenths = (self.watt_hours? + 50) / 100;
+        Some(format!("{}.{} kWh", tenths / 10, tenths % 10))
+    }
+}
+
+/// What the legend calls a kind.
+pub fn kind_name(kind: OnKind) -> String {
+    match kind {
+        OnKind::AlwaysOn => phrase!(WEEK, "kind/always_on"),
+        OnKind::Schedule => phrase!(WEEK, "kind/schedule"),
+        OnKind::Person => phrase!(WEEK, "kind/person"),
+        OnKind::InUse => phrase!(WEEK, "kind/in_use"),
+        OnKind::Guests => phrase!(WEEK, "kind/guests"),
+        OnKind::Vote => phrase!(WEEK, "kind/vote"),
+        OnKind::Blocked => phrase!(WEEK, "kind/blocked"),
+        OnKind::LeftAlone => phrase!(WEEK, "kind/left_alone"),
+        OnKind::Switching => phrase!(WEEK, "kind/switching"),
+    }
+}
+
+/// The local days from `from` to `until`: each date, with its first instant and that of the next.
+pub fn days(week: &Week, zone: &jiff::tz::TimeZone) -> Vec<(jiff::Zoned, Timestamp)> {
+    let first = week.from.to_zoned(zone.clone()).start_of_day().ok();
+    let next = |day: &jiff::Zoned| day.tomorrow().and_then(|day| day.start_of_day()).ok();
+    let all = std::iter::successors(first, next).take_while(|day| day.timestamp() < week.until);
+    all.filter_map(|day| Some((day.clone(), next(&day)?.timestamp()))).collect()
+}

@@ -1,0 +1,55 @@
+//! The periods in which hosts were on, with their causes, as the journal has them.
+//!
+//! Only time in which the service ran is counted.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use spot_model::HostName;
+
+use crate::ledger::{Entry, OnCause};
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct OnTimes {
+    /// In order of time; only the last period of a host may still be open.
+    pub(super) hosts: BTreeMap<HostName, Vec<OnTime>>,
+    last_entry: Option<Timestamp>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct OnTime {
+    pub from: Timestamp,
+    pub until: Option<Timestamp>,
+    pub cause: OnCause,
+    pub watts: Option<u32>,
+}
+
+impl OnTimes {
+    /// Takes the next entry of the journal.
+    pub fn take(&mut self, at: Timestamp, entry: &Entry) {
+        match entry {
+            Entry::OnFor { host, cause, watts } => {
+                let times = self.hosts.entry(host.clone()).or_default();
+                end(times, at);
+                times.push(OnTime { from: at, until: None, cause: cause.clone(), watts: *watts });
+            }
+            Entry::HostLeft { host, .. } => {
+                self.hosts.get_mut(host).into_iter().for_each(|times| end(times, at));
+            }
+            Entry::Stopped => self.hosts.values_mut().for_each(|times| end(times, at)),
+            // After a crash, nothing is known from the last sign of life on.
+            Entry::Started { alive, .. } => {
+                let known_until = self.last_entry.max(*alive).unwrap_or(at).min(at);
+                self.hosts.values_mut().for_each(|times| end(times, known_until));
+            }
+            _ => {}
+        }
+        self.last_entry = Some(at);
+    }
+}
+
+fn end(times: &mut [OnTime], at: Timestamp) {
+    if let Some(last) = times.last_mut() {
+        last.until.get_or_insert(at);
+    }
+}
