@@ -1,4 +1,4 @@
-# A tag such as v0.2.0 releases Debian packages with their checksums, a container image and the
+# A tag such as v0.3.0 releases Debian packages with their checksums, a container image and the
 # compose.yaml that runs it. Each architecture is built on a machine of its own kind.
 name: release
 on:
@@ -13,7 +13,12 @@ env:
   VERSION: ${{ github.ref_name }}
 
 jobs:
+  test:
+    uses: ./.github/workflows/test.yaml
+
+  # It pushes images, so it waits for the tests too.
   build:
+    needs: test
     strategy:
       matrix:
         include:

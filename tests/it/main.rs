@@ -27,7 +27,6 @@ mod secrets;
 mod sentences;
 mod serialized;
 mod spellings;
-mod tidy;
 mod votequorum;
 mod week;
 mod words;

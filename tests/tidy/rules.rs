@@ -170,7 +170,7 @@ fn without_tests(code: &str) -> String {
 }
 
 fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
+    Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2).expect("it lies in tests/tidy")
 }
 
 fn files_below(folder: &str, ending: &str) -> Vec<PathBuf> {
