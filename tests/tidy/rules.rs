@@ -628,6 +628,48 @@ fn every_dependency_states_its_benefit() {
     assert_none(broken, "a dependency without a reason");
 }
 
+/// Names in these pages that are not of the code.
+const NOT_OF_THE_CODE: &[&str] =
+    &["tests/journal-N", "timedatectl", "upsmon", "gpg", "ring", "CLOCK_BOOTTIME"];
+
+#[test]
+fn each_file_and_item_that_the_pages_for_builders_name_exists() {
+    let folders = ["src", "tests", "docs", ".ci"].into_iter();
+    let top = fs::read_dir(root()).expect("the root").map(|entry| entry.expect("an entry").path());
+    let files = folders.flat_map(|folder| files_below(folder, "")).chain(top);
+    let paths: Vec<String> = files.map(|path| format!("{}/", path.display())).collect();
+    let code: String = ["src", "tests"].into_iter().flat_map(sources).map(|it| it.text).collect();
+    let is_name = |c: char| c.is_alphanumeric() || c == '_';
+    let uncommented = code.lines().filter(|line| !line.trim_start().starts_with("//"));
+    let words: BTreeSet<&str> = uncommented.flat_map(|line| line.split(|c| !is_name(c))).collect();
+    let mut broken = Vec::new();
+    for page in ["docs/architecture.md", "docs/CONTRIBUTING.md"] {
+        let text = fs::read_to_string(root().join(page)).expect("a page");
+        let prose: String = text.split("```").step_by(2).collect();
+        for name in prose.split('`').skip(1).step_by(2) {
+            let is_path = name.ends_with(".rs") || (name.contains('/') && !name.starts_with('/'));
+            let exists = if name.contains(' ') || NOT_OF_THE_CODE.contains(&name) {
+                true
+            } else if is_path {
+                // A module is named with or without its ending, and `*` stands for any rest.
+                let stem = name.split(['*', '{']).next().unwrap_or(name);
+                let forms = [format!("/{stem}/"), format!("/{stem}.rs/")];
+                paths.iter().any(|path| {
+                    forms.iter().any(|form| path.contains(form))
+                        || (stem != name && path.contains(&format!("/{stem}")))
+                })
+            } else {
+                let is_item = name.split("::").all(|part| part.chars().all(is_name));
+                !is_item || name.split("::").all(|part| words.contains(part))
+            };
+            if !exists {
+                broken.push(format!("{page}: {name}"));
+            }
+        }
+    }
+    assert_none(broken, "names that the code does not have");
+}
+
 #[test]
 fn the_scanner_distinguishes_code_comments_and_strings() {
     let text = r##"let a = "crate::plan // no"; // crate::gate
