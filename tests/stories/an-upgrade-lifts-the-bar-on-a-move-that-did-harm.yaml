@@ -1,5 +1,5 @@
-# Container 201 does not start on host1 and goes back, so the move is barred for a day.
-# An upgrade of host1 may have removed the cause, so the move is tried again sooner.
+# Container 201 is stopped for a migration that fails, so the move is barred for a day.
+# An upgrade of host1 may have removed the cause. spot notices it within six hours, and tries again.
 home: reference
 hosts: [{ name: host2, state: on }, { name: host3, state: off }]
 guests:
@@ -8,7 +8,6 @@ guests:
     name: media
     host: host2
     disks: [{ storage: nas }]
-    starts_on: [host2]
 policy:
   timezone: Europe/Berlin
   hosts:
@@ -21,9 +20,9 @@ policy:
     - { name: day, hosts: [host2], run: [{ from: "08:00", for: 10h }] }
 begins: Mon 17:00
 events:
-  - { at: "Mon 19:00", upgrade: { host: host1, version: "9.9.1" } }
-ends: Tue 02:00
+  - { at: "Mon 17:55", migration_aborted: 201 }
+  - { at: "Mon 19:00", upgrade: { host: host1, version: "9.2.11" } }
+ends: Tue 01:00
 expect:
   - { from: "Mon 18:15", until: "Mon 19:00", running: { 201: host2 }, at_most: { moves: 0 } }
-  - { at: "Tue 01:55", running: { 201: host2 } }
-  - { warned: [guest_waits], of: [201] }
+  - { at: "Tue 00:55", running: { 201: host1 }, off: [host2] }
