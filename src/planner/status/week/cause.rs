@@ -45,7 +45,11 @@ fn kind_of(reason: &Reason) -> OnKind {
             Storage => OnKind::Guests,
             _ => OnKind::Person,
         },
-        ReasonSource::Pressure { .. } | ReasonSource::Pool | ReasonSource::Fetch => OnKind::Guests,
+        ReasonSource::Postponed => OnKind::InUse,
+        ReasonSource::Pressure { .. }
+        | ReasonSource::Pool
+        | ReasonSource::Fetch
+        | ReasonSource::NeededGuest => OnKind::Guests,
         ReasonSource::Rescue | ReasonSource::Votes | ReasonSource::NextVoter => OnKind::Vote,
         ReasonSource::Notice | ReasonSource::TestWake => OnKind::Switching,
     }
